@@ -18,7 +18,7 @@ internal static class HourlyPrice
         if (!shape.NeedsDevices) return cores is { } core ? ForCores(shape, core) : null;
         long? cheapest = null;
         var rank = int.MaxValue;
-        foreach (var way in shape.Ways)
+        foreach (var way in shape.AskedWays)
         {
             if (way.Rank > rank) break;
             foreach (var pool in pools.OrEmpty())

@@ -19,7 +19,7 @@ internal sealed class TaskShape : IEquatable<TaskShape>
     private TaskShape(Demand demand, ImmutableArray<RegionId> allowed, ImmutableArray<NodeId> avoided, NodeRules rules, RegionId? pinned, DataShares data, bool ordered = false, Residency? residency = null)
     {
         Demand = demand;
-        Ways = DeviceWay.Of(demand);
+        Ways = AskedWays = DeviceWay.Of(demand);
         Allowed = allowed;
         AvoidedNodes = avoided;
         Rules = rules;
@@ -32,18 +32,30 @@ internal sealed class TaskShape : IEquatable<TaskShape>
             $"{demand.Capacity.MilliCpu}/{demand.Capacity.MemoryBytes}/{string.Join(demand.Ordered ? ">" : "+", demand.DeviceAsks())}|{string.Join(IsOrdered ? '>' : ',', allowed)}|{string.Join(',', avoided)}|{pinned}|{data}{rules.Key()}{(residency is null ? "" : $"|in {residency}")}");
     }
 
-    private TaskShape(TaskShape plain, NeighbourRules neighbours)
+    private TaskShape(TaskShape other, string key)
     {
-        (Demand, Ways, Allowed, AvoidedNodes, Rules, IsOrdered) = (plain.Demand, plain.Ways, plain.Allowed, plain.AvoidedNodes, plain.Rules, plain.IsOrdered);
-        (PinnedTo, Data, Residency, Amounts, Neighbours, _plain) = (plain.PinnedTo, plain.Data, plain.Residency, plain.Amounts, neighbours, plain);
-        IsBoundToData = plain.IsBoundToData;
-        _key = $"{plain._key}|{neighbours.Key}";
+        (Demand, Ways, AskedWays) = (other.Demand, other.Ways, other.AskedWays);
+        (Allowed, AvoidedNodes, Rules, IsOrdered) = (other.Allowed, other.AvoidedNodes, other.Rules, other.IsOrdered);
+        (PinnedTo, Data, Residency, IsBoundToData) = (other.PinnedTo, other.Data, other.Residency, other.IsBoundToData);
+        _key = $"{other._key}|{key}";
     }
+
+    private TaskShape(TaskShape plain, NeighbourRules neighbours)
+        : this(plain, neighbours.Key) => (Amounts, Neighbours, _plain) = (plain.Amounts, neighbours, plain);
+
+    private TaskShape(TaskShape plain, ImmutableArray<DeviceWay> ways)
+        : this(plain, $"only {string.Join('+', ways.Select(way => (way.Rank, way.Ask)))}") => Ways = ways;
 
     public Demand Demand { get; }
 
-    /// <summary>Ways to fill its need for devices, best first; empty: it needs none.</summary>
+    /// <summary>Ways to fill its need for devices in this region, best first; empty: it needs none.</summary>
     public ImmutableArray<DeviceWay> Ways { get; }
+
+    /// <summary>All ways of its demand, also those that <see cref="Only"/> has left out.</summary>
+    public ImmutableArray<DeviceWay> AskedWays { get; }
+
+    /// <summary>Its demand without the ways that <see cref="Only"/> has left out.</summary>
+    public Demand DemandHere => Ways == AskedWays ? Demand : Demand with { Asks = [.. Ways.Select(way => way.Ask)] };
 
     public bool NeedsDevices => !Ways.IsEmpty;
 
@@ -95,6 +107,10 @@ internal sealed class TaskShape : IEquatable<TaskShape>
 
     /// <summary>The same task among its neighbours.</summary>
     public TaskShape Among(NeighbourRules neighbours) => new(Plain, neighbours);
+
+    /// <summary>The same task with only these ways to get devices here. Other regions see all that it asks.</summary>
+    public TaskShape Only(ImmutableArray<DeviceWay> ways) =>
+        Neighbours is null ? new(this, ways) : Plain.Only(ways).Among(Neighbours);
 
     /// <summary>The shape of a task of this region's own jobs.</summary>
     /// <param name="template">What the tasks of its group have in common.</param>

@@ -16,6 +16,8 @@ internal sealed class HardRules(IWorldView world) : IChecker
     /// <summary>A process with what its job said of it.</summary>
     private sealed record Running(NodeId Node, AttemptId Attempt, TenantId Tenant, string Queue, long MilliCpu, TaskTemplate Template, TaskGroup Group)
     {
+        public ImmutableArray<DeviceGrant> Devices { get; init; } = [];
+
         /// <summary>What is spread with it: its copies where it has any, else its group.</summary>
         public bool IsSpreadWith(Running other) => other.Attempt.Task.Job == Attempt.Task.Job && other.Group.Name == Group.Name
             && (Group.Copies is null || Group.PlaceOf(Attempt.Task.Index) == Group.PlaceOf(other.Attempt.Task.Index));
@@ -29,8 +31,12 @@ internal sealed class HardRules(IWorldView world) : IChecker
                 var run = new Running(started.Node, started.Attempt, job.Spec.Tenant, job.Spec.Queue, started.Demand.MilliCpu, job.Spec.GroupOf(started.Attempt.Task.Index).Template, job.Spec.GroupOf(started.Attempt.Task.Index));
                 Placed(run);
                 Crowded(run);
-                _running[(run.Node, run.Attempt)] = run;
-                Counted(run);
+                _running[(run.Node, run.Attempt)] = run with { Devices = started.Devices.OrEmpty() };
+                foreach (var kind in world.Queues.SelectMany(q => q.Quotas).Select(quota => quota.Kind).Distinct())
+                {
+                    Counted(run, kind);
+                }
+
                 Limited(run, job.Spec.Parallelism);
                 break;
             case RowWritten written:
@@ -120,20 +126,30 @@ internal sealed class HardRules(IWorldView world) : IChecker
     private bool HaveSame(string label, NodeId one, NodeId two) => world.LabelsOf(one).TryGetValue(label, out var name) && world.LabelsOf(two).GetValueOrDefault(label) == name;
 
     /// <summary>A queue beyond its quota and what it may borrow, or a cohort beyond the quotas of all in it.</summary>
-    private void Counted(Running run)
+    private void Counted(Running run, string kind)
     {
         var here = _running.Values.Where(r => r.Node.Region == run.Node.Region).ToList();
         foreach (var queue in world.Queues)
         {
             var below = world.Queues.Where(q => q.Parent == queue.Name).Append(queue).ToList();
             var names = below.Select(q => q.Name).ToHashSet();
-            if (!below.Exists(q => q.Quotas.Any(quota => quota.Kind == "cpu"))) continue;
-            var held = here.Where(r => names.Contains(r.Queue)).Sum(r => r.MilliCpu);
-            var limit = below.Sum(q => q.Quotas.Where(quota => quota.Kind == "cpu").Sum(quota => quota.Nominal));
-            if (below.Count == 1 && queue.Parent is not null) limit += queue.Quotas.First(quota => quota.Kind == "cpu").BorrowLimit ?? long.MaxValue / 2;
-            if (held > limit) Violate(run, $"queue {queue.Name} of {run.Node.Region} runs {held / 1000.0:0.###} cpus, its limit is {limit / 1000.0:0.###}: {string.Join(", ", here.Where(r => names.Contains(r.Queue)).Select(r => (r.Node, r.Attempt)))}.");
+            var quotas = below.SelectMany(q => q.Quotas).Where(quota => quota.Kind == kind).ToList();
+            if (quotas.Count == 0) continue;
+            var theirs = here.Where(r => names.Contains(r.Queue)).ToList();
+            var (held, limit) = (theirs.Sum(r => HeldBy(r, kind)), quotas.Sum(quota => quota.Nominal));
+            if (below.Count == 1 && queue.Parent is not null) limit += quotas[0].BorrowLimit ?? long.MaxValue / 2;
+            if (held <= limit) continue;
+            Violate(
+                run,
+                $"queue {queue.Name} of {run.Node.Region} runs {held / 1000.0:0.###} {kind}, its limit is "
+                + $"{limit / 1000.0:0.###}: {string.Join(", ", theirs.Select(r => (r.Node, r.Attempt)))}.");
         }
     }
+
+    /// <summary>Thousandths of cores, or of devices of a model.</summary>
+    private long HeldBy(Running run, string kind) => kind == "cpu" ? run.MilliCpu : run.Devices
+        .Where(grant => world.DevicesOf(run.Node).Any(device => device.Uuid == grant.Uuid && device.Model == kind))
+        .Sum(grant => grant.ShareMilli);
 
     /// <summary>More tasks of a job at a time than it lets run, in all regions together.</summary>
     private void Limited(Running run, int limit)

@@ -10,7 +10,7 @@ internal sealed class Fleet
 {
     private static readonly ImmutableArray<string> s_items = ["cpu", "A100", "H100", "L4"];
 
-    private readonly RegionSettings _settings;
+    private RegionSettings _settings;
 
     private readonly Dictionary<NodeId, ImmutableArray<Device>> _devices = [];
 
@@ -106,6 +106,7 @@ internal sealed class Fleet
         if (devices.Chance(0.6))
         {
             foreach (var (node, _) in fleet.Nodes) fleet._devices.Add(node, VirtualDevices.Draw(ref devices, node));
+            fleet.LimitModels();
         }
 
         var domains = SeedStream.For(seed, "domains");
@@ -151,6 +152,18 @@ internal sealed class Fleet
             Reclaim = drawn.Chance(0.8) ? ReclaimPolicy.Any : ReclaimPolicy.Never,
         };
         return [new QueueSettings { Name = "lab" }, Queue("a", ref chance), Queue("b", ref chance), new QueueSettings { Name = QueueSettings.DefaultName }];
+    }
+
+    /// <summary>Of each model, a queue with quotas may hold what the largest task needs, and borrows none.</summary>
+    private void LimitModels()
+    {
+        var quotas = _devices.Values.Where(node => !node.IsEmpty)
+            .GroupBy(node => node[0].Model, node => Math.Max(1, node.Count(d => !d.IsInstance && !d.MigMode)))
+            .Select(model => new QuotaSettings(model.Key, model.Max() * DeviceAsk.Whole, 0));
+        _settings = _settings with
+        {
+            Queues = [.. Queues.Select(q => q.Quotas.IsEmpty ? q : q with { Quotas = q.Quotas.AddRange(quotas) })],
+        };
     }
 
     public ImmutableArray<Device> DevicesOf(NodeId node) => _devices.GetValueOrDefault(node, []);

@@ -35,6 +35,10 @@ internal static class DeviceFit
     /// <summary>True when the empty node, with every device in health, could fill the need.</summary>
     public static bool CouldEverFit(TaskShape shape, NodeEntry node) => Judge(shape, node) > DeviceMiss.Interconnect;
 
+    /// <summary>The same for one way, and devices that are alike.</summary>
+    public static bool CouldEverFit(DeviceAsk ask, NodeEntry node, DeviceGroup group) =>
+        Judge(ask, node, group) > DeviceMiss.Interconnect;
+
     /// <summary>Whether some of a region's devices, by its own word, could ever fill a way.</summary>
     public static bool CouldEverFit(DeviceAsk ask, DevicePool pool) =>
         Looks(ask, pool) && (ask.OneIsland && ask.Count > 1 ? pool.LargestIsland : pool.MostOnNode) >= ask.Count;

@@ -60,10 +60,34 @@ internal sealed class QueueDesk
     public long[] AmountsOf(TaskShape shape)
     {
         if (shape.Amounts is { } known) return known;
-        if (!Kinds.Knows(shape.Demand) && _nodes is { } nodes) Count(nodes);
-        var amounts = Amounts.Of(shape.Demand, Kinds);
-        if (Kinds.Knows(shape.Demand)) shape.Amounts = amounts;
+        var demand = shape.DemandHere;
+        if (!Kinds.Knows(demand) && _nodes is { } nodes) Count(nodes);
+        var amounts = Amounts.Of(demand, Kinds);
+        if (Kinds.Knows(demand)) shape.Amounts = amounts;
         Shares.Widen(Kinds.Count);
+        return amounts;
+    }
+
+    /// <summary>
+    /// What a task counts as with the devices that it gets. They count under their model too where the task or a quota
+    /// names it: otherwise the only card of some model would make a queue's share the largest.
+    /// </summary>
+    public long[] Granted(TaskShape shape, int queue, in Choice place)
+    {
+        var asked = AmountsOf(shape);
+        if (place.Devices.OrEmpty() is not [var first, ..]) return asked;
+        if (place.Node?.Devices.Find(first.Uuid) is not { } device) return asked;
+        var kind = Kinds.NumberOf(device.Kind.ToString());
+        Shares.Widen(Kinds.Count);
+        var amounts = new long[Kinds.Count];
+        asked.AsSpan(0, ResourceKinds.Memory + 1).CopyTo(amounts);
+        amounts[kind] = (long)place.Devices.Length * first.ShareMilli;
+        foreach (var name in (ReadOnlySpan<string?>)[device.Model, ModelName.Earlier(device.Model)])
+        {
+            if (name is null || Kinds.Find(name) is not { } model) continue;
+            if (Quotas.IsMetered(queue, model) || asked.ElementAtOrDefault(model) > 0) amounts[model] = amounts[kind];
+        }
+
         return amounts;
     }
 

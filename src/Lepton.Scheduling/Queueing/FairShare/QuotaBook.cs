@@ -48,6 +48,10 @@ internal sealed class QuotaBook
 
     public bool IsMetered(int node, int kind) => kind < _kinds && _metered[(_tree.TopOf(node) * _kinds) + kind];
 
+    /// <summary>Some kind or model of device has a quota for this node.</summary>
+    public bool MetersDevices(int node) =>
+        _metered.AsSpan(_tree.TopOf(node) * _kinds, _kinds)[(ResourceKinds.Memory + 1)..].Contains(true);
+
     public long NominalOf(int node, int kind) => kind < _kinds ? _entitled[(node * _kinds) + kind] : 0;
 
     public long HeldBy(int node, int kind) => kind < _kinds ? _held[(node * _kinds) + kind] : 0;

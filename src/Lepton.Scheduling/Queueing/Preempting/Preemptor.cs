@@ -25,6 +25,9 @@ internal sealed record Victims(ImmutableArray<Piece> Pieces, IReadOnlyList<Runni
 {
     public int Node => Pieces[0].Node;
 
+    /// <summary>What each member of the preemptor takes there.</summary>
+    public long[] Each { get; init; } = [];
+
     /// <summary>Those of the tasks that ran beyond the minimum of an elastic task.</summary>
     public IReadOnlySet<TaskId> Surplus { get; init; } = ImmutableHashSet<TaskId>.Empty;
 }

@@ -41,7 +41,8 @@ internal sealed class Never(RegionBooks books, Conflicts conflicts)
     public Verdict? NeverTogether(TaskShape shape, string queue, int size, Moment now)
     {
         if (_desk.Find(queue) is var number and >= 0
-            && QuotaWords.Never(_desk, number, Amounts.Times(_desk.AmountsOf(shape), size), _self) is { } quota)
+            && books.Admission.Beyond(shape, number, size) is { } asked
+            && QuotaWords.Never(_desk, number, asked, _self) is { } quota)
         {
             return quota with { Evidence = $"{quota.Evidence}; all {size} members start together" };
         }

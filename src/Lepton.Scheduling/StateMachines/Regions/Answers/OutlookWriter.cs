@@ -126,7 +126,7 @@ internal sealed class OutlookWriter(
         if (!never && _verdicts.NoSuchQueue(spec.Queue) is { } unknown) (verdict, never) = (unknown, true);
         if (!never && _verdicts.QuotaVerdict(shape, spec.Queue) is { } quota)
         {
-            never = _desk.Quotas.NeverFits(_desk.Find(spec.Queue), _desk.AmountsOf(shape)) >= 0;
+            never = _books.Admission.Beyond(shape, _desk.Find(spec.Queue)) is not null;
             verdict = quota;
         }
 
@@ -136,7 +136,7 @@ internal sealed class OutlookWriter(
         }
 
         if (template.IsGang && verdict.Reason == PendingReason.BehindInQueue
-            && _together.Fitting(shape, spec.Tenant, template, _books.Nobody) is var fitted
+            && _together.Fitting(shape, _desk.Find(spec.Queue), spec.Tenant, template, _books.Nobody) is var fitted
             && fitted < template.GangLeast)
         {
             verdict = _gangWords.GangShort(fitted, template.GangLeast);

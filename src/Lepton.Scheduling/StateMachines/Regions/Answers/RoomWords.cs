@@ -100,6 +100,11 @@ internal sealed class RoomWords(RegionBooks books, RoomKeeper keeper)
     {
         if (!shape.Allows(_self) || !_keeper.IsNumbered) return null;
         var members = Math.Max(1, GangOf(task).Count());
+        if (task.Job != books.Nobody && _desk.Find(books.QueueOf(task)) is >= 0 and var queue)
+        {
+            shape = books.Admission.Admit(shape, queue, members) ?? shape;
+        }
+
         bool MayUse(int number) => NodeFit.CouldEverFit(shape, _ledger.Nodes[number]) && !_standby.IsHeld(number);
         DateTimeOffset? At(double stretch)
         {

@@ -97,10 +97,19 @@ internal sealed class Verdicts(
     }
 
     /// <summary>What the quotas of this region say; null when they let it start.</summary>
-    public Verdict? QuotaVerdict(TaskShape shape, string queue) =>
-        _desk.Find(queue) is var number and >= 0
-            ? QuotaWords.Judge(_desk, number, _desk.AmountsOf(shape), _self)
-            : null;
+    public Verdict? QuotaVerdict(TaskShape shape, string queue)
+    {
+        if (_desk.Find(queue) is not (var number and >= 0)) return null;
+        var admitted = _books.Admission.Admit(shape, number);
+        var lacking = _books.Admission.Lacking(shape, number);
+        if (admitted is null) return QuotaWords.Judge(_desk, number, lacking.First().Amounts, _self);
+
+        // It has quota for some models: the quota holds it up only where all that is free is of the others.
+        if (lacking.FirstOrDefault(model => HasRoom(model.Shape)).Amounts is not { } asked) return null;
+        if (HasRoom(admitted) || QuotaWords.Judge(_desk, number, asked, _self) is not { } verdict) return null;
+        var others = string.Join(" or ", admitted.Ways.SelectMany(way => way.Ask.Models).Distinct());
+        return verdict with { Evidence = $"{verdict.Evidence}; it may have {others}, where nothing has room for it" };
+    }
 
     public Verdict? NoSuchQueue(string queue) => _desk.Find(queue) >= 0 ? null : new(
         PendingReason.Misconfigured,
@@ -126,6 +135,8 @@ internal sealed class Verdicts(
         ? $"last pass {Wording.Seconds(now.At - pass.At)} ago placed {pass.Placed}"
             + $"{(pass.HitLimit ? $" (limit {_settings.AssignmentsPerPass})" : "")}"
         : $"no pass since the region started {Wording.Seconds(now.At - _tenure.StartedAt)} ago";
+
+    private bool HasRoom(TaskShape shape) => _books.Ledger.Nodes.Any(node => Placer.Takes(shape, node));
 
     private static Verdict WaitsForGroups(QueuedJob job, int index)
     {

@@ -43,12 +43,13 @@ internal sealed class LayoutReader(RegionBooks books, RoomKeeper keeper, Movable
         foreach (var flight in books.Flights.Values.Where(f => MayMove(f, now)).OrderBy(f => f.Task))
         {
             if (SlotOf(flight) is not { } sits) continue;
-            var key = (flight.Shape.Plain, sits.Request);
+            if (books.AdmitAgain(flight, flight.Shape.Plain) is not { } admitted) continue;
+            var key = (admitted, sits.Request);
             if (!numbers.TryGetValue(key, out var number))
             {
                 numbers.Add(key, number = classes.Count);
                 classes.Add(sits.Request);
-                shapes.Add((flight.Shape.Plain, null));
+                shapes.Add((admitted, null));
             }
 
             var lost = ValueOf(sits.Request) * (Movable.Lost(flight, now).TotalSeconds + MoveSeconds);

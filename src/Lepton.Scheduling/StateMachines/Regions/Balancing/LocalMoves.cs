@@ -2,6 +2,7 @@ using Lepton.Model;
 using Lepton.Scheduling.Balancing;
 using Lepton.Scheduling.Explaining;
 using Lepton.Scheduling.Placement.Devices;
+using Lepton.Scheduling.Queueing.FairShare;
 using Lepton.Scheduling.Queueing.Reserving;
 using Lepton.Scheduling.Shell;
 using Lepton.Scheduling.StateMachines.Regions.Books;
@@ -128,8 +129,11 @@ internal sealed class LocalMoves(RegionBooks books, OrderDesk orders, RoomKeeper
             if (node.HeldFor is not null) return false;
             var (job, template) = (flight.Task.Job, flight.Template);
             var shape = books.Neighbours.Among(flight.Shape.Plain, flight.Tenant, job, template);
-            var place = books.Picker.PickHeld(shape, node);
+            if (books.AdmitAgain(flight, shape) is not { } admitted) return false;
+            var place = books.Picker.PickHeld(admitted, node);
             if (place.IsNowhere) return false;
+            trial.Charge(flight.Queue, Amounts.Times(flight.Amounts!, -1));
+            trial.Charge(flight.Queue, books.Desk.Granted(shape, flight.Queue, place));
             trial.Place(job, flight.Tenant, template, shape, place);
         }
 

@@ -1,3 +1,4 @@
+using System.Collections.Immutable;
 using Lepton.Model;
 using Lepton.Scheduling.Placement;
 using Lepton.Scheduling.Estimation;
@@ -67,6 +68,9 @@ internal sealed class Flight
     public int Queue { get; set; }
 
     public long[]? Amounts { get; set; }
+
+    /// <summary>What it was given on its node in this region.</summary>
+    public ImmutableArray<DeviceGrant> Devices { get; set; }
 
     public int Priority { get; init; }
 

@@ -39,6 +39,7 @@ internal sealed class FlightBook(
     {
         var demand = flight.Shape.Demand;
         flights[flight.Task] = flight;
+        flight.Devices = place.Devices;
         if (flight.Region == self) Charge(flight, queue);
         if (place.Node is { } node) ledger.Offer(flight.Task, flight.After, node.Id, demand.Capacity, place.Devices);
         else place.Region!.Delegate(demand, at);
@@ -52,6 +53,7 @@ internal sealed class FlightBook(
     {
         var demand = flight.Shape.Demand;
         flights[flight.Task] = flight;
+        flight.Devices = devices;
         if (flight is { Learns: { } learns, Node: { } on })
         {
             flight.Learns = RunTimes.Granted(learns, ledger.Find(on), devices);
@@ -101,12 +103,13 @@ internal sealed class FlightBook(
         ledger.Find(node)?.Held.ContainsKey(new AttemptId(flight.Task, flight.Attempt)) == true;
 
     /// <summary>
-    /// From here on its queue holds what it asked. Counted until it has left: longer than it runs, never shorter.
+    /// From here on its queue holds what it got. Counted until it has left: longer than it runs, never shorter.
     /// </summary>
     private void Charge(Flight flight, int queue)
     {
         if (queue < 0) return;
-        (flight.Queue, flight.Amounts) = (queue, desk.AmountsOf(flight.Shape));
+        var place = new Choice(flight.EntryIn(ledger), null, flight.Devices);
+        (flight.Queue, flight.Amounts) = (queue, desk.Granted(flight.Shape, queue, place));
         desk.Charge(queue, flight.Amounts);
     }
 }

@@ -22,6 +22,7 @@ internal sealed class RegionBooks
         Peers = new PeerBook(settings);
         Queue = new TaskQueue(settings.Fleet);
         Desk = new QueueDesk(settings.Queues);
+        Admission = new Admission(Desk, Ledger);
         Agenda = new Agenda(Tenure);
         RunTimes = new RunTimes(Queue);
         Refusals = new RefusalBook(self, settings, Peers, Agenda);
@@ -55,6 +56,9 @@ internal sealed class RegionBooks
 
     /// <summary>What each queue holds and may hold.</summary>
     public QueueDesk Desk { get; }
+
+    /// <summary>What the quotas let a task have.</summary>
+    public Admission Admission { get; }
 
     /// <summary>What is under way, here or in other regions.</summary>
     public FlightBook Flights { get; }
@@ -120,7 +124,17 @@ internal sealed class RegionBooks
     /// elastic array; elsewhere it is work like any other.
     /// </summary>
     public bool IsAtHome(TaskShape shape, string queue) => shape.Allows(Self) && CouldEverFitHere(shape)
-        && (Desk.Find(queue) is not (>= 0 and var number) || Desk.Quotas.NeverFits(number, Desk.AmountsOf(shape)) < 0);
+        && (Desk.Find(queue) is not (>= 0 and var number) || Admission.Beyond(shape, number) is null);
+
+    /// <summary>What a task that runs here could have if it stopped and began again; null: nothing.</summary>
+    public TaskShape? AdmitAgain(Flight flight, TaskShape shape)
+    {
+        if (flight.Amounts is not { } held) return null;
+        Desk.Quotas.Release(flight.Queue, held);
+        var admitted = Admission.Admit(shape, flight.Queue);
+        Desk.Quotas.Charge(flight.Queue, held);
+        return admitted;
+    }
 
     /// <summary>Some node here could hold it if it were empty.</summary>
     public bool CouldEverFitHere(TaskShape shape) => Hopeless.CouldEverFitHere(shape);

@@ -31,14 +31,13 @@ internal sealed class RoomOffers(RegionBooks books, RoomKeeper keeper, GangTrial
         var plain = ask.Task.Owner == _self
             ? TaskShape.Of(template, run.Input, _settings.Fleet)
             : TaskShape.OfGuest(template, _self);
-        var amounts = _desk.AmountsOf(plain);
-        if (_desk.Quotas.Shortage(queue, Amounts.Times(amounts, ask.Members)) >= 0)
+        if (books.Admission.Admit(plain, queue, ask.Members) is not { } admitted)
         {
             return new Refused(RefusalCode.LimitReached, $"Queue {run.Queue} has no quota left for it in {_self}.");
         }
 
-        var shape = books.Neighbours.Among(plain, run.Tenant, ask.Task.Job, template);
-        var pieces = together.Pieces(shape, run.Tenant, template, ask.Task.Job, ask.Members);
+        var shape = books.Neighbours.Among(admitted, run.Tenant, ask.Task.Job, template);
+        var pieces = together.Pieces(shape, queue, run.Tenant, template, ask.Task.Job, ask.Members);
         if (pieces.IsEmpty && ask.Members == 1 && BesideOthers(ask, shape, queue, now) is { } node)
             pieces = [new Piece(node, 1)];
         if (pieces.Sum(piece => piece.Count) is var fitting && fitting < ask.Members)
@@ -50,7 +49,7 @@ internal sealed class RoomOffers(RegionBooks books, RoomKeeper keeper, GangTrial
         }
 
         var until = now.At + template.Grace + (_settings.NodeLease * 2);
-        keeper.Expect(ask.Task, pieces, amounts, until, now);
+        keeper.Expect(ask.Task, pieces, _desk.AmountsOf(admitted), until, now);
         return new RoomKept(until);
     }
 

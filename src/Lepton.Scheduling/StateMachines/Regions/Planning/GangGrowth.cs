@@ -84,7 +84,6 @@ internal sealed class GangGrowth(RegionBooks books, OrderDesk orders, RoomKeeper
         var first = gang.First;
         var (job, template) = (first.Task.Job, gang.Group.Group.Template);
         var queue = first.Queue;
-        var amounts = books.Desk.AmountsOf(first.Shape);
         var asker = books.RunTimes.AskerOf(gang.Group, first.Task.Index, queue, now);
         using var trial = new Trial(books);
         while (gang.Members.Count + trial.Placed < gang.Range.Max)
@@ -92,11 +91,10 @@ internal sealed class GangGrowth(RegionBooks books, OrderDesk orders, RoomKeeper
             var shape = books.Neighbours.Among(first.Shape.Plain, first.Tenant, job, template);
             if (spare.Find(shape, asker, now) is not { Node: { } node } choice) break;
             trial.Place(job, first.Tenant, template, shape, choice);
-            books.Desk.Quotas.Charge(queue, amounts);
+            trial.Charge(queue, books.Desk.Granted(shape, queue, choice));
             nodes[node.Number] = nodes.GetValueOrDefault(node.Number) + 1;
         }
 
-        for (var m = 0; m < trial.Placed; m++) books.Desk.Quotas.Release(queue, amounts);
         return trial.Placed;
     }
 }

@@ -202,10 +202,9 @@ internal sealed class GangPass(
             if (peer is null)
             {
                 _chances.MissAmong(shape);
-                var next = Amounts.Times(_desk.AmountsOf(shape), _tried.Count + 1);
-                var isByQuota = _desk.Quotas.Shortage(queue, next) >= 0;
+                var isByQuota = books.Admission.Admit(shape, queue, _tried.Count + 1) is null;
                 _short[name] = new GangTry(_tried.Count, _least, isByQuota);
-                _keeper.AskForRoom(shape, asker, HasQuotaFor(shape, asker), now, effects);
+                _keeper.AskForRoom(shape, ForAll(shape, asker), asker, now, effects);
                 peer = _keeper.PickYielding(shape, asker, RefusersOfMembers(now), now);
                 if (peer is null) return false;
             }
@@ -246,8 +245,7 @@ internal sealed class GangPass(
         return true;
     }
 
-    private bool HasQuotaFor(TaskShape shape, Asker asker) =>
-        _desk.Quotas.Shortage(asker.Queue, Amounts.Times(_desk.AmountsOf(shape), asker.Members)) < 0;
+    private TaskShape? ForAll(TaskShape shape, Asker asker) => books.Admission.Admit(shape, asker.Queue, asker.Members);
 
     private bool LostAPlace() => _members.Exists(m => m.Before is { } before && before.LostItsPlace);
 
@@ -278,7 +276,7 @@ internal sealed class GangPass(
         var shape = _neighbours.Among(guest);
         if (TryHere(guest.Task.Job, shape, asker, now)) return Start(guest.Task.Job, asker, null, null, now, effects);
         _chances.MissAmong(shape);
-        _keeper.AskForRoom(shape, asker, HasQuotaFor(shape, asker), now, effects);
+        _keeper.AskForRoom(shape, ForAll(shape, asker), asker, now, effects);
         _returns.MaySendBack(guest, queue, now, effects);
         return false;
     }
@@ -288,11 +286,23 @@ internal sealed class GangPass(
     /// when they do not suffice; the ledger keeps them only when they do, and the quota not at all: the orders count
     /// there.
     /// </summary>
+    /// <remarks>Models with quota for all members come first; else each member takes what there is quota for.</remarks>
+    private bool TryHere(JobId job, TaskShape shape, Asker asker, Moment now)
+    {
+        if (ForAll(shape, asker) is { } some && !ReferenceEquals(some, shape))
+        {
+            some.Neighbours?.Site?.Settle(some, _least, some.Neighbours);
+            if (TryRooms(job, some, asker, now)) return true;
+        }
+
+        return TryRooms(job, shape, asker, now);
+    }
+
     /// <remarks>
     /// Free nodes come first. Where a rule binds all to the domain of the first, these may lead away from the room that
     /// is reserved for them: then that comes first. So it does for an elastic gang, which goes on where it was.
     /// </remarks>
-    private bool TryHere(JobId job, TaskShape shape, Asker asker, Moment now) =>
+    private bool TryRooms(JobId job, TaskShape shape, Asker asker, Moment now) =>
         (_members.Count > _least && TryHere(job, shape, asker, now, ownRoomFirst: true))
         || TryHere(job, shape, asker, now, ownRoomFirst: false)
         || (HasRoomToShare(shape, asker.Task) && TryHere(job, shape, asker, now, ownRoomFirst: true));
@@ -300,19 +310,18 @@ internal sealed class GangPass(
     private bool HasRoomToShare(TaskShape shape, TaskId speaker) =>
         shape.Neighbours is { MustShare: not null } && _keeper.Rooms.TryGet(speaker, out _);
 
-    private bool TryHere(JobId job, TaskShape shape, Asker asker, Moment now, bool ownRoomFirst)
+    private bool TryHere(JobId job, TaskShape asked, Asker asker, Moment now, bool ownRoomFirst)
     {
         _tried.Clear();
-        var amounts = _desk.AmountsOf(shape);
         foreach (var (index, before) in _members.Take(_least))
         {
-            if (_desk.Quotas.Shortage(asker.Queue, amounts) >= 0) break;
+            if (books.Admission.AdmitMember(asked, asker.Queue, _least - _tried.Count) is not { } shape) break;
             var choice = ownRoomFirst ? _keeper.ChooseHeld(shape, asker, now, onlyMine: true) : Choice.Nowhere;
             if (choice.IsNowhere) choice = _picker.PickHere(shape);
             if (_keeper.MustKeepApart(choice)) choice = _keeper.PassBy(choice, shape, asker, now);
             if (choice.IsNowhere) choice = _keeper.ChooseHeld(shape, asker, now);
             if (choice.Node is not { } node) break;
-            var task = new TaskId(job, index);
+            var (task, amounts) = (new TaskId(job, index), _desk.Granted(asked, asker.Queue, choice));
             _ledger.Offer(task, before?.LastAttempt ?? 0, node.Id, shape.Demand.Capacity, choice.Devices);
             _neighbours.EnterMember(task, before, node);
             _keeper.Times.Tried.Add(task, amounts);
@@ -322,7 +331,7 @@ internal sealed class GangPass(
 
         for (var m = 0; m < _tried.Count; m++)
         {
-            _keeper.Times.Tried.Remove(new TaskId(job, _members[m].Index));
+            _keeper.Times.Tried.Remove(new TaskId(job, _members[m].Index), out var amounts);
             _desk.Quotas.Release(asker.Queue, amounts);
         }
 

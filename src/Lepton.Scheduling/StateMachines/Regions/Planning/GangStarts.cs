@@ -46,11 +46,11 @@ internal sealed class GangStarts(RegionBooks books, OrderDesk orders, RoomKeeper
         books.Neighbours.Collected = begun.Members.Count - begun.Places.Count;
         var shape = books.Neighbours.Among(
             group.ShapeOf(begun.First), begun.Job.Spec.Tenant, begun.Job.Job, group.Group.Template);
-        var (asker, amounts) = (begun.By, books.Desk.AmountsOf(shape));
+        var asker = begun.By;
         while (begun.Places.Count < begun.Members.Count)
         {
-            var choice = books.Desk.Quotas.Shortage(asker.Queue, amounts) < 0
-                ? keeper.ChooseHeld(shape, asker, now, onlyMine: true)
+            var choice = books.Admission.Admit(shape, asker.Queue) is { } admitted
+                ? keeper.ChooseHeld(admitted, asker, now, onlyMine: true)
                 : Choice.Nowhere;
             if (choice.IsNowhere) choice = spare.Find(shape, asker, now);
             if (choice.Node is not { } node) return;
@@ -58,8 +58,8 @@ internal sealed class GangStarts(RegionBooks books, OrderDesk orders, RoomKeeper
             var task = new TaskId(begun.Job.Job, index);
             books.Ledger.Offer(task, before?.LastAttempt ?? 0, node.Id, shape.Demand.Capacity, choice.Devices);
             books.Neighbours.EnterMember(task, before, node);
-            Take(begun, begun.Places.Count);
             begun.Places.Add(choice);
+            Take(begun, begun.Places.Count - 1);
         }
     }
 
@@ -88,14 +88,14 @@ internal sealed class GangStarts(RegionBooks books, OrderDesk orders, RoomKeeper
 
     private void Take(Begun begun, int member)
     {
-        var amounts = books.Desk.AmountsOf(begun.Shape);
+        var amounts = books.Desk.Granted(begun.Shape, begun.By.Queue, begun.Places[member]);
         books.Desk.Charge(begun.By.Queue, amounts);
         keeper.Times.Tried.Add(new TaskId(begun.Job.Job, begun.Members[member].Index), amounts);
     }
 
     private void GiveBack(Begun begun, int member)
     {
-        books.Desk.Release(begun.By.Queue, books.Desk.AmountsOf(begun.Shape));
-        keeper.Times.Tried.Remove(new TaskId(begun.Job.Job, begun.Members[member].Index));
+        keeper.Times.Tried.Remove(new TaskId(begun.Job.Job, begun.Members[member].Index), out var amounts);
+        books.Desk.Release(begun.By.Queue, amounts!);
     }
 }

@@ -46,7 +46,7 @@ internal sealed class GuestReturns(RegionBooks books, OrderDesk orders)
     /// </summary>
     public void MaySendBack(WaitingTask guest, int queue, Moment now, Effects effects)
     {
-        var beyondQuota = _desk.Quotas.NeverFits(queue, _desk.AmountsOf(guest.Shape)) >= 0;
+        var beyondQuota = _books.Admission.Beyond(guest.Shape, queue) is not null;
         var fitsNever = beyondQuota || !_books.CouldEverFitHere(guest.Shape);
         var until = guest.QueuedAt + _settings.DelegationLease;
         if (!fitsNever && (guest.Run!.Input?.IsFile() == true || now.At < until))

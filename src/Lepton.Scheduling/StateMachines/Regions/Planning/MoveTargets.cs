@@ -1,7 +1,6 @@
 using System.Collections.Immutable;
 using Lepton.Model;
 using Lepton.Scheduling.Placement;
-using Lepton.Scheduling.Queueing.FairShare;
 using Lepton.Scheduling.Shell;
 using Lepton.Scheduling.StateMachines.Regions.Books;
 using Lepton.Scheduling.StateMachines.Regions.Rooms;
@@ -15,9 +14,8 @@ internal sealed class MoveTargets(RegionBooks books, RoomKeeper keeper)
         RegionId to, TaskShape shape, in Asker asker, ImmutableArray<RegionId> refusers, Moment now)
     {
         if (to != books.Self) return new Choice(null, Elsewhere(to, shape, refusers, now));
-        var hasQuota = books.Desk.Quotas.Shortage(asker.Queue, books.Desk.AmountsOf(shape)) < 0;
-        if (!hasQuota || !shape.Allows(to)) return Choice.Nowhere;
-        var choice = keeper.ChooseHeld(shape, asker, now, onlyMine: true);
+        if (!shape.Allows(to) || books.Admission.Admit(shape, asker.Queue) is not { } admitted) return Choice.Nowhere;
+        var choice = keeper.ChooseHeld(admitted, asker, now, onlyMine: true);
         if (!choice.IsNowhere) keeper.Leave(asker.Task);
         return choice;
     }

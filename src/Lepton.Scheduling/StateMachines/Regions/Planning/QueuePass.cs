@@ -246,9 +246,10 @@ internal sealed class QueuePass
     /// <remarks>
     /// Where the queue has no quota left here, other regions may still take it: they have quotas of their own.
     /// </remarks>
-    private Choice Choose(TaskShape shape, Asker asker, ImmutableArray<RegionId> refusers, Moment now, Effects effects)
+    private Choice Choose(TaskShape asked, Asker asker, ImmutableArray<RegionId> refusers, Moment now, Effects effects)
     {
-        var hasQuota = _desk.Quotas.Shortage(asker.Queue, _desk.AmountsOf(shape)) < 0;
+        var admitted = _books.Admission.Admit(asked, asker.Queue);
+        var (shape, hasQuota) = (admitted ?? asked, admitted is not null);
         var (choice, isKeptApart) = (Choice.Nowhere, false);
         _mayAskOn = false;
         if (!_chances.IsHopeless(shape))
@@ -266,7 +267,7 @@ internal sealed class QueuePass
         if (choice.IsNowhere) _chances.MissAmong(shape);
         if (choice.IsNowhere)
         {
-            _mayAskOn = _keeper.AskForRoom(shape, asker, hasQuota, now, effects);
+            _mayAskOn = _keeper.AskForRoom(asked, admitted, asker, now, effects);
             choice = new Choice(null, _keeper.PickYielding(shape, asker, refusers, now));
         }
 

@@ -14,12 +14,11 @@ internal sealed class SpareRoom(RegionBooks books, RoomKeeper keeper)
     /// <summary>Why there was none when it was last looked for, for people.</summary>
     public string Why { get; private set; } = "";
 
-    public Choice Find(TaskShape shape, in Asker asker, Moment now)
+    public Choice Find(TaskShape asked, in Asker asker, Moment now)
     {
-        var amounts = books.Desk.AmountsOf(shape);
-        if (!shape.Allows(books.Self)) return None($"more than its minimum run only in {books.Self}, and these may not");
-        if (books.Desk.Quotas.Shortage(asker.Queue, amounts) >= 0) return None("its queue has no quota left");
-        if (keeper.Unplaced.WaitForQuota(asker.Queue, amounts)) return None("others wait for quota");
+        if (!asked.Allows(books.Self)) return None($"more than its minimum run only in {books.Self}, and these may not");
+        if (books.Admission.Admit(asked, asker.Queue) is not { } admitted) return None("its queue has no quota left");
+        if (keeper.Unplaced.Leave(admitted, asker.Queue) is not { } shape) return None("others wait for quota");
         var choice = books.Picker.PickHere(shape);
         if (choice.IsNowhere)
         {

@@ -11,9 +11,11 @@ using Lepton.Scheduling.StateMachines.Regions.Orders;
 namespace Lepton.Scheduling.StateMachines.Regions.Rooms;
 
 /// <summary>Room that others are about to leave for somebody.</summary>
+/// <param name="Amounts">What each task takes of it.</param>
 /// <param name="Until">When all of them should have left.</param>
 /// <param name="Smaller">Elastic gangs that begin again with fewer members.</param>
-internal sealed record MadeRoom(ImmutableArray<Piece> Pieces, DateTimeOffset Until, ImmutableArray<Smaller> Smaller);
+internal sealed record MadeRoom(
+    ImmutableArray<Piece> Pieces, long[] Amounts, DateTimeOffset Until, ImmutableArray<Smaller> Smaller);
 
 /// <summary>What is kept of the room of an elastic gang that begins again.</summary>
 /// <param name="First">Its first member, which speaks for it.</param>
@@ -53,11 +55,7 @@ internal sealed class PutOffs(
     {
         _running ??= work.Running(now);
         var leaving = books.Queue.Elastic.Count > 0 ? Leaving() : null;
-        if (leaving is not null && RoomLeft(shape, asker, leaving) is { } left)
-        {
-            return new MadeRoom([new Piece(left.Number, 1)], now.At + left.Grace + (books.Settings.NodeLease * 2), []);
-        }
-
+        if (leaving is not null && RoomLeft(shape, asker, leaving) is { } left) return left;
         if (_running.Count == 0) return null;
         var found = HaveSurplus ? Find(shape, asker, leaving, now) : null;
         if (found is null)
@@ -87,8 +85,10 @@ internal sealed class PutOffs(
         }
 
         _running = null;
-        return new MadeRoom(found.Pieces, now.At + longest + (books.Settings.NodeLease * 2), smaller.ToImmutable());
+        return new MadeRoom(found.Pieces, found.Each, Until(longest), smaller.ToImmutable());
     }
+
+    private DateTimeOffset Until(TimeSpan grace) => _now.At + grace + (books.Settings.NodeLease * 2);
 
     /// <summary>
     /// A gang of which members give way begins again. Room is kept for its least members only: others may wait for more of
@@ -113,26 +113,32 @@ internal sealed class PutOffs(
     }
 
     /// <summary>A gang that begins again leaves more than one task can use: the next one waits for it, and stops nobody.</summary>
-    private (int Number, TimeSpan Grace)? RoomLeft(TaskShape shape, in Asker asker, ILookup<int, Flight> leaving)
+    private MadeRoom? RoomLeft(TaskShape asked, in Asker asker, ILookup<int, Flight> leaving)
     {
+        if (asker.Members > 1 || books.Admission.Admit(asked, asker.Queue) is not { } shape) return null;
         var amounts = _desk.AmountsOf(shape);
-        if (asker.Members > 1 || _desk.Quotas.Shortage(asker.Queue, amounts) >= 0) return null;
         foreach (var those in leaving)
         {
             if (those.Key < 0 || books.Ledger.Nodes[those.Key] is not { Phase: NodePhase.Ready } node) continue;
             if (!NodeFit.CouldEverFit(shape, node) || shape.IsKeptOff(node) || FreeBeside(asker.Task, node, leaving) is not { } free) continue;
             var fits = true;
             for (var kind = 0; kind < amounts.Length; kind++) fits &= amounts[kind] <= (kind < free.Length ? free[kind] : 0);
-            if (fits) return (node.Number, those.Max(flight => flight.Grace));
+            if (fits) return new MadeRoom([new Piece(node.Number, 1)], amounts, Until(those.Max(f => f.Grace)), []);
         }
 
         return null;
     }
 
     /// <param name="leaving">Those that leave each node; null: not only surplus is to be ended.</param>
-    private Victims? Find(TaskShape shape, in Asker asker, ILookup<int, Flight>? leaving, Moment now)
+    private Victims? Find(TaskShape shape, Asker asker, ILookup<int, Flight>? leaving, Moment now) => books.Admission
+        .Claims(shape, asker.Queue)
+        .Select(claim => FindFor(claim, asker, leaving, now))
+        .MinBy(found => found?.Cost);
+
+    private Victims? FindFor(TaskShape shape, in Asker asker, ILookup<int, Flight>? leaving, Moment now)
     {
         var amounts = Amounts.Times(_desk.AmountsOf(shape), asker.Members);
+        if (_desk.Quotas.NeverFits(asker.Queue, amounts) >= 0) return null;
         var preemptor = new Preemptor(asker.Queue, asker.Priority, amounts, asker.Members)
         {
             Limits = conflicts.LimitsBeside(shape, asker.Task, now),
@@ -146,7 +152,8 @@ internal sealed class PutOffs(
             else if (leaving is not null && FreeBeside(asker.Task, node, leaving) is { } free) nodes.Add((node.Number, free));
         }
 
-        return Search.Find(preemptor, _running!, nodes, _desk.Totals, now.At) is { Tasks.Count: > 0 } found ? found : null;
+        var found = Search.Find(preemptor, _running!, nodes, _desk.Totals, now.At);
+        return found is { Tasks.Count: > 0 } ? found with { Each = preemptor.Each } : null;
     }
 
     /// <summary>Those who were told to stop, by their nodes.</summary>

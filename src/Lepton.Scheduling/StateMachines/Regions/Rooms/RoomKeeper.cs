@@ -255,19 +255,21 @@ internal sealed class RoomKeeper
     /// <summary>
     /// It found no room anywhere: others are put off for it, or the first room there will be is kept for it.
     /// </summary>
+    /// <param name="admitted">What of it its queue has quota for; null: nothing.</param>
     /// <returns>
     /// True when work beyond the minimum of elastic tasks gives way: there may be more of it for the next one that asks.
     /// </returns>
-    public bool AskForRoom(TaskShape shape, Asker asker, bool hasQuota, Moment now, Effects effects)
+    public bool AskForRoom(TaskShape asked, TaskShape? admitted, Asker asker, Moment now, Effects effects)
     {
-        _unplaced.Add(shape, asker, hasQuota);
+        var (shape, hasQuota) = (admitted ?? asked, admitted is not null);
+        _unplaced.Add(asked, admitted, asker);
         if (!MayAskForRoom(shape)) return false;
         if (hasQuota) _standby.Need(shape, asker.Members, now);
         _asks--;
         if (_holds.ContainsKey(asker.Task)) return _putOffs.HaveSurplus;
-        if (_putOffs.For(shape, asker, now, effects) is { } made)
+        if (_putOffs.For(asked, asker, now, effects) is { } made)
         {
-            Hold(asker.Task, made.Pieces, _desk.AmountsOf(shape), made.Until, now);
+            Hold(asker.Task, made.Pieces, made.Amounts, made.Until, now);
             foreach (var gang in made.Smaller) Expect(gang.First, gang.Pieces, gang.Amounts, made.Until, now);
             return _putOffs.HaveSurplus;
         }
@@ -281,6 +283,7 @@ internal sealed class RoomKeeper
         }
 
         var keepers = _conflicts.KeptFrom(shape, asker, CapacityProfile.Never, now);
+        if (!ReferenceEquals(shape, asked)) LeaveWhenUnfit(asker.Task, shape);
         if (_rooms.TryGet(asker.Task, out var old))
         {
             if (old.Count == asker.Members && now.At < _improveAt && old.Start >= now.At.Ticks) _rooms.Keep(asker.Task);
@@ -315,6 +318,13 @@ internal sealed class RoomKeeper
 
     public bool IsOn(Reservation room, NodeId node) =>
         _ledger.Find(node) is { } entry && room.CountOn(entry.Number) > 0;
+
+    /// <summary>Room on a model is of no use once the queue has no quota for that model.</summary>
+    private void LeaveWhenUnfit(TaskId task, TaskShape admitted)
+    {
+        if (!_rooms.TryGet(task, out var room)) return;
+        if (room.Pieces.Any(piece => !NodeFit.CouldEverFit(admitted, _ledger.Nodes[piece.Node]))) Leave(task);
+    }
 
     private (VictimSearch Search, YieldCount Yields) Rules()
     {

@@ -14,6 +14,7 @@ internal sealed class Trial(RegionBooks books) : IDisposable
 
     private readonly List<(NodeEntry Node, string? HeldFor)> _opened = [];
     private readonly List<TaskId> _placed = [];
+    private readonly List<(int Queue, long[] Amounts)> _charged = [];
 
     public int Placed => _placed.Count;
 
@@ -33,8 +34,16 @@ internal sealed class Trial(RegionBooks books) : IDisposable
         _placed.Add(task);
     }
 
+    /// <summary>As if a queue held so much more of its quota; less where the amounts are negative.</summary>
+    public void Charge(int queue, long[] amounts)
+    {
+        books.Desk.Quotas.Charge(queue, amounts);
+        _charged.Add((queue, amounts));
+    }
+
     public void Dispose()
     {
+        foreach (var (queue, amounts) in _charged) books.Desk.Quotas.Release(queue, amounts);
         foreach (var task in _placed)
         {
             books.Near.Leave(task);

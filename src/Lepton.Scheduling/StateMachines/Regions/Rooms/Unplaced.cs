@@ -1,5 +1,4 @@
 using Lepton.Scheduling.Placement;
-using Lepton.Scheduling.Queueing.FairShare;
 using Lepton.Scheduling.StateMachines.Regions.Books;
 
 namespace Lepton.Scheduling.StateMachines.Regions.Rooms;
@@ -14,7 +13,7 @@ internal sealed class Unplaced(RegionBooks books)
     /// <summary>With more kinds of tasks that wait, nothing grows.</summary>
     private const int KindsLimit = 256;
 
-    private readonly Dictionary<(TaskShape Shape, int Queue, int Members), bool> _all = [];
+    private readonly Dictionary<(TaskShape Asked, int Queue, int Members), TaskShape?> _all = [];
     private readonly Dictionary<int, bool> _wanted = [];
 
     public void Begin()
@@ -23,9 +22,11 @@ internal sealed class Unplaced(RegionBooks books)
         _wanted.Clear();
     }
 
-    public void Add(TaskShape shape, in Asker asker, bool hasQuota)
+    /// <param name="admitted">What of it its queue has quota for; null: nothing.</param>
+    public void Add(TaskShape asked, TaskShape? admitted, in Asker asker)
     {
-        if (books.Queue.Elastic.Count > 0 && _all.Count <= KindsLimit) _all[(shape, asker.Queue, asker.Members)] = hasQuota;
+        if (books.Queue.Elastic.Count == 0 || _all.Count > KindsLimit) return;
+        _all[(asked, asker.Queue, asker.Members)] = admitted;
     }
 
     /// <summary>Somebody waits who could run on this node, were it empty.</summary>
@@ -33,30 +34,42 @@ internal sealed class Unplaced(RegionBooks books)
     {
         if (_all.Count > KindsLimit) return true;
         if (_wanted.TryGetValue(node.Number, out var known)) return known;
-        foreach (var ((shape, _, _), hasQuota) in _all)
+        foreach (var shape in _all.Values)
         {
-            if (!hasQuota || !shape.Allows(books.Self) || !NodeFit.CouldEverFit(shape, node) || shape.IsKeptOff(node)) continue;
+            if (shape is null || !shape.Allows(books.Self)) continue;
+            if (!NodeFit.CouldEverFit(shape, node) || shape.IsKeptOff(node)) continue;
             return _wanted[node.Number] = true;
         }
 
         return _wanted[node.Number] = false;
     }
 
+    /// <summary>A task on those devices for whose quota nobody waits; null: there are none.</summary>
+    public TaskShape? Leave(TaskShape shape, int queue)
+    {
+        if (_all.Count == 0) return shape;
+        var claims = books.Admission.Claims(shape, queue).ToList();
+        if (claims.RemoveAll(claim => WaitForQuota(queue, books.Desk.AmountsOf(claim))) == 0) return shape;
+        return claims.Count == 0 ? null : shape.Only([.. claims.SelectMany(c => c.Ways).OrderBy(way => way.Rank)]);
+    }
+
     /// <summary>Somebody lacks quota, and would lack more if a queue held so much more.</summary>
-    public bool WaitForQuota(int queue, long[] amounts)
+    private bool WaitForQuota(int queue, long[] amounts)
     {
         var quotas = books.Desk.Quotas;
-        foreach (var ((shape, theirs, members), hasQuota) in _all)
+        foreach (var ((shape, theirs, members), admitted) in _all)
         {
-            if (hasQuota || books.Desk.Tree.TopOf(theirs) != books.Desk.Tree.TopOf(queue)) continue;
-            var asked = Amounts.Times(books.Desk.AmountsOf(shape), members);
-            if (quotas.NeverFits(theirs, asked) >= 0) continue;
-            if (quotas.Shortage(theirs, asked) is not (>= 0 and var kind)) continue;
-            var before = quotas.Available(theirs, kind);
-            quotas.Charge(queue, amounts);
-            var after = quotas.Available(theirs, kind);
-            quotas.Release(queue, amounts);
-            if (after < before) return true;
+            if (shape.Equals(admitted) || books.Desk.Tree.TopOf(theirs) != books.Desk.Tree.TopOf(queue)) continue;
+            foreach (var (_, asked) in books.Admission.Lacking(shape, theirs, members))
+            {
+                if (quotas.NeverFits(theirs, asked) >= 0) continue;
+                var kind = quotas.Shortage(theirs, asked);
+                var before = quotas.Available(theirs, kind);
+                quotas.Charge(queue, amounts);
+                var after = quotas.Available(theirs, kind);
+                quotas.Release(queue, amounts);
+                if (after < before) return true;
+            }
         }
 
         return false;

@@ -2,7 +2,6 @@ using System.Globalization;
 using Lepton.Model;
 using Lepton.Scheduling.Explaining;
 using Lepton.Scheduling.Placement;
-using Lepton.Scheduling.Queueing.FairShare;
 using Lepton.Scheduling.Shell;
 using Lepton.Scheduling.StateMachines.Regions.Books;
 using Lepton.Scheduling.StateMachines.Regions.Rooms;
@@ -17,18 +16,17 @@ internal sealed class ChangeTrial(RegionBooks books, RoomKeeper keeper, GangTria
     {
         var shape = Shape(wish, template);
         if (books.Desk.Find(wish.Queue) is not (>= 0 and var queue)) return null;
-        if (shape.Allows(books.Self)
-            && books.Desk.Quotas.Shortage(queue, Amounts.Times(books.Desk.AmountsOf(shape), wish.Members)) < 0)
+        if (shape.Allows(books.Self) && books.Admission.Admit(shape, queue, wish.Members) is { } admitted)
         {
             var asker = new Asker(
                 wish.Task, queue, wish.Priority, default, null, RunTimes.BoundOf(template, null), now.At, false);
             var keepers = keeper.Conflicts.KeptFrom(shape, asker, Conflicts.EndOf(asker, now), now);
-            if (wish.Members > 1 && keepers is null && StartTogether(wish, template, shape))
+            if (wish.Members > 1 && keepers is null && StartTogether(wish, template, shape, queue))
             {
                 return $"they start in {books.Self} now";
             }
 
-            var open = books.Ledger.Nodes.Where(node => IsOpenTo(wish.Task, shape, node));
+            var open = books.Ledger.Nodes.Where(node => IsOpenTo(wish.Task, admitted, node));
             if (wish.Members == 1 && open.FirstOrDefault(n => keeper.Conflicts.MayStandOn(n, keepers)) is { } first)
             {
                 return $"it starts on {first.Id} now";
@@ -63,10 +61,10 @@ internal sealed class ChangeTrial(RegionBooks books, RoomKeeper keeper, GangTria
             : shape;
     }
 
-    private bool StartTogether(Wish wish, TaskTemplate template, TaskShape shape)
+    private bool StartTogether(Wish wish, TaskTemplate template, TaskShape shape, int queue)
     {
         var gang = template with { GangSize = wish.Members, Elastic = null };
-        return together.Fitting(shape, wish.Tenant, gang, wish.Task.Job) == wish.Members;
+        return together.Fitting(shape, queue, wish.Tenant, gang, wish.Task.Job) == wish.Members;
     }
 
     private bool IsOpenTo(TaskId task, TaskShape shape, NodeEntry node) => node.HeldFor is null

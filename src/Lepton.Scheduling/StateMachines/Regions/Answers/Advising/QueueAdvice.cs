@@ -35,8 +35,9 @@ internal sealed class QueueAdvice(RegionBooks books, RoomKeeper keeper, ChangeTr
             yield break;
         }
 
-        if (LowestPriority(wish, shape, number, now) is { } raise) yield return raise;
-        if (wish.Members > 1 || books.Desk.Quotas.Shortage(number, books.Desk.AmountsOf(shape)) >= 0) yield break;
+        var raises = books.Admission.Claims(shape, number).Select(claim => LowestPriority(wish, claim, number, now));
+        if (raises.FirstOrDefault(change => change is not null) is { } raise) yield return raise;
+        if (wish.Members > 1 || books.Admission.Admit(shape, number) is not { } admitted) yield break;
         long longest = 0;
         foreach (var node in books.Ledger.Nodes.Where(n => n.HeldFor is not null && !keeper.Standby.IsHeld(n.Number)))
         {
@@ -45,8 +46,8 @@ internal sealed class QueueAdvice(RegionBooks books, RoomKeeper keeper, ChangeTr
                 .Select(h => keeper.Rooms.TryGet(h, out var room) ? room.Start : 0)
                 .DefaultIfEmpty()
                 .Min();
-            if (start > now.At.Ticks + longest && trial.FitsBehind(shape, node)
-                && keeper.Rooms.Admits(node.Number, books.Desk.AmountsOf(shape), now.At.Ticks, start, keeper.Times))
+            if (start > now.At.Ticks + longest && trial.FitsBehind(admitted, node)
+                && keeper.Rooms.Admits(node.Number, books.Desk.AmountsOf(admitted), now.At.Ticks, start, keeper.Times))
             {
                 longest = start - now.At.Ticks;
             }

@@ -1,0 +1,114 @@
+using System.Collections.Immutable;
+using Lepton.Model;
+using Lepton.Scheduling.Placement;
+using Lepton.Scheduling.Placement.Granting;
+
+namespace Lepton.Scheduling.Queueing.FairShare;
+
+/// <summary>
+/// What the quotas of a queue let a task have. A task may leave open which model it gets, and how many devices. So
+/// placement sees only those ways to fill its need that the queue has quota for.
+/// </summary>
+/// <remarks>Cost: O(kinds); where devices have a quota, O(kinds × models that would do).</remarks>
+internal sealed class Admission(QueueDesk desk, NodeLedger ledger)
+{
+    private readonly ModelChoices _choices = new(ledger, desk.Kinds);
+
+    private QuotaBook Quotas => desk.Quotas;
+
+    /// <summary>The task on those devices for which so many like it have quota now; null: there are none.</summary>
+    public TaskShape? Admit(TaskShape shape, int queue, int members = 1) => Narrow(shape, queue, members, members);
+
+    /// <summary>The same for the next member of a gang, whose other members may get other models.</summary>
+    /// <param name="left">Members without a place, this one included: it takes no more than its part.</param>
+    public TaskShape? AdmitMember(TaskShape shape, int queue, int left) => Narrow(shape, queue, 1, left);
+
+    /// <summary>
+    /// What the task could claim of those who run: the models without a quota together, and each other one by itself.
+    /// </summary>
+    public IEnumerable<TaskShape> Claims(TaskShape shape, int queue)
+    {
+        var choices = ChoicesOf(shape, queue);
+        if (choices.Length == 0) return [shape];
+        return choices
+            .GroupBy(c => (Model: HasQuota(c, queue) ? c.Way.Ask.Models[0] : null, c.Kind, c.Amounts[c.Kind]))
+            .Select(alike => shape.Only([.. alike.Select(choice => choice.Way)]));
+    }
+
+    /// <summary>What so many tasks ask for that their queue can never hold at a time; null: it can.</summary>
+    public long[]? Beyond(TaskShape shape, int queue, int members = 1)
+    {
+        var choices = ChoicesOf(shape, queue);
+        if (choices.Length == 0) return Never(desk.AmountsOf(shape));
+        var held = choices.Sum(choice => Math.Min(choice.Room, MostEver(choice, queue, ofModel: true)));
+        var mayHold = held >= Math.Min(members, choices.Sum(choice => choice.Room))
+            && choices.Any(choice => MostEver(choice, queue, ofModel: false) >= members);
+        return mayHold ? null : choices.Select(choice => Never(choice.Amounts)).First(asked => asked is not null);
+
+        long[]? Never(long[] each) =>
+            Amounts.Times(each, members) is var all && Quotas.NeverFits(queue, all) >= 0 ? all : null;
+    }
+
+    /// <summary>
+    /// What so many tasks ask for that their queue cannot take now, once for each model. What it can take later comes
+    /// first.
+    /// </summary>
+    public IEnumerable<(TaskShape Shape, long[] Amounts)> Lacking(TaskShape shape, int queue, int members = 1) =>
+        ChoicesOf(shape, queue)
+            .Select(choice => (Shape: shape.Only([choice.Way]), choice.Amounts))
+            .DefaultIfEmpty((Shape: shape, Amounts: desk.AmountsOf(shape)))
+            .Select(one => (one.Shape, Amounts: Amounts.Times(one.Amounts, members)))
+            .Where(all => Quotas.Shortage(queue, all.Amounts) >= 0)
+            .OrderBy(all => Quotas.NeverFits(queue, all.Amounts) >= 0);
+
+    private ModelChoice[] ChoicesOf(TaskShape shape, int queue) =>
+        shape.NeedsDevices && Quotas.MetersDevices(queue) ? _choices.Of(shape) : [];
+
+    private TaskShape? Narrow(TaskShape shape, int queue, int members, int sharing)
+    {
+        var choices = ChoicesOf(shape, queue);
+        if (choices.Length == 0)
+        {
+            return Quotas.Shortage(queue, Amounts.Times(desk.AmountsOf(shape), members)) < 0 ? shape : null;
+        }
+
+        var ways = ImmutableArray.CreateBuilder<DeviceWay>(choices.Length);
+        var isWhole = true;
+        foreach (var choice in choices)
+        {
+            var (ask, most) = (choice.Way.Ask, MostDevices(choice, queue, members, sharing));
+            isWhole &= most == ask.Most;
+            if (most > 0) ways.Add(choice.Way with { Ask = ask with { MaxCount = most > ask.Count ? most : 0 } });
+        }
+
+        return isWhole ? shape : ways.Count == 0 ? null : shape.Only(ways.ToImmutable());
+    }
+
+    /// <summary>How many devices each task may get now; 0: not as many as it needs.</summary>
+    private int MostDevices(ModelChoice choice, int queue, int members, int sharing)
+    {
+        var ask = choice.Way.Ask;
+        long most = ask.Most;
+        for (var kind = 0; kind < choice.Amounts.Length; kind++)
+        {
+            if (choice.Amounts[kind] == 0) continue;
+            var free = Quotas.Available(queue, kind);
+            var tasks = IsModel(choice, kind) ? Math.Min(members, choice.Room) : members;
+            if (free / choice.Amounts[kind] < tasks) return 0;
+            if (kind > ResourceKinds.Memory) most = Math.Min(most, free / DeviceAsk.Whole / sharing);
+        }
+
+        return (int)Math.Max(ask.Count, most);
+    }
+
+    /// <summary>How many such tasks the queue could hold if nobody held anything.</summary>
+    /// <param name="ofModel">False: as if models had no quota.</param>
+    private long MostEver(ModelChoice choice, int queue, bool ofModel) => Enumerable.Range(0, choice.Amounts.Length)
+        .Where(kind => choice.Amounts[kind] > 0 && (ofModel || !IsModel(choice, kind)))
+        .Min(kind => Quotas.Ceiling(queue, kind) / choice.Amounts[kind]);
+
+    private bool HasQuota(ModelChoice choice, int queue) => Enumerable.Range(0, choice.Amounts.Length)
+        .Any(kind => choice.Amounts[kind] > 0 && IsModel(choice, kind) && Quotas.IsMetered(queue, kind));
+
+    private static bool IsModel(ModelChoice choice, int kind) => kind > ResourceKinds.Memory && kind != choice.Kind;
+}
