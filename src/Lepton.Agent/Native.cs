@@ -60,6 +60,10 @@ internal static partial class Native
         Close(fd);
     }
 
+    /// <summary>Negative: there is no such process.</summary>
+    [LibraryImport("libc", EntryPoint = "getpgid")]
+    public static partial int GroupOf(int pid);
+
     [LibraryImport("libc", EntryPoint = "epoll_create1", SetLastError = true)]
     public static partial int EpollCreate(int flags);
 

@@ -110,10 +110,9 @@ internal sealed class AttemptHost(AttemptTools tools, IAttemptReports reports) :
     private ProcessHandle WithoutKeeper(Assignment assignment, AttemptFolder folder, ProcessIdentity identity)
     {
         if (!identity.Lives(assignment.Attempt)) return ProcessHandle.Ended(identity);
-        var isKept = SessionRecord.IsKept(folder.Pid);
-        var process = ProcessHandle.Follow(identity, tools.Exits, isShim: !isKept);
-        if (isKept) process.Stop(assignment.Run.Template.Grace, ask: true);
-        return process;
+        return SessionRecord.IsKept(folder.Pid)
+            ? ProcessHandle.EndWithoutKeeper(identity, tools.Exits, folder.Path, assignment.Run.Template.Grace)
+            : ProcessHandle.Follow(identity, tools.Exits, isShim: true);
     }
 
     private DateTimeOffset? StartOf(ProcessIdentity identity) => identity.BootId == ProcessIdentity.ThisBoot

@@ -105,6 +105,7 @@ internal sealed class SpareFolders
         {
             var name = RawName.ToText(raw);
             if (kind == FileKind.Folder && AttemptFolder.OfAll.Contains(name)) continue;
+            if (kind == FileKind.Pipe && name == LogPipe.Name) continue;
             if (kind != FileKind.File || RawName.HasBytes(name)) return null;
             files.Add(name);
         }

@@ -52,14 +52,7 @@ internal sealed partial class KeeperBook
         if (ask && !kept.IsAsked)
         {
             kept.IsAsked = true;
-            var family = Family.Below(kept.Pid);
-            var readers = PipeReaders.Among([kept.Pid, .. family.Select(p => p.Pid)]);
-            kept.Ask(kept.Pid, readers);
-            // 'timeout' and shells with job control give what they start a group of its own.
-            foreach (var other in family)
-            {
-                if (other.Session == kept.Pid) kept.Ask(other.Group, readers);
-            }
+            kept.StopSignal.Send(kept.Pid, group: kept.Pid, session: kept.Pid);
         }
         if (killAt < _wakeAt) Monitor.PulseAll(_gate);
     }

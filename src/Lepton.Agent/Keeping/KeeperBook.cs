@@ -77,7 +77,10 @@ internal sealed partial class KeeperBook(Lease lease, Audience audience)
             _starting++;
         }
         var log = Path.Combine(kept.Folder, "log");
-        var start = Command.Start(frame.Command, frame.Environment, frame["work"], log);
+        var pipe = LogPump.Shared.Follow(LogPipe.Make(kept.Folder));
+        var start = Command.Start(frame.Command, frame.Environment, frame["work"], pipe?.Path ?? log);
+        if (start.Pid > 0) kept.Pipe = pipe;
+        else LogPump.Shared.Finish(pipe);
         if (start.Code is not null) Complain(log, start.Why);
         var pid = start.Pid > 0 ? start.Pid : Kept.NoPid;
         var (rest, ticks) = StatOf(pid);
@@ -177,7 +180,7 @@ internal sealed partial class KeeperBook(Lease lease, Audience audience)
             if (ProcStat.Read(pid) is not { } stat || OwnerOf(stat) is not { IsLeaderGone: true } owner) continue;
             left.Add(owner);
             if (owner.IsKilled) Native.Kill(stat.Group > 1 ? -stat.Group : pid, Native.SigKill);
-            else owner.Ask(stat.Group);
+            else owner.StopSignal.Send(pid, stat.Group, stat.Session);
         }
         for (var i = _leaderless.Count - 1; i >= 0; i--)
         {
@@ -212,6 +215,7 @@ internal sealed partial class KeeperBook(Lease lease, Audience audience)
     {
         kept.IsOver = true;
         _bySession.Remove(kept.Pid);
+        LogPump.Shared.Finish(kept.Pipe);
         if (kept.Descriptor >= 0) SessionRecord.Finish(kept.Descriptor, kept.EndAt, new RecordedEnd(kept.Code, kept.LeaseRanOut));
         Tell(kept.Ended());
         LeaveWhenIdle();

@@ -195,7 +195,9 @@ internal sealed class KeeperLink : IDisposable
     {
         var id = frame["id"];
         var identity = new ProcessIdentity(ProcessIdentity.ThisBoot, (int)(frame.Number("pid") ?? Kept.NoPid), frame.Number("ticks") ?? 0);
-        var process = _processes.GetOrAdd(id, _ => new KeptProcess(this, id, identity, TimeSpan.FromMilliseconds(frame.Number("grace") ?? 0)));
+        var grace = TimeSpan.FromMilliseconds(frame.Number("grace") ?? 0);
+        var folder = frame["folder"] is { Length: > 0 } told ? told : null;
+        var process = _processes.GetOrAdd(id, _ => new KeptProcess(this, id, identity, grace) { Folder = folder });
         if (_starting.TryRemove(id, out var waiting)) waiting.TrySetResult(process);
         return process;
     }

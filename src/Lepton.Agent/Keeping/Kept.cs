@@ -1,5 +1,3 @@
-using Lepton.Agent.Processes;
-
 namespace Lepton.Agent.Keeping;
 
 /// <summary>One attempt as the keeper holds it: from its start until the agent has taken note of its end.</summary>
@@ -11,8 +9,6 @@ internal sealed record Kept(string Id, string Folder, TimeSpan LeaseGrace, IRead
 {
     /// <summary>No process has this number.</summary>
     public const int NoPid = int.MaxValue;
-
-    private readonly HashSet<int> _asked = [];
 
     /// <summary>Leader of its session.</summary>
     public int Pid { get; init; } = NoPid;
@@ -43,26 +39,16 @@ internal sealed record Kept(string Id, string Folder, TimeSpan LeaseGrace, IRead
     /// <summary>Whoever is left is killed wherever it is seen.</summary>
     public bool IsKilled { get; set; }
 
-    /// <summary>Asks everybody in a group to end, once. A stopped process gets its SIGTERM only when it goes on.</summary>
-    /// <param name="group">Its number.</param>
-    /// <param name="spared">Who is not asked; null: nobody.</param>
-    public void Ask(int group, IReadOnlySet<int>? spared = null)
-    {
-        if (group <= 1 || !_asked.Add(group)) return;
-        if (spared is { Count: > 0 })
-        {
-            var asked = ProcFile.Pids().Where(p => !spared.Contains(p) && ProcStat.Read(p)?.Group == group);
-            foreach (var pid in asked) Native.Kill(pid, Native.SigTerm);
-        }
-        else
-        {
-            Native.Kill(-group, Native.SigTerm);
-        }
+    public StopSignal StopSignal { get; } = new();
 
-        Native.Kill(-group, Native.SigCont);
-    }
+    /// <summary>What it prints to; null: to its log itself.</summary>
+    public LogPipe? Pipe { get; set; }
 
-    public Frame Runs() => new("runs", [("id", Id), ("pid", Frame.Text(Pid)), ("ticks", Frame.Text(StartTicks)), ("grace", Frame.Text((long)LeaseGrace.TotalMilliseconds))]);
+    public Frame Runs() => new("runs",
+    [
+        ("id", Id), ("pid", Frame.Text(Pid)), ("ticks", Frame.Text(StartTicks)),
+        ("grace", Frame.Text((long)LeaseGrace.TotalMilliseconds)), ("folder", Folder),
+    ]);
 
     public Frame Ended() => new("ended", [("id", Id), ("pid", Frame.Text(Pid)), ("ticks", Frame.Text(StartTicks)), ("code", Code is { } code ? Frame.Text(code) : ""), ("lapsed", LeaseRanOut ? "1" : "")]);
 }

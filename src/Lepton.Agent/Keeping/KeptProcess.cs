@@ -9,6 +9,9 @@ internal sealed class KeptProcess(KeeperLink keeper, string id, ProcessIdentity 
 
     public ProcessIdentity Identity => identity;
 
+    /// <summary>Of its attempt; null: its keeper is of a release whose tasks print to no pipe.</summary>
+    public string? Folder { get; init; }
+
     public Task Exited => _exited.Task;
 
     public RecordedEnd? End { get; private set; }
@@ -31,9 +34,7 @@ internal sealed class KeptProcess(KeeperLink keeper, string id, ProcessIdentity 
     {
         if (Exited.IsCompleted) return;
         HasLostKeeper = true;
-        var left = ProcessHandle.Follow(identity, watch, isShim: false);
-        left.Stop(grace, ask: true);
-        await left.Exited;
+        await ProcessHandle.EndWithoutKeeper(identity, watch, Folder, grace).Exited;
         _exited.TrySetResult();
     }
 }

@@ -10,7 +10,7 @@ namespace Lepton.Agent.Keeping;
 internal static unsafe partial class Spawn
 {
     private const int DefaultSignals = 4, SignalMask = 8, NewSession = 0x80;
-    private const int WriteCreateAppend = 1 | 0x40 | 0x400;
+    private const int BothWaysCreateAppend = 2 | 0x40 | 0x400;      // see LogPipe for why it may be read
     private const int ReadableForAll = 0x1b6;        // less the umask
 
     /// <summary>First descriptor behind the three that every program has.</summary>
@@ -43,7 +43,7 @@ internal static unsafe partial class Spawn
         try
         {
             AddOpen(actions, 0, "/dev/null", 0, 0);
-            AddOpen(actions, 1, log, WriteCreateAppend, ReadableForAll);
+            AddOpen(actions, 1, log, BothWaysCreateAppend, ReadableForAll);
             AddDup2(actions, 1, 2);
             if (handed >= 0) AddDup2(actions, handed, Handed);
             if (s_changesFolder) AddChangeFolder(actions, folder);

@@ -46,6 +46,14 @@ each() {
 ask() { kill -TERM "-$2" && kill -CONT "-$2"; }
 lives() { kill -0 "-$2" && somebody=1; }
 
+# Adds what a task prints to its log, as its keeper did. The agent may be faster: whoever renames the pipe reads it.
+# The pipe is open for writing for a moment, or this would wait for ever where the task has ended.
+copy() {
+    case $line in "$2 "?" $keeper "*) ;; *) return 0 ;; esac       # its record names another keeper as its parent
+    [ -p "$1/pipe" ] && mv "$1/pipe" "$1/pipe.taken" || return 0
+    (exec cat 3<>"$1/pipe.taken" <"$1/pipe.taken" 3>&- >>"$1/log") &
+}
+
 end() {
     echo lapsed >"$1/lease"
     kill -KILL "-$2"
@@ -87,6 +95,7 @@ while :; do
     fi
     if is_alone; then
         IFS= read -r newest <"$state/keeper/guard" && [ "$newest" = $$ ] || exit 0       # another keeper has come, with a guard of its own
+        each copy
         somebody=
         each lives
         [ -n "$somebody" ] || exit 0

@@ -1,5 +1,4 @@
 using System.Collections.Concurrent;
-using System.Runtime.InteropServices;
 
 namespace Lepton.Agent.Processes;
 
@@ -9,26 +8,14 @@ namespace Lepton.Agent.Processes;
 /// </summary>
 internal sealed class ExitWatch : IExitWatch, IDisposable
 {
-    private const int Readable = 1;
-    private const int OneShot = 1 << 30;
-    private const int Add = 1;
     private const int LookEveryMs = 100;
-
-    // struct epoll_event { u32 events; u64 data; } is packed on x86-64 only.
-    private static readonly int s_dataAt = RuntimeInformation.ProcessArchitecture == Architecture.X64 ? 4 : 8;
-    private static readonly int s_stride = s_dataAt + 8;
 
     private readonly ConcurrentDictionary<int, TaskCompletionSource> _byPidfd = [];
     private readonly ConcurrentDictionary<ProcessIdentity, TaskCompletionSource> _withoutPidfd = [];
-    private readonly int _epoll;
+    private readonly Epoll _epoll = new();
     private volatile bool _stop;
 
-    public ExitWatch()
-    {
-        _epoll = Native.EpollCreate(0x80000 /* close on exec */);
-        if (_epoll < 0) throw new PlatformNotSupportedException($"epoll cannot be used (errno {Marshal.GetLastPInvokeError()}).");
-        new Thread(Loop) { IsBackground = true, Name = "exit-watch" }.Start();
-    }
+    public ExitWatch() => new Thread(Loop) { IsBackground = true, Name = "exit-watch" }.Start();
 
     /// <summary>Completes when the process has ended. Keeps the pidfd open until then, so that a signal by it hits nobody else.</summary>
     public Task Watch(ProcessIdentity process, int? pidfd)
@@ -37,7 +24,7 @@ internal sealed class ExitWatch : IExitWatch, IDisposable
         if (pidfd is { } fd)
         {
             _byPidfd[fd] = done;
-            if (Register(fd)) return done.Task;
+            if (_epoll.Add(fd, once: true)) return done.Task;
             _byPidfd.TryRemove(fd, out _);      // too many are watched: this one is looked at instead
             Native.Close(fd);
         }
@@ -47,22 +34,12 @@ internal sealed class ExitWatch : IExitWatch, IDisposable
 
     public void Dispose() => _stop = true;      // the thread sees it within a second and closes what is open
 
-    private unsafe bool Register(int fd)
+    private void Loop()
     {
-        var happening = stackalloc byte[16];
-        *(uint*)happening = Readable | OneShot;
-        *(long*)(happening + s_dataAt) = fd;
-        return Native.EpollControl(_epoll, Add, fd, happening) == 0;
-    }
-
-    private unsafe void Loop()
-    {
-        const int Max = 64;
-        var happenings = stackalloc byte[Max * 16];
+        Span<int> room = stackalloc int[64];
         while (!_stop)
         {
-            var count = Native.EpollWait(_epoll, happenings, Max, _withoutPidfd.IsEmpty ? 1000 : LookEveryMs);
-            for (var i = 0; i < count; i++) Ended((int)*(long*)(happenings + (i * s_stride) + s_dataAt));
+            foreach (var ready in _epoll.Wait(room, _withoutPidfd.IsEmpty ? 1000 : LookEveryMs)) Ended(ready);
             foreach (var (process, done) in _withoutPidfd)
             {
                 if (MayLive(process)) continue;
@@ -71,7 +48,7 @@ internal sealed class ExitWatch : IExitWatch, IDisposable
             }
         }
         foreach (var fd in _byPidfd.Keys) Native.Close(fd);
-        Native.Close(_epoll);
+        _epoll.Close();
     }
 
     /// <summary>Who cannot be looked at for lack of descriptors is not taken for ended.</summary>

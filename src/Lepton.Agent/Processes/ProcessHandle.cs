@@ -1,3 +1,4 @@
+using Lepton.Agent.Keeping;
 using Lepton.Model;
 
 namespace Lepton.Agent.Processes;
@@ -11,6 +12,8 @@ internal sealed class ProcessHandle : IAttemptProcess
     private static readonly TimeSpan s_lookEvery = TimeSpan.FromMilliseconds(50);
 
     private readonly bool _isShim;
+    private readonly StopSignal _stopSignal = new();
+    private volatile bool _isKilled;
 
     private ProcessHandle(ProcessIdentity identity, Task exited, bool isShim)
     {
@@ -21,9 +24,9 @@ internal sealed class ProcessHandle : IAttemptProcess
     public ProcessIdentity Identity { get; }
 
     /// <summary>Completes when the shim has ended, or everybody in the group; who left it may still live then, see <see cref="TreeSweeper"/>.</summary>
-    public Task Exited { get; }
+    public Task Exited { get; private set; }
 
-    public Keeping.RecordedEnd? End => null;
+    public RecordedEnd? End => null;
 
     /// <summary>Follows a process by its identity. One that is not there any more has exited.</summary>
     public static ProcessHandle Follow(ProcessIdentity identity, IExitWatch watch, bool isShim)
@@ -36,12 +39,27 @@ internal sealed class ProcessHandle : IAttemptProcess
         return new ProcessHandle(identity, Task.CompletedTask, isShim);
     }
 
+    /// <summary>Follows a task whose keeper is gone, keeps what it still prints, and asks it to end.</summary>
+    public static ProcessHandle EndWithoutKeeper(
+        ProcessIdentity identity, IExitWatch watch, string? folder, TimeSpan grace)
+    {
+        var pipe = folder is null ? null : LogPump.Shared.Follow(LogPipe.TakeOver(folder));
+        var process = Follow(identity, watch, isShim: false);
+        process.Stop(grace, ask: true);
+        process.Exited = process.Exited.ContinueWith(_ => LogPump.Shared.Finish(pipe), TaskScheduler.Default);
+        return process;
+    }
+
     /// <summary>A process that is known to be gone.</summary>
     public static ProcessHandle Ended(ProcessIdentity identity) => new(identity, Task.CompletedTask, isShim: true);
 
     public void Stop(TimeSpan grace, bool ask)
     {
-        if (ask && grace > TimeSpan.Zero)
+        if (ask && grace > TimeSpan.Zero && !_isShim)
+        {
+            if (!Exited.IsCompleted) _stopSignal.Send(Identity.Pid, group: Identity.Pid, session: Identity.Pid);
+        }
+        else if (ask && grace > TimeSpan.Zero)
         {
             SignalGroup(Native.SigTerm);
             SignalGroup(Native.SigCont);        // a stopped process gets its SIGTERM only when it goes on
@@ -53,6 +71,7 @@ internal sealed class ProcessHandle : IAttemptProcess
     {
         if (grace > TimeSpan.Zero) await Task.WhenAny(Exited, Task.Delay(grace));
         SignalGroup(Native.SigKill);
+        _isKilled = true;
     }
 
     /// <summary>
@@ -68,6 +87,9 @@ internal sealed class ProcessHandle : IAttemptProcess
     private async Task GroupEmpty(Task leader)
     {
         await leader;
-        while (Native.Kill(-Identity.Pid, 0)) await Task.Delay(s_lookEvery);
+        while (Native.Kill(-Identity.Pid, 0) || (!_isKilled && _stopSignal.IsAnybodyLeft()))
+        {
+            await Task.Delay(s_lookEvery);
+        }
     }
 }

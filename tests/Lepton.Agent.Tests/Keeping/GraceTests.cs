@@ -40,6 +40,30 @@ public sealed class GraceTests : IAsyncDisposable
         Assert.EndsWith("saving\n", _bench.Data.Log(assignment.Attempt), StringComparison.Ordinal);
     }
 
+    /// <summary>With -v, timeout says so when it passes a signal on: that would be the program's second.</summary>
+    [Theory]
+    [InlineData("exec timeout -v 600 sh saver")]
+    [InlineData("timeout -v 600 sh saver; true")]
+    [InlineData("timeout -v --foreground 600 sh saver; true")]
+    [InlineData("setsid timeout -v 600 sh saver; true")]
+    [InlineData("timeout -v 600 timeout -v 500 sh saver | cat")]
+    [InlineData("timeout -v 600 sh -c 'sh saver | cat'")]
+    public async Task A_program_below_a_wrapper_is_asked_once(string script)
+    {
+        var assignment = _bench.Assignment(["sh", "-c", $"cat >saver <<'E'\n{Saver}\nE\n{script}"]);
+        _bench.Host.Start(assignment);
+        await Within.Line(_bench.InTask(assignment.Attempt, "work/ready"));
+
+        _bench.Host.Stop(assignment.Attempt, AttemptEndCause.Preempted, TimeSpan.FromMinutes(10));
+        await Within.Line(_bench.InTask(assignment.Attempt, "work/asked"));
+        await File.WriteAllTextAsync(_bench.InTask(assignment.Attempt, "work/go"), "");
+        await _bench.Reports.HasEnded(assignment.Attempt);
+
+        var log = _bench.Data.Log(assignment.Attempt);
+        Assert.DoesNotContain("timeout:", log, StringComparison.Ordinal);
+        Assert.Single(log.Split('\n'), "saving");
+    }
+
     [Fact]
     public async Task Who_is_left_when_the_grace_is_over_is_killed()
     {

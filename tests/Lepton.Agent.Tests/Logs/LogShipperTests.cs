@@ -180,7 +180,7 @@ public sealed class LogShipperTests : IDisposable
         Assert.Equal("0123456789abcdefgh", _data.Log(_attempt));
     }
 
-    /// <summary>As <c>echo text > /dev/stderr</c> does in a shell.</summary>
+    /// <summary>As <c>echo text > /dev/stderr</c> does in a task that has no pipe to print to.</summary>
     [Fact]
     public async Task A_file_that_is_as_long_again_since_it_was_emptied_is_new()
     {

@@ -1,0 +1,145 @@
+using System.Buffers;
+using System.Runtime.InteropServices;
+using System.Text;
+using Lepton.Agent.Attempts;
+
+namespace Lepton.Agent.Keeping;
+
+/// <summary>
+/// The named pipe that an attempt prints to; what comes out of it is added to the log. A task that held the log itself
+/// would empty it with <c>echo > /dev/stderr</c>.
+/// </summary>
+/// <remarks>
+/// Tasks hold the pipe open for reading too. So they get no SIGPIPE when their keeper dies, and what they print waits
+/// for the agent or the guard, whoever takes the pipe over first.
+/// </remarks>
+internal sealed unsafe partial class LogPipe
+{
+    /// <summary>In the folder of the attempt. The guard knows both names too.</summary>
+    public const string Name = "pipe", TakenName = "pipe.taken";
+
+    private const int CloseOnExec = 0x80000, BothWaysWithoutWaiting = 2 | 0x800, CreateAndAppend = 1 | 0x40 | 0x400;
+    private const int ForOwner = 0x180, ForAll = 0x1b6;
+    private const int ChunkBytes = 64 * 1024;
+
+    /// <summary>A pipe holds 1 MiB at most. What comes beyond that is of somebody who has outlived the attempt.</summary>
+    private const int LastChunks = 17;
+
+    private readonly Lock _gate = new();
+    private readonly string _log;
+    private bool _isClosed;
+    private bool _wasUsed;
+    private long _lostBytes;
+    private int _lostBy;
+
+    private LogPipe(string path, int descriptor, string log) => (Path, Descriptor, _log) = (path, descriptor, log);
+
+    public string Path { get; }
+
+    public int Descriptor { get; }
+
+    /// <summary>For an attempt that is about to start. Null: the file system makes no pipe.</summary>
+    public static LogPipe? Make(string folder)
+    {
+        var path = System.IO.Path.Combine(folder, Name);
+        return Open(folder, path) ?? (MakeCall(path, ForOwner) == 0 ? Open(folder, path) : null);
+    }
+
+    /// <summary>For an attempt whose keeper is gone. Null: it has no pipe, or the guard was faster.</summary>
+    public static LogPipe? TakeOver(string folder)
+    {
+        var taken = System.IO.Path.Combine(folder, TakenName);
+        return RenameCall(System.IO.Path.Combine(folder, Name), taken) == 0 ? Open(folder, taken) : null;
+    }
+
+    /// <summary>Adds one chunk of what waits to the log. False: nothing waited.</summary>
+    public bool Copy()
+    {
+        lock (_gate)
+        {
+            if (_isClosed) return false;
+            var buffer = ArrayPool<byte>.Shared.Rent(ChunkBytes);
+            int read;
+            fixed (byte* at = buffer) read = (int)ReadCall(Descriptor, at, ChunkBytes);
+            if (read > 0)
+            {
+                _wasUsed = true;
+                var written = TellLoss() ? Append(buffer.AsSpan(0, read)) : 0;
+                _lostBytes += read - written;
+            }
+
+            ArrayPool<byte>.Shared.Return(buffer);
+            return read > 0;
+        }
+    }
+
+    /// <summary>The log is whole after this. A pipe to which nothing was printed stays for the next attempt.</summary>
+    public void Close()
+    {
+        lock (_gate)
+        {
+            var chunks = 0;
+            while (chunks < LastChunks && Copy()) chunks++;
+            TellLoss();
+            _isClosed = true;
+            Native.Close(Descriptor);
+            if (_wasUsed) _ = UnlinkCall(Path);
+        }
+    }
+
+    private static LogPipe? Open(string folder, string path)
+    {
+        var descriptor = OpenCall(path, BothWaysWithoutWaiting | CloseOnExec, 0);
+        if (descriptor < 0) return null;
+        var pipe = new LogPipe(path, descriptor, System.IO.Path.Combine(folder, AttemptFolder.LogName));
+        pipe.Append([]);        // the agent adds its remarks only to a log that is there
+        return pipe;
+    }
+
+    /// <summary>On a full disk the task goes on, and its log says later what is missing. False: it cannot yet.</summary>
+    private bool TellLoss()
+    {
+        if (_lostBytes == 0) return true;
+        var why = Marshal.GetPInvokeErrorMessage(_lostBy).ToLowerInvariant();
+        var note = Encoding.UTF8.GetBytes($"\n[lepton: {Frame.Text(_lostBytes)} bytes of this log are lost here: {why}]\n");
+        if (Append(note) == note.Length) _lostBytes = 0;
+        return _lostBytes == 0;
+    }
+
+    /// <returns>How many bytes the log took.</returns>
+    private int Append(ReadOnlySpan<byte> bytes)
+    {
+        var log = OpenCall(_log, CreateAndAppend | CloseOnExec, ForAll);
+        var written = 0;
+        fixed (byte* at = bytes)
+        {
+            while (log >= 0 && written < bytes.Length)
+            {
+                if (WriteCall(log, at + written, (nuint)(bytes.Length - written)) is not (> 0 and var more)) break;
+                written += (int)more;
+            }
+        }
+
+        if (written < bytes.Length) _lostBy = Marshal.GetLastPInvokeError();
+        if (log >= 0) Native.Close(log);
+        return written;
+    }
+
+    [LibraryImport("libc", EntryPoint = "mkfifo", StringMarshalling = StringMarshalling.Utf8)]
+    private static partial int MakeCall(string path, int mode);
+
+    [LibraryImport("libc", EntryPoint = "open", StringMarshalling = StringMarshalling.Utf8, SetLastError = true)]
+    private static partial int OpenCall(string path, int flags, int mode);
+
+    [LibraryImport("libc", EntryPoint = "rename", StringMarshalling = StringMarshalling.Utf8)]
+    private static partial int RenameCall(string from, string to);
+
+    [LibraryImport("libc", EntryPoint = "unlink", StringMarshalling = StringMarshalling.Utf8)]
+    private static partial int UnlinkCall(string path);
+
+    [LibraryImport("libc", EntryPoint = "read")]
+    private static partial nint ReadCall(int fd, byte* buffer, nuint count);
+
+    [LibraryImport("libc", EntryPoint = "write", SetLastError = true)]
+    private static partial nint WriteCall(int fd, byte* bytes, nuint count);
+}

@@ -1,0 +1,45 @@
+using Lepton.Agent.Processes;
+
+namespace Lepton.Agent.Keeping;
+
+/// <summary>Asks the processes of one attempt to end, each group of them once.</summary>
+internal sealed class StopSignal
+{
+    private readonly HashSet<int> _asked = [];
+
+    /// <summary>Asks the group of a process, and the groups of its session that it has started.</summary>
+    public void Send(int pid, int group, int session)
+    {
+        lock (_asked)
+        {
+            if (_asked.Contains(group)) return;
+            var family = Family.Below(pid);
+            var spared = PipeReaders.Among([pid, .. family.Select(process => process.Pid)]);
+
+            // 'timeout' and shells with job control give what they start a group of its own.
+            family.RemoveAll(process => process.Session != session);
+            spared.UnionWith(Wrappers.Around(family));
+            foreach (var each in family.Select(process => process.Group).Prepend(group))
+            {
+                // For kill, lower numbers mean the caller's own group, or everybody.
+                if (each > 1 && _asked.Add(each)) Ask(each, spared);
+            }
+        }
+    }
+
+    /// <summary>Somebody is still in a group that was asked.</summary>
+    public bool IsAnybodyLeft()
+    {
+        lock (_asked) return _asked.Any(group => Native.Kill(-group, 0));
+    }
+
+    private static void Ask(int group, HashSet<int> spared)
+    {
+        // All are found before the first is asked: what a program starts to save its work must not be.
+        List<int> targets = spared.Any(pid => Native.GroupOf(pid) == group)
+            ? [.. ProcFile.Pids().Where(pid => !spared.Contains(pid) && Native.GroupOf(pid) == group)]
+            : [-group];
+        foreach (var target in targets) Native.Kill(target, Native.SigTerm);
+        Native.Kill(-group, Native.SigCont);        // a stopped process gets its SIGTERM only when it goes on
+    }
+}

@@ -1,0 +1,24 @@
+using System.Text;
+using Lepton.Agent.Processes;
+
+namespace Lepton.Agent.Keeping;
+
+/// <summary>
+/// Programs that only start another one, pass signals on to it and end with it. If both got SIGTERM, the other one
+/// would get a second in the middle of saving its work.
+/// </summary>
+internal static class Wrappers
+{
+    private static readonly string[] s_names = ["timeout", "uv", "tini", "tini-static", "catatonit"];
+
+    /// <summary>The wrappers around processes that get their own SIGTERM.</summary>
+    public static IEnumerable<int> Around(IEnumerable<ProcStat> asked) =>
+        asked.Where(process => process.IsLiving).Select(process => process.Parent).Distinct().Where(IsWrapper);
+
+    private static bool IsWrapper(int pid)
+    {
+        Span<byte> name = stackalloc byte[16];
+        var length = Math.Max(0, NativeProcesses.Read($"/proc/{Frame.Text(pid)}/comm", name));
+        return s_names.Contains(Encoding.ASCII.GetString(name[..length]).TrimEnd('\n'));
+    }
+}
