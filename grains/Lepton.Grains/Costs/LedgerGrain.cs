@@ -7,7 +7,7 @@ namespace Lepton.Grains.Costs;
 
 /// <summary>Reads what runs and what ended within a span from the store; wakes no grain of it.</summary>
 [StatelessWorker]
-public sealed class LedgerGrain(IRegionStore store, RegionSettings settings) : ProgramGrain, ILedgerGrain
+public sealed class LedgerGrain(IRegionStore store, RegionSettings settings) : Grain, ILedgerGrain
 {
     /// <summary>Tasks looked at for one answer.</summary>
     private const int MostTasks = 200_000;

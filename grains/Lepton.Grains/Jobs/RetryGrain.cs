@@ -8,7 +8,7 @@ namespace Lepton.Grains.Jobs;
 
 /// <summary>Carries records of one job over to the next, many in one write.</summary>
 [StatelessWorker]
-public sealed class RetryGrain(IRegionStore store) : ProgramGrain, IRetryGrain
+public sealed class RetryGrain(IRegionStore store) : Grain, IRetryGrain
 {
     private const int RowsPerWrite = 500;
 

@@ -7,7 +7,7 @@ namespace Lepton.Grains.Queries;
 
 /// <summary>Reads the rows of the region's store.</summary>
 [StatelessWorker]
-public sealed class AuditGrain(IRegionStore store) : ProgramGrain, IAuditGrain
+public sealed class AuditGrain(IRegionStore store) : Grain, IAuditGrain
 {
     public async Task<AuditPage> List(AuditQuery query)
     {

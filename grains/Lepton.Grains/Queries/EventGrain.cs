@@ -7,7 +7,7 @@ namespace Lepton.Grains.Queries;
 
 /// <summary>Reads events from the store, by its index of time.</summary>
 [StatelessWorker]
-public sealed class EventGrain(IRegionStore store, RegionSettings settings) : ProgramGrain, IEventGrain
+public sealed class EventGrain(IRegionStore store, RegionSettings settings) : Grain, IEventGrain
 {
     private const int LongestPage = 500;
     private const int RowsAtATime = 1000;

@@ -12,7 +12,7 @@ namespace Lepton.Grains.Queries;
 /// <summary>Reads the row from the store, and asks a grain only if it is active: this one is where they are.</summary>
 [AtHome, Reentrant]
 public sealed class InspectorGrain(IRegionStore store, RegionSettings settings, IServiceProvider services)
-    : ProgramGrain, IInspectorGrain
+    : Grain, IInspectorGrain
 {
     public async Task<Inspection> Inspect(ActorKind kind, string key)
     {

@@ -8,7 +8,7 @@ namespace Lepton.Grains.Queries;
 /// <summary>Pages of jobs and tasks from the store, with the region's live picture laid over; wakes no job or task grain.</summary>
 [StatelessWorker]
 public sealed class QueryGrain(IRegionStore store, RegionSettings settings, TimeProvider time)
-    : ProgramGrain, IQueryGrain
+    : Grain, IQueryGrain
 {
     private const int LongestPage = 500;
 

@@ -10,7 +10,7 @@ namespace Lepton.Grains.Queries;
 /// <summary>Looks at every task of a job in the store; wakes no grain of them.</summary>
 [StatelessWorker]
 public sealed class TaskIndexGrain(IRegionStore store, RegionSettings settings, TimeProvider time)
-    : ProgramGrain, ITaskIndexGrain
+    : Grain, ITaskIndexGrain
 {
     public async Task<ImmutableArray<TaskRange>> Find(TaskQuery query)
     {

@@ -9,7 +9,7 @@ namespace Lepton.Grains.Regions;
 /// <summary>Lends the way to all regions that its silo has.</summary>
 [StatelessWorker, Reentrant]
 public sealed class FleetGrain(IRegionGateway gateway, RegionDirectory directory, IMachineKey? key = null)
-    : ProgramGrain, IFleetGrain
+    : Grain, IFleetGrain
 {
     public Task<ImmutableArray<RegionEndpoint>> Regions() => Task.FromResult(directory.Regions.ToImmutableArray());
 

@@ -3,19 +3,21 @@ using Lepton.Api;
 using Lepton.Client.Wire;
 using Lepton.Contracts;
 using Lepton.Gateway;
+using Lepton.Hosting;
 using Lepton.Model;
 using Microsoft.Extensions.DependencyInjection;
+using Orleans.Runtime;
 using Orleans.Serialization.Invocation;
 
 namespace Lepton.Regions.Silos;
 
 /// <summary>
-/// Judges each call to a <see cref="Grains.ProgramGrain"/> that carries a key, and notes what it changed.
+/// Judges each call that carries a key, and notes what programs have changed.
 /// So a key that is revoked ends with the next call, and the audit log names who did what over Orleans.
 /// </summary>
 /// <remarks>
 /// Calls of the region itself, of its user's programs and of clients of earlier releases carry none. For those the
-/// <see cref="GatewayGuard"/> has judged the connection.
+/// <see cref="GatewayGuard"/> has judged the connection, and a change is noted without a name.
 /// </remarks>
 internal sealed class CallGuard(IServiceProvider services) : IIncomingGrainCallFilter
 {
@@ -25,20 +27,37 @@ internal sealed class CallGuard(IServiceProvider services) : IIncomingGrainCallF
 
     public Task Invoke(IIncomingGrainCallContext context)
     {
-        if (RequestContext.Get(GatewayPass.Carried) is not string key) return context.Invoke();
-        RequestContext.Remove(GatewayPass.Carried);     // it would go on with every call that the grain makes
-        return Judge(context, key);
+        if (RequestContext.Get(GatewayPass.Carried) is string key)
+        {
+            RequestContext.Remove(GatewayPass.Carried);     // it would go on with every call that the grain makes
+            return Judge(context, key);
+        }
+
+        var isProgramsChange = IsFromOutside(context)
+            && ChangeOf(context.Request) is { } change and not AgentBeat
+            && !RegionCalls.IsOfRegion(change);
+        return isProgramsChange ? Run(context, null) : context.Invoke();
     }
+
+    /// <summary>For Orleans the REST API of a silo is a client too. It notes its calls itself.</summary>
+    private static bool IsFromOutside(IIncomingGrainCallContext call) =>
+        call.SourceId is { } source && source.IsClient() && !source.Key.AsSpan().StartsWith("hosted-"u8);
 
     private async Task Judge(IIncomingGrainCallContext call, string key)
     {
         var verdict = await _keys.Value.Judge(key, CancellationToken.None);
         if (verdict.Why is not null)
         {
-            Note(verdict, $"{call.InterfaceMethod.DeclaringType?.Name}.{call.InterfaceMethod.Name}", TargetOf(call), verdict.Code);
+            var method = call.InterfaceMethod;
+            Note(verdict.Who, $"{method.DeclaringType?.Name}.{method.Name}", TargetOf(call), verdict.Code);
             throw new UnauthorizedAccessException(verdict.Why);
         }
 
+        await Run(call, verdict.Who);
+    }
+
+    private async Task Run(IIncomingGrainCallContext call, ApiCaller? who)
+    {
         var change = ChangeOf(call.Request);
         var code = ProblemCodes.Internal;
         try
@@ -48,12 +67,12 @@ internal sealed class CallGuard(IServiceProvider services) : IIncomingGrainCallF
         }
         finally
         {
-            if (change is not null) Note(verdict, change.GetType().Name, TargetOf(call), code);
+            if (change is not null) Note(who, change.GetType().Name, TargetOf(call), code);
         }
     }
 
-    private void Note(KeyVerdict verdict, string call, string target, string? code) => _audit.Value.Add(new AuditNote(
-        verdict.Who, $"{IPAddress.Loopback}", call, target, code is null ? 200 : ProblemCodes.StatusOf(code), code));
+    private void Note(ApiCaller? who, string call, string target, string? code) => _audit.Value.Add(new AuditNote(
+        who, $"{IPAddress.Loopback}", call, target, code is null ? 200 : ProblemCodes.StatusOf(code), code));
 
     /// <summary>The message that a call brings; null: none, or it only asks.</summary>
     private static Message? ChangeOf(IInvokable request)

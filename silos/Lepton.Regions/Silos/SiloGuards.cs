@@ -1,12 +1,13 @@
 using Lepton.Api;
-using Lepton.Grains;
 using Microsoft.AspNetCore.Connections;
 using Microsoft.Extensions.DependencyInjection;
 using Orleans.Configuration;
 
 namespace Lepton.Regions.Silos;
 
-/// <summary>Puts the <see cref="GatewayGuard"/> before the Orleans ports, and the <see cref="CallGuard"/> before the grains that programs call.</summary>
+/// <summary>
+/// Puts the <see cref="GatewayGuard"/> before the Orleans ports, and the <see cref="CallGuard"/> before every grain.
+/// </summary>
 internal static class SiloGuards
 {
     /// <param name="silo">That is built.</param>
@@ -15,7 +16,7 @@ internal static class SiloGuards
     public static void GuardGrains(this ISiloBuilder silo, Uri? api, bool hasTls)
     {
         silo.Services.AddSingleton<GrainKeys>();
-        silo.Services.AddKeyedSingleton<IIncomingGrainCallFilter, CallGuard>(ProgramGrain.Guard);
+        silo.AddIncomingGrainCallFilter<CallGuard>();
         silo.Configure<SiloConnectionOptions>(options => Guard(options, api, hasTls));
     }
 

@@ -12,7 +12,7 @@ internal sealed class KeyCarrier(string key) : IOutgoingGrainCallFilter
 
     public async Task Invoke(IOutgoingGrainCallContext context)
     {
-        // Grains of Orleans itself judge nobody, and would pass the key on.
+        // In regions of earlier releases, grains of Orleans itself would pass the key on.
         var isJudged = context.InterfaceMethod.DeclaringType?.Assembly == typeof(IFleetGrain).Assembly;
         if (IsWanted && isJudged) RequestContext.Set(GatewayPass.Carried, key);
         await context.Invoke();     // what is set ends with this method

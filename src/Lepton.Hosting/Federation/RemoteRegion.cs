@@ -29,7 +29,9 @@ internal sealed partial class RemoteRegion(RegionEndpoint endpoint, FederationOp
     public string Name => endpoint.Region.Value;
 
     public Task<Reply> Ask(Address to, Message message, CancellationToken cancel) =>
-        _client is { } client ? _machines.Grain(client, to).Ask(message) : throw new ObjectDisposedException(nameof(RemoteRegion));
+        _client is { } client
+            ? RegionCalls.Ask(_machines.Grain(client, to), message)
+            : throw new ObjectDisposedException(nameof(RemoteRegion));
 
     public async Task Connect(CancellationToken cancel)
     {

@@ -67,6 +67,8 @@ internal static class RegionSpeech
     /// <summary>Messages that go between regions.</summary>
     public static IEnumerable<Type> Known => Rules.Keys;
 
+    public static bool Knows(Message message) => Rules.ContainsKey(message.GetType());
+
     /// <summary>Why a region may not say this; null: it may.</summary>
     public static string? Refusal(RegionId speaker, RegionId self, Address to, Message message)
     {

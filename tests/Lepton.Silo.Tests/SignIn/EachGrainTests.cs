@@ -1,5 +1,6 @@
+using Lepton.Client;
+using Lepton.Client.Wire;
 using Lepton.Contracts;
-using Lepton.Grains;
 using Lepton.Linux;
 using Lepton.Model;
 using Orleans.Runtime;
@@ -11,7 +12,7 @@ namespace Lepton.Silo.Tests.SignIn;
 /// interface adds a call of it here.
 /// </summary>
 [Collection(SignedInFleet.Name)]
-public sealed class EachGrainTests(GrainClients clients) : IClassFixture<GrainClients>
+public sealed class EachGrainTests(SignedInFleet fleet, GrainClients clients) : IClassFixture<GrainClients>
 {
     private static readonly RegionId s_east = new(SignedInFleet.East);
     private static readonly JobId s_job = new(s_east, new string('0', 26));
@@ -47,12 +48,6 @@ public sealed class EachGrainTests(GrainClients clients) : IClassFixture<GrainCl
 
     public static TheoryData<string> Interfaces() => [.. Found().Select(type => type.Name)];
 
-    /// <summary>Those that the client library calls.</summary>
-    public static TheoryData<string> OfPrograms() => [.. typeof(ProgramGrain).Assembly.GetTypes()
-        .Where(type => type.IsSubclassOf(typeof(ProgramGrain)))
-        .SelectMany(type => type.GetInterfaces().Intersect(Found()))
-        .Select(type => type.Name)];
-
     [Fact]
     public void Each_interface_has_a_call_here() =>
         Assert.Equal(Found(), s_calls.Keys.OrderBy(type => type.Name, StringComparer.Ordinal));
@@ -71,7 +66,7 @@ public sealed class EachGrainTests(GrainClients clients) : IClassFixture<GrainCl
 
     /// <summary>Also on a connection that an admin's key has opened.</summary>
     [Theory]
-    [MemberData(nameof(OfPrograms))]
+    [MemberData(nameof(Interfaces))]
     public async Task Judges_the_key_that_a_call_carries(string name)
     {
         Assert.SkipUnless(ConnectionOwner.Own == 0, "Only root can give a connection to another user.");
@@ -82,6 +77,49 @@ public sealed class EachGrainTests(GrainClients clients) : IClassFixture<GrainCl
             var refused = await Assert.ThrowsAsync<UnauthorizedAccessException>(() => clients.Admin.Silence(call, key));
             Assert.Contains(why, refused.Message, StringComparison.Ordinal);
         }
+    }
+
+    [Theory]
+    [InlineData(true, AccessRoles.Admin)]
+    [InlineData(false, "")]
+    public async Task Notes_a_change_that_a_program_asks_of_a_machine_itself(bool carriesKey, string role)
+    {
+        Assert.SkipUnless(ConnectionOwner.Own == 0, "Only root can give a connection to another user.");
+        var job = new JobId(s_east, new string(carriesKey ? '1' : '2', 26));
+
+        var noted = await CancelAndReadAudit(job, carriesKey ? clients.AdminKey : null);
+
+        var note = Assert.Single(noted, entry => entry.Target == $"{job}");
+        Assert.Equal((nameof(CancelJob), 404, role), (note.Call, note.Status, note.Role ?? ""));
+    }
+
+    [Fact]
+    public async Task Notes_nothing_that_the_API_or_another_region_passes_on()
+    {
+        Assert.SkipUnless(ConnectionOwner.Own == 0, "Only root can give a connection to another user.");
+        var (passed, last) = (new JobId(s_east, new string('3', 26)), new JobId(s_east, new string('4', 26)));
+        foreach (var region in new[] { SignedInFleet.East, SignedInFleet.West })
+        {
+            var answer = await fleet.Ask(HttpMethod.Delete, $"/api/v1/jobs/{passed}", clients.AdminKey, region: region);
+            Assert.Equal(404, answer.Status);
+        }
+
+        var noted = await CancelAndReadAudit(last, null);
+
+        Assert.DoesNotContain(noted, entry => entry.Target == $"{passed}" || entry.Call == nameof(RegionBeat));
+    }
+
+    /// <summary>The newest entries, once this call is among them.</summary>
+    private async Task<IReadOnlyList<AuditEntry>> CancelAndReadAudit(JobId job, string? key)
+    {
+        var cancel = new CancelJob(job, "enough", false);
+        Assert.Null(await clients.Admin.Silence(grains => grains.GetGrain<IJobGrain>($"{job}").Ask(cancel), key));
+        var (admin, filter) = (fleet.As(clients.AdminKey), new AuditFilter { Region = SignedInFleet.East });
+        IReadOnlyList<AuditEntry> noted = [];
+        await SignedInFleet.Eventually(
+            "a note of it",
+            async () => (noted = (await admin.ListAuditAsync(filter)).Items).Any(entry => entry.Target == $"{job}"));
+        return noted;
     }
 
     private static IEnumerable<Type> Found() => typeof(IMachineGrain).Assembly.GetTypes()
