@@ -25,11 +25,12 @@ internal static class Command
     private static readonly int[] s_commandsOwn =
         [NativeProcesses.NoAccess, NativeProcesses.TooLong, NativeProcesses.NotExecutable, 21 /* a folder */, 22 /* broken */, 26 /* being written */, 36 /* name too long */, 40 /* links in a ring */, 80 /* broken library */];
 
-    public static CommandStart Start(IReadOnlyList<string> command, IReadOnlyList<string> environment, string folder, string log)
+    public static CommandStart Start(
+        IReadOnlyList<string> command, IReadOnlyList<string> environment, string folder, string log, int? pipe = null)
     {
         var name = command[0];
         if (name.Length == 0) return new CommandStart(0, 127, "'': not found");
-        if (name.Contains('/', StringComparison.Ordinal)) return Try(name, Path.Combine(folder, name), command, environment, folder, log);
+        if (name.Contains('/', StringComparison.Ordinal)) return Try(Path.Combine(folder, name), command, folder, Run);
         CommandStart? refused = null;
         foreach (var place in PathOf(environment).Split(':'))
         {
@@ -40,11 +41,14 @@ internal static class Command
                 continue;
             }
             if (Directory.Exists(file)) continue;
-            var start = Try(name, file, command, environment, folder, log);
+            var start = Try(file, command, folder, Run);
             if (start.Pid > 0 || start.Code is null) return start;
             refused ??= start;
         }
         return refused ?? new CommandStart(0, 127, $"{name}: not found");
+
+        (int, int) Run(string file, IReadOnlyList<string> arguments) =>
+            (Spawn.Start(file, arguments, environment, folder, log, -1, out var pid, pipe), pid);
     }
 
     private static string PathOf(IReadOnlyList<string> environment)
@@ -56,10 +60,16 @@ internal static class Command
         return UsualPath;
     }
 
-    private static CommandStart Try(string name, string file, IReadOnlyList<string> command, IReadOnlyList<string> environment, string folder, string log)
+    private static CommandStart Try(
+        string file, IReadOnlyList<string> command, string folder, Func<string, IReadOnlyList<string>, (int, int)> run)
     {
-        var error = Spawn.Start(file, command, environment, folder, log, -1, out var pid);
-        if (error == NativeProcesses.NotExecutable && IsText(file)) error = Spawn.Start(Shell, [Shell, file, .. command.Skip(1)], environment, folder, log, -1, out pid);
+        var name = command[0];
+        var (error, pid) = run(file, command);
+        if (error == NativeProcesses.NotExecutable && IsText(file))
+        {
+            (error, pid) = run(Shell, [Shell, file, .. command.Skip(1)]);
+        }
+
         if (error == 0) return new CommandStart(pid, null, "");
         if (!Directory.Exists(folder)) return new CommandStart(0, null, $"The working folder '{folder}' does not exist on this machine.");
         if (error is NativeProcesses.NoEntry or NativeProcesses.NoFolder)

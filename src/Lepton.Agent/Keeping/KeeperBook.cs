@@ -78,7 +78,7 @@ internal sealed partial class KeeperBook(Lease lease, Audience audience)
         }
         var log = Path.Combine(kept.Folder, "log");
         var pipe = LogPump.Shared.Follow(LogPipe.Make(kept.Folder));
-        var start = Command.Start(frame.Command, frame.Environment, frame["work"], pipe?.Path ?? log);
+        var start = Command.Start(frame.Command, frame.Environment, frame["work"], log, pipe?.TaskEnd);
         if (start.Pid > 0) kept.Pipe = pipe;
         else LogPump.Shared.Finish(pipe);
         if (start.Code is not null) Complain(log, start.Why);

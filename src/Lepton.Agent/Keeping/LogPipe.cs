@@ -18,8 +18,8 @@ internal sealed unsafe partial class LogPipe
     /// <summary>In the folder of the attempt. The guard knows both names too.</summary>
     public const string Name = "pipe", TakenName = "pipe.taken";
 
-    private const int CloseOnExec = 0x80000, BothWaysWithoutWaiting = 2 | 0x800, CreateAndAppend = 1 | 0x40 | 0x400;
-    private const int ForOwner = 0x180, ForAll = 0x1b6;
+    private const int CloseOnExec = 0x80000, BothWays = 2, DoNotWait = 0x800, CreateAndAppend = 1 | 0x40 | 0x400;
+    private const int ForOwner = 0x180, ForAll = 0x1b6, SetFlags = 4;
     private const int ChunkBytes = 64 * 1024;
 
     /// <summary>A pipe holds 1 MiB at most. What comes beyond that is of somebody who has outlived the attempt.</summary>
@@ -36,7 +36,11 @@ internal sealed unsafe partial class LogPipe
 
     public string Path { get; }
 
+    /// <summary>What is read from.</summary>
     public int Descriptor { get; }
+
+    /// <summary>What the task gets for its output and its errors.</summary>
+    public int TaskEnd { get; private init; }
 
     /// <summary>For an attempt that is about to start. Null: the file system makes no pipe.</summary>
     public static LogPipe? Make(string folder)
@@ -63,6 +67,8 @@ internal sealed unsafe partial class LogPipe
             fixed (byte* at = buffer) read = (int)ReadCall(Descriptor, at, ChunkBytes);
             if (read > 0)
             {
+                // Node.js and ssh make their output non-blocking, for all who share it. These would fail on a full pipe.
+                _ = ControlCall(TaskEnd, SetFlags, 0);
                 _wasUsed = true;
                 var written = TellLoss() ? Append(buffer.AsSpan(0, read)) : 0;
                 _lostBytes += read - written;
@@ -83,15 +89,23 @@ internal sealed unsafe partial class LogPipe
             TellLoss();
             _isClosed = true;
             Native.Close(Descriptor);
+            Native.Close(TaskEnd);
             if (_wasUsed) _ = UnlinkCall(Path);
         }
     }
 
     private static LogPipe? Open(string folder, string path)
     {
-        var descriptor = OpenCall(path, BothWaysWithoutWaiting | CloseOnExec, 0);
+        var descriptor = OpenCall(path, BothWays | DoNotWait | CloseOnExec, 0);
         if (descriptor < 0) return null;
-        var pipe = new LogPipe(path, descriptor, System.IO.Path.Combine(folder, AttemptFolder.LogName));
+        if (OpenCall(path, BothWays | CloseOnExec, 0) is not (>= 0 and var taskEnd))
+        {
+            Native.Close(descriptor);
+            return null;
+        }
+
+        var log = System.IO.Path.Combine(folder, AttemptFolder.LogName);
+        var pipe = new LogPipe(path, descriptor, log) { TaskEnd = taskEnd };
         pipe.Append([]);        // the agent adds its remarks only to a log that is there
         return pipe;
     }
@@ -136,6 +150,9 @@ internal sealed unsafe partial class LogPipe
 
     [LibraryImport("libc", EntryPoint = "unlink", StringMarshalling = StringMarshalling.Utf8)]
     private static partial int UnlinkCall(string path);
+
+    [LibraryImport("libc", EntryPoint = "fcntl")]
+    private static partial int ControlCall(int fd, int command, int flags);
 
     [LibraryImport("libc", EntryPoint = "read")]
     private static partial nint ReadCall(int fd, byte* buffer, nuint count);

@@ -10,7 +10,7 @@ namespace Lepton.Agent.Keeping;
 internal static unsafe partial class Spawn
 {
     private const int DefaultSignals = 4, SignalMask = 8, NewSession = 0x80;
-    private const int BothWaysCreateAppend = 2 | 0x40 | 0x400;      // see LogPipe for why it may be read
+    private const int WriteCreateAppend = 1 | 0x40 | 0x400;
     private const int ReadableForAll = 0x1b6;        // less the umask
 
     /// <summary>First descriptor behind the three that every program has.</summary>
@@ -30,7 +30,16 @@ internal static unsafe partial class Spawn
     /// <param name="log">Gets output and errors, behind what is there.</param>
     /// <param name="handed">A descriptor that it gets as <see cref="Handed"/>; negative: none.</param>
     /// <param name="pid">The new process.</param>
-    public static int Start(string file, IReadOnlyList<string> arguments, IReadOnlyList<string> environment, string folder, string log, int handed, out int pid)
+    /// <param name="pipe">A descriptor that gets output and errors in the place of the log.</param>
+    public static int Start(
+        string file,
+        IReadOnlyList<string> arguments,
+        IReadOnlyList<string> environment,
+        string folder,
+        string log,
+        int handed,
+        out int pid,
+        int? pipe = null)
     {
         if (!s_changesFolder)
         {
@@ -43,7 +52,8 @@ internal static unsafe partial class Spawn
         try
         {
             AddOpen(actions, 0, "/dev/null", 0, 0);
-            AddOpen(actions, 1, log, BothWaysCreateAppend, ReadableForAll);
+            if (pipe is { } output) AddDup2(actions, output, 1);
+            else AddOpen(actions, 1, log, WriteCreateAppend, ReadableForAll);
             AddDup2(actions, 1, 2);
             if (handed >= 0) AddDup2(actions, handed, Handed);
             if (s_changesFolder) AddChangeFolder(actions, folder);

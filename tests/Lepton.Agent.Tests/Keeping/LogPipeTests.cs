@@ -42,6 +42,21 @@ public sealed class LogPipeTests : IAsyncDisposable
         Assert.All(all, (one, n) => Assert.Equal($"{s_much}end {n}\n", _bench.Data.Log(one.Attempt)));
     }
 
+    [Fact]
+    public async Task A_program_that_makes_its_output_non_blocking_lets_no_other_one_fail()
+    {
+        const string First = "echo first | dd oflag=nonblock status=none";
+        const string AtOnce = $"{Much} | dd bs=1M iflag=fullblock status=none";
+        var assignment = _bench.Assignment(["sh", "-c", $"{First}; {Waits}; {AtOnce}"]);
+        _bench.Host.Start(assignment);
+        await Within.Line(_bench.InTask(assignment.Attempt, "log"));
+
+        await File.WriteAllTextAsync(_bench.InTask(assignment.Attempt, "work/go"), "");
+
+        Assert.Equal(0, (await _bench.Reports.HasEnded(assignment.Attempt)).ExitCode);
+        Assert.Equal($"first\n{s_much}", _bench.Data.Log(assignment.Attempt));
+    }
+
     [Theory]
     [InlineData("exec sh program")]
     [InlineData("timeout 600 sh program; true")]
