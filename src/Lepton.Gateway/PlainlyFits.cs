@@ -10,16 +10,20 @@ internal static class PlainlyFits
 {
     public static bool Of(JobSpec spec, RegionId owner, IReadOnlyList<FleetPicture.RegionAnswer> fleet)
     {
-        var queues = fleet.FirstOrDefault(r => r.Region == owner)?.View?.Queues;
-        if (queues is not { IsDefault: false } told || told.FirstOrDefault(q => q.Name == spec.Queue) is not { } queue) return false;
+        if (!fleet.Any(region => region.Region == owner && QueueOf(region, spec.Queue) is not null)) return false;
         foreach (var group in spec.Groups)
         {
             var template = group.Template;
-            if (template.IsGang || !template.NodeSelector.IsEmpty || !template.Constraints.IsDefaultOrEmpty || IsBeyond(queue, template.Demand) || !HasNode(template, fleet)) return false;
+            if (template.IsGang || !template.NodeSelector.IsEmpty || !template.Constraints.IsDefaultOrEmpty) return false;
+            var open = fleet.Where(r => QueueOf(r, spec.Queue) is { } queue && !IsBeyond(queue, template.Demand));
+            if (!HasNode(template, open)) return false;
         }
 
         return true;
     }
+
+    private static QueueView? QueueOf(FleetPicture.RegionAnswer region, string name) =>
+        region.View?.Queues.OrEmpty().FirstOrDefault(queue => queue.Name == name);
 
     private static bool IsBeyond(QueueView queue, Demand demand)
     {
@@ -33,7 +37,7 @@ internal static class PlainlyFits
         return false;
     }
 
-    private static bool HasNode(TaskTemplate template, IReadOnlyList<FleetPicture.RegionAnswer> fleet)
+    private static bool HasNode(TaskTemplate template, IEnumerable<FleetPicture.RegionAnswer> fleet)
     {
         foreach (var region in fleet)
         {

@@ -54,6 +54,9 @@ internal sealed class FakeFleet : IRegionGateway, IQueryGrain, IRetryGrain, ITas
 
     public ImmutableArray<QueueView> Queues { get; set; } = [new QueueView("default", [])];
 
+    /// <summary>Of regions that have others than <see cref="Queues"/>.</summary>
+    public Dictionary<RegionId, ImmutableArray<QueueView>> OwnQueues { get; } = [];
+
     /// <summary>What a region answers to a dry run.</summary>
     public Func<RegionId, AskOutlook, Reply>? Outlook { get; set; }
 
@@ -220,7 +223,7 @@ internal sealed class FakeFleet : IRegionGateway, IQueryGrain, IRetryGrain, ITas
             Nodes[region],
             [.. Directory.Regions.Where(r => r.Region != region).Select(r => new PeerView(r.Region, ASummary(r.Region, Noon.AddSeconds(-20)), Noon.AddSeconds(-14)))])
         {
-            Queues = Queues,
+            Queues = OwnQueues.GetValueOrDefault(region, Queues),
             Activity = ask.WithActivity ? [.. Activity.Where(a => a.Node.Region == region)] : default,
         },
         AskQueues => new QueueStates(

@@ -198,6 +198,24 @@ public sealed class SubmitTests
     private static RegionOutlook Of(RegionId region, PendingReason reason, bool canEver) =>
         new(new RegionVerdict(region, reason, "", 1, 0, [], TimeSpan.Zero), [], canEver, null, null, null, null);
 
+    [Theory]
+    [InlineData("other", 8000, PendingReason.Misconfigured)]
+    [InlineData("default", 500, PendingReason.QuotaExceeded)]
+    public async Task Refuses_what_the_queues_of_its_only_region_never_take(string queue, long cpu, PendingReason why)
+    {
+        const string InWest = """
+            {"apiVersion":"lepton.dev/v1","kind":"Task","name":"train","run":{"command":["true"]},
+             "resources":{"cpus":1},"placement":{"regions":["eu-west"]}}
+            """;
+        SmallNodesEverywhere();
+        AllSay(why, canEver: false);
+        _fleet.OwnQueues[FakeFleet.West] = [new QueueView(queue, [new QueueCeiling("cpu", cpu)])];
+
+        var refused = await Assert.ThrowsAsync<LeptonException>(() => _fleet.Client().SubmitAsync(InWest, new()));
+
+        Assert.Contains($"could never start. {why}", refused.Message, StringComparison.Ordinal);
+    }
+
     /// <summary>What a node has room for when it is empty is let in at a glance; of everything else the regions are asked.</summary>
     [Theory]
     [InlineData("\"cpus\": 4", "default", true)]
