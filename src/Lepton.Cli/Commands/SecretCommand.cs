@@ -9,7 +9,8 @@ namespace Lepton.Cli.Commands;
 /// <summary><c>lepton secret set|list|remove</c>: values that tasks get as variables and nobody sees.</summary>
 internal static class SecretCommand
 {
-    private const long MostBytes = 64 * 1024;
+    /// <summary>No secret takes more as a file. The region counts the characters.</summary>
+    private const long MostBytes = 4 * 32 * 1024;
 
     /// <summary>Refuses what it cannot read, instead of putting other characters there.</summary>
     private static readonly UTF8Encoding s_text = new(encoderShouldEmitUTF8Identifier: false, throwOnInvalidBytes: true);
@@ -77,7 +78,9 @@ internal static class SecretCommand
         {
             return new FileInfo(path).Length <= MostBytes
                 ? File.ReadAllText(path, s_text)
-                : throw new UsageException($"'{path}' has more than {Words.Bytes(MostBytes)}.", "A secret is a variable of a program: maybe put a key to the data there, and not the data.");
+                : throw new UsageException(
+                    $"'{path}' is too large: a secret has at most 32,768 characters.",
+                    "A secret is a variable of a program: maybe put a key to the data there, and not the data.");
         }
         catch (DecoderFallbackException)
         {
