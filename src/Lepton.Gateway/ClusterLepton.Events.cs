@@ -83,7 +83,10 @@ public sealed partial class ClusterLepton
         catch (Exception e) when (region == Self && e is not OperationCanceledException)
         {
             // The clients of Redis and Azure have faults of their own, which this project does not know.
-            return ([], new MissingRegion { Region = region.Value, Why = "Where its silos find each other cannot be read. Maybe Redis or the Azure tables are away." });
+            var cause = e.Message.Split(['\n', ';'], 2)[0].Trim().TrimEnd('.');      // statistics and headers follow
+            var why = $"The list of its silos cannot be read ({e.GetType().Name}): {cause}. "
+                + "Maybe Redis or the Azure tables are away, or have lost their data.";
+            return ([], new MissingRegion { Region = region.Value, Why = why });
         }
     }
 

@@ -93,7 +93,10 @@ public sealed class SeveralSilosTests
         await using var region = await SeveralSilos.Start(2, store, $"redis: {redis.Address}");
         await redis.DisposeAsync();
         await using var empty = await TestRedis.Start(int.Parse(redis.Address.Split(':')[1], CultureInfo.InvariantCulture));
-        Assert.Contains("Maybe Redis", Assert.Single((await region.Client(0).ListSilosAsync()).Missing!.Value).Why, StringComparison.Ordinal);
+        var why = Assert.Single((await region.Client(0).ListSilosAsync()).Missing!.Value).Why;
+        Assert.Matches(@"cannot be read \(\w+Exception\): .+ Maybe Redis", why);
+        await region.Eventually(
+            "a warning", 0, _ => Task.FromResult(region.Output.Contains("none would take over", StringComparison.Ordinal)));
 
         region.Signal(1, Programs.SigTerm);
         Assert.Equal(0, await region.Exit(1));

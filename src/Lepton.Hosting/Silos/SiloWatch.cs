@@ -118,7 +118,7 @@ internal sealed partial class SiloWatch(
     /// </summary>
     private async Task MakeRoomWhenForgotten(CancellationToken cancel)
     {
-        var wasListed = false;
+        var (wasListed, isUnread) = (false, false);
         while (true)
         {
             await Task.Delay(s_pause, time, cancel).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
@@ -135,10 +135,14 @@ internal sealed partial class SiloWatch(
                 }
 
                 wasListed |= isListed;
+                if (isUnread) LogReadAgain();
+                isUnread = false;
             }
-            catch (Exception)
+            catch (Exception failure)
             {
                 // It is away, or empty until a silo starts: nobody else does the work of this one.
+                if (!isUnread && !cancel.IsCancellationRequested) LogUnread(failure.GetType().Name, failure.Message);
+                isUnread = true;
             }
         }
     }
@@ -151,4 +155,11 @@ internal sealed partial class SiloWatch(
 
     [LoggerMessage(3, LogLevel.Error, "Where the silos find each other, the data were lost, and another silo has begun anew. Maybe let Redis keep its data on disk.")]
     private partial void LogForgotten();
+
+    [LoggerMessage(4, LogLevel.Warning,
+        "The list of silos cannot be checked, so none would take over for one that dies ({Kind}): {Why}")]
+    private partial void LogUnread(string kind, string why);
+
+    [LoggerMessage(5, LogLevel.Information, "The list of silos can be checked again.")]
+    private partial void LogReadAgain();
 }
