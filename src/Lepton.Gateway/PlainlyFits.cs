@@ -14,7 +14,8 @@ internal static class PlainlyFits
         foreach (var group in spec.Groups)
         {
             var template = group.Template;
-            if (template.IsGang || !template.NodeSelector.IsEmpty || !template.Constraints.IsDefaultOrEmpty) return false;
+            if (template.IsGang) return false;
+            if (!template.NodeSelector.IsEmpty || !template.Constraints.IsDefaultOrEmpty) return false;
             var open = fleet.Where(r => QueueOf(r, spec.Queue) is { } queue && !IsBeyond(queue, template.Demand));
             if (!HasNode(template, open)) return false;
         }

@@ -95,8 +95,8 @@ public sealed class SeveralSilosTests
         await using var empty = await TestRedis.Start(int.Parse(redis.Address.Split(':')[1], CultureInfo.InvariantCulture));
         var why = Assert.Single((await region.Client(0).ListSilosAsync()).Missing!.Value).Why;
         Assert.Matches(@"cannot be read \(\w+Exception\): .+ Maybe Redis", why);
-        await region.Eventually(
-            "a warning", 0, _ => Task.FromResult(region.Output.Contains("none would take over", StringComparison.Ordinal)));
+        bool HasWarned() => region.Output.Contains("none would take over", StringComparison.Ordinal);
+        await region.Eventually("a warning", 0, _ => Task.FromResult(HasWarned()));
 
         region.Signal(1, Programs.SigTerm);
         Assert.Equal(0, await region.Exit(1));

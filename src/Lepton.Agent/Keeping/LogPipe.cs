@@ -22,7 +22,7 @@ internal sealed unsafe partial class LogPipe
     private const int ForOwner = 0x180, ForAll = 0x1b6, SetFlags = 4;
     private const int ChunkBytes = 64 * 1024;
 
-    /// <summary>A pipe holds 1 MiB at most. What comes beyond that is of somebody who has outlived the attempt.</summary>
+    /// <summary>A pipe holds 1 MiB at most. More comes only from a process that outlived the attempt.</summary>
     private const int LastChunks = 17;
 
     private readonly Lock _gate = new();
@@ -67,7 +67,7 @@ internal sealed unsafe partial class LogPipe
             fixed (byte* at = buffer) read = (int)ReadCall(Descriptor, at, ChunkBytes);
             if (read > 0)
             {
-                // Node.js and ssh make their output non-blocking, for all who share it. These would fail on a full pipe.
+                // Node.js and ssh make their output non-blocking, for all who share it. Those fail on a full pipe.
                 _ = ControlCall(TaskEnd, SetFlags, 0);
                 _wasUsed = true;
                 var written = TellLoss() ? Append(buffer.AsSpan(0, read)) : 0;
@@ -110,12 +110,13 @@ internal sealed unsafe partial class LogPipe
         return pipe;
     }
 
-    /// <summary>On a full disk the task goes on, and its log says later what is missing. False: it cannot yet.</summary>
+    /// <summary>On a full disk the task goes on, and its log says later what is missing. False: not yet.</summary>
     private bool TellLoss()
     {
         if (_lostBytes == 0) return true;
         var why = Marshal.GetPInvokeErrorMessage(_lostBy).ToLowerInvariant();
-        var note = Encoding.UTF8.GetBytes($"\n[lepton: {Frame.Text(_lostBytes)} bytes of this log are lost here: {why}]\n");
+        var note = Encoding.UTF8.GetBytes(
+            $"\n[lepton: {Frame.Text(_lostBytes)} bytes of this log are lost here: {why}]\n");
         if (Append(note) == note.Length) _lostBytes = 0;
         return _lostBytes == 0;
     }

@@ -95,7 +95,11 @@ public sealed class FullDiskTests
         "| the day | what it says | what happens |",
         "|---|---|---|",
         DocSection.Row("full disk, a task begins", DocSection.Code(System.Text.RegularExpressions.Regex.Replace(full, "attempts/[^/']*", "attempts/...")), "the attempt fails, the agent lives on, and the next attempt works when there is room"),
-        DocSection.Row("full disk, a task runs", "nothing", "it runs to its end: its lease is renewed and its exit code recorded in room that was set aside; its log says how much is missing once there is room"),
+        DocSection.Row(
+            "full disk, a task runs",
+            "nothing",
+            "it runs to its end: its lease is renewed and its exit code recorded in room that was set aside; "
+            + "its log says how much is missing once there is room"),
         DocSection.Row("read-only state folder", DocSection.Code("The agent of us-east/n01 cannot run: " + readOnly), "the agent leaves with exit code 1; whoever keeps it starts it again"),
         DocSection.Row("rubbish in the state folder", "nothing", "what cannot be read is removed; attempts that can be read are adopted"),
     ];

@@ -80,10 +80,10 @@ internal static class QueueVerb
         desk.Shares.SetTotals([1L << 40, 1L << 60]);
         var none = new HashSet<TaskShape>();
         var (start, ordered) = (Stopwatch.GetTimestamp(), 0);
-        var turns = new IEnumerator<long[]>?[desk.Tree.Count];
+        var turns = new IEnumerator<TaskShape>?[desk.Tree.Count];
         foreach (var (name, lines) in queue.Queues)
         {
-            turns[desk.Find(name)] = Turn(lines, desk, none).GetEnumerator();
+            turns[desk.Find(name)] = Turn(lines, none).GetEnumerator();
             desk.Shares.SetActive(desk.Find(name), true);
         }
 
@@ -95,9 +95,10 @@ internal static class QueueVerb
                 continue;
             }
 
-            var amounts = turns[next]!.Current;
+            var shape = turns[next]!.Current;
+            var amounts = desk.AmountsOf(shape);
             if (desk.Quotas.Shortage(next, amounts) >= 0) throw new InvalidOperationException("The quotas are large enough for all.");
-            desk.Charge(next, amounts);
+            desk.Charge(next, shape, amounts);
             ordered++;
         }
 
@@ -105,7 +106,7 @@ internal static class QueueVerb
         return ordered;
     }
 
-    private static IEnumerable<long[]> Turn(SortedRows<QueueKey, QueueLine> lines, QueueDesk desk, HashSet<TaskShape> none)
+    private static IEnumerable<TaskShape> Turn(SortedRows<QueueKey, QueueLine> lines, HashSet<TaskShape> none)
     {
         QueueKey? last = null;
         while (lines.TryNext(last, out var key, out var line))
@@ -115,9 +116,9 @@ internal static class QueueVerb
             {
                 for (var index = group.Next(0, none); index >= 0; index = group.Next(index + 1, none))
                 {
-                    var amounts = desk.AmountsOf(group.ShapeOf(index));
+                    var shape = group.ShapeOf(index);
                     line.Own.Move(index, TaskPlace.InFlight);
-                    yield return amounts;
+                    yield return shape;
                 }
             }
         }

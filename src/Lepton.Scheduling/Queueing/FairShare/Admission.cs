@@ -93,7 +93,7 @@ internal sealed class Admission(QueueDesk desk, NodeLedger ledger)
         {
             if (choice.Amounts[kind] == 0) continue;
             var free = Quotas.Available(queue, kind);
-            var tasks = IsModel(choice, kind) ? Math.Min(members, choice.Room) : members;
+            var tasks = desk.Kinds.IsModel(kind) ? Math.Min(members, choice.Room) : members;
             if (free / choice.Amounts[kind] < tasks) return 0;
             if (kind > ResourceKinds.Memory) most = Math.Min(most, free / DeviceAsk.Whole / sharing);
         }
@@ -104,11 +104,9 @@ internal sealed class Admission(QueueDesk desk, NodeLedger ledger)
     /// <summary>How many such tasks the queue could hold if nobody held anything.</summary>
     /// <param name="ofModel">False: as if models had no quota.</param>
     private long MostEver(ModelChoice choice, int queue, bool ofModel) => Enumerable.Range(0, choice.Amounts.Length)
-        .Where(kind => choice.Amounts[kind] > 0 && (ofModel || !IsModel(choice, kind)))
+        .Where(kind => choice.Amounts[kind] > 0 && (ofModel || !desk.Kinds.IsModel(kind)))
         .Min(kind => Quotas.Ceiling(queue, kind) / choice.Amounts[kind]);
 
     private bool HasQuota(ModelChoice choice, int queue) => Enumerable.Range(0, choice.Amounts.Length)
-        .Any(kind => choice.Amounts[kind] > 0 && IsModel(choice, kind) && Quotas.IsMetered(queue, kind));
-
-    private static bool IsModel(ModelChoice choice, int kind) => kind > ResourceKinds.Memory && kind != choice.Kind;
+        .Any(kind => choice.Amounts[kind] > 0 && desk.Kinds.IsModel(kind) && Quotas.IsMetered(queue, kind));
 }

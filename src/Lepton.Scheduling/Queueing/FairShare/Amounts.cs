@@ -26,6 +26,17 @@ internal static class Amounts
         return amounts;
     }
 
+    /// <summary>With so many thousandths of devices like this one.</summary>
+    public static long[] Of(Capacity capacity, Device device, long milli, ResourceKinds kinds)
+    {
+        var (kind, model) = (kinds.NumberOf(device.Kind.ToString()), kinds.NumberOf(device.Model));
+        var earlier = ModelName.Earlier(device.Model) is { } former ? kinds.NumberOf(former) : model;
+        var amounts = new long[kinds.Count];
+        (amounts[ResourceKinds.Cpu], amounts[ResourceKinds.Memory]) = (capacity.MilliCpu, capacity.MemoryBytes);
+        amounts[kind] = amounts[model] = amounts[earlier] = milli;
+        return amounts;
+    }
+
     /// <summary>All there is of each kind on a node.</summary>
     public static void AddAll(NodeSpec spec, ResourceKinds kinds, List<long> totals)
     {

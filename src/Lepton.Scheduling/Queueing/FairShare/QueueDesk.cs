@@ -68,39 +68,45 @@ internal sealed class QueueDesk
         return amounts;
     }
 
-    /// <summary>
-    /// What a task counts as with the devices that it gets. They count under their model too where the task or a quota
-    /// names it: otherwise the only card of some model would make a queue's share the largest.
-    /// </summary>
-    public long[] Granted(TaskShape shape, int queue, in Choice place)
+    /// <summary>What a task counts as with the devices that it gets.</summary>
+    public long[] Granted(TaskShape shape, in Choice place)
     {
-        var asked = AmountsOf(shape);
-        if (place.Devices.OrEmpty() is not [var first, ..]) return asked;
-        if (place.Node?.Devices.Find(first.Uuid) is not { } device) return asked;
-        var kind = Kinds.NumberOf(device.Kind.ToString());
-        Shares.Widen(Kinds.Count);
-        var amounts = new long[Kinds.Count];
-        asked.AsSpan(0, ResourceKinds.Memory + 1).CopyTo(amounts);
-        amounts[kind] = (long)place.Devices.Length * first.ShareMilli;
-        foreach (var name in (ReadOnlySpan<string?>)[device.Model, ModelName.Earlier(device.Model)])
+        if (place.Devices.OrEmpty() is not [var first, ..] || place.Node?.Devices.Find(first.Uuid) is not { } device)
         {
-            if (name is null || Kinds.Find(name) is not { } model) continue;
-            if (Quotas.IsMetered(queue, model) || asked.ElementAtOrDefault(model) > 0) amounts[model] = amounts[kind];
+            return AmountsOf(shape);
         }
 
+        var amounts = Amounts.Of(shape.Demand.Capacity, device, (long)place.Devices.Length * first.ShareMilli, Kinds);
+        Shares.Widen(Kinds.Count);
         return amounts;
     }
 
-    public void Charge(int queue, long[] amounts)
+    public void Charge(int queue, TaskShape shape, long[] granted)
     {
-        Quotas.Charge(queue, amounts);
-        Shares.Charge(queue, amounts);
+        Quotas.Charge(queue, granted);
+        Shares.Charge(queue, ForShare(shape, granted));
     }
 
-    public void Release(int queue, long[] amounts)
+    public void Release(int queue, TaskShape shape, long[] granted)
     {
-        Quotas.Release(queue, amounts);
-        Shares.Release(queue, amounts);
+        Quotas.Release(queue, granted);
+        Shares.Release(queue, ForShare(shape, granted));
+    }
+
+    /// <summary>
+    /// A model counts for the share only where it was asked for. Otherwise a queue that happens to get the only card of
+    /// some model would come last.
+    /// </summary>
+    private long[] ForShare(TaskShape shape, long[] granted)
+    {
+        if (!shape.NeedsDevices) return granted;
+        var (asked, counted) = (AmountsOf(shape), granted.ToArray());
+        for (var kind = 0; kind < counted.Length; kind++)
+        {
+            if (counted[kind] > 0 && asked.ElementAtOrDefault(kind) == 0 && Kinds.IsModel(kind)) counted[kind] = 0;
+        }
+
+        return counted;
     }
 
     /// <summary>Counts what there is, if nodes have changed since.</summary>

@@ -11,6 +11,9 @@ internal sealed class ResourceKinds
     public const int Cpu = 0;
     public const int Memory = 1;
 
+    private static readonly HashSet<string> s_deviceKinds =
+        new(Enum.GetNames<DeviceKind>(), StringComparer.OrdinalIgnoreCase);
+
     private readonly List<string> _names = ["cpu", "memory"];
     private readonly Dictionary<string, DeviceKind> _models = new(StringComparer.OrdinalIgnoreCase);
     private readonly Dictionary<string, int> _numbers = new(StringComparer.OrdinalIgnoreCase) { ["cpu"] = Cpu, ["memory"] = Memory };
@@ -18,6 +21,9 @@ internal sealed class ResourceKinds
     public int Count => _names.Count;
 
     public string NameOf(int kind) => _names[kind];
+
+    /// <summary>Such as <c>H100</c>; not a kind of device, such as <c>gpu</c>.</summary>
+    public bool IsModel(int kind) => kind > Memory && !s_deviceKinds.Contains(_names[kind]);
 
     /// <summary>The number of a kind, given to it when it is first asked for.</summary>
     public int NumberOf(string name)

@@ -44,6 +44,7 @@ public sealed class DeviceQuotaTests
         var waits = region.Explain(new TaskId(A, 29));
         Assert.Equal(PendingReason.QuotaExceeded, waits.Reason);
         Assert.Contains("holds 3 H100 of its 3 H100", waits.Evidence, StringComparison.Ordinal);
+        Assert.False(waits.Start?.Expected <= region.Now);
     }
 
     [Fact]
@@ -149,14 +150,36 @@ public sealed class DeviceQuotaTests
     [Fact]
     public void Takes_a_model_back_from_a_queue_that_borrowed_it_without_naming_it()
     {
-        var region = Region(
-            Queue("lab"), Queue("a", ("H100", 4)) with { Parent = "lab" }, Queue("b", ("H100", 4)) with { Parent = "lab" });
+        var half = Queue("a", ("H100", 4)) with { Parent = "lab" };
+        var region = Region(Queue("lab"), half, half with { Name = "b" });
         Run(region, Ready(A, 10, Gpus.Template(Any)));
 
         region.Ask(Ready(B, 1, Gpus.Template(Any), queue: "b"));
 
         var stop = Assert.Single(Stops(region));
         Assert.Equal(Some.N1, region.Dispatches().Single(d => d.Run.Task == stop.Task).Node);
+    }
+
+    [Fact]
+    public void Knows_which_model_is_taken_on_a_node_that_has_two()
+    {
+        var both = Gpus.Node([.. Nodes.SelectMany(node => node.Spec.Devices)]);
+        var region = Joined(RegionHarness.Confirmed(Settings(Queue("a", ("H100", 0)))), both);
+        Run(region, Ready(A, 2, Gpus.Template(Any), priority: 10));
+
+        region.Ask(Ready(B, 1, Gpus.Template(L4), priority: 90));
+
+        Assert.Single(Stops(region));
+    }
+
+    [Fact]
+    public void Leaves_a_rare_model_out_of_the_share_of_a_queue_that_did_not_ask_for_it()
+    {
+        var region = Region(Queue("a", ("H100", 0)));
+
+        region.Ask(Ready(A, 2, Gpus.Template(Any)));
+
+        Assert.Equal(0.2, ((QueueStates)region.Ask(AskQueues.Now)!).Queues.Single(q => q.Name == "a").Share, 3);
     }
 
     [Fact]
@@ -214,9 +237,9 @@ public sealed class DeviceQuotaTests
     private static MachineHarness Region(params QueueSettings[] queues) =>
         Joined(RegionHarness.Confirmed(Settings(queues)));
 
-    private static MachineHarness Joined(MachineHarness region)
+    private static MachineHarness Joined(MachineHarness region, NodeSpec? only = null)
     {
-        foreach (var (id, spec) in Nodes)
+        foreach (var (id, spec) in only is null ? Nodes : [(Some.N1, only)])
         {
             var states = spec.Devices.Select(
                 device => new DeviceState(device.Uuid, DevicePhase.Healthy, Some.Epoch1, MachineHarness.Start, null));
@@ -227,7 +250,8 @@ public sealed class DeviceQuotaTests
     }
 
     private static JobReady Ready(JobId job, int tasks, TaskTemplate template, int priority = 50, string queue = "a") =>
-        Specs.Ready(Specs.Job(Specs.Group("only", 0, tasks, template)) with { Priority = priority, Queue = queue }, job);
+        Specs.Ready(
+            Specs.Job(Specs.Group("only", 0, tasks, template)) with { Priority = priority, Queue = queue }, job);
 
     private static void Run(MachineHarness region, JobReady job)
     {

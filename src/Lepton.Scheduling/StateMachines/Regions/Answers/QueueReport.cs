@@ -50,17 +50,13 @@ internal sealed class QueueReport(RegionBooks books)
         [
             .. from kind in Enumerable.Range(0, kinds.Count)
                let isMetered = quotas.IsMetered(queue, kind)
-               where isMetered || IsOfAll(kinds.NameOf(kind))
+               where isMetered || !kinds.IsModel(kind)     // a model is told only where a quota names it
                select new QueueHolding(
                    kinds.NameOf(kind),
-                   _desk.Shares.HeldBy(queue, kind),
+                   isMetered ? quotas.HeldBy(queue, kind) : _desk.Shares.HeldBy(queue, kind),
                    isMetered ? quotas.NominalOf(queue, kind) : null,
                    isMetered ? quotas.Ceiling(queue, kind) : null,
                    quotas.BorrowedBy(queue, kind)),
         ];
     }
-
-    /// <summary>Devices count under their model too: that is told only where a quota names it.</summary>
-    private static bool IsOfAll(string kind) =>
-        kind is "cpu" or "memory" || Enum.TryParse<DeviceKind>(kind, ignoreCase: true, out _);
 }

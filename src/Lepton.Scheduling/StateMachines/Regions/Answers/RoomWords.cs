@@ -102,7 +102,9 @@ internal sealed class RoomWords(RegionBooks books, RoomKeeper keeper)
         var members = Math.Max(1, GangOf(task).Count());
         if (task.Job != books.Nobody && _desk.Find(books.QueueOf(task)) is >= 0 and var queue)
         {
-            shape = books.Admission.Admit(shape, queue, members) ?? shape;
+            // Nobody foretells when a quota will be free.
+            if (books.Admission.Admit(shape, queue, members) is not { } admitted) return null;
+            shape = admitted;
         }
 
         bool MayUse(int number) => NodeFit.CouldEverFit(shape, _ledger.Nodes[number]) && !_standby.IsHeld(number);

@@ -133,7 +133,7 @@ internal sealed class LocalMoves(RegionBooks books, OrderDesk orders, RoomKeeper
             var place = books.Picker.PickHeld(admitted, node);
             if (place.IsNowhere) return false;
             trial.Charge(flight.Queue, Amounts.Times(flight.Amounts!, -1));
-            trial.Charge(flight.Queue, books.Desk.Granted(shape, flight.Queue, place));
+            trial.Charge(flight.Queue, books.Desk.Granted(shape, place));
             trial.Place(job, flight.Tenant, template, shape, place);
         }
 

@@ -76,7 +76,7 @@ internal sealed class FlightBook(
         ledger.Unoffer(task);
         if (!flights.Remove(task, out var flight)) return null;
         neighbours.Near.Leave(task);
-        if (flight.Amounts is { } amounts) desk.Release(flight.Queue, amounts);
+        if (flight.Amounts is { } amounts) desk.Release(flight.Queue, flight.Shape, amounts);
         if (flight.Region == self) return flight;
         peers.Find(flight.Region)?.TakeBack(flight.Shape.Demand);
         peers.Freed();
@@ -109,7 +109,7 @@ internal sealed class FlightBook(
     {
         if (queue < 0) return;
         var place = new Choice(flight.EntryIn(ledger), null, flight.Devices);
-        (flight.Queue, flight.Amounts) = (queue, desk.Granted(flight.Shape, queue, place));
-        desk.Charge(queue, flight.Amounts);
+        (flight.Queue, flight.Amounts) = (queue, desk.Granted(flight.Shape, place));
+        desk.Charge(queue, flight.Shape, flight.Amounts);
     }
 }

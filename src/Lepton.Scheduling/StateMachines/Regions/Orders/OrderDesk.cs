@@ -274,7 +274,7 @@ internal sealed class OrderDesk(RegionBooks books, GangGate gate)
         if (!shape.Allows(_self)) return NotAllowed(task, _self);
         if (start.Place.Node is not { } node) return new Refused(RefusalCode.Invalid, $"No place is named for {task}.");
         var queue = start.By.Queue;
-        if (queue >= 0 && _desk.Quotas.Shortage(queue, _desk.Granted(shape, queue, start.Place)) >= 0)
+        if (queue >= 0 && _desk.Quotas.Shortage(queue, _desk.Granted(shape, start.Place)) >= 0)
         {
             var name = _desk.Tree.NameOf(queue);
             return new Refused(RefusalCode.LimitReached, $"Queue {name} has no quota left for {task}.");

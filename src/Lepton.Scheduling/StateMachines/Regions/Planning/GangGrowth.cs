@@ -91,7 +91,7 @@ internal sealed class GangGrowth(RegionBooks books, OrderDesk orders, RoomKeeper
             var shape = books.Neighbours.Among(first.Shape.Plain, first.Tenant, job, template);
             if (spare.Find(shape, asker, now) is not { Node: { } node } choice) break;
             trial.Place(job, first.Tenant, template, shape, choice);
-            trial.Charge(queue, books.Desk.Granted(shape, queue, choice));
+            trial.Charge(queue, books.Desk.Granted(shape, choice));
             nodes[node.Number] = nodes.GetValueOrDefault(node.Number) + 1;
         }
 

@@ -321,7 +321,7 @@ internal sealed class GangPass(
             if (_keeper.MustKeepApart(choice)) choice = _keeper.PassBy(choice, shape, asker, now);
             if (choice.IsNowhere) choice = _keeper.ChooseHeld(shape, asker, now);
             if (choice.Node is not { } node) break;
-            var (task, amounts) = (new TaskId(job, index), _desk.Granted(asked, asker.Queue, choice));
+            var (task, amounts) = (new TaskId(job, index), _desk.Granted(asked, choice));
             _ledger.Offer(task, before?.LastAttempt ?? 0, node.Id, shape.Demand.Capacity, choice.Devices);
             _neighbours.EnterMember(task, before, node);
             _keeper.Times.Tried.Add(task, amounts);

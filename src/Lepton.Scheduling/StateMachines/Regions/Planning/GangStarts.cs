@@ -88,14 +88,14 @@ internal sealed class GangStarts(RegionBooks books, OrderDesk orders, RoomKeeper
 
     private void Take(Begun begun, int member)
     {
-        var amounts = books.Desk.Granted(begun.Shape, begun.By.Queue, begun.Places[member]);
-        books.Desk.Charge(begun.By.Queue, amounts);
+        var amounts = books.Desk.Granted(begun.Shape, begun.Places[member]);
+        books.Desk.Charge(begun.By.Queue, begun.Shape, amounts);
         keeper.Times.Tried.Add(new TaskId(begun.Job.Job, begun.Members[member].Index), amounts);
     }
 
     private void GiveBack(Begun begun, int member)
     {
         keeper.Times.Tried.Remove(new TaskId(begun.Job.Job, begun.Members[member].Index), out var amounts);
-        books.Desk.Release(begun.By.Queue, amounts!);
+        books.Desk.Release(begun.By.Queue, begun.Shape, amounts!);
     }
 }

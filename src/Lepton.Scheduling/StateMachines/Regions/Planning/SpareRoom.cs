@@ -16,7 +16,11 @@ internal sealed class SpareRoom(RegionBooks books, RoomKeeper keeper)
 
     public Choice Find(TaskShape asked, in Asker asker, Moment now)
     {
-        if (!asked.Allows(books.Self)) return None($"more than its minimum run only in {books.Self}, and these may not");
+        if (!asked.Allows(books.Self))
+        {
+            return None($"more than its minimum run only in {books.Self}, and these may not");
+        }
+
         if (books.Admission.Admit(asked, asker.Queue) is not { } admitted) return None("its queue has no quota left");
         if (keeper.Unplaced.Leave(admitted, asker.Queue) is not { } shape) return None("others wait for quota");
         var choice = books.Picker.PickHere(shape);
