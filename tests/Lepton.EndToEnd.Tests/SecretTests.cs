@@ -47,6 +47,7 @@ public sealed class SecretTests
     {
         try
         {
+            if (new FileInfo(file).Length == 0) return [];      // to open a named pipe would wait for a writer
             using var stream = new FileStream(file, FileMode.Open, FileAccess.Read, FileShare.ReadWrite | FileShare.Delete);
             var bytes = new byte[stream.Length];
             return bytes[..stream.ReadAtLeast(bytes, bytes.Length, throwOnEndOfStream: false)];
