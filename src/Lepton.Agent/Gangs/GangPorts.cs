@@ -24,14 +24,17 @@ internal sealed class GangPorts : IDisposable
     public int Count => _held is null ? 0 : InBlock - 1;
 
     /// <param name="stateFolder">An agent takes the block that it had before, as gangs may still use it.</param>
-    public static GangPorts Reserve(string stateFolder)
+    public static GangPorts Reserve(string stateFolder) => Reserve(stateFolder, IPAddress.Loopback);
+
+    /// <summary>Shares the blocks with those who hold theirs at the same address.</summary>
+    public static GangPorts Reserve(string stateFolder, IPAddress address)
     {
         var note = Path.Combine(stateFolder, "gang-ports");
         _ = int.TryParse(WholeFile.Line(note), NumberStyles.None, CultureInfo.InvariantCulture, out var before);
         var blocks = Enumerable.Range(0, (Until - From) / InBlock).Select(block => From + (block * InBlock));
         foreach (var first in blocks.OrderByDescending(first => first == before))
         {
-            if (Listening(first) is not { } held) continue;
+            if (Listening(new IPEndPoint(address, first)) is not { } held) continue;
             WholeFile.Write(note, string.Create(CultureInfo.InvariantCulture, $"{first}\n"));
             return new GangPorts(held, first);
         }
@@ -42,17 +45,22 @@ internal sealed class GangPorts : IDisposable
     /// <summary>Does nobody listen there?</summary>
     public static bool IsFree(int port)
     {
-        using var socket = Bound(port);
+        using var socket = Bound(new IPEndPoint(IPAddress.Loopback, port));
         return socket is not null;
     }
 
-    public void Dispose() => _held?.Dispose();
+    /// <summary>A process that is just being started has a copy of the socket, which would listen on.</summary>
+    public void Dispose()
+    {
+        if (OperatingSystem.IsLinux() && _held is { SafeHandle.IsClosed: false }) _held.Shutdown(SocketShutdown.Both);
+        _held?.Dispose();
+    }
 
     /// <summary>
     /// Null: it is somebody else's. Others may bind what is only bound, so agents that start together may all get that
     /// far, and the first one that listens has it.
     /// </summary>
-    private static Socket? Listening(int port)
+    private static Socket? Listening(IPEndPoint port)
     {
         if (Bound(port) is not { } socket) return null;
         try
@@ -68,12 +76,12 @@ internal sealed class GangPorts : IDisposable
     }
 
     /// <summary>Null: somebody listens there. Old connections of a program that is gone do not count.</summary>
-    private static Socket? Bound(int port)
+    private static Socket? Bound(IPEndPoint port)
     {
         var socket = new Socket(AddressFamily.InterNetwork, SocketType.Stream, ProtocolType.Tcp);
         try
         {
-            socket.Bind(new IPEndPoint(IPAddress.Loopback, port));
+            socket.Bind(port);
             return socket;
         }
         catch (SocketException)

@@ -1,4 +1,5 @@
 using System.Collections.Concurrent;
+using System.Diagnostics;
 using System.Net;
 using System.Net.Sockets;
 using Lepton.Agent.Gangs;
@@ -7,6 +8,9 @@ namespace Lepton.Agent.Tests.Gangs;
 
 public sealed class GangPortsTests : IDisposable
 {
+    /// <summary>A loopback address of this process alone: agents of other tests take any free block.</summary>
+    private static readonly IPAddress s_machine = IPAddress.Parse($"127.{Environment.ProcessId + 256}");
+
     private readonly DirectoryInfo _folder = Directory.CreateTempSubdirectory("lepton-agent-");
 
     public void Dispose() => _folder.Delete(recursive: true);
@@ -15,13 +19,35 @@ public sealed class GangPortsTests : IDisposable
     public void Agents_of_one_machine_have_ports_of_their_own_and_keep_them_over_a_restart()
     {
         var (a, b) = (_folder.CreateSubdirectory("a").FullName, _folder.CreateSubdirectory("b").FullName);
-        var first = GangPorts.Reserve(a);
-        using var second = GangPorts.Reserve(b);
+        var first = GangPorts.Reserve(a, s_machine);
+        var second = GangPorts.Reserve(b, s_machine);
         Assert.True(first.First + first.Count <= second.First || second.First + second.Count <= first.First);
-        var before = first.First;
         first.Dispose();
-        using var again = GangPorts.Reserve(a);
-        Assert.Equal(before, again.First);
+        second.Dispose();
+        using var again = GangPorts.Reserve(b, s_machine);
+        Assert.Equal(second.First, again.First);
+    }
+
+    [Fact]
+    public void Ports_are_free_at_once_also_while_processes_are_started()
+    {
+        var starts = new Thread(() =>
+        {
+            for (var started = 0; started < 200; started++)
+            {
+                using var process = Process.Start("true");
+                process.WaitForExit();
+            }
+        });
+        var blocks = new HashSet<int>();
+        starts.Start();
+        do
+        {
+            using var ports = GangPorts.Reserve(_folder.FullName, s_machine);
+            blocks.Add(ports.First);
+        }
+        while (starts.IsAlive);
+        Assert.Single(blocks);
     }
 
     /// <summary>Several may bind one port, and only one of them can then listen there.</summary>
@@ -53,7 +79,8 @@ public sealed class GangPortsTests : IDisposable
             {
                 File.Delete(Path.Combine(folders[agent], "gang-ports"));        // as if it was never here
                 Meet();
-                if (Record.Exception(() => reserved[agent] = GangPorts.Reserve(folders[agent])) is { } error) errors.Enqueue(error);
+                var error = Record.Exception(() => reserved[agent] = GangPorts.Reserve(folders[agent], s_machine));
+                if (error is not null) errors.Enqueue(error);
                 Meet();
                 var mine = reserved[agent];
                 if (mine is { Count: > 0 } && reserved.Count(ports => ports?.First == mine.First) > 1)
@@ -75,7 +102,9 @@ public sealed class GangPortsTests : IDisposable
         listener.Start();
         var port = ((IPEndPoint)listener.LocalEndpoint).Port;
         Assert.False(GangPorts.IsFree(port));
-        listener.Stop();
+
+        // This also ends the copy that a process has while another test starts it.
+        listener.Server.Shutdown(SocketShutdown.Both);
         Assert.True(GangPorts.IsFree(port));
     }
 }
