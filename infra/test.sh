@@ -10,10 +10,13 @@ command -v dotnet >/dev/null || { say "dotnet is not on the PATH. Maybe install 
 case "$(dotnet --version 2>/dev/null)" in 10.*) ;; *) say "The .NET 10 SDK is needed, 'dotnet --version' says: $(dotnet --version 2>&1 | head -1)"; exit 2;; esac
 
 # What nothing works without, and what some tests are skipped without: shells that completions are tried in, Podman with what it runs, a browser, the
-# servers of a region with several silos, and Prometheus' tool that reads the alert rules.
+# servers of a region with several silos, Prometheus' tool that reads the alert rules, and the lab's network.
 lacks() { local out="" tool; for tool in "$@"; do command -v "${tool%%:*}" >/dev/null || out="$out ${tool##*:}"; done; echo "$out"; }
 needed=$(lacks setsid:util-linux sh:dash)
-wanted=$(lacks fish:fish zsh:zsh podman:"podman runc catatonit" busybox:busybox-static chromium:chromium redis-server:redis-server pg_ctlcluster:postgresql promtool:prometheus)
+optional=(fish:fish zsh:zsh podman:"podman runc catatonit" busybox:busybox-static chromium:chromium
+  redis-server:redis-server pg_ctlcluster:postgresql promtool:prometheus
+  ip:iproute2 nft:nftables wirefilter:vde-wirefilter ping:iputils-ping)
+wanted=$(lacks "${optional[@]}")
 if [ -n "$needed$wanted" ]; then
   install="apt-get install -y --no-install-recommends$needed$wanted"
   if [ "$(id -u)" = 0 ] && command -v apt-get >/dev/null; then
@@ -27,7 +30,7 @@ if [ -n "$needed$wanted" ]; then
   fi
   needed=$(lacks setsid:util-linux sh:dash)
   [ -z "$needed" ] || exit 2
-  wanted=$(lacks fish:fish zsh:zsh podman:podman busybox:busybox chromium:chromium redis-server:redis-server pg_ctlcluster:postgresql promtool:prometheus)
+  wanted=$(lacks "${optional[@]}")
   [ -z "$wanted" ] || say "Tests that use$wanted are skipped."
 fi
 

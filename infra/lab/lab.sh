@@ -1,5 +1,6 @@
 #!/usr/bin/env bash
-# Machines of their own on this one: network namespaces with an address each. Needs root, iproute2, nftables and what was built here.
+# Machines of their own on this one: network namespaces with an address each.
+# Needs root, iproute2, nftables, vde-wirefilter and what was built here.
 #   bash infra/lab/lab.sh up [REGIONS [NODES]]      regions (1 to 3, default 2) with so many nodes each (default 1), joined by invitation
 #   bash infra/lab/lab.sh on MACHINE COMMAND...     runs a command there, as in: on us-east lepton nodes
 #   bash infra/lab/lab.sh ask REGION PATH           what its API answers there, as in: ask us-east /api/v1/nodes
@@ -7,8 +8,9 @@
 #   bash infra/lab/lab.sh start MACHINE COMMAND...  the same as on, in the background, with a log in its home folder
 #   bash infra/lab/lab.sh cut MACHINE               nothing reaches it any more, and it reaches nobody
 #   bash infra/lab/lab.sh loss MACHINE PERCENT      so much of what comes and goes there is lost
+#   bash infra/lab/lab.sh delay MACHINE MS          what comes and goes there takes so many milliseconds, each way
 #   bash infra/lab/lab.sh heal MACHINE              its network is whole again
-#   bash infra/lab/lab.sh check                     can a lab be made here? Says why not
+#   bash infra/lab/lab.sh check [delay]             can a lab be made here, and one with delay? Says why not
 #   bash infra/lab/lab.sh down                      ends everything and removes it
 # LEPTON_LAB names the lab (default: lab), so that several may stand side by side.
 set -eu
@@ -19,17 +21,34 @@ all_regions=(us-east eu-west ap-south)
 
 say() { printf '%s\n' "$*" >&2; }
 fail() { say "error: $*"; exit 2; }
-usage() { sed -n '2,14s/^# //p' "$0" >&2; exit 2; }
+usage() { sed -n '2,15s/^# //p' "$0" >&2; exit 2; }
+
+need() {
+  local tool
+  for tool in "$@"; do
+    command -v "${tool%%:*}" >/dev/null || fail "'${tool%%:*}' is not here. Maybe: apt-get install ${tool##*:}"
+  done
+}
+
+known() { [ -d "$home/$1" ] || fail "There is no machine '$1' in this lab."; }
+
+whole_number() {
+  [[ $1 =~ ^[1-9][0-9]{0,3}$ ]] && [ "$1" -le "$2" ] || fail "'$1' is not a whole number from 1 to $2."
+}
 
 can() {
   [ "$(id -u)" = 0 ] || fail "Only root may make network namespaces."
-  local tool
-  for tool in ip:iproute2 nft:nftables unshare:util-linux; do
-    command -v "${tool%%:*}" >/dev/null || fail "'${tool%%:*}' is not here. Maybe: apt-get install ${tool##*:}"
-  done
+  need ip:iproute2 nft:nftables unshare:util-linux
   ip netns add "$lab-try" 2>/dev/null || fail "Network namespaces cannot be made here. Maybe this is a container without the right to."
   ip netns del "$lab-try"
 }
+
+can_delay() {
+  need wirefilter:vde-wirefilter
+  [ -c /dev/net/tun ] || fail "There is no /dev/net/tun, which a delay needs."
+}
+
+wire_of() { echo "w$(printf '%s' "$1" | cksum | cut -d' ' -f1)"; }
 
 # All machines hang on one switch, in a namespace of its own.
 add() {
@@ -39,7 +58,7 @@ add() {
     ip -n "$lab-switch" link add switch type bridge
     ip -n "$lab-switch" link set switch up
   fi
-  wire=w$(printf '%s' "$name" | cksum | cut -d' ' -f1)
+  wire=$(wire_of "$name")
   ip netns add "$space"
   ip -n "$space" link set lo up
   ip -n "$lab-switch" link add "$wire" type veth peer name eth0 netns "$space"
@@ -56,7 +75,7 @@ add() {
 on() {
   local name=$1
   shift
-  [ -d "$home/$name" ] || fail "There is no machine '$name' in this lab."
+  known "$name"
   (cd "$home/$name" && exec ip netns exec "$lab-$name" unshare -u sh -c 'hostname "$0"; exec "$@"' "${name##*.}" \
     env -u http_proxy -u https_proxy -u HTTP_PROXY -u HTTPS_PROXY "HOME=$home/$name" "PATH=$home/bin:$PATH" "$@")
 }
@@ -119,16 +138,49 @@ up() {
 
 filter() { ip netns exec "$lab-$1" nft -f - ; }
 
-heal() { ip netns exec "$lab-$1" nft delete table inet lab 2>/dev/null || true; }
+drop_nothing() { ip netns exec "$lab-$1" nft delete table inet lab 2>/dev/null || true; }
 
 drop() {
-  heal "$1"
+  drop_nothing "$1"
   filter "$1" <<RULES
 table inet lab {
   chain in { type filter hook input priority 0; iifname "eth0" $2 drop; }
   chain out { type filter hook output priority 0; oifname "eth0" $2 drop; }
 }
 RULES
+}
+
+links() { ip -n "$lab-switch" link "$@"; }
+
+is_plugged() { ip -n "$lab-switch" -details link show "$1" | grep -q "state forwarding"; }
+
+# Not every kernel has netem. So the wire leads to a bridge of its own, and from there through wirefilter to the switch.
+delay() {
+  local wire tap
+  wire=$(wire_of "$1")
+  delay_nothing "$1"
+  links add "b$wire" up type bridge
+  for tap in "m$wire" "s$wire"; do
+    ip -n "$lab-switch" tuntap add "$tap" mode tap
+    # wirefilter splits its two plugs at the first colon, so their addresses stand in files.
+    echo "tap://$tap" >"$home/$tap"
+  done
+  links set "m$wire" master "b$wire" up
+  links set "s$wire" master switch up
+  ip netns exec "$lab-switch" wirefilter --delay "$2" --vde-plug "$home/m$wire:$home/s$wire" \
+    --daemon --pidfile "$home/$1.delay" </dev/null
+  for tap in "m$wire" "s$wire"; do wait_for "The delay of $1" is_plugged "$tap"; done
+  links set "$wire" master "b$wire"
+}
+
+delay_nothing() {
+  local wire link
+  wire=$(wire_of "$1")
+  links show "b$wire" >/dev/null 2>&1 || return 0
+  links set "$wire" master switch
+  kill -KILL "$(cat "$home/$1.delay")" 2>/dev/null || true
+  for link in b m s; do links del "$link$wire"; done
+  rm -f "$home/$1.delay"
 }
 
 down() {
@@ -147,12 +199,13 @@ case "${1:-}" in
   up) can; up "${2:-2}" "${3:-1}" ;;
   on) [ $# -ge 3 ] || usage; shift; on "$@" ;;
   ask) [ $# = 3 ] || usage; ask "$2" "$3" ;;
-  check) can ;;
+  check) can; [ "${2:-}" != delay ] || can_delay ;;
   start) [ $# -ge 3 ] || usage; shift; start "$@" ;;
   add) [ $# = 3 ] || usage; can; add "$2" "$3" ;;
-  cut) [ $# = 2 ] || usage; drop "$2" "" ;;
-  loss) [ $# = 3 ] || usage; drop "$2" "numgen random mod 100 < $3" ;;
-  heal) [ $# = 2 ] || usage; heal "$2" ;;
+  cut) [ $# = 2 ] || usage; known "$2"; drop "$2" "" ;;
+  loss) [ $# = 3 ] || usage; known "$2"; whole_number "$3" 99; drop "$2" "numgen random mod 100 < $3" ;;
+  delay) [ $# = 3 ] || usage; known "$2"; whole_number "$3" 5000; can_delay; delay "$2" "$3" ;;
+  heal) [ $# = 2 ] || usage; known "$2"; drop_nothing "$2"; delay_nothing "$2" ;;
   down) down ;;
   *) usage ;;
 esac

@@ -21,10 +21,11 @@ internal sealed class Lab : IAsyncDisposable
 
     /// <summary>An empty lab; skips the test where none can be made.</summary>
     /// <param name="certificates">How long certificates last.</param>
-    public static async Task<Lab> Open(string certificates = "30d")
+    /// <param name="delays">Does the test delay packets?</param>
+    public static async Task<Lab> Open(string certificates = "30d", bool delays = false)
     {
         var lab = new Lab(certificates);
-        var (exit, _, why) = await lab.Run("check");
+        var (exit, _, why) = await lab.Run(delays ? ["check", "delay"] : ["check"]);
         Assert.SkipWhen(exit != 0, why.Trim());
         return lab;
     }

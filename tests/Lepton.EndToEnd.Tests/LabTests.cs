@@ -1,3 +1,4 @@
+using System.Globalization;
 using System.Text.RegularExpressions;
 using Lepton.Tests.Shared;
 
@@ -6,6 +7,30 @@ namespace Lepton.EndToEnd.Tests;
 /// <summary>Regions and agents on machines with addresses of their own, joined by invitation. Needs root and network namespaces.</summary>
 public sealed partial class LabTests
 {
+    [Fact]
+    public async Task The_lab_delays_and_loses_packets_until_it_is_healed()
+    {
+        await using var lab = await Lab.Open(delays: true);
+        await lab.Do("add", "one", "10.0.0.1");
+        await lab.Do("add", "two", "10.0.0.2");
+
+        // wirefilter counts whole milliseconds, so each way may be one short.
+        await lab.Do("delay", "two", "50");
+        Assert.InRange((await RoundTrips("-c 3 -w 120")).Min(), 98, double.MaxValue);
+        await lab.Do("cut", "two");
+        Assert.Empty(await RoundTrips("-c 3 -W 1"));
+        await lab.Do("heal", "two");
+        Assert.NotEmpty(await RoundTrips("-c 3 -w 120"));
+        await lab.Do("loss", "two", "30");
+        Assert.InRange((await RoundTrips("-c 100")).Count, 1, 99);
+
+        async Task<List<double>> RoundTrips(string options) =>
+        [
+            .. Regex.Matches(await lab.On("one", $"ping -n -i 0.01 {options} 10.0.0.2; [ $? -le 1 ]"), @"time=([\d.]+)")
+                .Select(answer => double.Parse(answer.Groups[1].Value, CultureInfo.InvariantCulture)),
+        ];
+    }
+
     /// <summary>What operations.md has people type is typed here, each command on its machine.</summary>
     [Fact]
     public async Task Three_machines_need_the_ten_commands_of_the_manual()
@@ -42,8 +67,11 @@ public sealed partial class LabTests
     [Fact]
     public async Task Nothing_is_lost_while_a_region_is_cut_off_and_certificates_end()
     {
-        await using var lab = await Lab.Open(certificates: "1m");
+        await using var lab = await Lab.Open(certificates: "1m", delays: true);
         await lab.Do("up", "3", "2");
+        await lab.Do("delay", "eu-west", "40");
+        await lab.Do("delay", "ap-south", "100");
+        await lab.Do("loss", "ap-south", "1");
         const int tasks = 24;
         var job = (await lab.On("us-east", $"lepton run -d --no-files --array {tasks} -- sh -c 'sleep 4; echo part $LEPTON_INDEX of {tasks}'")).Trim();
         var sample = (await lab.On("us-east", $"lepton submit -o name - <<'END'\n{SampleJob()}END")).Trim();

@@ -36,7 +36,12 @@ public sealed class TestCommandTests : IDisposable
         await Run("House");
         var installed = await File.ReadAllLinesAsync(Path.Combine(_programs, "installed"));
         Assert.StartsWith("update", installed[0], StringComparison.Ordinal);
-        foreach (var name in new[] { "fish", "zsh", "podman", "busybox-static", "chromium", "redis-server", "postgresql" })
+        string[] packages =
+        [
+            "fish", "zsh", "podman", "busybox-static", "chromium", "redis-server", "postgresql",
+            "iproute2", "nftables", "vde-wirefilter",
+        ];
+        foreach (var name in packages)
         {
             Assert.Contains(name, installed[1].Split(' '));
         }
