@@ -1,5 +1,6 @@
 using System.Globalization;
 using Lepton.Client;
+using Lepton.Client.Wire;
 
 namespace Lepton.Cli.Waiting;
 
@@ -9,6 +10,9 @@ internal sealed class JobLogs(CommandContext context, string job, int? tail = nu
 {
     /// <summary>Tasks that are followed at one time; the next one begins when one of them ends.</summary>
     private const int AtATime = 32;
+
+    /// <summary>Tasks whose first page is asked for before its turn: a region that is far away answers late.</summary>
+    private const int ReadAhead = 16;
 
     private readonly SemaphoreSlim _places = new(AtATime);
     private readonly LinesAndBars _out = new(context);
@@ -30,28 +34,39 @@ internal sealed class JobLogs(CommandContext context, string job, int? tail = nu
     /// <summary>What there is now, one task after the other.</summary>
     public async Task Print()
     {
+        var ahead = new Queue<Task<LogPage>>();
         await foreach (var task in new JobHandle(context.Lepton, job).TasksAsync(context.Cancel))
         {
-            if (task.Attempt == 0) continue;
-            await LogEnd.Arrives(context, task.Id, new LogRead());
-            var lines = new PrefixedLines(PrefixOf(task.Id), context.Time);
-            var next = await From(task.Id);
-            while (true)
-            {
-                var page = await context.Lepton.ReadLogAsync(task.Id, next, context.Cancel);
-                await _out.Write(lines.Take(page.Bytes.Span), 0, "");
-                if (page.Bytes.Length == 0 || page.Next >= page.Length) break;
-                next = new LogRead(page.Attempt, page.Next);
-            }
-
-            await _out.Write(lines.End(), 0, "");
+            if (task.Attempt > 0) ahead.Enqueue(FirstPage(task.Id));
+            if (ahead.Count == ReadAhead) await PrintFrom(await ahead.Dequeue());
         }
+
+        foreach (var first in ahead) await PrintFrom(await first);
     }
 
     public void Dispose()
     {
         _places.Dispose();
         _out.Dispose();
+    }
+
+    private async Task<LogPage> FirstPage(string id)
+    {
+        await LogEnd.Arrives(context, id, new LogRead());
+        return await context.Lepton.ReadLogAsync(id, await From(id), context.Cancel);
+    }
+
+    private async Task PrintFrom(LogPage page)
+    {
+        var lines = new PrefixedLines(PrefixOf(page.Task), context.Time);
+        while (true)
+        {
+            await _out.Write(lines.Take(page.Bytes.Span), 0, "");
+            if (page.Bytes.Length == 0 || page.Next >= page.Length) break;
+            page = await context.Lepton.ReadLogAsync(page.Task, new LogRead(page.Attempt, page.Next), context.Cancel);
+        }
+
+        await _out.Write(lines.End(), 0, "");
     }
 
     private async Task FollowOne(string id)

@@ -34,6 +34,23 @@ public sealed class JobLogsTests
     }
 
     [Fact]
+    public async Task Reads_ahead_while_one_answer_is_late_and_keeps_the_order()
+    {
+        await using var server = await With(40);
+        using var others = new ManualResetEventSlim();
+        var (reads, wasPassed) = (0, false);
+        server.Lepton.BeforeLogRead = () =>
+        {
+            var read = Interlocked.Increment(ref reads);
+            if (read == 1) wasPassed = others.Wait(TimeSpan.FromMinutes(2));
+            if (read == 20) others.Set();
+        };
+        var run = await CliRun.Of(server, "logs", Job);
+        Assert.True(wasPassed);
+        Assert.Equal(Enumerable.Range(0, 40).SelectMany(i => new[] { $"{i}| first", $"{i}| last of {i}" }), run.Lines);
+    }
+
+    [Fact]
     public async Task Follows_every_task_of_a_large_job_once()
     {
         await using var server = await With(620);
