@@ -24,7 +24,7 @@ public sealed class SecretTests
         var job = await lepton.SubmitAsync(
             """
             {"apiVersion": "lepton.dev/v1", "kind": "Task", "name": "reads", "placement": {"regions": ["eu-west"]},
-             "run": {"script": "printf %s \"$TOKEN\" | sha256sum; sleep 2", "secrets": {"TOKEN": "token"}}, "resources": {"cpus": 0.1, "memory": "64MiB"}}
+             "run": {"script": "printf %s \"$TOKEN\" | sha256sum; echo $TOKEN; sleep 2", "secrets": {"TOKEN": "token"}}, "resources": {"cpus": 0.1, "memory": "64MiB"}}
             """,
             new SubmitOptions());
         await fleet.Eventually("the task to run", "us-east", async c => (await c.GetTaskAsync(job.Job)).State == "Running");
@@ -33,6 +33,7 @@ public sealed class SecretTests
         var log = await lepton.ReadLogAsync(job.Job, new LogRead());
         Assert.StartsWith(Convert.ToHexStringLower(System.Security.Cryptography.SHA256.HashData(Encoding.UTF8.GetBytes(value))), Encoding.UTF8.GetString(log.Bytes.Span), StringComparison.Ordinal);
         Assert.Empty(FilesWith(fleet.Home, value));
+        Assert.EndsWith("\n***\n", Encoding.UTF8.GetString(log.Bytes.Span), StringComparison.Ordinal);
         Assert.DoesNotContain(value, fleet.Output, StringComparison.Ordinal);
     }
 

@@ -1,5 +1,6 @@
 using Lepton.Agent.Containers;
 using Lepton.Agent.Gangs;
+using Lepton.Agent.Keeping;
 using Lepton.Agent.Processes;
 using Lepton.Model;
 
@@ -22,6 +23,7 @@ internal sealed class Preparation(AttemptTools tools)
         var restore = run.RestoreFrom is { } reference ? await staging.Checkpoint(reference, folder, cancel) : null;
 
         var secrets = await staging.Secrets(assignment, cancel);
+        if (secrets.Count > 0) LogPipe.MarkSecrets(folder.Path);
         if (run.Template.Image is { } image) await Engine(image).Fetch(image, cancel);
         string Expand(string text) => Placeholders.Expand(text, name => Value(name, run, folder, input));
         var command = run.Template.Command.Select(Expand).ToList();
@@ -32,7 +34,10 @@ internal sealed class Preparation(AttemptTools tools)
         if (run.Template.Image is null)
         {
             foreach (var (name, value) in secrets) variables[name] = value;
-            return new Launch(assignment.Attempt, folder.Path, WorkFolder(asks, folder), InGroup(command, assignment), variables, grace);
+            return new Launch(assignment.Attempt, folder.Path, WorkFolder(asks, folder), InGroup(command, assignment), variables, grace)
+            {
+                Secrets = secrets.Values,
+            };
         }
 
         var wrapped = Engine(run.Template.Image).Wrap(assignment, folder, command, asks ?? folder.Work, variables, input, tools.Devices.ForContainer(assignment), secrets.Keys);
@@ -43,7 +48,11 @@ internal sealed class Preparation(AttemptTools tools)
         }
 
         client[ProcessIdentity.Marker] = assignment.Attempt.ToString();
-        return new Launch(assignment.Attempt, folder.Path, folder.Work, wrapped, client, grace) { IsClient = true };
+        return new Launch(assignment.Attempt, folder.Path, folder.Work, wrapped, client, grace)
+        {
+            IsClient = true,
+            Secrets = secrets.Values,
+        };
     }
 
     private ContainerEngine Engine(string image) => tools.Containers

@@ -77,8 +77,11 @@ internal sealed partial class KeeperBook(Lease lease, Audience audience)
             _starting++;
         }
         var log = Path.Combine(kept.Folder, "log");
-        var pipe = LogPump.Shared.Follow(LogPipe.Make(kept.Folder));
-        var start = Command.Start(frame.Command, frame.Environment, frame["work"], log, pipe?.TaskEnd);
+        var mask = frame["secrets"] is { Length: > 0 } secrets ? new SecretMask(secrets.Split('\0')) : null;
+        var pipe = LogPump.Shared.Follow(LogPipe.Make(kept.Folder, mask));
+        var output = pipe is null && mask is not null ? LogPipe.Nowhere : log;
+        if (output != log) Complain(log, "this log is left out, as no named pipe could be made to hide secrets in it");
+        var start = Command.Start(frame.Command, frame.Environment, frame["work"], output, pipe?.TaskEnd);
         if (start.Pid > 0) kept.Pipe = pipe;
         else LogPump.Shared.Finish(pipe);
         if (start.Code is not null) Complain(log, start.Why);

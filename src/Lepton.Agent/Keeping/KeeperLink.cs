@@ -75,6 +75,7 @@ internal sealed class KeeperLink : IDisposable
         if (!launch.Environment.ContainsKey("PWD")) environment.Add($"PWD={launch.WorkFolder}");
         Send(new Frame("start", [
             ("id", id), ("folder", launch.Folder), ("work", launch.WorkFolder), ("grace", Frame.Text((long)launch.Grace.TotalMilliseconds)), ("client", launch.IsClient ? "1" : ""),
+            ("secrets", string.Join('\0', launch.Secrets)),
         ]) { Command = launch.Command, Environment = environment });
         if (IsLost) started.TrySetException(new KeeperLostException());
         return started.Task;

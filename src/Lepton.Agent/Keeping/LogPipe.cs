@@ -15,8 +15,12 @@ namespace Lepton.Agent.Keeping;
 /// </remarks>
 internal sealed unsafe partial class LogPipe
 {
-    /// <summary>In the folder of the attempt. The guard knows both names too.</summary>
-    public const string Name = "pipe", TakenName = "pipe.taken";
+    /// <summary>In the folder of the attempt. The guard knows these names too.</summary>
+    public const string Name = "pipe", TakenName = "pipe.taken", SecretsName = "pipe.secrets";
+
+    public const string LeftOut = "\n[lepton: the rest of this log is left out, as secrets cannot be hidden in it]\n";
+
+    public const string Nowhere = "/dev/null";
 
     private const int CloseOnExec = 0x80000, BothWays = 2, DoNotWait = 0x800, CreateAndAppend = 1 | 0x40 | 0x400;
     private const int ForOwner = 0x180, ForAll = 0x1b6, SetFlags = 4;
@@ -42,18 +46,32 @@ internal sealed unsafe partial class LogPipe
     /// <summary>What the task gets for its output and its errors.</summary>
     public int TaskEnd { get; private init; }
 
+    private SecretMask? Mask { get; init; }
+
+    /// <summary>
+    /// Only the keeper knows the secrets of an attempt. Whoever takes its pipe over finds this mark, adds the mark's
+    /// words to the log, and keeps nothing more.
+    /// </summary>
+    public static void MarkSecrets(string folder) =>
+        File.WriteAllText(System.IO.Path.Combine(folder, SecretsName), LeftOut);
+
     /// <summary>For an attempt that is about to start. Null: the file system makes no pipe.</summary>
-    public static LogPipe? Make(string folder)
+    public static LogPipe? Make(string folder, SecretMask? mask = null)
     {
         var path = System.IO.Path.Combine(folder, Name);
-        return Open(folder, path) ?? (MakeCall(path, ForOwner) == 0 ? Open(folder, path) : null);
+        var log = System.IO.Path.Combine(folder, AttemptFolder.LogName);
+        return Open(path, log, mask) ?? (MakeCall(path, ForOwner) == 0 ? Open(path, log, mask) : null);
     }
 
     /// <summary>For an attempt whose keeper is gone. Null: it has no pipe, or the guard was faster.</summary>
     public static LogPipe? TakeOver(string folder)
     {
         var taken = System.IO.Path.Combine(folder, TakenName);
-        return RenameCall(System.IO.Path.Combine(folder, Name), taken) == 0 ? Open(folder, taken) : null;
+        if (RenameCall(System.IO.Path.Combine(folder, Name), taken) != 0) return null;
+        var log = System.IO.Path.Combine(folder, AttemptFolder.LogName);
+        var hasSecrets = File.Exists(System.IO.Path.Combine(folder, SecretsName));
+        if (hasSecrets) Native.Append(log, LeftOut);
+        return Open(taken, hasSecrets ? Nowhere : log, null);
     }
 
     /// <summary>Adds one chunk of what waits to the log. False: nothing waited.</summary>
@@ -70,8 +88,7 @@ internal sealed unsafe partial class LogPipe
                 // Node.js and ssh make their output non-blocking, for all who share it. Those fail on a full pipe.
                 _ = ControlCall(TaskEnd, SetFlags, 0);
                 _wasUsed = true;
-                var written = TellLoss() ? Append(buffer.AsSpan(0, read)) : 0;
-                _lostBytes += read - written;
+                Keep(Mask is null ? buffer.AsSpan(0, read) : Mask.Take(buffer.AsSpan(0, read)));
             }
 
             ArrayPool<byte>.Shared.Return(buffer);
@@ -86,6 +103,7 @@ internal sealed unsafe partial class LogPipe
         {
             var chunks = 0;
             while (chunks < LastChunks && Copy()) chunks++;
+            if (Mask is not null) Keep(Mask.Take([], isLast: true));
             TellLoss();
             _isClosed = true;
             Native.Close(Descriptor);
@@ -94,7 +112,7 @@ internal sealed unsafe partial class LogPipe
         }
     }
 
-    private static LogPipe? Open(string folder, string path)
+    private static LogPipe? Open(string path, string log, SecretMask? mask)
     {
         var descriptor = OpenCall(path, BothWays | DoNotWait | CloseOnExec, 0);
         if (descriptor < 0) return null;
@@ -104,10 +122,15 @@ internal sealed unsafe partial class LogPipe
             return null;
         }
 
-        var log = System.IO.Path.Combine(folder, AttemptFolder.LogName);
-        var pipe = new LogPipe(path, descriptor, log) { TaskEnd = taskEnd };
+        var pipe = new LogPipe(path, descriptor, log) { TaskEnd = taskEnd, Mask = mask };
         pipe.Append([]);        // the agent adds its remarks only to a log that is there
         return pipe;
+    }
+
+    private void Keep(ReadOnlySpan<byte> bytes)
+    {
+        var written = TellLoss() ? Append(bytes) : 0;
+        _lostBytes += bytes.Length - written;
     }
 
     /// <summary>On a full disk the task goes on, and its log says later what is missing. False: not yet.</summary>

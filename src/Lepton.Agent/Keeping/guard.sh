@@ -51,7 +51,9 @@ lives() { kill -0 "-$2" && somebody=1; }
 copy() {
     case $line in "$2 "?" $keeper "*) ;; *) return 0 ;; esac       # its record names another keeper as its parent
     [ -p "$1/pipe" ] && mv "$1/pipe" "$1/pipe.taken" || return 0
-    (exec cat 3<>"$1/pipe.taken" <"$1/pipe.taken" 3>&- >>"$1/log") &
+    log=$1/log
+    [ ! -f "$1/pipe.secrets" ] || { cat "$1/pipe.secrets" >>"$log"; log=/dev/null; }   # only the keeper hides them
+    (exec cat 3<>"$1/pipe.taken" <"$1/pipe.taken" 3>&- >>"$log") &
 }
 
 end() {

@@ -15,4 +15,7 @@ internal sealed record Launch(
 {
     /// <summary>The command is the client of a container engine: what it stands for lives elsewhere.</summary>
     public bool IsClient { get; init; }
+
+    /// <summary>Values that its log must not show.</summary>
+    public IEnumerable<string> Secrets { get; init; } = [];
 }

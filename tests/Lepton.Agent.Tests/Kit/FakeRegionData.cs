@@ -53,6 +53,12 @@ internal sealed class FakeRegionData : IRegionData
     /// <summary>Completes when the first slow artifact has begun.</summary>
     public Task SlowPut => _slowPut.Task;
 
+    /// <summary>What happens while an artifact travels.</summary>
+    public Action? WhilePut { get; set; }
+
+    /// <summary>By variable, for every attempt that asks.</summary>
+    public SortedDictionary<string, string> SecretValues { get; } = new(StringComparer.Ordinal);
+
     public static RegionId Region { get; } = new("us-east");
 
     public string Keep(string content) => Keep(Encoding.UTF8.GetBytes(content));
@@ -84,6 +90,9 @@ internal sealed class FakeRegionData : IRegionData
         return this;
     }
 
+    public Task<SortedDictionary<string, string>> Secrets(AttemptId attempt, CancellationToken cancel) =>
+        Task.FromResult(SecretValues);
+
     public Task<bool> Has(string sha256, Residency? residency, CancellationToken cancel)
     {
         Interlocked.Increment(ref _asked);
@@ -105,6 +114,7 @@ internal sealed class FakeRegionData : IRegionData
     {
         Interlocked.Increment(ref _asked);
         Check();
+        WhilePut?.Invoke();
         if (Slow)
         {
             _slowPut.TrySetResult();
