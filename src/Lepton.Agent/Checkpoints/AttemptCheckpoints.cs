@@ -13,6 +13,9 @@ namespace Lepton.Agent.Checkpoints;
 /// </summary>
 internal sealed class AttemptCheckpoints(AttemptTools tools, Assignment assignment, AttemptFolder folder)
 {
+    /// <summary>Sets in a row that are not kept before the log of the task says so.</summary>
+    private const int FailuresToTell = 3;
+
     private static readonly TimeSpan s_shortestLook = TimeSpan.FromMilliseconds(100);
     private static readonly TimeSpan s_longestLook = TimeSpan.FromSeconds(2.5);
 
@@ -49,6 +52,7 @@ internal sealed class AttemptCheckpoints(AttemptTools tools, Assignment assignme
         if (Every is not { } every) return;
         var look = LookEvery(assignment);
         var dueAt = tools.Clock.GetUtcNow() + every;
+        var failures = 0;
         while (await Passed(look, over))
         {
             try
@@ -58,6 +62,7 @@ internal sealed class AttemptCheckpoints(AttemptTools tools, Assignment assignme
                 dueAt = now + every;
                 _last = await _sender.Send(set, _quiet.Since, over);
                 _known = set.Parts;
+                failures = 0;
                 kept(_last);
             }
             catch (OperationCanceledException) when (over.IsCancellationRequested)
@@ -67,6 +72,8 @@ internal sealed class AttemptCheckpoints(AttemptTools tools, Assignment assignme
             catch (Exception failure) when (IsOfSet(failure) || failure is StoreUnavailableException)
             {
                 AttemptEvents.CheckpointWaits(tools.Log, assignment.Attempt, failure);
+                if (failure is InvalidDataException or StoreUnavailableException && ++failures == FailuresToTell)
+                    folder.TellLog($"checkpoints are not kept now: {failure.Message}");
                 dueAt = tools.Clock.GetUtcNow() + (look * 2);
             }
         }

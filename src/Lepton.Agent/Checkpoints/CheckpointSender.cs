@@ -18,6 +18,7 @@ internal sealed class CheckpointSender(AttemptTools tools, Assignment assignment
     private readonly RegionCopies _copies = new(tools, assignment);
     private readonly IRegionData _data = tools.Data.For(assignment.Run.Tenant);
     private readonly ConcurrentDictionary<string, (FileState State, ArtifactRef Kept)> _sent = [];
+    private bool _wasOvertaken;
 
     private Residency? Residency => assignment.Run.Template.Residency;
 
@@ -35,7 +36,12 @@ internal sealed class CheckpointSender(AttemptTools tools, Assignment assignment
             var kept = await Send(part, held.Files[i], c);
             files[i] = new CheckpointFile(part.Name, kept.Sha256, kept.SizeBytes, part.State.WrittenAt);
         });
-        if (!set.IsStill(folder)) throw new InvalidDataException("it changed while it was read");
+
+        // A change may be the rest of this set. Twice in a row it is a program that saves faster than its sets travel,
+        // and then the files count as they are held.
+        var wasOvertaken = _wasOvertaken;
+        _wasOvertaken = !set.IsStill(folder);
+        if (_wasOvertaken && !wasOvertaken) throw new InvalidDataException("it changed while it was read");
         if (set.Manifest is { } manifest)
         {
             var kept = await SendText(CheckpointSet.ManifestName, manifest, cancel);

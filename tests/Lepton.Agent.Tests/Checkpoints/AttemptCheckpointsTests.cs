@@ -77,6 +77,40 @@ public sealed class AttemptCheckpointsTests : IAsyncDisposable
     }
 
     [Fact]
+    public async Task A_program_that_saves_faster_than_its_sets_travel_has_them_kept()
+    {
+        var (attempt, step) = (Begin("exec sleep 600"), 0);
+        await _bench.Reports.HasStarted(attempt);
+        _bench.Data.WhilePut = () =>
+        {
+            File.WriteAllText(_bench.InTask(attempt, "work/new"), $"step {++step}");
+            File.Move(_bench.InTask(attempt, "work/new"), _bench.InTask(attempt, "checkpoint/state"), overwrite: true);
+        };
+        _bench.Data.WhilePut();
+
+        var kept = await Saved(attempt, 2);
+
+        string[] reading = ["sh", "-c", "cat $CHECKPOINT_DIR/state"];
+        var next = _bench.Assignment(reading, run: r => r with { RestoreFrom = kept.Reference });
+        await _bench.Run(next);
+        Assert.Equal("step 3", _bench.Data.Log(next.Attempt));
+    }
+
+    [Fact]
+    public async Task The_log_tells_of_a_file_that_is_always_written_over_while_it_travels()
+    {
+        var attempt = Begin("exec sleep 600");
+        await _bench.Reports.HasStarted(attempt);
+        _bench.Data.WhilePut = () => Native.Append(_bench.InTask(attempt, "checkpoint/state"), "more");
+        await File.WriteAllTextAsync(_bench.InTask(attempt, "checkpoint/state"), "first");
+
+        const string Told = "[lepton: checkpoints are not kept now: 'state' changed while it was read]\n";
+        await Within.So(() => _bench.Data.Log(attempt) == Told, "the log to say so");
+
+        Assert.Empty(_bench.Reports.Checkpoints(attempt));
+    }
+
+    [Fact]
     public async Task A_region_that_is_away_gets_the_set_when_it_is_back()
     {
         _bench.Data.Away = true;
