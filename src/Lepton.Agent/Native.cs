@@ -60,6 +60,13 @@ internal static partial class Native
         Close(fd);
     }
 
+    /// <summary>Gives what a path leads to a second name. False: the file system does not.</summary>
+    public static bool Link(string path, string name)
+    {
+        const int WorkingFolder = -100, FollowLinks = 0x400;
+        return LinkCall(WorkingFolder, path, WorkingFolder, name, FollowLinks) == 0;
+    }
+
     /// <summary>Negative: there is no such process.</summary>
     [LibraryImport("libc", EntryPoint = "getpgid")]
     public static partial int GroupOf(int pid);
@@ -102,6 +109,9 @@ internal static partial class Native
         Nothing = 1,
         Exchange = 2,
     }
+
+    [LibraryImport("libc", EntryPoint = "linkat", StringMarshalling = StringMarshalling.Utf8)]
+    private static partial int LinkCall(int folder, string path, int nameFolder, string name, int flags);
 
     [StructLayout(LayoutKind.Sequential)]
     private struct TimeSpec

@@ -71,6 +71,7 @@ internal sealed class AttemptHost(AttemptTools tools, IAttemptReports reports) :
     {
         tools.LeftLogs.Recover();
         tools.LeftSeries?.Recover();
+        UnsentOutputs.RemoveOld(tools.StateFolder);
         await tools.Keepers.Join();
         foreach (var folder in AttemptFolder.All(tools.StateFolder))
         {

@@ -352,7 +352,13 @@ internal sealed class AttemptRun(Assignment assignment, AttemptFolder folder, At
         if (end.Cause is AttemptEndCause.Preempted or AttemptEndCause.Migrated or AttemptEndCause.Superseded
             or AttemptEndCause.Resized or AttemptEndCause.LeaseExpired or AttemptEndCause.DeviceFault) keeping.CancelAfter(s_keepInHurry);
         lock (_gate) _isKeeping = true;
-        return await outputs.Keep(end, keeping.Token);
+        var kept = await outputs.Keep(end, keeping.Token);
+
+        // An attempt that was interrupted is followed by one that writes them again.
+        var isFinished = end.Cause is AttemptEndCause.Completed or AttemptEndCause.ExitNonZero
+            or AttemptEndCause.TimedOut or AttemptEndCause.OutOfMemory;
+        var where = isFinished && !_tookTheDisk ? outputs.SetAside() : null;
+        return where is null ? kept : kept with { Message = Joined(kept.Message, where) };
     }
 
     private async Task<AttemptEnd> WithCheckpoint(AttemptEnd end, bool isOrderly)

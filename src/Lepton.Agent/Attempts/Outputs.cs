@@ -25,6 +25,7 @@ internal sealed class Outputs(AttemptTools tools, Assignment assignment, Attempt
     private readonly RegionCopies _copies = new(tools, assignment);
     private OutputFiles _files = OutputFiles.None;
     private IReadOnlyList<string> _fromWork = [];
+    private IReadOnlyList<string> _unsent = [];
 
     private ImmutableArray<string> Declared =>
         assignment.Run.Template.Outputs is { IsDefault: false } declared ? declared : [];
@@ -63,6 +64,12 @@ internal sealed class Outputs(AttemptTools tools, Assignment assignment, Attempt
             Artifacts = kept,
         };
     }
+
+    /// <summary>Lets what the region did not take in time stay on this machine. Says where; null: nothing.</summary>
+    public string? SetAside() =>
+        _unsent.Count > 0 && UnsentOutputs.SetAside(tools.StateFolder, folder, _unsent) is { } at
+            ? $"outputs that were not sent stay on {tools.Node} for {UnsentOutputs.Days} days, in {at}"
+            : null;
 
     private OutputFiles Choose() =>
         OutputFiles.Choose(new TaskFolder(folder.Out, folder.OfTask).Read(), Declared, MayLack);
@@ -104,6 +111,7 @@ internal sealed class Outputs(AttemptTools tools, Assignment assignment, Attempt
         if (more > 0) lost.Add($"{more} more outputs could not be kept");
         var which = kept.Length == 0 ? "the" : $"{names.Count - kept.Length} of {names.Count}";
         if (gaveUp is not null) lost.Add($"{which} outputs could not be kept: {gaveUp}");
+        if (gaveUp is not null) _unsent = [.. names.Where((_, i) => sending.Kept[i] is null)];
         return (kept, lost);
     }
 
@@ -128,6 +136,7 @@ internal sealed class Outputs(AttemptTools tools, Assignment assignment, Attempt
             when (IsOfThisFile(failure) || failure is OperationCanceledException or StoreUnavailableException)
         {
             lost.Add($"the list of all {kept.Length} outputs could not be kept: {failure.Message}");
+            _unsent = [.. _files.Names.Except(shown.Select(a => a.Name))];
             return shown;
         }
     }

@@ -1,4 +1,5 @@
 using System.Text;
+using Lepton.Agent.Attempts;
 using Lepton.Agent.Disks;
 using Lepton.Agent.Tests.Disks;
 using Lepton.Agent.Tests.Kit;
@@ -167,6 +168,27 @@ public sealed class OutputsTests : IAsyncDisposable
             + "Maybe write less, or give the machine a larger disk",
             end.Message);
         Assert.Equal("small.txt", Assert.Single(end.Artifacts).Name);
+    }
+
+    [Fact]
+    public async Task Results_that_the_region_does_not_take_in_time_stay_on_the_node_for_a_week()
+    {
+        var assignment = Assignment("echo m >../work/m; mkdir best; ln -s ../../work/m best/model.bin", "best");
+        _bench.Data.Slow = true;
+        _bench.Host.Start(assignment);
+        await Within.Limit(_bench.Data.SlowPut, "the output to be offered");
+
+        _bench.Host.KeepUntil(_bench.Clock.GetUtcNow());
+        var end = await _bench.Reports.HasEnded(assignment.Attempt);
+        _bench.Host.Forget(assignment.Attempt);
+        await _bench.Host.Drained();
+
+        var aside = end.Message.Split("stay on us-east/n01 for 7 days, in ")[1];
+        UnsentOutputs.RemoveOld(_bench.Folder);
+        Assert.Equal("m\n", await File.ReadAllTextAsync(Path.Combine(aside, "best/model.bin")));
+        Directory.SetLastWriteTimeUtc(aside, DateTime.UtcNow.AddDays(-8));
+        UnsentOutputs.RemoveOld(_bench.Folder);
+        Assert.False(Directory.Exists(aside));
     }
 
     [Fact]
