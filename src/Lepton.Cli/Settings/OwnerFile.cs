@@ -14,6 +14,7 @@ internal sealed record OwnerFile(Uri Server, string Key)
         try
         {
             using var content = JsonDocument.Parse(File.ReadAllBytes(path));
+            PrivateFile.Require(path, "remove it and start the silo again");
             var root = content.RootElement;
             return new OwnerFile(new Uri(root.GetProperty("server").GetString()!), root.GetProperty("key").GetString()!);
         }

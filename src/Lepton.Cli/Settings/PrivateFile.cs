@@ -17,12 +17,13 @@ internal static class PrivateFile
         foreach (var line in lines) writer.WriteLine(line);
     }
 
+    /// <param name="anew">How to get another key.</param>
     /// <exception cref="UsageException">Others can read or change it.</exception>
-    public static void Require(string path)
+    public static void Require(string path, string anew = "sign in again: lepton login")
     {
         if (OperatingSystem.IsWindows() || (File.GetUnixFileMode(path) & OfOthers) == UnixFileMode.None) return;
         throw new UsageException(
             $"'{path}' holds the key of a sign-in, and others on this machine can read it.",
-            $"Take their rights away: chmod 600 {path}. If it was readable for long, sign in again: lepton login.");
+            $"Take their rights away: chmod 600 {path}. If it was readable for long, {anew}.");
     }
 }

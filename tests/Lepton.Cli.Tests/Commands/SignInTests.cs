@@ -81,6 +81,18 @@ public sealed class SignInTests : IDisposable
     public async Task Says_what_is_missing(params string[] args) => Assert.Equal(2, (await Run(args)).Exit);
 
     [Fact]
+    public async Task Takes_no_owner_key_that_others_can_read()
+    {
+        await using var server = await Server.Start();
+        var file = Path.Combine(_folder, "owner-key.json");
+        await File.WriteAllTextAsync(file, $$"""{"server": "{{server.Address}}", "key": "{{Kept}}"}""");
+        if (!OperatingSystem.IsWindows()) File.SetUnixFileMode(file, UnixFileMode.UserRead | UnixFileMode.OtherRead);
+        var run = await Run(["key", "create", "--role", "submitter", "--data", _folder]);
+        Assert.Equal(2, run.Exit);
+        Assert.Contains("chmod 600", run.Err, StringComparison.Ordinal);
+    }
+
+    [Fact]
     public async Task Takes_no_secret_that_would_arrive_as_something_else()
     {
         var file = Path.Combine(_folder, "key.bin");
