@@ -1,9 +1,11 @@
 using System.Net;
+using Lepton.Hosting;
 using Lepton.Identity;
 using Microsoft.AspNetCore.Builder;
 using Microsoft.AspNetCore.Hosting;
 using Microsoft.AspNetCore.Server.Kestrel.Core;
 using Microsoft.AspNetCore.Server.Kestrel.Https;
+using Microsoft.Extensions.DependencyInjection;
 
 namespace Lepton.Regions;
 
@@ -34,8 +36,17 @@ internal static class HttpsListener
             listen.UseHttps(new TlsHandshakeCallbackOptions
             {
                 OnConnection = connection => ValueTask.FromResult(MachineTls.Server(
-                    identity.Papers.Now, identity.Nodes.Certificate, connection.ClientHelloInfo.ServerName, log.Write)),
+                    identity.Papers.Now,
+                    identity.Nodes.Certificate,
+                    connection.ClientHelloInfo.ServerName,
+                    why => Refused(connection.Connection.RemoteEndPoint as IPEndPoint, why))),
             });
+
+            void Refused(IPEndPoint? from, string why)
+            {
+                log.Write(why);
+                listen.ApplicationServices.GetService<MachineRefused>()?.Invoke(from?.Address, "ConnectAsMachine", why);
+            }
         }
     }
 

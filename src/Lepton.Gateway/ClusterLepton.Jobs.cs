@@ -206,6 +206,7 @@ public sealed partial class ClusterLepton
         return _caller.Sees(known.Spec.Tenant) ? known : throw LeptonException.Of(
             ProblemCodes.NotFound,
             $"Job {job} is not known in region {job.Owner}.",
-            "Maybe it was submitted elsewhere, or its record is past retention.");
+            "Maybe it was submitted elsewhere, or its record is past retention.",
+            inner: new UnauthorizedAccessException());
     }
 }

@@ -1,3 +1,5 @@
+using Lepton.Client;
+using Lepton.Client.Wire;
 using Lepton.Contracts;
 using Lepton.Identity;
 using Lepton.Model;
@@ -20,7 +22,10 @@ internal static class SecretEndpoint
         if (run is null) return Problem($"{job}/{index}#{attempt} does not run in region {settings.Region}.", StatusCodes.Status404NotFound);
         if (http.Features.Get<MachineName>() is { } machine && (machine.Role != MachineRole.Node || machine.ToString() != node?.ToString()))
         {
-            return Problem($"{job}/{index}#{attempt} does not run on {machine}.", StatusCodes.Status404NotFound);
+            throw LeptonException.Of(
+                ProblemCodes.NotFound,
+                $"{job}/{index}#{attempt} does not run on {machine}.",
+                inner: new UnauthorizedAccessException());
         }
 
         var asked = run.Template.Secrets ?? System.Collections.Immutable.ImmutableSortedDictionary<string, string>.Empty;

@@ -84,7 +84,8 @@ internal sealed partial class AuditLog(IRegionStore store, TimeProvider time, IL
         {
             Id = NewId(now),
             At = now,
-            Outcome = note.Status is 401 or 403 ? AuditOutcome.Refused : note.Status >= 400 ? AuditOutcome.Failed : AuditOutcome.Done,
+            Outcome = note.Status is 401 or 403 || note.IsHidden ? AuditOutcome.Refused
+                : note.Status >= 400 ? AuditOutcome.Failed : AuditOutcome.Done,
             Who = note.Who?.Name ?? "",
             Role = note.Who?.Role ?? "",
             Team = note.Who?.Team ?? "",

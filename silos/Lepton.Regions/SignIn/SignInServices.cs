@@ -1,4 +1,5 @@
 using Lepton.Api;
+using Lepton.Client.Wire;
 using Lepton.Contracts;
 using Lepton.Gateway;
 using Lepton.Hosting;
@@ -20,6 +21,8 @@ internal static class SignInServices
         services.AddSingleton<AuditLog>();
         services.AddSingleton<IAuditLog>(provider => provider.GetRequiredService<AuditLog>());
         services.AddHostedService(provider => provider.GetRequiredService<AuditLog>());
+        services.AddSingleton<MachineRefused>(provider => (from, call, why) => provider.GetRequiredService<IAuditLog>()
+            .Add(new AuditNote(null, $"{from}", call, why[..Math.Min(why.Length, 300)], 403, ProblemCodes.NotAllowed)));
         services.AddSingleton(configuration.SignIn!);
         services.AddSingleton<Sessions>();
         services.AddLeptonSignIn<RegionCallers>();

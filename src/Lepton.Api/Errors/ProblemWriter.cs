@@ -12,9 +12,16 @@ internal static class ProblemWriter
 {
     public const string MediaType = "application/problem+json";
 
-    private static readonly object s_code = new();
+    private static readonly object s_code = new(), s_hidden = new();
 
-    public static Task Write(HttpContext context, LeptonException exception) => Write(context, exception.Problem);
+    public static Task Write(HttpContext context, LeptonException exception)
+    {
+        context.Items[s_hidden] = exception is { Problem.Status: 404, InnerException: UnauthorizedAccessException };
+        return Write(context, exception.Problem);
+    }
+
+    /// <summary>Was "not found" answered for something that is there, and not the caller's?</summary>
+    public static bool HasHidden(HttpContext context) => context.Items[s_hidden] is true;
 
     public static async Task Write(HttpContext context, Problem problem)
     {
@@ -35,5 +42,10 @@ internal static class ProblemWriter
     public static string TraceIdOf(HttpContext context) => Activity.Current?.TraceId.ToString() ?? context.TraceIdentifier;
 
     /// <summary>Every 429 and 503 says when to come again; 1 s where nobody knows better.</summary>
-    private static int? RetryAfterOf(Problem problem) => problem.Status is 429 or 503 ? problem.RetryAfterSeconds ?? 1 : null;
+    private static int? RetryAfterOf(Problem problem) => problem.Status switch
+    {
+        429 or 503 => problem.RetryAfterSeconds ?? 1,
+        403 => problem.RetryAfterSeconds,
+        _ => null,
+    };
 }

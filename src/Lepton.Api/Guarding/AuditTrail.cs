@@ -25,10 +25,15 @@ internal sealed class AuditTrail(RequestDelegate next, IAuditLog log)
         {
             var status = context.Response.StatusCode;
             var caller = context.RequestServices.GetService<CallerSlot>()?.Caller;
-            if (IsRefusal(status) || context.Items.ContainsKey(s_target) || (Changes(context.Request) && caller?.Role != ApiCaller.Machine))
+            var isHidden = ProblemWriter.HasHidden(context);
+            if (IsRefusal(status) || isHidden || context.Items.ContainsKey(s_target)
+                || (Changes(context.Request) && caller?.Role != ApiCaller.Machine))
             {
                 log.Add(new AuditNote(
-                    caller, $"{context.Connection.RemoteIpAddress}", CallOf(context), TargetOf(context), status, ProblemWriter.CodeOf(context)));
+                    caller, $"{context.Connection.RemoteIpAddress}", CallOf(context), TargetOf(context), status, ProblemWriter.CodeOf(context))
+                {
+                    IsHidden = isHidden,
+                });
             }
         }
     }

@@ -46,7 +46,13 @@ internal sealed class HttpsGuard(RequestDelegate next)
         }
         catch (IdentityRefusedException refused)
         {
-            return LeptonException.Of(ProblemCodes.NotAllowed, refused.Message, refused.Hint);
+            if (!refused.IsUntilRenewed)
+                return LeptonException.Of(ProblemCodes.NotAllowed, refused.Message, refused.Hint);
+
+            // The machine keeps what it brings, and its next connection shows the new certificate.
+            context.Connection.RequestClose();
+            return LeptonException.Of(
+                ProblemCodes.NotAllowed, refused.Message, refused.Hint, retryAfter: TimeSpan.FromSeconds(2));
         }
     }
 

@@ -14,4 +14,8 @@ public interface IAuditLog
 /// <param name="Target">What it was about.</param>
 /// <param name="Status">HTTP status of the answer.</param>
 /// <param name="Code">Code of the error; null: none.</param>
-public sealed record AuditNote(ApiCaller? Who, string From, string Call, string Target, int Status, string? Code);
+public sealed record AuditNote(ApiCaller? Who, string From, string Call, string Target, int Status, string? Code)
+{
+    /// <summary>The caller may not see it, and was told that there is no such thing.</summary>
+    public bool IsHidden { get; init; }
+}

@@ -174,6 +174,8 @@ public sealed class RegionDataClient(HttpClient http, Uri region) : ILogStore
                 HttpStatusCode.Conflict => new InvalidOperationException(said),
                 >= HttpStatusCode.InternalServerError or HttpStatusCode.TooManyRequests or HttpStatusCode.Unauthorized => new StoreUnavailableException(
                     $"{target} answers {(int)answer.StatusCode}: {said}", answer.StatusCode != HttpStatusCode.ServiceUnavailable),
+                HttpStatusCode.Forbidden when answer.Headers.RetryAfter is not null =>
+                    new StoreUnavailableException($"{target} answers 403: {said}", unknown: false),
                 _ => new InvalidDataException($"{target} answers {(int)answer.StatusCode}: {said}"),
             };
         }

@@ -110,6 +110,8 @@ public sealed class HttpArtifactFetcher : IDisposable
         using var answer = await Network(() => _http.SendAsync(request, HttpCompletionOption.ResponseHeadersRead, stall.Token));
         var within = WithinNotes.Of(Said(answer, DataRoutes.WithinHeader));
         var notes = new ArtifactNotes(within, TeamNotes.Of(Said(answer, DataRoutes.TeamHeader)));
+        if (answer is { StatusCode: HttpStatusCode.Forbidden, Headers.RetryAfter: not null })
+            throw new BrokenTransferException($"The certificate of {self} has ended and is not renewed yet.", null);
         if (answer.StatusCode == HttpStatusCode.Forbidden || !(within.IsDefault || within.Contains(self))) throw Forbidden(artifact, within, self);
         if (answer.StatusCode == HttpStatusCode.RequestedRangeNotSatisfiable)
         {

@@ -68,7 +68,8 @@ public static class MachineEndpoints
             who,
             context.Connection.ClientCertificate!.NotAfter,
             time,
-            ends => talk.Serve(who, context.Request.Body, context.Response.Body, ends),
+            ends => talk.Serve(
+                who, context.Connection.RemoteIpAddress, context.Request.Body, context.Response.Body, ends),
             context.RequestAborted,
             host.ApplicationStopping);
     }

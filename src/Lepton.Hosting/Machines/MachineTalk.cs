@@ -1,3 +1,4 @@
+using System.Net;
 using Lepton.Contracts;
 using Lepton.Identity;
 using Lepton.Links;
@@ -8,14 +9,15 @@ namespace Lepton.Hosting;
 
 /// <summary>Answers what machines say on their held connections. Who speaks is what the certificate says, whatever the message says.</summary>
 internal sealed partial class MachineTalk(
-    IGrainFactory grains, IRegionGateway gateway, RegionDirectory directory, AttemptPlaces places, NodeClaims claims, IEldestSilo eldest, MessageCodec codec, ILogger<MachineTalk> log)
+    IGrainFactory grains, IRegionGateway gateway, RegionDirectory directory, AttemptPlaces places, NodeClaims claims, IEldestSilo eldest, MessageCodec codec, ILogger<MachineTalk> log,
+    MachineRefused? audit = null)
 {
     /// <summary>Serves one connection until it ends.</summary>
-    public async Task Serve(MachineName who, Stream input, Stream output, CancellationToken ends)
+    public async Task Serve(MachineName who, IPAddress? from, Stream input, Stream output, CancellationToken ends)
     {
         if (who.Role != MachineRole.Node)
         {
-            await new MessageStream(input, output) { Answer = (question, cancel) => OfRegion(who, question, cancel) }.Run(ends);
+            await new MessageStream(input, output) { Answer = (question, cancel) => OfRegion(who, from, question, cancel) }.Run(ends);
             return;
         }
 
@@ -25,7 +27,7 @@ internal sealed partial class MachineTalk(
         var reference = grains.CreateObjectReference<IAgentHints>(hints);
         try
         {
-            stream = new MessageStream(input, output) { Answer = (question, cancel) => OfNode(node, reference, question, cancel) };
+            stream = new MessageStream(input, output) { Answer = (question, cancel) => OfNode(node, from, reference, question, cancel) };
             using var over = CancellationTokenSource.CreateLinkedTokenSource(ends);
             var told = TellOfMoves(stream, over.Token);
             await stream.Run(ends);
@@ -56,7 +58,8 @@ internal sealed partial class MachineTalk(
         }
     }
 
-    private async Task<byte[]> OfNode(NodeId node, IAgentHints hints, ReadOnlyMemory<byte> question, CancellationToken cancel)
+    private async Task<byte[]> OfNode(
+        NodeId node, IPAddress? from, IAgentHints hints, ReadOnlyMemory<byte> question, CancellationToken cancel)
     {
         var beat = codec.Decode<AgentBeat>(question);
         if (beat.Node == node)
@@ -66,11 +69,12 @@ internal sealed partial class MachineTalk(
             return codec.Encode(reply);
         }
 
-        LogForeign(node.ToString(), $"{node} may not speak for {beat.Node}.");
+        Refuse(node.ToString(), from, $"{node} may not speak for {beat.Node}.");
         return codec.Encode(new Refused(RefusalCode.NotOwner, $"The certificate is that of {node}, the heartbeat that of {beat.Node}."));
     }
 
-    private async Task<byte[]> OfRegion(MachineName who, ReadOnlyMemory<byte> question, CancellationToken cancel)
+    private async Task<byte[]> OfRegion(
+        MachineName who, IPAddress? from, ReadOnlyMemory<byte> question, CancellationToken cancel)
     {
         var region = new RegionId(who.Region);
         var (to, message) = codec.DecodeAddressed(question);
@@ -84,8 +88,14 @@ internal sealed partial class MachineTalk(
             return reply is Unanswered silent ? throw new IOException(silent.Why) : codec.Encode(reply);
         }
 
-        LogForeign(region.Value, refusal);
+        Refuse(region.Value, from, refusal);
         return codec.Encode(new Refused(RefusalCode.NotOwner, refusal));
+    }
+
+    private void Refuse(string who, IPAddress? from, string why)
+    {
+        LogForeign(who, why);
+        audit?.Invoke(from, "SpeakAsMachine", why);
     }
 
     [LoggerMessage(1, LogLevel.Error, "Machine {Who} was refused a message: {Why}")]

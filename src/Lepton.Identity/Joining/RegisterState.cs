@@ -141,6 +141,9 @@ public sealed class IdentityRefusedException(string message, string hint) : Exce
 {
     public string Hint { get; } = hint;
 
+    /// <summary>The machine is let in again when it has renewed its certificate.</summary>
+    public bool IsUntilRenewed { get; init; }
+
     /// <summary>Both, for a log or a terminal.</summary>
     public string Whole => $"{Message} {Hint}";
 }

@@ -71,14 +71,17 @@ public sealed class HttpArtifactFetcherTests : IDisposable
         Assert.Equal(content, await Stores.ReadAll(await store.Fetch(Stores.Ref(content), Cancel)));
     }
 
-    [Fact]
-    public async Task Tries_again_after_a_server_error()
+    [Theory]
+    [InlineData(503, null)]
+    [InlineData(403, "2")]
+    public async Task Tries_again_after_a_server_error(int status, string? retryAfter)
     {
         var content = Stores.Noise(10_000);
         var failures = 2;
         await using var source = await DataHost.Start(front: async (context, next) =>
         {
-            if (failures-- > 0) context.Response.StatusCode = 503;
+            var answer = context.Response;
+            if (failures-- > 0) (answer.StatusCode, answer.Headers.RetryAfter) = (status, retryAfter);
             else await next(context);
         });
         await source.Artifacts.Put(new MemoryStream(content), null, Cancel);

@@ -99,6 +99,22 @@ public sealed class TeamsTests(SignedInFleet fleet)
     }
 
     [Fact]
+    public async Task The_audit_log_tells_a_look_at_another_teams_job_from_one_at_nothing()
+    {
+        var job = await AJob(SignedInFleet.East, (await fleet.Key("submitter", "vision")).Token);
+        var (nlp, admin) = (await fleet.Key("submitter", "nlp"), fleet.As((await fleet.Key("admin")).Token));
+        foreach (var id in (string[])["us-east.01AAAAAAAAAAAAAAAAAAAAAAAA", job])
+        {
+            Assert.Equal(404, (await fleet.Ask(HttpMethod.Get, $"/api/v1/tasks/{id}/0/logs", nlp.Token)).Status);
+        }
+
+        var filter = new AuditFilter { Who = nlp.Key.Name };
+        await SignedInFleet.Eventually("the refusal", async () => (await admin.ListAuditAsync(filter)).Total > 0);
+        var entry = Assert.Single((await admin.ListAuditAsync(filter)).Items);
+        Assert.Equal(("Refused", 404, $"/api/v1/tasks/{job}/0/logs"), (entry.Outcome, entry.Status, entry.Target));
+    }
+
+    [Fact]
     public async Task A_body_that_is_too_large_is_refused()
     {
         var (status, _) = await fleet.Ask(
