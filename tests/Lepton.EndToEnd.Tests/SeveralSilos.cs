@@ -66,7 +66,7 @@ internal sealed class SeveralSilos : IAsyncDisposable
         return region;
     }
 
-    public ILepton Client(int silo) => Client("data", Port(silo, 2));
+    public ILepton Client(int silo, TimeSpan? timeout = null) => Client("data", Port(silo, 2), timeout);
 
     /// <summary>What opens a region to whoever may read its folder.</summary>
     public string? KeyOf(string folder)
@@ -140,8 +140,8 @@ internal sealed class SeveralSilos : IAsyncDisposable
         while (KeyOf(folder) is null && await pace.WaitForNextTickAsync(limit.Token)) { }
     }
 
-    private HttpLepton Client(string folder, int port) =>
-        new(HttpLepton.NewHttpClient(new Uri($"http://127.0.0.1:{port}"))) { Token = KeyOf(folder) };
+    private HttpLepton Client(string folder, int port, TimeSpan? timeout = null) =>
+        new(HttpLepton.NewHttpClient(new Uri($"http://127.0.0.1:{port}"), timeout)) { Token = KeyOf(folder) };
 
     private int Port(int silo, int of) => _ports + (silo * 4) + of;
 

@@ -67,7 +67,11 @@ public sealed class SeveralSilosTests
 
         region.Signal(0, Programs.SigStop);
         // Asked while it stands still: it hears all of this only when it goes on, and believes that the jobs are its own.
-        var late = jobs.Select(job => Late(region, job)).ToList();
+        // A usual client would have given up by then.
+        var still = region.Client(0, Timeout.InfiniteTimeSpan);
+        var reads = jobs.Select(job => Late(still.GetJobAsync(job))).ToList();
+        var submits = Enumerable.Range(0, 8).Select(i => $"late-{i}")
+            .ToDictionary(name => name, name => Late(still.SubmitAsync(Sleepers(name, 1, 0), new SubmitOptions(name))));
         foreach (var job in jobs)
         {
             await region.Eventually($"{job} to be cancelled at the other", 1, async c =>
@@ -80,9 +84,18 @@ public sealed class SeveralSilosTests
         using (var pause = new PeriodicTimer(TimeSpan.FromSeconds(30))) await pause.WaitForNextTickAsync();
         region.Signal(0, Programs.SigCont);
 
-        Assert.All(await Task.WhenAll(late), state => Assert.True(state is null or "Cancelled", state));
         Assert.NotEqual(0, await region.Exit(0));
-        foreach (var job in jobs) Assert.Equal("Cancelled", (await region.Client(1).GetJobAsync(job)).State);
+        Assert.All(await Task.WhenAll(reads), job => Assert.True(job?.State is null or "Cancelled", job?.State));
+        var other = region.Client(1);
+        foreach (var job in jobs) Assert.Equal("Cancelled", (await other.GetJobAsync(job)).State);
+        foreach (var (name, submit) in submits)
+        {
+            if (await submit is { } taken) Assert.Equal(name, (await other.GetJobAsync(taken.Job)).Name);
+
+            // Whatever was answered: who asks again with the same key has one job.
+            var again = await other.SubmitAsync(Sleepers(name, 1, 0), new SubmitOptions(name));
+            Assert.Equal(again.Job, Assert.Single((await other.ListJobsAsync(new JobFilter { Name = name })).Items).Id);
+        }
     }
 
     [Fact]
@@ -109,12 +122,13 @@ public sealed class SeveralSilosTests
         Assert.Equal("anew", (await region.Client(1).GetJobAsync(job)).Name);
     }
 
-    /// <summary>What the silo that stood still says of a job; null: nothing, or that it does not know.</summary>
-    private static async Task<string?> Late(SeveralSilos region, string job)
+    /// <summary>What the silo that stood still answers; null: nothing, or that it does not know.</summary>
+    private static async Task<T?> Late<T>(Task<T> asked)
+        where T : class
     {
         try
         {
-            return (await region.Client(0).GetJobAsync(job)).State;
+            return await asked;
         }
         catch (LeptonException)
         {
