@@ -1,3 +1,4 @@
+using System.Text.Json;
 using Lepton.Identity;
 using Lepton.Links;
 using Microsoft.AspNetCore.Builder;
@@ -27,25 +28,43 @@ public static class MachineEndpoints
             : Results.NoContent());
         group.MapPost(JoinRoutes.Join, async (HttpContext context, Registrar registrar) =>
             await Signed(context, JoinJson.Default.JoinRequest, registrar.Join));
-        group.MapPost(JoinRoutes.Renew, async (HttpContext context, Registrar registrar) =>
+        var known = group.MapGroup("").AddEndpointFilter(OnlyMachines);
+        known.MapPost(JoinRoutes.Renew, async (HttpContext context, Registrar registrar) =>
             await Signed(context, JoinJson.Default.RenewRequest, asked => registrar.Renew(context.Connection.ClientCertificate!, asked.Request)));
-        group.MapPost(RegionLink.Route, Talk);
+        known.MapPost(RegionLink.Route, Talk);
         FleetNews.Map(group);
     }
+
+    /// <summary>The routes are at the region's address without TLS too, where nobody has a certificate.</summary>
+    private static async ValueTask<object?> OnlyMachines(
+        EndpointFilterInvocationContext call, EndpointFilterDelegate next) =>
+        call.HttpContext.Features.Get<MachineName>() is not null
+            ? await next(call)
+            : Problem(
+                "This is for machines that show a certificate.",
+                "Ask at the https address of the region.",
+                StatusCodes.Status401Unauthorized);
 
     private static async Task<IResult> Signed<T>(HttpContext context, System.Text.Json.Serialization.Metadata.JsonTypeInfo<T> type, Func<T, SignedAnswer> sign)
     {
         if (context.Features.Get<IHttpMaxRequestBodySizeFeature>() is { IsReadOnly: false } limit) limit.MaxRequestBodySize = MostRequestBytes;
+        if (!context.Request.HasJsonContentType())
+        {
+            return Problem("The body is no JSON.", "Send application/json.", StatusCodes.Status415UnsupportedMediaType);
+        }
+
         try
         {
-            var asked = await context.Request.ReadFromJsonAsync(type, context.RequestAborted) ?? throw new InvalidDataException("Nothing was asked.");
+            // As a stream: ReadFromJsonAsync hides "too large" behind a fault of its own when no length was told.
+            var asked = await JsonSerializer.DeserializeAsync(context.Request.Body, type, context.RequestAborted)
+                ?? throw new InvalidDataException("Nothing was asked.");
             return Results.Json(sign(asked), JoinJson.Default.SignedAnswer);
         }
         catch (IdentityRefusedException refused)
         {
             return Problem(refused.Message, refused.Hint, StatusCodes.Status403Forbidden);
         }
-        catch (Exception wrong) when (wrong is InvalidDataException or System.Text.Json.JsonException)
+        catch (Exception wrong) when (wrong is InvalidDataException or JsonException)
         {
             return Problem(wrong.Message, null, StatusCodes.Status400BadRequest);
         }
