@@ -23,6 +23,7 @@ internal sealed record CliRun(int Exit, string Out, string Err)
         IMachine? machine = null,
         Action<string, IReadOnlyList<string>>? become = null,
         bool mayAsk = false,
+        bool isTyped = false,
         CancellationToken interrupted = default)
     {
         using var output = new MemoryStream();
@@ -32,6 +33,7 @@ internal sealed record CliRun(int Exit, string Out, string Err)
             new MemoryStream(Encoding.UTF8.GetBytes(input)), output, error, isTerminal, width, name => environment?.GetValueOrDefault(name))
         {
             MayAsk = () => mayAsk,
+            IsInputTerminal = isTyped,
         })
         {
             exit = await LeptonCommand.Run(args, terminal, time ?? TimeProvider.System, interrupted, machine, become);

@@ -108,9 +108,15 @@ public sealed partial class FakeLepton
             ?? throw LeptonException.Of(ProblemCodes.NotFound, $"There is no {kind} {key}."));
     }
 
+    /// <summary>What any file would change.</summary>
+    public List<SettingDetail> Differences { get; } = [];
+
+    public List<(string File, bool DryRun)> SettingsFiles { get; } = [];
+
     public Task<SettingsChange> ApplySettingsAsync(string file, bool dryRun = false, CancellationToken cancel = default)
     {
         Fail();
-        return Task.FromResult(new SettingsChange { Region = "us-east", DryRun = dryRun });
+        SettingsFiles.Add((file, dryRun));
+        return Task.FromResult(new SettingsChange { Region = "us-east", DryRun = dryRun, Changes = [.. Differences] });
     }
 }
