@@ -103,6 +103,15 @@ public static class JoinClient
         }
     }
 
-    private static HttpClient Client(Uri address, SslClientAuthenticationOptions tls) =>
-        new(new SocketsHttpHandler { SslOptions = tls, ConnectTimeout = s_patience, AllowAutoRedirect = false }) { BaseAddress = address, Timeout = s_patience };
+    private static HttpClient Client(Uri address, SslClientAuthenticationOptions tls)
+    {
+        var handler = new SocketsHttpHandler
+        {
+            SslOptions = tls,
+            ConnectTimeout = s_patience,
+            AllowAutoRedirect = false,
+            UseProxy = !address.IsLoopback,
+        };
+        return new HttpClient(handler) { BaseAddress = address, Timeout = s_patience };
+    }
 }
