@@ -45,7 +45,8 @@ internal sealed class SiloFleet : IAsyncDisposable
 
     public Process Silo(string region) => _silos[region];
 
-    public void StartSilo(string region) => _silos[region] = Run(Programs.Silo, FileOf(region));
+    public void StartSilo(string region, params string[] options) =>
+        _silos[region] = Run(Programs.Silo, [FileOf(region), .. options]);
 
     public void StartAgent(string region) => StartAgent(region, "n01", []);
 

@@ -1,3 +1,4 @@
+using System.Text.Json.Nodes;
 using Lepton.Contracts;
 
 namespace Lepton.Hosting.Tests;
@@ -61,6 +62,27 @@ public sealed class RegionRestoreTests : IAsyncDisposable
             async () => await _region.Restore(await Saved(), region: "eu-west"));
 
         Assert.Contains("one of region us-east", error.Message, StringComparison.Ordinal);
+    }
+
+    [Theory]
+    [InlineData("format", BackupInfo.CurrentFormat)]
+    [InlineData("schema", StoreFormat.Schema)]
+    public async Task A_backup_of_a_newer_version_is_refused_with_both_numbers(string what, int known)
+    {
+        var backup = await Saved();
+        var file = Path.Combine(backup, "backup.json");
+        var info = JsonNode.Parse(await File.ReadAllTextAsync(file, Cancel))!;
+        info[what] = known + 1;
+        info["product"] = "99.0.0";
+        await File.WriteAllTextAsync(file, info.ToJsonString(), Cancel);
+
+        var error = await Assert.ThrowsAsync<InvalidDataException>(() => _region.Restore(backup));
+
+        Assert.Contains(
+            $"has {what} {known + 1}, made by Lepton 99.0.0; this version knows {what} {known}. Maybe upgrade",
+            error.Message,
+            StringComparison.Ordinal);
+        Assert.False(File.Exists(_region.Elsewhere.Store));
     }
 
     [Fact]
