@@ -138,7 +138,8 @@ internal sealed class FleetChecks(ILepton lepton, Uri server, Func<Uri, ILepton>
                 "fleet", other, "Regions tell each other who belongs to the fleet: look whether they all reach each other."));
         }
 
-        if (region.AsOf is { } at && Skew(region.Region, at) is { } skew) found.Add(skew);
+        // What was heard a while ago says nothing of a clock.
+        if (region is { AsOf: { } at, AgeSeconds: not > 0 } && Skew(region.Region, at) is { } skew) found.Add(skew);
         // Over HTTPS regions ask each other in their own names and compare their fleets themselves; this program has no such name.
         if (!region.Here && region.Server is { } server && new Uri(server) is { Scheme: "http" } address) found.Add(await Peer(region.Region, address, version, cancel));
         return found;

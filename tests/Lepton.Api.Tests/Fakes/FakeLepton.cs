@@ -14,6 +14,9 @@ public sealed partial class FakeLepton : ILepton
 
     public static readonly DateTimeOffset Noon = new(2026, 11, 23, 12, 0, 0, TimeSpan.Zero);
 
+    public ServerVersion Version { get; set; } =
+        new() { Version = "0.1.0", Api = "v1", Region = Region, Runtime = ".NET 10" };
+
     /// <summary>Thrown by every method while set.</summary>
     public Exception? Failure { get; set; }
 
@@ -299,7 +302,7 @@ public sealed partial class FakeLepton : ILepton
     public Task<ServerVersion> GetVersionAsync(CancellationToken cancel = default)
     {
         Fail();
-        return Task.FromResult(new ServerVersion { Version = "0.1.0", Api = "v1", Region = Region, Runtime = ".NET 10" });
+        return Task.FromResult(Version);
     }
 
     public Task<string> GetSchemaAsync(string kind, CancellationToken cancel = default)

@@ -72,6 +72,8 @@ public sealed class DoctorCommandTests
         Assert.Contains(await Lines(server), l => l.StartsWith("warn  clock", StringComparison.Ordinal) && l.Contains("the clock of eu-west is 3.0 s off", StringComparison.Ordinal));
         server.Lepton.Regions[1] = server.Lepton.Regions[1] with { AsOf = FakeLepton.Noon.AddSeconds(-60) };
         Assert.Contains(await Lines(server), l => l.StartsWith("fail  clock", StringComparison.Ordinal));
+        server.Lepton.Regions[1] = server.Lepton.Regions[1] with { State = RegionDetail.StoreFailing, AgeSeconds = 60 };
+        Assert.DoesNotContain(await Lines(server), l => l.StartsWith("fail  clock", StringComparison.Ordinal));
     }
 
     [Fact]
@@ -85,6 +87,25 @@ public sealed class DoctorCommandTests
         Assert.Equal(1, run.Exit);
         Assert.Contains("is said to be eu-west and answers as us-east", run.Out, StringComparison.Ordinal);
         Assert.Contains("ap-south answers other regions, and not this machine at http://127.0.0.1:1/", run.Out, StringComparison.Ordinal);
+    }
+
+    [Fact]
+    public async Task Fails_for_regions_that_list_different_fleets_and_names_the_difference()
+    {
+        await using var server = await Fleet("us-east", "eu-west", "ap-south");
+        await using var peer = await ApiServer.Start();
+        server.Lepton.Regions[1] = server.Lepton.Regions[1] with { Server = peer.Address.ToString() };
+        server.Lepton.Version = server.Lepton.Version with { Fleet = ["us-east", "eu-west", "ap-south"] };
+        peer.Lepton.Version = server.Lepton.Version with { Region = "eu-west" };
+        Assert.Equal(0, (await Doctor(server)).Exit);
+
+        peer.Lepton.Version = peer.Lepton.Version with { Fleet = ["us-east", "eu-west", "sa-east"] };
+        var run = await Doctor(server);
+        Assert.Equal(1, run.Exit);
+        Assert.EndsWith(
+            "us-east and eu-west know different fleets: only us-east has ap-south; only eu-west has sa-east",
+            Assert.Single(run.Lines, l => l.StartsWith("fail  fleet", StringComparison.Ordinal)),
+            StringComparison.Ordinal);
     }
 
     [Fact]
