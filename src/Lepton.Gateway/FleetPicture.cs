@@ -1,4 +1,5 @@
 using System.Collections.Concurrent;
+using Lepton.Client.Wire;
 using Lepton.Contracts;
 using Lepton.Model;
 
@@ -19,6 +20,9 @@ internal sealed class FleetPicture(MachineAsker asker, RegionDirectory directory
     {
         /// <summary>Of a region that does not answer: all that it said when it last did, and when.</summary>
         public (RegionView View, DateTimeOffset HeardAt)? Remembered { get; init; }
+
+        /// <summary>It answers, but has no view: its own row could not be written.</summary>
+        public bool CannotStore { get; init; }
     }
 
     /// <summary>A picture not older than <see cref="Recent"/>.</summary>
@@ -55,10 +59,19 @@ internal sealed class FleetPicture(MachineAsker asker, RegionDirectory directory
         [
             .. replies.Select(r => r.Reply.View is { } view
                 ? new RegionAnswer(r.Region, view, null, view.Summary, now)
-                : _last.TryGetValue(r.Region, out var last)
-                    ? new RegionAnswer(r.Region, null, r.Reply.Why, last.Summary, last.HeardAt) { Remembered = _views.TryGetValue(r.Region, out var known) ? known : null }
-                    : new RegionAnswer(r.Region, null, r.Reply.Why, null, null)),
+                : WithoutView(r.Region, r.Reply.Failure!)),
         ];
+    }
+
+    private RegionAnswer WithoutView(RegionId region, LeptonException failure)
+    {
+        var answer = new RegionAnswer(region, null, failure.Message, null, null)
+        {
+            CannotStore = failure.Code == ProblemCodes.StoreUnavailable,
+            Remembered = _views.TryGetValue(region, out var known) ? known : null,
+        };
+        if (!_last.TryGetValue(region, out var last)) return answer;
+        return answer with { Last = last.Summary, HeardAt = last.HeardAt };
     }
 
     private void Remember(PeerView peer)
@@ -67,7 +80,8 @@ internal sealed class FleetPicture(MachineAsker asker, RegionDirectory directory
         _last.AddOrUpdate(peer.Region, (summary, heardAt), (_, old) => old.HeardAt >= heardAt ? old : (summary, heardAt));
     }
 
-    private async Task<(RegionView? View, string? Why)> Try(RegionId region, AskRegion question, CancellationToken cancel)
+    private async Task<(RegionView? View, LeptonException? Failure)> Try(
+        RegionId region, AskRegion question, CancellationToken cancel)
     {
         try
         {
@@ -75,7 +89,7 @@ internal sealed class FleetPicture(MachineAsker asker, RegionDirectory directory
         }
         catch (LeptonException e)
         {
-            return (null, e.Message);
+            return (null, e);
         }
     }
 }

@@ -184,7 +184,8 @@ internal static class WireMap
         return new RegionDetail
         {
             Region = answer.Region.Value,
-            State = answer.View is null ? RegionDetail.Unreachable
+            State = answer.CannotStore ? RegionDetail.StoreFailing
+                : answer.View is null ? RegionDetail.Unreachable
                 : answer.View.StoreTrouble is not null ? RegionDetail.StoreFailing
                 : summary!.ReadyNodes > 0 ? RegionDetail.Ready
                 : RegionDetail.NoNodes,

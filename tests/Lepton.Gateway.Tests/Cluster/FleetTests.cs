@@ -29,6 +29,14 @@ public sealed class FleetTests
     }
 
     [Fact]
+    public async Task Does_not_call_a_region_silent_that_says_it_can_store_nothing()
+    {
+        _fleet.Answer(Address.Of(FakeFleet.West), _ => new Refused(RefusalCode.StoreUnavailable, "The disk is full."));
+        var region = await _fleet.Client().GetRegionAsync("eu-west");
+        Assert.Equal((RegionDetail.StoreFailing, "The disk is full."), (region.State, region.Message));
+    }
+
+    [Fact]
     public async Task Remembers_what_a_region_said_itself()
     {
         var client = _fleet.Client();
