@@ -23,6 +23,9 @@ public sealed partial class AgentProcess : IDisposable
 
     private const long KeptAtMost = 1L << 30;
 
+    /// <summary>The agent refuses a smaller size.</summary>
+    private const long KeptAtLeast = 1L << 20;
+
     private readonly Process _process;
 
     private AgentProcess(Process process, AgentPlan plan)
@@ -81,7 +84,8 @@ public sealed partial class AgentProcess : IDisposable
     }
 
     /// <summary>Tasks leave so much of the disk free: the regions of the fleet live on it too.</summary>
-    private static long KeptFree(string folder) => Math.Min(KeptAtMost, new DriveInfo(folder).TotalSize / KeptPart);
+    private static long KeptFree(string folder) =>
+        Math.Clamp(new DriveInfo(folder).TotalSize / KeptPart, KeptAtLeast, KeptAtMost);
 
     public Task Exited(CancellationToken cancel) => _process.WaitForExitAsync(cancel);
 
