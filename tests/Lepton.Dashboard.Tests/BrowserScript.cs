@@ -7,7 +7,8 @@ namespace Lepton.Dashboard.Tests;
 /// <summary>Runs a script of <c>Browser/*.mjs</c> against a fleet: its exit code says whether all was right.</summary>
 internal static class BrowserScript
 {
-    private static readonly TimeSpan s_patience = TimeSpan.FromMinutes(4);
+    /// <summary>For a script that hangs. Its waits have limits of their own, and one opens 40 pages.</summary>
+    private static readonly TimeSpan s_patience = TimeSpan.FromMinutes(15);
 
     public static void SkipWithoutBrowser() => Assert.SkipWhen(Missing() is not null, Missing() ?? "");
 
@@ -35,9 +36,10 @@ internal static class BrowserScript
         catch (OperationCanceledException)
         {
             process.Kill(entireProcessTree: true);
+            Assert.Fail($"{script} did not end within {s_patience}.\n{await output}{await error}");
         }
 
-        Assert.True(process.HasExited && process.ExitCode == 0, $"{await output}{await error}");
+        Assert.True(process.ExitCode == 0, $"{await output}{await error}");
     }
 
     private static async Task<string> Serve(Process process, Func<string, Task<bool>>? does)
