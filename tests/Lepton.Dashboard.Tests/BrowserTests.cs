@@ -8,6 +8,7 @@ namespace Lepton.Dashboard.Tests;
 /// The pages in a real browser, against a real fleet. What is looked at stands in <c>Browser/*.mjs</c>: each script
 /// says by its exit code whether all was right.
 /// </summary>
+[Collection("browser")]
 public sealed class BrowserTests(BrowserTests.RunningFleet running) : IClassFixture<BrowserTests.RunningFleet>
 {
     [Theory]

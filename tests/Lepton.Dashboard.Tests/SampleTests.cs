@@ -4,6 +4,7 @@ using Lepton.EndToEnd.Tests;
 namespace Lepton.Dashboard.Tests;
 
 /// <summary>The first minutes of a new user: three regions and the sample job, as the README starts them.</summary>
+[Collection("browser")]
 public sealed class SampleTests
 {
     [Fact]
