@@ -145,6 +145,7 @@ internal sealed class OrleansNodeLink : INodeLink, IAsyncDisposable
             client.Configure<ConnectionOptions>(o => o.OpenConnectionTimeout = s_openWithin);
             client.Configure<GatewayOptions>(o => o.GatewayListRefreshPeriod = TimeSpan.FromSeconds(5));
             client.Configure<TypeManagementOptions>(o => o.TypeMapRefreshInterval = GatewayRetry.LearnGrainsEvery);
+            client.Services.RememberGrains();
             client.Services.AddSingleton<IClientConnectionRetryFilter>(retry);
         });
         return builder.Build();

@@ -195,6 +195,7 @@ internal sealed class RegionConnection : IRegionGateway, IAsyncDisposable
             client.Configure<ClientMessagingOptions>(o => o.ResponseTimeout = s_answerWithin);
             client.Configure<GatewayOptions>(o => o.GatewayListRefreshPeriod = TimeSpan.FromSeconds(5));
             client.Configure<TypeManagementOptions>(o => o.TypeMapRefreshInterval = GatewayRetry.LearnGrainsEvery);
+            client.Services.RememberGrains();
             client.Services.AddSingleton<IClientConnectionRetryFilter>(retry);
             if (carrier is not null) client.AddOutgoingGrainCallFilter(carrier);
             if (key is not null) client.Configure<ClientConnectionOptions>(o => o.ConfigureConnection(Shows(key)));

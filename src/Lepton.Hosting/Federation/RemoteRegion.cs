@@ -105,6 +105,7 @@ internal sealed partial class RemoteRegion(RegionEndpoint endpoint, FederationOp
             client.Configure<ConnectionOptions>(o => o.OpenConnectionTimeout = options.ConnectTimeout);
             client.Configure<GatewayOptions>(o => o.GatewayListRefreshPeriod = TimeSpan.FromSeconds(5));
             client.Configure<TypeManagementOptions>(o => o.TypeMapRefreshInterval = GatewayRetry.LearnGrainsEvery);
+            client.Services.RememberGrains();
             client.AddClusterConnectionLostHandler((_, _) => Breaker.Failed($"The connection to region {Name} is lost.", lost: true));
             client.Services.AddSingleton<IClientConnectionRetryFilter>(new GatewayRetry(gateway, options.RetryEvery));
         });
