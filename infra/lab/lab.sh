@@ -203,7 +203,7 @@ case "${1:-}" in
   start) [ $# -ge 3 ] || usage; shift; start "$@" ;;
   add) [ $# = 3 ] || usage; can; add "$2" "$3" ;;
   cut) [ $# = 2 ] || usage; known "$2"; drop "$2" "" ;;
-  loss) [ $# = 3 ] || usage; known "$2"; whole_number "$3" 99; drop "$2" "numgen random mod 100 < $3" ;;
+  loss) [ $# = 3 ] || usage; known "$2"; drop "$2" "numgen random mod 100 < $3" ;;
   delay) [ $# = 3 ] || usage; known "$2"; whole_number "$3" 5000; can_delay; delay "$2" "$3" ;;
   heal) [ $# = 2 ] || usage; known "$2"; drop_nothing "$2"; delay_nothing "$2" ;;
   down) down ;;
