@@ -4,26 +4,30 @@ using Orleans.Runtime;
 
 namespace Lepton.Contracts;
 
-/// <summary>Lets a client remember which grains its region has.</summary>
+/// <summary>Keeps a client from believing that its region has no grains.</summary>
 /// <remarks>
 /// A silo that stops says that there are none. Its next start counts versions from the beginning, so a client that
 /// heard this would take every later list for an older one, and never reach a grain again.
 /// </remarks>
 public static class KnownGrains
 {
-    public static IServiceCollection RememberGrains(this IServiceCollection services) => services.AddSingleton(
-        all => new GrainInterfaceTypeToGrainTypeResolver(
-            new LastWithSilo(all.GetRequiredService<IClusterManifestProvider>())));
+    public static IServiceCollection RememberGrains(this IServiceCollection services) =>
+        services.AddSingleton<IOutgoingGrainCallFilter, NoEmptyList>();
 
-    private sealed class LastWithSilo(IClusterManifestProvider heard) : IClusterManifestProvider
+    /// <summary>After a call that fails, a client keeps the list that it has, and asks again.</summary>
+    private sealed class NoEmptyList : IOutgoingGrainCallFilter
     {
-        private volatile ClusterManifest? _last;
+        public Task Invoke(IOutgoingGrainCallContext context) =>
+            context.TargetId.IsSystemTarget() ? Checked(context) : context.Invoke();
 
-        /// <remarks>A client lists itself among the silos.</remarks>
-        public ClusterManifest Current => heard.Current is var now && now.Silos.Count > 1 ? _last = now : _last ?? now;
-
-        public IAsyncEnumerable<ClusterManifest> Updates => heard.Updates;
-
-        public GrainManifest LocalGrainManifest => heard.LocalGrainManifest;
+        private static async Task Checked(IOutgoingGrainCallContext call)
+        {
+            await call.Invoke();
+            if (call.Result is ClusterManifest { Silos.Count: 0 }
+                or ClusterManifestUpdate { SiloManifests.Count: 0 })
+            {
+                throw new SiloUnavailableException("The silo is starting or stopping: it lists no grains.");
+            }
+        }
     }
 }

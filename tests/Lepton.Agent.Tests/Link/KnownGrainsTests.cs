@@ -13,9 +13,12 @@ namespace Lepton.Agent.Tests.Link;
 public sealed class KnownGrainsTests
 {
     private readonly int _ports = ReservedPorts.Block(2);
+    private volatile bool _heardNone;
 
-    [Fact]
-    public async Task A_client_that_has_asked_a_stopping_silo_for_its_grains_reaches_the_next_one()
+    [Theory]
+    [InlineData(true)]
+    [InlineData(false)]
+    public async Task A_client_that_has_asked_a_stopping_silo_for_its_grains_reaches_the_next_one(bool knewThem)
     {
         var mayStop = new TaskCompletionSource();
         using var first = Silo();
@@ -23,18 +26,24 @@ public sealed class KnownGrainsTests
             "slow", ServiceLifecycleStage.ApplicationServices, _ => Task.CompletedTask, _ => mayStop.Task);
         await first.StartAsync();
         using var client = Client();
-        await client.StartAsync();
         var grains = client.Services.GetRequiredService<IClusterClient>();
-        var heard = client.Services.GetRequiredService<IClusterManifestProvider>();
-        await Answers(grains);
+        if (knewThem)
+        {
+            await client.StartAsync();
+            await Answers(grains);
+        }
 
+        var lists = first.Services.GetRequiredService<IClusterManifestProvider>();
         var stopped = first.StopAsync();
-        await Within.So(() => heard.Current.Silos.Count == 1, "the client to hear that there are no grains");
+        await Within.So(() => lists.Current.Silos.Count == 0, "the silo to list no grains");
+        var started = knewThem ? Task.CompletedTask : client.StartAsync();
+        await Within.So(() => _heardNone, "the client to hear that there are no grains");
         mayStop.SetResult();
         await stopped;
         using var second = Silo();
         await second.StartAsync();
 
+        await started.WaitAsync(TimeSpan.FromMinutes(2));
         await Answers(grains);
         await client.StopAsync();
         await second.StopAsync();
@@ -64,5 +73,15 @@ public sealed class KnownGrainsTests
             .Configure<TypeManagementOptions>(o => o.TypeMapRefreshInterval = TimeSpan.FromMilliseconds(100))
             .UseConnectionRetryFilter((_, _) => Task.FromResult(true))
             .Services.PostConfigure<GrainTypeOptions>(o => o.Classes.Clear()).RememberGrains())
+        .ConfigureServices(services => services.AddSingleton<IOutgoingGrainCallFilter>(new Listening(this)))
         .Build();
+
+    private sealed class Listening(KnownGrainsTests test) : IOutgoingGrainCallFilter
+    {
+        public async Task Invoke(IOutgoingGrainCallContext context)
+        {
+            await context.Invoke();
+            if (context.Result is ClusterManifestUpdate { SiloManifests.Count: 0 }) test._heardNone = true;
+        }
+    }
 }
