@@ -76,13 +76,17 @@ public sealed class WatchGrain(RegionSettings settings, IRegionStore store, Time
                     MoreTasks = touched.HasMore,
                 },
                 Unanswered silent => head with { Trouble = silent.Why },
-                Refused refused => head with { Trouble = refused.Text },
+                Refused refused => head with
+                {
+                    Trouble = refused.Text,
+                    CannotStore = refused.Code == RefusalCode.StoreUnavailable,
+                },
                 var busy => head with { Trouble = $"It says {busy.GetType().Name}." },
             };
         }
         catch (Exception error) when (error is TimeoutException or OrleansException or StoreUnavailableException)
         {
-            return head with { Trouble = error.Message };
+            return head with { Trouble = error.Message, CannotStore = error is StoreUnavailableException };
         }
     }
 

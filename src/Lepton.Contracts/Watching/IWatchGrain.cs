@@ -69,6 +69,9 @@ public sealed record RegionPulse
 
     /// <summary>More tasks have changed than are told, or new ones have come.</summary>
     [Id(11)] public bool MoreTasks { get; init; }
+
+    /// <summary>There is no summary because the store takes nothing, not because the region is silent.</summary>
+    [Id(12)] public bool CannotStore { get; init; }
 }
 
 /// <param name="Now">As its region sees it.</param>

@@ -74,8 +74,16 @@ internal sealed class OwnRegion(IGrainFactory grains, IStreamProvider streams, R
             if (pulse.Run == last.Run && pulse.Number <= last.Number) continue;
             if (pulse.Run != last.Run || pulse.Number != last.Number + 1) return;
             last = pulse;
-            if (pulse.Summary is null && board.Find(region.Region.Value) is { } known) board.Take(Lost(known, pulse.Trouble ?? "It does not answer."));
-            else board.Take(map.Take(pulse));
+            if (pulse.Summary is null && board.Find(region.Region.Value) is { } known)
+            {
+                map.TellRegionAgain();
+                board.Take(Lost(known, pulse.Trouble ?? "It does not answer.", pulse.CannotStore));
+            }
+            else
+            {
+                board.Take(map.Take(pulse));
+            }
+
             if (time.GetUtcNow() < keepAt) continue;
             await Watch.Keep();
             keepAt = time.GetUtcNow() + (IWatchGrain.Interest / 3);
@@ -88,10 +96,11 @@ internal sealed class OwnRegion(IGrainFactory grains, IStreamProvider streams, R
         isHeard = true;
     }
 
-    private WatchDelta Lost(RegionDetail last, string why) => new()
+    private WatchDelta Lost(RegionDetail last, string why, bool cannotStore = false) => new()
     {
         At = time.GetUtcNow(),
-        Regions = [last with { State = RegionDetail.Unreachable, Message = why }],
+        Regions =
+            [last with { State = cannotStore ? RegionDetail.StoreFailing : RegionDetail.Unreachable, Message = why }],
     };
 
     private static WatchSnapshot Whole(WatchDelta all) => new()

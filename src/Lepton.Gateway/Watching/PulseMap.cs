@@ -56,6 +56,9 @@ internal sealed class PulseMap(RegionId region, RegionId self, Uri server)
         };
     }
 
+    /// <summary>People were told of trouble meanwhile, so the next pulse is news even if it says the same.</summary>
+    public void TellRegionAgain() => _regionTold = [];
+
     /// <summary>Null: as it was told, but for the time.</summary>
     private RegionDetail? Region(RegionPulse pulse)
     {
