@@ -16,11 +16,7 @@ public sealed partial class ClusterLepton
         var now = _time.GetUtcNow();
         return new Page<RegionDetail>
         {
-            Items = [.. answers.Select(a => WireMap.Of(a, Self, now) with
-            {
-                Server = EndpointOf(a.Region).Http.ToString(),
-                Disagreement = Disagreements.GetValueOrDefault(a.Region.Value),
-            })],
+            Items = [.. answers.Select(answer => DetailOf(answer, now))],
             Total = answers.Count,
             Truncated = false,
         };
@@ -29,7 +25,7 @@ public sealed partial class ClusterLepton
     public async Task<RegionDetail> GetRegionAsync(string region, CancellationToken cancel = default)
     {
         var answers = await _fleet.Ask([_ids.RegionNamed(region, region)], cancel, atWork: true);
-        return WireMap.Of(answers[0], Self, _time.GetUtcNow()) with { Server = EndpointOf(answers[0].Region).Http.ToString() };
+        return DetailOf(answers[0], _time.GetUtcNow());
     }
 
     public async Task<NodeHeld> HoldNodeAsync(string id, NodeAction action, string? reason = null, CancellationToken cancel = default)
@@ -51,6 +47,13 @@ public sealed partial class ClusterLepton
             Reason = row.HoldReason,
         };
     }
+
+    private RegionDetail DetailOf(FleetPicture.RegionAnswer answer, DateTimeOffset now) =>
+        WireMap.Of(answer, Self, now) with
+        {
+            Server = EndpointOf(answer.Region).Http.ToString(),
+            Disagreement = Disagreements.GetValueOrDefault(answer.Region.Value),
+        };
 
     private async Task<NodeRow> Hold(NodeId node, NodeHold hold, string? reason, CancellationToken cancel)
     {

@@ -32,6 +32,7 @@ public sealed class FleetWatchTests : IDisposable
         {
             await SignedInFleet.Eventually("the difference to be told", async () => await Of("eu-west") is not null);
             Assert.Matches("know different fleets: only eu-west has ap-south", await Of("eu-west"));
+            Assert.NotNull((await lepton.GetRegionAsync("eu-west", Cancel)).Disagreement);
             Assert.Null(await Of("us-east"));
         }
 
