@@ -1,9 +1,11 @@
+using Lepton.Contracts;
 using Lepton.Grains.Telemetry;
 using Lepton.Model;
 using Microsoft.AspNetCore.Builder;
 using Microsoft.AspNetCore.Routing;
 using Microsoft.Extensions.DependencyInjection;
 using Microsoft.Extensions.Hosting;
+using OpenTelemetry.Exporter;
 using OpenTelemetry.Metrics;
 using OpenTelemetry.Resources;
 using OpenTelemetry.Trace;
@@ -36,10 +38,10 @@ internal static class TelemetryExtensions
                 metrics.AddMeter(s_meters)
                     .AddView(instrument => RegionMeter.IsOf(instrument, region) ? null : MetricStreamConfiguration.Drop)
                     .AddPrometheusExporter();
-                if (IsSent) metrics.AddOtlpExporter();
+                if (IsSent) metrics.AddOtlpExporter(PastProxy);
             });
         if (!IsSent) return services;
-        telemetry.WithTracing(traces => traces.AddSource(RegionMeter.TracesOf(region)).AddOtlpExporter());
+        telemetry.WithTracing(traces => traces.AddSource(RegionMeter.TracesOf(region)).AddOtlpExporter(PastProxy));
         return services.AddHostedService<FiguresLoop>();
     }
 
@@ -53,6 +55,13 @@ internal static class TelemetryExtensions
             await next();
         }),
         optionsName: null);
+
+    /// <summary>A proxy cannot reach a collector on this machine. With TLS the exporter sets up its client.</summary>
+    private static void PastProxy(OtlpExporterOptions options)
+    {
+        if (options.Endpoint is not { IsLoopback: true, Scheme: "http" }) return;
+        options.HttpClientFactory = () => RegionHttp.NewClient(TimeSpan.FromMilliseconds(options.TimeoutMilliseconds));
+    }
 
     /// <summary>A collector is told without asking.</summary>
     private sealed class FiguresLoop(RegionFigures figures, TimeProvider time) : BackgroundService
