@@ -17,7 +17,7 @@ public sealed class FleetGrowsTests : IDisposable
          "placement":{"regions":["ap-south"]}}
         """;
 
-    private static readonly string[] s_regions = ["us-east", "eu-west", "ap-south"];
+    private static readonly string[] s_regions = ["us-east", "eu-west", "eu-north", "ap-south"];
 
     private readonly string _folder = Directory.CreateTempSubdirectory("lepton-grows-").FullName;
     private readonly int _ports = ReservedPorts.Block(PortsOfEach * s_regions.Length);
@@ -25,14 +25,15 @@ public sealed class FleetGrowsTests : IDisposable
     private static CancellationToken Cancel => TestContext.Current.CancellationToken;
 
     [Fact]
-    public async Task A_region_joins_and_all_others_work_with_it_without_a_restart()
+    public async Task A_fourth_region_joins_and_all_others_work_with_it_without_a_restart()
     {
-        await using var east = await Start(0, null, "us-east", "eu-west");
-        await using var west = await Start(1, Invite(east, "eu-west"), "us-east", "eu-west");
+        await using var east = await Start(0, null, s_regions[..3]);
+        await using var west = await Start(1, Invite(east, "eu-west"), s_regions[..3]);
+        await using var north = await Start(2, Invite(east, "eu-north"), s_regions[..3]);
         // Its file lists nobody but itself.
-        await using var south = await Start(2, Invite(east, "ap-south"), "ap-south");
+        await using var south = await Start(3, Invite(east, "ap-south"), "ap-south");
 
-        foreach (var region in new[] { east, west, south })
+        foreach (var region in new[] { east, west, north, south })
         {
             var lepton = new HttpLepton(region.Configuration.Http);
             await Until("regions", async () =>
