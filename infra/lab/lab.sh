@@ -36,6 +36,8 @@ whole_number() {
   [[ $1 =~ ^[1-9][0-9]{0,3}$ ]] && [ "$1" -le "$2" ] || fail "'$1' is not a whole number from 1 to $2."
 }
 
+percent() { [[ $1 =~ ^(100|[1-9]?[0-9])$ ]] || fail "'$1' is not a whole number from 0 to 100."; }
+
 can() {
   [ "$(id -u)" = 0 ] || fail "Only root may make network namespaces."
   need ip:iproute2 nft:nftables unshare:util-linux
@@ -203,7 +205,7 @@ case "${1:-}" in
   start) [ $# -ge 3 ] || usage; shift; start "$@" ;;
   add) [ $# = 3 ] || usage; can; add "$2" "$3" ;;
   cut) [ $# = 2 ] || usage; known "$2"; drop "$2" "" ;;
-  loss) [ $# = 3 ] || usage; known "$2"; drop "$2" "numgen random mod 100 < $3" ;;
+  loss) [ $# = 3 ] || usage; known "$2"; percent "$3"; drop "$2" "numgen random mod 100 < $3" ;;
   delay) [ $# = 3 ] || usage; known "$2"; whole_number "$3" 5000; can_delay; delay "$2" "$3" ;;
   heal) [ $# = 2 ] || usage; known "$2"; drop_nothing "$2"; delay_nothing "$2" ;;
   down) down ;;
