@@ -136,7 +136,7 @@ internal sealed class AgentLoop : IAttemptReports, IDeviceNews
                 case StartAttempt start: host.Start(start.Assignment); break;
                 case Scheduling.StateMachines.Agents.StopAttempt stop: host.Stop(stop.Attempt, stop.Cause, stop.Grace); break;
                 case KeepUntil keep: host.KeepUntil(keep.Until); break;
-                case ForgetAttempt forget: host.Forget(forget.Attempt); break;
+                case ForgetAttempt: host.Forget(Forgotten(ref i)); break;
                 case RenewDeadline renew: RenewDeadline(renew.Until); break;
                 case BeatNow: SendBeat(); break;
                 case Repair repair: StartRepair(repair.Order); break;
@@ -145,6 +145,15 @@ internal sealed class AgentLoop : IAttemptReports, IDeviceNews
             }
         }
         _effects.Clear();
+    }
+
+    /// <summary>Takes all that are forgotten in a row, up to the last of them: their keeper is woken once.</summary>
+    private List<AttemptId> Forgotten(ref int at)
+    {
+        var attempts = _effects.Items.Skip(at).TakeWhile(effect => effect is ForgetAttempt)
+            .Select(effect => ((ForgetAttempt)effect).Attempt).ToList();
+        at += attempts.Count - 1;
+        return attempts;
     }
 
     /// <summary>A deadline that cannot be written ends the tasks in their time: the agent itself lives on.</summary>

@@ -50,17 +50,23 @@ internal sealed class AttemptHost(AttemptTools tools, IAttemptReports reports) :
         else tools.KeepingIsOver.Cancel();
     }
 
-    public void Forget(AttemptId attempt)
+    public void Forget(params IReadOnlyList<AttemptId> attempts)
     {
-        if (!_folders.TryRemove(attempt, out var folder)) return;       // ran inside the agent: nothing is on disk
-        if (_runs.TryRemove(attempt, out var run)) run.Dispose();
-        tools.Keepers.Forget(attempt);
-        Background(async () =>
+        var begun = new List<AttemptId>();
+        foreach (var attempt in attempts)
         {
-            tools.LeftLogs.Take(attempt, folder.Log);
-            tools.LeftSeries?.Take(attempt, folder.Series);
-            await Delete(folder);
-        });
+            if (!_folders.TryRemove(attempt, out var folder)) continue;     // ran inside the agent: nothing is on disk
+            if (_runs.TryRemove(attempt, out var run)) run.Dispose();
+            begun.Add(attempt);
+            Background(async () =>
+            {
+                tools.LeftLogs.Take(attempt, folder.Log);
+                tools.LeftSeries?.Take(attempt, folder.Series);
+                await Delete(folder);
+            });
+        }
+
+        tools.Keepers.Forget(begun);
     }
 
     /// <summary>

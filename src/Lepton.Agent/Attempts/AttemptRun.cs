@@ -14,19 +14,14 @@ namespace Lepton.Agent.Attempts;
 /// One attempt from its assignment to its end: prepare, start, follow, wait, sweep, keep what is worth keeping, report. The end is reported
 /// only when nothing of the attempt lives: its resources may then be used again.
 /// </summary>
-internal sealed class AttemptRun(Assignment assignment, AttemptFolder folder, AttemptTools tools, IAttemptReports reports) : IDisposable
+internal sealed partial class AttemptRun(
+    Assignment assignment, AttemptFolder folder, AttemptTools tools, IAttemptReports reports) : IDisposable
 {
-    /// <summary>Before a region that did not take a piece of log is tried again.</summary>
-    private static readonly TimeSpan s_logPause = TimeSpan.FromSeconds(2);
-
     /// <summary>For sending outputs, where others wait for the room or a person wants the end now.</summary>
     private static readonly TimeSpan s_keepInHurry = TimeSpan.FromSeconds(30);
 
     /// <summary>What a client of MPS gets at most when it has taken more device memory than it was granted.</summary>
     private static readonly TimeSpan s_mpsGrace = TimeSpan.FromSeconds(5);
-
-    /// <summary>Between two readings of its devices that are kept.</summary>
-    private static readonly TimeSpan s_measureEvery = TimeSpan.FromSeconds(5);
 
     private readonly Lock _gate = new();
     private readonly CancellationTokenSource _stopped = new();
@@ -219,73 +214,6 @@ internal sealed class AttemptRun(Assignment assignment, AttemptFolder folder, At
         catch (PreparationException)
         {
             return null;        // adopted, and the device is not one of this agent's any more
-        }
-    }
-
-    /// <summary>Metrics and log while the process runs.</summary>
-    private async Task Follow(IAttemptProcess process)
-    {
-        using var over = new CancellationTokenSource();
-        var shipping = Task.CompletedTask;
-        var shippingSeries = Task.CompletedTask;
-        var saving = _checkpoints.WhileRunning(saved => reports.Saved(Attempt, saved), over.Token);
-        long? measuredAt = null;
-        while (!process.Exited.IsCompleted)
-        {
-            await Task.WhenAny(process.Exited, Task.Delay(tools.LogLimits.LookEvery, over.Token));
-            if (process.Exited.IsCompleted) break;
-            if (ReadMetrics()) reports.Reported(Attempt, _metrics.Values);
-            if (_metrics.Remark() is { } remark) folder.TellLog(remark);
-            if (measuredAt is null || tools.Clock.GetElapsedTime(measuredAt.Value) >= s_measureEvery)
-            {
-                measuredAt = tools.Clock.GetTimestamp();
-                _metrics.Add(_devices!.Figures());
-            }
-            if (shipping.IsCompleted) shipping = ShipLog(_log, over.Token);       // at most one at a time, and none hurries a region that is away
-            if (shippingSeries.IsCompleted && _series is not null) shippingSeries = ShipLog(_series, over.Token);
-        }
-        await over.CancelAsync();
-        await shipping;
-        await shippingSeries;       // the rest is brought when the attempt is forgotten
-        await saving;
-    }
-
-    private bool ReadMetrics(bool isLast = false)
-    {
-        try
-        {
-            return _metrics.Read(isLast);
-        }
-        catch (Exception unreadable) when (unreadable is IOException or UnauthorizedAccessException)
-        {
-            return false;       // the task's own file: whatever it did to it, the attempt goes on
-        }
-    }
-
-    private async Task ShipLog(LogShipper log, CancellationToken cancel)
-    {
-        try
-        {
-            await log.Ship(cancel);
-        }
-        catch (Exception failure) when (failure is OperationCanceledException or InvalidDataException or InvalidOperationException or UnauthorizedAccessException || Data.Patience.IsPassing(failure))
-        {
-            AttemptEvents.LogWaits(tools.Log, Attempt, failure);
-            await Task.Delay(s_logPause, cancel).ContinueWith(static _ => { }, TaskScheduler.Default);
-        }
-    }
-
-    private async Task Resume()
-    {
-        try
-        {
-            using var limit = new CancellationTokenSource(tools.LogLimits.LastWords);
-            await _log.Resume(limit.Token);
-            if (_series is not null && File.Exists(folder.Series)) await _series.Resume(limit.Token);
-        }
-        catch (Exception failure) when (failure is OperationCanceledException or InvalidDataException || Data.Patience.IsPassing(failure))
-        {
-            AttemptEvents.LogFromStart(tools.Log, Attempt, failure);
         }
     }
 

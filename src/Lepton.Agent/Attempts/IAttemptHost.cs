@@ -14,5 +14,5 @@ internal interface IAttemptHost
     void KeepUntil(DateTimeOffset until);
 
     /// <summary>The end has arrived: what is kept of the attempt on this machine may go.</summary>
-    void Forget(AttemptId attempt);
+    void Forget(params IReadOnlyList<AttemptId> attempts);
 }

@@ -34,7 +34,8 @@ internal sealed class Preparation(AttemptTools tools)
         if (run.Template.Image is null)
         {
             foreach (var (name, value) in secrets) variables[name] = value;
-            return new Launch(assignment.Attempt, folder.Path, WorkFolder(asks, folder), InGroup(command, assignment), variables, grace)
+            var work = WorkFolder(asks, folder);
+            return new Launch(assignment.Attempt, folder.Path, work, InGroup(command, assignment), variables, grace)
             {
                 Secrets = secrets.Values,
             };

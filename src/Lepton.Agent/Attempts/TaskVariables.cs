@@ -10,16 +10,18 @@ namespace Lepton.Agent.Attempts;
 internal static class TaskVariables
 {
     /// <summary>What a task gets of the agent's own environment; nothing else leaks.</summary>
-    private static readonly string[] s_base = ["PATH", "HOME", "USER", "LANG", "LC_ALL", "TZ", "TMPDIR", "DOTNET_ROOT"];
+    private static readonly (string Name, string? Value)[] s_base = Array.ConvertAll(
+        ["PATH", "HOME", "USER", "LANG", "LC_ALL", "TZ", "TMPDIR", "DOTNET_ROOT"],
+        static name => (name, Environment.GetEnvironmentVariable(name)));
 
     public static SortedDictionary<string, string> Make(
         Assignment assignment, NodeId node, AttemptFolder folder, string? restoreFolder, IReadOnlyDictionary<string, string> devices, Func<string, string> expand, string? input)
     {
         var (attempt, run) = (assignment.Attempt, assignment.Run);
         var variables = new SortedDictionary<string, string>(StringComparer.Ordinal);
-        foreach (var name in run.Template.Image is null ? s_base : [])       // an image has its own
+        foreach (var (name, value) in run.Template.Image is null ? s_base : [])       // an image has its own
         {
-            if (Environment.GetEnvironmentVariable(name) is { Length: > 0 } value) variables[name] = value;
+            if (value is { Length: > 0 }) variables[name] = value;
         }
         // What a Python program prints is seen while it runs, and is not lost when it is stopped.
         variables["PYTHONUNBUFFERED"] = "1";

@@ -13,13 +13,16 @@ internal static class Family
     private static readonly string s_own = string.Create(CultureInfo.InvariantCulture, $"/proc/self/task/{Environment.ProcessId}/children");
     private static readonly bool s_told = File.Exists(s_own);
 
+    /// <summary>The list is read after each end of a task, so it stays open.</summary>
+    private static readonly int s_ownList = NativeProcesses.OpenToRead(s_own);
+
     /// <summary>Children that nobody here has started, and some that were. To be called by who reaps, or between two reaps: else one may be missed.</summary>
     public static void Orphans(List<int> found)
     {
         found.Clear();
         if (s_told)
         {
-            Add(s_own, found);
+            Add(s_own, found, s_ownList);
             return;
         }
         // A kernel without these lists: everybody is asked for its parent.
@@ -64,10 +67,10 @@ internal static class Family
         return found;
     }
 
-    private static void Add(string list, List<int> found)
+    private static void Add(string list, List<int> found, int open = -1)
     {
         Span<byte> small = stackalloc byte[4096];
-        var length = NativeProcesses.Read(list, small);
+        var length = open < 0 ? NativeProcesses.Read(list, small) : NativeProcesses.Read(open, small);
         if (length <= 0) return;
         // A list that fills the buffer is read in one larger piece.
         var text = length < small.Length ? Encoding.ASCII.GetString(small[..length]) : File.ReadAllText(list);

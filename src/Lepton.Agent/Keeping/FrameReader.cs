@@ -34,6 +34,8 @@ internal sealed class FrameReader(Socket socket)
         }
         while (_to - _from < count)
         {
+            // A thread that waits in Receive is also woken each time the other end reads what this end has sent.
+            socket.Poll(Timeout.InfiniteTimeSpan, SelectMode.SelectRead);
             var read = socket.Receive(_buffer, _to, _buffer.Length - _to, SocketFlags.None, out var error);
             if (error != SocketError.Success || read == 0) return false;
             _to += read;

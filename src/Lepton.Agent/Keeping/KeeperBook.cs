@@ -16,6 +16,7 @@ internal sealed partial class KeeperBook(Lease lease, Audience audience)
     private readonly List<int> _orphans = [];
     private readonly HashSet<int> _helpers = [];
     private readonly Dictionary<int, (int Code, long Starts)> _early = [];     // ends of children that nobody has put down yet
+    private readonly StartTimes _startTimes = new(StartTimes.AskKernel);
     private long _starts;
     private int _starting;
     private bool _hadContainers;
@@ -81,13 +82,16 @@ internal sealed partial class KeeperBook(Lease lease, Audience audience)
         var pipe = LogPump.Shared.Follow(LogPipe.Make(kept.Folder, mask));
         var output = pipe is null && mask is not null ? LogPipe.Nowhere : log;
         if (output != log) Complain(log, "this log is left out, as no named pipe could be made to hide secrets in it");
+        var before = StartTimes.Now;
         var start = Command.Start(frame.Command, frame.Environment, frame["work"], output, pipe?.TaskEnd);
+        var ticks = start.Pid > 0 ? _startTimes.Of(start.Pid, before, StartTimes.Now) : before;
         if (start.Pid > 0) kept.Pipe = pipe;
         else LogPump.Shared.Finish(pipe);
         if (start.Code is not null) Complain(log, start.Why);
         var pid = start.Pid > 0 ? start.Pid : Kept.NoPid;
-        var (rest, ticks) = StatOf(pid);
-        var descriptor = start.Pid > 0 || start.Code is not null ? SessionRecord.Begin(Path.Combine(kept.Folder, "pid"), pid, rest, kept.Id, out var endAt) : endAt = -1;
+        var descriptor = start.Pid > 0 || start.Code is not null
+            ? SessionRecord.Begin(Path.Combine(kept.Folder, "pid"), pid, ticks, kept.Id, out var endAt)
+            : endAt = -1;
         lock (_gate)
         {
             _starting--;
@@ -233,18 +237,6 @@ internal sealed partial class KeeperBook(Lease lease, Audience audience)
     {
         audience.Tell(frame);
         if (!audience.Flush() && _wakeAt - Native.BootTime() > s_flushEvery) Monitor.PulseAll(_gate);
-    }
-
-    private static (string Line, long Ticks) StatOf(int pid)
-    {
-        Span<byte> buffer = stackalloc byte[1024];
-        var length = pid == Kept.NoPid ? -1 : NativeProcesses.Read($"/proc/{Frame.Text(pid)}/stat", buffer);
-        var line = buffer[..Math.Max(0, length)];
-        if (ProcStat.Parse(pid, line) is { } stat)
-            return (System.Text.Encoding.ASCII.GetString(line[(line.LastIndexOf((byte)')') + 2)..]).TrimEnd('\n'), stat.StartTicks);
-        // Over before anybody could look.
-        var now = (long)(Native.BootTime().TotalSeconds * ProcStat.TicksPerSecond);
-        return ($"X 0 {Frame.Text(pid)} {Frame.Text(pid)} 0 -1 0 0 0 0 0 0 0 0 0 20 0 1 0 {Frame.Text(now)} 0", now);
     }
 
     private static void Complain(string log, string why)

@@ -83,14 +83,21 @@ internal sealed class KeeperLink : IDisposable
 
     public KeptProcess? Find(string id) => _processes.GetValueOrDefault(id);
 
-    public void Forget(string id)
+    public void Forget(IEnumerable<string> ids)
     {
-        if (_processes.TryRemove(id, out _)) Send(new Frame("forget", [("id", id)]));
+        var frames = new List<byte>();
+        foreach (var id in ids)
+        {
+            if (_processes.TryRemove(id, out _)) frames.AddRange(new Frame("forget", [("id", id)]).ToBytes());
+        }
+
+        if (frames.Count > 0) Send([.. frames]);
     }
 
-    public void Send(Frame frame)
+    public void Send(Frame frame) => Send(frame.ToBytes());
+
+    private void Send(byte[] bytes)
     {
-        var bytes = frame.ToBytes();
         lock (_sending)
         {
             if (IsLost) return;

@@ -32,7 +32,7 @@ internal sealed class Keepers : IDisposable
         if (!OperatingSystem.IsLinux()) throw new PlatformNotSupportedException("The agent runs on Linux only.");
         // Private before anything listens in it.
         Directory.CreateDirectory(folder, UnixFileMode.UserRead | UnixFileMode.UserWrite | UnixFileMode.UserExecute);
-        _folder = NativeProcesses.OpenFolder(folder);
+        _folder = NativeProcesses.OpenToRead(folder);
         if (_folder < 0) throw new IOException($"The folder '{folder}' cannot be opened.");
     }
 
@@ -116,9 +116,9 @@ internal sealed class Keepers : IDisposable
         return null;
     }
 
-    public void Forget(AttemptId attempt)
+    public void Forget(IReadOnlyList<AttemptId> attempts)
     {
-        foreach (var link in _links) link.Forget(attempt.ToString());
+        foreach (var link in _links) link.Forget(attempts.Select(attempt => attempt.ToString()));
     }
 
     /// <summary>What runs goes on in the hands of the keepers.</summary>

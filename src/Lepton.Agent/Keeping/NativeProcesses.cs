@@ -64,14 +64,25 @@ internal static unsafe partial class NativeProcesses
     /// <summary>Bytes read from the start of a small file; -1: it cannot be read. Less than a tenth of the cost of a stream.</summary>
     public static int Read(string path, Span<byte> buffer)
     {
-        var fd = OpenCall(path, ReadOnly | CloseOnExec, 0);
+        var fd = OpenToRead(path);
         if (fd < 0) return -1;
+        var length = Read(fd, buffer);
+        Native.Close(fd);
+        return length;
+    }
+
+    /// <summary>Bytes read from the start of a file that is open.</summary>
+    public static int Read(int fd, Span<byte> buffer)
+    {
         var length = 0;
         fixed (byte* at = buffer)
         {
-            while (length < buffer.Length && ReadCall(fd, at + length, (nuint)(buffer.Length - length)) is > 0 and var read) length += (int)read;
+            while (length < buffer.Length
+                && ReadCall(fd, at + length, (nuint)(buffer.Length - length), length) is > 0 and var read)
+            {
+                length += (int)read;
+            }
         }
-        Native.Close(fd);
         return length;
     }
 
@@ -115,8 +126,8 @@ internal static unsafe partial class NativeProcesses
         fixed (byte* at = bytes) return WriteCall(fd, at, (nuint)bytes.Length, offset) == bytes.Length;
     }
 
-    /// <summary>A descriptor of a folder, for short paths below <c>/proc/self/fd</c>; negative: there is none.</summary>
-    public static int OpenFolder(string path) => OpenCall(path, ReadOnly | CloseOnExec, 0);
+    /// <summary>A descriptor of a file or a folder; negative: there is none.</summary>
+    public static int OpenToRead(string path) => OpenCall(path, ReadOnly | CloseOnExec, 0);
 
     /// <summary>Sends what goes out without waiting; -1: nothing does now.</summary>
     public static int SendNow(int socket, ReadOnlySpan<byte> bytes)
@@ -139,8 +150,8 @@ internal static unsafe partial class NativeProcesses
     [LibraryImport("libc", EntryPoint = "open", StringMarshalling = StringMarshalling.Utf8)]
     private static partial int OpenCall(string path, int flags, int mode);
 
-    [LibraryImport("libc", EntryPoint = "read")]
-    private static partial nint ReadCall(int fd, byte* buffer, nuint count);
+    [LibraryImport("libc", EntryPoint = "pread")]
+    private static partial nint ReadCall(int fd, byte* buffer, nuint count, long offset);
 
     [LibraryImport("libc", EntryPoint = "lseek")]
     private static partial long Seek(int fd, long offset, int from);

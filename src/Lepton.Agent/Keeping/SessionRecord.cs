@@ -22,11 +22,14 @@ internal static class SessionRecord
     /// <summary>The descriptor of the new file, for <see cref="Finish"/>; negative: the disk takes nothing.</summary>
     /// <param name="path">Of the file.</param>
     /// <param name="pid">Leader of the attempt's session.</param>
-    /// <param name="rest">Its stat line from the state on.</param>
+    /// <param name="ticks">When it began.</param>
     /// <param name="attempt">Value of the mark.</param>
     /// <param name="offset">Where the end is to be written.</param>
-    public static int Begin(string path, int pid, string rest, string attempt, out int offset)
+    public static int Begin(string path, int pid, long ticks, string attempt, out int offset)
     {
+        // In the form of /proc/PID/stat from the state on, which every release reads.
+        var rest = string.Create(
+            CultureInfo.InvariantCulture, $"R 0 {pid} {pid} 0 -1 0 0 0 0 0 0 0 0 0 20 0 1 0 {ticks} 0");
         var text = Encoding.UTF8.GetBytes($"{ProcessIdentity.ThisBoot} {Frame.Text(pid)} {rest}\n{ProcessIdentity.Marker}={attempt}\n{new string(' ', RoomForEnd)}");
         offset = text.Length - RoomForEnd;
         return NativeProcesses.Create(path, text);

@@ -33,6 +33,7 @@ internal sealed class OrleansNodeLink : INodeLink, IAsyncDisposable
     private readonly CancellationTokenSource _stop = new();
     private readonly Task _connected;
     private IAgentHints? _reference;
+    private INodeGrain? _grain;
 
     public OrleansNodeLink(NodeId node, IPEndPoint gateway, ILoggerFactory loggers)
     {
@@ -95,18 +96,19 @@ internal sealed class OrleansNodeLink : INodeLink, IAsyncDisposable
         if (!_connected.IsCompletedSuccessfully) await _connected.WaitAsync(s_answerWithin, cancel);
         var client = _host.Services.GetRequiredService<IClusterClient>();
         _reference ??= client.CreateObjectReference<IAgentHints>(_hints);
-        var grain = client.GetGrain<INodeGrain>(_node.ToString());
-        var asked = new List<Task>();
-        var limit = Task.Delay(s_answerWithin, cancel);
-        while (true)
+        _grain ??= client.GetGrain<INodeGrain>(_node.ToString());
+        var asked = new List<Task<Reply>>();
+        for (var left = s_answerWithin; ; left -= s_askAgainAfter)
         {
-            var once = grain.Beat(beat, _reference);
+            var once = _grain.Beat(beat, _reference);
             once.Ignore();          // one answer is enough
             asked.Add(once);
-            var first = await Task.WhenAny([.. asked, Task.Delay(s_askAgainAfter, cancel), limit]);
-            if (first is Task<Reply> answer) return await answer;
+            var first = Task.WhenAny(asked);
+            Task limited = first.WaitAsync(left < s_askAgainAfter ? left : s_askAgainAfter, cancel);
+            await limited.ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
+            if (first.IsCompleted) return await await first;
             cancel.ThrowIfCancellationRequested();
-            if (limit.IsCompleted) throw new TimeoutException();
+            if (left <= s_askAgainAfter) throw new TimeoutException();
         }
     }
 

@@ -249,7 +249,7 @@ public sealed class AgentLoopTests : IAsyncDisposable
         {
         }
 
-        public void Forget(AttemptId attempt)
+        public void Forget(params IReadOnlyList<AttemptId> attempts)
         {
         }
     }

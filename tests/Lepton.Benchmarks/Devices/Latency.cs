@@ -68,7 +68,7 @@ internal static class Latency
         {
         }
 
-        public void Forget(AttemptId attempt)
+        public void Forget(params IReadOnlyList<AttemptId> attempts)
         {
         }
     }

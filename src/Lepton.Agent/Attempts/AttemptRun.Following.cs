@@ -1,0 +1,84 @@
+using Lepton.Agent.Logs;
+using Lepton.Agent.Processes;
+
+namespace Lepton.Agent.Attempts;
+
+/// <content>What goes to the region while the process runs: log, metrics and checkpoints.</content>
+internal sealed partial class AttemptRun
+{
+    /// <summary>Before a region that did not take a piece of log is tried again.</summary>
+    private static readonly TimeSpan s_logPause = TimeSpan.FromSeconds(2);
+
+    /// <summary>Between two readings of its devices that are kept.</summary>
+    private static readonly TimeSpan s_measureEvery = TimeSpan.FromSeconds(5);
+
+    private async Task Follow(IAttemptProcess process)
+    {
+        using var over = new CancellationTokenSource();
+        var shipping = Task.CompletedTask;
+        var shippingSeries = Task.CompletedTask;
+        var saving = _checkpoints.WhileRunning(saved => reports.Saved(Attempt, saved), over.Token);
+        long? measuredAt = null;
+        while (!process.Exited.IsCompleted)
+        {
+            await process.Exited.WaitAsync(tools.LogLimits.LookEvery)
+                .ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
+            if (process.Exited.IsCompleted) break;
+            if (ReadMetrics()) reports.Reported(Attempt, _metrics.Values);
+            if (_metrics.Remark() is { } remark) folder.TellLog(remark);
+            if (measuredAt is null || tools.Clock.GetElapsedTime(measuredAt.Value) >= s_measureEvery)
+            {
+                measuredAt = tools.Clock.GetTimestamp();
+                _metrics.Add(_devices!.Figures());
+            }
+            // At most one at a time, and none hurries a region that is away.
+            if (shipping.IsCompleted) shipping = ShipLog(_log, over.Token);
+            if (shippingSeries.IsCompleted && _series is not null) shippingSeries = ShipLog(_series, over.Token);
+        }
+        await over.CancelAsync();
+        await shipping;
+        await shippingSeries;       // the rest is brought when the attempt is forgotten
+        await saving;
+    }
+
+    private bool ReadMetrics(bool isLast = false)
+    {
+        try
+        {
+            return _metrics.Read(isLast);
+        }
+        catch (Exception unreadable) when (unreadable is IOException or UnauthorizedAccessException)
+        {
+            return false;       // the task's own file: whatever it did to it, the attempt goes on
+        }
+    }
+
+    private async Task ShipLog(LogShipper log, CancellationToken cancel)
+    {
+        try
+        {
+            await log.Ship(cancel);
+        }
+        catch (Exception failure) when (failure is OperationCanceledException or InvalidDataException
+            or InvalidOperationException or UnauthorizedAccessException || Data.Patience.IsPassing(failure))
+        {
+            AttemptEvents.LogWaits(tools.Log, Attempt, failure);
+            await Task.Delay(s_logPause, cancel).ContinueWith(static _ => { }, TaskScheduler.Default);
+        }
+    }
+
+    private async Task Resume()
+    {
+        try
+        {
+            using var limit = new CancellationTokenSource(tools.LogLimits.LastWords);
+            await _log.Resume(limit.Token);
+            if (_series is not null && File.Exists(folder.Series)) await _series.Resume(limit.Token);
+        }
+        catch (Exception failure) when (failure is OperationCanceledException or InvalidDataException
+            || Data.Patience.IsPassing(failure))
+        {
+            AttemptEvents.LogFromStart(tools.Log, Attempt, failure);
+        }
+    }
+}
