@@ -29,6 +29,8 @@ public sealed partial class RegionKeeper(
 
     private OwingRows _owing = new();
 
+    internal RestingRows Resting { get; set; } = new();
+
     protected override async Task ExecuteAsync(CancellationToken stoppingToken)
     {
         var nextSweep = clock.GetUtcNow();
@@ -50,6 +52,7 @@ public sealed partial class RegionKeeper(
                 {
                     // Whoever takes it over knows nothing of what was woken, and begins at once.
                     (_owing, nextSweep) = (new OwingRows(), clock.GetUtcNow());
+                    Resting.Age();
                     continue;
                 }
 
@@ -79,8 +82,10 @@ public sealed partial class RegionKeeper(
     {
         await foreach (var record in store.Scan(new RowScan("node/", LiveOnly: false), cancel)) await WakeOne(record.Key);
         foreach (var key in _owing.Open) _owing.Woken(key, await WakeOne(key));
-        await foreach (var row in store.ScanOwing(_owing.Seen, cancel)) _owing.Woken(row.Key, row.ETag, await WakeOne(row.Key));
+        await foreach (var row in store.ScanOwing(_owing.Seen, cancel))
+            _owing.Woken(row.Key, row.ETag, Resting.Has(row.Key, row.ETag) || await WakeOne(row.Key));
         _owing.EndPass();
+        Resting.Age();
     }
 
     /// <summary>One grain that cannot start must not keep the others asleep. True when it is at rest.</summary>

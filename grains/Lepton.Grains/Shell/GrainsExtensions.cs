@@ -24,7 +24,12 @@ public static class GrainsExtensions
         services.AddHostedService(provider => provider.GetRequiredService<EventRecorder>());
         services.TryAddSingleton<LiveSettings>();
         services.AddSingleton<GrainSetup>();
-        services.AddHostedService<RegionKeeper>();
+        services.AddHostedService(made =>
+        {
+            var keeper = ActivatorUtilities.CreateInstance<RegionKeeper>(made);
+            keeper.Resting = made.GetRequiredService<GrainSetup>().Resting;
+            return keeper;
+        });
         return services;
     }
 

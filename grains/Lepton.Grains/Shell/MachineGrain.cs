@@ -1,5 +1,6 @@
 using Lepton.Contracts;
 using Lepton.Grains.Events;
+using Lepton.Grains.Regions;
 using Lepton.Model;
 using Lepton.Scheduling.Shell;
 using Lepton.Scheduling.StateMachines;
@@ -21,6 +22,8 @@ public sealed record GrainSetup(
 {
     /// <summary>The settings that count now; <see cref="Settings"/> are those of the start.</summary>
     internal RegionSettings Now => Live?.Now ?? Settings;
+
+    internal RestingRows Resting { get; } = new();
 }
 
 /// <summary>
@@ -46,6 +49,7 @@ public abstract partial class MachineGrain(GrainSetup setup) : Grain, IMachineGr
     private bool _keptAlive;
     private bool _pumping;
     private Reply? _dead;       // what everybody hears from then on
+    private (string Key, long ETag)? _owing;       // the last write, until all that it owes is answered
     private ulong _seed;
     private DateTimeOffset _activeSince;
 
@@ -192,6 +196,7 @@ public abstract partial class MachineGrain(GrainSetup setup) : Grain, IMachineGr
             }
 
             etag = written[0];
+            _owing = write.Value.Owed.IsEmpty ? null : (write.Key, written[0]);
             setup.Events?.Written(write.Value.Row, write.ExpectedETag == 0);
         }
 
@@ -205,6 +210,9 @@ public abstract partial class MachineGrain(GrainSetup setup) : Grain, IMachineGr
         foreach (var told in release.Told) setup.Events?.Written(told, true);
         if (release.HintAgent) Hint();
         if (release.StartOver) Die("another activation has written more than this one has read");
+        if (_dead is not null || _owing is not { } owing || !shell.Rests) return;
+        setup.Resting.Note(owing.Key, owing.ETag);
+        _owing = null;
     }
 
     private PendingWrite? Measured(MachineShell shell, Moment now)

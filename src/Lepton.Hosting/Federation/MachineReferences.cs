@@ -13,7 +13,19 @@ internal sealed class MachineReferences
 
     private readonly Names?[] _names = new Names?[Kinds];
 
+    /// <summary>The last ones made, by their hash: most messages go to a machine that has just had one.</summary>
+    private readonly Made?[] _made = new Made?[1024];
+
     public IMachineGrain Grain(IGrainFactory grains, Address to)
+    {
+        ref var place = ref _made[(uint)HashCode.Combine(to.Kind, to.Key) % _made.Length];
+        if (place is { } made && made.To == to && made.By == grains) return made.Grain;
+        var grain = Make(grains, to);
+        place = new Made(grains, to, grain);
+        return grain;
+    }
+
+    private IMachineGrain Make(IGrainFactory grains, Address to)
     {
         if ((uint)to.Kind < (uint)Kinds && _names[(int)to.Kind] is { } names)
         {
@@ -24,6 +36,8 @@ internal sealed class MachineReferences
         _names[(int)to.Kind] = new Names(first.GetGrainId().Type, ((GrainReference)first).InterfaceType);
         return first;
     }
+
+    private sealed record Made(IGrainFactory By, Address To, IMachineGrain Grain);
 
     private sealed record Names(GrainType Grain, GrainInterfaceType Interface);
 }

@@ -20,13 +20,17 @@ internal sealed class RegionGateway(
 
     private async Task<Reply> AskOwn(Address to, Message message, CancellationToken cancel)
     {
+        Task<Reply>? call = null;
         try
         {
             var machine = _machines.Grain(own, to);
-            return await Bounded(home is { IsElsewhere: true } ? AskElsewhere(home, machine, message, cancel) : machine.Ask(message), cancel);
+            call = home is { IsElsewhere: true } ? AskElsewhere(home, machine, message, cancel) : machine.Ask(message);
+            return await Bounded(call, cancel);
         }
-        catch (Exception e) when (!cancel.IsCancellationRequested)
+        catch (Exception e)
         {
+            call?.Ignore();
+            cancel.ThrowIfCancellationRequested();
             return new Unanswered($"{to} gave no answer: {e.Message}");
         }
     }
@@ -43,18 +47,21 @@ internal sealed class RegionGateway(
 
         if (!remote.WasReached) return new Unanswered($"Region {to.Region} has not been reached yet.");
         if (!remote.Breaker.TryEnter(out var why)) return new Unanswered(why);
+        Task<Reply>? call = null;
         try
         {
-            var reply = await Bounded(remote.Ask(to, message, cancel), cancel);
+            call = remote.Ask(to, message, cancel);
+            var reply = await Bounded(call, cancel);
             remote.Breaker.Answered();
             return reply;
         }
         catch (Exception e)
         {
+            call?.Ignore();
             var silence = IsAnswer(e) ? null : $"Region {to.Region} does not answer: {WhyOf(e)}";
             if (silence is null) remote.Breaker.Answered();
             else remote.Breaker.Failed(silence, lost: IsNoWay(e));
-            if (cancel.IsCancellationRequested) throw;
+            cancel.ThrowIfCancellationRequested();
             return new Unanswered(silence ?? $"{to} gave no answer: {e.Message}");
         }
     }
@@ -63,19 +70,8 @@ internal sealed class RegionGateway(
     /// The caller waits so long and no longer: a call in flight when its connection dies would hang for the whole response timeout, plus up to
     /// a second until the next scan for expired calls.
     /// </summary>
-    private async Task<Reply> Bounded(Task<Reply> call, CancellationToken cancel)
-    {
-        try
-        {
-            return await call.WaitAsync(options.AskTimeout, time, cancel);
-        }
-        catch (Exception) when (!call.IsCompleted)
-        {
-            // Nobody waits any more: its failure is not to be reported as unobserved.
-            _ = call.ContinueWith(static c => _ = c.Exception, CancellationToken.None, TaskContinuationOptions.OnlyOnFaulted, TaskScheduler.Default);
-            throw;
-        }
-    }
+    private Task<Reply> Bounded(Task<Reply> call, CancellationToken cancel) =>
+        call.WaitAsync(options.AskTimeout, time, cancel);
 
     /// <summary>Orleans tells of its addresses, pauses and interfaces; people want to know where to look.</summary>
     private static string WhyOf(Exception e) => e switch

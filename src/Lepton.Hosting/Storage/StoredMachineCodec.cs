@@ -1,5 +1,6 @@
 using Lepton.Model;
 using Orleans.Serialization;
+using Orleans.Serialization.Buffers;
 
 namespace Lepton.Hosting;
 
@@ -14,10 +15,18 @@ public sealed class StoredMachineCodec(Serializer serializer)
 
     public byte[] Encode(StoredMachine value)
     {
-        using var stream = new MemoryStream(1024);
-        stream.WriteByte(Format);
-        serializer.Serialize(value, stream);
-        return stream.ToArray();
+        using var session = serializer.SessionPool.GetSession();
+        var writer = Writer.CreatePooled(session);
+        try
+        {
+            writer.WriteByte(Format);
+            serializer.Serialize(value, ref writer);
+            return writer.Output.ToArray();
+        }
+        finally
+        {
+            writer.Dispose();
+        }
     }
 
     /// <exception cref="InvalidDataException">Not bytes of a format that this version reads.</exception>

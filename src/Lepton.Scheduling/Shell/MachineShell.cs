@@ -150,13 +150,13 @@ public sealed class MachineShell(IStateMachine machine, RegionSettings settings)
         if (!_inCycle) throw new InvalidOperationException($"{machine.Self} is not in a cycle.");
         _inCycle = false;
         _etag = written ?? _etag;
-        var sends = ImmutableArray.CreateBuilder<OutboundSend>();
         while (_later.TryPeek(out var late, out var at) && at <= now.At)
         {
             _later.Dequeue();
             _ready.Enqueue(late);
         }
 
+        var sends = ImmutableArray.CreateBuilder<OutboundSend>(_ready.Count);
         while (_ready.TryDequeue(out var number))
         {
             if (!_outbox.TryGetValue(number, out var outgoing) || outgoing.OnItsWay) continue;
@@ -164,7 +164,8 @@ public sealed class MachineShell(IStateMachine machine, RegionSettings settings)
             sends.Add(new OutboundSend(number, outgoing.To, outgoing.Body));
         }
 
-        var release = new Release([.. _effects.Replies], sends.ToImmutable(), _effects.HintAsked, _effects.StartsOver)
+        var release = new Release(
+            [.. _effects.Replies], sends.DrainToImmutable(), _effects.HintAsked, _effects.StartsOver)
         {
             Told = [.. _effects.Told],
         };

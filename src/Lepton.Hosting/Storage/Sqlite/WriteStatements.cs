@@ -10,8 +10,8 @@ internal sealed class WriteStatements : IDisposable
     private readonly SqliteConnection _db;
     private readonly SqliteCommand _begin;
     private readonly SqliteCommand _commit;
-    private readonly SqliteCommand _etagOf;
-    private readonly SqliteCommand _put;
+    private readonly RowStatement _etagOf;
+    private readonly RowStatement _put;
     private readonly SqliteCommand _delete;
     private readonly SqliteCommand _lastETag;
     private readonly SqliteCommand _purgeKind;
@@ -22,17 +22,19 @@ internal sealed class WriteStatements : IDisposable
     public WriteStatements(SqliteConnection db)
     {
         _db = db;
+        // A commit that has split a page walks the whole cache. Writes touch few pages, so it is small here.
+        SqliteSchema.Execute(db, "PRAGMA cache_size=-4096");
         _begin = Prepare("BEGIN IMMEDIATE");
         _commit = Prepare("COMMIT");
-        _etagOf = Prepare("SELECT etag FROM rows WHERE key = $key", "$key");
-        _put = Prepare(
+        _etagOf = new RowStatement(db, "SELECT etag FROM rows WHERE key = ?");
+        _put = new RowStatement(
+            db,
             """
             INSERT INTO rows(key, etag, live, phase, tenant, queue, name, time, owes, kind, value)
-            VALUES ($key, $etag, $live, $phase, $tenant, $queue, $name, $time, $owes, $kind, $value)
+            VALUES (?, ?, ?, ?, ?, ?, ?, ?, ?, ?, ?)
             ON CONFLICT(key) DO UPDATE SET etag = excluded.etag, live = excluded.live, phase = excluded.phase, tenant = excluded.tenant,
                 queue = excluded.queue, name = excluded.name, time = excluded.time, owes = excluded.owes, value = excluded.value
-            """,
-            "$key", "$etag", "$live", "$phase", "$tenant", "$queue", "$name", "$time", "$owes", "$kind", "$value");
+            """);
         _delete = Prepare("DELETE FROM rows WHERE key = $key", "$key");
         _lastETag = Prepare("UPDATE meta SET value = $etag WHERE name = 'etag'", "$etag");
         _purgeKind = Prepare(Purge("kind = $kind AND"), "$kind", "$from", "$to", "$before", "$limit");
@@ -65,11 +67,7 @@ internal sealed class WriteStatements : IDisposable
     public void Commit() => _commit.ExecuteNonQuery();
 
     /// <summary>0 = absent.</summary>
-    public long ETagOf(string key)
-    {
-        _etagOf.Parameters[0].Value = key;
-        return _etagOf.ExecuteScalar() is long etag ? etag : 0;
-    }
+    public long ETagOf(string key) => _etagOf.With(key).Run() ?? 0;
 
     /// <summary>Writes or deletes; returns the new ETag. ETags come from one counter, so that a key written again never meets an old one.</summary>
     public long Put(EncodedRow row)
@@ -81,19 +79,10 @@ internal sealed class WriteStatements : IDisposable
             return 0;
         }
 
-        var p = _put.Parameters;
-        p[0].Value = row.Key;
-        p[1].Value = ++_etag;
-        p[2].Value = row.Index.Live ? 1L : 0L;
-        p[3].Value = row.Index.Phase;
-        p[4].Value = row.Index.Tenant;
-        p[5].Value = row.Index.Queue;
-        p[6].Value = row.Index.Name;
-        p[7].Value = row.Index.Time.UtcTicks;
-        p[8].Value = row.Owes ? 1L : 0L;
-        p[9].Value = KeyRange.KindOf(row.Key);
-        p[10].Value = row.Bytes;
-        _put.ExecuteNonQuery();
+        var index = row.Index;
+        _put.With(row.Key).With(++_etag).With(index.Live).With(index.Phase).With(index.Tenant).With(index.Queue)
+            .With(index.Name).With(index.Time.UtcTicks).With(row.Owes).With(KeyRange.KindOf(row.Key)).With(row.Bytes)
+            .Run();
         return _etag;
     }
 
@@ -111,6 +100,8 @@ internal sealed class WriteStatements : IDisposable
 
     public void Dispose()
     {
+        _etagOf.Dispose();      // first: a connection with an open statement stays open
+        _put.Dispose();
         _db.Dispose();
     }
 

@@ -1,0 +1,44 @@
+using Lepton.Grains.Regions;
+using Lepton.Grains.Tests.Clusters;
+using Lepton.Hosting;
+using Lepton.Model;
+using Microsoft.Extensions.DependencyInjection;
+using Microsoft.Extensions.Hosting;
+
+namespace Lepton.Grains.Tests;
+
+public sealed class RestingRowsTests
+{
+    [Fact]
+    public void A_note_counts_for_one_version_and_outlasts_one_sweep()
+    {
+        var rows = new RestingRows();
+        rows.Note("task/a", 5);
+
+        rows.Age();
+        Assert.True(rows.Has("task/a", 5));
+        Assert.False(rows.Has("task/a", 6));
+        Assert.False(rows.Has("task/b", 5));
+
+        rows.Age();
+        Assert.False(rows.Has("task/a", 5));
+    }
+
+    [Fact]
+    public async Task The_keeper_learns_without_a_call_that_an_ended_task_owes_nothing()
+    {
+        await using var region = await RegionCluster.Start(new MemoryRegionStore());
+        var services = region.Silos.Silos[0].ServiceProvider;
+        var keeper = services.GetServices<IHostedService>().OfType<RegionKeeper>().Single();
+        await keeper.StopAsync(CancellationToken.None);      // its sweeps drop notes
+        await using var agent = new InstantAgent(region.Grains);
+        var submit = SomeJob.Array("A1", 1);
+        await region.AskUntilAnswered(submit.Job, submit);
+        await region.Ended(submit.Job);
+
+        var stored = await region.Store.Read(TaskRow.KeyOf(new TaskId(submit.Job, 0)), CancellationToken.None);
+
+        Assert.NotEmpty(stored!.Value.Owed);
+        await RegionCluster.Eventually("the note", () => Task.FromResult(keeper.Resting.Has(stored.Key, stored.ETag)));
+    }
+}
