@@ -24,11 +24,8 @@ internal static class EndToEndVerb
     private const int QueuedJobs = 100_000;
     private const int Starts = 400;
 
-    /// <summary>So many that the machine is never idle while a slot waits for its next task.</summary>
-    private const int ProcessSlots = 48;
-
-    /// <summary>As many in all where the machine has one region only.</summary>
-    private const int OneRegionSlots = 3 * ProcessSlots;
+    /// <summary>Where the machine has one region only.</summary>
+    private const int OneRegionSlots = 144;
 
     private const string Program = "/bin/true";
     private const int WarmTasks = 10_000;
@@ -51,9 +48,19 @@ internal static class EndToEndVerb
     private static readonly Option<int> Runs = new("--runs") { DefaultValueFactory = _ => 3, Description = "runs of each rate; the median is told" };
     private static readonly Option<string> Only = new("--only") { DefaultValueFactory = _ => string.Join(',', Metrics), Description = "metrics, with commas" };
 
+    /// <summary>With 48, two cores are idle an eighth of the time: all slots wait for the disk together.</summary>
+    private static readonly Option<int> ProcessSlots = new("--process-slots")
+    {
+        DefaultValueFactory = _ => 128,
+        Description = "real processes that each agent has room for",
+    };
+
     public static Command Create()
     {
-        var command = new Command("endtoend", "Tasks through three regions, submit to durable outcome") { Tasks, Slots, Runs, Only };
+        var command = new Command("endtoend", "Tasks through three regions, submit to durable outcome")
+        {
+            Tasks, Slots, ProcessSlots, Runs, Only,
+        };
         command.SetAction(Run);
         return command;
     }
@@ -97,16 +104,17 @@ internal static class EndToEndVerb
 
         if (only.Overlaps(["process_tasks_per_second", "process_ratio"]))
         {
-            await using var fleet = await BenchFleet.Start(ProcessSlots, cancel: cancel);
+            var room = parse.GetValue(ProcessSlots);
+            await using var fleet = await BenchFleet.Start(room, cancel: cancel);
             await Warm(fleet, () => Measures.Array(fleet, WarmProcesses, Program), WarmProcesses);
             if (only.Contains("process_tasks_per_second"))
             {
                 await Rate(
-                    fleet, "process_tasks_per_second", Processes, Math.Min(runs, 2), ProcessSlots,
+                    fleet, "process_tasks_per_second", Processes, Math.Min(runs, 2), room,
                     () => Measures.Array(fleet, Processes, Program), ("command", Program));
             }
 
-            if (only.Contains("process_ratio")) await Ratio(fleet, "process_ratio", ProcessSlots, runs);
+            if (only.Contains("process_ratio")) await Ratio(fleet, "process_ratio", room, runs);
         }
 
         if (only.Contains("process_ratio_one_region"))
