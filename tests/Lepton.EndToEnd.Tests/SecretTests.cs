@@ -25,7 +25,9 @@ public sealed class SecretTests
         var job = await lepton.SubmitAsync(
             """
             {"apiVersion": "lepton.dev/v1", "kind": "Task", "name": "reads", "placement": {"regions": ["eu-west"]},
-             "run": {"script": "printf %s \"$TOKEN\" | sha256sum; echo $TOKEN; sleep 2", "secrets": {"TOKEN": "token"}}, "resources": {"cpus": 0.1, "memory": "64MiB"}}
+             "run": {"script": "printf %s \"$TOKEN\" | sha256sum; echo $TOKEN; sleep 2",
+                     "secrets": {"TOKEN": "token"}},
+             "resources": {"cpus": 0.1, "memory": "64MiB"}}
             """,
             new SubmitOptions());
         await fleet.Eventually("the task to run", "us-east", async c => (await c.GetTaskAsync(job.Job)).State == "Running");

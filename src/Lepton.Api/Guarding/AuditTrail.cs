@@ -30,7 +30,8 @@ internal sealed class AuditTrail(RequestDelegate next, IAuditLog log)
                 || (Changes(context.Request) && caller?.Role != ApiCaller.Machine))
             {
                 log.Add(new AuditNote(
-                    caller, $"{context.Connection.RemoteIpAddress}", CallOf(context), TargetOf(context), status, ProblemWriter.CodeOf(context))
+                    caller, $"{context.Connection.RemoteIpAddress}", CallOf(context), TargetOf(context), status,
+                    ProblemWriter.CodeOf(context))
                 {
                     IsHidden = isHidden,
                 });

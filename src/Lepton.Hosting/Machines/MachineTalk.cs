@@ -9,15 +9,18 @@ namespace Lepton.Hosting;
 
 /// <summary>Answers what machines say on their held connections. Who speaks is what the certificate says, whatever the message says.</summary>
 internal sealed partial class MachineTalk(
-    IGrainFactory grains, IRegionGateway gateway, RegionDirectory directory, AttemptPlaces places, NodeClaims claims, IEldestSilo eldest, MessageCodec codec, ILogger<MachineTalk> log,
-    MachineRefused? audit = null)
+    IGrainFactory grains, IRegionGateway gateway, RegionDirectory directory, AttemptPlaces places, NodeClaims claims,
+    IEldestSilo eldest, MessageCodec codec, ILogger<MachineTalk> log, MachineRefused? audit = null)
 {
     /// <summary>Serves one connection until it ends.</summary>
     public async Task Serve(MachineName who, IPAddress? from, Stream input, Stream output, CancellationToken ends)
     {
         if (who.Role != MachineRole.Node)
         {
-            await new MessageStream(input, output) { Answer = (question, cancel) => OfRegion(who, from, question, cancel) }.Run(ends);
+            await new MessageStream(input, output)
+            {
+                Answer = (question, cancel) => OfRegion(who, from, question, cancel),
+            }.Run(ends);
             return;
         }
 
@@ -27,7 +30,10 @@ internal sealed partial class MachineTalk(
         var reference = grains.CreateObjectReference<IAgentHints>(hints);
         try
         {
-            stream = new MessageStream(input, output) { Answer = (question, cancel) => OfNode(node, from, reference, question, cancel) };
+            stream = new MessageStream(input, output)
+            {
+                Answer = (question, cancel) => OfNode(node, from, reference, question, cancel),
+            };
             using var over = CancellationTokenSource.CreateLinkedTokenSource(ends);
             var told = TellOfMoves(stream, over.Token);
             await stream.Run(ends);

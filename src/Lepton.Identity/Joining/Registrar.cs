@@ -151,7 +151,9 @@ public sealed class Registrar
 
         if (!toRenew && _time.GetUtcNow() > shown.NotAfter)
         {
-            throw new IdentityRefusedException($"The certificate of {name} has ended at {shown.NotAfter.ToUniversalTime():u}.", "The machine renews it by itself; maybe its clock is wrong.")
+            throw new IdentityRefusedException(
+                $"The certificate of {name} has ended at {shown.NotAfter.ToUniversalTime():u}.",
+                "The machine renews it by itself; maybe its clock is wrong.")
             {
                 IsUntilRenewed = true,
             };
