@@ -123,6 +123,7 @@ internal sealed partial class AttemptRun(
                 _ => AttemptEndCause.Internal,
             };
             end = AttemptEnd.Bare(cause, DiskTrouble.Explained(failure, tools.StateFolder), tools.Clock.GetUtcNow());
+            end = end with { CheckpointIsDamaged = failure is PreparationException { CheckpointIsDamaged: true } };
             await Gone(null, isSeen: false, end.EndedAt);
         }
         end = end with { Usage = _used };

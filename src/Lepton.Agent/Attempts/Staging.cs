@@ -119,7 +119,10 @@ internal sealed class Staging(IRegionData data, RegionId region)
             await Fetch(sha256, from, indexFile, $"checkpoint '{reference}'", cancel);
             var index = AgentJson.Read<CheckpointIndex>(await File.ReadAllTextAsync(indexFile, cancel))
                 ?? throw new PreparationException(
-                    $"The checkpoint '{reference}' cannot be read. Maybe it was not written by an agent.");
+                    $"The checkpoint '{reference}' cannot be read. Maybe it was not written by an agent.")
+                {
+                    CheckpointIsDamaged = true,
+                };
             Directory.CreateDirectory(folder.Restore);
             foreach (var file in index.Files.OrderBy(f => f.WrittenAt ?? long.MaxValue))
             {
@@ -139,6 +142,10 @@ internal sealed class Staging(IRegionData data, RegionId region)
         {
             // To begin without it would throw the work away: it waits for the region that has it.
             throw new PreparationException(away.Message, away.InnerException) { MayWorkLater = true };
+        }
+        catch (PreparationException lost) when (lost.InnerException is FileNotFoundException or InvalidDataException)
+        {
+            throw new PreparationException(lost.Message, lost.InnerException) { CheckpointIsDamaged = true };
         }
     }
 

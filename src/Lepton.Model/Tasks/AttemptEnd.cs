@@ -86,6 +86,9 @@ public sealed record AttemptEnd(
     /// <summary>Length of its log, all of which its region has; null: more may still come.</summary>
     [Id(10)] public long? LogBytes { get; init; }
 
+    /// <summary>It did not start: a file of the checkpoint that it was to go on from is lost or damaged.</summary>
+    [Id(11)] public bool CheckpointIsDamaged { get; init; }
+
     /// <summary>An end that carries nothing but its cause.</summary>
     public static AttemptEnd Bare(AttemptEndCause cause, string message, DateTimeOffset at) =>
         new(cause, null, null, message, null, at, [], []);

@@ -113,6 +113,21 @@ public sealed class StagingTests : IAsyncDisposable
         Assert.Equal("state{\"step\":40,\"files\":[\"deep/a.bin\"]}", output);
     }
 
+    [Theory]
+    [InlineData(null)]
+    [InlineData("no index")]
+    [InlineData("""{"step":1,"files":[{"name":"a","sha256":"LOST","sizeBytes":1}]}""")]
+    public async Task An_attempt_says_that_its_checkpoint_is_damaged(string? index)
+    {
+        var lost = new string('0', 64);
+        var hash = index is null ? lost : _bench.Data.Keep(index.Replace("LOST", lost, StringComparison.Ordinal));
+        var assignment = _bench.Assignment(["true"]);
+
+        var end = await _bench.Run(assignment with { Run = assignment.Run with { RestoreFrom = $"us-east/{hash}" } });
+
+        Assert.True(end is { CheckpointIsDamaged: true, StartedAt: null }, end.Message);
+    }
+
     [Fact]
     public async Task A_checkpoint_that_is_not_kept_before_the_agent_leaves_does_not_hold_the_end_back()
     {

@@ -18,6 +18,11 @@ internal readonly record struct AttemptOutcome(TaskPhase Phase, int Retries, Dat
         if (row.Run?.Template.Compares == true && AnswerOf(end) is { } answer) return Over(TaskPhase.Succeeded, answer);
         if (end.Cause == AttemptEndCause.Completed) return Over(TaskPhase.Succeeded, end.Message);
         if (row.CancelAsked) return Over(TaskPhase.Cancelled, row.Message);
+        if (end.CheckpointIsDamaged && row.CheckpointsNewestFirst().Any())
+        {
+            return new(TaskPhase.Pending, row.Retries, now, Then(Say(row, end), "It goes on from the set before."));
+        }
+
         switch (end.Cause)
         {
             case AttemptEndCause.NotStarted:

@@ -27,6 +27,35 @@ public sealed class CheckpointsTests
     }
 
     [Fact]
+    public void A_damaged_set_gives_way_to_the_one_before_and_costs_no_retry()
+    {
+        var task = Running();
+        foreach (var number in new[] { 1, 2 }) task.Ask(Kept(number));
+        var preempted = AttemptEnd.Bare(AttemptEndCause.Preempted, "", MachineHarness.Start);
+        task.Ask(new AttemptEnded(Some.Attempt(), preempted, Some.N1));
+
+        FindDamaged(2, "us-east/2");
+        Assert.Equal(("us-east/1", 0), (task.Waiting<TaskWaits>().RestoreFrom, task.RowAs<TaskRow>().Retries));
+        Assert.Equal("A file is gone. It goes on from the set before.", task.RowAs<TaskRow>().Message);
+
+        FindDamaged(3, "us-east/1");
+        Assert.Empty(task.RowAs<TaskRow>().CheckpointsNewestFirst());
+        Assert.DoesNotContain("set before", task.RowAs<TaskRow>().Message, StringComparison.Ordinal);
+
+        void FindDamaged(int attempt, string set)
+        {
+            Assert.Equal(set, task.Waiting<TaskWaits>().RestoreFrom);
+            task.Answer<TaskWaits>(Ack.Done);
+            var order = Some.Dispatch() with { Order = attempt };
+            task.Ask(order with { Run = order.Run with { RestoreFrom = set } });
+            task.Answer<Offer>(s_granted);
+            var end = AttemptEnd.Bare(AttemptEndCause.Internal, "A file is gone.", MachineHarness.Start);
+            task.Ask(new AttemptEnded(Some.Attempt(attempt), end with { CheckpointIsDamaged = true }, Some.N1));
+            task.Restart();
+        }
+    }
+
+    [Fact]
     public void The_next_attempt_tells_what_it_went_on_from()
     {
         var task = Task();

@@ -1,0 +1,118 @@
+using System.Collections.Immutable;
+using Orleans;
+
+namespace Lepton.Model;
+
+/// <summary>One attempt in a task's record.</summary>
+[GenerateSerializer, Immutable, Alias("AttemptRecord")]
+public sealed record AttemptRecord(
+    [property: Id(0)] int Number,
+    [property: Id(1)] RegionId Region,
+    [property: Id(2)] NodeId? Node,
+    [property: Id(3)] DateTimeOffset LeasedAt,
+    [property: Id(4)] AttemptEnd? End)
+{
+    /// <summary>The devices chosen for it in this region; empty: none, or another region chose.</summary>
+    [Id(5)] public ImmutableArray<DeviceGrant> Devices { get; init; } = [];
+
+    /// <summary>Run time that was expected when it was placed; what it really took is in <see cref="End"/>.</summary>
+    [Id(6)] public TimeSpan? ExpectedRun { get; init; }
+
+    /// <summary>The newest sets of checkpoint files that left its node while it ran, newest last.</summary>
+    [Id(7)] public ImmutableArray<KeptCheckpoint> Checkpoints { get; init; } = [];
+
+    /// <summary>The set that it went on from; null: it began anew.</summary>
+    [Id(8)] public string? RestoredFrom { get; init; }
+
+    /// <summary>What was said of its start while it waited; null: nothing.</summary>
+    [Id(9)] public ForetoldStart? Foretold { get; init; }
+
+    /// <summary>Members with which its elastic gang began this time; 0: its gang has one size, or it is of none.</summary>
+    [Id(20)] public int Members { get; init; }
+}
+
+/// <summary>The first thing that was said of when a task starts.</summary>
+/// <param name="SaidAt">When it was said.</param>
+/// <param name="Start">The latest moment at which it was to start.</param>
+[GenerateSerializer, Immutable, Alias("ForetoldStart")]
+public sealed record ForetoldStart([property: Id(0)] DateTimeOffset SaidAt, [property: Id(1)] DateTimeOffset Start);
+
+/// <summary>A task from its first dispatch on: its attempts and its single terminal outcome. Never dispatched = no row.</summary>
+[GenerateSerializer, Immutable, Alias("TaskRow")]
+public sealed record TaskRow : Row
+{
+    [Id(0)] public required TaskId Task { get; init; }
+
+    [Id(1)] public required TenantId Tenant { get; init; }
+
+    [Id(2)] public required string Name { get; init; }
+
+    [Id(3)] public required TaskPhase Phase { get; init; }
+
+    /// <summary>The attempt epoch: number of the newest attempt.</summary>
+    [Id(4)] public required int Attempt { get; init; }
+
+    /// <summary>Newest last; limited to <see cref="AttemptsKept"/>.</summary>
+    [Id(5)] public required ImmutableArray<AttemptRecord> Attempts { get; init; }
+
+    [Id(6)] public required DateTimeOffset SubmittedAt { get; init; }
+
+    [Id(7)] public DateTimeOffset? EndedAt { get; init; }
+
+    /// <summary>Retries counted against the policy.</summary>
+    [Id(8)] public int Retries { get; init; }
+
+    [Id(9)] public DateTimeOffset NotBefore { get; init; }
+
+    [Id(10)] public bool CancelAsked { get; init; }
+
+    [Id(11)] public string Message { get; init; } = "";
+
+    /// <summary>What to run, kept while the task is live so that an owed offer can be repeated after a crash.</summary>
+    [Id(12)] public RunSpec? Run { get; init; }
+
+    [Id(13)] public Epoch RegionEpoch { get; init; }
+
+    [Id(14)] public long Order { get; init; }
+
+    [Id(15)] public string Queue { get; init; } = "default";
+
+    /// <summary>What its run times are told of: who runs what, as <c>tenant/job/group</c>. Empty in old records.</summary>
+    [Id(16)] public string Class { get; init; } = "";
+
+    /// <summary>The task of an earlier job that ran, and whose outcome this is; null: it runs itself.</summary>
+    [Id(17)] public TaskId? TakenFrom { get; init; }
+
+    /// <summary>Attempts a record keeps; older ones are dropped, the count goes on.</summary>
+    public const int AttemptsKept = 20;
+
+    public AttemptRecord? Current => Attempts.IsDefaultOrEmpty ? null : Attempts[^1];
+
+    /// <summary>
+    /// References of the sets that its attempts left, newest first, then what its last run began from.
+    /// A set that a later attempt has found damaged is left out.
+    /// </summary>
+    public IEnumerable<string> CheckpointsNewestFirst()
+    {
+        var damaged = ImmutableList<string?>.Empty;
+        foreach (var attempt in Attempts.OrEmpty().Reverse())
+        {
+            if (attempt.End is { CheckpointIsDamaged: true }) damaged = damaged.Add(attempt.RestoredFrom);
+            if (attempt.End?.CheckpointRef is { } last && !damaged.Contains(last)) yield return last;
+            foreach (var set in attempt.Checkpoints.OrEmpty().Reverse())
+            {
+                if (!damaged.Contains(set.Reference)) yield return set.Reference;
+            }
+        }
+
+        if (Run?.RestoreFrom is { } from && !damaged.Contains(from)) yield return from;
+    }
+
+    public override string Key => KeyOf(Task);
+
+    public override RowIndex Index => new(Phase.ToString(), !Phase.IsTerminal(), Tenant.Value, Queue, EndedAt ?? SubmittedAt, Name);
+
+    public static string KeyOf(TaskId task) => $"task/{task.Job}/{task.Index:D8}";
+
+    public static string PrefixOf(JobId job) => $"task/{job}/";
+}
