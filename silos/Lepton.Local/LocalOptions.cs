@@ -104,25 +104,49 @@ public sealed record LocalOptions
     /// <summary>Everything that is wrong with these options; empty = fine.</summary>
     public IEnumerable<string> Errors()
     {
-        if (Regions.Count is 0 or > LargestFleet) yield return $"--regions takes 1 to {LargestFleet} names, {Regions.Count} were given. Maybe us-east,eu-west,ap-south.";
+        if (Regions.Count is 0 or > LargestFleet)
+        {
+            yield return $"--regions takes 1 to {LargestFleet} names, {Regions.Count} were given. "
+                + "For example us-east,eu-west,ap-south.";
+        }
+
         foreach (var name in Regions.Where(n => n.Length > 40 || !char.IsAsciiLetterLower(n[0]) || n.Any(c => !char.IsAsciiLetterLower(c) && !char.IsAsciiDigit(c) && c != '-')))
         {
             yield return $"Region '{name}' is not a name: 1 to 40 of a-z, 0-9 and -, a letter first.";
         }
 
         foreach (var twice in Regions.GroupBy(n => n).Where(g => g.Count() > 1)) yield return $"Region '{twice.Key}' is named {twice.Count()} times.";
-        if (Cpus is < 1 or > 1024) yield return $"--cpus {Cpus} is out of range. Maybe {Environment.ProcessorCount}; 1 to 1024 are allowed.";
+        if (Cpus is < 1 or > 1024)
+        {
+            yield return $"--cpus {Cpus} is out of range. "
+                + $"For example {Environment.ProcessorCount}; 1 to 1024 are allowed.";
+        }
+
         foreach (var name in Only.Where(n => !Regions.Contains(n))) yield return $"--only names '{name}', which is none of the regions. Maybe one of {string.Join(", ", Regions)}.";
         if (Only.Count > 0 && RunSample) yield return "--only hosts a part of the fleet, and the sample needs all of it. Maybe add --no-sample.";
-        if (Retain < TimeSpan.FromMinutes(1)) yield return $"--retain {Retain} is too short: what has just ended could not be read any more. Maybe 1m.";
-        if (Nodes is < 1 or > MostNodes) yield return $"--nodes {Nodes} is out of range. Maybe 2; 1 to {MostNodes} are allowed.";
+        if (Retain < TimeSpan.FromMinutes(1))
+        {
+            yield return $"--retain {Retain} is too short: what has just ended could not be read any more. "
+                + "For example 1m.";
+        }
+
+        if (Nodes is < 1 or > MostNodes)
+        {
+            yield return $"--nodes {Nodes} is out of range. For example 2; 1 to {MostNodes} are allowed.";
+        }
+
         if (!Devices.StartsWith("emulated:", StringComparison.Ordinal) && Devices is not ("none" or "auto"))
-            yield return $"--devices '{Devices}' is not known. Maybe none, auto or emulated:8xH100.";
+            yield return $"--devices '{Devices}' is not known. For example none, auto or emulated:8xH100.";
         if (Devices == "auto" && Math.Max(1, Regions.Count) * Nodes > 1)
-            yield return $"--devices auto would let {Regions.Count * Nodes} agents of this machine offer the same devices. Maybe emulated:8xH100, or one region with one node.";
+            yield return $"--devices auto would let {Regions.Count * Nodes} agents of this machine offer the same "
+                + "devices. For example emulated:8xH100, or one region with one node.";
         foreach (var error in Agents.NodeSettings.Errors(this)) yield return error;
         int[] firsts = [HttpPort, SiloPort, GatewayPort];
-        foreach (var port in firsts.Where(p => p is < 1024 or > 65000)) yield return $"Port {port} is out of range. Maybe 8080; 1024 to 65000 are allowed.";
+        foreach (var port in firsts.Where(p => p is < 1024 or > 65000))
+        {
+            yield return $"Port {port} is out of range. For example 8080; 1024 to 65000 are allowed.";
+        }
+
         Array.Sort(firsts);
         for (var i = 1; i < firsts.Length; i++)
         {
@@ -136,7 +160,7 @@ public sealed record LocalOptions
         var unit = text.Length > 1 ? "smhd".IndexOf(text[^1], StringComparison.Ordinal) : -1;
         if (unit >= 0 && int.TryParse(text.AsSpan(0, text.Length - 1), NumberStyles.None, CultureInfo.InvariantCulture, out var number))
             return number * new[] { TimeSpan.FromSeconds(1), TimeSpan.FromMinutes(1), TimeSpan.FromHours(1), TimeSpan.FromDays(1) }[unit];
-        given.AddError($"'{text}' is not a time. Maybe 7d, 6h, 90m or 120s.");
+        given.AddError($"'{text}' is not a time. For example 7d, 6h, 90m or 120s.");
         return default;
     }
 

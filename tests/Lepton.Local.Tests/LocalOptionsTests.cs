@@ -42,11 +42,12 @@ public sealed class LocalOptionsTests
     [InlineData("--nodes", "17", "1 to 16 are allowed")]
     [InlineData("--regions", "1st", "a letter first")]
     [InlineData("--label", "zone", "--label 'zone' is not KEY=VALUE. Maybe zone=a")]
-    [InlineData("--label", "n02:zone=a", "--label 'n02:zone=a' is for the node n02, and there is none. Maybe n01, or us-east/n01.")]
+    [InlineData("--label", "n02:zone=a", "--label 'n02:zone=a' is for the node n02, and there is none. "
+        + "For example n01, or us-east/n01.")]
     [InlineData("--label", "mars/n01:zone=a", "is for the node mars/n01, and there is none")]
     [InlineData("--taint", "team=x", "--taint 'team=x' has no effect behind a colon. Maybe gpu=h100:NoSchedule")]
     [InlineData("--taint", "n01:team=x:Never", "has the effect 'Never'")]
-    [InlineData("--devices", "cuda", "Maybe none, auto or emulated:8xH100")]
+    [InlineData("--devices", "cuda", "For example none, auto or emulated:8xH100")]
     [InlineData("--devices", "auto", "would let 3 agents of this machine offer the same devices")]
     public async Task Refuses_by_name_what_cannot_be(string option, string value, string error) =>
         Assert.Contains((await Parsed(option, value)).Errors(), e => e.Contains(error, StringComparison.Ordinal));

@@ -143,8 +143,12 @@ public sealed class PlacementSpecsTests
         Assert.Contains(Texts.Refused(Texts.Task($"placement: {{{placement}}}")), e => e.Contains(expected, StringComparison.Ordinal));
 
     [Theory]
-    [InlineData("spread: {by: region, count: 2}", "placement.spread: puts 2 of the 4 members of a gang into a region; all of them run in one. Maybe by: zone.")]
-    [InlineData("antiAffinity: {by: region}", "placement.antiAffinity: keeps the members of a gang in different regions; they run in one. Maybe by: zone.")]
+    [InlineData("spread: {by: region, count: 2}",
+        "placement.spread: puts 2 of the 4 members of a gang into a region; all of them run in one. "
+        + "For example by: zone.")]
+    [InlineData("antiAffinity: {by: region}",
+        "placement.antiAffinity: keeps the members of a gang in different regions; they run in one. "
+        + "For example by: zone.")]
     public void Members_of_a_gang_are_not_spread_over_regions(string placement, string expected) => Assert.Contains(
         Texts.Refused($"apiVersion: lepton.dev/v1\nkind: Gang\nname: a\ngang: {{size: 4}}\nrun: {{command: [a]}}\nplacement: {{{placement}}}\n"), e => e.Contains(expected, StringComparison.Ordinal));
 

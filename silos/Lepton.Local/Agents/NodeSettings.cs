@@ -20,15 +20,28 @@ public static partial class NodeSettings
         foreach (var text in options.Labels)
         {
             var (node, label) = Split(text);
-            if (KeyOf(label) is "" or null) yield return $"--label '{text}' is not KEY=VALUE. Maybe zone=a, or n01:zone=a for one node of each region.";
-            if (Unknown(options, node)) yield return $"--label '{text}' is for the node {node}, and there is none. Maybe n01, or {(options.Regions is [var first, ..] ? first : "us-east")}/n01.";
+            if (KeyOf(label) is "" or null)
+            {
+                yield return $"--label '{text}' is not KEY=VALUE. "
+                    + "For example zone=a, or n01:zone=a for one node of each region.";
+            }
+
+            if (Unknown(options, node))
+            {
+                yield return $"--label '{text}' is for the node {node}, and there is none. "
+                    + $"For example n01, or {(options.Regions is [var first, ..] ? first : "us-east")}/n01.";
+            }
         }
 
         foreach (var text in options.Taints)
         {
             var (node, taint) = Split(text);
             if (Taint.Parse(taint, out var problem) is null) yield return $"--taint {problem}";
-            if (Unknown(options, node)) yield return $"--taint '{text}' is for the node {node}, and there is none. Maybe n01, or {(options.Regions is [var first, ..] ? first : "us-east")}/n01.";
+            if (Unknown(options, node))
+            {
+                yield return $"--taint '{text}' is for the node {node}, and there is none. "
+                    + $"For example n01, or {(options.Regions is [var first, ..] ? first : "us-east")}/n01.";
+            }
         }
     }
 

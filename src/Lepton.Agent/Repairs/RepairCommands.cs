@@ -55,7 +55,7 @@ internal sealed record RepairCommands(ImmutableArray<string> Reset, ImmutableArr
         var commands = None;
         if (yaml.Documents.Count != 1 || yaml.Documents[0].RootNode is not YamlMappingNode { Children.Count: > 0 } root)
         {
-            errors.Add($"{file}: a map with 'reset' or 'reboot' is needed. Maybe 'reboot: [systemctl, reboot]'.");
+            errors.Add($"{file}: a map with 'reset' or 'reboot' is needed. For example 'reboot: [systemctl, reboot]'.");
             return None;
         }
 
@@ -78,7 +78,8 @@ internal sealed record RepairCommands(ImmutableArray<string> Reset, ImmutableArr
     {
         if (value is YamlSequenceNode { Children.Count: > 0 } list && list.Children.All(word => word is YamlScalarNode { Value.Length: > 0 }))
             return [.. list.Children.Select(word => ((YamlScalarNode)word).Value!)];
-        errors.Add($"{file}, line {value.Start.Line}: '{key}' must list a program and its arguments. Maybe [nvidia-smi, --gpu-reset, -i, \"{Uuid}\"].");
+        errors.Add($"{file}, line {value.Start.Line}: '{key}' must list a program and its arguments. "
+            + $"For example [nvidia-smi, --gpu-reset, -i, \"{Uuid}\"].");
         return [];
     }
 }

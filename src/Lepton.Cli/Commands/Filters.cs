@@ -55,7 +55,11 @@ internal sealed class Filters(IReadOnlyList<string> states, string what)
         foreach (var text in parsed.GetValue(_label) ?? [])
         {
             var equals = text.IndexOf('=', StringComparison.Ordinal);
-            if (equals < 1) throw new UsageException($"--label '{text}' is not name=value.", "Maybe -l team=nlp.");
+            if (equals < 1)
+            {
+                throw new UsageException($"--label '{text}' is not name=value.", "For example -l team=nlp.");
+            }
+
             labels[text[..equals]] = text[(equals + 1)..];
         }
 

@@ -33,7 +33,12 @@ internal static class UpCommand
         runner.Bind(command, async (parsed, context) =>
         {
             context.RefuseOutput("up writes lines for people");
-            if (parsed.GetValue(runner.Globals.Timeout) is not null) throw new UsageException("--timeout means nothing here: up stays until it is stopped.", "Maybe timeout 60 lepton up.");
+            if (parsed.GetValue(runner.Globals.Timeout) is not null)
+            {
+                throw new UsageException("--timeout means nothing here: up stays until it is stopped.",
+                    "For example timeout 60 lepton up.");
+            }
+
             if (parsed.GetValue(once) && !parsed.GetValue(sample))
             {
                 throw new UsageException("--once ends the fleet with the sample job, and none was asked for.", "Maybe add --sample.");

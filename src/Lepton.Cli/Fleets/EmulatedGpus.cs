@@ -15,7 +15,12 @@ internal static partial class EmulatedGpus
     {
         if (gpus is null) return emulated ? throw new UsageException("--emulated says how GPUs are to be had, and none are asked for.", "Maybe add --gpus 8.") : null;
         var match = Form().Match(gpus);
-        if (!match.Success) throw new UsageException($"--gpus is '{gpus}', which is neither a number nor a list of numbers and models.", "Maybe 8, or 8xH100,2xA100.");
+        if (!match.Success)
+        {
+            throw new UsageException($"--gpus is '{gpus}', which is neither a number nor a list of numbers and models.",
+                "For example 8, or 8xH100,2xA100.");
+        }
+
         var wanted = gpus.Split(',').Sum(part => long.Parse(Digits().Match(part).ValueSpan, System.Globalization.CultureInfo.InvariantCulture));
         if (wanted is < 1 or > Most) throw new UsageException($"--gpus {gpus} asks for {wanted} GPUs of each agent; 1 to {Most} can be had.", "Maybe 8, and more --nodes.");
         var models = gpus.Split(',').Where(part => part.Contains('x', StringComparison.Ordinal)).Select(part => part.Split('x', 2)[1]);

@@ -17,11 +17,12 @@ internal static class RegionNames
         if (!int.TryParse(text, NumberStyles.AllowLeadingSign, CultureInfo.InvariantCulture, out var count))
         {
             var names = text.Split(',', StringSplitOptions.TrimEntries | StringSplitOptions.RemoveEmptyEntries);
-            return names.Length > 0 ? names : throw new UsageException($"--regions is '{text}', which names none.", "Maybe 3, or us-east,eu-west.");
+            return names.Length > 0 ? names : throw new UsageException($"--regions is '{text}', which names none.",
+                "For example 3, or us-east,eu-west.");
         }
 
         return count is >= 1 and <= Most
             ? [.. Enumerable.Range(0, count).Select(i => i < Known.Length ? Known[i] : string.Create(CultureInfo.InvariantCulture, $"region-{i + 1}"))]
-            : throw new UsageException($"--regions is {count}; one machine hosts 1 to {Most}.", "Maybe 3.");
+            : throw new UsageException($"--regions is {count}; one machine hosts 1 to {Most}.", "For example 3.");
     }
 }

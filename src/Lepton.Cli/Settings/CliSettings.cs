@@ -103,7 +103,8 @@ internal sealed record CliSettings(string File, string Current, IReadOnlyDiction
     {
         "server" => ServerAddress.IsOne(value)
             ? value
-            : throw new UsageException($"server is '{value}', which is no address of a server.", $"Maybe {ServerAddress.Default}."),
+            : throw new UsageException($"server is '{value}', which is no address of a server.",
+                $"For example {ServerAddress.Default}."),
         _ => Enum.TryParse<OutputKind>(value, ignoreCase: true, out var kind) && !int.TryParse(value, out _)
             ? kind.ToString().ToLowerInvariant()
             : throw new UsageException($"output is '{value}'.", $"Maybe one of {string.Join(", ", OutputKinds)}."),

@@ -68,6 +68,8 @@ internal static class WithinNotes
     {
         if (header is null) return default;
         var names = header.Split(',', StringSplitOptions.RemoveEmptyEntries | StringSplitOptions.TrimEntries);
-        return [.. names.Select(name => name.All(c => char.IsAsciiLetterOrDigit(c) || c is '-' or '_' or '.') ? new RegionId(name) : throw new InvalidDataException($"\"{name}\" is no name of a region. Maybe us-east."))];
+        return [.. names.Select(name => name.All(c => char.IsAsciiLetterOrDigit(c) || c is '-' or '_' or '.')
+            ? new RegionId(name)
+            : throw new InvalidDataException($"\"{name}\" is no name of a region. For example us-east."))];
     }
 }

@@ -47,10 +47,14 @@ internal static class CopyChecks
         if (task.Copies < 3 || task.Copies % 2 == 0)
         {
             scope.Add(
-                path.Field("copies"), $"{task.Copies} copies have no majority in every case.", "Maybe 3, or another odd number.");
+                path.Field("copies"), $"{task.Copies} copies have no majority in every case.",
+                "For example 3, or another odd number.");
         }
 
-        if (asked.Result is null) scope.Add(path, "does not say by which file a majority agrees.", "Maybe result: result.json.");
+        if (asked.Result is null)
+        {
+            scope.Add(path, "does not say by which file a majority agrees.", "For example result: result.json.");
+        }
         else if (asked.Result.AsSpan().IndexOfAny('*', '?') >= 0)
             scope.Add(path.Field("result"), "is a pattern; a majority compares one file.", "Maybe name the file.");
         if (asked.Compare is not null || task.Work.Resources?.Accelerators is not { } accelerators) return;

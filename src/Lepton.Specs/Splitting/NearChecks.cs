@@ -24,12 +24,15 @@ internal static class NearChecks
 
         var gang = task.Work.Gang?.Size ?? 0;
         if (gang > 1 && (placement.AntiAffinity ?? []).Any(r => IsMust(r) && r.Tasks is null && r.By == SpreadLevel.Region))
-            Add(p => p.Field("antiAffinity"), "keeps the members of a gang in different regions; they run in one.", "Maybe by: zone.");
+            Add(p => p.Field("antiAffinity"), "keeps the members of a gang in different regions; they run in one.",
+                "For example by: zone.");
         if (placement.Spread is not { } spread) return;
         if (spread.Count > task.Count) Add(p => p.Field("spread").Field("count"), $"asks for {Words.Number(spread.Count.Value)} domains for {Words.Number(task.Count)} {(task.Count == 1 ? "task" : "tasks")}.", $"Maybe {task.Count}.");
         if (spread is { MaxSkew: not null, By: SpreadLevel.Region }) Add(p => p.Field("spread").Field("maxSkew"), "compares the domains of one region; between regions it is not supported.", "Maybe count, or maxPerDomain.");
         if (gang > 1 && spread.By == SpreadLevel.Region && NearRulesOf.Spread(spread, task.Count)!.MaxPerDomain is > 0 and var most && most < gang)
-            Add(p => p.Field("spread"), $"puts {most} of the {gang} members of a gang into a region; all of them run in one.", "Maybe by: zone.");
+            Add(p => p.Field("spread"),
+                $"puts {most} of the {gang} members of a gang into a region; all of them run in one.",
+                "For example by: zone.");
 
         void CheckNear(string name, ValueList<NearDocument>? rules)
         {

@@ -43,8 +43,10 @@ public sealed class CopiesTests
         Assert.Equal(Texts.Accepted(Texts.Task()).Groups[0].Count, Texts.Accepted(Texts.Task("redundancy: {copies: 1, spread: region}")).Groups[0].Count);
 
     [Theory]
-    [InlineData("redundancy: {accept: majority}", "redundancy: does not say by which file a majority agrees. Maybe result: result.json. line 5:13")]
-    [InlineData("redundancy: {accept: majority, copies: 4, result: r}", "redundancy.copies: 4 copies have no majority in every case. Maybe 3, or another odd number. line 5:40")]
+    [InlineData("redundancy: {accept: majority}",
+        "redundancy: does not say by which file a majority agrees. For example result: result.json. line 5:13")]
+    [InlineData("redundancy: {accept: majority, copies: 4, result: r}",
+        "redundancy.copies: 4 copies have no majority in every case. For example 3, or another odd number. line 5:40")]
     [InlineData("redundancy: {accept: majority, result: '*.json'}", "redundancy.result: is a pattern; a majority compares one file. Maybe name the file. line 5:40")]
     [InlineData("redundancy: {result: r.json}", "redundancy.result: is compared by accept: majority only. Maybe add that, or leave it out. line 5:22")]
     [InlineData("redundancy: {accept: majority, result: r}\nresources: {accelerators: GPU:1}", "redundancy.accept: majority needs copies on devices of one model, because others calculate differently; this task takes several. Maybe name one under resources.accelerators, as H100:1, or a program under redundancy.compare. line 5:22")]

@@ -17,7 +17,8 @@ internal static class EmulatedList
             var cross = part.IndexOf('x', StringComparison.OrdinalIgnoreCase);
             var name = cross < 0 ? part : part[(cross + 1)..];
             if (cross <= 0 || !int.TryParse(part.AsSpan(0, cross), NumberStyles.None, CultureInfo.InvariantCulture, out var count) || count == 0)
-                errors.Add($"--devices 'emulated:{text}' is wrong at '{part}': a count and a model are needed. Maybe emulated:8xH100.");
+                errors.Add($"--devices 'emulated:{text}' is wrong at '{part}': a count and a model are needed. "
+                    + "For example emulated:8xH100.");
             else if (!EmulatedModel.All.TryGetValue(name, out var model))
                 errors.Add($"--devices 'emulated:{text}' names the model '{name}', which is not known. Maybe one of {string.Join(", ", EmulatedModel.All.Keys)}.");
             else if (devices.Count + firstIndex + count > Most)

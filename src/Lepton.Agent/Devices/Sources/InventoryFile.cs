@@ -81,7 +81,7 @@ internal static class InventoryFile
         {
             if (node is not YamlMappingNode map)
             {
-                Error(node.Start, "a device is a map. Maybe '- id: tpu-0'.");
+                Error(node.Start, "a device is a map. For example '- id: tpu-0'.");
                 return null;
             }
             var before = errors.Count;
@@ -93,11 +93,13 @@ internal static class InventoryFile
             var memory = Text(map, "memory", needed: false);
             var path = Text(map, "path", needed: false);
             if (id is { } i && (i.Length > 80 || !i.All(c => char.IsAsciiLetterOrDigit(c) || c is '-' or '_' or '.')))
-                Error(map.Start, $"the id '{i}' must be letters, digits, '-', '_' and '.', at most 80. Maybe 'tpu-0'.");
+                Error(map.Start, $"the id '{i}' must be letters, digits, '-', '_' and '.', at most 80. "
+                    + "For example 'tpu-0'.");
             if (id is not null && (id.StartsWith("GPU-", StringComparison.Ordinal) || id.StartsWith("MIG-", StringComparison.Ordinal) || id.StartsWith(EmulatedDevice.Prefix, StringComparison.Ordinal)))
                 Error(map.Start, $"the id '{id}' begins like one that a driver or an emulation gives. Maybe '{id[4..]}'.");
             if (model is { } m && (m.Length > 63 || !char.IsAsciiLetter(m[0]) || !m.All(c => char.IsAsciiLetterOrDigit(c) || c is '-' or '_' or '.')))
-                Error(map.Start, $"the model '{m}' must begin with a letter and be letters, digits, '-', '_' and '.', at most 63: that is how jobs ask for it. Maybe 'TPU-v5e'.");
+                Error(map.Start, $"the model '{m}' must begin with a letter and be letters, digits, '-', '_' and '.', "
+                    + "at most 63: that is how jobs ask for it. For example 'TPU-v5e'.");
             DeviceKind? known = kind?.ToLowerInvariant() switch { "tpu" => DeviceKind.Tpu, "fpga" => DeviceKind.Fpga, "gpu" => DeviceKind.Gpu, _ => null };
             if (kind is not null && known is null) Error(map.Start, $"the kind '{kind}' is not known. Maybe one of tpu, fpga, gpu.");
             var bytes = memory is null ? 0 : Sizes.Bytes(memory);
@@ -113,7 +115,8 @@ internal static class InventoryFile
             if (!map.Children.TryGetValue(new YamlScalarNode("env"), out var node)) return all.ToImmutable();
             if (node is not YamlMappingNode pairs)
             {
-                Error(node.Start, "'env' must be a map of names and values. Maybe 'env: { TPU_VISIBLE_CHIPS: \"0\" }'.");
+                Error(node.Start, "'env' must be a map of names and values. "
+                    + "For example 'env: { TPU_VISIBLE_CHIPS: \"0\" }'.");
                 return all.ToImmutable();
             }
             foreach (var (key, value) in pairs.Children)
@@ -140,7 +143,7 @@ internal static class InventoryFile
                 return null;
             }
             if (node is YamlScalarNode { Value: { Length: > 0 } text }) return text;
-            Error(node.Start, $"'{field}' must be text. Maybe '{Example(field)}'.");
+            Error(node.Start, $"'{field}' must be text. For example '{Example(field)}'.");
             return null;
         }
 

@@ -18,7 +18,7 @@ public sealed class DevicesOptionTests
 
     [Theory]
     [InlineData("cuda", "it takes auto, none, emulated:8xH100")]
-    [InlineData("emulated:H100", "a count and a model are needed. Maybe emulated:8xH100")]
+    [InlineData("emulated:H100", "a count and a model are needed. For example emulated:8xH100")]
     [InlineData("emulated:0xH100", "a count and a model are needed")]
     [InlineData("emulated:8xH900", "the model 'H900', which is not known. Maybe one of A10, A100")]
     [InlineData("emulated:99xT4", "more than 64 devices")]
@@ -73,7 +73,8 @@ public sealed class DevicesOptionTests
     [InlineData("devices:\n- id: a\n  kind: npu\n  model: X", "f, line 2: the kind 'npu' is not known. Maybe one of tpu, fpga, gpu")]
     [InlineData("devices:\n- id: a\n  kind: tpu", "f, line 2: the device has no 'model'. Maybe")]
     [InlineData("devices:\n- id: GPU-1\n  kind: tpu\n  model: X", "begins like one that a driver")]
-    [InlineData("devices:\n- id: a\n  kind: tpu\n  model: TPU v5e", "that is how jobs ask for it. Maybe 'TPU-v5e'")]
+    [InlineData("devices:\n- id: a\n  kind: tpu\n  model: TPU v5e",
+        "that is how jobs ask for it. For example 'TPU-v5e'")]
     [InlineData("devices:\n- id: a\n  kind: tpu\n  model: X\n  colour: red", "f, line 5: 'colour' is no field of a device")]
     [InlineData("devices:\n- id: a\n  kind: tpu\n  model: X\n  memory: lots", "the memory 'lots' is no size with a unit, or less than 1MiB. For example '16GiB'")]
     [InlineData("devices:\n- id: a\n  kind: tpu\n  model: X\n  memory: 16", "the memory '16' is no size with a unit, or less than 1MiB. Maybe '16GiB'")]
