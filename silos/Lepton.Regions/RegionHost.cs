@@ -59,6 +59,7 @@ public sealed class RegionHost : IAsyncDisposable
     public static async Task<RegionHost> Start(RegionConfiguration configuration, CancellationToken cancel)
     {
         if (RegionConfigurationValidator.Errors(configuration) is { Count: > 0 } errors) throw new ArgumentException(string.Join(Environment.NewLine, errors));
+        RegionPorts.RequirePrivateAddress(configuration);
         WorkerThreads.Begin();
         MakeFolder(configuration);
         var postgres = configuration.ToPostgres();
@@ -226,9 +227,7 @@ public sealed class RegionHost : IAsyncDisposable
             silo.UseLeptonCluster(configuration, identity, start);
             if (configuration.SignIn is { Required: true })
             {
-                silo.GuardGrains(
-                    configuration.IsSeatOnly ? null : configuration.Http,
-                    hasTls: configuration.Cluster is not null && identity is not null);
+                silo.GuardGrains(configuration);
             }
             else
             {

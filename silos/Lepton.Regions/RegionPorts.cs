@@ -1,3 +1,5 @@
+using System.Net;
+using System.Net.Sockets;
 using Lepton.Hosting;
 using Lepton.Linux;
 
@@ -10,6 +12,23 @@ public static class RegionPorts
     public static void RequireFree(params IEnumerable<RegionConfiguration> regions)
     {
         if (Taken(regions, port => !Ports.IsFree(port)) is { Count: > 0 } taken) throw new PortInUseException(string.Join(Environment.NewLine, taken));
+    }
+
+    /// <exception cref="InvalidDataException">This machine has not the address.</exception>
+    internal static void RequirePrivateAddress(RegionConfiguration region)
+    {
+        if (region.PrivateGateway?.Address is not { } address) return;
+        try
+        {
+            using var trial = new Socket(address.AddressFamily, SocketType.Stream, ProtocolType.Tcp);
+            trial.Bind(new IPEndPoint(address, 0));
+        }
+        catch (SocketException failure)
+        {
+            throw new InvalidDataException(
+                $"privateAddress is '{address}', which is no address of this machine. `ip address` lists them.",
+                failure);
+        }
     }
 
     /// <summary>After a failed start: what others listen on. Ports of this process are no reason.</summary>

@@ -35,6 +35,7 @@ public static class GatewayPass
     public const int LongestLine = 16 * 1024;
 
     private static readonly TimeSpan s_answerWithin = TimeSpan.FromSeconds(2);
+    private static readonly TimeSpan s_answerFromAfarWithin = TimeSpan.FromSeconds(10);
 
     /// <summary>Why a gateway lets nobody in with this key, in words; null: it does, or it does not say.</summary>
     /// <param name="key">Null: none.</param>
@@ -43,22 +44,29 @@ public static class GatewayPass
 
     /// <summary>What a gateway says of a key. One that is not there, or of an earlier release, says nothing.</summary>
     /// <param name="key">Null: none.</param>
-    public static async Task<GatewayAnswer> AskFor(IPEndPoint gateway, string? key, CancellationToken cancel)
+    public static Task<GatewayAnswer> AskFor(IPEndPoint gateway, string? key, CancellationToken cancel) =>
+        AskFor(gateway, key, null, cancel);
+
+    /// <param name="tls">Of a gateway on another machine; null: it is on this one.</param>
+    /// <exception cref="System.Security.Authentication.AuthenticationException">It is not the region's.</exception>
+    public static async Task<GatewayAnswer> AskFor(
+        IPEndPoint gateway, string? key, GatewayTls? tls, CancellationToken cancel)
     {
         using var limit = CancellationTokenSource.CreateLinkedTokenSource(cancel);
-        limit.CancelAfter(s_answerWithin);
+        limit.CancelAfter(tls is null ? s_answerWithin : s_answerFromAfarWithin);
         using var socket = new Socket(gateway.AddressFamily, SocketType.Stream, ProtocolType.Tcp);
         try
         {
             await socket.ConnectAsync(gateway, limit.Token);
-            using var stream = new NetworkStream(socket);
+            using var plain = new NetworkStream(socket);
+            using var stream = tls is null ? plain : await tls.Secure(plain, limit.Token);
             await stream.WriteAsync(Encoding.UTF8.GetBytes($"{Ask}{key}\n"), limit.Token);
             using var reader = new StreamReader(stream, Encoding.UTF8);
             var why = await reader.ReadLineAsync(limit.Token);
             socket.Shutdown(SocketShutdown.Send);       // ends an answer that has one line only
             var api = await reader.ReadLineAsync(limit.Token);
             var calls = await reader.ReadLineAsync(limit.Token);
-            return new GatewayAnswer(string.IsNullOrEmpty(why) ? null : why, Loopback(api))
+            return new GatewayAnswer(string.IsNullOrEmpty(why) ? null : why, SafeFor(tls, api))
             {
                 WantsCalls = calls == WantsCalls,
             };
@@ -70,9 +78,12 @@ public static class GatewayPass
         }
     }
 
-    /// <summary>A key is shown to this machine only.</summary>
-    private static Uri? Loopback(string? line) =>
-        Uri.TryCreate(line, UriKind.Absolute, out var api) && api is { Scheme: "http", IsLoopback: true } ? api : null;
+    /// <summary>A key is shown to this machine only, or by TLS where a region that has proved itself says.</summary>
+    private static Uri? SafeFor(GatewayTls? tls, string? line) =>
+        Uri.TryCreate(line, UriKind.Absolute, out var api)
+        && (tls is null ? api is { Scheme: "http", IsLoopback: true } : api.Scheme == Uri.UriSchemeHttps)
+            ? api
+            : null;
 }
 
 /// <summary>What a gateway says of a key.</summary>

@@ -26,9 +26,12 @@ public sealed class GatewayRetry(IPEndPoint gateway, TimeSpan pause, string? key
     /// <summary>A program that somebody waits for gives up then; a service goes on.</summary>
     public bool EndsIfRefused { get; init; }
 
+    /// <summary>Of a gateway on another machine; null: it is on this one.</summary>
+    public GatewayTls? Tls { get; init; }
+
     public async Task<bool> ShouldRetryConnectionAttempt(Exception exception, CancellationToken cancellationToken)
     {
-        Answer = await GatewayPass.AskFor(gateway, key, cancellationToken);
+        Answer = await GatewayPass.AskFor(gateway, key, Tls, cancellationToken);
         if (EndsIfRefused && Refusal is not null) return false;
         await Task.Delay(pause, cancellationToken);
         return true;

@@ -68,6 +68,16 @@ public sealed partial class ClusterLepton : ILepton
         }
     }
 
+    /// <summary>Who asks another region in the caller's place; null for a region that is asked directly.</summary>
+    internal Func<RegionEndpoint, ILepton?> Relay
+    {
+        init
+        {
+            var direct = _peers;
+            _peers = (region, token) => value(region) ?? direct(region, token);
+        }
+    }
+
     private ClusterLepton(ClusterLepton server, Caller caller, SignedIn? signedIn)
     {
         (_grains, _directory, _time, _logs, _peers) = (server._grains, server._directory, server._time, server._logs, server._peers);

@@ -19,11 +19,14 @@ namespace Lepton.Regions.Silos;
 /// Calls of the region itself, of its user's programs and of clients of earlier releases carry none. For those the
 /// <see cref="GatewayGuard"/> has judged the connection, and a change is noted without a name.
 /// </remarks>
-internal sealed class CallGuard(IServiceProvider services) : IIncomingGrainCallFilter
+internal sealed class CallGuard(IServiceProvider services, RegionConfiguration region) : IIncomingGrainCallFilter
 {
     // What judges a key asks grains, and those have this filter.
     private readonly Lazy<GrainKeys> _keys = new(services.GetRequiredService<GrainKeys>);
     private readonly Lazy<IAuditLog> _audit = new(services.GetRequiredService<IAuditLog>);
+
+    /// <summary>A call does not tell its machine. The note of its connection does.</summary>
+    private readonly string _from = region.PrivateGateway is null ? $"{IPAddress.Loopback}" : "";
 
     public Task Invoke(IIncomingGrainCallContext context)
     {
@@ -72,7 +75,7 @@ internal sealed class CallGuard(IServiceProvider services) : IIncomingGrainCallF
     }
 
     private void Note(ApiCaller? who, string call, string target, string? code) => _audit.Value.Add(new AuditNote(
-        who, $"{IPAddress.Loopback}", call, target, code is null ? 200 : ProblemCodes.StatusOf(code), code));
+        who, _from, call, target, code is null ? 200 : ProblemCodes.StatusOf(code), code));
 
     /// <summary>The message that a call brings; null: none, or it only asks.</summary>
     private static Message? ChangeOf(IInvokable request)

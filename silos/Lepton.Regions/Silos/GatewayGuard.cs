@@ -6,6 +6,7 @@ using Lepton.Api;
 using Lepton.Client;
 using Lepton.Client.Wire;
 using Lepton.Contracts;
+using Lepton.Hosting;
 using Lepton.Linux;
 using Microsoft.AspNetCore.Connections;
 
@@ -18,10 +19,10 @@ namespace Lepton.Regions.Silos;
 /// </summary>
 /// <remarks>
 /// A call does not tell who sent it, so the connection is judged, as long as it is open. Calls that carry a key are judged
-/// by <see cref="CallGuard"/> as well. The ports serve their own machine only.
+/// by <see cref="CallGuard"/> as well. At the private address everybody needs a key: a program of root may only pass a
+/// connection on.
 /// </remarks>
-/// <param name="api">Address of the region's REST API on this machine; null: it has none.</param>
-internal sealed class GatewayGuard(GrainKeys keys, IAuditLog audit, Uri? api)
+internal sealed class GatewayGuard(GrainKeys keys, IAuditLog audit, RegionConfiguration region)
 {
     private const uint Root = 0;
 
@@ -46,9 +47,14 @@ internal sealed class GatewayGuard(GrainKeys keys, IAuditLog audit, Uri? api)
         using var limit = new CancellationTokenSource(s_speakWithin);
         var said = await TakeLine(connection.Transport.Input, limit.Token);
         var key = said?[GatewayPass.Show.Length..].Trim();
-        var verdict = string.IsNullOrEmpty(key) && IsOwners(connection) ? null : await keys.Judge(key, limit.Token);
+        var isPrivate = region.PrivateGateway is not null && !region.Gateway.Equals(connection.LocalEndPoint);
+        var needsNone = string.IsNullOrEmpty(key) && !isPrivate && IsOwners(connection);
+        var verdict = needsNone ? null : await keys.Judge(key, limit.Token);
         if (IsQuestion(said))
         {
+            // Whoever is refused here never connects, so the audit log would not know of keys that are tried.
+            if (verdict is { Why: not null, IsForApi: false }) audit.Add(Note(connection, verdict));
+            var api = region.IsSeatOnly ? null : isPrivate ? region.Public : region.Http;
             var elsewhere = verdict?.IsForApi == true ? $"{api}\n" : "";
             var calls = verdict is { Why: null } ? $"{GatewayPass.WantsCalls}\n" : "";
             await Answer(connection, $"{verdict?.Why}\n{elsewhere}{calls}", limit.Token);

@@ -20,10 +20,23 @@ internal static class SiloCluster
     /// <param name="start">Which start of one of its silos this is.</param>
     public static ISiloBuilder UseLeptonCluster(this ISiloBuilder silo, RegionConfiguration configuration, RegionIdentity? identity, long start)
     {
+        if (configuration.PrivateGateway is { } at) silo.UsePrivateGateway(configuration.Gateway, at, identity!);
         if (configuration.Cluster is not { } cluster)
         {
-            silo.UseLocalhostClustering(
-                configuration.SiloPort, configuration.Gateway.Port, primarySiloEndpoint: null, serviceId: "lepton", clusterId: configuration.Region);
+            // A gateway serves those who call it by loopback or by the address that the silo is known by.
+            var known = new IPEndPoint(
+                configuration.PrivateGateway?.Address ?? IPAddress.Loopback, configuration.SiloPort);
+            silo.UseLocalhostClustering(known.Port, configuration.Gateway.Port, known, "lepton", configuration.Region);
+            if (configuration.PrivateGateway is not null)
+            {
+                silo.Configure<EndpointOptions>(o =>
+                {
+                    o.AdvertisedIPAddress = known.Address;
+                    o.SiloListeningEndpoint = new IPEndPoint(IPAddress.Loopback, known.Port);
+                    o.GatewayListeningEndpoint = configuration.Gateway;
+                });
+            }
+
             silo.Configure<SiloOptions>(o => o.SiloName = configuration.Region);
             return silo;
         }
@@ -36,7 +49,7 @@ internal static class SiloCluster
             o.AdvertisedIPAddress = address;
             o.SiloPort = configuration.SiloPort;
             o.SiloListeningEndpoint = new IPEndPoint(address, configuration.SiloPort);
-            // Only programs of this machine use it, whatever the others read in the table.
+            // Without a private address only this machine reaches it, whatever the others read in the table.
             o.GatewayPort = configuration.Gateway.Port;
             o.GatewayListeningEndpoint = configuration.Gateway;
         });

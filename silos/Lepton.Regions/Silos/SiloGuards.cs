@@ -1,4 +1,5 @@
 using Lepton.Api;
+using Lepton.Hosting;
 using Microsoft.AspNetCore.Connections;
 using Microsoft.Extensions.DependencyInjection;
 using Orleans.Configuration;
@@ -10,14 +11,11 @@ namespace Lepton.Regions.Silos;
 /// </summary>
 internal static class SiloGuards
 {
-    /// <param name="silo">That is built.</param>
-    /// <param name="api">Address of its REST API on this machine; null: it has none.</param>
-    /// <param name="hasTls">Its silos know each other by certificates.</param>
-    public static void GuardGrains(this ISiloBuilder silo, Uri? api, bool hasTls)
+    public static void GuardGrains(this ISiloBuilder silo, RegionConfiguration region)
     {
         silo.Services.AddSingleton<GrainKeys>();
-        silo.AddIncomingGrainCallFilter<CallGuard>();
-        silo.Configure<SiloConnectionOptions>(options => Guard(options, api, hasTls));
+        silo.Services.AddSingleton<IIncomingGrainCallFilter>(services => new CallGuard(services, region));
+        silo.Configure<SiloConnectionOptions>(options => Guard(options, region));
     }
 
     /// <summary>For a region where nobody signs in: programs that show a key come in like others.</summary>
@@ -25,16 +23,17 @@ internal static class SiloGuards
         options => options.ConfigureGatewayInboundConnection(
             port => port.Use(next => connection => GatewayGuard.AtOpenGateway(connection, next))));
 
-    private static void Guard(SiloConnectionOptions options, Uri? api, bool hasTls)
+    private static void Guard(SiloConnectionOptions options, RegionConfiguration region)
     {
         options.ConfigureGatewayInboundConnection(port =>
         {
             var services = port.ApplicationServices;
             var guard = new Lazy<GatewayGuard>(() => new GatewayGuard(
-                services.GetRequiredService<GrainKeys>(), services.GetRequiredService<IAuditLog>(), api));
+                services.GetRequiredService<GrainKeys>(), services.GetRequiredService<IAuditLog>(), region));
             port.Use(next => connection => guard.Value.AtGateway(connection, next));
         });
-        if (!hasTls)
+        var showCertificates = region is { Cluster: not null, Public: not null };
+        if (!showCertificates)
         {
             options.ConfigureSiloInboundConnection(
                 port => port.Use(next => connection => GatewayGuard.AtSiloPort(connection, next)));

@@ -17,6 +17,14 @@ internal static class SiloTls
         options.ConfigureSiloOutboundConnection(connection => connection.UseClientTls(Of(identity)));
     });
 
+    /// <summary>At the gateway. Programs show a key, so the certificate of a node opens nothing there.</summary>
+    public static TlsOptions ForPrograms(RegionIdentity identity) => new()
+    {
+        LocalCertificate = identity.Papers.Now.Certificate,
+        RemoteCertificateMode = RemoteCertificateMode.NoCertificate,
+        OnAuthenticateAsServer = (_, server) => Show(identity, server),
+    };
+
     /// <remarks>The papers are asked for at each connection: they are renewed while the silo runs.</remarks>
     private static TlsOptions Of(RegionIdentity identity) => new()
     {
@@ -25,14 +33,7 @@ internal static class SiloTls
         ClientCertificateMode = RemoteCertificateMode.RequireCertificate,
         RemoteCertificateValidation = (shown, _, errors) =>
             errors == SslPolicyErrors.None && MachineName.Of(shown) == identity.Options.Name,
-        OnAuthenticateAsServer = (_, server) =>
-        {
-            var tls = (SslServerAuthenticationOptions)server.SslServerAuthenticationOptions;
-            // Beside a context the usual selection would end each handshake.
-            (tls.ServerCertificate, tls.ServerCertificateSelectionCallback) = (null, null);
-            tls.ServerCertificateContext = identity.Papers.Now.Context;
-            tls.CertificateChainPolicy = Papers.Trusting(identity.Papers.Now.Roots);
-        },
+        OnAuthenticateAsServer = (_, server) => Show(identity, server),
         OnAuthenticateAsClient = (_, client) =>
         {
             var tls = (SslClientAuthenticationOptions)client.SslClientAuthenticationOptions;
@@ -42,4 +43,13 @@ internal static class SiloTls
             tls.CertificateChainPolicy = Papers.Trusting(identity.Papers.Now.Roots);
         },
     };
+
+    private static void Show(RegionIdentity identity, TlsServerAuthenticationOptions server)
+    {
+        var tls = (SslServerAuthenticationOptions)server.SslServerAuthenticationOptions;
+        // Beside a context the usual selection would end each handshake.
+        (tls.ServerCertificate, tls.ServerCertificateSelectionCallback) = (null, null);
+        tls.ServerCertificateContext = identity.Papers.Now.Context;
+        tls.CertificateChainPolicy = Papers.Trusting(identity.Papers.Now.Roots);
+    }
 }

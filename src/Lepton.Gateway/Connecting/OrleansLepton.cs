@@ -1,13 +1,16 @@
+using System.Runtime.CompilerServices;
 using Lepton.Client.Cluster;
 using Lepton.Client.Wire;
+using Lepton.Contracts;
 using Lepton.Model;
 using Orleans.Runtime;
 
 namespace Lepton.Client;
 
 /// <summary>
-/// Lepton for programs on the machine of a region. It speaks to the region's grains as an Orleans client. With a key
-/// that is no admin's it speaks to the region's REST API instead, which judges each call by role and team of the key.
+/// Lepton for programs on the machine of a region, or in its private network. It speaks to the region's grains as an
+/// Orleans client. With a key that is no admin's it speaks to the region's REST API instead, which judges each call by
+/// role and team of the key.
 /// </summary>
 /// <remarks>
 /// It connects with the first call, and what the region cannot do at the moment is repeated, as
@@ -27,8 +30,7 @@ public sealed class OrleansLepton(string region, string gateway, string? key) : 
     private readonly RegionId _region = new(region);
     private readonly string? _key = key?.Trim();
     private readonly SemaphoreSlim _opening = new(1);
-    private IAsyncDisposable? _connection;
-    private ILepton? _lepton;
+    private RegionConnection? _connection;
 
     /// <param name="region">For example <c>us-east</c>.</param>
     /// <param name="gateway">Its Orleans gateway: <c>127.0.0.1:30001</c>.</param>
@@ -36,6 +38,12 @@ public sealed class OrleansLepton(string region, string gateway, string? key) : 
         : this(region, gateway, null)
     {
     }
+
+    /// <summary>
+    /// For a gateway on another machine: a copy of <c>identity/authority.pem</c> of the first region. Null: the system
+    /// trusts that authority, or the gateway is on this machine.
+    /// </summary>
+    public string? Authority { get; init; }
 
     public Task<SubmitAccepted> SubmitAsync(string specJson, SubmitOptions options, CancellationToken cancel = default)
     {
@@ -62,16 +70,24 @@ public sealed class OrleansLepton(string region, string gateway, string? key) : 
         Ask(lepton => lepton.GetProgressAsync(id, cancel), cancel);
 
     public Task<Page<JobSummary>> ListJobsAsync(JobFilter filter, CancellationToken cancel = default) =>
-        Ask(lepton => lepton.ListJobsAsync(filter, cancel), cancel);
+        List(lepton => lepton.ListJobsAsync(filter, cancel), cancel);
 
     public Task<CancelAccepted> CancelJobAsync(string id, CancelOptions options, CancellationToken cancel = default) =>
         Ask(lepton => lepton.CancelJobAsync(id, options, cancel), cancel);
 
-    public Task<TaskDetail> GetTaskAsync(string id, CancellationToken cancel = default) =>
-        Ask(lepton => lepton.GetTaskAsync(id, cancel), cancel);
+    public async Task<TaskDetail> GetTaskAsync(string id, CancellationToken cancel = default)
+    {
+        var task = await Ask(lepton => lepton.GetTaskAsync(id, cancel), cancel);
+        return HasMoreOutputs(task) ? await AskApi(lepton => lepton.GetTaskAsync(id, cancel), cancel) : task;
+    }
 
-    public Task<Page<TaskSummary>> ListTasksAsync(TaskFilter filter, CancellationToken cancel = default) =>
-        Ask(lepton => lepton.ListTasksAsync(filter, cancel), cancel);
+    public async Task<Page<TaskSummary>> ListTasksAsync(TaskFilter filter, CancellationToken cancel = default)
+    {
+        var page = await List(lepton => lepton.ListTasksAsync(filter, cancel), cancel);
+        return page.Items.Any(HasMoreOutputs)
+            ? await AskApi(lepton => lepton.ListTasksAsync(filter, cancel), cancel)
+            : page;
+    }
 
     public Task<CancelAccepted> CancelTaskAsync(string id, CancelOptions options, CancellationToken cancel = default) =>
         Ask(lepton => lepton.CancelTaskAsync(id, options, cancel), cancel);
@@ -80,19 +96,19 @@ public sealed class OrleansLepton(string region, string gateway, string? key) : 
         Ask(lepton => lepton.MoveTaskAsync(id, options, cancel), cancel);
 
     public Task<TaskSeries> GetMetricsAsync(string id, MetricFilter filter, CancellationToken cancel = default) =>
-        Ask(lepton => lepton.GetMetricsAsync(id, filter, cancel), cancel);
+        AskApi(lepton => lepton.GetMetricsAsync(id, filter, cancel), cancel);
 
     public Task<TaskComparison> CompareAsync(TaskFilter filter, CancellationToken cancel = default) =>
-        Ask(lepton => lepton.CompareAsync(filter, cancel), cancel);
+        AskApi(lepton => lepton.CompareAsync(filter, cancel), cancel);
 
     public Task<TaskExplanation> ExplainAsync(string id, CancellationToken cancel = default) =>
         Ask(lepton => lepton.ExplainAsync(id, cancel), cancel);
 
     public Task<LogPage> ReadLogAsync(string id, LogRead read, CancellationToken cancel = default) =>
-        Ask(lepton => lepton.ReadLogAsync(id, read, cancel), cancel);
+        AskApi(lepton => lepton.ReadLogAsync(id, read, cancel), cancel);
 
     public Task<OutputContent> OpenOutputAsync(string id, string name, long offset = 0, CancellationToken cancel = default) =>
-        Ask(lepton => lepton.OpenOutputAsync(id, name, offset, cancel), cancel);
+        AskApi(lepton => lepton.OpenOutputAsync(id, name, offset, cancel), cancel);
 
     public Task<Page<RegionDetail>> ListRegionsAsync(CancellationToken cancel = default) =>
         Ask(lepton => lepton.ListRegionsAsync(cancel), cancel);
@@ -107,17 +123,17 @@ public sealed class OrleansLepton(string region, string gateway, string? key) : 
         Ask(lepton => lepton.ListDevicesAsync(filter, cancel), cancel);
 
     public Task<Page<FleetEvent>> ListEventsAsync(EventFilter filter, CancellationToken cancel = default) =>
-        Ask(lepton => lepton.ListEventsAsync(filter, cancel), cancel);
+        List(lepton => lepton.ListEventsAsync(filter, cancel), cancel);
 
     public Task<CostReport> GetCostAsync(CostFilter filter, CancellationToken cancel = default) =>
-        Ask(lepton => lepton.GetCostAsync(filter, cancel), cancel);
+        List(lepton => lepton.GetCostAsync(filter, cancel), cancel);
 
     public Task<Feedback> GetFeedbackAsync(
         DateTimeOffset from, string? filter = null, string? owner = null, CancellationToken cancel = default) =>
-        Ask(lepton => lepton.GetFeedbackAsync(from, filter, owner, cancel), cancel);
+        List(lepton => lepton.GetFeedbackAsync(from, filter, owner, cancel), cancel);
 
     public Task<Page<SiloDetail>> ListSilosAsync(string? region = null, CancellationToken cancel = default) =>
-        Ask(lepton => lepton.ListSilosAsync(region, cancel), cancel);
+        List(lepton => lepton.ListSilosAsync(region, cancel), cancel);
 
     public Task<NodeHeld> HoldNodeAsync(string id, NodeAction action, string? reason = null, CancellationToken cancel = default) =>
         Ask(lepton => lepton.HoldNodeAsync(id, action, reason, cancel), cancel);
@@ -176,7 +192,7 @@ public sealed class OrleansLepton(string region, string gateway, string? key) : 
         Ask(lepton => lepton.SignOutAsync(cancel), cancel);
 
     public Task<Page<AuditEntry>> ListAuditAsync(AuditFilter filter, CancellationToken cancel = default) =>
-        Ask(lepton => lepton.ListAuditAsync(filter, cancel), cancel);
+        List(lepton => lepton.ListAuditAsync(filter, cancel), cancel);
 
     public Task<SecretDetail> SetSecretAsync(NewSecret secret, CancellationToken cancel = default) =>
         Ask(lepton => lepton.SetSecretAsync(secret, cancel), cancel);
@@ -187,20 +203,55 @@ public sealed class OrleansLepton(string region, string gateway, string? key) : 
     public Task<SecretDetail> RemoveSecretAsync(string name, string? team = null, CancellationToken cancel = default) =>
         Ask(lepton => lepton.RemoveSecretAsync(name, team, cancel), cancel);
 
+    public Task<InvitationDetail> InviteAsync(InvitationRequest request, CancellationToken cancel = default) =>
+        AskApi(lepton => lepton.InviteAsync(request, cancel), cancel);
+
+    public Task<NodeRemoved> RemoveNodeAsync(string id, CancellationToken cancel = default) =>
+        AskApi(lepton => lepton.RemoveNodeAsync(id, cancel), cancel);
+
+    public Task<RegionRemoved> RemoveRegionAsync(string region, CancellationToken cancel = default) =>
+        AskApi(lepton => lepton.RemoveRegionAsync(region, cancel), cancel);
+
+    public Task<SettingsChange> ApplySettingsAsync(
+        string file, bool dryRun = false, CancellationToken cancel = default) =>
+        AskApi(lepton => lepton.ApplySettingsAsync(file, dryRun, cancel), cancel);
+
+    public async IAsyncEnumerable<WatchMessage> WatchAsync(
+        WatchFilter filter, [EnumeratorCancellation] CancellationToken cancel = default)
+    {
+        await foreach (var message in (await Connected(cancel)).Api.WatchAsync(filter, cancel)) yield return message;
+    }
+
     public async ValueTask DisposeAsync()
     {
         if (_connection is { } open) await open.DisposeAsync();
         _opening.Dispose();
     }
 
-    private async Task<T> Ask<T>(Func<ILepton, Task<T>> call, CancellationToken cancel)
+    /// <summary>Its record names only the first, and a list of all that the API reads.</summary>
+    private static bool HasMoreOutputs(TaskSummary task) =>
+        task.Artifacts is { Length: OutputList.InRecordAtMost } and [.., { Name: OutputList.Name }];
+
+    private Task<T> Ask<T>(Func<ILepton, Task<T>> call, CancellationToken cancel) => Ask(c => c.Lepton, call, cancel);
+
+    private Task<T> List<T>(Func<ILepton, Task<T>> call, CancellationToken cancel) => Ask(c => c.Lists, call, cancel);
+
+    private Task<T> AskApi<T>(Func<ILepton, Task<T>> call, CancellationToken cancel) => Ask(c => c.Api, call, cancel);
+
+    private async Task<T> Ask<T>(
+        Func<RegionConnection, ILepton> way, Func<ILepton, Task<T>> call, CancellationToken cancel)
     {
-        var lepton = _lepton ?? await Connect(cancel);
+        var connection = await Connected(cancel);
+        var lepton = way(connection);
         for (var attempt = 1; ; attempt++)
         {
             try
             {
                 return await call(lepton);
+            }
+            catch (LeptonException old) when (old.Code == ProblemCodes.NotSignedIn && _key is null && attempt == 1)
+            {
+                // The region has made a new key at its last start: the next try asks for it.
             }
             catch (Exception e) when (
                 lepton is not HttpLepton
@@ -208,20 +259,20 @@ public sealed class OrleansLepton(string region, string gateway, string? key) : 
             {
                 var refused = e as LeptonException ?? MachineAsker.Unreachable(_region, e.Message);
                 if (!ProblemCodes.IsTransient(refused.Code)) throw refused;
-                if (await RegionConnection.Ended(_region, gateway, _key, cancel) is { } ended) throw ended;
+                if (await connection.Ended(cancel) is { } ended) throw ended;
                 if (attempt == Tries || refused.RetryAfter is not { } wait || wait > s_longestWait) throw refused;
                 await Task.Delay(wait, cancel);
             }
         }
     }
 
-    private async Task<ILepton> Connect(CancellationToken cancel)
+    private async ValueTask<RegionConnection> Connected(CancellationToken cancel)
     {
+        if (_connection is { } open) return open;
         await _opening.WaitAsync(cancel);
         try
         {
-            if (_lepton is null) (_connection, _lepton) = await RegionConnection.Open(_region, gateway, _key, cancel);
-            return _lepton;
+            return _connection ??= await RegionConnection.Open(_region, gateway, _key, Authority, cancel);
         }
         finally
         {

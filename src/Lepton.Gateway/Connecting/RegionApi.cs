@@ -13,18 +13,18 @@ internal sealed class RegionApi : DelegatingHandler, IAsyncDisposable
     private static readonly TimeSpan s_backWithin = TimeSpan.FromSeconds(10);
     private static readonly TimeSpan s_pause = TimeSpan.FromMilliseconds(200);
 
-    private readonly IPEndPoint _gateway;
-    private readonly string _key;
+    private readonly GatewayWay _way;
     private readonly HttpClient _http;
     private volatile Uri _api;
 
-    /// <param name="api">As the gateway has told it.</param>
-    public RegionApi(IPEndPoint gateway, string key, Uri api)
-        : base(NewHandler())
+    /// <param name="api">As the region has told it.</param>
+    /// <param name="key">Gives the key of now; null: nobody signs in.</param>
+    public RegionApi(GatewayWay way, Uri api, Func<CancellationToken, Task<string?>> key)
+        : base(new KeyedHandler(key, NewHandler(way)))
     {
-        (_gateway, _key, _api) = (gateway, key, api);
+        (_way, _api) = (way, api);
         _http = new HttpClient(this) { BaseAddress = api, Timeout = HttpLepton.DefaultTimeout };
-        Lepton = new HttpLepton(_http) { Token = key };
+        Lepton = new HttpLepton(_http);
     }
 
     public ILepton Lepton { get; }
@@ -53,15 +53,16 @@ internal sealed class RegionApi : DelegatingHandler, IAsyncDisposable
                 await Task.Delay(s_pause, cancellationToken);
             }
 
-            if ((await GatewayPass.AskFor(_gateway, _key, cancellationToken)).Api is { } now) _api = now;
+            if ((await _way.Ask(cancellationToken)).Api is { } now) _api = now;
         }
     }
 
-    private static SocketsHttpHandler NewHandler()
+    private static SocketsHttpHandler NewHandler(GatewayWay way)
     {
         var handler = RegionHttp.NewHandler();
         handler.AllowAutoRedirect = false;
         handler.AutomaticDecompression = DecompressionMethods.All;
+        handler.SslOptions.CertificateChainPolicy = way.Tls?.Policy();
         return handler;
     }
 }

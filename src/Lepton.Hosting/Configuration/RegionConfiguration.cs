@@ -23,6 +23,12 @@ public sealed record RegionConfiguration
     /// <summary>How other machines reach this silo; counts where its entry in <see cref="Fleet"/> has an https address.</summary>
     public RegionHttps Https { get; init; } = new();
 
+    /// <summary>
+    /// Address of this machine in the region's private network: programs there reach the Orleans gateway at it, by TLS.
+    /// Null = the gateway serves its own machine only.
+    /// </summary>
+    public string? PrivateAddress { get; init; }
+
     /// <summary>Where the rows are; left out = SQLite in <see cref="DataFolder"/>.</summary>
     public RegionStore Store { get; init; } = new();
 
@@ -91,6 +97,10 @@ public sealed record RegionConfiguration
     public Uri? Public => Self.Https is { } address ? new Uri(address) : null;
 
     public IPEndPoint Gateway => HostPort.Loopback(Self.Gateway);
+
+    /// <summary>Where programs on other machines reach the Orleans gateway; null: they do not.</summary>
+    public IPEndPoint? PrivateGateway =>
+        PrivateAddress is null ? null : new(IPAddress.Parse(PrivateAddress), Gateway.Port);
 
     /// <summary>What listens: name and port.</summary>
     public IReadOnlyList<(string What, int Port)> Ports =>

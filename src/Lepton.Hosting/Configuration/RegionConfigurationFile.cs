@@ -65,6 +65,7 @@ public static partial class RegionConfigurationFile
             DataFolder = map.Text("dataFolder") ?? "",
             Fleet = fleet,
             Https = map.Map("https") is { } https ? RegionHttps.Read(https) : new(),
+            PrivateAddress = map.Text("privateAddress"),
             Store = map.Map("store") is { } store ? RegionStore.Read(store) : new(),
             Cluster = map.Map("cluster") is { } cluster ? RegionSilos.Read(cluster) : null,
             Times = map.Map("times") is { } times ? Times(times) : new(),

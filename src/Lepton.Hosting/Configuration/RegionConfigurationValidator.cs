@@ -1,3 +1,4 @@
+using System.Net;
 using Lepton.Specs;
 
 namespace Lepton.Hosting;
@@ -27,6 +28,7 @@ public static class RegionConfigurationValidator
         Fleet(c, errors);
         c.Store.Check(errors);
         c.Cluster?.Check(c, errors);
+        PrivateAddress(c, errors);
         errors.Check(
             c.Store.Postgres is null || c.Limits.StoreBytes == 0, "limits.storeBytes", c.Limits.StoreBytes, "nothing: it is PostgreSQL that has room or not");
         Times(c.Times, errors);
@@ -57,6 +59,20 @@ public static class RegionConfigurationValidator
         {
             errors.Check(false, name, "given", "nothing: a witness has no work");
         }
+    }
+
+    private static void PrivateAddress(RegionConfiguration c, Found errors)
+    {
+        if (c.PrivateAddress is not { } text) return;
+        void Needs(bool good, string wanted) => errors.Check(good, "privateAddress", text, wanted);
+        var own = c.Fleet.FirstOrDefault(f => f.Region == c.Region);
+        Needs(
+            IPAddress.TryParse(text, out var address) && address.ToString() == text
+            && text is not ("0.0.0.0" or "::" or "127.0.0.1" or "::1"),
+            "one address of this machine in the region's private network, without a port, as in 10.0.0.11");
+        Needs(own?.Https is not null, "an https address in fleet as well: the gateway shows its certificate");
+        Needs(c.SignIn is { Required: true }, "signIn: {required: true} as well: programs there show a key");
+        Needs(c.Cluster is null || c.Cluster.Address == text, "the same as cluster.address: a silo has one address");
     }
 
     private static void Fleet(RegionConfiguration c, Found errors)

@@ -18,7 +18,8 @@ public sealed class RegionApiTests
         gateway.Start();
         api.Start();
         var first = new Uri($"http://{gone.LocalEndPoint}/");
-        await using var region = new RegionApi((IPEndPoint)gateway.LocalEndpoint, "key", first);
+        var way = new GatewayWay((IPEndPoint)gateway.LocalEndpoint, "key", null);
+        await using var region = new RegionApi(way, first, _ => Task.FromResult(way.Key));
         var asked = region.Lepton.GetSchemaAsync("Task", TestContext.Current.CancellationToken);
 
         var told = await Answer(gateway, $"needs the role admin\nhttp://{api.LocalEndpoint}/\n");

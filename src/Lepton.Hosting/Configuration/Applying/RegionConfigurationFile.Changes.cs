@@ -6,7 +6,7 @@ public static partial class RegionConfigurationFile
 {
     /// <summary>What a region reads at its start only, beside the fields that only a whole file has.</summary>
     private static readonly string[] s_atStart =
-        ["https", "store", "cluster", "times", "limits", "retention", "signIn", "log", "links"];
+        ["https", "privateAddress", "store", "cluster", "times", "limits", "retention", "signIn", "log", "links"];
 
     /// <summary>
     /// Reads settings for a region that runs: a whole region file, where what is left out has its default, or only the

@@ -1,0 +1,88 @@
+using System.Net;
+using System.Net.Security;
+using System.Security.Cryptography;
+using System.Security.Cryptography.X509Certificates;
+using System.Text;
+using Lepton.Client.Wire;
+using Lepton.Contracts;
+using Lepton.Model;
+using Microsoft.AspNetCore.Connections;
+using Orleans;
+using Orleans.Connections.Security;
+
+namespace Lepton.Client.Cluster;
+
+/// <summary>How a program gets to the Orleans gateway of a region, and what it shows there.</summary>
+/// <param name="key">Null: none.</param>
+/// <param name="tls">Null: the gateway is on this machine.</param>
+internal sealed class GatewayWay(IPEndPoint address, string? key, GatewayTls? tls)
+{
+    public IPEndPoint Address => address;
+
+    public string? Key => key;
+
+    public GatewayTls? Tls => tls;
+
+    /// <param name="authority">File of the organisation's authority; null: the system says who is trusted.</param>
+    /// <exception cref="LeptonException">What was given opens no gateway on another machine.</exception>
+    public static async Task<GatewayWay> To(
+        RegionId region, string gateway, string? key, string? authority, CancellationToken cancel)
+    {
+        var address = await GatewayAddress.Resolve(gateway, cancel);
+        // Without a key nothing is to be kept secret, and the address may be the end of a tunnel.
+        var isPlain = authority is null && (key is null || IPAddress.IsLoopback(address.Address));
+        if (isPlain) return new GatewayWay(address, key, null);
+        if (!string.IsNullOrEmpty(key))
+        {
+            return new GatewayWay(address, key, new GatewayTls(region, authority is null ? null : Read(authority)));
+        }
+
+        throw LeptonException.Of(
+            ProblemCodes.NotSignedIn,
+            $"Region {region} lets nobody in at {gateway} without a key.",
+            "Give the client one that `lepton key create` shows.");
+    }
+
+    public Task<GatewayAnswer> Ask(CancellationToken cancel) => GatewayPass.AskFor(address, key, tls, cancel);
+
+    /// <summary>What happens on each connection before Orleans speaks.</summary>
+    public void Begin(IConnectionBuilder connection)
+    {
+        if (tls is not null) connection.UseClientTls(Trusting(tls));
+        if (key is null) return;
+        connection.Use(next => async opened =>
+        {
+            await opened.Transport.Output.WriteAsync(Encoding.UTF8.GetBytes($"{GatewayPass.Show}{key}\n"));
+            await next(opened);
+        });
+    }
+
+    private static TlsOptions Trusting(GatewayTls tls) => new()
+    {
+        ClientCertificateMode = RemoteCertificateMode.NoCertificate,
+        RemoteCertificateValidation = (_, _, errors) => errors == SslPolicyErrors.None,
+        OnAuthenticateAsClient = (_, client) =>
+        {
+            var options = (SslClientAuthenticationOptions)client.SslClientAuthenticationOptions;
+            (options.TargetHost, options.CertificateChainPolicy) = (tls.HostName, tls.Policy());
+        },
+    };
+
+    private static X509Certificate2Collection Read(string file)
+    {
+        var (authorities, why) = (new X509Certificate2Collection(), "it holds no certificate");
+        try
+        {
+            authorities.ImportFromPemFile(file);
+        }
+        catch (Exception failure) when (failure is IOException or UnauthorizedAccessException or CryptographicException)
+        {
+            why = failure.Message.TrimEnd('.');
+        }
+
+        return authorities.Count > 0 ? authorities : throw LeptonException.Of(
+            ProblemCodes.BadParameter,
+            $"The authority '{file}' cannot be read: {why}.",
+            "Name a copy of identity/authority.pem from the dataFolder of the first region.");
+    }
+}
