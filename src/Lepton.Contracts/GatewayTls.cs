@@ -1,4 +1,5 @@
 using System.Net.Security;
+using System.Security.Authentication;
 using System.Security.Cryptography.X509Certificates;
 using Lepton.Model;
 
@@ -8,6 +9,8 @@ namespace Lepton.Contracts;
 /// <param name="authorities">Who signs regions; null: whoever the system trusts.</param>
 public sealed class GatewayTls(RegionId region, X509Certificate2Collection? authorities)
 {
+    public RegionId Region => region;
+
     /// <summary>The name that only the certificate of this region has.</summary>
     public string HostName => $"{region}.region.lepton";
 
@@ -25,10 +28,22 @@ public sealed class GatewayTls(RegionId region, X509Certificate2Collection? auth
         return policy;
     }
 
+    /// <summary>A region chooses the host of its address, which must not make it another region.</summary>
+    public bool Accepts(X509Certificate? shown, SslPolicyErrors errors) =>
+        errors == SslPolicyErrors.None
+        && shown is X509Certificate2 certificate
+        && certificate.Extensions.OfType<X509SubjectAlternativeNameExtension>().SelectMany(e => e.EnumerateDnsNames())
+            .Where(name => name.EndsWith(".lepton", StringComparison.OrdinalIgnoreCase)).SequenceEqual([HostName]);
+
     internal async Task<Stream> Secure(Stream plain, CancellationToken cancel)
     {
         var secured = new SslStream(plain);
         var options = new SslClientAuthenticationOptions { TargetHost = HostName, CertificateChainPolicy = Policy() };
+        options.RemoteCertificateValidationCallback = (_, shown, chain, errors) => Accepts(shown, errors)
+            ? true
+            : throw new AuthenticationException(
+                $"It shows the certificate of '{shown?.Subject}' "
+                + $"({string.Join(", ", [$"{errors}", .. chain?.ChainStatus.Select(s => $"{s.Status}") ?? []])}).");
         await secured.AuthenticateAsClientAsync(options, cancel);
         return secured;
     }

@@ -44,6 +44,10 @@ public sealed class HttpsFailoverTests : IAsyncDisposable
         var job = (await first.SubmitAsync(Waiting("runs-on", seen, go), new SubmitOptions())).Job;
         await region.Eventually("the task to run", 0, _ => Task.FromResult(File.Exists(seen)));
         var person = Person(region, "wait", job);
+        var admin = await first.CreateKeyAsync(new NewApiKey { Name = "app", Role = AccessRoles.Admin });
+        await using var app = region.App(1, admin.Token);
+        await Fleet.Eventually(
+            "an app to come in", app, async c => (await c.GetJobAsync(job)).Name == "runs-on", () => region.Output);
 
         region.Signal(0, Programs.SigKill);
         await region.Exit(0);
@@ -68,6 +72,8 @@ public sealed class HttpsFailoverTests : IAsyncDisposable
             Assert.Equal("Completed", Assert.Single(task.Attempts).End);
         }
 
+        await Fleet.Eventually(
+            "the app to go on", app, async c => (await c.GetJobAsync(job)).State == "Succeeded", () => region.Output);
         using var limit = new CancellationTokenSource(Fleet.Patience);
         await person.WaitForExitAsync(limit.Token);
         Assert.True(person.ExitCode == 0, await person.StandardError.ReadToEndAsync(limit.Token));

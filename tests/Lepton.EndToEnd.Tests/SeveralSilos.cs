@@ -68,6 +68,12 @@ internal sealed class SeveralSilos : IAsyncDisposable
 
     public ILepton Client(int silo, TimeSpan? timeout = null) => Client("data", Port(silo, 2), timeout);
 
+    /// <summary>An Orleans client as in the private network. The first silo has no such address.</summary>
+    public OrleansLepton App(int silo, string key) => new(Region, $"127.0.0.{silo + 1}:{Port(silo, 1)}", key)
+    {
+        Authority = Path.Combine(Home, "data", "identity", "authority.pem"),
+    };
+
     /// <summary>What opens a region to whoever may read its folder.</summary>
     public string? KeyOf(string folder)
     {
@@ -164,6 +170,7 @@ internal sealed class SeveralSilos : IAsyncDisposable
             http: "http://127.0.0.1:{{Port(silo, 2)}}/"
         {{(HasHttps ? $"    https: \"https://127.0.0.1:{(Front > 0 ? Front : Port(0, 3))}/\"\nhttps: {{listen: \"127.0.0.1:{Port(silo, 3)}\"}}" : "")}}
         {{(Front > 0 ? "signIn: {required: true}" : "")}}
+        {{(Front > 0 && silo > 0 ? $"privateAddress: 127.0.0.{silo + 1}" : "")}}
         """;
 
     private Process Run(string program, params string[] arguments)

@@ -1,5 +1,6 @@
 using System.Net;
 using System.Net.Security;
+using System.Security.Authentication;
 using System.Security.Cryptography;
 using System.Security.Cryptography.X509Certificates;
 using System.Text;
@@ -43,7 +44,22 @@ internal sealed class GatewayWay(IPEndPoint address, string? key, GatewayTls? tl
             "Give the client one that `lepton key create` shows.");
     }
 
-    public Task<GatewayAnswer> Ask(CancellationToken cancel) => GatewayPass.AskFor(address, key, tls, cancel);
+    /// <exception cref="LeptonException">Somebody else than the region answers.</exception>
+    public async Task<GatewayAnswer> Ask(CancellationToken cancel)
+    {
+        try
+        {
+            return await GatewayPass.AskFor(address, key, tls, cancel);
+        }
+        catch (AuthenticationException stranger)
+        {
+            throw LeptonException.Of(
+                ProblemCodes.ServerUnreachable,
+                $"What answers at {address} does not prove to be region {tls?.Region}: {stranger.Message}",
+                "Give the client the authority.pem of the first region, and the privateAddress of this one.",
+                inner: stranger);
+        }
+    }
 
     /// <summary>What happens on each connection before Orleans speaks.</summary>
     public void Begin(IConnectionBuilder connection)
@@ -60,7 +76,7 @@ internal sealed class GatewayWay(IPEndPoint address, string? key, GatewayTls? tl
     private static TlsOptions Trusting(GatewayTls tls) => new()
     {
         ClientCertificateMode = RemoteCertificateMode.NoCertificate,
-        RemoteCertificateValidation = (_, _, errors) => errors == SslPolicyErrors.None,
+        RemoteCertificateValidation = (shown, _, errors) => tls.Accepts(shown, errors),
         OnAuthenticateAsClient = (_, client) =>
         {
             var options = (SslClientAuthenticationOptions)client.SslClientAuthenticationOptions;

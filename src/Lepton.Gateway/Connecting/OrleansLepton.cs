@@ -219,6 +219,8 @@ public sealed class OrleansLepton(string region, string gateway, string? key) : 
     public async IAsyncEnumerable<WatchMessage> WatchAsync(
         WatchFilter filter, [EnumeratorCancellation] CancellationToken cancel = default)
     {
+        // A watch is not repeated, so another call finds out first whether the region has a new key.
+        await AskApi(lepton => lepton.GetVersionAsync(cancel), cancel);
         await foreach (var message in (await Connected(cancel)).Api.WatchAsync(filter, cancel)) yield return message;
     }
 

@@ -1,4 +1,3 @@
-using System.Security.Authentication;
 using Lepton.Client.Wire;
 using Lepton.Contracts;
 using Lepton.Model;
@@ -39,14 +38,6 @@ internal sealed class RegionConnection : IAsyncDisposable
         try
         {
             return await Open(region, await GatewayWay.To(region, gateway, key, authority, limit.Token), limit.Token);
-        }
-        catch (AuthenticationException stranger)
-        {
-            throw LeptonException.Of(
-                ProblemCodes.ServerUnreachable,
-                $"What answers at {gateway} does not prove to be region {region}: {stranger.Message}",
-                "Give the client the authority.pem of the first region, and the privateAddress of this one.",
-                inner: stranger);
         }
         catch (Exception failure) when (failure is not LeptonException && !cancel.IsCancellationRequested)
         {

@@ -185,6 +185,13 @@ public sealed class Registrar
             throw new InvalidDataException($"{name} may not enter the fleet as '{entry.Region}' at {entry.Address}.");
         }
 
+        if (entry.Address.IdnHost.TrimEnd('.').EndsWith(".lepton", StringComparison.OrdinalIgnoreCase))
+        {
+            throw new IdentityRefusedException(
+                $"{entry.Address} ends in .lepton, as the names do by which machines know each other.",
+                $"Give {name} another address in its region file.");
+        }
+
         if (_region.Fleet.Now.Regions.FirstOrDefault(other => other.Region != name.Region && other.Address.Authority == entry.Address.Authority) is { } taken)
         {
             throw new IdentityRefusedException($"{entry.Address} is the address of {taken.Region}.", $"Give {name} one of its own in its region file.");

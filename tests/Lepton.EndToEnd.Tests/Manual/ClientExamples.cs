@@ -76,6 +76,13 @@ internal static class ClientExamples
         return builder.Build();
     }
 
+    public static IHost ServicesInThePrivateNetwork(string key)
+    {
+        var builder = Host.CreateApplicationBuilder();
+        builder.Services.AddLeptonClient("us-east", "10.0.0.11:30001", key, "authority.pem");
+        return builder.Build();
+    }
+
     private static async Task InAnotherProcess(HttpLepton lepton, string id)
     {
         var again = lepton.Job(id);

@@ -108,6 +108,29 @@ public sealed class PrivateGatewayTests(PrivateFleet fleet) : IClassFixture<Priv
         }
     }
 
+    [Fact]
+    public async Task No_region_passes_for_another_by_the_host_of_its_address()
+    {
+        var (name, hour) = (new MachineName(MachineRole.Region, "other"), TimeSpan.FromHours(1));
+        var east = new GatewayTls(new RegionId("us-east"), null);
+        using var own = new OwnKey();
+        using var authority = Authority.Make("authority", DateTimeOffset.UtcNow);
+        using var twoNames = authority.Sign(own.Request(), name, [east.HostName], DateTimeOffset.UtcNow, hour);
+        Assert.False(east.Accepts(twoNames, SslPolicyErrors.None));
+
+        var invited = fleet.East.Services.GetRequiredService<Registrar>().Invite(name.Role, "other", hour);
+        var west = fleet.West.Configuration;
+        var other = west with
+        {
+            Region = "other",
+            DataFolder = Path.Combine(west.DataFolder, "other"),
+            Fleet = [west.Fleet[0] with { Region = "other", Https = $"https://{east.HostName}:1/" }],
+            Invitation = invited.Invitation,
+        };
+        var refused = await Assert.ThrowsAsync<IdentityRefusedException>(() => RegionHost.Start(other, Cancel));
+        Assert.Contains("ends in .lepton", refused.Message, StringComparison.Ordinal);
+    }
+
     /// <summary>The region's own user runs this test, who needs no key at the address of the machine itself.</summary>
     [Fact]
     public async Task Neither_the_regions_user_nor_a_nodes_certificate_opens_it_and_nothing_without_TLS()
