@@ -31,7 +31,12 @@ internal static class TaskVariables
         foreach (var (name, value) in gang?.OfLibraries(folder) ?? []) variables[name] = value;
         // The spec has the last word on all of these.
         foreach (var (name, value) in run.Template.Env) variables[Checked(name)] = expand(value);
-        foreach (var (name, value) in devices) variables[name] = value;
+        foreach (var (name, value) in devices)
+        {
+            if (!run.Template.Env.ContainsKey(name) || ShowsDevices(name)) variables[name] = value;
+            else folder.AddToLog([$"run.env sets {name}, in the place of '{value}' from the node's inventory"]);
+        }
+
         variables["LEPTON_TASK_ID"] = run.Task.ToString();
         variables["LEPTON_ATTEMPT"] = attempt.Number.ToString(CultureInfo.InvariantCulture);
         variables[ProcessIdentity.Marker] = attempt.ToString();
@@ -76,4 +81,8 @@ internal static class TaskVariables
             throw new PreparationException($"The environment variable '{name}' is set by the agent: it shows the task the devices it was granted. Maybe ask for devices under 'accelerators' and leave it out.");
         return name;
     }
+
+    private static bool ShowsDevices(string name) => VariableNames.IsOfDevices(name)
+        || VariableNames.IsOfDeclaredDevices(name)
+        || name.StartsWith(VariableNames.OwnPrefix, StringComparison.Ordinal);
 }
