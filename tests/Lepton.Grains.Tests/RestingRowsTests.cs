@@ -25,18 +25,16 @@ public sealed class RestingRowsTests
     }
 
     [Fact]
-    public async Task The_keeper_learns_without_a_call_that_an_ended_task_owes_nothing()
+    public async Task The_keeper_learns_without_a_call_that_a_waiting_job_owes_nothing()
     {
         await using var region = await RegionCluster.Start(new MemoryRegionStore());
         var services = region.Silos.Silos[0].ServiceProvider;
         var keeper = services.GetServices<IHostedService>().OfType<RegionKeeper>().Single();
         await keeper.StopAsync(CancellationToken.None);      // its sweeps drop notes
-        await using var agent = new InstantAgent(region.Grains);
         var submit = SomeJob.Array("A1", 1);
         await region.AskUntilAnswered(submit.Job, submit);
-        await region.Ended(submit.Job);
 
-        var stored = await region.Store.Read(TaskRow.KeyOf(new TaskId(submit.Job, 0)), CancellationToken.None);
+        var stored = await region.Store.Read(JobRow.KeyOf(submit.Job), CancellationToken.None);
 
         Assert.NotEmpty(stored!.Value.Owed);
         await RegionCluster.Eventually("the note", () => Task.FromResult(keeper.Resting.Has(stored.Key, stored.ETag)));

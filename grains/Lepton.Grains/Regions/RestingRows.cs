@@ -1,13 +1,13 @@
 namespace Lepton.Grains.Regions;
 
 /// <summary>
-/// Rows that still name messages as owed, though their grains in this silo have all answers. The last row of each task
-/// is of this kind. The <see cref="RegionKeeper"/> need not wake those to learn it.
+/// Rows that still name messages as owed, though their grains in this silo have all answers. Those of waiting jobs
+/// and ended guests are of this kind. The <see cref="RegionKeeper"/> need not wake them to learn it.
 /// </summary>
 /// <remarks>A note that is missing costs one call, so notes may be dropped at any time.</remarks>
 internal sealed class RestingRows
 {
-    /// <summary>More than the tasks that end between two sweeps.</summary>
+    /// <summary>More than the rows that come to rest between two sweeps.</summary>
     private const int AtMost = 500_000;
 
     private readonly Lock _gate = new();
