@@ -41,7 +41,7 @@ public sealed class LocalOptionsTests
     [InlineData("--nodes", "0", "--nodes 0 is out of range")]
     [InlineData("--nodes", "17", "1 to 16 are allowed")]
     [InlineData("--regions", "1st", "a letter first")]
-    [InlineData("--label", "zone", "--label 'zone' is not KEY=VALUE. Maybe zone=a")]
+    [InlineData("--label", "zone", "--label 'zone' is not KEY=VALUE. For example zone=a")]
     [InlineData("--label", "n02:zone=a", "--label 'n02:zone=a' is for the node n02, and there is none. "
         + "For example n01, or us-east/n01.")]
     [InlineData("--label", "mars/n01:zone=a", "is for the node mars/n01, and there is none")]
