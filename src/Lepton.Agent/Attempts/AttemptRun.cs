@@ -115,6 +115,7 @@ internal sealed partial class AttemptRun(
         }
         catch (Exception failure)
         {
+            var isDamaged = failure is PreparationException { CheckpointIsDamaged: true };
             if (failure is not PreparationException) AttemptEvents.Failed(tools.Log, Attempt, failure);
             var cause = failure switch
             {
@@ -123,7 +124,10 @@ internal sealed partial class AttemptRun(
                 _ => AttemptEndCause.Internal,
             };
             end = AttemptEnd.Bare(cause, DiskTrouble.Explained(failure, tools.StateFolder), tools.Clock.GetUtcNow());
-            end = end with { CheckpointIsDamaged = failure is PreparationException { CheckpointIsDamaged: true } };
+            end = end with { CheckpointIsDamaged = isDamaged };
+            // All members of an elastic gang read the set of the first, and only that one knows the set before.
+            var follows = assignment.Run.Template.IsElasticGang && GangVariables.Of(assignment) is { IsFirst: false };
+            if (isDamaged && follows && await IsStoppedWithItsGang()) end = Stopped(null, null);
             await Gone(null, isSeen: false, end.EndedAt);
         }
         end = end with { Usage = _used };
@@ -220,7 +224,8 @@ internal sealed partial class AttemptRun(
 
     private async Task<AttemptEnd> Ended(IAttemptProcess process, DateTimeOffset startedAt, DateTimeOffset endedAt, bool hasNoResults)
     {
-        var (code, leaseRanOut) = process.End ?? folder.ReadProcessEnd();
+        var recorded = process.End ?? folder.ReadProcessEnd();
+        var (code, leaseRanOut) = recorded;
         var exit = _inContainer is { HasEnded: true, ExitCode: var own } && code is not null ? own : code;
         var stop = _stop;
         var end = stop is not null ? Stopped(exit, startedAt)
@@ -247,6 +252,8 @@ internal sealed partial class AttemptRun(
         }
 
         var isOrderly = ExitText.SignalOf(exit) is null && (exit == 0 || (exit is not null && stop is not null));
+        // A shell dies at once, and the program below it saves.
+        isOrderly |= ExitText.SignalOf(exit) == Native.SigTerm && recorded.OthersEndedInOrder && Container is null;
         if (GoesOn(end.Cause)) end = await WithCheckpoint(end, isOrderly);       // first: the next one begins with it
         end = await WithOutputs(end, outputs);
         if (exit == 0 && stop is null && GoesOn(end.Cause))

@@ -9,6 +9,9 @@ namespace Lepton.Agent.Attempts;
 /// </summary>
 internal sealed record CheckpointIndex(long Step, IReadOnlyList<CheckpointFile> Files)
 {
+    /// <summary>What lies behind them is among the files too, so agents that know no links restore copies.</summary>
+    public IReadOnlyList<CheckpointLink>? Links { get; init; }
+
     public static string Reference(RegionId region, string sha256) => $"{region}/{sha256}";
 
     /// <summary>Reads <c>region/sha256</c>, or a bare hash that lies in the region asked.</summary>
@@ -25,3 +28,6 @@ internal sealed record CheckpointIndex(long Step, IReadOnlyList<CheckpointFile> 
 /// <param name="SizeBytes">Its length.</param>
 /// <param name="WrittenAt">In nanoseconds since 1970. Null: not known.</param>
 internal sealed record CheckpointFile(string Name, string Sha256, long SizeBytes, long? WrittenAt = null);
+
+/// <summary>A symbolic link within a checkpoint. Both names are paths below the folder.</summary>
+internal sealed record CheckpointLink(string Name, string Target);

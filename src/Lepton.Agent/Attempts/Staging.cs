@@ -1,4 +1,5 @@
 using System.Collections.Immutable;
+using Lepton.Agent.Checkpoints;
 using Lepton.Agent.Data;
 using Lepton.Contracts;
 using Lepton.Folders;
@@ -11,6 +12,9 @@ namespace Lepton.Agent.Attempts;
 internal sealed class Staging(IRegionData data, RegionId region)
 {
     private const string ArtifactScheme = "artifact:";
+
+    /// <summary>An artifact that comes with another hash so often is damaged where it lies.</summary>
+    private const int WrongContents = 3;
 
     /// <summary>How long a region may take to answer before the attempt ends.</summary>
     private static readonly TimeSpan s_patience = TimeSpan.FromMinutes(2);
@@ -108,7 +112,8 @@ internal sealed class Staging(IRegionData data, RegionId region)
     /// <summary>
     /// Lays a checkpoint out twice: in a folder of its own, which stays as it is, and where the task writes its
     /// checkpoints, so that a program which only knows that one finds what it left. Files are made in the order in which
-    /// they were written, and get their times: many programs go on from the newest one. The manifest comes last.
+    /// they were written, and get their times: many programs go on from the newest one.
+    /// Then come manifest and links.
     /// </summary>
     public async Task<string> Checkpoint(string reference, AttemptFolder folder, CancellationToken cancel)
     {
@@ -124,8 +129,10 @@ internal sealed class Staging(IRegionData data, RegionId region)
                     CheckpointIsDamaged = true,
                 };
             Directory.CreateDirectory(folder.Restore);
+            var linked = (index.Links ?? []).Select(link => link.Name).ToHashSet(StringComparer.Ordinal);
             foreach (var file in index.Files.OrderBy(f => f.WrittenAt ?? long.MaxValue))
             {
+                if (CheckpointLinks.Above(file.Name).Any(linked.Contains)) continue;
                 var path = Inside(folder.Restore, file.Name);
                 await Fetch(file.Sha256, from, path, $"file '{file.Name}' of checkpoint '{reference}'", cancel);
                 if (file.WrittenAt is { } at) File.SetLastWriteTimeUtc(path, DateTime.UnixEpoch.AddTicks(at / 100));
@@ -136,6 +143,7 @@ internal sealed class Staging(IRegionData data, RegionId region)
                 FileCalls.Name(folder.Checkpoint, file.Name);
             }
 
+            foreach (var top in new[] { folder.Restore, folder.Checkpoint }) Link(top, index.Links ?? []);
             return folder.Restore;
         }
         catch (PreparationException away) when (away.InnerException is StoreUnavailableException)
@@ -143,15 +151,27 @@ internal sealed class Staging(IRegionData data, RegionId region)
             // To begin without it would throw the work away: it waits for the region that has it.
             throw new PreparationException(away.Message, away.InnerException) { MayWorkLater = true };
         }
-        catch (PreparationException lost) when (lost.InnerException is FileNotFoundException or InvalidDataException)
+        catch (PreparationException lost) when (lost.InnerException is FileNotFoundException or WrongContentException)
         {
             throw new PreparationException(lost.Message, lost.InnerException) { CheckpointIsDamaged = true };
+        }
+    }
+
+    /// <remarks>Folders are made first: from one behind a link, another link could lead out.</remarks>
+    private static void Link(string top, IReadOnlyList<CheckpointLink> links)
+    {
+        var places = links.Select(link => Directory.CreateDirectory(Path.GetDirectoryName(Inside(top, link.Name))!));
+        foreach (var (link, place) in links.Zip(places.ToList()))
+        {
+            var target = Path.GetRelativePath(place.FullName, Inside(top, link.Target));
+            File.CreateSymbolicLink(Inside(top, link.Name), target);
         }
     }
 
     private async Task Fetch(string sha256, RegionId from, string path, string what, CancellationToken cancel)
     {
         Directory.CreateDirectory(Path.GetDirectoryName(path)!);
+        var wrong = 0;
         try
         {
             await Patience.Try(
@@ -161,7 +181,8 @@ internal sealed class Staging(IRegionData data, RegionId region)
                     await data.Fetch(sha256, from, path, c);
                     return true;
                 },
-                cancel);
+                cancel,
+                failure => failure is WrongContentException ? ++wrong < WrongContents : Patience.IsPassing(failure));
         }
         catch (Exception failure) when (failure is FileNotFoundException or InvalidDataException || (Patience.IsPassing(failure) && !cancel.IsCancellationRequested))
         {

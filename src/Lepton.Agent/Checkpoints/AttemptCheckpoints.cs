@@ -157,8 +157,7 @@ internal sealed class AttemptCheckpoints(AttemptTools tools, Assignment assignme
     {
         if (set.Manifest is not null)
         {
-            var newer = _last is null ? null : set.NewerThanManifest;
-            return newer is null ? null : $"'{newer}' was written to after its manifest";
+            return set.NewerThanManifest is { } newer ? $"'{newer}' was written to after its manifest" : null;
         }
 
         const string Half = "it was being written when the program ended";

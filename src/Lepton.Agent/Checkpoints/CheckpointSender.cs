@@ -29,6 +29,7 @@ internal sealed class CheckpointSender(AttemptTools tools, Assignment assignment
     {
         var files = new CheckpointFile[set.Parts.Count];
         using var held = new HeldFiles(new TaskFolder(folder.Checkpoint, folder.OfTask), set.Parts);
+        var links = CheckpointLinks.Of(set, folder.Checkpoint);
         var options = new ParallelOptions { MaxDegreeOfParallelism = AtATime, CancellationToken = cancel };
         await Parallel.ForEachAsync(Enumerable.Range(0, files.Length), options, async (i, c) =>
         {
@@ -48,7 +49,7 @@ internal sealed class CheckpointSender(AttemptTools tools, Assignment assignment
             files = [.. files, new CheckpointFile(CheckpointSet.ManifestName, kept.Sha256, kept.SizeBytes)];
         }
 
-        var index = Encoding.UTF8.GetBytes(AgentJson.Write(new CheckpointIndex(set.Step, files)));
+        var index = Encoding.UTF8.GetBytes(AgentJson.Write(new CheckpointIndex(set.Step, files) { Links = links }));
         var reference = await Patiently(c => _data.PutCheckpoint(index, Residency, c), cancel);
         var name = CheckpointIndex.Reference(tools.Node.Region, reference.Sha256);
         return new KeptCheckpoint(name, savedAt, set.Step, files.Length, files.Sum(f => f.SizeBytes));

@@ -53,10 +53,39 @@ internal sealed record CheckpointSet(long Step, IReadOnlyList<CheckpointPart> Pa
         var written = files.StateOf(ManifestName);
         var bytes = File.ReadAllBytes(manifest);
         if (Parsed(bytes) is not var (step, names, hashes)) return null;
-        var parts = names.Select(n => new CheckpointPart(n, files.StateOf(n), hashes.GetValueOrDefault(n))).ToList();
+        var parts = FilesOf(names, files, Path.GetDirectoryName(manifest)!)
+            .Select(n => new CheckpointPart(n, Named(files, n), hashes.GetValueOrDefault(n))).ToList();
+        if (parts.Count > FilesAtMost) throw TooMany(parts.Count);
         var newest = Math.Max(written.WrittenAt, written.ChangedAt);
         var newer = parts.Find(p => p.Sha256 is null && p.State.WrittenAt > newest);
         return new CheckpointSet(step, parts, bytes) { NewerThanManifest = newer.Name };
+    }
+
+    /// <summary>A folder stands for the files in it.</summary>
+    private static IEnumerable<string> FilesOf(List<string> names, TaskFolder files, string top)
+    {
+        var all = new Lazy<List<string>>(
+            () => [.. files.Read().Where(e => e.Why is null).Select(e => e.Name).Order(StringComparer.Ordinal)]);
+        return names.SelectMany(name => Directory.Exists(Path.Combine(top, name)) ? In(name) : [name])
+            .Where(name => name != ManifestName).Distinct();
+
+        IEnumerable<string> In(string folder)
+        {
+            var below = Path.GetRelativePath(top, Path.Combine(top, folder)).TrimEnd('/') + "/";
+            return all.Value.Where(name => below == "./" || name.StartsWith(below, StringComparison.Ordinal));
+        }
+    }
+
+    private static FileState Named(TaskFolder files, string name)
+    {
+        try
+        {
+            return files.StateOf(name);
+        }
+        catch (FileNotFoundException none)
+        {
+            throw new InvalidDataException($"{ManifestName} names '{name}', which is no file of the task", none);
+        }
     }
 
     /// <summary>Whatever a program writes there, its own end does not suffer from it.</summary>
@@ -76,10 +105,8 @@ internal sealed record CheckpointSet(long Step, IReadOnlyList<CheckpointPart> Pa
     {
         using var document = JsonDocument.Parse(json);
         var root = document.RootElement;
-        if (root.ValueKind == JsonValueKind.Object && !root.TryGetProperty("files", out _)) return null;
-        if (root.ValueKind != JsonValueKind.Object
-            || !root.TryGetProperty("files", out var listed)
-            || listed.ValueKind != JsonValueKind.Array)
+        if (root.ValueKind != JsonValueKind.Object || !root.TryGetProperty("files", out var listed)) return null;
+        if (listed.ValueKind != JsonValueKind.Array)
         {
             throw new InvalidDataException($"{ManifestName} has no list 'files'");
         }

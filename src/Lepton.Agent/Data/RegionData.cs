@@ -85,7 +85,7 @@ internal sealed class RegionData : IRegionData, IDisposable
             file.Position = 0;
             var got = Convert.ToHexStringLower(await SHA256.HashDataAsync(file, cancel));
             if (!string.Equals(got, sha256, StringComparison.OrdinalIgnoreCase))
-                throw new IOException($"What came as artifact {sha256} has the hash {got}.");      // cut on the way: may be tried again
+                throw new WrongContentException($"What came as artifact {sha256} has the hash {got}.");
         }
         File.Move(part, path, overwrite: true);
     }

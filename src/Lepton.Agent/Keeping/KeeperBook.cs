@@ -159,8 +159,17 @@ internal sealed partial class KeeperBook(Lease lease, Audience audience)
     {
         // Before it is reaped: until then its number, and that of its group, is nobody else's.
         if (_byPid.Remove(end.Pid, out var kept)) LeaderGone(kept, end.Code);
-        else if (!_helpers.Remove(end.Pid) && _starting > 0) _early[end.Pid] = (end.Code, _starts);
+        else if (!_helpers.Remove(end.Pid)) OtherGone(end);
         NativeProcesses.Reap(end.Pid);
+    }
+
+    private void OtherGone(ChildEnd end)
+    {
+        if (_starting > 0) _early[end.Pid] = (end.Code, _starts);
+        if (!_leaderless.Exists(kept => kept.IsAsked) || ProcStat.Read(end.Pid) is not { } stat) return;
+        if (OwnerOf(stat) is not { IsAsked: true } owner || owner.StopSignal.IsReader(end.Pid)) return;
+        if (end.Code <= 128) owner.OthersEndedInOrder ??= true;
+        else if (!Wrappers.IsShell(end.Pid)) owner.OthersEndedInOrder = false;
     }
 
     private void LeaderGone(Kept kept, int code)
@@ -223,7 +232,7 @@ internal sealed partial class KeeperBook(Lease lease, Audience audience)
         kept.IsOver = true;
         _bySession.Remove(kept.Pid);
         LogPump.Shared.Finish(kept.Pipe);
-        if (kept.Descriptor >= 0) SessionRecord.Finish(kept.Descriptor, kept.EndAt, new RecordedEnd(kept.Code, kept.LeaseRanOut));
+        if (kept.Descriptor >= 0) SessionRecord.Finish(kept.Descriptor, kept.EndAt, kept.End);
         Tell(kept.Ended());
         LeaveWhenIdle();
     }

@@ -191,7 +191,10 @@ internal sealed class KeeperLink : IDisposable
                 Started(frame);
                 break;
             case "ended":
-                Started(frame).Ended(new RecordedEnd((int?)frame.Number("code"), frame["lapsed"] == "1"));
+                Started(frame).Ended(new RecordedEnd((int?)frame.Number("code"), frame["lapsed"] == "1")
+                {
+                    OthersEndedInOrder = frame["orderly"] == "1",
+                });
                 break;
             case "failed" when _starting.TryRemove(frame["id"], out var waiting):
                 waiting.TrySetException(new InvalidOperationException(frame["why"]));

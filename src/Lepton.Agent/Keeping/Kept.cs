@@ -39,6 +39,13 @@ internal sealed record Kept(string Id, string Folder, TimeSpan LeaseGrace, IRead
     /// <summary>Whoever is left is killed wherever it is seen.</summary>
     public bool IsKilled { get; set; }
 
+    /// <summary>
+    /// Whether the programs that outlived its command ended by themselves after they were asked; null: none is known.
+    /// </summary>
+    public bool? OthersEndedInOrder { get; set; }
+
+    public RecordedEnd End => new(Code, LeaseRanOut) { OthersEndedInOrder = OthersEndedInOrder == true && !IsKilled };
+
     public StopSignal StopSignal { get; } = new();
 
     /// <summary>What it prints to; null: to its log itself.</summary>
@@ -50,5 +57,10 @@ internal sealed record Kept(string Id, string Folder, TimeSpan LeaseGrace, IRead
         ("grace", Frame.Text((long)LeaseGrace.TotalMilliseconds)), ("folder", Folder),
     ]);
 
-    public Frame Ended() => new("ended", [("id", Id), ("pid", Frame.Text(Pid)), ("ticks", Frame.Text(StartTicks)), ("code", Code is { } code ? Frame.Text(code) : ""), ("lapsed", LeaseRanOut ? "1" : "")]);
+    public Frame Ended() => new("ended",
+    [
+        ("id", Id), ("pid", Frame.Text(Pid)), ("ticks", Frame.Text(StartTicks)),
+        ("code", Code is { } code ? Frame.Text(code) : ""), ("lapsed", LeaseRanOut ? "1" : ""),
+        ("orderly", End.OthersEndedInOrder ? "1" : ""),
+    ]);
 }

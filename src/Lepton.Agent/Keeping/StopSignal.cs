@@ -6,6 +6,7 @@ namespace Lepton.Agent.Keeping;
 internal sealed class StopSignal
 {
     private readonly HashSet<int> _asked = [];
+    private readonly HashSet<int> _readers = [];
 
     /// <summary>Asks the group of a process, and the groups of its session that it has started.</summary>
     public void Send(int pid, int group, int session)
@@ -15,6 +16,7 @@ internal sealed class StopSignal
             if (_asked.Contains(group)) return;
             var family = Family.Below(pid);
             var spared = PipeReaders.Among([pid, .. family.Select(process => process.Pid)]);
+            _readers.UnionWith(spared);
 
             // 'timeout' and shells with job control give what they start a group of its own.
             family.RemoveAll(process => process.Session != session);
@@ -25,6 +27,12 @@ internal sealed class StopSignal
                 if (each > 1 && _asked.Add(each)) Ask(each, spared);
             }
         }
+    }
+
+    /// <summary>It was not asked, because it only passes on what another one prints.</summary>
+    public bool IsReader(int pid)
+    {
+        lock (_asked) return _readers.Contains(pid);
     }
 
     /// <summary>Somebody is still in a group that was asked.</summary>

@@ -15,10 +15,15 @@ internal static class Wrappers
     public static IEnumerable<int> Around(IEnumerable<ProcStat> asked) =>
         asked.Where(process => process.IsLiving).Select(process => process.Parent).Distinct().Where(IsWrapper);
 
-    private static bool IsWrapper(int pid)
+    /// <summary>A shell ends at SIGTERM and leaves the program that it waits for behind.</summary>
+    public static bool IsShell(int pid) => NameOf(pid) is "sh" or "dash" or "bash" or "zsh" or "ash" or "ksh";
+
+    private static bool IsWrapper(int pid) => s_names.Contains(NameOf(pid));
+
+    private static string NameOf(int pid)
     {
         Span<byte> name = stackalloc byte[16];
         var length = Math.Max(0, NativeProcesses.Read($"/proc/{Frame.Text(pid)}/comm", name));
-        return s_names.Contains(Encoding.ASCII.GetString(name[..length]).TrimEnd('\n'));
+        return Encoding.ASCII.GetString(name[..length]).TrimEnd('\n');
     }
 }

@@ -89,7 +89,7 @@ public sealed record TaskRow : Row
     public AttemptRecord? Current => Attempts.IsDefaultOrEmpty ? null : Attempts[^1];
 
     /// <summary>
-    /// References of the sets that its attempts left, newest first, then what its last run began from.
+    /// References of the sets that its attempts left or began from, newest first.
     /// A set that a later attempt has found damaged is left out.
     /// </summary>
     public IEnumerable<string> CheckpointsNewestFirst()
@@ -103,6 +103,8 @@ public sealed record TaskRow : Row
             {
                 if (!damaged.Contains(set.Reference)) yield return set.Reference;
             }
+
+            if (attempt.RestoredFrom is { } began && !damaged.Contains(began)) yield return began;
         }
 
         if (Run?.RestoreFrom is { } from && !damaged.Contains(from)) yield return from;

@@ -128,6 +128,19 @@ public sealed class StagingTests : IAsyncDisposable
         Assert.True(end is { CheckpointIsDamaged: true, StartedAt: null }, end.Message);
     }
 
+    [Theory]
+    [InlineData(true)]
+    [InlineData(false)]
+    public async Task Wrong_content_is_damage_and_a_refusal_is_none(bool isWrong)
+    {
+        _bench.Data.FetchFails = isWrong ? new Agent.Data.WrongContentException("") : new InvalidDataException();
+        var assignment = _bench.Assignment(["true"], run: r => r with { RestoreFrom = _bench.Data.Keep("") });
+
+        var end = await _bench.Run(assignment);
+
+        Assert.Equal((AttemptEndCause.Internal, isWrong), (end.Cause, end.CheckpointIsDamaged));
+    }
+
     [Fact]
     public async Task A_checkpoint_that_is_not_kept_before_the_agent_leaves_does_not_hold_the_end_back()
     {

@@ -1,3 +1,4 @@
+using Lepton.Agent.Processes;
 using Lepton.Agent.Tests.Kit;
 using Lepton.Model;
 
@@ -135,16 +136,83 @@ public sealed class AttemptCheckpointsTests : IAsyncDisposable
     }
 
     [Fact]
-    public async Task A_manifest_of_something_else_is_a_file_like_any_other()
+    public async Task A_folder_in_a_manifest_stands_for_its_files()
     {
-        var kept = await Saved(Begin("echo 7 >a; echo '{\"epoch\":3}' >manifest.json; exec sleep 600"), 1);
+        const string Files = "mkdir -p s/deep s2; echo 1 >s/a; echo 2 >s/deep/b; echo 3 >s2/c; ";
+
+        var kept = await Saved(Begin(Files + "echo '{\"files\":[\"s\"]}' >m; mv m manifest.json; exec sleep 600"), 1);
+
+        Assert.Equal("./manifest.json\n./s/a\n./s/deep/b\n", await Next(kept.Reference, "find . -type f | sort"));
+    }
+
+    [Fact]
+    public async Task The_log_tells_of_a_manifest_that_names_what_is_not_there()
+    {
+        var attempt = Begin("echo '{\"files\":[\"modle.pt\"]}' >m; mv m manifest.json; exec sleep 600");
+
+        await Within.So(() => _bench.Data.Log(attempt).Contains("names 'modle.pt'", StringComparison.Ordinal), "it");
+    }
+
+    [Fact]
+    public async Task A_restored_file_that_is_half_written_over_replaces_no_set()
+    {
+        var kept = await Saved(Begin("echo 7 >a; echo '{\"files\":[\"a\"]}' >m; mv m manifest.json; sleep 600"), 1);
+        string[] killed = ["sh", "-c", "cd $CHECKPOINT_DIR; printf 8 >a; touch -d '1 minute' a; kill -9 $$"];
+
+        var end = await _bench.Run(_bench.Assignment(killed, run: r => r with { RestoreFrom = kept.Reference }));
+
+        Assert.Null(end.CheckpointRef);
+        Assert.Contains("'a' was written to after its manifest", end.Message, StringComparison.Ordinal);
+    }
+
+    [Theory]
+    [InlineData("ln -s step-1 latest", "readlink latest; cat latest/a", "step-1\n1\n")]
+    [InlineData("ln -s $CHECKPOINT_DIR/step-1/ latest", "readlink latest", "step-1\n")]
+    [InlineData("mkdir b; ln -s ../step-1/a b/last", "readlink b/last; cat $RESTORE_FROM/b/last", "../step-1/a\n1\n")]
+    [InlineData("echo 2 >../work/w; ln -s ../work/w far", "readlink far; cat far", "2\n")]
+    public async Task Links_within_a_set_come_back_as_links(string linking, string looking, string seen)
+    {
+        var saving = $"cd $CHECKPOINT_DIR; trap 'exit 0' TERM; mkdir step-1; echo 1 >step-1/a; {linking}; "
+            + "echo r >../work/ready; while :; do sleep 0.05; done";
+
+        var end = await Stopped(_bench.Assignment(["sh", "-c", saving]));
+
+        Assert.Equal(seen, await Next(end.CheckpointRef!, looking));
+    }
+
+    [Theory]
+    [InlineData("sh saver; echo done", true)]
+    [InlineData("sh -c 'sh saver; true'; true", true)]
+    [InlineData("timeout 600 sh saver; true", true)]
+    [InlineData("sh saver 2>&1 | tee copy", true)]
+    [InlineData("HOW='kill -9 $$' sh saver | tee copy", false)]
+    [InlineData("HOW='exec timeout -s 9 0.01 sleep 9' sh saver; true", false)]
+    public async Task What_a_program_below_a_shell_saves_when_it_is_stopped_is_kept(string script, bool isWhole)
+    {
+        const string Saver = "trap 'while [ ! -e go ]; do sleep 0.05; done; echo 9 >$CHECKPOINT_DIR/state; "
+            + "eval \"$HOW\"; exit 0' TERM; echo r >ready; while :; do sleep 0.05; done";
+        var assignment = _bench.Assignment(
+            ["sh", "-c", $"cat >saver <<'E'\n{Saver}\nE\n{script}"],
+            t => t with { CheckpointEvery = TimeSpan.FromHours(1) });
+
+        var end = await Stopped(assignment);
+
+        Assert.True(isWhole == end.CheckpointRef is not null, end.Message);
+    }
+
+    [Theory]
+    [InlineData("{\"epoch\":3}")]
+    [InlineData("[{\"shard\":0}]")]
+    public async Task A_manifest_of_something_else_is_a_file_like_any_other(string manifest)
+    {
+        var kept = await Saved(Begin($"echo 7 >a; echo '{manifest}' >manifest.json; exec sleep 600"), 1);
 
         Assert.Equal((0, 2), (kept.Step, kept.Files));
     }
 
     [Theory]
     [InlineData("{")]
-    [InlineData("[1]")]
+    [InlineData("{\"files\":1}")]
     [InlineData("{\"files\":[\"a\"],\"sha256\":{\"a\":\"0\",\"a\":\"1\"}}")]
     [InlineData("{\"files\":[\"\\ud800\", 7, null]}")]
     [InlineData("{\"files\":[\"../../assignment.json\"]}")]
@@ -157,6 +225,28 @@ public sealed class AttemptCheckpointsTests : IAsyncDisposable
 
         Assert.Equal((AttemptEndCause.Completed, ""), (end.Cause, end.Message));
         Assert.Empty(_bench.Reports.Checkpoints(assignment.Attempt));
+    }
+
+    /// <summary>Stops it when it is ready. It may save once its shell is gone.</summary>
+    private async Task<AttemptEnd> Stopped(Assignment assignment)
+    {
+        _bench.Host.Start(assignment);
+        await Within.Line(_bench.InTask(assignment.Attempt, "work/ready"));
+        await Within.Line(_bench.InTask(assignment.Attempt, "pid"));
+        var shell = ProcessIdentity.Read(_bench.InTask(assignment.Attempt, "pid"))!.Value.Pid;
+        _bench.Host.Stop(assignment.Attempt, AttemptEndCause.Preempted, TimeSpan.FromMinutes(10));
+        await Within.So(() => ProcStat.Read(shell) is null, "the shell to be gone");
+        await File.WriteAllTextAsync(_bench.InTask(assignment.Attempt, "work/go"), "");
+        return await _bench.Reports.HasEnded(assignment.Attempt);
+    }
+
+    /// <summary>What a script prints in the checkpoint folder of the next attempt.</summary>
+    private async Task<string> Next(string set, string script)
+    {
+        string[] command = ["sh", "-c", $"cd $CHECKPOINT_DIR; {script}"];
+        var next = _bench.Assignment(command, run: r => r with { RestoreFrom = set });
+        await _bench.Run(next);
+        return _bench.Data.Log(next.Attempt);
     }
 
     private AttemptId Begin(string script)

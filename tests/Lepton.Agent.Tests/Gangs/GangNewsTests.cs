@@ -32,6 +32,22 @@ public sealed class GangNewsTests
         Assert.Equal("exit code 1; its last line: Connection closed by peer", end.Message);
     }
 
+    [Fact]
+    public async Task A_member_that_finds_the_set_of_the_first_damaged_leaves_the_next_step_to_that_one()
+    {
+        await using var bench = new Bench(gangNews: TimeSpan.FromMinutes(10));
+        var plain = bench.Assignment(["true"], t => t with { GangSize = 2, Elastic = new ElasticRange(1, 2) });
+        var me = plain.Attempt.Task.Index;
+        var gang = new GangRun(me - 1, [me - 1, me], new Epoch(1), 1);
+        var member = plain with { Run = plain.Run with { Gang = gang, RestoreFrom = new string('0', 64) } };
+        bench.Host.Start(member);
+        await Within.So(() => bench.Data.Fetched > 0, "the set to be missed");
+
+        bench.Host.Stop(member.Attempt, AttemptEndCause.Preempted, TimeSpan.FromSeconds(10));
+
+        Assert.Equal(AttemptEndCause.Preempted, (await bench.Reports.HasEnded(member.Attempt)).Cause);
+    }
+
     private static Assignment Member(Bench bench)
     {
         var plain = bench.Assignment(["sh", "-c", LosesTheOthers]);

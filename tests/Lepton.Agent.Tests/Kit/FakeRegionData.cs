@@ -127,11 +127,14 @@ internal sealed class FakeRegionData : IRegionData
         return new ArtifactRef(name, Region, sha256, bytes.Length);
     }
 
+    public Exception? FetchFails { get; set; }
+
     public async Task Fetch(string sha256, RegionId from, string path, CancellationToken cancel)
     {
         Check();
         if (File.Exists(path)) return;
         Interlocked.Increment(ref _fetched);
+        if (FetchFails is { } failure) throw failure;
         if (!Artifacts.TryGetValue(sha256, out var bytes)) throw new FileNotFoundException($"Nobody has {sha256}.");
         await File.WriteAllBytesAsync(path, bytes, cancel);
     }

@@ -56,6 +56,19 @@ public sealed class CheckpointsTests
     }
 
     [Fact]
+    public void The_set_that_a_task_began_from_is_one_before_its_own()
+    {
+        var task = Running();
+        var row = task.RowAs<TaskRow>();
+        var first = row.Current! with { RestoredFrom = "us-east/earlier", Checkpoints = [Set(1)] };
+        var lost = AttemptEnd.Bare(AttemptEndCause.Internal, "", MachineHarness.Start);
+        lost = lost with { CheckpointIsDamaged = true };
+        var second = row.Current! with { Number = 2, RestoredFrom = "us-east/1", End = lost };
+
+        Assert.Equal(["us-east/earlier"], (row with { Attempts = [first, second] }).CheckpointsNewestFirst());
+    }
+
+    [Fact]
     public void The_next_attempt_tells_what_it_went_on_from()
     {
         var task = Task();

@@ -1,0 +1,45 @@
+using Lepton.Agent.Attempts;
+using Lepton.Linux;
+
+namespace Lepton.Agent.Checkpoints;
+
+/// <summary>
+/// Links within a set, such as <c>latest</c>. A program that gets a copy in the place of such a link cannot move it on,
+/// and would go on from the same step for ever.
+/// </summary>
+internal static class CheckpointLinks
+{
+    /// <summary>The links whose files the set also has under the names that they lead to.</summary>
+    /// <param name="top">The folder of the set.</param>
+    public static List<CheckpointLink> Of(CheckpointSet set, string top)
+    {
+        var states = set.Parts.ToDictionary(part => part.Name, part => part.State, StringComparer.Ordinal);
+        var targets = new Dictionary<string, string?>(StringComparer.Ordinal);
+        var (links, copies) = (new HashSet<CheckpointLink>(), new HashSet<string>(StringComparer.Ordinal));
+        foreach (var part in set.Parts)
+        {
+            if (Above(part.Name).FirstOrDefault(name => TargetOf(name) is not null) is not { } link) continue;
+            var twin = targets[link] + part.Name[link.Length..];
+            links.Add(new CheckpointLink(link, targets[link]!));
+            if (!states.TryGetValue(twin, out var state) || state != part.State) copies.Add(link);
+        }
+
+        return [.. links.Where(link => !copies.Contains(link.Name)).OrderBy(link => link.Name, StringComparer.Ordinal)];
+
+        string? TargetOf(string name)
+        {
+            if (targets.TryGetValue(name, out var known)) return known;
+            var path = Path.Combine(top, name);
+            return targets[name] = !RawName.HasBytes(name) && new FileInfo(path).LinkTarget is { } text
+                ? Path.GetRelativePath(top, Path.GetFullPath(text, Path.GetDirectoryName(path)!)).TrimEnd('/')
+                : null;
+        }
+    }
+
+    /// <summary>A name and the folders above it, the topmost first.</summary>
+    public static IEnumerable<string> Above(string name)
+    {
+        for (var end = name.IndexOf('/'); end >= 0; end = name.IndexOf('/', end + 1)) yield return name[..end];
+        yield return name;
+    }
+}
