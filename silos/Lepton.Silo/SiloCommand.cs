@@ -172,7 +172,11 @@ public sealed class SiloCommand(TextWriter output, TextWriter error, Cancellatio
     }
 
     private static string Places(RegionConfiguration configuration) =>
-        $"API {configuration.Http}api/v1  {(configuration.Public is { } address ? $"for other machines {address}  " : "")}silo port {configuration.SiloPort}  gateway {configuration.Gateway}  store {configuration.StorePlace}";
+        $"API {configuration.Http}api/v1  "
+        + (configuration.Public is { } address ? $"for other machines {address}  " : "")
+        + $"silo port {configuration.SiloPort}  gateway {configuration.Gateway}  "
+        + (configuration.PrivateGateway is { } gateway ? $"and by TLS {gateway}  " : "")
+        + $"store {configuration.StorePlace}";
 
     private static string Version => typeof(SiloCommand).Assembly.GetCustomAttribute<AssemblyInformationalVersionAttribute>()!.InformationalVersion;
 }

@@ -1,4 +1,5 @@
 using System.Globalization;
+using System.Net;
 using System.Threading.Channels;
 using Lepton.Api;
 using Lepton.Contracts;
@@ -89,7 +90,9 @@ internal sealed partial class AuditLog(IRegionStore store, TimeProvider time, IL
             Who = note.Who?.Name ?? "",
             Role = note.Who?.Role ?? "",
             Team = note.Who?.Team ?? "",
-            From = note.From,
+            From = IPAddress.TryParse(note.From, out var from) && from.IsIPv4MappedToIPv6
+                ? $"{from.MapToIPv4()}"
+                : note.From,
             Call = note.Call,
             Target = note.Target,
             Status = note.Status,

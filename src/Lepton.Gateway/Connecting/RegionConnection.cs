@@ -44,7 +44,7 @@ internal sealed class RegionConnection : IAsyncDisposable
             var why = limit.IsCancellationRequested ? $"not within {s_openWithin.TotalSeconds:0} s" : failure.Message;
             throw LeptonException.Of(
                 ProblemCodes.ServerUnreachable,
-                $"Region {region} does not answer at {gateway}: {why}",
+                $"Region {region} does not answer at {gateway}: {why.TrimEnd('.')}.",
                 "Maybe it is not running, or this is the gateway of another region: `lepton up` and the region file "
                 + "say which is whose. Other machines need its privateAddress, and a key.",
                 inner: failure);

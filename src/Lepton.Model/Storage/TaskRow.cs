@@ -27,7 +27,9 @@ public sealed record AttemptRecord(
     /// <summary>What was said of its start while it waited; null: nothing.</summary>
     [Id(9)] public ForetoldStart? Foretold { get; init; }
 
-    /// <summary>Members with which its elastic gang began this time; 0: its gang has one size, or it is of none.</summary>
+    /// <summary>
+    /// Members with which its elastic gang began this time; 0: its gang has one size, or it is of none.
+    /// </summary>
     [Id(20)] public int Members { get; init; }
 }
 
@@ -37,7 +39,9 @@ public sealed record AttemptRecord(
 [GenerateSerializer, Immutable, Alias("ForetoldStart")]
 public sealed record ForetoldStart([property: Id(0)] DateTimeOffset SaidAt, [property: Id(1)] DateTimeOffset Start);
 
-/// <summary>A task from its first dispatch on: its attempts and its single terminal outcome. Never dispatched = no row.</summary>
+/// <summary>
+/// A task from its first dispatch on: its attempts and its single terminal outcome. Never dispatched = no row.
+/// </summary>
 [GenerateSerializer, Immutable, Alias("TaskRow")]
 public sealed record TaskRow : Row
 {
@@ -77,7 +81,9 @@ public sealed record TaskRow : Row
 
     [Id(15)] public string Queue { get; init; } = "default";
 
-    /// <summary>What its run times are told of: who runs what, as <c>tenant/job/group</c>. Empty in old records.</summary>
+    /// <summary>
+    /// What its run times are told of: who runs what, as <c>tenant/job/group</c>. Empty in old records.
+    /// </summary>
     [Id(16)] public string Class { get; init; } = "";
 
     /// <summary>The task of an earlier job that ran, and whose outcome this is; null: it runs itself.</summary>
@@ -112,7 +118,8 @@ public sealed record TaskRow : Row
 
     public override string Key => KeyOf(Task);
 
-    public override RowIndex Index => new(Phase.ToString(), !Phase.IsTerminal(), Tenant.Value, Queue, EndedAt ?? SubmittedAt, Name);
+    public override RowIndex Index =>
+        new(Phase.ToString(), !Phase.IsTerminal(), Tenant.Value, Queue, EndedAt ?? SubmittedAt, Name);
 
     public static string KeyOf(TaskId task) => $"task/{task.Job}/{task.Index:D8}";
 
