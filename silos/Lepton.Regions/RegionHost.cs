@@ -220,6 +220,7 @@ public sealed class RegionHost : IAsyncDisposable
             services.AddSingleton(provider => new SecretKeys(
                 configuration, provider.GetRequiredService<IRegionGateway>(), provider.GetRequiredService<TimeProvider>()));
             services.AddHostedService(provider => provider.GetRequiredService<SecretKeys>());
+            services.AddSingleton<TaskSecrets>();
         }
 
         builder.Host.UseOrleans(silo =>

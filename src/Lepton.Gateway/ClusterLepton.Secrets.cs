@@ -10,6 +10,9 @@ public sealed partial class ClusterLepton
     private const int LongestSecretName = 63;
     private const int LongestSecret = 32 * 1024;
 
+    private static readonly TimeSpan s_ownKeyWithin = TimeSpan.FromSeconds(20);
+    private static readonly TimeSpan s_ownKeyPause = TimeSpan.FromMilliseconds(100);
+
     public async Task<SecretDetail> SetSecretAsync(NewSecret secret, CancellationToken cancel = default)
     {
         var (team, name) = (TeamFor(secret.Team), Checked(secret.Name));
@@ -19,7 +22,7 @@ public sealed partial class ClusterLepton
                 ProblemCodes.BadParameter, $"The value has {secret.Value.Length:N0} characters.", $"Maybe 1 to {LongestSecret:N0}, without the character NUL: it becomes a variable.");
         }
 
-        var known = await _asker.Ask<SecretsKnown>(Address.Vault(Self), new AskSecrets(0), cancel);
+        var known = await VaultWithOwnKey(cancel);
         var changed = new Secret
         {
             Team = team,
@@ -52,6 +55,19 @@ public sealed partial class ClusterLepton
         var removed = old with { ChangedAt = _time.GetUtcNow(), ChangedBy = _caller.Name, Value = null };
         await _asker.Ask<Ack>(Address.Vault(Self), new ShareSecrets([removed], []), cancel);
         return Of(removed);
+    }
+
+    /// <summary>A region names its key just after its first start. What is encrypted before, nobody can open.</summary>
+    private async Task<SecretsKnown> VaultWithOwnKey(CancellationToken cancel)
+    {
+        var since = _time.GetTimestamp();
+        while (true)
+        {
+            var known = await _asker.Ask<SecretsKnown>(Address.Vault(Self), new AskSecrets(0), cancel);
+            if (known.Readers.Any(reader => reader.Region == Self)) return known;
+            if (_time.GetElapsedTime(since) >= s_ownKeyWithin) throw MachineAsker.Unreachable(Self, "it is starting.");
+            await Task.Delay(s_ownKeyPause, _time, cancel);
+        }
     }
 
     /// <summary>A job that asks for secrets that its team has not would only fail on the node.</summary>

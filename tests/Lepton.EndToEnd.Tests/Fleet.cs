@@ -96,8 +96,30 @@ internal sealed class Fleet : IAsyncDisposable
             }
             catch (OperationCanceledException)
             {
-                Assert.Fail($"Waited {Patience} in vain for {what}. Last error: {last?.Message ?? "none"}\n{output()}");
+                Assert.Fail(
+                    $"Waited {Patience} in vain for {what}. Last error: {last?.Message ?? "none"}\n"
+                    + $"{await Tasks(client)}\n{output()}");
             }
+        }
+    }
+
+    /// <summary>What became of the work: the programs' own output seldom says.</summary>
+    private static async Task<string> Tasks(ILepton client)
+    {
+        try
+        {
+            var said = new List<string>();
+            foreach (var task in (await client.ListTasksAsync(new TaskFilter { Limit = 20 })).Items)
+            {
+                var attempts = (await client.GetTaskAsync(task.Id)).Attempts.Select(a => $"[{a.End}: {a.Message}]");
+                said.Add($"{task.Id} {task.State} on {task.Node} {task.Evidence} {string.Join(' ', attempts)}");
+            }
+
+            return string.Join('\n', said);
+        }
+        catch (LeptonException error)
+        {
+            return $"Tasks cannot be listed: {error.Message}";
         }
     }
 

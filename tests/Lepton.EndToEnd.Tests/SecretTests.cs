@@ -13,26 +13,32 @@ public sealed class SecretTests
     {
         const string value = "correct-horse-battery-staple";
         await using var fleet = new SiloFleet("us-east", "eu-west");
-        foreach (var region in (string[])["us-east", "eu-west"])
-        {
-            fleet.StartSilo(region);
-            fleet.StartAgent(region);
-        }
+        var (lepton, go) = (fleet.Client("us-east"), Path.Combine(fleet.Home, "go"));
+        fleet.StartSilo("us-east");
+        fleet.StartAgent("eu-west");
 
-        await fleet.Eventually("both regions to be ready", "us-east", async c => (await c.ListRegionsAsync()).Items is { Length: 2 } all && all.All(r => r.State == "Ready"));
-        var lepton = fleet.Client("us-east");
-        await lepton.SetSecretAsync(new NewSecret { Name = "token", Value = value });
+        // As early as it can be set, and before the region that will run the task has a key.
+        await fleet.Eventually("the secret to be set", "us-east", async c =>
+            await c.SetSecretAsync(new NewSecret { Name = "token", Value = value }) is not null);
+        fleet.StartSilo("eu-west");
+        await fleet.Eventually("eu-west to be ready", "us-east", async c =>
+            (await c.ListRegionsAsync()).Items.Any(r => r is { Region: "eu-west", State: "Ready" }));
+        var wait = $"until [ -e '{go}' ]; do sleep 0.2; done";
         var job = await lepton.SubmitAsync(
-            """
+            $$"""
             {"apiVersion": "lepton.dev/v1", "kind": "Task", "name": "reads", "placement": {"regions": ["eu-west"]},
-             "run": {"script": "printf %s \"$TOKEN\" | sha256sum; echo $TOKEN; sleep 2",
-                     "secrets": {"TOKEN": "token"}},
-             "resources": {"cpus": 0.1, "memory": "64MiB"}}
+             "run": {"script": "printf %s \"$TOKEN\" | sha256sum; echo $TOKEN; {{wait}}",
+                     "secrets": {"TOKEN": "token"} },
+             "resources": {"cpus": 0.1, "memory": "64MiB"} }
             """,
             new SubmitOptions());
-        await fleet.Eventually("the task to run", "us-east", async c => (await c.GetTaskAsync(job.Job)).State == "Running");
+        await fleet.Eventually("the task to run", "us-east", async c =>
+            (await c.GetTaskAsync(job.Job)).State == "Running");
         Assert.Empty(FilesWith(fleet.Home, value));
-        await fleet.Eventually("the task to succeed", "us-east", async c => (await c.GetTaskAsync(job.Job)).State == "Succeeded");
+        await File.WriteAllTextAsync(go, "");
+        await fleet.Eventually("the task to succeed with its log", "us-east", async c =>
+            (await c.GetTaskAsync(job.Job)).State == "Succeeded"
+            && (await c.ReadLogAsync(job.Job, new LogRead())).Complete);
         var log = await lepton.ReadLogAsync(job.Job, new LogRead());
         Assert.StartsWith(Convert.ToHexStringLower(System.Security.Cryptography.SHA256.HashData(Encoding.UTF8.GetBytes(value))), Encoding.UTF8.GetString(log.Bytes.Span), StringComparison.Ordinal);
         Assert.Empty(FilesWith(fleet.Home, value));

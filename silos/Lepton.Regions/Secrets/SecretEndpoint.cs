@@ -15,7 +15,14 @@ internal static class SecretEndpoint
     public static void MapSecrets(this IEndpointRouteBuilder app) => app.MapGet(DataRoutes.Secrets, Give).ExcludeFromDescription();
 
     private static async Task<IResult> Give(
-        string job, int index, int attempt, HttpContext http, IRegionStore store, RegionSettings settings, SecretKeys keys, CancellationToken cancel)
+        string job,
+        int index,
+        int attempt,
+        HttpContext http,
+        IRegionStore store,
+        RegionSettings settings,
+        TaskSecrets secrets,
+        CancellationToken cancel)
     {
         if (!JobId.TryParse(job, out var id)) return Problem($"'{job}' is not a job id.", StatusCodes.Status400BadRequest);
         var (run, node) = await RunOf(new AttemptId(new TaskId(id, index), attempt), store, settings.Region, cancel);
@@ -29,14 +36,15 @@ internal static class SecretEndpoint
         }
 
         var asked = run.Template.Secrets ?? System.Collections.Immutable.ImmutableSortedDictionary<string, string>.Empty;
-        var values = await keys.Open(run.Tenant, asked.Values, cancel);
-        var given = new SortedDictionary<string, string>(StringComparer.Ordinal);
-        foreach (var ((variable, name), value) in asked.Zip(values))
+        var found = await secrets.Find(run.Tenant, [.. asked.Values], id.Owner, cancel);
+        if (found.Where(secret => secret.Value is null).MinBy(secret => secret.MayComeLater) is { } lacking)
         {
-            if (value is null) return Problem($"Team {run.Tenant} has no secret '{name}' any more. Maybe set it again: lepton secret set {name}", StatusCodes.Status409Conflict);
-            given[variable] = value;
+            var status = lacking.MayComeLater ? StatusCodes.Status503ServiceUnavailable : StatusCodes.Status409Conflict;
+            return Problem(lacking.WhyNot, status);
         }
 
+        var given = new SortedDictionary<string, string>(StringComparer.Ordinal);
+        foreach (var (variable, secret) in asked.Keys.Zip(found)) given[variable] = secret.Value!;
         http.Response.Headers.CacheControl = "no-store";
         return Results.Json(given, DataJson.Default.SortedDictionaryStringString);
     }

@@ -19,6 +19,7 @@ internal sealed class SecretKeys : BackgroundService
         UnixFileMode.GroupRead | UnixFileMode.GroupWrite | UnixFileMode.OtherRead | UnixFileMode.OtherWrite;
 
     private static readonly TimeSpan s_every = TimeSpan.FromSeconds(5);
+    private static readonly TimeSpan s_soon = TimeSpan.FromMilliseconds(250);
 
     private readonly IRegionGateway _gateway;
     private readonly TimeProvider _time;
@@ -35,16 +36,18 @@ internal sealed class SecretKeys : BackgroundService
         _self = SecretSeal.ReaderOf(configuration.Id, _key, File.GetLastWriteTimeUtc(configuration.Folder.SecretsKey));
     }
 
-    /// <summary>The values of these secrets; null for one that is not there, or not for this region yet.</summary>
-    public async Task<IReadOnlyList<string?>> Open(TenantId team, IEnumerable<string> names, CancellationToken cancel)
+    /// <summary>What this region is known by as a reader.</summary>
+    public string Reader => _self.Id;
+
+    /// <summary>Null: it was removed, or this region has no key to it.</summary>
+    public string? Open(Secret secret) => SecretSeal.Open(secret, _self.Id, _key);
+
+    /// <summary>What the region's vault holds now; null: it gives no answer.</summary>
+    public async Task<SecretsKnown?> Read(CancellationToken cancel)
     {
-        await Read(cancel);
         var known = _known;
-        return
-        [
-            .. names.Select(name => known.Secrets.FirstOrDefault(s => s.Team == team && s.Name == name)
-                is { Value: not null } secret ? SecretSeal.Open(secret, _self.Id, _key) : null),
-        ];
+        if (await _gateway.Ask(_vault, new AskSecrets(known.State), cancel) is not SecretsKnown news) return null;
+        return news.Secrets.IsDefault ? known : _known = news;
     }
 
     public override void Dispose()
@@ -55,24 +58,23 @@ internal sealed class SecretKeys : BackgroundService
 
     protected override async Task ExecuteAsync(CancellationToken stoppingToken)
     {
-        using var timer = new PeriodicTimer(s_every, _time);
-        do
-        {
-            await Read(stoppingToken);
-            var more = _known.Secrets.Select(old => (Old: old, New: SecretSeal.WithKeysFor(old, _known.Readers, _self.Id, _key)))
-                .Where(pair => !ReferenceEquals(pair.Old, pair.New))
-                .Select(pair => pair.New)
-                .ToImmutableArray();
-            ImmutableArray<SecretReader> self = _known.Readers.Any(reader => reader.Id == _self.Id) ? [] : [_self];
-            if (more.Length + self.Length > 0) await _gateway.Ask(_vault, new ShareSecrets(more, self), stoppingToken);
-        }
-        while (await timer.WaitForNextTickAsync(stoppingToken));
+        // Nothing can be encrypted for this region until its key is in the vault, so a start does not wait long.
+        while (true) await Task.Delay(await Share(stoppingToken) ? s_every : s_soon, _time, stoppingToken);
     }
 
-    private async Task Read(CancellationToken cancel)
+    /// <summary>Names the own key, and lets each region read what this one can.</summary>
+    /// <returns>True: the vault has taken it.</returns>
+    private async Task<bool> Share(CancellationToken cancel)
     {
-        var known = _known;
-        if (await _gateway.Ask(_vault, new AskSecrets(known.State), cancel) is SecretsKnown { Secrets.IsDefault: false } news) _known = news;
+        if (await Read(cancel) is not { } known) return false;
+        var more = known.Secrets
+            .Select(old => (Old: old, New: SecretSeal.WithKeysFor(old, known.Readers, _self.Id, _key)))
+            .Where(pair => !ReferenceEquals(pair.Old, pair.New))
+            .Select(pair => pair.New)
+            .ToImmutableArray();
+        ImmutableArray<SecretReader> self = known.Readers.Any(reader => reader.Id == _self.Id) ? [] : [_self];
+        return more.Length + self.Length == 0
+            || await _gateway.Ask(_vault, new ShareSecrets(more, self), cancel) is Ack or Refused;
     }
 
     private static ECDiffieHellman ReadOrMake(string path)

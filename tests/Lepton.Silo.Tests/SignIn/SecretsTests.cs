@@ -22,10 +22,14 @@ public sealed class SecretsTests(SignedInFleet fleet)
         await fleet.As((await fleet.Key("submitter", "vision")).Token).SetSecretAsync(new NewSecret { Name = "hf-token", Value = Value });
         var machine = fleet.Services(region).GetRequiredService<IMachineKey>().Token;
         var ours = await Running(region, "vision");
-        await SignedInFleet.Eventually("the region to be able to read it", async () => (await Ask(ours, machine, region)).Status == 200);
+        await SignedInFleet.Eventually(
+            "the region to be able to read it", async () => (await Ask(ours, machine, region)).Status != 503);
         Assert.Equal($$"""{"HF_TOKEN":"{{Value}}"}""", (await Ask(ours, machine, region)).Body);
 
-        Assert.Equal(409, (await Ask(await Running(region, "nlp"), machine, region)).Status);               // another team has none of that name
+        var (theirs, status) = (await Running(region, "nlp"), 0);       // another team has none of that name
+        await SignedInFleet.Eventually(
+            "all regions to answer", async () => (status = (await Ask(theirs, machine, region)).Status) != 503);
+        Assert.Equal(409, status);
         Assert.Equal(404, (await Ask(ours with { Number = 2 }, machine, region)).Status);                   // no such run
         Assert.Equal(403, (await Ask(ours, (await fleet.Key("admin")).Token, region)).Status);              // people never
         Assert.Equal(401, (await Ask(ours, null, region)).Status);
