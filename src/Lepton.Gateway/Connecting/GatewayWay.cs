@@ -1,5 +1,6 @@
 using System.Net;
 using System.Net.Security;
+using System.Net.Sockets;
 using System.Security.Authentication;
 using System.Security.Cryptography;
 using System.Security.Cryptography.X509Certificates;
@@ -15,33 +16,42 @@ namespace Lepton.Client.Cluster;
 
 /// <summary>How a program gets to the Orleans gateway of a region, and what it shows there.</summary>
 /// <param name="key">Null: none.</param>
-/// <param name="tls">Null: the gateway is on this machine.</param>
+/// <param name="tls">Null: the gateway is on this machine, or a tunnel leads there.</param>
 internal sealed class GatewayWay(IPEndPoint address, string? key, GatewayTls? tls)
 {
+    private const string NameAuthority =
+        "Name a copy of identity/authority.pem from the dataFolder of the first region.";
+
+    private static readonly TimeSpan s_pause = TimeSpan.FromMilliseconds(500);
+
     public IPEndPoint Address => address;
 
     public string? Key => key;
 
     public GatewayTls? Tls => tls;
 
-    /// <param name="authority">File of the organisation's authority; null: the system says who is trusted.</param>
+    /// <param name="authority">File of the organisation's authority; null: no TLS, as at the end of a tunnel.</param>
     /// <exception cref="LeptonException">What was given opens no gateway on another machine.</exception>
     public static async Task<GatewayWay> To(
         RegionId region, string gateway, string? key, string? authority, CancellationToken cancel)
     {
         var address = await GatewayAddress.Resolve(gateway, cancel);
-        // Without a key nothing is to be kept secret, and the address may be the end of a tunnel.
-        var isPlain = authority is null && (key is null || IPAddress.IsLoopback(address.Address));
-        if (isPlain) return new GatewayWay(address, key, null);
-        if (!string.IsNullOrEmpty(key))
+        var isLocalhost = address.Address.Equals(IPAddress.Loopback) || address.Address.Equals(IPAddress.IPv6Loopback);
+        if (authority is null && (isLocalhost || !await SpeaksTls(address, cancel))) return new(address, key, null);
+        if (string.IsNullOrEmpty(key))
         {
-            return new GatewayWay(address, key, new GatewayTls(region, authority is null ? null : Read(authority)));
+            throw LeptonException.Of(
+                ProblemCodes.NotSignedIn,
+                $"Region {region} lets nobody in at {gateway} without a key.",
+                "Give the client one that `lepton key create` shows.");
         }
 
-        throw LeptonException.Of(
-            ProblemCodes.NotSignedIn,
-            $"Region {region} lets nobody in at {gateway} without a key.",
-            "Give the client one that `lepton key create` shows.");
+        return authority is not null
+            ? new GatewayWay(address, key, new GatewayTls(region, Read(authority)))
+            : throw LeptonException.Of(
+                ProblemCodes.BadParameter,
+                $"The gateway at {gateway} speaks TLS, and the client has no authority to check it by.",
+                NameAuthority);
     }
 
     /// <exception cref="LeptonException">Somebody else than the region answers.</exception>
@@ -73,6 +83,38 @@ internal sealed class GatewayWay(IPEndPoint address, string? key, GatewayTls? tl
         });
     }
 
+    /// <summary>Asked before any key is shown: whoever forgets the authority must not send it in the clear.</summary>
+    private static async Task<bool> SpeaksTls(IPEndPoint address, CancellationToken cancel)
+    {
+        while (true)
+        {
+            using var socket = new Socket(address.AddressFamily, SocketType.Stream, ProtocolType.Tcp);
+            try
+            {
+                await socket.ConnectAsync(address, cancel);
+            }
+            catch (SocketException)
+            {
+                await Task.Delay(s_pause, cancel);      // it may be starting
+                continue;
+            }
+
+            var showsCertificate = false;
+            await using var plain = new NetworkStream(socket);
+            await using var secured = new SslStream(plain, false, (_, _, _, _) => !(showsCertificate = true));
+            try
+            {
+                await secured.AuthenticateAsClientAsync(new SslClientAuthenticationOptions(), cancel);
+            }
+            catch (Exception ended) when (ended is AuthenticationException or IOException)
+            {
+                // It always ends so: no certificate is trusted here, and a plain gateway hangs up.
+            }
+
+            return showsCertificate;
+        }
+    }
+
     private static TlsOptions Trusting(GatewayTls tls) => new()
     {
         ClientCertificateMode = RemoteCertificateMode.NoCertificate,
@@ -99,6 +141,6 @@ internal sealed class GatewayWay(IPEndPoint address, string? key, GatewayTls? tl
         return authorities.Count > 0 ? authorities : throw LeptonException.Of(
             ProblemCodes.BadParameter,
             $"The authority '{file}' cannot be read: {why}.",
-            "Name a copy of identity/authority.pem from the dataFolder of the first region.");
+            NameAuthority);
     }
 }

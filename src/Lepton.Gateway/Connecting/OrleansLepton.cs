@@ -40,8 +40,8 @@ public sealed class OrleansLepton(string region, string gateway, string? key) : 
     }
 
     /// <summary>
-    /// For a gateway on another machine: a copy of <c>identity/authority.pem</c> of the first region. Null: the system
-    /// trusts that authority, or the gateway is on this machine.
+    /// For a gateway on another machine: a copy of <c>identity/authority.pem</c> of the first region. Null: the
+    /// gateway is on this machine, or a tunnel leads there.
     /// </summary>
     public string? Authority { get; init; }
 

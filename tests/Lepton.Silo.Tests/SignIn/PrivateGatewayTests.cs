@@ -1,3 +1,4 @@
+using System.Net;
 using System.Net.Security;
 using System.Net.Sockets;
 using System.Text;
@@ -7,6 +8,7 @@ using Lepton.Contracts;
 using Lepton.Identity;
 using Lepton.Model;
 using Lepton.Regions;
+using Lepton.Tests.Shared;
 using Microsoft.Extensions.DependencyInjection;
 
 namespace Lepton.Silo.Tests.SignIn;
@@ -29,7 +31,8 @@ public sealed class PrivateGatewayTests(PrivateFleet fleet) : IClassFixture<Priv
         var job = (await program.SubmitAsync(Spec(name), new SubmitOptions($"eu-west/{name}"), Cancel)).Job;
 
         Assert.StartsWith("eu-west.", job, StringComparison.Ordinal);
-        Assert.Equal(job, Assert.Single((await program.ListJobsAsync(new JobFilter { Name = name }, Cancel)).Items).Id);
+        await SignedInFleet.Eventually("the list to have it", async () =>
+            (await program.ListJobsAsync(new JobFilter { Name = name }, Cancel)).Items is [var one] && one.Id == job);
         Assert.Equal(job, (await program.GetJobAsync(name, Cancel)).Id);
         Assert.NotNull(await program.GetProgressAsync(job, Cancel));
         Assert.Equal("eu-west", (await program.GetGrainAsync("Job", job, null, Cancel)).Region);
@@ -109,10 +112,32 @@ public sealed class PrivateGatewayTests(PrivateFleet fleet) : IClassFixture<Priv
     }
 
     [Fact]
+    public async Task A_program_without_the_authority_is_told_what_it_lacks()
+    {
+        var at = $"{fleet.East.Configuration.PrivateGateway}";
+        await using var keyed = new OrleansLepton("us-east", at, (await fleet.Key(AccessRoles.Admin)).Token);
+        await using var bare = new OrleansLepton("us-east", at);
+
+        Assert.Contains("speaks TLS", (await Refusal(() => keyed.GetVersionAsync())).Message, StringComparison.Ordinal);
+        Assert.Equal(ProblemCodes.NotSignedIn, (await Refusal(() => bare.GetVersionAsync())).Code);
+    }
+
+    [Fact]
+    public async Task A_program_still_shows_its_key_through_a_tunnel_that_ends_at_another_address()
+    {
+        var entry = new IPEndPoint(IPAddress.Parse("127.0.0.3"), 0);
+        await using var tunnel = new TcpBalancer(entry, () => [fleet.East.Configuration.Gateway.Port]);
+        var key = await fleet.Key(AccessRoles.Submitter, "vision");
+        await using var program = new OrleansLepton("us-east", $"{tunnel.Address}", key.Token);
+
+        Assert.Equal("vision", (await program.WhoAmIAsync(Cancel)).Team);
+    }
+
+    [Fact]
     public async Task No_region_passes_for_another_by_the_host_of_its_address()
     {
         var (name, hour) = (new MachineName(MachineRole.Region, "other"), TimeSpan.FromHours(1));
-        var east = new GatewayTls(new RegionId("us-east"), null);
+        var east = new GatewayTls(new RegionId("us-east"), []);
         using var own = new OwnKey();
         using var authority = Authority.Make("authority", DateTimeOffset.UtcNow);
         using var twoNames = authority.Sign(own.Request(), name, [east.HostName], DateTimeOffset.UtcNow, hour);

@@ -2,7 +2,7 @@ using System.Collections.Concurrent;
 using System.Net;
 using System.Net.Sockets;
 
-namespace Lepton.EndToEnd.Tests;
+namespace Lepton.Tests.Shared;
 
 /// <summary>A load balancer that passes TCP on: to the first of its servers that takes the connection.</summary>
 internal sealed class TcpBalancer : IAsyncDisposable
@@ -13,11 +13,18 @@ internal sealed class TcpBalancer : IAsyncDisposable
     private readonly Task _accepting;
 
     public TcpBalancer(int port, Func<IEnumerable<int>> servers)
+        : this(new IPEndPoint(IPAddress.Loopback, port), servers)
     {
-        _listener = new TcpListener(IPAddress.Loopback, port);
+    }
+
+    public TcpBalancer(IPEndPoint at, Func<IEnumerable<int>> servers)
+    {
+        _listener = new TcpListener(at);
         _listener.Start();
         _accepting = Accept(servers);
     }
+
+    public EndPoint Address => _listener.LocalEndpoint;
 
     public async ValueTask DisposeAsync()
     {
