@@ -153,6 +153,7 @@ internal sealed class SeveralSilos : IAsyncDisposable
 
     private string FileOf(int silo) => Path.Combine(Home, $"silo-{silo}.yaml");
 
+    /// <summary>A machine that stalls for some seconds takes neither a silo nor a node out of these regions.</summary>
     private string TextOf(int silo, string cluster) =>
         $$"""
         region: {{Region}}
@@ -164,6 +165,8 @@ internal sealed class SeveralSilos : IAsyncDisposable
         cluster:
           {{cluster}}
           address: 127.0.0.{{(HasHttps ? silo + 1 : 1)}}
+          probeTimeout: 5s
+        times: {nodeLease: 2m}
         fleet:
           - region: {{Region}}
             gateway: "127.0.0.1:{{Port(silo, 1)}}"

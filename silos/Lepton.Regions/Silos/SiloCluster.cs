@@ -55,11 +55,11 @@ internal static class SiloCluster
         });
         silo.Configure<ClusterMembershipOptions>(o =>
         {
-            // One that is killed is taken for dead after two to three seconds, if two say so, or all that are left. One that
-            // stands still takes until it was not heard for the longest timeout, so many times: 60 s by default.
-            o.MinProbeTimeout = TimeSpan.FromSeconds(0.5);
-            o.ProbeTimeout = TimeSpan.FromSeconds(1);
-            o.MaxProbeTimeout = TimeSpan.FromSeconds(1.5);
+            // One that is killed is taken for dead after three probes, if two say so, or all that are left. One that
+            // stands still takes three of the longest, which Orleans would let grow to 20 s.
+            o.MinProbeTimeout = cluster.ProbeTimeout / 2;
+            o.ProbeTimeout = cluster.ProbeTimeout;
+            o.MaxProbeTimeout = cluster.ProbeTimeout * 1.5;
             o.NumMissedProbesLimit = 3;
             o.NumVotesForDeathDeclaration = 2;
             // After a power cut of all, the first to come back waits no longer than this for those that are not there.

@@ -15,6 +15,9 @@ public sealed record RegionSilos
     /// <summary>Address of this silo for the others of its region. Default 127.0.0.1: all are on one machine.</summary>
     public string Address { get; init; } = "127.0.0.1";
 
+    /// <summary>A silo that misses three probes of this length is taken for dead. Default 1 s; 1 s to 1 min.</summary>
+    public TimeSpan ProbeTimeout { get; init; } = TimeSpan.FromSeconds(1);
+
     internal static RegionSilos Read(SettingsMap map)
     {
         var usual = new RegionSilos();
@@ -23,6 +26,7 @@ public sealed record RegionSilos
             AzureTables = SecretText.Read(map, "azureTables"),
             Redis = SecretText.Read(map, "redis"),
             Address = map.Text("address") ?? usual.Address,
+            ProbeTimeout = map.Time("probeTimeout") ?? usual.ProbeTimeout,
         };
         SecretText.Done(map);
         return cluster;
@@ -32,6 +36,7 @@ public sealed record RegionSilos
     {
         errors.Check(region.Store.Postgres is not null, "cluster", "given", "store: {postgres: ...} as well: SQLite is a file that one silo has for itself");
         errors.Check(AzureTables is null != Redis is null, "cluster", AzureTables is null ? "without a place where silos find each other" : "two places", "either redis or azureTables");
+        errors.Range(ProbeTimeout, TimeSpan.FromSeconds(1), TimeSpan.FromMinutes(1), "cluster.probeTimeout");
         if (Redis?.Fault() is { } noRedis) errors.Check(false, "cluster.redis", "given", noRedis);
         if (AzureTables?.Fault() is { } noTables) errors.Check(false, "cluster.azureTables", "given", noTables);
         errors.Check(

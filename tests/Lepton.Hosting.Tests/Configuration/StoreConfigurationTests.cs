@@ -34,12 +34,13 @@ public sealed class StoreConfigurationTests : IDisposable
             """
             store:
               postgres: Host=db;Database=lepton;Username=lepton;Password=pine-marten-7
-            cluster: {redis: "redis:6379,password=pine-marten-7", address: 127.0.0.2}
+            cluster: {redis: "redis:6379,password=pine-marten-7", address: 127.0.0.2, probeTimeout: 5s}
             """);
 
         Assert.Contains("Host=db", configuration.ToPostgres()!.ConnectionString, StringComparison.Ordinal);
         Assert.False(configuration.ToPostgres()!.IsAlone);
         Assert.Equal("127.0.0.2", configuration.Cluster!.Address);
+        Assert.Equal(TimeSpan.FromSeconds(5), configuration.Cluster.ProbeTimeout);
         Assert.Equal("PostgreSQL database 'lepton' at db:5432", configuration.StorePlace);
         Assert.DoesNotContain("pine-marten-7", $"{configuration}{configuration.Store}{configuration.Cluster}", StringComparison.Ordinal);
     }
@@ -72,6 +73,7 @@ public sealed class StoreConfigurationTests : IDisposable
     [InlineData("store: {postgres: Host=db}\ncluster: {redis: 'a:1', azureTables: 'b'}", "either redis or azureTables")]
     [InlineData("store: {postgres: Host=db}\ncluster: {redis: 'a:1', address: 0.0.0.0}", "an address of this machine")]
     [InlineData("store: {postgres: Host=db}\ncluster: {redis: 'a:1', address: 10.0.0.11}", "an https address for the region")]
+    [InlineData("store: {postgres: Host=db}\ncluster: {redis: 'a:1', probeTimeout: 10ms}", "cluster.probeTimeout")]
     [InlineData("store: {postgres: Host=db}\nlimits: {storeBytes: 1GiB}", "PostgreSQL that has room")]
     [InlineData("store: {postgres: 'postgres://lepton:pine-marten-7@db/lepton'}", "names and values")]
     [InlineData("store: {postgres: Host=db, Password=pine-marten-7}", "connection string")]
