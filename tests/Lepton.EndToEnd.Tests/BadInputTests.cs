@@ -80,12 +80,14 @@ public sealed partial class BadInputTests
         var held = new List<RawHttp>();
         try
         {
-            // Each announces a mebibyte and sends nothing of it; 64 of them are all that is worked on.
+            // Each announces a mebibyte and never ends it; 64 of them are all that is worked on. It sends a quarter,
+            // as the server hangs up on whoever has been slower than 240 bytes a second.
+            var begun = "{" + new string(' ', 256 << 10);
             string? refused = null;
             while (refused is null && held.Count < 1_000)
             {
                 held.Add(await RawHttp.Open(server));
-                await held[^1].Send(RawHttp.Head(server, "Content-Length: 1048576") + "{");
+                await held[^1].Send(RawHttp.Head(server, "Content-Length: 1048576") + begun);
                 using var asked = new HttpRequestMessage(HttpMethod.Post, new Uri(server, "api/v1/tasks")) { Content = new StringContent("{}", null, "application/json") };
                 using var http = new HttpClient();
                 var answer = await http.SendAsync(asked, limit.Token);

@@ -23,7 +23,9 @@ public sealed class CopiesTests
         {
           "apiVersion": "lepton.dev/v1", "kind": "Task", "name": "voted",
           "run": {"command": ["/bin/sh", "-c",
-            "if [ $LEPTON_NODE = n02 ]; then echo 41 > $LEPTON_OUTPUT_DIR/sum; exit; fi; until [ -e 'HOME/go' ]; do sleep 0.2; done; echo 42 > $LEPTON_OUTPUT_DIR/sum"]},
+            "until [ -e \"$0/begin\" ] && [ $LEPTON_NODE = n02 -o -e \"$0/go\" ]; do sleep 0.2; done; eval \"$1\"",
+            "HOME",
+            "if [ $LEPTON_NODE = n02 ]; then echo 41; else echo 42; fi > $LEPTON_OUTPUT_DIR/sum"]},
           "resources": {"cpus": 0.5, "memory": "64MiB"},
           "redundancy": {"accept": "majority", "result": "sum"}
         }
@@ -67,6 +69,9 @@ public sealed class CopiesTests
         var client = fleet.Client("us-east");
         var spec = Voted.Replace("HOME", fleet.Home, StringComparison.Ordinal);
         var job = (await client.SubmitAsync(spec, new SubmitOptions())).Job;
+        await fleet.Eventually("all copies to run", "us-east", async c =>
+            (await TasksOf(c, job)).Count(t => t.State == "Running") == 3);
+        await File.WriteAllTextAsync(Path.Combine(fleet.Home, "begin"), "");
         await fleet.Eventually("the spoilt copy to be over, and nothing to count", "us-east", async c =>
             (await TasksOf(c, job)).Count(t => t.State == "Running") == 2 && (await TasksOf(c, job)).All(t => t.Artifacts.IsEmpty));
         await File.WriteAllTextAsync(Path.Combine(fleet.Home, "go"), "");

@@ -40,10 +40,11 @@ public sealed class KillTests
         fleet.Start("--no-sample");
         await fleet.Ready();
         var journal = Path.Combine(fleet.Home, "journal");
-        var job = (await fleet.Client().SubmitAsync(Sleepers("killed", 6, journal, "us-east"), new SubmitOptions())).Job;
-        await RunningIn(fleet, job, "us-east");
+        var job = (await fleet.Client().SubmitAsync(Waiters("killed", 6, journal, "us-east"), new SubmitOptions())).Job;
+        await Running(fleet, job, journal, 1);
 
         Programs.Signal(fleet.AgentOf("us-east"), Programs.SigKill);
+        await Go(journal);
         await fleet.Eventually("the job to end", async client => TaskStates.IsJobOver((await client.GetJobAsync(job)).State));
 
         Assert.Equal("Succeeded", (await fleet.Client().GetJobAsync(job)).State);
@@ -58,14 +59,16 @@ public sealed class KillTests
         fleet.Start("--no-sample");
         await fleet.Ready();
         var journal = Path.Combine(fleet.Home, "journal");
-        var job = (await fleet.Client().SubmitAsync(Sleepers("frozen", 2, journal, "eu-west", seconds: 25), new SubmitOptions())).Job;
-        await RunningIn(fleet, job, "eu-west");
+        var job = (await fleet.Client().SubmitAsync(Waiters("frozen", 2, journal, "eu-west"), new SubmitOptions())).Job;
+        await Running(fleet, job, journal, 2);
 
         var agent = fleet.AgentOf("eu-west");
         Programs.Signal(agent, Programs.SigStop);
         await fleet.Eventually("the lease to run out", async client =>
             (await client.GetTaskAsync($"{job}/0")).Attempts.Any(a => a.End is "LeaseExpired" or "NodeLost"));
         Programs.Signal(agent, Programs.SigCont);
+        await fleet.Eventually("both to begin again", _ => Task.FromResult(File.ReadAllLines(journal).Length >= 4));
+        await Go(journal);      // a first attempt that had lived on would end now as well
         await fleet.Eventually("the job to end", async client => TaskStates.IsJobOver((await client.GetJobAsync(job)).State));
 
         Assert.Equal("Succeeded", (await fleet.Client().GetJobAsync(job)).State);
@@ -80,13 +83,15 @@ public sealed class KillTests
         fleet.Start("--no-sample");
         await fleet.Ready();
         var journal = Path.Combine(fleet.Home, "journal");
-        var job = (await fleet.Client().SubmitAsync(Sleepers("interrupted", 2, journal, "ap-south", seconds: 20), new SubmitOptions())).Job;
-        await RunningIn(fleet, job, "ap-south");
+        var spec = Waiters("interrupted", 2, journal, "ap-south");
+        var job = (await fleet.Client().SubmitAsync(spec, new SubmitOptions())).Job;
+        await Running(fleet, job, journal, 2);
 
         Programs.Signal(fleet.Pid, Programs.SigInt);
         await fleet.Exit();
         Assert.Empty(Programs.OfHome(fleet.Home));
 
+        await Go(journal);
         fleet.Start("--no-sample");
         await fleet.Eventually("the job to end after the restart", async client => TaskStates.IsJobOver((await client.GetJobAsync(job)).State));
         Assert.Equal("Succeeded", (await fleet.Client().GetJobAsync(job)).State);
@@ -104,9 +109,14 @@ public sealed class KillTests
         return job!;
     }
 
-    private static Task RunningIn(Fleet fleet, string job, string region) =>
-        fleet.Eventually($"tasks of {job} to run in {region}", async client =>
-            (await client.ListTasksAsync(new TaskFilter { Job = job, Limit = 500 })).Items.Any(t => t.State == "Running" && t.Region == region));
+    /// <summary>At least so many have begun, and their region knows it.</summary>
+    private static Task Running(Fleet fleet, string job, string journal, int count) =>
+        fleet.Eventually($"{count} tasks of {job} to run", async client =>
+            (await client.ListTasksAsync(new TaskFilter { Job = job, States = ["Running"] })).Items.Length >= count
+            && File.Exists(journal)
+            && File.ReadAllLines(journal).Length >= count);
+
+    private static Task Go(string journal) => File.WriteAllTextAsync($"{journal}.go", "");
 
     /// <summary>Succeeded tasks and the attempt that was accepted.</summary>
     private static async Task<Dictionary<string, int>> Ended(Fleet fleet, string job)
@@ -133,12 +143,14 @@ public sealed class KillTests
         }
     }
 
-    /// <summary>An array whose tasks write when they begin and when they end, pinned to one region.</summary>
-    private static string Sleepers(string name, int count, string journal, string region, int seconds = 6) => $$"""
+    /// <summary>Tasks in one region that write when they begin and end, and wait for <see cref="Go"/>.</summary>
+    private static string Waiters(string name, int count, string journal, string region) => $$"""
         {
           "apiVersion": "lepton.dev/v1", "kind": "TaskArray", "name": "{{name}}", "array": {"count": {{count}}},
           "run": {"command": ["/bin/sh", "-c",
-            "echo \"begin $LEPTON_INDEX $LEPTON_ATTEMPT $(cut -d' ' -f1 /proc/uptime)\" >>'{{journal}}'; sleep {{seconds}}; echo \"end $LEPTON_INDEX $LEPTON_ATTEMPT $(cut -d' ' -f1 /proc/uptime)\" >>'{{journal}}'"]},
+            "say() { echo $1 $LEPTON_INDEX $LEPTON_ATTEMPT >>\"$0\"; }; say begin; eval \"$1\"; say end",
+            "{{journal}}",
+            "until [ -e '{{journal}}.go' ]; do sleep 0.2; done"]},
           "resources": {"cpus": 0.25, "memory": "64MiB"},
           "placement": {"regions": ["{{region}}"]},
           "preemption": {"graceSeconds": 1}

@@ -89,7 +89,9 @@ public sealed partial class LabTests
             await lab.Until("us-east", $"/api/v1/jobs/{id}", said => said.Contains("\"state\":\"Succeeded\"", StringComparison.Ordinal));
         }
 
-        var log = await lab.On("us-east", $"lepton logs {job}");
+        // The end of a log may arrive after the end of its task.
+        var whole = $"[ $(lepton logs {job} | grep -c 'part [0-9]* of') -ge {tasks} ]";
+        var log = await lab.On("us-east", $"for i in $(seq 30); do {whole} && break; sleep 2; done; lepton logs {job}");
         Assert.All(Enumerable.Range(0, tasks), i => Assert.Contains($"part {i} of {tasks}", log, StringComparison.Ordinal));
         Assert.True(lab.CertificateOf("eu-west") > ends, "The region was let in with a certificate that has ended.");
         await lab.Until("us-east", "/api/v1/nodes", said => Regex.Count(said, "\"state\":\"Ready\"") == 6);

@@ -46,20 +46,24 @@ public sealed class SeenTests
             (await client.CompareAsync(new TaskFilter { Job = job })).Items is { Length: 2 } items && items.All(i => i.Metrics.GetValueOrDefault("loss") == 0.3));
         var sorted = await lepton.ListTasksAsync(new TaskFilter { Filter = "state:running label:team=nlp", Sort = "-param.rate" });
         Assert.Equal(["0.2", "0.1"], sorted.Items.Select(t => t.Parameters!["rate"]));
-        var log = await lepton.ReadLogAsync($"{job}/0", new LogRead());
-        Assert.Contains("'no figure'", System.Text.Encoding.UTF8.GetString(log.Bytes.Span), StringComparison.Ordinal);
+        await fleet.Eventually("the log to name the line that is no figure", async client =>
+            (await client.ReadLogAsync($"{job}/0", new LogRead())).Bytes.Span.IndexOf("'no figure'"u8) >= 0);
 
         await File.WriteAllTextAsync(gate, "");
         await fleet.Eventually("both tasks to be told as over", _ => Task.FromResult(seen.Tasks.Count(t => t.Key.StartsWith(job, StringComparison.Ordinal) && t.Value.State == "Succeeded") == 2));
         await fleet.Eventually("its events", async client =>
             (await client.ListEventsAsync(new EventFilter { Filter = $"job:{job}" })).Items.Select(e => e.Kind).SequenceEqual(["JobSucceeded", "JobSubmitted"]));
-        var cost = await lepton.GetCostAsync(new CostFilter { From = TimeProvider.System.GetUtcNow().AddHours(-1), By = ["team", "name"] });
-        var item = Assert.Single(cost.Items);
+        var lastHour = new CostFilter { From = TimeProvider.System.GetUtcNow().AddHours(-1), By = ["team", "name"] };
+        await fleet.Eventually("its cost", async client =>
+            (await client.GetCostAsync(lastHour)).Items is [{ Tasks: 2, Running: 0 }]);
+        var item = Assert.Single((await lepton.GetCostAsync(lastHour)).Items);
         Assert.Equal(("sweep", 2, 0), (item.Key["name"], item.Tasks, item.Running));
         Assert.True(item.CpuHours > 0);
 
         await lepton.SubmitAsync(Sweep.Replace("\"name\": \"sweep\"", "\"name\": \"later\", \"startAfter\": \"2199-01-01T00:00:00Z\"", StringComparison.Ordinal), new SubmitOptions());
-        var silos = await lepton.ListSilosAsync();
+        Page<SiloDetail> silos = null!;
+        await fleet.Eventually("both regions to list their silos", async client =>
+            (silos = await client.ListSilosAsync()).Missing is not { Length: > 0 });
         Assert.Equal(["eu-west", "us-east"], silos.Items.Select(s => s.Region).Order());
         Assert.All(silos.Items, s => Assert.Contains(s.Grains, g => g is { Kind: "Region", Active: 1 }));
         using var http = HttpLepton.NewHttpClient(fleet.Server);

@@ -18,15 +18,21 @@ public sealed class SeveralSilosTests
         for (var i = 0; i < 2; i++) region.StartAgent(i);
         await region.Eventually("both nodes to be ready", 1, async c => (await c.ListNodesAsync(new NodeFilter())).Items.Count(n => n.State == "Ready") == 2);
 
-        var job = (await region.Client(0).SubmitAsync(Sleepers("both", 6, 10), new SubmitOptions())).Job;
+        var go = Path.Combine(region.Home, "go");
+        var waiting = Tasks("both", 6, $"until [ -e '{go}' ]; do sleep 0.2; done");
+        var job = (await region.Client(0).SubmitAsync(waiting, new SubmitOptions())).Job;
         Assert.Equal("both", (await region.Client(1).GetJobAsync(job)).Name);
         await region.Eventually("tasks to run on both nodes", 1, async c =>
             (await c.ListTasksAsync(new TaskFilter { Job = job, States = ["Running"], Limit = 10 })).Items.Select(t => t.Node).Distinct().Count() == 2);
 
         region.Signal(0, Programs.SigKill);
         await region.Exit(0);
+        await File.WriteAllTextAsync(go, "");
         await region.Eventually("a job submitted to the one that is left to end", 1, async c =>
-            TaskStates.IsJobOver((await c.GetJobAsync((await c.SubmitAsync(Sleepers("after", 1, 0), new SubmitOptions { IdempotencyKey = "after" })).Job)).State));
+        {
+            var after = await c.SubmitAsync(Tasks("after"), new SubmitOptions { IdempotencyKey = "after" });
+            return TaskStates.IsJobOver((await c.GetJobAsync(after.Job)).State);
+        });
 
         region.StartSilo(0);
         await region.Eventually("the job to end", 1, async c => TaskStates.IsJobOver((await c.GetJobAsync(job)).State));
@@ -51,7 +57,7 @@ public sealed class SeveralSilosTests
         // Half of them live at the other silo.
         for (var i = 0; i < 8; i++)
         {
-            var job = (await region.Client(0).SubmitAsync(Sleepers($"far-{i}", 1, 0), new SubmitOptions())).Job;
+            var job = (await region.Client(0).SubmitAsync(Tasks($"far-{i}"), new SubmitOptions())).Job;
             Assert.Equal($"far-{i}", (await region.Client(1).GetJobAsync(job)).Name);
         }
     }
@@ -63,15 +69,19 @@ public sealed class SeveralSilosTests
         await using var store = await TestPostgres.Start(ReservedPorts.Next());
         await using var region = await SeveralSilos.Start(2, store, $"redis: {redis.Address}");
         var jobs = new List<string>();
-        for (var i = 0; i < 8; i++) jobs.Add((await region.Client(i % 2).SubmitAsync(Sleepers($"still-{i}", 1, 0), new SubmitOptions())).Job);
+        for (var i = 0; i < 8; i++)
+        {
+            jobs.Add((await region.Client(i % 2).SubmitAsync(Tasks($"still-{i}"), new SubmitOptions())).Job);
+        }
 
         region.Signal(0, Programs.SigStop);
+        using var pause = new PeriodicTimer(TimeSpan.FromSeconds(30));      // the length of the fault itself
         // Asked while it stands still: it hears all of this only when it goes on, and believes that the jobs are its own.
         // A usual client would have given up by then.
         var still = region.Client(0, Timeout.InfiniteTimeSpan);
         var reads = jobs.Select(job => Late(still.GetJobAsync(job))).ToList();
         var submits = Enumerable.Range(0, 8).Select(i => $"late-{i}")
-            .ToDictionary(name => name, name => Late(still.SubmitAsync(Sleepers(name, 1, 0), new SubmitOptions(name))));
+            .ToDictionary(name => name, name => Late(still.SubmitAsync(Tasks(name), new SubmitOptions(name))));
         foreach (var job in jobs)
         {
             await region.Eventually($"{job} to be cancelled at the other", 1, async c =>
@@ -81,7 +91,7 @@ public sealed class SeveralSilosTests
             });
         }
 
-        using (var pause = new PeriodicTimer(TimeSpan.FromSeconds(30))) await pause.WaitForNextTickAsync();
+        await pause.WaitForNextTickAsync();
         region.Signal(0, Programs.SigCont);
 
         Assert.NotEqual(0, await region.Exit(0));
@@ -93,7 +103,7 @@ public sealed class SeveralSilosTests
             if (await submit is { } taken) Assert.Equal(name, (await other.GetJobAsync(taken.Job)).Name);
 
             // Whatever was answered: who asks again with the same key has one job.
-            var again = await other.SubmitAsync(Sleepers(name, 1, 0), new SubmitOptions(name));
+            var again = await other.SubmitAsync(Tasks(name), new SubmitOptions(name));
             Assert.Equal(again.Job, Assert.Single((await other.ListJobsAsync(new JobFilter { Name = name })).Items).Id);
         }
     }
@@ -118,7 +128,7 @@ public sealed class SeveralSilosTests
         Assert.NotEqual(0, await region.Exit(0));
         region.StartSilo(0);
         await region.Eventually("both to know each other", 0, async c => (await c.ListSilosAsync()).Items.Count(s => s.State == "Active") == 2);
-        var job = (await region.Client(0).SubmitAsync(Sleepers("anew", 1, 0), new SubmitOptions())).Job;
+        var job = (await region.Client(0).SubmitAsync(Tasks("anew"), new SubmitOptions())).Job;
         Assert.Equal("anew", (await region.Client(1).GetJobAsync(job)).Name);
     }
 
@@ -143,10 +153,10 @@ public sealed class SeveralSilosTests
         return await TestRedis.Start(ReservedPorts.Next());
     }
 
-    private static string Sleepers(string name, int count, int seconds) => $$"""
+    private static string Tasks(string name, int count = 1, string script = "true") => $$"""
         {
           "apiVersion": "lepton.dev/v1", "kind": "TaskArray", "name": "{{name}}", "array": {"count": {{count}}},
-          "run": {"command": ["/bin/sh", "-c", "sleep {{seconds}}"]}, "resources": {"cpus": 0.5, "memory": "64MiB"}
+          "run": {"command": ["/bin/sh", "-c", "{{script}}"]}, "resources": {"cpus": 0.5, "memory": "64MiB"}
         }
         """;
 }

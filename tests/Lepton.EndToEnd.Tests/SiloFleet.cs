@@ -130,7 +130,8 @@ internal sealed class SiloFleet : IAsyncDisposable
                 $"  - {{region: {member}, gateway: \"127.0.0.1:{Gateway(member)}\", http: \"http://127.0.0.1:{Http(member)}/\"}}\n");
         }
 
-        return text.ToString();
+        // No test of these fleets waits for a node to be given up, and a machine that stalls must not lose one.
+        return text.Append("times: {nodeLease: 2m}\n").ToString();
     }
 
     private Process Run(string program, params string[] arguments) => Run(program, arguments, []);

@@ -17,13 +17,15 @@ public sealed class SiloTests
             (await client.ListRegionsAsync()).Items is { Length: 3 } regions && regions.All(r => r.State == RegionDetail.Ready));
 
         var client = fleet.Client("us-east");
-        var job = (await client.SubmitAsync(AcrossRegions, new SubmitOptions())).Job;
+        var go = Path.Combine(fleet.Home, "go");
+        var job = (await client.SubmitAsync(AcrossRegions(go), new SubmitOptions())).Job;
         await fleet.Eventually("tasks to run in all regions", "us-east", async c =>
             (await c.ListTasksAsync(new TaskFilter { Job = job, States = ["Running"], Limit = 100 })).Items.Select(t => t.Region).Distinct().Count() == 3);
 
         var killed = fleet.Silo("us-east");
         Programs.Signal(killed.Id, Programs.SigKill);
         await fleet.Exit(killed);
+        await File.WriteAllTextAsync(go, "");
         await fleet.Eventually("the others to say that us-east is away", "eu-west", async c =>
             (await c.ListRegionsAsync()).Items.Single(r => r.Region == "us-east").State == RegionDetail.Unreachable);
 
@@ -38,7 +40,11 @@ public sealed class SiloTests
         }
 
         // What another region ran is read through the owner, and through a region that has nothing to do with it.
-        foreach (var asked in SiloFleet.Regions) Assert.Contains("hello from", await LogOf(fleet.Client(asked), $"{job}/4"), StringComparison.Ordinal);
+        foreach (var asked in SiloFleet.Regions)
+        {
+            await fleet.Eventually($"the log at {asked}", asked, async c =>
+                (await LogOf(c, $"{job}/4")).Contains("hello from", StringComparison.Ordinal));
+        }
 
         await fleet.Stop();
         Assert.Empty(Programs.OfHome(fleet.Home));
@@ -57,16 +63,18 @@ public sealed class SiloTests
         Assert.Contains($"in use by Lepton.Silo (pid {first.Id})", fleet.Output, StringComparison.Ordinal);
     }
 
-    private const string AcrossRegions = """
-        {
-          "apiVersion": "lepton.dev/v1", "kind": "Job", "name": "across",
-          "tasks": [
-            {"name": "us", "split": {"by": "count", "count": 2}, "placement": {"regions": ["us-east"]}, "run": {"command": ["/bin/sh", "-c", "echo hello from $LEPTON_REGION; sleep 8"]}, "resources": {"cpus": 0.5, "memory": "64MiB"}},
-            {"name": "eu", "split": {"by": "count", "count": 2}, "placement": {"regions": ["eu-west"]}, "run": {"command": ["/bin/sh", "-c", "echo hello from $LEPTON_REGION; sleep 8"]}, "resources": {"cpus": 0.5, "memory": "64MiB"}},
-            {"name": "ap", "split": {"by": "count", "count": 2}, "placement": {"regions": ["ap-south"]}, "run": {"command": ["/bin/sh", "-c", "echo hello from $LEPTON_REGION; sleep 8"]}, "resources": {"cpus": 0.5, "memory": "64MiB"}}
-          ]
-        }
-        """;
+    /// <summary>Two tasks in each region, which run until the file is there.</summary>
+    private static string AcrossRegions(string go)
+    {
+        var groups = SiloFleet.Regions.Select(region => $$"""
+            {"name": "{{region}}", "split": {"by": "count", "count": 2}, "placement": {"regions": ["{{region}}"]},
+             "run": {"script": "echo hello from $LEPTON_REGION; until [ -e '{{go}}' ]; do sleep 0.2; done"},
+             "resources": {"cpus": 0.5, "memory": "64MiB"} }
+            """);
+        return $$"""
+            {"apiVersion": "lepton.dev/v1", "kind": "Job", "name": "across", "tasks": [{{string.Join(',', groups)}}]}
+            """;
+    }
 
     private static async Task<string> LogOf(ILepton client, string task) =>
         System.Text.Encoding.UTF8.GetString((await client.ReadLogAsync(task, new LogRead())).Bytes.Span);

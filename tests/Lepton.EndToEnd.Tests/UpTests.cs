@@ -78,10 +78,13 @@ public sealed class UpTests
         Assert.Equal(written.Text, (await Lepton(fleet, null, "get", "job", second.Id)).Text);
         Assert.Equal((first.Tasks, first.Priority), (second.Tasks, second.Priority));
 
-        var doctor = await Lepton(fleet, null, "doctor", "--home", fleet.Home, "-o", "json");
+        // It gives each region three seconds.
+        var doctor = (ExitCode: 0, Text: "");
+        await fleet.Eventually("the doctor to hear eu-west", async _ =>
+            (doctor = await Lepton(fleet, null, "doctor", "--home", fleet.Home, "-o", "json")).Text
+                .Contains("eu-west answers at http://127.0.0.1:", StringComparison.Ordinal));
         Assert.Contains("ap-south is ready", doctor.Text, StringComparison.Ordinal);
         Assert.Contains($"in use by Lepton.Local (pid {fleet.Pid})", doctor.Text, StringComparison.Ordinal);
-        Assert.Contains("eu-west answers at http://127.0.0.1:", doctor.Text, StringComparison.Ordinal);
     }
 
     private static Task<(int ExitCode, string Text)> Lepton(Fleet fleet, string? input, params string[] arguments) =>

@@ -23,9 +23,10 @@ await look(async (open, check) => {
   page.on("request", () => asked++);
   await page.clock.runFor(60_000);
   check(asked === 0, `${asked} requests in a minute in which nobody looked`);
+  const again = page.waitForRequest("**/api/v1/tasks**");
   await page.evaluate(() => {
     delete document.hidden;
     document.dispatchEvent(new Event("visibilitychange"));
   });
-  await page.waitForRequest("**/api/v1/tasks**");
+  await again;
 });

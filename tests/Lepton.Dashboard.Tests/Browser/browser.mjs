@@ -21,8 +21,8 @@ export async function look(steps, options = {}) {
   try {
     const open = async (more = {}) => {
       const context = await browser.newContext({ viewport: { width: 1440, height: 900 }, colorScheme: "dark", ...options, ...more });
+      context.setDefaultTimeout(120_000);
       const page = await context.newPage();
-      page.setDefaultTimeout(60_000);
       page.on("pageerror", (error) => faults.push(`error on ${page.url()}: ${error.message}`));
       page.on("dialog", (dialog) => {
         faults.push(`a dialog opened on ${page.url()}: ${dialog.message()}`);

@@ -47,12 +47,18 @@ public sealed partial class ManualTests
             cat >job.json <<'JOB'
             {{job}}
             JOB
-            # A watch goes on until somebody leaves it: here after its first seconds.
+            # A watch goes on until somebody leaves it: here after its first message.
+            leave() {
+              (exec curl --fail-with-body --max-time 240 "$@") >>last &
+              until grep -q '^data:' last; do kill -0 $! || return 1; sleep 0.1; done
+              kill $!
+            }
             curl() {
-              local limit=() code=0
-              case "$*" in *api/v1/watch*) limit=(--max-time 5);; esac
-              command curl --fail-with-body "${limit[@]}" "$@" >last || code=$?
-              [ $code = 0 ] || { [ $code = 28 ] && grep -q '^data:' last; } || { echo "failed: $*"; cat last; exit 1; }
+              : >last
+              case "$*" in
+                *api/v1/watch*) leave "$@";;
+                *) command curl --fail-with-body "$@" >last;;
+              esac || { echo "failed: $*"; cat last; exit 1; }
               cat last
               echo
             }

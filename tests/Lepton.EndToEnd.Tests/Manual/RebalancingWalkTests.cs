@@ -21,24 +21,17 @@ public sealed partial class RebalancingWalkTests
 
         // What has just begun is left alone: the page says to ask again.
         var plan = "";
-        await fleet.Eventually(
-            "a plan", async _ => (plan = await Run(fleet, lines[2])).StartsWith("Plan ", StringComparison.Ordinal));
+        await Until(fleet, "a plan", lines[2], said => (plan = said).StartsWith("Plan ", StringComparison.Ordinal));
         Assert.Contains("Why: work waits for 2 H100 in us-east", plan, StringComparison.Ordinal);
         await Run(fleet, lines[3]);
         await fleet.Eventually("the bound work to run", async client => await Count(client, "bound", "Running") == 2);
         await fleet.Eventually(
             "the moved work to run", async client => await Count(client, "anywhere", "Running") == 4);
-        await fleet.Eventually(
-            "the plan to be done", async _ => (await Run(fleet, lines[4])).Contains(
-                "2 of 2", StringComparison.Ordinal));
+        await Until(fleet, "the plan to be done", lines[4], said => said.Contains("2 of 2", StringComparison.Ordinal));
 
         var moved = (await fleet.Client().ListTasksAsync(new TaskFilter { JobName = "anywhere" })).Items.Where(t => t.Region != "us-east").ToList();
         Assert.Equal(2, moved.Count);
-        foreach (var task in moved)
-        {
-            await fleet.Eventually(
-                "its first line there", async _ => GoesOn().IsMatch(await Run(fleet, $"lepton logs {task.Id}")));
-        }
+        foreach (var task in moved) await Until(fleet, "its first line", $"lepton logs {task.Id}", GoesOn().IsMatch);
     }
 
     /// <summary>Lines of the block that asks for the plan.</summary>
@@ -58,6 +51,20 @@ public sealed partial class RebalancingWalkTests
         var (exit, output, error) = await CommandLine.Run(fleet, RepositoryRoot.PathOf(), line.Split(' ')[1..]);
         Assert.True(exit == 0, $"{line}\n{output}{error}");
         return output;
+    }
+
+    /// <summary>A refusal counts as not yet: for a while no coordinator may lead.</summary>
+    private static Task Until(Fleet fleet, string what, string line, Func<string, bool> holds)
+    {
+        var last = "";
+        return Fleet.Eventually(what, fleet.Client(), Ask, () => $"{line}\n{last}\n{fleet.Output}");
+
+        async Task<bool> Ask(ILepton _)
+        {
+            var (exit, output, error) = await CommandLine.Run(fleet, RepositoryRoot.PathOf(), line.Split(' ')[1..]);
+            last = output + error;
+            return exit == 0 && holds(output);
+        }
     }
 
     [GeneratedRegex("^```sh\n(.*?)^```$", RegexOptions.Singleline | RegexOptions.Multiline)]

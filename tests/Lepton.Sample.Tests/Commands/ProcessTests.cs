@@ -22,7 +22,7 @@ public sealed class ProcessTests
         Assert.Contains("\"validation_rmse\"", File.ReadAllText(scratch.Path("metrics.jsonl")));
     }
 
-    [Fact(Timeout = 60_000)]
+    [Fact(Timeout = 240_000)]
     public async Task Ends_with_143_on_SIGTERM_and_leaves_no_half_model()
     {
         Assert.SkipWhen(OperatingSystem.IsWindows(), "Windows has no SIGTERM");

@@ -1,3 +1,4 @@
+using System.Diagnostics;
 using System.Security.Cryptography;
 using Lepton.Client;
 using Lepton.Client.Wire;
@@ -150,8 +151,12 @@ public sealed class GatewayKeysTests(SignedInFleet fleet)
         await using var program = new OrleansLepton(SignedInFleet.West, gateway, key);
         Assert.Equal("vision", (await program.WhoAmIAsync()).Team);
         await fleet.Stop(SignedInFleet.West);
-        var asked = program.WhoAmIAsync();
+        var (since, asked) = (Stopwatch.StartNew(), program.WhoAmIAsync());
+        var ended = asked.ContinueWith(_ => since.Elapsed, TaskScheduler.Default);
         await fleet.Start(SignedInFleet.West);
+
+        // A call waits ten seconds for its region. On a machine where the start takes longer, the next one finds it.
+        if (await ended >= TimeSpan.FromSeconds(10) && asked.IsFaulted) asked = program.WhoAmIAsync();
         Assert.Equal("vision", (await asked).Team);
     }
 

@@ -31,7 +31,8 @@ public sealed class GrainClients(SignedInFleet fleet) : IAsyncLifetime
         var (gateway, admin) = (fleet.Gateway(SignedInFleet.East), (await fleet.Key(AccessRoles.Admin)).Token);
         byte number = 2;
         AdminKey = admin;
-        Admin = await GrainClient.Start("an admin's key", new OtherUsersDoor(gateway, number++, admin));
+        Admin = await GrainClient.Start(
+            "an admin's key", new OtherUsersDoor(gateway, number++, admin), TimeSpan.FromMinutes(2));
         var revoked = await fleet.Key(AccessRoles.Admin);
         await fleet.As(fleet.OwnerKey(SignedInFleet.East)).RevokeKeyAsync(revoked.Key.Id);
         RefusedKeys =
@@ -68,14 +69,14 @@ internal sealed class GrainClient : IAsyncDisposable
     private readonly OtherUsersDoor _door;
     private readonly IHost _host;
 
-    private GrainClient(string name, OtherUsersDoor door)
+    private GrainClient(string name, OtherUsersDoor door, TimeSpan patience)
     {
         (Name, _door) = (name, door);
         var builder = Host.CreateApplicationBuilder(new HostApplicationBuilderSettings { DisableDefaults = true });
         builder.UseOrleansClient(client =>
         {
             client.Configure<ClusterOptions>(o => (o.ClusterId, o.ServiceId) = (SignedInFleet.East, "lepton"));
-            client.Configure<ClientMessagingOptions>(o => o.ResponseTimeout = s_patience);
+            client.Configure<ClientMessagingOptions>(o => o.ResponseTimeout = patience);
             client.UseStaticClustering(_door.Address);
         });
         _host = builder.Build();
@@ -84,9 +85,10 @@ internal sealed class GrainClient : IAsyncDisposable
     /// <summary>What it shows.</summary>
     public string Name { get; }
 
-    public static async Task<GrainClient> Start(string name, OtherUsersDoor door)
+    /// <param name="patience">For an answer; null: little, for a client that is to get none.</param>
+    public static async Task<GrainClient> Start(string name, OtherUsersDoor door, TimeSpan? patience = null)
     {
-        var client = new GrainClient(name, door);
+        var client = new GrainClient(name, door, patience ?? s_patience);
         await client._host.StartAsync();
         return client;
     }

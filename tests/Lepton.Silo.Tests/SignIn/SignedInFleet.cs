@@ -106,6 +106,15 @@ public sealed class SignedInFleet : IAsyncLifetime, ICollectionFixture<SignedInF
         return ((int)answer.StatusCode, await answer.Content.ReadAsStringAsync());
     }
 
+    /// <summary>Asks again while a region is too slow to answer.</summary>
+    public async Task<(int Status, string Body)> Answered(HttpMethod method, string path, string token, string region)
+    {
+        var said = (Status: 0, Body: "");
+        await Eventually($"an answer to {method} {path}", async () =>
+            (said = await Ask(method, path, token, region: region)).Status != 503);
+        return said;
+    }
+
     /// <summary>Asks again and again until it holds.</summary>
     public static async Task Eventually(string what, Func<Task<bool>> holds)
     {

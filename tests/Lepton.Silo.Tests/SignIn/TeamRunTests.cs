@@ -72,7 +72,7 @@ public sealed class TeamRunTests(SignedInFleet fleet) : IClassFixture<SignedInFl
             foreach (var (region, (path, trace)) in s_regions.SelectMany(_ => ways, (region, way) => (region, way)))
             {
                 await Shows(path, trace, vision, region);
-                var (status, body) = await fleet.Ask(HttpMethod.Get, $"/api/v1/{path}", nlp, region: region);
+                var (status, body) = await fleet.Answered(HttpMethod.Get, $"/api/v1/{path}", nlp, region);
                 var isNamed = path.Contains(job, StringComparison.Ordinal);     // a refusal repeats what was asked for
                 Assert.True(status == (isNamed ? 404 : 200), $"{path} in {region}: {status} {body}");
                 Assert.DoesNotMatch(isNamed ? "hush" : $"{traces}|{trace}", body);

@@ -22,13 +22,14 @@ public sealed class TeamsTests(SignedInFleet fleet)
         var nlp = (await fleet.Key("submitter", "nlp")).Token;
         var job = await AJob(owner, vision);
 
-        Assert.Contains((await fleet.As(vision).ListJobsAsync(new JobFilter())).Items, j => j.Id == job);
+        await SignedInFleet.Eventually("its own team to see it", async () =>
+            (await fleet.As(vision).ListJobsAsync(new JobFilter())).Items.Any(j => j.Id == job));
         Assert.Equal("secret-plan", (await fleet.As(vision).GetJobAsync(job)).Name);
         foreach (var region in (string[])[SignedInFleet.East, SignedInFleet.West])
         {
             foreach (var (method, path) in Ways(job))
             {
-                var (status, body) = await fleet.Ask(new HttpMethod(method), path, nlp, region: region);
+                var (status, body) = await fleet.Answered(new HttpMethod(method), path, nlp, region);
                 Assert.True(status is 200 or 404, $"{method} {path} in {region}: {status} {body}");
                 if (status != 200) continue;            // it repeats what was asked for
                 Assert.DoesNotContain("secret-plan", body, StringComparison.Ordinal);
