@@ -74,7 +74,10 @@ internal sealed class EventTeller
 
         if (node.Phase == NodePhase.Lost && before.Phase != NodePhase.Lost)
         {
-            yield return About(node, node.ChangedAt, "NodeLost", EventLevel.Error, $"Node {node.Node} is lost: its agent was not heard in time, or has left.");
+            var (weight, how) = node.HasLeft
+                ? (EventLevel.Info, "has left: its agent was stopped")
+                : (EventLevel.Error, "is lost: its agent was not heard in time");
+            yield return About(node, node.ChangedAt, "NodeLost", weight, $"Node {node.Node} {how}.");
         }
         else if (before.Phase == NodePhase.Lost && node.Phase != NodePhase.Lost)
         {

@@ -227,6 +227,9 @@ public sealed record NodeRow : Row
     /// <summary>The newest repair that a person has asked for; null: none yet.</summary>
     [Id(71)] public RepairRun? RepairRun { get; init; }
 
+    /// <summary>It is lost because its agent has stopped in order, not for silence.</summary>
+    [Id(72)] public bool HasLeft { get; init; }
+
     /// <summary>How a node goes on whose store has gone back: it refuses what its region ordered before.</summary>
     public NodeRow Behind(Epoch regionEpoch) => this with
     {

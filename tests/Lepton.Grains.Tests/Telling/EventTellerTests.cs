@@ -69,6 +69,9 @@ public sealed class EventTellerTests
         Assert.Empty(Told(node with { SignalsTaken = 5 }));
         Assert.StartsWith("Error NodeLost", Assert.Single(Told(node with { Phase = NodePhase.Lost })), StringComparison.Ordinal);
         Assert.StartsWith("Info NodeBack", Assert.Single(Told(node)), StringComparison.Ordinal);
+        var stopped = node with { Phase = NodePhase.Lost, HasLeft = true };
+        Assert.Equal(["Info NodeLost: Node us-east/n01 has left: its agent was stopped."], Told(stopped));
+        Told(node);
         Assert.Equal(["Info NodeCordoned: Node us-east/n01 takes no new work: new disk"], Told(node with { Hold = NodeHold.Cordoned, HoldReason = "new disk" }));
     }
 

@@ -222,6 +222,7 @@ public sealed partial class NodeMachine
         if (phase == _row!.Phase) return;
         var isPassing = _row.Phase is NodePhase.Suspect or NodePhase.Ready && phase is NodePhase.Suspect or NodePhase.Ready;      // neither of the two is read after a restart
         _row = _row with { Phase = phase, ChangedAt = now.At, Epoch = phase == NodePhase.Lost ? _row.Epoch.Next() : _row.Epoch };
+        _row = _row with { HasLeft = phase == NodePhase.Lost };
         if (phase == NodePhase.Lost) _news.SayAll();
         else _news.Touch();
         if (!isPassing) effects.Save();

@@ -28,7 +28,7 @@ public sealed partial class NodeMachine
 
     private void Lose(Moment now, Effects effects)
     {
-        _row = _row! with { Epoch = _row.Epoch.Next(), Phase = NodePhase.Lost, ChangedAt = now.At };
+        _row = _row! with { Epoch = _row.Epoch.Next(), Phase = NodePhase.Lost, ChangedAt = now.At, HasLeft = false };
         effects.Save();
         foreach (var live in _grants.Values.Where(live => live.End is null))
         {

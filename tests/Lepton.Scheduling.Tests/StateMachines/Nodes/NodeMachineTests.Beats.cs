@@ -185,8 +185,10 @@ public sealed partial class NodeMachineTests
         Assert.Equal(NodePhase.Lost, node.RowAs<NodeRow>().Phase);
         Beat(node, leaving: true);
         Assert.Equal(NodePhase.Lost, node.RowAs<NodeRow>().Phase);
+        Assert.True(node.RowAs<NodeRow>().HasLeft);
         Beat(node, incarnation: 2, sequence: 1);
         Assert.Equal(NodePhase.Ready, node.RowAs<NodeRow>().Phase);
+        Assert.True(node.Pass(TimeSpan.FromMinutes(1)).RowAs<NodeRow>() is { Phase: NodePhase.Lost, HasLeft: false });
     }
 
     [Fact]
