@@ -113,7 +113,7 @@ function Regions({ regions }: { regions: Region[] }) {
           <td>
             <Link href={`/topology?region=${region.region}`}>{region.region}</Link>
           </td>
-          <td className="long">
+          <td className="long narrow">
             <StateChip state={region.state} />
             {region.state !== "Ready" && (
               <small title={region.message}>
