@@ -151,7 +151,9 @@ internal sealed class Staging(IRegionData data, RegionId region)
             // To begin without it would throw the work away: it waits for the region that has it.
             throw new PreparationException(away.Message, away.InnerException) { MayWorkLater = true };
         }
-        catch (PreparationException lost) when (lost.InnerException is FileNotFoundException or WrongContentException)
+        catch (PreparationException lost) when (
+            lost.InnerException is FileNotFoundException or WrongContentException
+                or InvalidDataException { InnerException: WrongContentException })
         {
             throw new PreparationException(lost.Message, lost.InnerException) { CheckpointIsDamaged = true };
         }

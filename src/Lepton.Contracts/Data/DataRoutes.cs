@@ -51,6 +51,9 @@ public static class DataRoutes
     /// <summary>Marks the index of a checkpoint: it and its files go early once no row names it.</summary>
     public const string CheckpointHeader = "Lepton-Checkpoint";
 
+    /// <summary>On a refusal: what another region has sent as the artifact has another hash.</summary>
+    public const string DamagedHeader = "Lepton-Damaged";
+
     /// <summary>The region that asks for a copy of its own; absent: the region's own agents and people.</summary>
     public const string RegionHeader = "Lepton-Region";
 

@@ -176,6 +176,8 @@ public sealed class RegionDataClient(HttpClient http, Uri region) : ILogStore
                     $"{target} answers {(int)answer.StatusCode}: {said}", answer.StatusCode != HttpStatusCode.ServiceUnavailable),
                 HttpStatusCode.Forbidden when answer.Headers.RetryAfter is not null =>
                     new StoreUnavailableException($"{target} answers 403: {said}", unknown: false),
+                _ when answer.Headers.Contains(DataRoutes.DamagedHeader) =>
+                    new InvalidDataException(said, new WrongContentException(said)),
                 _ => new InvalidDataException($"{target} answers {(int)answer.StatusCode}: {said}"),
             };
         }

@@ -82,7 +82,8 @@ public sealed class HttpArtifactFetcher : IDisposable
         {
             throw new InvalidDataException(
                 $"{source} sent {target.Length} bytes with SHA-256 {hash}, expected was {artifact.Sha256}. The copy was removed here. "
-                + $"Maybe the file in region {artifact.Region} is damaged: run the task that makes it again.");
+                + $"Maybe the file in region {artifact.Region} is damaged: run the task that makes it again.",
+                new WrongContentException($"Its hash is {hash}."));
         }
 
         return notes;

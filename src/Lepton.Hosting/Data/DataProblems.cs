@@ -15,6 +15,8 @@ internal static class DataProblems
         }
         catch (Exception e) when (StatusOf(e) is { } status && !context.HttpContext.Response.HasStarted)
         {
+            var headers = context.HttpContext.Response.Headers;
+            if (e.InnerException is WrongContentException) headers[DataRoutes.DamagedHeader] = "content";
             return Results.Problem(e.Message, statusCode: status);
         }
     }

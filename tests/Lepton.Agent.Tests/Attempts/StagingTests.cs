@@ -1,6 +1,7 @@
 using System.Formats.Tar;
 using System.Text;
 using Lepton.Agent.Tests.Kit;
+using Lepton.Contracts;
 using Lepton.Model;
 
 namespace Lepton.Agent.Tests.Attempts;
@@ -133,12 +134,25 @@ public sealed class StagingTests : IAsyncDisposable
     [InlineData(false)]
     public async Task Wrong_content_is_damage_and_a_refusal_is_none(bool isWrong)
     {
-        _bench.Data.FetchFails = isWrong ? new Agent.Data.WrongContentException("") : new InvalidDataException();
+        _bench.Data.FetchFails = isWrong ? new WrongContentException("") : new InvalidDataException();
         var assignment = _bench.Assignment(["true"], run: r => r with { RestoreFrom = _bench.Data.Keep("") });
 
         var end = await _bench.Run(assignment);
 
         Assert.Equal((AttemptEndCause.Internal, isWrong), (end.Cause, end.CheckpointIsDamaged));
+    }
+
+    [Theory]
+    [InlineData(true)]
+    [InlineData(false)]
+    public async Task A_checkpoint_that_its_region_refuses_is_damaged_only_if_the_region_says_so(bool isDamaged)
+    {
+        _bench.Data.FetchFails = new InvalidDataException("No.", isDamaged ? new WrongContentException("No.") : null);
+        var (assignment, set) = (_bench.Assignment(["true"]), $"eu-west/{new string('0', 64)}");
+
+        var end = await _bench.Run(assignment with { Run = assignment.Run with { RestoreFrom = set } });
+
+        Assert.Equal((isDamaged, null), (end.CheckpointIsDamaged, end.StartedAt));
     }
 
     [Fact]

@@ -111,6 +111,23 @@ public sealed class HttpArtifactFetcherTests : IDisposable
     }
 
     [Fact]
+    public async Task Whoever_asks_through_its_own_region_hears_that_the_file_is_damaged()
+    {
+        await using var source = await DataHost.Start();
+        var (hash, _) = await source.Artifacts.Put(new MemoryStream([1, 2, 3]), null, Cancel);
+        File.WriteAllBytes(Path.Combine(source.Folder, "artifacts", hash[..2], hash[2..]), [1, 2, 4]);
+        await using var own = await DataHost.Start("eu-west", other: new(Some.Region, "127.0.0.1:1", source.Address));
+        using var http = RegionHttp.NewClient(Timeout.InfiniteTimeSpan);
+        var client = new RegionDataClient(http, own.Address);
+
+        Assert.IsType<WrongContentException>((await Refusal(Some.Region)).InnerException);
+        Assert.Null((await Refusal(new RegionId("nowhere"))).InnerException);
+
+        Task<InvalidDataException> Refusal(RegionId from) =>
+            Assert.ThrowsAsync<InvalidDataException>(() => client.OpenArtifact(hash, from, Cancel));
+    }
+
+    [Fact]
     public async Task An_artifact_that_its_region_has_no_more_is_missing_at_once()
     {
         await using var source = await DataHost.Start(front: Breaking(times: 0, afterBytes: 0));

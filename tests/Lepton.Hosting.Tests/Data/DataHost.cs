@@ -16,13 +16,13 @@ internal sealed class DataHost : IAsyncDisposable
     private readonly TempFolder _folder = new();
     private readonly WebApplication _app;
 
-    private DataHost(RegionId region, RequestDelegateWrapper? front, Func<string, LogOptions>? logs)
+    private DataHost(RegionDirectory fleet, RequestDelegateWrapper? front, Func<string, LogOptions>? logs)
     {
         var builder = WebApplication.CreateSlimBuilder();
         builder.Logging.ClearProviders();
         builder.WebHost.UseUrls("http://127.0.0.1:0");
         Options = new ArtifactOptions { Root = _folder.Path };
-        Artifacts = Stores.Artifacts(Options, new RegionDirectory(region, []));
+        Artifacts = Stores.Artifacts(Options, fleet);
         Logs = new FileLogStore(logs is null ? new LogOptions { Root = _folder.Path } : logs(_folder.Path));
         builder.Services.AddSingleton<IArtifactStore>(Artifacts);
         builder.Services.AddSingleton<ILogStore>(Logs);
@@ -47,9 +47,10 @@ internal sealed class DataHost : IAsyncDisposable
     public static async Task<DataHost> Start(
         string region = "us-east",
         RequestDelegateWrapper? front = null,
-        Func<string, LogOptions>? logs = null)
+        Func<string, LogOptions>? logs = null,
+        RegionEndpoint? other = null)
     {
-        var host = new DataHost(new RegionId(region), front, logs);
+        var host = new DataHost(new RegionDirectory(new RegionId(region), other is null ? [] : [other]), front, logs);
         await host._app.StartAsync();
         var addresses = host._app.Services.GetRequiredService<IServer>().Features.Get<IServerAddressesFeature>()!;
         host.Address = new Uri(addresses.Addresses.Single() + "/");

@@ -1,4 +1,4 @@
-namespace Lepton.Agent.Data;
+namespace Lepton.Contracts;
 
 /// <summary>What came as an artifact has another hash: it was cut on the way, or is damaged where it lies.</summary>
-internal sealed class WrongContentException(string message) : IOException(message);
+public sealed class WrongContentException(string message) : IOException(message);
