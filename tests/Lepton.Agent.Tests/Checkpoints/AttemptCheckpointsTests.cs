@@ -18,7 +18,7 @@ public sealed class AttemptCheckpointsTests : IAsyncDisposable
     [Fact]
     public async Task What_a_program_just_writes_is_kept_while_it_runs_and_lies_there_for_the_next_attempt()
     {
-        var first = Begin("echo 7 >state; printf 'raw' >\"$(printf 'b\\351.bin')\"; exec sleep 600");
+        var first = await Written("echo 7 >state; printf 'raw' >\"$(printf 'b\\351.bin')\"");
         var kept = await Saved(first, 1);
         Assert.Equal((2, 5), (kept.Files, kept.SizeBytes));
 
@@ -34,8 +34,8 @@ public sealed class AttemptCheckpointsTests : IAsyncDisposable
     [Fact]
     public async Task Files_come_back_with_their_times()
     {
-        const string Saving = "for i in 9 10; do echo $i >step-$i; touch -d @10$i.5 step-$i; done; exec sleep 600";
-        var kept = await Saved(Begin(Saving), 1);
+        const string Saving = "for i in 9 10; do echo $i >step-$i; touch -d @10$i.5 step-$i; done";
+        var kept = await Saved(await Written(Saving), 1);
 
         const string Looking = "cd $CHECKPOINT_DIR; stat -c %n=%Y step-*; cd $RESTORE_FROM; ls -t | head -n 1";
         var next = _bench.Assignment(["sh", "-c", Looking], run: r => r with { RestoreFrom = kept.Reference });
@@ -48,7 +48,7 @@ public sealed class AttemptCheckpointsTests : IAsyncDisposable
     public async Task Only_what_changed_is_sent_again()
     {
         const string Weights = "head -c 3000000 /dev/zero >weights; ";
-        var attempt = Begin(Weights + "echo 1 >state; " + Waiting + "echo 2 >state; exec sleep 600");
+        var attempt = await Written(Weights + "echo 1 >state", then: Waiting + "echo 2 >state; ");
         var first = await Saved(attempt, 1);
         var sent = _bench.Data.SentBytes;
 
@@ -127,8 +127,8 @@ public sealed class AttemptCheckpointsTests : IAsyncDisposable
     [Fact]
     public async Task With_a_manifest_the_set_is_what_that_names()
     {
-        const string Manifest = "printf '{\"step\":40,\"files\":[\"a\"]}' >m; mv m manifest.json; ";
-        var attempt = Begin("echo 7 >a; echo x >b.half; " + Manifest + "exec sleep 600");
+        const string Manifest = "printf '{\"step\":40,\"files\":[\"a\"]}' >m; mv m manifest.json";
+        var attempt = await Written("echo 7 >a; echo x >b.half; " + Manifest);
 
         var kept = await Saved(attempt, 1);
 
@@ -140,7 +140,7 @@ public sealed class AttemptCheckpointsTests : IAsyncDisposable
     {
         const string Files = "mkdir -p s/deep s2; echo 1 >s/a; echo 2 >s/deep/b; echo 3 >s2/c; ";
 
-        var kept = await Saved(Begin(Files + "echo '{\"files\":[\"s\"]}' >m; mv m manifest.json; exec sleep 600"), 1);
+        var kept = await Saved(await Written(Files + "echo '{\"files\":[\"s\"]}' >m; mv m manifest.json"), 1);
 
         Assert.Equal("./manifest.json\n./s/a\n./s/deep/b\n", await Next(kept.Reference, "find . -type f | sort"));
     }
@@ -156,7 +156,7 @@ public sealed class AttemptCheckpointsTests : IAsyncDisposable
     [Fact]
     public async Task A_restored_file_that_is_half_written_over_replaces_no_set()
     {
-        var kept = await Saved(Begin("echo 7 >a; echo '{\"files\":[\"a\"]}' >m; mv m manifest.json; sleep 600"), 1);
+        var kept = await Saved(await Written("echo 7 >a; echo '{\"files\":[\"a\"]}' >m; mv m manifest.json"), 1);
         string[] killed = ["sh", "-c", "cd $CHECKPOINT_DIR; printf 8 >a; touch -d '1 minute' a; kill -9 $$"];
 
         var end = await _bench.Run(_bench.Assignment(killed, run: r => r with { RestoreFrom = kept.Reference }));
@@ -205,7 +205,7 @@ public sealed class AttemptCheckpointsTests : IAsyncDisposable
     [InlineData("[{\"shard\":0}]")]
     public async Task A_manifest_of_something_else_is_a_file_like_any_other(string manifest)
     {
-        var kept = await Saved(Begin($"echo 7 >a; echo '{manifest}' >manifest.json; exec sleep 600"), 1);
+        var kept = await Saved(await Written($"echo 7 >a; echo '{manifest}' >manifest.json"), 1);
 
         Assert.Equal((0, 2), (kept.Step, kept.Files));
     }
@@ -255,6 +255,16 @@ public sealed class AttemptCheckpointsTests : IAsyncDisposable
         var assignment = _bench.Assignment(command, t => t with { CheckpointEvery = s_every });
         _bench.Host.Start(assignment);
         return assignment.Attempt;
+    }
+
+    /// <summary>The region is away until the last file is there: no pause of the shell makes a part a set.</summary>
+    private async Task<AttemptId> Written(string files, string then = "")
+    {
+        _bench.Data.Away = true;
+        var attempt = Begin($"{files}; echo r >../work/ready; {then}exec sleep 600");
+        await Within.Line(_bench.InTask(attempt, "work/ready"));
+        _bench.Data.Away = false;
+        return attempt;
     }
 
     private async Task<KeptCheckpoint> Saved(AttemptId attempt, int number)
