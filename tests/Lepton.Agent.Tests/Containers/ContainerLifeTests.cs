@@ -113,11 +113,12 @@ public sealed class ContainerLifeTests : IAsyncDisposable
     public async Task The_shim_ends_the_container_when_the_lease_runs_out_and_no_agent_lives()
     {
         var assignment = Image("exec env -i /bin/sh -c 'trap : TERM; echo $$ >pid; while :; do sleep 0.05; done'", t => t with { Grace = TimeSpan.FromMilliseconds(100) });
-        _bench.Deadline.Renew(_bench.Clock.GetUtcNow() + TimeSpan.FromSeconds(15));       // nobody renews it
         _bench.Host.Start(assignment);
         var pid = int.Parse(await Within.Line(_bench.InTask(assignment.Attempt, "work/pid")), CultureInfo.InvariantCulture);
         await Within.So(() => File.Exists(_bench.InTask(assignment.Attempt, "kill")), "the shim knows what to end it with");
         var before = _engine.Calls.Count;
+        await _bench.HoldGuard();
+        await _bench.ShortenLease(TimeSpan.FromSeconds(1));       // nobody renews it
         await Within.So(() => _engine.Calls.Skip(before).Any(c => c.StartsWith("rm --force", StringComparison.Ordinal)), "the shim removes the container");
         await Within.So(() => ProcStat.Read(pid) is not { IsLiving: true }, "the command is gone");
         Assert.Equal(AttemptEndCause.LeaseExpired, (await _bench.Reports.HasEnded(assignment.Attempt)).Cause);
@@ -128,6 +129,7 @@ public sealed class ContainerLifeTests : IAsyncDisposable
     {
         var assignment = Image("echo up >up; while [ ! -e go ]; do sleep 0.05; done; exit 4");
         _bench.Host.Start(assignment);
+        await _bench.Reports.HasStarted(assignment.Attempt);
         await Within.Line(_bench.InTask(assignment.Attempt, "work/up"));
         var (second, adopted) = (new Reports(), new List<Assignment>());
         var host = new AttemptHost(_bench.Tools with { Containers = null }, second);
@@ -149,6 +151,7 @@ public sealed class ContainerLifeTests : IAsyncDisposable
         _engine.Leave("lepton-of-another", _bench.Folder + "2");
         var assignment = Image("echo up >up; sleep 600");
         _bench.Host.Start(assignment);
+        await _bench.Reports.HasStarted(assignment.Attempt);
         await Within.Line(_bench.InTask(assignment.Attempt, "work/up"));
 
         var (second, host) = (new Reports(), (AttemptHost?)null);

@@ -1,10 +1,13 @@
+using Lepton.Agent.Processes;
 using Lepton.Agent.Tests.Kit;
+using Lepton.Model;
 
 namespace Lepton.Agent.Tests.Keeping;
 
 public sealed class KeeperTests : IAsyncDisposable
 {
     private static readonly TimeSpan s_grace = TimeSpan.FromSeconds(0.3);
+    private static readonly TimeSpan s_longGrace = TimeSpan.FromMinutes(5);
 
     private readonly Bench _bench = new();
 
@@ -76,17 +79,26 @@ public sealed class KeeperTests : IAsyncDisposable
     }
 
     [Fact]
-    public async Task A_passed_deadline_asks_and_then_kills_without_any_agent()
+    public async Task A_deadline_that_is_nearer_than_the_grace_asks_without_any_agent()
     {
         var attempt = _bench.NewAttempt();
-        await _bench.Keepers.Begin();
-        var until = _bench.Clock.GetUtcNow() + TimeSpan.FromSeconds(3);
-        _bench.Deadline.Renew(until);
+        var process = await Ready(attempt, s_longGrace, "trap 'echo asked >asked' TERM");
 
-        var process = await _bench.Launch(attempt, s_grace, "sh", "-c", "trap 'echo asked >asked' TERM; while :; do sleep 0.05; done");
+        await _bench.ShortenLease(s_longGrace);
+
+        Assert.Equal("asked", await Within.Line(_bench.InTask(attempt, "asked")));
+        Assert.False(process.Exited.IsCompleted);
+    }
+
+    [Fact]
+    public async Task A_passed_deadline_kills_without_any_agent()
+    {
+        var process = await Ready(_bench.NewAttempt(), s_grace, "trap : TERM");
+        await _bench.HoldGuard();
+
+        var until = await _bench.ShortenLease(TimeSpan.FromSeconds(3));
         await Within.Limit(process.Exited, "the keeper to end its session at the deadline");
 
-        Assert.Equal("asked", WholeFile.Line(_bench.InTask(attempt, "asked")));
         Assert.True(process.End!.Value.LeaseRanOut);
         Assert.Equal(128 + Native.SigKill, process.End!.Value.Code);
         Assert.True(_bench.Clock.GetUtcNow() > until - TimeSpan.FromSeconds(0.5), "it has all of its lease but a moment");
@@ -95,10 +107,9 @@ public sealed class KeeperTests : IAsyncDisposable
     [Fact]
     public async Task A_task_that_ends_in_its_grace_keeps_its_exit_code_beside_the_mark()
     {
-        var attempt = _bench.NewAttempt();
-        _bench.Deadline.Renew(_bench.Clock.GetUtcNow() + TimeSpan.FromSeconds(60));
+        var process = await Ready(_bench.NewAttempt(), s_longGrace, "trap 'exit 9' TERM");
 
-        var process = await _bench.Launch(attempt, TimeSpan.FromSeconds(50), "sh", "-c", "trap 'exit 9' TERM; while :; do sleep 0.05; done");
+        await _bench.ShortenLease(s_longGrace);
         await Within.Limit(process.Exited, "the task to end in its grace");
 
         Assert.Equal(9, process.End!.Value.Code);
@@ -110,11 +121,12 @@ public sealed class KeeperTests : IAsyncDisposable
     {
         var attempt = _bench.NewAttempt();
         await _bench.Keepers.Begin();
-        var first = _bench.Clock.GetUtcNow() + TimeSpan.FromSeconds(3);
-        _bench.Deadline.Renew(first);
-        var process = await _bench.Launch(attempt, s_grace, "sh", "-c", "while [ ! -e go ]; do sleep 0.05; done; exit 5");
+        var first = await _bench.ShortenLease(TimeSpan.FromSeconds(3));
 
+        // The keeper goes by the first deadline until that is near, so the renewal can be there before the task.
         _bench.Deadline.Renew(_bench.Clock.GetUtcNow() + TimeSpan.FromMinutes(5));
+        const string Script = "while [ ! -e go ]; do sleep 0.05; done; exit 5";
+        var process = await _bench.Launch(attempt, s_grace, "sh", "-c", Script);
         await Within.So(() => _bench.Clock.GetUtcNow() > first + TimeSpan.FromSeconds(0.5), "the first deadline has passed");
         Assert.False(process.Exited.IsCompleted);
         await File.WriteAllTextAsync(_bench.InTask(attempt, "go"), "");
@@ -131,10 +143,10 @@ public sealed class KeeperTests : IAsyncDisposable
     public async Task A_deadline_that_became_unreadable_stays_the_last_known_one(string? content)
     {
         var attempt = _bench.NewAttempt();
-        await _bench.Keepers.Begin();
-        _bench.Deadline.Renew(_bench.Clock.GetUtcNow() + TimeSpan.FromSeconds(4));
         var process = await _bench.Launch(attempt, s_grace, "sh", "-c", "echo ready >ready; exec sleep 600");
         await Within.Line(_bench.InTask(attempt, "ready"));
+        await _bench.HoldGuard();
+        await _bench.ShortenLease(TimeSpan.FromSeconds(3));
 
         if (content is null) File.Delete(_bench.Deadline.Path);
         else await File.WriteAllTextAsync(_bench.Deadline.Path, content);
@@ -173,11 +185,11 @@ public sealed class KeeperTests : IAsyncDisposable
     public async Task The_deadline_also_ends_who_left_the_session()
     {
         var attempt = _bench.NewAttempt();
-        await _bench.Keepers.Begin();
-        _bench.Deadline.Renew(_bench.Clock.GetUtcNow() + TimeSpan.FromSeconds(3));
-
         var process = await _bench.Launch(attempt, s_grace, "sh", "-c", "setsid sh -c 'echo $$ >escaped; exec sleep 600' & wait; sleep 600");
         var escaped = int.Parse(await Within.Line(_bench.InTask(attempt, "escaped")), null);
+        await _bench.HoldGuard();
+
+        await _bench.ShortenLease(TimeSpan.FromSeconds(1));
         await Within.Limit(process.Exited, "the keeper to end its session");
 
         await Within.So(() => Lepton.Agent.Processes.ProcStat.Read(escaped) is not { IsLiving: true }, "the escaped process is gone");
@@ -196,5 +208,14 @@ public sealed class KeeperTests : IAsyncDisposable
         await Within.So(
             () => !Lepton.Agent.Processes.ProcFile.Pids().Any(p => Lepton.Agent.Processes.ProcStat.Read(p) is { IsLiving: true } s && s.Session == process.Identity.Pid),
             "the session is empty");
+    }
+
+    /// <summary>A shell that has set its trap, under the long lease of the bench.</summary>
+    private async Task<IAttemptProcess> Ready(AttemptId attempt, TimeSpan grace, string trap)
+    {
+        var script = $"{trap}; echo ready >ready; while :; do sleep 0.05; done";
+        var process = await _bench.Launch(attempt, grace, "sh", "-c", script);
+        await Within.Line(_bench.InTask(attempt, "ready"));
+        return process;
     }
 }

@@ -54,20 +54,35 @@ public sealed class OldShimTests : IAsyncDisposable
     }
 
     [Fact]
-    public async Task Still_reads_the_deadline_that_this_agent_writes()
+    public async Task Is_stopped_without_any_grace()
     {
         var assignment = await Start("echo r >ready; exec sleep 600");
         await _bench.Host.Recover((_, _, _) => { });
 
-        // A shim looks at the deadline it knew; this one was told ten minutes, so it is stopped by hand and its successor has a short one.
         _bench.Host.Stop(assignment.Attempt, AttemptEndCause.Cancelled, null);
-        await _bench.Reports.HasEnded(assignment.Attempt);
-        _bench.Deadline.Renew(_bench.Clock.GetUtcNow() + TimeSpan.FromSeconds(3));
-        var second = await Start("echo r >ready; exec sleep 600");
-        await _bench.Host.Recover((_, _, _) => { });
 
-        Assert.Equal(AttemptEndCause.LeaseExpired, (await _bench.Reports.HasEnded(second.Attempt)).Cause);
+        Assert.Equal(AttemptEndCause.Cancelled, (await _bench.Reports.HasEnded(assignment.Attempt)).Cause);
     }
+
+    [Fact]
+    public async Task Still_reads_the_deadline_that_this_agent_writes()
+    {
+        var assignment = await Start("echo r >ready; exec sleep 600");
+        await _bench.Host.Recover((_, _, _) => { });
+        var shim = ProcessIdentity.Read(_bench.InTask(assignment.Attempt, "pid"))!.Value.Pid;
+        await Within.So(() => SleepOfWatcher(shim) > 0, "the shim sleeps until the deadline it knows");
+
+        // It reads the file again when its sleep ends.
+        _bench.Deadline.Renew(_bench.Clock.GetUtcNow() + TimeSpan.FromSeconds(2));
+        Native.Kill(SleepOfWatcher(shim)!.Value, Native.SigKill);
+
+        Assert.Equal(AttemptEndCause.LeaseExpired, (await _bench.Reports.HasEnded(assignment.Attempt)).Cause);
+    }
+
+    /// <summary>The only grandchild of a shim whose command has no children.</summary>
+    private static int? SleepOfWatcher(int shim) => ProcFile.Pids()
+        .Select(pid => ProcStat.Read(pid))
+        .FirstOrDefault(stat => stat is { } one && one.Session == shim && one.Pid != shim && one.Parent != shim)?.Pid;
 
     /// <summary>As the launcher of that release did.</summary>
     private async Task<Assignment> Start(string script)

@@ -14,8 +14,11 @@ namespace Lepton.Agent.Tests.Kit;
 /// <summary>The parts of an agent around real processes, in a folder of its own. Ends everything that a test left running.</summary>
 internal sealed class Bench : IAsyncDisposable
 {
+    private const int SigStop = 19;
+
     private readonly List<AttemptId> _attempts = [];
     private int _number;
+    private int? _heldGuard;
 
     public Bench(LogLimits? logs = null, IAttemptDevices? devices = null, Func<string, CgroupTree>? cgroups = null, string? below = null, Func<string, ContainerEngine>? containers = null, TimeSpan? gangNews = null)
     {
@@ -105,8 +108,31 @@ internal sealed class Bench : IAsyncDisposable
         return await Reports.HasEnded(assignment.Attempt);
     }
 
+    /// <summary>
+    /// Sets the deadline and returns it once the keeper has read it. A keeper reads the file only when a task is due by
+    /// the deadline it knows, so it is given one whose grace is longer than any lease.
+    /// </summary>
+    public async Task<DateTimeOffset> ShortenLease(TimeSpan left)
+    {
+        var until = Clock.GetUtcNow() + left;
+        Deadline.Renew(until);
+        var due = await Launch(NewAttempt(), TimeSpan.FromDays(1), "sleep", "600");
+        due.Stop(TimeSpan.FromMilliseconds(1), ask: false);     // wakes the clock of the keeper
+        await Within.Limit(due.Exited, "the keeper to read the deadline");
+        return until;
+    }
+
+    /// <summary>Until the test ends, the guard does not come before a keeper or an agent that is late.</summary>
+    public async Task HoldGuard()
+    {
+        var guard = int.Parse(await Within.Line(Path.Combine(Folder, "keeper", "guard")), null);
+        _heldGuard = guard;
+        Native.Kill(guard, SigStop);
+    }
+
     public async ValueTask DisposeAsync()
     {
+        if (_heldGuard is { } guard) Native.Kill(guard, Native.SigCont);
         await Within.Limit(Task.WhenAll(_attempts.Select(a => Sweeper.Gone(a, null))), "the last process of the test to end");
         await Within.Limit(Host.Drained(), "the host to finish what it has begun");
         Keepers.Dispose();

@@ -99,22 +99,25 @@ public sealed class AgentLoopTests : IAsyncDisposable
     [Fact]
     public async Task Goes_on_beating_while_the_region_is_away_and_ends_its_tasks_when_the_lease_lapses()
     {
-        _link.Lease = TimeSpan.FromSeconds(2);
+        _link.Lease = TimeSpan.FromMinutes(10);
         Begin();
         var assignment = _bench.Assignment(["sleep", "600"]);
         _link.Assign(assignment);
         await Within.So(() => _link.Starts.ContainsKey(assignment.Attempt), "the task runs");
+        await Within.Line(_bench.InTask(assignment.Attempt, "pid"));
+        var pid = Lepton.Agent.Processes.ProcessIdentity.Read(_bench.InTask(assignment.Attempt, "pid"))!.Value.Pid;
+        await _bench.HoldGuard();
+        _link.Lease = TimeSpan.FromSeconds(2);
+        await Within.So(() => _bench.Deadline.Length <= _link.Lease, "the agent has the short lease");
 
         _link.Away = true;
         var beats = _link.Beats.Count;
-        await Within.Line(_bench.InTask(assignment.Attempt, "pid"));
-        var pid = Lepton.Agent.Processes.ProcessIdentity.Read(_bench.InTask(assignment.Attempt, "pid"))!.Value.Pid;
         await Within.So(() => Lepton.Agent.Processes.ProcStat.Read(pid) is not { IsLiving: true }, "the task ends with its lease");
+        await Within.So(() => _link.Beats.Count > beats + 1, "it goes on beating");
         _link.Away = false;
         await Within.So(() => _link.Ends.ContainsKey(assignment.Attempt), "the end is told once the region is back");
 
         Assert.Equal(AttemptEndCause.LeaseExpired, _link.Ends[assignment.Attempt].Cause);
-        Assert.True(_link.Beats.Count > beats + 1);
     }
 
     [Fact]
@@ -190,7 +193,7 @@ public sealed class AgentLoopTests : IAsyncDisposable
         await _bench.Run(ended);
         var running = _bench.Assignment(["sleep", "600"]);
         _bench.Host.Start(running);
-        await Within.Line(_bench.InTask(running.Attempt, "pid"));
+        await _bench.Reports.HasStarted(running.Attempt);
 
         Begin();
         await Within.So(() => _link.Ends.ContainsKey(ended.Attempt), "the old end is told");
@@ -208,7 +211,7 @@ public sealed class AgentLoopTests : IAsyncDisposable
         var loop = new AgentLoop(machine, _link, _bench.Deadline.Renew, _bench.Clock, NullLogger.Instance);
         var running = _bench.Assignment(["sleep", "600"], t => t with { Grace = TimeSpan.FromMinutes(7) });
         _bench.Host.Start(running);
-        await Within.Line(_bench.InTask(running.Attempt, "pid"));
+        await _bench.Reports.HasStarted(running.Attempt);
         await loop.Adopt(_bench.Host);
 
         var left = loop.Run(orders);
