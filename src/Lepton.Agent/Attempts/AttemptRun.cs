@@ -20,9 +20,6 @@ internal sealed partial class AttemptRun(
     /// <summary>For sending outputs, where others wait for the room or a person wants the end now.</summary>
     private static readonly TimeSpan s_keepInHurry = TimeSpan.FromSeconds(30);
 
-    /// <summary>What a client of MPS gets at most when it has taken more device memory than it was granted.</summary>
-    private static readonly TimeSpan s_mpsGrace = TimeSpan.FromSeconds(5);
-
     private readonly Lock _gate = new();
     private readonly CancellationTokenSource _stopped = new();
     private readonly CancellationTokenSource _hurried = new();
@@ -214,7 +211,8 @@ internal sealed partial class AttemptRun(
         try
         {
             var grace = assignment.Run.Template.Grace;
-            return tools.Devices.ForContainer(assignment).MpsPipes is null ? null : grace < s_mpsGrace ? grace : s_mpsGrace;
+            if (tools.Devices.ForContainer(assignment).MpsPipes is null) return null;
+            return grace < tools.MpsGrace ? grace : tools.MpsGrace;
         }
         catch (PreparationException)
         {

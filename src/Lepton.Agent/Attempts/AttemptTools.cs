@@ -30,6 +30,9 @@ internal sealed record AttemptTools(
     /// <summary>How soon members of a gang hear that another one is gone; null: as leases tell.</summary>
     public TimeSpan? GangNewsWithin { get; init; }
 
+    /// <summary>What a client of MPS gets at most when it has taken more device memory than it was granted.</summary>
+    public TimeSpan MpsGrace { get; init; } = TimeSpan.FromSeconds(5);
+
     /// <summary>Where the kernel holds each attempt to its CPU and memory; null: it does not.</summary>
     public CgroupTree? Cgroups { get; init; }
 

@@ -19,12 +19,15 @@ public sealed class OverrunTests
     {
         var devices = new Strict(pipes);
         await using var bench = new Bench(devices: devices);
-        var assignment = bench.Assignment(["sh", "-c", Program]);
-        bench.Host.Start(assignment);
+        var grace = TimeSpan.FromMinutes(10);
+        var host = new AttemptHost(bench.Tools with { MpsGrace = grace }, bench.Reports);
+        var assignment = bench.Assignment(["sh", "-c", Program], t => t with { Grace = grace });
+        host.Start(assignment);
         await Within.Line(bench.InTask(assignment.Attempt, "work/ready"));
 
         (await Within.Limit(devices.Overrun.Task, "the devices to be held"))("too much");
         var end = await bench.Reports.HasEnded(assignment.Attempt);
+        await host.Drained();
 
         Assert.Equal((AttemptEndCause.OutOfMemory, "too much"), (end.Cause, end.Message));
         Assert.Equal(saved, WholeFile.Line(bench.InTask(assignment.Attempt, "work/saved")));

@@ -73,8 +73,11 @@ public sealed class GuardTests : IAsyncDisposable
     public async Task Tasks_of_a_keeper_that_was_killed_save_their_work_and_can_start_elsewhere()
     {
         var keeper = await _bench.Keepers.Begin();
-        var assignment = _bench.Assignment(["sh", "-c", "sh -c 'trap \"echo s >saved; exit 0\" TERM; echo r >ready; while :; do sleep 0.05; done'; echo on"]);
+        const string Script = "sh -c 'trap \"echo s >saved; exit 0\" TERM; echo r >ready; "
+            + "while :; do sleep 0.05; done'; echo on";
+        var assignment = _bench.Assignment(["sh", "-c", Script], t => t with { Grace = TimeSpan.FromMinutes(10) });
         _bench.Host.Start(assignment);
+        await _bench.Reports.HasStarted(assignment.Attempt);
         await Within.Line(_bench.InTask(assignment.Attempt, "work/ready"));
 
         Native.Kill(keeper.Pid, Native.SigKill);

@@ -72,7 +72,9 @@ public sealed class KeeperWatchTests : IAsyncDisposable
     [Fact]
     public async Task The_end_of_its_tasks_is_told_when_nothing_of_them_lives()
     {
-        var assignment = _bench.Assignment(["sh", "-c", "setsid sleep 600 & echo $! >escaped; trap 'echo s >saved; exit 0' TERM; echo r >ready; while :; do sleep 0.05; done"]);
+        const string Script = "setsid sleep 600 & echo $! >escaped; trap 'echo s >saved; exit 0' TERM; "
+            + "echo r >ready; while :; do sleep 0.05; done";
+        var assignment = _bench.Assignment(["sh", "-c", Script], t => t with { Grace = TimeSpan.FromMinutes(10) });
         _bench.Host.Start(assignment);
         await _bench.Reports.HasStarted(assignment.Attempt);     // a start that is not told yet is broken off
         await Within.Line(_bench.InTask(assignment.Attempt, "work/ready"));

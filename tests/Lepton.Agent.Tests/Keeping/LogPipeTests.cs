@@ -64,7 +64,8 @@ public sealed class LogPipeTests : IAsyncDisposable
     {
         var keeper = await _bench.Keepers.Begin();
         var program = $"trap '{Much}; exit 0' TERM; {Waits}";
-        var assignment = _bench.Assignment(["sh", "-c", $"cat >program <<'E'\n{program}\nE\n{script}"]);
+        string[] command = ["sh", "-c", $"cat >program <<'E'\n{program}\nE\n{script}"];
+        var assignment = _bench.Assignment(command, t => t with { Grace = TimeSpan.FromMinutes(10) });
         _bench.Host.Start(assignment);
         await _bench.Reports.HasStarted(assignment.Attempt);
         await Within.Line(_bench.InTask(assignment.Attempt, "work/ready"));
