@@ -11,6 +11,9 @@ namespace Lepton.Agent.Tests.EndToEnd;
 /// <summary>The agent as a process of its own, against a real silo with a played node.</summary>
 public sealed class AgentProcessTests : IAsyncLifetime
 {
+    /// <summary>A lease that lasts until the next agent has started, however long that takes.</summary>
+    private static readonly TimeSpan s_overTheChange = TimeSpan.FromMinutes(10);
+
     private readonly Bench _bench = new();
     private readonly PlayedSilo _silo = new();
     private readonly FakeLink _node = new();
@@ -42,6 +45,7 @@ public sealed class AgentProcessTests : IAsyncLifetime
     [Fact]
     public async Task A_killed_agent_leaves_its_task_alone_and_the_next_one_reports_its_end()
     {
+        _node.Lease = s_overTheChange;
         var first = StartAgent();
         var assignment = _bench.Assignment(["sh", "-c", "echo r >ready; while [ ! -e go ]; do sleep 0.05; done; exit 6"]);
         _node.Assign(assignment);
@@ -50,15 +54,12 @@ public sealed class AgentProcessTests : IAsyncLifetime
 
         first.Kill();
         await first.WaitForExitAsync(TestContext.Current.CancellationToken);
-        var beats = _node.Beats.Count;
         StartAgent();
-        await Within.So(() => _node.Beats.Count > beats, "the first beat of the second agent");
-        var beat = _node.Beats.ElementAt(beats);
+        var beat = await FirstBeatOfTheSecondAgent();
         await File.WriteAllTextAsync(InWork(assignment, "go"), "", TestContext.Current.CancellationToken);
         await Within.So(() => _node.Ends.ContainsKey(assignment.Attempt), "the end of the adopted task");
 
         Assert.Equal(TaskPhase.Running, Assert.Single(beat.Attempts).Phase);
-        Assert.True(beat.Incarnation > _node.Beats.First().Incarnation);
         Assert.Equal(6, _node.Ends[assignment.Attempt].ExitCode);
     }
 
@@ -84,6 +85,7 @@ public sealed class AgentProcessTests : IAsyncLifetime
     [Fact]
     public async Task Asked_to_end_and_keep_its_tasks_it_leaves_them_to_the_next_one()
     {
+        _node.Lease = s_overTheChange;
         var first = StartAgent("--on-stop", "keep");
         var assignment = _bench.Assignment(["sh", "-c", "trap 'echo a >asked' TERM; echo r >ready; while [ ! -e go ]; do sleep 0.05; done; exit 9"]);
         _node.Assign(assignment);
@@ -92,9 +94,8 @@ public sealed class AgentProcessTests : IAsyncLifetime
 
         Native.Kill(first.Id, Native.SigTerm);
         await Within.Limit(first.WaitForExitAsync(), "the agent to leave");
-        var beats = _node.Beats.Count;
         StartAgent("--on-stop", "keep");
-        await Within.So(() => _node.Beats.Count > beats, "the first beat of the second agent");
+        await FirstBeatOfTheSecondAgent();
         await File.WriteAllTextAsync(InWork(assignment, "go"), "", TestContext.Current.CancellationToken);
         await Within.So(() => _node.Ends.ContainsKey(assignment.Attempt), "the end of the task that was kept");
 
@@ -150,6 +151,7 @@ public sealed class AgentProcessTests : IAsyncLifetime
     [Fact]
     public async Task An_orphaned_agent_hands_its_tasks_over_to_the_next_one()
     {
+        _node.Lease = s_overTheChange;
         using var parent = StartParent();
         var first = StartAgent("--until-parent-exits", $"{parent.Id}");
         var assignment = _bench.Assignment(["sh", "-c", "while [ ! -e go ]; do sleep 0.05; done; exit 8"]);
@@ -164,6 +166,14 @@ public sealed class AgentProcessTests : IAsyncLifetime
 
         Assert.Equal(0, first.ExitCode);
         Assert.Equal(8, _node.Ends[assignment.Attempt].ExitCode);
+    }
+
+    /// <summary>The last beat of the first agent may arrive after its end.</summary>
+    private async Task<AgentBeat> FirstBeatOfTheSecondAgent()
+    {
+        var first = _node.Beats.First().Incarnation;
+        await Within.So(() => _node.Beats.Any(b => b.Incarnation > first), "a beat of a higher incarnation");
+        return _node.Beats.First(b => b.Incarnation > first);
     }
 
     private Process StartAgent(params string[] more)

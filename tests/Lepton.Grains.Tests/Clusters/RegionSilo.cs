@@ -26,7 +26,8 @@ internal sealed class RegionSilo(IHost host, IRegionStore store, int gatewayPort
         {
             silo.UseLocalhostClustering(siloPort, gatewayPort, serviceId: "lepton", clusterId: RegionCluster.Region.Value);
             silo.Services.AddSingleton(store);
-            silo.Services.AddSingleton(RegionCluster.Settings);
+            // The lease outlasts the start of a next agent, however long that takes.
+            silo.Services.AddSingleton(RegionCluster.Settings with { NodeLease = TimeSpan.FromMinutes(10) });
             silo.Services.AddSingleton(TimeProvider.System);
             silo.Services.AddSingleton(new RegionDirectory(
                 RegionCluster.Region, [new RegionEndpoint(RegionCluster.Region, $"127.0.0.1:{gatewayPort}", new Uri("http://127.0.0.1/"))]));
