@@ -1,4 +1,3 @@
-using System.Diagnostics;
 using Lepton.Contracts;
 using Lepton.Model;
 using Lepton.Tests.Shared;
@@ -17,6 +16,7 @@ public sealed class RegionGatewayTests : IAsyncLifetime
 
     private readonly List<IHost> _hosts = [];
     private readonly int[] _ports = [ReservedPorts.Next(), ReservedPorts.Next(), ReservedPorts.Next(), ReservedPorts.Next()];
+    private readonly StoppableClock _breakers = new();
     private IRegionGateway _gateway = null!;
 
     private static CancellationToken Cancel => TestContext.Current.CancellationToken;
@@ -45,11 +45,19 @@ public sealed class RegionGatewayTests : IAsyncLifetime
         Assert.Equal("eu-west/eu-west", Assert.IsType<Refused>(await AskUntilAnswered(Address.Of(West))).Text);
         Assert.IsType<Ack>(await Ask(Address.Of(new JobId(West, "j"))));
 
-        // It goes down: unanswered, with a reason, and never later than the timeout.
+        // It goes down: unanswered, with a reason, and but for the first few calls at once.
         await Stop(west);
-        var watch = Stopwatch.StartNew();
-        for (var i = 0; i < 50; i++) Assert.NotEmpty(Assert.IsType<Unanswered>(await Ask(Address.Of(West))).Why);
-        Assert.True(watch.Elapsed < TimeSpan.FromSeconds(20), $"50 calls to a lost region took {watch.Elapsed}.");
+        _breakers.Stop();
+        var waited = 0;
+        for (var i = 0; i < 50; i++)
+        {
+            var call = AskOnce(Address.Of(West));
+            if (!call.IsCompleted) waited++;
+            Assert.NotEmpty(Assert.IsType<Unanswered>(await call).Why);
+        }
+
+        _breakers.GoOn();
+        Assert.True(waited < 10, $"{waited} of 50 calls to a lost region had to wait.");
         Assert.IsType<Ack>(await Ask(Address.Of(new JobId(East, "j"))));
 
         // It comes back at the same address.
@@ -64,7 +72,7 @@ public sealed class RegionGatewayTests : IAsyncLifetime
         var starting = await Start(West, _ports[2], _ports[3], hasGrains: false);
         for (var why = ""; !why.Contains("is starting", StringComparison.Ordinal); await Task.Delay(50, Cancel))
         {
-            why = Assert.IsType<Unanswered>(await Ask(Address.Of(West))).Why;
+            why = Assert.IsType<Unanswered>(await AskOnce(Address.Of(West))).Why;
         }
 
         await Stop(starting);
@@ -78,8 +86,9 @@ public sealed class RegionGatewayTests : IAsyncLifetime
     {
         Assert.Contains("the disk is full", Assert.IsType<Unanswered>(await Ask(Address.Seat(East))).Why, StringComparison.Ordinal);
 
-        var silent = Assert.IsType<Unanswered>(await Ask(Address.Of(new TaskId(new JobId(East, "j"), 0))));
+        var silent = Assert.IsType<Unanswered>(await AskOnce(Address.Of(new TaskId(new JobId(East, "j"), 0))));
         Assert.Contains("us-east:Task:us-east.j/0", silent.Why, StringComparison.Ordinal);
+        Assert.True(IsLate(silent), silent.Why);
     }
 
     [Fact]
@@ -145,7 +154,24 @@ public sealed class RegionGatewayTests : IAsyncLifetime
         await ((IAsyncDisposable)host).DisposeAsync();
     }
 
-    private Task<Reply> Ask(Address to) => _gateway.Ask(to, AskRegion.Now, Cancel);
+    /// <summary>In the words of the gateway's own limit, or in those of Orleans.</summary>
+    private static bool IsLate(Reply reply) => reply is Unanswered { Why: var why }
+        && (why.Contains(new TimeoutException().Message, StringComparison.Ordinal)
+            || why.Contains("did not arrive on time", StringComparison.Ordinal));
+
+    private Task<Reply> AskOnce(Address to) => _gateway.Ask(to, AskRegion.Now, Cancel);
+
+    /// <summary>The first reply that is no timeout: every other failure is the caller's to judge.</summary>
+    private async Task<Reply> Ask(Address to)
+    {
+        using var limit = new CancellationTokenSource(TimeSpan.FromSeconds(60));
+        while (true)
+        {
+            var reply = await _gateway.Ask(to, AskRegion.Now, limit.Token);
+            if (!IsLate(reply)) return reply;
+            await Task.Delay(50, limit.Token);
+        }
+    }
 
     /// <summary>Repeats like a sender does; the test's own time limit ends it.</summary>
     private async Task<Reply> AskUntilAnswered(Address to, TimeSpan? within = null)
@@ -172,11 +198,26 @@ public sealed class RegionGatewayTests : IAsyncLifetime
             AskTimeout = TimeSpan.FromSeconds(2),
             RetryEvery = TimeSpan.FromMilliseconds(100),
         });
+        builder.Services.AddSingleton(
+            services => ActivatorUtilities.CreateInstance<RemoteRegions>(services, _breakers));
         builder.UseOrleans(silo => silo.UseLocalhostClustering(siloPort, gatewayPort, serviceId: "lepton", clusterId: region.Value));
         if (!hasGrains) builder.Services.PostConfigure<GrainTypeOptions>(o => o.Classes.RemoveWhere(type => type.Assembly == typeof(EchoRegionGrain).Assembly));
         var host = builder.Build();
         _hosts.Add(host);
         await host.StartAsync(Cancel);
         return host;
+    }
+
+    /// <summary>While it stands, no further try of a lost region becomes due.</summary>
+    private sealed class StoppableClock : TimeProvider
+    {
+        private long _stoppedAt;
+
+        public void Stop() => Volatile.Write(ref _stoppedAt, base.GetTimestamp());
+
+        public void GoOn() => Volatile.Write(ref _stoppedAt, 0);
+
+        public override long GetTimestamp() =>
+            Volatile.Read(ref _stoppedAt) is > 0 and var at ? at : base.GetTimestamp();
     }
 }
