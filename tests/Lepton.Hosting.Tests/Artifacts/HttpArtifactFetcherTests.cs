@@ -4,6 +4,7 @@ using Lepton.Contracts;
 using Lepton.Model;
 using Lepton.Tests.Shared;
 using Microsoft.AspNetCore.Http;
+using Microsoft.Extensions.Time.Testing;
 
 namespace Lepton.Hosting.Tests;
 
@@ -155,14 +156,21 @@ public sealed class HttpArtifactFetcherTests : IDisposable
     public async Task A_connection_that_falls_silent_counts_as_broken()
     {
         var content = Stores.Noise(100_000);
-        var silent = 1;
+        var (silent, stall) = (1, TimeSpan.FromMilliseconds(300));
+        var time = new StallsByHand(stall);
         await using var source = await DataHost.Start(front: async (context, next) =>
         {
-            if (Interlocked.Decrement(ref silent) == 0) await Task.Delay(Timeout.Infinite, context.RequestAborted).ContinueWith(_ => { }, TaskScheduler.Default);
-            else await next(context);
+            if (Interlocked.Decrement(ref silent) != 0)
+            {
+                await next(context);
+                return;
+            }
+
+            time.Advance(stall);        // time passes for the silent connection only
+            await Task.Delay(Timeout.Infinite, context.RequestAborted).ContinueWith(_ => { }, TaskScheduler.Default);
         });
         await source.Artifacts.Put(new MemoryStream(content), null, Cancel);
-        using var store = Here(source.Address, o => o.FetchStall = TimeSpan.FromMilliseconds(300));
+        using var store = Here(source.Address, o => o.FetchStall = stall, time);
 
         Assert.Equal(content, await Stores.ReadAll(await store.Fetch(Stores.Ref(content), Cancel)));
     }
@@ -241,11 +249,21 @@ public sealed class HttpArtifactFetcherTests : IDisposable
         }
     };
 
-    private FileArtifactStore Here(Uri source, Action<ArtifactOptions>? set = null)
+    private FileArtifactStore Here(Uri source, Action<ArtifactOptions>? set = null, TimeProvider? time = null)
     {
         var options = new ArtifactOptions { Root = _folder.Path, FetchPause = TimeSpan.FromMilliseconds(1) };
         set?.Invoke(options);
-        return Stores.Artifacts(options, new RegionDirectory(new RegionId("eu-west"), [new RegionEndpoint(Some.Region, "127.0.0.1:1", source)]));
+        var there = new RegionEndpoint(Some.Region, "127.0.0.1:1", source);
+        return Stores.Artifacts(options, new RegionDirectory(new RegionId("eu-west"), [there]), time);
+    }
+
+    /// <summary>A connection stalls only when the test advances the time; pauses pass by themselves.</summary>
+    private sealed class StallsByHand(TimeSpan stall) : FakeTimeProvider
+    {
+        public override ITimer CreateTimer(TimerCallback callback, object? state, TimeSpan dueTime, TimeSpan period) =>
+            dueTime == stall
+                ? base.CreateTimer(callback, state, dueTime, period)
+                : System.CreateTimer(callback, state, dueTime, period);
     }
 
     /// <summary>Sends everything and breaks; of what is asked behind the end it says that there is nothing.</summary>
