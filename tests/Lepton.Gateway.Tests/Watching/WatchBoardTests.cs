@@ -28,6 +28,13 @@ public sealed class WatchBoardTests
 
     private void Tell(string state) => _board.Take(new WatchDelta { At = _time.GetUtcNow(), Regions = [Region(state)] });
 
+    /// <summary>Time stands still, so the board does not lose patience with a feed that has yet to run.</summary>
+    private static async Task<WatchMessage> First(IAsyncEnumerator<WatchMessage> reader)
+    {
+        Assert.True(await reader.MoveNextAsync().AsTask().WaitAsync(TimeSpan.FromSeconds(60)));
+        return reader.Current;
+    }
+
     /// <summary>Time goes on until the reader has its next message.</summary>
     private async Task<WatchMessage> Next(IAsyncEnumerator<WatchMessage> reader)
     {
@@ -48,7 +55,7 @@ public sealed class WatchBoardTests
     public async Task Whoever_comes_back_goes_on_where_he_was()
     {
         await using var first = _board.Watch(null, true, CancellationToken.None).GetAsyncEnumerator();
-        Assert.Equal(WatchMessage.Snapshot, (await Next(first)).Kind);
+        Assert.Equal(WatchMessage.Snapshot, (await First(first)).Kind);
         Tell("NoNodes");
         WatchMessage seen;
         do seen = await Next(first);
@@ -56,10 +63,12 @@ public sealed class WatchBoardTests
         Tell("Ready");
 
         await using var second = _board.Watch(seen.Id, true, CancellationToken.None).GetAsyncEnumerator();
-        var next = await Next(second);
+        WatchMessage next;
+        do next = await Next(second);
+        while (next.Kind == WatchMessage.Alive.Kind);
         Assert.Equal((WatchMessage.Delta, "Ready"), (next.Kind, StateIn(next)));
         await using var stranger = _board.Watch("0-7", true, CancellationToken.None).GetAsyncEnumerator();
-        Assert.Equal(WatchMessage.Snapshot, (await Next(stranger)).Kind);
+        Assert.Equal(WatchMessage.Snapshot, (await First(stranger)).Kind);
         Assert.Equal((3, 1), (_board.Viewers, _feeds));
     }
 
@@ -67,7 +76,11 @@ public sealed class WatchBoardTests
     public async Task Nothing_works_when_nobody_looks()
     {
         Assert.Equal(0, _feeds);
-        await using (var reader = _board.Watch(null, true, CancellationToken.None).GetAsyncEnumerator()) await Next(reader);
+        await using (var reader = _board.Watch(null, true, CancellationToken.None).GetAsyncEnumerator())
+        {
+            await First(reader);
+        }
+
         Assert.Equal((0, 1), (_board.Viewers, _feeds));
         while (Volatile.Read(ref _feeds) > 0)
         {
@@ -80,7 +93,7 @@ public sealed class WatchBoardTests
     public async Task A_silent_link_says_that_it_lives()
     {
         await using var reader = _board.Watch(null, true, CancellationToken.None).GetAsyncEnumerator();
-        await Next(reader);
+        await First(reader);
         WatchMessage seen;
         do seen = await Next(reader);
         while (seen.Kind == WatchMessage.Delta);
