@@ -49,11 +49,17 @@ public static class GatewayPass
 
     /// <param name="tls">Of a gateway on another machine; null: it is on this one.</param>
     /// <exception cref="System.Security.Authentication.AuthenticationException">It is not the region's.</exception>
+    public static Task<GatewayAnswer> AskFor(
+        IPEndPoint gateway, string? key, GatewayTls? tls, CancellationToken cancel) =>
+        AskFor(gateway, key, tls, tls is null ? s_answerWithin : s_answerFromAfarWithin, cancel);
+
+    /// <param name="within">A gateway that takes longer says nothing.</param>
+    /// <exception cref="System.Security.Authentication.AuthenticationException">It is not the region's.</exception>
     public static async Task<GatewayAnswer> AskFor(
-        IPEndPoint gateway, string? key, GatewayTls? tls, CancellationToken cancel)
+        IPEndPoint gateway, string? key, GatewayTls? tls, TimeSpan within, CancellationToken cancel)
     {
         using var limit = CancellationTokenSource.CreateLinkedTokenSource(cancel);
-        limit.CancelAfter(tls is null ? s_answerWithin : s_answerFromAfarWithin);
+        limit.CancelAfter(within);
         using var socket = new Socket(gateway.AddressFamily, SocketType.Stream, ProtocolType.Tcp);
         try
         {

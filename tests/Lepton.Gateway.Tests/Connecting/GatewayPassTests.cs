@@ -23,7 +23,8 @@ public sealed class GatewayPassTests
         using var listener = new TcpListener(IPAddress.Loopback, 0);
         listener.Start();
         var cancel = TestContext.Current.CancellationToken;
-        var asked = GatewayPass.AskFor((IPEndPoint)listener.LocalEndpoint, "key", cancel);
+        var gateway = (IPEndPoint)listener.LocalEndpoint;
+        var asked = GatewayPass.AskFor(gateway, "key", null, TimeSpan.FromMinutes(1), cancel);
         using var client = await listener.AcceptTcpClientAsync();
         using var heard = new StreamReader(client.GetStream(), Encoding.UTF8);
         Assert.Equal("lepton-may key", await heard.ReadLineAsync());

@@ -20,22 +20,37 @@ public sealed class RegionApiTests
         var first = new Uri($"http://{gone.LocalEndPoint}/");
         var way = new GatewayWay((IPEndPoint)gateway.LocalEndpoint, "key", null);
         await using var region = new RegionApi(way, first, _ => Task.FromResult(way.Key));
-        var asked = region.Lepton.GetSchemaAsync("Task", TestContext.Current.CancellationToken);
+        using var over = new CancellationTokenSource();
+        var told = Answer(gateway, $"needs the role admin\nhttp://{api.LocalEndpoint}/\n", over.Token);
+        var requests = Answer(api, "HTTP/1.1 200 OK\r\nContent-Length: 2\r\nConnection: close\r\n\r\n{}", over.Token);
 
-        var told = await Answer(gateway, $"needs the role admin\nhttp://{api.LocalEndpoint}/\n");
-        Assert.Equal("lepton-may key", told);
-        var request = await Answer(api, "HTTP/1.1 200 OK\r\nContent-Length: 2\r\nConnection: close\r\n\r\n{}");
-        Assert.StartsWith("GET /api/v1/", request, StringComparison.Ordinal);
-        Assert.Equal("{}", await asked);
+        var schema = await region.Lepton.GetSchemaAsync("Task", TestContext.Current.CancellationToken);
+        await over.CancelAsync();
+
+        Assert.Equal(["lepton-may key"], (await told).Distinct());
+        Assert.StartsWith("GET /api/v1/", Assert.Single(await requests), StringComparison.Ordinal);
+        Assert.Equal("{}", schema);
     }
 
-    /// <summary>The first line that somebody says there.</summary>
-    private static async Task<string?> Answer(TcpListener listener, string answer)
+    /// <summary>The first line of each who says something there. Whoever gives up may come again.</summary>
+    private static async Task<List<string>> Answer(TcpListener listener, string answer, CancellationToken over)
     {
-        using var client = await listener.AcceptTcpClientAsync();
-        using var heard = new StreamReader(client.GetStream(), Encoding.ASCII);
-        var first = await heard.ReadLineAsync();
-        await client.GetStream().WriteAsync(Encoding.ASCII.GetBytes(answer));
-        return first;
+        var lines = new List<string>();
+        while (!over.IsCancellationRequested)
+        {
+            try
+            {
+                using var client = await listener.AcceptTcpClientAsync(over);
+                using var heard = new StreamReader(client.GetStream(), Encoding.ASCII);
+                if (await heard.ReadLineAsync(over) is { } first) lines.Add(first);
+                await client.GetStream().WriteAsync(Encoding.ASCII.GetBytes(answer), over);
+            }
+            catch (Exception gone) when (gone is IOException or OperationCanceledException)
+            {
+                // The caller has given up, or the test is over.
+            }
+        }
+
+        return lines;
     }
 }
