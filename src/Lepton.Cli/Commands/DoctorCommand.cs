@@ -11,9 +11,6 @@ namespace Lepton.Cli.Commands;
 /// <summary><c>lepton doctor</c>: what is wrong with this machine or the fleet, and what to do. Exit code 1 when something fails.</summary>
 internal static class DoctorCommand
 {
-    /// <summary>How long a region's own server may take to say its version.</summary>
-    private static readonly TimeSpan PeerLimit = TimeSpan.FromSeconds(3);
-
     public static Command Create(Runner runner, IMachine machine)
     {
         var home = new Option<string?>("--home") { Description = $"State folder of a local fleet to look at. Default: {HomeFolder.Variable}, or a folder under your data directory.", HelpName = "DIR" };
@@ -51,7 +48,7 @@ internal static class DoctorCommand
 
         HttpLepton Peer(Uri address)
         {
-            peers.Add(HttpLepton.NewHttpClient(address, PeerLimit));
+            peers.Add(HttpLepton.NewHttpClient(address));
             return new HttpLepton(peers[^1], context.Time) { Token = context.Token };
         }
     }

@@ -13,6 +13,9 @@ internal sealed class FleetChecks(ILepton lepton, Uri server, Func<Uri, ILepton>
     /// <summary>A margin of the leases by default: beyond, a node may be given up while it still works.</summary>
     private static readonly TimeSpan BadlySkewed = TimeSpan.FromSeconds(5);
 
+    /// <summary>How long a region's own server may take to say its version.</summary>
+    private static readonly TimeSpan PeerLimit = TimeSpan.FromSeconds(3);
+
     private const string RepairStart = "It comes back by itself once it answers and a context opens on it.";
 
     private const int MostNodes = ListLimits.Longest;
@@ -176,7 +179,7 @@ internal sealed class FleetChecks(ILepton lepton, Uri server, Func<Uri, ILepton>
     {
         try
         {
-            var peer = await serverOf(address).GetVersionAsync(cancel);
+            var peer = await VersionAt(address, cancel);
             if (peer.Region != region) return Finding.Fail("peer", $"{address} is said to be {region} and answers as {peer.Region}", "Correct `fleet` in the regions' files: it is the same in all.");
             if (FleetLists.Difference(version, peer) is { } difference) return Finding.Fail("fleet", difference, "Make `fleet` and `signIn` the same in the files of all regions, and start their silos again.");
             return Same(peer.Version, version.Version)
@@ -186,6 +189,25 @@ internal sealed class FleetChecks(ILepton lepton, Uri server, Func<Uri, ILepton>
         catch (LeptonException e)
         {
             return Finding.Warn("peer", $"{region} answers other regions, and not this machine at {address}: {e.Message}", "Lists of the whole fleet need that way as well: open it, or correct `http` in `fleet`.");
+        }
+    }
+
+    /// <exception cref="LeptonException">It refuses, or does not answer in time.</exception>
+    private async Task<ServerVersion> VersionAt(Uri address, CancellationToken cancel)
+    {
+        using var limit = new CancellationTokenSource(PeerLimit, time);
+        using var either = CancellationTokenSource.CreateLinkedTokenSource(cancel, limit.Token);
+        try
+        {
+            return await serverOf(address).GetVersionAsync(either.Token);
+        }
+        catch (OperationCanceledException late) when (!cancel.IsCancellationRequested)
+        {
+            throw LeptonException.Of(
+                ProblemCodes.ServerUnreachable,
+                $"{address} did not answer within {PeerLimit.TotalSeconds:0} s.",
+                "Maybe it is overloaded.",
+                inner: late);
         }
     }
 

@@ -1,3 +1,5 @@
+using System.Net;
+using System.Net.Sockets;
 using System.Text.Json;
 using Lepton.Client.Wire;
 using Lepton.Fakes;
@@ -87,6 +89,23 @@ public sealed class DoctorCommandTests
         Assert.Equal(1, run.Exit);
         Assert.Contains("is said to be eu-west and answers as us-east", run.Out, StringComparison.Ordinal);
         Assert.Contains("ap-south answers other regions, and not this machine at http://127.0.0.1:1/", run.Out, StringComparison.Ordinal);
+    }
+
+    [Fact]
+    public async Task Gives_up_a_region_that_is_silent_at_its_own_address()
+    {
+        await using var server = await Fleet("us-east", "eu-west");
+        using var silent = new TcpListener(IPAddress.Loopback, 0);
+        silent.Start();
+        var address = $"http://{silent.LocalEndpoint}/";
+        server.Lepton.Regions[1] = server.Lepton.Regions[1] with { Server = address };
+        var running = Doctor(server);
+        using var asked = await silent.AcceptTcpClientAsync().WaitAsync(TimeSpan.FromSeconds(60));
+
+        _time.Advance(TimeSpan.FromSeconds(3));
+
+        var warning = Assert.Single((await running).Lines, l => l.StartsWith("warn  peer", StringComparison.Ordinal));
+        Assert.EndsWith($"{address} did not answer within 3 s.", warning, StringComparison.Ordinal);
     }
 
     [Fact]
