@@ -1,6 +1,7 @@
 using System.Text;
 using Lepton.Cli.Doctor;
 using Lepton.Fakes;
+using Microsoft.Extensions.Time.Testing;
 
 namespace Lepton.Cli.Tests;
 
@@ -10,6 +11,10 @@ internal sealed record CliRun(int Exit, string Out, string Err)
     public string[] Lines => Out.Split('\n', StringSplitOptions.RemoveEmptyEntries);
 
     public static Task<CliRun> Of(ApiServer server, params string[] args) => Of(["--server", server.Address.ToString(), .. args]);
+
+    /// <summary>With a clock that stands at noon, so that ages are exact.</summary>
+    public static Task<CliRun> AtNoon(ApiServer server, params string[] args) =>
+        Of(["--server", server.Address.ToString(), .. args], "", time: new FakeTimeProvider(FakeLepton.Noon));
 
     public static Task<CliRun> Of(params string[] args) => Of(args, "");
 

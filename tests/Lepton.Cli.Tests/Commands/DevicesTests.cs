@@ -6,7 +6,7 @@ namespace Lepton.Cli.Tests.Commands;
 /// <summary>What devices do and cost, and how good predictions were.</summary>
 public sealed class DevicesTests
 {
-    private static readonly DateTimeOffset s_long = DateTimeOffset.UtcNow.AddMinutes(-75);
+    private static readonly DateTimeOffset s_long = FakeLepton.Noon.AddMinutes(-75);
 
     private static DeviceItem Idle() => new()
     {
@@ -37,7 +37,7 @@ public sealed class DevicesTests
         await using var server = await ApiServer.Start();
         server.Lepton.Devices.Add(Idle());
 
-        var run = await CliRun.Of(server, "devices", "--idle", "--filter", "model:H100");
+        var run = await CliRun.AtNoon(server, "devices", "--idle", "--filter", "model:H100");
 
         Assert.Equal(("use:idle model:H100", "idle"), (server.Lepton.LastDeviceFilter!.Filter, server.Lepton.LastDeviceFilter.Sort));
         Assert.Equal("NODE         MODEL  USE   IDLE   TEAM    TASK             USD/H", run.Lines[0].TrimEnd());

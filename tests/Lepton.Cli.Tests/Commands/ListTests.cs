@@ -220,8 +220,10 @@ public sealed class ListTests
         Assert.Contains("14s ago", regions.Lines[2], StringComparison.Ordinal);
         Assert.Contains("No answer within 2 s.", regions.Err, StringComparison.Ordinal);
 
-        server.Lepton.Missing = [new MissingRegion { Region = "eu-west", Why = "No answer.", LastHeardAt = DateTimeOffset.UtcNow.AddSeconds(-70) }];
-        Assert.Contains("eu-west is missing: No answer; last heard 1m1", (await CliRun.Of(server, "nodes")).Err, StringComparison.Ordinal);
+        var heard = FakeLepton.Noon.AddSeconds(-70);
+        server.Lepton.Missing = [new MissingRegion { Region = "eu-west", Why = "No answer.", LastHeardAt = heard }];
+        var nodes = await CliRun.AtNoon(server, "nodes");
+        Assert.Contains("eu-west is missing: No answer; last heard 1m10s", nodes.Err, StringComparison.Ordinal);
     }
 
     [Fact]
