@@ -224,6 +224,8 @@ internal sealed partial class AttemptRun(
     {
         var recorded = process.End ?? folder.ReadProcessEnd();
         var (code, leaseRanOut) = recorded;
+        // Where the guard has come before the keeper, only the folder tells why it was killed.
+        leaseRanOut |= ExitText.SignalOf(code) == Native.SigKill && folder.ReadProcessEnd().LeaseRanOut;
         var exit = _inContainer is { HasEnded: true, ExitCode: var own } && code is not null ? own : code;
         var stop = _stop;
         var end = stop is not null ? Stopped(exit, startedAt)

@@ -57,6 +57,20 @@ public sealed class GuardTests : IAsyncDisposable
         Assert.InRange(_bench.Clock.GetUtcNow(), until - TimeSpan.FromSeconds(1), DateTimeOffset.MaxValue);
     }
 
+    /// <summary>The keeper knows the longer lease only, so the guard comes first.</summary>
+    [Fact]
+    public async Task A_task_that_the_guard_has_killed_has_lost_its_lease_and_has_not_failed()
+    {
+        var assignment = _bench.Assignment(["sleep", "600"]);
+        var ended = _bench.Run(assignment);
+        await _bench.Reports.HasStarted(assignment.Attempt);
+        await _bench.ShortenLease(TimeSpan.FromMinutes(9));
+
+        _bench.Deadline.Renew(_bench.Clock.GetUtcNow() + TimeSpan.FromSeconds(1));
+
+        Assert.Equal(AttemptEndCause.LeaseExpired, (await ended).Cause);
+    }
+
     [Fact]
     public async Task A_guard_that_is_killed_is_followed_by_another()
     {
