@@ -1,6 +1,5 @@
 using System.Net;
 using System.Net.Security;
-using System.Net.Sockets;
 using System.Security.Authentication;
 using System.Security.Cryptography;
 using System.Security.Cryptography.X509Certificates;
@@ -22,8 +21,6 @@ internal sealed class GatewayWay(IPEndPoint address, string? key, GatewayTls? tl
     private const string NameAuthority =
         "Name a copy of identity/authority.pem from the dataFolder of the first region.";
 
-    private static readonly TimeSpan s_pause = TimeSpan.FromMilliseconds(500);
-
     public IPEndPoint Address => address;
 
     public string? Key => key;
@@ -37,7 +34,11 @@ internal sealed class GatewayWay(IPEndPoint address, string? key, GatewayTls? tl
     {
         var address = await GatewayAddress.Resolve(gateway, cancel);
         var isLocalhost = address.Address.Equals(IPAddress.Loopback) || address.Address.Equals(IPAddress.IPv6Loopback);
-        if (authority is null && (isLocalhost || !await SpeaksTls(address, cancel))) return new(address, key, null);
+        if (authority is null && (isLocalhost || !await GatewayProbe.SpeaksTls(address, key is not null, cancel)))
+        {
+            return new GatewayWay(address, key, null);
+        }
+
         if (string.IsNullOrEmpty(key))
         {
             throw LeptonException.Of(
@@ -81,38 +82,6 @@ internal sealed class GatewayWay(IPEndPoint address, string? key, GatewayTls? tl
             await opened.Transport.Output.WriteAsync(Encoding.UTF8.GetBytes($"{GatewayPass.Show}{key}\n"));
             await next(opened);
         });
-    }
-
-    /// <summary>Asked before any key is shown: whoever forgets the authority must not send it in the clear.</summary>
-    private static async Task<bool> SpeaksTls(IPEndPoint address, CancellationToken cancel)
-    {
-        while (true)
-        {
-            using var socket = new Socket(address.AddressFamily, SocketType.Stream, ProtocolType.Tcp);
-            try
-            {
-                await socket.ConnectAsync(address, cancel);
-            }
-            catch (SocketException)
-            {
-                await Task.Delay(s_pause, cancel);      // it may be starting
-                continue;
-            }
-
-            var showsCertificate = false;
-            await using var plain = new NetworkStream(socket);
-            await using var secured = new SslStream(plain, false, (_, _, _, _) => !(showsCertificate = true));
-            try
-            {
-                await secured.AuthenticateAsClientAsync(new SslClientAuthenticationOptions(), cancel);
-            }
-            catch (Exception ended) when (ended is AuthenticationException or IOException)
-            {
-                // It always ends so: no certificate is trusted here, and a plain gateway hangs up.
-            }
-
-            return showsCertificate;
-        }
     }
 
     private static TlsOptions Trusting(GatewayTls tls) => new()
