@@ -21,8 +21,8 @@ public sealed class TaskSecretsTests : IRegionGateway, IDisposable
     private readonly HashSet<RegionId> _silent = [];
     private readonly List<RegionId> _asked = [];
     private readonly SecretKeys _keys;
-    private readonly SecretReader _west;
     private readonly SecretReader _east = Stranger(s_east);
+    private SecretReader _west;
     private DateTimeOffset _now = DateTimeOffset.UnixEpoch;
 
     public TaskSecretsTests()
@@ -101,6 +101,26 @@ public sealed class TaskSecretsTests : IRegionGateway, IDisposable
         await Lacks("is lost. Maybe set it again", mayComeLater: false);
     }
 
+    [Fact]
+    public async Task It_waits_for_an_owner_that_its_region_has_not_heard_of()
+    {
+        var owner = new RegionId("joined-just-now");
+        _silent.Add(owner);
+
+        Assert.True((await Find(owner)).MayComeLater);
+    }
+
+    [Fact]
+    public async Task A_key_that_is_put_back_counts_though_a_newer_one_was_made()
+    {
+        var newer = _west = Stranger(s_west) with { Since = DateTimeOffset.UtcNow.AddDays(1) };
+
+        Assert.True(await _keys.Share(TestContext.Current.CancellationToken));
+
+        Assert.Equal(_keys.Reader, _west.Id);
+        Assert.True(_west.Since > newer.Since);
+    }
+
     public void Dispose()
     {
         _keys.Dispose();
@@ -117,7 +137,8 @@ public sealed class TaskSecretsTests : IRegionGateway, IDisposable
             return Task.FromResult<Reply>(new SecretsKnown(1, had is null ? [] : [had], [_east, _west]));
         }
 
-        Assert.True(share.IsHearsay);
+        if (share.Readers is [var own]) _west = own;
+        else Assert.True(share.IsHearsay);
         if (share.Secrets is [var heard]) _vaults[to.Region] = had is null ? heard : Secret.Merge(had, heard);
         return Task.FromResult<Reply>(Ack.Done);
     }
@@ -137,12 +158,13 @@ public sealed class TaskSecretsTests : IRegionGateway, IDisposable
         Value = SecretSeal.Seal(value, s_team, "token", readers),
     };
 
-    private async Task<FoundSecret> Find()
+    private async Task<FoundSecret> Find(RegionId? owner = null)
     {
         var fleet = new RegionDirectory(
             s_west, [.. _vaults.Keys.Select(region => new RegionEndpoint(region, "", new Uri("http://127.0.0.1/")))]);
         var secrets = new TaskSecrets(_keys, this, fleet);
-        return Assert.Single(await secrets.Find(s_team, ["token"], s_east, TestContext.Current.CancellationToken));
+        var cancel = TestContext.Current.CancellationToken;
+        return Assert.Single(await secrets.Find(s_team, ["token"], owner ?? s_east, cancel));
     }
 
     private async Task Lacks(string why, bool mayComeLater)

@@ -64,7 +64,7 @@ internal sealed class SecretKeys : BackgroundService
 
     /// <summary>Names the own key, and lets each region read what this one can.</summary>
     /// <returns>True: the vault has taken it.</returns>
-    private async Task<bool> Share(CancellationToken cancel)
+    public async Task<bool> Share(CancellationToken cancel)
     {
         if (await Read(cancel) is not { } known) return false;
         var more = known.Secrets
@@ -72,7 +72,13 @@ internal sealed class SecretKeys : BackgroundService
             .Where(pair => !ReferenceEquals(pair.Old, pair.New))
             .Select(pair => pair.New)
             .ToImmutableArray();
-        ImmutableArray<SecretReader> self = known.Readers.Any(reader => reader.Id == _self.Id) ? [] : [_self];
+        // The newest key of a region counts, and a file that was put back is older than the key made in its absence.
+        ImmutableArray<SecretReader> self = known.Readers.FirstOrDefault(reader => reader.Region == _self.Region) switch
+        {
+            null => [_self],
+            { } named when named.Id == _self.Id => [],
+            { } other => [other.Since < _self.Since ? _self : _self with { Since = other.Since.AddMilliseconds(1) }],
+        };
         return more.Length + self.Length == 0
             || await _gateway.Ask(_vault, new ShareSecrets(more, self), cancel) is Ack or Refused;
     }

@@ -16,12 +16,12 @@ internal sealed class TaskSecrets(SecretKeys keys, IRegionGateway gateway, Regio
     {
         if (await keys.Read(cancel) is not { } known) return Unread();
         var silent = new List<RegionId>();
-        IEnumerable<RegionId> others = [.. directory.Regions.Select(r => r.Region).Where(r => r != directory.Self)];
+        RegionId[][] rounds = [[owner], [.. directory.Regions.Select(r => r.Region).Where(r => r != owner)]];
 
         // Whoever sets a secret anew and then submits expects the new value: the owner is asked in any case.
-        foreach (var round in (IEnumerable<RegionId>[])[others.Where(r => r == owner), others.Where(r => r != owner)])
+        foreach (var round in rounds)
         {
-            RegionId[] asked = [.. round];
+            RegionId[] asked = [.. round.Where(region => region != directory.Self)];
             var heard = await Task.WhenAll(asked.Select(region => Learn(region, known.State, cancel)));
             silent.AddRange(asked.Where((_, i) => !heard[i]));
             if (asked.Length > 0) known = await keys.Read(cancel);
