@@ -57,6 +57,8 @@ internal sealed class AttemptPlaces(IRegionStore store, IRegionGateway gateway, 
         {
             TaskDescription task => In(task.Row, attempt),
             Unanswered silent => throw new StoreUnavailableException($"Where {attempt} has run only {attempt.Task.Owner} knows, and it does not answer: {silent.Why}", false),
+            Busy or Refused { Code: RefusalCode.StoreUnavailable } => throw new StoreUnavailableException(
+                $"Where {attempt} has run only {attempt.Task.Owner} knows, and it cannot say now.", false),
             _ => null,
         };
     }

@@ -51,6 +51,15 @@ public sealed class AttemptPlacesTests
         Assert.Null(await places.Of(new AttemptId(s_own, 1), Cancel));       // nor has the store a record of it
     }
 
+    [Fact]
+    public async Task An_owner_that_is_busy_has_not_said_no()
+    {
+        var guest = new TaskId(new JobId(new RegionId("eu-west"), "01GUEST"), 0);
+        _owner.Says = new Busy(TimeSpan.FromSeconds(1));
+
+        await Assert.ThrowsAsync<StoreUnavailableException>(() => Places().Of(new(guest, 1), Cancel).AsTask());
+    }
+
     private AttemptPlaces Places() => new(_store, _owner, new RegionDirectory(Some.Region, []));
 
     private static TaskRow Task(TaskId task, params (int Number, NodeId Node)[] attempts) => (TaskRow)Some.Task(0).Row with
