@@ -16,7 +16,7 @@ internal sealed class Preparation(AttemptTools tools)
         if (run.Template.Command.IsDefaultOrEmpty) throw new PreparationException("The task has no command.");
         if (GangVariables.Of(assignment) is { IsFirst: true, Port: > 0 } gang && !GangPorts.IsFree(gang.Port))
             throw new PreparationException($"Somebody else listens on port {gang.Port}, where the gang was to meet.") { MayWorkLater = true };
-        var staging = new Staging(tools.Data, tools.Node.Region);
+        var staging = new Staging(tools.Data, tools.Node.Region) { Home = assignment.Attempt.Task.Owner };
         if (run.Template.Files is { } files) await staging.Files(files, folder, tools.BroughtFiles, cancel);
         await staging.Upstream(run, folder, cancel);
         var input = run.Input is { } asked ? await staging.Input(asked, folder, cancel) : null;

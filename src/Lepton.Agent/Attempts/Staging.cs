@@ -16,8 +16,11 @@ internal sealed class Staging(IRegionData data, RegionId region)
     /// <summary>An artifact that comes with another hash so often is damaged where it lies.</summary>
     private const int WrongContents = 3;
 
-    /// <summary>How long a region may take to answer before the attempt ends.</summary>
-    private static readonly TimeSpan s_patience = TimeSpan.FromMinutes(2);
+    /// <summary>How long a region may fail to answer before the attempt ends, and its task waits again.</summary>
+    public TimeSpan Limit { get; init; } = TimeSpan.FromMinutes(2);
+
+    /// <summary>Where an artifact is looked for first whose spec names no region: where the job was given.</summary>
+    public required RegionId Home { get; init; }
 
     /// <summary>Path of the input on this machine.</summary>
     public async Task<string> Input(InputRef input, AttemptFolder folder, CancellationToken cancel)
@@ -26,7 +29,7 @@ internal sealed class Staging(IRegionData data, RegionId region)
         {
             var sha256 = input.Uri[ArtifactScheme.Length..].Trim('/');
             var path = Path.Combine(folder.Inputs, "input", sha256);
-            await Fetch(sha256, input.Region ?? region, path, $"input '{input.Uri}'", cancel);
+            await Fetch(sha256, input.Region ?? Home, path, $"input '{input.Uri}'", cancel);
             return path;
         }
         if (!Uri.TryCreate(input.Uri, UriKind.Absolute, out var uri) || !uri.IsFile)
@@ -43,7 +46,7 @@ internal sealed class Staging(IRegionData data, RegionId region)
         if (assignment.Run.Template.Secrets is not { Count: > 0 }) return new Dictionary<string, string>();
         try
         {
-            return await Patience.Try(s_patience, c => data.Secrets(assignment.Attempt, c), cancel);
+            return await Patience.Try(Limit, c => data.Secrets(assignment.Attempt, c), cancel);
         }
         catch (StoreUnavailableException away)
         {
@@ -58,10 +61,10 @@ internal sealed class Staging(IRegionData data, RegionId region)
     /// <summary>Lays out in the working folder what the task brings along.</summary>
     public async Task Files(InputRef files, AttemptFolder folder, BroughtFiles brought, CancellationToken cancel)
     {
-        var (sha256, from) = (files.Uri[ArtifactScheme.Length..], files.Region ?? region);
+        var (sha256, from) = (files.Uri[ArtifactScheme.Length..], files.Region ?? Home);
         try
         {
-            await using var archive = await Patience.Try(s_patience, c => brought.Open(sha256, from, c), cancel);
+            await using var archive = await Patience.Try(Limit, c => brought.Open(sha256, from, c), cancel);
             await FolderUnpacker.Unpack(archive, folder.Work, cancel);
         }
         catch (StoreUnavailableException away)
@@ -146,11 +149,6 @@ internal sealed class Staging(IRegionData data, RegionId region)
             foreach (var top in new[] { folder.Restore, folder.Checkpoint }) Link(top, index.Links ?? []);
             return folder.Restore;
         }
-        catch (PreparationException away) when (away.InnerException is StoreUnavailableException)
-        {
-            // To begin without it would throw the work away: it waits for the region that has it.
-            throw new PreparationException(away.Message, away.InnerException) { MayWorkLater = true };
-        }
         catch (PreparationException lost) when (
             lost.InnerException is FileNotFoundException or WrongContentException
                 or InvalidDataException { InnerException: WrongContentException })
@@ -177,7 +175,7 @@ internal sealed class Staging(IRegionData data, RegionId region)
         try
         {
             await Patience.Try(
-                s_patience,
+                Limit,
                 async c =>
                 {
                     await data.Fetch(sha256, from, path, c);
@@ -188,7 +186,8 @@ internal sealed class Staging(IRegionData data, RegionId region)
         }
         catch (Exception failure) when (failure is FileNotFoundException or InvalidDataException || (Patience.IsPassing(failure) && !cancel.IsCancellationRequested))
         {
-            throw new PreparationException($"The {what} could not be fetched from region '{from}': {failure.Message}", failure);
+            var why = $"The {what} could not be fetched from region '{from}': {failure.Message}";
+            throw new PreparationException(why, failure) { MayWorkLater = failure is StoreUnavailableException };
         }
     }
 

@@ -9,7 +9,7 @@ internal static class Patience
     private static readonly TimeSpan s_longest = TimeSpan.FromSeconds(5);
 
     /// <summary>The result, or the last failure once the time is over.</summary>
-    /// <param name="limit">How long it is repeated.</param>
+    /// <param name="limit">How long it is repeated after its first failure: a long transfer may break late.</param>
     /// <param name="call">Made anew each time.</param>
     /// <param name="cancel">Gives up.</param>
     /// <param name="isPassing">Which failures are worth another try; null: as <see cref="IsPassing"/> says.</param>
@@ -20,15 +20,17 @@ internal static class Patience
         Func<Exception, bool>? isPassing = null)
     {
         isPassing ??= IsPassing;
-        var since = TimeProvider.System.GetTimestamp();
+        long? since = null;
         for (var pause = s_first; ; pause = pause * 2 < s_longest ? pause * 2 : s_longest)
         {
             try
             {
                 return await call(cancel);
             }
-            catch (Exception failure) when (isPassing(failure) && TimeProvider.System.GetElapsedTime(since) < limit)
+            catch (Exception failure) when (
+                isPassing(failure) && (since is not { } first || TimeProvider.System.GetElapsedTime(first) < limit))
             {
+                since ??= TimeProvider.System.GetTimestamp();
                 await Task.Delay(pause, cancel);
             }
         }

@@ -1,3 +1,4 @@
+using System.Net.Sockets;
 using System.Security.Cryptography;
 using Lepton.Contracts;
 using Lepton.Links;
@@ -81,7 +82,7 @@ internal sealed class RegionData : IRegionData, IDisposable
             ?? throw new FileNotFoundException($"Neither region '{_region}' nor region '{from}' has the artifact {sha256}."))
         await using (var file = new FileStream(part, FileMode.Create, FileAccess.ReadWrite, FileShare.Read | FileShare.Delete, 0, FileOptions.Asynchronous))
         {
-            await content.CopyToAsync(file, cancel);
+            await Receive(content, file, cancel);
             file.Position = 0;
             var got = Convert.ToHexStringLower(await SHA256.HashDataAsync(file, cancel));
             if (!string.Equals(got, sha256, StringComparison.OrdinalIgnoreCase))
@@ -107,5 +108,18 @@ internal sealed class RegionData : IRegionData, IDisposable
     {
         _logHttp.Dispose();
         _artifactHttp.Dispose();
+    }
+
+    /// <summary>A connection that breaks is the region's silence, and no failure of this disk.</summary>
+    private async Task Receive(Stream content, Stream file, CancellationToken cancel)
+    {
+        try
+        {
+            await content.CopyToAsync(file, cancel);
+        }
+        catch (IOException cut) when (cut is HttpIOException || cut.GetBaseException() is SocketException)
+        {
+            throw new StoreUnavailableException($"{_address} broke off: {cut.Message}", unknown: false, cut);
+        }
     }
 }

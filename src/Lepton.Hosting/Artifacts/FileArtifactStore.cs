@@ -1,6 +1,7 @@
 using System.Collections.Concurrent;
 using System.Collections.Immutable;
 using System.Diagnostics.Metrics;
+using System.Runtime.ExceptionServices;
 using Lepton.Contracts;
 using Lepton.Model;
 
@@ -120,7 +121,6 @@ public sealed class FileArtifactStore : IArtifactStore, IDisposable
     {
         Sha256Hex.Require(artifact.Sha256);
         if (await Open(artifact.Sha256, cancel) is { } present) return present;
-        if (artifact.Region == _regions.Self) throw Missing(artifact);
 
         // Callers of one artifact share one download; it ends with the store, not with the first caller who loses patience.
         var fetch = _fetches.GetOrAdd(artifact.Sha256, _ => new Lazy<Task>(() => Download(artifact)));
@@ -196,24 +196,43 @@ public sealed class FileArtifactStore : IArtifactStore, IDisposable
         });
     }
 
+    /// <summary>From the region that it names, else from any other: a spec need not know where a file lies.</summary>
     private async Task Download(ArtifactRef artifact)
     {
         try
         {
-            await Guarded(async () =>
+            StoreUnavailableException? silence = null;
+            var fleet = _regions.Regions.Select(member => member.Region).Prepend(artifact.Region).Distinct();
+            foreach (var region in fleet.Where(region => region != _regions.Self))
             {
-                await using var writer = Begin();
-                var source = _regions.Of(artifact.Region).Http;
-                var notes = await _fetcher.Download(artifact, source, _regions.Self, writer, _closing.Token);
-                await Keep(writer, artifact.Sha256, notes);
-                return 0;
-            });
+                try
+                {
+                    await DownloadFrom(artifact with { Region = region });
+                    return;
+                }
+                catch (Exception none) when (none is FileNotFoundException or StoreUnavailableException)
+                {
+                    // A region that is gone for good must not keep those waiting whose file was never there.
+                    if (region == artifact.Region) silence = none as StoreUnavailableException;
+                }
+            }
+
+            if (silence is not null) ExceptionDispatchInfo.Throw(silence);
         }
         finally
         {
             _fetches.TryRemove(artifact.Sha256, out _);
         }
     }
+
+    private Task<int> DownloadFrom(ArtifactRef artifact) => Guarded(async () =>
+    {
+        await using var writer = Begin();
+        var source = _regions.Of(artifact.Region).Http;
+        var notes = await _fetcher.Download(artifact, source, _regions.Self, writer, _closing.Token);
+        await Keep(writer, artifact.Sha256, notes);
+        return 0;
+    });
 
     private async Task Keep(HashingWriter writer, string hash, ArtifactNotes notes)
     {

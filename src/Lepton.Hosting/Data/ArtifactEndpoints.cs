@@ -15,7 +15,7 @@ namespace Lepton.Hosting;
 /// </summary>
 internal static class ArtifactEndpoints
 {
-    /// <param name="from">Region to bring it from when it is not here; null = only what is here.</param>
+    /// <param name="from">Region that is asked first when it is not here; null = only what is here.</param>
     public static async Task<IResult> Get(string sha256, string? from, HttpContext context, IArtifactStore artifacts, CancellationToken cancel)
     {
         var caller = FileCaller.Of(context);

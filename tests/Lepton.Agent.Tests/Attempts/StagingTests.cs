@@ -1,5 +1,6 @@
 using System.Formats.Tar;
 using System.Text;
+using Lepton.Agent.Attempts;
 using Lepton.Agent.Tests.Kit;
 using Lepton.Contracts;
 using Lepton.Model;
@@ -140,6 +141,21 @@ public sealed class StagingTests : IAsyncDisposable
         var end = await _bench.Run(assignment);
 
         Assert.Equal((AttemptEndCause.Internal, isWrong), (end.Cause, end.CheckpointIsDamaged));
+    }
+
+    [Fact]
+    public async Task An_input_whose_region_is_away_is_asked_for_again_and_then_waited_for()
+    {
+        var staging = new Staging(_bench.Data, FakeRegionData.Region) { Limit = TimeSpan.Zero, Home = s_other };
+        _bench.Data.FetchFails = new StoreUnavailableException("It is away.", unknown: false);
+        var input = new InputRef($"artifact:{_bench.Data.Keep("x")}", null, 1);
+
+        var ended = await Assert.ThrowsAsync<PreparationException>(
+            () => staging.Input(input, new AttemptFolder(_bench.Folder), TestContext.Current.CancellationToken));
+
+        Assert.True(ended.MayWorkLater);
+        Assert.Contains($"from region '{s_other}'", ended.Message, StringComparison.Ordinal);
+        Assert.Equal(2, _bench.Data.Fetched);       // the first try had used up all the time
     }
 
     [Theory]

@@ -1,4 +1,5 @@
 using System.Net;
+using System.Net.Sockets;
 using System.Security.Claims;
 using Lepton.Agent.Data;
 using Lepton.Contracts;
@@ -41,6 +42,35 @@ public sealed class RegionDataTests : IAsyncLifetime
         _west.Dispose();
         foreach (var app in _apps) await app.DisposeAsync();
         Directory.Delete(_folder, recursive: true);
+    }
+
+    [Fact]
+    public async Task A_file_is_found_though_it_lies_in_another_region_than_was_said()
+    {
+        var (file, copy) = (Path.Combine(_folder, "sent"), Path.Combine(_folder, "fetched"));
+        await File.WriteAllTextAsync(file, "a table");
+        var sent = await _east.Put("table", file, null, TestContext.Current.CancellationToken);
+
+        await _west.Fetch(sent.Sha256, s_west, copy, TestContext.Current.CancellationToken);
+
+        Assert.Equal("a table", await File.ReadAllTextAsync(copy));
+    }
+
+    [Fact]
+    public async Task An_answer_that_breaks_off_counts_as_the_silence_of_the_region()
+    {
+        var cancel = TestContext.Current.CancellationToken;
+        using var region = new TcpListener(IPAddress.Loopback, 0);
+        region.Start();
+        using var data = new RegionData(s_east, new Uri($"http://{region.LocalEndpoint}/"));
+        var fetch = data.Fetch(new string('0', 64), s_east, Path.Combine(_folder, "half"), cancel);
+        using var agent = await region.AcceptTcpClientAsync(cancel);
+
+        await agent.GetStream().WriteAsync("HTTP/1.1 200 OK\r\nContent-Length: 8\r\n\r\nhalf"u8.ToArray(), cancel);
+        agent.Client.Shutdown(SocketShutdown.Send);
+
+        var cut = await Assert.ThrowsAsync<StoreUnavailableException>(() => fetch);
+        Assert.Contains("broke off", cut.Message, StringComparison.Ordinal);
     }
 
     [Fact]
