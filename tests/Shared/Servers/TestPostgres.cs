@@ -45,6 +45,12 @@ internal sealed class TestPostgres : IAsyncDisposable
     /// <summary>One server for all tests of this process.</summary>
     public static Task<TestPostgres> Shared() => s_shared.Value;
 
+    /// <summary>Ends that one, if a test has asked for it.</summary>
+    public static ValueTask EndShared() =>
+        s_shared is { IsValueCreated: true, Value: { IsCompletedSuccessfully: true } started }
+            ? started.Result.DisposeAsync()
+            : ValueTask.CompletedTask;
+
     /// <summary>One for a test that stops it.</summary>
     public static async Task<TestPostgres> Start(int port)
     {
