@@ -3,6 +3,7 @@ using System.Text;
 using System.Text.RegularExpressions;
 using Lepton.Api;
 using Lepton.Client;
+using Lepton.EndToEnd.Tests;
 using Microsoft.AspNetCore.Builder;
 using Microsoft.AspNetCore.Hosting;
 using Microsoft.AspNetCore.Http;
@@ -11,6 +12,8 @@ using Microsoft.Extensions.Logging;
 
 namespace Lepton.Dashboard.Tests;
 
+/// <summary>Not beside a fleet and a browser that start: those leave this process next to no time.</summary>
+[Collection("browser")]
 public sealed partial class WebFilesTests
 {
     private static readonly byte[] s_notBuilt = "<h1>not built</h1>"u8.ToArray();
@@ -63,7 +66,7 @@ public sealed partial class WebFilesTests
         app.MapLeptonApi();
         app.MapLeptonDashboard();
         await app.StartAsync(TestContext.Current.CancellationToken);
-        using var http = HttpLepton.NewHttpClient(new Uri(app.Urls.First()));
+        using var http = HttpLepton.NewHttpClient(new Uri(app.Urls.First()), Fleet.Patience);
 
         async Task<(int Status, string? Type)> Get(string path)
         {

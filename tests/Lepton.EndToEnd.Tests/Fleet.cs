@@ -38,7 +38,7 @@ internal sealed class Fleet : IAsyncDisposable
         }
     }
 
-    public ILepton Client() => new HttpLepton(HttpLepton.NewHttpClient(Server));
+    public ILepton Client() => new HttpLepton(HttpLepton.NewHttpClient(Server, Patience / 2));
 
     /// <summary>Starts the fleet and returns at once.</summary>
     public void Start(params string[] arguments) => Run([Programs.Local, .. Places, .. arguments]);

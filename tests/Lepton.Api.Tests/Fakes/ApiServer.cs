@@ -23,7 +23,7 @@ public sealed class ApiServer : IAsyncDisposable
         _app = app;
         Lepton = lepton;
         Address = new Uri(app.Urls.First());
-        Http = HttpLepton.NewHttpClient(Address);
+        Http = HttpLepton.NewHttpClient(Address, TimeSpan.FromMinutes(4));
         Client = new HttpLepton(Http);
     }
 

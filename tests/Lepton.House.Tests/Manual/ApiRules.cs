@@ -31,7 +31,7 @@ internal sealed class ApiRules
         await using var app = builder.Build();
         app.MapLeptonApi();
         await app.StartAsync();
-        using var http = HttpLepton.NewHttpClient(new Uri(app.Urls.First()));
+        using var http = HttpLepton.NewHttpClient(new Uri(app.Urls.First()), TimeSpan.FromMinutes(4));
         var text = await http.GetStringAsync(new Uri("/openapi/v1.json", UriKind.Relative));
         await app.StopAsync();
         return new ApiRules(JsonDocument.Parse(text).RootElement);
