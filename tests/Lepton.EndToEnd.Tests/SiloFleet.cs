@@ -37,7 +37,8 @@ internal sealed class SiloFleet : IAsyncDisposable
         }
     }
 
-    public ILepton Client(string region) => new HttpLepton(HttpLepton.NewHttpClient(Server(region), Fleet.Patience / 2));
+    public ILepton Client(string region) =>
+        new HttpLepton(HttpLepton.NewHttpClient(Server(region), Fleet.Patience / 2));
 
     public Uri Server(string region) => new($"http://127.0.0.1:{Http(region)}");
 
