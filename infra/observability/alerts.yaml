@@ -1,4 +1,4 @@
-# Rules for Prometheus. The metrics: infra/docs/operations.md. What happens when something breaks: infra/docs/failures.md.
+# Rules for Prometheus. The metrics: infra/docs/monitoring.md. What happens when something breaks: infra/docs/failures.md.
 groups:
   - name: lepton
     rules:

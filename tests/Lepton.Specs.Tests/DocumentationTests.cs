@@ -2,10 +2,14 @@ using System.Text.RegularExpressions;
 
 namespace Lepton.Specs.Tests;
 
-/// <summary>The page about job specs tells the truth: its examples are accepted, its table holds every field.</summary>
+/// <summary>The pages about job specs are true: their examples are accepted, and they list every field.</summary>
 public sealed partial class DocumentationTests
 {
-    private static readonly string Page = ReadPage();
+    private static readonly string Page = string.Concat(
+        typeof(DocumentationTests).Assembly.GetManifestResourceNames()
+            .Where(name => name.StartsWith("job-", StringComparison.Ordinal))
+            .Order(StringComparer.Ordinal)
+            .Select(ReadPage));
 
     [Fact]
     public void Every_yaml_and_json_example_is_accepted()
@@ -45,9 +49,9 @@ public sealed partial class DocumentationTests
     internal static IReadOnlyList<string> Blocks(string language) =>
         [.. BlockRegex().Matches(Page).Where(m => m.Groups[1].Value == language).Select(m => m.Groups[2].Value).Where(b => language == "text" || b.Contains("apiVersion", StringComparison.Ordinal))];
 
-    private static string ReadPage()
+    private static string ReadPage(string name)
     {
-        using var stream = typeof(DocumentationTests).Assembly.GetManifestResourceStream("job-spec.md")!;
+        using var stream = typeof(DocumentationTests).Assembly.GetManifestResourceStream(name)!;
         using var reader = new StreamReader(stream);
         return reader.ReadToEnd().ReplaceLineEndings("\n");
     }
