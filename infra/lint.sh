@@ -1,0 +1,85 @@
+#!/usr/bin/env bash
+# Lints every file that infra/lint/older-files.txt does not list: ESLint, ShellCheck and 120 columns.
+# Exits with 0 if all is clean, and with 1 if a linter finds a fault or cannot run.
+set -u
+cd "$(dirname "$0")/.." || exit 1
+export LC_ALL=C
+tools=infra/lint
+failed=0
+
+fail() { printf '%s\n' "$*" >&2; failed=1; }
+
+# Prints the files of the repository, committed or not. A source archive has no Git to ask.
+files() {
+  if [ -e .git ] && git rev-parse --git-dir >/dev/null 2>&1; then
+    git ls-files -z --cached --others --exclude-standard | tr '\0' '\n'
+  else
+    find . \( -name .git -o -name bin -o -name obj -o -name node_modules -o -name artifacts -o -name publish \) \
+      -prune -o -type f -print | cut -c3-
+  fi
+}
+
+# require PROGRAM PACKAGE...: as root, installs the packages if the program is missing.
+require() {
+  local program=$1 install=(apt-get install -y --no-install-recommends "${@:2}")
+  command -v "$program" >/dev/null && return
+  if [ "$(id -u)" = 0 ] && command -v apt-get >/dev/null; then
+    echo "Installing ${*:2}." >&2
+    apt-get update -qq && DEBIAN_FRONTEND=noninteractive "${install[@]}" >/dev/null
+    command -v "$program" >/dev/null && return
+  fi
+  fail "The linters need $program. Run: sudo ${install[*]}"
+  return 1
+}
+
+# Installs the pinned ESLint unless it is there. The lock keeps two runs from installing at once.
+install_eslint() (
+  cd "$tools" && exec 9<package.json && flock 9 || exit 1
+  cmp -s package-lock.json node_modules/.installed && exit 0
+  npm ci --ignore-scripts --no-audit --no-fund --loglevel=error >&2 && cp package-lock.json node_modules/.installed
+)
+
+[ -r "$tools/older-files.txt" ] || { fail "$tools/older-files.txt is missing."; exit 1; }
+csharp=() scripts=() shell=() python=()
+while IFS= read -r file; do
+  [ -f "$file" ] || continue
+  case "${file##*/}" in
+    *.cs) csharp+=("$file") ;;
+    *.ts | *.tsx | *.mts | *.cts | *.js | *.jsx | *.mjs | *.cjs) scripts+=("$file") ;;
+    *.sh | *.bash) shell+=("$file") ;;
+    *.py | *.pyi) python+=("$file") ;;
+    *.*) ;;
+    *)
+      IFS= read -r -n 200 first <"$file"
+      if [[ $first =~ ^#!.*[/\ ](ba|da)?sh($|\ ) ]]; then shell+=("$file"); fi
+      if [[ $first =~ ^#!.*python ]]; then python+=("$file"); fi
+      ;;
+  esac
+done < <(files | sort -u | grep -vxFf "$tools/older-files.txt")
+
+for file in "${python[@]}"; do
+  fail "$file: Python has no linter here yet. Add ruff and mypy to infra/lint.sh."
+done
+
+# A column is a character of UTF-8: one leading byte and the bytes that continue it.
+for file in "${csharp[@]}" "${scripts[@]}" "${shell[@]}"; do
+  while IFS=: read -r line _; do
+    fail "$file:$line: The line is longer than 120 columns."
+  done < <(grep -anP '^(?:[^\x80-\xBF][\x80-\xBF]*){121}' -- "$file")
+done
+
+if [ ${#shell[@]} != 0 ] && require shellcheck shellcheck; then
+  LC_ALL=C.UTF-8 shellcheck --norc --external-sources --format=gcc -- "${shell[@]}" >&2 || failed=1
+fi
+
+if [ ${#scripts[@]} != 0 ] && require npm nodejs npm; then
+  if install_eslint; then
+    "$tools/node_modules/.bin/eslint" --config "$tools/eslint.config.mjs" --max-warnings 0 -- "${scripts[@]}" >&2 ||
+      failed=1
+  else
+    fail "ESLint could not be installed. Install Node 20.19 or newer, and run: npm ci --prefix $tools"
+  fi
+fi
+
+[ "$failed" = 0 ] || { echo "Lint failed." >&2; exit 1; }
+echo "Lint passed: ${#csharp[@]} C#, ${#scripts[@]} TypeScript or JavaScript, and ${#shell[@]} shell files."
