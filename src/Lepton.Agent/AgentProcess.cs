@@ -120,6 +120,7 @@ internal static class AgentProcess
             FirstPort = ports.First,
             Ports = ports.Count,
             Repairs = options.Repairs.Kinds,
+            Abilities = AgentAbilities.All,
         };
         var machine = new AgentMachine(options.Node, Incarnation.Next(options.StateFolder), devices.Picture.In(bare), s_settings);
         var parent = new ParentWatch(options.UntilParentExits, exits);

@@ -222,6 +222,9 @@ public sealed record NodeView(
 
     /// <summary>A repair for which it has to be empty; null: none.</summary>
     [Id(70)] public NodeRepair? Repair { get; init; }
+
+    /// <summary>What its agent can do, by name. Unset if the region is of version 0.1.0.</summary>
+    [Id(80)] public ImmutableArray<string> Abilities { get; init; } = [];
 }
 
 /// <summary>A device in a region's picture.</summary>

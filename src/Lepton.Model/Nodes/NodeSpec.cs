@@ -37,6 +37,9 @@ public sealed record NodeSpec(
     /// <summary>What its agent has a command for.</summary>
     [Id(70)] public ImmutableArray<DeviceRepair> Repairs { get; init; } = [];
 
+    /// <summary>What its agent can do, by name. Agents of version 0.1.0 name nothing.</summary>
+    [Id(80)] public ImmutableArray<string> Abilities { get; init; } = [];
+
     /// <summary>Equal by what they say: a spec that came over the wire shares no arrays with the one before.</summary>
     public bool Equals(NodeSpec? other) => ReferenceEquals(this, other) || (other is not null
         && (Capacity, AgentVersion, DriverVersion, CudaVersion, Isolation, DevicesFault)
@@ -44,6 +47,7 @@ public sealed record NodeSpec(
         && (Address, FirstPort, Ports) == (other.Address, other.FirstPort, other.Ports)
         && Devices.AsSpan().SequenceEqual(other.Devices.AsSpan())
         && Repairs.AsSpan().SequenceEqual(other.Repairs.AsSpan())
+        && Abilities.AsSpan().SequenceEqual(other.Abilities.AsSpan())
         && Taints.AsSpan().SequenceEqual(other.Taints.AsSpan())
         && (Labels?.Count ?? 0) == (other.Labels?.Count ?? 0)
         && (Labels is null || other.Labels is null || Labels.SequenceEqual(other.Labels)));

@@ -42,6 +42,12 @@ public sealed record RegionSummary(
 
     /// <summary>What others could get by putting off what runs there; unset = not told.</summary>
     [Id(23)] public ImmutableArray<Yielding> Yields { get; init; }
+
+    /// <summary>The abilities that its silo knows, by name. Silos of version 0.1.0 name nothing.</summary>
+    [Id(30)] public ImmutableArray<string> Abilities { get; init; }
+
+    /// <summary>The different lists of abilities that its nodes have. Unset if the silo does not report them.</summary>
+    [Id(31)] public ImmutableArray<ImmutableArray<string>> NodeAbilities { get; init; }
 }
 
 /// <summary>All devices of a region that look the same to a task. Free: on ready nodes, healthy.</summary>

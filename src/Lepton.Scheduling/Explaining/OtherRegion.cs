@@ -47,6 +47,7 @@ internal static class OtherRegion
                 "wait for its nodes, or start an agent there");
         }
 
+        if (AbilityWording.Against(shape.Rules.Needs, summary) is { } unable) return unable;
         if (!shape.Rules.MayEnforceIn(summary))
         {
             return new(

@@ -125,7 +125,7 @@ internal static class OwnRegion
         if ((large.Count > 0 ? large : ledger.Nodes.All(n => !shape.Suits(n)) ? ledger.Nodes : []) is not { Count: > 0 } judged) return null;
         return RuleWording.Nearest(shape.Rules, judged) is not var (node, misses) ? null : new(
             PendingReason.Unsatisfiable,
-            $"asked {Wording.Asked(shape.Demand, shape.Rules)} on {RuleWording.Nodes(shape.Rules)}; {RuleWording.Misses(shape.Rules, judged)}; nearest {node.Id}: {misses}",
+            $"asked {Wording.Asked(shape.Demand, shape.Rules)} on {RuleWording.Nodes(shape.Rules, judged)}; {RuleWording.Misses(shape.Rules, judged)}; nearest {node.Id}: {misses}",
             RuleWording.Help(shape.Rules, judged));
     }
 
@@ -169,6 +169,8 @@ internal static class OwnRegion
             nameof(Placement.Filters.Tolerated) => RuleWording.Details(shape.Rules, ledger.Nodes.Where(n => shape.Rules.HasLabels(n) && shape.Rules.MeetsConstraints(n) && !shape.Rules.Tolerates(n))),
             nameof(Placement.Filters.Affinity) or nameof(Placement.Filters.AntiAffinity) or nameof(Placement.Filters.Spread) => NearWording.Detail(filter, shape, ledger),
             nameof(Placement.Filters.Isolation) => RuleWording.Details(shape.Rules, ledger.Nodes.Where(n => shape.Rules.HasLabels(n) && shape.Rules.MeetsConstraints(n) && !shape.Rules.Enforces(n))),
+            nameof(Placement.Filters.HasAbilities) =>
+                RuleWording.Details(shape.Rules, ledger.Nodes.Where(shape.Rules.HoldButForNeeds)),
             nameof(Placement.Filters.AllowedRegion) => $"may run in {Names(shape.Allowed)} only",
             _ => NearestOf(filter, shape, ledger),
         };

@@ -45,6 +45,12 @@ internal static class RuleWording
         _ => "nodes without taints",
     };
 
+    /// <summary>The same, with the abilities that the task needs if one of these nodes lacks any.</summary>
+    public static string Nodes(NodeRules rules, IEnumerable<NodeEntry> judged) =>
+        judged.All(rules.Needs.AreMetBy) ? Nodes(rules)
+        : rules.IsEmpty ? $"nodes with {AbilityWording.Names(rules.Needs.OfAgent)}"
+        : $"{Nodes(rules)}, with {AbilityWording.Names(rules.Needs.OfAgent)}";
+
     /// <summary>Why none of the nodes of another region will do, by its summary.</summary>
     public static string Why(NodeRules rules, RegionSummary summary) =>
         !rules.MayEnforceIn(summary) ? $"enforcing {string.Join(" or ", summary.Isolations.Select(IsolationText.Of))}" : rules.MayTolerateIn(summary) ? "none labelled so" : $"every one has a taint that is not tolerated ({string.Join(" or ", summary.TaintSets.Take(Named).Select(s => string.Join(" and ", s.Taints)))})";
@@ -53,6 +59,11 @@ internal static class RuleWording
     public static string Help(NodeRules rules, IEnumerable<NodeEntry> nodes)
     {
         var judged = nodes as IReadOnlyCollection<NodeEntry> ?? [.. nodes];
+        if (judged.FirstOrDefault(n => rules.HoldButForNeeds(n) && !rules.Needs.AreMetBy(n)) is { } unable)
+        {
+            return AbilityWording.Help(rules.Needs, unable);
+        }
+
         if (judged.Count > 0 && judged.All(n => rules.HasLabels(n) && rules.MeetsConstraints(n) && rules.Tolerates(n))) return HelpIsolation(rules);
         var taint = judged.Where(n => rules.HasLabels(n) && rules.MeetsConstraints(n)).Select(n => rules.FirstAgainst(n, TaintEffect.NoSchedule)).FirstOrDefault(t => t is not null);
         return taint is null
@@ -90,5 +101,6 @@ internal static class RuleWording
 
         if (rules.FirstAgainst(node, TaintEffect.NoSchedule) is { } taint) yield return $"has the taint {taint}, which is not tolerated";
         if (!rules.Enforces(node)) yield return $"isolation is {IsolationText.Of(node.Spec?.Isolation ?? IsolationAbilities.None)}, asked {IsolationText.Of(rules.Isolation)}";
+        if (!rules.Needs.AreMetBy(node)) yield return AbilityWording.Miss(rules.Needs, node);
     }
 }

@@ -1,4 +1,5 @@
 using Lepton.Model;
+using Lepton.Scheduling.Placement.Rules;
 
 namespace Lepton.Scheduling.Placement;
 
@@ -53,7 +54,9 @@ internal sealed class Peer(RegionId region, double? roundTripMs = null)
         HeardAt = now;
         WasHeard = true;
         if (Summary is not null && (summary.RegionEpoch, summary.Sequence).CompareTo((Summary.RegionEpoch, Summary.Sequence)) <= 0) return false;
-        var news = Summary is null || Summary with { Sequence = summary.Sequence, At = summary.At, NodeSizes = summary.NodeSizes, Devices = summary.Devices, Labels = summary.Labels, Prices = summary.Prices, Isolations = summary.Isolations, Yields = summary.Yields } != summary
+        var news = Summary is null || Summary with { Sequence = summary.Sequence, At = summary.At, NodeSizes = summary.NodeSizes, Devices = summary.Devices, Labels = summary.Labels, Prices = summary.Prices, Isolations = summary.Isolations, Yields = summary.Yields,
+                Abilities = summary.Abilities, NodeAbilities = summary.NodeAbilities } != summary
+            || !AbilitySets.AreSame(Summary, summary)
             || !Summary.Devices.AsSpan().SequenceEqual(summary.Devices.AsSpan()) || !Summary.Yields.AsSpan().SequenceEqual(summary.Yields.AsSpan())
             || Summary.Isolations.IsDefault != summary.Isolations.IsDefault || !Summary.Isolations.AsSpan().SequenceEqual(summary.Isolations.AsSpan())
             || Summary.Labels.IsDefault != summary.Labels.IsDefault || !Summary.Labels.AsSpan().SequenceEqual(summary.Labels.AsSpan());

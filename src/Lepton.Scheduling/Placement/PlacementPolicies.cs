@@ -24,11 +24,16 @@ internal static class PlacementPolicies
         new Constraints(),
         new Tolerated(),
         new Isolation(),
+        new HasAbilities(),
         new Ready(),
         new NotHeldBack(),
         new EnoughCpu(),
         new EnoughMemory(),
     ];
+
+    /// <summary>The same for the many tasks that ask nothing of labels, attributes and isolation.</summary>
+    public static readonly ImmutableArray<IFilter> FiltersWithoutRules =
+        [.. PlainFilters.Where(f => f is not (NodeSelector or Constraints or Isolation))];
 
     /// <summary>Those that an empty node does not satisfy either, beside the rules of a task.</summary>
     public static readonly ImmutableArray<IFilter> LastingFilters = [.. PlainFilters.Where(f => f.IsLasting)];

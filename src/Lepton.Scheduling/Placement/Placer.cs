@@ -36,7 +36,8 @@ internal sealed class Placer
     public static IFilter? TurnedDownBy(TaskShape shape, NodeEntry node)
     {
         var miss = shape.NeedsDevices ? DeviceFit.Judge(shape, node) : DeviceMiss.None;
-        foreach (var filter in PlacementPolicies.PlainFilters)
+        var filters = shape.Rules.IsEmpty ? PlacementPolicies.FiltersWithoutRules : PlacementPolicies.PlainFilters;
+        foreach (var filter in filters)
         {
             if (miss <= DeviceMiss.Interconnect && filter is Ready) return PlacementPolicies.DeviceFilters[(int)miss];
             if (filter.TurnsDown(shape, node)) return filter;

@@ -20,19 +20,24 @@ public sealed class FiltersTests
     });
 
     private static readonly Gen<Machine> Machines = Gen.Select(
-        Gen.Select(Gen.Int[1, 3], Gen.Int[1, 3], Gen.Int[0, 1], Gen.Int[0, 3]),
+        Gen.Select(Gen.Int[1, 3], Gen.Int[1, 3], Gen.Int[0, 1], Gen.Int[0, 3], Gen.Int[0, 3]),
         Gen.Select(Gen.Int[0, 5], Gen.Int[0, 5], Gen.Bool, Gen.Bool, Gen.Bool),
         Gen.Select(Devices, Gen.Int[0, 6], Gen.Int[0, 4]).Array[0, 4],
         (size, state, devices) => new Machine(
             size.Item1, size.Item2, Zones[size.Item3], size.Item4 == 0, state.Item1 != 0, state.Item2 == 0, state.Item3, state.Item4,
-            [.. devices.DistinctBy(d => d.Item1.Uuid).Select(d => (state.Item5 ? Alike(d.Item1) : d.Item1, d.Item2 != 0, d.Item3 switch { 0 => 1000, 1 => 500, _ => 0 }))]));
+            [.. devices.DistinctBy(d => d.Item1.Uuid).Select(d => (state.Item5 ? Alike(d.Item1) : d.Item1, d.Item2 != 0, d.Item3 switch { 0 => 1000, 1 => 500, _ => 0 }))])
+        {
+            RunsScripts = size.Item5 != 0,
+        });
 
     private static readonly Gen<TaskTemplate> Templates = Gen.Select(
         Gen.Select(Gen.Int[0, 3], Gen.Int[0, 3], Gen.Int[0, 9], Gen.Int[0, 9]),
         Gen.Select(Gen.Int[0, 4], Gen.Int[0, 4], Gen.Int[0, 1], Gen.Int[0, 4]),
         Gen.Select(Gen.Int[0, 9], Gen.Int[0, 2], Gen.Int[1, 2], Gen.Int[0, 2], Gen.Int[0, 3], Gen.Int[0, 3]),
         Gen.Select(Gen.Int[0, 3], Gen.Bool, Gen.Int[0, 4], Gen.Int[0, 4], Gen.Bool),
-        (size, rules, ask, more) => Template(size, rules, ask, more));
+        Gen.Int[0, 4],
+        (size, rules, ask, more, script) =>
+            Template(size, rules, ask, more) with { Script = script == 0 ? "true" : null });
 
     /// <summary>Half of the nodes have one model only, on two islands: else what counts whole sets of devices would hardly ever matter.</summary>
     private static Device Alike(Device drawn) => Gpus.H100(0, (drawn.Island ?? 0) & 1) with { Uuid = drawn.Uuid };
@@ -65,6 +70,7 @@ public sealed class FiltersTests
         if (task.Avoid.Contains(Nodes.Id(0).ToString())) return false;
         if (task.NodeSelector.TryGetValue("zone", out var zone) && zone != machine.Zone) return false;
         if (task.Constraints.Length > 0 && machine.Zone == "b") return false;
+        if (task.Script is not null && !machine.RunsScripts) return false;
         if (machine.Tainted && task.Tolerations.IsEmpty) return false;
         if (task.Demand.Isolation != IsolationAbilities.None && !machine.HasCgroup) return false;
         if (task.Demand.Capacity.MilliCpu > machine.Cores * 1000 || task.Demand.Capacity.MemoryBytes > (long)machine.Gib << 30) return false;
@@ -134,6 +140,7 @@ public sealed class FiltersTests
             Labels = ImmutableSortedDictionary<string, string>.Empty.Add("zone", machine.Zone),
             Taints = machine.Tainted ? [new Taint("team", "x", TaintEffect.NoSchedule)] : [],
             Devices = [.. machine.Devices.Select(d => d.Device)],
+            Abilities = machine.RunsScripts ? ["files", "script"] : ["files"],
             DriverVersion = machine.IsNewDriver ? "580.65.06" : "570.10",
             Isolation = machine.HasCgroup ? IsolationAbilities.Cgroup : IsolationAbilities.None,
         };
@@ -147,5 +154,8 @@ public sealed class FiltersTests
 
     /// <summary>A node as drawn. Of each device: whether it is well, and how many thousandths of it are held.</summary>
     private sealed record Machine(
-        int Cores, int Gib, string Zone, bool Tainted, bool Ready, bool HeldBack, bool IsNewDriver, bool HasCgroup, ImmutableArray<(Device Device, bool Healthy, int Held)> Devices);
+        int Cores, int Gib, string Zone, bool Tainted, bool Ready, bool HeldBack, bool IsNewDriver, bool HasCgroup, ImmutableArray<(Device Device, bool Healthy, int Held)> Devices)
+    {
+        public bool RunsScripts { get; init; }
+    }
 }

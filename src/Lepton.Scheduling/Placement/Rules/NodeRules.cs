@@ -24,7 +24,10 @@ internal sealed class NodeRules
     /// <summary>What the node must enforce, all of it.</summary>
     public IsolationAbilities Isolation { get; }
 
-    /// <summary>It asks nothing of labels, attributes and isolation. Taints keep it away all the same.</summary>
+    /// <summary>The abilities that the node's agent, and the silo of another region, must have.</summary>
+    public AbilityNeeds Needs { get; private init; } = AbilityNeeds.None;
+
+    /// <summary>It asks nothing of labels, attributes and isolation. Taints and needs still count.</summary>
     public bool IsEmpty { get; }
 
     public static NodeRules Of(TaskTemplate template)
@@ -33,10 +36,16 @@ internal sealed class NodeRules
         var constraints = template.Constraints.IsDefaultOrEmpty ? [] : template.Constraints.Select(r => new NodeRequirement(r)).ToImmutableArray();
         var tolerations = template.Tolerations.OrEmpty();
         var isolation = template.Demand.Isolation;
-        return labels.IsEmpty && constraints.IsEmpty && tolerations.IsEmpty && isolation == IsolationAbilities.None ? None : new NodeRules(labels, constraints, tolerations, isolation);
+        var needs = AbilityNeeds.Of(template);
+        var asksNothing = labels.IsEmpty && constraints.IsEmpty && tolerations.IsEmpty && needs.IsEmpty
+            && isolation == IsolationAbilities.None;
+        return asksNothing ? None : new NodeRules(labels, constraints, tolerations, isolation) { Needs = needs };
     }
 
-    public bool HoldOn(NodeEntry node) => HasLabels(node) && MeetsConstraints(node) && Tolerates(node) && Enforces(node);
+    public bool HoldOn(NodeEntry node) => HoldButForNeeds(node) && Needs.AreMetBy(node);
+
+    public bool HoldButForNeeds(NodeEntry node) =>
+        HasLabels(node) && MeetsConstraints(node) && Tolerates(node) && Enforces(node);
 
     public bool Enforces(NodeEntry node) => Isolation == IsolationAbilities.None || ((node.Spec?.Isolation ?? IsolationAbilities.None) & Isolation) == Isolation;
 
@@ -81,7 +90,7 @@ internal sealed class NodeRules
     /// <summary>Whether a region that says this of itself may have a node that meets them; each is asked by itself, and doubt speaks for the region.</summary>
     public bool MayHoldIn(RegionSummary summary)
     {
-        if (!MayTolerateIn(summary) || !MayEnforceIn(summary)) return false;
+        if (!MayTolerateIn(summary) || !MayEnforceIn(summary) || !Needs.AreMetIn(summary)) return false;
         foreach (var label in Labels)
         {
             if (!summary.Labels.IsDefault && summary.Labels.BinarySearch(label.Pair, StringComparer.Ordinal) < 0) return false;
@@ -110,7 +119,7 @@ internal sealed class NodeRules
     /// <summary>In the same words for the same rules, however they were written.</summary>
     public string Key()
     {
-        if (IsEmpty && Tolerations.IsEmpty) return "";
+        if (IsEmpty && Tolerations.IsEmpty && Needs.IsEmpty) return "";
         var key = new StringBuilder();
         foreach (var label in Labels) key.Append('|').Append(label.Name.Length).Append(':').Append(label.Name).Append(label.Value.Length).Append(':').Append(label.Value);
         foreach (var constraint in Constraints)
@@ -126,6 +135,7 @@ internal sealed class NodeRules
         }
 
         if (Isolation != IsolationAbilities.None) key.Append('#').Append((int)Isolation);
+        foreach (var need in Needs.OfSilo) key.Append('^').Append(need.Length).Append(':').Append(need);
         return key.ToString();
     }
 

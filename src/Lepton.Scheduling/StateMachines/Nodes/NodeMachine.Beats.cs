@@ -153,7 +153,7 @@ public sealed partial class NodeMachine
             effects.Save();
             End(live, AttemptEnd.Bare(AttemptEndCause.NodeLost, $"The agent of {node} was restarted and does not hold attempt {grant.Attempt} any more.", now.At), effects);
         }
-        else if (live.Run is { } run && grant.StopAsked is null && !beat.Leaving)
+        else if (live.Run is { } run && grant.StopAsked is null && !beat.Leaving && WhyUnable(run) is null)
         {
             if (!live.Confirmed) return;        // its task is being asked; the answer hints the agent
             live.AssignedAt = beat.Sequence;
@@ -170,7 +170,9 @@ public sealed partial class NodeMachine
         {
             var why = grant.StopAsked is null ? "never began" : "was stopped before it started";
             var cause = grant.StopAsked is null or AttemptEndCause.DeviceFault ? AttemptEndCause.NotStarted : grant.StopAsked.Value;
-            End(live, AttemptEnd.Bare(cause, $"Attempt {grant.Attempt} {why} on {node}.", now.At), effects);
+            var unable = grant.StopAsked is null && live.Run is { } granted ? WhyUnable(granted) : null;
+            var message = unable ?? $"Attempt {grant.Attempt} {why} on {node}.";
+            End(live, AttemptEnd.Bare(cause, message, now.At), effects);
         }
         else
         {

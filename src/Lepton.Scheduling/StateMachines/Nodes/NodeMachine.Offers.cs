@@ -1,4 +1,5 @@
 using Lepton.Model;
+using Lepton.Scheduling.Explaining;
 using Lepton.Scheduling.Shell;
 
 namespace Lepton.Scheduling.StateMachines.Nodes;
@@ -131,12 +132,23 @@ public sealed partial class NodeMachine
             return new Refused(RefusalCode.DoesNotFit, $"Task {offer.Attempt.Task} asks isolation by {IsolationText.Of(demand.Isolation)}; node {node} enforces {IsolationText.Of(row.Spec.Isolation)}.");
         }
 
+        if (WhyUnable(offer.Run) is { } unable)
+        {
+            return new Refused(RefusalCode.DoesNotFit, unable, "Upgrade the agent.");
+        }
+
         var free = row.Spec.Capacity - _taken;
         if (free.Fits(demand.Capacity)) return _devices.WhyNot(offer, row.Spec, node);
         return row.Spec.Capacity.Fits(demand.Capacity)
             ? new Refused(RefusalCode.DoesNotFit, $"Task {offer.Attempt.Task} asks {demand.Capacity}; node {node} has {free} free of {row.Spec.Capacity}.")
             : new Refused(RefusalCode.NeverFits, $"Task {offer.Attempt.Task} asks {demand.Capacity}; node {node} has {row.Spec.Capacity} in all.");
     }
+
+    /// <summary>Why the present agent would run only a part of the task, or null if it can run all of it.</summary>
+    private string? WhyUnable(RunSpec run) =>
+        Abilities.Lacking(Abilities.Of(_row!.Spec), TaskNeeds.OfAgent(run.Template)) is { IsEmpty: false } lacking
+            ? $"The agent of {node} lacks {AbilityWording.Names(lacking)}, which task {run.Task} needs."
+            : null;
 
     private Reply OnStop(StopAttempt stop, Moment now, Effects effects)
     {

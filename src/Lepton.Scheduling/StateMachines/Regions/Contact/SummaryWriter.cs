@@ -30,6 +30,7 @@ internal sealed class SummaryWriter(RegionBooks books, RunningWork work)
     private ImmutableArray<string> _labels;
     private ImmutableArray<TaintSet> _taintSets;
     private ImmutableArray<IsolationAbilities> _isolations;
+    private ImmutableArray<ImmutableArray<string>> _abilities;
     private long _labelsAt = -1;
 
     /// <summary>Counted once for all who beat at the same time.</summary>
@@ -62,6 +63,7 @@ internal sealed class SummaryWriter(RegionBooks books, RunningWork work)
             DevicesFault = node.Spec?.DevicesFault,
             Labels = node.Spec?.Labels ?? ImmutableSortedDictionary<string, string>.Empty,
             Repair = node.Repair,
+            Abilities = Abilities.Of(node.Spec),
             Taints = node.Spec is { Taints.IsDefault: false } spec ? spec.Taints : [],
         };
     }
@@ -102,6 +104,8 @@ internal sealed class SummaryWriter(RegionBooks books, RunningWork work)
             Prices = _books.Settings.Prices.Prices.IsDefaultOrEmpty ? null : _books.Settings.Prices,
             Isolations = _isolations,
             Yields = _work.Yields(now),
+            Abilities = TaskNeeds.All,
+            NodeAbilities = _abilities,
         };
     }
 
@@ -112,6 +116,7 @@ internal sealed class SummaryWriter(RegionBooks books, RunningWork work)
         _labelsAt = _ledger.Respecified;
         _taintSets = TaintSets.Of(_ledger.Nodes);
         _isolations = IsolationSet.Of(_ledger.Nodes);
+        _abilities = AbilitySets.Of(_ledger.Nodes);
         return _labels = LabelSet.Of(_ledger.Nodes);
     }
 

@@ -92,6 +92,15 @@ internal sealed class TaskMoves(RegionBooks books, OrderDesk orders, RoomOffers 
             return new Refused(RefusalCode.NotFound, $"There is no region {move.To}.", $"Regions are {fleet}.");
         }
 
+        if (books.Peers.Find(move.To)?.Summary is { } target
+            && AbilityWording.Against(flight.Shape.Rules.Needs, target) is { } unable)
+        {
+            return new Refused(
+                RefusalCode.Conflict,
+                $"Task {task} cannot run in {move.To}: {unable.Evidence}.",
+                $"Upgrade {move.To}, or name another region.");
+        }
+
         if (!flight.Shape.Allows(move.To) || (flight.Shape.PinnedTo is { } pin && pin != move.To))
         {
             return new Refused(

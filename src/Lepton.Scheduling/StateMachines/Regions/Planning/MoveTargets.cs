@@ -28,6 +28,7 @@ internal sealed class MoveTargets(RegionBooks books, RoomKeeper keeper)
         if (to == books.Self || refusers.Contains(to) || !shape.Allows(to)) return null;
         return books.Peers.Find(to) is { } peer
             && books.Peers.IsReachable(peer, now.At)
+            && shape.Rules.Needs.AreMetIn(peer.Summary!)
             && shape.Neighbours?.Against(peer, tasks) is null ? peer : null;
     }
 }

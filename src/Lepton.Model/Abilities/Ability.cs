@@ -1,0 +1,14 @@
+namespace Lepton.Model;
+
+/// <summary>
+/// The names of what agents and silos can do. Names are stored and sent between versions, so none ever changes.
+/// </summary>
+internal static class Ability
+{
+    public const string Files = "files";
+    public const string FirstIndex = "firstIndex";
+    public const string GangAddress = "gang:address";
+    public const string MaxMoves = "maxMoves";
+    public const string Script = "script";
+    public const string Secrets = "secrets";
+}

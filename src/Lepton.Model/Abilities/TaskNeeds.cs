@@ -1,0 +1,47 @@
+using System.Collections.Immutable;
+
+namespace Lepton.Model;
+
+/// <summary>
+/// Derives the abilities that a task needs. An older agent or silo skips the fields that it does not know, so each
+/// field that one of them must act on has a line here.
+/// </summary>
+internal static class TaskNeeds
+{
+    private static readonly ImmutableArray<Need> Needs =
+    [
+        new(Ability.Files, task => task.Files is not null),
+        new(Ability.FirstIndex, task => task.FirstIndex != 0),
+        new(Ability.GangAddress, task => task.IsGang && !task.InAgentNoOp),
+        new(Ability.MaxMoves, task => task.MaxMoves is not null, OfAgent: false),
+        new(Ability.Script, task => task.Script is not null),
+        new(Ability.Secrets, task => task.Secrets is { Count: > 0 }),
+    ];
+
+    /// <summary>The abilities of a silo of this version: it keeps these fields and places tasks by them.</summary>
+    public static ImmutableArray<string> All { get; } = [.. Needs.Select(need => need.Name)];
+
+    /// <summary>Every ability that a task can need of an agent.</summary>
+    public static ImmutableArray<string> AllOfAgents { get; } =
+        [.. Needs.Where(need => need.OfAgent).Select(need => need.Name)];
+
+    /// <summary>What the agent that runs the task must be able to do.</summary>
+    public static ImmutableArray<string> OfAgent(TaskTemplate task) => Of(task, agentOnly: true);
+
+    /// <summary>What the silo of a region must know to take the task. This includes the needs of the agent.</summary>
+    public static ImmutableArray<string> OfSilo(TaskTemplate task) => Of(task, agentOnly: false);
+
+    private static ImmutableArray<string> Of(TaskTemplate task, bool agentOnly)
+    {
+        ImmutableArray<string> names = [];
+        foreach (var need in Needs)
+        {
+            if ((need.OfAgent || !agentOnly) && need.Applies(task)) names = names.Add(need.Name);
+        }
+
+        return names;
+    }
+
+    /// <param name="OfAgent">False if only the silo acts on the field.</param>
+    private sealed record Need(string Name, Func<TaskTemplate, bool> Applies, bool OfAgent = true);
+}

@@ -1,0 +1,41 @@
+using System.Collections.Immutable;
+using Lepton.Model;
+using Lepton.Scheduling.Placement;
+using Lepton.Scheduling.Placement.Rules;
+
+namespace Lepton.Scheduling.Explaining;
+
+/// <summary>Names the abilities that a node or a region lacks, and the remedy.</summary>
+internal static class AbilityWording
+{
+    /// <summary>For example <c>the abilities files, secrets</c>.</summary>
+    public static string Names(ImmutableArray<string> abilities) =>
+        $"the {(abilities.Length == 1 ? "ability" : "abilities")} {string.Join(", ", abilities)}";
+
+    public static string Miss(AbilityNeeds needs, NodeEntry node) => node.Spec is null
+        ? "the agent has not reported its abilities"
+        : $"the agent lacks {Names(Abilities.Lacking(Abilities.Of(node.Spec), needs.OfAgent))}";
+
+    /// <summary>The remedy for a node that lacks nothing but abilities.</summary>
+    public static string Help(AbilityNeeds needs, NodeEntry node) =>
+        $"upgrade the agent of {node.Id}, or start an agent with {Names(needs.OfAgent)}";
+
+    /// <summary>Why another region cannot run the task, or null if it has the abilities.</summary>
+    public static Verdict? Against(AbilityNeeds needs, RegionSummary region)
+    {
+        if (needs.AreMetIn(region)) return null;
+        if (Abilities.Lacking(Abilities.OfSilo(region), needs.OfSilo) is { IsEmpty: false } unknown)
+        {
+            return new(
+                PendingReason.Unsatisfiable,
+                $"the silo of {region.Region} lacks {Names(unknown)}",
+                $"upgrade the silo of {region.Region}, then its agents");
+        }
+
+        var fewest = region.NodeAbilities.Select(set => Abilities.Lacking(set, needs.OfAgent)).MinBy(set => set.Length);
+        return new(
+            PendingReason.Unsatisfiable,
+            $"no agent of {region.Region} can run the task; the nearest lacks {Names(fewest)}",
+            $"upgrade the agents of {region.Region}, or start one there with {Names(needs.OfAgent)}");
+    }
+}

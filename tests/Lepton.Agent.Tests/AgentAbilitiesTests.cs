@@ -1,0 +1,10 @@
+using Lepton.Model;
+
+namespace Lepton.Agent.Tests;
+
+public sealed class AgentAbilitiesTests
+{
+    [Fact]
+    public void The_agent_reports_every_ability_that_a_task_can_need() =>
+        Assert.Empty(TaskNeeds.AllOfAgents.Except(AgentAbilities.All));
+}

@@ -1,0 +1,132 @@
+using System.Collections.Immutable;
+using Lepton.Model;
+using Lepton.Scheduling.Placement;
+using Lepton.Scheduling.Placement.Rules;
+using Lepton.Scheduling.Tests.StateMachines.Regions;
+
+namespace Lepton.Scheduling.Tests.Placement;
+
+public sealed class AbilitiesTests
+{
+    private static readonly Dictionary<string, TaskTemplate> Needing = new()
+    {
+        ["files"] = Some.Template() with { Files = new InputRef("artifact:abc", null, 1) },
+        ["firstIndex"] = Some.Template() with { FirstIndex = 1 },
+        ["gang:address"] = Some.Template() with { GangSize = 2 },
+        ["script"] = Some.Template() with { Script = "true" },
+        ["secrets"] = Some.Template() with { Secrets = ImmutableSortedDictionary<string, string>.Empty.Add("T", "t") },
+    };
+
+    public static TheoryData<string> Named() => [.. Needing.Keys];
+
+    [Theory]
+    [MemberData(nameof(Named))]
+    public void A_task_runs_only_where_the_ability_for_its_field_is_named(string ability)
+    {
+        var others = TaskNeeds.AllOfAgents.Remove(ability);
+
+        Assert.Equal([ability], TaskNeeds.OfAgent(Needing[ability]));
+        Assert.True(Takes(Needing[ability], Some.Node() with { Abilities = ["handler:unknown", ability] }));
+        Assert.False(Takes(Needing[ability], Some.Node() with { Abilities = others }));
+        Assert.NotEqual(Shape(Some.Template()), Shape(Needing[ability]));
+    }
+
+    [Theory]
+    [MemberData(nameof(Named))]
+    public void Tells_the_two_releases_that_name_nothing_apart(string ability)
+    {
+        var first = Some.Node() with { AgentVersion = "0.1.0+ec9f4c8", Abilities = default };
+        var second = first with { AgentVersion = "0.1.0+3bc1991e", Address = "10.0.0.5" };
+        var firstSilo = RegionHarness.Summary(Some.West) with { Isolations = [IsolationAbilities.None] };
+        var needs = AbilityNeeds.Of(Needing[ability]);
+
+        Assert.False(Takes(Needing[ability], first));
+        Assert.True(Takes(Some.Template(), first));
+        Assert.True(Takes(Needing[ability], second));
+        Assert.False(needs.AreMetIn(firstSilo));
+        Assert.True(AbilityNeeds.Of(Some.Template()).AreMetIn(firstSilo));
+        Assert.True(needs.AreMetIn(firstSilo with { Yields = [] }));
+    }
+
+    [Fact]
+    public void An_ability_of_a_later_version_is_not_inferred()
+    {
+        var needs = new AbilityNeeds(["pods"], ["pods"]);
+        var agent = Some.Node() with { AgentVersion = "0.1.0+3bc1991e", Address = "10.0.0.5" };
+
+        Assert.False(needs.AreMetBy(Ledger(agent).Nodes[0]));
+        Assert.False(needs.AreMetIn(RegionHarness.Summary(Some.West) with { Yields = [] }));
+    }
+
+    [Fact]
+    public void A_limit_on_moves_needs_the_silo_and_no_agent()
+    {
+        var limited = Some.Template() with { MaxMoves = 1 };
+        var region = RegionHarness.Summary(Some.West) with { Abilities = ["files"], NodeAbilities = [["files"]] };
+
+        Assert.True(Takes(limited, Some.Node() with { Abilities = ["files"] }));
+        Assert.False(AbilityNeeds.Of(limited).AreMetIn(region));
+        Assert.True(AbilityNeeds.Of(limited).AreMetIn(region with { Abilities = ["maxMoves"] }));
+    }
+
+    [Fact]
+    public void One_node_of_another_region_must_have_all_that_is_needed()
+    {
+        var nodes = Ledger(With("files"), With("script", "pods"), With("script"), With("files", "secrets")).Nodes;
+        var sets = AbilitySets.Of(nodes);
+        var region = RegionHarness.Summary(Some.West) with { Abilities = TaskNeeds.All, NodeAbilities = sets };
+
+        Assert.Equal(["script pods", "files secrets"], sets.Select(set => string.Join(' ', set)));
+        Assert.True(AbilityNeeds.Of(Needing["script"]).AreMetIn(region));
+        Assert.False(AbilityNeeds.Of(Needing["files"] with { Script = "true" }).AreMetIn(region));
+    }
+
+    [Fact]
+    public void Too_many_different_nodes_are_reported_as_their_union()
+    {
+        var names = Enumerable.Range(0, AbilitySets.Limit + 2).Select(n => $"handler:h{n}").ToArray();
+
+        var union = Assert.Single(AbilitySets.Of(Ledger([.. names.Select(name => With(name))]).Nodes));
+
+        Assert.Equal(names.Order(), union.Order());
+    }
+
+    [Fact]
+    public void A_summary_is_news_only_if_its_abilities_differ()
+    {
+        var peer = new Peer(Some.West);
+        bool Hears(long sequence, string ability) => peer.Hear(
+            RegionHarness.Summary(Some.West, sequence) with { Abilities = ["files"], NodeAbilities = [[ability]] },
+            MachineHarness.Start,
+            TimeSpan.Zero);
+
+        Assert.Equal([true, false, true], [Hears(1, "files"), Hears(2, "files"), Hears(3, "script")]);
+    }
+
+    [Fact]
+    public void The_filter_allocates_nothing()
+    {
+        var (shape, nodes) = (Shape(Needing["script"]), Ledger(With("files", "script"), With("files")).Nodes);
+        int Taking() => (Placer.Takes(shape, nodes[0]) ? 1 : 0) + (Placer.Takes(shape, nodes[1]) ? 1 : 0);
+        var taking = Taking();
+
+        var before = GC.GetAllocatedBytesForCurrentThread();
+        for (var i = 0; i < 99; i++) taking += Taking();
+        var allocated = GC.GetAllocatedBytesForCurrentThread() - before;
+
+        Assert.Equal((100, 0), (taking, allocated));
+    }
+
+    private static NodeSpec With(params string[] abilities) => Some.Node() with { Abilities = [.. abilities] };
+
+    private static TaskShape Shape(TaskTemplate task) => TaskShape.Of(task, null, [Some.East]);
+
+    private static bool Takes(TaskTemplate task, NodeSpec node) => Placer.Takes(Shape(task), Ledger(node).Nodes[0]);
+
+    private static NodeLedger Ledger(params NodeSpec[] nodes)
+    {
+        var ledger = new NodeLedger();
+        for (var i = 0; i < nodes.Length; i++) ledger.Apply(Specs.Says(Nodes.Id(i), 1, nodes[i]));
+        return ledger;
+    }
+}
