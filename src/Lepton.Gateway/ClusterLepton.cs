@@ -1,42 +1,30 @@
-using System.Reflection;
-using System.Runtime.InteropServices;
+using System.Collections.Concurrent;
 using Lepton.Client.Cluster;
-using Lepton.Client.Watching;
 using Lepton.Client.Wire;
 using Lepton.Contracts;
 using Lepton.Gateway;
 using Lepton.Model;
-using Orleans;
-using Orleans.Runtime;
+using Orleans.Streams;
 
 namespace Lepton.Client;
 
 /// <summary>
-/// Lepton from inside a region: lists out of the region's own grains, everything else as messages to the machine that owns it, in
-/// whichever region. Any region answers for all; one that is out of reach is an error with a name, never a wait without end.
+/// Serves the API from inside a region. Lists come from the region's own grains; every other call is a message to the
+/// state machine that owns its subject. Any region answers for all, and an error names a region that is unreachable.
 /// </summary>
-public sealed partial class ClusterLepton : ILepton
+/// <remarks>This class only passes calls on. Each topic is a class in the folder <c>Topics</c>.</remarks>
+public sealed class ClusterLepton : ILepton
 {
-    /// <summary>How long another region's REST API may take.</summary>
-    public static readonly TimeSpan PeerTimeout = TimeSpan.FromSeconds(3);
+    /// <summary>The REST API of another region may take this long.</summary>
+    public static readonly TimeSpan PeerTimeout = PeerAsker.Timeout;
 
-    private readonly IGrainFactory _grains;
-    private readonly RegionDirectory _directory;
-    private readonly TimeProvider _time;
-    private readonly Func<RegionEndpoint, ILogStore> _logs;
-    private readonly Func<RegionEndpoint, string?, ILepton> _peers;
-    private readonly MachineAsker _asker;
-    private readonly FleetPicture _fleet;
-    private readonly JobIntake _intake;
-    private readonly IdResolver _ids;
-    private readonly OutputIndex _outputs;
-    private readonly Caller _caller = Caller.Local;
-    private readonly SignedIn? _signedIn;
+    private readonly ServerState _state;
+    private readonly CallerTopics _topics;
 
-    /// <param name="grains">Grains of the own region.</param>
-    /// <param name="gateway">To the machines of all regions, the own one too.</param>
-    /// <param name="logs">The logs that a region keeps. Asked often: keep one for each region.</param>
-    /// <param name="peers">Another region's API, for its lists; null = over HTTP. Asked often: keep one for each region.</param>
+    /// <param name="grains">The grains of this region.</param>
+    /// <param name="gateway">Reaches the state machines of all regions, including this one.</param>
+    /// <param name="logs">Gives the logs of a region. It is called often, so keep one store for each region.</param>
+    /// <param name="peers">Gives the API of another region, by default over HTTP. It is called often, too.</param>
     public ClusterLepton(
         IGrainFactory grains,
         IRegionGateway gateway,
@@ -44,143 +32,290 @@ public sealed partial class ClusterLepton : ILepton
         TimeProvider time,
         Func<RegionEndpoint, ILogStore> logs,
         Func<RegionEndpoint, ILepton>? peers = null)
+        : this(new ServerState(grains, gateway, directory, time, new(logs, PeersOf(peers))), Caller.Local, null)
     {
-        _grains = grains;
-        _directory = directory;
-        _time = time;
-        _logs = logs;
-        _peers = peers is null ? new PeerClients(endpoint => HttpLepton.NewHttpClient(endpoint.Http, s_retryTimeout)).Of : (endpoint, _) => peers(endpoint);
-        _asker = new MachineAsker(gateway);
-        _fleet = new FleetPicture(_asker, directory, time);
-        _intake = new JobIntake(directory, time);
-        _outputs = new OutputIndex(time);
-        _ids = new IdResolver(directory, ListJobsAsync);
-        _watch = new Lazy<WatchHub>(NewHub);
-        _memory = new Lazy<PeerMemory>(() => new PeerMemory(MemoryFile));
     }
 
-    /// <summary>Connections to the APIs of other regions; null: plain ones.</summary>
+    private ClusterLepton(ServerState state, Caller caller, SignedIn? signedIn) =>
+        (_state, _topics) = (state, new CallerTopics(state, caller, signedIn));
+
+    /// <summary>
+    /// Opens an artifact in any region, to list very many outputs. If null, only the first are listed.
+    /// </summary>
+    public Func<ArtifactRef, CancellationToken, Task<Stream>>? Artifacts
+    {
+        get => _state.Settings.Artifacts;
+        init => _state.Settings = _state.Settings with { Artifacts = value };
+    }
+
+    /// <summary>Opens an artifact in any region as a stream that can seek. If null, no outputs are served.</summary>
+    public Func<ArtifactRef, CancellationToken, Task<Stream>>? Contents
+    {
+        get => _state.Settings.Contents;
+        init => _state.Settings = _state.Settings with { Contents = value };
+    }
+
+    /// <summary>
+    /// Gives the metrics that the attempts of a region reported, as text. If null, only the last values of finished
+    /// tasks are known.
+    /// </summary>
+    public Func<RegionEndpoint, ILogStore>? Series
+    {
+        get => _state.Settings.Series;
+        init => _state.Settings = _state.Settings with { Series = value };
+    }
+
+    /// <summary>Carries the changes of the region. If null, this server cannot be watched.</summary>
+    public IStreamProvider? Streams
+    {
+        get => _state.Settings.Streams;
+        init => _state.Settings = _state.Settings with { Streams = value };
+    }
+
+    /// <summary>Holds the keys by which callers are judged. It is null without sign-in.</summary>
+    public KeyBook? Keys
+    {
+        get => _state.Settings.Keys;
+        init => _state.Settings = _state.Settings with { Keys = value };
+    }
+
+    /// <summary>Gives the token with which this region asks others for itself. It is null without sign-in.</summary>
+    public Func<CancellationToken, Task<string?>>? OwnToken
+    {
+        get => _state.Settings.OwnToken;
+        init => _state.Settings = _state.Settings with { OwnToken = value };
+    }
+
+    /// <summary>Says which artifacts a team has. If null, a job may use every artifact.</summary>
+    public ArtifactsOfTeam? TeamArtifacts
+    {
+        get => _state.Settings.TeamArtifacts;
+        init => _state.Settings = _state.Settings with { TeamArtifacts = value };
+    }
+
+    /// <summary>Manages the machines of this region. It is null if other machines cannot reach the region.</summary>
+    public IRegionMembers? Members
+    {
+        get => _state.Settings.Members;
+        init => _state.Settings = _state.Settings with { Members = value };
+    }
+
+    /// <summary>Changes the settings of this region while it runs. If null, they cannot change.</summary>
+    public IRegionSettings? Settings
+    {
+        get => _state.Settings.RegionSettings;
+        init => _state.Settings = _state.Settings with { RegionSettings = value };
+    }
+
+    /// <summary>
+    /// Names the file that keeps the last known work of other regions. If null, a restart forgets it.
+    /// </summary>
+    public string? MemoryFile
+    {
+        get => _state.Settings.MemoryFile;
+        init => _state.Settings = _state.Settings with { MemoryFile = value };
+    }
+
+    /// <summary>Opens the connections to the APIs of other regions. If null, they are plain HTTP clients.</summary>
     public Func<RegionEndpoint, HttpClient>? PeerConnections
     {
         init
         {
-            if (value is not null) _peers = new PeerClients(value).Of;
+            if (value is not null) _state.Settings = _state.Settings with { Peers = new PeerClients(value).Of };
         }
     }
 
-    /// <summary>Who asks another region in the caller's place; null for a region that is asked directly.</summary>
+    /// <summary>Holds a sentence for each region that sees the fleet otherwise than this one does.</summary>
+    public ConcurrentDictionary<string, string> Disagreements => _state.Disagreements;
+
+    /// <summary>Gives the client that relays calls to a region, or null for a region that is asked directly.</summary>
     internal Func<RegionEndpoint, ILepton?> Relay
     {
         init
         {
-            var direct = _peers;
-            _peers = (region, token) => value(region) ?? direct(region, token);
+            var direct = _state.Settings.Peers;
+            _state.Settings = _state.Settings with { Peers = (to, token) => value(to) ?? direct(to, token) };
         }
     }
 
-    private ClusterLepton(ClusterLepton server, Caller caller, SignedIn? signedIn)
-    {
-        (_grains, _directory, _time, _logs, _peers) = (server._grains, server._directory, server._time, server._logs, server._peers);
-        (_asker, _fleet, _intake, _caller) = (server._asker, server._fleet, server._intake, caller);
-        (_outputs, _watch, _memory, _signedIn) = (server._outputs, server._watch, server._memory, signedIn);
-        (Artifacts, Contents, Series, Streams) = (server.Artifacts, server.Contents, server.Series, server.Streams);
-        (Keys, OwnToken, Members) = (server.Keys, server.OwnToken, server.Members);
-        TeamArtifacts = server.TeamArtifacts;
-        (Settings, Disagreements) = (server.Settings, server.Disagreements);
-        _ids = new IdResolver(_directory, ListJobsAsync);
-    }
+    /// <summary>Returns the same server for another caller. The default caller is <see cref="Caller.Local"/>.</summary>
+    public ClusterLepton For(Caller caller) => new(_state, caller, null);
 
-    /// <summary>Opens an artifact wherever it lies, to name very many outputs. Null: only the first are told.</summary>
-    public Func<ArtifactRef, CancellationToken, Task<Stream>>? Artifacts { get; init; }
+    /// <summary>Returns the same server for a caller who has shown a key.</summary>
+    public ClusterLepton For(SignedIn caller) => new(_state, caller.Caller, caller);
 
-    private RegionId Self => _directory.Self;
+    public Task<WhoAmI> WhoAmIAsync(CancellationToken cancel = default) =>
+        _topics.Access.WhoAmIAsync();
 
-    /// <summary>The team whose work lists show; null = every team's.</summary>
-    private TenantId? Shown => _caller.IsOperator ? null : _caller.Team;
+    public Task<ApiKeyCreated> CreateKeyAsync(NewApiKey key, CancellationToken cancel = default) =>
+        _topics.Access.CreateKeyAsync(key, cancel);
 
-    private IReadOnlyList<RegionId> AllRegions => [.. _directory.Regions.Select(r => r.Region)];
+    public Task<Page<ApiKeyDetail>> ListKeysAsync(CancellationToken cancel = default) =>
+        _topics.Access.ListKeysAsync(cancel);
 
-    /// <summary>The same server for somebody else. Without this call everything is asked by <see cref="Caller.Local"/>.</summary>
-    public ClusterLepton For(Caller caller) => new(this, caller, null);
+    public Task<ApiKeyDetail> RevokeKeyAsync(string key, CancellationToken cancel = default) =>
+        _topics.Access.RevokeKeyAsync(key, cancel);
 
-    /// <summary>The same server for somebody who has shown a key.</summary>
-    public ClusterLepton For(SignedIn caller) => new(this, caller.Caller, caller);
+    public Task<ApiKeyDetail> SignOutAsync(CancellationToken cancel = default) =>
+        _topics.Access.SignOutAsync(cancel);
 
-    /// <summary>What this region shows to others when it asks for itself; null: nobody signs in.</summary>
-    public Func<CancellationToken, Task<string?>>? OwnToken { get; init; }
+    public Task<Page<AuditEntry>> ListAuditAsync(AuditFilter filter, CancellationToken cancel = default) =>
+        _topics.Audit.ListAuditAsync(filter, cancel);
 
-    public Task<ServerVersion> GetVersionAsync(CancellationToken cancel = default) => Task.FromResult(new ServerVersion
-    {
-        Version = typeof(ClusterLepton).Assembly.GetCustomAttribute<AssemblyInformationalVersionAttribute>()?.InformationalVersion ?? "unknown",
-        Api = "v1",
-        Region = Self.Value,
-        Runtime = RuntimeInformation.FrameworkDescription,
-        Fleet = [.. _directory.Regions.Select(r => r.Region.Value)],
-        SignIn = Keys is not null,
-    });
+    public Task<CostReport> GetCostAsync(CostFilter filter, CancellationToken cancel = default) =>
+        _topics.Costs.GetCostAsync(filter, cancel);
 
-    /// <exception cref="StoreUnavailableException">It has left the fleet: to whoever asks, it is silent.</exception>
-    private RegionEndpoint EndpointOf(RegionId region) =>
-        _directory.All.FirstOrDefault(known => known.Region == region)
-        ?? throw new StoreUnavailableException($"Region {region} does not belong to the fleet.", false);
+    public Task<Feedback> GetFeedbackAsync(
+        DateTimeOffset from, string? filter = null, string? owner = null, CancellationToken cancel = default) =>
+        _topics.Costs.GetFeedbackAsync(from, filter, owner, cancel);
 
-    /// <summary>Another region's answer, within the time a person is willing to wait for a list.</summary>
-    /// <remarks>
-    /// It judges the caller by the key that it is shown. Where nobody signs in, it takes everybody for an operator, and is
-    /// not asked for a caller who is none.
-    /// </remarks>
-    private async Task<T> AskPeer<T>(
-        RegionId region,
-        Func<ILepton, CancellationToken, Task<T>> ask,
-        CancellationToken cancel,
-        TimeSpan? patience = null)
-    {
-        var limitOfAnswer = patience ?? PeerTimeout;
-        if (_signedIn is null && !_caller.IsOperator) throw MachineAsker.Unreachable(region, $"its lists cannot be read in the name of {_caller.Name} of team {_caller.Team}");
-        using var limit = new CancellationTokenSource(limitOfAnswer, _time);
-        using var either = CancellationTokenSource.CreateLinkedTokenSource(cancel, limit.Token);
-        try
-        {
-            var token = _signedIn?.Token ?? (OwnToken is null ? null : await OwnToken(either.Token));
-            return await ask(_peers(EndpointOf(region), token), either.Token);
-        }
-        catch (OperationCanceledException) when (!cancel.IsCancellationRequested)
-        {
-            throw MachineAsker.Unreachable(region, $"no answer within {limitOfAnswer.TotalSeconds:0} s");
-        }
-        catch (StoreUnavailableException e)
-        {
-            throw MachineAsker.Unreachable(region, e.Message);
-        }
-        catch (LeptonException e) when (e.Problem.Status == 401)
-        {
-            // A new key is on its way there; that of a region's owner counts in that region only.
-            throw MachineAsker.Unreachable(region, $"it does not take the key of {_caller.Name}: {e.Message}");
-        }
-        catch (LeptonException e) when (e.Code is ProblemCodes.ServerUnreachable or ProblemCodes.UnexpectedAnswer)
-        {
-            throw MachineAsker.Unreachable(region, e.Message);
-        }
-    }
+    public Task<Page<FleetEvent>> ListEventsAsync(EventFilter filter, CancellationToken cancel = default) =>
+        _topics.Events.ListEventsAsync(filter, cancel);
 
-    /// <summary>A read of the own region's rows, its failures turned into errors a person can act on.</summary>
-    private async Task<T> Query<T>(Func<IQueryGrain, Task<T>> read, string? cursor)
-    {
-        try
-        {
-            return await read(_grains.GetGrain<IQueryGrain>(0));
-        }
-        catch (ArgumentException e) when (cursor is not null)
-        {
-            throw LeptonException.Of(ProblemCodes.BadParameter, $"cursor '{cursor}' is none of this list.", "Begin again without a cursor.", inner: e);
-        }
-        catch (StoreUnavailableException e)
-        {
-            throw LeptonException.Of(ProblemCodes.StoreUnavailable, e.Message, "Ask again; the region's log says what its store lacks.", inner: e);
-        }
-        catch (Exception e) when (e is TimeoutException or OrleansException)
-        {
-            throw MachineAsker.Unreachable(Self, e.Message);
-        }
-    }
+    public Task<Page<SiloDetail>> ListSilosAsync(string? region = null, CancellationToken cancel = default) =>
+        _topics.Silos.ListSilosAsync(region, cancel);
+
+    public Task<ServerVersion> GetVersionAsync(CancellationToken cancel = default) =>
+        _topics.Regions.GetVersionAsync();
+
+    public Task<Page<RegionDetail>> ListRegionsAsync(CancellationToken cancel = default) =>
+        _topics.Regions.ListRegionsAsync(cancel);
+
+    public Task<RegionDetail> GetRegionAsync(string region, CancellationToken cancel = default) =>
+        _topics.Regions.GetRegionAsync(region, cancel);
+
+    public Task<Page<NodeDetail>> ListNodesAsync(NodeFilter filter, CancellationToken cancel = default) =>
+        _topics.NodeLists.ListNodesAsync(filter, cancel);
+
+    public Task<Page<DeviceItem>> ListDevicesAsync(DeviceFilter filter, CancellationToken cancel = default) =>
+        _topics.NodeLists.ListDevicesAsync(filter, cancel);
+
+    public Task<NodeHeld> HoldNodeAsync(
+        string id, NodeAction action, string? reason = null, CancellationToken cancel = default) =>
+        _topics.Nodes.HoldNodeAsync(id, action, reason, cancel);
+
+    public Task<NodeRepairRun> RepairNodeAsync(string id, CancellationToken cancel = default) =>
+        _topics.Nodes.RepairNodeAsync(id, cancel);
+
+    public Task<NodeRepairRun> GetRepairAsync(string id, CancellationToken cancel = default) =>
+        _topics.Nodes.GetRepairAsync(id, cancel);
+
+    public Task<InvitationDetail> InviteAsync(InvitationRequest request, CancellationToken cancel = default) =>
+        _topics.Members.InviteAsync(request);
+
+    public Task<NodeRemoved> RemoveNodeAsync(string id, CancellationToken cancel = default) =>
+        _topics.Members.RemoveNodeAsync(id, cancel);
+
+    public Task<RegionRemoved> RemoveRegionAsync(string region, CancellationToken cancel = default) =>
+        _topics.Members.RemoveRegionAsync(region);
+
+    public Task<GrainDetail> GetGrainAsync(
+        string kind, string key, string? region = null, CancellationToken cancel = default) =>
+        _topics.Grains.GetGrainAsync(kind, key, region, cancel);
+
+    public Task<SubmitAccepted> SubmitAsync(
+        string specJson, SubmitOptions options, CancellationToken cancel = default) =>
+        _topics.Submits.SubmitAsync(specJson, options, cancel);
+
+    public Task<SpecCheck> ValidateAsync(string specJson, CancellationToken cancel = default) =>
+        _topics.Submits.ValidateAsync(specJson);
+
+    public Task<SubmitOutlook> DryRunAsync(string specJson, CancellationToken cancel = default) =>
+        _topics.Submits.DryRunAsync(specJson, cancel);
+
+    public Task<string> GetSchemaAsync(string kind, CancellationToken cancel = default) =>
+        SubmitTopic.GetSchemaAsync(kind);
+
+    public Task<SubmitAccepted> RetryJobAsync(string id, RetryOptions options, CancellationToken cancel = default) =>
+        _topics.Retries.RetryJobAsync(id, options, cancel);
+
+    public Task<JobDetail> GetJobAsync(string id, CancellationToken cancel = default) =>
+        _topics.Jobs.GetJobAsync(id, cancel);
+
+    public Task<JobProgress> GetProgressAsync(string id, CancellationToken cancel = default) =>
+        _topics.Jobs.GetProgressAsync(id, cancel);
+
+    public Task<CancelAccepted> CancelJobAsync(string id, CancelOptions options, CancellationToken cancel = default) =>
+        _topics.Jobs.CancelJobAsync(id, options, cancel);
+
+    public Task<Page<JobSummary>> ListJobsAsync(JobFilter filter, CancellationToken cancel = default) =>
+        _topics.JobLists.ListJobsAsync(filter, cancel);
+
+    public Task<TaskDetail> GetTaskAsync(string id, CancellationToken cancel = default) =>
+        _topics.Tasks.GetTaskAsync(id, cancel);
+
+    public Task<MoveAccepted> MoveTaskAsync(string id, MoveOptions options, CancellationToken cancel = default) =>
+        _topics.Tasks.MoveTaskAsync(id, options, cancel);
+
+    public Task<CancelAccepted> CancelTaskAsync(string id, CancelOptions options, CancellationToken cancel = default) =>
+        _topics.Tasks.CancelTaskAsync(id, options, cancel);
+
+    public Task<Page<TaskSummary>> ListTasksAsync(TaskFilter filter, CancellationToken cancel = default) =>
+        _topics.TaskLists.ListTasksAsync(filter, cancel);
+
+    public Task<TaskExplanation> ExplainAsync(string id, CancellationToken cancel = default) =>
+        _topics.Explanations.ExplainAsync(id, cancel);
+
+    public Task<LogPage> ReadLogAsync(string id, LogRead read, CancellationToken cancel = default) =>
+        _topics.Logs.ReadLogAsync(id, read, cancel);
+
+    public Task<TaskSeries> GetMetricsAsync(string id, MetricFilter filter, CancellationToken cancel = default) =>
+        _topics.Metrics.GetMetricsAsync(id, filter, cancel);
+
+    public Task<TaskComparison> CompareAsync(TaskFilter filter, CancellationToken cancel = default) =>
+        _topics.Metrics.CompareAsync(filter, cancel);
+
+    public Task<OutputContent> OpenOutputAsync(
+        string id, string name, long offset = 0, CancellationToken cancel = default) =>
+        _topics.Outputs.OpenOutputAsync(id, name, offset, cancel);
+
+    public Task<RebalancingDetail> GetRebalancingAsync(CancellationToken cancel = default) =>
+        _topics.Plans.GetRebalancingAsync(cancel);
+
+    public Task<PassResult> RebalanceAsync(bool apply, CancellationToken cancel = default) =>
+        _topics.Plans.RebalanceAsync(apply, cancel);
+
+    public Task<Page<PlanDetail>> ListPlansAsync(CancellationToken cancel = default) =>
+        _topics.Plans.ListPlansAsync(cancel);
+
+    public Task<PlanDetail> GetPlanAsync(string? number = null, CancellationToken cancel = default) =>
+        _topics.Plans.GetPlanAsync(number, cancel);
+
+    public Task<PlanInputs> GetPlanInputsAsync(string? number = null, CancellationToken cancel = default) =>
+        _topics.Plans.GetPlanInputsAsync(number, cancel);
+
+    public Task<PlanDetail> DecidePlanAsync(string? number, PlanAction action, CancellationToken cancel = default) =>
+        _topics.Plans.DecidePlanAsync(number, action, cancel);
+
+    public Task<Page<QueueDetail>> ListQueuesAsync(string? region = null, CancellationToken cancel = default) =>
+        _topics.Queues.ListQueuesAsync(region, cancel);
+
+    public Task<SecretDetail> SetSecretAsync(NewSecret secret, CancellationToken cancel = default) =>
+        _topics.Secrets.SetSecretAsync(secret, cancel);
+
+    public Task<Page<SecretDetail>> ListSecretsAsync(string? team = null, CancellationToken cancel = default) =>
+        _topics.Secrets.ListSecretsAsync(team, cancel);
+
+    public Task<SecretDetail> RemoveSecretAsync(string name, string? team = null, CancellationToken cancel = default) =>
+        _topics.Secrets.RemoveSecretAsync(name, team, cancel);
+
+    public Task<SettingsChange> ApplySettingsAsync(
+        string file, bool dryRun = false, CancellationToken cancel = default) =>
+        _topics.RegionSettings.ApplySettingsAsync(file, dryRun, cancel);
+
+    public IAsyncEnumerable<WatchMessage> WatchAsync(WatchFilter filter, CancellationToken cancel = default) =>
+        _topics.Watch.WatchAsync(filter, cancel);
+
+    /// <summary>Asks the other regions each minute for their newest work, until it is cancelled.</summary>
+    public Task RememberPeersAsync(CancellationToken cancel) =>
+        _topics.Polling.RememberPeersAsync(cancel);
+
+    /// <summary>Copies the end of an attempt's log, and its curves with fewer points, from another region.</summary>
+    /// <exception cref="StoreUnavailableException">The other region is unreachable, or the disk is full.</exception>
+    public Task CopyWrittenAsync(AttemptId run, RegionId from, CancellationToken cancel = default) =>
+        _topics.Stores.CopyWrittenAsync(run, from, cancel);
+
+    private static Func<RegionEndpoint, string?, ILepton> PeersOf(Func<RegionEndpoint, ILepton>? given) => given is null
+        ? new PeerClients(endpoint => HttpLepton.NewHttpClient(endpoint.Http, PeerAsker.LongTimeout)).Of
+        : (endpoint, _) => given(endpoint);
 }

@@ -32,6 +32,10 @@ internal sealed class FleetPicture(MachineAsker asker, RegionDirectory directory
     /// <summary>When a region was last heard of; null: never.</summary>
     public DateTimeOffset? HeardAt(RegionId region) => _last.TryGetValue(region, out var last) ? last.HeardAt : null;
 
+    /// <summary>Names a region that an answer lacks.</summary>
+    public MissingRegion Missing(RegionId region, string why) =>
+        new() { Region = region.Value, Why = why, LastHeardAt = HeardAt(region) };
+
     /// <summary>Asks all regions now.</summary>
     /// <param name="atWork">What their devices do, too.</param>
     public async Task<IReadOnlyList<RegionAnswer>> Now(CancellationToken cancel, bool atWork = false)

@@ -26,7 +26,7 @@ internal sealed class IdResolver(RegionDirectory directory, Func<JobFilter, Canc
         }
 
         if (dot < 0) return await Anywhere(text, prefix, cancel);
-        var region = RegionNamed(text[..dot], text);
+        var region = directory.RegionNamed(text[..dot], text);
         return prefix.Length == CrockfordBase32.Length128 ? new JobId(region, prefix) : One(text, await In(region, prefix, cancel), []);
     }
 
@@ -42,13 +42,6 @@ internal sealed class IdResolver(RegionDirectory directory, Func<JobFilter, Canc
 
         return (await Job(text[..slash], cancel), index);
     }
-
-    public RegionId RegionNamed(string name, string of) =>
-        directory.Regions.FirstOrDefault(r => r.Region.Value == name)?.Region
-        ?? throw LeptonException.Of(
-            ProblemCodes.NotFound,
-            of == name ? $"There is no region '{name}'." : $"There is no region '{name}' for '{of}'.",
-            $"Known are: {string.Join(", ", directory.Regions.Select(r => r.Region))}.");
 
     private async Task<JobId> Anywhere(string text, string prefix, CancellationToken cancel)
     {

@@ -48,6 +48,10 @@ internal sealed class MachineAsker(IRegionGateway gateway)
     public async Task<T?> Try<T>(Address to, Message message, CancellationToken cancel)
         where T : Reply => await gateway.Ask(to, message, cancel) as T;
 
+    /// <summary>Says whether a job exists. A repeated submit gets its first answer, whatever the fleet is now.</summary>
+    public async Task<bool> KnowsJob(JobId job, CancellationToken cancel) =>
+        await Try<JobDescription>(Address.Of(job), new DescribeJob(job), cancel) is not null;
+
     public static LeptonException Unreachable(RegionId region, string why) => LeptonException.Of(
         ProblemCodes.RegionUnreachable,
         Silence(region, why),

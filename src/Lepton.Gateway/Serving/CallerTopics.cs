@@ -1,0 +1,92 @@
+using Lepton.Gateway;
+
+namespace Lepton.Client.Cluster;
+
+/// <summary>Builds the topics of the API for one caller, each with the parts that it needs.</summary>
+/// <remarks>
+/// Topics and their parts keep no state; that belongs in <see cref="ServerState"/>. A server is made for each request,
+/// so a call builds only the few objects that it uses.
+/// </remarks>
+internal sealed class CallerTopics(ServerState state, Caller caller, SignedIn? signedIn)
+{
+    public PeerPolling Polling => new(state.Directory, state.Time, state.Fleet, state.Memory, Peers);
+
+    public AttemptStores Stores => new(state.Directory, state.Time, Settings.Logs, Settings.Series);
+
+    public AccessTopic Access => new(caller, signedIn, state.Directory, state.Time, state.Asker, Settings.Keys);
+
+    public AuditTopic Audit => new(state.Directory, Peers, Own, Settings.Keys);
+
+    public CostTopic Costs => new(caller, state.Directory, state.Time, state.Fleet, Peers, Own);
+
+    public EventTopic Events => new(caller, state.Directory, Peers, Own);
+
+    public SiloTopic Silos => new(state.Directory, state.Grains, Peers);
+
+    public RegionTopic Regions => new(state.Directory, state.Time, state.Fleet, state.Disagreements, Settings.Keys);
+
+    public NodeListTopic NodeLists => new(caller, state.Directory, state.Time, state.Fleet);
+
+    public NodeTopic Nodes => new(state.Directory, state.Asker, Settings.Members);
+
+    public MemberTopic Members => new(caller, state.Directory, state.Asker, Nodes, Settings.Members);
+
+    public GrainTopic Grains => new(caller, state.Directory, state.Grains, Peers);
+
+    public SubmitTopic Submits => new(
+        caller, state.Directory, state.Time, state.Asker, state.Intake, ArtifactCheck, Owners, StartCheck);
+
+    public RetryTopic Retries => new(
+        caller, state.Directory, state.Time, state.Grains, state.Asker, Ids, Peers, Finder, StartCheck);
+
+    public JobTopic Jobs => new(caller, state.Directory, state.Asker, Ids, Peers, Own, Finder, LastKnown);
+
+    public JobListTopic JobLists => new(caller, state.Directory, Peers, Own, LastKnown);
+
+    public TaskTopic Tasks => new(caller, state.Directory, state.Asker, Ids, Finder, Reader, LastKnown, Stores);
+
+    public TaskListTopic TaskLists => new(
+        caller, state.Directory, state.Time, Ids, Peers, Own, Finder, Reader, LastKnown, Settings.Artifacts);
+
+    public ExplainTopic Explanations => new(caller, state.Time, state.Asker, Finder, Reader);
+
+    public LogTopic Logs => new(state.Time, state.Fleet, Served, Stores, Settings.Logs);
+
+    public MetricTopic Metrics => new(state.Fleet, Served, Stores, TaskLists, Settings.Series);
+
+    public OutputTopic Outputs => new(
+        state.Directory, state.Asker, state.Outputs, Finder, Reader, Served, Settings.Contents);
+
+    public PlanTopic Plans => new(caller, state.Directory, state.Asker);
+
+    public QueueTopic Queues => new(state.Directory, state.Asker);
+
+    public SecretTopic Secrets => new(caller, state.Directory, state.Time, state.Asker);
+
+    public SettingsTopic RegionSettings => new(caller, state.Directory, state.Asker, Peers, Settings.RegionSettings);
+
+    public WatchTopic Watch => new(caller, state.Directory, state.Hub);
+
+    private PeerAsker Peers => new(caller, signedIn, state.Directory, state.Time, Settings.Peers, Settings.OwnToken);
+
+    private OwnGrains Own => new(state.Directory, state.Grains);
+
+    private JobFinder Finder => new(caller, state.Asker, Ids);
+
+    private TaskReader Reader => new(state.Asker, Settings.Artifacts);
+
+    private LastKnown LastKnown => new(caller, state.Directory, state.Memory);
+
+    private ServedTasks Served => new(state.Directory, Ids, Finder, Reader, LastKnown);
+
+    private ArtifactCheck ArtifactCheck => new(
+        caller, state.Directory, state.Time, state.Intake, Settings.TeamArtifacts);
+
+    private OwnerChoice Owners => new(caller, state.Directory, state.Asker, state.Fleet, state.Intake);
+
+    private StartCheck StartCheck => new(state.Directory, state.Asker, state.Fleet);
+
+    private IdResolver Ids => new(state.Directory, JobLists.ListJobsAsync);
+
+    private ServerSettings Settings => state.Settings;
+}

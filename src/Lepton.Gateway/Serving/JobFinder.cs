@@ -1,0 +1,46 @@
+using Lepton.Client.Wire;
+using Lepton.Gateway;
+using Lepton.Model;
+
+namespace Lepton.Client.Cluster;
+
+/// <summary>Finds the job or task that an id names, if the caller may see it.</summary>
+internal sealed class JobFinder(Caller caller, MachineAsker asker, IdResolver ids)
+{
+    /// <summary>
+    /// Every read of a job, its tasks and its logs starts here. A job that the caller may not see is not found.
+    /// </summary>
+    public async Task<JobDescription> Describe(JobId job, CancellationToken cancel)
+    {
+        var known = await asker.Ask<JobDescription>(Address.Of(job), new DescribeJob(job), cancel);
+        return caller.Sees(known.Spec.Tenant) ? known : throw LeptonException.Of(
+            ProblemCodes.NotFound,
+            $"Job {job} is not known in region {job.Owner}.",
+            "Maybe it was submitted elsewhere, or its record is past retention.",
+            inner: new UnauthorizedAccessException());
+    }
+
+    public async Task<(TaskId Task, JobDescription Job)> Find(string id, CancellationToken cancel)
+    {
+        var (jobId, index) = await ids.JobOrTask(id, cancel);
+        var job = await Describe(jobId, cancel);
+        var count = job.Spec.TaskCount;
+        if (index is { } i && i >= count)
+        {
+            throw LeptonException.Of(
+                ProblemCodes.NotFound,
+                $"Job {jobId} has {count} tasks; there is no task {i}.",
+                $"Indexes are 0 to {count - 1}.");
+        }
+
+        if (index is null && count != 1)
+        {
+            throw LeptonException.Of(
+                ProblemCodes.AmbiguousId,
+                $"'{id}' is a job of {count} tasks.",
+                $"Write the index: {jobId}/0 to {jobId}/{count - 1}; `lepton tasks --job {jobId}` lists them.");
+        }
+
+        return (new TaskId(jobId, index ?? 0), job);
+    }
+}

@@ -1,0 +1,66 @@
+using Lepton.Client.Wire;
+using Lepton.Contracts;
+using Lepton.Gateway;
+using Lepton.Model;
+
+namespace Lepton.Client.Cluster;
+
+/// <summary>Asks the REST API of another region in the name of one caller.</summary>
+internal sealed class PeerAsker(
+    Caller caller,
+    SignedIn? signedIn,
+    RegionDirectory directory,
+    TimeProvider time,
+    Func<RegionEndpoint, string?, ILepton> peerOf,
+    Func<CancellationToken, Task<string?>>? ownToken)
+{
+    /// <summary>A list may take this long, as a person waits for it.</summary>
+    public static readonly TimeSpan Timeout = TimeSpan.FromSeconds(3);
+
+    /// <summary>A call that changes the records of many tasks may take this long.</summary>
+    public static readonly TimeSpan LongTimeout = TimeSpan.FromMinutes(5);
+
+    /// <summary>Asks a region, within <see cref="Timeout"/> unless another limit is given.</summary>
+    /// <remarks>
+    /// The other region judges the caller by the key that it is shown. Without sign-in it takes everybody for an
+    /// operator, so it is asked for operators only.
+    /// </remarks>
+    public async Task<T> Ask<T>(
+        RegionId region,
+        Func<ILepton, CancellationToken, Task<T>> ask,
+        CancellationToken cancel,
+        TimeSpan? patience = null)
+    {
+        var limitOfAnswer = patience ?? Timeout;
+        if (signedIn is null && !caller.IsOperator)
+        {
+            throw MachineAsker.Unreachable(
+                region, $"its lists cannot be read in the name of {caller.Name} of team {caller.Team}");
+        }
+
+        using var limit = new CancellationTokenSource(limitOfAnswer, time);
+        using var either = CancellationTokenSource.CreateLinkedTokenSource(cancel, limit.Token);
+        try
+        {
+            var token = signedIn?.Token ?? (ownToken is null ? null : await ownToken(either.Token));
+            return await ask(peerOf(directory.EndpointOf(region), token), either.Token);
+        }
+        catch (OperationCanceledException) when (!cancel.IsCancellationRequested)
+        {
+            throw MachineAsker.Unreachable(region, $"no answer within {limitOfAnswer.TotalSeconds:0} s");
+        }
+        catch (StoreUnavailableException e)
+        {
+            throw MachineAsker.Unreachable(region, e.Message);
+        }
+        catch (LeptonException e) when (e.Problem.Status == 401)
+        {
+            // A new key may not have arrived there yet, and the key of a region's owner counts in that region only.
+            throw MachineAsker.Unreachable(region, $"it does not take the key of {caller.Name}: {e.Message}");
+        }
+        catch (LeptonException e) when (e.Code is ProblemCodes.ServerUnreachable or ProblemCodes.UnexpectedAnswer)
+        {
+            throw MachineAsker.Unreachable(region, e.Message);
+        }
+    }
+}

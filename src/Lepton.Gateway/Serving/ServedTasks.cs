@@ -1,0 +1,39 @@
+using Lepton.Client.Wire;
+using Lepton.Contracts;
+using Lepton.Model;
+
+namespace Lepton.Client.Cluster;
+
+/// <summary>Decides whether this region may serve the logs, metrics and outputs of a task.</summary>
+internal sealed class ServedTasks(
+    RegionDirectory directory, IdResolver ids, JobFinder finder, TaskReader reader, LastKnown lastKnown)
+{
+    /// <summary>Finds a task to read its log or curves. These may be reachable while its owner is not.</summary>
+    public async Task<(TaskId Id, TaskDetail Task)> ToRead(
+        string id, string what, Func<TaskId, string> command, CancellationToken cancel)
+    {
+        var (jobId, index) = await ids.JobOrTask(id, cancel);
+        try
+        {
+            var (task, job) = await finder.Find(id, cancel);
+            RequireServedHere(job, task, what, command(task));
+            return (task, await reader.Read(task, job, cancel));
+        }
+        catch (LeptonException e) when (lastKnown.LastOf(new TaskId(jobId, index ?? 0), e) is { } last)
+        {
+            return (new TaskId(jobId, index ?? 0), last);
+        }
+    }
+
+    /// <summary>Only regions within a job's residency serve what the job has written.</summary>
+    /// <param name="command">The command that the error suggests for another region.</param>
+    public void RequireServedHere(JobDescription job, TaskId task, string what, string command)
+    {
+        if (job.Spec.Residency is not { } residency || residency.Allows(directory.Self)) return;
+        var others = directory.Regions.Where(r => residency.Allows(r.Region));
+        throw LeptonException.Of(
+            ProblemCodes.ResidencyForbids,
+            $"The {what} of {task} may be in {residency}; this is {directory.Self}, which does not serve them.",
+            $"Ask a region that may: {string.Join(", or ", others.Select(r => $"`{command} --server {r.Http}`"))}.");
+    }
+}

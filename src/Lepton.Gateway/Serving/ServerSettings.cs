@@ -1,0 +1,33 @@
+using Lepton.Contracts;
+using Lepton.Gateway;
+using Lepton.Model;
+using Orleans.Streams;
+
+namespace Lepton.Client.Cluster;
+
+/// <summary>Holds the settings of a server. <see cref="ClusterLepton"/> describes each of them.</summary>
+/// <param name="Logs">Gives the store of logs of a region.</param>
+/// <param name="Peers">Gives the API of another region, which is called with the given token.</param>
+internal sealed record ServerSettings(
+    Func<RegionEndpoint, ILogStore> Logs, Func<RegionEndpoint, string?, ILepton> Peers)
+{
+    public Func<ArtifactRef, CancellationToken, Task<Stream>>? Artifacts { get; init; }
+
+    public Func<ArtifactRef, CancellationToken, Task<Stream>>? Contents { get; init; }
+
+    public Func<RegionEndpoint, ILogStore>? Series { get; init; }
+
+    public IStreamProvider? Streams { get; init; }
+
+    public KeyBook? Keys { get; init; }
+
+    public Func<CancellationToken, Task<string?>>? OwnToken { get; init; }
+
+    public ArtifactsOfTeam? TeamArtifacts { get; init; }
+
+    public IRegionMembers? Members { get; init; }
+
+    public IRegionSettings? RegionSettings { get; init; }
+
+    public string? MemoryFile { get; init; }
+}

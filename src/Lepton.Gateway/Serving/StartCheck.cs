@@ -1,0 +1,36 @@
+using Lepton.Client.Wire;
+using Lepton.Contracts;
+using Lepton.Model;
+
+namespace Lepton.Client.Cluster;
+
+/// <summary>Asks whether and where a job could start.</summary>
+internal sealed class StartCheck(RegionDirectory directory, MachineAsker asker, FleetPicture fleet)
+{
+    /// <summary>
+    /// Returns the refusal of a job that could never start, or null. A recent view of the fleet is enough to accept a
+    /// job. Before one is refused, the regions are asked.
+    /// </summary>
+    public async Task<LeptonException?> NeverStarts(JobSpec spec, RegionId owner, CancellationToken cancel)
+    {
+        if (PlainlyFits.Of(spec, owner, await fleet.OfLately(cancel))) return null;
+        try
+        {
+            return NeverFits.Of(await AskOutlooks(spec, owner, cancel));
+        }
+        catch (LeptonException)
+        {
+            // Without a verdict, the owner decides whether it accepts the job.
+            return null;
+        }
+    }
+
+    public async Task<Outlooks> AskOutlooks(JobSpec spec, RegionId owner, CancellationToken cancel)
+    {
+        var asked = directory.RegionIds().Where(r => r != owner && spec.Residency?.Allows(r) != false);
+        var others = await Task.WhenAll(
+            asked.Select(r => asker.Try<Outlooks>(Address.Of(r), new AskOutlook(spec, []), cancel)));
+        return await asker.Ask<Outlooks>(
+            Address.Of(owner), new AskOutlook(spec, [.. others.OfType<Outlooks>()]), cancel);
+    }
+}

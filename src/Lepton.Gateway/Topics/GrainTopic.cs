@@ -1,0 +1,57 @@
+using Lepton.Client.Wire;
+using Lepton.Contracts;
+using Lepton.Gateway;
+using Lepton.Model;
+using Orleans.Runtime;
+
+namespace Lepton.Client.Cluster;
+
+/// <summary>Shows the state of a grain to operators.</summary>
+internal sealed class GrainTopic(Caller caller, RegionDirectory directory, IGrainFactory grainFactory, PeerAsker peers)
+{
+    public async Task<GrainDetail> GetGrainAsync(string kind, string key, string? region, CancellationToken cancel)
+    {
+        if (!caller.IsOperator)
+        {
+            throw LeptonException.Of(
+                ProblemCodes.NotFound, $"{caller.Name} of team {caller.Team} sees no grains.", "Ask an operator.");
+        }
+
+        if (!Enum.TryParse<ActorKind>(kind, ignoreCase: true, out var known) || !Enum.IsDefined(known)
+            || char.IsAsciiDigit(kind[0]))
+        {
+            throw LeptonException.Of(
+                ProblemCodes.BadParameter,
+                $"There is no kind of grain '{kind}'.",
+                $"Known are: {string.Join(", ", Enum.GetNames<ActorKind>())}.");
+        }
+
+        // Keys begin with their region: us-east, us-east/n01, us-east.01J.../0.
+        var of = directory.RegionNamed(region ?? key.Split('/', '.')[0], region ?? key);
+        if (of != directory.Self)
+        {
+            return await peers.Ask(of, (peer, c) => peer.GetGrainAsync(kind, key, of.Value, c), cancel);
+        }
+
+        try
+        {
+            return GrainMap.Of(await grainFactory.GetGrain<IInspectorGrain>(0).Inspect(known, key));
+        }
+        catch (ArgumentException e)
+        {
+            throw LeptonException.Of(
+                ProblemCodes.BadParameter,
+                e.Message,
+                "Keys: us-east, us-east/n01, us-east.01J..., us-east.01J.../0.",
+                inner: e);
+        }
+        catch (StoreUnavailableException e)
+        {
+            throw OwnGrains.StoreFailure(e);
+        }
+        catch (Exception e) when (e is TimeoutException or OrleansException)
+        {
+            throw MachineAsker.Unreachable(directory.Self, e.Message);
+        }
+    }
+}

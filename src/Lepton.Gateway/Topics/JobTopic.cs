@@ -1,0 +1,107 @@
+using Lepton.Client.Wire;
+using Lepton.Contracts;
+using Lepton.Gateway;
+using Lepton.Model;
+
+namespace Lepton.Client.Cluster;
+
+/// <summary>Describes and cancels one job.</summary>
+internal sealed class JobTopic(
+    Caller caller,
+    RegionDirectory directory,
+    MachineAsker asker,
+    IdResolver ids,
+    PeerAsker peers,
+    OwnGrains ownGrains,
+    JobFinder finder,
+    LastKnown lastKnown)
+{
+    public async Task<JobDetail> GetJobAsync(string id, CancellationToken cancel)
+    {
+        var job = await ids.Job(id, cancel);
+        try
+        {
+            var known = await finder.Describe(job, cancel);
+            var live = ElasticMap.Changes(known)
+                ? await asker.Try<Overlays>(Address.Of(job.Owner), new AskOverlay([new TaskId(job, 0)]), cancel)
+                : null;
+            return WireMap.Of(known).WithSizes(known, live?.Sizes ?? []);
+        }
+        catch (LeptonException e) when (lastKnown.LastOf(job, e) is { } last)
+        {
+            return last;
+        }
+    }
+
+    /// <summary>The region that owns the job counts the records of its tasks.</summary>
+    public async Task<JobProgress> GetProgressAsync(string id, CancellationToken cancel)
+    {
+        var job = await finder.Describe(await ids.Job(id, cancel), cancel);
+        var name = job.Job.ToString();
+        if (job.Job.Owner != directory.Self)
+        {
+            return await peers.Ask(job.Job.Owner, (peer, c) => peer.GetProgressAsync(name, c), cancel);
+        }
+
+        var counts = await ownGrains.Read(g => g.GetGrain<ITaskIndexGrain>(0).Count(job.Job))
+            ?? throw LeptonException.Of(ProblemCodes.NotFound, $"Job {job.Job} is gone: its record is past retention.");
+        return new JobProgress
+        {
+            Job = name,
+            State = job.Phase.ToString(),
+            Tasks = job.Spec.TaskCount,
+            Waiting = counts.Waiting,
+            Running = counts.Running,
+            Succeeded = counts.Succeeded,
+            Failed = counts.Failed,
+            Cancelled = counts.Cancelled,
+            Superseded = counts.Superseded > 0 ? counts.Superseded : null,
+            Retried = counts.Retried,
+            SecondsLeft = counts.Left?.TotalSeconds,
+        };
+    }
+
+    public async Task<CancelAccepted> CancelJobAsync(string id, CancelOptions options, CancellationToken cancel)
+    {
+        var job = await finder.Describe(await ids.Job(id, cancel), cancel);
+        caller.RequireQueue(job.Spec.Queue);
+        if (job.Phase is JobPhase.Succeeded or JobPhase.Failed)
+        {
+            throw LeptonException.Of(
+                ProblemCodes.AlreadyEnded,
+                $"Job {job.Job} is {job.Phase} since {job.EndedAt:u}.",
+                "There is nothing left to cancel.");
+        }
+
+        if (!options.States.IsDefaultOrEmpty) return await CancelTasksOf(job.Job, options, cancel);
+        await asker.Ask<Ack>(
+            Address.Of(job.Job), new CancelJob(job.Job, caller.ReasonOf(options), options.Force), cancel);
+        return new CancelAccepted { Id = job.Job.ToString(), Kind = "Job", Force = options.Force };
+    }
+
+    /// <summary>The region that owns the job finds the tasks that are in the given states now.</summary>
+    private async Task<CancelAccepted> CancelTasksOf(JobId job, CancelOptions options, CancellationToken cancel)
+    {
+        if (job.Owner != directory.Self)
+        {
+            var name = job.ToString();
+            return await peers.Ask(
+                job.Owner, (peer, c) => peer.CancelJobAsync(name, options, c), cancel, PeerAsker.LongTimeout);
+        }
+
+        var query = new TaskQuery
+        {
+            Job = job,
+            Phases = [.. options.States.Select(s => Enum.Parse<TaskPhase>(s, ignoreCase: true))],
+        };
+        var tasks = await ownGrains.Read(g => g.GetGrain<ITaskIndexGrain>(0).Find(query));
+        if (!tasks.IsEmpty)
+        {
+            var some = new CancelSome(job, tasks, caller.ReasonOf(options), options.Force);
+            await asker.Ask<Ack>(Address.Of(job), some, cancel);
+        }
+
+        var count = tasks.Sum(t => t.Count);
+        return new CancelAccepted { Id = job.ToString(), Kind = "Job", Force = options.Force, Tasks = count };
+    }
+}

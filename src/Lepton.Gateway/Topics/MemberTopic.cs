@@ -1,0 +1,112 @@
+using Lepton.Client.Wire;
+using Lepton.Contracts;
+using Lepton.Gateway;
+using Lepton.Model;
+
+namespace Lepton.Client.Cluster;
+
+/// <summary>Invites machines to the fleet, and removes them.</summary>
+internal sealed class MemberTopic(
+    Caller caller, RegionDirectory directory, MachineAsker asker, NodeTopic nodeTopic, IRegionMembers? members)
+{
+    private static readonly string[] s_kinds = ["node", "region", "witness"];
+
+    private static readonly TimeSpan s_shortestInvitation = TimeSpan.FromMinutes(1);
+    private static readonly TimeSpan s_longestInvitation = TimeSpan.FromDays(7);
+
+    public Task<InvitationDetail> InviteAsync(InvitationRequest request)
+    {
+        if (!s_kinds.Contains(request.Kind))
+        {
+            throw LeptonException.Of(
+                ProblemCodes.BadParameter, $"kind is '{request.Kind}'.", $"Maybe one of {string.Join(", ", s_kinds)}.");
+        }
+
+        var life = request.Life ?? InvitationRequest.UsualLife;
+        if (life < s_shortestInvitation || life > s_longestInvitation)
+        {
+            throw LeptonException.Of(
+                ProblemCodes.BadParameter,
+                $"An invitation for {life.TotalSeconds:0} s is not given.",
+                "It is open for 1 minute to 7 days.");
+        }
+
+        return Task.FromResult(
+            MembersOf(request.Region ?? directory.Self.Value, "invites").Invite(request.Kind, request.Name, life));
+    }
+
+    public async Task<NodeRemoved> RemoveNodeAsync(string id, CancellationToken cancel)
+    {
+        var node = RegionLookup.ParseNode(id);
+        RequireOwn(node.Region.Value, "removes");
+        var hasJoined = members?.Has(node.Name) == true;
+        var row = await RowOf(node, cancel);
+        if (!hasJoined && row?.Phase is not NodePhase.Lost && row?.Hold is not NodeHold.Removed)
+        {
+            throw row is null
+                ? LeptonException.Of(ProblemCodes.NotFound, $"There is no node {node}.", "`lepton nodes` shows all.")
+                : LeptonException.Of(
+                    ProblemCodes.Conflict,
+                    $"{node} works on the machine of its region, without an identity that could be ended.",
+                    "Stop its agent, and remove it when it is lost.");
+        }
+
+        if (row is not null) await nodeTopic.Hold(node, NodeHold.Removed, null, cancel);
+        if (hasJoined) members!.Remove(node.Name);
+        return new NodeRemoved { Id = node.ToString() };
+    }
+
+    public Task<RegionRemoved> RemoveRegionAsync(string region)
+    {
+        var id = directory.RegionNamed(region).Value;
+        return MembersOf(directory.Self.Value, "removes").RemoveRegion(id)
+            ? Task.FromResult(new RegionRemoved { Region = id })
+            : throw LeptonException.Of(
+                ProblemCodes.NotFound,
+                $"No region has joined as {id}.",
+                "Take its entry out of `fleet` in the files of the others.");
+    }
+
+    /// <summary>Returns null for a node that has never reported.</summary>
+    private async Task<NodeRow?> RowOf(NodeId node, CancellationToken cancel)
+    {
+        try
+        {
+            return (await asker.Ask<NodeDescription>(Address.Of(node), new DescribeNode(node), cancel)).Row;
+        }
+        catch (LeptonException unknown) when (unknown.Code == ProblemCodes.NotFound)
+        {
+            return null;
+        }
+    }
+
+    /// <summary>Only the region itself decides about its machines, and only for operators.</summary>
+    private IRegionMembers MembersOf(string region, string does)
+    {
+        RequireOwn(region, does);
+        return members ?? throw LeptonException.Of(
+            ProblemCodes.Conflict,
+            $"{directory.Self} is reached on its own machine only.",
+            "To take in other machines give it an https address in `fleet` of its region file.");
+    }
+
+    private void RequireOwn(string region, string does)
+    {
+        var id = directory.RegionNamed(region);
+        if (!caller.IsOperator)
+        {
+            throw LeptonException.Of(
+                ProblemCodes.NotAllowed,
+                $"{caller.Name} may not decide which machines belong to {id}.",
+                "Ask an operator.");
+        }
+
+        if (id != directory.Self)
+        {
+            throw LeptonException.Of(
+                ProblemCodes.Conflict,
+                $"{id} {does} its machines itself; {directory.Self} was asked.",
+                $"Run the command on the machine of {id}.");
+        }
+    }
+}

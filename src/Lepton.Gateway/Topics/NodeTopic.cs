@@ -1,0 +1,100 @@
+using Lepton.Client.Wire;
+using Lepton.Contracts;
+using Lepton.Model;
+
+namespace Lepton.Client.Cluster;
+
+/// <summary>Cordons, drains, resumes and repairs nodes.</summary>
+internal sealed class NodeTopic(RegionDirectory directory, MachineAsker asker, IRegionMembers? members)
+{
+    private const int LongestReason = 200;
+
+    private const int HoldRounds = 3;
+
+    public async Task<NodeHeld> HoldNodeAsync(string id, NodeAction action, string? reason, CancellationToken cancel)
+    {
+        var node = directory.NodeNamed(id);
+        if (reason?.Length > LongestReason)
+        {
+            throw LeptonException.Of(
+                ProblemCodes.BadParameter,
+                $"The reason has {reason.Length} characters; the limit is {LongestReason}.",
+                "Maybe make it shorter.");
+        }
+
+        var hold = action switch
+        {
+            NodeAction.Cordon => NodeHold.Cordoned,
+            NodeAction.Drain => NodeHold.Draining,
+            _ => NodeHold.None,
+        };
+        var row = await Hold(node, hold, hold == NodeHold.None ? null : reason, cancel);
+        return new NodeHeld
+        {
+            Id = node.ToString(),
+            Hold = row.Hold.ToString(),
+            State = row.Phase.ToString(),
+            Attempts = row.Grants.Length,
+            Reason = row.HoldReason,
+        };
+    }
+
+    public async Task<NodeRepairRun> RepairNodeAsync(string id, CancellationToken cancel)
+    {
+        var node = directory.NodeNamed(id);
+        for (var round = 1; ; round++)
+        {
+            var known = await asker.Ask<NodeDescription>(Address.Of(node), new DescribeNode(node), cancel);
+            try
+            {
+                var number = (known.Row.RepairRun?.Order.Number ?? 0) + 1;
+                var said = await asker.Ask<NodeDescription>(Address.Of(node), new RepairNode(node, number), cancel);
+                return RepairMap.Of(node, said.Row.RepairRun!);
+            }
+            catch (LeptonException e) when (e.Code == ProblemCodes.Stale && round < HoldRounds)
+            {
+                // Another caller asked in between, so the next round reads the node again.
+            }
+        }
+    }
+
+    public async Task<NodeRepairRun> GetRepairAsync(string id, CancellationToken cancel)
+    {
+        var node = directory.NodeNamed(id);
+        var known = await asker.Ask<NodeDescription>(Address.Of(node), new DescribeNode(node), cancel);
+        return known.Row.RepairRun is { } run
+            ? RepairMap.Of(node, run)
+            : throw LeptonException.Of(
+                ProblemCodes.NotFound, $"Nobody has asked for a repair of {node}.", $"lepton node repair {node}");
+    }
+
+    public async Task<NodeRow> Hold(NodeId node, NodeHold hold, string? reason, CancellationToken cancel)
+    {
+        for (var round = 1; ; round++)
+        {
+            var known = await asker.Ask<NodeDescription>(Address.Of(node), new DescribeNode(node), cancel);
+            if (hold != NodeHold.Removed && IsShutOut(known.Row))
+            {
+                throw LeptonException.Of(
+                    ProblemCodes.Conflict,
+                    $"{node} was removed.",
+                    $"Let it back in: `lepton node invite --region {node.Region} --name {node.Name}`. "
+                    + "An agent on the machine of its region only has to start anew.");
+            }
+
+            try
+            {
+                var order = new HoldNode(node, hold, known.Row.HoldNumber + 1, reason);
+                return (await asker.Ask<NodeDescription>(Address.Of(node), order, cancel)).Row;
+            }
+            catch (LeptonException e) when (e.Code == ProblemCodes.Stale && round < HoldRounds)
+            {
+                // Another caller changed the hold in between, so the next round reads the node again.
+            }
+        }
+    }
+
+    /// <summary>A removed node whose identity has ended cannot come back without an invitation.</summary>
+    private bool IsShutOut(NodeRow row) =>
+        row.Hold == NodeHold.Removed && row.Node.Region == directory.Self && members?.Has(row.Node.Name) == false;
+}

@@ -1,0 +1,62 @@
+using Lepton.Client.Wire;
+using Lepton.Contracts;
+using Lepton.Model;
+
+namespace Lepton.Client.Cluster;
+
+/// <summary>Opens the outputs of tasks.</summary>
+internal sealed class OutputTopic(
+    RegionDirectory directory,
+    MachineAsker asker,
+    OutputIndex outputIndex,
+    JobFinder finder,
+    TaskReader reader,
+    ServedTasks served,
+    Func<ArtifactRef, CancellationToken, Task<Stream>>? openContent)
+{
+    private const int NamesShown = 5;
+
+    public async Task<OutputContent> OpenOutputAsync(string id, string name, long offset, CancellationToken cancel)
+    {
+        if (openContent is null) throw new NotSupportedException("This server was made without a way to outputs.");
+        var (taskId, job) = await finder.Find(id, cancel);
+        served.RequireServedHere(job, taskId, "outputs", $"lepton download {taskId}");
+        var row = (await asker.Find<TaskDescription>(Address.Of(taskId), new DescribeTask(taskId), cancel))?.Row;
+        var region = row?.Current?.Region ?? directory.Self;
+        try
+        {
+            var isPublished = job.Spec.GroupOf(taskId.Index).Publishes(taskId.Index, job.Accepted);
+            var published = isPublished ? row?.Current?.End?.Artifacts ?? [] : [];
+            var output = await outputIndex.Find(published, name, openContent, cancel)
+                ?? throw NoOutput(await reader.Read(taskId, job, cancel), name);
+            region = output.Region;
+            var content = await openContent(output, cancel);
+            content.Position = offset;
+            return new OutputContent(output.Sha256, output.SizeBytes, content);
+        }
+        catch (FileNotFoundException e)
+        {
+            throw LeptonException.Of(ProblemCodes.NotFound, e.Message, inner: e);
+        }
+        catch (StoreUnavailableException e)
+        {
+            throw LeptonException.Of(
+                ProblemCodes.RegionUnreachable,
+                $"The output '{name}' of {taskId} lies in region {region}, which does not give it: {e.Message}",
+                "Ask again when the region is back; nothing of it is lost.",
+                retryAfter: TimeSpan.FromSeconds(2),
+                inner: e);
+        }
+    }
+
+    private static LeptonException NoOutput(TaskDetail task, string name)
+    {
+        var some = string.Join(", ", task.Artifacts.Take(NamesShown).Select(a => a.Name));
+        return LeptonException.Of(
+            ProblemCodes.NotFound,
+            $"Task {task.Id} has no output '{name}'.",
+            !task.Artifacts.IsEmpty ? $"It has {some}{(task.Artifacts.Length > NamesShown ? ", ..." : ".")}"
+            : TaskStates.IsOver(task.State) ? "It has none: `outputs` in its spec names what is kept."
+            : $"It is {task.State}; outputs are there when it is over.");
+    }
+}

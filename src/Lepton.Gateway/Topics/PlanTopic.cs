@@ -1,0 +1,108 @@
+using Lepton.Client.Wire;
+using Lepton.Contracts;
+using Lepton.Gateway;
+using Lepton.Model;
+
+namespace Lepton.Client.Cluster;
+
+/// <summary>Shows, makes and decides rebalancing plans.</summary>
+internal sealed class PlanTopic(Caller caller, RegionDirectory directory, MachineAsker asker)
+{
+    private const string Last = "last";
+
+    public async Task<RebalancingDetail> GetRebalancingAsync(CancellationToken cancel)
+    {
+        var here = await asker.Ask<CoordinatorView>(Address.Coordinator(directory.Self), new AskCoordinator(), cancel);
+        // The leader knows its passes and which plans count. Without a leader, this region answers.
+        var view = here.Leader is { } leader && leader != directory.Self
+            ? await asker.Try<CoordinatorView>(Address.Coordinator(leader), new AskCoordinator(), cancel) ?? here
+            : here;
+        return PlanMap.Of(view, here.Settings);
+    }
+
+    public async Task<PassResult> RebalanceAsync(bool apply, CancellationToken cancel)
+    {
+        var done = await asker.Ask<PassDone>(await Leader(cancel), new MakePlan(apply, caller.Name), cancel);
+        return new PassResult
+        {
+            Plan = done.Plan is null ? null : PlanMap.Of(done.Plan, await LeaderName(cancel)),
+            Found = done.Found,
+        };
+    }
+
+    public async Task<Page<PlanDetail>> ListPlansAsync(CancellationToken cancel)
+    {
+        var answers = await Task.WhenAll(directory.RegionIds().Select(async region =>
+        {
+            var view = await asker.Try<CoordinatorView>(Address.Coordinator(region), new AskCoordinator(), cancel);
+            return (region, View: view);
+        }));
+        var plans = answers.Where(answer => answer.View is not null)
+            .SelectMany(answer => answer.View!.Plans.Select(plan => (plan, answer.region)))
+            .OrderByDescending(answer => answer.plan.Number)
+            .Select(answer => PlanMap.Of(answer.plan, answer.region))
+            .ToList();
+        var silent = answers.Where(answer => answer.View is null).ToList();
+        return new Page<PlanDetail>
+        {
+            Items = [.. plans],
+            Total = plans.Count,
+            Truncated = silent.Count > 0,
+            Missing = silent.Count == 0 ? null : [.. silent.Select(answer => new MissingRegion
+            {
+                Region = answer.region.Value,
+                Why = "Its coordinator does not answer; plans that it made are not shown.",
+            })],
+        };
+    }
+
+    public async Task<PlanDetail> GetPlanAsync(string? number, CancellationToken cancel)
+    {
+        var plans = await ListPlansAsync(cancel);
+        if (number is null or Last)
+        {
+            return plans.Items.FirstOrDefault() ?? throw LeptonException.Of(
+                ProblemCodes.NotFound, "There is no plan yet.", "Make one: lepton rebalance --dry-run.");
+        }
+
+        var wanted = Number(number).ToString();
+        return plans.Items.FirstOrDefault(plan => plan.Number == wanted) ?? throw LeptonException.Of(
+            ProblemCodes.NotFound, $"There is no plan {wanted}.", "lepton plans lists them.");
+    }
+
+    public async Task<PlanInputs> GetPlanInputsAsync(string? number, CancellationToken cancel)
+    {
+        var plan = await GetPlanAsync(number, cancel);
+        var madeBy = new RegionId(plan.MadeBy);
+        var done = await asker.Ask<PassDone>(
+            Address.Coordinator(madeBy), new AskPlanInputs(Number(plan.Number)), cancel);
+        return PlanInputsMap.Of(done.Plan!, madeBy);
+    }
+
+    public async Task<PlanDetail> DecidePlanAsync(string? number, PlanAction action, CancellationToken cancel)
+    {
+        var decision = action switch
+        {
+            PlanAction.Apply => PlanDecision.Apply,
+            PlanAction.Reject => PlanDecision.Reject,
+            _ => PlanDecision.RollBack,
+        };
+        var plan = number is null or Last ? PlanNumber.None : Number(number);
+        var done = await asker.Ask<PassDone>(
+            await Leader(cancel), new DecidePlan(plan, decision, caller.Name), cancel);
+        return PlanMap.Of(done.Plan!, await LeaderName(cancel));
+    }
+
+    private static PlanNumber Number(string text) =>
+        PlanNumber.TryParse(text, out var number) ? number : throw LeptonException.Of(
+            ProblemCodes.BadParameter,
+            $"'{text}' is no plan.",
+            "Plans have numbers like 7.3, as lepton plans shows them; last is the newest.");
+
+    private async Task<Address> Leader(CancellationToken cancel) => Address.Coordinator(await LeaderName(cancel));
+
+    /// <summary>Without a leader this region's coordinator is asked, which says what is missing.</summary>
+    private async Task<RegionId> LeaderName(CancellationToken cancel) =>
+        (await asker.Ask<CoordinatorView>(Address.Coordinator(directory.Self), new AskCoordinator(), cancel)).Leader
+        ?? directory.Self;
+}

@@ -1,0 +1,108 @@
+using Lepton.Client.Wire;
+using Lepton.Contracts;
+using Lepton.Gateway;
+using Lepton.Model;
+
+namespace Lepton.Client.Cluster;
+
+/// <summary>
+/// Runs a job again as a new job of the same spec, in the same region. The earlier job stays as it is.
+/// Tasks that succeeded can be taken over with their records.
+/// </summary>
+internal sealed class RetryTopic(
+    Caller caller,
+    RegionDirectory directory,
+    TimeProvider time,
+    IGrainFactory grainFactory,
+    MachineAsker asker,
+    IdResolver ids,
+    PeerAsker peers,
+    JobFinder finder,
+    StartCheck startCheck)
+{
+    /// <summary>Retries have their own scope of idempotency keys, as a submit may have used the same key.</summary>
+    private const string Retries = "retries";
+
+    public async Task<SubmitAccepted> RetryJobAsync(string id, RetryOptions options, CancellationToken cancel)
+    {
+        var earlier = await finder.Describe(await ids.Job(id, cancel), cancel);
+        caller.RequireQueue(earlier.Spec.Queue);
+        var key = options.IdempotencyKey is { } given ? SubmitKey.Parse(given).Text : null;
+        if (earlier.Job.Owner != directory.Self)
+        {
+            var patient = options with { IdempotencyKey = key ?? SubmitKey.NewFor(earlier.Job.Owner.Value) };
+            var name = earlier.Job.ToString();
+            return await peers.Ask(
+                earlier.Job.Owner, (peer, c) => peer.RetryJobAsync(name, patient, c), cancel, PeerAsker.LongTimeout);
+        }
+
+        RequireOver(earlier, options);
+        var job = key is null
+            ? JobIds.Random(directory.Self, time.GetUtcNow())
+            : JobIds.FromKey(directory.Self, earlier.Spec.Tenant, Retries, key);
+        var spec = earlier.Spec with { Earlier = new EarlierJob(earlier.Job) };
+        var message = new SubmitJob(job, spec, $"{Retries} {earlier.Job} {options.OnlyFailed}");
+        if (!await asker.KnowsJob(job, cancel))
+        {
+            if (await startCheck.NeverStarts(earlier.Spec, directory.Self, cancel) is { } refusal) throw refusal;
+            if (options.OnlyFailed) message = await TakeOver(message, earlier.Job, cancel);
+        }
+
+        var accepted = await asker.Ask<JobAccepted>(Address.Of(job), message, cancel);
+        spec = accepted.Replayed ? (await finder.Describe(job, cancel)).Spec : message.Spec;
+        return SubmitTopic.Accepted(job, spec, null, accepted.Replayed) with
+        {
+            RetryOf = earlier.Job.ToString(),
+            TakenOver = spec.Earlier?.Count,
+        };
+    }
+
+    private async Task<SubmitJob> TakeOver(SubmitJob message, JobId earlier, CancellationToken cancel)
+    {
+        try
+        {
+            var start = await grainFactory.GetGrain<IRetryGrain>(0).Prepare(earlier, message.Job).WaitAsync(cancel);
+            if (start is null) return message;
+            return message with { Spec = message.Spec with { Earlier = start.Earlier }, Outputs = start.Outputs };
+        }
+        catch (StoreUnavailableException e)
+        {
+            throw LeptonException.Of(
+                ProblemCodes.StoreUnavailable,
+                e.Message,
+                "Ask again; the log of the region says what it lacks.",
+                inner: e);
+        }
+        catch (Exception e) when (e is TimeoutException or Orleans.Runtime.OrleansException)
+        {
+            throw MachineAsker.Unreachable(directory.Self, e.Message);
+        }
+    }
+
+    private void RequireOver(JobDescription job, RetryOptions options)
+    {
+        if (job.EndedAt is null)
+        {
+            throw LeptonException.Of(
+                ProblemCodes.Conflict,
+                $"Job {job.Job} is {job.Phase}: what fails of it is known when it is over.",
+                $"Wait for it (`lepton wait {job.Job}`), or cancel it.");
+        }
+
+        if (options.OnlyFailed && job.Phase == JobPhase.Succeeded)
+        {
+            throw LeptonException.Of(
+                ProblemCodes.Conflict,
+                $"Job {job.Job} has succeeded: nothing of it failed.",
+                $"`lepton retry {job.Job}` runs all of it again.");
+        }
+
+        var now = time.GetUtcNow();
+        if (job.Spec.Groups.Select(g => g.Template.Deadline).Min() is not { } deadline || deadline > now) return;
+        var tomorrow = $"{now.AddDays(1):yyyy-MM-dd'T'HH:mm:ss'Z'}";
+        throw LeptonException.Of(
+            ProblemCodes.Conflict,
+            $"Job {job.Job} had to be over by {deadline:u}: it would end at once.",
+            $"Submit it anew: lepton get job {job.Job} | lepton submit - --set deadline={tomorrow}");
+    }
+}

@@ -1,0 +1,54 @@
+using Lepton.Client.Wire;
+using Lepton.Contracts;
+using Lepton.Gateway;
+using Lepton.Model;
+using Lepton.Specs;
+
+namespace Lepton.Client.Cluster;
+
+/// <summary>Changes the settings of a running region.</summary>
+internal sealed class SettingsTopic(
+    Caller caller, RegionDirectory directory, MachineAsker asker, PeerAsker peers, IRegionSettings? regionSettings)
+{
+    public async Task<SettingsChange> ApplySettingsAsync(string file, bool dryRun, CancellationToken cancel)
+    {
+        if (!caller.IsOperator)
+        {
+            throw LeptonException.Of(
+                ProblemCodes.NotAllowed, $"{caller.Name} may not change the settings of a region.", "Ask an admin.");
+        }
+
+        var named = SettingsFile.Parse(file, "file").Root?.Text("region");
+        var region = named is null ? directory.Self : directory.RegionNamed(named);
+        if (region != directory.Self)
+        {
+            return await peers.Ask(region, (peer, c) => peer.ApplySettingsAsync(file, dryRun, c), cancel);
+        }
+
+        if (regionSettings is null)
+        {
+            throw LeptonException.Of(
+                ProblemCodes.Conflict,
+                $"The settings of {directory.Self} cannot change while it runs.",
+                "Write them where its silo is started, and start it anew.");
+        }
+
+        var (change, next) = regionSettings.Read(file);
+        if (change.Changes.IsEmpty) return change with { DryRun = dryRun };
+        var lasting = change.Changes.Where(c => c.NeedsRestart).Select(c => c.Field).ToList();
+        if (lasting.Count > 0 && !dryRun)
+        {
+            throw LeptonException.Of(
+                ProblemCodes.Conflict,
+                $"{string.Join(", ", lasting)} cannot change while {region} runs. Nothing was changed.",
+                "Write it into the region's own file and start the region anew; to apply the rest alone, leave "
+                + "it here as it is.");
+        }
+
+        // Only the region knows which queues are in use, so it tries the settings first.
+        await asker.Ask<Ack>(Address.Of(region), new TakeSettings(next, IsTrial: true), cancel);
+        if (dryRun) return change with { DryRun = true };
+        await regionSettings.Apply(file, caller.Name, cancel);
+        return change;
+    }
+}

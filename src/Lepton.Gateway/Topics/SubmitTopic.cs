@@ -1,0 +1,126 @@
+using System.Collections.Immutable;
+using Lepton.Client.Wire;
+using Lepton.Contracts;
+using Lepton.Gateway;
+using Lepton.Model;
+using Lepton.Specs;
+
+namespace Lepton.Client.Cluster;
+
+/// <summary>Validates specs, answers dry runs and submits jobs.</summary>
+internal sealed class SubmitTopic(
+    Caller caller,
+    RegionDirectory directory,
+    TimeProvider time,
+    MachineAsker asker,
+    JobIntake intake,
+    ArtifactCheck artifactCheck,
+    OwnerChoice ownerChoice,
+    StartCheck startCheck)
+{
+    public async Task<SubmitAccepted> SubmitAsync(string specJson, SubmitOptions options, CancellationToken cancel)
+    {
+        var (spec, notes) = intake.Read(specJson, caller);
+        caller.RequireQueue(spec.Queue);
+        await RequireSecrets(spec, cancel);
+        var sent = options.IdempotencyKey is { } given ? await ownerChoice.KeyOf(given, spec, cancel) : null;
+        var owner = await ownerChoice.OwnerOf(spec, sent, cancel);
+        var message = intake.MessageFor(spec, sent, owner);
+        var refusal = await artifactCheck.LacksArtifacts(specJson, spec, cancel)
+            ?? await startCheck.NeverStarts(spec, owner, cancel);
+        if (refusal is not null && !await asker.KnowsJob(message.Job, cancel)) throw refusal;
+        try
+        {
+            var accepted = await asker.Ask<JobAccepted>(Address.Of(message.Job), message, cancel);
+            return Accepted(accepted.Job, spec, notes, accepted.Replayed);
+        }
+        catch (LeptonException e) when (e.Code == ProblemCodes.RegionUnreachable)
+        {
+            throw LeptonException.Of(
+                ProblemCodes.UnknownWhetherAccepted,
+                $"It is unknown whether job {message.Job} was accepted: {e.Message}",
+                sent is { } key
+                    ? $"Submit again with the same Idempotency-Key {key}: it is accepted once, "
+                        + "however often it is sent."
+                    : $"Look for {message.Job}; and send an Idempotency-Key, so that a repeat is harmless.",
+                retryAfter: e.RetryAfter,
+                inner: e);
+        }
+        catch (LeptonException e) when (e.Code == ProblemCodes.Conflict)
+        {
+            if (await IsOfSameSpec(message, cancel)) return Accepted(message.Job, spec, notes, isReplayed: true);
+            throw LeptonException.Of(
+                ProblemCodes.IdempotencyKeyReused,
+                e.Message,
+                e.Problem.Hint ?? "Use a new key for another spec.",
+                inner: e);
+        }
+    }
+
+    public Task<SpecCheck> ValidateAsync(string specJson)
+    {
+        var (spec, notes) = intake.Read(specJson, caller);
+        return Task.FromResult(JobIntake.Check(spec, notes));
+    }
+
+    /// <remarks>
+    /// All regions are asked at once what they could offer. The would-be owner then gets their answers and judges the
+    /// job as it would a waiting task. A region that does not answer is judged by its last summary. Regions outside the
+    /// job's residency are not asked, because they would see its spec.
+    /// </remarks>
+    public async Task<SubmitOutlook> DryRunAsync(string specJson, CancellationToken cancel)
+    {
+        var (spec, notes) = intake.Read(specJson, caller);
+        caller.RequireQueue(spec.Queue);
+        await RequireSecrets(spec, cancel);
+        var owner = await ownerChoice.OwnerOf(spec, null, cancel);
+        var (refusedFor, untold) = await artifactCheck.ForetellArtifacts(specJson, spec, cancel);
+        var outlooks = await startCheck.AskOutlooks(spec, owner, cancel);
+        var outlook = OutlookMap.Of(spec, outlooks, NeverFits.Of(outlooks)?.Message, time.GetUtcNow());
+        return outlook with
+        {
+            RefusedFor = refusedFor ?? outlook.RefusedFor,
+            Notes = untold.IsEmpty ? notes : [.. notes ?? [], .. untold],
+        };
+    }
+
+    public static Task<string> GetSchemaAsync(string kind) =>
+        Task.FromResult(SpecSchema.For(kind) ?? throw LeptonException.Of(
+            ProblemCodes.NotFound,
+            $"There is no kind '{kind}'.",
+            $"Known are: {string.Join(", ", SpecSchema.Kinds)}."));
+
+    public static SubmitAccepted Accepted(JobId job, JobSpec spec, ImmutableArray<string>? notes, bool isReplayed) =>
+        new()
+        {
+            Job = job.ToString(),
+            Name = spec.Name,
+            Tasks = spec.TaskCount,
+            Replayed = isReplayed,
+            Residency = spec.Residency?.ToString(),
+            Notes = notes,
+        };
+
+    /// <summary>Refuses a job that names a secret which its team lacks. It would only fail on the node.</summary>
+    private async Task RequireSecrets(JobSpec spec, CancellationToken cancel)
+    {
+        var asked = spec.Groups.SelectMany(group => group.Template.Secrets?.Values ?? [])
+            .Distinct(StringComparer.Ordinal)
+            .ToList();
+        if (asked.Count == 0) return;
+        var known = await asker.Ask<SecretsKnown>(Address.Vault(directory.Self), new AskSecrets(0), cancel);
+        var there = known.Secrets.Where(secret => secret.Team == spec.Tenant && secret.Value is not null)
+            .Select(secret => secret.Name);
+        if (asked.Except(there, StringComparer.Ordinal).ToList() is not { Count: > 0 } missing) return;
+        throw LeptonException.Of(
+            ProblemCodes.InvalidSpec,
+            $"run.secrets: team {spec.Tenant} has no secret "
+            + $"'{missing[0]}'{(missing.Count > 1 ? $", and {missing.Count - 1} more are missing" : "")}.",
+            $"Set it first: lepton secret set {missing[0]}");
+    }
+
+    /// <summary>Another version of Lepton may have stored the same spec under this key with other formatting.</summary>
+    private async Task<bool> IsOfSameSpec(SubmitJob message, CancellationToken cancel) =>
+        await asker.Try<JobDescription>(Address.Of(message.Job), new DescribeJob(message.Job), cancel) is { } known
+            && SpecText.IsSame(known.Spec.Source, message.Spec.Source);
+}

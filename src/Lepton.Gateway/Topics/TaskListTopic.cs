@@ -1,0 +1,106 @@
+using Lepton.Client.Wire;
+using Lepton.Contracts;
+using Lepton.Gateway;
+using Lepton.Model;
+
+namespace Lepton.Client.Cluster;
+
+/// <summary>Lists tasks.</summary>
+internal sealed class TaskListTopic(
+    Caller caller,
+    RegionDirectory directory,
+    TimeProvider time,
+    IdResolver ids,
+    PeerAsker peers,
+    OwnGrains ownGrains,
+    JobFinder finder,
+    TaskReader reader,
+    LastKnown lastKnown,
+    Func<ArtifactRef, CancellationToken, Task<Stream>>? openArtifact)
+{
+    public async Task<Page<TaskSummary>> ListTasksAsync(TaskFilter filter, CancellationToken cancel)
+    {
+        if (filter.Job is { } text)
+        {
+            var job = await ids.Job(text, cancel);
+            return await lastKnown.OrLast(
+                job.Owner,
+                filter.Cursor,
+                () => TasksOf(job.Owner, job, filter, cancel),
+                last => last.Find(filter, job.ToString(), time.GetUtcNow()));
+        }
+
+        Task<Page<TaskSummary>> Of(RegionId region, int limit, string? cursor, CancellationToken c) => lastKnown.OrLast(
+            region,
+            cursor,
+            () => TasksOf(region, null, filter with { Limit = limit, Cursor = cursor }, c),
+            last => last.Find(filter, null, time.GetUtcNow()));
+        if (filter.Owner is { } owner)
+        {
+            return await Of(directory.RegionNamed(owner), filter.Limit, filter.Cursor, cancel);
+        }
+
+        var list = FilterText.Sort(filter.Sort, TaskOrder.Keys) is { } sort
+            ? new MergedList<TaskSummary>(Of, Order(sort))
+            : new MergedList<TaskSummary>(Of, task => task.SubmittedAt);
+        return await list.Read(directory.RegionIds(), filter.Limit, filter.Cursor, cancel);
+    }
+
+    private Comparison<TaskSummary> Order(ListSort sort)
+    {
+        var now = time.GetUtcNow();
+        return (one, other) => sort.Compare(Place(one), Place(other));
+
+        SortPlace Place(TaskSummary task) => new(WireMap.OrderOf(task).By(sort, now), task.Id);
+    }
+
+    private async Task<Page<TaskSummary>> TasksOf(
+        RegionId owner, JobId? job, TaskFilter filter, CancellationToken cancel)
+    {
+        if (owner != directory.Self)
+        {
+            return await peers.Ask(
+                owner,
+                (peer, c) => peer.ListTasksAsync(filter with { Job = job?.ToString(), Owner = owner.Value }, c),
+                cancel);
+        }
+
+        var query = new TaskQuery
+        {
+            Job = job,
+            Team = caller.ShownTeam(),
+            Phases = [.. filter.States.Select(s => Enum.Parse<TaskPhase>(s, ignoreCase: true))],
+            RunsIn = filter.Region is { } region ? directory.RegionNamed(region) : null,
+            Labels = filter.Labels,
+            JobName = filter.JobName,
+            Queue = filter.Queue,
+            Terms = FilterText.Terms(filter.Filter, TaskQuery.TermKeys),
+            Sort = FilterText.Sort(filter.Sort, TaskOrder.Keys),
+            Limit = filter.Limit,
+            Cursor = filter.Cursor,
+        };
+        var page = await ownGrains.Read(g => g.GetGrain<IQueryGrain>(0).Tasks(query), filter.Cursor);
+        if (page.Items.IsEmpty && filter.Cursor is null && job is { } only) _ = await finder.Describe(only, cancel);
+        var outputs = new FullOutputs(openArtifact);
+        var items = new List<TaskSummary>(page.Items.Length);
+        var running = page.Items.Where(t => t.Phase == TaskPhase.Running && t.Demand.NeedsDevices);
+        var elsewhere = await reader.DevicesElsewhere(running.Select(t => (t.Task, t.Region)), cancel);
+        foreach (var task in page.Items)
+        {
+            var item = task with
+            {
+                Devices = task.Devices ?? elsewhere.GetValueOrDefault(task.Task),
+                Artifacts = await outputs.Of(task.Artifacts, cancel),
+            };
+            items.Add(caller.Shows(WireMap.Of(item), ForeignTasks.Hide));
+        }
+
+        return new Page<TaskSummary>
+        {
+            Items = [.. items],
+            NextCursor = page.NextCursor,
+            Total = page.Total,
+            Truncated = page.Items.Length < page.Total,
+        };
+    }
+}
