@@ -2,7 +2,7 @@ using System.Text.Json;
 
 namespace Lepton.House.Tests.Surface;
 
-/// <summary>Routes, parameters and fields of answers, a line each, as the API describes itself.</summary>
+/// <summary>Routes, parameters and fields of requests and answers, a line each, as the API describes itself.</summary>
 internal sealed class ApiSurface(JsonElement document)
 {
     private readonly SortedSet<string> _lines = new(StringComparer.Ordinal);
@@ -24,6 +24,14 @@ internal sealed class ApiSurface(JsonElement document)
     {
         _lines.Add(route);
         foreach (var parameter in In(operation, "parameters")) _lines.Add($"{route} ?{parameter.GetProperty("name")}");
+        if (operation.TryGetProperty("requestBody", out var body))
+        {
+            foreach (var content in body.GetProperty("content").EnumerateObject())
+            {
+                if (content.Value.TryGetProperty("schema", out var schema)) Fields(schema, $"{route} <", []);
+            }
+        }
+
         foreach (var answer in operation.GetProperty("responses").EnumerateObject().Where(a => a.Name[0] == '2'))
         {
             if (!answer.Value.TryGetProperty("content", out var contents)) continue;

@@ -32,8 +32,17 @@ internal static class PublicSurface
         return above.Select(a => $"is {Name(a)}")
             .Concat(type.GetConstructors(Declared).Where(c => !c.IsStatic && IsSeen(c)).Select(c => $"new({Parameters(c)})"))
             .Concat(type.GetFields(Declared).Where(IsSeen).Select(f => $"{(f.IsStatic ? "static " : "")}{Name(f.FieldType)} {f.Name}"))
+            .Concat(RoutesAndCodes(type))
             .Concat(type.GetMethods(Declared).Where(m => IsSeen(m) && !IsOfEveryRecord(m)).Select(Line));
     }
+
+    /// <summary>The values of routes and error codes count too, because other programs send and compare them.</summary>
+    private static IEnumerable<string> RoutesAndCodes(Type type) =>
+        from constant in type.GetFields(BindingFlags.Public | BindingFlags.Static)
+        where constant.IsLiteral
+        where constant.Name == "Route" || type.Name.EndsWith("Routes", StringComparison.Ordinal)
+            || type.Name.EndsWith("Codes", StringComparison.Ordinal)
+        select $"const {constant.Name} = {constant.GetRawConstantValue()}";
 
     private static string Line(MethodInfo method)
     {

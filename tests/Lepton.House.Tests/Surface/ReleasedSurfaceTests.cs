@@ -5,22 +5,28 @@ using Lepton.House.Tests.Manual;
 namespace Lepton.House.Tests.Surface;
 
 /// <summary>
-/// Programs written against the last release go on compiling and running: what it had of these libraries is still there. More may be there at any time.
-/// <c>LEPTON_RELEASE=write</c> writes the files anew; that is done with a release and never to make this test pass.
+/// Programs and scripts that were written against a release go on working: all that it offered is still there.
+/// At a release, <c>LEPTON_RELEASE=write</c> writes each list anew after its check has passed, so no line is lost.
 /// </summary>
 public sealed class ReleasedSurfaceTests
 {
+    /// <summary>Every project with public types but the adapter over ManagedCuda, which is opt-in.</summary>
+    public static TheoryData<string> Libraries() =>
+    [
+        "Lepton.Api", "Lepton.Client", "Lepton.Client.Http", "Lepton.Contracts", "Lepton.Cuda", "Lepton.Dashboard",
+        "Lepton.Folders", "Lepton.Gateway", "Lepton.Grains", "Lepton.Hosting", "Lepton.Identity", "Lepton.Links",
+        "Lepton.Linux", "Lepton.Local", "Lepton.Model", "Lepton.Optimising", "Lepton.Regions", "Lepton.Scheduling",
+        "Lepton.Silo", "Lepton.Simulation", "Lepton.Specs",
+    ];
+
     [Theory]
-    [InlineData("Lepton.Client")]
-    [InlineData("Lepton.Contracts")]
-    [InlineData("Lepton.Cuda")]
-    [InlineData("Lepton.Model")]
-    [InlineData("Lepton.Specs")]
+    [MemberData(nameof(Libraries))]
     public void Has_all_that_the_last_release_had(string library)
     {
-        var file = Path.Combine(House.Root, "tests", "Lepton.House.Tests", "Surface", $"{library}.txt");
+        var file = PathOf($"{library}.txt");
         var now = PublicSurface.Of(Assembly.Load(library)).ToDictionary(t => t.Type, t => t.Members);
-        if (Environment.GetEnvironmentVariable("LEPTON_RELEASE") == "write") File.WriteAllLines(file, now.SelectMany(t => t.Value.Select(m => $"  {m}").Prepend(t.Key)));
+        var lines = now.SelectMany(t => t.Value.Select(m => $"  {m}").Prepend(t.Key));
+        if (!File.Exists(file)) WriteAtRelease(file, lines);
 
         var broken = new List<string>();
         foreach (var (type, members) in Released(file))
@@ -35,7 +41,8 @@ public sealed class ReleasedSurfaceTests
             broken.AddRange(PublicSurface.Demands(there).Except(members).Select(m => $"{type}: whoever implements it lacks: {m}"));
         }
 
-        Assert.Empty(broken);
+        Assert.True(broken.Count == 0, string.Join('\n', broken));
+        WriteAtRelease(file, lines);
     }
 
     /// <summary>A script of the last release meets every command and option that it uses.</summary>
@@ -65,14 +72,37 @@ public sealed class ReleasedSurfaceTests
         }
 
         Assert.Empty(gone);
+        WriteAtRelease(PathOf("lepton.txt"), CommandLines(CommandRules.Lepton, "lepton", []));
     }
 
     [Fact]
-    public async Task Has_every_route_parameter_and_field_of_the_last_release() =>
-        Assert.Empty(Lines("api.txt").Except(new ApiSurface((await ApiRules.Read()).Document).Lines()));
+    public async Task Has_every_route_parameter_and_field_of_the_last_release()
+    {
+        var now = new ApiSurface((await ApiRules.Read()).Document).Lines();
+        Assert.Empty(Lines("api.txt").Except(now));
+        WriteAtRelease(PathOf("api.txt"), now);
+    }
 
-    private static string[] Lines(string file) =>
-        File.ReadAllLines(Path.Combine(House.Root, "tests", "Lepton.House.Tests", "Surface", file));
+    /// <summary>A line for each name of each command, with every name of its own and its inherited options.</summary>
+    private static IEnumerable<string> CommandLines(Command command, string path, Option[] inherited)
+    {
+        Option[] options = [.. inherited, .. command.Options];
+        var names = options.SelectMany(o => o.Aliases.Append(o.Name)).Where(name => name[0] == '-');
+        return command.Subcommands
+            .SelectMany(sub => sub.Aliases.Prepend(sub.Name)
+                .SelectMany(name => CommandLines(sub, $"{path} {name}", [.. options.Where(o => o.Recursive)])))
+            .Prepend($"{path} {string.Join(' ', names.Distinct().Order(StringComparer.Ordinal))}");
+    }
+
+    private static void WriteAtRelease(string file, IEnumerable<string> lines)
+    {
+        if (Environment.GetEnvironmentVariable("LEPTON_RELEASE") == "write") File.WriteAllLines(file, lines);
+    }
+
+    private static string PathOf(string file) =>
+        Path.Combine(House.Root, "tests", "Lepton.House.Tests", "Surface", file);
+
+    private static string[] Lines(string file) => File.ReadAllLines(PathOf(file));
 
     private static Dictionary<string, List<string>> Released(string file)
     {
