@@ -77,7 +77,7 @@ public sealed class SqliteFaultTests : IDisposable
         var error = Assert.Throws<StoreUnavailableException>(() => Open(Db));
 
         Assert.Contains("schema 7", error.Message, StringComparison.Ordinal);
-        Assert.Contains("schema 2", error.Message, StringComparison.Ordinal);
+        Assert.Contains($"schema {StoreFormat.Schema}", error.Message, StringComparison.Ordinal);
         Assert.Contains("Maybe upgrade", error.Message, StringComparison.Ordinal);
         Assert.Equal(bytes, File.ReadAllBytes(Db));
     }

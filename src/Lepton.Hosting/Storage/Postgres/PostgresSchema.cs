@@ -8,11 +8,12 @@ namespace Lepton.Hosting;
 internal static class PostgresSchema
 {
     /// <summary>The schema this version writes. A higher one is left alone.</summary>
-    public const int Version = 1;
+    public const int Version = 2;
 
     private static readonly TimeSpan s_pause = TimeSpan.FromMilliseconds(100);
 
     /// <summary>
+    /// Schema 1, from which a new store is migrated like any other.
     /// Keys are compared byte by byte, as in SQLite. <c>writers</c>: who may write, and the last group of each that
     /// counted. <c>write_rows</c>: a batch of several rows, all or none of it.
     /// </summary>
@@ -80,6 +81,18 @@ internal static class PostgresSchema
         END $f$;
         """;
 
+    /// <summary>
+    /// Schema 2 has rows with members that an older silo would drop. A silo reads the schema only when it starts, so
+    /// those that run are shut out here, and the constraint stops one that has just read it from becoming a writer.
+    /// </summary>
+    private const string From1To2 =
+        """
+        ALTER TABLE {0}.writers ADD COLUMN schema integer NOT NULL DEFAULT 1;
+        UPDATE {0}.writers SET epoch = 0;
+        ALTER TABLE {0}.writers ADD CONSTRAINT writers_schema CHECK (epoch = 0 OR schema = 2);
+        UPDATE {0}.meta SET value = '2' WHERE name = 'schema';
+        """;
+
     /// <summary>Waits for a server that is just starting, as it does with the machine of a silo.</summary>
     /// <exception cref="StoreUnavailableException">The tables are those of a newer version: they are left alone.</exception>
     /// <exception cref="NpgsqlException">As the server says.</exception>
@@ -122,6 +135,7 @@ internal static class PostgresSchema
                 false);
         }
 
+        if (version == 1) await Run(From1To2.Replace("{0}", database.Schema, StringComparison.Ordinal));
         await transaction.CommitAsync(cancel).ConfigureAwait(false);
 
         async Task Run(string sql)

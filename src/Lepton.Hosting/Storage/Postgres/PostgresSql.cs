@@ -43,7 +43,8 @@ internal sealed class PostgresSql(string schema)
     public string Begin { get; } =
         $"""
         WITH older AS (UPDATE {schema}.writers SET epoch = 0 WHERE epoch > 0 AND (alone OR $2))
-        INSERT INTO {schema}.writers(silo, epoch, last_group, alone) VALUES ($1, 1, 0, $2)
+        INSERT INTO {schema}.writers(silo, epoch, last_group, alone, schema)
+        VALUES ($1, 1, 0, $2, {PostgresSchema.Version})
         """;
 
     /// <summary>

@@ -66,7 +66,7 @@ public sealed class PostgresFaultTests
         await Run(slow, "BEGIN");
         var sql = new PostgresSql($"lepton_{_region}");
         await using var batch = new NpgsqlBatch(slow);
-        await Run(slow, $"INSERT INTO lepton_{_region}.writers VALUES ('slow', 1, 0, false)");
+        await Run(slow, sql.Begin.Replace("$1", "'slow'").Replace("$2", "false"));
         batch.BatchCommands.Add(sql.Fence(1, "slow", 1));
         batch.BatchCommands.Add(sql.Write([Encoded(Some.Task(0, owes: true))]));
         await batch.ExecuteNonQueryAsync(Cancel);

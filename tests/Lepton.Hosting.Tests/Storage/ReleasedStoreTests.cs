@@ -1,0 +1,134 @@
+using System.IO.Compression;
+using Lepton.Contracts;
+using Lepton.Model;
+using Lepton.Tests.Shared;
+using Microsoft.Data.Sqlite;
+using Npgsql;
+
+namespace Lepton.Hosting.Tests;
+
+/// <summary>The stores that the silos of 0.1.0 wrote (stores/README.md) are migrated and open whole.</summary>
+public sealed class ReleasedStoreTests : IDisposable
+{
+    private static readonly string[] s_kinds =
+    [
+        nameof(AccessRow), nameof(AppliedRow), nameof(AuditRow), nameof(EventRow), nameof(GuestRow),
+        nameof(HeldKeyRow), nameof(JobRow), nameof(NodeRow), nameof(RegionRow), nameof(SeatRow), nameof(TaskRow),
+        nameof(VaultRow),
+    ];
+
+    private readonly TempFolder _folder = new();
+    private readonly string _region = PostgresStores.NewRegion();
+
+    private static CancellationToken Cancel => TestContext.Current.CancellationToken;
+
+    private string Schema => $"lepton_{_region}";
+
+    public void Dispose() => _folder.Dispose();
+
+    [Fact]
+    public async Task The_store_on_SQLite_opens_whole_and_is_copied_first()
+    {
+        var file = _folder["region.db"];
+        File.Copy(Kept("0.1.0.db"), file);
+        Assert.Equal(2, StoreCopy.SchemaOf(file));
+        long rows;
+        using (var db = StoreCopy.Open(file, SqliteOpenMode.ReadOnly))
+        using (var count = new SqliteCommand("SELECT count(*) FROM rows", db))
+        {
+            rows = (long)count.ExecuteScalar()!;
+        }
+
+        await using (var store = new SqliteRegionStore(new SqliteStoreOptions { Path = file }, Codecs.Machines))
+        {
+            await AssertWhole(store, "us-east", rows, [.. s_kinds, nameof(CoordinatorRow)]);
+        }
+
+        Assert.Equal(StoreFormat.Schema, StoreCopy.SchemaOf(file));
+        Assert.Equal(2, StoreCopy.SchemaOf(Assert.Single(UpgradeCopy.All(file))));
+    }
+
+    [Fact]
+    public async Task The_store_on_PostgreSQL_opens_whole()
+    {
+        await using var admin = await LoadDump();
+        Assert.Equal("1", await Ask(admin, $"SELECT value FROM {Schema}.meta WHERE name = 'schema'"));
+        var rows = (long)(await Ask(admin, $"SELECT count(*) FROM {Schema}.rows"))!;
+
+        await using var store = await PostgresStores.Open(_region);
+
+        await AssertWhole(store, "eu-west", rows, s_kinds);
+        Assert.Equal(
+            $"{PostgresSchema.Version}", await Ask(admin, $"SELECT value FROM {Schema}.meta WHERE name = 'schema'"));
+    }
+
+    [Fact]
+    public async Task The_migration_shuts_out_older_silos_that_run_or_start_but_no_newer_one()
+    {
+        await using var admin = await LoadDump();
+        await BeginAsOlderSilo("running");
+
+        await using var first = await PostgresStores.Open(_region, "first");
+        await using var second = await PostgresStores.Open(_region, "second");
+
+        Assert.Equal(0L, await Ask(admin, $"SELECT epoch FROM {Schema}.writers WHERE silo = 'running'"));
+        var refused = await Assert.ThrowsAsync<PostgresException>(() => BeginAsOlderSilo("starting"));
+        Assert.Equal(PostgresErrorCodes.CheckViolation, refused.SqlState);
+        Assert.NotNull(await first.Write([Some.New(Some.Task(0))], Cancel));
+
+        Task BeginAsOlderSilo(string name) =>
+            Ask(admin, $"INSERT INTO {Schema}.writers(silo, epoch, last_group, alone) VALUES ('{name}', 1, 0, false)");
+    }
+
+    private static async Task AssertWhole(IRegionStore store, string region, long count, string[] kinds)
+    {
+        var records = await store.Scan(new RowScan("", false), Cancel).ToList();
+        var rows = records.Select(record => record.Value.Row).ToList();
+        Assert.Equal(count, records.Count);
+        Assert.All(records, record => Assert.Equal(record.Key, record.Value.Row.Key));
+        Assert.Equal(kinds.Order(), rows.Select(row => row.GetType().Name).Distinct().Order());
+
+        var jobs = rows.OfType<JobRow>().ToDictionary(job => job.Spec.Name);
+        Assert.Equal(JobPhase.Failed, jobs[$"fails-{region}"].Phase);
+        Assert.Equal(JobPhase.Active, jobs[$"gang-{region}"].Phase);
+        Assert.Single(jobs[$"copies-{region}"].Accepted);
+        Assert.Equal(("night", 4), (jobs[$"waits-{region}"].Spec.Queue, jobs[$"waits-{region}"].Spec.TaskCount));
+
+        var sweep = jobs[$"sweep-{region}"];
+        Assert.Equal($"token-{region}", sweep.Spec.Groups[0].Template.Secrets!["TOKEN"]);
+        Assert.StartsWith("artifact:", sweep.Spec.Groups[0].Template.Files!.Uri, StringComparison.Ordinal);
+        Assert.Equal(
+            ["model.txt", "model.txt"],
+            rows.OfType<TaskRow>().Where(task => task.Task.Job == sweep.Job)
+                .SelectMany(task => task.Attempts[^1].End!.Artifacts).Select(output => output.Name));
+        Assert.Equal(2, Assert.Single(rows.OfType<NodeRow>()).Grants.Length);
+
+        Assert.Equal(
+            records.Where(record => !record.Value.Owed.IsDefaultOrEmpty).Select(record => record.Key),
+            (await store.ScanOwing(0, Cancel).ToList()).Select(row => row.Key).Order(StringComparer.Ordinal));
+        var written = await store.Write([.. records.Select(r => new RowWrite(r.Key, r.ETag, r.Value))], Cancel);
+        Assert.True(written!.Min() > records.Max(record => record.ETag));
+        Deep.Equal(rows, (await store.Scan(new RowScan("", false), Cancel).ToList()).Select(r => r.Value.Row).ToList());
+    }
+
+    private static string Kept(string name) => Path.Combine(AppContext.BaseDirectory, "stores", name);
+
+    private static async Task<object?> Ask(NpgsqlConnection connection, string sql)
+    {
+        await using var command = new NpgsqlCommand(sql, connection);
+        return await command.ExecuteScalarAsync(Cancel);
+    }
+
+    /// <summary>Loads the dump under the name of this test's region, because tests share the server.</summary>
+    private async Task<NpgsqlConnection> LoadDump()
+    {
+        Assert.SkipWhen(TestPostgres.Missing is not null, TestPostgres.Missing ?? "");
+        await using var packed = File.OpenRead(Kept("0.1.0.sql.gz"));
+        using var dump = new StreamReader(new GZipStream(packed, CompressionMode.Decompress));
+        var sql = await dump.ReadToEndAsync(Cancel);
+        var admin = new NpgsqlConnection((await TestPostgres.Shared()).ConnectionString + ";Pooling=false");
+        await admin.OpenAsync(Cancel);
+        await Ask(admin, sql.Replace("lepton_eu_west", Schema, StringComparison.Ordinal));
+        return admin;
+    }
+}

@@ -1,0 +1,98 @@
+#!/usr/bin/env bash
+# Has a release write the stores that the tests keep: us-east on SQLite, eu-west on PostgreSQL.
+#   bash make.sh CHECKOUT VERSION      CHECKOUT is the release, built; run as root, with ports 27300 to 27330 free
+set -eu
+release=$(realpath "$1") out=$(realpath "$(dirname "$0")")/$2 work=$(mktemp -d)
+built=bin/Release/net10.0
+postgres=$(dirname "$(find /usr/lib/postgresql -name initdb | sort -V | tail -1)")
+database=(--host 127.0.0.1 --port 27330 --username lepton)
+regions=(us-east eu-west) silos=() agents=()
+export XDG_CONFIG_HOME=$work/config
+
+as_postgres() { setpriv --reuid postgres --clear-groups -- "$postgres/$1" "${@:2}"; }
+lepton() { "$release/src/Lepton.Cli/$built/lepton" "$@"; }
+soon() { for _ in $(seq 120); do "$@" >/dev/null 2>&1 && return; sleep 1; done; "$@"; }
+finish() {
+  kill "${agents[@]}" "${silos[@]}" 2>/dev/null || true
+  wait
+  as_postgres pg_ctl stop -s -m fast -D "$work/postgres"
+  rm -rf "$work"
+}
+
+# submit NAME KIND [OPTION...] reads the rest of the spec from its input.
+submit() {
+  { printf 'apiVersion: lepton.dev/v1\nkind: %s\nname: %s\n' "$2" "$1-$region"; cat; } >spec.yaml
+  lepton submit spec.yaml "${@:3}"
+}
+
+cd "$work" && chmod 755 . && install -d -o postgres postgres
+as_postgres initdb --no-sync -U lepton -A trust -E UTF8 --locale C -D postgres >/dev/null
+as_postgres pg_ctl start -s -D postgres -o '-p 27330 -c listen_addresses=127.0.0.1 -c unix_socket_directories='
+trap finish EXIT
+
+for i in 0 1; do
+  region=${regions[i]}
+  cat >"$region.yaml" <<END
+region: $region
+dataFolder: $region
+siloPort: 2731$i
+signIn: {required: true}
+times: {nodeLease: 60s}
+fleet:
+  - {region: us-east, gateway: "127.0.0.1:27320", http: "http://127.0.0.1:27300/"}
+  - {region: eu-west, gateway: "127.0.0.1:27321", http: "http://127.0.0.1:27301/"}
+END
+  [ "$i" = 0 ] || echo 'store: {postgres: "Host=127.0.0.1;Port=27330;Database=postgres;Username=lepton"}' >>eu-west.yaml
+  "$release/silos/Lepton.Silo/$built/Lepton.Silo" "$region.yaml" &
+  silos+=($!)
+  "$release/src/Lepton.Agent/$built/Lepton.Agent" --region "$region" --name n01 --gateway "127.0.0.1:2732$i" \
+    --data "http://127.0.0.1:2730$i" --state "agent-$i" --cpus 8 --memory 16GiB --devices emulated:2xH100 \
+    --address 127.0.0.1 --label zone=a 2>/dev/null &
+  agents+=($!)
+done
+
+for i in 0 1; do soon curl -f "http://127.0.0.1:2730$i/healthz"; done
+export LEPTON_SERVER=http://127.0.0.1:27300 LEPTON_TOKEN
+LEPTON_TOKEN=$(lepton key create --role admin --name ada --data us-east)
+echo 'made up for a test' >secret.txt && mkdir code && echo 'print(1)' >code/train.py
+for i in 0 1; do soon lepton node resume "${regions[i]}/n01"; done
+
+for i in 0 1; do
+  region=${regions[i]} other=${regions[1 - i]} LEPTON_SERVER=http://127.0.0.1:2730$i
+  lepton secret set "token-$region" --from-file secret.txt
+  printf 'region: %s\nqueues: [{name: default}, {name: night, weight: 2}]\n' "$region" >settings.yaml
+  lepton region apply settings.yaml
+  submit sweep TaskArray --wait <<END
+array: 2
+files: code
+resources: {accelerators: H100}
+placement: {regions: [$region]}
+run:
+  script: echo "loss 0.5 1" >>"\$LEPTON_METRICS_FILE"; echo model | tee "\$LEPTON_OUTPUT_DIR/model.txt"
+  secrets: {TOKEN: token-$region}
+outputs: [model.txt]
+END
+  submit fails Task --wait <<<"run: {script: exit 3}" || true
+  submit guest Task --wait <<<"run: {script: echo there}"$'\n'"placement: {regions: [$other]}"
+  submit resident Task --wait --idempotency-key "key-$i" <<END
+run: {script: echo kept >"\$LEPTON_OUTPUT_DIR/kept.txt"}
+outputs: [kept.txt]
+placement: {residency: [$other]}
+END
+  submit copies Task --wait <<<"run: {script: echo twice}"$'\n'"redundancy: {copies: 2, spread: region}"
+  submit gang Gang <<<"run: {script: sleep 600}"$'\n'"gang: 2"$'\n'"placement: {regions: [$region]}"
+done
+
+running() { [ "$(lepton tasks --state Running -o name | wc -l)" = 4 ]; }
+soon running
+for i in 0 1; do lepton node cordon "${regions[i]}/n01" --reason maintenance; done
+for i in 0 1; do
+  region=${regions[i]} LEPTON_SERVER=http://127.0.0.1:2730$i
+  submit waits TaskArray <<<$'run: {script: sleep 1}\narray: 4\nqueue: night\nelastic: {min: 1, max: 4}'
+done
+
+kill "${silos[@]}" && wait "${silos[@]}" && silos=()
+cp us-east/region.db "$out.db"
+"$postgres/pg_dump" "${database[@]}" --schema lepton_eu_west --no-owner --inserts postgres |
+  grep -v '^\\\|^--\|^$' | gzip -9n >"$out.sql.gz"
+tar czf "$out.data.tar.gz" --owner 0 --group 0 -C us-east/data .
