@@ -37,6 +37,8 @@ internal sealed class ContainerEngine(EngineKind kind, string program, string st
         if (!said.Ok) return (null, Silent(said));
         var facts = EngineFacts.Of(kind, said.Output);
         if (facts.WhyNot is { } why) return (null, why);
+        if (kind == EngineKind.Podman && await PodmanLimits.WhyNot(path, s_probeLimit, cancel) is { } limits)
+            return (null, limits);
         var hasInit = kind == EngineKind.Docker || s_initFolders.Any(f => File.Exists(Path.Combine(f, "catatonit")));
         return (new ContainerEngine(kind, path, stateFolder, hasInit) { User = facts.IsRootless ? "0:0" : Self() }, "");
 
