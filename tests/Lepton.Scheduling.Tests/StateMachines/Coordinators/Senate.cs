@@ -167,7 +167,13 @@ internal sealed class Senate
         }
 
         if (!IsCurrent() || activation.Shell.NextWake is not { } wake || wake == DateTimeOffset.MinValue) return;
-        After(Math.Max(1, (long)(wake - Now).TotalMilliseconds), () => Cycle(region, address, activation));
+        var at = _now + Math.Max(1, (long)(wake - Now).TotalMilliseconds);
+        if (!activation.Timers.Add(at)) return;
+        After(at - _now, () =>
+        {
+            activation.Timers.Remove(at);
+            Cycle(region, address, activation);
+        });
 
         bool IsCurrent() => place.Activations.GetValueOrDefault(address) == activation;
     }
@@ -232,5 +238,8 @@ internal sealed class Senate
         public MachineShell Shell => shell;
 
         public Dictionary<CallId, Action<Reply>> Callers { get; } = [];
+
+        /// <summary>When it will be woken. A second timer for one moment would renew itself for ever.</summary>
+        public HashSet<long> Timers { get; } = [];
     }
 }
