@@ -1,3 +1,4 @@
+using System.Globalization;
 using Lepton.Simulation.Checkers;
 using Lepton.Simulation.Faults;
 using Lepton.Simulation.Faults.Planted;
@@ -175,14 +176,36 @@ public sealed class SabotageTests
         DeviceFaultEvery = TimeSpan.FromSeconds(0.2), Delay = 0.3, ReplayEvery = TimeSpan.FromSeconds(0.02), DropEvery = TimeSpan.FromSeconds(0.5),
     };
 
+    /// <summary>The seed to try first; 0: none is noted.</summary>
+    private static int LastFoundBy(string bug) =>
+        File.ReadLines(Path.Combine(AppContext.BaseDirectory, "seeds", "planted.txt"))
+            .Select(line => line.Split(' '))
+            .Where(words => words[0] == bug)
+            .Select(words => int.Parse(words[1], CultureInfo.InvariantCulture))
+            .FirstOrDefault();
+
     private static void AssertFound(Func<Sabotage> plant, string rule, int seeds, FaultRates? rates = null)
     {
-        var options = new SimulationOptions { Seeds = [.. Enumerable.Range(1, seeds)], CompareEvery = 0, Plant = plant, Rates = rates, QuietBound = TimeSpan.FromSeconds(60) };
+        var bug = plant().GetType().Name;
+        var last = LastFoundBy(bug);
+        var options = new SimulationOptions
+        {
+            Seeds = [.. Enumerable.Range(1, seeds).OrderBy(seed => seed != last)],
+            CompareEvery = 0,
+            Plant = plant,
+            Rates = rates,
+            QuietBound = TimeSpan.FromSeconds(60),
+        };
         var others = new List<string>();
         foreach (var result in FaultSimulation.Run(options))
         {
             if (result.Clean) continue;
-            if (result.Violations.Any(v => v.Rule == rule)) return;
+            if (result.Violations.Any(v => v.Rule == rule))
+            {
+                TestContext.Current.TestOutputHelper?.WriteLine($"planted: {bug} {result.Seed}");
+                return;
+            }
+
             others.Add($"seed {result.Seed}: {result.Violations[0].Rule}");
         }
 
