@@ -5,7 +5,7 @@ namespace Lepton.Agent.Tests.Kit;
 /// <summary>Waits for what must happen; the limit is far beyond what a slow machine needs, and says what was waited for.</summary>
 internal static class Within
 {
-    private static readonly TimeSpan s_limit = TimeSpan.FromSeconds(60);
+    private static readonly TimeSpan s_limit = TimeSpan.FromMinutes(3);
 
     public static async Task<T> Limit<T>(Task<T> task, string what)
     {

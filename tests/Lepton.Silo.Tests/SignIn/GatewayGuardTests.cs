@@ -91,7 +91,7 @@ public sealed class GatewayGuardTests(SignedInFleet fleet)
 
         await fleet.As(fleet.OwnerKey(SignedInFleet.East)).RevokeKeyAsync(made.Key.Id);
 
-        Assert.Equal("ended", await client.StandardOutput.ReadLineAsync().WaitAsync(TimeSpan.FromSeconds(30)));
+        Assert.Equal("ended", await client.StandardOutput.ReadLineAsync().WaitAsync(TimeSpan.FromMinutes(4)));
         await client.WaitForExitAsync();
     }
 

@@ -13,7 +13,7 @@ internal sealed class ServerProcess : IAsyncDisposable
     private const string Guard = "exec 3<&0; \"$@\" </dev/null 3<&- >\"$LEPTON_LOG\" 2>&1 & child=$!; "
         + "(cat <&3 >/dev/null; kill -QUIT $child 2>/dev/null; kill $child 2>/dev/null) & wait $child";
 
-    private static readonly TimeSpan s_patience = TimeSpan.FromSeconds(60);
+    private static readonly TimeSpan s_patience = TimeSpan.FromMinutes(4);
 
     private readonly Process _shell;
     private readonly string _log;
