@@ -13,15 +13,17 @@
 #   bash infra/lab/lab.sh check [delay]             can a lab be made here, and one with delay? Says why not
 #   bash infra/lab/lab.sh down                      ends everything and removes it
 # LEPTON_LAB names the lab (default: lab), so that several may stand side by side.
+# LEPTON_LAB_PROGRAM names another lepton.dll than the one that was built here.
 set -eu
 lab=${LEPTON_LAB:-lab}
 home=${TMPDIR:-/tmp}/lepton-lab-$lab
 root=$(cd "$(dirname "$0")/../.." && pwd)
+program=${LEPTON_LAB_PROGRAM:-$root/src/Lepton.Cli/bin/Release/net10.0/lepton.dll}
 all_regions=(us-east eu-west ap-south)
 
 say() { printf '%s\n' "$*" >&2; }
 fail() { say "error: $*"; exit 2; }
-usage() { sed -n '2,15s/^# //p' "$0" >&2; exit 2; }
+usage() { sed -n '2,16s/^# //p' "$0" >&2; exit 2; }
 
 need() {
   local tool
@@ -69,7 +71,7 @@ add() {
   ip -n "$space" link set eth0 up
   ip -n "$space" route add default dev eth0
   mkdir -p "$home/$name" "$home/bin"
-  printf '#!/bin/sh\nexec dotnet "%s/src/Lepton.Cli/bin/Release/net10.0/lepton.dll" "$@"\n' "$root" >"$home/bin/lepton"
+  printf '#!/bin/sh\nexec dotnet "%s" "$@"\n' "$program" >"$home/bin/lepton"
   chmod +x "$home/bin/lepton"
 }
 

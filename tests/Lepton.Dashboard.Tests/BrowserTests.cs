@@ -18,12 +18,22 @@ public sealed class BrowserTests(BrowserTests.RunningFleet running) : IClassFixt
     [InlineData("submit")]
     [InlineData("away")]
     [InlineData("tabs")]
-    [InlineData("devices")]
     [InlineData("restart")]
     public async Task In_a_browser(string script)
     {
         await running.Begin();
         await BrowserScript.Run(script, running.Server, running.Jobs, Does);
+    }
+
+    /// <summary>Sixteen agents are costly, so only this script gets them.</summary>
+    [Fact]
+    public async Task Shows_1024_devices()
+    {
+        BrowserScript.SkipWithoutBrowser();
+        await using var fleet = new Fleet();
+        fleet.Start("--regions", "us-east", "--nodes", "16", "--devices", "emulated:64xH100", "--no-sample");
+        await fleet.Eventually("16 nodes", async c => (await c.GetRegionAsync("us-east")).ReadyNodes == 16);
+        await BrowserScript.Run("devices", fleet.Server, []);
     }
 
     /// <summary>What a script may ask for.</summary>
@@ -36,7 +46,7 @@ public sealed class BrowserTests(BrowserTests.RunningFleet running) : IClassFixt
     }
 
     /// <summary>
-    /// One region of 1,024 devices with a job that says HTML wherever it can, one of 10,000 tasks that wait, and a sweep.
+    /// One region with a job that says HTML wherever it can, one of 10,000 tasks that wait, and a sweep.
     /// </summary>
     public sealed class RunningFleet : IAsyncDisposable
     {
@@ -44,7 +54,7 @@ public sealed class BrowserTests(BrowserTests.RunningFleet running) : IClassFixt
         private const string Name = "<img src=x onerror=alert(1)>";
 
         private static readonly string[] s_fleet =
-            ["--regions", "us-east", "--nodes", "16", "--cpus", "2", "--devices", "emulated:64xH100", "--no-sample"];
+            ["--regions", "us-east", "--nodes", "2", "--cpus", "4", "--devices", "emulated:8xH100", "--no-sample"];
 
         private readonly Lazy<Task> _beginning;
         private Fleet? _fleet;
@@ -73,7 +83,7 @@ public sealed class BrowserTests(BrowserTests.RunningFleet running) : IClassFixt
         public async Task Restart()
         {
             _fleet!.Start(s_fleet);
-            await _fleet.Eventually("the region to be ready", async c => (await c.ListRegionsAsync()).Items.All(r => r is { State: RegionDetail.Ready, ReadyNodes: 16 }));
+            await _fleet.Eventually("the region to be ready", async c => (await c.ListRegionsAsync()).Items.All(r => r is { State: RegionDetail.Ready, ReadyNodes: 2 }));
         }
 
         private async Task Start()

@@ -3,7 +3,7 @@ using Lepton.EndToEnd.Tests;
 
 namespace Lepton.Dashboard.Tests;
 
-/// <summary>The first minutes of a new user: three regions and the sample job, as the README starts them.</summary>
+/// <summary>The first minutes of a new user: three regions and the sample job, with three models.</summary>
 [Collection("browser")]
 public sealed class SampleTests
 {
@@ -12,7 +12,7 @@ public sealed class SampleTests
     {
         BrowserScript.SkipWithoutBrowser();
         await using var fleet = new Fleet();
-        fleet.Start("--devices", "emulated:8xH100");
+        fleet.Start("--devices", "emulated:8xH100", "--no-sample");
         await fleet.Ready();
         var client = fleet.Client();
         var waits = await client.SubmitAsync(
@@ -22,13 +22,8 @@ public sealed class SampleTests
              "run": {"command": ["/bin/true"]}, "resources": {"cpus": 0.5, "memory": "64MiB"}}
             """,
             new SubmitOptions());
-        var sample = "";
-        await fleet.Eventually("the sample job to succeed", async c =>
-        {
-            var found = await c.ListJobsAsync(new JobFilter { Name = "duration-model" });
-            sample = found.Items.FirstOrDefault()?.Id ?? "";
-            return found.Items is [{ State: "Succeeded" }];
-        });
+        var sample = (await client.SubmitAsync(SmallSample.Spec(Programs.SampleFolder), new SubmitOptions())).Job;
+        await fleet.Eventually("the sample to succeed", async c => (await c.GetJobAsync(sample)).State == "Succeeded");
         await BrowserScript.Run("pages", fleet.Server, [sample, waits.Job, sample]);
     }
 }

@@ -1,5 +1,3 @@
-using System.Collections.Concurrent;
-using System.Diagnostics;
 using System.Net;
 using System.Text.Json;
 using System.Text.RegularExpressions;
@@ -10,7 +8,6 @@ using Lepton.Tests.Shared;
 namespace Lepton.EndToEnd.Tests;
 
 /// <summary>Bad texts and bad callers against the silo's own process and the real command line: refused in words, nothing stored, and everybody else goes on.</summary>
-[Collection("fleet")]
 public sealed partial class BadInputTests
 {
     private const string Region = "us-east";
@@ -24,11 +21,17 @@ public sealed partial class BadInputTests
         Assert.NotEmpty(SpecCorpus.Names);
         foreach (var name in SpecCorpus.Names) await IsRefusedByTheServer(http, name);
 
-        var wrong = new ConcurrentBag<string>();
-        await Parallel.ForEachAsync(SpecCorpus.Names, new ParallelOptions { MaxDegreeOfParallelism = 3 }, async (name, cancel) =>
+        // A process costs half a second, so most texts go through the same command within this process.
+        var wrong = new List<string>();
+        foreach (var (index, name) in SpecCorpus.Names.Index())
         {
-            if (await Complaint(fleet.Server(Region), name, cancel) is { } complaint) wrong.Add(complaint);
-        });
+            var server = fleet.Server(Region);
+            var (exit, output, said) = index % 20 == 0
+                ? await CommandLine.Run(server, SpecCorpus.Folder, "submit", name)
+                : await CommandLine.RunHere(server, "submit", Path.Combine(SpecCorpus.Folder, name));
+            if (Complaint(name, exit, output, said) is { } complaint) wrong.Add(complaint);
+        }
+
         Assert.Empty(wrong);
 
         var client = fleet.Client(Region);
@@ -150,19 +153,10 @@ public sealed partial class BadInputTests
     }
 
     /// <summary>What the command line does wrong with a bad text; null: nothing.</summary>
-    private static async Task<string?> Complaint(Uri server, string name, CancellationToken cancel)
+    private static string? Complaint(string name, int exit, string output, string said)
     {
-        var start = new ProcessStartInfo("dotnet", [Programs.Cli, "submit", name, "--server", server.ToString()])
-        {
-            RedirectStandardInput = true, RedirectStandardOutput = true, RedirectStandardError = true, WorkingDirectory = SpecCorpus.Folder,
-        };
-        using var process = Process.Start(start)!;
-        process.StandardInput.Close();
-        var (output, error) = (process.StandardOutput.ReadToEndAsync(cancel), process.StandardError.ReadToEndAsync(cancel));
-        await process.WaitForExitAsync(cancel);
-        var said = await error;
-        return process.ExitCode != 2 ? $"{name}: exit code {process.ExitCode} {said}"
-            : (await output).Length > 0 ? $"{name}: wrote to stdout"
+        return exit != 2 ? $"{name}: exit code {exit} {said}"
+            : output.Length > 0 ? $"{name}: wrote to stdout"
             : !said.StartsWith("error: ", StringComparison.Ordinal) || said.Contains("   at ", StringComparison.Ordinal) ? $"{name}: {said}"
             : !said.Contains(name, StringComparison.Ordinal) && !Place().IsMatch(said) ? $"{name}: no place in {said}"
             : null;

@@ -1,4 +1,6 @@
 using System.Diagnostics;
+using System.Text;
+using Lepton.Cli;
 
 namespace Lepton.EndToEnd.Tests;
 
@@ -22,5 +24,20 @@ internal static class CommandLine
         var (output, error) = (process.StandardOutput.ReadToEndAsync(), process.StandardError.ReadToEndAsync());
         await process.WaitForExitAsync();
         return (process.ExitCode, await output, await error);
+    }
+
+    /// <summary>The same command without a process of its own.</summary>
+    public static async Task<(int Exit, string Output, string Error)> RunHere(Uri server, params string[] arguments)
+    {
+        using var output = new MemoryStream();
+        using var error = new MemoryStream();
+        int exit;
+        using (var terminal = new Terminal(new MemoryStream(), output, error, false, 120, _ => null))
+        {
+            string[] words = ["--server", server.ToString(), "--timeout", "3m", .. arguments];
+            exit = await LeptonCommand.Run(words, terminal, TimeProvider.System, CancellationToken.None);
+        }
+
+        return (exit, Encoding.UTF8.GetString(output.ToArray()), Encoding.UTF8.GetString(error.ToArray()));
     }
 }

@@ -4,7 +4,6 @@ using Lepton.Client.Wire;
 namespace Lepton.EndToEnd.Tests;
 
 /// <summary>Copies of an array whose results a program compares, as real processes.</summary>
-[Collection("fleet")]
 public sealed class ComparedCopiesTests
 {
     /// <summary>Two nodes differ in the last digit, as devices do. The third one calculates wrongly, and is the first to be done.</summary>

@@ -4,7 +4,6 @@ using Lepton.Client.Wire;
 namespace Lepton.EndToEnd.Tests;
 
 /// <summary>Copies of one task in different regions, as real processes.</summary>
-[Collection("fleet")]
 public sealed class CopiesTests
 {
     /// <summary>It runs until a file is there, so that the test says when a result may come.</summary>

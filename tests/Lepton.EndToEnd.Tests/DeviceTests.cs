@@ -6,7 +6,6 @@ using Lepton.Tests.Shared;
 namespace Lepton.EndToEnd.Tests;
 
 /// <summary>From a spec over REST to a process under an agent over the fake driver: what isolation is asked for is had, or its lack is said by name.</summary>
-[Collection("fleet")]
 public sealed class DeviceTests : IDisposable
 {
     private const string Region = "us-east";

@@ -11,6 +11,10 @@ internal sealed class Fleet : IAsyncDisposable
     /// <summary>How long anything on a loaded two-core machine may take before a test names it as missing.</summary>
     public static readonly TimeSpan Patience = TimeSpan.FromMinutes(4);
 
+    /// <summary>The variables by which <c>infra/test.sh</c> makes programs start faster.</summary>
+    private static readonly string[] s_tuning =
+        ["DOTNET_TC_QuickJit", "DOTNET_TC_CallCountThreshold", "DOTNET_gcServer", "DOTNET_gcConcurrent"];
+
     private readonly int _ports = ReservedPorts.Block(24);
     private readonly StringBuilder _output = new();
     private Process? _process;
@@ -46,17 +50,18 @@ internal sealed class Fleet : IAsyncDisposable
     /// <summary>Starts it through <c>lepton up</c>, which becomes the fleet: the process stays the same.</summary>
     public void StartUp(params string[] arguments) => Run([Programs.Cli, "up", .. Places, .. arguments]);
 
-    /// <summary>Starts it by another copy of <c>lepton</c> than the one that was built here.</summary>
+    /// <summary>Starts it by another copy of <c>lepton</c> than the one that was built here, with its own settings.</summary>
     public void StartProgram(string program, string verb, params string[] arguments) =>
-        Run(program, [verb, .. Places, .. arguments]);
+        Run(program, [verb, .. Places, .. arguments], asShipped: true);
 
     private string[] Places => ["--home", Home, "--port", $"{_ports}", "--silo-port", $"{_ports + 8}", "--gateway-port", $"{_ports + 16}"];
 
     private void Run(string[] arguments) => Run("dotnet", arguments);
 
-    private void Run(string program, string[] arguments)
+    private void Run(string program, string[] arguments, bool asShipped = false)
     {
         var start = new ProcessStartInfo(program) { RedirectStandardOutput = true, RedirectStandardError = true, UseShellExecute = false };
+        foreach (var name in asShipped ? s_tuning : []) start.Environment.Remove(name);
         foreach (var argument in arguments) start.ArgumentList.Add(argument);
         _process = new Process { StartInfo = start };
         _process.OutputDataReceived += (_, line) => Keep(line.Data);
@@ -67,9 +72,9 @@ internal sealed class Fleet : IAsyncDisposable
     }
 
     /// <summary>Waits until every region answers and has a ready node.</summary>
-    public Task Ready() => Eventually(
+    public Task Ready(int count = 3) => Eventually(
         "all regions to be ready",
-        async client => (await client.ListRegionsAsync()).Items is { Length: 3 } regions && regions.All(r => r.State == "Ready"));
+        async client => (await client.ListRegionsAsync()).Items.Count(r => r.State == "Ready") == count);
 
     /// <summary>Asks again and again until it holds. What cannot be reached yet counts as not yet.</summary>
     public Task Eventually(string what, Func<ILepton, Task<bool>> holds) => Eventually(what, Client(), holds, () => Output);
@@ -84,6 +89,7 @@ internal sealed class Fleet : IAsyncDisposable
             try
             {
                 if (await holds(client)) return;
+                last = null;
             }
             catch (LeptonException error)
             {

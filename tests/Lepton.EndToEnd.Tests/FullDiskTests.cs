@@ -5,7 +5,6 @@ using Lepton.Client.Wire;
 namespace Lepton.EndToEnd.Tests;
 
 /// <summary>A disk that fills up, under the store of a silo or under an agent.</summary>
-[Collection("fleet")]
 public sealed class FullDiskTests
 {
     private const string Region = "us-east";

@@ -4,7 +4,6 @@ using Lepton.Client.Wire;
 namespace Lepton.EndToEnd.Tests;
 
 /// <summary>Real processes, killed for real.</summary>
-[Collection("fleet")]
 public sealed class KillTests
 {
     private const string Accepted = "Completed";
@@ -37,8 +36,7 @@ public sealed class KillTests
     public async Task Adopts_or_ends_the_tasks_of_a_killed_agent_and_none_counts_twice()
     {
         await using var fleet = new Fleet();
-        fleet.Start("--no-sample");
-        await fleet.Ready();
+        await Start(fleet, "us-east");
         var journal = Path.Combine(fleet.Home, "journal");
         var job = (await fleet.Client().SubmitAsync(Waiters("killed", 6, journal, "us-east"), new SubmitOptions())).Job;
         await Running(fleet, job, journal, 1);
@@ -56,8 +54,7 @@ public sealed class KillTests
     public async Task Ends_the_tasks_of_a_frozen_agent_at_the_deadline_and_runs_them_again_once()
     {
         await using var fleet = new Fleet();
-        fleet.Start("--no-sample");
-        await fleet.Ready();
+        await Start(fleet, "us-east", "eu-west");
         var journal = Path.Combine(fleet.Home, "journal");
         var job = (await fleet.Client().SubmitAsync(Waiters("frozen", 2, journal, "eu-west"), new SubmitOptions())).Job;
         await Running(fleet, job, journal, 2);
@@ -80,8 +77,7 @@ public sealed class KillTests
     public async Task Interrupt_preempts_tasks_without_counting_a_retry_and_leaves_no_process_behind()
     {
         await using var fleet = new Fleet();
-        fleet.Start("--no-sample");
-        await fleet.Ready();
+        await Start(fleet, "us-east", "ap-south");
         var journal = Path.Combine(fleet.Home, "journal");
         var spec = Waiters("interrupted", 2, journal, "ap-south");
         var job = (await fleet.Client().SubmitAsync(spec, new SubmitOptions())).Job;
@@ -92,13 +88,19 @@ public sealed class KillTests
         Assert.Empty(Programs.OfHome(fleet.Home));
 
         await Go(journal);
-        fleet.Start("--no-sample");
+        await Start(fleet, "us-east", "ap-south");
         await fleet.Eventually("the job to end after the restart", async client => TaskStates.IsJobOver((await client.GetJobAsync(job)).State));
         Assert.Equal("Succeeded", (await fleet.Client().GetJobAsync(job)).State);
         var task = await fleet.Client().GetTaskAsync($"{job}/0");
         Assert.Equal("Preempted", task.Attempts[0].End);
         await AssertOneOutcomeEach(fleet, job);
         AssertNoOverlap(journal);
+    }
+
+    private static Task Start(Fleet fleet, params string[] regions)
+    {
+        fleet.Start("--no-sample", "--regions", string.Join(',', regions));
+        return fleet.Ready(regions.Length);
     }
 
     private static async Task<string> SampleJob(Fleet fleet)

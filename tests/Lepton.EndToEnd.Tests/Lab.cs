@@ -9,9 +9,6 @@ namespace Lepton.EndToEnd.Tests;
 /// <summary>Machines with addresses of their own on this one, by <c>infra/lab/lab.sh</c>.</summary>
 internal sealed class Lab : IAsyncDisposable
 {
-    /// <summary>As <c>up</c> makes them.</summary>
-    public static readonly string[] Regions = ["us-east", "eu-west", "ap-south"];
-
     private readonly string _name = $"t{Environment.ProcessId}";
     private readonly string _certificates;
 
@@ -75,6 +72,7 @@ internal sealed class Lab : IAsyncDisposable
         foreach (var word in words) start.ArgumentList.Add(word);
         start.Environment["LEPTON_LAB"] = _name;
         start.Environment["LEPTON_LAB_CERTIFICATES"] = _certificates;
+        start.Environment["LEPTON_LAB_PROGRAM"] = Programs.Cli;
         using var process = Process.Start(start)!;
         var (output, error) = (new StringBuilder(), new StringBuilder());
         var both = Task.WhenAll(Read(process.StandardOutput, output), Read(process.StandardError, error));

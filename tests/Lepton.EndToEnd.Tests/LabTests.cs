@@ -5,7 +5,6 @@ using Lepton.Tests.Shared;
 namespace Lepton.EndToEnd.Tests;
 
 /// <summary>Regions and agents on machines with addresses of their own, joined by invitation. Needs root and network namespaces.</summary>
-[Collection(nameof(Alone))]
 public sealed partial class LabTests
 {
     [Fact]
@@ -75,7 +74,8 @@ public sealed partial class LabTests
         await lab.Do("loss", "ap-south", "1");
         const int tasks = 24;
         var job = (await lab.On("us-east", $"lepton run -d --no-files --array {tasks} -- sh -c 'sleep 4; echo part $LEPTON_INDEX of {tasks}'")).Trim();
-        var sample = (await lab.On("us-east", $"lepton submit -o name - <<'END'\n{SampleJob()}END")).Trim();
+        var spec = SmallSample.Spec(Programs.SampleFolder);
+        var sample = (await lab.On("us-east", $"lepton submit -o name - <<'END'\n{spec}END")).Trim();
         await lab.Until("us-east", $"/api/v1/tasks?job={job}", said => said.Contains("\"region\":\"eu-west\"", StringComparison.Ordinal));
 
         await lab.Do("cut", "eu-west");
@@ -95,35 +95,6 @@ public sealed partial class LabTests
         Assert.All(Enumerable.Range(0, tasks), i => Assert.Contains($"part {i} of {tasks}", log, StringComparison.Ordinal));
         Assert.True(lab.CertificateOf("eu-west") > ends, "The region was let in with a certificate that has ended.");
         await lab.Until("us-east", "/api/v1/nodes", said => Regex.Count(said, "\"state\":\"Ready\"") == 6);
-    }
-
-    /// <summary>The program of the sample job: a training near the data in each region, and a task that compares what they leave.</summary>
-    private static string SampleJob()
-    {
-        var sample = RepositoryRoot.PathOf("silos", "Lepton.Local", "bin", "Release", "net10.0", "sample");
-        var inputs = string.Concat(Lab.Regions.Select(region => $"    - {{uri: \"file://{sample}/data/{region}.csv.gz\", region: {region}}}\n"));
-        return $$"""
-            apiVersion: lepton.dev/v1
-            kind: Job
-            name: duration-model
-            inputs:
-              pods:
-            {{inputs.TrimEnd('\n')}}
-            tasks:
-              - name: train
-                split: {by: inputs, of: pods}
-                run:
-                  command: [dotnet, "{{sample}}/Lepton.Sample.dll", train, --input, "${input}", --trees, "20", --leaves, "4", --rate, "0.1"]
-                  env: {DOTNET_PROCESSOR_COUNT: "1"}
-                resources: {cpus: 1, memory: 512MiB}
-                outputs: [model.zip, heldout.csv.gz]
-              - name: pick
-                dependsOn: [train]
-                run: {command: [dotnet, "{{sample}}/Lepton.Sample.dll", pick, --models, "${outputs.train}"]}
-                resources: {cpus: 1, memory: 512MiB}
-                outputs: [best.zip]
-
-            """;
     }
 
     /// <summary>The lab has what was built here: nothing is installed.</summary>

@@ -4,14 +4,13 @@ using Lepton.Client;
 namespace Lepton.EndToEnd.Tests;
 
 /// <summary>The main command and the command line against it, as a person runs them.</summary>
-[Collection("fleet")]
-public sealed class OnceTests
+public sealed class OnceTests(SharedFleet shared)
 {
     [Fact]
     public async Task Once_leaves_with_0_when_the_sample_succeeded_and_leaves_no_process_behind()
     {
         await using var fleet = new Fleet();
-        fleet.Start("--once");
+        fleet.StartUp("--sample", "--once");
         var code = await fleet.Exit();
         Assert.True(code == 0, fleet.Output);
         Assert.Contains("Judged on 1131 held-out rows", fleet.Output, StringComparison.Ordinal);
@@ -21,10 +20,8 @@ public sealed class OnceTests
     [Fact]
     public async Task Second_fleet_on_the_same_ports_says_which_port_is_taken()
     {
-        await using var fleet = new Fleet();
-        fleet.Start("--no-sample");
-        await fleet.Ready();
-        var second = await Run(Programs.Local, "--home", fleet.Home + "-other", "--port", $"{fleet.Server.Port}", "--no-sample", "--once");
+        var fleet = await shared.Ready();
+        var second = await Run(Programs.Local, "--home", fleet.Home + "-2nd", "--port", $"{fleet.Server.Port}", "--no-sample", "--once");
         Assert.NotEqual(0, second.ExitCode);
         Assert.Contains($"{fleet.Server.Port}", second.Text, StringComparison.Ordinal);
     }
@@ -32,9 +29,7 @@ public sealed class OnceTests
     [Fact]
     public async Task Command_line_submits_follows_explains_and_cancels()
     {
-        await using var fleet = new Fleet();
-        fleet.Start("--no-sample");
-        await fleet.Ready();
+        var fleet = await shared.Ready();
         var spec = Path.Combine(fleet.Home, "hello.yaml");
         await File.WriteAllTextAsync(spec, """
             apiVersion: lepton.dev/v1

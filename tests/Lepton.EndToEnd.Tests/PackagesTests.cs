@@ -7,7 +7,6 @@ using Lepton.Tests.Shared;
 namespace Lepton.EndToEnd.Tests;
 
 /// <summary>What somebody gets who has the packages only, in a folder of his own.</summary>
-[Collection("fleet")]
 public sealed class PackagesTests : IDisposable
 {
     private const string OverHttp = "new HttpLepton(new Uri(\"http://127.0.0.1:8080\"))";
@@ -23,20 +22,26 @@ public sealed class PackagesTests : IDisposable
         var tool = Path.Combine(_folder.FullName, "tool");
         await Run("dotnet", "tool", "install", "lepton", "--tool-path", tool, "--source", Packages);
 
-        await using var fleet = new Fleet();
-        fleet.StartProgram(Path.Combine(tool, "lepton"), "up", "--sample", "--once");
-        Assert.True(await fleet.Exit() == 0, fleet.Output);
-        Assert.Contains("Judged on", fleet.Output, StringComparison.Ordinal);
-
         await using var region = new Fleet();
         region.StartProgram(Path.Combine(tool, "lepton"), "up", "--regions", "us-east");
         await region.Eventually("the region", async c => (await c.GetRegionAsync("us-east")).State == "Ready");
+        await TrainsTheSample(region, tool);
         await Squares("Lepton.Client", $"new HttpLepton(new Uri(\"{region.Server}\"))");
         await Squares("Lepton.Client.Orleans", $"new OrleansLepton(\"us-east\", \"{region.Gateway}\")");
         await AnswersAlike(region);
     }
 
     public void Dispose() => _folder.Delete(recursive: true);
+
+    /// <summary>The package has the sample's program and data, beside the program of the fleet.</summary>
+    private static async Task TrainsTheSample(Fleet region, string tool)
+    {
+        var local = Directory.GetFiles(tool, "Lepton.Local.dll", SearchOption.AllDirectories).Single();
+        var spec = SmallSample.Spec(Path.Combine(Path.GetDirectoryName(local)!, "sample"), "us-east");
+        var job = (await region.Client().SubmitAsync(spec, new SubmitOptions())).Job;
+        await region.Eventually("the sample to end", async c => TaskStates.IsJobOver((await c.GetJobAsync(job)).State));
+        Assert.Equal("Succeeded", (await region.Client().GetJobAsync(job)).State);
+    }
 
     /// <summary>Both ways lead to the same jobs, in the same words.</summary>
     private static async Task AnswersAlike(Fleet region)

@@ -16,13 +16,18 @@ internal static partial class Programs
     /// <summary>bin/CONFIGURATION/FRAMEWORK of these tests is that of the programs too.</summary>
     private static readonly string Flavour = string.Join('/', AppContext.BaseDirectory.TrimEnd('/').Split('/')[^2..]);
 
-    public static string Local => Built("silos/Lepton.Local", "Lepton.Local.dll");
+    /// <summary>The copy that <c>infra/test.sh</c> has compiled ahead of time; null: there is none.</summary>
+    private static readonly string? Precompiled = Environment.GetEnvironmentVariable("LEPTON_TEST_PROGRAMS");
 
-    public static string Silo => Built("silos/Lepton.Silo", "Lepton.Silo.dll");
+    public static string Local => Built("silos/Lepton.Local", "local", "Lepton.Local.dll");
 
-    public static string Agent => Built("src/Lepton.Agent", "Lepton.Agent.dll");
+    public static string SampleFolder => Path.Combine(Path.GetDirectoryName(Local)!, "sample");
 
-    public static string Cli => Built("src/Lepton.Cli", "lepton.dll");
+    public static string Silo => Built("silos/Lepton.Silo", "local/silo", "Lepton.Silo.dll");
+
+    public static string Agent => Built("src/Lepton.Agent", "local/agent", "Lepton.Agent.dll");
+
+    public static string Cli => Built("src/Lepton.Cli", "", "lepton.dll");
 
     /// <summary>Sends a signal to one process that these tests started or know by their own home folder.</summary>
     public static void Signal(int pid, int signal) => _ = Kill(pid, signal);
@@ -67,9 +72,11 @@ internal static partial class Programs
         }
     }
 
-    private static string Built(string project, string file)
+    private static string Built(string project, string published, string file)
     {
-        var path = Path.Combine(Root, project, "bin", Flavour, file);
+        var path = Precompiled is null
+            ? Path.Combine(Root, project, "bin", Flavour, file)
+            : Path.Combine(Precompiled, published, file);
         return File.Exists(path) ? path : throw new FileNotFoundException($"{path} was not built. Maybe build the solution first.");
     }
 

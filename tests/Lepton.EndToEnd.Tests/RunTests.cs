@@ -1,19 +1,19 @@
-using Lepton.Client.Wire;
 using Lepton.Tests.Shared;
 
 namespace Lepton.EndToEnd.Tests;
 
 /// <summary>
 /// <c>lepton run</c> and <c>files</c> as their users meet them: a program of one's own, in a folder of one's own, on a
-/// fleet of two regions.
+/// fleet of several regions.
 /// </summary>
-[Collection("fleet")]
 public sealed class RunTests : IDisposable
 {
     private readonly string _folder = Directory.CreateTempSubdirectory("lepton-e2e-run-").FullName;
+    private readonly SharedFleet _shared;
 
-    public RunTests()
+    public RunTests(SharedFleet shared)
     {
+        _shared = shared;
         Directory.CreateDirectory(Path.Combine(_folder, "lib"));
         File.WriteAllText(Path.Combine(_folder, "lib", "words"), "hello from $LEPTON_REGION");
         File.WriteAllText(Path.Combine(_folder, "main.sh"), "eval echo $(cat lib/words) \"$@\"; ls; exit 7\n");
@@ -26,12 +26,7 @@ public sealed class RunTests : IDisposable
     [Fact]
     public async Task A_program_of_ones_own_runs_in_any_region_and_ends_as_it_does_here()
     {
-        await using var fleet = new Fleet();
-        fleet.StartUp("--regions", "2", "--cpus", "2");
-        await fleet.Eventually("both regions to be ready", async client =>
-            (await client.ListRegionsAsync()).Items is { Length: 2 } regions
-                && regions.All(r => r.State == RegionDetail.Ready));
-
+        var fleet = await _shared.Ready();
         foreach (var region in (string[])["us-east", "eu-west"])
         {
             var (exit, output, error) = await Lepton(fleet, "run", "--region", region, "--", "sh", "main.sh", "a b");

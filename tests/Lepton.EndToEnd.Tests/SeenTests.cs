@@ -8,7 +8,6 @@ using Lepton.Tests.Shared;
 namespace Lepton.EndToEnd.Tests;
 
 /// <summary>What people see of a fleet while it works: changes as they happen, curves, events, costs and figures.</summary>
-[Collection("fleet")]
 public sealed class SeenTests
 {
     private const string Sweep = """

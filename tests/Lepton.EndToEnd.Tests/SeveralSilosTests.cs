@@ -6,7 +6,6 @@ using Lepton.Tests.Shared;
 namespace Lepton.EndToEnd.Tests;
 
 /// <summary>A region of several silos, as processes: they are one region, and it outlives each of them.</summary>
-[Collection("fleet")]
 public sealed class SeveralSilosTests
 {
     [Fact]

@@ -4,7 +4,6 @@ using Lepton.Client.Wire;
 namespace Lepton.EndToEnd.Tests;
 
 /// <summary>Regions as processes of their own, from their files, killed for real.</summary>
-[Collection("fleet")]
 public sealed class SiloTests
 {
     [Fact]

@@ -6,8 +6,7 @@ using Lepton.Tests.Shared;
 namespace Lepton.EndToEnd.Tests;
 
 /// <summary><c>lepton up</c> and the operator's commands, as processes.</summary>
-[Collection("fleet")]
-public sealed class UpTests
+public sealed class UpTests(SharedFleet shared)
 {
     [Theory]
     [InlineData(Programs.SigInt)]
@@ -27,9 +26,7 @@ public sealed class UpTests
     [Fact]
     public async Task Second_fleet_names_the_first_by_port_and_by_store()
     {
-        await using var fleet = new Fleet();
-        fleet.StartUp("--regions", "1");
-        await fleet.Eventually("the region to be ready", async client => (await client.ListRegionsAsync()).Items.All(r => r.State == RegionDetail.Ready));
+        var fleet = await shared.Ready();
 
         var samePorts = await Lepton("up", "--regions", "1", "--home", fleet.Home + "-other", "--port", $"{fleet.Server.Port}");
         Assert.Equal(1, samePorts.ExitCode);
@@ -44,9 +41,7 @@ public sealed class UpTests
     [Fact]
     public async Task What_get_writes_submits_an_equal_job_again_and_doctor_finds_the_fleet_well()
     {
-        await using var fleet = new Fleet();
-        fleet.StartUp("--regions", "3");
-        await fleet.Ready();
+        var fleet = await shared.Ready();
         var spec = Path.Combine(fleet.Home, "rich.yaml");
         await File.WriteAllTextAsync(spec, """
             apiVersion: lepton.dev/v1

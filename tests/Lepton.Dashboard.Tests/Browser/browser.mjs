@@ -16,7 +16,9 @@ export const at = (path) => new URL(path, server).href;
 /** Runs one look at the pages; whatever a page complains about fails it. */
 export async function look(steps, options = {}) {
   // Chromium's own sandbox does not run as root; it opens nothing but the fleet of this test.
-  const browser = await chromium.launch({ executablePath, args: process.getuid() === 0 ? ["--no-sandbox"] : [] });
+  const sandbox = process.getuid() === 0 ? ["--no-sandbox"] : [];
+  // Without a GPU, Chromium would emulate one, which costs more than drawing the pages.
+  const browser = await chromium.launch({ executablePath, args: [...sandbox, "--disable-gpu"] });
   const faults = [];
   try {
     const open = async (more = {}) => {

@@ -7,7 +7,6 @@ namespace Lepton.EndToEnd.Tests.Manual;
 /// <summary>
 /// The walk for newcomers, line by line as they type it, and the specs that they are offered to copy.
 /// </summary>
-[Collection("fleet")]
 public sealed partial class FirstJobTests
 {
     [Fact]

@@ -5,7 +5,6 @@ using Lepton.Tests.Shared;
 namespace Lepton.EndToEnd.Tests.Manual;
 
 /// <summary>The walk of the page about rebalancing, line by line, on a fleet with emulated GPUs.</summary>
-[Collection("fleet")]
 public sealed partial class RebalancingWalkTests
 {
     [Fact]
