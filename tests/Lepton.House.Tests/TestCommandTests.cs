@@ -3,38 +3,53 @@ using System.Diagnostics;
 namespace Lepton.House.Tests;
 
 /// <summary>
-/// <c>infra/test.sh</c> on a machine without the programs that some tests need. All that it calls is made up here: nothing is built or installed.
+/// <c>infra/test.sh</c> in a made-up repository, on a machine without the programs that some tests need. Nothing is
+/// built or installed.
 /// </summary>
 public sealed class TestCommandTests : IDisposable
 {
-    private static readonly string[] Found = ["bash", "sh", "setsid", "dirname", "basename", "cat", "grep", "head", "ls", "mkdir", "mktemp", "rm", "sed", "tail"];
+    private const string Passes = "Total: 3, Errors: 0, Failed: 0, Skipped: 0";
 
-    private readonly string _programs = Directory.CreateTempSubdirectory("lepton-test-command-").FullName;
+    private static readonly string[] Found =
+    [
+        "bash", "sh", "setsid", "env", "dirname", "basename", "cat", "grep", "head", "mkdir", "mktemp", "rm", "sed",
+        "sort", "tail",
+    ];
+
+    private readonly string _root = Directory.CreateTempSubdirectory("lepton-test-command-").FullName;
+    private string? _containersConf;
 
     public TestCommandTests()
     {
         Assert.SkipWhen(OperatingSystem.IsWindows(), "The command is a shell script.");
-        foreach (var name in Found) File.CreateSymbolicLink(Path.Combine(_programs, name), Real(name));
-        Put("nproc", "echo 2");
-        Put("unshare", "exit 1");
-        Put("apt-get", $"echo \"$*\" >>'{_programs}/installed'");
-        Put("dotnet", """
-            case "$1" in
-              --version) echo 10.0.100;;
-              run) case "$3" in *Model*) echo '   Lepton.Model.Tests  Total: 5, Errors: 0, Failed: 1, Skipped: 1, Not Run: 0, Time: 1s'; exit 1;; esac
-                   echo '   Lepton.Some.Tests  Total: 3, Errors: 0, Failed: 0, Skipped: 0, Not Run: 0, Time: 1s';;
-            esac
-            """);
+        var parts = Directory.GetFiles(Path.Combine(House.Root, "infra", "testing"), "*.sh");
+        foreach (var script in parts.Append(Path.Combine(House.Root, "infra", "test.sh")))
+        {
+            File.Copy(script, At(Path.GetRelativePath(House.Root, script)));
+        }
+
+        foreach (var name in Found) File.CreateSymbolicLink(At($"bin/{name}"), Real(name));
+        Put("bin/id", "echo 1000");
+        Put("bin/nproc", "echo 2");
+        Put("bin/unshare", "exit 1");
+        Put("bin/apt-get", "echo \"$*\" >>installed");
+        Put("bin/dotnet", "case $1 in --version) echo 10.0.100;; build) cat \"$2\" >built;; esac");
+        Put("Lepton.Orleans.sln", "everything");
+        Put("infra/lint.sh", "exit 0");
+        Put("infra/testing/precompile.sh", "exit 0");
+        Project("Model", "../../src/Lepton.Model/Lepton.Model.csproj");
+        Project("Fleet", "\"../../silos/Lepton.Local/Lepton.Local.csproj\" ReferenceOutputAssembly=\"false\"");
+        Project("Store", "../Shared/Servers/*.cs");
     }
 
-    public void Dispose() => Directory.Delete(_programs, recursive: true);
+    public void Dispose() => Directory.Delete(_root, recursive: true);
 
     [Fact]
     public async Task Installs_as_root_what_tests_would_be_skipped_without()
     {
-        Put("id", "echo 0");
-        await Run("House");
-        var installed = await File.ReadAllLinesAsync(Path.Combine(_programs, "installed"));
+        Put("bin/id", "echo 0");
+        await Run("Model");
+        var installed = await File.ReadAllLinesAsync(At("installed"));
         Assert.StartsWith("update", installed[0], StringComparison.Ordinal);
         string[] packages =
         [
@@ -50,42 +65,125 @@ public sealed class TestCommandTests : IDisposable
     [Fact]
     public async Task Says_to_everybody_else_what_to_install()
     {
-        Put("id", "echo 1000");
-        var (_, error, _) = await Run("House");
-        Assert.Contains("Maybe: sudo apt-get install", error, StringComparison.Ordinal);
+        var (_, error, _) = await Run("Model");
+        Assert.Contains("Run: sudo apt-get install", error, StringComparison.Ordinal);
         Assert.Contains("fish zsh podman", error, StringComparison.Ordinal);
-        Assert.False(File.Exists(Path.Combine(_programs, "installed")));
+        Assert.False(File.Exists(At("installed")));
     }
 
     [Fact]
     public async Task Counts_all_projects_and_names_the_one_that_failed()
     {
-        Put("id", "echo 1000");
-        var projects = Directory.GetDirectories(Path.Combine(House.Root, "tests"), "*.Tests").Count(d => Directory.EnumerateFiles(d, "*.csproj").Any());
+        Project("Model", "", "Total: 5, Errors: 0, Failed: 1, Skipped: 1", "exit 1");
         var (output, error, exit) = await Run();
-        Assert.Equal($"{(3 * (projects - 1)) + 3} passed, 1 failed, 1 skipped", output.TrimEnd().Split('\n')[^1]);
-        Assert.Equal(projects, output.Split('\n').Count(l => l.Contains(" passed ", StringComparison.Ordinal)));
+        Assert.Equal("10 passed, 1 failed, 1 skipped", output[^1]);
+        Assert.Equal(3, output.Count(line => line.Contains(".Tests ") && line.Contains(" s CPU")));
         Assert.Contains("Failed: Lepton.Model.Tests", error, StringComparison.Ordinal);
         Assert.Equal(1, exit);
+    }
+
+    [Theory]
+    [InlineData("infra/lint.sh", "9 passed, 1 failed, 0 skipped")]
+    [InlineData("tests/Lepton.Store.Tests/bin/Release/net10.0/Lepton.Store.Tests", "7 passed, 1 failed, 0 skipped")]
+    public async Task A_linter_that_complains_and_a_project_that_crashes_count_as_a_failure(string program, string last)
+    {
+        Put(program, "echo it broke >&2; exit 1");
+        var (output, _, exit) = await Run();
+        Assert.Equal((last, 1), (output[^1], exit));
+        Assert.Contains("it broke", output);
+    }
+
+    [Fact]
+    public async Task Runs_no_test_after_a_build_that_failed()
+    {
+        Put("bin/dotnet", "case $1 in --version) echo 10.0.100;; build) echo error CS0103; exit 1;; esac");
+        var (output, _, exit) = await Run();
+        Assert.Equal(("0 passed, 1 failed, 0 skipped", 1), (output[^1], exit));
+        Assert.Contains("error CS0103", output);
+    }
+
+    [Fact]
+    public async Task Quick_installs_builds_and_runs_nothing_for_servers_and_fleets()
+    {
+        Put("bin/id", "echo 0");
+        var (output, _, exit) = await Run("--quick");
+        Assert.Equal(("4 passed, 0 failed, 0 skipped", 0), (output[^1], exit));
+        Assert.EndsWith("recommends fish zsh", File.ReadAllLines(At("installed"))[1], StringComparison.Ordinal);
+        Assert.Contains(
+            """["tests/Lepton.Model.Tests/Lepton.Model.Tests.csproj"]""",
+            File.ReadAllText(At("built")),
+            StringComparison.Ordinal);
+    }
+
+    [Fact]
+    public async Task Lists_the_slowest_tests_first()
+    {
+        const string Tests = """<test name="Lepton.A.Fast" time="9.5" /><test name="Lepton.A.Slow" time="12.1" />""";
+        Project("Model", "", Passes, $"echo '{Tests}' >\"$4\"");
+        var (output, _, _) = await Run("--slowest", "Model");
+        Assert.Equal(["   12 s  A.Slow", "    9 s  A.Fast"], output.Where(line => line.Contains(" s  A.")));
+    }
+
+    [Theory]
+    [InlineData("error setting rlimit type 7", null, "nofile=4096:4096")]
+    [InlineData("error setting rlimit type 7", "own.conf", "the user's own")]
+    [InlineData("no such file", null, "none")]
+    public async Task Lowers_the_limits_of_podman_only_where_it_must(string podman, string? own, string seen)
+    {
+        _containersConf = own;
+        Put("own.conf", "the user's own");
+        Put("bin/podman", $"echo {podman} >&2; exit 126");
+        Project("Store", "Shared/Servers", Passes, "{ cat \"$CONTAINERS_CONF\" || echo none; } >seen");
+        await Run("Store");
+        Assert.Contains(seen, File.ReadAllText(At("seen")), StringComparison.Ordinal);
+    }
+
+    [Theory]
+    [InlineData("--fast")]
+    [InlineData("Modell")]
+    public async Task Refuses_what_it_does_not_know(string argument)
+    {
+        var (_, error, exit) = await Run(argument);
+        Assert.Equal(2, exit);
+        Assert.Contains(argument, error, StringComparison.Ordinal);
     }
 
     private static string Real(string name) => (Environment.GetEnvironmentVariable("PATH") ?? "").Split(':')
         .Select(folder => Path.Combine(folder, name)).FirstOrDefault(File.Exists) ?? throw new FileNotFoundException($"There is no {name} in the PATH.");
 
-    private void Put(string name, string script)
+    private string At(string path)
     {
-        var path = Path.Combine(_programs, name);
-        File.WriteAllText(path, $"#!{Real("sh")}\n{script}\n");
-        if (!OperatingSystem.IsWindows()) File.SetUnixFileMode(path, UnixFileMode.UserRead | UnixFileMode.UserExecute);
+        var whole = Path.Combine(_root, path);
+        Directory.CreateDirectory(Path.GetDirectoryName(whole)!);
+        return whole;
     }
 
-    private async Task<(string Output, string Error, int Exit)> Run(params string[] arguments)
+    private void Project(string word, string uses, string counts = Passes, string then = "")
     {
-        var start = new ProcessStartInfo(Real("bash"), [Path.Combine(House.Root, "infra", "test.sh"), .. arguments]) { RedirectStandardOutput = true, RedirectStandardError = true };
-        start.Environment["PATH"] = _programs;
+        var name = $"Lepton.{word}.Tests";
+        Put($"tests/{name}/{name}.csproj", uses);
+        Put($"tests/{name}/bin/Release/net10.0/{name}", $"echo '   {name}  {counts}, Not Run: 0, Time: 1s'\n{then}");
+    }
+
+    private void Put(string path, string script)
+    {
+        File.WriteAllText(At(path), $"#!{Real("sh")}\n{script}\n");
+        if (OperatingSystem.IsWindows()) return;
+        File.SetUnixFileMode(At(path), UnixFileMode.UserRead | UnixFileMode.UserWrite | UnixFileMode.UserExecute);
+    }
+
+    private async Task<(string[] Output, string Error, int Exit)> Run(params string[] arguments)
+    {
+        var start = new ProcessStartInfo(Real("bash"), [At("infra/test.sh"), .. arguments])
+        {
+            RedirectStandardOutput = true,
+            RedirectStandardError = true,
+        };
+        start.Environment["PATH"] = Path.Combine(_root, "bin");
+        start.Environment["CONTAINERS_CONF"] = _containersConf;
         using var process = Process.Start(start)!;
         var (output, error) = (process.StandardOutput.ReadToEndAsync(), process.StandardError.ReadToEndAsync());
         await process.WaitForExitAsync(TestContext.Current.CancellationToken);
-        return (await output, await error, process.ExitCode);
+        return ((await output).TrimEnd().Split('\n'), await error, process.ExitCode);
     }
 }

@@ -1,0 +1,80 @@
+# shellcheck shell=bash
+# Finds the test projects, tells their kinds apart, and runs one.
+source infra/testing/machine.sh
+
+# Long projects start first, so that none of them runs alone at the end.
+longest=(EndToEnd Dashboard Agent Silo Hosting Grains Simulation Optimising Scheduling Cli Specs)
+
+# projects_named [WORD...]: prints the projects with one of the words in their name; without a word, all.
+projects_named() {
+  local short folder folders=() word seen=" "
+  for short in "${longest[@]}"; do folders+=("tests/Lepton.$short.Tests"); done
+  for folder in "${folders[@]}" tests/*.Tests; do
+    [[ -f $folder/${folder#tests/}.csproj && $seen != *" $folder "* ]] || continue
+    seen+="$folder "
+    for word in "${@:-}"; do
+      if [[ ${folder#tests/} == *"$word"* ]]; then echo "${folder#tests/}"; break; fi
+    done
+  done
+}
+
+# A project can start a server only with a host of silos, Orleans' test cluster, or the shared servers and images.
+needs_servers() { grep -qE '/silos/|Orleans\.TestingHost|Shared/(\*|Servers|PodmanImage)' "tests/$1/$1.csproj"; }
+
+# starts_programs NAME...: does one of them start the programs that precompile.sh compiles?
+starts_programs() {
+  local name
+  for name in "$@"; do grep -q '/silos/.*ReferenceOutputAssembly="false"' "tests/$name/$name.csproj" && return; done
+  return 1
+}
+
+# solution_filter FOLDER NAME...: writes a filter for these projects and what they use, and prints its path.
+solution_filter() {
+  local file=$1/some.slnf name list=""
+  for name in "${@:2}"; do list+="${list:+, }\"tests/$name/$name.csproj\""; done
+  printf '{"solution": {"path": "%s", "projects": [%s]}}\n' "$PWD/Lepton.Orleans.sln" "$list" >"$file"
+  echo "$file"
+}
+
+# step RESULTS NAME COMMAND...: runs a command in a session of its own. Leaves NAME.log and NAME.time in RESULTS.
+step() {
+  local at=$1/$2 start=(setsid) TIMEFORMAT='%0R %0U %0S' code
+  [ ! -e "$1/stopped" ] || exit 1
+  shift 2
+  # A background job ignores the interrupt key, and so would the fleets that tests stop with it.
+  if env --default-signal=INT,QUIT true 2>/dev/null; then start=(env "--default-signal=INT,QUIT" setsid); fi
+  {
+    time {
+      "${start[@]}" "$@" >"$at.log" 2>&1 </dev/null &
+      echo $! >"$at.pid"
+      wait $!
+      code=$?
+    } 2>/dev/null
+  } 2>"$at.time"
+  rm -f "$at.pid"
+  return "$code"
+}
+
+# Ends the process group of each step. The file "stopped" keeps further steps from starting.
+stop_steps() {
+  local file
+  : >"$1/stopped"
+  for file in "$1"/*.pid; do [ ! -f "$file" ] || kill -TERM -- "-$(<"$file")" 2>/dev/null; done
+  wait
+}
+
+# run_project SCRATCH NAME
+run_project() {
+  local name=$2 command=() options=(-noColor -noLogo -result-xml "$1/results/$2.xml")
+  # catatonit adopts the processes whose parent a test has killed, so their CPU time is counted too.
+  if command -v catatonit >/dev/null; then command+=(catatonit -g --); fi
+  if needs_servers "$name"; then
+    command+=("${with_disks[@]}")
+    # Silos and agents are set up to run for weeks. In a test they live for seconds, so they optimise only hot code.
+    # The threshold is hexadecimal.
+    command+=(env DOTNET_TC_QuickJit=1 DOTNET_TC_CallCountThreshold=1000 DOTNET_gcServer=0 DOTNET_gcConcurrent=0)
+  fi
+  # These tests wait for their fleets much of the time.
+  [ "$name" != Lepton.EndToEnd.Tests ] || options+=(-maxThreads 2x)
+  step "$1/results" "$name" "${command[@]}" "tests/$name/bin/Release/net10.0/$name" "${options[@]}"
+}

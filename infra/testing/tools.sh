@@ -1,0 +1,55 @@
+# shellcheck shell=bash
+# Checks for the programs that tests use. As root, installs those that are missing.
+
+require_dotnet() {
+  command -v dotnet >/dev/null || refuse "dotnet is not on the PATH. Install the .NET 10 SDK."
+  local version
+  version=$(dotnet --version 2>&1 | head -n 1)
+  [[ $version == 10.* ]] || refuse "The .NET 10 SDK is needed, and 'dotnet --version' says: $version"
+  # The test programs find the runtime by this variable, wherever it is installed.
+  DOTNET_ROOT=$(dotnet --list-runtimes | sed -n 's|^Microsoft.NETCore.App .*\[\(.*\)/shared/.*|\1|p' | tail -n 1)
+  export DOTNET_ROOT
+}
+
+# missing PROGRAM:PACKAGES...: prints the packages of the programs that are not on the PATH, each after a blank.
+missing() {
+  local tool
+  for tool in "$@"; do command -v "${tool%%:*}" >/dev/null || printf ' %s' "${tool##*:}"; done
+}
+
+install_packages() {
+  local install="apt-get install -y --no-install-recommends$1" log
+  if [ "$(id -u)" != 0 ] || ! command -v apt-get >/dev/null; then
+    say "Missing:$1. Run: sudo $install"
+    return
+  fi
+  say "Installing what the tests use:$1"
+  # Tests start their own servers. In run level 1, Debian's packages start none.
+  log=$({ apt-get update -qq && DEBIAN_FRONTEND=noninteractive RUNLEVEL=1 $install; } 2>&1) && return
+  tail -n 3 <<<"$log" >&2
+  say "The installation failed. Run: $install"
+}
+
+# Azurite is Microsoft's emulator of Azure's tables. Newer versions ask for Node 22, which Debian does not have.
+install_azurite() {
+  local install="npm install --global azurite@3.35.0"
+  command -v azurite-table >/dev/null && return
+  [ "$(id -u)" = 0 ] && $install >/dev/null 2>&1 && return
+  say "Tests that use Azurite are skipped. Run: $install"
+}
+
+# install_tools QUICK: nothing runs without the required programs. Without an optional one, its tests are skipped.
+install_tools() {
+  local required=(setsid:util-linux sh:dash) optional=(fish:fish zsh:zsh) packages
+  [ -n "$1" ] || optional+=(
+    "podman:podman runc catatonit" busybox:busybox-static chromium:chromium
+    redis-server:redis-server pg_ctlcluster:postgresql promtool:prometheus
+    ip:iproute2 nft:nftables wirefilter:vde-wirefilter ping:iputils-ping
+  )
+  packages=$(missing "${required[@]}" "${optional[@]}")
+  [ -z "$packages" ] || install_packages "$packages"
+  [ -z "$(missing "${required[@]}")" ] || exit 2
+  packages=$(missing "${optional[@]}")
+  [ -z "$packages" ] || say "Tests that use$packages are skipped."
+  [ -n "$1" ] || install_azurite
+}
