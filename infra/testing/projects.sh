@@ -19,7 +19,11 @@ projects_named() {
 }
 
 # A project can start a server only with a host of silos, Orleans' test cluster, or the shared servers and images.
-needs_servers() { grep -qE '/silos/|Orleans\.TestingHost|Shared/(\*|Servers|PodmanImage)' "tests/$1/$1.csproj"; }
+# A reference with the attribute Started="false" does not count.
+needs_servers() {
+  grep -vF 'Started="false"' "tests/$1/$1.csproj" |
+    grep -qE '/silos/|Orleans\.TestingHost|Shared/(\*|Servers|PodmanImage)'
+}
 
 # starts_programs NAME...: does one of them start the programs that precompile.sh compiles?
 starts_programs() {

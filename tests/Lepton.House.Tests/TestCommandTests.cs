@@ -37,7 +37,7 @@ public sealed class TestCommandTests : IDisposable
         Put("Lepton.Orleans.sln", "everything");
         Put("infra/lint.sh", "exit 0");
         Put("infra/testing/precompile.sh", "exit 0");
-        Project("Model", "../../src/Lepton.Model/Lepton.Model.csproj");
+        Project("Model", "\"../../silos/Lepton.Silo/Lepton.Silo.csproj\" Started=\"false\"");
         Project("Fleet", "\"../../silos/Lepton.Local/Lepton.Local.csproj\" ReferenceOutputAssembly=\"false\"");
         Project("Store", "../Shared/Servers/*.cs");
     }
