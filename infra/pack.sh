@@ -8,6 +8,6 @@ folder=$(cd "$1" && pwd)
 shift
 cd "$(dirname "$0")/.."
 export DOTNET_CLI_TELEMETRY_OPTOUT=1 DOTNET_NOLOGO=1
-command -v dotnet >/dev/null || { echo "dotnet is not on the PATH. Maybe install the .NET 10 SDK." >&2; exit 2; }
+command -v dotnet >/dev/null || { echo "dotnet is not on the PATH. Install the .NET 10 SDK." >&2; exit 2; }
 dotnet pack infra/packages.slnf -c Release -v q -clp:NoSummary -o "$folder" "$@"
 echo "The packages are in $folder. To install the command line: dotnet tool install --global lepton --source '$folder'"

@@ -26,17 +26,17 @@ planning:
   standbyNodes: 0                  # empty nodes held free for tasks that lost their place
   standbyPercent: 0                # the same as percent of the ready nodes; the larger of both counts
   repairPercent: 20                # of the nodes, and of the devices, that may be out when the region empties a node for a repair
-  minimumRun: 1m                   # not put off before; doubled each time a task was put off
+  minimumRun: 1m                   # not preempted before; doubled each time a task was preempted
   reserveAfter: 10s                # of waiting; then room is reserved, and others start only in front of it
   reservations: 16                 # tasks and gangs that have room reserved at the same time; 0: none
   loadWeight: 1                    # of other regions with room: how much their free share counts,
   priceWeight: 0                   # what a task costs there by the hour (their prices below),
   latencyWeight: 0                 # and the round trip there (links below); the data comes first
 rebalancing:                       # running work that is better off in another region
-  mode: propose                    # off; propose: lepton apply has a plan carried out; automatic
+  mode: propose                    # off; propose: lepton apply applies a plan; automatic
   every: 5m                        # between two looks
   margin: 2                        # what a move must gain, as a multiple of what it costs
-  threshold: 30m                   # device time that a plan must gain to be carried out by itself
+  threshold: 30m                   # device time that a plan must gain to be applied automatically
   movesPerHour: 100
   movesPerJob: 3                   # in a day
   minimumRun: 10m                  # what began or moved later than that stays
@@ -64,6 +64,6 @@ log: error                         # error, warning, information, debug
 # queues:                          # cpu in cores, memory in GiB, devices by kind (gpu) or model; left out: one queue, default, without limits
 #   - {name: lab}                  # a cohort: named as a parent
 #   - {name: nlp, parent: lab, weight: 2, quotas: [{kind: cpu, nominal: 64, borrowLimit: 32, lendLimit: 16}], reclaim: any, preempt: lowerPriority}
-#     # reclaim: whom it may put off to get its quota back: any, lowerPriority, never; preempt: whom of its own: lowerPriority, never
+#     # reclaim: whom it may preempt to get its quota back: any, lowerPriority, never; preempt: whom of its own: lowerPriority, never
 #     # idle: {action: requeue, after: 30m}   work whose devices do nothing for so long: show, warn (an event), requeue
 #   - {name: default, parent: lab}

@@ -28,7 +28,7 @@ usage() { sed -n '2,16s/^# //p' "$0" >&2; exit 2; }
 need() {
   local tool
   for tool in "$@"; do
-    command -v "${tool%%:*}" >/dev/null || fail "'${tool%%:*}' is not here. Maybe: apt-get install ${tool##*:}"
+    command -v "${tool%%:*}" >/dev/null || fail "'${tool%%:*}' is not here. Run: apt-get install ${tool##*:}"
   done
 }
 
@@ -43,7 +43,7 @@ percent() { [[ $1 =~ ^(100|[1-9]?[0-9])$ ]] || fail "'$1' is not a whole number 
 can() {
   [ "$(id -u)" = 0 ] || fail "Only root may make network namespaces."
   need ip:iproute2 nft:nftables unshare:util-linux
-  ip netns add "$lab-try" 2>/dev/null || fail "Network namespaces cannot be made here. Maybe this is a container without the right to."
+  ip netns add "$lab-try" 2>/dev/null || fail "Network namespaces cannot be made here. This may be a container without that permission."
   ip netns del "$lab-try"
 }
 
@@ -113,7 +113,7 @@ all_ready() { [ "$(ask "${all_regions[0]}" /api/v1/nodes | grep -o '"state":"Rea
 
 up() {
   local regions=$1 nodes=$2 r n region line
-  [ ! -d "$home" ] || fail "This lab stands already. Maybe: bash infra/lab/lab.sh down"
+  [ ! -d "$home" ] || fail "This lab is already up. Run: bash infra/lab/lab.sh down"
   for ((r = 0; r < regions; r++)); do add "${all_regions[r]}" "10.77.$((r + 1)).1"; done
   for ((r = 0; r < regions; r++)); do
     region=${all_regions[r]}

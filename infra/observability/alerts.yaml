@@ -7,22 +7,22 @@ groups:
         for: 1m
         labels: { severity: critical }
         annotations:
-          summary: "{{ $labels.region }} cannot write down what it decides."
-          description: "It takes no jobs and starts nothing. Maybe its disk is full: `lepton doctor` says what the store lacks."
+          summary: "{{ $labels.region }} cannot write to its store."
+          description: "It takes no jobs and starts nothing. Its disk may be full. Run `lepton doctor` to check the store."
       - alert: LeptonNobodyCoordinates
         expr: sum(lepton_coordinator_leads) == 0
         for: 10m
         labels: { severity: warning }
         annotations:
           summary: "No region coordinates the others."
-          description: "Running work stays where it is; everything else goes on. Maybe a majority of the voters cannot be reached."
+          description: "Running work stays where it is; everything else continues. A majority of the voters may be unreachable."
       - alert: LeptonNodesLost
         expr: sum by (region) (lepton_nodes{state="Lost"}) > 0
         for: 15m
         labels: { severity: warning }
         annotations:
           summary: "{{ $value }} nodes of {{ $labels.region }} are lost."
-          description: "Their work went on elsewhere. `lepton nodes` names them."
+          description: "Their tasks continue elsewhere. `lepton nodes` names them."
       - alert: LeptonDevicesUnhealthy
         expr: sum by (region, model) (lepton_devices{state="unhealthy"}) > 0
         for: 30m
@@ -43,7 +43,7 @@ groups:
         labels: { severity: warning }
         annotations:
           summary: "One in twenty tasks of {{ $labels.region }} waits for more than an hour."
-          description: "The page Queues of the dashboard shows who waits and who holds what."
+          description: "The Queues page of the dashboard shows who waits and who holds what."
       - alert: LeptonRunsFail
         expr: >-
           sum by (region) (rate(lepton_runs_ended_total{cause!~"Completed|Cancelled|Preempted|Migrated|Superseded|NotStarted"}[15m]))
@@ -51,12 +51,12 @@ groups:
         for: 15m
         labels: { severity: warning }
         annotations:
-          summary: "More than half of the runs in {{ $labels.region }} fail."
-          description: "GET /api/v1/events?filter=level:warning,error tells which and why."
+          summary: "More than half of the attempts in {{ $labels.region }} fail."
+          description: "GET /api/v1/events?filter=level:warning,error shows which and why."
       - alert: LeptonDecidesSlowly
         expr: histogram_quantile(0.99, sum by (le, region) (rate(lepton_region_cycle_seconds_bucket[10m]))) > 2
         for: 10m
         labels: { severity: warning }
         annotations:
           summary: "{{ $labels.region }} takes seconds to decide."
-          description: "Maybe its machine lacks processor time."
+          description: "Its machine may lack CPU time."

@@ -122,8 +122,11 @@ public sealed record LocalOptions
                 + $"For example {Environment.ProcessorCount}; 1 to 1024 are allowed.";
         }
 
-        foreach (var name in Only.Where(n => !Regions.Contains(n))) yield return $"--only names '{name}', which is none of the regions. Maybe one of {string.Join(", ", Regions)}.";
-        if (Only.Count > 0 && RunSample) yield return "--only hosts a part of the fleet, and the sample needs all of it. Maybe add --no-sample.";
+        foreach (var name in Only.Where(n => !Regions.Contains(n)))
+            yield return $"--only names '{name}', which is none of the regions. "
+                + $"Use one of {string.Join(", ", Regions)}.";
+        if (Only.Count > 0 && RunSample)
+            yield return "--only hosts a part of the fleet, and the sample needs all of it. Add --no-sample.";
         if (Retain < TimeSpan.FromMinutes(1))
         {
             yield return $"--retain {Retain} is too short: what has just ended could not be read any more. "
@@ -150,7 +153,9 @@ public sealed record LocalOptions
         Array.Sort(firsts);
         for (var i = 1; i < firsts.Length; i++)
         {
-            if (firsts[i] - firsts[i - 1] < Regions.Count) yield return $"Ports {firsts[i - 1]} and {firsts[i]} are less than {Regions.Count} apart, and each of the {Regions.Count} regions needs its own. Maybe keep the three ranges further apart.";
+            if (firsts[i] - firsts[i - 1] < Regions.Count)
+                yield return $"Ports {firsts[i - 1]} and {firsts[i]} are less than {Regions.Count} apart, and each of "
+                    + $"the {Regions.Count} regions needs its own. Keep the three ranges further apart.";
         }
     }
 

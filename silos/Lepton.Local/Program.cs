@@ -31,7 +31,8 @@ static async Task<int> Run(LocalOptions options, CancellationToken _)
     catch (PortInUseException taken)
     {
         foreach (var line in taken.Message.Split(Environment.NewLine)) await Console.Error.WriteLineAsync($"error: {line}");
-        await Console.Error.WriteLineAsync("  Maybe another fleet runs; else take others with --port, --silo-port, --gateway-port.");
+        await Console.Error.WriteLineAsync(
+            "  Another fleet may be running. Stop it, or choose other ports with --port, --silo-port, --gateway-port.");
         return 1;
     }
 
@@ -56,7 +57,7 @@ static async Task<int> RunFleet(LocalFleet fleet, LocalOptions options, Cancella
     }
     catch (OperationCanceledException) when (stop.IsCancellationRequested)
     {
-        AnsiConsole.MarkupLine(" stopping: tasks end as preempted and go on with the next start");
+        AnsiConsole.MarkupLine(" stopping: tasks end as preempted and resume with the next start");
         return options.Once ? 130 : 0;
     }
     catch (Exception error) when (error is StoreUnavailableException or PortInUseException or LeptonException or InvalidOperationException or ArgumentException or IOException or UnauthorizedAccessException)

@@ -60,6 +60,9 @@ internal sealed partial class FleetWatch(
     }
 
     /// <remarks>An error, because a silo shows nothing less unless it is told to.</remarks>
-    [LoggerMessage(1, LogLevel.Error, "Work may go astray: {Difference}. Maybe make 'fleet' and 'signIn' the same in the files of all regions, and start their silos again.")]
+    [LoggerMessage(
+        1, LogLevel.Error,
+        "Tasks may be misrouted: {Difference}. "
+        + "Make 'fleet' and 'signIn' the same in the files of all regions, and start their silos again.")]
     private static partial void LogDifference(ILogger log, string difference);
 }

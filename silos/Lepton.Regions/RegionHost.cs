@@ -134,7 +134,8 @@ public sealed class RegionHost : IAsyncDisposable
             // What the system says of a place that takes no folders (below /proc) is that it finds no file.
             var why = failure is FileNotFoundException or DirectoryNotFoundException ? "nothing can be made there" : failure.Message.TrimEnd('.');
             throw new StoreUnavailableException(
-                $"The data folder '{configuration.DataFolder}' of region {configuration.Region} cannot be made: {why}. Maybe name another one, or give this user write access to the folder above it.",
+                $"The data folder '{configuration.DataFolder}' of region {configuration.Region} cannot be made: "
+                + $"{why}. Name another one, or give this user write access to the folder above it.",
                 false,
                 failure);
         }

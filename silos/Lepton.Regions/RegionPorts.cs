@@ -26,7 +26,7 @@ public static class RegionPorts
         catch (SocketException failure)
         {
             throw new InvalidDataException(
-                $"privateAddress is '{address}', which is no address of this machine. `ip address` lists them.",
+                $"privateAddress is '{address}', which is not an address of this machine. `ip address` lists them.",
                 failure);
         }
     }

@@ -17,8 +17,9 @@ public sealed class SiloCommand(TextWriter output, TextWriter error, Cancellatio
         var check = new Option<bool>("--check") { Description = "Only read the file: exit code 0 when nothing is wrong with it, 2 when something is." };
         var anew = new Option<bool>("--begin-anew")
         {
-            Description = "Go on although the store began empty and others remember the region: what it held is "
-                + "given up. Needed for one start only.",
+            Description =
+                "Start although the store began empty and others remember the region: what it held is given up. "
+                + "Needed for one start only.",
         };
         var seat = new Option<bool>("--seat-only")
         {
@@ -72,7 +73,7 @@ public sealed class SiloCommand(TextWriter output, TextWriter error, Cancellatio
         {
             await error.WriteLineAsync($"error: {path}: {configuration.Region} is a region with work, not a witness.");
             await error.WriteLineAsync(
-                "  Maybe write seatOnly: true beside it in the fleet, in the files of all regions.");
+                "  Write seatOnly: true beside it in the fleet, in the files of all regions.");
             return SiloExit.Wrong;
         }
 
@@ -82,11 +83,11 @@ public sealed class SiloCommand(TextWriter output, TextWriter error, Cancellatio
             if (configuration.Invitation is null || configuration.Public is null)
             {
                 await error.WriteLineAsync(configuration.Invitation is null
-                    ? "error: What stands behind --join is no invitation, or not all of it."
+                    ? "error: The value of --join is not an invitation, or not all of it."
                     : $"error: {path}: {configuration.Region} has no https address in the fleet, so it needs no certificate.");
                 await error.WriteLineAsync(configuration.Invitation is null
-                    ? $"  Maybe copy the whole line that `lepton region invite {configuration.Region}` has printed."
-                    : "  Maybe give every region of the fleet one, in all files, as in https: \"https://10.0.0.1:8443/\".");
+                    ? $"  Copy the whole line that `lepton region invite {configuration.Region}` has printed."
+                    : "  Give every region of the fleet one, in all files, as in https: \"https://10.0.0.1:8443/\".");
                 return SiloExit.Wrong;
             }
         }
@@ -104,7 +105,7 @@ public sealed class SiloCommand(TextWriter output, TextWriter error, Cancellatio
             if (configuration.Store.Postgres is null && StoreHolders.Of(configuration.StateFile) is { } holder)
             {
                 await error.WriteLineAsync($"error: The store '{configuration.StateFile}' is in use by {holder}.");
-                await error.WriteLineAsync("  Maybe the region runs already; else give it another dataFolder.");
+                await error.WriteLineAsync("  The region may be running already. If not, give it another dataFolder.");
                 return SiloExit.Taken;
             }
 
@@ -117,7 +118,7 @@ public sealed class SiloCommand(TextWriter output, TextWriter error, Cancellatio
         catch (PortInUseException taken)
         {
             foreach (var line in taken.Message.Split(Environment.NewLine)) await error.WriteLineAsync($"error: {line}");
-            await error.WriteLineAsync($"  Maybe it runs already; else give it other ports in {path}.");
+            await error.WriteLineAsync($"  It may be running already. If not, give it other ports in {path}.");
             return SiloExit.Taken;
         }
         catch (IdentityRefusedException refused)
@@ -162,12 +163,14 @@ public sealed class SiloCommand(TextWriter output, TextWriter error, Cancellatio
                 $"error: The store '{configuration.StorePlace}' began empty, and {who} remembers region "
                 + $"{configuration.Region}.");
             await error.WriteLineAsync(
-                "  Maybe its disk is not mounted; or restore a backup (lepton region restore). To give up what "
-                + "the region held, start it once with --begin-anew.");
+                "  Its disk may not be mounted. Mount it, or restore a backup (lepton region restore). "
+                + "To give up what the region held, start it once with --begin-anew.");
             return SiloExit.Wrong;
         }
 
-        await error.WriteLineAsync($"error: region {configuration.Region} stopped by itself. Maybe its log above says why; more with log: information in its file.");
+        await error.WriteLineAsync(
+            $"error: region {configuration.Region} stopped by itself. See its log above for the cause; set `log: "
+            + "information` in its file for more.");
         return SiloExit.Failed;
     }
 

@@ -55,7 +55,8 @@ internal static class AgentProcess
         try
         {
             if (Array.Find(s_needed, program => !IsInPath(program)) is { } missing)
-                throw new InvalidOperationException($"The program '{missing}' is not in the PATH. Maybe install util-linux, coreutils and grep.");
+                throw new InvalidOperationException(
+                    $"The program '{missing}' is not in the PATH. Install util-linux, coreutils and grep.");
             CreatePrivate(options.StateFolder);
             using var held = await StateLock.Take(options.StateFolder, s_waitForFolder, s_waitForOrphan);
             StateLock.SayParent(options.StateFolder, options.UntilParentExits);

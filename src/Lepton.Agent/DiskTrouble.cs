@@ -28,11 +28,15 @@ internal static class DiskTrouble
     /// <summary>The message of a failure; where the disk is the reason it says so, and what to do.</summary>
     public static string Explained(Exception failure, string folder) => (failure, failure.HResult) switch
     {
-        (IOException, NoSpace) => $"The disk of this machine is full ({failure.Message}). Maybe free space below {folder}.",
-        (IOException, OverQuota) => $"The quota of this user on the disk is used up ({failure.Message}). Maybe free space below {folder}.",
-        (IOException, ReadOnly) => $"The disk of this machine is read-only ({failure.Message}). Maybe it was mounted so after a fault: look at the kernel log.",
-        (IOException, IoError) => $"The disk of this machine fails ({failure.Message}). Maybe look at the kernel log.",
-        (UnauthorizedAccessException, _) or (IOException, NoPermission) => $"{failure.Message.TrimEnd('.')}. Maybe give the user of the agent write access to {folder}.",
+        (IOException, NoSpace) => $"The disk of this machine is full ({failure.Message}). Free space below {folder}.",
+        (IOException, OverQuota) =>
+            $"The quota of this user on the disk is used up ({failure.Message}). Free space below {folder}.",
+        (IOException, ReadOnly) =>
+            $"The disk of this machine is read-only ({failure.Message}). It may have been remounted after a fault. "
+            + "Check the kernel log.",
+        (IOException, IoError) => $"The disk of this machine fails ({failure.Message}). Check the kernel log.",
+        (UnauthorizedAccessException, _) or (IOException, NoPermission) =>
+            $"{failure.Message.TrimEnd('.')}. Give the user of the agent write access to {folder}.",
         _ => failure.Message,
     };
 }

@@ -43,7 +43,9 @@ internal sealed class StateLock : IDisposable
                 }
                 File.Delete(wanted);
                 throw new InvalidOperationException(
-                    $"The state folder '{stateFolder}' is in use by the agent with process id {WholeFile.Line(Path.Combine(stateFolder, Holder)) ?? "unknown"}. Maybe stop that one, or give this one another --state.");
+                    $"The state folder '{stateFolder}' is in use by the agent with process id "
+                    + $"{WholeFile.Line(Path.Combine(stateFolder, Holder)) ?? "unknown"}. "
+                    + "Stop that one, or give this one another --state.");
             }
         }
     }

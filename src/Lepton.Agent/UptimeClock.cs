@@ -19,6 +19,7 @@ internal sealed class UptimeClock(string path = "/proc/uptime")
         var line = Encoding.ASCII.GetString(buffer[..Math.Max(0, length)]);
         return decimal.TryParse(line.Split(' ')[0], NumberStyles.AllowDecimalPoint, CultureInfo.InvariantCulture, out var seconds)
             ? Native.BootTime() - TimeSpan.FromTicks((long)(seconds * TimeSpan.TicksPerSecond))
-            : throw new PlatformNotSupportedException($"{path} cannot be read, and tasks are ended by its clock. Maybe mount /proc.");
+            : throw new PlatformNotSupportedException(
+                $"{path} cannot be read, and tasks are ended by its clock. Mount /proc.");
     }
 }

@@ -14,7 +14,10 @@ internal static partial class Durations
     {
         var text = result.Tokens[0].Value;
         if (TryParse(text, out var time)) return time;
-        result.AddError($"'{text}' is no time. {(SettingsText.MeantTime(text) is { } meant && TryParse(meant, out _) ? $"Maybe {meant}." : "For example 30s, 5m or 1h30m.")}");
+        var hint = SettingsText.MeantTime(text) is { } meant && TryParse(meant, out _)
+            ? $"Did you mean '{meant}'?"
+            : "For example 30s, 5m or 1h30m.";
+        result.AddError($"'{text}' is not a time. {hint}");
         return null;
     }
 

@@ -63,10 +63,11 @@ internal sealed class Runner(Terminal terminal, GlobalOptions globals, TimeProvi
             var pending = context?.TimeoutExit == ExitCodes.Refused;
             if (context is { GoesOn: null, InDoubt: var (says, hint) }) errors.Print($"--timeout {limit!.Value.TotalSeconds:0.###} s passed; {says}", hint);
             else errors.Print(
-                $"--timeout {limit!.Value.TotalSeconds:0.###} s passed; {context?.GoesOn ?? "it"} {(pending ? "is still pending" : "goes on")}.",
+                $"--timeout {limit!.Value.TotalSeconds:0.###} s passed; "
+                + $"{context?.GoesOn ?? "it"} {(pending ? "is still pending" : "is still running")}.",
                 pending ? $"Ask why with `lepton explain {context?.GoesOn ?? "ID"}`; nothing was cancelled."
-                : context?.GoesOn is { } job ? $"Maybe `lepton wait {job}`; nothing was cancelled."
-                : "Maybe wait longer; nothing was cancelled.");
+                : context?.GoesOn is { } job ? $"Use `lepton wait {job}` to keep waiting; nothing was cancelled."
+                : "Wait longer; nothing was cancelled.");
             return ownFailure ?? context?.TimeoutExit ?? ExitCodes.TimedOut;
         }
         catch (IOException e)

@@ -87,7 +87,8 @@ internal static class SpecFile
         }
         catch (UnauthorizedAccessException)
         {
-            throw new UsageException($"'{file}' may not be read by {Environment.UserName}.", "Maybe chmod u+r, or another file.");
+            throw new UsageException(
+                $"'{file}' may not be read by {Environment.UserName}.", "Use `chmod u+r`, or name another file.");
         }
         catch (IOException e)
         {
@@ -104,7 +105,9 @@ internal static class SpecFile
         {
             if (memory.Length + read > SpecLimits.TextBytes)
             {
-                throw new UsageException($"{name} is larger than {Words.Bytes(SpecLimits.TextBytes)}.", "Maybe list the inputs in fewer, larger shards.");
+                throw new UsageException(
+                    $"{name} is larger than {Words.Bytes(SpecLimits.TextBytes)}.",
+                    "List the inputs in fewer, larger shards.");
             }
 
             memory.Write(piece, 0, read);

@@ -12,7 +12,7 @@ public static class GatewayAddress
         var colon = gateway.LastIndexOf(':');
         if (colon <= 0 || !ushort.TryParse(gateway.AsSpan(colon + 1), out var port))
         {
-            throw new FormatException($"'{gateway}' is not an address. Maybe write it as host:port.");
+            throw new FormatException($"'{gateway}' is not an address. Write it as host:port.");
         }
 
         var addresses = await Dns.GetHostAddressesAsync(gateway[..colon], cancel);

@@ -31,7 +31,8 @@ public sealed class MessageCodec(Serializer serializer)
         }
         catch (Exception e) when (e is not OutOfMemoryException)       // the serializer throws many kinds of its own
         {
-            throw new InvalidDataException($"A message cannot be read: {e.Message.TrimEnd('.')}. Maybe the other machine runs a newer version.", e);
+            throw new InvalidDataException(
+                $"A message cannot be read: {e.Message.TrimEnd('.')}. The other machine may run a newer version.", e);
         }
     }
 }

@@ -19,18 +19,25 @@ internal static class CudaErrors
         }
         catch (Exception failure) when (Cause(failure) is DllNotFoundException or BadImageFormatException)
         {
-            return new ProbeError(ProbeFailure.LibraryNotFound, null, where, "libcuda could not be loaded. Maybe install the NVIDIA driver, or use another kind of devices.");
+            return new ProbeError(
+                ProbeFailure.LibraryNotFound, null, where,
+                "libcuda could not be loaded. Install the NVIDIA driver, or use another kind of devices.");
         }
         catch (Exception failure) when (Cause(failure) is EntryPointNotFoundException)
         {
-            return new ProbeError(ProbeFailure.LibraryUnusable, null, where, "libcuda lacks this call. Maybe its driver is older than 470 (CUDA 11.4).");
+            return new ProbeError(
+                ProbeFailure.LibraryUnusable, null, where,
+                "libcuda lacks this call. Its driver may be older than 470 (CUDA 11.4).");
         }
     }
 
     private static ProbeError Of(CUResult code, string where) => (code, (int)code) switch
     {
-        (CUResult.ErrorNoDevice, _) => new(ProbeFailure.UnknownDevice, null, where, "CUDA sees no device. Maybe CUDA_VISIBLE_DEVICES hides them."),
-        (_, SystemDriverMismatch) => new(ProbeFailure.VersionMismatch, null, where, "Driver and library are of different versions, as after an upgrade. Maybe reboot."),
+        (CUResult.ErrorNoDevice, _) =>
+            new(ProbeFailure.UnknownDevice, null, where, "CUDA sees no device. CUDA_VISIBLE_DEVICES may hide them."),
+        (_, SystemDriverMismatch) => new(
+            ProbeFailure.VersionMismatch, null, where,
+            "Driver and library are of different versions, as after an upgrade. Reboot."),
         _ => new(ProbeFailure.Other, null, where, string.Create(CultureInfo.InvariantCulture, $"CUDA answered {code} ({(int)code}).")),
     };
 

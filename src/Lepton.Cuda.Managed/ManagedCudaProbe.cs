@@ -42,7 +42,8 @@ public sealed class ManagedCudaProbe : IDeviceProbe
 
     /// <summary>Always refused: CUDA does not know.</summary>
     public Task<ProbeResult<DeviceProcesses>> ProcessesAsync(string uuid, CancellationToken cancel) => Task.FromResult<ProbeResult<DeviceProcesses>>(new ProbeError(
-        ProbeFailure.NotSupported, null, $"processes of {uuid}", "CUDA does not tell who uses a device, and ManagedCuda has no NVML. Maybe use the kind Nvml, which does."));
+        ProbeFailure.NotSupported, null, $"processes of {uuid}",
+        "CUDA does not report who uses a device, and ManagedCuda has no NVML. Use the kind Nvml, which does."));
 
     private ProbeResult<DeviceInventory> Enumerate()
     {

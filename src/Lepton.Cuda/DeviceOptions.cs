@@ -30,10 +30,13 @@ public sealed record DeviceOptions
     public IEnumerable<string> Errors()
     {
         if (Kind == ProbeKind.ManagedCuda)
-            yield return "ManagedCuda tells devices only, and neither health nor processes, which an agent needs. Its probe is opened by itself, from Lepton.Cuda.Managed. Maybe set the kind to Nvml.";
-        if (Kind == ProbeKind.Emulated && Emulated.IsDefaultOrEmpty) yield return "Emulated devices are asked for, and none is listed. Maybe list at least one.";
+            yield return "ManagedCuda reports devices only, and neither health nor processes, which an agent needs. "
+                + "Its probe is opened by itself, from Lepton.Cuda.Managed. Set the kind to Nvml.";
+        if (Kind == ProbeKind.Emulated && Emulated.IsDefaultOrEmpty)
+            yield return "Emulated devices are asked for, and none is listed. List at least one.";
         if (Kind != ProbeKind.Emulated && !Emulated.IsDefaultOrEmpty)
-            yield return $"{Emulated.Length} emulated devices are listed, and the kind is {Kind}. Real and emulated devices do not mix. Maybe set the kind to Emulated.";
+            yield return $"{Emulated.Length} emulated devices are listed, and the kind is {Kind}. "
+                + "Real and emulated devices do not mix. Set the kind to Emulated.";
         foreach (var device in Emulated.IsDefault ? [] : Emulated)
         {
             if (!device.Uuid.StartsWith(EmulatedDevice.Prefix, StringComparison.Ordinal))

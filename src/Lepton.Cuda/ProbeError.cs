@@ -8,14 +8,20 @@ public sealed record ProbeError(ProbeFailure Failure, NvmlReturn? Code, string W
     internal static ProbeError Of(NvmlReturn code, string where) => code switch
     {
         NvmlReturn.DriverNotLoaded => new(ProbeFailure.DriverNotLoaded, code, where,
-            "The NVIDIA library is here, its driver is not loaded. Maybe load the module nvidia, or configure no devices for this machine."),
+            "The NVIDIA library is here, its driver is not loaded. "
+            + "Load the module nvidia, or configure no devices for this machine."),
         NvmlReturn.LibRmVersionMismatch => new(ProbeFailure.VersionMismatch, code, where,
-            "Driver and library are of different versions, as after an upgrade. Maybe restart the agent; if it stays, reboot."),
+            "Driver and library are of different versions, as after an upgrade. Restart the agent; "
+            + "if it stays, reboot."),
         NvmlReturn.GpuIsLost => new(ProbeFailure.DeviceLost, code, where, "The driver no longer reaches the device."),
         NvmlReturn.ResetRequired => new(ProbeFailure.ResetRequired, code, where,
-            "The device must be reset before it can be used again. Maybe stop what still uses it, then: nvidia-smi --gpu-reset -i ID, or reboot."),
-        NvmlReturn.NoPermission => new(ProbeFailure.NoPermission, code, where, "This user may not ask that. Maybe the device files are not readable for it."),
-        NvmlReturn.NotSupported or NvmlReturn.FunctionNotFound => new(ProbeFailure.NotSupported, code, where, "This driver or device does not tell that."),
+            "The device must be reset before it can be used again. Stop what still uses it, then: "
+            + "nvidia-smi --gpu-reset -i ID, or reboot."),
+        NvmlReturn.NoPermission => new(
+            ProbeFailure.NoPermission, code, where,
+            "This user may not ask that. The device files may not be readable for it."),
+        NvmlReturn.NotSupported or NvmlReturn.FunctionNotFound =>
+            new(ProbeFailure.NotSupported, code, where, "This driver or device does not report that."),
         NvmlReturn.NotFound or NvmlReturn.GpuNotFound => new(ProbeFailure.UnknownDevice, code, where, "The driver knows no such device."),
         _ => new(ProbeFailure.Other, code, where, $"The driver answered {code} ({(int)code})."),
     };

@@ -118,13 +118,13 @@ public sealed class PackedFolder : IDisposable
             }
             catch (UnauthorizedAccessException)
             {
-                notes.Add($"'{found.Name}' may not be read, and stays here");
+                notes.Add($"'{found.Name}' may not be read, and is not uploaded");
                 return;
             }
 
             if (FileCalls.StateOf(held) == before) return;
             if (reads < ReadAtMost) continue;      // again: of two entries with one name the later one counts
-            notes.Add($"'{found.Name}' is being written to, and travels as it was just now");
+            notes.Add($"'{found.Name}' is being written to, and is uploaded as it was just now");
             return;
         }
     }

@@ -145,12 +145,13 @@ public static class LeptonHostingExtensions
     {
         if (directory.All.All(r => r.Region != directory.Self))
         {
-            yield return $"Region '{directory.Self}' is not in its own directory. Maybe add it: regions fetch artifacts from each other by it.";
+            yield return $"Region '{directory.Self}' is not in its own directory. Add it: "
+                + "regions fetch artifacts from each other by it.";
         }
 
         foreach (var twice in directory.All.GroupBy(r => r.Region).Where(g => g.Count() > 1))
         {
-            yield return $"Region '{twice.Key}' is {twice.Count()} times in the directory. Maybe remove the wrong ones.";
+            yield return $"Region '{twice.Key}' is {twice.Count()} times in the directory. Remove the wrong ones.";
         }
 
         foreach (var region in directory.All)
@@ -158,7 +159,8 @@ public static class LeptonHostingExtensions
             var colon = region.Gateway.LastIndexOf(':');
             if (colon <= 0 || !ushort.TryParse(region.Gateway.AsSpan(colon + 1), out var port) || port == 0)
             {
-                yield return $"Gateway '{region.Gateway}' of region '{region.Region}' is not an address. Maybe write it as host:port.";
+                yield return $"Gateway '{region.Gateway}' of region '{region.Region}' is not an address. "
+                    + "Write it as host:port.";
             }
         }
     }

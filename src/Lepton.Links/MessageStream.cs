@@ -101,7 +101,8 @@ public sealed class MessageStream(Stream input, Stream output)
                 Noted();
                 break;
             default:
-                throw new InvalidDataException($"Kind {(int)frame.Kind} of message is not known here; maybe the other end is of a newer version");
+                throw new InvalidDataException(
+                    $"Kind {(int)frame.Kind} of message is not known here; the other end may run a newer version");
         }
     }
 

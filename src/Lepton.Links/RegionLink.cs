@@ -138,7 +138,9 @@ public sealed class RegionLink : IAsyncDisposable
         { InnerException: IdentityRefusedException removed } => removed.Whole,
         { InnerException: System.Security.Authentication.AuthenticationException refused } => $"{_address} is not the region that this machine belongs to: {refused.Message.TrimEnd('.')}.",
         HttpRequestException { HttpRequestError: HttpRequestError.ConnectionError or HttpRequestError.NameResolutionError } => $"{_address} cannot be reached: {failure.Message.TrimEnd('.')}.",
-        _ => $"{_address} has cut the connection: {failure.Message.TrimEnd('.')}. Maybe it does not trust the certificate of this machine: its log says so.",
+        _ =>
+            $"{_address} has cut the connection: {failure.Message.TrimEnd('.')}. "
+            + "It may not trust the certificate of this machine. Check its log.",
     };
 
     private async Task<string> Refusal(HttpResponseMessage answer, CancellationToken cancel)

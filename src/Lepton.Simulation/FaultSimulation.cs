@@ -29,8 +29,9 @@ public static class FaultSimulation
                     Math.Min(result.Steps, again.Steps),
                     result.VirtualTime,
                     Rules.SameSeed,
-                    $"Two runs of seed {seed} differ: {result.Steps} steps with trace {result.TraceHash:x16}, then {again.Steps} steps with trace {again.TraceHash:x16}. "
-                    + "Maybe something kept state between runs, or depends on the order of a hash table.",
+                    $"Two runs of seed {seed} differ: {result.Steps} steps with trace {result.TraceHash:x16}, then "
+                    + $"{again.Steps} steps with trace {again.TraceHash:x16}. "
+                    + "Something may have kept state between runs, or may depend on the order of a hash table.",
                     []),
             ],
         };

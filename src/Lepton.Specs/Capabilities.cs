@@ -117,13 +117,13 @@ internal sealed class Capabilities
         bool At(SpecPlace other) => other != place && Supports(other, path);
         return place switch
         {
-            SpecPlace.JobTask when At(SpecPlace.Job) => "Maybe put it at the top level.",
-            SpecPlace.Job when At(SpecPlace.JobTask) => "Maybe put it into the entries of tasks.",
+            SpecPlace.JobTask when At(SpecPlace.Job) => "Put it at the top level.",
+            SpecPlace.Job when At(SpecPlace.JobTask) => "Put it into the entries of tasks.",
             SpecPlace.JobTask => null,
-            _ when At(SpecPlace.TaskArray) => "Maybe use kind: TaskArray.",
-            _ when At(SpecPlace.Gang) => "Maybe use kind: Gang.",
-            _ when At(SpecPlace.Job) => "Maybe use kind: Job.",
-            _ when At(SpecPlace.JobTask) => "Maybe use kind: Job and put it into the entries of tasks.",
+            _ when At(SpecPlace.TaskArray) => "Use `kind: TaskArray`.",
+            _ when At(SpecPlace.Gang) => "Use `kind: Gang`.",
+            _ when At(SpecPlace.Job) => "Use `kind: Job`.",
+            _ when At(SpecPlace.JobTask) => "Use `kind: Job` and put it into the entries of tasks.",
             _ => null,
         };
     }

@@ -8,8 +8,8 @@ namespace Lepton.Specs;
 /// <param name="Column">From 1, in characters; 0 as <paramref name="Line"/>.</param>
 /// <param name="Message">One sentence with the value.</param>
 /// <param name="Hint">
-/// One sentence, or null. "Maybe" begins what follows from the given text, "For example" what only shows the form: a value that nobody meant must not
-/// be taken over.
+/// One sentence, or null. "Did you mean" and imperatives offer what follows from the given text. "For example" only
+/// shows the form, so that nobody takes over a value that was not meant.
 /// </param>
 public sealed record SpecError(string Path, int Line, int Column, string Message, string? Hint = null)
 {

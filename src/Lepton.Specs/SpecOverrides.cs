@@ -29,7 +29,9 @@ public static class SpecOverrides
             var equals = text.IndexOf('=', StringComparison.Ordinal);
             if (equals <= 0)
             {
-                errors.Add(SpecPath.Root, mark, "This is no change of a field.", "For example resources.cpus=2, or placement.regions+=us-east.");
+                errors.Add(
+                    SpecPath.Root, mark, "This is not a field assignment.",
+                    "For example resources.cpus=2, or placement.regions+=us-east.");
                 continue;
             }
 
@@ -128,7 +130,9 @@ public static class SpecOverrides
         if (at < 0)
         {
             var nearest = Nearest.Of(step, list.Items.Select(i => i.Find("name")?.Value.Text ?? ""), change.Errors);
-            return Refuse(change, path, $"{path} has no entry \"{Words.Shown(step)}\".", nearest is null ? null : $"Maybe {nearest}.");
+            return Refuse(
+                change, path, $"{path} has no entry \"{Words.Shown(step)}\".",
+                nearest is null ? null : $"Did you mean '{nearest}'?");
         }
 
         return Changed(list.Items[at], change, depth + 1, path.Item(at)) is { } value
@@ -140,7 +144,8 @@ public static class SpecOverrides
     {
         if (node is null or { Kind: NodeKind.Null }) node = new SpecNode(NodeKind.List, change.Mark);
         if (node.Kind != NodeKind.List)
-            return Refuse(change, path, $"{path} is {Words.Shown(node)}, not a list.", $"Maybe {path}=value, without the plus.");
+            return Refuse(
+                change, path, $"{path} is {Words.Shown(node)}, not a list.", $"Write {path}=value, without the plus.");
         return node with { Items = change.Value.Kind == NodeKind.List
             ? node.Items.AddRange(change.Value.Items)
             : node.Items.Add(change.Value) };

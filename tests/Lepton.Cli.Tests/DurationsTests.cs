@@ -19,9 +19,9 @@ public sealed class DurationsTests
     }
 
     [Theory]
-    [InlineData("30m1h", "'30m1h' is no time. Maybe 1h30m.")]
-    [InlineData("90", "'90' is no time. Maybe 90s.")]
-    [InlineData("soon", "'soon' is no time. For example 30s, 5m or 1h30m.")]
+    [InlineData("30m1h", "'30m1h' is not a time. Did you mean '1h30m'?")]
+    [InlineData("90", "'90' is not a time. Did you mean '90s'?")]
+    [InlineData("soon", "'soon' is not a time. For example 30s, 5m or 1h30m.")]
     public async Task Proposes_only_what_was_meant(string text, string expected) =>
         Assert.Contains(expected, (await CliRun.Of("tasks", "--timeout", text)).Err, StringComparison.Ordinal);
 

@@ -115,10 +115,16 @@ public sealed class UsageTests
     public async Task Turns_every_error_of_the_server_into_its_exit_code(string code, int exit)
     {
         await using var server = await ApiServer.Start();
-        server.Lepton.Failure = LeptonException.Of(code, "what is wrong", "what to do", [new ProblemError { Path = "field", Message = "one place", Hint = "Maybe this." }, new ProblemError { Message = "another" }]);
+        server.Lepton.Failure = LeptonException.Of(
+            code, "what is wrong", "what to do",
+            [
+                new ProblemError { Path = "field", Message = "one place", Hint = "Did you mean 'this'?" },
+                new ProblemError { Message = "another" }]);
         var run = await CliRun.Of(server, "status", "01A");
         Assert.Equal((exit, ""), (run.Exit, run.Out));
-        foreach (var part in new[] { "what is wrong", "what to do", "field: one place Maybe this.", "another" }) Assert.Contains(part, run.Err, StringComparison.Ordinal);
+        foreach (
+            var part in new[] { "what is wrong", "what to do", "field: one place Did you mean 'this'?", "another" })
+            Assert.Contains(part, run.Err, StringComparison.Ordinal);
         Assert.DoesNotContain("trace", run.Err, StringComparison.Ordinal);
         Assert.Contains($"code {code}", (await CliRun.Of(server, "status", "01A", "-v")).Err, StringComparison.Ordinal);
     }

@@ -60,7 +60,7 @@ public sealed class ManagedCudaProbeTests
         var answer = await (await Open()).ProcessesAsync($"GPU-{Second}", Cancel);
 
         Assert.Equal(ProbeFailure.NotSupported, answer.Error?.Failure);
-        Assert.Contains("Maybe use the kind Nvml", answer.Error!.Text, StringComparison.Ordinal);
+        Assert.Contains("Use the kind Nvml", answer.Error!.Text, StringComparison.Ordinal);
     }
 
     [Theory]

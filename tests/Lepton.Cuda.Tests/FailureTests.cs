@@ -44,7 +44,7 @@ public sealed class FailureTests
         using var driver = new FakeDriver("[system]\nmismatch = 1\n[gpu0]\n");
         var opened = await driver.TryOpen();
         Assert.Equal(ProbeFailure.VersionMismatch, opened.Error?.Failure);
-        Assert.Contains("restart the agent", opened.Error!.Text, StringComparison.Ordinal);
+        Assert.Contains("Restart the agent", opened.Error!.Text, StringComparison.Ordinal);
     }
 
     [Fact]

@@ -46,7 +46,7 @@ public sealed class ComparedCopiesTests
         var wrong = tasks.Where(t => t is { Group: "energies", Node: "us-east/n02" }).ToList();
         Assert.Equal([0, 1], wrong.Select(t => t.Number!.Value).Order());
         Assert.All(wrong, t => Assert.Equal("Superseded", t.State));
-        Assert.Contains("made another result than most copies", ended.Message, StringComparison.Ordinal);
+        Assert.Contains("produced a different result than most copies", ended.Message, StringComparison.Ordinal);
 
         var counting = tasks.Where(t => !t.Artifacts.IsEmpty).OrderBy(t => t.Number).ToList();
         Assert.Equal([0, 1], counting.Select(t => t.Number!.Value));

@@ -81,7 +81,8 @@ public sealed class CopiesTests
         var tasks = await TasksOf(client, job);
         Assert.Equal(["Succeeded", "Superseded", "Superseded"], tasks.Select(t => t.State).Order());
         var spoilt = Assert.Single(tasks, t => t.Node == "us-east/n02");
-        Assert.Contains($"task {spoilt.Id.Split('/')[^1]} made another result", ended.Message, StringComparison.Ordinal);
+        Assert.Contains(
+            $"task {spoilt.Id.Split('/')[^1]} produced a different result", ended.Message, StringComparison.Ordinal);
         Assert.NotEqual(spoilt.Id, Assert.Single(tasks, t => !t.Artifacts.IsEmpty).Id);
     }
 

@@ -56,7 +56,8 @@ public sealed class ElasticTests
         Assert.Equal(2, gaveWay.Count);
         var attempt = Assert.Single((await client.GetTaskAsync(gaveWay[0].Id)).Attempts);
         Assert.Equal("Resized", attempt.End);
-        Assert.Contains($"Gave way to {other}/0, which waits for the room.", attempt.Message, StringComparison.Ordinal);
+        Assert.Contains(
+            $"Preempted for {other}/0, which waits for the room.", attempt.Message, StringComparison.Ordinal);
         Assert.Contains("only on room that nobody else waits for", (await client.ExplainAsync(gaveWay[0].Id)).Evidence, StringComparison.Ordinal);
 
         await File.WriteAllTextAsync(Path.Combine(fleet.Home, "waits"), "");

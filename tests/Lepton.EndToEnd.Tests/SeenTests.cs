@@ -45,7 +45,7 @@ public sealed class SeenTests
             (await client.CompareAsync(new TaskFilter { Job = job })).Items is { Length: 2 } items && items.All(i => i.Metrics.GetValueOrDefault("loss") == 0.3));
         var sorted = await lepton.ListTasksAsync(new TaskFilter { Filter = "state:running label:team=nlp", Sort = "-param.rate" });
         Assert.Equal(["0.2", "0.1"], sorted.Items.Select(t => t.Parameters!["rate"]));
-        await fleet.Eventually("the log to name the line that is no figure", async client =>
+        await fleet.Eventually("the log to name the line that is not a metric", async client =>
             (await client.ReadLogAsync($"{job}/0", new LogRead())).Bytes.Span.IndexOf("'no figure'"u8) >= 0);
 
         await File.WriteAllTextAsync(gate, "");

@@ -30,7 +30,7 @@ public sealed class IgnoringTests
     public void Leaves_out_exactly_what_git_leaves_out()
     {
         using var scratch = new Scratch();
-        if (!File.Exists("/usr/bin/git")) Assert.Skip("There is no git. Maybe: apt-get install git");
+        if (!File.Exists("/usr/bin/git")) Assert.Skip("There is no git. Run: apt-get install git");
         scratch.Run("git", "init", "-q", ".");
         string[] names = [
             "a", "b", "ab", "MyLog", "log", "Log", "a.txt", "b.txt", "foo bar", "x.pyc", ".env", "c++", "[a]", "a#",

@@ -129,7 +129,7 @@ public sealed class PackedFolderTests
         scratch.Write("proj/a");
         scratch.Run("mkfifo", "proj/pipe");
         using var packed = await Laid(scratch.In("proj"), scratch.In("there"));
-        Assert.Equal(["'pipe' is a named pipe, and stays here"], packed.Notes);
+        Assert.Equal(["'pipe' is a named pipe, and is not uploaded"], packed.Notes);
         Assert.Equal("a", Names(scratch, "there"));
     }
 

@@ -59,7 +59,7 @@ public sealed partial class SourceRulesTests
         Assert.Empty(joined);
     }
 
-    [GeneratedRegex(@"\.Message\} Maybe")]
+    [GeneratedRegex(@"\.Message\} (Use|Check|Run|Try|It may) ")]
     private static partial Regex RunOn();
 
     [GeneratedRegex("NotImplementedException|TODO|FIXME")]

@@ -47,7 +47,10 @@ public sealed class RegistrarTests : IDisposable
         var registrar = new Registrar(region, _time);
         var old = Join(registrar, registrar.Invite(MachineRole.Node, "n01", TimeSpan.FromHours(1)).Invitation, "n01");
         _time.Advance(TimeSpan.FromDays(400));
-        Assert.Contains("has ended", Assert.Throws<IdentityRefusedException>(() => registrar.Judge(old.Certificate, toRenew: false)).Message, StringComparison.Ordinal);
+        Assert.Contains(
+            "expired",
+            Assert.Throws<IdentityRefusedException>(() => registrar.Judge(old.Certificate, toRenew: false)).Message,
+            StringComparison.Ordinal);
         registrar.Judge(old.Certificate, toRenew: true);
 
         using var key = new OwnKey();

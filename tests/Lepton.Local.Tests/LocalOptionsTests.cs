@@ -35,7 +35,7 @@ public sealed class LocalOptionsTests
     [InlineData("--port", "80", "Port 80 is out of range")]
     [InlineData("--port", "11110", "11110 and 11111 are less than 3 apart")]
     [InlineData("--only", "mars", "--only names 'mars'")]
-    [InlineData("--only", "us-east", "Maybe add --no-sample")]
+    [InlineData("--only", "us-east", "Add --no-sample")]
     [InlineData("--retain", "59s", "too short")]
     [InlineData("--cpus", "0", "--cpus 0 is out of range")]
     [InlineData("--nodes", "0", "--nodes 0 is out of range")]
@@ -45,7 +45,7 @@ public sealed class LocalOptionsTests
     [InlineData("--label", "n02:zone=a", "--label 'n02:zone=a' is for the node n02, and there is none. "
         + "For example n01, or us-east/n01.")]
     [InlineData("--label", "mars/n01:zone=a", "is for the node mars/n01, and there is none")]
-    [InlineData("--taint", "team=x", "--taint 'team=x' has no effect behind a colon. Maybe gpu=h100:NoSchedule")]
+    [InlineData("--taint", "team=x", "--taint 'team=x' has no effect behind a colon. Use gpu=h100:NoSchedule")]
     [InlineData("--taint", "n01:team=x:Never", "has the effect 'Never'")]
     [InlineData("--devices", "cuda", "For example none, auto or emulated:8xH100")]
     [InlineData("--devices", "auto", "would let 3 agents of this machine offer the same devices")]

@@ -78,7 +78,7 @@ public sealed class MachineRoutesTests
         using var before = door.As(old);
         using var refused = await before.GetAsync($"data/artifacts/{new string('a', 64)}", Cancel);
         var why = await refused.Content.ReadAsStringAsync(Cancel);
-        Assert.Contains("The certificate of us-east/n01 has ended", why, StringComparison.Ordinal);
+        Assert.Contains("The certificate of us-east/n01 expired", why, StringComparison.Ordinal);
 
         using var renewing = door.As(old);
         var renewed = await JoinClient.Renew(renewing, old, Cancel);

@@ -286,7 +286,9 @@ public sealed class MachinesTests : IAsyncLifetime
         {
             using var forged = other.Sign(key.Request(), name, [], DateTimeOffset.UtcNow, TimeSpan.FromDays(1));
             await using var link = Link(Papers.Of(new PapersText(forged.ExportCertificatePem(), key.Export(), east, Address)), out _);
-            await Lost(link, why => why.Contains("Maybe it does not trust the certificate of this machine", StringComparison.Ordinal));
+            await Lost(
+                link,
+                why => why.Contains("It may not trust the certificate of this machine", StringComparison.Ordinal));
         }
     }
 

@@ -39,7 +39,7 @@ public sealed class SiloCommandTests : IDisposable
         var file = RegionFile();
         var (exit, error) = await Refused(file, "--seat-only");
         Assert.Equal(SiloExit.Wrong, exit);
-        Assert.Contains("Maybe write seatOnly: true", error, StringComparison.Ordinal);
+        Assert.Contains("Write seatOnly: true", error, StringComparison.Ordinal);
 
         var other = ReservedPorts.Block(3);
         File.WriteAllText(file, File.ReadAllText(file).Replace("}]", $$"""
@@ -79,7 +79,9 @@ public sealed class SiloCommandTests : IDisposable
         File.WriteAllText(file, File.ReadAllText(file).Replace("siloPort", "silo_port", StringComparison.Ordinal) + "log: loud\n");
         var (exit, error) = await Refused(file);
         Assert.Equal(SiloExit.Wrong, exit);
-        Assert.Contains($"error: {file}:2:1: silo_port: there is no such field. Maybe siloPort.", error, StringComparison.Ordinal);
+        Assert.Contains(
+            $"error: {file}:2:1: silo_port: there is no such field. Did you mean 'siloPort'?", error,
+            StringComparison.Ordinal);
         Assert.Contains("siloPort is missing", error, StringComparison.Ordinal);
         Assert.Contains("log is 'loud'", error, StringComparison.Ordinal);
         Assert.False(Directory.Exists(Path.Combine(_folder, "data")));
@@ -93,7 +95,8 @@ public sealed class SiloCommandTests : IDisposable
         var (exit, error) = await Refused(file);
         Assert.Equal(SiloExit.Failed, exit);
         Assert.Equal(
-            $"error: The data folder '/proc/nowhere' of region us-east cannot be made: nothing can be made there. Maybe name another one, or give this user write access to the folder above it.{Environment.NewLine}",
+            "error: The data folder '/proc/nowhere' of region us-east cannot be made: nothing can be made there. "
+            + $"Name another one, or give this user write access to the folder above it.{Environment.NewLine}",
             error);
     }
 

@@ -98,7 +98,7 @@ public sealed class TaskSecretsTests : IRegionGateway, IDisposable
     {
         _vaults[s_west] = Set("x", Stranger(s_west));
 
-        await Lacks("is lost. Maybe set it again", mayComeLater: false);
+        await Lacks("is lost. Set it again", mayComeLater: false);
     }
 
     [Fact]

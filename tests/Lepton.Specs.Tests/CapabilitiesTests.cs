@@ -23,20 +23,27 @@ public sealed class CapabilitiesTests
         Texts.RefusedWith(Texts.Task(run: $"run: {{command: [a], {field}}}"), $"run.{field.Split(':')[0]} is not supported by this server. line 4:21");
 
     [Theory]
-    [InlineData("array: {count: 2}", "array is not supported at this place. Maybe use kind: TaskArray. line 5:1")]
-    [InlineData("inputs: {x: [file:///a]}", "inputs is not supported at this place. Maybe use kind: Job. line 5:1")]
-    [InlineData("tasks: []", "tasks is not supported at this place. Maybe use kind: Job. line 5:1")]
-    [InlineData("dependsOn: [afterok:t-001]", "dependsOn is not supported at this place. Maybe use kind: Job and put it into the entries of tasks. line 5:1")]
+    [InlineData("array: {count: 2}", "array is not supported at this place. Use `kind: TaskArray`. line 5:1")]
+    [InlineData("inputs: {x: [file:///a]}", "inputs is not supported at this place. Use `kind: Job`. line 5:1")]
+    [InlineData("tasks: []", "tasks is not supported at this place. Use `kind: Job`. line 5:1")]
+    [InlineData(
+        "dependsOn: [afterok:t-001]",
+        "dependsOn is not supported at this place. Use `kind: Job` and put it into the entries of tasks. line 5:1")]
     public void A_field_of_another_kind_is_refused_with_that_kind(string field, string expected) => Texts.RefusedWith(Texts.Task(field), expected);
 
     [Theory]
-    [InlineData("run: {command: [a]}", "run.command is not supported at this place. Maybe put it into the entries of tasks. line 4:7")]
-    [InlineData("outputs: [a]", "outputs is not supported at this place. Maybe put it into the entries of tasks. line 4:1")]
-    [InlineData("checkpoint: {every: 1m}", "checkpoint is not supported at this place. Maybe put it into the entries of tasks. line 4:1")]
-    [InlineData("dependsOn: [a]", "dependsOn is not supported at this place. Maybe put it into the entries of tasks. line 4:1")]
-    [InlineData("array: {count: 3}", "array is not supported at this place. Maybe use kind: TaskArray. line 4:1")]
-    [InlineData("grid: {a: [1]}", "grid: there is no such field here. Maybe tasks[].grid. line 4:1")]
-    [InlineData("split: {by: count}", "split: there is no such field here. Maybe tasks[].split. line 4:1")]
+    [InlineData(
+        "run: {command: [a]}",
+        "run.command is not supported at this place. Put it into the entries of tasks. line 4:7")]
+    [InlineData("outputs: [a]", "outputs is not supported at this place. Put it into the entries of tasks. line 4:1")]
+    [InlineData(
+        "checkpoint: {every: 1m}",
+        "checkpoint is not supported at this place. Put it into the entries of tasks. line 4:1")]
+    [InlineData(
+        "dependsOn: [a]", "dependsOn is not supported at this place. Put it into the entries of tasks. line 4:1")]
+    [InlineData("array: {count: 3}", "array is not supported at this place. Use `kind: TaskArray`. line 4:1")]
+    [InlineData("grid: {a: [1]}", "grid: there is no such field here. Did you mean 'tasks[].grid'? line 4:1")]
+    [InlineData("split: {by: count}", "split: there is no such field here. Did you mean 'tasks[].split'? line 4:1")]
     public void A_field_that_a_job_cannot_hand_down_is_refused(string field, string expected) =>
         Texts.RefusedWith(Texts.Job("- {name: a, run: {handler: noop}}", field), expected);
 
@@ -47,7 +54,10 @@ public sealed class CapabilitiesTests
     [InlineData("files: 'artifact:0123456789abcdef0123456789abcdef0123456789abcdef0123456789abcdef'", "files", "5:8")]
     public void What_the_noop_handler_cannot_honour_is_refused_by_name(string field, string name, string at)
     {
-        Texts.RefusedWith(Texts.Task(field, "run: {handler: noop}"), $"{name}: is not supported with run.handler noop, which runs no process. Maybe remove it, or run a command. line {at}");
+        Texts.RefusedWith(
+            Texts.Task(field, "run: {handler: noop}"),
+            $"{name}: is not supported with run.handler noop, which runs no process. Remove it, or run a command. "
+            + $"line {at}");
         var error = Assert.Single(Texts.Refused(Texts.Job($"- name: a\n  run: {{handler: noop}}\n  {field}")));
         Assert.StartsWith($"tasks[0].{name}: is not supported with run.handler noop,", error, StringComparison.Ordinal);
     }
@@ -61,18 +71,19 @@ public sealed class CapabilitiesTests
         Assert.StartsWith($"{name}: is not supported with run.handler noop,", Assert.Single(Texts.Refused(Texts.Task(run: $"run: {{handler: noop, {field}}}"))), StringComparison.Ordinal);
         var inherited = Texts.Job("- {name: a, run: {handler: noop}}\n- {name: b, run: {command: [x]}}\n- {name: c, run: {handler: noop}}", $"run: {{{field}}}");
         Assert.StartsWith(
-            $"{name}: is not supported with run.handler noop of task a, which runs no process. Maybe give it to the tasks that run a command.",
+            $"{name}: is not supported with run.handler noop of task a, which runs no process. "
+            + "Give it to the tasks that run a command.",
             Assert.Single(Texts.Refused(inherited)),
             StringComparison.Ordinal);
     }
 
     [Theory]
-    [InlineData("cpus: 2", "cpus: there is no such field here. Maybe resources.cpus. line 5:1")]
-    [InlineData("command: [a]", "command: there is no such field here. Maybe run.command. line 5:1")]
+    [InlineData("cpus: 2", "cpus: there is no such field here. Did you mean 'resources.cpus'? line 5:1")]
+    [InlineData("command: [a]", "command: there is no such field here. Did you mean 'run.command'? line 5:1")]
     [InlineData("timelimit: 1h", "timelimit: did you mean timeLimit? line 5:1")]
     [InlineData("lables: {}", "lables: did you mean labels? line 5:1")]
     [InlineData("retry: {mxa: 1}", "mxa: did you mean max? line 5:9")]
-    [InlineData("retry: {jitter: 1}", "jitter: there is no such field here. Maybe one of max, backoff, on. line 5:9")]
+    [InlineData("retry: {jitter: 1}", "jitter: there is no such field here. Use one of max, backoff, on. line 5:9")]
     [InlineData("redundency: {copies: 2}", "redundency: did you mean redundancy? line 5:1")]
     public void An_unknown_field_is_refused_with_the_nearest_or_its_home(string field, string expected) => Texts.RefusedWith(Texts.Task(field), expected);
 

@@ -35,11 +35,13 @@ public sealed partial class CorpusTests
     private static string[] ErrorsOf(byte[] bytes)
     {
         var result = SpecReader.Read(bytes, SpecFormat.Detect, Texts.Fleet);
-        return result.Spec is not null ? ["accepted"] : [.. result.Errors.Select(e => KnownFields().Replace(e.ToString(), "Maybe one of apiVersion, ..."))];
+        return result.Spec is not null
+            ? ["accepted"]
+            : [.. result.Errors.Select(e => KnownFields().Replace(e.ToString(), "Use one of apiVersion, ..."))];
     }
 
     /// <summary>The list of fields grows with what the server supports: it is not what these texts are about.</summary>
-    [GeneratedRegex("Maybe one of apiVersion, [A-Za-z, ]+")]
+    [GeneratedRegex("Use one of apiVersion, [A-Za-z, ]+")]
     private static partial Regex KnownFields();
 
     private static IEnumerable<string> Rows(Dictionary<string, string[]> found)

@@ -32,6 +32,8 @@ public sealed class CountedWorkTests
         var errors = new ErrorList();
         for (var i = 0; i < SpecLimits.ErrorsFound; i++) errors.Add(SpecPath.Root, new SpecMark(1, 1), "The same again.");
         Assert.True(errors.Full);
-        Assert.Equal(["The same again. line 1:1", "This is the first error; there may be more. Maybe correct these first."], errors.ToImmutable().Select(e => e.ToString()).Order(StringComparer.Ordinal));
+        Assert.Equal(
+            ["The same again. line 1:1", "This is the first error; there may be more. Correct these first."],
+            errors.ToImmutable().Select(e => e.ToString()).Order(StringComparer.Ordinal));
     }
 }

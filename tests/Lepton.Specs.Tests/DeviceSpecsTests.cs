@@ -65,15 +65,31 @@ public sealed class DeviceSpecsTests
     }
 
     [Theory]
-    [InlineData("{fraction: 0.5}", "resources.fraction: says something of devices, but none are asked for. Maybe add accelerators: GPU:1. line 5:23")]
-    [InlineData("{gpuMemory: 40GiB}", "resources.gpuMemory: says something of devices, but none are asked for. Maybe add accelerators: GPU:1. line 5:24")]
-    [InlineData("{accelerators: H100:2, fraction: 0.5}", "resources.fraction: is a share of one device, but more are asked for. Maybe H100:1, or no fraction. line 5:45")]
-    [InlineData("{accelerators: H100, fraction: 0.1234}", "resources.fraction: is counted in whole thousandths. Maybe 0.123. line 5:43")]
-    [InlineData("{accelerators: H100, fraction: 0.5, mig: 3g.40gb}", "resources.fraction: is not given of MIG instances: an instance is a share already. Maybe a smaller profile, or no mig. line 5:43")]
-    [InlineData("{accelerators: CPU:4}", "resources.accelerators: asks for CPU, which is no accelerator. Maybe cpus: 4. line 5:27")]
+    [InlineData(
+        "{fraction: 0.5}",
+        "resources.fraction: says something of devices, but none are asked for. Add `accelerators: GPU:1`. line 5:23")]
+    [InlineData(
+        "{gpuMemory: 40GiB}",
+        "resources.gpuMemory: says something of devices, but none are asked for. Add `accelerators: GPU:1`. line 5:24")]
+    [InlineData(
+        "{accelerators: H100:2, fraction: 0.5}",
+        "resources.fraction: is a share of one device, but more are asked for. Use H100:1, or remove the fraction. "
+        + "line 5:45")]
+    [InlineData(
+        "{accelerators: H100, fraction: 0.1234}",
+        "resources.fraction: is counted in whole thousandths. Use 0.123. line 5:43")]
+    [InlineData(
+        "{accelerators: H100, fraction: 0.5, mig: 3g.40gb}",
+        "resources.fraction: is not given of MIG instances: an instance is a share already. "
+        + "Use a smaller profile, or remove mig. line 5:43")]
+    [InlineData(
+        "{accelerators: CPU:4}",
+        "resources.accelerators: asks for CPU, which is not an accelerator. Use `cpus: 4`. line 5:27")]
     [InlineData("{accelerators: H100, mig: big}", "resources.mig: \"big\" is not a MIG profile like 3g.40gb. line 5:38")]
     [InlineData("{accelerators: H100, computeCapability: '<9.0'}", "resources.computeCapability: \"<9.0\" is not a compute capability like >=9.0. line 5:52")]
-    [InlineData("{accelerators: H100:2, interconnect: pcie}", "resources.interconnect: pcie is not supported by this server. Maybe any, nvlink. line 5:49")]
+    [InlineData(
+        "{accelerators: H100:2, interconnect: pcie}",
+        "resources.interconnect: pcie is not supported by this server. Use any, nvlink. line 5:49")]
     public void What_makes_no_sense_is_refused_at_its_place(string resources, string expected) => Texts.RefusedWith(Texts.Task($"resources: {resources}"), expected);
 
     [Theory]

@@ -24,7 +24,8 @@ public sealed class FilesSpecsTests
     {
         Texts.RefusedWith(
             Texts.Task("files: ."),
-            "files: \".\" is a folder of the machine that submits, which this server never sees. Maybe lepton submit, which sends it, or artifact: and the SHA-256 of a tar file that the region has. line 5:8");
+            "files: \".\" is a folder of the machine that submits, which this server never sees. Use `lepton submit`, "
+            + "which uploads it, or give `artifact:` and the SHA-256 of a tar file that the region has. line 5:8");
         Assert.StartsWith(
             "files: \"artifact:12\" is not an artifact.",
             Assert.Single(Texts.Refused(Texts.Task("files: artifact:12"))), StringComparison.Ordinal);

@@ -34,9 +34,9 @@ public sealed class IsolationSpecsTests
     }
 
     [Theory]
-    [InlineData("[container]", "asks for a container, but the task names no image. Maybe add run.image.")]
-    [InlineData("[mig]", "says something of devices, but none are asked for. Maybe add accelerators: GPU:1.")]
-    [InlineData("[visibility]", "says something of devices, but none are asked for. Maybe add accelerators: GPU:1.")]
+    [InlineData("[container]", "asks for a container, but the task names no image. Add run.image.")]
+    [InlineData("[mig]", "says something of devices, but none are asked for. Add `accelerators: GPU:1`.")]
+    [InlineData("[visibility]", "says something of devices, but none are asked for. Add `accelerators: GPU:1`.")]
     public void Isolation_that_means_nothing_for_the_task_is_refused(string asked, string why) =>
         Assert.StartsWith($"resources.isolation[0]: {why}", Assert.Single(Texts.Refused(Texts.Task($"resources: {{isolation: {asked}}}"))), StringComparison.Ordinal);
 
@@ -53,7 +53,7 @@ public sealed class IsolationSpecsTests
 
     [Theory]
     [InlineData("hard", "one of visibility, memoryWatch, mig, mps, cgroup, container")]
-    [InlineData("cgruop", "Maybe cgroup.")]
+    [InlineData("cgruop", "Did you mean 'cgroup'?")]
     public void An_unknown_word_is_refused_with_the_known_ones(string word, string expected) =>
         Assert.Contains(expected, Assert.Single(Texts.Refused(Texts.Task($"resources: {{isolation: [{word}]}}"))), StringComparison.Ordinal);
 

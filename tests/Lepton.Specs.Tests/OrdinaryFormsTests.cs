@@ -64,16 +64,18 @@ public sealed class OrdinaryFormsTests
         Assert.Equal("t", Texts.Accepted("{apiVersion: lepton.dev/v1, kind: Task, name: t, run: {command: [a]}}").Name);
 
     [Theory]
-    [InlineData("run: {command: [python train.py --lr 1]}", "run.command[0]: the program to run has this whole name, with its blanks.")]
+    [InlineData(
+        "run: {command: [python train.py --lr 1]}",
+        "run.command[0]: the program to run has this whole name, with its spaces.")]
     [InlineData("run: {script: train.sh}", "run.script: a shell looks for train.sh among its programs.")]
     public void What_will_not_be_found_is_noted(string run, string expected) =>
         Assert.StartsWith(expected, Assert.Single(SpecReader.Read(Texts.Task(run: run), SpecFormat.Yaml, SpecContext.None).Notes).Text, StringComparison.Ordinal);
 
     [Theory]
-    [InlineData("run:\n  command: echo a: b", "Maybe put the value in quotes")]
+    [InlineData("run:\n  command: echo a: b", "Put the value in quotes")]
     [InlineData("run:\n  command\uff1a a\n  env: {}", "U+FF1A")]
     [InlineData("run: {command: [a], env: {{ env }}}", "template")]
-    [InlineData("run: {cmd: a}", "Maybe command.")]
+    [InlineData("run: {cmd: a}", "Did you mean 'command'?")]
     public void What_is_refused_comes_with_the_usual_cause(string run, string expected) =>
         Assert.Contains(Texts.Refused(Texts.Task(run: run)), line => line.Contains(expected, StringComparison.Ordinal));
 

@@ -75,10 +75,17 @@ public sealed class PlacementSpecsTests
     [InlineData("dataLocality: {inputs: [], mode: prefer}", "placement.dataLocality.inputs")]
     [InlineData("dataLocality: {mode: prefer}", "inputs is missing.")]
     [InlineData("dataLocality: {inputs: [{uri: a}]}", "region is missing.")]
-    [InlineData("dataLocality: {inputs: [{uri: a, region: us-east, size: 1GiB, sizeGiB: 1}]}", "size and sizeGiB say the same thing. Maybe keep size.")]
+    [InlineData(
+        "dataLocality: {inputs: [{uri: a, region: us-east, size: 1GiB, sizeGiB: 1}]}",
+        "size and sizeGiB say the same thing. Keep size.")]
     [InlineData("dataLocality: {inputs: [{uri: a, region: us-east}], maxEgressUsd: 3}", "placement.dataLocality.maxEgressUsd is not supported by this server.")]
-    [InlineData("dataLocality: {mode: require, inputs: [{uri: a, region: us-east}, {uri: b, region: us-west}]}", "placement.dataLocality.inputs[1].region: is us-west, and other data lie in us-east: no region has all of them")]
-    [InlineData("regions: [us-west], dataLocality: {mode: require, inputs: [{uri: a, region: us-east}]}", "the task would run in us-east only, and placement.regions says us-west. Maybe add us-east to the regions, or mode: prefer.")]
+    [InlineData(
+        "dataLocality: {mode: require, inputs: [{uri: a, region: us-east}, {uri: b, region: us-west}]}",
+        "placement.dataLocality.inputs[1].region: is us-west, and other data is in us-east: no region has all of it")]
+    [InlineData(
+        "regions: [us-west], dataLocality: {mode: require, inputs: [{uri: a, region: us-east}]}",
+        "the task would run in us-east only, and placement.regions says us-west. "
+        + "Add us-east to the regions, or use `mode: prefer`.")]
     [InlineData("avoid: [us-east], dataLocality: {mode: require, inputs: [{uri: a, region: us-east}]}", "the task would run in us-east only, which placement.avoid names.")]
     public void Data_that_no_region_could_serve_are_refused_at_their_place(string placement, string expected) =>
         Assert.Contains(expected, Assert.Single(Texts.Refused(Texts.Task($"placement: {{{placement}}}"))), StringComparison.Ordinal);
@@ -127,17 +134,29 @@ public sealed class PlacementSpecsTests
     [Theory]
     [InlineData("tolerations: [{value: a}]", "key is missing.")]
     [InlineData("tolerations: [{key: a, effect: NoExecute}]", "\"NoExecute\" is not one of NoSchedule, PreferNoSchedule.")]
-    [InlineData("tolerations: [{key: a, operator: Exists, value: b}]", "placement.tolerations[0].value: is compared with nothing where the operator is Exists. Maybe operator: Equal, or no value.")]
-    [InlineData("tolerations: [{key: a, operator: Equal}]", "placement.tolerations[0]: says Equal and no value. Maybe operator: Exists, or a value.")]
+    [InlineData(
+        "tolerations: [{key: a, operator: Exists, value: b}]",
+        "placement.tolerations[0].value: is compared with nothing where the operator is Exists. Use `operator: "
+        + "Equal`, or remove the value.")]
+    [InlineData(
+        "tolerations: [{key: a, operator: Equal}]",
+        "placement.tolerations[0]: says Equal and no value. Use `operator: Exists`, or give a value.")]
     [InlineData("affinity: {tasks: {app: x}}", "placement.affinity.by is missing.")]
     [InlineData("affinity: {tasks: {}, by: node}", "placement.affinity.tasks: names no label, so it means every task and none.")]
     [InlineData("affinity: {by: host}", "\"host\" is not one of region, zone, rack, node.")]
     [InlineData("affinity: []", "it takes at least 1")]
-    [InlineData("affinity: {by: node, weight: 3}", "weight: there is no such field here. Maybe one of tasks, by, mode.")]
-    [InlineData("affinity: {by: node}, antiAffinity: {by: zone}", "placement.antiAffinity: forbids the tasks that affinity asks for, so the task could never be beside them. Maybe mode: prefer for one of them.")]
-    [InlineData("spread: {by: zone, count: 2}", "placement.spread.count: asks for 2 domains for 1 task. Maybe 1.")]
-    [InlineData("spread: {by: region, maxSkew: 1}", "placement.spread.maxSkew: compares the domains of one region; between regions it is not supported. Maybe count, or maxPerDomain.")]
-    [InlineData("spread: {by: zone, maxPerDomain: 0}", "0 is not a whole number from 1 to 1,000,000. Maybe 1.")]
+    [InlineData("affinity: {by: node, weight: 3}", "weight: there is no such field here. Use one of tasks, by, mode.")]
+    [InlineData(
+        "affinity: {by: node}, antiAffinity: {by: zone}",
+        "placement.antiAffinity: forbids the tasks that affinity asks for, so the task could never be beside them. "
+        + "Use `mode: prefer` for one of them.")]
+    [InlineData("spread: {by: zone, count: 2}", "placement.spread.count: asks for 2 domains for 1 task. Use 1.")]
+    [InlineData(
+        "spread: {by: region, maxSkew: 1}",
+        "placement.spread.maxSkew: compares the domains of one region; between regions it is not supported. "
+        + "Use count or maxPerDomain.")]
+    [InlineData(
+        "spread: {by: zone, maxPerDomain: 0}", "0 is not a whole number from 1 to 1,000,000. Did you mean '1'?")]
     [InlineData("spread: {count: 2}", "placement.spread.by is missing.")]
     public void A_rule_that_could_never_hold_is_refused_at_its_place(string placement, string expected) =>
         Assert.Contains(Texts.Refused(Texts.Task($"placement: {{{placement}}}")), e => e.Contains(expected, StringComparison.Ordinal));

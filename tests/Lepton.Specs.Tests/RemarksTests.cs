@@ -10,7 +10,8 @@ public sealed class RemarksTests
     [InlineData("CUDA_MPS_PIPE_DIRECTORY")]
     public void Variables_that_show_devices_are_refused_at_once(string name) => Texts.RefusedWith(
         Texts.Task(run: $"run: {{command: [a], env: {{{name}: \"0\"}}}}"),
-        $"run.env.{name}: \"{name}\" is set by the agent: it shows the task the devices that it was granted, or none. Maybe leave it out, and ask for devices under resources.accelerators. line 4:27");
+        $"run.env.{name}: \"{name}\" is set by the agent: it shows the task the devices that it was granted, or none. "
+        + "Leave it out, and ask for devices under resources.accelerators. line 4:27");
 
     [Theory]
     [InlineData("TPU_VISIBLE_CHIPS")]
@@ -26,15 +27,40 @@ public sealed class RemarksTests
     [Theory]
     [InlineData("run: {command: [a], env: {CHECKPOINT_DIR: /srv/c}}", "run.env.CHECKPOINT_DIR: the task gets this value; only what it writes into the folder LEPTON_CHECKPOINT_DIR is kept for its next attempt. line 4:43")]
     [InlineData("run: {command: [a], env: {RESTORE_FROM: /srv/c}}", "run.env.RESTORE_FROM: the task gets this value; the checkpoint that it can begin from is in the folder LEPTON_RESTORE_FROM. line 4:41")]
-    [InlineData("run: {command: [a], env: {PATH: \"/opt/bin:$PATH\"}}", "run.env.PATH: $PATH stays text: no shell reads it. Maybe set it under run.script: export PATH=\"/opt/bin:$PATH\". line 4:33")]
-    [InlineData("run: {command: [a], env: {A: x, B: \"$A/y\"}}", "run.env.B: $A stays text: no shell reads it. Maybe set it under run.script: export B=\"$A/y\". line 4:36")]
-    [InlineData("run: {command: [a, $HOME/x]}", "run.command[1]: $HOME stays text: no shell reads it. Maybe put the command under run.script, which a shell reads. line 4:20")]
-    [InlineData("run: {command: [a, --out=$LEPTON_OUTPUT_DIR]}", "run.command[1]: $LEPTON_OUTPUT_DIR stays text: no shell reads it. Maybe put the command under run.script, which a shell reads. line 4:20")]
-    [InlineData("run: {command: [“python3”]}", "run.command[0]: holds U+201C, a typographic quote, which programs take for a letter. Maybe \"python3\". line 4:17")]
-    [InlineData("run: {command: [a, ––version]}", "run.command[1]: holds U+2013, a typographic dash, which programs take for a letter. Maybe --version. line 4:20")]
-    [InlineData("run: {command: [a, —version]}", "run.command[1]: holds U+2014, a typographic dash, which programs take for a letter. Maybe --version. line 4:20")]
-    [InlineData("run: {command: [sh, -c, 'head –n 3']}", "run.command[2]: holds U+2013, a typographic dash, which programs take for a letter. Maybe -n. line 4:25")]
-    [InlineData("run: {command: [a], env: {A: ~}}", "run.env.A: ~ is passed on as that word. Maybe leave it out, or \"\" for an empty text. line 4:30")]
+    [InlineData(
+        "run: {command: [a], env: {PATH: \"/opt/bin:$PATH\"}}",
+        "run.env.PATH: $PATH stays text: no shell reads it. Set it under run.script: export PATH=\"/opt/bin:$PATH\". "
+        + "line 4:33")]
+    [InlineData(
+        "run: {command: [a], env: {A: x, B: \"$A/y\"}}",
+        "run.env.B: $A stays text: no shell reads it. Set it under run.script: export B=\"$A/y\". line 4:36")]
+    [InlineData(
+        "run: {command: [a, $HOME/x]}",
+        "run.command[1]: $HOME stays text: no shell reads it. Put the command under run.script, which a shell reads. "
+        + "line 4:20")]
+    [InlineData(
+        "run: {command: [a, --out=$LEPTON_OUTPUT_DIR]}",
+        "run.command[1]: $LEPTON_OUTPUT_DIR stays text: no shell reads it. "
+        + "Put the command under run.script, which a shell reads. line 4:20")]
+    [InlineData(
+        "run: {command: [“python3”]}",
+        "run.command[0]: holds U+201C, a typographic quote, which programs take for a letter. "
+        + "Did you mean '\"python3\"'? line 4:17")]
+    [InlineData(
+        "run: {command: [a, ––version]}",
+        "run.command[1]: holds U+2013, a typographic dash, which programs take for a letter. "
+        + "Did you mean '--version'? line 4:20")]
+    [InlineData(
+        "run: {command: [a, —version]}",
+        "run.command[1]: holds U+2014, a typographic dash, which programs take for a letter. "
+        + "Did you mean '--version'? line 4:20")]
+    [InlineData(
+        "run: {command: [sh, -c, 'head –n 3']}",
+        "run.command[2]: holds U+2013, a typographic dash, which programs take for a letter. "
+        + "Did you mean '-n'? line 4:25")]
+    [InlineData(
+        "run: {command: [a], env: {A: ~}}",
+        "run.env.A: ~ is passed on as that word. Leave it out, or use \"\" for an empty text. line 4:30")]
     public void A_probable_slip_is_noted(string run, string expected)
     {
         var read = SpecReader.Read(Texts.Task(run: run), SpecFormat.Yaml, SpecContext.None);

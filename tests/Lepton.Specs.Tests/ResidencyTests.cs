@@ -41,8 +41,14 @@ public sealed class ResidencyTests
     }
 
     [Theory]
-    [InlineData("{residency: [eu-west, mars]}", "placement.residency[1]: no region of the fleet is named or labelled \"mars\". Maybe one of ch, eu-north, eu-west, europe, gdpr, us-east. line 5:34")]
-    [InlineData("{residency: [gdpr], regions: [us-east]}", "placement: task a may run in us-east, and its data may be in ch, eu-west only (residency gdpr). Maybe widen placement.regions or placement.residency. line 5:12")]
+    [InlineData(
+        "{residency: [eu-west, mars]}",
+        "placement.residency[1]: no region of the fleet is named or labelled \"mars\". "
+        + "Use one of ch, eu-north, eu-west, europe, gdpr, us-east. line 5:34")]
+    [InlineData(
+        "{residency: [gdpr], regions: [us-east]}",
+        "placement: task a may run in us-east, and its data may be in ch, eu-west only (residency gdpr). "
+        + "Widen placement.regions or placement.residency. line 5:12")]
     public void What_could_never_be_met_is_refused(string placement, string error) => Assert.Equal(error, Assert.Single(Read(placement).Errors).ToString());
 
     [Fact]
@@ -52,6 +58,8 @@ public sealed class ResidencyTests
             $"apiVersion: lepton.dev/v1\nkind: Job\nname: a\n{top}tasks:\n- {{name: x, run: {{command: [x]}}{task}}}\n- {{name: y, run: {{command: [y]}}, placement: {{avoid: [ch]}}}}\n", SpecFormat.Yaml, Fleet);
 
         Assert.All(Job("placement: {residency: [gdpr]}\n", "").Spec!.Groups, g => Assert.True(g.Template.Residency!.Allows(new RegionId("ch"))));
-        Assert.Contains("Maybe put it at the top level", Assert.Single(Job("", ", placement: {residency: [gdpr]}").Errors).ToString(), StringComparison.Ordinal);
+        Assert.Contains(
+            "Put it at the top level", Assert.Single(Job("", ", placement: {residency: [gdpr]}").Errors).ToString(),
+            StringComparison.Ordinal);
     }
 }

@@ -21,7 +21,7 @@ public sealed class SecretsTests
     }
 
     [Theory]
-    [InlineData("command: [a], env: {A: x}, secrets: {A: b}", "run.secrets.A: stands under env too")]
+    [InlineData("command: [a], env: {A: x}, secrets: {A: b}", "run.secrets.A: appears under env too")]
     [InlineData("command: [a], secrets: {LEPTON_INDEX: b}", "begins with LEPTON_")]
     [InlineData("command: [a], secrets: {'A=B': b}", "is not an environment variable")]
     [InlineData("handler: noop, secrets: {A: b}", "is not supported with run.handler noop")]

@@ -12,7 +12,11 @@ public sealed class SettingsFileTests
         Assert.Equal(1, maps[0].Whole("x"));
         Assert.Null(maps[1].Whole("x"));
         foreach (var map in maps.Append(root)) map.Done();
-        Assert.Equal(["f.yaml:5:1: nmae: there is no such field. Maybe name.", "f.yaml:8:6: maps[1].y: there is no such field. Maybe x."], file.Errors);
+        Assert.Equal(
+            [
+                "f.yaml:5:1: nmae: there is no such field. Did you mean 'name'?",
+                "f.yaml:8:6: maps[1].y: there is no such field. Did you mean 'x'?"],
+            file.Errors);
     }
 
     [Fact]
@@ -47,17 +51,19 @@ public sealed class SettingsFileTests
     {
         var file = SettingsFile.Parse("a:\n  b: 1\n", "f.yaml");
         file.Add("a.b", "a.b is wrong.");
-        file.Add("a.c[0].d", "a.c[0].d is wrong too.", "Maybe not.");
-        Assert.Equal(["f.yaml:2:3: a.c[0].d is wrong too. Maybe not.", "f.yaml:2:6: a.b is wrong."], file.Errors);
+        file.Add("a.c[0].d", "a.c[0].d is wrong too.", "Did you mean 'not'?");
+        Assert.Equal(
+            ["f.yaml:2:3: a.c[0].d is wrong too. Did you mean 'not'?", "f.yaml:2:6: a.b is wrong."], file.Errors);
         Assert.True(file.IsWrong("a.b"));
         Assert.True(file.IsWrong("a"));
         Assert.False(file.IsWrong("b"));
     }
 
     [Theory]
-    [InlineData("# a: 1\n\n  # b: 2\n", "f: The file has comments only. Maybe take the # away where a setting is meant.")]
-    [InlineData("---\n", "f:2:2: nothing is not a map of fields. Maybe write name: value.")]
-    [InlineData("- a: 1\n", "f:1:1: a list is not a map of fields. Maybe write name: value.")]
+    [InlineData(
+        "# a: 1\n\n  # b: 2\n", "f: The file has comments only. Remove the # before the settings that you want.")]
+    [InlineData("---\n", "f:2:2: nothing is not a map of fields. Write `name: value`.")]
+    [InlineData("- a: 1\n", "f:1:1: a list is not a map of fields. Write `name: value`.")]
     public void A_text_without_settings_has_one_error_and_nothing_to_read(string text, string error)
     {
         var file = SettingsFile.Parse(text, "f");

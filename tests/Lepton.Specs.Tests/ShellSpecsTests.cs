@@ -35,7 +35,7 @@ public sealed class ShellSpecsTests
     [Fact]
     public void An_interpreter_needs_a_script() => Texts.RefusedWith(
         Texts.Task(run: "run: {command: [a], interpreter: python3}"),
-        "run.interpreter: reads a script, and there is none. Maybe put the program under run.script. line 4:34");
+        "run.interpreter: reads a script, and there is none. Put the program under run.script. line 4:34");
 
     [Theory]
     [InlineData("for index in 5 6 7; do echo ${index}; done")]

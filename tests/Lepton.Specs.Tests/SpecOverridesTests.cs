@@ -26,15 +26,26 @@ public sealed class SpecOverridesTests
     [InlineData("resources.cpus=two", "resources.cpus: \"two\" is not a number of cores. For example 0.5. in --set resources.cpus=two")]
     [InlineData("resources.cpuss=2", "cpuss: did you mean cpus? in --set resources.cpuss=2")]
     [InlineData("budget.maxUsd=2", "budget is not supported by this server. in --set budget.maxUsd=2")]
-    [InlineData("name+=x", "name is \"duration-model\", not a list. Maybe name=value, without the plus. in --set name+=x")]
+    [InlineData(
+        "name+=x", "name is \"duration-model\", not a list. Write name=value, without the plus. in --set name+=x")]
     [InlineData("name.x=1", "name is \"duration-model\" and has no fields. in --set name.x=1")]
-    [InlineData("tasks.trian.timeLimit=1h", "tasks has no entry \"trian\". Maybe train. in --set tasks.trian.timeLimit=1h")]
+    [InlineData(
+        "tasks.trian.timeLimit=1h",
+        "tasks has no entry \"trian\". Did you mean 'train'? in --set tasks.trian.timeLimit=1h")]
     [InlineData("tasks[7].timeLimit=1h", "tasks has no entry \"7\". in --set tasks[7].timeLimit=1h")]
-    [InlineData("resources.cpus", "This is no change of a field. For example resources.cpus=2, or placement.regions+=us-east. in --set resources.cpus")]
-    [InlineData("=2", "This is no change of a field. For example resources.cpus=2, or placement.regions+=us-east. in --set =2")]
+    [InlineData(
+        "resources.cpus",
+        "This is not a field assignment. For example resources.cpus=2, or placement.regions+=us-east. "
+        + "in --set resources.cpus")]
+    [InlineData(
+        "=2",
+        "This is not a field assignment. For example resources.cpus=2, or placement.regions+=us-east. in --set =2")]
     [InlineData("a..b=2", "\"a..b\" is not a path. For example resources.cpus, or tasks.train.timeLimit. in --set a..b=2")]
     [InlineData("a.=2", "\"a.\" is not a path. For example resources.cpus, or tasks.train.timeLimit. in --set a.=2")]
-    [InlineData("labels.a=*x", "Alias *x: there is no anchor &x before it. Maybe \"*x\", in quotes, where the asterisk is meant. in --set labels.a=*x")]
+    [InlineData(
+        "labels.a=*x",
+        "Alias *x: there is no anchor &x before it. For a literal asterisk, put it in quotes: \"*x\". "
+        + "in --set labels.a=*x")]
     public void A_bad_change_is_refused_with_its_text(string change, string expected)
     {
         var result = SpecReader.Read(Job, SpecFormat.Yaml, With(change));

@@ -130,7 +130,7 @@ public sealed partial class EventRecorder : BackgroundService
         At = now,
         Kind = kind,
         Level = EventLevel.Info,
-        Text = $"{count} more events of this kind in {s_countEvery.TotalSeconds:0} s are not told one by one.",
+        Text = $"{count} more events of this kind in {s_countEvery.TotalSeconds:0} s are not reported one by one.",
     };
 
     [LoggerMessage(LogLevel.Debug, "{Count} events are not written down: {Why}")]

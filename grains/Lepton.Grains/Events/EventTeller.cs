@@ -54,7 +54,8 @@ internal sealed class EventTeller
             At = end.EndedAt > now ? now : end.EndedAt,
             Kind = $"Task{end.Cause}",
             Level = isPassing ? EventLevel.Info : isOver ? EventLevel.Error : EventLevel.Warning,
-            Text = $"Run {run.Number} of {task.Name} ended: {Reason(end)}. {(isOver ? "The task is over." : "The task goes on with another run.")}",
+            Text = $"Attempt {run.Number} of {task.Name} ended: {Reason(end)}. "
+                + $"{(isOver ? "The task has finished." : "The task continues with another attempt.")}",
             Tenant = task.Tenant.Value,
             Job = task.Task.Job,
             Task = task.Task,
@@ -76,7 +77,7 @@ internal sealed class EventTeller
         {
             var (weight, how) = node.HasLeft
                 ? (EventLevel.Info, "has left: its agent was stopped")
-                : (EventLevel.Error, "is lost: its agent was not heard in time");
+                : (EventLevel.Error, "is lost: its agent sent no heartbeat in time");
             yield return About(node, node.ChangedAt, "NodeLost", weight, $"Node {node.Node} {how}.");
         }
         else if (before.Phase == NodePhase.Lost && node.Phase != NodePhase.Lost)
@@ -89,7 +90,7 @@ internal sealed class EventTeller
             var (kind, does) = node.Hold switch
             {
                 NodeHold.Cordoned => ("NodeCordoned", "takes no new work"),
-                NodeHold.Draining => ("NodeDrained", "lets its work go"),
+                NodeHold.Draining => ("NodeDrained", "is being drained"),
                 _ => ("NodeResumed", "takes work again"),
             };
             var why = string.IsNullOrEmpty(node.HoldReason) ? "." : $": {node.HoldReason}";

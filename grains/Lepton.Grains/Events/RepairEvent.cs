@@ -13,7 +13,7 @@ internal static class RepairEvent
             EventLevel.Info,
             $"Node {node.Node} need not be empty any more; it {(node.Hold == NodeHold.None ? "takes work again" : "stays as a person wants it")}."),
         (not RepairStep.Draining, { Step: RepairStep.Draining } repair) =>
-            ("NodeEmptied", EventLevel.Warning, $"The region empties node {node.Node} for a repair. {repair.Why}"),
+            ("NodeEmptied", EventLevel.Warning, $"The region drains node {node.Node} for a repair. {repair.Why}"),
         (not RepairStep.HeldUp, { Step: RepairStep.HeldUp } repair) =>
             ("RepairHeldUp", EventLevel.Error, $"Node {node.Node} must be empty for a repair, and a person has to drain it. {repair.HeldUp} {repair.Why}"),
         _ => null,

@@ -52,7 +52,9 @@ public sealed class EventGrain(IRegionStore store, RegionSettings settings) : Gr
     /// <summary>Keys begin with the time, so the place of an event that is gone is known all the same.</summary>
     private static string Checked(string cursor) => cursor.StartsWith(EventRow.Prefix, StringComparison.Ordinal)
         ? cursor
-        : throw new ArgumentException($"'{cursor}' is not a cursor of a list of events. Maybe take the one the page before has given, unchanged.", nameof(cursor));
+        : throw new ArgumentException(
+            $"'{cursor}' is not a cursor of a list of events. Pass the cursor from the previous page unchanged.",
+            nameof(cursor));
 
     private bool Matches(EventRow one, TenantId? team, ImmutableArray<ListTerm> terms) =>
         (team is not { } only || one.Tenant.Length == 0 || one.Tenant == only.Value) && terms.All(term => Holds(term, one));

@@ -21,7 +21,7 @@ public sealed class InspectorGrain(IRegionStore store, RegionSettings settings, 
         var at = machine.Self;
         if (kind is ActorKind.Region or ActorKind.Seat or ActorKind.Coordinator or ActorKind.Access or ActorKind.Vault && at.Key != key)
         {
-            throw new ArgumentException($"'{key}' is not this region. Maybe '{at.Key}'.", nameof(key));
+            throw new ArgumentException($"'{key}' is not this region. Did you mean '{at.Key}'?", nameof(key));
         }
 
         var stored = await store.Read(machine.RowKey, CancellationToken.None);

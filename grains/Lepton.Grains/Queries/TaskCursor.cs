@@ -23,7 +23,9 @@ internal readonly record struct TaskCursor(DateTimeOffset SubmittedAt, TaskId Ta
             return new TaskCursor(new DateTimeOffset(ticks, TimeSpan.Zero), task);
         }
 
-        throw new ArgumentException($"'{text}' is not a cursor of a list of tasks. Maybe take the one the page before has given, unchanged.", nameof(text));
+        throw new ArgumentException(
+            $"'{text}' is not a cursor of a list of tasks. Pass the cursor from the previous page unchanged.",
+            nameof(text));
     }
 
     /// <summary>Index of the first task of a job behind the cursor; null when the whole job is before it.</summary>

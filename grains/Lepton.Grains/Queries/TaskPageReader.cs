@@ -55,7 +55,9 @@ internal sealed class TaskPageReader
         _after = TaskCursor.Parse(query.Cursor);
         if (query.Job is { } only && _after.Value.Task.Job != only)
         {
-            throw new ArgumentException($"'{query.Cursor}' is the cursor of a list that was not of job {only}. Maybe begin again without a cursor.", nameof(query));
+            throw new ArgumentException(
+                $"'{query.Cursor}' is the cursor of a list that was not of job {only}. Begin again without a cursor.",
+                nameof(query));
         }
     }
 

@@ -24,9 +24,12 @@ internal sealed class WorkMeters : IDisposable
         _meter = RegionMeter.Of(region);
         _region = Tag("region", region.Value);
         _submitted = _meter.CreateCounter<long>("lepton.jobs.submitted", "{job}", "Jobs that were accepted.");
-        _ended = _meter.CreateCounter<long>("lepton.jobs.ended", "{job}", "Jobs that are over, by how they ended.");
-        _leased = _meter.CreateCounter<long>("lepton.runs.leased", "{run}", "Runs of tasks that were given a node, or sent to another region.");
-        _runs = _meter.CreateCounter<long>("lepton.runs.ended", "{run}", "Runs of tasks that are over, by how they ended.");
+        _ended = _meter.CreateCounter<long>(
+            "lepton.jobs.ended", "{job}", "Jobs that have finished, by how they ended.");
+        _leased = _meter.CreateCounter<long>(
+            "lepton.runs.leased", "{run}", "Attempts of tasks that were given a node, or sent to another region.");
+        _runs = _meter.CreateCounter<long>(
+            "lepton.runs.ended", "{run}", "Attempts of tasks that have finished, by how they ended.");
         _events = _meter.CreateCounter<long>("lepton.events", "{event}", "What has happened, by kind: nodes lost, devices in trouble.");
         _wait = Histogram("lepton.task.wait", "Time from the submit of a task to its first lease.", s_waits);
         _cycle = Histogram("lepton.region.cycle", "Time that a region takes to decide on what has arrived, planning included.", s_cycles);

@@ -32,7 +32,7 @@ internal static class BackupWords
         };
         if (restored.MovedTo is { } aside)
         {
-            lines.Add($"What lay there before is in {aside}; remove it when nobody misses it.");
+            lines.Add($"What was there before is in {aside}; remove it when nobody misses it.");
         }
 
         if (restored.LeftOut.Count > 0) lines.Add($"Left out as damaged: {string.Join(", ", restored.LeftOut)}.");

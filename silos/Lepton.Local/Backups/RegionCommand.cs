@@ -29,7 +29,7 @@ public sealed class RegionCommand(TextWriter output, TextWriter error, TimeProvi
         var source = new Argument<string>("source") { Description = "The region's data folder, or its region file." };
         var target = new Argument<string>("target") { Description = "Folder of backups; made when absent." };
         var keep = new Option<int?>("--keep") { Description = "Backups of the region that stay there." };
-        var json = new Option<bool>("--json") { Description = "Tell as JSON what was done." };
+        var json = new Option<bool>("--json") { Description = "Print the result as JSON." };
         var command = new Command(
             "backup", "Save a region's data; it may run meanwhile.") { source, target, keep, json };
         command.SetAction((parsed, _) => Guarded(async () =>
@@ -40,8 +40,8 @@ public sealed class RegionCommand(TextWriter output, TextWriter error, TimeProvi
             foreach (var damaged in made.Damaged)
             {
                 await error.WriteLineAsync(
-                    $"warning: The artifact '{damaged}' is damaged and not in the backup. Maybe remove it, and "
-                    + "run the task that makes it again.");
+                    $"warning: The artifact '{damaged}' is damaged and not in the backup. "
+                    + "Remove it, and run the task that makes it again.");
             }
 
             await Tell(parsed.GetValue(json), made, BackupJson.Default.BackupResult, BackupWords.Of(made));
@@ -59,7 +59,7 @@ public sealed class RegionCommand(TextWriter output, TextWriter error, TimeProvi
         var target = new Argument<string>("target") { Description = "The region's data folder, or its region file." };
         var replace = new Option<bool>("--replace") { Description = "Move aside what a region has there." };
         var without = new Option<bool>("--without-damaged") { Description = "Leave out damaged logs and artifacts." };
-        var json = new Option<bool>("--json") { Description = "Tell as JSON what was done." };
+        var json = new Option<bool>("--json") { Description = "Print the result as JSON." };
         var command = new Command(
             "restore", "Put a backup where a silo finds it.") { backup, target, replace, without, json };
         command.SetAction((parsed, _) => Guarded(async () =>
@@ -86,8 +86,8 @@ public sealed class RegionCommand(TextWriter output, TextWriter error, TimeProvi
         if (configuration.Store.Postgres is not null)
         {
             throw new InvalidOperationException(
-                $"The rows of region {configuration.Region} are in a {configuration.StorePlace}. Maybe save them with pg_dump, and after that "
-                + $"copy '{configuration.DataFolder}'.");
+                $"The rows of region {configuration.Region} are in a {configuration.StorePlace}. "
+                + $"Save them with pg_dump, and after that copy '{configuration.DataFolder}'.");
         }
 
         return (configuration.Folder, configuration.Region);

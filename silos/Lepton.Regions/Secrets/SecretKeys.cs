@@ -91,7 +91,9 @@ internal sealed class SecretKeys : BackgroundService
             if (!OperatingSystem.IsWindows() && (File.GetUnixFileMode(path) & OfOthers) != UnixFileMode.None)
             {
                 throw new StoreUnavailableException(
-                    $"'{path}' opens the secrets of all teams, and others on this machine can read it. Maybe chmod 600 it, and set the secrets anew.", false);
+                    $"'{path}' opens the secrets of all teams, and others on this machine can read it. "
+                    + "Run `chmod 600` on it, and set the secrets again.",
+                    false);
             }
 
             var key = ECDiffieHellman.Create();
@@ -101,7 +103,9 @@ internal sealed class SecretKeys : BackgroundService
         catch (Exception failure) when (failure is IOException or UnauthorizedAccessException or CryptographicException or ArgumentException)
         {
             throw new StoreUnavailableException(
-                $"The key for secrets '{path}' cannot be used: {failure.Message.TrimEnd('.')}. Maybe move it away: a new one is made.", false, failure);
+                $"The key for secrets '{path}' cannot be used: {failure.Message.TrimEnd('.')}. Move it away: "
+                + "a new one is made.",
+                false, failure);
         }
     }
 

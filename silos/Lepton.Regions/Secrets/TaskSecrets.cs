@@ -43,7 +43,7 @@ internal sealed class TaskSecrets(SecretKeys keys, IRegionGateway gateway, Regio
         var secret = Of(known, team, name);
         if (secret is not null && keys.Open(secret) is { } value) return new FoundSecret(value, "", false);
 
-        var (self, again) = (directory.Self, $"Maybe set it again: lepton secret set {name}");
+        var (self, again) = (directory.Self, $"Set it again: lepton secret set {name}");
         var isRemoved = secret is { Value: null };
         if (isRemoved ? silent.Contains(owner) : silent.Count > 0)
         {

@@ -176,7 +176,7 @@ internal sealed class LiveRegion(
         if (record.Find(file.Region) is { } own && own.Address != file.Public)
         {
             yield return $"fleet: the others reach {file.Region} at {own.Address}, and the region file says "
-                + $"{file.Public}. To move it, let it join anew: lepton region invite {file.Region}.";
+                + $"{file.Public}. To move it, let it join again: lepton region invite {file.Region}.";
         }
 
         foreach (var other in file.Fleet.Select(member => member.Region).Where(name => name != file.Region))

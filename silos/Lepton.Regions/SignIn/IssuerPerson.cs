@@ -23,6 +23,7 @@ internal static class IssuerPerson
     public static string WithoutRights(RegionIssuer issuer, string name, IReadOnlyCollection<string> groups)
     {
         var told = groups.Count == 0 ? $"no groups in the claim '{issuer.GroupsClaim}'" : $"the groups {string.Join(", ", groups.Take(10))}";
-        return $"You are {name}, and have no rights here. {new Uri(issuer.Url).Host} tells {told}; the region file grants nothing to them.";
+        return $"You are {name}, and have no rights here. {new Uri(issuer.Url).Host} reports {told}; "
+            + "the region file grants nothing to them.";
     }
 }

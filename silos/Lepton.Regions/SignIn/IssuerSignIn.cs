@@ -68,7 +68,8 @@ internal static class IssuerSignIn
             new AuthenticationProperties { RedirectUri = LeptonSignInPages.Local(to) }, [Scheme])).ExcludeFromDescription();
         app.MapGet("/sign-in/team", async (HttpContext http, TeamChoices choices, string? team = null) =>
         {
-            if (choices.Take(LeptonSignInPages.ChoiceOf(http) ?? "", team ?? "") is not { } chosen) await LeptonSignInPages.Refuse(http, "That choice was made before, or is over.");
+            if (choices.Take(LeptonSignInPages.ChoiceOf(http) ?? "", team ?? "") is not { } chosen)
+                await LeptonSignInPages.Refuse(http, "That choice was made before, or has expired.");
             else await Begin(http, chosen.Name, chosen.Team, chosen.Role, chosen.To);
         }).ExcludeFromDescription();
     }
@@ -78,7 +79,8 @@ internal static class IssuerSignIn
     {
         const UnixFileMode OfOthers = UnixFileMode.OtherRead | UnixFileMode.OtherWrite;
         return OperatingSystem.IsWindows() || (File.GetUnixFileMode(file) & OfOthers) == UnixFileMode.None ? File.ReadAllText(file).Trim() : throw new InvalidOperationException(
-            $"'{file}' holds the secret that the issuer of signIn gave, and everybody on this machine can read it. Maybe chmod 640 {file}.");
+            $"'{file}' holds the secret that the issuer of signIn gave, and everybody on this machine can read it. "
+            + $"Run `chmod 640 {file}`.");
     }
 
     private static async Task Received(TicketReceivedContext context, RegionIssuer issuer)

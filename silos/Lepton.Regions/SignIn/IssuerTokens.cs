@@ -64,7 +64,8 @@ internal sealed class IssuerTokens(IOptionsMonitor<OpenIdConnectOptions> issuers
         if (grants.IsEmpty)
         {
             throw LeptonException.Of(
-                ProblemCodes.NotAllowed, IssuerPerson.WithoutRights(issuer, name, groups), "Ask an admin. Maybe the issuer puts no groups into this token.");
+                ProblemCodes.NotAllowed, IssuerPerson.WithoutRights(issuer, name, groups),
+                "Ask an admin. The issuer may put no groups into this token.");
         }
 
         // As with `lepton login`: what a program has in its hands is never an admin's.
@@ -95,16 +96,17 @@ internal sealed class IssuerTokens(IOptionsMonitor<OpenIdConnectOptions> issuers
         SecurityTokenInvalidIssuerException other => NotSignedIn($"is one of {other.InvalidIssuer}", $"one of {issuer.Url}"),
         SecurityTokenNoExpirationException => NotSignedIn("never expires", "one that does"),
         SecurityTokenDecryptionFailedException or SecurityTokenEncryptionKeyNotFoundException => NotSignedIn(
-            "is encrypted, so nothing can be told of it", "an ID token"),
+            "is encrypted, so it cannot be checked", "an ID token"),
         SecurityTokenException => NotSignedIn($"is not signed by {Host}", $"one of {issuer.Url}"),
         ArgumentException => NotSignedIn("cannot be read", "the whole of it"),
         _ => LeptonException.Of(
             ProblemCodes.StoreUnavailable,
-            $"{Host} does not tell its keys now, so no token of it can be checked: {why.GetBaseException().Message.TrimEnd('.')}.",
+            $"{Host} does not serve its keys now, so no token of it can be checked: "
+            + $"{why.GetBaseException().Message.TrimEnd('.')}.",
             "Ask again in a moment, or use an API key.",
             retryAfter: TimeSpan.FromSeconds(2)),
     };
 
     private static LeptonException NotSignedIn(string what, string instead) => LeptonException.Of(
-        ProblemCodes.NotSignedIn, $"The token that was shown {what}.", $"Maybe take {instead}.");
+        ProblemCodes.NotSignedIn, $"The token that was shown {what}.", $"Use {instead}.");
 }

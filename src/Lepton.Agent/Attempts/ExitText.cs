@@ -37,7 +37,9 @@ internal static class ExitText
     public static string OfEngine(int exit, string logFile)
     {
         if (LastLine(logFile) is not { } line) return $"exit code {exit}";
-        var remedy = line.Contains(NoCdiName, StringComparison.Ordinal) ? ". Maybe: nvidia-ctk cdi generate --output=/etc/cdi/nvidia.yaml" : "";
+        var remedy = line.Contains(NoCdiName, StringComparison.Ordinal)
+            ? ". Run `nvidia-ctk cdi generate --output=/etc/cdi/nvidia.yaml`."
+            : "";
         return $"exit code {exit}; its last line: {line}{remedy}";
     }
 
@@ -72,15 +74,21 @@ internal static class ExitText
     private static string NotRun(int exit, string program, List<string> lines)
     {
         var line = lines.FindLast(IsAboutRunning) ?? lines.LastOrDefault();
-        if (line is null) return $"exit code {exit}, which a shell gives for a program that it {(exit == NotFound ? "does not find" : "may not execute")}; its log is empty. Maybe '{program}' hides the errors of what it runs.";
+        if (line is null)
+            return $"exit code {exit}, which a shell gives for a program that it "
+                + $"{(exit == NotFound ? "does not find" : "may not execute")}; its log is empty. "
+                + $"'{program}' may hide the errors of what it runs.";
         var own = line.StartsWith(KeeperBook.ExplainedBy, StringComparison.Ordinal) ? line[KeeperBook.ExplainedBy.Length..]
             : line.IndexOf(": exec: ", StringComparison.Ordinal) is >= 0 and var at ? line[(at + ": exec: ".Length)..]        // a control group is entered by a shell
             : null;
         return own switch
         {
             null => $"exit code {exit}; its log says: {line}",
-            _ when own == $"{program}: not found" => $"exit code 127: the program '{program}' was not found. Maybe it is not installed on this machine or not in its PATH.",
-            _ when own.Equals($"{program}: permission denied", StringComparison.OrdinalIgnoreCase) => $"exit code 126: the program '{program}' cannot be executed. Maybe it lacks the execute permission.",
+            _ when own == $"{program}: not found" =>
+                $"exit code 127: the program '{program}' was not found. "
+                + "It may not be installed on this machine, or not be in its PATH.",
+            _ when own.Equals($"{program}: permission denied", StringComparison.OrdinalIgnoreCase) =>
+                $"exit code 126: the program '{program}' cannot be executed. It may lack the execute permission.",
             _ => $"exit code {exit}: {own}",
         };
     }
@@ -89,7 +97,8 @@ internal static class ExitText
 
     private static string NameOf(int signal) => signal switch
     {
-        1 => "SIGHUP", 2 => "SIGINT", 3 => "SIGQUIT", 4 => "SIGILL", 6 => "SIGABRT", 7 => "SIGBUS", 8 => "SIGFPE", 9 => "SIGKILL, maybe out of memory",
+        1 => "SIGHUP", 2 => "SIGINT", 3 => "SIGQUIT", 4 => "SIGILL", 6 => "SIGABRT", 7 => "SIGBUS", 8 => "SIGFPE",
+        9 => "SIGKILL, possibly out of memory",
         10 => "SIGUSR1", 11 => "SIGSEGV", 12 => "SIGUSR2", 13 => "SIGPIPE", 14 => "SIGALRM", 15 => "SIGTERM", 24 => "SIGXCPU", 25 => "SIGXFSZ", 31 => "SIGSYS",
         _ => "see kill -l",
     };

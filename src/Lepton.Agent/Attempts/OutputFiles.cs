@@ -71,8 +71,9 @@ internal sealed record OutputFiles(
 
         if (names.Count > FilesAtMost)
         {
-            missing.Add($"{names.Count} files match the declared outputs, the first {FilesAtMost} are kept. "
-                + "Maybe pack them into archives.");
+            missing.Add(
+                $"{names.Count} files match the declared outputs, the first {FilesAtMost} are kept. "
+                + "Pack them into archives.");
             var first = names.OrderByDescending(n => patterns.Exists(p => p.Names(n))).Take(FilesAtMost);
             names = [.. first.Order(StringComparer.Ordinal)];
         }

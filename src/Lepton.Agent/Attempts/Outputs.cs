@@ -158,7 +158,7 @@ internal sealed class Outputs(AttemptTools tools, Assignment assignment, Attempt
             yield return $"kept from the working folder, as LEPTON_OUTPUT_DIR has none: {OutputFiles.Listing(_fromWork)}";
         foreach (var passed in _files.Passed.Take(ToldAtMost)) yield return $"{passed}, and is not kept";
         var more = _files.Passed.Count - ToldAtMost;
-        if (more > 0) yield return $"{more} more things in the output folder are no files, and are not kept";
+        if (more > 0) yield return $"{more} more entries in the output folder are not files, and are not kept";
         if (_files.Unnamed is { Count: > 0 } unnamed)
         {
             var (files, them) = unnamed.Count == 1 ? ("1 file", "it") : ($"{unnamed.Count} files", "them");

@@ -21,7 +21,9 @@ internal static class Placeholders
                 continue;
             }
             var end = text.IndexOf('}', start);
-            if (end < 0) throw new PreparationException($"'{text}' opens a placeholder and does not close it. Maybe '$${{' was meant, which stands for a plain '${{'.");
+            if (end < 0)
+                throw new PreparationException(
+                    $"'{text}' opens a placeholder and does not close it. Write '$${{' for a literal '${{'.");
             var name = text[(start + 2)..end];
             result.Append(text, from, start - from).Append(value(name)
                 ?? throw new PreparationException($"'{text}' holds the unknown placeholder '${{{name}}}'. Known: input, index, checkpoint, grid.NAME and outputs.GROUP of this task."));

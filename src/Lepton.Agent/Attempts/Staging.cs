@@ -33,10 +33,14 @@ internal sealed class Staging(IRegionData data, RegionId region)
             return path;
         }
         if (!Uri.TryCreate(input.Uri, UriKind.Absolute, out var uri) || !uri.IsFile)
-            throw new PreparationException($"The input '{input.Uri}' is neither a file:// path nor an artifact:. Maybe put the file on the machine and name it as file:///path.");
+            throw new PreparationException(
+                $"The input '{input.Uri}' is neither a file:// path nor an artifact:. "
+                + "Put the file on the machine and name it as file:///path.");
         var file = uri.LocalPath;
         if (!File.Exists(file) && !Directory.Exists(file))
-            throw new PreparationException($"The input '{file}' does not exist on this machine. Maybe it lies on another node or region, or the path is misspelt.");
+            throw new PreparationException(
+                $"The input '{file}' does not exist on this machine. "
+                + "It may be on another node or region, or the path may be misspelt.");
         return file;
     }
 
@@ -54,7 +58,7 @@ internal sealed class Staging(IRegionData data, RegionId region)
         }
         catch (Exception refused) when (refused is InvalidDataException or InvalidOperationException)
         {
-            throw new PreparationException($"The secrets of the task cannot be had: {refused.Message}", refused);
+            throw new PreparationException($"The secrets of the task cannot be fetched: {refused.Message}", refused);
         }
     }
 
@@ -76,7 +80,7 @@ internal sealed class Staging(IRegionData data, RegionId region)
         }
         catch (Exception failure) when (failure is FileNotFoundException or InvalidDataException)
         {
-            throw new PreparationException($"The files of the task cannot be had: {failure.Message}", failure);
+            throw new PreparationException($"The files of the task cannot be fetched: {failure.Message}", failure);
         }
     }
 
@@ -127,7 +131,7 @@ internal sealed class Staging(IRegionData data, RegionId region)
             await Fetch(sha256, from, indexFile, $"checkpoint '{reference}'", cancel);
             var index = AgentJson.Read<CheckpointIndex>(await File.ReadAllTextAsync(indexFile, cancel))
                 ?? throw new PreparationException(
-                    $"The checkpoint '{reference}' cannot be read. Maybe it was not written by an agent.")
+                    $"The checkpoint '{reference}' cannot be read. It may not have been written by an agent.")
                 {
                     CheckpointIsDamaged = true,
                 };

@@ -74,11 +74,17 @@ internal static class TaskVariables
     private static string Checked(string name)
     {
         if (name.Length == 0 || char.IsAsciiDigit(name[0]) || !name.All(c => char.IsAsciiLetterOrDigit(c) || c == '_'))
-            throw new PreparationException($"The environment variable '{name}' has a name that cannot be passed on. Maybe use letters, digits and '_' only.");
+            throw new PreparationException(
+                $"The environment variable '{name}' has a name that cannot be passed on. "
+                + "Use letters, digits and '_' only.");
         if (name.StartsWith(VariableNames.OwnPrefix, StringComparison.Ordinal))
-            throw new PreparationException($"The environment variable '{name}' is set by the agent. Maybe use a name that does not start with '{VariableNames.OwnPrefix}'.");
+            throw new PreparationException(
+                $"The environment variable '{name}' is set by the agent. "
+                + $"Use a name that does not start with '{VariableNames.OwnPrefix}'.");
         if (DeviceVariables.IsOurs(name))
-            throw new PreparationException($"The environment variable '{name}' is set by the agent: it shows the task the devices it was granted. Maybe ask for devices under 'accelerators' and leave it out.");
+            throw new PreparationException(
+                $"The environment variable '{name}' is set by the agent: it shows the task the devices it was "
+                + "granted. Ask for devices under 'accelerators' and leave it out.");
         return name;
     }
 

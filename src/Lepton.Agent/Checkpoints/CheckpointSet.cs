@@ -84,7 +84,7 @@ internal sealed record CheckpointSet(long Step, IReadOnlyList<CheckpointPart> Pa
         }
         catch (FileNotFoundException none)
         {
-            throw new InvalidDataException($"{ManifestName} names '{name}', which is no file of the task", none);
+            throw new InvalidDataException($"{ManifestName} names '{name}', which is not a file of the task", none);
         }
     }
 
@@ -117,7 +117,7 @@ internal sealed record CheckpointSet(long Step, IReadOnlyList<CheckpointPart> Pa
         if (wrong is not null)
         {
             throw new InvalidDataException(
-                $"{ManifestName} names the file '{wrong}', which does not lie in the checkpoint folder");
+                $"{ManifestName} names the file '{wrong}', which is not in the checkpoint folder");
         }
 
         var hashes = root.TryGetProperty("sha256", out var map) && map.ValueKind == JsonValueKind.Object
@@ -130,5 +130,5 @@ internal sealed record CheckpointSet(long Step, IReadOnlyList<CheckpointPart> Pa
     private static string Text(JsonElement value) => value.ValueKind == JsonValueKind.String ? value.GetString()! : "";
 
     private static InvalidDataException TooMany(int count) =>
-        new($"it has {count} files, at most {FilesAtMost} are kept. Maybe pack them");
+        new($"it has {count} files, at most {FilesAtMost} are kept. Pack them");
 }

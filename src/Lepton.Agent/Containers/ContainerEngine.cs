@@ -42,7 +42,7 @@ internal sealed class ContainerEngine(EngineKind kind, string program, string st
         var hasInit = kind == EngineKind.Docker || s_initFolders.Any(f => File.Exists(Path.Combine(f, "catatonit")));
         return (new ContainerEngine(kind, path, stateFolder, hasInit) { User = facts.IsRootless ? "0:0" : Self() }, "");
 
-        string Silent(EngineCall call) => $"{name} does not answer: {call.Why}. Maybe start it, then this agent anew";
+        string Silent(EngineCall call) => $"{name} does not answer: {call.Why}. Start it, then restart this agent";
     }
 
     /// <summary>The image is there when this returns; pulled if it was not.</summary>
@@ -51,7 +51,10 @@ internal sealed class ContainerEngine(EngineKind kind, string program, string st
     {
         if ((await EngineCall.Run(program, ["image", "inspect", "--format", "{{.Id}}", image], s_probeLimit, cancel)).Ok) return;
         var pulled = await EngineCall.Run(program, ["pull", "--quiet", image], s_pullLimit, cancel);
-        if (!pulled.Ok) throw new PreparationException($"The image '{image}' is not on this machine and could not be pulled: {pulled.Why}. Maybe its name is misspelt, or the engine has no login there.");
+        if (!pulled.Ok)
+            throw new PreparationException(
+                $"The image '{image}' is not on this machine and could not be pulled: {pulled.Why}. "
+                + "Its name may be misspelt, or the engine may not be logged in to the registry.");
     }
 
     /// <summary>The command in a container of its own, as the shim starts it. The container is noted in the attempt's folder.</summary>
@@ -107,7 +110,8 @@ internal sealed class ContainerEngine(EngineKind kind, string program, string st
         if (Directory.Exists(folder.Restore)) mounts.Add((folder.Restore, true));
         if (input is not null && !input.StartsWith(folder.Path + Path.DirectorySeparatorChar, StringComparison.Ordinal)) mounts.Add((input, true));
         if (mounts.Find(m => m.Path.Contains(',', StringComparison.Ordinal)).Path is { } comma)
-            throw new PreparationException($"'{comma}' cannot be mounted into a container: its name holds a comma. Maybe move it.");
+            throw new PreparationException(
+                $"'{comma}' cannot be mounted into a container: its name holds a comma. Move it.");
         return mounts;
     }
 

@@ -19,7 +19,8 @@ internal sealed record EngineFacts(bool IsRootless, string? WhyNot)
     {
         var remaps = said.Contains("name=userns", StringComparison.Ordinal);
         return new EngineFacts(said.Contains("name=rootless", StringComparison.Ordinal), !remaps ? null
-            : "docker gives its containers other users than this machine has (userns-remap), and none of these may write to the folders of a task. Maybe leave userns-remap out of its daemon.json, or use podman");
+            : "docker gives its containers other users than this machine has (userns-remap), and none of these may "
+              + "write to the folders of a task. Leave userns-remap out of its daemon.json, or use podman");
     }
 
     /// <summary>Each container is limited, and Podman refuses a limit for which it was given no controller. On version 1 of control groups it tells no list of use.</summary>
@@ -34,7 +35,8 @@ internal sealed record EngineFacts(bool IsRootless, string? WhyNot)
                 return new EngineFacts(false, null);
             var controllers = list.ValueKind == JsonValueKind.Null ? [] : list.EnumerateArray().Select(c => c.GetString()).ToList();
             return new EngineFacts(false, Array.Find(s_limits, l => !controllers.Contains(l)) is not { } missing ? null
-                : $"podman was given no control over '{missing}' for this user and refuses every container with a limit. Maybe set Delegate=cpu memory pids for user@.service of systemd and log in anew");
+                : $"podman was given no control over '{missing}' for this user and refuses every container with a "
+                  + "limit. Set Delegate=cpu memory pids for user@.service of systemd and log in again");
         }
         catch (JsonException)
         {

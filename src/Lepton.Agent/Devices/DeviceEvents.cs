@@ -11,7 +11,7 @@ internal static partial class DeviceEvents
     [LoggerMessage(202, LogLevel.Information, "No NVIDIA driver on this machine: CPU and memory only. {Why}")]
     public static partial void NoDriver(ILogger log, string why);
 
-    [LoggerMessage(203, LogLevel.Error, "Devices cannot be told: {Why} They are asked for again")]
+    [LoggerMessage(203, LogLevel.Error, "Devices cannot be listed: {Why} They are asked for again")]
     public static partial void CannotTell(ILogger log, string why);
 
     [LoggerMessage(204, LogLevel.Warning, "The driver does not answer: {Why}")]
@@ -29,16 +29,22 @@ internal static partial class DeviceEvents
     [LoggerMessage(208, LogLevel.Warning, "The use of devices so far cannot be kept in {File}")]
     public static partial void UsageNotKept(ILogger log, string file, Exception why);
 
-    [LoggerMessage(209, LogLevel.Error, "Watching the devices failed; it goes on with the next sweep")]
+    [LoggerMessage(209, LogLevel.Error, "Watching the devices failed; it continues with the next sweep")]
     public static partial void WatchFailed(ILogger log, Exception why);
 
     [LoggerMessage(210, LogLevel.Information, "Not enforced by control groups: {Why}")]
     public static partial void NoCgroups(ILogger log, string why);
 
-    [LoggerMessage(212, LogLevel.Information, "The driver is opened anew: the node knows devices of it that were not there when it was opened")]
+    [LoggerMessage(
+        212, LogLevel.Information,
+        "The driver is opened again: the node knows devices of it that were not there when it was opened")]
     public static partial void OpensAnew(ILogger log);
 
-    [LoggerMessage(213, LogLevel.Warning, "Podman cannot give {Devices} to a container: no CDI file of this machine names them. Maybe: nvidia-ctk cdi generate --output=/etc/cdi/nvidia.yaml (toolkit 1.15 or newer; older ones need --device-name-strategy=uuid)")]
+    [LoggerMessage(
+        213, LogLevel.Warning,
+        "Podman cannot give {Devices} to a container: no CDI file of this machine names them. Run `nvidia-ctk cdi "
+        + "generate --output=/etc/cdi/nvidia.yaml` (toolkit 1.15 or newer; "
+        + "older ones need --device-name-strategy=uuid)")]
     public static partial void NotInCdi(ILogger log, string devices);
 
     [LoggerMessage(211, LogLevel.Information, "Metrics on http://127.0.0.1:{Port}/metrics")]

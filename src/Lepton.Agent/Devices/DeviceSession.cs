@@ -89,10 +89,14 @@ internal sealed partial class DeviceSession : IAttemptDevices, IAsyncDisposable
     {
         var devices = Granted(
             assignment,
-            uuid => throw new PreparationException($"The device '{uuid}' is granted, and this machine has none of that name. Maybe its agent was restarted with other --devices."));
+            uuid => throw new PreparationException(
+                $"The device '{uuid}' is granted, and this machine has none of that name. "
+                + "Its agent may have been restarted with other --devices."));
         // A node says that it has MPS when any tenant has a daemon: whether this one has, only it knows.
         if (assignment.Run.Template.Demand.Isolation.HasFlag(IsolationAbilities.Mps) && devices.FirstOrDefault(d => d.MpsPipes is null) is { } without)
-            throw new PreparationException($"The task asks for MPS, and no daemon of tenant '{assignment.Run.Tenant}' runs for {without.Device.Uuid} on this machine. Maybe start one and name it with --mps.");
+            throw new PreparationException(
+                $"The task asks for MPS, and no daemon of tenant '{assignment.Run.Tenant}' runs for "
+                + $"{without.Device.Uuid} on this machine. Start one and name it with --mps.");
         return DeviceVariables.Make(devices);
     }
 

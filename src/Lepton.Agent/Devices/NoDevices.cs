@@ -17,7 +17,9 @@ internal sealed class NoDevices : IAttemptDevices, IHeldDevices
 
     public IReadOnlyDictionary<string, string> Variables(Assignment assignment) => assignment.Devices.IsDefaultOrEmpty
         ? s_none
-        : throw new PreparationException($"The device '{assignment.Devices[0].Uuid}' is granted, and this machine offers none. Maybe its agent was restarted with other --devices.");
+        : throw new PreparationException(
+            $"The device '{assignment.Devices[0].Uuid}' is granted, and this machine offers none. "
+            + "Its agent may have been restarted with other --devices.");
 
     public ContainerDevices ForContainer(Assignment assignment) => ContainerDevices.None;
 

@@ -96,7 +96,7 @@ internal sealed class DiskWatch(IDisk disk, long keepFree, ILogger log)
             attempt,
             $"it filled the disk on which its region lives: {attempt.Task} took {Size(bytes)}, and {Size(free)} of "
             + $"{Size(disk.TotalBytes())} were left. What it wrote was removed. "
-            + "Maybe let it write less, or give the machine a larger disk.");
+            + "Let it write less, or give the machine a larger disk.");
     }
 
     public static string Size(long bytes) => bytes >= 1L << 30

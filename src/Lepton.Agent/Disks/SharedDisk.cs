@@ -14,6 +14,6 @@ internal sealed class SharedDisk(IDisk disk)
         var room = disk.FreeBytes() + disk.Taken().Where(t => t.Key != attempt).Sum(t => t.Value);
         return bytes <= room ? null
             : $"it has {DiskWatch.Size(bytes)}, and the disk that its machine shares with the region has room for "
-                + $"{DiskWatch.Size(room)} more. Maybe write less, or give the machine a larger disk";
+              + $"{DiskWatch.Size(room)} more. Write less, or give the machine a larger disk";
     }
 }

@@ -101,7 +101,8 @@ internal static class Command
         if (!line.StartsWith("#!", StringComparison.Ordinal)) return "was not found";
         var interpreter = line[2..].Trim().Split(' ', '\t')[0];
         return line.EndsWith('\r') && File.Exists(interpreter)
-            ? $"'{interpreter}\\r' was not found: its lines end as on Windows. Maybe: sed -i 's/\\r$//' {Path.GetFileName(file)}"
+            ? $"'{interpreter}\\r' was not found: its lines end as on Windows. "
+              + $"Run `sed -i 's/\\r$//' {Path.GetFileName(file)}`."
             : $"'{interpreter}' was not found";
     }
 }

@@ -69,13 +69,17 @@ internal sealed partial class KeeperWatch(Keepers keepers, Action<bool> isSilent
     [LoggerMessage(140, LogLevel.Warning, "The keeper of tasks (process {Pid}) has not answered for {Seconds} s: nothing new starts here until it does")]
     private static partial void IsSilent(ILogger log, int pid, int seconds);
 
-    [LoggerMessage(141, LogLevel.Warning, "The keeper of tasks (process {Pid}) was stopped by a signal; it was told to go on")]
+    [LoggerMessage(
+        141, LogLevel.Warning, "The keeper of tasks (process {Pid}) was stopped by a signal; it was told to continue")]
     private static partial void WasStopped(ILogger log, int pid);
 
     [LoggerMessage(142, LogLevel.Information, "The keeper of tasks (process {Pid}) answers again")]
     private static partial void AnswersAgain(ILogger log, int pid);
 
-    [LoggerMessage(143, LogLevel.Error, "The keeper of tasks (process {Pid}) has not answered for {Seconds} s and was ended. Its tasks are asked to end and go on in new attempts; another keeper is started")]
+    [LoggerMessage(
+        143, LogLevel.Error,
+        "The keeper of tasks (process {Pid}) has not answered for {Seconds} s and was ended. "
+        + "Its tasks are asked to end and continue in new attempts; another keeper is started")]
     private static partial void Hangs(ILogger log, int pid, int seconds);
 
     [LoggerMessage(144, LogLevel.Error, "No other keeper could be started: {Why}")]

@@ -146,7 +146,10 @@ internal sealed class Keepers : IDisposable
                 _links = [.. _links.Where(l => !l.IsLost), link];
                 return _own = link;
             }
-            if (tries == 0) throw new InvalidOperationException($"The keeper of tasks does not live. Maybe {Path.Combine(_stateFolder, "keeper", "log")} says why.");
+            if (tries == 0)
+                throw new InvalidOperationException(
+                    "The keeper of tasks is not running. "
+                    + $"See {Path.Combine(_stateFolder, "keeper", "log")} for the cause.");
             StartKeeper();
         }
     }

@@ -85,7 +85,8 @@ internal sealed class OrleansNodeLink : INodeLink, IAsyncDisposable
         TimeoutException or OrleansException when !_connected.IsCompletedSuccessfully && _retry.Refusal is { } why =>
             $"Its silo at {_gateway} does not let it in. {why} An agent belongs to root or to the user of the silo.",
         TimeoutException => $"Its silo at {_gateway} has not answered within {s_answerWithin.TotalSeconds:0} s.",
-        Orleans.Runtime.Messaging.ConnectionFailedException => $"Its silo at {_gateway} cannot be reached. Maybe it is not running.",
+        Orleans.Runtime.Messaging.ConnectionFailedException =>
+            $"Its silo at {_gateway} cannot be reached. It may not be running.",
         OrleansException => $"Its silo at {_gateway} is starting or stopping.",
         _ => null,
     };

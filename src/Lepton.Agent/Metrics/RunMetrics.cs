@@ -56,7 +56,7 @@ internal sealed class RunMetrics(AttemptFolder folder, TimeProvider time)
     {
         if (_isTold || _file.Unknown is not { } line) return null;
         _isTold = true;
-        return $"a line of LEPTON_METRICS_FILE is no figure and is passed over, as all like it: '{line}'. "
+        return $"a line of LEPTON_METRICS_FILE is not a metric and is ignored, as are all like it: '{line}'. "
             + "Write {\"name\":\"loss\",\"value\":0.25,\"step\":40}, or: loss 0.25 40";
     }
 

@@ -42,7 +42,7 @@ internal static class AgentCommand
             Of("--containers", "ENGINE", "Run tasks that name an image with docker or podman, as found in the PATH. Default: none are taken."),
             Of("--repair", "FILE", "Commands that `lepton node repair` runs on this machine to reset GPUs or to restart it. Default: none."),
             Of("--address", "ADDRESS", "Where tasks on other machines reach this one, as in 10.0.0.5. Default: the address of the network that leads out, else 127.0.0.1."),
-            Of("--metrics-port", "PORT", "Figures of the devices for Prometheus on 127.0.0.1, as in 9400. Default: none."),
+            Of("--metrics-port", "PORT", "Device metrics for Prometheus on 127.0.0.1, as in 9400. Default: none."),
             Of("--until-parent-exits", "PID", "End after that process is gone, the lease has lapsed and nothing runs."),
             Of("--keep-free", "SIZE", "Where the region lives on the disk of --state too: ends the task that leaves less free there, as in 1GiB. Default: nobody looks."),
             Of(

@@ -29,7 +29,8 @@ internal sealed record RepairCommands(ImmutableArray<string> Reset, ImmutableArr
         {
             if (new FileInfo(path).Length > LargestBytes) throw new IOException($"it has more than {LargestBytes} bytes");
             if (!OperatingSystem.IsWindows() && (File.GetUnixFileMode(path) & (UnixFileMode.GroupWrite | UnixFileMode.OtherWrite)) != 0)
-                throw new IOException("others than its owner may write it, and the agent runs what it says. Maybe chmod go-w");
+                throw new IOException(
+                    "others than its owner may write it, and the agent runs what it says. Run `chmod go-w` on it");
             return Parse(File.ReadAllText(path), path, errors);
         }
         catch (Exception failure) when (failure is IOException or UnauthorizedAccessException)
@@ -66,7 +67,8 @@ internal sealed record RepairCommands(ImmutableArray<string> Reset, ImmutableArr
             {
                 case "reset": commands = commands with { Reset = words }; break;
                 case "reboot": commands = commands with { Reboot = words }; break;
-                default: errors.Add($"{file}, line {key.Start.Line}: '{key}' is not known. Maybe 'reset' or 'reboot'."); break;
+                default: errors.Add(
+                    $"{file}, line {key.Start.Line}: '{key}' is not known. Use 'reset' or 'reboot'."); break;
             }
         }
 

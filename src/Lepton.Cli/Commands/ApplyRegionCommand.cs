@@ -40,9 +40,9 @@ internal static class ApplyRegionCommand
     private static string Words(SettingsChange change)
     {
         if (change.Changes.IsEmpty) return $"{change.Region} has these settings already.";
-        if (!change.DryRun) return $"{change.Region} has taken them.";
+        if (!change.DryRun) return $"{change.Region} has applied them.";
         return change.Changes.Any(c => c.NeedsRestart)
-            ? "Nothing was changed. What needs a restart belongs into the region's own file; apply refuses it."
+            ? "Nothing was changed. Put settings that need a restart into the region's own file; apply refuses them."
             : "Nothing was changed.";
     }
 

@@ -56,10 +56,17 @@ internal static class Arguments
         },
     };
 
-    public static Option<string?> Cursor() => new("--cursor") { Description = "Where the page before said to go on.", HelpName = "CURSOR" };
+    public static Option<string?> Cursor() => new("--cursor")
+    {
+        Description = "Cursor from the previous page.", HelpName = "CURSOR",
+    };
 
     /// <summary>The words that people type above a list on the pages.</summary>
-    public static Option<string?> Filter() => new("--filter") { Description = "Only what all these words hold for, e.g. 'queue:train -region:us-east'.", HelpName = "WORDS" };
+    public static Option<string?> Filter() => new("--filter")
+    {
+        Description = "Only entries that match all these terms, e.g. 'queue:train -region:us-east'.",
+        HelpName = "WORDS",
+    };
 
     public static Option<string?> Sort() => new("--sort") { Description = "Order by this key; with - before it the largest come first.", HelpName = "KEY" };
 

@@ -15,7 +15,11 @@ internal static class AuditCommand
         var call = new Option<string?>("--call") { Description = "Only this call, by its name in the list: SubmitTask, CancelJob, ...", HelpName = "CALL" };
         var outcome = new Option<string[]>("--outcome") { Description = "Only what was done, refused or failed.", HelpName = "OUTCOME" };
         outcome.AcceptOnlyFromAmong(StringComparer.OrdinalIgnoreCase, [.. AuditEntry.Outcomes.Select(o => o.ToLowerInvariant())]);
-        var since = new Option<TimeSpan?>("--since") { Description = "Only what is younger, e.g. 1h or 7d.", HelpName = "TIME", CustomParser = Durations.Parse };
+        var since = new Option<TimeSpan?>("--since")
+        {
+            Description = "Only entries newer than this, e.g. 1h or 7d.", HelpName = "TIME",
+            CustomParser = Durations.Parse,
+        };
         var region = new Option<string?>("--region") { Description = "Only calls to this region.", HelpName = "REGION" };
         var (limit, cursor) = (Arguments.Limit(), Arguments.Cursor());
         var command = new Command("audit", "List who changed what, and who was refused. For admins.") { who, team, call, outcome, since, region, limit, cursor };

@@ -17,7 +17,10 @@ internal static class CompareCommand
     public static Command Create(Runner runner)
     {
         var id = Arguments.Id("Job");
-        var by = new Option<string?>("--by") { Description = "Metric that decides; default: by their names.", HelpName = "METRIC" };
+        var by = new Option<string?>("--by")
+        {
+            Description = "Metric to rank by; default: chosen by the metrics' names.", HelpName = "METRIC",
+        };
         var highest = new Option<bool>("--highest") { Description = "The highest value is the best." };
         var lowest = new Option<bool>("--lowest") { Description = "The lowest value is the best." };
         var top = Arguments.Number("--top", $"Only the best; default: {UsuallyShown}, in CSV and data all.", 1);
@@ -29,7 +32,8 @@ internal static class CompareCommand
         runner.Bind(command, async (parsed, context) =>
         {
             var (isHighest, isLowest) = (parsed.GetValue(highest), parsed.GetValue(lowest));
-            if (isHighest && isLowest) throw new UsageException("--highest stands beside --lowest.", "Leave one of them out.");
+            if (isHighest && isLowest)
+                throw new UsageException("--highest and --lowest exclude each other.", "Leave one of them out.");
             if (parsed.GetValue(csv)) context.RefuseOutput("--csv says how to write it");
             var asked = new Asked(
                 await context.IdOf(parsed.GetRequiredValue(id)),
@@ -60,7 +64,7 @@ internal static class CompareCommand
         if (asked.By is { } by && !metrics.Contains(by))
         {
             var known = metrics.Count == 0 ? "No task has reported one." : $"There are: {string.Join(", ", metrics)}.";
-            throw new UsageException($"--by '{by}' is no metric of this job.", known);
+            throw new UsageException($"--by '{by}' is not a metric of this job.", known);
         }
 
         return Ranking.Of(metrics, asked.By, asked.HighestFirst);
@@ -114,7 +118,8 @@ internal static class CompareCommand
         }
 
         if (shown < comparison.Tasks.Count) context.Print.Note(FormattableString.Invariant($"{shown:N0} of {comparison.Tasks.Count:N0} tasks shown; more: --top N"));
-        if (unfinished > 0) context.Print.Note($"{Words.Count(unfinished, "task")} not over: metrics come with their end");
+        if (unfinished > 0)
+            context.Print.Note($"{Words.Count(unfinished, "task")} not finished: metrics are shown when a task ends");
     }
 
     private static string Short(double value) => value.ToString("G6", CultureInfo.InvariantCulture);

@@ -21,7 +21,7 @@ internal static class ConfigCommand
 
     private static Command List(Runner runner)
     {
-        var command = new Command("list", "Show the settings that hold, and where each comes from.");
+        var command = new Command("list", "Show the settings in effect, and where each comes from.");
         runner.Bind(command, (parsed, context) =>
         {
             Show(context, All(runner.Globals, parsed, context));
@@ -62,7 +62,7 @@ internal static class ConfigCommand
     private static Command Unset(Runner runner)
     {
         var key = Key();
-        var command = new Command("unset", "Forget a value of a context.") { key };
+        var command = new Command("unset", "Remove a value from a context.") { key };
         runner.Bind(command, (parsed, context) =>
         {
             var name = CliSettings.Key(parsed.GetRequiredValue(key));
@@ -84,7 +84,8 @@ internal static class ConfigCommand
             {
                 var known = settings.Contexts.Count > 0 ? $"Known: {string.Join(", ", settings.Contexts.Keys)}." : "";
                 throw new UsageException(
-                    $"There is no context '{wanted}'. {known}".TrimEnd(), $"Maybe make it: lepton config set server {ServerAddress.Default} --context {wanted}.");
+                    $"There is no context '{wanted}'. {known}".TrimEnd(),
+                    $"Create it: lepton config set server {ServerAddress.Default} --context {wanted}.");
             }
 
             (settings with { Current = wanted }).Save();

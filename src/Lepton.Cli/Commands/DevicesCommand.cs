@@ -13,7 +13,10 @@ internal static class DevicesCommand
 
     public static Command Create(Runner runner)
     {
-        var idle = new Option<bool>("--idle") { Description = "Only devices that are held and have not computed for ten minutes, longest first." };
+        var idle = new Option<bool>("--idle")
+        {
+            Description = "Only devices that are allocated and have been idle for ten minutes, longest first.",
+        };
         var region = new Option<string?>("--region") { Description = "Only devices of this region.", HelpName = "REGION" };
         var (filter, sort) = (Arguments.Filter(), Arguments.Sort());
         var (limit, cursor) = (Arguments.Limit(), Arguments.Cursor());

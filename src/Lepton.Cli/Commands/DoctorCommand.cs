@@ -16,7 +16,10 @@ internal static class DoctorCommand
         var home = new Option<string?>("--home") { Description = $"State folder of a local fleet to look at. Default: {HomeFolder.Variable}, or a folder under your data directory.", HelpName = "DIR" };
         var data = new Option<string[]>("--data") { Description = "dataFolder of a silo to look at; may be given several times.", HelpName = "DIR" };
         var local = new Option<bool>("--machine-only") { Description = "Only this machine; no server is asked." };
-        var library = new Option<string?>("--nvml-library") { Description = "The NVIDIA driver's library, for a machine where it lies elsewhere.", HelpName = "FILE" };
+        var library = new Option<string?>("--nvml-library")
+        {
+            Description = "The NVIDIA driver's library, for a machine where it is elsewhere.", HelpName = "FILE",
+        };
         var command = new Command("doctor", "Check this machine and the fleet; exit code 1 when something is wrong.") { home, data, local, library };
         runner.Bind(command, async (parsed, context) =>
         {

@@ -23,8 +23,8 @@ internal static class DownloadCommand
             Description = "Where to put them; files of several tasks into a folder each. Default: the job's name.",
             HelpName = "DIR",
         };
-        var force = new Option<bool>("--force") { Description = "Replace files that hold something else." };
-        var command = new Command("download", "Fetch the files that a job has left; go on where it was stopped.")
+        var force = new Option<bool>("--force") { Description = "Replace files that have other contents." };
+        var command = new Command("download", "Download the outputs of a job; an interrupted download is resumed.")
         {
             id, patterns, folder, tasks, force,
         };
@@ -43,7 +43,7 @@ internal static class DownloadCommand
 
     private static async Task<int> Run(CommandContext context, ErrorPrinter errors, Asked asked)
     {
-        context.InDoubt = ("the download is not complete.", "The same command goes on where it was.");
+        context.InDoubt = ("the download is not complete.", "Run the same command again to resume.");
         var choice = await OutputChoice.Of(context, asked.Id, asked.Tasks, asked.Patterns);
         if (choice.Files.Count == 0)
         {

@@ -57,7 +57,7 @@ internal static class ExplainCommand
         context.Print.Line($"WHY    {said.Reason ?? said.State}: {said.Evidence}{position}");
         if (said.Regions.Length > 0)
         {
-            var grid = new Grid("REGION", "NODES", "FIT", "REASON", "TURNED DOWN BECAUSE");
+            var grid = new Grid("REGION", "NODES", "FIT", "REASON", "REJECTED BECAUSE");
             foreach (var r in said.Regions) grid.Add(r.Region, $"{r.Nodes}", $"{r.Fitting}", r.Reason, OutlookView.Because(r));
             context.Print.Table(grid);
         }

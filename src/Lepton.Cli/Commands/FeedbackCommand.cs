@@ -13,12 +13,13 @@ internal static class FeedbackCommand
     {
         var since = new Option<TimeSpan?>("--since")
         {
-            Description = "Only what is younger, e.g. 1h or 30d; without it: a week.",
+            Description = "Only attempts newer than this, e.g. 1h or 30d; without it: a week.",
             HelpName = "TIME",
             CustomParser = Durations.Parse,
         };
         var (filter, owner) = (Arguments.Filter(), Arguments.Owner());
-        var command = new Command("feedback", "Say how far off foretold run times and start times were.") { since, filter, owner };
+        var command = new Command(
+            "feedback", "Show how accurate the estimates of durations and start times were.") { since, filter, owner };
         runner.Bind(command, async (parsed, context) =>
         {
             var from = context.Now - (parsed.GetValue(since) ?? Usual);

@@ -72,7 +72,7 @@ internal sealed class Filters(IReadOnlyList<string> states, string what)
         var ofTasks = TaskStates.All.Any(IsMeant);
         throw new UsageException(
             $"--state '{given}' is not known{(ofTasks ? " of jobs" : "")}.",
-            $"Known are: {string.Join(", ", states)}.{(ofTasks ? $" Maybe lepton tasks --state {given}." : "")}");
+            $"Known are: {string.Join(", ", states)}.{(ofTasks ? $" Use `lepton tasks --state {given}`." : "")}");
 
         bool IsMeant(string one) => string.Equals(one, given, StringComparison.OrdinalIgnoreCase);
     }

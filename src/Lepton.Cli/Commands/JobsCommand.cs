@@ -11,7 +11,7 @@ internal static class JobsCommand
     public static Command Create(Runner runner)
     {
         var filters = new Filters(TaskStates.OfJobs, "jobs");
-        var live = new Option<bool>("--live") { Description = "Only jobs that are not over." };
+        var live = new Option<bool>("--live") { Description = "Only jobs that have not finished." };
         var (owner, limit, cursor) = (Arguments.Owner(), Arguments.Limit(), Arguments.Cursor());
         var (filter, sort) = (Arguments.Filter(), Arguments.Sort());
         var command = new Command("jobs", "List jobs, newest first.");

@@ -29,7 +29,7 @@ internal static class KeyCommand
         };
         var expires = new Option<TimeSpan?>("--expires")
         {
-            Description = "It ends after this time. Default: 90d; at most 365d.",
+            Description = "It expires after this time. Default: 90d; at most 365d.",
             HelpName = "TIME",
             CustomParser = Durations.Parse,
         };
@@ -71,7 +71,7 @@ internal static class KeyCommand
     private static Command Revoke(Runner runner)
     {
         var which = new Argument<string[]>("key") { Description = "Names or ids, as `lepton key list` shows them.", HelpName = "KEY", Arity = ArgumentArity.OneOrMore };
-        var (command, at) = Of("revoke", "End keys in every region, for good.");
+        var (command, at) = Of("revoke", "Revoke keys permanently in every region.");
         command.Arguments.Add(which);
         runner.Bind(command, async (parsed, context) =>
         {

@@ -12,8 +12,8 @@ internal static class LogsCommand
     public static Command Create(Runner runner)
     {
         var id = Arguments.Id("Task, or a job for all its tasks");
-        var follow = new Option<bool>("--follow", "-f") { Description = "Go on until it is over." };
-        var attempt = Arguments.Number("--attempt", "Which run of the task; default: the newest.", 1);
+        var follow = new Option<bool>("--follow", "-f") { Description = "Follow the log until the task has finished." };
+        var attempt = Arguments.Number("--attempt", "Which attempt of the task; default: the newest.", 1);
         var tail = Arguments.Number("--tail", "Only the last lines, of each task.", 0);
         var command = new Command("logs", "Write logs to stdout, also after their nodes are gone.")
         {
@@ -44,7 +44,7 @@ internal static class LogsCommand
         {
             throw new UsageException(
                 $"--attempt is about one task; {job.Id} has {job.Tasks}.",
-                $"Maybe lepton logs {job.Id}/0 --attempt {attempt}.");
+                $"Use `lepton logs {job.Id}/0 --attempt {attempt}`.");
         }
 
         using var logs = new JobLogs(context, job.Id, asked.Tail);

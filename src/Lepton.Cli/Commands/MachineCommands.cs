@@ -14,7 +14,9 @@ internal static class MachineCommands
         var region = new Option<string?>("--region") { Description = "The region that the machine joins. Default: that of the server.", HelpName = "NAME" };
         var name = new Option<string?>("--name")
         {
-            Description = "Only for this node. It takes the place of one that had the name before: so a machine that was installed anew gets back in.",
+            Description =
+                "Only for this node. It takes the place of one that had the name before: "
+                + "so a machine that was reinstalled gets back in.",
             HelpName = "NAME",
         };
         var life = Life();
@@ -66,7 +68,9 @@ internal static class MachineCommands
     {
         if (!Uri.TryCreate(invitation, UriKind.Absolute, out var address) || !address.Fragment.StartsWith("#node.", StringComparison.Ordinal))
         {
-            throw new UsageException($"'{invitation}' is no invitation for a node.", "Pass the whole text in quotes that `lepton node invite` has printed.");
+            throw new UsageException(
+                $"'{invitation}' is not an invitation for a node.",
+                "Pass the whole text in quotes that `lepton node invite` has printed.");
         }
 
         var self = Environment.ProcessPath!;
@@ -83,7 +87,10 @@ internal static class MachineCommands
     public static Command Remove(Runner runner)
     {
         var name = new Argument<string>("name") { Description = "The node as region/name, or its name alone.", HelpName = "NAME" };
-        var command = new Command("remove", "End the identity of a node that has joined: its agent is cut off, and what it runs goes on elsewhere.") { name };
+        var command = new Command(
+            "remove",
+            "Revoke the certificate of a node that has joined: "
+            + "its agent is cut off, and its tasks continue elsewhere.") { name };
         runner.Bind(command, async (parsed, context) =>
         {
             var node = await context.NodeOf(parsed.GetRequiredValue(name));
@@ -97,7 +104,8 @@ internal static class MachineCommands
     public static Command RemoveRegion(Runner runner)
     {
         var name = new Argument<string>("name") { Description = "The region, as the fleet names it.", HelpName = "NAME" };
-        var command = new Command("remove", "Take the certificates of a region back: the others stop talking to it.") { name };
+        var command = new Command(
+            "remove", "Revoke the certificates of a region: the others stop talking to it.") { name };
         runner.Bind(command, async (parsed, context) =>
         {
             var removed = await context.Lepton.RemoveRegionAsync(parsed.GetRequiredValue(name), context.Cancel);
@@ -120,7 +128,8 @@ internal static class MachineCommands
         var made = await context.Lepton.InviteAsync(request, context.Cancel);
         // In quotes: some shells take the '#' for a pattern.
         context.Print.Data(made, LeptonJson.Default.InvitationDetail, i => [i.Invitation], i => context.Print.Line($"{how} '{i.Invitation}'"));
-        context.Print.Note($"Good for one machine, until {made.Until.ToLocalTime():HH:mm}. Whoever has the line can join by it.");
+        context.Print.Note(
+            $"Valid for one machine, until {made.Until.ToLocalTime():HH:mm}. Whoever has the line can join by it.");
         return ExitCodes.Done;
     }
 }

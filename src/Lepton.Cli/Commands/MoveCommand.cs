@@ -11,10 +11,13 @@ internal static class MoveCommand
     public static Command Create(Runner runner)
     {
         var id = Arguments.Id("Job or task");
-        var to = new Argument<string>("region") { Description = "Where it is to go on.", HelpName = "REGION" };
-        var restart = new Option<bool>("--restart") { Description = "It may begin anew if it keeps no checkpoints." };
+        var to = new Argument<string>("region") { Description = "The region to move it to.", HelpName = "REGION" };
+        var restart = new Option<bool>("--restart")
+        {
+            Description = "Allow a restart from the beginning if it has no checkpoints.",
+        };
         var reason = new Option<string?>("--reason") { Description = "Kept with the task.", HelpName = "TEXT" };
-        var command = new Command("move", "Let running work go on in another region.") { id, to, restart, reason };
+        var command = new Command("move", "Move running tasks to another region.") { id, to, restart, reason };
         runner.Bind(command, (parsed, context) =>
         {
             var region = parsed.GetRequiredValue(to);

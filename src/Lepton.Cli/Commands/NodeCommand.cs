@@ -11,8 +11,11 @@ internal static class NodeCommand
         MachineCommands.InviteNode(runner),
         MachineCommands.Join(runner, become),
         MachineCommands.Remove(runner),
-        Of(runner, "cordon", NodeAction.Cordon, "Place nothing new on it; what runs goes on."),
-        Of(runner, "drain", NodeAction.Drain, "Place nothing new on it; what runs is asked to end with its grace and goes on elsewhere. No retry is counted."),
+        Of(runner, "cordon", NodeAction.Cordon, "Place nothing new on it; running tasks continue."),
+        Of(
+            runner, "drain", NodeAction.Drain,
+            "Place nothing new on it; running tasks get their grace period and continue elsewhere. "
+            + "No retry is counted."),
         Of(runner, "resume", NodeAction.Resume, "Let it take work again."),
         RepairCommand.Create(runner),
     };
@@ -24,7 +27,10 @@ internal static class NodeCommand
             Description = "The node as region/name, or its name alone.",
             HelpName = "NAME",
         };
-        var reason = new Option<string?>("--reason") { Description = "Kept with the node and told with the ends of what ran there.", HelpName = "TEXT" };
+        var reason = new Option<string?>("--reason")
+        {
+            Description = "Stored with the node and shown for the attempts that it ends.", HelpName = "TEXT",
+        };
         var command = new Command(word, description) { name };
         if (action != NodeAction.Resume) command.Options.Add(reason);
         runner.Bind(command, async (parsed, context) =>

@@ -11,7 +11,7 @@ internal static class OutputsCommand
     {
         var id = Arguments.Id("Job or task");
         var (patterns, tasks) = (Arguments.OutputNames(), Arguments.TasksOfJob());
-        var command = new Command("outputs", "List the files that a job has left.") { id, patterns, tasks };
+        var command = new Command("outputs", "List the output files of a job.") { id, patterns, tasks };
         runner.Bind(command, async (parsed, context) =>
         {
             var names = parsed.GetValue(patterns) ?? [];

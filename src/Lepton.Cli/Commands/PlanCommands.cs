@@ -12,7 +12,7 @@ internal static class PlanCommands
     public static Command Rebalance(Runner runner)
     {
         var dryRun = new Option<bool>("--dry-run")
-        { Description = "Only propose: lepton apply has the plan carried out." };
+        { Description = "Only propose a plan; `lepton apply` applies it." };
         var command = new Command("rebalance", "Move running work to regions where it is better off.") { dryRun };
         runner.Bind(command, async (parsed, context) =>
         {
@@ -72,13 +72,13 @@ internal static class PlanCommands
     }
 
     public static Command Apply(Runner runner) =>
-        Decision(runner, "apply", PlanAction.Apply, "Have a plan carried out.", "the newest that is proposed");
+        Decision(runner, "apply", PlanAction.Apply, "Apply a plan.", "the newest that is proposed");
 
     public static Command Reject(Runner runner) =>
-        Decision(runner, "reject", PlanAction.Reject, "Turn a plan down.", "the newest that is proposed");
+        Decision(runner, "reject", PlanAction.Reject, "Reject a plan.", "the newest that is proposed");
 
     public static Command RollBack(Runner runner) => Decision(
-        runner, "rollback", PlanAction.RollBack, "Let what a plan moved go on where it was before.",
+        runner, "rollback", PlanAction.RollBack, "Roll a plan back: move its tasks to where they were before.",
         "the newest that moved something");
 
     private static Command Decision(Runner runner, string word, PlanAction action, string description, string usual)
@@ -109,7 +109,7 @@ internal static class PlanCommands
             if (result.Tokens is [{ Value: var text }] && text.Any(char.IsLetter) && text != "last")
             {
                 result.AddError(
-                    $"'{text}' is no plan. Plans have numbers like 7.3. A job is submitted by lepton submit.");
+                    $"'{text}' is not a plan. Plans have numbers like 7.3. A job is submitted by lepton submit.");
             }
         });
         return number;
@@ -117,12 +117,12 @@ internal static class PlanCommands
 
     private static string Said(PlanDetail plan) => plan.State switch
     {
-        "Running" when plan.Undoes is { } undone => $"plan {plan.Number} takes back what plan {undone} moved",
-        "Running" => $"plan {plan.Number} is carried out: {Words.Count(plan.Pieces, "move")}",
+        "Running" when plan.Undoes is { } undone => $"plan {plan.Number} rolls back what plan {undone} moved",
+        "Running" => $"plan {plan.Number} is being applied: {Words.Count(plan.Pieces, "move")}",
         _ => $"plan {plan.Number}: {plan.State.ToLowerInvariant()}",
     };
 
     private static string Next(PlanDetail plan) => plan.State == "Proposed"
-        ? $"lepton apply {plan.Number} has it carried out"
-        : $"lepton plan {plan.Number} shows how far it is";
+        ? $"lepton apply {plan.Number} applies it"
+        : $"lepton plan {plan.Number} shows its progress";
 }

@@ -126,7 +126,7 @@ internal static class RegionCommand
             ? folder
             : throw new UsageException(
                 $"There is neither '{source}' here nor a region of that name in {HomeFolder.Of(environment)}.",
-                "Maybe name the region's data folder, or its region file.");
+                "Name the region's data folder, or its region file.");
     }
 
     private static async Task<int> Become(
@@ -134,7 +134,7 @@ internal static class RegionCommand
     {
         if (context.Print.Asked is not (null or OutputKind.Json))
         {
-            throw new UsageException("region writes a sentence, or JSON.", "Maybe -o json.");
+            throw new UsageException("region writes a sentence, or JSON.", "Use `-o json`.");
         }
 
         if (context.Print.Asked is OutputKind.Json) arguments.Add("--json");

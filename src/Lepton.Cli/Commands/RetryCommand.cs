@@ -15,9 +15,15 @@ internal static class RetryCommand
     public static Command Create(Runner runner)
     {
         var id = Arguments.Id("Job");
-        var failed = new Option<bool>("--failed") { Description = "Only what did not succeed; take the rest over." };
-        var wait = new Option<bool>("--wait") { Description = "Wait until it is over; exit code 8 when it failed." };
-        var command = new Command("retry", "Run a job that is over again, as a new job.") { id, failed, wait };
+        var failed = new Option<bool>("--failed")
+        {
+            Description = "Only tasks that did not succeed; reuse the results of the rest.",
+        };
+        var wait = new Option<bool>("--wait")
+        {
+            Description = "Wait until it has finished; exit code 8 when it failed.",
+        };
+        var command = new Command("retry", "Run a finished job again, as a new job.") { id, failed, wait };
         runner.Bind(command, async (parsed, context) =>
         {
             var earlier = await context.IdOf(parsed.GetRequiredValue(id));
@@ -53,7 +59,7 @@ internal static class RetryCommand
     {
         var tasks = Words.Count(accepted.Tasks, "task");
         var again = accepted.TakenOver is { } taken and > 0
-            ? $"{accepted.Tasks - taken} of {tasks} run again, {taken} taken over from {accepted.RetryOf}"
+            ? $"{accepted.Tasks - taken} of {tasks} run again, {taken} reused from {accepted.RetryOf}"
             : $"{tasks} again";
         return $"job {accepted.Job} accepted  {accepted.Name}  {again}";
     }

@@ -80,17 +80,17 @@ internal static class SecretCommand
                 ? File.ReadAllText(path, s_text)
                 : throw new UsageException(
                     $"'{path}' is too large: a secret has at most 32,768 characters.",
-                    "A secret is a variable of a program: maybe put a key to the data there, and not the data.");
+                    "A secret is passed as an environment variable. Store a key to the data in it, not the data.");
         }
         catch (DecoderFallbackException)
         {
             throw new UsageException(
-                $"'{path}' is no text in UTF-8, and a program gets a secret as text.",
-                "Maybe encode it first: base64 FILE.");
+                $"'{path}' is not UTF-8 text, and a program gets a secret as text.",
+                "Encode it first: base64 FILE.");
         }
         catch (Exception e) when (e is IOException or UnauthorizedAccessException)
         {
-            throw new UsageException($"'{path}' cannot be read: {e.Message}", "Maybe the path is wrong.");
+            throw new UsageException($"'{path}' cannot be read: {e.Message}", "Check the path.");
         }
     }
 }

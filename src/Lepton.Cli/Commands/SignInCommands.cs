@@ -26,7 +26,8 @@ internal static class SignInCommands
             if (me.Key is null) throw NobodySignsIn(context);
             Keep(runner, parsed, context, token);
             context.Print.Line($"signed in to {context.Server} as {Words(me)}");
-            if (context.Terminal.Environment("LEPTON_TOKEN") is { Length: > 0 }) context.Print.Note("LEPTON_TOKEN is set and goes before this: unset it.");
+            if (context.Terminal.Environment("LEPTON_TOKEN") is { Length: > 0 })
+                context.Print.Note("LEPTON_TOKEN is set and takes precedence: unset it.");
             return ExitCodes.Done;
         });
         return command;
@@ -69,7 +70,7 @@ internal static class SignInCommands
 
     public static Command WhoAmI(Runner runner)
     {
-        var command = new Command("whoami", "Say whom the server takes you for.");
+        var command = new Command("whoami", "Show who you are signed in as.");
         runner.Bind(command, async (_, context) =>
         {
             var me = await context.Lepton.WhoAmIAsync(context.Cancel);
@@ -113,7 +114,7 @@ internal static class SignInCommands
     }
 
     private static UsageException NobodySignsIn(CommandContext context) =>
-        new($"Nobody signs in to {context.Server}: it serves its own machine only.", "Go on without a key.");
+        new($"Nobody signs in to {context.Server}: it serves its own machine only.", "Continue without a key.");
 
     private static string Words(WhoAmI me)
     {

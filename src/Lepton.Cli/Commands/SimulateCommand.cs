@@ -94,8 +94,8 @@ internal static class SimulateCommand
             var ends = part.Split("..");
             if (ends.Length > 2 || !Number(ends[0], out var first) || !Number(ends[^1], out var last) || last < first || seeds.Count + (last - (long)first) >= MostSeeds)
             {
-                result.AddError($"'{part}' is no range of seeds. "
-                    + $"For example 1..200; at most {MostSeeds:N0} seeds from 0 on.");
+                result.AddError(
+                    $"'{part}' is not a range of seeds. For example 1..200; at most {MostSeeds:N0} seeds from 0 on.");
                 return null;
             }
 

@@ -23,7 +23,7 @@ internal static class SimulatePlanCommand
             var isSame = found.SequenceEqual(inputs.Moves.Select(Undone));
             context.Print.Line(isSame
                 ? $"plan {inputs.Number}: the same {Words.Count(moves.Length, "move")}"
-                : $"plan {inputs.Number}: other moves; maybe another version of Lepton made it");
+                : $"plan {inputs.Number}: other moves; another version of Lepton may have made it");
             return Task.FromResult(isSame ? ExitCodes.Done : ExitCodes.Failure);
         });
         return command;

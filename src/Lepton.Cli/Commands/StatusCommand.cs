@@ -15,12 +15,16 @@ internal static class StatusCommand
     public static Command Create(Runner runner)
     {
         var id = new Argument<string?>("id") { Description = "Job or task; without one: the fleet.", Arity = ArgumentArity.ZeroOrOne, HelpName = "ID" };
-        var watch = new Option<bool>("--watch", "-w") { Description = "Go on until it is over, and say what changes." };
+        var watch = new Option<bool>("--watch", "-w")
+        {
+            Description = "Watch until it has finished, and print what changes.",
+        };
         var command = new Command("status", "Show a job, a task or the fleet.") { id, watch };
         runner.Bind(command, (parsed, context) => (parsed.GetValue(id), parsed.GetValue(watch)) switch
         {
             (null, false) => Fleet(context),
-            (null, true) => throw new UsageException("--watch needs the id of a job or task.", "Maybe `lepton status ID --watch`."),
+            (null, true) =>
+                throw new UsageException("--watch needs the id of a job or task.", "Use `lepton status ID --watch`."),
             ({ } text, var on) => One(context, text, on),
         });
         return command;
@@ -62,12 +66,12 @@ internal static class StatusCommand
     {
         var age = task.EndedAt is { } end ? $"took {Words.Span(end - task.SubmittedAt)}" : $"submitted {Words.Span(context.Now - task.SubmittedAt)} ago";
         context.Print.Line(
-            $"{JobWait.Progress(task)}  ({Words.Name(task.Name)}, {age}, asks {Words.Asked(task.Demand)})");
+            $"{JobWait.Progress(task)}  ({Words.Name(task.Name)}, {age}, requests {Words.Asked(task.Demand)})");
         if (task.Parameters is { IsEmpty: false } parameters) context.Print.Line($"with {string.Join(", ", parameters.Select(p => $"{p.Key}={p.Value}"))}");
         Heard(context, task.LastHeardAt);
         ShowDevices(context, task);
         if (task.EndedAt is null) ShowSize(context, task.Group, task.Elastic);
-        if (task.TakenFrom is { } from) context.Print.Line($"taken over: it ran as {from}");
+        if (task.TakenFrom is { } from) context.Print.Line($"reused: it ran as {from}");
         if (task.Attempts.Length > 0) context.Print.Table(Grids.Of(task.Attempts, context.Now));
         foreach (var a in task.Attempts) ShowCheckpoints(context, a);
         foreach (var m in task.Metrics) context.Print.Line(FormattableString.Invariant($"{m.Name} = {m.Value:0.######} (step {m.Step})"));
@@ -101,7 +105,7 @@ internal static class StatusCommand
     private static void ShowCheckpoints(CommandContext context, TaskAttempt attempt)
     {
         if (attempt.RestoredFrom is { } from)
-            context.Print.Line($"attempt {attempt.Number} went on from {Words.Of(from, context.Now)}");
+            context.Print.Line($"attempt {attempt.Number} resumed from {Words.Of(from, context.Now)}");
         if (attempt is { EndedAt: null, Checkpoint: { } newest })
             context.Print.Line($"attempt {attempt.Number} is saved: {Words.Of(newest, context.Now)}");
     }

@@ -15,8 +15,14 @@ internal static class SubmitCommand
     {
         var file = Arguments.SpecFile();
         var set = Arguments.Set();
-        var wait = new Option<bool>("--wait") { Description = "Wait until everything is over; exit code 8 when it did not succeed." };
-        var follow = new Option<bool>("--follow", "-f") { Description = "Write the logs to stdout until everything is over; then as --wait." };
+        var wait = new Option<bool>("--wait")
+        {
+            Description = "Wait until everything has finished; exit code 8 when it did not succeed.",
+        };
+        var follow = new Option<bool>("--follow", "-f")
+        {
+            Description = "Write the logs to stdout until everything has finished; then as --wait.",
+        };
         var dryRun = new Option<bool>("--dry-run") { Description = "Submit nothing: show which regions could run it, when and at what price, and what stands against it; exit code 3 when it would be refused." };
         var key = new Option<string?>("--idempotency-key")
         {
@@ -41,7 +47,9 @@ internal static class SubmitCommand
         if (asked.DryRun)
         {
             var beside = asked.Wait ? "--wait" : asked.Follow ? "--follow" : asked.Key is not null ? "--idempotency-key" : null;
-            if (beside is not null) throw new UsageException($"{beside} stands beside --dry-run, which submits nothing.", "Maybe leave one of them out.");
+            if (beside is not null)
+                throw new UsageException(
+                    $"{beside} cannot be used with --dry-run, which submits nothing.", "Leave one of them out.");
             return await DryRun(context, asked);
         }
 
@@ -49,7 +57,7 @@ internal static class SubmitCommand
         {
             throw new UsageException(
                 $"--follow writes logs to stdout, where -o {context.Print.Kind.ToString().ToLowerInvariant()} writes data.",
-                "Maybe --wait, and `lepton logs` afterwards.");
+                "Use --wait, and `lepton logs` afterwards.");
         }
 
         var json = await SpecFile.ReadJson(context, asked.File, asked.Set, isToSubmit: true);

@@ -41,7 +41,8 @@ internal static class UpCommand
 
             if (parsed.GetValue(once) && !parsed.GetValue(sample))
             {
-                throw new UsageException("--once ends the fleet with the sample job, and none was asked for.", "Maybe add --sample.");
+                throw new UsageException(
+                    "--once ends the fleet with the sample job, and none was asked for.", "Add --sample.");
             }
 
             var arguments = new List<string> { "--regions", string.Join(',', RegionNames.Of(parsed.GetValue(regions)!)) };

@@ -10,7 +10,8 @@ internal static class WaitCommand
     public static Command Create(Runner runner)
     {
         var ids = Arguments.Ids("Jobs or tasks", ArgumentArity.OneOrMore);
-        var command = new Command("wait", "Wait until jobs or tasks are over; exit code 8 when one did not succeed.") { ids };
+        var command = new Command(
+            "wait", "Wait until jobs or tasks have finished; exit code 8 when one did not succeed.") { ids };
         runner.Bind(command, async (parsed, context) =>
         {
             var watch = new Watch(context);

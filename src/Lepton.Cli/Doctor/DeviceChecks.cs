@@ -36,7 +36,9 @@ internal static class DeviceChecks
         ProbeFailure.LibraryUnusable => Finding.Fail(Check, error.Text, "Install the driver and its library from one package, 510 or newer."),
         ProbeFailure.NoPermission => Finding.Warn(Check, error.ToString(), "Give this user access to /dev/nvidia*, for example by the group of these files."),
         ProbeFailure.Hung => Finding.Fail(Check, $"the driver hangs: {error.Text}", "dmesg may name the device. Drain this node, then restart the machine."),
-        _ => Finding.Fail(Check, error.ToString(), "nvidia-smi and dmesg may say more; an agent here offers no GPUs until it is mended."),
+        _ => Finding.Fail(
+            Check, error.ToString(),
+            "nvidia-smi and dmesg may say more; an agent here offers no GPUs until it is fixed."),
     };
 
     private static Finding Offered(DeviceInventory inventory)
@@ -51,7 +53,7 @@ internal static class DeviceChecks
     private static Finding Unreadable(UnreadableDevice device, string? driver) => Finding.Fail(
         Check,
         $"GPU number {device.Index} is counted by the driver{(driver is null ? "" : $" ({driver})")} and cannot be read: {device.Error}",
-        "Its tasks go on elsewhere. Empty the machine and restart it; a GPU that is lost again wants to be exchanged.");
+        "Its tasks continue elsewhere. Drain the machine and restart it; a GPU that is lost again should be replaced.");
 
     private static Finding WithoutInstances(DeviceFingerprint device) => Finding.Warn(
         Check, $"{device.Uuid} is in MIG mode and has no instances: nothing can be placed on it", "Make instances (nvidia-smi mig -cgi PROFILE -C), or leave MIG mode.");
@@ -60,16 +62,28 @@ internal static class DeviceChecks
     {
         if (device.Lost)
         {
-            yield return Finding.Fail(Check, $"{device.Uuid} is lost: the driver no longer reaches it", "Its tasks go on elsewhere. Empty the machine and restart it; a GPU that is lost again wants to be exchanged.");
+            yield return Finding.Fail(
+                Check, $"{device.Uuid} is lost: the driver no longer reaches it",
+                "Its tasks continue elsewhere. Drain the machine and restart it; "
+                + "a GPU that is lost again should be replaced.");
             yield break;
         }
 
         if ((RecoveryAction?)device.RecoveryAction.Value is { } action and not RecoveryAction.None)
             yield return Finding.Fail(Check, $"{device.Uuid}: the driver asks for {action}", "Lepton drains it by itself. Do it when its tasks have left.");
-        if (device.RowRemapFailed.Value is > 0) yield return Finding.Fail(Check, $"{device.Uuid}: bad memory could not be replaced by spare rows", "Exchange the GPU.");
+        if (device.RowRemapFailed.Value is > 0)
+            yield return Finding.Fail(
+                Check, $"{device.Uuid}: bad memory could not be replaced by spare rows", "Replace the GPU.");
         if (device.RowRemapPending.Value is > 0) yield return Finding.Warn(Check, $"{device.Uuid}: spare memory rows wait to be taken into use", "Reset it (nvidia-smi -r -i UUID) when its tasks have left.");
-        if (device.EccUncorrected.Value is > 0 and { } errors) yield return Finding.Warn(Check, $"{device.Uuid}: {errors} uncorrected memory errors since the driver was loaded", "Reset it when its tasks have left; if more come, exchange it.");
+        if (device.EccUncorrected.Value is > 0 and { } errors)
+            yield return Finding.Warn(
+                Check, $"{device.Uuid}: {errors} uncorrected memory errors since the driver was loaded",
+                "Reset it when its tasks have left; if more come, replace it.");
         if (device.ClockReasons.Value is { } reasons && (reasons & HeldDown) != 0)
-            yield return Finding.Warn(Check, $"{device.Uuid}: clocks are held down by heat or power{(device.TemperatureCelsius.Value is { } celsius ? $" ({celsius} °C)" : "")}", "Look at its cooling and power supply.");
+            yield return Finding.Warn(
+                Check,
+                $"{device.Uuid}: clocks are throttled by heat or power"
+                + $"{(device.TemperatureCelsius.Value is { } celsius ? $" ({celsius} °C)" : "")}",
+                "Look at its cooling and power supply.");
     }
 }

@@ -114,7 +114,7 @@ internal sealed class FleetChecks(ILepton lepton, Uri server, Func<Uri, ILepton>
         var silent = nodes.Items.Where(n => n.State is "Lost" or "Suspect").ToList();
         foreach (var node in silent)
         {
-            var heard = $"{node.Id} is {node.State}, last heard {Words.Span(time.GetUtcNow() - node.LastBeat)} ago";
+            var heard = $"{node.Id} is {node.State}, last seen {Words.Span(time.GetUtcNow() - node.LastBeat)} ago";
             yield return node.State == "Lost"
                 ? Finding.Warn("nodes", heard, "Its lease has run out. Start its agent again, or leave it: its tasks run elsewhere.")
                 : Finding.Warn("nodes", heard, "Its lease still runs: look at its machine and its agent's log.");
@@ -158,8 +158,10 @@ internal sealed class FleetChecks(ILepton lepton, Uri server, Func<Uri, ILepton>
             "It takes no new work until its store can be written again."),
         _ => Finding.Fail(
             "region",
-            $"{region.Region} does not answer{(region.AgeSeconds is { } age ? $", last heard {Words.Span(TimeSpan.FromSeconds(age))} ago" : "")}: {WhySilent(region)}",
-            "Start its silo, or repair the way to its gateway. Its jobs wait, other regions go on."),
+            $"{region.Region} does not answer"
+            + $"{(region.AgeSeconds is { } age ? $", last seen {Words.Span(TimeSpan.FromSeconds(age))} ago" : "")}: "
+            + $"{WhySilent(region)}",
+            "Start its silo, or repair the connection to its gateway. Its jobs wait, other regions continue."),
     };
 
     /// <summary>The message without what the finding says already.</summary>
@@ -188,7 +190,9 @@ internal sealed class FleetChecks(ILepton lepton, Uri server, Func<Uri, ILepton>
         }
         catch (LeptonException e)
         {
-            return Finding.Warn("peer", $"{region} answers other regions, and not this machine at {address}: {e.Message}", "Lists of the whole fleet need that way as well: open it, or correct `http` in `fleet`.");
+            return Finding.Warn(
+                "peer", $"{region} answers other regions, and not this machine at {address}: {e.Message}",
+                "Lists of the whole fleet need that connection as well: open it, or correct `http` in `fleet`.");
         }
     }
 
@@ -206,7 +210,7 @@ internal sealed class FleetChecks(ILepton lepton, Uri server, Func<Uri, ILepton>
             throw LeptonException.Of(
                 ProblemCodes.ServerUnreachable,
                 $"{address} did not answer within {PeerLimit.TotalSeconds:0} s.",
-                "Maybe it is overloaded.",
+                "It may be overloaded.",
                 inner: late);
         }
     }

@@ -60,7 +60,9 @@ internal static class MachineChecks
 
     public static Finding Disk(IMachine machine, string home) => machine.FreeBytes(home) switch
     {
-        null => Finding.Warn("disk", $"how much is free at {home} cannot be told", "Maybe LEPTON_HOME points to a file system without such figures."),
+        null => Finding.Warn(
+            "disk", $"the free space at {home} cannot be determined",
+            "LEPTON_HOME may point to a file system that does not report it."),
         < BytesNeeded and var free => Finding.Fail("disk", $"{Words.Bytes(free)} free at {home}", $"Make room: below {Words.Bytes(BytesNeeded)} a store soon refuses new work."),
         < BytesWanted and var free => Finding.Warn("disk", $"{Words.Bytes(free)} free at {home}", $"Logs and artifacts grow up to their limits; {Words.Bytes(BytesWanted)} is a comfortable start."),
         { } free => Finding.Ok("disk", $"{Words.Bytes(free)} free at {home}"),
@@ -91,7 +93,7 @@ internal static class MachineChecks
 
     private static Finding Limit(string what, long? limit, long needed, long wanted, string how) => limit switch
     {
-        null => Finding.Warn(what, "the limit cannot be told", $"Maybe {how}."),
+        null => Finding.Warn(what, "the limit cannot be determined", $"Set it: {how}."),
         long.MaxValue => Finding.Ok(what, "unlimited"),
         _ when limit < needed => Finding.Fail(what, FormattableString.Invariant($"at most {limit:N0}"), $"Raise it: {how}."),
         _ when limit < wanted => Finding.Warn(what, FormattableString.Invariant($"at most {limit:N0}"), $"{wanted.ToString("N0", CultureInfo.InvariantCulture)} are wanted for many tasks: {how}."),

@@ -35,7 +35,10 @@ internal static class StoreChecks
         if (machine.ReadStart(path, StoreFormat.HeaderBytes) is not { } header) return Finding.Fail("store", $"{path} cannot be read by this user", "Correct its permissions, or run as the silo's user.");
         var holder = machine.HolderOfStore(path) is { } process ? $"in use by {process}" : "not in use";
         if (header.Length == 0) return Finding.Ok("store", $"{path}: empty, {holder}");
-        if (StoreFormat.Read(header) is not var (application, schema)) return Finding.Fail("store", $"{path} is no SQLite file ({holder})", "Restore it from a copy; a silo leaves it as it is.");
+        if (StoreFormat.Read(header) is not var (application, schema))
+            return Finding.Fail(
+                "store", $"{path} is not an SQLite file ({holder})",
+                "Restore it from a copy; a silo leaves it as it is.");
         // Until its first checkpoint a young file has both numbers in its log only.
         if (application == 0 && machine.Exists(path + "-wal")) return Finding.Ok("store", $"{path}: young, its contents are still in its log; {holder}");
         if (application != StoreFormat.ApplicationId) return Finding.Fail("store", $"{path} is a database of another program (application id {application})", "Name another folder; a silo leaves it as it is.");

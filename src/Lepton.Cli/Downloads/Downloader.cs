@@ -33,7 +33,7 @@ internal sealed class Downloader(ILepton lepton, TimeProvider time, string folde
         if (File.Exists(file))
         {
             if (await IsThere(file, output, cancel)) return file;
-            if (!replace) throw Conflict($"'{file}' is there and holds something else.", ", or --force to replace it");
+            if (!replace) throw Conflict($"'{file}' exists and has other contents.", ", or --force to replace it");
         }
 
         Directory.CreateDirectory(Path.Combine(folder, Unfinished));
@@ -127,7 +127,7 @@ internal sealed class Downloader(ILepton lepton, TimeProvider time, string folde
             throw LeptonException.Of(
                 ProblemCodes.ServerUnreachable,
                 $"The transfer of '{output.File.Name}' of {output.Task} broke: {e.Message}",
-                "The same command goes on where it was.",
+                "Run the same command again to resume.",
                 inner: e);
         }
     }
@@ -137,5 +137,5 @@ internal sealed class Downloader(ILepton lepton, TimeProvider time, string folde
         Convert.ToHexStringLower(SHA256.HashData(Encoding.UTF8.GetBytes($"{output.File.Sha256} {place}")));
 
     private static LeptonException Conflict(string says, string more = "") =>
-        LeptonException.Of(ProblemCodes.Conflict, says, $"Maybe another folder with -o{more}.");
+        LeptonException.Of(ProblemCodes.Conflict, says, $"Choose another folder with -o{more}.");
 }

@@ -34,7 +34,7 @@ internal sealed record OutputChoice
         var one = id.Contains('/', StringComparison.Ordinal) ? id : null;
         if (one is not null && tasks is not null)
         {
-            throw new UsageException($"'{id}' names a task, and --task another one.", "Maybe leave one of them out.");
+            throw new UsageException($"'{id}' names a task, and --task another one.", "Leave one of them out.");
         }
 
         if (tasks?.Only is { } only) one = $"{id}/{only}";
@@ -65,13 +65,13 @@ internal sealed record OutputChoice
         if (All > 0) return ($"No output matches {asked}.", $"`lepton outputs {Job}` lists them all.");
         var whose = IsOneTask ? "The task" : $"Job {Job}";
         return Unfinished > 0
-            ? ($"{whose} has no outputs yet.", $"They are there when a task is over: lepton wait {Job}")
+            ? ($"{whose} has no outputs yet.", $"They are available when a task has finished: lepton wait {Job}")
             : ($"{whose} has no outputs.", "`outputs` in a spec names what is kept of the folder LEPTON_OUTPUT_DIR.");
     }
 
     public void NoteUnfinished(CommandContext context)
     {
-        if (Unfinished > 0) context.Print.Note($"{Words.Count(Unfinished, "task")} not over: more may come");
+        if (Unfinished > 0) context.Print.Note($"{Words.Count(Unfinished, "task")} not finished: more may come");
     }
 
     private static async Task<List<TaskSummary>> TasksOf(CommandContext context, JobDetail job, TaskNumbers? tasks)

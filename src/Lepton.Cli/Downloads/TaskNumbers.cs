@@ -25,7 +25,7 @@ internal sealed class TaskNumbers(IReadOnlyList<(int First, int Last)> ranges)
                 continue;
             }
 
-            result.AddError($"--task is '{part}', which is no index of a task. For example 3, or 0-3,7.");
+            result.AddError($"--task is '{part}', which is not an index of a task. For example 3, or 0-3,7.");
             return null;
         }
 

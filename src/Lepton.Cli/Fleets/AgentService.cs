@@ -25,7 +25,7 @@ internal sealed class AgentService(string root, Func<IReadOnlyList<string>, Task
     /// <exception cref="UsageException">systemd does not run here, or does not take it.</exception>
     public async Task<string> Install(IReadOnlyList<string> command, Func<string, string?> environment)
     {
-        const string hint = "Maybe leave --install-service out, and start the agent in the way of this machine.";
+        const string hint = "Leave --install-service out, and start the agent with this machine's service manager.";
         if (!Directory.Exists(Path.Combine(root, "run/systemd/system"))) throw new UsageException("systemd does not run on this machine, so no service can be installed.", hint);
         var version = Version((await control(["--version"])).Said);
         var file = Path.Combine(root, "etc/systemd/system", $"{Name}.service");
@@ -101,7 +101,7 @@ internal sealed class AgentService(string root, Func<IReadOnlyList<string>, Task
         }
         catch (System.ComponentModel.Win32Exception absent)
         {
-            throw new UsageException($"systemctl cannot be run: {absent.Message}", "Maybe it is not on the PATH.");
+            throw new UsageException($"systemctl cannot be run: {absent.Message}", "It may not be on the PATH.");
         }
     }
 }

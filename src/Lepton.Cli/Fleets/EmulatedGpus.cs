@@ -13,7 +13,11 @@ internal static partial class EmulatedGpus
     /// <exception cref="UsageException">No list, or the two options contradict each other.</exception>
     public static string? Of(string? gpus, bool emulated)
     {
-        if (gpus is null) return emulated ? throw new UsageException("--emulated says how GPUs are to be had, and none are asked for.", "Maybe add --gpus 8.") : null;
+        if (gpus is null)
+            return emulated
+                ? throw new UsageException(
+                    "--emulated says how GPUs are to be had, and none are asked for.", "Add --gpus 8.")
+                : null;
         var match = Form().Match(gpus);
         if (!match.Success)
         {
@@ -22,19 +26,23 @@ internal static partial class EmulatedGpus
         }
 
         var wanted = gpus.Split(',').Sum(part => long.Parse(Digits().Match(part).ValueSpan, System.Globalization.CultureInfo.InvariantCulture));
-        if (wanted is < 1 or > Most) throw new UsageException($"--gpus {gpus} asks for {wanted} GPUs of each agent; 1 to {Most} can be had.", "Maybe 8, and more --nodes.");
+        if (wanted is < 1 or > Most)
+            throw new UsageException(
+                $"--gpus {gpus} asks for {wanted} GPUs of each agent; 1 to {Most} can be had.",
+                "Use 8, and more --nodes.");
         var models = gpus.Split(',').Where(part => part.Contains('x', StringComparison.Ordinal)).Select(part => part.Split('x', 2)[1]);
         if (models.FirstOrDefault(model => !EmulatedModel.All.ContainsKey(model)) is { } unknown)
         {
             throw new UsageException(
-                $"--gpus {gpus} names the model '{unknown}', which cannot be emulated.", $"Maybe one of {string.Join(", ", EmulatedModel.All.Keys)}.");
+                $"--gpus {gpus} names the model '{unknown}', which cannot be emulated.",
+                $"Use one of {string.Join(", ", EmulatedModel.All.Keys)}.");
         }
 
         if (!emulated)
         {
             throw new UsageException(
-                $"--gpus {gpus}: GPUs of a fleet that lepton up starts are emulated, and never without being told so.",
-                "Maybe add --emulated; an agent finds real ones by itself (Lepton.Agent --devices auto).");
+                $"--gpus {gpus}: GPUs of a fleet that lepton up starts are emulated, and that must be asked for.",
+                "Add --emulated; an agent finds real ones by itself (Lepton.Agent --devices auto).");
         }
 
         return "emulated:" + (gpus.All(char.IsAsciiDigit) ? $"{gpus}x{UsualModel}" : gpus);

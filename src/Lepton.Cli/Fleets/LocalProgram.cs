@@ -18,7 +18,7 @@ internal static class LocalProgram
             ? built
             : throw new UsageException(
                 $"The program of a local fleet is not there: neither {published}{(built is null ? "" : $" nor {built}")}.",
-                "Maybe publish lepton anew (dotnet publish -c Release src/Lepton.Cli), or build silos/Lepton.Local.");
+                "Publish lepton again (dotnet publish -c Release src/Lepton.Cli), or build silos/Lepton.Local.");
     }
 
     /// <summary>The agent, in a folder beside the program of a local fleet.</summary>
@@ -32,7 +32,9 @@ internal static class LocalProgram
     private static string Beside(string folder, string part, string file)
     {
         var path = Path.Combine(Path.GetDirectoryName(Find(folder))!, part, file);
-        return System.IO.File.Exists(path) ? path : throw new UsageException($"{path} is not there.", "Maybe install lepton anew.");
+        return System.IO.File.Exists(path)
+            ? path
+            : throw new UsageException($"{path} is not there.", "Install lepton again.");
     }
 
     /// <summary>The <c>dotnet</c> that runs this process, else the one on the search path.</summary>
@@ -44,7 +46,8 @@ internal static class LocalProgram
         var beside = Path.GetFullPath(Path.Combine(RuntimeEnvironment.GetRuntimeDirectory(), "..", "..", "..", "dotnet"));
         return System.IO.File.Exists(beside)
             ? beside
-            : Programs.Find("dotnet", environment("PATH")) ?? throw new UsageException("dotnet is not on the PATH.", "Maybe install the .NET 10 runtime.");
+            : Programs.Find("dotnet", environment("PATH"))
+                ?? throw new UsageException("dotnet is not on the PATH.", "Install the .NET 10 runtime.");
     }
 
     /// <summary>bin/CONFIGURATION/FRAMEWORK of this program is that of the other one too.</summary>

@@ -11,7 +11,9 @@ internal static class FeedbackView
 
     public static void Show(Printer print, Feedback feedback)
     {
-        Part(print, "RUN TIMES", "run", "runs take", feedback.Runs, feedback.MedianError, feedback.Bias, feedback.Groups);
+        Part(
+            print, "DURATIONS", "attempt", "attempts take", feedback.Runs, feedback.MedianError, feedback.Bias,
+            feedback.Groups);
         if (feedback.Starts is not { } starts) return;
         print.Line("");
         Part(print, "START TIMES", "start", "tasks wait", starts.Starts, starts.MedianError, starts.Bias, starts.Groups);
@@ -22,14 +24,14 @@ internal static class FeedbackView
     {
         if (error is not { } off || bias is not { } ratio)
         {
-            print.Line($"{title}  none was foretold in this time");
+            print.Line($"{title}  no estimates in this period");
             return;
         }
 
-        var than = Math.Abs(ratio - 1) < 0.005 ? $"{they} as long as was said"
-            : $"{they} {Percent(Math.Abs(ratio - 1))} {(ratio > 1 ? "longer" : "less")} than was said";
-        print.Line($"{title}  {Words.Count(count, one)}; half are at most {Percent(off)} off; {than}");
-        var grid = new Grid("WORST", $"{one.ToUpperInvariant()}S", "SAID", "TOOK", "OFF");
+        var than = Math.Abs(ratio - 1) < 0.005 ? $"{they} as long as estimated"
+            : $"{they} {Percent(Math.Abs(ratio - 1))} {(ratio > 1 ? "longer" : "less")} than estimated";
+        print.Line($"{title}  {Words.Count(count, one)}; median error {Percent(off)}; {than}");
+        var grid = new Grid("WORST", $"{one.ToUpperInvariant()}S", "ESTIMATED", "DURATION", "ERROR");
         foreach (var group in groups.Take(GroupsShown))
         {
             grid.Add(group.Name, $"{group.Runs}", Time(group.ExpectedSeconds), Time(group.ActualSeconds), Percent(group.MedianError));

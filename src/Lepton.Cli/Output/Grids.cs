@@ -9,8 +9,13 @@ internal static class Grids
     public static Grid Of(IEnumerable<TaskSummary> tasks, bool wide, DateTimeOffset now)
     {
         var grid = wide
-            ? new Grid("ID", "NAME", "STATE", "REGION", "NODE", "ASKS", "AGE", "REASON", "ATTEMPT", "RAN", "EXIT", "COMPUTING", "WHY")
-            : new Grid("ID", "NAME", "STATE", "REGION", "NODE", "ASKS", "AGE", "REASON") { Spare = ["ASKS", "REGION"] };
+            ? new Grid(
+                "ID", "NAME", "STATE", "REGION", "NODE", "REQUESTS", "AGE", "REASON", "ATTEMPT", "RAN", "EXIT",
+                "COMPUTING", "WHY")
+            : new Grid("ID", "NAME", "STATE", "REGION", "NODE", "REQUESTS", "AGE", "REASON")
+            {
+                Spare = ["REQUESTS", "REGION"],
+            };
         foreach (var t in tasks)
         {
             string?[] cells = [t.Id, t.Name, t.State, t.Region, NodeName(t.Node), Words.Asked(t.Demand), Words.Span(now - t.SubmittedAt), t.Reason];
@@ -23,7 +28,9 @@ internal static class Grids
 
     public static Grid Of(IEnumerable<JobSummary> jobs, bool wide, DateTimeOffset now)
     {
-        var grid = wide ? new Grid("ID", "NAME", "STATE", "TASKS", "AGE", "TOOK", "PRIORITY", "SUBMITTED") : new Grid("ID", "NAME", "STATE", "TASKS", "AGE");
+        var grid = wide
+            ? new Grid("ID", "NAME", "STATE", "TASKS", "AGE", "DURATION", "PRIORITY", "SUBMITTED")
+            : new Grid("ID", "NAME", "STATE", "TASKS", "AGE");
         foreach (var j in jobs)
         {
             string?[] cells = [j.Id, j.Name, j.State, j.Tasks.ToString("N0", CultureInfo.InvariantCulture), Words.Span(now - j.SubmittedAt)];
@@ -64,8 +71,10 @@ internal static class Grids
     public static Grid Of(IEnumerable<NodeDetail> nodes, bool wide, DateTimeOffset now)
     {
         var grid = wide
-            ? new Grid("ID", "STATE", "CPUS", "ALLOC", "MEMORY", "ALLOC", "DEVICES", "TASKS", "HEARD", "AGENT", "LABELS", "TAINTS")
-            : new Grid("ID", "STATE", "CPUS", "ALLOC", "MEMORY", "ALLOC", "DEVICES", "TASKS", "HEARD");
+            ? new Grid(
+                "ID", "STATE", "CPUS", "ALLOC", "MEMORY", "ALLOC", "DEVICES", "TASKS", "SEEN", "AGENT", "LABELS",
+                "TAINTS")
+            : new Grid("ID", "STATE", "CPUS", "ALLOC", "MEMORY", "ALLOC", "DEVICES", "TASKS", "SEEN");
         foreach (var n in nodes)
         {
             string?[] cells =
@@ -82,8 +91,15 @@ internal static class Grids
     public static Grid Of(IEnumerable<RegionDetail> regions, bool wide)
     {
         var grid = wide
-            ? new Grid("REGION", "STATE", "NODES", "READY", "CPUS", "ALLOC", "MEMORY", "ALLOC", "DEVICES", "PENDING", "RUNNING", "GUESTS", "HEARD", "LARGEST NODE", "MESSAGE")
-            : new Grid("REGION", "STATE", "NODES", "READY", "CPUS", "ALLOC", "MEMORY", "ALLOC", "DEVICES", "PENDING", "RUNNING", "GUESTS", "HEARD") { Spare = ["GUESTS", "READY", "HEARD", "ALLOC"] };
+            ? new Grid(
+                "REGION", "STATE", "NODES", "READY", "CPUS", "ALLOC", "MEMORY", "ALLOC", "DEVICES", "PENDING",
+                "RUNNING", "GUESTS", "SEEN", "LARGEST NODE", "MESSAGE")
+            : new Grid(
+                "REGION", "STATE", "NODES", "READY", "CPUS", "ALLOC", "MEMORY", "ALLOC", "DEVICES", "PENDING",
+                "RUNNING", "GUESTS", "SEEN")
+            {
+                Spare = ["GUESTS", "READY", "SEEN", "ALLOC"],
+            };
         foreach (var r in regions)
         {
             string?[] cells =

@@ -16,7 +16,7 @@ internal static class OutlookView
             var after = group.DependsOn.IsDefaultOrEmpty ? "" : $", after {string.Join(", ", group.DependsOn)}";
             if (outlook.Groups.Length > 1 || input.Length + after.Length > 0) print.Line($"{group.Name}: {Words.Count(group.Tasks, "task")} of {Words.Asked(group.Demand)}{input}{after}");
             print.Line($"WOULD  {Would(group)}");
-            var grid = new Grid("REGION", "NODES", "FIT", "START", "$/H", "EST. COST", "REASON", "TURNED DOWN BECAUSE");
+            var grid = new Grid("REGION", "NODES", "FIT", "START", "$/H", "EST. COST", "REASON", "REJECTED BECAUSE");
             foreach (var r in group.Regions)
             {
                 grid.Add(

@@ -45,12 +45,13 @@ internal static partial class ParseErrors
         return $"{PathOf(command)} has no command '{token}'.{(meant.Length > 0 ? meant : $" {Known(command)}")}";
     }
 
-    private static string Meant(string token, IEnumerable<string> known) => SettingsText.NearestOf(token, known) is { } nearest ? $" Maybe {nearest}." : "";
+    private static string Meant(string token, IEnumerable<string> known) =>
+        SettingsText.NearestOf(token, known) is { } nearest ? $" Did you mean '{nearest}'?" : "";
 
     private static string Known(Command command)
     {
         var names = command.Subcommands.Where(c => !c.Hidden).Select(c => c.Name).ToList();
-        return $"Maybe one of {string.Join(", ", names.Take(MostListed))}{(names.Count > MostListed ? ", ..." : "")}.";
+        return $"Use one of {string.Join(", ", names.Take(MostListed))}{(names.Count > MostListed ? ", ..." : "")}.";
     }
 
     /// <summary>Its own, and those that the commands above hand down.</summary>

@@ -60,7 +60,7 @@ internal static class PlanView
         if (!rebalancing.Passes.IsEmpty)
         {
             var pass = rebalancing.Passes[0];
-            context.Print.Note($"last look {Words.Span(context.Now - pass.At)} ago: {pass.Found}");
+            context.Print.Note($"last pass {Words.Span(context.Now - pass.At)} ago: {pass.Found}");
         }
     }
 
@@ -102,9 +102,9 @@ internal static class PlanView
     private static string State(PlanDetail plan) => plan.State switch
     {
         "Proposed" => "proposed",
-        "Running" => $"carried out now, wanted by {plan.By}",
-        "Done" => $"carried out, wanted by {plan.By}",
-        "Rejected" => $"turned down by {plan.By}",
+        "Running" => $"being applied, requested by {plan.By}",
+        "Done" => $"applied, requested by {plan.By}",
+        "Rejected" => $"rejected by {plan.By}",
         _ => "replaced by a later one",
     };
 
@@ -115,7 +115,7 @@ internal static class PlanView
         var grid = new Grid("ALL REGIONS", "BEFORE", "EXPECTED", "NOW");
         Add("devices waited for", figures => Number(figures.Waiting));
         Add("devices in use", figures => string.Create(CultureInfo.InvariantCulture, $"{figures.BusyShare * 100:0}%"));
-        Add("USD an hour", figures => Number(figures.UsdPerHour));
+        Add("USD per hour", figures => Number(figures.UsdPerHour));
         return grid;
 
         void Add(string what, Func<WorldFigures, string> of) => grid.Add(what, of(was), of(expected), of(became));

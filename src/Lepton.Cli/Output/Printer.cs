@@ -88,7 +88,7 @@ internal sealed class Printer(Terminal terminal, OutputKind? asked, OutputKind u
         {
             foreach (var region in missing)
             {
-                var heard = region.LastHeardAt is { } at ? $"; last heard {Words.Span(time.GetUtcNow() - at)} ago" : "";
+                var heard = region.LastHeardAt is { } at ? $"; last seen {Words.Span(time.GetUtcNow() - at)} ago" : "";
                 Note($"{region.Region} is missing: {region.Why.TrimEnd('.')}{heard}");
             }
         }

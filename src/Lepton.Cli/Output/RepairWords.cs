@@ -24,7 +24,7 @@ internal static class RepairWords
     public static string Node(NodeDetail node) => node.Repair switch
     {
         { Step: nameof(RepairStep.HeldUp) } repair => $"The node must be empty for it. {repair.HeldUp} When it suits: lepton node drain {node.Id}",
-        { Step: nameof(RepairStep.Draining) } => "Its region empties the node, and gives it work again after the check.",
+        { Step: nameof(RepairStep.Draining) } => "Its region drains the node, and gives it work again after the check.",
         { Step: nameof(RepairStep.Declined) } => "The node must be empty for it, and a person has resumed it.",
         _ => "",
     };

@@ -18,7 +18,7 @@ internal static class LastQuestion
         var terminal = context.Terminal;
         await terminal.Out.FlushAsync(CancellationToken.None);
         if (terminal.MayAsk()) await terminal.Error.WriteLineAsync();       // behind the ^C
-        await terminal.Error.WriteLineAsync($"{job} goes on. Come back with:\n  {comeBack}");
+        await terminal.Error.WriteLineAsync($"{job} is still running. Come back with:\n  {comeBack}");
         if (!terminal.MayAsk())
         {
             await terminal.Error.WriteLineAsync($"or end it with:\n  lepton cancel {job}");

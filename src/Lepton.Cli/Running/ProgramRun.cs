@@ -68,7 +68,7 @@ internal sealed class ProgramRun(SubmitAccepted job)
             if (page.Attempt == 0) continue;
             await begun.CancelAsync();
             if (_next.Attempt is { } before && before != page.Attempt)
-                context.Print.Note($"{Task} begins again: attempt {page.Attempt}");
+                context.Print.Note($"{Task} restarts: attempt {page.Attempt}");
             if (page.Bytes.Length > 0) await context.Terminal.Raw(page.Bytes, context.Cancel);
             _next = new LogRead(page.Attempt, page.Next);
         }

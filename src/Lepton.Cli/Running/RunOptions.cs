@@ -10,7 +10,7 @@ internal sealed class RunOptions
 {
     private readonly Argument<string[]> _command = new("command")
     {
-        Description = "Program and arguments, as typed; one text with blanks is read by a shell.",
+        Description = "Program and arguments, as typed; one text with spaces is read by a shell.",
         Arity = ArgumentArity.OneOrMore,
         HelpName = "COMMAND",
     };
@@ -39,15 +39,15 @@ internal sealed class RunOptions
         Several("--outputs", "Files below LEPTON_OUTPUT_DIR to keep: a name or a pattern.", "PATTERN");
 
     private readonly Option<string?> _files =
-        Text("--files", "Folder that travels along. Default: this one, if the command names a file of it.", "DIR");
+        Text("--files", "Folder to upload with the job. Default: this one, if the command names a file of it.", "DIR");
 
-    private readonly Option<bool> _noFiles = new("--no-files") { Description = "Nothing travels along." };
+    private readonly Option<bool> _noFiles = new("--no-files") { Description = "Upload no files." };
 
     private readonly Option<int?> _array =
-        Arguments.Number("--array", "So many tasks; each has its LEPTON_INDEX.", 1, SpecLimits.Tasks);
+        Arguments.Number("--array", "Number of tasks; each has its LEPTON_INDEX.", 1, SpecLimits.Tasks);
 
     private readonly Option<int?> _gang =
-        Arguments.Number("--gang", "So many members that start together.", 1, 100_000);
+        Arguments.Number("--gang", "Number of members that start together.", 1, 100_000);
 
     public void AddTo(Command command)
     {

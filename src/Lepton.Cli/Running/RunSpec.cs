@@ -26,12 +26,12 @@ internal static class RunSpec
         if (asked is { Array: not null, Gang: not null })
         {
             throw new UsageException(
-                "--array and --gang stand side by side: tasks start one by one, or together.",
-                "Maybe leave one of them out.");
+                "--array and --gang exclude each other: tasks start one by one, or together.",
+                "Leave one of them out.");
         }
 
         if (asked is { NoFiles: true, Files: not null })
-            throw new UsageException("--files and --no-files exclude each other.", "Maybe leave one of them out.");
+            throw new UsageException("--files and --no-files exclude each other.", "Leave one of them out.");
         var run = Program(asked.Command);
         Set(run, "image", asked.Image);
         Set(run, "workdir", asked.Workdir);
@@ -104,10 +104,10 @@ internal static class RunSpec
 
     private static string Variable(string name, Func<string, string?> environment) =>
         environment(name) ?? throw new UsageException(
-            $"--env {name} takes the value from here, where no variable {name} is set.", $"Maybe --env {name}=VALUE.");
+            $"--env {name} takes the value from here, where no variable {name} is set.", $"Use `--env {name}=VALUE`.");
 
     private static string NoValue(string label) =>
-        throw new UsageException($"--label '{label}' has no value.", $"Maybe --label {label}=yes.");
+        throw new UsageException($"--label '{label}' has no value.", $"Use `--label {label}=yes`.");
 
     private static JsonObject Map(IReadOnlyList<string> pairs, Func<string, string> missing, Func<string, string> write)
     {

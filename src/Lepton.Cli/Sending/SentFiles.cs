@@ -60,13 +60,13 @@ internal sealed class SentFiles(CommandContext context, IReadOnlyCollection<stri
         var said = $"{Words.Count(packed.Files, "file")} of {path} ({Words.Bytes(packed.Bytes)})";
         if (home is null)
         {
-            context.Print.Note($"{said} would travel along");
+            context.Print.Note($"{said} would be uploaded");
             return;
         }
 
         if (packed.SizeBytes > Noticeable) context.Print.Note($"sending {said} ...");
         await Store(packed, home);
-        context.Print.Note($"{said} {(packed.Files == 1 ? "travels" : "travel")} along");
+        context.Print.Note($"{said} uploaded");
         _sent[path] = new InputDocument { Uri = $"artifact:{packed.Sha256}", Region = home.Region };
     }
 
@@ -79,7 +79,7 @@ internal sealed class SentFiles(CommandContext context, IReadOnlyCollection<stri
         }
         catch (FolderTooLargeException e)
         {
-            throw new UsageException(e.Message, "Maybe name what the job does not need in a file .leptonignore there.");
+            throw new UsageException(e.Message, "List what the job does not need in a file .leptonignore there.");
         }
         catch (IOException e)
         {

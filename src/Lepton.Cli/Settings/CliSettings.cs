@@ -44,7 +44,7 @@ internal sealed record CliSettings(string File, string Current, IReadOnlyDiction
         }
         catch (Exception e) when (e is IOException or UnauthorizedAccessException)
         {
-            throw new UsageException($"'{path}' cannot be read: {e.Message}", "Maybe correct its permissions, or remove it.");
+            throw new UsageException($"'{path}' cannot be read: {e.Message}", "Correct its permissions, or remove it.");
         }
 
         var current = file.Root?.Text("current") ?? DefaultContext;
@@ -58,13 +58,17 @@ internal sealed record CliSettings(string File, string Current, IReadOnlyDiction
         if (contexts.Values.Any(c => c.Token is not null)) PrivateFile.Require(path);
         return file.Errors.IsEmpty
             ? new CliSettings(path, current, contexts)
-            : throw new UsageException(string.Join($"{Environment.NewLine}       ", file.Errors), "Correct the file, or remove it and set the values anew.");
+            : throw new UsageException(
+                string.Join($"{Environment.NewLine}       ", file.Errors),
+                "Correct the file, or remove it and set the values again.");
     }
 
     /// <summary>Writes the whole file; whoever reads it meanwhile sees the old one or the new one.</summary>
     public void Save()
     {
-        if (File.Length == 0) throw new UsageException("There is no folder for the configuration: neither XDG_CONFIG_HOME nor HOME is set.", "Maybe set HOME.");
+        if (File.Length == 0)
+            throw new UsageException(
+                "There is no folder for the configuration: neither XDG_CONFIG_HOME nor HOME is set.", "Set HOME.");
         var lines = new List<string> { $"current: {Quoted(Current)}", "contexts:" };
         foreach (var (name, context) in Contexts.OrderBy(c => c.Key, StringComparer.Ordinal))
         {
@@ -82,7 +86,8 @@ internal sealed record CliSettings(string File, string Current, IReadOnlyDiction
         }
         catch (UnauthorizedAccessException e)
         {
-            throw new UsageException($"'{File}' cannot be written: {e.Message}", "Maybe correct the permissions of its folder.");
+            throw new UsageException(
+                $"'{File}' cannot be written: {e.Message}", "Correct the permissions of its folder.");
         }
     }
 
@@ -95,7 +100,9 @@ internal sealed record CliSettings(string File, string Current, IReadOnlyDiction
     public static string Named(string context) =>
         context.Length is > 0 and <= LongestName && context.All(c => char.IsAsciiLetterOrDigit(c) || c is '-' or '_' or '.')
             ? context
-            : throw new UsageException($"'{context}' is no name of a context.", $"Use up to {LongestName} letters, digits, '-', '_' and '.'.");
+            : throw new UsageException(
+                $"'{context}' is not a valid context name.",
+                $"Use up to {LongestName} letters, digits, '-', '_' and '.'.");
 
     /// <summary>A value as it is kept.</summary>
     /// <exception cref="UsageException">No such key, or not a value of it.</exception>
@@ -103,17 +110,21 @@ internal sealed record CliSettings(string File, string Current, IReadOnlyDiction
     {
         "server" => ServerAddress.IsOne(value)
             ? value
-            : throw new UsageException($"server is '{value}', which is no address of a server.",
+            : throw new UsageException($"server is '{value}', which is not a server address.",
                 $"For example {ServerAddress.Default}."),
         _ => Enum.TryParse<OutputKind>(value, ignoreCase: true, out var kind) && !int.TryParse(value, out _)
             ? kind.ToString().ToLowerInvariant()
-            : throw new UsageException($"output is '{value}'.", $"Maybe one of {string.Join(", ", OutputKinds)}."),
+            : throw new UsageException($"output is '{value}'.", $"Use one of {string.Join(", ", OutputKinds)}."),
     };
 
     /// <exception cref="UsageException">No such key.</exception>
     public static string Key(string key) => ContextSettings.Keys.Contains(key)
         ? key
-        : throw new UsageException($"There is no setting '{key}'.", SettingsText.NearestOf(key, ContextSettings.Keys) is { } nearest ? $"Maybe {nearest}." : $"Maybe one of {string.Join(", ", ContextSettings.Keys)}.");
+        : throw new UsageException(
+            $"There is no setting '{key}'.",
+            SettingsText.NearestOf(key, ContextSettings.Keys) is { } nearest
+                ? $"Did you mean '{nearest}'?"
+                : $"Use one of {string.Join(", ", ContextSettings.Keys)}.");
 
     public static IEnumerable<string> OutputKinds => Enum.GetNames<OutputKind>().Select(n => n.ToLowerInvariant());
 

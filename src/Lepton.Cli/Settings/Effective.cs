@@ -18,8 +18,8 @@ internal sealed record Effective(string Key, string Value, string Source)
             : new Effective("context", settings.Current, settings.Current == CliSettings.DefaultContext && !settings.Contexts.ContainsKey(CliSettings.DefaultContext) ? FromDefault : settings.File);
         if (settings.Contexts.ContainsKey(found.Value) || found.Source == FromDefault) return found;
         var hint = SettingsText.NearestOf(found.Value, settings.Contexts.Keys) is { } nearest
-            ? $"Maybe {nearest}."
-            : $"Maybe make it: lepton config set server {ServerAddress.Default} --context {found.Value}.";
+            ? $"Did you mean '{nearest}'?"
+            : $"Create it: lepton config set server {ServerAddress.Default} --context {found.Value}.";
         throw new UsageException($"{found.Source} names the context '{found.Value}', which {(settings.File.Length > 0 ? $"{settings.File} does not have" : "no configuration file has: neither XDG_CONFIG_HOME nor HOME is set")}.", hint);
     }
 

@@ -13,7 +13,7 @@ internal static class KeyInput
     {
         var text = (context.Terminal.IsInputTerminal ? Typed(context, what) : Line(context)).Trim();
         return text.Length > 0 ? text : throw new UsageException(
-            "Nothing came.", hint);
+            "Nothing was entered.", hint);
     }
 
     private static string Typed(CommandContext context, string what)

@@ -22,16 +22,18 @@ internal sealed record OwnerFile(Uri Server, string Key)
         {
             throw new UsageException(
                 $"There is no '{path}'.",
-                "Maybe --data is not the dataFolder of a region, or its region file has no signIn, or it never ran.");
+                "Check that --data is the dataFolder of a region that has run and whose region file has signIn.");
         }
         catch (UnauthorizedAccessException)
         {
             throw new UsageException(
-                $"{Environment.UserName} may not read '{path}'.", "Only the user that runs the silo may: maybe sudo -u that user.");
+                $"{Environment.UserName} may not read '{path}'.",
+                "Only the user that runs the silo may read it. Use `sudo -u` with that user.");
         }
         catch (Exception e) when (e is JsonException or KeyNotFoundException or InvalidOperationException or UriFormatException)
         {
-            throw new UsageException($"'{path}' is no key of a region: {e.Message}", "Start the silo again: it writes a new one.");
+            throw new UsageException(
+                $"'{path}' is not a key of a region: {e.Message}", "Start the silo again: it writes a new one.");
         }
     }
 }

@@ -20,7 +20,7 @@ internal sealed class SettingsOfCall(GlobalOptions globals, ParseResult parsed, 
             var server = Effective.Server(parsed, globals, environment, () => Read.Context, CliSettings.PathOf(environment) ?? "");
             return ServerAddress.IsOne(server.Value)
                 ? new Uri(server.Value)
-                : throw new UsageException($"{server.Source} is '{server.Value}', which is no address of a server.",
+                : throw new UsageException($"{server.Source} is '{server.Value}', which is not a server address.",
                     $"For example {ServerAddress.Default}.");
         }
     }

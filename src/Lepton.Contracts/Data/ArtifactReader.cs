@@ -46,8 +46,8 @@ public sealed class ArtifactReader(RegionDirectory directory, IArtifactStore? st
         }
 
         throw silent ?? (Exception)new FileNotFoundException(
-            $"No region has '{artifact.Name}' ({artifact.Sha256}) any more. Maybe its retention is over: "
-            + "run the task that makes it again.");
+            $"No region has '{artifact.Name}' ({artifact.Sha256}) any more. It may have expired. "
+            + "Rerun the task that produces it.");
     }
 
     public void Dispose() => _http.Dispose();

@@ -192,7 +192,10 @@ public sealed class RegionDataClient(HttpClient http, Uri region) : ILogStore
         }
         catch (Exception e) when (e is HttpRequestException or IOException || (e is OperationCanceledException && !cancel.IsCancellationRequested))
         {
-            throw new StoreUnavailableException($"{target} gives no answer: {e.Message.TrimEnd('.')}. Maybe the region is down or cut off; try again later.", true, e);
+            throw new StoreUnavailableException(
+                $"{target} gives no answer: {e.Message.TrimEnd('.')}. The region may be down or unreachable. "
+                + "Try again later.",
+                true, e);
         }
     }
 
@@ -218,5 +221,6 @@ public sealed class RegionDataClient(HttpClient http, Uri region) : ILogStore
     private static long Number(HttpResponseHeaders headers, string name) =>
         long.TryParse(Text(headers, name), NumberStyles.None, CultureInfo.InvariantCulture, out var number)
             ? number
-            : throw new InvalidDataException($"The answer has no header {name}. Maybe the address is not that of a region.");
+            : throw new InvalidDataException(
+                $"The answer has no header {name}. The address may not belong to a region.");
 }

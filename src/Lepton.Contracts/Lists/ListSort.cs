@@ -56,7 +56,9 @@ public readonly record struct SortPlace(SortValue Value, string Id)
             }
         }
 
-        throw new ArgumentException($"'{cursor}' is not a cursor of a sorted list. Maybe take the one the page before has given, unchanged.", nameof(cursor));
+        throw new ArgumentException(
+            $"'{cursor}' is not a cursor of a sorted list. Pass the cursor from the previous page unchanged.",
+            nameof(cursor));
     }
 }
 

@@ -15,7 +15,7 @@ public static unsafe class ContextChild
     {
         if (!NativeLibrary.TryLoad(library, out var handle))
         {
-            output.WriteLine($"{library} is not here. Maybe install the NVIDIA driver, or set the library's path.");
+            output.WriteLine($"{library} is not here. Install the NVIDIA driver, or set the library's path.");
             return NoLibrary;
         }
         int count, device;

@@ -49,7 +49,9 @@ internal static class NvmlLibrary
                     .Concat(OneOf.Where(calls => !calls.Any(call => NativeLibrary.TryGetExport(handle, call, out _))).Select(calls => calls[0]))
                     .ToArray();
                 if (missing.Length > 0)
-                    return new(ProbeFailure.LibraryUnusable, NvmlReturn.FunctionNotFound, where, $"{path} lacks {string.Join(", ", missing)}. Maybe the driver is older than 510.");
+                    return new(
+                        ProbeFailure.LibraryUnusable, NvmlReturn.FunctionNotFound, where,
+                        $"{path} lacks {string.Join(", ", missing)}. The driver may be older than 510.");
                 if (s_library == handle) return null;
                 if (s_library != 0)
                     return new(ProbeFailure.LibraryUnusable, null, where, $"{path} is not the library that this process is bound to. One process speaks with one driver.");
@@ -59,7 +61,8 @@ internal static class NvmlLibrary
             }
         }
         return new(ProbeFailure.LibraryNotFound, NvmlReturn.LibraryNotFound, where,
-            $"Tried {string.Join(", ", tried)}. Maybe install the NVIDIA driver, set the library's path, or configure no devices for this machine.");
+            $"Tried {string.Join(", ", tried)}. "
+            + "Install the NVIDIA driver, set the library's path, or configure no devices for this machine.");
     }
 
     /// <summary>Whether the loaded library has an optional call.</summary>

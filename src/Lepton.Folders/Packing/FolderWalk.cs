@@ -126,11 +126,11 @@ internal sealed class FolderWalk(string root, IReadOnlyCollection<string> named,
         var largest = _bytesOf.OrderByDescending(top => top.Value).Take(3)
             .Select(top => $"{top.Key} ({InMiB(top.Value)})");
         throw new FolderTooLargeException(
-            $"'{root}' holds more than travels with a job: {InMiB(FolderLimits.Bytes)} or "
+            $"'{root}' holds more than can be uploaded with a job: {InMiB(FolderLimits.Bytes)} or "
             + $"{FolderLimits.Entries:N0} files. The largest up to there: {string.Join(", ", largest)}.");
     }
 
-    private void Leave(string name, string why) => _notes.Add($"'{name}' {why}, and stays here");
+    private void Leave(string name, string why) => _notes.Add($"'{name}' {why}, and is not uploaded");
 
     /// <summary>Through other links, or where an ignore file leaves out what a link goes through.</summary>
     private void DropLinksThatLeave()

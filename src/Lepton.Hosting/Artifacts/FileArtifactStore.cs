@@ -82,7 +82,8 @@ public sealed class FileArtifactStore : IArtifactStore, IDisposable
             if (expectedSha256 is not null && hash != expectedSha256)
             {
                 throw new InvalidDataException(
-                    $"The content has SHA-256 {hash}, expected was {expectedSha256}. Maybe it was cut short or changed on its way: send it again.");
+                    $"The content has SHA-256 {hash}, expected was {expectedSha256}. "
+                    + "It may have been truncated or changed in transit. Send it again.");
             }
 
             await Keep(writer, hash, notes);
@@ -263,7 +264,9 @@ public sealed class FileArtifactStore : IArtifactStore, IDisposable
     private void MayBeHere(ImmutableArray<RegionId> within, string what)
     {
         if (within.IsDefault || within.Contains(_regions.Self)) return;
-        throw new InvalidDataException($"Artifact {what} may be in {WithinNotes.Words(within)} only; this is {_regions.Self}, which keeps nothing of it. Maybe send it to a region that may.");
+        throw new InvalidDataException(
+            $"Artifact {what} may be in {WithinNotes.Words(within)} only; "
+            + $"this is {_regions.Self}, which keeps nothing of it. Send it to a region that may keep it.");
     }
 
     /// <summary>Whether it is here; then it counts as used now.</summary>
@@ -292,7 +295,8 @@ public sealed class FileArtifactStore : IArtifactStore, IDisposable
     private string PathOf(string sha256) => Path.Combine(_folder, sha256[..2], sha256[2..]);
 
     private static FileNotFoundException Missing(ArtifactRef artifact) => new(
-        $"Artifact '{artifact.Name}' ({artifact.Sha256}) is not in region {artifact.Region}. Maybe its retention is over: run the task that makes it again.");
+        $"Artifact '{artifact.Name}' ({artifact.Sha256}) is not in region {artifact.Region}. It may have expired. "
+        + "Rerun the task that produces it.");
 
     /// <summary>A source that breaks is the sender's failure, not that of this disk.</summary>
     private static async ValueTask<int> ReadSource(Stream content, Memory<byte> buffer, CancellationToken cancel)
@@ -334,5 +338,8 @@ public sealed class FileArtifactStore : IArtifactStore, IDisposable
     private static bool IsDisk(Exception e) => e is UnauthorizedAccessException or (IOException and not FileNotFoundException);
 
     private StoreUnavailableException Unavailable(Exception e) =>
-        new($"Artifacts in '{_folder}' cannot be read or written: {e.Message.TrimEnd('.')}. Maybe the disk is full or read-only.", false, e);
+        new(
+            $"Artifacts in '{_folder}' cannot be read or written: {e.Message.TrimEnd('.')}. "
+            + "The disk may be full or read-only.",
+            false, e);
 }

@@ -24,7 +24,8 @@ internal sealed class HashingWriter : IAsyncDisposable
     {
         if (Length + bytes.Length > _limit)
         {
-            throw new InvalidDataException($"The content is larger than {_limit} bytes. Maybe split it, or raise Artifacts.MaxArtifactBytes.");
+            throw new InvalidDataException(
+                $"The content is larger than {_limit} bytes. Split it, or raise Artifacts.MaxArtifactBytes.");
         }
 
         await _file.WriteAsync(bytes, cancel);

@@ -68,8 +68,9 @@ public sealed class HttpArtifactFetcher : IDisposable
                 if (failures >= _options.FetchTries)
                 {
                     throw new StoreUnavailableException(
-                        $"Artifact '{artifact.Name}' does not come from {source}: {target.Length} bytes after {failures} tries without progress. "
-                        + $"{e.Message.TrimEnd('.')}. Maybe region {artifact.Region} is down or cut off; try again later.",
+                        $"Artifact '{artifact.Name}' does not come from {source}: {target.Length} bytes after "
+                        + $"{failures} tries without progress. {e.Message.TrimEnd('.')}. "
+                        + $"Region {artifact.Region} may be down or unreachable. Try again later.",
                         false,
                         e);
                 }
@@ -81,8 +82,9 @@ public sealed class HttpArtifactFetcher : IDisposable
         if (target.Hash() is var hash && hash != artifact.Sha256)
         {
             throw new InvalidDataException(
-                $"{source} sent {target.Length} bytes with SHA-256 {hash}, expected was {artifact.Sha256}. The copy was removed here. "
-                + $"Maybe the file in region {artifact.Region} is damaged: run the task that makes it again.",
+                $"{source} sent {target.Length} bytes with SHA-256 {hash}, expected was {artifact.Sha256}. The copy "
+                + $"was removed here. The file in region {artifact.Region} may be damaged. "
+                + "Rerun the task that produces it.",
                 new WrongContentException($"Its hash is {hash}."));
         }
 
@@ -112,7 +114,7 @@ public sealed class HttpArtifactFetcher : IDisposable
         var within = WithinNotes.Of(Said(answer, DataRoutes.WithinHeader));
         var notes = new ArtifactNotes(within, TeamNotes.Of(Said(answer, DataRoutes.TeamHeader)));
         if (answer is { StatusCode: HttpStatusCode.Forbidden, Headers.RetryAfter: not null })
-            throw new BrokenTransferException($"The certificate of {self} has ended and is not renewed yet.", null);
+            throw new BrokenTransferException($"The certificate of {self} has expired and is not renewed yet.", null);
         if (answer.StatusCode == HttpStatusCode.Forbidden || !(within.IsDefault || within.Contains(self))) throw Forbidden(artifact, within, self);
         if (answer.StatusCode == HttpStatusCode.RequestedRangeNotSatisfiable)
         {
@@ -139,8 +141,9 @@ public sealed class HttpArtifactFetcher : IDisposable
         answer.Headers.TryGetValues(header, out var said) ? string.Join(',', said) : null;
 
     private static InvalidDataException Forbidden(ArtifactRef artifact, ImmutableArray<RegionId> within, RegionId self) => new(
-        $"Artifact '{artifact.Name}' ({artifact.Sha256}) of region {artifact.Region} may be in {(within.IsDefault ? "other regions" : WithinNotes.Words(within))} only, not in {self}. "
-        + "Maybe run the task that reads it in a region of that residency (placement.residency).");
+        $"Artifact '{artifact.Name}' ({artifact.Sha256}) of region {artifact.Region} may be in "
+        + $"{(within.IsDefault ? "other regions" : WithinNotes.Words(within))} only, not in {self}. "
+        + "Run the task that reads it in a region of that residency (placement.residency).");
 
     private static void Check(HttpResponseMessage answer, Uri source, ArtifactRef artifact)
     {
@@ -148,11 +151,14 @@ public sealed class HttpArtifactFetcher : IDisposable
         throw answer.StatusCode switch
         {
             HttpStatusCode.NotFound => new FileNotFoundException(
-                $"Artifact '{artifact.Name}' ({artifact.Sha256}) is not in region {artifact.Region}. Maybe its retention is over: run the task that makes it again."),
+                $"Artifact '{artifact.Name}' ({artifact.Sha256}) is not in region {artifact.Region}. "
+                + "It may have expired. Rerun the task that produces it."),
             // Unauthorized: a region that was started anew is not known to the other one yet.
             >= HttpStatusCode.InternalServerError or HttpStatusCode.TooManyRequests or HttpStatusCode.RequestTimeout or HttpStatusCode.Unauthorized =>
                 new BrokenTransferException($"The answer was {(int)answer.StatusCode}.", null),
-            _ => new InvalidDataException($"{source} answers {(int)answer.StatusCode} {answer.ReasonPhrase}. Maybe the address is not that of a region."),
+            _ => new InvalidDataException(
+                $"{source} answers {(int)answer.StatusCode} {answer.ReasonPhrase}. "
+                + "The address may not belong to a region."),
         };
     }
 

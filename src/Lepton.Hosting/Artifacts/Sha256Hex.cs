@@ -8,6 +8,8 @@ internal static class Sha256Hex
     /// <exception cref="ArgumentException">Not a hash.</exception>
     public static void Require(string text)
     {
-        if (!IsValid(text)) throw new ArgumentException($"'{text}' is not a SHA-256. Maybe write it as 64 lower-case hex digits.", nameof(text));
+        if (!IsValid(text))
+            throw new ArgumentException(
+                $"'{text}' is not a SHA-256. Write it as 64 lower-case hex digits.", nameof(text));
     }
 }

@@ -77,7 +77,8 @@ internal static class TeamNotes
     public static TenantId Named(string name) => RegionConfigurationValidator.IsName(name)
         ? new TenantId(name)
         : throw new InvalidDataException(
-            $"\"{name}\" is no name of a team. Maybe lower-case letters, digits and '-', at most 40, a letter first.");
+            $"\"{name}\" is not a valid team name. "
+            + "Use lower-case letters, digits and '-', at most 40, a letter first.");
 
     private static string NoteOf(string artifact, TenantId team) => Path.Combine(artifact + Ending, team.Value);
 }

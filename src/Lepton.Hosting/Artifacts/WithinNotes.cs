@@ -70,6 +70,6 @@ internal static class WithinNotes
         var names = header.Split(',', StringSplitOptions.RemoveEmptyEntries | StringSplitOptions.TrimEntries);
         return [.. names.Select(name => name.All(c => char.IsAsciiLetterOrDigit(c) || c is '-' or '_' or '.')
             ? new RegionId(name)
-            : throw new InvalidDataException($"\"{name}\" is no name of a region. For example us-east."))];
+            : throw new InvalidDataException($"\"{name}\" is not a valid region name. For example us-east."))];
     }
 }

@@ -21,7 +21,8 @@ public static class HostPort
     /// <summary>A loopback address that was checked before.</summary>
     internal static IPEndPoint Loopback(string text)
     {
-        if (!TryParse(text, out var host, out var port)) throw new FormatException($"'{text}' is not an address. Maybe write it as host:port.");
+        if (!TryParse(text, out var host, out var port))
+            throw new FormatException($"'{text}' is not an address. Write it as host:port.");
         return new IPEndPoint(IPAddress.TryParse(host.Trim('[', ']'), out var address) ? address : IPAddress.Loopback, port);
     }
 }

@@ -11,7 +11,7 @@ internal sealed class OptionErrors(string section)
 
     public void Check(bool good, string name, object? value, string wanted)
     {
-        if (!good) _all.Add(FormattableString.Invariant($"{section}.{name} is '{value}'. Maybe use {wanted}."));
+        if (!good) _all.Add(FormattableString.Invariant($"{section}.{name} is '{value}'. Use {wanted}."));
     }
 
     public void Range(TimeSpan value, TimeSpan low, TimeSpan high, string name) =>

@@ -18,7 +18,8 @@ public static partial class RegionConfigurationFile
         }
         catch (Exception e) when (e is IOException or UnauthorizedAccessException)
         {
-            throw new InvalidDataException($"The region file '{path}' cannot be read: {e.Message.TrimEnd('.')}. Maybe the path is wrong.", e);
+            throw new InvalidDataException(
+                $"The region file '{path}' cannot be read: {e.Message.TrimEnd('.')}. Check the path.", e);
         }
 
         var folder = Path.GetDirectoryName(Path.GetFullPath(path))!;
@@ -41,7 +42,9 @@ public static partial class RegionConfigurationFile
         if (configuration is not null && !file.IsWrong("dataFolder") && RegionWarnings.VariableIn(configuration.DataFolder) is { } variable
             && !Directory.Exists(Path.GetFullPath(configuration.DataFolder, folder)))
         {
-            file.Add("dataFolder", $"dataFolder is '{configuration.DataFolder}'.", $"Maybe the folder written out: only shells know what {variable} is.");
+            file.Add(
+                "dataFolder", $"dataFolder is '{configuration.DataFolder}'.",
+                $"Write the folder out: only shells know what {variable} is.");
         }
 
         return file.Errors.IsEmpty ? configuration! : throw new InvalidDataException(string.Join(Environment.NewLine, file.Errors));

@@ -240,7 +240,7 @@ public static class RegionConfigurationValidator
 
         public void Check(bool good, string path, object? value, string wanted)
         {
-            if (!good) All.Add(new(path, FormattableString.Invariant($"{path} is '{value}'."), $"Maybe {wanted}."));
+            if (!good) All.Add(new(path, FormattableString.Invariant($"{path} is '{value}'."), $"Expected {wanted}."));
         }
 
         public void Range(TimeSpan value, TimeSpan low, TimeSpan high, string path) =>

@@ -12,7 +12,9 @@ public static partial class RegionWarnings
     {
         var found = new List<string>();
         if (VariableIn(configuration.DataFolder) is { } variable)
-            found.Add($"dataFolder: '{configuration.DataFolder}' is a folder whose name holds {variable}: only shells know what that is. Maybe rename the folder, and write it out here.");
+            found.Add(
+                $"dataFolder: '{configuration.DataFolder}' is a folder whose name holds {variable}: "
+                + "only shells know what that is. Rename the folder, and write it out here.");
         var queues = configuration.Queues ?? [];
         for (var i = 0; i < queues.Count; i++)
         {
@@ -20,7 +22,9 @@ public static partial class RegionWarnings
             {
                 var (quota, counting) = (queues[i].Quotas[j], QuotaEntry.Counting([.. queues[i].Quotas.Where(q => string.Equals(q.Name, queues[i].Quotas[j].Name, StringComparison.OrdinalIgnoreCase))]));
                 if (!ReferenceEquals(quota, counting))
-                    found.Add($"queues[{i}].quotas[{j}].kind: '{quota.Kind}' says the same as '{counting.Kind}', and only the latter counts. Maybe remove one of them.");
+                    found.Add(
+                        $"queues[{i}].quotas[{j}].kind: '{quota.Kind}' says the same as '{counting.Kind}', and only "
+                        + "the latter counts. Remove one of them.");
             }
         }
 
@@ -29,7 +33,9 @@ public static partial class RegionWarnings
         {
             var counting = prices.Where(p => p.SaysTheSameAs(prices[i])).OrderBy(p => p.IsInOtherWords).First();
             if (!ReferenceEquals(prices[i], counting))
-                found.Add($"prices[{i}].item: '{prices[i].Item}' says the same as '{counting.Item}', and only the latter counts. Maybe remove one of them.");
+                found.Add(
+                    $"prices[{i}].item: '{prices[i].Item}' says the same as '{counting.Item}', and only the latter "
+                    + "counts. Remove one of them.");
         }
 
         return found;

@@ -64,8 +64,8 @@ public sealed class SecretText(string said) : IEquatable<SecretText>
         {
             if (text is null || !s_words.Any(word => text._said.Contains(word, StringComparison.OrdinalIgnoreCase))) continue;
             throw new InvalidDataException(
-                $"{path} has a password in it, and everybody on this machine can read it. Maybe chmod 640 {path}, or write "
-                + "env:NAME and give the text to the silo in the variable NAME.");
+                $"{path} has a password in it, and everybody on this machine can read it. "
+                + $"Run `chmod 640 {path}`, or write env:NAME and give the text to the silo in the variable NAME.");
         }
     }
 

@@ -34,7 +34,9 @@ internal static class ArtifactEndpoints
             {
                 await content.DisposeAsync();
                 return Results.Problem(
-                    $"Artifact {sha256} may be in {WithinNotes.Words(within)} only, not in {asking}. Maybe read it in a region of that residency.", statusCode: StatusCodes.Status403Forbidden);
+                    $"Artifact {sha256} may be in {WithinNotes.Words(within)} only, not in {asking}. "
+                    + "Read it in a region of that residency.",
+                    statusCode: StatusCodes.Status403Forbidden);
             }
         }
 
@@ -88,7 +90,7 @@ internal static class ArtifactEndpoints
         Packing.Encoding => new BrotliStream(request.Body, CompressionMode.Decompress, leaveOpen: true),
         "gzip" => new GZipStream(request.Body, CompressionMode.Decompress, leaveOpen: true),
         var other => throw new InvalidDataException(
-            $"The encoding '{other}' is not known here. Maybe send it as br, gzip or as it is."),
+            $"The encoding '{other}' is not known here. Send it as br, gzip or as it is."),
     };
 
     private static async Task<Stream?> FetchFrom(string from, string sha256, IArtifactStore artifacts, CancellationToken cancel)
@@ -108,7 +110,7 @@ internal static class ArtifactEndpoints
     }
 
     private static IResult Missing(string sha256) => Results.Problem(
-        $"Artifact {sha256} is not here. Maybe its retention is over.", statusCode: StatusCodes.Status404NotFound);
+        $"Artifact {sha256} is not here. It may have expired.", statusCode: StatusCodes.Status404NotFound);
 
     private static string? Accepted(HttpRequest request)
     {

@@ -13,7 +13,9 @@ internal static class LogEndpoints
         var id = Parse(job, index, attempt);
         return await logs.Extent(id, cancel) is { } extent
             ? Results.Json(extent, DataJson.Default.LogExtent)
-            : Results.Problem($"There is no log of {id}. Maybe it has not begun, or its retention is over.", statusCode: StatusCodes.Status404NotFound);
+            : Results.Problem(
+                $"There is no log of {id}. The attempt may not have started, or its log may have expired.",
+                statusCode: StatusCodes.Status404NotFound);
     }
 
     public static async Task<IResult> Read(
@@ -46,7 +48,8 @@ internal static class LogEndpoints
         {
             if (body.Length + count > DataRoutes.MaxLogChunk)
             {
-                throw new InvalidDataException($"One append takes {DataRoutes.MaxLogChunk} bytes at most. Maybe send it in pieces.");
+                throw new InvalidDataException(
+                    $"One append takes {DataRoutes.MaxLogChunk} bytes at most. Send it in pieces.");
             }
 
             body.Write(buffer, 0, count);
@@ -67,5 +70,5 @@ internal static class LogEndpoints
 
     private static AttemptId Parse(string job, int index, int attempt) => JobId.TryParse(job, out var id)
         ? new AttemptId(new TaskId(id, index), attempt)
-        : throw new ArgumentException($"'{job}' is not a job id. Maybe write it as region.key.", nameof(job));
+        : throw new ArgumentException($"'{job}' is not a job id. Write it as region.key.", nameof(job));
 }

@@ -76,7 +76,7 @@ internal sealed class RegionGateway(
     /// <summary>Orleans tells of its addresses, pauses and interfaces; people want to know where to look.</summary>
     private static string WhyOf(Exception e) => e switch
     {
-        Orleans.Runtime.Messaging.ConnectionFailedException => "its silo cannot be reached. Maybe it is not running.",
+        Orleans.Runtime.Messaging.ConnectionFailedException => "its silo cannot be reached. It may not be running.",
         ArgumentException => "its silo is starting or stopping.",
         _ => e.Message,
     };

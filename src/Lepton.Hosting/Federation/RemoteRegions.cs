@@ -95,7 +95,8 @@ internal sealed partial class RemoteRegions : BackgroundService, IAsyncDisposabl
         }
     }
 
-    [LoggerMessage(1, LogLevel.Information, "The way to region {Region}, which has left the fleet, ended with: {Why}")]
+    [LoggerMessage(
+        1, LogLevel.Information, "The connection to region {Region}, which has left the fleet, ended with: {Why}")]
     private partial void LogNotEnded(RegionId region, string why);
 
     private void Connect(Way way, CancellationToken cancel) =>

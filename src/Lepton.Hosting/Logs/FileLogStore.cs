@@ -134,5 +134,8 @@ public sealed class FileLogStore : ILogStore
         text.Length is > 0 and <= 200 && text[0] != '.' && text.All(c => char.IsAsciiLetterOrDigit(c) || c is '.' or '-' or '_');
 
     private StoreUnavailableException Unavailable(Exception e) =>
-        new($"Logs in '{_folder}' cannot be read or written: {e.Message.TrimEnd('.')}. Maybe the disk is full or read-only.", false, e);
+        new(
+            $"Logs in '{_folder}' cannot be read or written: {e.Message.TrimEnd('.')}. "
+            + "The disk may be full or read-only.",
+            false, e);
 }

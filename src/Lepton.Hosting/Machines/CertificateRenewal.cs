@@ -51,6 +51,8 @@ internal sealed partial class CertificateRenewal(RegionIdentity identity, Region
         LogNotRenewed(identity.Papers.Now.Certificate.NotAfter.ToUniversalTime(), string.Join(" ", reasons));
     }
 
-    [LoggerMessage(1, LogLevel.Error, "The certificate of this region ends at {Until:u} and was not renewed yet; it is tried again. {Why}")]
+    [LoggerMessage(
+        1, LogLevel.Error,
+        "The certificate of this region expires at {Until:u} and was not renewed yet; it is tried again. {Why}")]
     private partial void LogNotRenewed(DateTime until, string why);
 }

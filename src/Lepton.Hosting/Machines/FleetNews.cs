@@ -80,6 +80,6 @@ internal sealed partial class FleetNews(
     [LoggerMessage(
         1,
         LogLevel.Error,
-        "{Region} has a record of the fleet that the organisation's authority has not signed: it is not believed.")]
+        "{Region} has a record of the fleet that the organisation's authority has not signed: it is ignored.")]
     private partial void LogForged(string region);
 }

@@ -50,7 +50,8 @@ public static class MachineEndpoints
         if (context.Features.Get<IHttpMaxRequestBodySizeFeature>() is { IsReadOnly: false } limit) limit.MaxRequestBodySize = MostRequestBytes;
         if (!context.Request.HasJsonContentType())
         {
-            return Problem("The body is no JSON.", "Send application/json.", StatusCodes.Status415UnsupportedMediaType);
+            return Problem(
+                "The body is not JSON.", "Send application/json.", StatusCodes.Status415UnsupportedMediaType);
         }
 
         try

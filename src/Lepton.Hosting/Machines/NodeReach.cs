@@ -32,7 +32,10 @@ internal sealed class NodeReach(
         if (http.Request.RouteValues["sha256"] is not string sha256) return await next(call);
         if (IsQuestion(http.Request) && !await MayName(node, sha256, http.RequestAborted))
         {
-            return Results.Problem($"{node} has not brought artifact {sha256}. Maybe it is here all the same: what is brought twice is kept once.", statusCode: StatusCodes.Status404NotFound);
+            return Results.Problem(
+                $"{node} has not brought artifact {sha256}. It may be here all the same: "
+                + "an artifact that is uploaded twice is stored once.",
+                statusCode: StatusCodes.Status404NotFound);
         }
 
         var answer = await next(call);

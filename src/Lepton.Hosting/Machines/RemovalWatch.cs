@@ -56,6 +56,8 @@ internal sealed partial class RemovalWatch(
         }
     }
 
-    [LoggerMessage(1, LogLevel.Error, "{Region} tells of removed regions, and the organisation's authority has not signed it: it is not believed.")]
+    [LoggerMessage(
+        1, LogLevel.Error,
+        "{Region} reports removed regions, and the organisation's authority has not signed it: it is ignored.")]
     private partial void LogForged(Uri region);
 }

@@ -68,7 +68,8 @@ internal sealed partial class RetentionService(
 
     [LoggerMessage(
         LogLevel.Warning,
-        "Artifacts are over the limit of {Limit} bytes, but live jobs name all that is left: {Held} bytes. Maybe raise MaxArtifactBytes.")]
+        "Artifacts are over the limit of {Limit} bytes, but live jobs name all that is left: {Held} bytes. "
+        + "Raise MaxArtifactBytes.")]
     private partial void LogHeld(long limit, long held);
 
     [LoggerMessage(LogLevel.Warning, "Retention could not finish: {Why} It begins again in {Every}.")]

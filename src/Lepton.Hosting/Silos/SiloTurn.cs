@@ -65,8 +65,9 @@ public sealed class SiloTurn : IAsyncDisposable
 
         if (here == theirs) return;
         throw new StoreUnavailableException(
-            $"The data folder '{folder}' is not the one that the other silos of this region use: artifacts, logs and keys lie there. "
-            + $"Maybe it is not mounted. If the old one is lost for good, write {theirs} into '{path}'.",
+            $"The data folder '{folder}' is not the one that the other silos of this region use: artifacts, logs and "
+            + "keys are stored there. It may not be mounted. "
+            + $"If the old one is lost for good, write {theirs} into '{path}'.",
             false);
     }
 

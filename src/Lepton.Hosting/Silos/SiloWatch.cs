@@ -147,13 +147,18 @@ internal sealed partial class SiloWatch(
         }
     }
 
-    [LoggerMessage(1, LogLevel.Error, "Silo {Name} is taken for dead. What it did goes on at the others.")]
+    [LoggerMessage(1, LogLevel.Error, "Silo {Name} was declared dead. The others take over its work.")]
     private partial void LogDead(string name);
 
-    [LoggerMessage(2, LogLevel.Error, "The other silos have taken this one for dead, so it ends. Start it again: it joins them anew.")]
+    [LoggerMessage(
+        2, LogLevel.Error,
+        "The other silos have declared this one dead, so it ends. Start it again: it joins them again.")]
     private partial void LogShutOut();
 
-    [LoggerMessage(3, LogLevel.Error, "Where the silos find each other, the data were lost, and another silo has begun anew. Maybe let Redis keep its data on disk.")]
+    [LoggerMessage(
+        3, LogLevel.Error,
+        "Where the silos find each other, the data were lost, and another silo has started a new cluster. "
+        + "Let Redis keep its data on disk.")]
     private partial void LogForgotten();
 
     [LoggerMessage(4, LogLevel.Warning,

@@ -24,7 +24,7 @@ public static class StaleAnswers
 
             context.Response.Headers.RetryAfter = "1";
             await Results.Problem(
-                "The other silos of this region have taken this one for dead, so what it knows may be old. It ends now.",
+                "The other silos of this region have declared this one dead, so what it knows may be old. It ends now.",
                 statusCode: StatusCodes.Status503ServiceUnavailable,
                 title: "Silo out of date",
                 extensions: new Dictionary<string, object?> { ["code"] = "RegionUnreachable", ["hint"] = "Ask again: another silo answers." }).ExecuteAsync(context);

@@ -13,17 +13,16 @@ internal static class DiskFaults
     public static string Explained(Exception failure, string folder) => (failure, failure.HResult) switch
     {
         (IOException, NoSpace) =>
-            $"The disk of '{folder}' is full: {Free(folder)}. Maybe free space there; "
-            + "the region goes on by itself then.",
+            $"The disk of '{folder}' is full: {Free(folder)}. Free space there; the region then recovers by itself.",
         (IOException, OverQuota) =>
-            $"The quota on the disk of '{folder}' is used up. Maybe free space there; "
-            + "the region goes on by itself then.",
+            $"The quota on the disk of '{folder}' is used up. Free space there; the region then recovers by itself.",
         (IOException, ReadOnly) =>
-            $"The disk of '{folder}' is read-only. Maybe it was mounted so after a fault: look at the kernel log.",
-        (IOException, IoError) => $"The disk of '{folder}' fails: {failure.Message.TrimEnd('.')}. Maybe look at the kernel log.",
+            $"The disk of '{folder}' is read-only. It may have been remounted after a fault. Check the kernel log.",
+        (IOException, IoError) =>
+            $"The disk of '{folder}' fails: {failure.Message.TrimEnd('.')}. Check the kernel log.",
         (UnauthorizedAccessException, _) or (IOException, NoPermission) =>
-            $"This user may not write in '{folder}': {failure.Message.TrimEnd('.')}. Maybe give it write access.",
-        _ => $"Nothing can be written in '{folder}': {failure.Message.TrimEnd('.')}. Maybe its disk is not mounted.",
+            $"This user may not write in '{folder}': {failure.Message.TrimEnd('.')}. Give it write access.",
+        _ => $"Nothing can be written in '{folder}': {failure.Message.TrimEnd('.')}. Its disk may not be mounted.",
     };
 
     private static string Free(string folder)

@@ -29,7 +29,8 @@ internal readonly record struct ListCursor(long Ticks, string Key)
             // Falls through to the one message below.
         }
 
-        throw new ArgumentException($"'{text}' is not a list cursor. Maybe take the one the page before has given, unchanged.", nameof(text));
+        throw new ArgumentException(
+            $"'{text}' is not a list cursor. Pass the cursor from the previous page unchanged.", nameof(text));
     }
 
     public override string ToString() =>

@@ -29,7 +29,7 @@ internal sealed class StoreHealth(IWatchedStore store, TimeProvider time) : ISto
         return since < Hangs
             ? _trouble
             : FormattableString.Invariant($"The {store.Name} has answered nothing for {since.TotalSeconds:0} s.")
-                + $" Maybe {store.Hangs}.";
+                + $" {store.Hangs}.";
     }
 
     private Task<string?> Look()
@@ -50,7 +50,7 @@ internal interface IWatchedStore
     string Name { get; }
 
     /// <summary>What may be the matter when it answers nothing.</summary>
-    string Hangs => "its disk hangs: look at the kernel log";
+    string Hangs => "Its disk may hang. Check the kernel log";
 
     /// <summary>Why nothing can be written now; null: it can.</summary>
     Task<string?> Trouble();

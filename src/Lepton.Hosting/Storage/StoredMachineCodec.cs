@@ -37,7 +37,8 @@ public sealed class StoredMachineCodec(Serializer serializer)
         if (format != Format)
         {
             throw new InvalidDataException(
-                $"The stored value has format {format}; this version reads format {Format}. Maybe it was written by a newer version: upgrade this silo.");
+                $"The stored value has format {format}; this version reads format {Format}. "
+                + "A newer version may have written it. Upgrade this silo.");
         }
 
         try

@@ -19,7 +19,9 @@ internal sealed class StoredRows(StoredMachineCodec codec, string store)
         var bytes = codec.Encode(write.Value);
         if (bytes.Length > MaxBytes)
         {
-            throw new ArgumentException($"Row '{write.Key}' has {bytes.Length} bytes; a row has {MaxBytes} at most. Maybe split the job.", nameof(write));
+            throw new ArgumentException(
+                $"Row '{write.Key}' has {bytes.Length} bytes; a row has {MaxBytes} at most. Split the job.",
+                nameof(write));
         }
 
         return new EncodedRow(write.Key, write.ExpectedETag, write.Value.Row.Index, !write.Value.Owed.IsDefaultOrEmpty, bytes);

@@ -55,7 +55,9 @@ public sealed class Authority : IDisposable
         if (mayAct && root.SubjectName.RawData.AsSpan().SequenceEqual(root.IssuerName.RawData)) return new Authority(root);
         var name = root.Subject;
         root.Dispose();
-        throw new InvalidDataException($"'{name}' is {(mayAct ? "signed by another authority" : "no authority")}. Maybe take a root: machines trust it directly.");
+        throw new InvalidDataException(
+            $"'{name}' is {(mayAct ? "signed by another authority" : "no authority")}. Use a root certificate: "
+            + "machines trust it directly.");
     }
 
     /// <summary>The key as PEM, for a file that only its owner reads.</summary>
@@ -134,7 +136,8 @@ public sealed class Authority : IDisposable
             throw new InvalidDataException($"The request for a certificate is damaged: {e.Message.TrimEnd('.')}.", e);
         }
 
-        throw new InvalidDataException("The request for a certificate has a key of another kind. Maybe the machine runs another version.");
+        throw new InvalidDataException(
+            "The request for a certificate has a key of another kind. The machine may run another version.");
     }
 
     private static X509Extension Names(MachineName name, IEnumerable<string> hosts)

@@ -58,7 +58,8 @@ public sealed class Papers
         }
         catch (Exception e) when (e is CryptographicException or ArgumentException)
         {
-            throw new InvalidDataException($"The certificate of this machine is damaged: {e.Message.TrimEnd('.')}. Maybe join the machine anew.", e);
+            throw new InvalidDataException(
+                $"The certificate of this machine is damaged: {e.Message.TrimEnd('.')}. Join the machine again.", e);
         }
     }
 
@@ -73,7 +74,8 @@ public sealed class Papers
         }
         catch (JsonException e)
         {
-            throw new InvalidDataException($"'{path}' is damaged: {e.Message.TrimEnd('.')}. Maybe remove it, and join the machine anew.", e);
+            throw new InvalidDataException(
+                $"'{path}' is damaged: {e.Message.TrimEnd('.')}. Remove it, and join the machine again.", e);
         }
     }
 

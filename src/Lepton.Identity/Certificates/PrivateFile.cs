@@ -19,7 +19,9 @@ public static class PrivateFile
             ? File.ReadAllText(path)
             : throw new InvalidDataException(
                 $"'{path}' holds a secret, and others than its owner may use it (mode {Convert.ToString((int)mode, 8).PadLeft(3, '0')}). "
-                + string.Create(CultureInfo.InvariantCulture, $"Maybe `chmod 600 {path}`; if somebody has read it, join the machine anew."));
+                + string.Create(
+                    CultureInfo.InvariantCulture,
+                    $"Run `chmod 600 {path}`; if somebody has read it, join the machine again."));
     }
 
     /// <summary>The file is there whole or not at all; its folder is made when absent.</summary>

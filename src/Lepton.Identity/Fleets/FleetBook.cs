@@ -22,8 +22,8 @@ public sealed class FleetBook
         (_path, _authorities) = (path, authorities);
         if (PrivateFile.Read(path) is not { } text) return;
         _known = Read(text) ?? throw new InvalidDataException(
-            $"'{path}', which says who belongs to the fleet, is damaged. Maybe remove it: the region gets it "
-            + "again from the others.");
+            $"'{path}', which says who belongs to the fleet, is damaged. Remove it: "
+            + "the region gets it again from the others.");
     }
 
     /// <summary>After a newer record was taken.</summary>

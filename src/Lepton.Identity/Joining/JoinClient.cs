@@ -63,7 +63,7 @@ public static class JoinClient
 
         throw new IdentityRefusedException(
             $"What answers at {invitation.Address} is not the region that has invited: its authority is another one. Nothing secret was sent.",
-            "Maybe the address leads elsewhere from this machine, or the invitation is of another organisation.");
+            "The address may lead elsewhere from this machine, or the invitation may belong to another organisation.");
     }
 
     private static async Task<SignedAnswer> Answer(Func<Task<HttpResponseMessage>> ask, Uri address, CancellationToken cancel)
@@ -86,7 +86,9 @@ public static class JoinClient
         }
 
         var said = problem?.Detail ?? problem?.Title ?? $"{address} answers {(int)answer.StatusCode} {answer.ReasonPhrase}.";
-        throw (int)answer.StatusCode is >= 500 or 429 ? new IOException(said) : new IdentityRefusedException(said, problem?.Hint ?? "Maybe another program answers at this address.");
+        throw (int)answer.StatusCode is >= 500 or 429
+            ? new IOException(said)
+            : new IdentityRefusedException(said, problem?.Hint ?? "Another program may answer at this address.");
     }
 
     /// <summary>Every way a connection can fail as one error.</summary>

@@ -36,7 +36,7 @@ public static class Joining
             }
             catch (IdentityRefusedException refused) when (known is not null)
             {
-                log($"{refused.Whole} The machine goes on with the certificate that it has.");
+                log($"{refused.Whole} The machine continues with the certificate that it has.");
                 return known;
             }
 

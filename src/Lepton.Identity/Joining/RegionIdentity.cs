@@ -70,7 +70,9 @@ public sealed class RegionIdentity : IDisposable
         var papers = Identity.Papers.Load(file);
         if (papers is not null && papers.Name != options.Name)
         {
-            throw new InvalidDataException($"{file} is the certificate of '{papers.Name}', not of '{options.Name}'. Maybe give each region a dataFolder of its own.");
+            throw new InvalidDataException(
+                $"{file} is the certificate of '{papers.Name}', not of '{options.Name}'. "
+                + "Give each region a dataFolder of its own.");
         }
 
         var organisation = AuthorityIn(options.Folder, "authority");
@@ -78,8 +80,9 @@ public sealed class RegionIdentity : IDisposable
             && other.Fingerprint != Fingerprints.Of(organisation.Certificate))
         {
             log(
-                $"It does not join {other.Region}: it was once started without an invitation, and has an authority of its own since then. "
-                + $"To let it join, move {options.Folder} away and start it again in the same way; machines that have joined it have to join anew. "
+                $"It does not join {other.Region}: it was once started without an invitation, and has an authority of "
+                + $"its own since then. To let it join, move {options.Folder} away and start it again in the same "
+                + "way; machines that have joined it have to join again. "
                 + "To leave it alone, start it without the invitation.");
         }
 
@@ -93,8 +96,9 @@ public sealed class RegionIdentity : IDisposable
         if (papers is null)
         {
             throw new InvalidDataException(
-                $"{options.Name} is to be reached at {options.Address} and has no certificate. Maybe let it join: run `lepton region invite {options.Name}` at another region "
-                + "and start it once with the line that is printed; or, if it is the first region of the organisation, start it once with --first.");
+                $"{options.Name} is to be reached at {options.Address} and has no certificate. Let it join: run "
+                + $"`lepton region invite {options.Name}` at another region and start it once with the line that is "
+                + "printed; or, if it is the first region of the organisation, start it once with --first.");
         }
 
         var nodes = AuthorityIn(options.Folder, "nodes") ?? Make(options.Folder, "nodes", $"nodes of {options.Name}", time.GetUtcNow());
@@ -133,7 +137,9 @@ public sealed class RegionIdentity : IDisposable
     {
         var (certificate, key) = (Path.Combine(folder, $"{name}.pem"), Path.Combine(folder, $"{name}.key"));
         if (PrivateFile.Read(key) is not { } secret) return null;
-        if (!File.Exists(certificate)) throw new InvalidDataException($"{key} is there and {certificate} is not. Maybe put the certificate beside its key.");
+        if (!File.Exists(certificate))
+            throw new InvalidDataException(
+                $"{key} is there and {certificate} is not. Put the certificate beside its key.");
         try
         {
             return Authority.Open(File.ReadAllText(certificate), secret);

@@ -69,7 +69,8 @@ public sealed class Register
         }
         catch (JsonException e)
         {
-            throw new InvalidDataException($"'{_path}', which says who has joined, is damaged: {e.Message.TrimEnd('.')}. Maybe put a copy back.", e);
+            throw new InvalidDataException(
+                $"'{_path}', which says who has joined, is damaged: {e.Message.TrimEnd('.')}. Put a copy back.", e);
         }
     }
 

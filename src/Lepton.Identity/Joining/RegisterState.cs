@@ -59,7 +59,9 @@ public sealed record RegisterState
     public RegisterState Join(string secretHash, MachineName name, string key, DateTimeOffset now)
     {
         var at = Invitations.FirstOrDefault(i => i.SecretHash == secretHash);
-        if (at is null || at.Until <= now) throw new IdentityRefusedException("This invitation is not known here, or its time is over.", $"Get a new one: `{InviteCommand(name)}`.");
+        if (at is null || at.Until <= now)
+            throw new IdentityRefusedException(
+                "This invitation is not known here, or it has expired.", $"Get a new one: `{InviteCommand(name)}`.");
         if (at.UsedBy is not null)
         {
             return at.UsedBy == name.HostName && at.UsedKey == key && Members.Any(m => m.HostName == at.UsedBy && m.Key == key)
@@ -76,7 +78,8 @@ public sealed record RegisterState
         {
             throw new IdentityRefusedException(
                 $"{name} has joined before, with another key.",
-                $"If it was installed anew, let it back in: `{NamedInviteCommand(name)}`. If that is another machine, join under another name.");
+                $"If it was reinstalled, let it back in: `{NamedInviteCommand(name)}`. "
+                + "If that is another machine, join under another name.");
         }
 
         var others = member is null ? Members : Members.Remove(member);

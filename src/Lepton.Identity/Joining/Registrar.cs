@@ -43,14 +43,19 @@ public sealed class Registrar
     /// <exception cref="IdentityRefusedException">It is not for this region to invite it.</exception>
     public (Invitation Invitation, DateTimeOffset Until) Invite(MachineRole role, string? name, TimeSpan life)
     {
-        if (name is not null && !MachineName.IsPart(name)) throw new IdentityRefusedException($"'{name}' is no name of a machine.", "Take lower-case letters, digits and '-' between them, at most 63.");
+        if (name is not null && !MachineName.IsPart(name))
+            throw new IdentityRefusedException(
+                $"'{name}' is not a valid machine name.",
+                "Use lower-case letters, digits and '-' between them, at most 63.");
         if (role != MachineRole.Node)
         {
             if (name is null) throw new IdentityRefusedException("A region is invited by its name.", "For example lepton region invite eu-west.");
             if (_region.Organisation is null) throw NoAuthority(": --server.");
             if (name == _region.Options.Name.Region)
             {
-                throw new IdentityRefusedException($"{name} is this region, and another machine would take its place.", "Maybe name the region that is to join.");
+                throw new IdentityRefusedException(
+                    $"{name} is this region, and another machine would take its place.",
+                    "Name the region that is to join.");
             }
         }
 
@@ -65,7 +70,10 @@ public sealed class Registrar
     /// <exception cref="InvalidDataException">It asks with something that is no request.</exception>
     public SignedAnswer Join(JoinRequest request)
     {
-        if (!MachineName.IsPart(request.Name)) throw new IdentityRefusedException($"'{request.Name}' is no name of a machine.", "Take lower-case letters, digits and '-' between them, at most 63.");
+        if (!MachineName.IsPart(request.Name))
+            throw new IdentityRefusedException(
+                $"'{request.Name}' is not a valid machine name.",
+                "Use lower-case letters, digits and '-' between them, at most 63.");
         var name = request.Role == MachineRole.Node
             ? new MachineName(MachineRole.Node, _region.Options.Name.Region, request.Name)
             : new MachineName(request.Role, request.Name);
@@ -137,7 +145,8 @@ public sealed class Registrar
     /// <exception cref="IdentityRefusedException">It was removed, replaced or has ended.</exception>
     public MachineName Judge(X509Certificate2 shown, bool toRenew)
     {
-        var name = MachineName.Of(shown) ?? throw new IdentityRefusedException("The certificate names no machine.", "Join the machine anew.");
+        var name = MachineName.Of(shown)
+            ?? throw new IdentityRefusedException("The certificate names no machine.", "Join the machine again.");
         if (name.Role == MachineRole.Node)
         {
             if (name.Region != _region.Options.Name.Region) throw new IdentityRefusedException($"{name} is a node of another region.", "Ask its own region.");
@@ -152,8 +161,8 @@ public sealed class Registrar
         if (!toRenew && _time.GetUtcNow() > shown.NotAfter)
         {
             throw new IdentityRefusedException(
-                $"The certificate of {name} has ended at {shown.NotAfter.ToUniversalTime():u}.",
-                "The machine renews it by itself; maybe its clock is wrong.")
+                $"The certificate of {name} expired at {shown.NotAfter.ToUniversalTime():u}.",
+                "The machine renews it by itself. Its clock may be wrong.")
             {
                 IsUntilRenewed = true,
             };

@@ -23,7 +23,8 @@ public sealed class Removals
         (_path, _authorities, _known) = (path, authorities, new Known(null, new RemovalList(0, [])));
         if (PrivateFile.Read(path) is not { } text) return;
         _known = Read(text) ?? throw new InvalidDataException(
-            $"'{path}', which says which regions were removed, is damaged. Maybe remove it: the region gets it again from the others.");
+            $"'{path}', which says which regions were removed, is damaged. Remove it: "
+            + "the region gets it again from the others.");
     }
 
     /// <summary>After certificates of this region or witness were taken back.</summary>

@@ -10,7 +10,7 @@ public static class RepairText
     public static string Sentence(DeviceRepair repair) => repair switch
     {
         DeviceRepair.Reset => " Reset it.",
-        DeviceRepair.Reboot => " Start its machine anew.",
+        DeviceRepair.Reboot => " Restart its machine.",
         DeviceRepair.Replace => " Replace it.",
         _ => "",
     };

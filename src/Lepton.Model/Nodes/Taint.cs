@@ -62,9 +62,9 @@ public sealed record Taint([property: Id(0)] string Key, [property: Id(1)] strin
 
     private static bool IsLetter(char letter) => char.IsAsciiLetterOrDigit(letter) || letter is '.' or '_' or '/' or '-';
 
-    private static Taint? Wrong(string text, string what, string maybe, out string problem)
+    private static Taint? Wrong(string text, string what, string advice, out string problem)
     {
-        problem = $"'{text}' {what}. Maybe {maybe}.";
+        problem = $"'{text}' {what}. Use {advice}.";
         return null;
     }
 }

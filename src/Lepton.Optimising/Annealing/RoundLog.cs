@@ -33,7 +33,9 @@ public sealed record RoundLog(ImmutableArray<(long Moves, int Rounds)> Runs)
                 || !int.TryParse(run.AsSpan(times + 1), NumberStyles.None, CultureInfo.InvariantCulture, out var count)
                 || count == 0)
             {
-                throw new FormatException($"'{run}' in '{text}' is no number of moves. Maybe a total like 400000000, or rounds like 1900000x180,1500000x20.");
+                throw new FormatException(
+                    $"'{run}' in '{text}' is not a number of moves. "
+                    + "Give a total like 400000000, or rounds like 1900000x180,1500000x20.");
             }
 
             runs.Add((moves, count));

@@ -147,7 +147,8 @@ internal static class PlanWriter
         var (here, there) = (home.Report.UsdMicrosPerHour ?? 0, target.Report.UsdMicrosPerHour ?? 0);
         return string.Create(
             CultureInfo.InvariantCulture,
-            $"{to.Devices} costs {there / 1e6:0.00##} USD an hour in {to.Region}, {from.Devices} {here / 1e6:0.00##} in {from.Region}");
+            $"{to.Devices} costs {there / 1e6:0.00##} USD per hour in {to.Region}, {from.Devices} {here / 1e6:0.00##} "
+            + $"in {from.Region}");
     }
 
     private static string Amount(long milli, string devices) =>

@@ -101,7 +101,8 @@ internal static class Explainer
             shape.PinnedTo is { } pin
                 ? $"its input is a file in {pin}, where it may not run or which is no region; the fleet has {peers.Fleet.Length + 1}: {fleet}"
                 : shape.IsBoundToData
-                ? $"must run where all of its data lie, {Lies(shape)}, which is no region of the fleet that it may run in; the fleet has {peers.Fleet.Length + 1}: {fleet}"
+                ? $"must run where all of its data is, {Lies(shape)}, which is no region of the fleet that it may run "
+                  + $"in; the fleet has {peers.Fleet.Length + 1}: {fleet}"
                 : $"0 of {peers.Fleet.Length + 1} regions are allowed; the fleet is {fleet}",
             "change the regions or the input of the task");
     }

@@ -70,7 +70,8 @@ internal static class NearWording
         if (term.Kind == NearKind.Near)
         {
             return term.Census.Here == 0
-                ? $"{term.Census.Here} of them run in this region, {term.Census.Everywhere} in others by what it sent there"
+                ? $"{term.Census.Here} of them run in this region, {term.Census.Everywhere} in others according to "
+                  + "what it sent there"
                 : $"{term.Census.Here} of them run in this region, all in other {LabelOf(term.By)}s";
         }
 
@@ -81,9 +82,11 @@ internal static class NearWording
 
     private static string Help(NearTerm term) => term.Kind switch
     {
-        NearKind.Near => "wait until such a task runs where there is room, or ask for it as a wish (placement.affinity.mode: prefer)",
+        NearKind.Near =>
+            "wait until such a task runs where there is room, or make it a preference (placement.affinity.mode: "
+            + "prefer)",
         NearKind.Away when term.IsTheirs => "wait until one of them ends: they ask to be alone (placement.antiAffinity)",
-        NearKind.Away => "wait until one of them ends, or ask for it as a wish (placement.antiAffinity.mode: prefer)",
+        NearKind.Away => "wait until one of them ends, or make it a preference (placement.antiAffinity.mode: prefer)",
         _ => "wait until one of them ends, or relax the spread (placement.spread)",
     };
 

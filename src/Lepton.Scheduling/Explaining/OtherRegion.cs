@@ -34,7 +34,7 @@ internal static class OtherRegion
 
         if (!peers.IsReachable(peer, now) || peer.Summary is not { } summary)
         {
-            var contact = peer.WasHeard ? $"last heard {age} ago" : $"not heard since this region started {age} ago";
+            var contact = peer.WasHeard ? $"last seen {age} ago" : $"not seen since this region started {age} ago";
             return new(PendingReason.RegionUnreachable, $"region {peer.Region} {contact}; limit {Wording.Seconds(peers.SilentAfter)}", "wait for contact, or allow other regions");
         }
 
@@ -43,7 +43,7 @@ internal static class OtherRegion
         {
             return new(
                 PendingReason.NoEligibleNode,
-                $"asked {asked}; region {peer.Region} has no node that has told its size",
+                $"asked {asked}; region {peer.Region} has no node that has reported its size",
                 "wait for its nodes, or start an agent there");
         }
 
@@ -98,15 +98,18 @@ internal static class OtherRegion
         {
             return new(
                 PendingReason.InsufficientCapacity,
-                $"asked {asked}; {peer.Region} has {DeviceWording.Pools(summary, shape.Demand, free: true)} by its word of {age} ago",
+                $"asked {asked}; {peer.Region} has {DeviceWording.Pools(summary, shape.Demand, free: true)} as "
+                + $"reported {age} ago",
                 "wait until a task ends, or ask for fewer or other devices");
         }
 
         return shape.PinnedTo == peer.Region || peers.HasRoom(peer, shape.Demand, now)
-            ? new(PendingReason.BehindInQueue, $"asked {asked}; {peer.Region} has {peer.Free} free by its word of {age} ago", "nothing: it is placed in the order of the queue")
+            ? new(
+                PendingReason.BehindInQueue, $"asked {asked}; {peer.Region} has {peer.Free} free as reported {age} ago",
+                "nothing: it is placed in the order of the queue")
             : new(
                 PendingReason.InsufficientCapacity,
-                $"asked {asked}; {peer.Region} has {peer.Free} free of {summary.Total} by its word of {age} ago",
+                $"asked {asked}; {peer.Region} has {peer.Free} free of {summary.Total} as reported {age} ago",
                 "wait until a task ends, or ask for less");
     }
 }

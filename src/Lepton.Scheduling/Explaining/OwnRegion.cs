@@ -50,7 +50,8 @@ internal static class OwnRegion
     /// <summary>Why it must not run away from its data; null: that is not what keeps it from the region.</summary>
     public static Verdict? NotWithData(TaskShape shape, RegionId region) => !shape.IsBoundToData || shape.Data.In(region) >= 1 ? null : new(
         PendingReason.RegionNotAllowed,
-        $"must run where all of its data lie, and {(shape.Data.In(region) > 0 ? "only a part lies" : "none lies")} in {region}",
+        $"must run where all of its data is, and {(shape.Data.In(region) > 0 ? "only a part is" : "none is")} in "
+        + $"{region}",
         "say placement.dataLocality.mode: prefer, or copy the data there and say so");
 
     private static Verdict Reason(TaskShape shape, RegionId self, NodeLedger ledger, Counted c)
@@ -109,7 +110,7 @@ internal static class OwnRegion
             return new(
                 PendingReason.Fragmented,
                 $"asked {asked}; {Wording.Count(c.Ready, "node")} of {self} have {c.Sum} free together, none alone more than {c.Most}",
-                "wait until a node empties, or ask for smaller pieces");
+                "wait until a node empties, or ask for smaller tasks");
         }
 
         return new(
@@ -160,7 +161,7 @@ internal static class OwnRegion
                 + string.Join(", ", ledger.Nodes.Where(n => n.HeldFor is not null).Take(3).Select(n => $"{n.Id.Name} {n.HeldFor}")),
             nameof(Placement.Filters.Ready) => string.Join(", ", ledger.Nodes
                 .Where(n => n.Phase != NodePhase.Ready || n.IsResting)
-                .GroupBy(n => n.Phase == NodePhase.Ready ? "resting after a refusal" : n.Phase.ToString())
+                .GroupBy(n => n.Phase == NodePhase.Ready ? "backing off after a refusal" : n.Phase.ToString())
                 .OrderBy(g => g.Key, StringComparer.Ordinal).Select(g => $"{g.Count()} {g.Key}")),
             nameof(Placement.Filters.NotAvoided) => $"the task avoids {string.Join(", ", shape.AvoidedNodes)}",
             nameof(Placement.Filters.NodeSelector) => RuleWording.Details(shape.Rules, ledger.Nodes.Where(n => !shape.Rules.HasLabels(n))),

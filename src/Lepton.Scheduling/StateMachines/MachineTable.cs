@@ -39,7 +39,8 @@ public static class MachineTable
     public static IStateMachine Create(Address address, RegionSettings settings) =>
         ByKind.TryGetValue(address.Kind, out var line)
             ? line.Create(address.Key, settings)
-            : throw new ArgumentException($"{address} is of a kind without a machine. Maybe a newer version wrote it.", nameof(address));
+            : throw new ArgumentException(
+                $"{address} is of a kind without a machine. A newer version may have written it.", nameof(address));
 
     /// <summary>
     /// It is told when the settings of its region change (<see cref="TakeSettings"/>). The others know times only, which
@@ -54,7 +55,8 @@ public static class MachineTable
         var slash = rowKey.IndexOf('/', StringComparison.Ordinal);
         if (slash < 0 || !ByRow.TryGetValue(rowKey[..slash], out var line))
         {
-            throw new ArgumentException($"Row '{rowKey}' is of no known kind. Maybe a newer version wrote it.", nameof(rowKey));
+            throw new ArgumentException(
+                $"Row '{rowKey}' is of no known kind. A newer version may have written it.", nameof(rowKey));
         }
 
         var key = rowKey[(slash + 1)..];
@@ -74,13 +76,19 @@ public static class MachineTable
     }
 
     private static NodeId Node(string key) =>
-        NodeId.TryParse(key, out var node) ? node : throw new ArgumentException($"'{key}' is no node id. Maybe '<region>/<name>'.");
+        NodeId.TryParse(key, out var node)
+            ? node
+            : throw new ArgumentException($"'{key}' is not a node id. Write it as '<region>/<name>'.");
 
     private static JobId Job(string key) =>
-        JobId.TryParse(key, out var job) ? job : throw new ArgumentException($"'{key}' is no job id. Maybe '<region>.<key>'.");
+        JobId.TryParse(key, out var job)
+            ? job
+            : throw new ArgumentException($"'{key}' is not a job id. Write it as '<region>.<key>'.");
 
     private static TaskId Task(string key) =>
-        TaskId.TryParse(key, out var task) ? task : throw new ArgumentException($"'{key}' is no task id. Maybe '<region>.<key>/<index>'.");
+        TaskId.TryParse(key, out var task)
+            ? task
+            : throw new ArgumentException($"'{key}' is not a task id. Write it as '<region>.<key>/<index>'.");
 
     /// <param name="Kind">Part of its address. Its grain is named after it: <c>IRegionGrain</c>, <c>RegionGrain</c>.</param>
     /// <param name="Rows">What the keys of its rows begin with.</param>

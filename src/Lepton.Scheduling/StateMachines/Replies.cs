@@ -7,7 +7,9 @@ namespace Lepton.Scheduling.StateMachines;
 internal static class Replies
 {
     public static Refused DoesNotTake(Address self, Message message) =>
-        new(RefusalCode.Invalid, $"{self} does not take {message.GetType().Name}.", "Maybe the message was sent to the wrong kind of machine.");
+        new(
+            RefusalCode.Invalid, $"{self} does not take {message.GetType().Name}.",
+            "The message may have been sent to the wrong kind of machine.");
 
     /// <summary>
     /// The word of a task's record about an attempt that is not its live one. Of an attempt newer than the record knows nothing is said: another

@@ -64,8 +64,10 @@ internal sealed class ElasticSizes(IWorldView world) : IChecker
     private void Ended(TaskRow before, TaskRow after)
     {
         if (after.Current is not { End.Cause: AttemptEndCause.Resized } || before.Current is not { End: null }) return;
-        if (after.Retries != before.Retries) Broken(after.Task, $"{after.Task} gave way, and a retry was counted.");
-        if (after.Phase.IsTerminal() && !after.CancelAsked) Broken(after.Task, $"{after.Task} gave way, and ended as {after.Phase}.");
+        if (after.Retries != before.Retries)
+            Broken(after.Task, $"{after.Task} was preempted, and a retry was counted.");
+        if (after.Phase.IsTerminal() && !after.CancelAsked)
+            Broken(after.Task, $"{after.Task} was preempted, and ended as {after.Phase}.");
     }
 
     private void Broken(TaskId task, string what) => world.Violate(Rules.ElasticSizes, what, task.ToString(), task.Job.ToString());

@@ -79,7 +79,12 @@ internal sealed partial class AcceleratorsShape : Shape<AcceleratorsDocument>
         var match = node.Kind is NodeKind.Text or NodeKind.Map && text.Length <= 100
             ? ChoiceRegex().Match(text)
             : Match.Empty;
-        if (!match.Success) return scope.Wrong(node, What, node.Kind == NodeKind.Number && node.Text.All(char.IsAsciiDigit) ? $"Maybe GPU:{node.Text}." : Example);
+        if (!match.Success)
+            return scope.Wrong(
+                node, What,
+                node.Kind == NodeKind.Number && node.Text.All(char.IsAsciiDigit)
+                    ? $"Did you mean 'GPU:{node.Text}'?"
+                    : Example);
         var least = Number(match.Groups["least"], 1);
         var most = Number(match.Groups["most"], least);
         if (least < 1 || most < least || most > MostDevices)
@@ -87,7 +92,7 @@ internal sealed partial class AcceleratorsShape : Shape<AcceleratorsDocument>
         var model = match.Groups["model"].Value;
         if (model.Equals("none", StringComparison.OrdinalIgnoreCase))
         {
-            return scope.Wrong(node, What, "Maybe leave it out.");
+            return scope.Wrong(node, What, "Leave it out.");
         }
 
         choice = new AcceleratorChoice(model, least, most);

@@ -38,7 +38,8 @@ internal sealed class FilesShape : Shape<InputDocument>
     private static TextProblem? CheckFolder(string path, Scope scope) =>
         scope.Context.BaseFolder is not null ? null : new TextProblem(
         "is a folder of the machine that submits, which this server never sees.",
-        "Maybe lepton submit, which sends it, or artifact: and the SHA-256 of a tar file that the region has.");
+        "Use `lepton submit`, which uploads it, or give `artifact:` and the SHA-256 of a tar file that the region "
+        + "has.");
 
     private static string Absolute(string path, Scope scope)
     {

@@ -13,7 +13,7 @@ internal sealed class InputShape : Shape<InputDocument>
         .Field("uri", InputUris.Shape, d => d.Uri, (d, v) => d with { Uri = v },
             "file:// and an absolute path (file://./path: beside the spec file, when submitted by the CLI), or artifact: and a SHA-256.")
         .Field("region", Rules.Region, d => d.Region, (d, v) => d with { Region = v },
-            "Where it lies. A file with a region is read only there: its tasks run in that region.")
+            "Where it is stored. A file with a region is read only there: its tasks run in that region.")
         .Field("size", Rules.InputSize, d => d.SizeBytes, (d, v) => d with { SizeBytes = v },
             "Size, such as 412GiB; counts when the data would have to move.")
         .Field("sizeGiB", new DecimalShape("a number of GiB", 0, SpecLimits.InputBytes >> 30), _ => null,
@@ -34,6 +34,6 @@ internal sealed class InputShape : Shape<InputDocument>
     internal static void OneSize(SpecNode node, Scope scope)
     {
         if (scope.Capabilities.Supports(scope.Place, $"{scope.Relative}.size") && node.Find("size") is not null && node.Find("sizeGiB") is { } second)
-            scope.Add(second.Mark, "size and sizeGiB say the same thing.", "Maybe keep size.");
+            scope.Add(second.Mark, "size and sizeGiB say the same thing.", "Keep size.");
     }
 }

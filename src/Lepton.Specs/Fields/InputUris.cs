@@ -20,7 +20,7 @@ internal static partial class InputUris
         Normalize = static (uri, _) => uri.ToLowerInvariant(),
     };
 
-    public static readonly TextShape Shape = new("an uri", SpecLimits.ShortChars, Check) { Normalize = Resolve };
+    public static readonly TextShape Shape = new("a URI", SpecLimits.ShortChars, Check) { Normalize = Resolve };
 
     private static TextProblem? Check(string uri, Scope scope)
     {
@@ -28,16 +28,19 @@ internal static partial class InputUris
         if (uri.StartsWith(ArtifactScheme, StringComparison.Ordinal)) return CheckArtifact(uri, scope);
         var scheme = SchemeRegex().Match(uri);
         return scheme.Success
-            ? new TextProblem($"uses {Words.Shown(scheme.Groups[1].Value)}, which is not supported by this server.", "Maybe file:// or artifact:.")
-            : new TextProblem("is not an uri.", $"Maybe file://{(uri.StartsWith('/') ? "" : "./")}{Words.Shown(uri)}.");
+            ? new TextProblem(
+                $"uses {Words.Shown(scheme.Groups[1].Value)}, which is not supported by this server.",
+                "Use `file://` or `artifact:`.")
+            : new TextProblem(
+                "is not a URI.", $"Did you mean 'file://{(uri.StartsWith('/') ? "" : "./")}{Words.Shown(uri)}'?");
     }
 
     private static TextProblem? CheckArtifact(string uri, Scope scope)
     {
         if (!IsArtifact(uri) || !ShaRegex().IsMatch(uri[ArtifactScheme.Length..]))
-            return new TextProblem("is not an artifact.", "Maybe artifact: and the 64 hex digits of its SHA-256.");
+            return new TextProblem("is not an artifact.", "Write `artifact:` and the 64 hex digits of its SHA-256.");
         return scope.Context.MissingArtifacts.Contains(uri[ArtifactScheme.Length..].ToLowerInvariant())
-            ? new("is no artifact that your team has.", "Maybe its retention is over, or it was never sent.")
+            ? new("is not an artifact that your team has.", "It may have expired, or it was never uploaded.")
             : null;
     }
 
@@ -49,28 +52,32 @@ internal static partial class InputUris
             // What stands between // and the next / is a host in every other reader of file uris: nobody would fetch from it here.
             var slash = given.IndexOf('/', StringComparison.Ordinal);
             return new TextProblem(
-                $"names the host {Words.Shown(slash < 0 ? given : given[..slash])}; a file lies on the machines of its region.",
-                $"Maybe file://./{Words.Shown(given)} beside the spec file, or file:///{Words.Shown(given)}.");
+                $"names the host {Words.Shown(slash < 0 ? given : given[..slash])}; "
+                + "a file is stored on the machines of its region.",
+                $"Use file://./{Words.Shown(given)} for a file beside the spec file, or file:///{Words.Shown(given)}.");
         }
 
         if (given[0] != '/' && scope.Context.BaseFolder is null)
         {
             return new TextProblem(
-                "is relative, and there is no spec file it could be relative to.", $"Maybe file:///{Words.Shown(given.TrimStart('.', '/'))}.");
+                "is relative, and there is no spec file it could be relative to.",
+                $"Did you mean 'file:///{Words.Shown(given.TrimStart('.', '/'))}'?");
         }
 
         // The folder of the spec file is checked as well: what is stored must be readable again without it.
         var path = Absolute(given, scope);
         if (path.Length + FileScheme.Length > SpecLimits.ShortChars)
-            return new TextProblem($"is longer than {SpecLimits.ShortChars} characters.", "Maybe move the file up.");
-        if (TextChecks.ProblemOf(path, multiline: false) is { } hidden) return new TextProblem($"{hidden}.", "Maybe rename the file.");
+            return new TextProblem(
+                $"is longer than {SpecLimits.ShortChars} characters.", "Move the file to a shorter path.");
+        if (TextChecks.ProblemOf(path, multiline: false) is { } hidden)
+            return new TextProblem($"{hidden}.", "Rename the file.");
         // What readers of uris treat specially would make two programs see two different files.
         if (path.AsSpan().IndexOfAny("%?#\\") is >= 0 and var at)
-            return new TextProblem($"holds '{path[at]}', which a file uri cannot carry here.", "Maybe rename the file.");
+            return new TextProblem($"holds '{path[at]}', which a file uri cannot carry here.", "Rename the file.");
         if (path.Split('/').Contains(".."))
-            return new TextProblem("leads upwards with a .. segment.", "Maybe write the path out.");
+            return new TextProblem("leads upwards with a .. segment.", "Write the path out.");
         return path[^1] == '/' || path.EndsWith("/.", StringComparison.Ordinal)
-            ? new TextProblem("names a folder.", "Maybe list its files.")
+            ? new TextProblem("names a folder.", "List its files.")
             : null;
     }
 

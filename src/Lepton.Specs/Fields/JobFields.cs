@@ -6,7 +6,9 @@ internal static class JobFields
     public const string ApiVersion = "lepton.dev/v1";
 
     private static readonly TextShape Version = new(
-        "an apiVersion", SpecLimits.ShortChars, (v, _) => v == ApiVersion ? null : new("is not a version this server knows.", $"Maybe {ApiVersion}."), $"^{ApiVersion}$");
+        "an apiVersion", SpecLimits.ShortChars,
+        (v, _) => v == ApiVersion ? null : new("is not a version this server knows.", $"Did you mean '{ApiVersion}'?"),
+        $"^{ApiVersion}$");
 
     public static readonly EnumShape<SpecKind> Kind = new(
         ("Task", SpecKind.Task), ("TaskArray", SpecKind.TaskArray), ("Gang", SpecKind.Gang), ("Job", SpecKind.Job));
@@ -53,7 +55,7 @@ internal static class JobFields
         .Field("kind", Kind, d => d.Kind, (d, v) => d with { Kind = v },
             "Task: one. TaskArray: several equal ones. Gang: equal ones that start together. Job: different ones.")
         .Field("name", Rules.Name, d => d.Name, (d, v) => d with { Name = v },
-            "Name people know the job by; need not be unique.")
+            "Display name of the job; it need not be unique.")
         .Field("queue", Rules.Name, d => d.Queue, (d, v) => d with { Queue = v }, "Queue. Default: default.")
         .Field("priority", new IntShape(0, 100), d => d.Priority, (d, v) => d with { Priority = v },
             "0 to 100, higher first. Default 50.")

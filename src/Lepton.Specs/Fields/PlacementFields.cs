@@ -34,7 +34,9 @@ internal static class PlacementFields
         .Field("tasks", Labels("labels"), d => d.Tasks, (d, v) => d with { Tasks = v },
             "Labels that these tasks carry; absent: the other tasks of the same job.")
         .Field("by", Level, d => d.By, (d, v) => d with { By = v }, "Level of failure domain.")
-        .Field("mode", Mode, d => d.Mode, (d, v) => d with { Mode = v }, "A wish or a must. Default: require.");
+        .Field(
+            "mode", Mode, d => d.Mode, (d, v) => d with { Mode = v },
+            "Whether the rule is preferred or required. Default: require.");
 
     private static readonly ObjectShape<TolerationDocument> Toleration = new ObjectShape<TolerationDocument>(() => new(), "key")
         .Field("key", Rules.LabelName, d => d.Key, (d, v) => d with { Key = v }, "Key of the taint.")
@@ -47,21 +49,22 @@ internal static class PlacementFields
     private const decimal BytesPerGiB = 1L << 30;
 
     private static readonly ObjectShape<DataDocument> Data = new ObjectShape<DataDocument>(() => new(), "uri", "region") { Check = InputShape.OneSize }
-        .Field("uri", new TextShape("an uri", SpecLimits.ShortChars, null), d => d.Uri, (d, v) => d with { Uri = v },
-            "What it is, for people: the task reads it by itself, and any uri will do.")
-        .Field("region", Rules.Region, d => d.Region, (d, v) => d with { Region = v }, "Where it lies.")
+        .Field("uri", new TextShape("a URI", SpecLimits.ShortChars, null), d => d.Uri, (d, v) => d with { Uri = v },
+            "Describes the data for people: the task reads it itself, so any URI is accepted.")
+        .Field("region", Rules.Region, d => d.Region, (d, v) => d with { Region = v }, "Where it is stored.")
         .Field("size", Rules.InputSize, d => d.SizeBytes, (d, v) => d with { SizeBytes = v },
-            "Size, such as 412GiB: where most lies counts most. Default: 1GiB.")
+            "Size, such as 412GiB: the region with the most data is preferred. Default: 1GiB.")
         .Field("sizeGiB", new DecimalShape("a number of GiB", 0, SpecLimits.InputBytes >> 30), _ => null,
             (d, v) => d with { SizeBytes = (long)(v * BytesPerGiB) }, "Size as a number of GiB; another way to write size.");
 
     private static readonly ObjectShape<DataLocalityDocument> DataLocality =
         new ObjectShape<DataLocalityDocument>(() => new(), "inputs")
         .Field("inputs", new ListShape<DataDocument>(Data, 1, SpecLimits.DataPlaces, "inputs"),
-            d => d.Inputs, (d, v) => d with { Inputs = v }, "Data that the task reads by itself, and where they lie.")
+            d => d.Inputs, (d, v) => d with { Inputs = v }, "Data that the task reads itself, and where it is stored.")
         .Field("mode", Mode,
             d => d.Mode,
-            (d, v) => d with { Mode = v }, "prefer: where most of it lies, while there is room. require: only where all of it lies. Default: prefer.")
+            (d, v) => d with { Mode = v },
+            "prefer: where most of it is, while there is room. require: only where all of it is. Default: prefer.")
         .Field("maxEgressUsd", Rules.Usd, d => d.MaxEgressUsd, (d, v) => d with { MaxEgressUsd = v },
             "What moving the data may cost.");
 

@@ -14,19 +14,19 @@ internal static class PolicyFields
         .Field("max", new IntShape(0, SpecLimits.Retries), d => d.Max, (d, v) => d with { Max = v },
             "Retries, not attempts. Default 3.")
         .Field("backoff", Rules.DurationOrZero, d => d.Backoff, (d, v) => d with { Backoff = v },
-            "Pause before the next attempt. Default 1s.")
+            "Delay before the next attempt. Default 1s.")
         .Field("on", new ListShape<RetryCause>(Cause, 0, 6, "causes") { Unique = true, Single = ListShape<RetryCause>.One },
             d => d.On, (d, v) => d with { On = v },
-            "Ends that are retried. Default nodeLost, leaseExpired, deviceFault.");
+            "Failure causes that are retried. Default nodeLost, leaseExpired, deviceFault.");
 
     public static readonly ObjectShape<PreemptionDocument> Preemption = new ObjectShape<PreemptionDocument>(() => new())
         .Field("preemptible", Rules.Flag, d => d.Preemptible, (d, v) => d with { Preemptible = v },
-            "May be ended for a task of higher priority.")
+            "May be preempted by a task of higher priority.")
         .Field("graceSeconds", new IntShape(0, SpecLimits.GraceSeconds),
             d => d.GraceSeconds, (d, v) => d with { GraceSeconds = v },
-            "Seconds between the ask to stop and the kill. Default 10.")
+            "Seconds between the stop request and the kill. Default 10.")
         .Field("maxMoves", new IntShape(0, 1_000), d => d.MaxMoves, (d, v) => d with { MaxMoves = v },
-            "How often it may be stopped for others or moved to another region, at most.");
+            "How often it may be preempted or moved to another region, at most.");
 
     public static readonly ObjectShape<CheckpointDocument> Checkpoint = new ObjectShape<CheckpointDocument>(() => new())
     {
@@ -37,16 +37,16 @@ internal static class PolicyFields
         .Field("path", Rules.Short, d => d.Path, (d, v) => d with { Path = v }, "Where checkpoints are kept.");
 
     public static readonly ObjectShape<EstimateDocument> Estimate = new ObjectShape<EstimateDocument>(() => new())
-        .Field("runtime", Rules.Duration, d => d.Runtime, (d, v) => d with { Runtime = v }, "Expected run time.")
+        .Field("runtime", Rules.Duration, d => d.Runtime, (d, v) => d with { Runtime = v }, "Estimated duration.")
         .Field("gpuUtil", new DecimalShape("a share", 0, 1), d => d.GpuUtil, (d, v) => d with { GpuUtil = v },
-            "Expected use of the GPUs.");
+            "Estimated GPU utilization.");
 
     public static readonly ObjectShape<BudgetDocument> Budget = new ObjectShape<BudgetDocument>(() => new())
-        .Field("maxUsd", Rules.Usd, d => d.MaxUsd, (d, v) => d with { MaxUsd = v }, "In all.")
-        .Field("maxHourlyUsd", Rules.Usd, d => d.MaxHourlyUsd, (d, v) => d with { MaxHourlyUsd = v }, "In one hour.")
+        .Field("maxUsd", Rules.Usd, d => d.MaxUsd, (d, v) => d with { MaxUsd = v }, "Total cost.")
+        .Field("maxHourlyUsd", Rules.Usd, d => d.MaxHourlyUsd, (d, v) => d with { MaxHourlyUsd = v }, "Cost per hour.")
         .Field("onExceed", new EnumShape<OnExceed>(("hold", OnExceed.Hold), ("spot", OnExceed.Spot), ("stop", OnExceed.Stop)),
             d => d.OnExceed,
-            (d, v) => d with { OnExceed = v }, "What happens then.");
+            (d, v) => d with { OnExceed = v }, "What happens when the limit is reached.");
 
     private static readonly ObjectShape<CompareDocument> Compare = new ObjectShape<CompareDocument>(() => new())
     {
@@ -79,9 +79,9 @@ internal static class PolicyFields
 
     public static readonly ObjectShape<ElasticDocument> Elastic = new ObjectShape<ElasticDocument>(() => new(), "min")
         .Field("min", new IntShape(0, SpecLimits.Tasks), d => d.Min, (d, v) => d with { Min = v },
-            "So many run at a time like any other work.")
+            "This many tasks run at a time with normal priority.")
         .Field("max", new IntShape(1, SpecLimits.Tasks), d => d.Max, (d, v) => d with { Max = v },
-            "Up to so many run while nobody else waits for the room. Default: all there are.");
+            "Up to this many tasks run while no other work waits for the capacity. Default: all.");
 
     public static readonly EnumShape<SpotUse> Spot =
         new(("allow", SpotUse.Allow), ("only", SpotUse.Only), ("never", SpotUse.Never));

@@ -55,7 +55,8 @@ internal static partial class Rules
         "a MIG profile", MigRegex, MigPattern, "is not a MIG profile like 3g.40gb.");
 
     public static readonly TextShape Image = Matching(
-        "a container image", ImageRegex, ImagePattern, "is not a container image like ghcr.io/team/trainer:1.2.", _ => "Maybe without spaces and placeholders.");
+        "a container image", ImageRegex, ImagePattern, "is not a container image like ghcr.io/team/trainer:1.2.",
+        _ => "Remove spaces and placeholders.");
 
     public static readonly TextShape Capability = Matching(
         "a compute capability", CapabilityRegex, CapabilityPattern, "is not a compute capability like >=9.0.");
@@ -97,8 +98,8 @@ internal static partial class Rules
         if (scope.Errors.Full) return new TextProblem("names a region that does not exist.");
         var nearest = Nearest.Of(region, known.Select(r => r.Value), scope.Errors);
         var hint = nearest is null
-            ? $"Maybe one of {string.Join(", ", known.Take(20))}."
-            : $"Maybe {nearest}{value[region.Length..]}.";
+            ? $"Use one of {string.Join(", ", known.Take(20))}."
+            : $"Did you mean '{nearest}{value[region.Length..]}'?";
         return new TextProblem("names a region that does not exist.", hint);
     }
 
@@ -134,9 +135,12 @@ internal static partial class Rules
         if (!EnvRegex().IsMatch(value))
             return new("is not an environment variable: a letter or _, then letters, digits and _.");
         if (value.StartsWith(VariableNames.OwnPrefix, StringComparison.Ordinal))
-            return new($"begins with {VariableNames.OwnPrefix}: the agent sets those variables.", "Maybe choose another name.");
+            return new(
+                $"begins with {VariableNames.OwnPrefix}: the agent sets those variables.", "Choose another name.");
         return VariableNames.IsOfDevices(value)
-            ? new("is set by the agent: it shows the task the devices that it was granted, or none.", "Maybe leave it out, and ask for devices under resources.accelerators.")
+            ? new(
+                "is set by the agent: it shows the task the devices that it was granted, or none.",
+                "Leave it out, and ask for devices under resources.accelerators.")
             : null;
     }
 
@@ -148,21 +152,24 @@ internal static partial class Rules
     private static TextProblem? CheckWorkdir(string value, Scope scope)
     {
         if (value[0] != '/')
-            return new("is not an absolute folder.", "Maybe begin it with /, or leave it out for a folder of the task's own.");
+            return new(
+                "is not an absolute folder.", "Begin it with /, or leave it out for a folder of the task's own.");
         return value.Split('/').Contains("..")
-            ? new("leads upwards with a .. segment.", "Maybe write the folder out.")
+            ? new("leads upwards with a .. segment.", "Write the folder out.")
             : null;
     }
 
     private static TextProblem? CheckOutput(string value, Scope scope)
     {
         if (value[0] == '/')
-            return new("is absolute; outputs are names below the output folder.", "Maybe remove the / at the beginning.");
-        if (value.Contains('\\', StringComparison.Ordinal)) return new("holds a backslash.", "Maybe use /.");
+            return new("is absolute; outputs are names below the output folder.", "Remove the / at the beginning.");
+        if (value.Contains('\\', StringComparison.Ordinal)) return new("holds a backslash.", "Use /.");
         if (OutputFolderRegex().Match(value) is { Success: true } folder)
-            return new("begins with the output folder; outputs are names below it.", $"Maybe {(value.Length > folder.Length ? Words.Shown(value[folder.Length..]) : "**")}.");
+            return new(
+                "begins with the output folder; outputs are names below it.",
+                $"Did you mean '{(value.Length > folder.Length ? Words.Shown(value[folder.Length..]) : "**")}'?");
         if (value.Contains("${", StringComparison.Ordinal))
-            return new("holds a placeholder; none is filled in here.", "Maybe use *.");
+            return new("holds a placeholder; none is filled in here.", "Use *.");
         return Below(value).Split('/').Any(s => s is "" or "." or "..")
             ? new("holds an empty, . or .. segment.", "For example model.zip, or logs/*.csv.")
             : null;
@@ -176,7 +183,7 @@ internal static partial class Rules
         if (value.Length > 200) return null;
         var letters = value.Trim().ToLowerInvariant().Select(c => char.IsAsciiLetterLower(c) || char.IsAsciiDigit(c) ? c : '-');
         var guess = string.Concat(letters.Take(SpecLimits.NameChars)).Trim('-');
-        return guess.Length > 0 ? $"Maybe {guess}." : null;
+        return guess.Length > 0 ? $"Did you mean '{guess}'?" : null;
     }
 
     [GeneratedRegex(@"\A\$(LEPTON_OUTPUT_DIR|\{LEPTON_OUTPUT_DIR\})(/|\z)")]

@@ -14,7 +14,7 @@ internal static class WorkFields
         .Field("files", new FilesShape(), d => d.Files, (d, v) => (T)(d with { Files = v }),
             "Files that the task finds in its working folder: artifact: and the SHA-256 of a tar file. The command line also takes a folder, and sends it.")
         .Field("resources", ResourceFields.Shape,
-            d => d.Resources, (d, v) => (T)(d with { Resources = v }), "What is asked of a node.")
+            d => d.Resources, (d, v) => (T)(d with { Resources = v }), "Resources that the task requests.")
         .Field("placement", PlacementFields.Shape,
             d => d.Placement, (d, v) => (T)(d with { Placement = v }), "Where the task may run.")
         .Field("redundancy", PolicyFields.Redundancy,
@@ -29,13 +29,13 @@ internal static class WorkFields
         .Field("startAfter", Rules.Timestamp, d => d.StartAfter, (d, v) => (T)(d with { StartAfter = v }),
             "The task is not started before: ISO 8601 with a zone, 2026-11-23T20:00:00Z.")
         .Field("retry", PolicyFields.Retry,
-            d => d.Retry, (d, v) => (T)(d with { Retry = v }), "When an ended attempt is followed by another.")
+            d => d.Retry, (d, v) => (T)(d with { Retry = v }), "When a failed attempt is retried.")
         .Field("preemption", PolicyFields.Preemption,
-            d => d.Preemption, (d, v) => (T)(d with { Preemption = v }), "How the task may be interrupted.")
+            d => d.Preemption, (d, v) => (T)(d with { Preemption = v }), "How the task may be preempted.")
         .Field("checkpoint", PolicyFields.Checkpoint,
             d => d.Checkpoint, (d, v) => (T)(d with { Checkpoint = v }), "How the task saves its progress.")
         .Field("estimate", PolicyFields.Estimate,
-            d => d.Estimate, (d, v) => (T)(d with { Estimate = v }), "What is expected of the task.")
+            d => d.Estimate, (d, v) => (T)(d with { Estimate = v }), "Estimates for the task.")
         .Field("budget", PolicyFields.Budget,
             d => d.Budget, (d, v) => (T)(d with { Budget = v }), "What the task may cost.")
         .Field("spot", PolicyFields.Spot,

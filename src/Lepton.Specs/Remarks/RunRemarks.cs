@@ -39,7 +39,9 @@ internal static partial class RunRemarks
             Typographic(argument, at, notes);
             if (notes.IsNull(at)) Null(argument, at, notes);
             if (!inShell && VariableIn(argument, variables) is { } variable)
-                notes.Add(at, $"{variable} stays text: no shell reads it.", "Maybe put the command under run.script, which a shell reads.");
+                notes.Add(
+                    at, $"{variable} stays text: no shell reads it.",
+                    "Put the command under run.script, which a shell reads.");
             // What a shell is given is a program, with variables of its own.
             inShell |= ShellText.IsShell(argument);
         }
@@ -53,7 +55,9 @@ internal static partial class RunRemarks
             if (notes.IsNull(at)) Null(value, at, notes);
             if (name is VariableNames.CheckpointFolder or VariableNames.RestoreFolder) Replaced(name, value, at, notes);
             if (VariableIn(value, variables) is { } variable)
-                notes.Add(at, $"{variable} stays text: no shell reads it.", $"Maybe set it under run.script: export {name}=\"{Words.Shown(value)}\".");
+                notes.Add(
+                    at, $"{variable} stays text: no shell reads it.",
+                    $"Set it under run.script: export {name}=\"{Words.Shown(value)}\".");
         }
     }
 
@@ -61,9 +65,13 @@ internal static partial class RunRemarks
     private static void Program(RunDocument run, SpecPath path, NoteList notes)
     {
         if (run.Command is [var program, ..] && program.Contains(' ', StringComparison.Ordinal) && !program.Contains('/', StringComparison.Ordinal))
-            notes.Add(path.Field("command").Item(0), "the program to run has this whole name, with its blanks.", $"Maybe command: {Words.Shown(program)}, without a list, which a shell reads.");
+            notes.Add(
+                path.Field("command").Item(0), "the program to run has this whole name, with its spaces.",
+                $"Write `command: {Words.Shown(program)}` without a list, so that a shell reads it.");
         if (run is { Script: { } script, Interpreter: null } && FileNameRegex().IsMatch(script.Trim()))
-            notes.Add(path.Field("script"), $"a shell looks for {Words.Shown(script.Trim())} among its programs.", $"Maybe files: . and script: ./{Words.Shown(script.Trim())}.");
+            notes.Add(
+                path.Field("script"), $"a shell looks for {Words.Shown(script.Trim())} among its programs.",
+                $"Use `files: .` and `script: ./{Words.Shown(script.Trim())}`.");
     }
 
     /// <summary>The first known variable in a text, as a shell writes it.</summary>
@@ -90,7 +98,7 @@ internal static partial class RunRemarks
     }
 
     private static void Null(string word, SpecPath at, NoteList notes) =>
-        notes.Add(at, $"{word} is passed on as that word.", "Maybe leave it out, or \"\" for an empty text.");
+        notes.Add(at, $"{word} is passed on as that word.", "Leave it out, or use \"\" for an empty text.");
 
     /// <summary>What a word processor makes of quotes and hyphens at the beginning of a word; an apostrophe within one is left alone.</summary>
     private static void Typographic(string text, SpecPath at, NoteList notes)
@@ -102,7 +110,7 @@ internal static partial class RunRemarks
         notes.Add(
             at,
             string.Create(CultureInfo.InvariantCulture, $"holds U+{(int)found.Value[0]:X4}, a typographic {(isQuote ? "quote" : "dash")}, which programs take for a letter."),
-            $"Maybe {meant}.");
+            $"Did you mean '{meant}'?");
     }
 
     [GeneratedRegex(@"(?<![^\s=(,\[])((?<quote>[\u201c-\u201f\u2018\u201a\u201b\u00ab])|[\u2010-\u2015\u2212]+)(?<rest>[^\s\u2018-\u201f\u00bb]+)", RegexOptions.ExplicitCapture)]

@@ -18,7 +18,8 @@ public sealed class SettingsFile
         if (root is null) return;
         if (root.Kind != NodeKind.Map)
         {
-            errors.Add(SpecPath.Root, root.Mark, $"{Words.Shown(root)} is not a map of fields.", "Maybe write name: value.");
+            errors.Add(
+                SpecPath.Root, root.Mark, $"{Words.Shown(root)} is not a map of fields.", "Write `name: value`.");
             return;         // nothing in it could be judged
         }
 
@@ -42,13 +43,15 @@ public sealed class SettingsFile
         if (text.StartsWith('\ufeff')) text = text[1..];
         if (string.IsNullOrWhiteSpace(text))
         {
-            errors.Add(SpecPath.Root, default, "The file is empty.", "Maybe it was cut short.");
+            errors.Add(SpecPath.Root, default, "The file is empty.", "It may have been truncated.");
             return new SettingsFile(name, null, errors);
         }
 
         if (HasOnlyComments(text))
         {
-            errors.Add(SpecPath.Root, default, "The file has comments only.", "Maybe take the # away where a setting is meant.");
+            errors.Add(
+                SpecPath.Root, default, "The file has comments only.",
+                "Remove the # before the settings that you want.");
             return new SettingsFile(name, null, errors);
         }
 

@@ -37,9 +37,11 @@ public sealed class SettingsMap
     public string? Text(string name)
     {
         if (Find(name) is not { } value) return null;
-        if (value.Kind != NodeKind.Text) return Wrong<string>(name, value, "a text", value.IsScalar ? $"Maybe \"{Words.Shown(value.Text)}\", in quotes." : null);
+        if (value.Kind != NodeKind.Text)
+            return Wrong<string>(
+                name, value, "a text", value.IsScalar ? $"Put it in quotes: \"{Words.Shown(value.Text)}\"." : null);
         return TextChecks.ProblemOf(value.Text, multiline: false) is { } problem
-            ? Wrong<string>(name, value, $"allowed: it {problem}", "Maybe remove it.")
+            ? Wrong<string>(name, value, $"allowed: it {problem}", "Remove it.")
             : value.Text;
     }
 
@@ -75,7 +77,8 @@ public sealed class SettingsMap
     public IReadOnlyList<SettingsMap>? Maps(string name)
     {
         if (Find(name) is not { } value) return null;
-        if (value.Kind != NodeKind.List) return Wrong<IReadOnlyList<SettingsMap>>(name, value, "a list", "Maybe begin each entry with a dash.");
+        if (value.Kind != NodeKind.List)
+            return Wrong<IReadOnlyList<SettingsMap>>(name, value, "a list", "Begin each entry with a dash.");
         var maps = new List<SettingsMap>();
         for (var i = 0; i < value.Items.Length; i++)
         {
@@ -90,7 +93,10 @@ public sealed class SettingsMap
     public IReadOnlyList<string>? Texts(string name)
     {
         if (Find(name) is not { } value) return null;
-        if (value.Kind != NodeKind.List) return Wrong<IReadOnlyList<string>>(name, value, "a list", value.Kind == NodeKind.Text ? $"Maybe [{Words.Shown(value.Text)}]." : null);
+        if (value.Kind != NodeKind.List)
+            return Wrong<IReadOnlyList<string>>(
+                name, value, "a list",
+                value.Kind == NodeKind.Text ? $"Write a list: [{Words.Shown(value.Text)}]." : null);
         var texts = new List<string>();
         for (var i = 0; i < value.Items.Length; i++)
         {
@@ -107,20 +113,24 @@ public sealed class SettingsMap
     {
         foreach (var field in node.Fields.Where(f => !known.Contains(f.Name, StringComparer.Ordinal)))
         {
-            var hint = Nearest.Of(field.Name, known) is { } nearest ? $"Maybe {nearest}." : $"Maybe one of {string.Join(", ", known)}.";
+            var hint = Nearest.Of(field.Name, known) is { } nearest
+                ? $"Did you mean '{nearest}'?"
+                : $"Use one of {string.Join(", ", known)}.";
             file.Add(path.Field(field.Name), field.Mark, $"{path.Field(field.Name)}: there is no such field.", hint);
         }
     }
 
     private static string Meant(SpecNode value, Func<string, string?> guess, string example) =>
-        value.IsScalar && guess(value.Text) is { } meant ? $"Maybe {meant}." : $"For example {example}.";
+        value.IsScalar && guess(value.Text) is { } meant ? $"Did you mean '{meant}'?" : $"For example {example}.";
 
     private SpecNode? Find(string name)
     {
         known.Add(name);
         if (node.Find(name)?.Value is not { } value || value.Kind == NodeKind.Refused) return null;
         if (value.Kind != NodeKind.Null) return value;
-        file.Add(path.Field(name), value.Mark, $"{path.Field(name)} has no value.", "Maybe give one, or leave the field out where it need not stand.");
+        file.Add(
+            path.Field(name), value.Mark, $"{path.Field(name)} has no value.",
+            "Give one, or leave the field out if it is optional.");
         return null;
     }
 

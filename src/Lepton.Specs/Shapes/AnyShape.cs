@@ -24,7 +24,7 @@ internal sealed class AnyShape : Shape<string>
         if (node.Kind == NodeKind.Refused) return false;
         if (node.Kind == NodeKind.Text && TextChecks.ProblemOf(node.Text, multiline: true) is { } problem)
         {
-            scope.Add(node.Mark, $"{Words.Shown(node)} {problem}.", "Maybe remove it.");
+            scope.Add(node.Mark, $"{Words.Shown(node)} {problem}.", "Remove it.");
             return false;
         }
 

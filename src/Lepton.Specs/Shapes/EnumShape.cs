@@ -23,7 +23,9 @@ internal sealed class EnumShape<T>(params (string Word, T Value)[] words) : Shap
         var supported = scope.Capabilities.ValuesOf(scope.Relative);
         var offered = words.Select(w => w.Word).Where(w => supported.IsEmpty || supported.Contains(w, StringComparer.OrdinalIgnoreCase)).ToList();
         var nearest = node.Kind == NodeKind.Text ? Nearest.Of(node.Text, offered, scope.Errors) : null;
-        return scope.Wrong(node, offered.Count == 1 ? offered[0] : "one of " + string.Join(", ", offered), nearest is null ? null : $"Maybe {nearest}.");
+        return scope.Wrong(
+            node, offered.Count == 1 ? offered[0] : "one of " + string.Join(", ", offered),
+            nearest is null ? null : $"Did you mean '{nearest}'?");
     }
 
     public override SpecNode Write(T value) =>

@@ -18,18 +18,24 @@ internal sealed class ListShape<T>(Shape<T> item, int least, int most, string wh
         value = null;
         if (node.IsScalar && Single?.Invoke(node) is { } list) node = list;
         if (node.Kind != NodeKind.List)
-            return scope.Wrong(node, $"a list of {what}", node.IsScalar ? $"Maybe [{(node.Text.Contains(',', StringComparison.Ordinal) ? Words.Shown(node.Text) : Words.Shown(node))}]." : null);
+        {
+            var items = node.IsScalar && node.Text.Contains(',', StringComparison.Ordinal)
+                ? Words.Shown(node.Text)
+                : Words.Shown(node);
+            return scope.Wrong(node, $"a list of {what}", node.IsScalar ? $"Write a list: [{items}]." : null);
+        }
+
         if (node.Items.Length < least)
         {
             scope.Add(node.Mark, $"holds {Words.Number(node.Items.Length)} {what}; it takes at least {Words.Number(least)}.",
-                "Maybe add one, or leave the field out.");
+                "Add one, or leave the field out.");
             return false;
         }
 
         if (node.Items.Length > most)
         {
             scope.Add(node.Mark, $"holds {Words.Number(node.Items.Length)} {what}; the limit is {Words.Number(most)}.",
-                "Maybe submit several jobs.");
+                "Submit several jobs.");
             return false;
         }
 
@@ -39,7 +45,8 @@ internal sealed class ListShape<T>(Shape<T> item, int least, int most, string wh
         {
             var at = scope.Item(i);
             if (!item.TryRead(node.Items[i], at, out var one)) scope.Errors.Broken = true;
-            else if (Unique && !seen.Add(one)) at.Add(node.Items[i].Mark, $"{Words.Shown(node.Items[i])} stands twice.", "Maybe remove one of them.");
+            else if (Unique && !seen.Add(one))
+                at.Add(node.Items[i].Mark, $"{Words.Shown(node.Items[i])} appears twice.", "Remove one of them.");
             else values.Add(one);
         }
 

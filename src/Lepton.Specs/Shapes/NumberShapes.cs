@@ -13,7 +13,12 @@ internal sealed class IntShape(int least, int most) : Shape<int>
         // Quotes around a number change nothing; zeros before it may mean another base.
         if (node.Kind == NodeKind.Text && int.TryParse(node.Text, NumberStyles.None, CultureInfo.InvariantCulture, out var typed))
         {
-            if (node.Text[0] == '0' && typed != 0) return scope.Wrong(node, range, typed < least || typed > most ? null : string.Create(CultureInfo.InvariantCulture, $"Maybe {typed}."));
+            if (node.Text[0] == '0' && typed != 0)
+                return scope.Wrong(
+                    node, range,
+                    typed < least || typed > most
+                        ? null
+                        : string.Create(CultureInfo.InvariantCulture, $"Did you mean '{typed}'?"));
             node = node with { Kind = NodeKind.Number };
         }
 
@@ -23,7 +28,7 @@ internal sealed class IntShape(int least, int most) : Shape<int>
         var below = node.Text.StartsWith('-') || (whole && value < least);
         var near = below ? least : most;
         if (decimal.TryParse(node.Text, NumberStyles.Float, CultureInfo.InvariantCulture, out var number) && number >= least && number <= most) near = (int)Math.Round(number);
-        return scope.Wrong(node, range, string.Create(CultureInfo.InvariantCulture, $"Maybe {near}."));
+        return scope.Wrong(node, range, string.Create(CultureInfo.InvariantCulture, $"Did you mean '{near}'?"));
     }
 
     /// <summary>Programs write whole numbers as <c>100.0</c> and <c>1e2</c> too.</summary>

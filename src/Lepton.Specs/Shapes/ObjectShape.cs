@@ -52,7 +52,9 @@ internal sealed class ObjectShape<T>(Func<T> create, params string[] required) :
 
         foreach (var name in RequiredAt(scope.Place, scope.Relative))
         {
-            if (node.Find(name) is null) scope.Errors.Add(scope.Path.Field(name), node.Mark, $"{scope.Path.Field(name)} is missing.", $"Maybe add {name}.");
+            if (node.Find(name) is null)
+                scope.Errors.Add(
+                    scope.Path.Field(name), node.Mark, $"{scope.Path.Field(name)} is missing.", $"Add {name}.");
         }
 
         Check?.Invoke(node, scope);
@@ -109,7 +111,9 @@ internal sealed class ObjectShape<T>(Func<T> create, params string[] required) :
             && !at.Errors.Touches(at.Path);
         if (refused)
         {
-            at.Add(given.Value.Mark, $"{Words.Shown(given.Value.Text)} is not supported by this server.", $"Maybe {string.Join(", ", supported)}.");
+            at.Add(
+                given.Value.Mark, $"{Words.Shown(given.Value.Text)} is not supported by this server.",
+                $"Use {string.Join(", ", supported)}.");
         }
 
         return read;
@@ -131,20 +135,23 @@ internal sealed class ObjectShape<T>(Func<T> create, params string[] required) :
         {
             at.Errors.Add(
                 at.Path, given.Mark, string.Create(CultureInfo.InvariantCulture, $"This line is indented by U+{(int)given.Name[0]:X4}, a non-breaking space or the like, which YAML takes for a letter."),
-                "Maybe replace it by blanks.");
+                "Replace it with spaces.");
         }
         else if (OtherNames.Of(given.Name) is { } usual && byName.ContainsKey(usual) && at.Capabilities.Supports(at.Place, at.Relative[..^given.Name.Length] + usual))
             at.Errors.Add(
-                at.Path, given.Mark, $"{Words.Shown(given.Name)}: there is no such field here.", $"Maybe {usual}.");
+                at.Path, given.Mark, $"{Words.Shown(given.Name)}: there is no such field here.",
+                $"Did you mean '{usual}'?");
         else if (at.Capabilities.PathsNamed(at.Place, given.Name).FirstOrDefault(p => p != at.Relative) is { } home)
             at.Errors.Add(at.Path, given.Mark, $"{Words.Shown(given.Name)}: there is no such field here.",
-                $"Maybe {home}.");
+                $"Did you mean '{home}'?");
         else if (Nearest.Of(given.Name, byName.Keys, at.Errors) is { } nearest)
             at.Errors.Add(at.Path, given.Mark, $"{Words.Shown(given.Name)}: did you mean {nearest}?");
         else
         {
             var known = byName.Keys.Where(n => at.Capabilities.Supports(at.Place, at.Relative[..^given.Name.Length] + n));
-            at.Errors.Add(at.Path, given.Mark, $"{Words.Shown(given.Name)}: there is no such field here.", $"Maybe one of {string.Join(", ", known)}.");
+            at.Errors.Add(
+                at.Path, given.Mark, $"{Words.Shown(given.Name)}: there is no such field here.",
+                $"Use one of {string.Join(", ", known)}.");
         }
     }
 }

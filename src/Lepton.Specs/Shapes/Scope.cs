@@ -27,7 +27,10 @@ internal sealed record Scope(
     {
         if (Errors.Full) return false;
         var field = Path.ToString() is { Length: > 0 } path ? path : "The spec";
-        if (node.Kind == NodeKind.Null) Errors.Add(Path, node.Mark, $"{field} has no value.", field == "The spec" ? $"Maybe give {what}." : $"Maybe leave it out, or give {what}.");
+        if (node.Kind == NodeKind.Null)
+            Errors.Add(
+                Path, node.Mark, $"{field} has no value.",
+                field == "The spec" ? $"Give {what}." : $"Leave it out, or give {what}.");
         else if (node.Kind != NodeKind.Refused) Errors.Add(Path, node.Mark, $"{field}: {Words.Shown(node)} is not {what}.", hint);
         return false;
     }

@@ -34,23 +34,23 @@ internal sealed class TextShape(
     {
         value = node.Text;
         if (node.Kind != NodeKind.Text && !(AnyScalar && node.IsSpelled))
-            return scope.Wrong(node, what, node.IsScalar ? $"Maybe \"{Words.Shown(node.Text)}\", in quotes." : null);
+            return scope.Wrong(node, what, node.IsScalar ? $"Put it in quotes: \"{Words.Shown(node.Text)}\"." : null);
         if (value.Length == 0 && !Empty)
         {
-            scope.Add(node.Mark, "is empty.", $"Maybe leave it out, or give {what}.");
+            scope.Add(node.Mark, "is empty.", $"Leave it out, or give {what}.");
             return true;
         }
 
         if (value.Length > maxChars)
         {
             scope.Add(node.Mark, $"{Words.Shown(node)} has {Words.Number(value.Length)} characters; the limit is {Words.Number(maxChars)}.",
-                "Maybe pass a file instead.");
+                "Pass a file instead.");
             return true;
         }
 
         if (TextChecks.ProblemOf(value, Multiline) is { } control)
         {
-            scope.Add(node.Mark, $"{Words.Shown(node)} {control}.", "Maybe remove it.");
+            scope.Add(node.Mark, $"{Words.Shown(node)} {control}.", "Remove it.");
             return true;
         }
 

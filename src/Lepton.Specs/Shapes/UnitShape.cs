@@ -30,7 +30,8 @@ internal sealed class UnitShape<T>(
         var text = node.Kind == NodeKind.Number && BareNumber ? WithoutExponent(node.Text) : node.Text;
         var typed = node.Kind == NodeKind.Text || BareNumber;
         if (!typed || !parse(text, out value))
-            return scope.Wrong(node, what, GuessOf(text) is { } meant ? $"Maybe {meant}." : $"For example {example}.");
+            return scope.Wrong(
+                node, what, GuessOf(text) is { } meant ? $"Did you mean '{meant}'?" : $"For example {example}.");
         if (value.CompareTo(least) < 0) return Outside(node, scope, "least", least);
         return value.CompareTo(most) <= 0 || Outside(node, scope, "most", most);
     }

@@ -10,7 +10,9 @@ internal static class ConstraintChecks
     {
         if (task.Work.Placement is { Ordered: true, Regions: not { Count: > 0 } })
         {
-            DeviceChecks.Report(task, inherits, scope, p => p.Field("placement").Field("ordered"), "says that the order of regions counts, but none are listed.", "Maybe add regions, best first.");
+            DeviceChecks.Report(
+                task, inherits, scope, p => p.Field("placement").Field("ordered"),
+                "says that the order of regions counts, but none are listed.", "Add regions, best first.");
         }
 
         var constraints = task.Work.Placement?.Constraints ?? [];
@@ -23,7 +25,9 @@ internal static class ConstraintChecks
             }
             else if (constraint.Attribute == "driver" && task.Work.Resources?.Accelerators is null)
             {
-                DeviceChecks.Report(task, inherits, scope, p => p.Field("placement").Field("constraints").Item(at), "says something of the driver of devices, but none are asked for.", "Maybe add accelerators: GPU:1.");
+                DeviceChecks.Report(
+                    task, inherits, scope, p => p.Field("placement").Field("constraints").Item(at),
+                    "says something of the driver of devices, but none are asked for.", "Add `accelerators: GPU:1`.");
             }
         }
     }

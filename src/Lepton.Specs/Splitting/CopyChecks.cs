@@ -12,14 +12,16 @@ internal static class CopyChecks
         CheckChoice(task, path, scope);
         if (task.Copies == 1) return;
         if (task.Work.Gang is not null)
-            scope.Add(path, "copies of a gang are not supported by this server.", "Maybe submit the gang as two jobs, each with placement.regions of its own.");
+            scope.Add(
+                path, "copies of a gang are not supported by this server.",
+                "Submit the gang as two jobs, each with placement.regions of its own.");
 
         if (task.Work.Placement?.Spread is not null)
         {
             DeviceChecks.Report(
                 task, inherits, scope, p => p.Field("placement").Field("spread"),
                 $"says how tasks are spread, and so does redundancy of task {task.Name}.",
-                "Maybe leave it out: redundancy.spread keeps the copies apart.");
+                "Leave it out: redundancy.spread keeps the copies apart.");
         }
 
         var regions = task.Work.Placement?.Regions?.Distinct().Count() ?? 0;
@@ -28,7 +30,7 @@ internal static class CopyChecks
             DeviceChecks.Report(
                 task, inherits, scope, p => p.Field("placement").Field("regions"),
                 $"allows {Words.Number(regions)} {(regions == 1 ? "region" : "regions")} for {task.Copies} copies, each in another region.",
-                "Maybe allow more, or redundancy.spread: zone.");
+                "Allow more regions, or use `redundancy.spread: zone`.");
         }
     }
 
@@ -38,9 +40,9 @@ internal static class CopyChecks
         if (asked.Accept != AcceptRule.Majority)
         {
             if (asked.Result is not null)
-                scope.Add(path.Field("result"), "is compared by accept: majority only.", "Maybe add that, or leave it out.");
+                scope.Add(path.Field("result"), "is compared by accept: majority only.", "Add that, or leave it out.");
             if (asked.Compare is not null)
-                scope.Add(path.Field("compare"), "is used by accept: majority only.", "Maybe add that, or leave it out.");
+                scope.Add(path.Field("compare"), "is used by accept: majority only.", "Add that, or leave it out.");
             return;
         }
 
@@ -56,12 +58,12 @@ internal static class CopyChecks
             scope.Add(path, "does not say by which file a majority agrees.", "For example result: result.json.");
         }
         else if (asked.Result.AsSpan().IndexOfAny('*', '?') >= 0)
-            scope.Add(path.Field("result"), "is a pattern; a majority compares one file.", "Maybe name the file.");
+            scope.Add(path.Field("result"), "is a pattern; a majority compares one file.", "Name the file.");
         if (asked.Compare is not null || task.Work.Resources?.Accelerators is not { } accelerators) return;
         if (accelerators.Choices is [var only] && only.Model.ToUpperInvariant() is not ("GPU" or "TPU" or "FPGA")) return;
         scope.Add(
             path.Field("accept"),
             "majority needs copies on devices of one model, because others calculate differently; this task takes several.",
-            "Maybe name one under resources.accelerators, as H100:1, or a program under redundancy.compare.");
+            "Name one under resources.accelerators, as H100:1, or a program under redundancy.compare.");
     }
 }

@@ -11,14 +11,24 @@ internal static class DataChecks
         {
             if (inputs[i].Region == region) continue;
             var at = i;
-            Add(p => p.Field("inputs").Item(at).Field("region"), $"is {inputs[i].Region}, and other data lie in {region}: no region has all of them, which mode: require asks for.", "Maybe mode: prefer.");
+            Add(
+                p => p.Field("inputs").Item(at).Field("region"),
+                $"is {inputs[i].Region}, and other data is in {region}: no region has all of it, which mode: "
+                + "require asks for.",
+                "Use `mode: prefer`.");
             return;
         }
 
         if (placement.Regions is { Count: > 0 } regions && !regions.Contains(region))
-            Add(p => p.Field("mode"), $"is require: the task would run in {region} only, and placement.regions says {string.Join(", ", regions)}.", $"Maybe add {region} to the regions, or mode: prefer.");
+            Add(
+                p => p.Field("mode"),
+                $"is require: the task would run in {region} only, and placement.regions says "
+                + $"{string.Join(", ", regions)}.",
+                $"Add {region} to the regions, or use `mode: prefer`.");
         else if (placement.Avoid?.Contains(region) == true)
-            Add(p => p.Field("mode"), $"is require: the task would run in {region} only, which placement.avoid names.", "Maybe mode: prefer.");
+            Add(
+                p => p.Field("mode"), $"is require: the task would run in {region} only, which placement.avoid names.",
+                "Use `mode: prefer`.");
 
         void Add(Func<SpecPath, SpecPath> field, string message, string hint) =>
             DeviceChecks.Report(task, inherits, scope, p => field(p.Field("placement").Field("dataLocality")), message, hint);

@@ -23,7 +23,8 @@ internal static class DeviceChecks
                 ("computeCapability", resources.ComputeCapability is not null), ("interconnect", resources.Interconnect is not null),
             })
             {
-                if (isGiven) Add(name, "says something of devices, but none are asked for.", "Maybe add accelerators: GPU:1.");
+                if (isGiven)
+                    Add(name, "says something of devices, but none are asked for.", "Add `accelerators: GPU:1`.");
             }
 
             return;
@@ -34,18 +35,30 @@ internal static class DeviceChecks
             if (!VariableNames.IsOfDeclaredDevices(name)) continue;
             Report(
                 task, inherits, scope, p => p.Field("run").Field(field).Field(name),
-                "shows a task its devices: the node sets it to those that the task was granted.", "Maybe leave it out.");
+                "shows a task its devices: the node sets it to those that the task was granted.", "Leave it out.");
         }
 
         foreach (var choice in accelerators.Choices)
         {
-            if (DeviceDemand.KindOf(choice.Model) == DeviceKind.Cpu) Add("accelerators", $"asks for {choice.Model}, which is no accelerator.", $"Maybe cpus: {choice.Least}.");
+            if (DeviceDemand.KindOf(choice.Model) == DeviceKind.Cpu)
+                Add(
+                    "accelerators", $"asks for {choice.Model}, which is not an accelerator.",
+                    $"Use `cpus: {choice.Least}`.");
         }
 
         if (resources.Fraction is not { } fraction) return;
-        if (DeviceDemand.MilliOf(fraction) is null) Add("fraction", "is counted in whole thousandths.", string.Create(CultureInfo.InvariantCulture, $"Maybe {Math.Max(0.001m, Math.Round(fraction, 3)):0.###}."));
-        if (fraction < 1 && accelerators.Choices.Any(c => c.Most > 1)) Add("fraction", "is a share of one device, but more are asked for.", $"Maybe {accelerators.Choices.First(c => c.Most > 1).Model}:1, or no fraction.");
-        if (fraction < 1 && resources.Mig is not null) Add("fraction", "is not given of MIG instances: an instance is a share already.", "Maybe a smaller profile, or no mig.");
+        if (DeviceDemand.MilliOf(fraction) is null)
+            Add(
+                "fraction", "is counted in whole thousandths.",
+                string.Create(CultureInfo.InvariantCulture, $"Use {Math.Max(0.001m, Math.Round(fraction, 3)):0.###}."));
+        if (fraction < 1 && accelerators.Choices.Any(c => c.Most > 1))
+            Add(
+                "fraction", "is a share of one device, but more are asked for.",
+                $"Use {accelerators.Choices.First(c => c.Most > 1).Model}:1, or remove the fraction.");
+        if (fraction < 1 && resources.Mig is not null)
+            Add(
+                "fraction", "is not given of MIG instances: an instance is a share already.",
+                "Use a smaller profile, or remove mig.");
 
         void Add(string name, string message, string hint) => Report(task, inherits, scope, p => p.Field("resources").Field(name), message, hint);
     }

@@ -14,13 +14,22 @@ internal static class ElasticChecks
     {
         if (task.Copies > 1)
         {
-            scope.Add(path, "does not go with redundancy: copies are there to run all at the same time.", "Maybe remove one of them.");
+            scope.Add(
+                path, "does not go with redundancy: copies are there to run all at the same time.",
+                "Remove one of them.");
             return;
         }
 
-        if (limited) scope.Add(path, "says how many tasks run at a time, and so does array.parallelism.", "Maybe leave that out: elastic.max is the same.");
-        if (task.Count == 1) scope.Add(path, "is for many tasks, and this is one.", "Maybe remove it, or split the task.");
-        else if (asked.Max > task.Count) scope.Add(path.Field("max"), $"is {Words.Number(asked.Max.Value)}, and there are {Words.Number(task.Count)} tasks.", "Maybe leave it out.");
+        if (limited)
+            scope.Add(
+                path, "says how many tasks run at a time, and so does array.parallelism.",
+                "Leave that out: elastic.max is the same.");
+        if (task.Count == 1) scope.Add(path, "is for many tasks, and this is one.", "Remove it, or split the task.");
+        else if (asked.Max > task.Count)
+            scope.Add(
+                path.Field("max"),
+                $"is {Words.Number(asked.Max.Value)}, and there are {Words.Number(task.Count)} tasks.",
+                "Leave it out.");
         if (asked.Min > (asked.Max ?? task.Count)) TooMany(path.Field("min"), asked.Min, asked.Max ?? task.Count, "tasks run at a time", scope);
     }
 
@@ -31,29 +40,40 @@ internal static class ElasticChecks
         var least = elastic is null ? task.Path.Field("gang").Field("minAvailable") : path.Field("min");
         if (elastic is not null && gang.MinAvailable is { } other && other != elastic.Min)
         {
-            scope.Add(least, $"is {Words.Number(elastic.Min)}, and gang.minAvailable is {Words.Number(other)}; they mean the same.", "Maybe leave one of them out.");
+            scope.Add(
+                least,
+                $"is {Words.Number(elastic.Min)}, and gang.minAvailable is {Words.Number(other)}; they mean the same.",
+                "Leave one of them out.");
         }
 
         if (elastic?.Max is { } max && max != gang.Size)
         {
-            scope.Add(path.Field("max"), $"is {Words.Number(max)}, and gang.size is {Words.Number(gang.Size)}; they mean the same.", "Maybe leave it out.");
+            scope.Add(
+                path.Field("max"),
+                $"is {Words.Number(max)}, and gang.size is {Words.Number(gang.Size)}; they mean the same.",
+                "Leave it out.");
         }
 
         var min = elastic?.Min ?? gang.MinAvailable!.Value;
-        if (min < 1) scope.Add(least, "is 0, and a gang has at least one member.", "Maybe 1.");
+        if (min < 1) scope.Add(least, "is 0, and a gang has at least one member.", "Use 1.");
         if (min > gang.Size) TooMany(least, min, gang.Size, "members are in the gang", scope);
         if (min >= gang.Size) return;
         if (task.Work.Checkpoint?.Every is null)
         {
-            scope.Add(least, "lets the gang change its size; then it begins again, and without checkpoints from nothing.", "Maybe add checkpoint: {every: 10m}.");
+            scope.Add(
+                least,
+                "lets the gang change its size; then it restarts, and without checkpoints it loses its progress.",
+                "Add `checkpoint: {every: 10m}`.");
         }
 
         if (task.Work.Preemption?.Preemptible == false)
         {
-            scope.Add(least, "lets the gang change its size; then all members stop, and preemption.preemptible forbids it.", "Maybe remove one of them.");
+            scope.Add(
+                least, "lets the gang change its size; then all members stop, and preemption.preemptible forbids it.",
+                "Remove one of them.");
         }
     }
 
     private static void TooMany(SpecPath path, int min, long most, string what, SplitScope scope) =>
-        scope.Add(path, $"is {Words.Number(min)}, and at most {Words.Number(most)} {what}.", "Maybe a smaller one.");
+        scope.Add(path, $"is {Words.Number(min)}, and at most {Words.Number(most)} {what}.", "Use a smaller value.");
 }

@@ -16,10 +16,13 @@ internal static class IsolationChecks
 
         (string, string)? Problem(IsolationAsk asked) => asked switch
         {
-            IsolationAsk.Container when image is null => ("asks for a container, but the task names no image.", "Maybe add run.image."),
-            IsolationAsk.Cgroup when image is not null => ("is of tasks without an image: a container has a control group and limits of its own.", "Maybe leave it out."),
+            IsolationAsk.Container when image is null =>
+                ("asks for a container, but the task names no image.", "Add run.image."),
+            IsolationAsk.Cgroup when image is not null => (
+                "is of tasks without an image: a container has a control group and limits of its own.",
+                "Leave it out."),
             IsolationAsk.Visibility or IsolationAsk.MemoryWatch or IsolationAsk.Mig or IsolationAsk.Mps when !hasDevices =>
-                ("says something of devices, but none are asked for.", "Maybe add accelerators: GPU:1."),
+                ("says something of devices, but none are asked for.", "Add `accelerators: GPU:1`."),
             IsolationAsk.Mig when resources!.Mig is null => ("keeps MIG instances apart, and none are asked for.", "For example mig: 3g.40gb."),
             IsolationAsk.Mps when resources!.Fraction is null or >= 1 => ("divides a device between tasks, and no part of one is asked for.", "For example fraction: 0.5."),
             _ => null,

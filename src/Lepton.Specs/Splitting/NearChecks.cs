@@ -9,8 +9,15 @@ internal static class NearChecks
         for (var i = 0; i < (placement.Tolerations?.Count ?? 0); i++)
         {
             var (at, toleration) = (i, placement.Tolerations![i]);
-            if (toleration is { Operator: TolerationOperator.Exists, Value: not null }) Add(p => p.Field("tolerations").Item(at).Field("value"), "is compared with nothing where the operator is Exists.", "Maybe operator: Equal, or no value.");
-            else if (toleration is { Operator: TolerationOperator.Equal, Value: null }) Add(p => p.Field("tolerations").Item(at), "says Equal and no value.", "Maybe operator: Exists, or a value.");
+            if (toleration is { Operator: TolerationOperator.Exists, Value: not null })
+                Add(
+                    p => p.Field("tolerations").Item(at).Field("value"),
+                    "is compared with nothing where the operator is Exists.",
+                    "Use `operator: Equal`, or remove the value.");
+            else if (toleration is { Operator: TolerationOperator.Equal, Value: null })
+                Add(
+                    p => p.Field("tolerations").Item(at), "says Equal and no value.",
+                    "Use `operator: Exists`, or give a value.");
         }
 
         CheckNear("affinity", placement.Affinity);
@@ -18,7 +25,10 @@ internal static class NearChecks
         foreach (var away in (placement.AntiAffinity ?? []).Where(IsMust))
         {
             if ((placement.Affinity ?? []).FirstOrDefault(near => IsMust(near) && Equals(near.Tasks, away.Tasks) && Size(away.By) >= Size(near.By)) is null) continue;
-            Add(p => p.Field("antiAffinity"), "forbids the tasks that affinity asks for, so the task could never be beside them.", "Maybe mode: prefer for one of them.");
+            Add(
+                p => p.Field("antiAffinity"),
+                "forbids the tasks that affinity asks for, so the task could never be beside them.",
+                "Use `mode: prefer` for one of them.");
             break;
         }
 
@@ -27,8 +37,17 @@ internal static class NearChecks
             Add(p => p.Field("antiAffinity"), "keeps the members of a gang in different regions; they run in one.",
                 "For example by: zone.");
         if (placement.Spread is not { } spread) return;
-        if (spread.Count > task.Count) Add(p => p.Field("spread").Field("count"), $"asks for {Words.Number(spread.Count.Value)} domains for {Words.Number(task.Count)} {(task.Count == 1 ? "task" : "tasks")}.", $"Maybe {task.Count}.");
-        if (spread is { MaxSkew: not null, By: SpreadLevel.Region }) Add(p => p.Field("spread").Field("maxSkew"), "compares the domains of one region; between regions it is not supported.", "Maybe count, or maxPerDomain.");
+        if (spread.Count > task.Count)
+            Add(
+                p => p.Field("spread").Field("count"),
+                $"asks for {Words.Number(spread.Count.Value)} domains for {Words.Number(task.Count)} "
+                + $"{(task.Count == 1 ? "task" : "tasks")}.",
+                $"Use {task.Count}.");
+        if (spread is { MaxSkew: not null, By: SpreadLevel.Region })
+            Add(
+                p => p.Field("spread").Field("maxSkew"),
+                "compares the domains of one region; between regions it is not supported.",
+                "Use count or maxPerDomain.");
         if (gang > 1 && spread.By == SpreadLevel.Region && NearRulesOf.Spread(spread, task.Count)!.MaxPerDomain is > 0 and var most && most < gang)
             Add(p => p.Field("spread"),
                 $"puts {most} of the {gang} members of a gang into a region; all of them run in one.",

@@ -6,8 +6,8 @@ internal sealed class PlaceholderCheck(
 {
     private const string Grid = "grid.";
     private const string Outputs = "outputs.";
-    private const string ForShell = "Maybe put the program under run.script, where braces are the shell's.";
-    private const string Escape = "Maybe $${ where the text itself is meant.";
+    private const string ForShell = "Put the program under run.script, where braces are the shell's.";
+    private const string Escape = "Write $${ for the literal text.";
 
     public void Run()
     {
@@ -62,7 +62,7 @@ internal sealed class PlaceholderCheck(
             {
                 if (task.Inputs is null)
                     scope.Add(place(), $"{shown}: task {Words.Shown(task.Name)} has no inputs.",
-                        "Maybe split: {by: inputs, of: NAME}.");
+                        "Use `split: {by: inputs, of: NAME}`.");
             }
             else if (name.StartsWith(Grid, StringComparison.Ordinal)) CheckGrid(name[Grid.Length..], shown, task, place);
             else if (name.StartsWith(Outputs, StringComparison.Ordinal)) CheckOutputs(name[Outputs.Length..], shown, task, place);
@@ -75,7 +75,7 @@ internal sealed class PlaceholderCheck(
         if (task.Grid.Any(a => a.Name == axis)) return;
         var nearest = scope.Nearest(axis, task.Grid.Select(a => a.Name)) ?? (task.Grid.Count > 0 ? task.Grid[0].Name : null);
         scope.AddAlso(place(), $"{shown}: task {Words.Shown(task.Name)} has no grid value of that name.",
-            nearest is null ? "Maybe declare it under grid." : $"Maybe ${{grid.{nearest}}}.");
+            nearest is null ? "Declare it under grid." : $"Did you mean '${{grid.{nearest}}}'?");
     }
 
     private void CheckOutputs(string name, string shown, PlannedTask task, Func<SpecPath> place)
@@ -83,7 +83,7 @@ internal sealed class PlaceholderCheck(
         if (!byName.TryGetValue(name, out var at))
         {
             var nearest = scope.Nearest(name, byName.Keys.Where(n => n != task.Name));
-            var hint = nearest is null ? null : $"Maybe ${{outputs.{nearest}}}.";
+            var hint = nearest is null ? null : $"Did you mean '${{outputs.{nearest}}}'?";
             scope.AddAlso(place(), $"{shown}: there is no task \"{Words.Shown(name)}\" in this job.", hint);
             return;
         }
@@ -91,7 +91,7 @@ internal sealed class PlaceholderCheck(
         if (!task.DependsOn.Contains(name))
         {
             scope.AddAlso(place(), $"{shown}: task {Words.Shown(task.Name)} does not depend on {Words.Shown(name)}.",
-                $"Maybe dependsOn: [{name}].");
+                $"Use `dependsOn: [{name}]`.");
             return;
         }
 
@@ -99,11 +99,11 @@ internal sealed class PlaceholderCheck(
         var kept = upstream.Work.Outputs?.Count ?? 0;
         if (kept == 0)
             scope.AddAlso(place(), $"{shown}: task {name} keeps no outputs.",
-                $"Maybe list its files under outputs of {name}.");
+                $"List its files under outputs of {name}.");
         else if (upstream.Count * kept > SpecLimits.OutputsReferenced)
         {
             scope.AddAlso(place(), $"{shown} stands for {Words.Number(upstream.Count * kept)} artifacts; the limit is {Words.Number(SpecLimits.OutputsReferenced)}.",
-                "Maybe join them in a task between.");
+                "Join them in an intermediate task.");
         }
     }
 
@@ -113,6 +113,8 @@ internal sealed class PlaceholderCheck(
         known.AddRange(task.Grid.Select(a => Grid + a.Name));
         known.AddRange(task.DependsOn.Select(d => Outputs + d));
         var nearest = scope.Nearest(name, known);
-        scope.AddAlso(place(), $"{shown} is not a placeholder.", nearest is not null ? $"Maybe ${{{nearest}}}." : inShell ? ForShell : Escape);
+        scope.AddAlso(
+            place(), $"{shown} is not a placeholder.",
+            nearest is not null ? $"Did you mean '${{{nearest}}}'?" : inShell ? ForShell : Escape);
     }
 }

@@ -44,22 +44,24 @@ internal sealed class Planner(JobDocument document, SplitScope scope)
     }
 
     private void RefuseInGang(SpecPath path, string field) =>
-        scope.Add(path.Field(field), "a gang is so many equal members; it is not split further.", "Maybe let the members divide the work by LEPTON_GANG_RANK.");
+        scope.Add(
+            path.Field(field), "a gang is so many equal members; it is not split further.",
+            "Let the members divide the work by LEPTON_GANG_RANK.");
 
     private ValueList<InputDocument>? InputsOf(SplitDocument split, SpecPath path)
     {
         if (split.Count is not null)
-            scope.Add(path.Field("count"), "counts nothing where the split is by inputs.", "Maybe remove it.");
+            scope.Add(path.Field("count"), "counts nothing where the split is by inputs.", "Remove it.");
         if (split.Of is null)
         {
-            var first = inputs.Count > 0 ? $"Maybe of: {inputs.Keys.First()}." : "Maybe declare inputs at the top level.";
+            var first = inputs.Count > 0 ? $"Add `of: {inputs.Keys.First()}`." : "Declare inputs at the top level.";
             scope.Add(path, "by: inputs needs the name of a list of inputs.", first);
         }
         else if (inputs.TryGetValue(split.Of, out var list)) return list;
         else
         {
             var nearest = scope.Nearest(split.Of, inputs.Keys);
-            var hint = nearest is null ? "Maybe declare it under inputs." : $"Maybe {nearest}.";
+            var hint = nearest is null ? "Declare it under inputs." : $"Did you mean '{nearest}'?";
             scope.Add(path.Field("of"), $"there is no list of inputs \"{Words.Shown(split.Of)}\".", hint);
         }
 
@@ -69,7 +71,7 @@ internal sealed class Planner(JobDocument document, SplitScope scope)
     private long CountOf(SplitDocument split, SpecPath path)
     {
         if (split.Of is not null)
-            scope.Add(path.Field("of"), "names inputs where the split is by count.", "Maybe by: inputs.");
+            scope.Add(path.Field("of"), "names inputs where the split is by count.", "Use `by: inputs`.");
         if (split.Count is null) scope.Add(path, "by: count needs a count.", "For example count: 100.");
         return split.Count ?? 1;
     }
@@ -83,11 +85,13 @@ internal sealed class Planner(JobDocument document, SplitScope scope)
         DeviceChecks.Check(task, document.Kind == SpecKind.Job, scope);
         if (task.Work.Elastic is not null || task.Work.Gang?.MinAvailable is not null) ElasticChecks.Check(task, document.Array?.Parallelism is not null, scope);
         if (task.Work.Gang?.SameRegion == false)
-            scope.Add(task.Path.Field("gang").Field("sameRegion"), "false is not supported by this server: all members run in one region.", "Maybe remove it.");
+            scope.Add(
+                task.Path.Field("gang").Field("sameRegion"),
+                "false is not supported by this server: all members run in one region.", "Remove it.");
         if (task.Combinations > SpecLimits.Combinations)
         {
             scope.Add(task.Path.Field("grid"), $"comes to {(task.Combinations < PlannedTask.Uncounted ? Words.Number(task.Combinations) : $"more than {Words.Number(PlannedTask.Uncounted)}")} combinations; the limit is {Words.Number(SpecLimits.Combinations)}.",
-                "Maybe fewer values, or several tasks.");
+                "Use fewer values, or several tasks.");
         }
 
         return task;
@@ -99,19 +103,23 @@ internal sealed class Planner(JobDocument document, SplitScope scope)
         foreach (var (name, _) in run?.Secrets ?? [])
         {
             if (run!.Env?.Any(e => e.Name == name) == true)
-                scope.Add(path.Field("secrets").Field(name), "stands under env too.", "Maybe remove it there.");
+                scope.Add(path.Field("secrets").Field(name), "appears under env too.", "Remove it there.");
         }
 
         if (run is { Interpreter: not null, Script: null })
-            scope.Add(path.Field("interpreter"), "reads a script, and there is none.", "Maybe put the program under run.script.");
+            scope.Add(
+                path.Field("interpreter"), "reads a script, and there is none.", "Put the program under run.script.");
         if (run is { Script: not null } && (handler || run.Command is not null))
-            scope.Add(path.Field("script"), "a task runs a script, a command or a handler, not two of them.", "Maybe remove one of them.");
+            scope.Add(
+                path.Field("script"), "a task runs a script, a command or a handler, not two of them.",
+                "Remove one of them.");
         else if (run?.Script is not null) return;
         else if (handler && run?.Command is not null)
             scope.Add(path.Field("handler"), "a task runs a handler or a command, not both.",
-                "Maybe remove one of them.");
+                "Remove one of them.");
         else if (!handler && run?.Command is null) scope.Add(path, "says nothing to run.", "For example command: [python, train.py].");
-        else if (run?.Command is { } command && command[0].Length == 0) scope.Add(path.Field("command").Item(0), "the program is empty.", "Maybe name it first.");
+        else if (run?.Command is { } command && command[0].Length == 0)
+            scope.Add(path.Field("command").Item(0), "the program is empty.", "Name it first.");
     }
 
     /// <summary>What a task that runs no process would be accepted with and never honour.</summary>
@@ -135,7 +143,7 @@ internal sealed class Planner(JobDocument document, SplitScope scope)
         scope.Add(
             isOwn ? own : field(SpecPath.Root),
             $"is not supported with run.handler noop{(isOwn ? "" : $" of task {task.Name}")}, which runs no process.",
-            isOwn ? "Maybe remove it, or run a command." : "Maybe give it to the tasks that run a command.");
+            isOwn ? "Remove it, or run a command." : "Give it to the tasks that run a command.");
     }
 
     /// <summary>The regions that files of a list lie in, each with the first of them: worked out once, however many tasks split by it.</summary>
@@ -160,14 +168,14 @@ internal sealed class Planner(JobDocument document, SplitScope scope)
         var avoid = (task.Work.Placement?.Avoid ?? []).ToHashSet(StringComparer.Ordinal);
         if (regions.Count > 0 && regions.All(avoid.Contains))
             scope.Add(path, "avoids every region it allows, so the task could never start.",
-                "Maybe remove a region from avoid.");
+                "Remove a region from avoid.");
         if (task.Inputs is null || regions.Count + avoid.Count == 0) return;
         foreach (var (region, uri) in FileRegionsOf(task.Inputs))
         {
             var excluded = avoid.Contains(region) || (regions.Count > 0 && !regions.Contains(region));
             if (!excluded) continue;
             scope.Add(path, $"task {task.Name} may not run in {region}, the only region that can read {Words.Shown(uri)}.",
-                $"Maybe allow {region}.");
+                $"Allow {region}.");
             return;
         }
     }

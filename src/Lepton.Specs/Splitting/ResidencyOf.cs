@@ -23,7 +23,9 @@ internal static class ResidencyOf
         {
             if (context.KnownRegions.Any(region => Matches(residency.Asked[i], region, context))) continue;
             var known = string.Join(", ", context.KnownRegions.Select(r => r.Value).Concat(Labels(context)).Distinct().Order(StringComparer.Ordinal).Take(20));
-            scope.Add(Field.Item(i), $"no region of the fleet is named or labelled \"{Words.Shown(residency.Asked[i])}\".", $"Maybe one of {known}.");
+            scope.Add(
+                Field.Item(i), $"no region of the fleet is named or labelled \"{Words.Shown(residency.Asked[i])}\".",
+                $"Use one of {known}.");
         }
 
         foreach (var group in groups)
@@ -33,13 +35,15 @@ internal static class ResidencyOf
                 scope.Add(
                     SpecPath.Root.Field("placement"),
                     $"task {group.Name} may run in {string.Join(", ", group.Template.Regions)}, and its data may be in {residency}.",
-                    "Maybe widen placement.regions or placement.residency.");
+                    "Widen placement.regions or placement.residency.");
             }
 
             foreach (var input in group.Inputs)
             {
                 if (!InputUris.IsFile(input.Uri) || input.Region is not { } region || residency.Allows(region)) continue;
-                scope.Add(Field, $"{residency}, and {region} is the only region that can read {Words.Shown(input.Uri)}.", "Maybe move the file, or widen the residency.");
+                scope.Add(
+                    Field, $"{residency}, and {region} is the only region that can read {Words.Shown(input.Uri)}.",
+                    "Move the file, or widen the residency.");
                 break;
             }
         }

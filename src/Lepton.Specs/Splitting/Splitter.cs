@@ -32,7 +32,7 @@ internal sealed class Splitter(JobDocument document, SplitScope scope)
         {
             if (!byName.TryAdd(tasks[i].Name, i))
                 scope.Add(tasks[i].Path.Field("name"), $"\"{Words.Shown(tasks[i].Name)}\" is the name of another task as well.",
-                    "Maybe number them.");
+                    "Number them.");
         }
 
         return byName;
@@ -61,7 +61,7 @@ internal sealed class Splitter(JobDocument document, SplitScope scope)
                 ? $"{string.Join(" -> ", names.Take(10))} -> ... -> {names[^1]}"
                 : string.Join(" -> ", names);
             scope.AddAlso(tasks[cycle[0]].Path.Field("dependsOn"), $"tasks wait for each other: {shown}.",
-                "Maybe remove one of these.");
+                "Remove one of these.");
         }
 
         return order;
@@ -73,21 +73,28 @@ internal sealed class Splitter(JobDocument document, SplitScope scope)
         var name = task.DependsOn[i];
         var nearest = scope.Nearest(name, byName.Keys.Where(n => n != task.Name));
         scope.Add(task.Path.Field("dependsOn").Item(i), $"there is no task \"{Words.Shown(name)}\" in this job.",
-            nearest is null ? "Maybe a name from tasks." : $"Maybe {nearest}.");
+            nearest is null ? "Use a name from tasks." : $"Did you mean '{nearest}'?");
     }
 
     private bool CheckLimits(IReadOnlyList<PlannedTask> tasks)
     {
         var inputs = (document.Inputs ?? []).Sum(l => (long)l.Value.Count);
-        var within = Limit(SpecPath.Root.Field("inputs"), "inputs", inputs, SpecLimits.Inputs, "Maybe pack several files into one.");
+        var within = Limit(
+            SpecPath.Root.Field("inputs"), "inputs", inputs, SpecLimits.Inputs, "Pack several files into one.");
         var count = tasks.Sum(t => (decimal)t.Runs);
-        within &= Limit(Tasks, "tasks after the split", (long)Math.Min(count, 1L << 50), SpecLimits.Tasks, "Maybe submit several jobs.");
+        within &= Limit(
+            Tasks, "tasks after the split", (long)Math.Min(count, 1L << 50), SpecLimits.Tasks, "Submit several jobs.");
         var copied = tasks.Where(t => t.Copies > 1).Sum(t => (decimal)t.Count);
-        within &= Limit(Tasks, "tasks that run in copies", (long)Math.Min(copied, 1L << 50), SpecLimits.CopiedTasks, "Maybe submit several jobs.");
+        within &= Limit(
+            Tasks, "tasks that run in copies",
+            (long)Math.Min(copied, 1L << 50), SpecLimits.CopiedTasks, "Submit several jobs.");
         var rows = tasks.Sum(t => (t.Inputs?.Count ?? 0L) + (t.Grid.Count == 0 ? 0 : t.Combinations));
-        within &= Limit(Tasks, "inputs and combinations over all tasks", rows, SpecLimits.SplitRows, "Maybe submit several jobs.");
+        within &= Limit(
+            Tasks, "inputs and combinations over all tasks", rows, SpecLimits.SplitRows, "Submit several jobs.");
         var chars = tasks.Sum(t => CharsOf(t.Work));
-        return within & Limit(Tasks, "characters of commands, environments and labels over all tasks", chars, SpecLimits.ExpandedChars, "Maybe pass a file instead.");
+        return within & Limit(
+            Tasks, "characters of commands, environments and labels over all tasks", chars, SpecLimits.ExpandedChars,
+            "Pass a file instead.");
     }
 
     private bool Limit(SpecPath path, string what, long found, long limit, string hint)

@@ -55,7 +55,13 @@ internal sealed class ErrorList
     {
         var ordered = found.OrderBy(e => e.Override is not null).ThenBy(e => e.Line).ThenBy(e => e.Column).ToImmutableArray();
         return Full
-            ? ordered.Add(new SpecError("", 0, 0, found.Count == 1 ? "This is the first error; there may be more." : $"These are the first {found.Count} errors; there may be more.", "Maybe correct these first."))
+            ? ordered.Add(
+                new SpecError(
+                    "", 0, 0,
+                    found.Count == 1
+                        ? "This is the first error; there may be more."
+                        : $"These are the first {found.Count} errors; there may be more.",
+                    "Correct these first."))
             : ordered;
     }
 

@@ -23,12 +23,15 @@ internal static partial class ForeignText
             if (line < 0) continue;
             errors.Add(
                 SpecPath.Root, new(line + 1, 1), $"This is a batch script of {system}, not a job spec.",
-                $"Maybe put its commands under run.script of a spec, and what {mark.Split(' ')[0]} asks for under resources and timeLimit: {Page}.");
+                $"Put its commands under run.script of a spec, and what {mark.Split(' ')[0]} asks for under resources "
+                + $"and timeLimit: {Page}.");
             return true;
         }
 
         if (text.StartsWith("#!", StringComparison.Ordinal))
-            errors.Add(SpecPath.Root, new(1, 1), "This is a script, not a job spec.", "Maybe run it with lepton run, or put it under run.script of a spec.");
+            errors.Add(
+                SpecPath.Root, new(1, 1), "This is a script, not a job spec.",
+                "Run it with `lepton run`, or put it under run.script of a spec.");
         return errors.Any;
     }
 
@@ -41,7 +44,10 @@ internal static partial class ForeignText
         foreach (var at in new[] { first, last }.Distinct())
         {
             if (lines[at].TrimStart().StartsWith("```", StringComparison.Ordinal))
-                errors.Add(SpecPath.Root, new(at + 1, 1), $"Line {at + 1} is {Words.Shown(lines[at].Trim())}, the fence of a code block in Markdown.", "Maybe remove the line.");
+                errors.Add(
+                    SpecPath.Root, new(at + 1, 1),
+                    $"Line {at + 1} is {Words.Shown(lines[at].Trim())}, the fence of a code block in Markdown.",
+                    "Remove the line.");
         }
 
         return errors.Any;
@@ -59,7 +65,7 @@ internal static partial class ForeignText
         if (root.Find("metadata") is null && root.Find("spec") is null && root.Find("items") is null) return false;
         errors.Add(
             SpecPath.Root.Field("apiVersion"), version.Mark, $"This is a manifest of Kubernetes (apiVersion {Words.Shown(version.Text)}), not a job spec.",
-            $"Maybe apiVersion: lepton.dev/v1, with name, run and resources at the top level: {Page}.");
+            $"Use `apiVersion: lepton.dev/v1`, with name, run and resources at the top level: {Page}.");
         return true;
     }
 
@@ -71,7 +77,7 @@ internal static partial class ForeignText
         if (!isOne) return false;
         errors.Add(
             SpecPath.Root, root.Mark, "This looks like a task of SkyPilot, not like a job spec.",
-            $"Maybe add apiVersion: lepton.dev/v1 and kind: Task, and say files: . in place of workdir: {Page}.");
+            $"Add `apiVersion: lepton.dev/v1` and `kind: Task`, and write `files: .` in place of workdir: {Page}.");
         return true;
     }
 

@@ -57,7 +57,7 @@ internal ref struct JsonTree
         {
             case JsonTokenType.StartObject or JsonTokenType.StartArray when depth > SpecLimits.Depth:
                 errors.Add(SpecPath.Root, mark, $"Lists and maps are nested deeper than {SpecLimits.Depth}.",
-                    "Maybe flatten them.");
+                    "Flatten them.");
                 return null;
             case JsonTokenType.StartObject:
                 return Map(path, mark, depth);
@@ -100,7 +100,7 @@ internal ref struct JsonTree
             if (Node(at, depth + 1) is not { } value) return null;
             if (key.Kind == NodeKind.Refused) continue;
             if (names.Add(key.Text)) fields.Add(new SpecField(key.Text, key.Mark, value));
-            else if (!errors.Full) errors.Add(at, key.Mark, $"{at} stands twice.", "Maybe remove one of them.");
+            else if (!errors.Full) errors.Add(at, key.Mark, $"{at} appears twice.", "Remove one of them.");
         }
 
         return new SpecNode(NodeKind.Map, mark) { Fields = fields.ToImmutable() };
@@ -116,7 +116,7 @@ internal ref struct JsonTree
         {
             // The only cause for a well-formed token: an escape such as \ud800 without its other half.
             errors.Add(path, mark, "A string here holds half a character (a lone surrogate).",
-                "Maybe remove the escape.");
+                "Remove the escape.");
             return new SpecNode(NodeKind.Refused, mark);
         }
     }
@@ -150,7 +150,7 @@ internal ref struct JsonTree
         var isQuote = before.Length < rest.Length && rest[before.Length] == (byte)'\'';
         errors.Add(
             SpecPath.Root, mark, $"Not valid JSON: {Words.Line(Plain(cut < 0 ? e.Message : e.Message[..cut]))}",
-            isQuote ? "Maybe write double quotes in place of single ones." : null);
+            isQuote ? "Write double quotes in place of single ones." : null);
     }
 
     /// <summary>Without what the library says to programmers.</summary>

@@ -32,7 +32,7 @@ internal static class TextChecks
         catch (DecoderFallbackException e)
         {
             var mark = MarkOfByte(utf8, Math.Max(0, e.Index));
-            errors.Add(SpecPath.Root, mark, "The text is not UTF-8.", "Maybe save it as UTF-8.");
+            errors.Add(SpecPath.Root, mark, "The text is not UTF-8.", "Save it as UTF-8.");
             return null;
         }
     }
@@ -45,7 +45,7 @@ internal static class TextChecks
         }
         catch (DecoderFallbackException)
         {
-            errors.Add(SpecPath.Root, new(1, 1), "The text begins as UTF-16 and is none.", "Maybe save it as UTF-8.");
+            errors.Add(SpecPath.Root, new(1, 1), "The text begins as UTF-16 and is none.", "Save it as UTF-8.");
             return null;
         }
     }
@@ -63,7 +63,7 @@ internal static class TextChecks
 
         if (string.IsNullOrWhiteSpace(text))
         {
-            errors.Add(SpecPath.Root, default, "The text is empty.", "Maybe begin with apiVersion: lepton.dev/v1.");
+            errors.Add(SpecPath.Root, default, "The text is empty.", "Begin with `apiVersion: lepton.dev/v1`.");
             return false;
         }
 
@@ -75,14 +75,14 @@ internal static class TextChecks
             else if (char.IsControl(c) && c is not ('\t' or '\r'))
             {
                 errors.Add(SpecPath.Root, new(line, column), $"The text holds the control character {CodeOf(c)}.",
-                    "Maybe remove it.");
+                    "Remove it.");
                 return false;
             }
             else if (char.IsHighSurrogate(c) && i + 1 < text.Length && char.IsLowSurrogate(text[i + 1])) i++;
             else if (char.IsSurrogate(c))
             {
                 errors.Add(SpecPath.Root, new(line, column), $"The text is not Unicode: {CodeOf(c)} is half a character.",
-                    "Maybe save it as UTF-8.");
+                    "Save it as UTF-8.");
                 return false;
             }
         }
@@ -123,7 +123,7 @@ internal static class TextChecks
         SpecPath.Root,
         default,
         $"The text is {Words.Number(bytes)} bytes or more; the limit is {Words.Number(SpecLimits.TextBytes)}.",
-        "Maybe use split and grid instead of many written-out tasks.");
+        "Use split and grid instead of many written-out tasks.");
 
     private static SpecMark MarkOfByte(ReadOnlySpan<byte> utf8, int offset)
     {

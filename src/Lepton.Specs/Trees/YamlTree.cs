@@ -37,13 +37,14 @@ internal sealed partial class YamlTree
         catch (DepthException e)
         {
             errors.Add(SpecPath.Root, e.Mark, $"Lists and maps are nested deeper than {SpecLimits.Depth}.",
-                "Maybe flatten them.");
+                "Flatten them.");
         }
         catch (YamlException e)
         {
             var tab = e.Message.Contains(" tab", StringComparison.Ordinal) ? TabBehind(text, e.Start) : null;
-            var hint = tab is not null ? "Maybe replace the tab by spaces."
-                : ForeignText.FalseBlank(text) is (var line, var blank) ? $"Maybe replace U+{(int)blank:X4} in line {line} by a blank: it is a non-breaking space or the like."
+            var hint = tab is not null ? "Replace the tab with spaces."
+                : ForeignText.FalseBlank(text) is (var line, var blank)
+                    ? $"Replace U+{(int)blank:X4} in line {line} with a space: it is a non-breaking space or the like."
                 : HintFor(text, e.Start);
             errors.Add(SpecPath.Root, tree.MarkOf(tab ?? e.Start), $"Not valid YAML: {Sentence(e.Message)}", hint);
         }
@@ -62,7 +63,7 @@ internal sealed partial class YamlTree
         if (!parser.TryConsume<DocumentStart>(out _))
         {
             errors.Add(SpecPath.Root, origin ?? default, "The text holds no document.",
-                "Maybe begin with apiVersion: lepton.dev/v1.");
+                "Begin with `apiVersion: lepton.dev/v1`.");
             return null;
         }
 
@@ -70,7 +71,7 @@ internal sealed partial class YamlTree
         parser.Consume<DocumentEnd>();
         if (parser.TryConsume<DocumentStart>(out var second) && !EndsHere())
             errors.Add(SpecPath.Root, MarkOf(second.Start), "A second document begins here; a spec is one document.",
-                "Maybe submit them one by one.");
+                "Submit them one by one.");
         return root;
     }
 
@@ -84,7 +85,8 @@ internal sealed partial class YamlTree
         var mark = MarkOf(at.Start);
         if (at is not Scalar && depth > SpecLimits.Depth) throw new DepthException(mark);
         if (at is AnchorAlias alias) return Repeated(alias.Value.Value, path, mark, depth);
-        if (at is NodeEvent { Tag.IsEmpty: false } tagged) errors.Add(path, mark, $"Tag {Words.Shown(tagged.Tag.Value)}: tags are not allowed.", "Maybe remove it.");
+        if (at is NodeEvent { Tag.IsEmpty: false } tagged)
+            errors.Add(path, mark, $"Tag {Words.Shown(tagged.Tag.Value)}: tags are not allowed.", "Remove it.");
         var node = at switch
         {
             Scalar scalar => OfScalar(scalar, mark),
@@ -101,13 +103,18 @@ internal sealed partial class YamlTree
     {
         if (!anchors.TryGetValue(name, out var known))
         {
-            errors.Add(path, mark, $"Alias *{Words.Shown(name)}: there is no anchor &{Words.Shown(name)} before it.", $"Maybe \"*{Words.Shown(name)}\", in quotes, where the asterisk is meant.");
+            errors.Add(
+                path, mark, $"Alias *{Words.Shown(name)}: there is no anchor &{Words.Shown(name)} before it.",
+                $"For a literal asterisk, put it in quotes: \"*{Words.Shown(name)}\".");
             return new SpecNode(NodeKind.Refused, mark);
         }
 
         repeated += SizeOf(known, depth, SpecLimits.RepeatedByAliases - repeated, mark);
         if (repeated <= SpecLimits.RepeatedByAliases) return known with { Mark = mark };
-        errors.Add(SpecPath.Root, mark, $"Aliases repeat more than {Words.Number(SpecLimits.RepeatedByAliases)} characters and values.", "Maybe use split and grid instead.");
+        errors.Add(
+            SpecPath.Root, mark,
+            $"Aliases repeat more than {Words.Number(SpecLimits.RepeatedByAliases)} characters and values.",
+            "Use split and grid instead.");
         return new SpecNode(NodeKind.Refused, mark);
     }
 
@@ -142,7 +149,7 @@ internal sealed partial class YamlTree
             else if (key.Text == "<<" && value.Kind is NodeKind.Map) merged.AddRange(value.Fields);
             else if (key.Text == "<<" && value.Kind is NodeKind.List) merged.AddRange(value.Items.SelectMany(i => i.Fields));
             else if (names.Add(key.Text)) fields.Add(new SpecField(key.Text, key.Mark, value));
-            else if (!errors.Full) errors.Add(at, key.Mark, $"{at} stands twice.", "Maybe remove one of them.");
+            else if (!errors.Full) errors.Add(at, key.Mark, $"{at} appears twice.", "Remove one of them.");
         }
 
         // What the map says itself comes first, then the earlier of those that it takes in.
@@ -158,7 +165,9 @@ internal sealed partial class YamlTree
     {
         if (key.Kind != NodeKind.Refused)
             errors.Add(path, key.Mark, $"{Words.Shown(key)} cannot be a name.",
-                key.Kind == NodeKind.Map ? "Maybe put {{ }} in quotes; or it belongs to a template that was to be filled in first." : "Maybe a missing value, or a colon too many.");
+                key.Kind == NodeKind.Map
+                    ? "Put {{ }} in quotes. If it belongs to a template, fill that in first."
+                    : "A value may be missing, or there may be an extra colon.");
     }
 
     private static SpecNode OfScalar(Scalar scalar, SpecMark mark)
@@ -188,14 +197,14 @@ internal sealed partial class YamlTree
         var lines = text.Split('\n');
         if (at.Line < 1 || at.Line > lines.Length) return null;
         var line = lines[(int)at.Line - 1];
-        if (WideColon().IsMatch(text)) return "Maybe replace U+FF1A, a wide colon, by a colon and a blank.";
+        if (WideColon().IsMatch(text)) return "Replace U+FF1A, a wide colon, with a colon and a space.";
         if (line.Contains("{{", StringComparison.Ordinal))
         {
-            return "Maybe {{ }} belongs to a template that was to be filled in first.";
+            return "{{ }} may belong to a template that must be filled in first.";
         }
 
         return line.AsSpan(Math.Min(line.Length, Math.Max(0, (int)at.Column - 1))).StartsWith(": ", StringComparison.Ordinal)
-            ? "Maybe put the value in quotes: a colon with a blank behind it ends a name."
+            ? "Put the value in quotes: a colon followed by a space ends a name."
             : null;
     }
 

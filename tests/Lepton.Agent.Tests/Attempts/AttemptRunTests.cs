@@ -49,7 +49,9 @@ public sealed class AttemptRunTests : IAsyncDisposable
 
         await _bench.Run(assignment);
 
-        Assert.Contains("no figure and is passed over, as all like it: 'loss 0,25'", _bench.Data.Log(assignment.Attempt), StringComparison.Ordinal);
+        Assert.Contains(
+            "not a metric and is ignored, as are all like it: 'loss 0,25'", _bench.Data.Log(assignment.Attempt),
+            StringComparison.Ordinal);
     }
 
     [Fact]

@@ -186,7 +186,9 @@ public sealed class ContainerLifeTests : IAsyncDisposable
     {
         var end = await _bench.Run(Image("true", image: "nocdi"));
         Assert.Equal((AttemptEndCause.Internal, 126), (end.Cause, end.ExitCode));
-        Assert.Contains("unresolvable CDI devices nvidia.com/gpu=GPU-1. Maybe: nvidia-ctk cdi generate", end.Message, StringComparison.Ordinal);
+        Assert.Contains(
+            "unresolvable CDI devices nvidia.com/gpu=GPU-1. Run `nvidia-ctk cdi generate", end.Message,
+            StringComparison.Ordinal);
     }
 
     [Theory]
@@ -267,7 +269,9 @@ public sealed class ContainerLifeTests : IAsyncDisposable
         var cancel = TestContext.Current.CancellationToken;
         Assert.NotNull((await ContainerEngine.Open(EngineKind.Docker, _bench.Folder, _engine.Program, cancel)).Engine);
         _engine.IsDown(true);
-        Assert.Equal((null, "docker does not answer: Cannot connect to the Docker daemon. Maybe start it, then this agent anew"), await ContainerEngine.Open(EngineKind.Docker, _bench.Folder, _engine.Program, cancel));
+        Assert.Equal(
+            (null, "docker does not answer: Cannot connect to the Docker daemon. Start it, then restart this agent"),
+            await ContainerEngine.Open(EngineKind.Docker, _bench.Folder, _engine.Program, cancel));
         var (none, why) = await ContainerEngine.Open(EngineKind.Podman, _bench.Folder, "/nowhere/podman", cancel);
         Assert.Null(none);
         Assert.Contains("podman cannot be started", why, StringComparison.Ordinal);

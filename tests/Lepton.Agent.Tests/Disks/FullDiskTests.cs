@@ -13,7 +13,10 @@ public sealed class FullDiskTests
     {
         var root = Environment.GetEnvironmentVariable("LEPTON_SMALL_DISK");
         var readOnly = Environment.GetEnvironmentVariable("LEPTON_READONLY_DISK");
-        Assert.SkipWhen(root is null || readOnly is null, "LEPTON_SMALL_DISK and LEPTON_READONLY_DISK name no file systems. Maybe run infra/test.sh as a user who may mount.");
+        Assert.SkipWhen(
+            root is null || readOnly is null,
+            "LEPTON_SMALL_DISK and LEPTON_READONLY_DISK name no file systems. "
+            + "Run infra/test.sh as a user who may mount.");
         await using var bench = new Bench(below: root);
         var go = Path.Combine(Path.GetTempPath(), $"lepton-go-{Environment.ProcessId}");
         var running = bench.Assignment(["sh", "-c", $"echo begun; while [ ! -e {go} ]; do sleep 0.05; done; exit 5"]);

@@ -42,11 +42,21 @@ public sealed class CommandTests : IAsyncDisposable
     }
 
     [Theory]
-    [InlineData("no-such-program", 127, "exit code 127: the program 'no-such-program' was not found. Maybe it is not installed on this machine or not in its PATH.")]
-    [InlineData("./no/such", 127, "exit code 127: the program './no/such' was not found. Maybe it is not installed on this machine or not in its PATH.")]
-    [InlineData("../../../plain", 126, "exit code 126: the program '../../../plain' cannot be executed. Maybe it lacks the execute permission.")]
+    [InlineData(
+        "no-such-program", 127,
+        "exit code 127: the program 'no-such-program' was not found. "
+        + "It may not be installed on this machine, or not be in its PATH.")]
+    [InlineData(
+        "./no/such", 127,
+        "exit code 127: the program './no/such' was not found. "
+        + "It may not be installed on this machine, or not be in its PATH.")]
+    [InlineData(
+        "../../../plain", 126,
+        "exit code 126: the program '../../../plain' cannot be executed. It may lack the execute permission.")]
     [InlineData("../../../odd", 127, "exit code 127: ../../../odd: its interpreter '/usr/bin/pythn' was not found")]
-    [InlineData("../../../dos", 127, @"exit code 127: ../../../dos: its interpreter '/bin/sh\r' was not found: its lines end as on Windows. Maybe: sed -i 's/\r$//' dos")]
+    [InlineData(
+        "../../../dos", 127,
+        @"exit code 127: ../../../dos: its interpreter '/bin/sh\r' was not found: its lines end as on Windows. Run `sed -i 's/\r$//' dos`.")]
     [InlineData("../../../foreign", 126, "exit code 126: ../../../foreign: exec format error")]
     [InlineData("/tmp", 126, "exit code 126: /tmp: it is a folder")]
     public async Task A_program_that_cannot_be_run_is_named_with_the_reason(string program, int code, string message)

@@ -182,7 +182,8 @@ public sealed class AgentLoopTests : IAsyncDisposable
         _link.Answer = new Stale("incarnation", 1, 2);
 
         Assert.Equal(AgentExit.Replaced, await Within.Limit(_running!, "the replaced agent to end"));
-        Assert.Contains(_said.Lines, line => line.Contains("Maybe two machines have the same --name", StringComparison.Ordinal));
+        Assert.Contains(
+            _said.Lines, line => line.Contains("Two machines may have the same --name", StringComparison.Ordinal));
         Assert.False(Lepton.Agent.Processes.ProcStat.Read(pid) is { IsLiving: true });
     }
 

@@ -10,7 +10,7 @@ public sealed class ApplyRegionTests
     private const string Settings = "region: us-east\nqueues: [{name: nlp, weight: 3}]\n";
 
     [Theory]
-    [InlineData(false, "us-east has taken them.")]
+    [InlineData(false, "us-east has applied them.")]
     [InlineData(true, "Nothing was changed.")]
     public async Task Sends_the_file_and_shows_the_difference(bool dryRun, string note)
     {
@@ -50,7 +50,7 @@ public sealed class ApplyRegionTests
 
         Assert.Equal((0, 5), (trial.Exit, refused.Exit));
         Assert.Matches(@"limits\.inbox +- +needs a restart", trial.Out);
-        Assert.Contains("apply refuses it", trial.Err, StringComparison.Ordinal);
+        Assert.Contains("apply refuses them", trial.Err, StringComparison.Ordinal);
         Assert.Contains("limits.inbox cannot change", refused.Err, StringComparison.Ordinal);
     }
 

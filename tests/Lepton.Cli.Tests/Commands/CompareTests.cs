@@ -85,6 +85,6 @@ public sealed class CompareTests
         var run = await CliRun.Of(server, "compare", Job);
         Assert.Equal((0, ""), (run.Exit, run.Out));
         Assert.Contains("LEPTON_METRICS_FILE", run.Err, StringComparison.Ordinal);
-        Assert.Contains("1 task not over", run.Err, StringComparison.Ordinal);
+        Assert.Contains("1 task not finished", run.Err, StringComparison.Ordinal);
     }
 }

@@ -64,8 +64,10 @@ public sealed class ConfigTests : IDisposable
 
     [Theory]
     [InlineData("current: x\nsever: y\n", ":2:1: sever: there is no such field.")]
-    [InlineData("contexts:\n  a: {servr: \"http://x\"}\n", ":2:7: contexts.a.servr: there is no such field. Maybe server.")]
-    [InlineData("contexts:\n  a: {server: here}\n", "server is 'here', which is no address of a server.")]
+    [InlineData(
+        "contexts:\n  a: {servr: \"http://x\"}\n",
+        ":2:7: contexts.a.servr: there is no such field. Did you mean 'server'?")]
+    [InlineData("contexts:\n  a: {server: here}\n", "server is 'here', which is not a server address.")]
     [InlineData("contexts:\n  a: {output: xml}\n", "output is 'xml'.")]
     [InlineData("contexts: [\n", ":")]
     public async Task Refuses_a_wrong_file_with_its_place(string text, string error)
@@ -84,7 +86,7 @@ public sealed class ConfigTests : IDisposable
         await Done("config", "set", "server", "http://127.0.0.1:1", "--context", "production");
         var run = await Run("jobs", "--context", "prodcution");
         Assert.Equal(2, run.Exit);
-        Assert.Contains("Maybe production.", run.Err, StringComparison.Ordinal);
+        Assert.Contains("Did you mean 'production'?", run.Err, StringComparison.Ordinal);
     }
 
     [Fact]

@@ -79,9 +79,11 @@ public sealed class DevicesTests
 
         var run = await CliRun.Of(server, "feedback");
 
-        Assert.Equal("RUN TIMES  12 runs; half are at most 20% off; runs take 10% longer than was said", run.Lines[0]);
-        Assert.Equal("train  3     10m   20m   100%", run.Lines[2].TrimEnd());
-        Assert.Contains("START TIMES  1 start; half are at most 50% off; tasks wait 50% less than was said", run.Lines);
+        Assert.Equal(
+            "DURATIONS  12 attempts; median error 20%; attempts take 10% longer than estimated", run.Lines[0]);
+        Assert.Equal("train  3         10m        20m       100%", run.Lines[2].TrimEnd());
+        Assert.Contains(
+            "START TIMES  1 start; median error 50%; tasks wait 50% less than estimated", run.Lines);
     }
 
     [Fact]
@@ -90,6 +92,6 @@ public sealed class DevicesTests
         await using var server = await ApiServer.Start();
         server.Lepton.Feedback = new Feedback { From = s_long, Runs = 0, Groups = [], Points = [] };
 
-        Assert.Equal("RUN TIMES  none was foretold in this time\n", (await CliRun.Of(server, "feedback")).Out);
+        Assert.Equal("DURATIONS  no estimates in this period\n", (await CliRun.Of(server, "feedback")).Out);
     }
 }

@@ -80,7 +80,7 @@ public sealed class JobLogsTests
         await using var server = await With(2);
         var run = await CliRun.Of(server, "logs", Job, "--attempt", "1");
         Assert.Equal(2, run.Exit);
-        Assert.Contains($"Maybe lepton logs {Job}/0 --attempt 1.", run.Err, StringComparison.Ordinal);
+        Assert.Contains($"Use `lepton logs {Job}/0 --attempt 1`.", run.Err, StringComparison.Ordinal);
     }
 
     [Fact]

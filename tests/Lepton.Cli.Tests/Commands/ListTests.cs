@@ -30,7 +30,8 @@ public sealed class ListTests
         var run = await CliRun.Of(["tasks", "-o", "wide", "--server", server.Address.ToString()], "", width: 40);
         Assert.Equal(0, run.Exit);
         Assert.Equal(3, run.Lines.Length);
-        Assert.StartsWith("ID               NAME   STATE    REGION   NODE  ASKS         AGE", run.Lines[0], StringComparison.Ordinal);
+        Assert.StartsWith(
+            "ID               NAME   STATE    REGION   NODE  REQUESTS     AGE", run.Lines[0], StringComparison.Ordinal);
         Assert.Contains("InsufficientCapacity", run.Lines[1], StringComparison.Ordinal);
         Assert.EndsWith("would be wrapped at eighty columns", run.Lines[1], StringComparison.Ordinal);
         Assert.DoesNotContain('\x1b', run.Out);
@@ -52,7 +53,8 @@ public sealed class ListTests
         var regions = await CliRun.Of(["regions", "--server", server.Address.ToString()]);
 
         Assert.Contains(
-            "us-east/n01: GPU-0 is Lost: XID 79. Start its machine anew. The node must be empty for it. With it 3 of 10 nodes would be out. When it suits: lepton node drain us-east/n01",
+            "us-east/n01: GPU-0 is Lost: XID 79. Restart its machine. The node must be empty for it. "
+            + "With it 3 of 10 nodes would be out. When it suits: lepton node drain us-east/n01",
             nodes.Err,
             StringComparison.Ordinal);
         Assert.Contains("us-east: 1 node must be empty.", regions.Err, StringComparison.Ordinal);
@@ -223,7 +225,7 @@ public sealed class ListTests
         var heard = FakeLepton.Noon.AddSeconds(-70);
         server.Lepton.Missing = [new MissingRegion { Region = "eu-west", Why = "No answer.", LastHeardAt = heard }];
         var nodes = await CliRun.AtNoon(server, "nodes");
-        Assert.Contains("eu-west is missing: No answer; last heard 1m10s", nodes.Err, StringComparison.Ordinal);
+        Assert.Contains("eu-west is missing: No answer; last seen 1m10s", nodes.Err, StringComparison.Ordinal);
     }
 
     [Fact]

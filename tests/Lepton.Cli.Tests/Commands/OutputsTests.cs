@@ -92,7 +92,9 @@ public sealed class OutputsTests : IDisposable
             return stream;
         };
         var run = await CliRun.Of(["download", Job, "-o", In("results"), "--server", server.Address.ToString()], "", interrupted: keys.Token);
-        Assert.Equal((130, "error: Stopped; the download is not complete.\n  The same command goes on where it was.\n"), (run.Exit, run.Err));
+        Assert.Equal(
+            (130, "error: Stopped; the download is not complete.\n  Run the same command again to resume.\n"),
+            (run.Exit, run.Err));
     }
 
     [Fact]
@@ -122,7 +124,7 @@ public sealed class OutputsTests : IDisposable
     [Theory]
     [InlineData(new[] { Job, "nope*" }, 4, "No output matches 'nope*'.")]
     [InlineData(new[] { Job, "--task", "1-x" }, 2, "--task is '1-x'")]
-    [InlineData(new[] { Job + "/0", "--task", "1" }, 2, "Maybe leave one of them out.")]
+    [InlineData(new[] { Job + "/0", "--task", "1" }, 2, "Leave one of them out.")]
     [InlineData(new[] { Job, "-o", "json" }, 2, "--output json")]
     public async Task Says_why_nothing_comes(string[] args, int exit, string says)
     {

@@ -26,7 +26,7 @@ public sealed class PlanTests
 
             """.ReplaceLineEndings("\n"),
             run.Out);
-        Assert.Equal("lepton apply 7.1 has it carried out\n", run.Err);
+        Assert.Equal("lepton apply 7.1 applies it\n", run.Err);
         Assert.All(run.Out.Split('\n'), line => Assert.InRange(line.Length, 0, 80));
     }
 
@@ -36,7 +36,7 @@ public sealed class PlanTests
         await using var server = await ApiServer.Start();
         server.Lepton.Plans.Add(FakeLepton.APlan("7.1"));
         var run = await CliRun.Of(server, "rebalance");
-        Assert.StartsWith("Plan 7.1: carried out now, wanted by local", run.Out, StringComparison.Ordinal);
+        Assert.StartsWith("Plan 7.1: being applied, requested by local", run.Out, StringComparison.Ordinal);
         Assert.Contains("lepton plan 7.1", run.Err, StringComparison.Ordinal);
     }
 
@@ -76,7 +76,7 @@ public sealed class PlanTests
             ALL REGIONS         BEFORE  EXPECTED  NOW
             devices waited for  2       0         0
             devices in use      50%     75%       75%
-            USD an hour         12      17.5      17.25
+            USD per hour        12      17.5      17.25
 
             """.ReplaceLineEndings("\n"),
             run.Out,
@@ -84,9 +84,9 @@ public sealed class PlanTests
     }
 
     [Theory]
-    [InlineData("apply", PlanAction.Apply, "plan 7.2 is carried out: 2 moves\n")]
+    [InlineData("apply", PlanAction.Apply, "plan 7.2 is being applied: 2 moves\n")]
     [InlineData("reject", PlanAction.Reject, "plan 7.2: rejected\n")]
-    [InlineData("rollback", PlanAction.RollBack, "plan 7.2 takes back what plan 7.1 moved\n")]
+    [InlineData("rollback", PlanAction.RollBack, "plan 7.2 rolls back what plan 7.1 moved\n")]
     public async Task Somebody_decides(string word, PlanAction action, string said)
     {
         await using var server = await ApiServer.Start();

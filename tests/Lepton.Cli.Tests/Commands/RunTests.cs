@@ -88,7 +88,7 @@ public sealed class RunTests
     }
 
     [Theory]
-    [InlineData("lepton run has no option '--memroy'. Maybe --memory.", "--memroy", "1GiB", "--", "true")]
+    [InlineData("lepton run has no option '--memroy'. Did you mean '--memory'?", "--memroy", "1GiB", "--", "true")]
     [InlineData("COMMAND", "--cpus", "2")]
     [InlineData("--priority", "--priority", "900", "--", "true")]
     [InlineData("--array and --gang", "--array", "2", "--gang", "2", "--", "true")]

@@ -16,7 +16,7 @@ public sealed class ShellCompletionTests
     [InlineData("lepton submit my-tr", "my-train.yaml")]
     public async Task Fish_completes_it(string line, string word)
     {
-        Assert.SkipUnless(IsInstalled("fish"), "There is no fish in the PATH. Maybe: apt-get install fish");
+        Assert.SkipUnless(IsInstalled("fish"), "There is no fish in the PATH. Run: apt-get install fish");
         using var folder = await Scripts("fish");
         var (output, error) = await Run(folder, "fish", "--no-config", "-c", $"source lepton.fish; complete -C '{line}'");
         Assert.Equal("", error);
@@ -27,7 +27,7 @@ public sealed class ShellCompletionTests
     [Fact]
     public async Task Zsh_completes_what_is_typed()
     {
-        Assert.SkipUnless(IsInstalled("zsh"), "There is no zsh in the PATH. Maybe: apt-get install zsh");
+        Assert.SkipUnless(IsInstalled("zsh"), "There is no zsh in the PATH. Run: apt-get install zsh");
         using var folder = await Scripts("zsh");
         string[] typed = ["lepton expl", "lepton config use", "lepton completion f", "lepton tasks --lim", "lepton tasks -o ya", "lepton submit my-tr"];
         string[] whole = ["lepton explain", "lepton config use-context", "lepton completion fish", "lepton tasks --limit", "lepton tasks -o yaml", "lepton submit my-train.yaml"];

@@ -99,7 +99,7 @@ public sealed class SignInTests : IDisposable
         await File.WriteAllBytesAsync(file, [0x63, 0xe9, 0xff], TestContext.Current.CancellationToken);
         var run = await Run(["secret", "set", "x", "--from-file", file]);
         Assert.Equal(2, run.Exit);
-        Assert.Contains("no text in UTF-8", run.Err, StringComparison.Ordinal);
+        Assert.Contains("not UTF-8 text", run.Err, StringComparison.Ordinal);
     }
 
     public void Dispose() => Directory.Delete(_folder, recursive: true);

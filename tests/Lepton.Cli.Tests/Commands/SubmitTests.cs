@@ -108,7 +108,7 @@ public sealed class SubmitTests
             """
             train: 1 task, would be owned by us-east, queue default; nothing was submitted
             WOULD  start: room now in us-east
-            REGION   NODES  FIT  START             $/H    EST. COST  REASON                TURNED DOWN BECAUSE
+            REGION   NODES  FIT  START             $/H    EST. COST  REASON                REJECTED BECAUSE
             us-east  2      1    now               0.1    0.01       -                     1 asked 2 cpus, most free 1
             eu-west  3      0    in 5m (2m to 9m)  12.50  -          InsufficientCapacity  the freest has 1 cpus free
 
@@ -163,7 +163,7 @@ public sealed class SubmitTests
         using var spec = CliRun.Spec(Yaml);
         var run = await CliRun.Of(server, ["submit", spec.Path, "--dry-run", .. beside]);
         Assert.Equal((2, ""), (run.Exit, run.Out));
-        Assert.Contains($"{beside[0]} stands beside --dry-run", run.Err, StringComparison.Ordinal);
+        Assert.Contains($"{beside[0]} cannot be used with --dry-run", run.Err, StringComparison.Ordinal);
         Assert.Empty(server.Lepton.DryRuns);
     }
 

@@ -30,7 +30,7 @@ public sealed class UpTests
 
         var alone = await CliRun.Of("up", "--once");
         Assert.Equal(2, alone.Exit);
-        Assert.Contains("Maybe add --sample.", alone.Err, StringComparison.Ordinal);
+        Assert.Contains("Add --sample.", alone.Err, StringComparison.Ordinal);
     }
 
     [Theory]
@@ -48,7 +48,7 @@ public sealed class UpTests
         var run = await CliRun.Of("up", "--gpus", "8");
         Assert.Equal(2, run.Exit);
         Assert.Contains("--gpus 8: GPUs of a fleet that lepton up starts are emulated", run.Err, StringComparison.Ordinal);
-        Assert.Contains("add --emulated", run.Err, StringComparison.Ordinal);
+        Assert.Contains("Add --emulated", run.Err, StringComparison.Ordinal);
     }
 
     [Fact]
@@ -60,7 +60,9 @@ public sealed class UpTests
     {
         var folder = Directory.CreateTempSubdirectory("lepton-published-");
         var local = Path.Combine(folder.FullName, "local", "Lepton.Local.dll");
-        Assert.Contains("lepton anew", Assert.Throws<UsageException>(() => LocalProgram.Find(folder.FullName)).Hint, StringComparison.Ordinal);
+        Assert.Contains(
+            "lepton again", Assert.Throws<UsageException>(() => LocalProgram.Find(folder.FullName)).Hint,
+            StringComparison.Ordinal);
         Directory.CreateDirectory(Path.GetDirectoryName(local)!);
         File.WriteAllText(local, "");
         Assert.Equal(local, LocalProgram.Find(folder.FullName));

@@ -43,7 +43,7 @@ public sealed class DeviceChecksTests
     [InlineData("remap 1 3 1 0", "warn", "GPU-1: spare memory rows wait")]
     [InlineData("remap 1 3 0 1", "fail", "GPU-1: bad memory could not be replaced")]
     [InlineData("ecc 1 2", "warn", "GPU-1: 2 uncorrected memory errors")]
-    [InlineData("reasons 1 64", "warn", "GPU-1: clocks are held down by heat or power (34 °C)")]
+    [InlineData("reasons 1 64", "warn", "GPU-1: clocks are throttled by heat or power (34 °C)")]
     public void Names_the_device_that_is_not_well_and_what_to_do(string order, string level, string said)
     {
         var finding = Assert.Single(Look(FakeDriver.Gpus(2), order), f => f.Level != Finding.IsOk);

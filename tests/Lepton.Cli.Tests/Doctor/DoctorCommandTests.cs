@@ -49,7 +49,10 @@ public sealed class DoctorCommandTests
         };
         var run = await Doctor(server);
         Assert.Equal(1, run.Exit);
-        Assert.Contains(run.Lines, l => l.StartsWith("fail  region", StringComparison.Ordinal) && l.Contains("eu-west does not answer, last heard 14s ago: No answer within 2 s.", StringComparison.Ordinal));
+        Assert.Contains(
+            run.Lines,
+            l => l.StartsWith("fail  region", StringComparison.Ordinal) && l.Contains(
+                "eu-west does not answer, last seen 14s ago: No answer within 2 s.", StringComparison.Ordinal));
     }
 
     [Fact]
@@ -62,7 +65,7 @@ public sealed class DoctorCommandTests
         foreach (var i in new[] { 0, 1, 2 }) server.Lepton.Regions[i] = server.Lepton.Regions[i] with { AsOf = _time.GetUtcNow() };
         var run = await Doctor(server);
         Assert.Equal(0, run.Exit);
-        Assert.Contains("us-east/n02 is Lost, last heard 1m30s ago", run.Out, StringComparison.Ordinal);
+        Assert.Contains("us-east/n02 is Lost, last seen 1m30s ago", run.Out, StringComparison.Ordinal);
         Assert.Contains("1 agent of version 0.0.9", run.Out, StringComparison.Ordinal);
     }
 

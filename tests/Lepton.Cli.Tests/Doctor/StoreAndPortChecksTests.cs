@@ -28,7 +28,7 @@ public sealed class StoreAndPortChecksTests
         _machine.Bytes[Store] = Header(7, 1);
         Failed("another program");
         _machine.Bytes[Store] = new byte[StoreFormat.HeaderBytes];
-        Failed("no SQLite file");
+        Failed("not an SQLite file");
         _machine.Bytes.Clear();
         Failed("cannot be read");
     }

@@ -52,7 +52,7 @@ public sealed class SentFilesTests
         await using var server = await ApiServer.Start();
         using var spec = CliRun.Spec(Yaml);
         var run = await CliRun.Of(server, [.. command, spec.Path]);
-        Assert.Contains("would travel along", run.Err, StringComparison.Ordinal);
+        Assert.Contains("would be uploaded", run.Err, StringComparison.Ordinal);
         Assert.Empty(server.Artifacts);
         // A server would miss what was not sent.
         Assert.DoesNotContain("artifact:", Assert.Single(server.Lepton.DryRuns), StringComparison.Ordinal);

@@ -35,7 +35,7 @@ public sealed class ArtifactRightsTests
         var nobodys = await Refusal(Files(s_nobodys));
         Assert.Equal(ProblemCodes.InvalidSpec, theirs.Code);
         Assert.Equal("files", Assert.Single(theirs.Problem.Errors!.Value).Path);
-        Assert.Contains("is no artifact that your team has", theirs.Message, StringComparison.Ordinal);
+        Assert.Contains("is not an artifact that your team has", theirs.Message, StringComparison.Ordinal);
         Assert.Equal((nobodys.Message.Replace('c', 'b'), nobodys.Problem.Status), (theirs.Message.Replace('c', 'b'), theirs.Problem.Status));
         Assert.DoesNotContain(_fleet.Asked, asked => asked.Message is SubmitJob);
     }

@@ -15,12 +15,12 @@ public sealed class ForeignTasksTests
         {
             Task = $"{Own}/0",
             State = "Pending",
-            Evidence = $"put off for {Other}/17 of priority 90; {Own}/1 runs",
+            Evidence = $"preempted for {Other}/17 of priority 90; {Own}/1 runs",
             Next = [$"wait for {Other}/17#2"],
             Regions = [],
             EvaluatedAt = DateTimeOffset.UnixEpoch,
         });
-        Assert.Equal($"put off for another task of priority 90; {Own}/1 runs", hidden.Evidence);
+        Assert.Equal($"preempted for another task of priority 90; {Own}/1 runs", hidden.Evidence);
         Assert.Equal("wait for another task", Assert.Single(hidden.Next));
     }
 }

@@ -125,7 +125,7 @@ internal sealed class WatchedStore(IRegionStore inner) : IRegionStore
 
     public async ValueTask<long[]?> Write(IReadOnlyList<RowWrite> batch, CancellationToken cancel)
     {
-        if (IsBroken) throw new StoreUnavailableException("the test has pulled the disk. Maybe wait.", IsUnsure);
+        if (IsBroken) throw new StoreUnavailableException("the test has pulled the disk. Wait.", IsUnsure);
         foreach (var write in batch) Writes.AddOrUpdate(write.Key, 1, (_, n) => n + 1);
         return await inner.Write(batch, cancel);
     }

@@ -49,9 +49,15 @@ public sealed class EventTellerTests
     public void A_run_is_told_when_it_did_not_end_well_and_once()
     {
         Assert.Empty(Told(Run(AttemptEndCause.Completed, TaskPhase.Succeeded)));
-        Assert.Equal(["Warning TaskNodeLost: Run 1 of array ended: NodeLost, exit 1. The task goes on with another run."], Told(Run(AttemptEndCause.NodeLost, TaskPhase.Pending)));
+        Assert.Equal(
+            [
+                "Warning TaskNodeLost: Attempt 1 of array ended: NodeLost, exit 1. "
+                + "The task continues with another attempt."],
+            Told(Run(AttemptEndCause.NodeLost, TaskPhase.Pending)));
         Assert.Empty(Told(Run(AttemptEndCause.NodeLost, TaskPhase.Leased)));
-        Assert.Equal(["Error TaskExitNonZero: Run 2 of array ended: exit 1. The task is over."], Told(Run(AttemptEndCause.ExitNonZero, TaskPhase.Failed, 2)));
+        Assert.Equal(
+            ["Error TaskExitNonZero: Attempt 2 of array ended: exit 1. The task has finished."],
+            Told(Run(AttemptEndCause.ExitNonZero, TaskPhase.Failed, 2)));
     }
 
     [Fact]
@@ -79,16 +85,23 @@ public sealed class EventTellerTests
     public void A_repair_is_told_with_what_is_to_be_done_and_who_decides()
     {
         var node = new NodeRow { Node = s_node, Epoch = new Epoch(1), Phase = NodePhase.Ready };
-        var wish = new NodeRepair(RepairStep.Wanted, DeviceRepair.Reboot, "GPU-0: XID 79. Start its machine anew.", s_noon);
+        var wish = new NodeRepair(
+            RepairStep.Wanted, DeviceRepair.Reboot, "GPU-0: XID 79. Restart its machine.", s_noon);
         var turn = new DeviceTurn("GPU-0", DevicePhase.Lost, new Epoch(2), s_noon, "XID 79.") { Repair = DeviceRepair.Reboot };
         Told(node);
 
-        Assert.Equal(["Error DeviceLost: Device GPU-0 of us-east/n01 is Lost: XID 79. Start its machine anew."], Told(node with { Repair = wish, Turns = [turn] }));
         Assert.Equal(
-            ["Error RepairHeldUp: Node us-east/n01 must be empty for a repair, and a person has to drain it. Too many are out. GPU-0: XID 79. Start its machine anew."],
+            ["Error DeviceLost: Device GPU-0 of us-east/n01 is Lost: XID 79. Restart its machine."],
+            Told(node with { Repair = wish, Turns = [turn] }));
+        Assert.Equal(
+            [
+                "Error RepairHeldUp: Node us-east/n01 must be empty for a repair, and a person has to drain it. "
+                + "Too many are out. GPU-0: XID 79. Restart its machine."],
             Told(node with { Repair = wish with { Step = RepairStep.HeldUp, HeldUp = "Too many are out." }, Turns = [turn] }));
         Assert.Equal(
-            ["Warning NodeEmptied: The region empties node us-east/n01 for a repair. GPU-0: XID 79. Start its machine anew."],
+            [
+                "Warning NodeEmptied: The region drains node us-east/n01 for a repair. GPU-0: XID 79. "
+                + "Restart its machine."],
             Told(node with { Repair = wish with { Step = RepairStep.Draining }, Turns = [turn] }));
         Assert.Equal(["Info NodeRepaired: Node us-east/n01 need not be empty any more; it takes work again."], Told(node with { Turns = [turn] }));
     }

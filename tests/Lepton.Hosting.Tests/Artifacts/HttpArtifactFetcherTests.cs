@@ -106,7 +106,7 @@ public sealed class HttpArtifactFetcherTests : IDisposable
 
         Assert.Contains(hash, error.Message, StringComparison.Ordinal);
         Assert.Contains(Stores.Hash(content), error.Message, StringComparison.Ordinal);
-        Assert.Contains("Maybe", error.Message, StringComparison.Ordinal);
+        Assert.Contains("Rerun the task that produces it.", error.Message, StringComparison.Ordinal);
         Assert.Null(await store.Open(hash, Cancel));
         Assert.Empty(Directory.GetFiles(Path.Combine(_folder.Path, "artifacts", "unfinished")));
     }
@@ -149,7 +149,7 @@ public sealed class HttpArtifactFetcherTests : IDisposable
 
         Assert.Contains("after 3 tries", error.Message, StringComparison.Ordinal);
         Assert.Contains("us-east", error.Message, StringComparison.Ordinal);
-        Assert.Contains("Maybe", error.Message, StringComparison.Ordinal);
+        Assert.Contains("Try again later.", error.Message, StringComparison.Ordinal);
     }
 
     [Fact]

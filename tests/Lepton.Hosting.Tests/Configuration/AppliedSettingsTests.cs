@@ -43,7 +43,7 @@ public sealed class AppliedSettingsTests
 
     [Theory]
     [InlineData("region: us-east\nlimits: {inbox: 500}", "limits cannot change while the region runs.")]
-    [InlineData("region: us-east\nprises: []", "prises: there is no such field. Maybe prices.")]
+    [InlineData("region: us-east\nprises: []", "prises: there is no such field. Did you mean 'prices'?")]
     [InlineData("region: us-east\nqueues: [{name: a, parent: b}]", "queues[0].parent")]
     [InlineData("planning: {standbyNodes: 2}", "region is missing")]
     public void Refuses_what_a_region_could_not_take(string text, string words)

@@ -24,8 +24,11 @@ public sealed class HttpsConfigurationTests
     }
 
     [Theory]
-    [InlineData("https: \"https://10.0.0.1:8443/\"", "gateway: \"127.0.0.1:30001\", http: \"http://127.0.0.1:8080/\"", "fleet[0].https is ''. Maybe https://HOST:PORT/: other regions have one")]
-    [InlineData("https://10.0.0.1:8443/", "http://10.0.0.1:8443/", "Maybe an address such as https://10.0.0.1:8443/")]
+    [InlineData(
+        "https: \"https://10.0.0.1:8443/\"", "gateway: \"127.0.0.1:30001\", http: \"http://127.0.0.1:8080/\"",
+        "fleet[0].https is ''. Expected https://HOST:PORT/: other regions have one")]
+    [InlineData(
+        "https://10.0.0.1:8443/", "http://10.0.0.1:8443/", "Expected an address such as https://10.0.0.1:8443/")]
     [InlineData("https://10.0.0.1:8443/", "https://0.0.0.0:8443/", "belongs into https.listen")]
     [InlineData("https://10.0.0.1:8443/", "https://door.example:8443/", "another address: each region has its own")]
     [InlineData("dataFolder: data\n", "dataFolder: data\nhttps: {listen: here}\n", "https.listen is 'here'")]

@@ -32,8 +32,8 @@ public sealed class RebalancingConfigurationTests
     }
 
     [Theory]
-    [InlineData("mode: always", "rebalancing.mode is 'always'. Maybe one of off, propose, automatic")]
-    [InlineData("within: always", "rebalancing.within is 'always'. Maybe one of off, propose, automatic")]
+    [InlineData("mode: always", "rebalancing.mode is 'always'. Expected one of off, propose, automatic")]
+    [InlineData("within: always", "rebalancing.within is 'always'. Expected one of off, propose, automatic")]
     [InlineData("margin: 0.5", "rebalancing.margin is '0.5'")]
     [InlineData("every: 1s", "rebalancing.every is '1s'")]
     [InlineData("moves: 3", "moves")]

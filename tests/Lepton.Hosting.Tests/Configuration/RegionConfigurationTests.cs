@@ -77,10 +77,10 @@ public sealed class RegionConfigurationTests
     }
 
     [Theory]
-    [InlineData("""["EU"]""", "fleet[1].residency[0] is 'EU'. Maybe lower-case letters")]
-    [InlineData("""["eu", "eu"]""", "fleet[1].residency[1] is 'eu'. Maybe each label once.")]
-    [InlineData("""["us-east"]""", "fleet[1].residency[0] is 'us-east'. Maybe a label that is no region's name")]
-    [InlineData("\"eu\"", "fleet[1].residency: \"eu\" is not a list. Maybe [eu].")]
+    [InlineData("""["EU"]""", "fleet[1].residency[0] is 'EU'. Expected lower-case letters")]
+    [InlineData("""["eu", "eu"]""", "fleet[1].residency[1] is 'eu'. Expected each label once.")]
+    [InlineData("""["us-east"]""", "fleet[1].residency[0] is 'us-east'. Expected a label that is no region's name")]
+    [InlineData("\"eu\"", "fleet[1].residency: \"eu\" is not a list. Write a list: [eu].")]
     [InlineData("[1]", "fleet[1].residency[0]: 1 is not a text.")]
     public void Refuses_wrong_labels_and_names_the_place(string labels, string error) =>
         Assert.Contains(error, Assert.Throws<InvalidDataException>(() => RegionConfigurationFile.Parse(Text(labels), "x.json")).Message, StringComparison.Ordinal);
@@ -193,41 +193,61 @@ public sealed class RegionConfigurationTests
 
         foreach (var line in new[]
         {
-            "bad.yaml:1:9: region is 'US East'. Maybe lower-case", "bad.yaml:2:11: siloPort is '0'. Maybe 1 to 65,535.", "bad.yaml:3:13: dataFolder is '~/data'.",
-            "fleet is 'a, a'. Maybe a fleet with 'US East' in it.", "bad.yaml:5:26: fleet[0].gateway is 'a'. Maybe host:port.", "fleet[0].http is 'ftp://a'.",
-            "fleet[1].region is 'a'. Maybe each region once.", "fleet[1].gateway is '10.0.0.2:30001'. Maybe 127.0.0.1:30001: it has neither sign-in nor certificates",
-            "fleet[1].http is 'http://10.0.0.2:8080'. Maybe http://127.0.0.1:8080/: it has neither sign-in nor certificates",
-            "bad.yaml:7:20: times.nodeLease is '2s'. Maybe at least three heartbeats (3s).", "times.leaseMargin is '0s'. Maybe 100ms to 10m.", "times.delegationLease is '2s'.",
+            "bad.yaml:1:9: region is 'US East'. Expected lower-case",
+            "bad.yaml:2:11: siloPort is '0'. Expected 1 to 65,535.", "bad.yaml:3:13: dataFolder is '~/data'.",
+            "fleet is 'a, a'. Expected a fleet with 'US East' in it.",
+            "bad.yaml:5:26: fleet[0].gateway is 'a'. Expected host:port.", "fleet[0].http is 'ftp://a'.",
+            "fleet[1].region is 'a'. Expected each region once.",
+            "fleet[1].gateway is '10.0.0.2:30001'. Expected 127.0.0.1:30001: it has neither sign-in nor certificates",
+            "fleet[1].http is 'http://10.0.0.2:8080'. Expected http://127.0.0.1:8080/: "
+            + "it has neither sign-in nor certificates",
+            "bad.yaml:7:20: times.nodeLease is '2s'. Expected at least three heartbeats (3s).",
+            "times.leaseMargin is '0s'. Expected 100ms to 10m.", "times.delegationLease is '2s'.",
             "limits.storeBytes is '1024'.", "limits.storeQueue is '0'.", "limits.artifactBytes is '1'.", "limits.logBytesPerAttempt is '1048576'.", "limits.inbox is '1'.",
-            "limits.assignmentsPerPass is '0'.", "planning.standbyNodes is '-1'.", "planning.standbyPercent is '91'. Maybe 0 to 90 percent.",
-            "planning.repairPercent is '101'. Maybe 0 to 100 percent.",
-            "planning.minimumRun is '8d'. Maybe 0s to 7d.", "planning.reserveAfter is '8d'.", "planning.reservations is '1001'.", "planning.priceWeight is '101'. Maybe 0 to 100.", "retention.jobs is '1s'.", "retention.logBytes is '1'.", "retention.sweepEvery is '2d'.",
-            "log is 'loud'. Maybe one of error, warning, information, debug.", "prices[0].item is ''.", "prices[0].usdPerHour is '-1'.", "prices[0].spotUsdPerHour is '-1'.",
+            "limits.assignmentsPerPass is '0'.", "planning.standbyNodes is '-1'.",
+            "planning.standbyPercent is '91'. Expected 0 to 90 percent.",
+            "planning.repairPercent is '101'. Expected 0 to 100 percent.",
+            "planning.minimumRun is '8d'. Expected 0s to 7d.", "planning.reserveAfter is '8d'.",
+            "planning.reservations is '1001'.", "planning.priceWeight is '101'. Expected 0 to 100.",
+            "retention.jobs is '1s'.", "retention.logBytes is '1'.", "retention.sweepEvery is '2d'.",
+            "log is 'loud'. Expected one of error, warning, information, debug.", "prices[0].item is ''.",
+            "prices[0].usdPerHour is '-1'.", "prices[0].spotUsdPerHour is '-1'.",
             "links[0].to is 'z'.", "links[0].roundTripMs is '-1'.", "links[0].megabitPerSecond is '0'.", "links[0].egressUsdPerGb is '-1'.",
         })
         {
             Assert.Contains(line, error.Message, StringComparison.Ordinal);
         }
 
-        Assert.All(error.Message.Split(Environment.NewLine), line => Assert.Matches(@"^bad\.yaml:\d+:\d+: .+ Maybe .+\.$", line));
+        Assert.All(
+            error.Message.Split(Environment.NewLine),
+            line => Assert.Matches(@"^bad\.yaml:\d+:\d+: .+ (Expected|Write) .+\.$", line));
     }
 
     [Theory]
-    [InlineData("\"siloPort\": 11111,", "\"siloPort\": 11111, \"colour\": 1,", "us-east.json:4:22: colour: there is no such field. Maybe one of fleet, region, siloPort")]
-    [InlineData("\"siloPort\"", "\"siloport\"", "siloport: there is no such field. Maybe siloPort.")]
-    [InlineData("\"nodeLease\"", "\"nodeLaese\"", "us-east.json:10:14: times.nodeLaese: there is no such field. Maybe nodeLease.")]
+    [InlineData(
+        "\"siloPort\": 11111,", "\"siloPort\": 11111, \"colour\": 1,",
+        "us-east.json:4:22: colour: there is no such field. Use one of fleet, region, siloPort")]
+    [InlineData("\"siloPort\"", "\"siloport\"", "siloport: there is no such field. Did you mean 'siloPort'?")]
+    [InlineData(
+        "\"nodeLease\"", "\"nodeLaese\"",
+        "us-east.json:10:14: times.nodeLaese: there is no such field. Did you mean 'nodeLease'?")]
     [InlineData("\"siloPort\": 11111,", "", "us-east.json:1:1: siloPort is missing. For example siloPort: 11111.")]
     [InlineData("\"siloPort\": 11111,", "\"siloPort\": \"many\",", "us-east.json:4:15: siloPort: \"many\" is not a whole number.")]
     [InlineData("\"siloPort\": 11111,", "\"siloPort\": \"11,111\",", "is not a whole number")]
     [InlineData("\"dataFolder\": \"data/us-east\"", "\"dataFolder\": null", "us-east.json:5:17: dataFolder has no value.")]
-    [InlineData("\"dataFolder\": \"data/us-east\"", "\"dataFolder\": 7", "dataFolder: 7 is not a text. Maybe \"7\", in quotes.")]
+    [InlineData(
+        "\"dataFolder\": \"data/us-east\"", "\"dataFolder\": 7",
+        "dataFolder: 7 is not a text. Put it in quotes: \"7\".")]
     [InlineData("\"gateway\": \"127.0.0.1:30001\", ", "", "us-east.json:7:5: fleet[0].gateway is missing.")]
-    [InlineData("\"20s\"", "20", "times.nodeLease: 20 is not a duration. Maybe 20s.")]
-    [InlineData("\"20s\"", "\"1s1m\"", "times.nodeLease: \"1s1m\" is not a duration. Maybe 1m1s.")]
+    [InlineData("\"20s\"", "20", "times.nodeLease: 20 is not a duration. Did you mean '20s'?")]
+    [InlineData("\"20s\"", "\"1s1m\"", "times.nodeLease: \"1s1m\" is not a duration. Did you mean '1m1s'?")]
     [InlineData("{ \"nodeLease\": \"20s\" }", "[]", "times: a list is not a map of fields.")]
-    [InlineData("127.0.0.1:30002", "127.0.0.1:30001", "fleet[1].gateway is '127.0.0.1:30001'. Maybe another port: 30001 is that of fleet[0].gateway.")]
-    [InlineData("\"siloPort\": 11111", "\"siloPort\": 5001", "Maybe another port: 5001 is that of siloPort.")]
-    [InlineData("\"region\": \"us-east\",\n", "\"region\": \"us-east\", \"region\": \"us-east\",\n", "region stands twice.")]
+    [InlineData(
+        "127.0.0.1:30002", "127.0.0.1:30001",
+        "fleet[1].gateway is '127.0.0.1:30001'. Expected another port: 30001 is that of fleet[0].gateway.")]
+    [InlineData("\"siloPort\": 11111", "\"siloPort\": 5001", "Expected another port: 5001 is that of siloPort.")]
+    [InlineData(
+        "\"region\": \"us-east\",\n", "\"region\": \"us-east\", \"region\": \"us-east\",\n", "region appears twice.")]
     public void Refuses_what_it_does_not_understand_and_names_the_place(string part, string instead, string named)
     {
         Assert.Contains(part, Good, StringComparison.Ordinal);

@@ -77,7 +77,7 @@ public sealed class StoreConfigurationTests : IDisposable
     [InlineData("store: {postgres: Host=db}\nlimits: {storeBytes: 1GiB}", "PostgreSQL that has room")]
     [InlineData("store: {postgres: 'postgres://lepton:pine-marten-7@db/lepton'}", "names and values")]
     [InlineData("store: {postgres: Host=db, Password=pine-marten-7}", "connection string")]
-    [InlineData("store: {postgers: Host=db}", "Maybe postgres")]
+    [InlineData("store: {postgers: Host=db}", "Did you mean 'postgres'?")]
     public void Refuses_what_cannot_work_with_the_reason(string text, string reason)
     {
         var message = Wrong(text);

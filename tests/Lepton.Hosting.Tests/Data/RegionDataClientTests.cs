@@ -75,7 +75,7 @@ public sealed class RegionDataClientTests : LogStoreContract, IAsyncLifetime
         var error = await Assert.ThrowsAsync<StoreUnavailableException>(() => client.Append(Attempt, 0, new byte[] { 1 }, Cancel));
 
         Assert.True(error.Unknown);
-        Assert.Contains("Maybe", error.Message, StringComparison.Ordinal);
+        Assert.Contains("Try again later.", error.Message, StringComparison.Ordinal);
     }
 
     [Fact]
@@ -86,7 +86,7 @@ public sealed class RegionDataClientTests : LogStoreContract, IAsyncLifetime
         var error = await Assert.ThrowsAsync<StoreUnavailableException>(() => Logs.Append(Attempt, 0, new byte[] { 1 }, Cancel));
 
         Assert.False(error.Unknown);
-        Assert.Contains("disk is full or read-only", error.Message, StringComparison.Ordinal);
+        Assert.Contains("disk may be full or read-only", error.Message, StringComparison.Ordinal);
     }
 
     [Fact]

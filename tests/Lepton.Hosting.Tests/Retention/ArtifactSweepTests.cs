@@ -161,7 +161,8 @@ public sealed class ArtifactSweepTests : IDisposable
 
         Assert.Equal([.. new[] { upstream, input, weights, index, made }.Order()], Left());
         Assert.Equal(
-            $"Warning: Artifacts are over the limit of 1048576 bytes, but live jobs name all that is left: {_artifacts.TotalBytes} bytes. Maybe raise MaxArtifactBytes.",
+            "Warning: Artifacts are over the limit of 1048576 bytes, but live jobs name all that is left: "
+            + $"{_artifacts.TotalBytes} bytes. Raise MaxArtifactBytes.",
             Assert.Single(_said.Lines));
     }
 

@@ -25,7 +25,10 @@ public sealed class BadDaysPageTests : IDisposable
     {
         var small = Environment.GetEnvironmentVariable("LEPTON_SMALL_DISK");
         var readOnly = Environment.GetEnvironmentVariable("LEPTON_READONLY_DISK");
-        Assert.SkipWhen(small is null || readOnly is null, "LEPTON_SMALL_DISK and LEPTON_READONLY_DISK name no file systems. Maybe run infra/test.sh as a user who may mount.");
+        Assert.SkipWhen(
+            small is null || readOnly is null,
+            "LEPTON_SMALL_DISK and LEPTON_READONLY_DISK name no file systems. "
+            + "Run infra/test.sh as a user who may mount.");
 
         await Full(Path.Combine(small, "page"));
         await Running();

@@ -16,7 +16,9 @@ public sealed class RealDiskTests
     public async Task A_full_disk_is_said_loses_nothing_and_is_over_when_there_is_room()
     {
         var root = Environment.GetEnvironmentVariable("LEPTON_SMALL_DISK");
-        Assert.SkipWhen(root is null, "LEPTON_SMALL_DISK names no small file system to fill. Maybe run infra/test.sh as a user who may mount.");
+        Assert.SkipWhen(
+            root is null,
+            "LEPTON_SMALL_DISK names no small file system to fill. Run infra/test.sh as a user who may mount.");
         var path = Path.Combine(root, "region.db");
         await using var store = new SqliteRegionStore(new SqliteStoreOptions { Path = path }, Codecs.Machines);
         using var artifacts = Stores.Artifacts(new ArtifactOptions { Root = root }, new RegionDirectory(Some.Region, []));
@@ -61,7 +63,9 @@ public sealed class RealDiskTests
     public async Task A_store_goes_on_for_a_while_on_a_disk_that_somebody_else_has_filled_and_says_so()
     {
         var root = Environment.GetEnvironmentVariable("LEPTON_SMALL_DISK");
-        Assert.SkipWhen(root is null, "LEPTON_SMALL_DISK names no small file system to fill. Maybe run infra/test.sh as a user who may mount.");
+        Assert.SkipWhen(
+            root is null,
+            "LEPTON_SMALL_DISK names no small file system to fill. Run infra/test.sh as a user who may mount.");
         var folder = Directory.CreateDirectory(Path.Combine(root, "shared")).FullName;
         var filler = Path.Combine(root, "filler");
         try
@@ -89,7 +93,9 @@ public sealed class RealDiskTests
     public void A_store_on_a_disk_that_became_read_only_is_in_use_by_nobody()
     {
         var root = Environment.GetEnvironmentVariable("LEPTON_READONLY_DISK");
-        Assert.SkipWhen(root is null, "LEPTON_READONLY_DISK names no read-only file system. Maybe run infra/test.sh as a user who may mount.");
+        Assert.SkipWhen(
+            root is null,
+            "LEPTON_READONLY_DISK names no read-only file system. Run infra/test.sh as a user who may mount.");
         Assert.SkipUnless(File.Exists(Path.Combine(root, "left", "region.db.lock")), "The read-only disk holds no store of an earlier silo.");
 
         var error = Assert.Throws<StoreUnavailableException>(() => new SqliteRegionStore(new SqliteStoreOptions { Path = Path.Combine(root, "left", "region.db") }, Codecs.Machines));
@@ -102,7 +108,9 @@ public sealed class RealDiskTests
     public void A_read_only_disk_is_said()
     {
         var root = Environment.GetEnvironmentVariable("LEPTON_READONLY_DISK");
-        Assert.SkipWhen(root is null, "LEPTON_READONLY_DISK names no read-only file system. Maybe run infra/test.sh as a user who may mount.");
+        Assert.SkipWhen(
+            root is null,
+            "LEPTON_READONLY_DISK names no read-only file system. Run infra/test.sh as a user who may mount.");
 
         foreach (var path in new[] { Path.Combine(root, "region.db"), Path.Combine(root, "new", "region.db") })
         {
@@ -110,7 +118,7 @@ public sealed class RealDiskTests
 
             Assert.Contains(root, error.Message, StringComparison.Ordinal);
             Assert.Contains("ead-only", error.Message, StringComparison.Ordinal);
-            Assert.Contains("Maybe", error.Message, StringComparison.Ordinal);
+            Assert.Matches(@"\. (Check the kernel log|Give this user write access|Name another)", error.Message);
         }
     }
 

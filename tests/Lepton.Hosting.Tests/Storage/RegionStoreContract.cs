@@ -268,7 +268,7 @@ public abstract class RegionStoreContract
         var error = await Assert.ThrowsAsync<ArgumentException>(
             async () => await Store.List(new RowList("task/", [], null, false, 10, cursor), Cancel));
 
-        Assert.Contains("Maybe", error.Message, StringComparison.Ordinal);
+        Assert.Contains("Pass the cursor from the previous page", error.Message, StringComparison.Ordinal);
     }
 
     [Theory]

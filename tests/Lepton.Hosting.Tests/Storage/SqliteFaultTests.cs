@@ -40,7 +40,7 @@ public sealed class SqliteFaultTests : IDisposable
 
         Assert.Contains(Db, error.Message, StringComparison.Ordinal);
         Assert.Contains("not a database", error.Message, StringComparison.Ordinal);
-        Assert.Contains("Maybe", error.Message, StringComparison.Ordinal);
+        Assert.Contains("Name another path", error.Message, StringComparison.Ordinal);
         Assert.Equal(text, File.ReadAllText(Db));
     }
 
@@ -78,7 +78,7 @@ public sealed class SqliteFaultTests : IDisposable
 
         Assert.Contains("schema 7", error.Message, StringComparison.Ordinal);
         Assert.Contains($"schema {StoreFormat.Schema}", error.Message, StringComparison.Ordinal);
-        Assert.Contains("Maybe upgrade", error.Message, StringComparison.Ordinal);
+        Assert.Contains("Upgrade", error.Message, StringComparison.Ordinal);
         Assert.Equal(bytes, File.ReadAllBytes(Db));
     }
 
@@ -138,7 +138,7 @@ public sealed class SqliteFaultTests : IDisposable
         var error = Assert.Throws<StoreUnavailableException>(() => Open(path));
 
         Assert.Contains(Path.GetDirectoryName(path)!, error.Message, StringComparison.Ordinal);
-        Assert.Contains("Maybe", error.Message, StringComparison.Ordinal);
+        Assert.Contains("Name another data folder.", error.Message, StringComparison.Ordinal);
     }
 
     [Fact]
@@ -219,7 +219,7 @@ public sealed class SqliteFaultTests : IDisposable
             }
 
             Assert.Contains("busy", busy.Message, StringComparison.Ordinal);
-            Assert.Contains("try again", busy.Message, StringComparison.Ordinal);
+            Assert.Contains("Try again", busy.Message, StringComparison.Ordinal);
             Execute(other, "ROLLBACK");
         }
 

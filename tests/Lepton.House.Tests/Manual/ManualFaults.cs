@@ -43,7 +43,9 @@ internal static class ManualFaults
                 fault = SpecRules.JsonFault(block.Text);
                 if (fault is null && !block.Text.Contains("apiVersion", StringComparison.Ordinal)) fault = api.UnknownField(JsonDocument.Parse(block.Text).RootElement, answers);
                 break;
-            default: fault = $"a block of '{block.Language}' is checked by nothing. Maybe sh, yaml, json, csharp, python, ini, or text for what programs print."; break;
+            default: fault =
+                $"a block of '{block.Language}' is checked by nothing. "
+                + "Use sh, yaml, json, csharp, python, ini, or text for what programs print."; break;
         }
 
         return fault is null ? [] : [fault];

@@ -80,7 +80,9 @@ public sealed class RoundPacerTests
     [InlineData("-5")]
     [InlineData("10x0")]
     public void Refuses_what_is_no_log(string text) =>
-        Assert.Contains("Maybe", Assert.Throws<FormatException>(() => RoundLog.Parse(text, 4)).Message, StringComparison.Ordinal);
+        Assert.Contains(
+            "Give a total", Assert.Throws<FormatException>(() => RoundLog.Parse(text, 4)).Message,
+            StringComparison.Ordinal);
 
     private static PlacementSystem<Lanes8>[] Systems(RandomPlacements.Problem problem) =>
         [.. Enumerable.Range(0, 2).Select(_ => new PlacementSystem<Lanes8>(problem.Model, problem.Start))];

@@ -48,7 +48,7 @@ public sealed class PlanWriterTests
             Worlds.Region(Some.East, "H100", 8, 0, 12, Worlds.Runs(Some.East, 8)),
             Worlds.Region(Some.West, "H100", 8, 8, 2)).Moves);
         Assert.Equal((Some.West, 8), (move.To, move.Pieces));
-        Assert.Equal("H100 costs 2.00 USD an hour in eu-west, H100 12.00 in us-east", move.Reason);
+        Assert.Equal("H100 costs 2.00 USD per hour in eu-west, H100 12.00 in us-east", move.Reason);
     }
 
     [Fact]

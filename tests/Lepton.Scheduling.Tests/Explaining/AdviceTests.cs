@@ -83,7 +83,9 @@ public sealed class AdviceTests
         life.Runs(region);
         region.Pass(TimeSpan.FromSeconds(2));
 
-        Assert.Contains("raise its priority from 5 to 11: 2 tasks of us-east/n1, us-east/n2 would be put off for its gang", Next(region, Some.Template(4000) with { GangSize = 2 }, tasks: 2));
+        Assert.Contains(
+            "raise its priority from 5 to 11: 2 tasks of us-east/n1, us-east/n2 would be preempted for its gang",
+            Next(region, Some.Template(4000) with { GangSize = 2 }, tasks: 2));
     }
 
     [Fact]
@@ -127,12 +129,16 @@ public sealed class AdviceTests
     {
         var region = RegionHarness.Confirmed(Alone with { Fleet = [Some.East, Some.West] }).WithNodes(Some.N1);
         region.Ask(new RegionBeat(RegionHarness.Summary(Some.West)));
-        Assert.Contains("allow eu-west (placement.regions): by its word eu-west has room now", Next(region, Some.Template(8000) with { Regions = [Some.East] }));
+        Assert.Contains(
+            "allow eu-west (placement.regions): eu-west reports free capacity now",
+            Next(region, Some.Template(8000) with { Regions = [Some.East] }));
     }
 
     [Fact]
     public void Names_the_lowest_priority_that_would_put_others_off() =>
-        Assert.Contains("raise its priority from 10 to 11: 1 task of us-east/n1 would be put off for it", Next(Busy(), Some.Template(4000), priority: 10));
+        Assert.Contains(
+            "raise its priority from 10 to 11: 1 task of us-east/n1 would be preempted for it",
+            Next(Busy(), Some.Template(4000), priority: 10));
 
     [Fact]
     public void Names_fewer_members_of_a_gang() =>

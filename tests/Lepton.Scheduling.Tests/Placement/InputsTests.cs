@@ -111,11 +111,15 @@ public sealed class InputsTests
         Assert.Empty(region.Dispatches());
         var waits = region.Explain(new TaskId(Some.Job, 0));
         Assert.Equal("let it run away from its data (placement.dataLocality.mode: prefer): it starts on us-east/n1 now", waits.Next[0]);
-        Assert.Equal("must run where all of its data lie, and none lies in us-east", waits.Regions.Single(r => r.Region == Some.East).Evidence);
+        Assert.Equal(
+            "must run where all of its data is, and none is in us-east",
+            waits.Regions.Single(r => r.Region == Some.East).Evidence);
 
         var nowhere = RegionHarness.Confirmed().WithNodes(Some.N1);
         nowhere.Ask(Specs.Ready(Specs.Job(Specs.Group("only", 0, 1, Some.Template(1000) with { Data = [new(new RegionId("mars"), MiB)], DataRequired = true }))));
-        Assert.Contains("must run where all of its data lie, mars, which is no region of the fleet", nowhere.Explain(new TaskId(Some.Job, 0)).Evidence, StringComparison.Ordinal);
+        Assert.Contains(
+            "must run where all of its data is, mars, which is no region of the fleet",
+            nowhere.Explain(new TaskId(Some.Job, 0)).Evidence, StringComparison.Ordinal);
     }
 
     [Fact]

@@ -33,8 +33,11 @@ public sealed class TaintsTests
     }
 
     [Theory]
-    [InlineData("gpu=h100", "has no effect behind a colon. Maybe gpu=h100:NoSchedule.")]
-    [InlineData("gpu:NoExecute", "has the effect 'NoExecute', not one of NoSchedule, PreferNoSchedule. Maybe gpu:NoSchedule, and drain the node (lepton node drain).")]
+    [InlineData("gpu=h100", "has no effect behind a colon. Use gpu=h100:NoSchedule.")]
+    [InlineData(
+        "gpu:NoExecute",
+        "has the effect 'NoExecute', not one of NoSchedule, PreferNoSchedule. "
+        + "Use gpu:NoSchedule, and drain the node (lepton node drain).")]
     [InlineData("gpu:Sometimes", "has the effect 'Sometimes'")]
     [InlineData("=x:NoSchedule", "has no key")]
     [InlineData("-a:NoSchedule", "has no key")]

@@ -42,5 +42,9 @@ public sealed class MachineTableTests
 
     [Fact]
     public void Refuses_a_key_that_is_none_of_its_kind() =>
-        Assert.Contains("no task id", Assert.Throws<ArgumentException>(() => MachineTable.Create(new Address(Some.East, ActorKind.Task, "x"), Some.Settings())).Message, StringComparison.Ordinal);
+        Assert.Contains(
+            "not a task id",
+            Assert.Throws<ArgumentException>(
+                () => MachineTable.Create(new Address(Some.East, ActorKind.Task, "x"), Some.Settings())).Message,
+            StringComparison.Ordinal);
 }

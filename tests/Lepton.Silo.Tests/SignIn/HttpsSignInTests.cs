@@ -106,7 +106,7 @@ public sealed class HttpsSignInTests : IAsyncLifetime
         shown = SignedBy(nodes, renewed, own, DateTimeOffset.UtcNow.AddMinutes(-30));
         var later = await Assert.ThrowsAsync<StoreUnavailableException>(
             () => new RegionDataClient(http, Address).Read(attempt, 0, 1, Cancel));
-        Assert.Contains("has ended", later.Message, StringComparison.Ordinal);
+        Assert.Contains("expired at", later.Message, StringComparison.Ordinal);
 
         shown = renewed;
         await SignedInFleet.Eventually("the new certificate to count", async () =>

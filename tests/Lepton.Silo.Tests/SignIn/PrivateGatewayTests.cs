@@ -189,7 +189,7 @@ public sealed class PrivateGatewayTests(PrivateFleet fleet) : IClassFixture<Priv
 
         var refused = await Assert.ThrowsAsync<InvalidDataException>(() => RegionHost.Start(elsewhere, Cancel));
 
-        Assert.Contains("no address of this machine", refused.Message, StringComparison.Ordinal);
+        Assert.Contains("not an address of this machine", refused.Message, StringComparison.Ordinal);
     }
 
     private static string Spec(string name) =>

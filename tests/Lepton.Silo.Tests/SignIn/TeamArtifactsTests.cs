@@ -83,7 +83,7 @@ public sealed class TeamArtifactsTests(SignedInFleet fleet)
             var refused = await Submit(content, others, region);
             Assert.Equal(ProblemCodes.InvalidSpec, refused.Code);
             Assert.Contains("\"path\":\"files\"", refused.Body, StringComparison.Ordinal);
-            Assert.Contains("is no artifact that your team has", refused.Body, StringComparison.Ordinal);
+            Assert.Contains("is not an artifact that your team has", refused.Body, StringComparison.Ordinal);
             Assert.Equal((await Submit(unknown, others, region)).Body, refused.Body);
             Assert.Equal(await Head(region, others, unknown), await Head(region, others, content));
         }

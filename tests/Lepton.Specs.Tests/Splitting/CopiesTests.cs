@@ -47,20 +47,40 @@ public sealed class CopiesTests
         "redundancy: does not say by which file a majority agrees. For example result: result.json. line 5:13")]
     [InlineData("redundancy: {accept: majority, copies: 4, result: r}",
         "redundancy.copies: 4 copies have no majority in every case. For example 3, or another odd number. line 5:40")]
-    [InlineData("redundancy: {accept: majority, result: '*.json'}", "redundancy.result: is a pattern; a majority compares one file. Maybe name the file. line 5:40")]
-    [InlineData("redundancy: {result: r.json}", "redundancy.result: is compared by accept: majority only. Maybe add that, or leave it out. line 5:22")]
-    [InlineData("redundancy: {accept: majority, result: r}\nresources: {accelerators: GPU:1}", "redundancy.accept: majority needs copies on devices of one model, because others calculate differently; this task takes several. Maybe name one under resources.accelerators, as H100:1, or a program under redundancy.compare. line 5:22")]
-    [InlineData("redundancy: {copies: 2}\nplacement: {spread: {by: rack, maxPerDomain: 1}}", "placement.spread: says how tasks are spread, and so does redundancy of task t. Maybe leave it out: redundancy.spread keeps the copies apart. line 6:21")]
-    [InlineData("redundancy: {copies: 2, spread: region}\nplacement: {regions: [eu-west]}", "placement.regions: allows 1 region for 2 copies, each in another region. Maybe allow more, or redundancy.spread: zone. line 6:22")]
-    [InlineData("redundancy: {compare: cmp}", "redundancy.compare: is used by accept: majority only. Maybe add that, or leave it out. line 5:23")]
+    [InlineData(
+        "redundancy: {accept: majority, result: '*.json'}",
+        "redundancy.result: is a pattern; a majority compares one file. Name the file. line 5:40")]
+    [InlineData(
+        "redundancy: {result: r.json}",
+        "redundancy.result: is compared by accept: majority only. Add that, or leave it out. line 5:22")]
+    [InlineData(
+        "redundancy: {accept: majority, result: r}\nresources: {accelerators: GPU:1}",
+        "redundancy.accept: majority needs copies on devices of one model, because others calculate differently; this "
+        + "task takes several. Name one under resources.accelerators, as H100:1, or a program under "
+        + "redundancy.compare. line 5:22")]
+    [InlineData(
+        "redundancy: {copies: 2}\nplacement: {spread: {by: rack, maxPerDomain: 1}}",
+        "placement.spread: says how tasks are spread, and so does redundancy of task t. Leave it out: "
+        + "redundancy.spread keeps the copies apart. line 6:21")]
+    [InlineData(
+        "redundancy: {copies: 2, spread: region}\nplacement: {regions: [eu-west]}",
+        "placement.regions: allows 1 region for 2 copies, each in another region. "
+        + "Allow more regions, or use `redundancy.spread: zone`. line 6:22")]
+    [InlineData(
+        "redundancy: {compare: cmp}",
+        "redundancy.compare: is used by accept: majority only. Add that, or leave it out. line 5:23")]
     [InlineData("redundancy: {accept: majority, result: r, compare: {image: x}}", "redundancy.compare: says nothing to run. For example command: [python, train.py]. line 5:52")]
-    [InlineData("redundancy: {accept: majority, result: r, compare: {command: [cmp, '${input}']}}", "redundancy.compare.command[1]: ${input}: task t has no inputs. Maybe split: {by: inputs, of: NAME}. line 5:68")]
+    [InlineData(
+        "redundancy: {accept: majority, result: r, compare: {command: [cmp, '${input}']}}",
+        "redundancy.compare.command[1]: ${input}: task t has no inputs. Use `split: {by: inputs, of: NAME}`. "
+        + "line 5:68")]
     public void What_copies_cannot_do_is_refused(string fields, string expected) => Texts.RefusedWith(Texts.Task(fields), expected);
 
     [Fact]
     public void Copies_of_a_gang_are_refused() => Texts.RefusedWith(
         Texts.Job("- name: a\n  run: {handler: noop}\n  gang: 2\n  redundancy: {copies: 2}"),
-        "tasks[0].redundancy: copies of a gang are not supported by this server. Maybe submit the gang as two jobs, each with placement.regions of its own. line 9:15");
+        "tasks[0].redundancy: copies of a gang are not supported by this server. "
+        + "Submit the gang as two jobs, each with placement.regions of its own. line 9:15");
 
     [Fact]
     public void Each_task_of_an_array_has_its_copies()
@@ -75,7 +95,7 @@ public sealed class CopiesTests
     [Fact]
     public void A_job_has_a_limit_of_tasks_with_copies() => Texts.RefusedWith(
         Texts.Job("- name: a\n  run: {command: [x]}\n  split: {by: count, count: 10001}\n  redundancy: {copies: 2}"),
-        "tasks: 10,001 tasks that run in copies; the limit is 10,000. Maybe submit several jobs. line 6:1");
+        "tasks: 10,001 tasks that run in copies; the limit is 10,000. Submit several jobs. line 6:1");
 
     [Fact]
     public void What_compares_copies_is_a_group_of_its_own_behind_all_others()

@@ -19,11 +19,14 @@ public sealed class GangTests
     {
         var text = $"apiVersion: lepton.dev/v1\nkind: Job\nname: t\ntasks:\n  - name: a\n    gang: {{size: 2}}\n    {field}\n    run: {{handler: noop}}";
 
-        Texts.RefusedWith(text, $"tasks[0].{name}: a gang is so many equal members; it is not split further. Maybe let the members divide the work by LEPTON_GANG_RANK. line 7:{column}");
+        Texts.RefusedWith(
+            text,
+            $"tasks[0].{name}: a gang is so many equal members; it is not split further. "
+            + $"Let the members divide the work by LEPTON_GANG_RANK. line 7:{column}");
     }
 
     [Fact]
     public void Members_in_several_regions_are_refused_by_name() => Texts.RefusedWith(
         "apiVersion: lepton.dev/v1\nkind: Gang\nname: t\ngang: {size: 4, sameRegion: false}\nrun: {handler: noop}",
-        "gang.sameRegion: false is not supported by this server: all members run in one region. Maybe remove it. line 4:29");
+        "gang.sameRegion: false is not supported by this server: all members run in one region. Remove it. line 4:29");
 }

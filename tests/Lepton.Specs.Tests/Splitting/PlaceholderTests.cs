@@ -18,13 +18,13 @@ public sealed class PlaceholderTests
 
     [Theory]
     [InlineData("${index} ${checkpoint} $${HOME} $HOME", null)]
-    [InlineData("${indx}", "${indx} is not a placeholder. Maybe ${index}.")]
-    [InlineData("${HOME}", "${HOME} is not a placeholder. Maybe $${ where the text itself is meant.")]
-    [InlineData("${ index }", "${ index } is not a placeholder. Maybe ${index}.")]
-    [InlineData("${}", "${} is not a placeholder. Maybe $${ where the text itself is meant.")]
-    [InlineData("${index", "the placeholder ${index has no closing brace. Maybe $${ where the text itself is meant.")]
-    [InlineData("${input}", "${input}: task t has no inputs. Maybe split: {by: inputs, of: NAME}.")]
-    [InlineData("${grid.x}", "${grid.x}: task t has no grid value of that name. Maybe declare it under grid.")]
+    [InlineData("${indx}", "${indx} is not a placeholder. Did you mean '${index}'?")]
+    [InlineData("${HOME}", "${HOME} is not a placeholder. Write $${ for the literal text.")]
+    [InlineData("${ index }", "${ index } is not a placeholder. Did you mean '${index}'?")]
+    [InlineData("${}", "${} is not a placeholder. Write $${ for the literal text.")]
+    [InlineData("${index", "the placeholder ${index has no closing brace. Write $${ for the literal text.")]
+    [InlineData("${input}", "${input}: task t has no inputs. Use `split: {by: inputs, of: NAME}`.")]
+    [InlineData("${grid.x}", "${grid.x}: task t has no grid value of that name. Declare it under grid.")]
     [InlineData("${outputs.x}", "${outputs.x}: there is no task \"x\" in this job.")]
     public void Placeholders_of_a_task_are_checked(string argument, string? expected)
     {
@@ -41,12 +41,17 @@ public sealed class PlaceholderTests
     }
 
     [Theory]
-    [InlineData("${grid.tres}", "Maybe ${grid.trees}.")]
-    [InlineData("${grid.zzz}", "Maybe ${grid.trees}.")]
-    [InlineData("${tree}", "Maybe $${ where the text itself is meant.")]
-    [InlineData("${outputs.prepp}", "Maybe ${outputs.prep}.")]
-    [InlineData("${outputs.other}", "tasks[2].run.command[1]: ${outputs.other}: task train does not depend on other. Maybe dependsOn: [other].")]
-    [InlineData("${outputs.silent}", "tasks[2].run.command[1]: ${outputs.silent}: task silent keeps no outputs. Maybe list its files under outputs of silent.")]
+    [InlineData("${grid.tres}", "Did you mean '${grid.trees}'?")]
+    [InlineData("${grid.zzz}", "Did you mean '${grid.trees}'?")]
+    [InlineData("${tree}", "Write $${ for the literal text.")]
+    [InlineData("${outputs.prepp}", "Did you mean '${outputs.prep}'?")]
+    [InlineData(
+        "${outputs.other}",
+        "tasks[2].run.command[1]: ${outputs.other}: task train does not depend on other. Use `dependsOn: [other]`.")]
+    [InlineData(
+        "${outputs.silent}",
+        "tasks[2].run.command[1]: ${outputs.silent}: task silent keeps no outputs. "
+        + "List its files under outputs of silent.")]
     [InlineData("${outputs.prep} ${grid.trees}", null)]
     public void Placeholders_of_a_job_are_checked(string argument, string? expected)
     {
@@ -65,7 +70,8 @@ public sealed class PlaceholderTests
     public void An_inherited_value_is_refused_at_its_own_place_for_the_task_that_cannot_fill_it()
     {
         var job = Texts.Job("- {name: a, run: {command: [x]}, grid: {n: [1]}}\n- {name: b, run: {command: [x]}}\n- {name: c, run: {command: [x], env: {N: 0}}}", "run: {env: {N: '${grid.n}'}}");
-        Texts.RefusedWith(job, "run.env.N: ${grid.n}: task b has no grid value of that name. Maybe declare it under grid. line 4:16");
+        Texts.RefusedWith(
+            job, "run.env.N: ${grid.n}: task b has no grid value of that name. Declare it under grid. line 4:16");
     }
 
     [Theory]
@@ -74,7 +80,11 @@ public sealed class PlaceholderTests
     public void Outputs_of_too_many_tasks_are_refused(int count, bool refused)
     {
         var job = Texts.Job($"- {{name: a, run: {{command: [p]}}, split: {{by: count, count: {count}}}, outputs: [x, y]}}\n- {{name: b, run: {{command: [c, '${{outputs.a}}']}}, dependsOn: [a]}}");
-        if (refused) Texts.RefusedWith(job, "tasks[1].run.command[1]: ${outputs.a} stands for 10,002 artifacts; the limit is 10,000. Maybe join them in a task between. line 7:32");
+        if (refused)
+            Texts.RefusedWith(
+                job,
+                "tasks[1].run.command[1]: ${outputs.a} stands for 10,002 artifacts; the limit is 10,000. "
+                + "Join them in an intermediate task. line 7:32");
         else Texts.Accepted(job);
     }
 }

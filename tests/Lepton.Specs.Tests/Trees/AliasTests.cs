@@ -21,7 +21,7 @@ public sealed class AliasTests
 
     [Theory]
     [InlineData("&l {a: *l}", "Alias *l: there is no anchor &l before it.")]
-    [InlineData("*.csv", "Maybe \"*.csv\", in quotes")]
+    [InlineData("*.csv", "put it in quotes: \"*.csv\"")]
     public void One_without_an_anchor_before_it_is_refused(string labels, string expected) =>
         Assert.Contains(Texts.Refused(Texts.Task($"labels: {labels}")), e => e.Contains(expected, StringComparison.Ordinal));
 

@@ -7,19 +7,25 @@ namespace Lepton.Specs.Tests;
 public sealed class HostileTextTests
 {
     [Theory]
-    [InlineData("a: !!python/object:os.system x", "Tag tag:yaml.org,2002:python/object:os.system: tags are not allowed. Maybe remove it. line 1:4")]
-    [InlineData("a: !x {b: 1}", "Tag !x: tags are not allowed. Maybe remove it. line 1:4")]
-    [InlineData("a: 1\n---\nb: 2", "A second document begins here; a spec is one document. Maybe submit them one by one. line 2:1")]
-    [InlineData("a: 1\na: 2", "a stands twice. Maybe remove one of them. line 2:1")]
-    [InlineData("a: {b: 1, \"b\": 2}", "a.b stands twice. Maybe remove one of them. line 1:11")]
-    [InlineData("{\"a\": {\"b\": 1,\n \"\\u0062\": 2}}", "a.b stands twice. Maybe remove one of them. line 2:2")]
-    [InlineData("? [a]\n: 1", "a list cannot be a name. Maybe a missing value, or a colon too many. line 1:3")]
-    [InlineData("a: \u0007", "The text holds the control character U+0007. Maybe remove it. line 1:4")]
-    [InlineData("a: b\nc: d\u0085", "The text holds the control character U+0085. Maybe remove it. line 2:5")]
-    [InlineData("", "The text is empty. Maybe begin with apiVersion: lepton.dev/v1.")]
-    [InlineData(" \n\t\n", "The text is empty. Maybe begin with apiVersion: lepton.dev/v1.")]
-    [InlineData("# only a comment", "The text holds no document. Maybe begin with apiVersion: lepton.dev/v1.")]
-    [InlineData("{\"labels\": {\"a\": \"\\ud800\"}}", "A string here holds half a character (a lone surrogate). Maybe remove the escape. line 1:18")]
+    [InlineData(
+        "a: !!python/object:os.system x",
+        "Tag tag:yaml.org,2002:python/object:os.system: tags are not allowed. Remove it. line 1:4")]
+    [InlineData("a: !x {b: 1}", "Tag !x: tags are not allowed. Remove it. line 1:4")]
+    [InlineData(
+        "a: 1\n---\nb: 2", "A second document begins here; a spec is one document. Submit them one by one. line 2:1")]
+    [InlineData("a: 1\na: 2", "a appears twice. Remove one of them. line 2:1")]
+    [InlineData("a: {b: 1, \"b\": 2}", "a.b appears twice. Remove one of them. line 1:11")]
+    [InlineData("{\"a\": {\"b\": 1,\n \"\\u0062\": 2}}", "a.b appears twice. Remove one of them. line 2:2")]
+    [InlineData(
+        "? [a]\n: 1", "a list cannot be a name. A value may be missing, or there may be an extra colon. line 1:3")]
+    [InlineData("a: \u0007", "The text holds the control character U+0007. Remove it. line 1:4")]
+    [InlineData("a: b\nc: d\u0085", "The text holds the control character U+0085. Remove it. line 2:5")]
+    [InlineData("", "The text is empty. Begin with `apiVersion: lepton.dev/v1`.")]
+    [InlineData(" \n\t\n", "The text is empty. Begin with `apiVersion: lepton.dev/v1`.")]
+    [InlineData("# only a comment", "The text holds no document. Begin with `apiVersion: lepton.dev/v1`.")]
+    [InlineData(
+        "{\"labels\": {\"a\": \"\\ud800\"}}",
+        "A string here holds half a character (a lone surrogate). Remove the escape. line 1:18")]
     public void A_hostile_text_is_refused(string text, params string[] expected)
     {
         var errors = Texts.Refused(text);
@@ -80,7 +86,11 @@ public sealed class HostileTextTests
         {
             var watch = Stopwatch.StartNew();
             var errors = SpecReader.Read(text, format, SpecContext.None).Errors;
-            Assert.Equal(!parsed, errors.Any(e => e.ToString().StartsWith("Lists and maps are nested deeper than 32. Maybe flatten them. line 1:", StringComparison.Ordinal)));
+            Assert.Equal(
+                !parsed,
+                errors.Any(
+                    e => e.ToString().StartsWith(
+                        "Lists and maps are nested deeper than 32. Flatten them. line 1:", StringComparison.Ordinal)));
             Assert.True(watch.Elapsed < TimeSpan.FromSeconds(30), $"{format} took {watch.Elapsed}");
         }
     }
@@ -135,7 +145,7 @@ public sealed class HostileTextTests
     {
         byte[] bytes = [.. Encoding.UTF8.GetBytes("a: 1\nb: ä"), 0xC3, 0x28];
         var error = Assert.Single(SpecReader.Read(bytes, SpecFormat.Yaml, SpecContext.None).Errors);
-        Assert.Equal("The text is not UTF-8. Maybe save it as UTF-8. line 2:5", error.ToString());
+        Assert.Equal("The text is not UTF-8. Save it as UTF-8. line 2:5", error.ToString());
     }
 
     [Fact]
@@ -143,7 +153,9 @@ public sealed class HostileTextTests
     {
         // Not an InlineData: attributes are stored as UTF-8 and cannot carry them.
         foreach (var half in new[] { "\ud800", "\udc00", "\ud800x" })
-            Assert.StartsWith($"The text is not Unicode: U+{(int)half[0]:X4} is half a character. Maybe save it as UTF-8. line 1:5", Texts.Refused($"a: \"{half}\"")[0], StringComparison.Ordinal);
+            Assert.StartsWith(
+                $"The text is not Unicode: U+{(int)half[0]:X4} is half a character. Save it as UTF-8. line 1:5",
+                Texts.Refused($"a: \"{half}\"")[0], StringComparison.Ordinal);
     }
 
     [Fact]
@@ -151,7 +163,7 @@ public sealed class HostileTextTests
     {
         var errors = Texts.Refused(Texts.Task(string.Concat(Enumerable.Range(0, 20_000).Select(i => $"x{i}: 1\n"))));
         Assert.Equal(SpecLimits.Errors + 1, errors.Length);
-        Assert.Equal("These are the first 100 errors; there may be more. Maybe correct these first.", errors[^1]);
+        Assert.Equal("These are the first 100 errors; there may be more. Correct these first.", errors[^1]);
     }
 
     [Fact]

@@ -29,7 +29,7 @@ internal sealed class CgroupTree
     public static (CgroupTree? Tree, string Why) Open(string root, string own)
     {
         var controllers = ReadOrNull(Path.Combine(root, "cgroup.controllers"));
-        if (controllers is null) return (null, $"{root} is no cgroup version 2 tree");
+        if (controllers is null) return (null, $"{root} is not a cgroup version 2 tree");
         if (Missing(controllers) is { } absent) return (null, $"the controller '{absent}' is not in the version 2 tree of this machine");
         var line = own.Split('\n').FirstOrDefault(l => l.StartsWith("0::", StringComparison.Ordinal));
         if (line is null) return (null, "this process is in no version 2 group");

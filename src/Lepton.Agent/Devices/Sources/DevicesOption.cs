@@ -36,10 +36,14 @@ internal sealed record DevicesOption(bool Nvml, ImmutableArray<EmulatedDevice> E
                 default: errors.Add($"--devices '{value}' is wrong; it takes {Expected}."); break;
             }
         }
-        if (values.Contains("none") && values.Count > 1) errors.Add("--devices none stands beside other values. Maybe leave one of them out.");
-        if (option.Nvml && !option.Emulated.IsEmpty) errors.Add("--devices auto and emulated stand side by side. Real and emulated devices do not mix. Maybe leave 'auto' out.");
+        if (values.Contains("none") && values.Count > 1)
+            errors.Add("--devices none cannot be combined with other values. Leave one of them out.");
+        if (option.Nvml && !option.Emulated.IsEmpty)
+            errors.Add(
+                "--devices auto and emulated exclude each other. Real and emulated devices do not mix. "
+                + "Leave 'auto' out.");
         foreach (var twice in option.Declared.GroupBy(d => d.Id).Where(g => g.Count() > 1))
-            errors.Add($"--devices: the device '{twice.Key}' is declared {twice.Count()} times. Maybe give each its own id.");
+            errors.Add($"--devices: the device '{twice.Key}' is declared {twice.Count()} times. Give each its own id.");
         return (option, errors);
     }
 }

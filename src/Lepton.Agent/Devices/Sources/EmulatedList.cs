@@ -20,9 +20,11 @@ internal static class EmulatedList
                 errors.Add($"--devices 'emulated:{text}' is wrong at '{part}': a count and a model are needed. "
                     + "For example emulated:8xH100.");
             else if (!EmulatedModel.All.TryGetValue(name, out var model))
-                errors.Add($"--devices 'emulated:{text}' names the model '{name}', which is not known. Maybe one of {string.Join(", ", EmulatedModel.All.Keys)}.");
+                errors.Add(
+                    $"--devices 'emulated:{text}' names the model '{name}', which is not known. "
+                    + $"Use one of {string.Join(", ", EmulatedModel.All.Keys)}.");
             else if (devices.Count + firstIndex + count > Most)
-                errors.Add($"--devices 'emulated:{text}' lists more than {Most} devices. Maybe start more agents.");
+                errors.Add($"--devices 'emulated:{text}' lists more than {Most} devices. Start more agents.");
             else
                 devices.AddRange(Heap(model, node, firstIndex + devices.Count, count));
         }

@@ -47,7 +47,7 @@ internal static class InventoryFile
             yaml.Load(new StringReader(text));
             if (yaml.Documents.Count != 1 || yaml.Documents[0].RootNode is not YamlMappingNode root)
             {
-                errors.Add($"{file}: a map with 'devices' is needed. Maybe begin with 'devices:'.");
+                errors.Add($"{file}: a map with 'devices' is needed. Begin with 'devices:'.");
                 return [];
             }
             return reading.Devices(root);
@@ -68,12 +68,19 @@ internal static class InventoryFile
             var devices = new List<DeclaredDevice>();
             foreach (var (key, value) in root.Children)
             {
-                if (key is not YamlScalarNode { Value: "devices" }) Error(key.Start, $"'{key}' is not known. Maybe 'devices' was meant.");
-                else if (value is not YamlSequenceNode list || list.Children.Count == 0) Error(value.Start, "'devices' must be a list of at least one device. Maybe begin its lines with '- id:'.");
-                else if (list.Children.Count > MostDevices) Error(value.Start, $"'devices' lists {list.Children.Count} devices, at most {MostDevices} are taken. Maybe use several agents.");
+                if (key is not YamlScalarNode { Value: "devices" })
+                    Error(key.Start, $"'{key}' is not known. Did you mean 'devices'?");
+                else if (value is not YamlSequenceNode list || list.Children.Count == 0)
+                    Error(
+                        value.Start, "'devices' must be a list of at least one device. Begin its lines with '- id:'.");
+                else if (list.Children.Count > MostDevices)
+                    Error(
+                        value.Start,
+                        $"'devices' lists {list.Children.Count} devices, at most {MostDevices} are taken. "
+                        + "Use several agents.");
                 else devices.AddRange(list.Children.Select(Device).OfType<DeclaredDevice>());
             }
-            if (root.Children.Count == 0) Error(root.Start, "there is no 'devices'. Maybe begin with 'devices:'.");
+            if (root.Children.Count == 0) Error(root.Start, "there is no 'devices'. Begin with 'devices:'.");
             return devices;
         }
 
@@ -86,7 +93,7 @@ internal static class InventoryFile
             }
             var before = errors.Count;
             foreach (var key in map.Children.Keys.Where(k => k is not YamlScalarNode { Value: { } name } || !s_fields.Contains(name)))
-                Error(key.Start, $"'{key}' is no field of a device. Maybe one of {string.Join(", ", s_fields)}.");
+                Error(key.Start, $"'{key}' is not a field of a device. Use one of {string.Join(", ", s_fields)}.");
             var id = Text(map, "id", needed: true);
             var kind = Text(map, "kind", needed: true);
             var model = Text(map, "model", needed: true);
@@ -96,15 +103,23 @@ internal static class InventoryFile
                 Error(map.Start, $"the id '{i}' must be letters, digits, '-', '_' and '.', at most 80. "
                     + "For example 'tpu-0'.");
             if (id is not null && (id.StartsWith("GPU-", StringComparison.Ordinal) || id.StartsWith("MIG-", StringComparison.Ordinal) || id.StartsWith(EmulatedDevice.Prefix, StringComparison.Ordinal)))
-                Error(map.Start, $"the id '{id}' begins like one that a driver or an emulation gives. Maybe '{id[4..]}'.");
+                Error(
+                    map.Start,
+                    $"the id '{id}' begins like one that a driver or an emulation gives. Did you mean '{id[4..]}'?");
             if (model is { } m && (m.Length > 63 || !char.IsAsciiLetter(m[0]) || !m.All(c => char.IsAsciiLetterOrDigit(c) || c is '-' or '_' or '.')))
                 Error(map.Start, $"the model '{m}' must begin with a letter and be letters, digits, '-', '_' and '.', "
                     + "at most 63: that is how jobs ask for it. For example 'TPU-v5e'.");
             DeviceKind? known = kind?.ToLowerInvariant() switch { "tpu" => DeviceKind.Tpu, "fpga" => DeviceKind.Fpga, "gpu" => DeviceKind.Gpu, _ => null };
-            if (kind is not null && known is null) Error(map.Start, $"the kind '{kind}' is not known. Maybe one of tpu, fpga, gpu.");
+            if (kind is not null && known is null)
+                Error(map.Start, $"the kind '{kind}' is not known. Use one of tpu, fpga, gpu.");
             var bytes = memory is null ? 0 : Sizes.Bytes(memory);
-            if (bytes is null) Error(map.Start, $"the memory '{memory}' is no size with a unit, or less than 1MiB. {(Sizes.Guess(memory!) is { } meant ? $"Maybe '{meant}'" : "For example '16GiB'")}.");
-            if (path is not null && !File.Exists(path)) Error(map.Start, $"the path '{path}' does not exist on this machine. Maybe its driver is not loaded.");
+            if (bytes is null)
+                Error(
+                    map.Start,
+                    $"the memory '{memory}' is not a size with a unit, or less than 1MiB. "
+                    + $"{(Sizes.Guess(memory!) is { } meant ? $"Did you mean '{meant}'?" : "For example '16GiB'.")}");
+            if (path is not null && !File.Exists(path))
+                Error(map.Start, $"the path '{path}' does not exist on this machine. Its driver may not be loaded.");
             var variables = Variables(map);
             return errors.Count == before ? new DeclaredDevice(id!, known!.Value, model!, bytes!.Value, path, variables) : null;
         }
@@ -122,13 +137,15 @@ internal static class InventoryFile
             foreach (var (key, value) in pairs.Children)
             {
                 if (key is not YamlScalarNode { Value: { Length: > 0 } name } || char.IsAsciiDigit(name[0]) || !name.All(c => char.IsAsciiLetterOrDigit(c) || c == '_'))
-                    Error(key.Start, $"'{key}' is no name of an environment variable. Maybe letters, digits and '_' only.");
+                    Error(
+                        key.Start,
+                        $"'{key}' is not a valid environment variable name. Use letters, digits and '_' only.");
                 else if (name.StartsWith("LEPTON_", StringComparison.Ordinal) || Grants.DeviceVariables.IsOurs(name))
-                    Error(key.Start, $"'{name}' is set by the agent itself. Maybe leave it out.");
+                    Error(key.Start, $"'{name}' is set by the agent itself. Leave it out.");
                 else if (value is not YamlScalarNode { Value: { } text })
-                    Error(value.Start, $"the value of '{name}' must be text. Maybe put it in quotes.");
+                    Error(value.Start, $"the value of '{name}' must be text. Put it in quotes.");
                 else if (text.Contains('\ufffd', StringComparison.Ordinal))
-                    Error(value.Start, $"the value of '{name}' is not UTF-8. Maybe save the file as UTF-8.");
+                    Error(value.Start, $"the value of '{name}' is not UTF-8. Save the file as UTF-8.");
                 else
                     all[name] = text;
             }
@@ -139,7 +156,7 @@ internal static class InventoryFile
         {
             if (!map.Children.TryGetValue(new YamlScalarNode(field), out var node))
             {
-                if (needed) Error(map.Start, $"the device has no '{field}'. Maybe add it; an example is '{Example(field)}'.");
+                if (needed) Error(map.Start, $"the device has no '{field}'. Add it; an example is '{Example(field)}'.");
                 return null;
             }
             if (node is YamlScalarNode { Value: { Length: > 0 } text }) return text;

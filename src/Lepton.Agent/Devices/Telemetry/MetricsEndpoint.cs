@@ -35,7 +35,7 @@ internal sealed class MetricsEndpoint(WebApplication? app, DeviceMeters? meters)
         if (context.Request.Path != "/metrics" || !HttpMethods.IsGet(context.Request.Method))
         {
             context.Response.StatusCode = StatusCodes.Status404NotFound;
-            return context.Response.WriteAsync("Maybe GET /metrics.\n");
+            return context.Response.WriteAsync("Use GET /metrics.\n");
         }
         context.Response.ContentType = PrometheusText.ContentType;
         return context.Response.WriteAsync(PrometheusText.Of(meters.Meter));

@@ -48,7 +48,10 @@ internal sealed class DeviceHold(
             _over[i] = used[i] is { } bytes && !devices[i].Grant.IsWhole && bytes > devices[i].Grant.MemoryBytes ? _over[i] + 1 : 0;
             if (_over[i] < LooksBeforeKill || _told) continue;
             _told = true;
-            overrun($"device {devices[i].Device.Uuid}: {Mebibytes(devices[i].Grant.MemoryBytes)} of device memory were granted, {Mebibytes(used[i]!.Value)} used; ended by the memory watch of the node. Maybe ask for more device memory.");
+            overrun(
+                $"device {devices[i].Device.Uuid}: {Mebibytes(devices[i].Grant.MemoryBytes)} of device memory were "
+                + $"granted, {Mebibytes(used[i]!.Value)} used; ended by the memory watch of the node. "
+                + "Ask for more device memory.");
         }
     }
 

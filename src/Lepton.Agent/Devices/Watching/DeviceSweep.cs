@@ -36,7 +36,11 @@ internal sealed class DeviceSweep
 
     /// <summary>Devices that the driver lists and of which it could not even tell the memory, and no loss either: nothing of them is known now.</summary>
     public IEnumerable<(string Uuid, string Why)> Silent() =>
-        _samples.Where(s => DeviceReadings.IsSilent(s)).Select(s => (s.Uuid, $"{s.Uuid} answers {s.MemoryTotalBytes.Code} ({(int)s.MemoryTotalBytes.Code}). Maybe its driver was changed: restart the agent."));
+        _samples.Where(s => DeviceReadings.IsSilent(s)).Select(
+            s => (
+                s.Uuid,
+                $"{s.Uuid} answers {s.MemoryTotalBytes.Code} ({(int)s.MemoryTotalBytes.Code}). "
+                + "Its driver may have changed. Restart the agent."));
 
     public DeviceSample? Sample(string uuid)
     {

@@ -38,7 +38,7 @@ public static partial class RegionConfigurationFile
             map.Refuse(
                 section,
                 "cannot change while the region runs.",
-                "Maybe write it into the region's own file, and start the region anew.");
+                "Write it into the region's own file, and start the region again.");
         }
 
         map.Done();

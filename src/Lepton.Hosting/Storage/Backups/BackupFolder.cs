@@ -44,7 +44,7 @@ public static class BackupFolder
     {
         if (!Directory.Exists(folder))
         {
-            throw new InvalidDataException($"There is no folder '{folder}'. Maybe its disk is not mounted.");
+            throw new InvalidDataException($"There is no folder '{folder}'. Its disk may not be mounted.");
         }
 
         if (File.Exists(Path.Combine(folder, BackupInfo.File))) return folder;
@@ -58,12 +58,12 @@ public static class BackupFolder
         {
             0 =>
                 throw new InvalidDataException(
-                    $"'{folder}' holds no backup. Maybe name the folder that `lepton region backup` wrote to."),
+                    $"'{folder}' holds no backup. Name the folder that `lepton region backup` wrote to."),
             1 => Of(regions[0])[^1],
             _ =>
                 throw new InvalidDataException(
-                    $"'{folder}' holds backups of {string.Join(", ", regions.Select(Path.GetFileName))}. Maybe "
-                    + $"name one of them: {regions[0]}."),
+                    $"'{folder}' holds backups of {string.Join(", ", regions.Select(Path.GetFileName))}. "
+                    + $"Name one of them: {regions[0]}."),
         };
     }
 

@@ -35,8 +35,8 @@ public sealed record BackupInfo(
         if (!System.IO.File.Exists(path))
         {
             throw new InvalidDataException(
-                $"'{folder}' holds no backup: there is no {File}. Maybe name the folder that `lepton region "
-                + "backup` wrote to.");
+                $"'{folder}' holds no backup: there is no {File}. "
+                + "Name the folder that `lepton region backup` wrote to.");
         }
 
         BackupInfo? info;
@@ -46,19 +46,19 @@ public sealed record BackupInfo(
         }
         catch (JsonException e)
         {
-            throw new InvalidDataException($"'{path}' is damaged: {e.Message.TrimEnd('.')}. Maybe take another backup.", e);
+            throw new InvalidDataException($"'{path}' is damaged: {e.Message.TrimEnd('.')}. Use another backup.", e);
         }
 
         if (info is not { Region.Length: > 0, Format: > 0 })
         {
-            throw new InvalidDataException($"'{path}' is damaged: it names no region. Maybe take another backup.");
+            throw new InvalidDataException($"'{path}' is damaged: it names no region. Use another backup.");
         }
 
         return info.Format <= CurrentFormat
             ? info
             : throw new InvalidDataException(
-                $"The backup '{folder}' has format {info.Format}, made by Lepton {info.Product}; this version "
-                + $"knows format {CurrentFormat}. Maybe upgrade this program.");
+                $"The backup '{folder}' has format {info.Format}, made by Lepton {info.Product}; "
+                + $"this version knows format {CurrentFormat}. Upgrade this program.");
     }
 
     internal void Write(string folder) =>

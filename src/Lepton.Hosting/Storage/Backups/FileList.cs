@@ -37,7 +37,7 @@ internal sealed class FileList
         if (!System.IO.File.Exists(path))
         {
             throw new InvalidDataException(
-                $"The backup '{folder}' is damaged: there is no {File}. Maybe take another backup.");
+                $"The backup '{folder}' is damaged: there is no {File}. Use another backup.");
         }
 
         var text = System.IO.File.ReadAllText(path);
@@ -45,7 +45,7 @@ internal sealed class FileList
         if (end < 0 || text[end..] != $"{Mark}{HashOfText(text[..end])}\n")
         {
             throw new InvalidDataException(
-                $"The backup '{folder}' is damaged: {File} is not as it was written. Maybe take another backup.");
+                $"The backup '{folder}' is damaged: {File} is not as it was written. Use another backup.");
         }
 
         var list = new FileList();

@@ -43,8 +43,8 @@ public sealed class RegionBackup(StoredMachineCodec codec, TimeProvider time)
         if (!File.Exists(source.Store))
         {
             throw new InvalidDataException(
-                $"'{source.Path}' is no data folder of a region: there is no {Path.GetFileName(source.Store)}. "
-                + "Maybe name the folder that a region file calls dataFolder.");
+                $"'{source.Path}' is not a data folder of a region: there is no {Path.GetFileName(source.Store)}. "
+                + "Name the folder that a region file calls dataFolder.");
         }
 
         var watch = Stopwatch.StartNew();
@@ -63,8 +63,8 @@ public sealed class RegionBackup(StoredMachineCodec codec, TimeProvider time)
             if (region is not null && region != owner)
             {
                 throw new InvalidDataException(
-                    $"'{source.Path}' holds the data of region {owner}, not of {region}. Maybe the region file "
-                    + "names another region's folder.");
+                    $"'{source.Path}' holds the data of region {owner}, not of {region}. "
+                    + "The region file may name another region's folder.");
             }
 
             files.Add(StoreFile, await FileList.Hash(store, cancel));
@@ -123,8 +123,8 @@ public sealed class RegionBackup(StoredMachineCodec codec, TimeProvider time)
         }
 
         throw new InvalidDataException(
-            "The store has no record of its region. Maybe its silo has never finished a start: there is nothing "
-            + "to save yet.");
+            "The store has no record of its region. "
+            + "Its silo may never have finished starting, so there is nothing to save yet.");
     }
 
     private async Task<IReadOnlyCollection<string>> Named(string store, RegionFolder source, CancellationToken cancel)

@@ -37,8 +37,8 @@ public sealed class RegionRestore(StoredMachineCodec codec, TimeProvider time)
         if (!replace && Found(target) is { } found)
         {
             throw new InvalidOperationException(
-                $"'{target.Path}' is not empty: {found} lies there. Maybe name another folder, or add "
-                + "--replace: what a region has there is moved aside then.");
+                $"'{target.Path}' is not empty: {found} is there. Name another folder, or add --replace: "
+                + "what a region has there is moved aside then.");
         }
 
         Directory.CreateDirectory(target.Path);
@@ -105,15 +105,15 @@ public sealed class RegionRestore(StoredMachineCodec codec, TimeProvider time)
         if (info.Schema > StoreFormat.Schema)
         {
             throw new InvalidDataException(
-                $"The backup '{backup}' has schema {info.Schema}, made by Lepton {info.Product}; this version "
-                + $"knows schema {StoreFormat.Schema}. Maybe upgrade this program.");
+                $"The backup '{backup}' has schema {info.Schema}, made by Lepton {info.Product}; "
+                + $"this version knows schema {StoreFormat.Schema}. Upgrade this program.");
         }
 
         return region is null || info.Region == region
             ? info
             : throw new InvalidDataException(
                 $"The backup '{backup}' is one of region {info.Region}; the region file is that of {region}. "
-                + $"Maybe name a backup of {region}.");
+                + $"Name a backup of {region}.");
     }
 
     /// <summary>The first thing in the folder that speaks against a restore.</summary>
@@ -182,7 +182,7 @@ public sealed class RegionRestore(StoredMachineCodec codec, TimeProvider time)
         if (path.Split('/').Skip(1).Contains(".."))
         {
             throw new InvalidDataException(
-                $"A backup has no file '{path}'. Maybe {FileList.File} is damaged: take another backup.");
+                $"A backup has no file '{path}'. {FileList.File} may be damaged. Use another backup.");
         }
 
         if (path.StartsWith(artifacts, StringComparison.Ordinal))
@@ -193,13 +193,13 @@ public sealed class RegionRestore(StoredMachineCodec codec, TimeProvider time)
         return path.StartsWith(logs, StringComparison.Ordinal)
             ? Path.Combine(staged.Logs, path[logs.Length..])
             : throw new InvalidDataException(
-                $"A backup has no file '{path}'. Maybe {FileList.File} is damaged: take another backup.");
+                $"A backup has no file '{path}'. {FileList.File} may be damaged. Use another backup.");
     }
 
     private static InvalidDataException Damaged(string backup, List<string> wrong, bool fatal = true) => new(
-        $"The backup '{backup}' is damaged: "
-        + $"{string.Join(", ", wrong.Take(5))}{(wrong.Count > 5 ? $" and {wrong.Count - 5} more" : "")}. "
-        + $"Maybe take an older one{(fatal ? "" : ", or add --without-damaged to do without these files")}.");
+        $"The backup '{backup}' is damaged: {string.Join(", ", wrong.Take(5))}"
+        + $"{(wrong.Count > 5 ? $" and {wrong.Count - 5} more" : "")}. "
+        + $"Use an older one{(fatal ? "" : ", or add --without-damaged to do without these files")}.");
 
     /// <summary>What a region had here, into a folder that says when it was replaced. Nothing is removed.</summary>
     private string? MoveAside(RegionFolder target)

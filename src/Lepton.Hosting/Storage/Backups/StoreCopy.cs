@@ -20,12 +20,12 @@ internal static class StoreCopy
         if (!File.Exists(store))
         {
             throw new StoreUnavailableException(
-                $"There is no store '{store}'. Maybe name the data folder of a region.", false);
+                $"There is no store '{store}'. Name the data folder of a region.", false);
         }
 
         if (StoreHolders.Of(store) is null && WriteAheadLog.Damage(store) is { } damage)
         {
-            throw new StoreUnavailableException($"{damage} Maybe restore the store from a backup.", false);
+            throw new StoreUnavailableException($"{damage} Restore the store from a backup.", false);
         }
 
         try
@@ -53,7 +53,7 @@ internal static class StoreCopy
         if (SqliteSchema.Damage(to) is { } damage)
         {
             throw new StoreUnavailableException(
-                $"The store '{store}' is damaged ({damage}). Maybe restore it from an older backup.", false);
+                $"The store '{store}' is damaged ({damage}). Restore it from an older backup.", false);
         }
     }
 
@@ -120,8 +120,8 @@ internal static class StoreCopy
         throw new StoreUnavailableException(
             string.Create(
                 CultureInfo.InvariantCulture,
-                $"A copy of the store '{store}' needs {(bytes + RoomToSpare) >> 20} MiB; '{folder}' has "
-                + $"{free >> 20} MiB free. Maybe free some space there."),
+                $"A copy of the store '{store}' needs {(bytes + RoomToSpare) >> 20} MiB; "
+                + $"'{folder}' has {free >> 20} MiB free. Free some space there."),
             false);
     }
 }

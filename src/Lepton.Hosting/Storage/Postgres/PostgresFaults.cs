@@ -29,28 +29,36 @@ internal static class PostgresFaults
     public static StoreUnavailableException Unavailable(string name, Exception error, bool unknown)
     {
         if (error is StoreUnavailableException known) return known;
-        var (what, maybe) = error is PostgresException said ? Explain(said) : ($"cannot be reached ({Root(error)})", "it is down, or the way to it: the region goes on by itself");
-        return new StoreUnavailableException($"The {name} {what}. Maybe {maybe}.", unknown, error);
+        var (what, advice) = error is PostgresException said
+            ? Explain(said)
+            : ($"cannot be reached ({Root(error)})", "It may be down or unreachable; the region recovers by itself");
+        return new StoreUnavailableException($"The {name} {what}. {advice}.", unknown, error);
     }
 
     public static StoreUnavailableException ShutOut(string name) => new(
-        $"The {name} takes nothing more from this silo: others of the region have taken it for dead, or another one has taken over. "
-        + "Maybe restart it; a region with several silos has `cluster` in their files.",
+        $"The {name} takes nothing more from this silo: others of the region have declared it dead, or another one "
+        + "has taken over. Restart it; a region with several silos has `cluster` in their files.",
         false);
 
     private static bool IsGoingDown(string state) =>
         state is PostgresErrorCodes.AdminShutdown or PostgresErrorCodes.CrashShutdown or PostgresErrorCodes.CannotConnectNow;
 
-    private static (string What, string Maybe) Explain(PostgresException said) => said.SqlState switch
+    private static (string What, string Advice) Explain(PostgresException said) => said.SqlState switch
     {
         PostgresErrorCodes.InvalidPassword or PostgresErrorCodes.InvalidAuthorizationSpecification =>
-            ($"does not let this silo in: {Text(said)}", "correct user and password, in store.postgres or in PGPASSWORD or PGPASSFILE"),
-        PostgresErrorCodes.InvalidCatalogName => ($"is not there: {Text(said)}", "make it: createdb"),
-        PostgresErrorCodes.InsufficientPrivilege => ($"refuses: {Text(said)}", "let this user make a schema there: GRANT CREATE ON DATABASE"),
-        PostgresErrorCodes.DiskFull => ("has no room: its disk is full", "free space there; the region goes on by itself then"),
-        PostgresErrorCodes.ReadOnlySqlTransaction => ("is read-only", "it is a copy that follows another server: name the one that takes writes"),
-        PostgresErrorCodes.TooManyConnections => ($"takes no more connections: {Text(said)}", "raise its max_connections"),
-        _ => ($"fails: {Text(said)} ({said.SqlState})", "look at the server's log"),
+            (
+                $"does not let this silo in: {Text(said)}",
+                "Correct user and password, in store.postgres or in PGPASSWORD or PGPASSFILE"),
+        PostgresErrorCodes.InvalidCatalogName => ($"is not there: {Text(said)}", "Create it with createdb"),
+        PostgresErrorCodes.InsufficientPrivilege =>
+            ($"refuses: {Text(said)}", "Let this user make a schema there: GRANT CREATE ON DATABASE"),
+        PostgresErrorCodes.DiskFull =>
+            ("has no room: its disk is full", "Free space there; the region then recovers by itself"),
+        PostgresErrorCodes.ReadOnlySqlTransaction =>
+            ("is read-only", "It may be a replica. Name the server that takes writes"),
+        PostgresErrorCodes.TooManyConnections =>
+            ($"takes no more connections: {Text(said)}", "Raise its max_connections"),
+        _ => ($"fails: {Text(said)} ({said.SqlState})", "Check the server's log"),
     };
 
     private static string Text(PostgresException said) => said.MessageText.TrimEnd('.');

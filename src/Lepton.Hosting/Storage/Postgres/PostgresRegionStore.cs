@@ -51,7 +51,7 @@ public sealed class PostgresRegionStore : IRegionStore, IWatchedStore, IAsyncDis
     /// <summary>Where it is, for people; without user and password.</summary>
     public string Name => _database.Name;
 
-    string IWatchedStore.Hangs => "the way to it is cut, or its server stands still";
+    string IWatchedStore.Hangs => "The connection to it may be cut, or its server may hang";
 
     /// <summary>The other silos have taken this one for dead. It writes nothing more, and should end.</summary>
     public bool IsShutOut => _writer.IsShutOut;

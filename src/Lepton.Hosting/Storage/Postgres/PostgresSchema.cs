@@ -130,8 +130,8 @@ internal static class PostgresSchema
         if (!int.TryParse(said, NumberStyles.None, CultureInfo.InvariantCulture, out var version) || version > Version)
         {
             throw new StoreUnavailableException(
-                $"The store in {database.Name} has schema {said ?? "?"}; this version of Lepton knows schema {Version}. "
-                + "Maybe upgrade this silo; nothing was overwritten.",
+                $"The store in {database.Name} has schema {said ?? "?"}; "
+                + $"this version of Lepton knows schema {Version}. Upgrade this silo; nothing was overwritten.",
                 false);
         }
 

@@ -50,8 +50,9 @@ internal sealed class PostgresWriter : IAsyncDisposable
         Interlocked.Add(ref _waitingBytes, -job.Bytes);
         throw new StoreUnavailableException(
             _closing
-                ? $"The {_database.Name} is closed here: this silo is going down. Maybe try another one."
-                : $"The {_database.Name} is busy: {_queue.Reader.Count} batches of {(waiting - job.Bytes) >> 10} KiB wait for it. Maybe try again in a moment.",
+                ? $"The {_database.Name} is closed here: this silo is going down. Try another one."
+                : $"The {_database.Name} is busy: {_queue.Reader.Count} batches of {(waiting - job.Bytes) >> 10} KiB "
+                  + "wait for it. Try again in a moment.",
             false);
     }
 

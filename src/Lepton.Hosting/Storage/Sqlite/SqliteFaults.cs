@@ -13,22 +13,35 @@ internal static class SqliteFaults
     {
         if (error is StoreUnavailableException known) return known;
         var said = error is SqliteException sqlite ? $"SQLite {sqlite.SqliteErrorCode}/{sqlite.SqliteExtendedErrorCode}" : error.GetType().Name;
-        var (what, maybe) = error is SqliteException e ? Explain(e.SqliteErrorCode) : (error.Message, "look at the log of this process");
-        return new StoreUnavailableException($"The store '{path}' {what} ({said}). Maybe {maybe}.", unknown, error);
+        var (what, advice) = error is SqliteException e
+            ? Explain(e.SqliteErrorCode)
+            : (error.Message, "Check the log of this process");
+        return new StoreUnavailableException($"The store '{path}' {what} ({said}). {advice}.", unknown, error);
     }
 
     /// <summary>A commit that fails for want of space or of the lock has written nothing; of any other failure nothing is known.</summary>
     public static bool CommitIsUnknown(Exception error) => error is not SqliteException { SqliteErrorCode: Busy or Locked or Full or ReadOnly };
 
-    private static (string What, string Maybe) Explain(int code) => code switch
+    private static (string What, string Advice) Explain(int code) => code switch
     {
-        Full => ("has no room: the disk is full or its size limit is reached", "free space, shorten the retention, or raise limits.storeBytes in the file of the region; it goes on by itself then"),
-        ReadOnly or Perm => ("is read-only", "its disk was mounted so after a fault: look at the kernel log; or this user may not write there"),
-        Busy or Locked => ("is locked by another program", "end the tool that has it open (a backup, a database browser); it goes on by itself then"),
-        CantOpen => ("cannot be opened", "its folder is missing or not writable, or a part of the path is no folder"),
-        Corrupt => ("is damaged", "stop this silo and restore the file from a copy; nothing was overwritten"),
-        NotADatabase => ("is not a database", "the path names another file, or it is damaged: name another path or restore the file from a copy; nothing was overwritten"),
-        IoError => ("has a disk that fails", "look at the kernel log and at the free space"),
-        _ => ("failed", "look at the log of this process"),
+        Full => (
+            "has no room: the disk is full or its size limit is reached",
+            "Free space, shorten the retention, or raise limits.storeBytes in the file of the region; "
+            + "it then recovers by itself"),
+        ReadOnly or Perm => (
+            "is read-only",
+            "Its disk may have been remounted after a fault, or this user may not write there. Check the kernel log"),
+        Busy or Locked => (
+            "is locked by another program",
+            "Close the tool that has it open (a backup, a database browser); it then recovers by itself"),
+        CantOpen => (
+            "cannot be opened", "Its folder may be missing or not writable, or a part of the path may not be a folder"),
+        Corrupt => ("is damaged", "Stop this silo and restore the file from a copy; nothing was overwritten"),
+        NotADatabase => (
+            "is not a database",
+            "The path may name another file, or the file may be damaged. "
+            + "Name another path or restore the file from a copy; nothing was overwritten"),
+        IoError => ("has a disk that fails", "Check the kernel log and the free space"),
+        _ => ("failed", "Check the log of this process"),
     };
 }

@@ -17,7 +17,9 @@ internal sealed class SqliteFile(SqliteStoreOptions options)
     {
         try
         {
-            if (WriteAheadLog.Damage(Path) is { } damage) throw new StoreUnavailableException($"{damage} Maybe restore the store from a copy; nothing was overwritten.", false);
+            if (WriteAheadLog.Damage(Path) is { } damage)
+                throw new StoreUnavailableException(
+                    $"{damage} Restore the store from a copy; nothing was overwritten.", false);
             var db = Open(SqliteOpenMode.ReadWriteCreate);
             try
             {
@@ -49,7 +51,8 @@ internal sealed class SqliteFile(SqliteStoreOptions options)
         {
             if (SqliteSchema.Identity(db) != _store)
             {
-                throw new StoreUnavailableException($"Another store lies at '{Path}' than the one this silo began with. Maybe restart this silo.", false);
+                throw new StoreUnavailableException(
+                    $"Another store is at '{Path}' than the one this silo began with. Restart this silo.", false);
             }
 
             Tune(db);
@@ -68,7 +71,9 @@ internal sealed class SqliteFile(SqliteStoreOptions options)
     {
         if (!File.Exists(Path))
         {
-            throw new StoreUnavailableException($"The store '{Path}' is gone. Maybe its disk is not mounted: put it back, and this silo goes on by itself.", false);
+            throw new StoreUnavailableException(
+                $"The store '{Path}' is gone. Its disk may not be mounted. Mount it, and this silo recovers by itself.",
+                false);
         }
     }
 

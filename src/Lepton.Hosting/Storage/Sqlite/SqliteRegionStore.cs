@@ -145,7 +145,10 @@ public sealed class SqliteRegionStore : IRegionStore, IWatchedStore, IAsyncDispo
         }
         catch (Exception e) when (e is IOException or UnauthorizedAccessException)
         {
-            throw new StoreUnavailableException($"The folder '{folder}' of the store cannot be made: {e.Message.TrimEnd('.')}. Maybe name another data folder.", false, e);
+            throw new StoreUnavailableException(
+                $"The folder '{folder}' of the store cannot be made: {e.Message.TrimEnd('.')}. "
+                + "Name another data folder.",
+                false, e);
         }
     }
 }

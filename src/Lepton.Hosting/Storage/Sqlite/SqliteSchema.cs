@@ -67,7 +67,8 @@ internal static class SqliteSchema
         if (new FileInfo(path).Length <= CheckedBytes && Damage(db) is { } check)
         {
             throw new StoreUnavailableException(
-                $"The store '{path}' is damaged ({check}). Maybe restore the file from a copy; nothing was overwritten.", false);
+                $"The store '{path}' is damaged ({check}). Restore the file from a copy; nothing was overwritten.",
+                false);
         }
 
         Execute(db, "PRAGMA journal_mode=WAL");
@@ -104,7 +105,8 @@ internal static class SqliteSchema
         if (application != ApplicationId)
         {
             throw new StoreUnavailableException(
-                $"'{path}' is an SQLite database of another program (application id {application}). Maybe name another path; nothing was overwritten.",
+                $"'{path}' is an SQLite database of another program (application id {application}). "
+                + "Name another path; nothing was overwritten.",
                 false);
         }
 
@@ -112,7 +114,7 @@ internal static class SqliteSchema
         {
             throw new StoreUnavailableException(
                 $"The store '{path}' has schema {version}; this version of Lepton knows schema {Version}. "
-                + "Maybe upgrade this silo, or restore the copy made before the upgrade; nothing was overwritten.",
+                + "Upgrade this silo, or restore the copy made before the upgrade; nothing was overwritten.",
                 false);
         }
     }

@@ -40,7 +40,9 @@ internal sealed class SqliteWriter : IAsyncDisposable
         Interlocked.Add(ref _waitingBytes, -job.Bytes);
         if (_closing) throw Closed();
         throw new StoreUnavailableException(
-            $"The store '{_file.Path}' is busy: {_queue.Reader.Count} batches of {(waiting - job.Bytes) >> 10} KiB wait for the disk. Maybe try again in a moment; if this goes on, its disk is too slow.", false);
+            $"The store '{_file.Path}' is busy: {_queue.Reader.Count} batches of {(waiting - job.Bytes) >> 10} KiB "
+            + "wait for the disk. Try again in a moment; if this goes on, its disk is too slow.",
+            false);
     }
 
     public async ValueTask DisposeAsync()
@@ -129,5 +131,6 @@ internal sealed class SqliteWriter : IAsyncDisposable
         }
     }
 
-    private StoreUnavailableException Closed() => new($"The store '{_file.Path}' is closed: this silo is going down. Maybe try another one.", false);
+    private StoreUnavailableException Closed() =>
+        new($"The store '{_file.Path}' is closed: this silo is going down. Try another one.", false);
 }

@@ -25,13 +25,17 @@ internal sealed class StoreLock : IDisposable
         }
         catch (UnauthorizedAccessException e)
         {
-            throw new StoreUnavailableException($"The store '{storePath}' cannot be locked: {e.Message.TrimEnd('.')}. Maybe give this user write access to its folder.", false, e);
+            throw new StoreUnavailableException(
+                $"The store '{storePath}' cannot be locked: {e.Message.TrimEnd('.')}. "
+                + "Give this user write access to its folder.",
+                false, e);
         }
         catch (IOException e)
         {
             throw new StoreUnavailableException(
                 DiskFaults.IsLocked(e)
-                    ? $"The store '{storePath}' is in use by {Holder(storePath)}. Maybe stop that process, or give this region another data folder."
+                    ? $"The store '{storePath}' is in use by {Holder(storePath)}. "
+                      + "Stop that process, or give this region another data folder."
                     : Refused(storePath, e),
                 false,
                 e);

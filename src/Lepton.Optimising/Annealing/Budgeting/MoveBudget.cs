@@ -19,7 +19,10 @@ public sealed class MoveBudget<TEnergy> : IPlacementSystem<BudgetedEnergy<TEnerg
         ArgumentOutOfRangeException.ThrowIfNegative(moves);
         (_inner, Moves) = (inner, moves);
         var away = Away(inner.Cut(new int[inner.Nodes], 1)[0]);
-        if (away > moves) throw new ArgumentException($"{away} tasks are away from home at the start; the budget is {moves} moves. Maybe allow at least {away}.", nameof(moves));
+        if (away > moves)
+            throw new ArgumentException(
+                $"{away} tasks are away from home at the start; the budget is {moves} moves. Allow at least {away}.",
+                nameof(moves));
     }
 
     /// <summary>Tasks that may be away from home at once.</summary>

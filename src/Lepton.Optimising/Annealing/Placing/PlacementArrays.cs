@@ -179,5 +179,5 @@ internal sealed class PlacementArrays
 
     private static int Amount(long amount, string what) => amount is > -LargestAmount and < LargestAmount
         ? (int)amount
-        : throw new ArgumentException($"{what} is {amount}; amounts must be below {LargestAmount}. Maybe use a larger unit.");
+        : throw new ArgumentException($"{what} is {amount}; amounts must be below {LargestAmount}. Use a larger unit.");
 }

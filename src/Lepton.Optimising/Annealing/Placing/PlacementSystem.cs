@@ -17,7 +17,8 @@ public sealed class PlacementSystem<TLanes> : IPlacementSystem<PlacementEnergy<T
     public PlacementSystem(PlacementModel model, ReadOnlySpan<int> start)
     {
         if (PlacementAudit.Violation(model, start) is { } violation)
-            throw new ArgumentException($"The start is no valid placement: {violation}. Maybe repair it first.", nameof(start));
+            throw new ArgumentException(
+                $"The start is not a valid placement: {violation}. Repair it first.", nameof(start));
         _state = new PlacementState<TLanes>(model);
         _a = _state.A;
         Restore(start);

@@ -10,11 +10,14 @@ public sealed class WorldSystem : IPlacementSystem<WorldEnergy>
     public WorldSystem(WorldModel model)
     {
         ArgumentNullException.ThrowIfNull(model);
-        if (model.Regions > 64) throw new ArgumentException($"{model.Regions} regions; residency is kept for up to 64. Maybe join small ones.", nameof(model));
+        if (model.Regions > 64)
+            throw new ArgumentException(
+                $"{model.Regions} regions; residency is kept for up to 64. Join small ones.", nameof(model));
         var start = new int[model.Tasks.Length];
         for (var t = 0; t < start.Length; t++) start[t] = model.Tasks[t].Home;
         if (WorldAudit.Violation(model, start) is { } violation)
-            throw new ArgumentException($"The world breaks a rule as it is: {violation}. Maybe repair that first.", nameof(model));
+            throw new ArgumentException(
+                $"The world breaks a rule as it is: {violation}. Repair that first.", nameof(model));
         Model = model;
         _state = new WorldState(model);
         Restore(start);

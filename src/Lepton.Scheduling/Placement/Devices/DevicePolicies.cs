@@ -25,5 +25,6 @@ public static class DevicePolicies
     /// <exception cref="ArgumentException">No policy has this name.</exception>
     public static NamedDevicePolicy Named(string name) =>
         All.FirstOrDefault(p => p.Name == name)
-        ?? throw new ArgumentException($"There is no placement policy '{name}'. Maybe one of {string.Join(", ", All.Select(p => p.Name))}.");
+        ?? throw new ArgumentException(
+            $"There is no placement policy '{name}'. Use one of {string.Join(", ", All.Select(p => p.Name))}.");
 }

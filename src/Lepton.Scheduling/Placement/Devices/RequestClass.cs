@@ -16,7 +16,8 @@ public sealed record RequestClass(int CpuMilli, int MemoryMib, int Gpus, int Gpu
     public string? Fault() => this switch
     {
         { CpuMilli: < 0 } or { MemoryMib: < 0 } => $"a request of {CpuMilli} milli-CPU and {MemoryMib} MiB; both must be 0 or more",
-        { Gpus: < 0 or > NodePool.MostGpus } => $"a request of {Gpus} GPUs; one node has at most {NodePool.MostGpus}. Maybe split it into a gang",
+        { Gpus: < 0 or > NodePool.MostGpus } =>
+            $"a request of {Gpus} GPUs; one node has at most {NodePool.MostGpus}. Split it into a gang",
         { Gpus: 0, GpuMilli: not 0 } => $"a request of {GpuMilli} milli-GPU on 0 GPUs",
         { Gpus: > 0, GpuMilli: < 1 or > NodePool.WholeGpu } => $"a request of {GpuMilli} milli-GPU per GPU; 1 to {NodePool.WholeGpu} is possible",
         { Gpus: > 1, GpuMilli: not NodePool.WholeGpu } => $"a request of {GpuMilli} milli-GPU on each of {Gpus} GPUs; a share is of one GPU",

@@ -46,7 +46,8 @@ public sealed class RequestMix
     {
         var all = shapes.Where(s => s.Weight > 0).ToList();
         var sum = all.Sum(s => s.Weight);
-        if (all.Count == 0) throw new ArgumentException("A mix of no requests. Maybe start with one request of the smallest class.");
+        if (all.Count == 0)
+            throw new ArgumentException("A mix of no requests. Start with one request of the smallest class.");
         return new RequestMix(
         [
             .. all.Select(s => s with { Weight = s.Weight / sum })

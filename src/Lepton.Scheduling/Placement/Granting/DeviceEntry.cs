@@ -52,7 +52,11 @@ internal sealed class DeviceEntry(string uuid)
     /// <summary>Nothing of it is taken, and it may be.</summary>
     public bool IsFreeWhole => FreeMilli == DeviceAsk.Whole && TakenMemory == 0;
 
-    public DeviceView View => new(Device!, State ?? new DeviceState(uuid, DevicePhase.Suspect, Epoch.None, default, "Its node has not said how it is."), TakenMilli, TakenMemory);
+    public DeviceView View => new(
+        Device!,
+        State
+            ?? new DeviceState(uuid, DevicePhase.Suspect, Epoch.None, default, "Its node has not reported its health."),
+        TakenMilli, TakenMemory);
 
     public void Take(DeviceGrant grant) => (TakenMilli, TakenMemory, Holders) = (TakenMilli + grant.ShareMilli, TakenMemory + grant.MemoryBytes, Holders + 1);
 

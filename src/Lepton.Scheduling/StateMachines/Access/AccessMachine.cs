@@ -93,8 +93,8 @@ public sealed class AccessMachine(RegionId region, RegionSettings settings) : IS
             return new Refused(
                 RefusalCode.LimitReached,
                 $"There are {_keys.Count:N0} keys, and no room for more.",
-                $"Expired ones are forgotten after {ApiKey.KeptAfterExpiry.TotalDays:0} days. Maybe let new ones expire "
-                + "earlier.");
+                $"Expired ones are forgotten after {ApiKey.KeptAfterExpiry.TotalDays:0} days. "
+                + "Let new ones expire earlier.");
         }
 
         if (isNew && key.Kind == ApiKeyKind.Key && _keys.Named(key.Name, now.At) is [var same, ..])
@@ -102,7 +102,7 @@ public sealed class AccessMachine(RegionId region, RegionSettings settings) : IS
             return new Refused(
                 RefusalCode.Conflict,
                 $"There is a key named '{key.Name}' already: {same.Id}, made by {same.CreatedBy}.",
-                "Maybe choose another name, or revoke that one first.");
+                "Choose another name, or revoke that one first.");
         }
 
         Tell(_keys.Merge([key], now.At), effects);
@@ -121,8 +121,8 @@ public sealed class AccessMachine(RegionId region, RegionSettings settings) : IS
                     "Give the id of the one that you mean.")
                 : new Refused(
                     RefusalCode.NotFound,
-                    $"There is no key '{revoke.Key}'.",
-                    "Maybe it expired long ago; `lepton key list` shows what there is.");
+                    $"There is not a key '{revoke.Key}'.",
+                    "It may have expired long ago. Use `lepton key list` to see the keys.");
         }
 
         if (key.RevokedAt is null)

@@ -95,7 +95,7 @@ public sealed class VaultMachine(RegionId region, RegionSettings settings) : ISt
         return new Refused(
             RefusalCode.LimitReached,
             $"There are {_secrets.Count:N0} secrets of {bytes >> 10:N0} KiB in all; the limits are {MostSecrets:N0} and {MostBytes >> 10:N0} KiB.",
-            "Maybe remove some that nobody needs.");
+            "Remove some that nobody needs.");
     }
 
     /// <returns>True when something has changed by it.</returns>

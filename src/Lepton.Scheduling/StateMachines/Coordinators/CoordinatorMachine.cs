@@ -135,7 +135,7 @@ public sealed class CoordinatorMachine : IStateMachine
                 RefusalCode.NotFound,
                 decide.Plan.IsNone
                     ? isDone ? "No plan has moved anything." : "No plan waits for a decision."
-                    : $"There is no plan {decide.Plan} in {_self}, which leads.",
+                    : $"There is not a plan {decide.Plan} in {_self}, which leads.",
                 "lepton plans lists them; lepton rebalance makes a new one.");
         }
 
@@ -163,7 +163,8 @@ public sealed class CoordinatorMachine : IStateMachine
         {
             return new Refused(
                 RefusalCode.Conflict,
-                $"Plan {plan.Number} is {plan.State.ToString().ToLowerInvariant()}: only a proposed plan is turned down.");
+                $"Plan {plan.Number} is {plan.State.ToString().ToLowerInvariant()}: "
+                + "only a proposed plan can be rejected.");
         }
 
         _shelf.Put(plan with { State = PlanState.Rejected, By = by, EndedAt = now.At }, effects);

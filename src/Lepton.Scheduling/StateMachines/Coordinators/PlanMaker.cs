@@ -82,11 +82,11 @@ internal sealed class PlanMaker(RegionSettings settings, PlanShelf shelf, Electi
         var draft = PlanWriter.Write(search, shelf.Margin, most);
         if (draft.Moves.IsEmpty)
         {
-            return End(null, "Nothing is worth moving: no move gains more than it costs.", now, effects);
+            return End(null, "No move is proposed: none gains more than it costs.", now, effects);
         }
 
         var plan = shelf.Add(election.Target, search, draft, most, now, effects);
-        return End(plan, $"{Wording.Count(plan.Pieces, "move")} worth making.", now, effects);
+        return End(plan, $"{Wording.Count(plan.Pieces, "move")} proposed.", now, effects);
     }
 
     private string? WhyNone(WorldPicture picture)
@@ -94,8 +94,8 @@ internal sealed class PlanMaker(RegionSettings settings, PlanShelf shelf, Electi
         if (settings.Fleet.Length == 1) return "There is one region only: nothing can move.";
         return picture.HasMovable
             ? null
-            : "Nothing runs that could go on in another region now. "
-                + $"What began or moved less than {Wording.Seconds(_settings.MinimumRun)} ago stays.";
+            : "Nothing runs that could continue in another region now. "
+              + $"What began or moved less than {Wording.Seconds(_settings.MinimumRun)} ago stays.";
     }
 
     private (WorldPlan Plan, string By)? End(WorldPlan? plan, string found, Moment now, Effects effects)

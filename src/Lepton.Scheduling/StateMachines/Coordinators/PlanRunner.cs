@@ -68,7 +68,7 @@ internal sealed class PlanRunner(RegionSettings settings, PlanShelf shelf, Elect
         if (shelf.Running is not { } plan || plan.Number != sent.Plan || reply is not MovesProgress progress) return;
         if (progress.Moves.IsDefault)
         {
-            foreach (var (index, _) in OfRound(plan, from)) plan = Stays(plan, index, $"{from} has started anew.");
+            foreach (var (index, _) in OfRound(plan, from)) plan = Stays(plan, index, $"{from} has restarted.");
         }
         else
         {
@@ -85,7 +85,7 @@ internal sealed class PlanRunner(RegionSettings settings, PlanShelf shelf, Elect
     {
         { State: not PlanState.Proposed } => new Refused(
             RefusalCode.Conflict,
-            $"Plan {plan.Number} is {plan.State.ToString().ToLowerInvariant()}: only a proposed plan is carried out."),
+            $"Plan {plan.Number} is {plan.State.ToString().ToLowerInvariant()}: only a proposed plan can be applied."),
         _ when plan.Parent != election.Target => new Refused(
             RefusalCode.Conflict,
             $"Plan {plan.Number} was made before plan {election.Target} counted.",

@@ -121,7 +121,7 @@ public sealed partial class JobMachine(JobId job, RegionId self, RegionSettings 
                 : new Refused(
                     RefusalCode.Conflict,
                     $"Job {job} was submitted at {_row.SubmittedAt:u} under the same idempotency key with another body.",
-                    "Maybe the spec was changed between two tries: use a new key for a new job."));
+                    "The spec may have changed between the two requests. Use a new key for a new job."));
         }
         else if (_heldKey is not null)
         {
@@ -175,7 +175,7 @@ public sealed partial class JobMachine(JobId job, RegionId self, RegionSettings 
     private Refused TakenElsewhere() => new(
         RefusalCode.Conflict,
         $"The idempotency key was used at {_heldKey!.HeldAt:u} for job {_heldKey.HeldFor}, whose residency keeps it out of {self}.",
-        "Maybe the spec was changed between two tries: use a new key for a new job.");
+        "The spec may have changed between the two requests. Use a new key for a new job.");
 
     private void TakeEnd(TaskEnded ended, CallId call, Moment now, Effects effects)
     {
@@ -312,5 +312,7 @@ public sealed partial class JobMachine(JobId job, RegionId self, RegionSettings 
         Accepted = _row.Accepted.OrEmpty(),
     };
 
-    private Refused Unknown() => new(RefusalCode.NotFound, $"Job {job} is not known in region {self}.", "Maybe it was submitted elsewhere, or its record is past retention.");
+    private Refused Unknown() => new(
+        RefusalCode.NotFound, $"Job {job} is not known in region {self}.",
+        "It may have been submitted elsewhere, or its record may have expired.");
 }

@@ -27,7 +27,7 @@ internal sealed partial class JobProgress
             if (others.Count == 0) return null;
             var more = others.Count > NamedAtMost ? $" and {others.Count - NamedAtMost} more" : "";
             var which = $"{(others.Count == 1 ? "task" : "tasks")} {string.Join(", ", others.Take(NamedAtMost))}{more}";
-            return $"{which} made another result than most copies; maybe a device or a machine does not work as it should"
+            return $"{which} produced a different result than most copies; a device or a machine may be faulty"
                 + Unable(others);
         }
     }

@@ -15,14 +15,14 @@ internal static class JobSpecCheck
             return new Refused(
                 RefusalCode.Invalid,
                 $"The queue {queue.Name} of region {settings.Region} takes tasks that run in at least {least} copies; {single.Name} runs in {single.Copies?.Count ?? 1}.",
-                $"Maybe add redundancy: {{copies: {least}}} to the task, or name another queue.");
+                $"Add redundancy: {{copies: {least}}} to the task, or name another queue.");
         }
 
         if (queue is null || queue.Teams.IsDefaultOrEmpty || queue.Teams.Contains(spec.Tenant)) return null;
         return new Refused(
             RefusalCode.NotAllowed,
             $"The queue {queue.Name} of region {settings.Region} takes jobs of {string.Join(", ", queue.Teams)} only; this is one of team {spec.Tenant}.",
-            "Maybe name another queue in the spec.");
+            "Name another queue in the spec.");
     }
 
     /// <summary>Null when the spec holds together; else what is wrong and what to do.</summary>
@@ -30,7 +30,9 @@ internal static class JobSpecCheck
     {
         if (spec.Groups.IsDefaultOrEmpty)
         {
-            return new Refused(RefusalCode.Invalid, $"Job {spec.Name} has no tasks.", "Maybe its inputs match nothing: give it at least one task.");
+            return new Refused(
+                RefusalCode.Invalid, $"Job {spec.Name} has no tasks.",
+                "Its inputs may match nothing. Give it at least one task.");
         }
 
         var next = 0;
@@ -42,7 +44,7 @@ internal static class JobSpecCheck
                 return new Refused(
                     RefusalCode.Invalid,
                     $"Group {group.Name} of job {spec.Name} has the indexes {group.First} to {group.End - 1}; they must follow on {next}.",
-                    "Maybe the groups were reordered after the split: number them in order from 0.");
+                    "The groups may have been reordered after the split. Number them in order from 0.");
             }
 
             foreach (var dependency in group.DependsOn.OrEmpty())
@@ -51,7 +53,7 @@ internal static class JobSpecCheck
                 return new Refused(
                     RefusalCode.Invalid,
                     $"Group {group.Name} of job {spec.Name} depends on '{dependency}', which does not come before it.",
-                    "Maybe the name is misspelt, or two groups depend on each other.");
+                    "The name may be misspelt, or two groups may depend on each other.");
             }
 
             if (!seen.Add(group.Name))
@@ -65,7 +67,7 @@ internal static class JobSpecCheck
                 return new Refused(
                     RefusalCode.Invalid,
                     $"Group {group.Name} of job {spec.Name} has {group.Count} tasks in gangs of {size}.",
-                    "Maybe make the number of tasks a multiple of the gang's size.");
+                    "Make the number of tasks a multiple of the gang's size.");
             }
 
             if (size > 0 && spec.Parallelism > 0)
@@ -73,7 +75,7 @@ internal static class JobSpecCheck
                 return new Refused(
                     RefusalCode.Invalid,
                     $"Group {group.Name} of job {spec.Name} has gangs of {size}, and at most {spec.Parallelism} tasks may run at a time.",
-                    "Maybe submit the gangs as a job of their own.");
+                    "Submit the gangs as a job of their own.");
             }
 
             if (size > 0 && !group.Inputs.IsDefaultOrEmpty)
@@ -81,7 +83,7 @@ internal static class JobSpecCheck
                 return new Refused(
                     RefusalCode.Invalid,
                     $"Group {group.Name} of job {spec.Name} splits {group.Inputs.Length} inputs over the members of a gang.",
-                    "Maybe let the members divide the inputs by their rank (LEPTON_GANG_RANK).");
+                    "Let the members divide the inputs by their rank (LEPTON_GANG_RANK).");
             }
 
             next = group.End;

@@ -49,7 +49,14 @@ internal sealed class DeviceBooks(HealthSettings settings)
         {
             book.Device = null;
             // What was lost before is lost since then, and for the same reason.
-            if (book.Health.Phase != DevicePhase.Lost) Turn(book, book.Health with { Phase = DevicePhase.Lost, Epoch = book.Health.Epoch + 1, Reason = "Its agent tells of it no more.", Since = now });
+            if (book.Health.Phase != DevicePhase.Lost)
+                Turn(
+                    book,
+                    book.Health with
+                    {
+                        Phase = DevicePhase.Lost, Epoch = book.Health.Epoch + 1,
+                        Reason = "Its agent no longer reports it.", Since = now,
+                    });
         }
 
         foreach (var device in devices.OrEmpty())
@@ -105,7 +112,13 @@ internal sealed class DeviceBooks(HealthSettings settings)
         foreach (var book in _books.Values)
         {
             if (book.Health is not { Phase: DevicePhase.Lost, Repair: DeviceRepair.Reboot } health || health.Since >= bootedAt) continue;
-            Turn(book, health with { Repair = DeviceRepair.Replace, Reason = "It is still away after its machine was started anew.", Since = now });
+            Turn(
+                book,
+                health with
+                {
+                    Repair = DeviceRepair.Replace, Reason = "It is still missing after its machine was restarted.",
+                    Since = now,
+                });
         }
     }
 

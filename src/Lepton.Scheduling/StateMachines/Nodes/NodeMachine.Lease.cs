@@ -47,7 +47,10 @@ public sealed partial class NodeMachine
 
     private void EndExpired(LiveGrant live, Moment now, Effects effects) => End(
         live,
-        AttemptEnd.Bare(AttemptEndCause.LeaseExpired, $"Node {node} was not heard for {(settings.NodeLease + settings.LeaseMargin).TotalSeconds:0} s.", now.At),
+        AttemptEnd.Bare(
+            AttemptEndCause.LeaseExpired,
+            $"Node {node} sent no heartbeat for {(settings.NodeLease + settings.LeaseMargin).TotalSeconds:0} s.",
+            now.At),
         effects);
 
     /// <summary>Wakes at the next moment at which silence would mean something; beats need no wake of their own.</summary>

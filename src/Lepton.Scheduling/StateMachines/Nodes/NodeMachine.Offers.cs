@@ -9,7 +9,7 @@ public sealed partial class NodeMachine
 {
     private Reply OnOffer(Offer offer, Moment now, Effects effects)
     {
-        if (_row is null) return new Refused(RefusalCode.NotReady, $"Node {node} has never been heard of.", "Maybe start its agent.");
+        if (_row is null) return new Refused(RefusalCode.NotReady, $"Node {node} is not known.", "Start its agent.");
         // A repeat under an old region epoch changes nothing: what was granted before is still granted.
         if (_grants.TryGetValue(offer.Attempt, out var same))
         {

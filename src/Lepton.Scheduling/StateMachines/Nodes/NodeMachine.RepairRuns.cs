@@ -33,7 +33,10 @@ public sealed partial class NodeMachine
         var names = string.Join(", ", devices);
         if (_row!.RepairRun is { Outcome: null } run) return new Refused(RefusalCode.NotReady, $"{node} is being repaired since {run.AskedAt:HH:mm:ss'Z'}.", "Wait for its end.");
         if (kind == DeviceRepair.None) return new Refused(RefusalCode.NotReady, $"No device of {node} waits for a reset or a reboot.");
-        if (_row.Phase is NodePhase.Lost or NodePhase.Joining || _leaving) return new Refused(RefusalCode.NotReady, $"The agent of {node} is not heard.", "Start it, or repair the machine by hand.");
+        if (_row.Phase is NodePhase.Lost or NodePhase.Joining || _leaving)
+            return new Refused(
+                RefusalCode.NotReady, $"The agent of {node} sends no heartbeats.",
+                "Start it, or repair the machine by hand.");
         var holders = _grants.Values.Count(live => kind == DeviceRepair.Reboot || live.Grant.Devices.OrEmpty().Any(part => _devices.IsPartOf(part.Uuid, devices)));
         if (holders > 0)
         {
@@ -58,7 +61,9 @@ public sealed partial class NodeMachine
     {
         if (_row!.RepairRun is not { Outcome: null } run) return;
         var outcome = beat.Repaired is { } told && told.Number == run.Order.Number ? told
-            : beat.Incarnation != run.Incarnation ? new RepairOutcome(run.Order.Number, null, "The agent was started anew before it said how the command ended.", now.At)
+            : beat.Incarnation != run.Incarnation
+                ? new RepairOutcome(
+                    run.Order.Number, null, "The agent was restarted before it reported how the command ended.", now.At)
             : null;
         if (outcome is null) return;
         _row = _row with { RepairRun = run with { Outcome = outcome } };

@@ -44,7 +44,7 @@ public sealed partial class NodeMachine
                 break;
             case RepairStep.Wanted or RepairStep.HeldUp:
                 SetRepair(repair with { Step = RepairStep.Draining, HeldUp = null }, now, effects);
-                LetGo($"Node {node} is being emptied by its region for a repair: {repair.Why}", now, effects);
+                LetGo($"Node {node} is being drained by its region for a repair: {repair.Why}", now, effects);
                 break;
         }
 

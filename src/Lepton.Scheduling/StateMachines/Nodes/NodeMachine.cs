@@ -107,7 +107,7 @@ public sealed partial class NodeMachine(NodeId node, RegionSettings settings) : 
         ? new NodeDescription(row, _loads)
         : NeverHeardOf();
 
-    private Refused NeverHeardOf() => new(RefusalCode.NotFound, $"Node {node} has never been heard of.", "Maybe start its agent.");
+    private Refused NeverHeardOf() => new(RefusalCode.NotFound, $"Node {node} is not known.", "Start its agent.");
 
     private static void AskToStop(LiveGrant live, AttemptEndCause cause, bool force, Effects effects)
     {

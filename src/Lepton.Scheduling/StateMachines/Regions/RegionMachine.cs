@@ -237,7 +237,7 @@ public sealed class RegionMachine : IStateMachine
             return new Refused(
                 RefusalCode.NotOwner,
                 $"Node {change.Node} is not of region {_self}.",
-                "Maybe its agent is configured for another region.");
+                "Its agent may be configured for another region.");
         }
 
         var ledger = _books.Ledger;

@@ -72,7 +72,7 @@ public sealed class SeatMachine(RegionId region, RegionSettings settings) : ISta
             effects.Reply(call, new Refused(
                 RefusalCode.Invalid,
                 $"Region {claim.Region} is not one of the {settings.Fleet.Length} regions that {region} knows.",
-                "Maybe add it to the fleet in this region's configuration."));
+                "Add it to the fleet in this region's configuration."));
             return;
         }
 

@@ -20,7 +20,8 @@ internal readonly record struct AttemptOutcome(TaskPhase Phase, int Retries, Dat
         if (row.CancelAsked) return Over(TaskPhase.Cancelled, row.Message);
         if (end.CheckpointIsDamaged && row.CheckpointsNewestFirst().Any())
         {
-            return new(TaskPhase.Pending, row.Retries, now, Then(Say(row, end), "It goes on from the set before."));
+            return new(
+                TaskPhase.Pending, row.Retries, now, Then(Say(row, end), "It resumes from the previous checkpoint."));
         }
 
         switch (end.Cause)
@@ -89,8 +90,8 @@ internal readonly record struct AttemptOutcome(TaskPhase Phase, int Retries, Dat
         var late = now - end.EndedAt;
         return late < s_noticeable
             ? ""
-            : $" (told {Wording.Seconds(TimeSpan.FromSeconds(Math.Round(late.TotalSeconds)))} later: another member of its "
-                + "gang could have been lost)";
+            : $" (reported {Wording.Seconds(TimeSpan.FromSeconds(Math.Round(late.TotalSeconds)))} later: "
+              + "another member of its gang could have been lost)";
     }
 
     /// <summary>Messages that quote a program end as it ends.</summary>

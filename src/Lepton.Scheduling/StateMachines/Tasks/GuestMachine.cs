@@ -52,7 +52,9 @@ public sealed partial class GuestMachine(TaskId task, RegionId self, RegionSetti
             case StillHeld held: OnStillHeld(held, call, now, effects); break;
             case DescribeTask: effects.Reply(call, Describe()); break;
             case CancelTask:
-                effects.Reply(call, new Refused(RefusalCode.NotOwner, $"Task {task} belongs to {task.Owner}.", "Maybe cancel it there."));
+                effects.Reply(
+                    call,
+                    new Refused(RefusalCode.NotOwner, $"Task {task} belongs to {task.Owner}.", "Cancel it there."));
                 break;
             default: effects.Reply(call, Replies.DoesNotTake(Self, message)); break;
         }
@@ -159,7 +161,7 @@ public sealed partial class GuestMachine(TaskId task, RegionId self, RegionSetti
             return new Refused(RefusalCode.Invalid, $"A guest in {self} cannot start on {order.Node?.ToString() ?? "no node"} in {order.Region}.");
         }
 
-        if (_row is not { } row) return new Refused(RefusalCode.NotFound, $"Task {task} is no guest of {self}.");
+        if (_row is not { } row) return new Refused(RefusalCode.NotFound, $"Task {task} is not a guest of {self}.");
         if (order.RegionEpoch < row.RegionEpoch) return Stale.RegionEpoch(order.RegionEpoch, row.RegionEpoch);
         if (row.Phase is GuestPhase.Ended or GuestPhase.Settled)
         {
@@ -214,7 +216,7 @@ public sealed partial class GuestMachine(TaskId task, RegionId self, RegionSetti
 
     private Reply Describe()
     {
-        if (_row is not { } row) return new Refused(RefusalCode.NotFound, $"Task {task} is no guest of {self}.");
+        if (_row is not { } row) return new Refused(RefusalCode.NotFound, $"Task {task} is not a guest of {self}.");
         var phase = row.Phase switch
         {
             GuestPhase.Waiting => TaskPhase.Pending,

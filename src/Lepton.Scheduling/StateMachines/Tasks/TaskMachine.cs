@@ -147,7 +147,8 @@ public sealed partial class TaskMachine(TaskId task, RegionId self, RegionSettin
     {
         if (order.Region == self && order.Node is null)
         {
-            return new Refused(RefusalCode.Invalid, $"Task {task} is to start in {self} on no node.", "Maybe name a node of the region.");
+            return new Refused(
+                RefusalCode.Invalid, $"Task {task} is to start in {self} on no node.", "Name a node of the region.");
         }
 
         if (order.Run.Template.Residency is { } residency && !residency.Allows(order.Region))

@@ -10,7 +10,7 @@ public sealed class CgroupTreeTests
     private const string Own = "12:cpu:/x\n0::/system.slice/lepton.service\n";
 
     [Theory]
-    [InlineData(null, Own, "is no cgroup version 2 tree")]
+    [InlineData(null, Own, "is not a cgroup version 2 tree")]
     [InlineData("cpu io pids", Own, "the controller 'memory' is not in")]
     [InlineData("cpu memory", "4:memory:/a\n", "in no version 2 group")]
     [InlineData("cpu memory", "0::/elsewhere\n", "is not delegated to")]

@@ -20,7 +20,7 @@ public sealed class DevicesOptionTests
     [InlineData("cuda", "it takes auto, none, emulated:8xH100")]
     [InlineData("emulated:H100", "a count and a model are needed. For example emulated:8xH100")]
     [InlineData("emulated:0xH100", "a count and a model are needed")]
-    [InlineData("emulated:8xH900", "the model 'H900', which is not known. Maybe one of A10, A100")]
+    [InlineData("emulated:8xH900", "the model 'H900', which is not known. Use one of A10, A100")]
     [InlineData("emulated:99xT4", "more than 64 devices")]
     [InlineData("inventory:/nowhere/devices.yaml", "cannot be read")]
     public void Refuses_by_name(string value, string why) => Assert.Contains(why, Assert.Single(DevicesOption.Parse([value], "n01").Errors), StringComparison.Ordinal);
@@ -29,7 +29,9 @@ public sealed class DevicesOptionTests
     public void Does_not_mix_real_and_emulated_devices()
     {
         Assert.Contains("do not mix", Assert.Single(DevicesOption.Parse(["auto", "emulated:1xT4"], "n01").Errors), StringComparison.Ordinal);
-        Assert.Contains("beside other values", Assert.Single(DevicesOption.Parse(["none", "auto"], "n01").Errors), StringComparison.Ordinal);
+        Assert.Contains(
+            "cannot be combined with other values", Assert.Single(DevicesOption.Parse(["none", "auto"], "n01").Errors),
+            StringComparison.Ordinal);
     }
 
     [Fact]
@@ -70,16 +72,23 @@ public sealed class DevicesOptionTests
 
     [Theory]
     [InlineData("devices: []", "f, line 1: 'devices' must be a list of at least one device")]
-    [InlineData("devices:\n- id: a\n  kind: npu\n  model: X", "f, line 2: the kind 'npu' is not known. Maybe one of tpu, fpga, gpu")]
-    [InlineData("devices:\n- id: a\n  kind: tpu", "f, line 2: the device has no 'model'. Maybe")]
+    [InlineData(
+        "devices:\n- id: a\n  kind: npu\n  model: X",
+        "f, line 2: the kind 'npu' is not known. Use one of tpu, fpga, gpu")]
+    [InlineData("devices:\n- id: a\n  kind: tpu", "f, line 2: the device has no 'model'. Add it")]
     [InlineData("devices:\n- id: GPU-1\n  kind: tpu\n  model: X", "begins like one that a driver")]
     [InlineData("devices:\n- id: a\n  kind: tpu\n  model: TPU v5e",
         "that is how jobs ask for it. For example 'TPU-v5e'")]
-    [InlineData("devices:\n- id: a\n  kind: tpu\n  model: X\n  colour: red", "f, line 5: 'colour' is no field of a device")]
-    [InlineData("devices:\n- id: a\n  kind: tpu\n  model: X\n  memory: lots", "the memory 'lots' is no size with a unit, or less than 1MiB. For example '16GiB'")]
-    [InlineData("devices:\n- id: a\n  kind: tpu\n  model: X\n  memory: 16", "the memory '16' is no size with a unit, or less than 1MiB. Maybe '16GiB'")]
+    [InlineData(
+        "devices:\n- id: a\n  kind: tpu\n  model: X\n  colour: red", "f, line 5: 'colour' is not a field of a device")]
+    [InlineData(
+        "devices:\n- id: a\n  kind: tpu\n  model: X\n  memory: lots",
+        "the memory 'lots' is not a size with a unit, or less than 1MiB. For example '16GiB'.")]
+    [InlineData(
+        "devices:\n- id: a\n  kind: tpu\n  model: X\n  memory: 16",
+        "the memory '16' is not a size with a unit, or less than 1MiB. Did you mean '16GiB'?")]
     [InlineData("devices:\n- id: a\n  kind: tpu\n  model: X\n  memory: 1000KiB", "or less than 1MiB")]
-    [InlineData("devices:\n- id: a\n  kind: tpu\n  model: X\n  memory: 80GB", "Maybe '80GiB'")]
+    [InlineData("devices:\n- id: a\n  kind: tpu\n  model: X\n  memory: 80GB", "Did you mean '80GiB'?")]
     [InlineData("devices:\n- id: a\n  kind: tpu\n  model: X\n  path: /dev/nowhere", "the path '/dev/nowhere' does not exist")]
     [InlineData("devices:\n- id: a\n  kind: tpu\n  model: X\n  env: {CUDA_VISIBLE_DEVICES: 1}", "f, line 5: 'CUDA_VISIBLE_DEVICES' is set by the agent itself")]
     [InlineData("devices:\n- id: [", "f, line")]
@@ -105,7 +114,9 @@ public sealed class DevicesOptionTests
         File.WriteAllText(file, Text, Encoding.Latin1);
         var errors = new List<string>();
         Assert.Empty(InventoryFile.Read(file, errors));
-        Assert.EndsWith("line 3: the value of 'SITE' is not UTF-8. Maybe save the file as UTF-8.", Assert.Single(errors), StringComparison.Ordinal);
+        Assert.EndsWith(
+            "line 3: the value of 'SITE' is not UTF-8. Save the file as UTF-8.", Assert.Single(errors),
+            StringComparison.Ordinal);
         File.Delete(file);
     }
 

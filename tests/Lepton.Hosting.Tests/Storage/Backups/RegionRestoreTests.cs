@@ -79,7 +79,7 @@ public sealed class RegionRestoreTests : IAsyncDisposable
         var error = await Assert.ThrowsAsync<InvalidDataException>(() => _region.Restore(backup));
 
         Assert.Contains(
-            $"has {what} {known + 1}, made by Lepton 99.0.0; this version knows {what} {known}. Maybe upgrade",
+            $"has {what} {known + 1}, made by Lepton 99.0.0; this version knows {what} {known}. Upgrade",
             error.Message,
             StringComparison.Ordinal);
         Assert.False(File.Exists(_region.Elsewhere.Store));

@@ -40,11 +40,13 @@ public sealed class PostgresFaultTests
 
         var refused = await Assert.ThrowsAsync<StoreUnavailableException>(async () => await dead.Write([Some.New(Some.Task(1))], Cancel));
         Assert.False(refused.Unknown);
-        Assert.Contains("Maybe restart it", refused.Message, StringComparison.Ordinal);
+        Assert.Contains("Restart it", refused.Message, StringComparison.Ordinal);
         Assert.True(dead.IsShutOut);
         Assert.Null(await living.Read(Some.TaskKey(1), Cancel));
         Assert.NotNull(await living.Write([Some.New(Some.Task(1))], Cancel));
-        Assert.Contains("taken it for dead", await new StoreHealth(dead, TimeProvider.System).Trouble(Cancel), StringComparison.Ordinal);
+        Assert.Contains(
+            "declared it dead", await new StoreHealth(dead, TimeProvider.System).Trouble(Cancel),
+            StringComparison.Ordinal);
     }
 
     [Fact]
@@ -200,7 +202,7 @@ public sealed class PostgresFaultTests
             var refused = await Assert.ThrowsAsync<StoreUnavailableException>(
                 () => PostgresRegionStore.Open(options, Codecs.Machines, TimeProvider.System, Cancel));
 
-            Assert.Contains("Maybe", refused.Message, StringComparison.Ordinal);
+            Assert.Matches(@"\. (Correct user and password|Create it with createdb|It may be down)", refused.Message);
             Assert.DoesNotContain(TestPostgres.Password, refused.ToString(), StringComparison.Ordinal);
         }
     }

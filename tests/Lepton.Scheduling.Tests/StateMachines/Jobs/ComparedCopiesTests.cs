@@ -51,7 +51,7 @@ public sealed class ComparedCopiesTests
 
         Assert.Equal([1], job.RowAs<JobRow>().Accepted);
         job.Ask(Specs.Ended(3));
-        Assert.StartsWith("task 0 made another result", job.RowAs<JobRow>().Message, StringComparison.Ordinal);
+        Assert.StartsWith("task 0 produced a different result", job.RowAs<JobRow>().Message, StringComparison.Ordinal);
     }
 
     [Fact]

@@ -85,7 +85,7 @@ public sealed class CopiesTests
         job.Ask(Specs.Ended(3));
         var row = job.RowAs<JobRow>();
         Assert.Equal((JobPhase.Succeeded, 2, 2), (row.Phase, row.Succeeded, row.SupersededCount));
-        Assert.StartsWith("task 0 made another result", row.Message, StringComparison.Ordinal);
+        Assert.StartsWith("task 0 produced a different result", row.Message, StringComparison.Ordinal);
     }
 
     [Fact]

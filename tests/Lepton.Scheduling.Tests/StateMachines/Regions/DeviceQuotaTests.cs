@@ -143,7 +143,7 @@ public sealed class DeviceQuotaTests
         region.Ask(Ready(B, 1, Gpus.Template(Asks["large"]), priority: 90));
 
         var stop = Assert.Single(Stops(region));
-        region.Ask(new TaskWaits(stop, region.Now, AttemptEndCause.Preempted, "put off", null, 0, null));
+        region.Ask(new TaskWaits(stop, region.Now, AttemptEndCause.Preempted, "preempted", null, 0, null));
         Assert.Equal([A, B], region.Dispatches().Select(d => d.Run.Task.Job));
     }
 

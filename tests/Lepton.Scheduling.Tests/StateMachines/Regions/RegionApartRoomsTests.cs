@@ -142,7 +142,7 @@ public sealed class RegionApartRoomsTests
         var stop = Assert.Single(RegionLife.Stops(region));         // together they would fit on the empty node
         Assert.Equal(Short, stop.Attempt.Task.Job);                 // it holds less
         Assert.Equal(PendingReason.WaitingForVictims, region.Explain(new TaskId(Gang, 0)).Reason);
-        region.Ask(new TaskWaits(stop.Attempt, region.Now, AttemptEndCause.Preempted, "put off", null, 0, null));
+        region.Ask(new TaskWaits(stop.Attempt, region.Now, AttemptEndCause.Preempted, "preempted", null, 0, null));
         _life.Frees(region, stop.Attempt);
 
         var members = region.Dispatches().Where(d => d.Run.Task.Job == Gang).Select(d => d.Node!.Value).ToList();
@@ -173,7 +173,10 @@ public sealed class RegionApartRoomsTests
         region.Ask(Ready(Gang, 90, 1, Plain(1000) with { AntiAffinity = [new NearRule(DomainLevel.Node, App("noise"), false)] }));
 
         Assert.Equal(Long, Assert.Single(RegionLife.Stops(region)).Attempt.Task.Job);
-        region.Ask(new TaskWaits(RegionLife.Stops(region)[0].Attempt, region.Now, AttemptEndCause.Preempted, "put off", null, 0, null));
+        region.Ask(
+            new TaskWaits(
+                RegionLife.Stops(region)[0].Attempt, region.Now, AttemptEndCause.Preempted, "preempted", null, 0,
+                null));
         _life.Frees(region, RegionLife.Stops(region)[0].Attempt);
         Assert.Equal(Gang, region.Dispatches()[^1].Run.Task.Job);
     }

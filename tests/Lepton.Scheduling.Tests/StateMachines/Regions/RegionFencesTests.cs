@@ -22,7 +22,9 @@ public sealed class RegionFencesTests
         Assert.Empty(region.Dispatches());
         var waits = region.Explain(Some.Task());
         Assert.Equal(PendingReason.NotYetEvaluated, waits.Reason);
-        Assert.Contains("1 of 2 nodes have said what they hold, 1 node not yet: us-east/n2", waits.Evidence, StringComparison.Ordinal);
+        Assert.Contains(
+            "1 of 2 nodes have reported what they hold, 1 node not yet: us-east/n2", waits.Evidence,
+            StringComparison.Ordinal);
 
         region.Answer<FenceNode>(new NodeFenced([]));
         Assert.Single(region.Dispatches());

@@ -93,10 +93,12 @@ public sealed class RegionGangRoomsTests
 
         var stops = RegionLife.Stops(region);
         Assert.Equal([0, 1], stops.Select(s => s.Attempt.Task.Index));
-        Assert.All(stops, s => Assert.Contains("put off for us-east.short/0 of priority 90", s.Why, StringComparison.Ordinal));
+        Assert.All(
+            stops,
+            s => Assert.Contains("preempted for us-east.short/0 of priority 90", s.Why, StringComparison.Ordinal));
         foreach (var stop in stops)
         {
-            region.Ask(new TaskWaits(stop.Attempt, region.Now, AttemptEndCause.Preempted, "put off", null, 0, null));
+            region.Ask(new TaskWaits(stop.Attempt, region.Now, AttemptEndCause.Preempted, "preempted", null, 0, null));
             _life.Frees(region, stop.Attempt);
         }
 

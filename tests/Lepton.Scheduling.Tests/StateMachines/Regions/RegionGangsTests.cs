@@ -172,7 +172,8 @@ public sealed class RegionGangsTests
         region.AnswerDispatches();
         region.Ask(new TaskRuns(Some.Attempt(), region.Dispatches()[0].Node!.Value, MachineHarness.Start));
 
-        Assert.Contains($"fails, that is told {after} later", region.Explain(Some.Task()).Evidence, StringComparison.Ordinal);
+        Assert.Contains(
+            $"fails, that is reported {after} later", region.Explain(Some.Task()).Evidence, StringComparison.Ordinal);
     }
 
     private static (MachineHarness Region, List<Dispatch> Orders) Placed()

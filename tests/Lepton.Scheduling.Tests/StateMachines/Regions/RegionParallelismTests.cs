@@ -101,7 +101,7 @@ public sealed class RegionParallelismTests
         var said = region.Explain(Some.Task(3));
 
         Assert.Equal(PendingReason.ArrayLimit, said.Reason);
-        Assert.Equal("2 of its 4 tasks are under way, and array.parallelism lets 2 run at a time", said.Evidence);
+        Assert.Equal("2 of its 4 tasks are in progress, and array.parallelism lets 2 run at a time", said.Evidence);
         Assert.Equal(["wait until one of them ends"], said.Next);
         Assert.Null(said.Start);
     }

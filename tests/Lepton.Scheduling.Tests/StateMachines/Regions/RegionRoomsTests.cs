@@ -243,7 +243,7 @@ public sealed class RegionRoomsTests
     /// <summary>A victim has stopped: it waits again, and its node has its room back.</summary>
     private static void End(MachineHarness region, AttemptId attempt, long version)
     {
-        region.Ask(new TaskWaits(attempt, region.Now, AttemptEndCause.Preempted, "put off", null, 0, null));
+        region.Ask(new TaskWaits(attempt, region.Now, AttemptEndCause.Preempted, "preempted", null, 0, null));
         region.Ask(new NodeChanged(Some.N1, Some.Epoch1, version, NodePhase.Ready, null, false, [], [attempt], region.Now));
     }
 

@@ -36,11 +36,11 @@ public sealed class CheckpointsTests
 
         FindDamaged(2, "us-east/2");
         Assert.Equal(("us-east/1", 0), (task.Waiting<TaskWaits>().RestoreFrom, task.RowAs<TaskRow>().Retries));
-        Assert.Equal("A file is gone. It goes on from the set before.", task.RowAs<TaskRow>().Message);
+        Assert.Equal("A file is gone. It resumes from the previous checkpoint.", task.RowAs<TaskRow>().Message);
 
         FindDamaged(3, "us-east/1");
         Assert.Empty(task.RowAs<TaskRow>().CheckpointsNewestFirst());
-        Assert.DoesNotContain("set before", task.RowAs<TaskRow>().Message, StringComparison.Ordinal);
+        Assert.DoesNotContain("previous checkpoint", task.RowAs<TaskRow>().Message, StringComparison.Ordinal);
 
         void FindDamaged(int attempt, string set)
         {

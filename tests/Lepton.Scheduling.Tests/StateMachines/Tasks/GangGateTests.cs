@@ -23,7 +23,7 @@ public sealed class GangGateTests
     }
 
     [Theory]
-    [InlineData(31, "exit code 1 (told 30 s later: another member of its gang could have been lost)")]
+    [InlineData(31, "exit code 1 (reported 30 s later: another member of its gang could have been lost)")]
     [InlineData(2, "exit code 1")]
     public void A_member_that_has_failed_says_why_it_is_told_late(int after, string message)
     {

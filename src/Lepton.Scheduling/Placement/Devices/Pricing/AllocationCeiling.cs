@@ -15,7 +15,8 @@ public static class AllocationCeiling
         var sizes = demand.Keys.OrderDescending().ToList();
         if (sizes.Count == 0) return 0;
         var patterns = SharePatterns.Of(sizes)
-            ?? throw new ArgumentException($"{sizes.Count} share sizes fill a GPU in more than {SharePatterns.Most} ways. Maybe round the sizes.");
+            ?? throw new ArgumentException(
+                $"{sizes.Count} share sizes fill a GPU in more than {SharePatterns.Most} ways. Round the sizes.");
         var asked = sizes.Sum(s => s * demand[s]);
         var (p, n) = (patterns.Count, sizes.Count);
 

@@ -20,7 +20,9 @@ internal sealed class ElasticWords(RegionBooks books, QueuePass pass)
             return null;
         }
 
-        var running = $"{Wording.Count(array.UnderWay, "task")} of {array.Name} {(array.UnderWay == 1 ? "is" : "are")} under way";
+        var running =
+            $"{Wording.Count(array.UnderWay, "task")} of {array.Name} {(array.UnderWay == 1 ? "is" : "are")} in "
+            + "progress";
         return array.UnderWay >= range.Max
             ? new(
                 PendingReason.ArrayLimit,
@@ -45,7 +47,7 @@ internal sealed class ElasticWords(RegionBooks books, QueuePass pass)
         return new(
             PendingReason.GangIncomplete,
             $"its gang runs with {size} of {range.Min} to {range.Max} members; more join on room that nobody else waits for: {WhyNot(group, task.Index, now)}",
-            "wait: the gang begins again with more members when there is such room");
+            "wait: the gang restarts with more members when there is such room");
     }
 
     /// <summary>Elastic tasks of the jobs of these tasks.</summary>

@@ -175,7 +175,7 @@ internal sealed class Explanations(
         return new Refused(
             RefusalCode.NotFound,
             $"Task {task} neither waits nor runs by the order of region {_self}.",
-            "Maybe it has ended: its record tells.");
+            "It may have ended. Check its status.");
     }
 
     /// <summary>With which change it would start now, where one would help; then what else can be done.</summary>

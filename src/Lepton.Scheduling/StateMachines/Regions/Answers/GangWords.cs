@@ -79,8 +79,8 @@ internal sealed class GangWords(RegionBooks books, GangPass gangs, ElasticWords 
         var isOnOne = gang.Members.All(
             index => books.Flights.Find(new TaskId(flight.Task.Job, index)) is { } member && member.Node == flight.Node);
         var wait = isOnOne ? books.Settings.NodeLease / 2 : books.Settings.NodeLease * 2;
-        return $"; if its program fails, that is told {Wording.Seconds(wait)} later, as another member of its gang "
-            + "could have been lost";
+        return $"; if its program fails, that is reported {Wording.Seconds(wait)} later, as another member of its "
+            + "gang could have been lost";
     }
 
     public Verdict GangShort(int fitted, int size) => new(

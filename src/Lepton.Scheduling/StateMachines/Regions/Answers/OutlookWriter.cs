@@ -50,7 +50,7 @@ internal sealed class OutlookWriter(
             return new Refused(
                 RefusalCode.LimitReached,
                 $"The job has {kinds.Count} kinds of tasks; an outlook looks at {OutlookLimit} at most.",
-                "Maybe ask for a part of it.");
+                "Ask for a part of it.");
         }
 
         var pools = DevicePools.Of(_ledger.Nodes);

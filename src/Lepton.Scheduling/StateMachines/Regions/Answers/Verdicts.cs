@@ -74,8 +74,8 @@ internal sealed class Verdicts(
         {
             return new(
                 PendingReason.ArrayLimit,
-                $"{job.UnderWay} of its {Wording.Count(job.TaskCount, "task")} are under way, "
-                + $"and array.parallelism lets {job.Spec.Parallelism} run at a time",
+                $"{job.UnderWay} of its {Wording.Count(job.TaskCount, "task")} are in progress, and array.parallelism "
+                + $"lets {job.Spec.Parallelism} run at a time",
                 "wait until one of them ends");
         }
 

@@ -62,8 +62,9 @@ internal sealed class IdleDevices(RegionBooks books)
         return (Words(members, since, now), rule?.Action switch
         {
             IdleAction.Requeue => $"queue {queue} stops such work after {Wording.Seconds(rule.After)}, and it waits again",
-            IdleAction.Warn => $"queue {queue} warns of such work after {Wording.Seconds(rule.After)}: maybe cancel it",
-            _ => "maybe cancel it, or ask for fewer devices",
+            IdleAction.Warn =>
+                $"queue {queue} warns of such work after {Wording.Seconds(rule.After)}: cancel it if it is stuck",
+            _ => "cancel it, or ask for fewer devices",
         });
     }
 }

@@ -83,7 +83,7 @@ internal sealed class NodeFences(RegionBooks books, GangGate gate, Restarts rest
     public Verdict? WaitsForFences(Moment now) => _unfenced.Count == 0 ? _restarts.WaitsForLeasesWords() : new(
         PendingReason.NotYetEvaluated,
         $"region {_self} started {Wording.Seconds(now.At - _tenure.StartedAt)} ago with epoch {_tenure.Row.Epoch}; "
-        + $"{_fences - _unfenced.Count} of {Wording.Count(_fences, "node")} have said what they hold, "
+        + $"{_fences - _unfenced.Count} of {Wording.Count(_fences, "node")} have reported what they hold, "
         + $"{Wording.Count(_unfenced.Count, "node")} not yet: {string.Join(", ", _unfenced.Take(3))}",
         $"wait, at most until {Wording.Time(FenceUntil)}");
 
@@ -147,7 +147,7 @@ internal sealed class NodeFences(RegionBooks books, GangGate gate, Restarts rest
                 now);
             if (!group.Group.Template.IsGang) return;
             var flight = _flights[task];
-            flight.BrokenBy = "Stopped to start again with its gang: the region was started anew while it was ordered.";
+            flight.BrokenBy = "Stopped to start again with its gang: the region was restarted while it was ordered.";
             _gate.StopMember(flight, effects);
         }
     }

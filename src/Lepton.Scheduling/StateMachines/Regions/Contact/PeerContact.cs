@@ -51,7 +51,7 @@ internal sealed class PeerContact(RegionBooks books, SummaryWriter summaries, Re
             return new Refused(
                 RefusalCode.Invalid,
                 $"Region {beat.Summary.Region} is not one of the {_settings.Fleet.Length} regions that {_self} knows.",
-                "Maybe add it to the fleet in this region's configuration.");
+                "Add it to the fleet in this region's configuration.");
         }
 
         if (_peers.Hear(beat.Summary, now.At)) _agenda.PlanSoon(now, effects);

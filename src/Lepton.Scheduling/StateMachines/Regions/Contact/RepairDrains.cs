@@ -63,7 +63,7 @@ internal sealed class RepairDrains(RegionBooks books)
     {
         var percent = _books.Settings.RepairPercent;
         var limit = string.Create(CultureInfo.InvariantCulture, $"at most {percent:0.##} % may be (planning.repairPercent)");
-        if (percent <= 0) return "The region empties no node by itself (planning.repairPercent is 0).";
+        if (percent <= 0) return "The region drains no node by itself (planning.repairPercent is 0).";
         if (with.NodesOut * 100.0 > percent * with.Nodes) return $"With it {with.NodesOut} of {Counted.Of(with.Nodes, "node")} would be out; {limit}.";
         return with.DevicesOut * 100.0 > percent * with.Devices
             ? $"With it {with.DevicesOut} of {Counted.Of(with.Devices, "device")} would be out; {limit}."

@@ -139,7 +139,7 @@ internal sealed class Restarts(RegionBooks books, OrderDesk orders)
 
     public Verdict? WaitsForLeasesWords() => !_tenure.Row.HasGoneBack ? null : new(
         PendingReason.NotYetEvaluated,
-        $"the store of {_self} was restored from an older copy, or began anew: what was started since may still run",
+        $"the store of {_self} was restored from an older copy, or began empty: what was started since may still run",
         $"wait, at most until {Wording.Time(LeasesEndAt())}");
 
     /// <summary>

@@ -47,7 +47,7 @@ internal sealed class TaskNews(RegionBooks books, OrderDesk orders, JobIntake jo
 
             effects.Send(
                 Address.Of(task),
-                new CancelTask(task, "Its job was cancelled or is over.", false),
+                new CancelTask(task, "Its job was cancelled or has finished.", false),
                 SendMode.UntilAnswered);
             return Ack.Done;
         }

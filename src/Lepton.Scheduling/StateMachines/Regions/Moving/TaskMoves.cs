@@ -120,7 +120,7 @@ internal sealed class TaskMoves(RegionBooks books, OrderDesk orders, RoomOffers 
         var keeps = flight.CheckpointEvery is not null || flight.SavedAt is not null;
         return keeps || move.Restart ? null : new Refused(
             RefusalCode.Conflict,
-            $"Task {task} has no checkpoint.every and may begin anew there.",
+            $"Task {task} has no checkpoint.every and may restart from the beginning there.",
             "Allow that with --restart.");
     }
 

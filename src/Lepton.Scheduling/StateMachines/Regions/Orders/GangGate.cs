@@ -98,7 +98,7 @@ internal sealed class GangGate(RegionBooks books)
             var task = new TaskId(flight.Task.Job, index);
             if (!_flights.TryGetValue(task, out var member) || !gang.IsSameStart(member.Gang))
             {
-                Break(flight, $"task {index} of its gang is not under way with it", effects);
+                Break(flight, $"task {index} of its gang is not in progress with it", effects);
                 return;
             }
 

@@ -97,7 +97,8 @@ internal sealed class OrderDesk(RegionBooks books, GangGate gate)
     public void SendBackIfItMayHaveRun(TaskId task, Effects effects)
     {
         if (_queue.Find(task)?.Run is not { } run || !_tenure.Row.MayHaveRun(run)) return;
-        var why = $"The store of {_self} is an older copy, or began anew, since this attempt was sent there: it may have run.";
+        var why = $"The store of {_self} is an older copy, or began empty, since this attempt was sent there: "
+            + "it may have run.";
         SendBack(new SendBackProposal(task, why), effects);
     }
 
@@ -153,7 +154,7 @@ internal sealed class OrderDesk(RegionBooks books, GangGate gate)
     /// <param name="isOver">
     /// It has ended for good, by its own success or not: members that run go on until their job ends them.
     /// </param>
-    public void End(TaskId task, Effects effects, string how = "is over", bool isOver = false)
+    public void End(TaskId task, Effects effects, string how = "has finished", bool isOver = false)
     {
         if (_flights.Take(task) is { Gang: not null } flight) _gate.LoseMember(flight, how, isOver, effects);
     }
@@ -266,7 +267,7 @@ internal sealed class OrderDesk(RegionBooks books, GangGate gate)
         {
             return new Refused(
                 RefusalCode.LimitReached,
-                $"{job.UnderWay} tasks of job {task.Job} are under way, and no more may be at a time.");
+                $"{job.UnderWay} tasks of job {task.Job} are in progress, and no more may be at a time.");
         }
 
         if (WhyNotSize(start, shape) is { } size) return size;
@@ -295,7 +296,7 @@ internal sealed class OrderDesk(RegionBooks books, GangGate gate)
         var most = start.IsSurplus || !books.IsAtHome(shape, job.Spec.Queue) ? range.Max : range.Min;
         return array.UnderWay < most ? null : new Refused(
             RefusalCode.LimitReached,
-            $"{array.UnderWay} tasks of {array.Name} are under way; "
+            $"{array.UnderWay} tasks of {array.Name} are in progress; "
             + (start.IsSurplus ? $"it may have {most}." : $"beyond {most} it only gets room that nobody else waits for."));
     }
 

@@ -74,7 +74,7 @@ internal sealed class GangGrowth(RegionBooks books, OrderDesk orders, RoomKeeper
         var until = now.At + gang.Members.Max(member => member.Grace) + (books.Settings.NodeLease * 2);
         keeper.Expect(
             first.Task, [.. nodes.Select(node => new Piece(node.Key, node.Value))], books.Desk.AmountsOf(first.Shape), until, now);
-        var why = $"it begins again with {size + more} instead of {size} members, as there is room";
+        var why = $"it restarts with {size + more} instead of {size} members, as there is room";
         if (orders.Stop(new StopProposal(first.Task, why, AttemptEndCause.Resized), effects) is not null) keeper.Leave(first.Task);
     }
 

@@ -40,7 +40,7 @@ internal sealed class NewSettings(RegionBooks books, RoomKeeper keeper)
                    select $"Queue {queue} cannot be removed: it has {Counted.Of(waits + runs, "task")}, "
                        + $"{waits:N0} waiting and {runs:N0} running.";
         return string.Join(" ", left) is { Length: > 0 } why
-            ? new Refused(RefusalCode.Conflict, why, "Maybe keep it until they have ended, or cancel them.")
+            ? new Refused(RefusalCode.Conflict, why, "Keep it until they have ended, or cancel them.")
             : null;
     }
 }

@@ -196,8 +196,9 @@ internal sealed class PutOffs(
     private TimeSpan PutOff(RunningTask victim, in Asker asker, bool isSurplus, Effects effects)
     {
         var stop = isSurplus
-            ? new StopProposal(victim.Task, $"gave way to {asker.Task}, which waits for the room", AttemptEndCause.Resized)
-            : new StopProposal(victim.Task, $"put off for {asker.Task} of priority {asker.Priority}");
+            ? new StopProposal(
+                victim.Task, $"preempted for {asker.Task}, which waits for the room", AttemptEndCause.Resized)
+            : new StopProposal(victim.Task, $"preempted for {asker.Task} of priority {asker.Priority}");
         if (!books.Flights[victim.Task].Broken && orders.Stop(stop, effects) is not null) return TimeSpan.Zero;
         if (victim.Members.Count == 0) return books.Flights[victim.Task].Grace;
         var longest = TimeSpan.Zero;

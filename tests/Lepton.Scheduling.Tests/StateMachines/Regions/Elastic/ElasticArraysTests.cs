@@ -37,7 +37,10 @@ public sealed class ElasticArraysTests
         Assert.Equal([0, 1, 2], Started(region, Other));
         var said = region.Explain(new TaskId(Sweep, 1));
         Assert.Equal(PendingReason.ArrayLimit, said.Reason);
-        Assert.Contains("1 task of only is under way; beyond elastic.min, 1, they run only on room that nobody else waits for: no room is free", said.Evidence, StringComparison.Ordinal);
+        Assert.Contains(
+            "1 task of only is in progress; beyond elastic.min, 1, they run only on room that nobody else waits for: "
+            + "no room is free",
+            said.Evidence, StringComparison.Ordinal);
         Assert.Null(said.Start);
     }
 
@@ -53,7 +56,7 @@ public sealed class ElasticArraysTests
         var stops = RegionLife.Stops(region);
         Assert.Equal(3, stops.Count);
         Assert.All(stops, s => Assert.Equal(AttemptEndCause.Resized, s.Cause));
-        Assert.All(stops, s => Assert.Matches("Gave way to us-east.other/[0-2], which waits for the room", s.Why));
+        Assert.All(stops, s => Assert.Matches("Preempted for us-east.other/[0-2], which waits for the room", s.Why));
         foreach (var stop in stops) Yields(region, stop);
 
         Assert.Equal([0, 1, 2], Started(region, Other));

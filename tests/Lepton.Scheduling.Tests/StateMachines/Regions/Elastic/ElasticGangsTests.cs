@@ -62,7 +62,13 @@ public sealed class ElasticGangsTests
 
         var stops = RegionLife.Stops(region);
         Assert.Equal([0, 1, 2, 3], stops.Select(s => s.Attempt.Task.Index));
-        Assert.All(stops, s => Assert.Equal((AttemptEndCause.Resized, "Stopped to start again with its gang: it begins again with 6 instead of 4 members, as there is room."), (s.Cause, s.Why)));
+        Assert.All(
+            stops,
+            s => Assert.Equal(
+                (
+                    AttemptEndCause.Resized,
+                    "Stopped to start again with its gang: it restarts with 6 instead of 4 members, as there is room."),
+                (s.Cause, s.Why)));
 
         // The room is kept for it: who comes now waits, or takes what is left.
         region.Ask(Plain(4, 100));

@@ -36,7 +36,8 @@ internal sealed class ChangeTrial(RegionBooks books, RoomKeeper keeper, GangTria
         if (wish.IsGuest) return null;
         foreach (var peer in books.Peers.Fleet)
         {
-            if (books.Peers.MayTake(peer, shape, wish.Members, [], now.At)) return $"by its word {peer.Region} has room now";
+            if (books.Peers.MayTake(peer, shape, wish.Members, [], now.At))
+                return $"{peer.Region} reports free capacity now";
         }
 
         return null;

@@ -93,8 +93,8 @@ internal sealed class QueueAdvice(RegionBooks books, RoomKeeper keeper, ChangeTr
             return new(
                 Change.Part(100, 100 - (priority - wish.Priority)) + Change.Priority,
                 $"raise its priority from {wish.Priority} to {priority}: "
-                + $"{Wording.Count(found.Tasks.Sum(t => Math.Max(1, t.Members.Count)), "task")} of "
-                + $"{where}{(found.Pieces.Length > 3 ? ", ..." : "")} would be put off for "
+                + $"{Wording.Count(found.Tasks.Sum(t => Math.Max(1, t.Members.Count)), "task")} of {where}"
+                + $"{(found.Pieces.Length > 3 ? ", ..." : "")} would be preempted for "
                 + $"{(wish.Members > 1 ? "its gang" : "it")}");
         }
 
