@@ -14,7 +14,7 @@ await look(async (open, check) => {
   await page.getByRole("region", { name: "us-east/n02" }).getByRole("table", { name: "Devices" }).waitFor();
 
   await page.goto(at("/topology?view=devices"));
-  await page.getByText("1,024 in all.").waitFor();
+  await page.getByText("1,024 in total.").waitFor();
   await page.getByRole("searchbox", { name: "Filter" }).fill("node:us-east/n03");
-  await page.getByText("64 in all.").waitFor();
+  await page.getByText("64 in total.").waitFor();
 });

@@ -6,7 +6,7 @@ await look(async (open, check) => {
   const table = page.getByRole("table", { name: "Tasks", exact: true });
   const rows = table.locator("tbody tr:not([aria-hidden])");
   await page.goto(at(`/jobs/${many}`));
-  await page.getByText("10,000 in all.").waitFor();
+  await page.getByText("10,000 in total.").waitFor();
   await table.getByRole("link", { name: "many 3", exact: true }).waitFor();
   check((await table.getAttribute("aria-rowcount")) === "10001", "the table does not say how many rows it has");
   check((await rows.count()) < 200, `${await rows.count()} rows are in the page`);
@@ -30,11 +30,11 @@ await look(async (open, check) => {
   await page.locator(".scroll:not(.dim)").getByRole("checkbox").first().waitFor();
 
   // Two of them are cancelled at once, after a question.
-  for (const name of ["0", "1"]) await table.getByRole("checkbox", { name: `Choose ${many}/${name}`, exact: true }).check();
+  for (const name of ["0", "1"]) await table.getByRole("checkbox", { name: `Select ${many}/${name}`, exact: true }).check();
   await page.getByRole("button", { name: "Cancel 2 tasks …" }).click();
   await page.getByRole("dialog").getByText(`lepton cancel ${many}/0 ${many}/1`).waitFor();
   await page.getByRole("dialog").getByRole("button", { name: "Cancel 2 tasks" }).click();
   await page.getByRole("dialog").waitFor({ state: "detached" });
   await page.getByRole("button", { name: "Cancelled", exact: true }).click();
-  await page.getByText("2 in all.").waitFor();
+  await page.getByText("2 in total.").waitFor();
 });

@@ -4,7 +4,7 @@ import { at, axe, look } from "./browser.mjs";
 await look(async (open, check) => {
   const page = await open({ bypassCSP: true });
   await page.goto(at("/submit"));
-  await page.getByText("It would start now.").waitFor();
+  await page.getByText("The job would start now.").waitFor();
   const text = page.getByRole("textbox", { name: "Spec of the job, in YAML" });
   await text.focus();
   await page.keyboard.press("Control+a");
@@ -22,13 +22,13 @@ await look(async (open, check) => {
   await page.keyboard.type("mem");
   await page.getByRole("option", { name: /^memory/ }).click();
   await page.keyboard.type("64MiB");
-  await page.getByText("It would start now.").waitFor();
+  await page.getByText("The job would start now.").waitFor();
   await page.getByRole("button", { name: "Submit job", exact: true }).press("Enter");
   await page.waitForURL("**/jobs/**");
   await page.getByRole("heading", { name: "typed" }).waitFor();
   await page.getByLabel("Spec").getByText("memory: 64MiB").waitFor();
 
   // Another one like it begins with its spec.
-  await page.getByRole("link", { name: "Change and submit again" }).click();
+  await page.getByRole("link", { name: "Edit and resubmit" }).click();
   await text.getByText("typed on the page").waitFor();
 });

@@ -42,7 +42,7 @@ function pageOf(path: string) {
     case "cost":
       return { title: "Cost", page: <Cost /> };
     case "feedback":
-      return { title: "Feedback", page: <Predictions /> };
+      return { title: "Estimates", page: <Predictions /> };
     case "events":
       return { title: "Events", page: <Events /> };
     case "silos":
@@ -61,7 +61,7 @@ export function App() {
   }, [title]);
   return (
     <Frame>
-      <Suspense fallback={<div className="skeleton">Reading the page …</div>}>{page}</Suspense>
+      <Suspense fallback={<div className="skeleton">Loading the page …</div>}>{page}</Suspense>
     </Frame>
   );
 }

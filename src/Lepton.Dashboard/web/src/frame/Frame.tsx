@@ -71,7 +71,10 @@ function Away() {
   if (away.length === 0) return null;
   return (
     <div className="notice wait stale" role="status">
-      <strong>{away.map((region) => region.region).join(", ")} {away.length === 1 ? "does" : "do"} not answer.</strong> What you see of {away.length === 1 ? "it" : "them"} is what was last heard.{" "}
+      <strong>
+        {away.map((region) => region.region).join(", ")} {away.length === 1 ? "does" : "do"} not answer.
+      </strong>{" "}
+      The pages show {away.length === 1 ? "its" : "their"} last reported state.{" "}
       <Link href="/silos">Silos and health</Link>
     </div>
   );
@@ -100,19 +103,19 @@ function Bar({ openJump, openHelp }: { openJump: () => void; openHelp: () => voi
         {word}
       </span>
       <button type="button" onClick={() => pause(!pulse.paused)}>
-        {pulse.paused ? "Go on" : "Pause"}
+        {pulse.paused ? "Resume updates" : "Pause"}
       </button>
       <button type="button" onClick={turnTheme}>
         {theme === "dark" ? "Light" : "Dark"}
       </button>
       <Me />
-      <button type="button" onClick={openHelp} aria-label="Keys">
+      <button type="button" onClick={openHelp} aria-label="Keyboard shortcuts">
         ?
       </button>
       <Away />
       {isStale && (
         <div className="notice bad stale" role="alert">
-          <strong>The server does not answer.</strong> What you see is {duration(age)} old. Asking again.
+          <strong>The server does not answer.</strong> This page is {duration(age)} old. Retrying.
         </div>
       )}
     </header>

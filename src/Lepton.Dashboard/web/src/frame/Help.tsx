@@ -12,7 +12,7 @@ const keys: [string, string][] = [
 
 export function Help({ onClose }: { onClose: () => void }) {
   return (
-    <Dialog title="Keys" onClose={onClose}>
+    <Dialog title="Keyboard shortcuts" onClose={onClose}>
       <dl className="keys">
         {[...places.map((p): [string, string] => [`g ${p.key}`, p.title]), ...keys].map(([key, what]) => (
           <div key={key}>

@@ -59,14 +59,14 @@ export function Jump({ onClose }: { onClose: () => void }) {
           event.preventDefault();
         }}
       />
-      <ul id="targets" role="listbox" aria-label="Where to" className="targets">
+      <ul id="targets" role="listbox" aria-label="Results" className="targets">
         {targets.map((target, index) => (
           <li key={target.path} id={`target-${index}`} role="option" aria-selected={index === at} onClick={() => open(target)}>
             <span>{target.name}</span> {target.state && <StateChip state={target.state} />} <small>{target.note}</small>
           </li>
         ))}
       </ul>
-      {targets.length === 0 && <p className="muted">Nothing has this in its name or id.</p>}
+      {targets.length === 0 && <p className="muted">No page or job matches.</p>}
     </Dialog>
   );
 }

@@ -62,7 +62,7 @@ export class Feed {
 
   private heard(): void {
     clearTimeout(this.silence);
-    this.silence = setTimeout(() => this.again(`The server has said nothing for ${silenceMs / 1000} s.`), silenceMs);
+    this.silence = setTimeout(() => this.again(`The server has sent nothing for ${silenceMs / 1000} s.`), silenceMs);
   }
 
   /** A new connection begins with a picture of everything: what was missed does not matter. */

@@ -25,8 +25,8 @@ function Begin() {
   const sweeps = jobs.data?.items.filter((job) => job.tasks > 1) ?? [];
   return (
     <>
-      <Title>Compare runs</Title>
-      <Panel title="Choose a job of several tasks">
+      <Title>Compare tasks</Title>
+      <Panel title="Choose a job with several tasks">
         {!jobs.data ? (
           <Notice live={jobs} what="jobs" />
         ) : sweeps.length === 0 ? (
@@ -68,7 +68,7 @@ function Runs({ job }: { job: string }) {
   const reporting = (name: string) => rows.items.slice(0, 100).filter((run) => run.metrics[name] !== undefined).length;
   const metrics = known.toSorted((a, b) => reporting(b) - reporting(a));
   const columns = [
-    { title: "Run" },
+    { title: "Task" },
     { title: "State", sort: "state" },
     ...parameters.map((name) => ({
       title: name,
@@ -76,7 +76,7 @@ function Runs({ job }: { job: string }) {
       isNumber: rows.items.every((run) => isNumber(run.parameters[name])),
     })),
     ...metrics.map((name) => ({ title: name, sort: `metric.${name}`, isNumber: true })),
-    { title: "Ran", sort: "run", isNumber: true },
+    { title: "Duration", sort: "run", isNumber: true },
   ];
   const by = /^-?metric\.(.*)$/.exec(sort)?.[1];
   return (
@@ -84,7 +84,7 @@ function Runs({ job }: { job: string }) {
       <Title
         extra={
           <>
-            <Link href={`/jobs/${job}`}>The job</Link>
+            <Link href={`/jobs/${job}`}>Job details</Link>
             <span className="gap" />
             <a href={`${list}&format=csv`} download="runs.csv">
               Save as CSV
@@ -95,20 +95,20 @@ function Runs({ job }: { job: string }) {
           </>
         }
       >
-        Compare runs
+        Compare tasks
       </Title>
       <Missing of={rows.missing} />
       {rows.total === undefined ? (
-        <Notice live={{ data: undefined, error: rows.error }} what="runs" />
+        <Notice live={{ data: undefined, error: rows.error }} what="tasks" />
       ) : (
         <>
           {metrics.length === 0 ? (
             <div className="notice">
-              No run has reported a metric yet. How a program does it: infra/docs/programs.md
+              No task has reported a metric yet. To report metrics from a program, see infra/docs/programs.md.
             </div>
           ) : (
             <div className="two">
-              <Panel title="A metric by a parameter">
+              <Panel title="Metric by parameter">
                 <Spread rows={rows} parameters={parameters} metrics={metrics} />
               </Panel>
               <Panel
@@ -116,8 +116,8 @@ function Runs({ job }: { job: string }) {
                 extra={
                   <small>
                     {ticks.all.length > 0
-                      ? `${many(ticks.all.length, "run")} chosen`
-                      : "Choose runs below; until then the first"}
+                      ? `Showing ${count(ticks.all.length)} selected of ${count(rows.total)}`
+                      : `Showing ${Math.min(mostCurves, rows.total)} of ${count(rows.total)}. Select tasks below.`}
                   </small>
                 }
               >
@@ -129,9 +129,9 @@ function Runs({ job }: { job: string }) {
               </Panel>
             </div>
           )}
-          <Panel title={many(rows.total, "run")}>
+          <Panel title={many(rows.total, "task")}>
             <LongTable
-              name="Runs"
+              name="Tasks"
               rows={rows}
               columns={columns}
               order={{ sort, change: (next) => change({ sort: next }) }}

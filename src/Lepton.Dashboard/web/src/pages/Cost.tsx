@@ -99,34 +99,34 @@ function Report({ of, isOld, since, filter }: { of: CostReport; isOld: boolean; 
   return (
     <>
       <div className="cards">
-        <Card title="Spent" note={`since ${clock(of.from)}`}>
+        <Card title="Total cost" note={`since ${clock(of.from)}`}>
           {usd(of.usd)}
         </Card>
-        <Card title="What runs now costs" note="an hour">
-          {usd(of.usdPerHour)}
+        <Card title="Current rate" note="of the running tasks">
+          {usd(of.usdPerHour)}/h
         </Card>
-        <Card title="For devices that stood idle" note={of.usd > 0 ? `${percent(idle, of.usd)} of it` : undefined}>
+        <Card title="Idle device cost" note={of.usd > 0 ? `${percent(idle, of.usd)} of the total` : undefined}>
           {usd(idle)}
         </Card>
-        <Card title="Device hours" note={busyHours > 0 ? `${percent(busyHours, deviceHours)} computing` : undefined}>
+        <Card title="Device hours" note={busyHours > 0 ? `${percent(busyHours, deviceHours)} busy` : undefined}>
           {figure(deviceHours)}
         </Card>
-        <Card title="A computing device hour" note="what it cost in all">
-          {busyHours > 0 ? usd(of.usd / busyHours) : "not known"}
+        <Card title="$ per busy device hour" note="total cost / busy hours">
+          {busyHours > 0 ? usd(of.usd / busyHours) : "unknown"}
         </Card>
       </div>
       {unpriced > 0 && (
         <div className="notice wait">
-          {many(unpriced, "task")} ran where nobody has set a price, and {unpriced === 1 ? "counts" : "count"} as
-          nothing. Prices stand in the region file.
+          {many(unpriced, "task")} ran on resources without a price and {unpriced === 1 ? "is" : "are"} counted as $0.
+          Set prices in the region file.
         </div>
       )}
       <Panel
         title={`By ${groups[by].toLowerCase()}`}
-        extra={of.truncated && <small>The largest {count(of.items.length)}</small>}
+        extra={of.truncated && <small>Top {count(of.items.length)}</small>}
       >
         {of.items.length === 0 ? (
-          <Empty>{filter ? "No task matches." : "No task ran in this span."}</Empty>
+          <Empty>{filter ? "No task matches." : "No task ran in this period."}</Empty>
         ) : (
           <Items of={of} by={by} isOld={isOld} since={since} filter={filter} />
         )}
@@ -151,14 +151,14 @@ function Items({
 }) {
   const columns = [
     { title: groups[by] },
-    { title: "Spent", isNumber: true },
-    { title: "Part" },
-    { title: "Idle", isNumber: true },
+    { title: "Cost", isNumber: true },
+    { title: "Share" },
+    { title: "Idle cost", isNumber: true },
     { title: "Device hours", isNumber: true },
-    { title: "Computing", isNumber: true },
+    { title: "Busy", isNumber: true },
     { title: "Core hours", isNumber: true },
     { title: "Tasks", isNumber: true },
-    { title: "Run now", isNumber: true },
+    { title: "Running", isNumber: true },
   ];
   return (
     <Table name="Cost" columns={columns} dim={isOld}>
@@ -192,7 +192,7 @@ function OnWhat({ since, filter }: { since: string; filter: string }) {
   const report = live.data ?? live.last;
   if (!report || report.items.length === 0) return null;
   return (
-    <Panel title="On what" extra={<small>By the names of jobs</small>}>
+    <Panel title="By job name" extra={<small>Top 10</small>}>
       <Items
         of={{ ...report, items: report.items.slice(0, 10) }}
         by="name"

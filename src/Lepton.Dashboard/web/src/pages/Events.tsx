@@ -21,12 +21,12 @@ const spans = [
 ] as const;
 
 const columns = [
-  { title: "When" },
+  { title: "Time" },
   { title: "Level" },
-  { title: "What" },
+  { title: "Kind" },
   { title: "Region" },
-  { title: "Text" },
-  { title: "About" },
+  { title: "Message" },
+  { title: "Object" },
 ];
 
 /** What happened in the fleet, newest first. */
@@ -52,7 +52,7 @@ export function Events() {
         {rows.total === undefined ? (
           <Notice live={{ data: undefined, error: rows.error }} what="events" />
         ) : rows.total === 0 ? (
-          <Empty>{since || filter ? "No event matches." : "Nothing has happened yet."}</Empty>
+          <Empty>{since || filter ? "No event matches." : "No events yet."}</Empty>
         ) : (
           <LongTable
             name="Events"

@@ -74,10 +74,10 @@ function Begin() {
   return (
     <Panel title="What this shows">
       <p>
-        Each region, node, job and task is a grain with one stored row. Here you see that row, what the grain has in memory, and where the two differ.
-        Looking wakes no grain.
+        Each region, node, job and task is a grain with one stored row. This page shows that row, the grain's state in
+        memory, and the differences. Inspecting a grain does not activate it.
       </p>
-      <h3>Begin with a region</h3>
+      <h3>Start with a region</h3>
       <ul className="plain">
         {regions?.map((r) => (
           <li key={r.region}>
@@ -107,13 +107,13 @@ function State({ kind, name, region }: { kind: string; name: string; region: str
           {grain.silo ? <span title={grain.silo}>{address(grain.silo)}</span> : "none"}
         </Card>
         <Card title="Stored version (ETag)">{grain.eTag ?? "nothing stored"}</Card>
-        <Card title="Difference">{isBoth ? (changes.length === 0 ? "None" : many(changes.length, "field")) : "Only one of the two"}</Card>
-        <Card title="Owes" note={grain.owes.length > 0 ? "kept until answered" : undefined}>
+        <Card title="Difference">{isBoth ? (changes.length === 0 ? "None" : many(changes.length, "field")) : "Not comparable"}</Card>
+        <Card title="Outbox" note={grain.owes.length > 0 ? "resent until answered" : undefined}>
           {many(grain.owes.length, "message")}
         </Card>
       </div>
       {changes.length > 0 && (
-        <Panel title="Where they differ">
+        <Panel title="Differences">
           <Table name="Differences" columns={[{ title: "Field" }, { title: "Stored" }, { title: "In memory" }]}>
             {changes.slice(0, 100).map((change) => (
               <tr key={change.path}>
@@ -129,7 +129,7 @@ function State({ kind, name, region }: { kind: string; name: string; region: str
       )}
       <div className="two">
         <Tree title="Stored" state={grain.stored} nothing="Nothing is stored under this key." />
-        <Tree title="In memory" state={grain.memory} nothing={grain.silo ? "It has no row yet." : "It is not active, so it has nothing in memory."} />
+        <Tree title="In memory" state={grain.memory} nothing={grain.silo ? "The grain has no row yet." : "The grain is not active."} />
       </div>
       {(others.length > 0 || grain.owes.length > 0) && (
         <Panel title="Related">
@@ -140,7 +140,7 @@ function State({ kind, name, region }: { kind: string; name: string; region: str
               </li>
             ))}
             {grain.owes.map((owed, index) => (
-              <li key={`owed ${index}`}>owes {owed}</li>
+              <li key={`owed ${index}`}>Outbox: {owed}</li>
             ))}
           </ul>
         </Panel>

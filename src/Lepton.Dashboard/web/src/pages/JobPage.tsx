@@ -22,8 +22,8 @@ function Again({ job }: { job: JobDetail }) {
     <>
       {hasFailed && (
         <Confirm
-          word="Run the failed again"
-          question="A new job runs what did not succeed, and takes the rest over with its outputs."
+          word="Retry failed tasks"
+          question="A new job runs the tasks that did not succeed and reuses the outputs of the others."
           line={`lepton retry ${job.id} --failed`}
           method="POST"
           url={`${api}/jobs/${job.id}:retry?failed=true`}
@@ -31,7 +31,7 @@ function Again({ job }: { job: JobDetail }) {
         />
       )}
       <Confirm
-        word="Run again"
+        word="Retry all"
         question={`A new job runs all ${many(job.tasks, "task")} again.`}
         line={`lepton retry ${job.id}`}
         method="POST"
@@ -64,15 +64,15 @@ export function JobPage({ id }: { id: string }) {
             <JobState job={job} />
             <span className="muted">{since(job.submittedAt, job.endedAt ?? job.lastHeardAt ?? now)}</span>
             <span className="gap" />
-            {job.tasks > 1 && <Link href={`/compare/${job.id}`}>Compare runs</Link>}
-            <Link href={`/submit?from=${job.id}`}>Change and submit again</Link>
+            {job.tasks > 1 && <Link href={`/compare/${job.id}`}>Compare tasks</Link>}
+            <Link href={`/submit?from=${job.id}`}>Edit and resubmit</Link>
             {isOver(job.state) ? (
               <Again job={job} />
             ) : (
               <Confirm
                 word="Cancel job"
                 isGrave
-                question={`All ${many(job.tasks, "task")} of ${job.name} are asked to end. What is over stays as it is.`}
+                question={`All ${many(job.tasks, "task")} of ${job.name} will be cancelled. Finished tasks are not affected.`}
                 line={`lepton cancel ${job.id}`}
                 method="DELETE"
                 url={`${api}/jobs/${job.id}`}
@@ -97,7 +97,7 @@ export function JobPage({ id }: { id: string }) {
                 pieces={[
                   { name: "succeeded", amount: group.succeeded, look: "done" },
                   {
-                    name: group.ready ? "under way or waiting" : "waiting for other tasks",
+                    name: group.ready ? "running or waiting" : "waiting for other tasks",
                     amount: rest,
                     look: "free",
                   },
@@ -124,7 +124,7 @@ export function JobPage({ id }: { id: string }) {
               Priority: job.priority,
               Submitted: clock(job.submittedAt),
               Ended: job.endedAt && clock(job.endedAt),
-              "Runs again": job.retryOf && <Link href={`/jobs/${job.retryOf}`}>{job.retryOf}</Link>,
+              "Retry of": job.retryOf && <Link href={`/jobs/${job.retryOf}`}>{job.retryOf}</Link>,
               Grain: <Link href={`/grains/job/${job.id}`}>stored state and memory</Link>,
               Labels: <Labels of={job.labels} />,
             }}

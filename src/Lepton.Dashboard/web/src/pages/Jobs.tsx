@@ -9,7 +9,7 @@ import { clock, count, shortId, since } from "../parts/words";
 
 const states = [
   ["", "All"],
-  ["active,cancelling", "Not over yet"],
+  ["active,cancelling", "Active"],
   ["succeeded", "Succeeded"],
   ["failed", "Failed"],
   ["cancelled", "Cancelled"],
@@ -21,7 +21,7 @@ const columns = [
   { title: "Tasks", isNumber: true, sort: "tasks" },
   { title: "Priority", isNumber: true, sort: "priority" },
   { title: "Submitted", isNumber: true, sort: "submitted" },
-  { title: "Took", isNumber: true },
+  { title: "Duration", isNumber: true },
 ];
 
 const isOver = (job: Job) => ["Succeeded", "Failed", "Cancelled"].includes(job.state);
@@ -70,7 +70,7 @@ export function Jobs() {
         )}
         none={
           <>
-            No jobs yet. <Link href="/submit">Submit a job</Link> here, or by{" "}
+            No jobs yet. <Link href="/submit">Submit a job</Link> here, or run{" "}
             <code>lepton submit infra/docs/hello.yaml</code>
           </>
         }

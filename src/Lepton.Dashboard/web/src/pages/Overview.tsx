@@ -57,18 +57,18 @@ function Whole({ fleet }: { fleet: Fleet }) {
           {count(sum((r) => r.pending))}
         </Card>
         <Card
-          title="Devices held"
+          title="Devices allocated"
           note={
-            gpus > 0 ? (isEmulated ? "emulated" : `${percent(use.computing, gpus)} compute`) : "this fleet has none"
+            gpus > 0 ? (isEmulated ? "emulated" : `${percent(use.computing, gpus)} busy`) : "this fleet has none"
           }
         >
           {count(Math.round(use.computing + use.held + use.idle))} / {count(gpus)}
         </Card>
         <Card
-          title="Spend an hour"
+          title="Cost rate"
           note={<Link href="/cost">{spend.data ? `${usd(spend.data.usd)} in the last hour` : "Cost"}</Link>}
         >
-          {spend.data ? usd(spend.data.usdPerHour) : "…"}
+          {spend.data ? `${usd(spend.data.usdPerHour)}/h` : "…"}
         </Card>
         <Card title="Nodes ready">
           {count(sum((r) => r.readyNodes))} / {count(sum((r) => r.nodes, regions))}
@@ -102,7 +102,7 @@ function Regions({ regions }: { regions: Region[] }) {
     { title: "Region" },
     { title: "State" },
     { title: "Nodes", isNumber: true },
-    { title: "Cores held" },
+    { title: "Cores allocated" },
     { title: "Running", isNumber: true },
     { title: "Waiting", isNumber: true },
   ];

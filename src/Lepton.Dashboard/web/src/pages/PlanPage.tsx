@@ -9,7 +9,7 @@ import { Meter } from "../parts/Meter";
 import { Notice } from "../parts/Notice";
 import { StateChip } from "../parts/StateChip";
 import { Table } from "../parts/Table";
-import { clock, count, duration, figure, many } from "../parts/words";
+import { clock, count, duration, figure, moved } from "../parts/words";
 
 /** What one plan moves, why, and what came of it; here people say yes or no. */
 export function PlanPage({ number }: { number: string }) {
@@ -26,7 +26,7 @@ export function PlanPage({ number }: { number: string }) {
 }
 
 function Decide({ plan, done }: { plan: Plan; done: () => void }) {
-  const about = `${many(plan.pieces, "piece")} of running work`;
+  const about = moved(plan);
   const confirm = (word: string, action: string, question: string, isGrave = false) => (
     <Confirm
       word={word}
@@ -41,9 +41,10 @@ function Decide({ plan, done }: { plan: Plan; done: () => void }) {
   const hasMoved = plan.moves.some((move) => move.arrived > 0);
   return (
     <span className="answers">
-      {plan.state === "Proposed" && confirm("Apply", "apply", `${about} will save what it has done, stop, and go on in the other region.`)}
-      {plan.state === "Proposed" && confirm("Reject", "reject", "Nothing moves. The coordinator goes on looking.")}
-      {plan.state !== "Proposed" && hasMoved && confirm("Roll back", "rollback", "What it has moved goes back where it was.", true)}
+      {plan.state === "Proposed" &&
+        confirm("Apply", "apply", `${about} will save a checkpoint, stop, and resume in the target region.`)}
+      {plan.state === "Proposed" && confirm("Reject", "reject", "Nothing moves. The coordinator keeps planning.")}
+      {plan.state !== "Proposed" && hasMoved && confirm("Roll back", "rollback", "The moved tasks return to their previous regions.", true)}
     </span>
   );
 }
@@ -57,21 +58,21 @@ function Whole({ plan }: { plan: Plan }) {
         <Card title="State" note={plan.by && `by ${plan.by}`}>
           <StateChip state={plan.state} />
         </Card>
-        <Card title="Arrived" note={stayed > 0 ? `${many(stayed, "piece")} stayed` : undefined}>
+        <Card title="Arrived" note={stayed > 0 ? `${count(stayed)} stayed` : undefined}>
           {count(sum((move) => move.arrived))} / {count(plan.pieces)}
         </Card>
         <Card title="Gain" note={`costs ${duration(plan.costSeconds * 1000)}`}>
           {duration(plan.gainSeconds * 1000)}
         </Card>
-        <Card title="Made" note={`by the coordinator in ${plan.madeBy}`}>
+        <Card title="Created" note={`by the coordinator in ${plan.madeBy}`}>
           {clock(plan.madeAt)}
         </Card>
-        <Card title="Paid off">{plan.paidOff === undefined ? "not known yet" : plan.paidOff ? "yes" : "no"}</Card>
+        <Card title="Paid off">{plan.paidOff === undefined ? "not measured yet" : plan.paidOff ? "yes" : "no"}</Card>
       </div>
       <Panel title="Moves" extra={<Command line={`lepton plan ${plan.number}`} />}>
         <Table
           name="Moves"
-          columns={[{ title: "From" }, { title: "To" }, { title: "Work" }, { title: "Queue" }, { title: "Arrived", isNumber: true }, { title: "Gain", isNumber: true }, { title: "Cost", isNumber: true }, { title: "Why" }]}
+          columns={[{ title: "From" }, { title: "To" }, { title: "Work" }, { title: "Queue" }, { title: "Arrived", isNumber: true }, { title: "Gain", isNumber: true }, { title: "Cost", isNumber: true }, { title: "Reason" }]}
         >
           {plan.moves.map((move, index) => (
             <tr key={`${index} ${move.from} ${move.to}`}>
@@ -87,7 +88,7 @@ function Whole({ plan }: { plan: Plan }) {
               <td className="number">{duration(move.costSeconds * 1000)}</td>
               <td className="long">
                 {move.reason}
-                {move.stayed > 0 && move.why && <small> {many(move.stayed, "piece")} stayed: {move.why}</small>}
+                {move.stayed > 0 && move.why && <small> {count(move.stayed)} stayed: {move.why}</small>}
               </td>
             </tr>
           ))}
@@ -95,7 +96,7 @@ function Whole({ plan }: { plan: Plan }) {
       </Panel>
       <div className="two wide-left">
         <Panel title="Devices by region">
-          <Table name="Devices by region" columns={[{ title: "Region" }, { title: "Devices" }, { title: "Busy before" }, { title: "Busy after" }, { title: "Waited for", isNumber: true }, { title: "After", isNumber: true }]}>
+          <Table name="Devices by region" columns={[{ title: "Region" }, { title: "Devices" }, { title: "Busy before" }, { title: "Busy after" }, { title: "Waiting before", isNumber: true }, { title: "Waiting after", isNumber: true }]}>
             {plan.pools.filter(isTouched).map((pool) => (
               <tr key={`${pool.region} ${pool.devices}`}>
                 <td>{pool.region}</td>
@@ -112,13 +113,13 @@ function Whole({ plan }: { plan: Plan }) {
             ))}
           </Table>
         </Panel>
-        <Panel title="What came of it">
-          <Table name="What came of it" columns={[{ title: "When" }, { title: "Devices waited for", isNumber: true }, { title: "Busy", isNumber: true }, { title: "USD an hour", isNumber: true }]}>
+        <Panel title="Outcome">
+          <Table name="Outcome" columns={[{ title: "When" }, { title: "Devices requested", isNumber: true }, { title: "Busy", isNumber: true }, { title: "$/h", isNumber: true }]}>
             <Figures name="Before" of={plan.was} />
             <Figures name="Expected" of={plan.expected} />
-            <Figures name="Now" of={plan.became} />
+            <Figures name="Measured" of={plan.became} />
           </Table>
-          {!plan.became && <p className="muted">Measured some minutes after its end.</p>}
+          {!plan.became && <p className="muted">The outcome is measured a few minutes after the plan ends.</p>}
         </Panel>
       </div>
     </>

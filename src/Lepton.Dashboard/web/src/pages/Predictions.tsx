@@ -44,13 +44,13 @@ export function Predictions() {
           </>
         }
       >
-        Feedback
+        Estimates
       </Title>
       <div className="filters">
         <Choices name="Since" values={spans} value={since} change={(value) => change({ since: value })} />
       </div>
       <Missing of={feedback?.missing} />
-      {!feedback ? <Notice live={live} what="feedback" /> : <Whole of={feedback} paid={paid} judged={judged.length} />}
+      {!feedback ? <Notice live={live} what="estimates" /> : <Whole of={feedback} paid={paid} judged={judged.length} />}
     </>
   );
 }
@@ -63,23 +63,26 @@ function Whole({ of, paid, judged }: { of: Feedback; paid: number; judged: numbe
   return (
     <>
       <div className="cards">
-        <Card title="Median error" note="half of the runs were closer">
-          {of.medianError === undefined ? "not known" : percent(of.medianError, 1)}
+        <Card title="Median error" note="of the estimated durations">
+          {of.medianError === undefined ? "unknown" : percent(of.medianError, 1)}
         </Card>
-        <Card title={`Within ${near * 100} %`} note="of the newest runs">
-          {of.points.length > 0 ? percent(close, of.points.length) : "not known"}
+        <Card title={`Within ${near * 100} %`} note="of the newest attempts">
+          {of.points.length > 0 ? percent(close, of.points.length) : "unknown"}
         </Card>
         <Card
-          title="Runs take"
-          note={of.bias === undefined ? undefined : of.bias >= 1 ? "longer than was said" : "less than was said"}
+          title="Duration bias"
+          note={of.bias === undefined ? undefined : of.bias >= 1 ? "longer than estimated" : "shorter than estimated"}
         >
-          {of.bias === undefined ? "not known" : `${of.bias >= 1 ? "+" : "−"}${percent(Math.abs(of.bias - 1), 1)}`}
+          {of.bias === undefined ? "unknown" : `${of.bias >= 1 ? "+" : "−"}${percent(Math.abs(of.bias - 1), 1)}`}
         </Card>
-        <Card title="Runs with a prediction" note={`since ${clock(of.from)}`}>
+        <Card title="Attempts with an estimate" note={`since ${clock(of.from)}`}>
           {count(of.runs)}
         </Card>
         {of.starts?.bias !== undefined && (
-          <Card title="Tasks wait" note={`${of.starts.bias > 1 ? "longer" : "less"} than was said, of ${many(of.starts.starts, "start")}`}>
+          <Card
+            title="Wait time bias"
+            note={`${of.starts.bias > 1 ? "longer" : "shorter"} than estimated, in ${many(of.starts.starts, "start")}`}
+          >
             {`${of.starts.bias > 1 ? "+" : "−"}${percent(Math.abs(of.starts.bias - 1), 1)}`}
           </Card>
         )}
@@ -89,29 +92,29 @@ function Whole({ of, paid, judged }: { of: Feedback; paid: number; judged: numbe
       </div>
       {of.runs === 0 ? (
         <Empty>
-          No run in this span had a prediction. They are learned from earlier runs of the same name, or told by the job
-          as estimate.runtime.
+          No attempt in this period had an estimate. Estimates come from earlier tasks of the same name, or from
+          estimate.runtime in the job spec.
         </Empty>
       ) : (
         <div className="two wide-left">
-          <Panel title="Run time, predicted and actual" extra={<small>Hollow: more than {near * 100} % off</small>}>
+          <Panel title="Duration, estimated and actual" extra={<small>Hollow: more than {near * 100} % off</small>}>
             <Dots
-              name="Run times"
+              name="Durations"
               dots={dots.map((point) => ({ x: point.expectedSeconds, y: point.actualSeconds, isFar: isFar(point) }))}
-              x={{ name: "predicted", text: seconds, isLog: true, at: lengths }}
+              x={{ name: "estimated", text: seconds, isLog: true, at: lengths }}
               y={{ name: "actual", text: seconds, isLog: true, at: lengths }}
               hasDiagonal
               height={360}
             />
           </Panel>
-          <Panel title="Worst foreseen">
+          <Panel title="Largest errors">
             <Table
-              name="Worst foreseen"
+              name="Largest errors"
               columns={[
                 { title: "Job name" },
-                { title: "Runs", isNumber: true },
-                { title: "Said", isNumber: true },
-                { title: "Took", isNumber: true },
+                { title: "Attempts", isNumber: true },
+                { title: "Estimated", isNumber: true },
+                { title: "Actual", isNumber: true },
                 { title: "Error", isNumber: true },
               ]}
             >

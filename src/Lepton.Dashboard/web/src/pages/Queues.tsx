@@ -15,9 +15,9 @@ const columns = [
   { title: "Oldest wait", isNumber: true },
   { title: "Weight", isNumber: true },
   { title: "Share", isNumber: true },
-  { title: "Holds" },
-  { title: "Of its quota" },
-  { title: "Borrows" },
+  { title: "Allocated" },
+  { title: "Quota" },
+  { title: "Borrowed" },
 ];
 
 export function Queues() {
@@ -28,7 +28,7 @@ export function Queues() {
     <>
       <Title>Queues</Title>
       {!all && <Notice live={{ data: undefined, error: undefined }} what="queues" />}
-      {all && regions.length === 0 && <Empty>No region says which queues it has.</Empty>}
+      {all && regions.length === 0 && <Empty>No region reports its queues.</Empty>}
       {all && <Starving queues={all} />}
       {regions.map((region) => (
         <Panel key={region} title={region}>
@@ -80,8 +80,8 @@ export function Queues() {
         </Panel>
       ))}
       <p className="muted">
-        The queue with the smallest share goes next. The share is the part of the region that it holds of the resource
-        it holds most of, divided by its weight.
+        The queue with the smallest share goes next. A queue's share is its largest fraction of any resource in the
+        region (its dominant share), divided by its weight.
       </p>
     </>
   );
@@ -107,7 +107,7 @@ function Starving({ queues }: { queues: Queue[] }) {
   if (found.length === 0) return null;
   return (
     <div className="notice wait" role="status">
-      <strong>Some wait while others borrow.</strong>
+      <strong>Some queues wait below their quota while others borrow.</strong>
       <ul>
         {found.map(({ queue, own, borrowers }) => (
           <li key={`${queue.region} ${queue.name} ${own.kind}`}>

@@ -10,12 +10,12 @@ import { Empty, Notice, Trouble } from "../parts/Notice";
 import { StateChip } from "../parts/StateChip";
 import { Table } from "../parts/Table";
 import { useNow } from "../parts/useNow";
-import { clock, count, duration, figure, many, since } from "../parts/words";
+import { clock, count, duration, figure, moved, since } from "../parts/words";
 
 const modes = {
   off: "Running work is never moved.",
   propose: "Plans wait until somebody applies them.",
-  automatic: "Plans that pay are carried out at once.",
+  automatic: "Plans with enough gain are applied at once.",
 };
 
 /** Who moves running work between regions, by which rules, and all plans. */
@@ -31,16 +31,16 @@ export function Rebalancing() {
       </Panel>
       {rules.data && (
         <div className="two">
-          <Panel title="Latest looks at the regions">
+          <Panel title="Latest planning passes">
             <Looks passes={rules.data.passes} />
           </Panel>
           <Panel title="Limits">
             <Facts
               of={{
-                "A look every": duration(rules.data.everySeconds * 1000),
-                "A move must gain": `${figure(rules.data.margin)} times what it costs`,
-                "Moves an hour": count(rules.data.movesPerHour),
-                "Moves of one job": count(rules.data.movesPerJob),
+                "Planning interval": duration(rules.data.everySeconds * 1000),
+                "Minimum gain of a move": `${figure(rules.data.margin)} times its cost`,
+                "Moves per hour": count(rules.data.movesPerHour),
+                "Moves per job and day": count(rules.data.movesPerJob),
                 "Moves within this region": rules.data.within ?? "",
                 "Not moved before": `${duration(rules.data.minimumRunSeconds * 1000)} of running`,
                 "Not moved in the last": duration(rules.data.nearlyDoneSeconds * 1000),
@@ -94,10 +94,10 @@ function Coordinator({ rules }: { rules: Rules }) {
       <Card title="Mode" note={modes[rules.mode]}>
         {rules.mode}
       </Card>
-      <Card title="Voters" note={rules.voters.map((voter) => (rules.ready.includes(voter) ? voter : `${voter} (silent)`)).join(", ")}>
+      <Card title="Voters" note={rules.voters.map((voter) => (rules.ready.includes(voter) ? voter : `${voter} (not ready)`)).join(", ")}>
         {rules.ready.length} / {rules.voters.length}
       </Card>
-      <Card title="Plan that counts">{rules.target ? <Link href={`/rebalancing/${rules.target}`}>{rules.target}</Link> : "none yet"}</Card>
+      <Card title="Current plan">{rules.target ? <Link href={`/rebalancing/${rules.target}`}>{rules.target}</Link> : "none yet"}</Card>
     </div>
   );
 }
@@ -113,12 +113,12 @@ function Plans({ plans }: { plans: Plan[] }) {
       {plans.map((plan) => (
         <tr key={plan.number}>
           <td>
-            <Link href={`/rebalancing/${plan.number}`}>{plan.number}</Link> {plan.undoes && <small>takes back {plan.undoes}</small>}
+            <Link href={`/rebalancing/${plan.number}`}>{plan.number}</Link> {plan.undoes && <small>rolls back {plan.undoes}</small>}
           </td>
           <td>
             <StateChip state={plan.state} />
           </td>
-          <td>{many(plan.pieces, "piece")} of work</td>
+          <td>{moved(plan)}</td>
           <td className="number">{duration(plan.gainSeconds * 1000)}</td>
           <td className="number">{duration(plan.costSeconds * 1000)}</td>
           <td className="number">{since(plan.madeAt, now)}</td>
@@ -132,7 +132,7 @@ function Plans({ plans }: { plans: Plan[] }) {
 function Looks({ passes }: { passes: Rules["passes"] }) {
   if (passes.length === 0) return <Empty>None yet.</Empty>;
   return (
-    <Table name="Looks" columns={[{ title: "At" }, { title: "Found" }, { title: "Plan" }]}>
+    <Table name="Planning passes" columns={[{ title: "Time" }, { title: "Result" }, { title: "Plan" }]}>
       {passes.map((pass) => (
         <tr key={pass.at}>
           <td>{clock(pass.at)}</td>

@@ -62,7 +62,7 @@ function Processes({ silos }: { silos: Silo[] }) {
     { title: "State" },
     { title: "Address" },
     ...(hasVersions ? [{ title: "Version" }] : []),
-    { title: "Up for", isNumber: true },
+    { title: "Uptime", isNumber: true },
     { title: "CPU", isNumber: true },
     { title: "Memory", isNumber: true },
     { title: "Grains", isNumber: true },
@@ -122,7 +122,7 @@ function Away({ regions }: { regions: Region[] }) {
     <Panel title="Regions that are not ready">
       <Table
         name="Regions that are not ready"
-        columns={[{ title: "Region" }, { title: "State" }, { title: "Since" }, { title: "Why" }]}
+        columns={[{ title: "Region" }, { title: "State" }, { title: "Since" }, { title: "Reason" }]}
       >
         {regions.map((region) => (
           <tr key={region.region}>

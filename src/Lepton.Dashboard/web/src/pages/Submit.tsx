@@ -66,7 +66,7 @@ export default function Submit() {
         extra={
           <>
             <label className="inline">
-              Begin with
+              Start from
               <select value="" onChange={(event) => write(samples[event.target.value]!)}>
                 <option value="" disabled>
                   a sample
@@ -89,11 +89,11 @@ export default function Submit() {
       {refusal && <Trouble error={refusal} />}
       {source.error && <Trouble error={source.error} />}
       <div className="two">
-        <Panel title="Spec" extra={<small>Ctrl Space completes. Tab leaves the text.</small>}>
+        <Panel title="Spec" extra={<small>Ctrl Space completes. Tab leaves the editor.</small>}>
           <Editor text={text} change={write} schema={schema.data} faults={faults} goTo={goTo} />
         </Panel>
         <Panel
-          title="What would happen"
+          title="Dry run"
           extra={<Command line="lepton submit job.yaml --dry-run" />}
           className={outlook && !look.data ? "dim" : ""}
         >

@@ -50,10 +50,10 @@ export function TaskPage({ id }: { id: string }) {
       {silentSince !== undefined && (
         <div className="notice wait">
           {task.lastHeardAt ? `${task.owner}, which owns it,` : task.region} does not answer: <LastHeard at={silentSince} />.{" "}
-          {isOver(task.state) ? "This is what was known of it." : "Whether it still runs is not known."}
+          {isOver(task.state) ? "This is the task's last reported state." : "The task may still be running."}
         </div>
       )}
-      {waits && (why.data ? <Why explained={why.data} job={task.job} /> : <Notice live={why} what="why it waits" />)}
+      {waits && (why.data ? <Why explained={why.data} job={task.job} /> : <Notice live={why} what="the reason for waiting" />)}
       {!waits && task.message && (
         <div className={task.state === "Succeeded" || !isOver(task.state) ? "notice" : "notice bad"}>
           {sentence(task.message)}
@@ -71,13 +71,13 @@ function Actions({ task, now, done }: { task: TaskDetail; now: number; done: () 
       <StateChip state={task.state} />
       <span className="muted">{since(task.submittedAt, task.endedAt ?? now)} since it was submitted</span>
       <span className="gap" />
-      <Link href={`/submit?from=${task.job}`}>Change and submit again</Link>
+      <Link href={`/submit?from=${task.job}`}>Edit and resubmit</Link>
       {task.state === "Running" && <Move task={task} done={done} />}
       {!isOver(task.state) && (
         <Confirm
           word="Cancel task"
           isGrave
-          question={`${taskName(task.name)} is asked to end, with its grace to save what it has done.`}
+          question={`${taskName(task.name)} will be cancelled. It gets its grace period to save a checkpoint.`}
           line={`lepton cancel ${task.id}`}
           method="DELETE"
           url={taskUrl(task.id)}
@@ -104,7 +104,7 @@ function Move({ task, done }: { task: TaskDetail; done: () => void }) {
       {to && (
         <Confirm
           word={`Move to ${to}`}
-          question={`${to} keeps room first. Then the task saves what it has done, stops, and goes on there.`}
+          question={`${to} reserves capacity first. Then the task saves a checkpoint, stops, and resumes there.`}
           line={`lepton move ${task.id} ${to}`}
           method="POST"
           url={`${taskUrl(task.id)}:move${query({ to })}`}
@@ -147,14 +147,14 @@ function Curves({ task, now }: { task: TaskDetail; now: number }) {
 
 function Attempts({ task, now }: { task: TaskDetail; now: number }) {
   const columns = [
-    { title: "Run", isNumber: true },
-    { title: "Where" },
-    { title: "Began" },
-    { title: "Ran, of what was expected" },
-    { title: "End" },
+    { title: "Attempt", isNumber: true },
+    { title: "Node" },
+    { title: "Started" },
+    { title: "Duration" },
+    { title: "Result" },
   ];
   return (
-    <Table name="Runs" columns={columns}>
+    <Table name="Attempts" columns={columns}>
       {task.attempts.toReversed().map((run) => {
         const ran = run.startedAt
           ? new Date(run.endedAt ?? now).getTime() - new Date(run.startedAt).getTime()
@@ -170,7 +170,7 @@ function Attempts({ task, now }: { task: TaskDetail; now: number }) {
                 (expected === undefined ? (
                   duration(ran)
                 ) : (
-                  <Meter part={ran} of={expected} text={`${duration(ran)} of ${duration(expected)}`} />
+                  <Meter part={ran} of={expected} text={`${duration(ran)} (est. ${duration(expected)})`} />
                 ))}
             </td>
             <td className="long">
@@ -179,9 +179,9 @@ function Attempts({ task, now }: { task: TaskDetail; now: number }) {
                   ? "Failed"
                   : plain(run.end)
                 : task.state === "Unreachable"
-                  ? "not known"
+                  ? "unknown"
                   : run.startedAt
-                    ? "goes on"
+                    ? "running"
                     : "not started yet"}
               {run.message
                 ? `: ${run.message}`
@@ -201,23 +201,23 @@ function Attempts({ task, now }: { task: TaskDetail; now: number }) {
 function About({ task }: { task: TaskDetail }) {
   const used = task.attempts.at(-1)?.usage;
   return (
-    <Panel title="About" extra={<Command line={`lepton status ${task.id}`} />}>
+    <Panel title="Details" extra={<Command line={`lepton status ${task.id}`} />}>
       <Facts
         of={{
           Id: <code>{task.id}</code>,
           Job: <Link href={`/jobs/${task.job}`}>{task.job}</Link>,
           Parameters: task.parameters && <Labels of={task.parameters} />,
-          "Asks for": demand(task.demand),
+          Request: demand(task.demand),
           Devices: task.devices && computing(task.devices),
           Node: task.node && <Link href={`/topology?node=${encodeURIComponent(task.node)}`}>{task.node}</Link>,
-          "Devices used": used?.busySeconds !== undefined && used.deviceSeconds > 0 && (
+          "Device utilisation": used?.busySeconds !== undefined && used.deviceSeconds > 0 && (
             <Meter part={used.busySeconds} of={used.deviceSeconds} />
           ),
           Queue: <Link href="/queues">{task.queue}</Link>,
           Priority: task.priority,
           Submitted: clock(task.submittedAt),
           Grain: <Link href={`/grains/task/${task.id}`}>stored state and memory</Link>,
-          "Taken over from": task.takenFrom && <Link href={`/tasks/${task.takenFrom}`}>{task.takenFrom}</Link>,
+          "Reused from": task.takenFrom && <Link href={`/tasks/${task.takenFrom}`}>{task.takenFrom}</Link>,
           Labels: <Labels of={task.labels} />,
         }}
       />

@@ -116,7 +116,7 @@ function Nodes() {
               >
                 {region.state === "Unreachable" ? (
                   <p className="room-left">
-                    As it was: <LastHeard at={region.asOf} />
+                    Last reported state: <LastHeard at={region.asOf} />
                   </p>
                 ) : (
                   <Room nodes={nodes.filter((n) => n.region === region.region)} />
@@ -138,7 +138,7 @@ function Nodes() {
       {node ? (
         <NodePanel key={node.id} node={node} />
       ) : (
-        <p className="muted">Choose a node to see its devices and what can be done with it.</p>
+        <p className="muted">Select a node to see its devices and actions.</p>
       )}
     </>
   );
@@ -174,7 +174,7 @@ function Devices() {
       {rows.total === undefined ? (
         <Notice live={{ data: undefined, error: rows.error }} what="devices" />
       ) : rows.total === 0 ? (
-        <Empty>{filter ? "No device matches." : "This fleet has no devices beside its cores."}</Empty>
+        <Empty>{filter ? "No device matches." : "This fleet has no GPUs or other accelerators."}</Empty>
       ) : (
         <LongTable
           name="Devices"
@@ -192,7 +192,7 @@ function Devices() {
 function Summary({ region }: { region: Region }) {
   return (
     <span className="summary">
-      {region.total && `${percent(region.allocated?.milliCpu ?? 0, region.total.milliCpu)} of cores held`}{" "}
+      {region.total && `${percent(region.allocated?.milliCpu ?? 0, region.total.milliCpu)} of cores allocated`}{" "}
       <StateChip state={region.state} />
     </span>
   );
@@ -214,7 +214,7 @@ function Room({ nodes }: { nodes: Node[] }) {
 }
 
 function emptiness(region: Region, text: string): string {
-  if (region.state === "Unreachable") return "It does not answer, and nothing is known of its nodes.";
+  if (region.state === "Unreachable") return "The region does not answer, so its nodes are unknown.";
   return text ? "No node matches." : "No node has joined yet.";
 }
 
@@ -245,13 +245,13 @@ function Legend({ shade }: { shade: Shade }) {
         </span>
       ))}
       <span>
-        <i className="fill-3 under" aria-hidden="true" /> bar below: memory held
+        <i className="fill-3 under" aria-hidden="true" /> bar below: memory allocated
       </span>
       <span>
-        <i className="fill-4 dotted" aria-hidden="true" /> held but idle
+        <i className="fill-4 dotted" aria-hidden="true" /> allocated but idle
       </span>
       <span>
-        <i className="fill-broken" aria-hidden="true" /> not healthy
+        <i className="fill-broken" aria-hidden="true" /> unhealthy
       </span>
       <span>
         <i className="hatch" aria-hidden="true" /> takes no new work

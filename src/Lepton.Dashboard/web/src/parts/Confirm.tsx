@@ -73,7 +73,7 @@ export function Confirm({
               </span>
             )}
             <button type="button" onClick={() => setOpen(false)}>
-              Leave it
+              Close
             </button>
             <button
               type="button"

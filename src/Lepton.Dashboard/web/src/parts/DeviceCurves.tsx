@@ -9,7 +9,7 @@ const form = /^device\.(\d+)\.(busy|memory)$/;
 export const isOfDevice = (series: MetricSeries) => form.test(series.name);
 
 const kinds = [
-  ["busy", "computing"],
+  ["busy", "utilisation"],
   ["memory", "memory in use"],
 ] as const;
 
@@ -42,9 +42,9 @@ export function DeviceCurves({
         const { x, values } = joined(ofKind.map((one) => ({ x: one.times, values: one.values })));
         return (
           <figure key={kind}>
-            <figcaption>Devices, {words}</figcaption>
+            <figcaption>Device {words}</figcaption>
             <Chart
-              name={`Devices, ${words}`}
+              name={`Device ${words}`}
               x={x}
               lines={ofKind.map((one, index) => ({
                 name: `device ${form.exec(one.name)![1]}`,
@@ -63,7 +63,7 @@ export function DeviceCurves({
         );
       })}
       {here.length > 0 && (
-        <ul className="plain marks" aria-label="Events on its node">
+        <ul className="plain marks" aria-label="Node events">
           {here.slice(0, 8).map((event) => (
             <li key={event.id}>
               <i className={event.level === "Info" ? "" : "bad"} aria-hidden="true" /> {clock(event.at)} {event.text}

@@ -9,15 +9,15 @@ import { bytes, percent, since } from "./words";
 export const deviceColumns = (onNode: boolean): Column[] => [
   ...(onNode ? [] : [{ title: "Node", sort: "id" }]),
   { title: "Device", sort: "model" },
-  { title: "Does", sort: "state" },
-  { title: "Held", isNumber: true, sort: "held" },
-  { title: "Computing", isNumber: true, sort: "busy" },
+  { title: "State", sort: "state" },
+  { title: "Allocated", isNumber: true, sort: "held" },
+  { title: "Utilisation", isNumber: true, sort: "busy" },
   { title: "Memory in use", isNumber: true, sort: "memory" },
-  { title: "Heat", isNumber: true, sort: "temperature" },
+  { title: "Temperature", isNumber: true, sort: "temperature" },
   { title: "Power", isNumber: true, sort: "power" },
   { title: "Idle for", isNumber: true, sort: "idle" },
-  { title: "Held by" },
-  { title: "USD an hour", isNumber: true },
+  { title: "Tasks" },
+  { title: "$/h", isNumber: true },
 ];
 
 /** What one device is, does, and who holds it. What nobody can say stays empty: it is not 0. */

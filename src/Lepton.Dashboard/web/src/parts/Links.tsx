@@ -97,7 +97,7 @@ const roundTrip = (way: Way) => {
 
 function words(way: Way): string {
   const age = Math.max(...way.ends.map(({ link }) => link.ageSeconds ?? -1));
-  if (isCut(way)) return age < 0 ? "cut, never heard" : `cut, silent for ${duration(age * 1000)}`;
+  if (isCut(way)) return age < 0 ? "down, never connected" : `down for ${duration(age * 1000)}`;
   const sent = way.ends.reduce((sum, { link }) => sum + link.tasksSent, 0);
   const time = roundTrip(way);
   return [

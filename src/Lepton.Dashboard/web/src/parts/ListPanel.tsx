@@ -90,7 +90,7 @@ export function ListPanel<T>(props: Props<T>) {
               item,
               <input
                 type="checkbox"
-                aria-label={`Choose ${id(item)}`}
+                aria-label={`Select ${id(item)}`}
                 disabled={props.isOver(item)}
                 checked={ticks.has(id(item))}
                 onChange={() => ticks.turn(id(item))}
@@ -113,7 +113,7 @@ function CancelTicked<T>({ one, ticks, rows, url }: { one: string; ticks: Ticks;
       <Confirm
         word={`Cancel ${many(ticks.all.length, one)}`}
         isGrave
-        question={`${many(ticks.all.length, one)} will be asked to end, with grace to save what was done. What is over stays as it is.`}
+        question={`${many(ticks.all.length, one)} will be cancelled. Running tasks get their grace period first.`}
         line={`lepton cancel ${ticks.all.join(" ")}`}
         method="DELETE"
         url={ticks.all.map((id) => `${url}/${id}`)}
@@ -123,7 +123,7 @@ function CancelTicked<T>({ one, ticks, rows, url }: { one: string; ticks: Ticks;
         }}
       />
       <button type="button" className="quiet" onClick={() => ticks.set([])}>
-        Choose none
+        Deselect all
       </button>
     </span>
   );

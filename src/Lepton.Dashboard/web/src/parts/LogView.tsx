@@ -47,14 +47,14 @@ export function LogView({ task, attempts }: { task: string; attempts: number }) 
         </label>
         <span className="muted">
           {lines && `${count(lines.length)} lines. `}
-          {log?.isCut && "The end of a longer log. "}
+          {log?.isCut && "Showing the end of the log. "}
           {log?.isComplete ? "Complete." : log && !log.error ? "Live." : ""}
         </span>
       </div>
       {log?.error && <Trouble error={log.error} />}
       {log?.copyOf && (
         <div className="notice wait" role="status">
-          The whole log lies in {log.copyOf}, which does not answer: <LastHeard at={log.lastHeardAt} />. This is a copy of
+          The full log is in {log.copyOf}, which does not answer: <LastHeard at={log.lastHeardAt} />. This is a copy of
           its end.
         </div>
       )}
@@ -65,7 +65,7 @@ export function LogView({ task, attempts }: { task: string; attempts: number }) 
         aria-label="Log"
         onScroll={({ currentTarget: pre }) => setFollows(pre.scrollHeight - pre.scrollTop - pre.clientHeight < 24)}
       >
-        {text || (log ? <span className="muted">{find ? "No line has this." : "Nothing written yet."}</span> : <span className="muted">Reading the log …</span>)}
+        {text || (log ? <span className="muted">{find ? "No line matches." : "No output yet."}</span> : <span className="muted">Loading the log …</span>)}
       </pre>
     </Panel>
   );

@@ -53,7 +53,7 @@ export function LongTable<T>({ name, columns, rows, cells, id, order }: Props<T>
                 cells(item)
               ) : (
                 <td colSpan={columns.length} className="muted">
-                  Reading …
+                  Loading …
                 </td>
               )}
             </tr>
@@ -67,6 +67,6 @@ export function LongTable<T>({ name, columns, rows, cells, id, order }: Props<T>
 
 function tail<T>(rows: Rows<T>, shown: number): string {
   if (rows.total === undefined) return "";
-  if (rows.total > shown) return `The first ${count(shown)} of ${count(rows.total)}. Filter or sort to see others.`;
-  return rows.missing?.length ? `${count(rows.total)} in the regions that answer.` : `${count(rows.total)} in all.`;
+  if (rows.total > shown) return `Showing ${count(shown)} of ${count(rows.total)}. Filter or sort to see others.`;
+  return rows.missing?.length ? `${count(rows.total)} in the regions that answer.` : `${count(rows.total)} in total.`;
 }

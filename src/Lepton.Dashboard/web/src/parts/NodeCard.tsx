@@ -5,12 +5,12 @@ import { bytes, cores, duration, percent } from "./words";
 /** What the colour of a device says. */
 export const shades = {
   held: {
-    title: "Held",
+    title: "Allocated",
     of: (device: Device) => device.granted,
     text: (part: number) => `${Math.round(part * 100)} %`,
   },
   busy: {
-    title: "Computing",
+    title: "Utilisation",
     of: (device: Device) => part(device.figures?.busyPercent, 100),
     text: (part: number) => `${Math.round(part * 100)} %`,
   },
@@ -53,13 +53,13 @@ export const NodeCard = memo(function NodeCard({
   const isHeld = node.state !== "Ready";
   const cpu = node.total.milliCpu > 0 ? node.allocated.milliCpu / node.total.milliCpu : 0;
   const memory = node.total.memoryBytes > 0 ? node.allocated.memoryBytes / node.total.memoryBytes : 0;
-  const note = node.state === "Unreachable" ? "silent" : isHeld ? node.state.toLowerCase() : node.devices.length > 0 ? `${freeOn(node)} free` : percent(cpu, 1);
+  const note = node.state === "Unreachable" ? "unreachable" : isHeld ? node.state.toLowerCase() : node.devices.length > 0 ? `${freeOn(node)} free` : percent(cpu, 1);
   return (
     <button
       type="button"
       className={isHeld ? "node held-back" : "node"}
       aria-pressed={isChosen}
-      aria-label={`${name} ${note}, ${node.id}, ${node.state}, ${cores(node.allocated)} of ${cores(node.total)} cores held`}
+      aria-label={`${name} ${note}, ${node.id}, ${node.state}, ${cores(node.allocated)} of ${cores(node.total)} cores allocated`}
       onClick={() => choose(node.id)}
     >
       <span className="names">
@@ -104,8 +104,8 @@ function Cell({ device, shade }: { device: Device; shade: Shade }) {
 export function doing(device: Device): string {
   const { figures } = device;
   return [
-    `${percent(device.granted, 1)} held`,
-    figures?.busyPercent !== undefined && `${figures.busyPercent} % computing`,
+    `${percent(device.granted, 1)} allocated`,
+    figures?.busyPercent !== undefined && `${figures.busyPercent} % utilisation`,
     figures?.idleSince && `idle for ${duration(Date.now() - new Date(figures.idleSince).getTime())}`,
     figures?.memoryUsedBytes !== undefined &&
       `${bytes(figures.memoryUsedBytes)} of ${bytes(device.memoryBytes)} in use`,

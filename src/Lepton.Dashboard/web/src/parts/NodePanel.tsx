@@ -17,9 +17,9 @@ import { StateChip } from "./StateChip";
 import { bytes, cores, many, taskName } from "./words";
 
 const holds = {
-  cordon: "Nothing new is placed on it. What runs goes on.",
-  drain: "Nothing new is placed on it. What runs is asked to end with its grace, and goes on elsewhere.",
-  resume: "It takes work again.",
+  cordon: "No new tasks will be placed on the node. Running tasks continue.",
+  drain: "No new tasks will be placed on the node. Running tasks get their grace period and restart elsewhere.",
+  resume: "The node will accept tasks again.",
 };
 
 /** One machine: its devices and who holds them, and what can be done with it. */
@@ -38,7 +38,7 @@ export function NodePanel({ node }: { node: Node }) {
                 key={word}
                 word={word[0]!.toUpperCase() + word.slice(1)}
                 isGrave={word === "drain"}
-                question={`${node.id}: ${holds[word]} ${many(node.attempts, "task")} on it now.`}
+                question={`${node.id}: ${holds[word]} It has ${many(node.attempts, "task")} now.`}
                 line={`lepton node ${word} ${node.id}`}
                 method="POST"
                 url={`${api}/nodes/${node.id}:${word}`}
@@ -51,7 +51,7 @@ export function NodePanel({ node }: { node: Node }) {
         {isSilent && (
           <div className="notice wait">
             {node.state === "Unreachable" ? "Its region does not answer" : "Its agent does not answer"}:{" "}
-            <LastHeard at={node.lastHeardAt ?? node.lastBeat} />. What is shown is as it was then.
+            <LastHeard at={node.lastHeardAt ?? node.lastBeat} />. This is its last reported state.
           </div>
         )}
         <RepairNotice of={node} />
@@ -59,14 +59,14 @@ export function NodePanel({ node }: { node: Node }) {
         {node.devices.length > 0 ? (
           <Devices node={node} />
         ) : (
-          <p className="muted">It has no devices beside its cores.</p>
+          <p className="muted">This node has no GPUs or other accelerators.</p>
         )}
       </Panel>
       <div className="two">
-        <Panel title="Tasks on it">
+        <Panel title="Tasks on this node">
           <TasksOn node={node} />
         </Panel>
-        <Panel title="About it">
+        <Panel title="Node details">
           <Facts
             of={{
               Cores: (
@@ -89,7 +89,7 @@ export function NodePanel({ node }: { node: Node }) {
               Labels: <Labels of={node.labels} />,
               Taints: node.taints.join(", "),
               Agent: node.agentVersion,
-              Events: <Link href={`/events${query({ filter: `node:${node.id}` })}`}>what happened on it</Link>,
+              Events: <Link href={`/events${query({ filter: `node:${node.id}` })}`}>events of this node</Link>,
               Grain: <Link href={`/grains/node/${node.id}`}>stored state and memory</Link>,
             }}
           />

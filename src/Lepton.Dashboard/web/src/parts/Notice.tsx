@@ -11,7 +11,7 @@ export function Notice({ live, what }: { live: Pick<Live<unknown>, "data" | "err
   if (live.data === undefined) {
     return (
       <div className="skeleton" role="status">
-        Reading {what} …
+        Loading {what} …
       </div>
     );
   }
@@ -36,7 +36,7 @@ export function Missing({ of, isShort }: { of: MissingRegion[] | undefined; isSh
   if (isShort) return <p className="muted">Without {of.map((m) => m.region).join(" and ")}.</p>;
   return (
     <div className="notice wait" role="status">
-      <strong>Not all is shown.</strong>{" "}
+      <strong>This list is incomplete.</strong>{" "}
       {of.map((m) => (
         <span key={m.region}>
           {sentence(m.why)}{" "}

@@ -1,9 +1,9 @@
 import type { Device, Node } from "../live/wire";
 
 const words: Record<string, string> = {
-  Reset: "Reset it.",
-  Reboot: "Start its machine anew.",
-  Replace: "Replace it.",
+  Reset: "Reset the GPU.",
+  Reboot: "Reboot the machine.",
+  Replace: "Replace the GPU.",
 };
 
 /** What is wrong with a device, and what is to be done. */
@@ -14,9 +14,9 @@ export function RepairNotice({ of: node }: { of: Node }) {
   const { repair } = node;
   if (!repair || repair.step === "Wanted") return null;
   const who: Record<string, string> = {
-    Draining: "The region empties this node, and gives it work again once its devices have passed their check.",
-    HeldUp: `This node must be empty for it. ${repair.heldUp ?? ""} Drain it when it suits.`,
-    Declined: "This node must be empty for it, and a person has resumed it.",
+    Draining: "The region is draining this node and will resume it once its devices pass their check.",
+    HeldUp: `The repair needs an empty node. ${repair.heldUp ?? ""} Drain the node when convenient.`,
+    Declined: "The repair needs an empty node, but an operator has resumed this one.",
   };
   return (
     <div className={repair.step === "Draining" ? "notice" : "notice bad"}>

@@ -66,7 +66,7 @@ export function Spread({
     areNumbers &&
     dots.every((dot) => dot.x > 0) &&
     Math.max(...dots.map((d) => d.x)) > 50 * Math.min(...dots.map((d) => d.x));
-  if (parameters.length === 0) return <Empty>The runs have the same parameters.</Empty>;
+  if (parameters.length === 0) return <Empty>All tasks have the same parameters.</Empty>;
   return (
     <>
       <div className="filters">
@@ -131,7 +131,7 @@ export function Curves({ tasks, runs, metrics }: { tasks: string[]; runs: Compar
       </div>
       {series.length === 0 ? (
         live.data || live.error ? (
-          <Empty>None of these runs has a curve of {metric}.</Empty>
+          <Empty>None of these tasks has reported {metric}.</Empty>
         ) : (
           <Notice live={live} what="curves" />
         )

@@ -20,7 +20,7 @@ export function RunMetrics({ series }: { series: MetricSeries[] }) {
   const found = names.filter((name) => name.toLowerCase().includes(find.toLowerCase()));
   return (
     <Panel
-      title="Run metrics"
+      title="Metrics"
       extra={<Choices name="Axis" values={axes} value={of} change={(value) => setOf(value as typeof of)} />}
     >
       {names.length > mostCharts && (
@@ -49,16 +49,16 @@ function One({ name, of, runs }: { name: string; of: "step" | "time"; runs: Metr
   return (
     <figure>
       <figcaption>
-        <strong title={name}>{name}</strong> {figure(last.last)}{" "}
+        <strong title={name}>{name}</strong> last {figure(last.last)}{" "}
         <small>
-          from {figure(Math.min(...runs.map((r) => r.min)))} to {figure(Math.max(...runs.map((r) => r.max)))}
+          min {figure(Math.min(...runs.map((r) => r.min)))}, max {figure(Math.max(...runs.map((r) => r.max)))}
         </small>
       </figcaption>
       <Chart
         name={name}
         of={of}
         x={x}
-        lines={runs.map((run, index) => ({ name: `run ${run.attempt}`, values: values[index]! }))}
+        lines={runs.map((run, index) => ({ name: `attempt ${run.attempt}`, values: values[index]! }))}
         height={130}
         fits
         hasLegend={runs.length > 1}

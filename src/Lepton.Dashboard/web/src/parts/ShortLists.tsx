@@ -59,7 +59,7 @@ export function Waiting() {
       all={<Link href="/tasks?state=pending&filter=-reason:NotBefore&sort=-wait">All waiting tasks</Link>}
       live={tasks}
       what="waiting tasks"
-      none="No task waits for room."
+      none="No task is waiting for capacity."
     >
       {(items, total) => (
         <>
@@ -68,8 +68,8 @@ export function Waiting() {
             columns={[
               { title: "Reason" },
               { title: "Tasks", isNumber: true },
-              { title: "Longest", isNumber: true },
-              { title: "For example" },
+              { title: "Longest wait", isNumber: true },
+              { title: "Example" },
             ]}
           >
             {[...Map.groupBy(items, (task) => task.reason ?? "NotYetEvaluated")]
@@ -88,7 +88,7 @@ export function Waiting() {
           </Table>
           {total > looked && (
             <p className="muted">
-              Of the {looked} that wait longest; {many(total, "task")} wait in all.
+              Showing the reasons of the {looked} oldest of {many(total, "waiting task")}.
             </p>
           )}
         </>
@@ -103,16 +103,16 @@ export function Incidents() {
   const events = useLive<Page<FleetEvent>>(`${api}/events?filter=${filter}&limit=7`, 3000, undefined);
   return (
     <Short
-      title="Last incidents"
+      title="Latest incidents"
       all={<Link href={`/events?filter=${filter}`}>All incidents</Link>}
       live={events}
       what="incidents"
-      none="Nothing went wrong."
+      none="No incidents."
     >
       {(items) => (
         <Table
-          name="Last incidents"
-          columns={[{ title: "Age", isNumber: true }, { title: "Level" }, { title: "Text" }, { title: "About" }]}
+          name="Latest incidents"
+          columns={[{ title: "Age", isNumber: true }, { title: "Level" }, { title: "Message" }, { title: "Object" }]}
         >
           {items.map((event) => (
             <tr key={event.id}>
@@ -148,12 +148,12 @@ export function Running() {
       all={<Link href="/tasks?state=leased,starting,running,stopping">All running tasks</Link>}
       live={tasks}
       what="running tasks"
-      none="Nothing runs."
+      none="No task is running."
     >
       {(items) => (
         <Table
           name="Running tasks"
-          columns={[{ title: "Task" }, { title: "Node" }, { title: "Asks for" }, { title: "For", isNumber: true }]}
+          columns={[{ title: "Task" }, { title: "Node" }, { title: "Request" }, { title: "Duration", isNumber: true }]}
         >
           {items.map((task) => (
             <tr key={task.id}>
@@ -191,7 +191,7 @@ export function LatestJobs() {
             { title: "State" },
             { title: "Tasks", isNumber: true },
             { title: "Age", isNumber: true },
-            { title: "Took", isNumber: true },
+            { title: "Duration", isNumber: true },
           ]}
         >
           {items.map((job) => (

@@ -24,6 +24,9 @@ const drawings: Record<Look, string> = {
   off: "M2.5 6h7",
 };
 
+/** These states have a label that differs from their name in the API. */
+const labels: Record<string, string> = { Pending: "Waiting", Computing: "Busy", Held: "Allocated" };
+
 /** The state of a job. One of a region that is lost may be over by now: it is not shown as if it went on. */
 export function JobState({ job }: { job: Pick<Job, "state" | "lastHeardAt"> }) {
   if (!job.lastHeardAt) return <StateChip state={job.state} />;
@@ -43,7 +46,7 @@ export function StateChip({ state, note }: { state: string; note?: string }) {
       <svg viewBox="0 0 12 12" aria-hidden="true">
         <path d={drawings[look]} />
       </svg>
-      {state === "Pending" ? "Waiting" : plain(state)}
+      {labels[state] ?? plain(state)}
       {note && ` ${note}`}
     </span>
   );

@@ -13,11 +13,11 @@ export const isOver = (state: string) =>
 export const taskColumns = (inJob: boolean): Column[] => [
   { title: "Task", sort: inJob ? "submitted" : "name" },
   { title: "State", sort: "state" },
-  { title: "Where", sort: "region" },
-  { title: inJob ? "Parameters" : "Asks for" },
-  { title: "Waited", isNumber: true, sort: "wait" },
-  { title: "Ran", isNumber: true, sort: "run" },
-  { title: "Says" },
+  { title: "Node", sort: "region" },
+  { title: inJob ? "Parameters" : "Request" },
+  { title: "Wait", isNumber: true, sort: "wait" },
+  { title: "Duration", isNumber: true, sort: "run" },
+  { title: "Message" },
 ];
 
 export function TaskCells({ task, tick, inJob }: { task: Task; tick: ReactNode; inJob: boolean }) {

@@ -2,7 +2,7 @@ import type { Attempt, TaskDetail } from "../live/wire";
 import { duration, plain, since } from "./words";
 
 /** Room for names on the left; curves below with the same room lie on the same axis. */
-export const laneLeft = 136;
+export const laneLeft = 152;
 
 interface Part {
   from: number;
@@ -92,7 +92,7 @@ function lanesOf(task: TaskDetail, end: number): Lane[] {
     lanes.push(laneOf(run, leased, end));
     waitsSince = run.endedAt ? time(run.endedAt) : run.end ? leased : end;
   }
-  if (!task.endedAt && task.state === "Pending") wait("Waits", waitsSince, end);
+  if (!task.endedAt && task.state === "Pending") wait("Waiting", waitsSince, end);
   return lanes;
 }
 
@@ -106,11 +106,11 @@ function laneOf(run: Attempt, leased: number, end: number): Lane {
     return { name: `In ${run.region}`, parts, note: `${took} in its queue`, short: took };
   }
   const hasFailed = run.end !== undefined && run.end !== "Completed";
-  const prepared = started - leased > 1000 ? `${duration(started - leased)} to get ready, ` : "";
+  const prepared = started - leased > 1000 ? `${duration(started - leased)} to start, ` : "";
   const ran = `${duration(over - started)} on ${run.node?.slice(run.node.indexOf("/") + 1) ?? run.region}`;
   const how = !hasFailed ? "" : run.end === "ExitNonZero" ? ", failed" : `, ${plain(run.end!).toLowerCase()}`;
   return {
-    name: `Run ${run.number} ${run.region}`,
+    name: `Attempt ${run.number} ${run.region}`,
     parts: [
       { from: leased, to: started, look: "prepares" },
       { from: started, to: over, look: hasFailed ? "failed" : "runs" },

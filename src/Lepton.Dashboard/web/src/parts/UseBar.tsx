@@ -24,11 +24,11 @@ export function useOf(regions: Region[]): Use {
 }
 
 const kinds = [
-  { use: "computing", name: "computing", look: "held" },
-  { use: "held", name: "held", look: "unsaid" },
-  { use: "idle", name: "held but idle", look: "wasted" },
+  { use: "computing", name: "busy", look: "held" },
+  { use: "held", name: "allocated", look: "unsaid" },
+  { use: "idle", name: "allocated but idle", look: "wasted" },
   { use: "free", name: "free", look: "free" },
-  { use: "broken", name: "broken or draining", look: "broken" },
+  { use: "broken", name: "unhealthy or draining", look: "broken" },
 ] as const;
 
 /**

@@ -14,8 +14,8 @@ export function Why({ explained, job }: { explained: Explanation; job: string })
         <p>
           <strong>Why it waits: {plain(explained.reason ?? "unknown").toLowerCase()}.</strong>{" "}
           {sentence(explained.evidence)}
-          {explained.queuePosition !== undefined && ` Place ${count(explained.queuePosition)} in its queue.`}
-          {start && ` It should start about ${clock(start.expected)}`}
+          {explained.queuePosition !== undefined && ` Queue position: ${count(explained.queuePosition)}.`}
+          {start && ` Estimated start: ${clock(start.expected)}`}
           {start &&
             (start.earliest === start.latest ? "." : `, between ${clock(start.earliest)} and ${clock(start.latest)}.`)}
         </p>
@@ -27,21 +27,21 @@ export function Why({ explained, job }: { explained: Explanation; job: string })
                 <li key={step}>{step}</li>
               ))}
             </ul>
-            <Link href={`/submit?from=${job}`}>Change the job and submit it again</Link>
+            <Link href={`/submit?from=${job}`}>Edit and resubmit the job</Link>
           </>
         )}
       </div>
       {explained.regions.length > 0 && (
-        <Panel title="What each region says" extra={<Command line={`lepton explain ${explained.task}`} />}>
+        <Panel title="Reasons by region" extra={<Command line={`lepton explain ${explained.task}`} />}>
           <Table
             name="Regions"
             columns={[
               { title: "Region" },
               { title: "Nodes", isNumber: true },
               { title: "Fit now", isNumber: true },
-              { title: "Because" },
-              { title: "Nodes turned down" },
-              { title: "Picture" },
+              { title: "Reason" },
+              { title: "Nodes filtered out" },
+              { title: "Updated" },
             ]}
           >
             {explained.regions.map((region) => (
@@ -57,7 +57,7 @@ export function Why({ explained, job }: { explained: Explanation; job: string })
                 <td className="long">
                   {region.turnedDown.map((t) => `${t.nodes} ${t.detail || plain(t.filter).toLowerCase()}`).join("; ")}
                 </td>
-                <td>{duration(region.pictureAgeSeconds * 1000)} old</td>
+                <td>{duration(region.pictureAgeSeconds * 1000)} ago</td>
               </tr>
             ))}
           </Table>

@@ -12,7 +12,7 @@ export function differences(stored: Json | undefined, memory: Json | undefined, 
   if (JSON.stringify(stored) === JSON.stringify(memory)) return [];
   const isOpen = (value: Json | undefined): value is Json[] | Record<string, Json> => typeof value === "object" && value !== null;
   if (!isOpen(stored) || !isOpen(memory) || Array.isArray(stored) !== Array.isArray(memory)) {
-    return [{ path: path || "all of it", stored: text(stored), memory: text(memory) }];
+    return [{ path: path || "(whole state)", stored: text(stored), memory: text(memory) }];
   }
   const [before, now] = [stored as Record<string, Json>, memory as Record<string, Json>];
   const names = [...new Set([...Object.keys(before), ...Object.keys(now)])];

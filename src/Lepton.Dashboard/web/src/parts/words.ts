@@ -1,4 +1,4 @@
-import type { Amount, Demand, TaskDevices } from "../live/wire";
+import type { Amount, Demand, Plan, TaskDevices } from "../live/wire";
 
 const whole = new Intl.NumberFormat("en");
 const tenths = new Intl.NumberFormat("en", { maximumFractionDigits: 1 });
@@ -8,6 +8,14 @@ export const count = (n: number) => whole.format(n);
 export const figure = (n: number) => figures.format(n);
 export const percent = (part: number, of: number) => `${of > 0 ? Math.round((part / of) * 100) : 0} %`;
 export const many = (n: number, one: string, more = `${one}s`) => `${count(n)} ${n === 1 ? one : more}`;
+
+/** Counts what a plan moves. A gang moves as a whole and counts once. */
+export function moved(plan: Plan): string {
+  const gangs = plan.moves.reduce((all, move) => all + (move.members > 1 ? move.pieces : 0), 0);
+  if (gangs === 0) return many(plan.pieces, "task");
+  const tasks = plan.pieces - gangs;
+  return tasks > 0 ? `${many(tasks, "task")} and ${many(gangs, "gang")}` : many(gangs, "gang");
+}
 
 export function bytes(n: number): string {
   const units = ["B", "KiB", "MiB", "GiB", "TiB", "PiB"];
@@ -57,7 +65,7 @@ export function demand(of: Demand): string {
 
 /** How many of the devices that a task holds compute. */
 export function computing(of: TaskDevices): string {
-  return of.computing === undefined ? `${of.granted} held` : `${of.computing} of ${of.granted} compute`;
+  return of.computing === undefined ? `${of.granted} allocated` : `${of.computing} of ${of.granted} busy`;
 }
 
 /** The end of a long id is what tells two apart. */

@@ -5,9 +5,9 @@ import { clock, count, demand, duration, many, sentence, usd } from "../parts/wo
 import type { Place } from "./Editor";
 
 const verdicts: Record<string, string> = {
-  Starts: "It would start now.",
-  Waits: "It would wait.",
-  Never: "It could start nowhere.",
+  Starts: "The job would start now.",
+  Waits: "The job would wait.",
+  Never: "The job cannot start in any region.",
 };
 
 /** What the dry run says: where and when each part would start, and at what price. */
@@ -16,11 +16,11 @@ export function OutlookView({ of }: { of: Outlook }) {
     <>
       <div className={`notice ${of.refusedFor ? "bad" : of.outcome === "Starts" ? "good" : "wait"}`} role="status">
         <strong>
-          {of.refusedFor && of.outcome !== "Never" ? "It would be refused." : verdicts[of.outcome]}
+          {of.refusedFor && of.outcome !== "Never" ? "The job would be refused." : verdicts[of.outcome]}
         </strong>{" "}
         {of.refusedFor
           ? sentence(of.refusedFor)
-          : `${many(of.tasks, "task")} in the queue ${of.queue}, kept by ${of.owner}.`}
+          : `${many(of.tasks, "task")} in the queue ${of.queue}, owned by ${of.owner}.`}
         {of.notes && (
           <ul>
             {of.notes.map((note) => (
@@ -56,7 +56,7 @@ function Group({ group, isAlone }: { group: GroupOutlook; isAlone: boolean }) {
         name={`Regions for ${group.name}`}
         columns={[
           { title: "Region" },
-          { title: "There" },
+          { title: "Outcome" },
           { title: "Nodes that fit", isNumber: true },
           { title: "Start" },
           { title: "Price", isNumber: true },
@@ -92,7 +92,7 @@ function price(of: Candidate): string {
     of.estimatedUsd !== undefined && of.expectedRunSeconds !== undefined
       ? `, ${usd(of.estimatedUsd)} for ${duration(of.expectedRunSeconds * 1000)}`
       : "";
-  return `${usd(of.usdPerHour)} an hour${whole}`;
+  return `${usd(of.usdPerHour)}/h${whole}`;
 }
 
 /** Every error with its place; choosing one goes there. */
