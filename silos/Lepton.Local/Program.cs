@@ -48,8 +48,9 @@ static async Task<int> RunFleet(LocalFleet fleet, LocalOptions options, Cancella
     try
     {
         await fleet.Start(stop);
-        AnsiConsole.MarkupLineInterpolated($" Dashboard {fleet.Regions[0].Configuration.Http}");
-        AnsiConsole.MarkupLineInterpolated($" API {fleet.Regions[0].Configuration.Http}api/v1 (development mode: no authentication, this machine only)   Ctrl-C stops");
+        AnsiConsole.MarkupLineInterpolated($" Dashboard {fleet.Regions[0].Configuration.Http}   Ctrl-C stops");
+        AnsiConsole.MarkupLineInterpolated(
+            $" API {fleet.Regions[0].Configuration.Http}api/v1 (no authentication, this machine only)");
         var succeeded = !options.RunSample || await new SampleRun(fleet, options).Run(stop);
         if (options.Once) return succeeded ? 0 : 1;
         await Task.Delay(Timeout.InfiniteTimeSpan, stop);

@@ -30,6 +30,12 @@ public sealed class KillTests
         await AssertOneOutcomeEach(fleet, job);
         var after = await Ended(fleet, job);
         foreach (var (id, attempt) in before) Assert.Equal(attempt, after[id]);      // what was accepted before the kill stands as it was
+
+        await fleet.Eventually(
+            "the summary of the sample",
+            _ => Task.FromResult(fleet.Output.Contains("The fleet keeps running", StringComparison.Ordinal)));
+        var pick = await fleet.Client().GetTaskAsync($"{job}/24");
+        Assert.Equal(pick.Artifacts.Single(a => a.Name == "best.zip").Sha256, await SampleOutput.Fetch(fleet));
     }
 
     [Fact]

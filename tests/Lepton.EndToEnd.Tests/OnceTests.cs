@@ -13,7 +13,8 @@ public sealed class OnceTests(SharedFleet shared)
         fleet.StartUp("--sample", "--once");
         var code = await fleet.Exit();
         Assert.True(code == 0, fleet.Output);
-        Assert.Contains("Judged on 1131 held-out rows", fleet.Output, StringComparison.Ordinal);
+        SampleOutput.AssertSummary(fleet);
+        await SampleOutput.Fetch(fleet);
         Assert.Empty(Programs.OfHome(fleet.Home));
     }
 

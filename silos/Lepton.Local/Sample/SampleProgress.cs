@@ -9,6 +9,9 @@ public sealed record SampleProgress(IReadOnlyList<SampleProgress.Line> Lines, in
     /// <param name="Place">A region, or where the task is not placed yet.</param>
     public sealed record Line(string Place, int Waiting, int Running, int Succeeded, int Failed, string Latest);
 
+    /// <summary>How many whole quarters of the tasks have ended.</summary>
+    internal int Quarters => Total == 0 ? 0 : 4 * Done / Total;
+
     public static SampleProgress Of(IReadOnlyList<TaskSummary> tasks, IEnumerable<string> regions)
     {
         var lines = new List<Line>();
@@ -32,18 +35,17 @@ public sealed record SampleProgress(IReadOnlyList<SampleProgress.Line> Lines, in
     }
 
     public override string ToString() =>
-        $"{Done}/{Total}  " + string.Join("  ", Lines.Select(l => $"{l.Place}: {l.Waiting} waiting {l.Running} running {l.Succeeded} done" + (l.Failed > 0 ? $" {l.Failed} failed" : "")));
+        $"{Done} of {Total} tasks done, {Lines.Sum(l => l.Running)} running, {Lines.Sum(l => l.Waiting)} waiting";
 
     private static Line Count(string place, IReadOnlyList<TaskSummary> tasks)
     {
         var latest = tasks.Where(t => t.EndedAt is not null).OrderByDescending(t => t.EndedAt).FirstOrDefault();
-        var metrics = latest is null ? "" : string.Join(' ', latest.Metrics.Take(3).Select(m => FormattableString.Invariant($"{m.Name}={m.Value:0.###}")));
         return new Line(
             place,
             tasks.Count(t => t.State is "Pending" or "Leased"),
             tasks.Count(t => t.State is "Starting" or "Running" or "Stopping" or "Unreachable"),
             tasks.Count(t => t.State == "Succeeded"),
             tasks.Count(t => TaskStates.IsOver(t.State) && t.State != "Succeeded"),
-            latest is null ? "" : $"{latest.Id[(latest.Id.LastIndexOf('/') + 1)..]} {latest.State} {metrics}".TrimEnd());
+            latest is null ? "" : $"{latest.Group} {latest.Id[(latest.Id.LastIndexOf('/') + 1)..]} {latest.State}");
     }
 }

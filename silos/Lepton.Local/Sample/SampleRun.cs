@@ -1,6 +1,6 @@
+using System.Text.Json;
 using Lepton.Client;
 using Lepton.Client.Wire;
-using Lepton.Contracts;
 using Lepton.Model;
 using Spectre.Console;
 
@@ -13,6 +13,8 @@ public sealed class SampleRun(LocalFleet fleet, LocalOptions options)
 
     private static readonly TimeSpan LookEvery = TimeSpan.FromMilliseconds(500);
 
+    private Uri Server => fleet.Plans[0].Http;
+
     /// <returns>True when the sample succeeded.</returns>
     public async Task<bool> Run(CancellationToken cancel)
     {
@@ -20,9 +22,7 @@ public sealed class SampleRun(LocalFleet fleet, LocalOptions options)
         var job = await SubmitOrResume(cancel);
         var last = await Follow(job, started, cancel);
         (SampleMemory.Load(options.Home)! with { Finished = true }).Save(options.Home);
-        AnsiConsole.MarkupLineInterpolated($" sample {job} {last.State.ToLowerInvariant()} in {TimeProvider.System.GetElapsedTime(started):mm\\:ss}");
-        if (last.Message is { Length: > 0 } message) AnsiConsole.MarkupLineInterpolated($" {message}");
-        if (last.State == nameof(JobPhase.Succeeded)) await PrintResult(job, cancel);
+        await PrintSummary(last, cancel);
         return last.State == nameof(JobPhase.Succeeded);
     }
 
@@ -31,7 +31,7 @@ public sealed class SampleRun(LocalFleet fleet, LocalOptions options)
         var memory = SampleMemory.Load(options.Home);
         if (memory is { Finished: false, Job: { } known } && await Exists(known, cancel))
         {
-            AnsiConsole.MarkupLineInterpolated($" going on with the sample {known}");
+            AnsiConsole.MarkupLineInterpolated($" Resuming the sample job {known}.");
             return known;
         }
 
@@ -43,7 +43,8 @@ public sealed class SampleRun(LocalFleet fleet, LocalOptions options)
         }
         catch (LeptonException refused) when (refused.Code is ProblemCodes.IdempotencyKeyReused or ProblemCodes.BadParameter)
         {
-            AnsiConsole.MarkupLineInterpolated($" the unfinished sample was another one ({refused.Message}); submitting a new one");
+            AnsiConsole.MarkupLineInterpolated(
+                $" The unfinished sample job had another spec ({refused.Message}). Submitting a new one.");
             return await Submit(NewKey(), cancel);
         }
     }
@@ -55,7 +56,8 @@ public sealed class SampleRun(LocalFleet fleet, LocalOptions options)
         new SampleMemory(key, null, Finished: false).Save(options.Home);
         var accepted = await Patiently(() => fleet.Lepton.SubmitAsync(SampleSpec.Json(Shards()), new SubmitOptions(key), cancel), cancel);
         new SampleMemory(key, accepted.Job, Finished: false).Save(options.Home);
-        AnsiConsole.MarkupLineInterpolated($" {(accepted.Replayed ? "going on with" : "submitted")} the sample {accepted.Job}: {accepted.Tasks} tasks");
+        var verb = accepted.Replayed ? "Resuming" : "Submitted";
+        AnsiConsole.MarkupLineInterpolated($" {verb} the sample job {accepted.Job}: {accepted.Tasks} tasks.");
         return accepted.Job;
     }
 
@@ -95,7 +97,7 @@ public sealed class SampleRun(LocalFleet fleet, LocalOptions options)
     {
         if (!AnsiConsole.Profile.Capabilities.Interactive || Console.IsOutputRedirected) return await FollowPlainly(job, cancel);
         JobDetail? detail = null;
-        await AnsiConsole.Live(new Text("")).StartAsync(async live =>
+        await AnsiConsole.Live(new Text("")).AutoClear(true).StartAsync(async live =>
         {
             using var pace = new PeriodicTimer(LookEvery);
             do
@@ -108,40 +110,81 @@ public sealed class SampleRun(LocalFleet fleet, LocalOptions options)
         return detail!;
     }
 
-    /// <summary>Not a terminal: a line whenever something has changed.</summary>
+    /// <summary>Not a terminal: a line for each quarter of the tasks that has ended.</summary>
     private async Task<JobDetail> FollowPlainly(string job, CancellationToken cancel)
     {
         using var pace = new PeriodicTimer(LookEvery);
-        var shown = "";
+        var shown = 0;
         while (true)
         {
             var detail = await Patiently(() => fleet.Lepton.GetJobAsync(job, cancel), cancel);
-            var line = (await Look(job, cancel)).ToString();
-            if (line != shown) Console.WriteLine($" {shown = line}");
             if (TaskStates.IsJobOver(detail.State)) return detail;
+            var progress = await Look(job, cancel);
+            if (progress.Quarters > shown && progress.Done < progress.Total)
+            {
+                shown = progress.Quarters;
+                Console.WriteLine($" {progress}");
+            }
+
             await pace.WaitForNextTickAsync(cancel);
         }
     }
 
-    private async Task<SampleProgress> Look(string job, CancellationToken cancel)
+    private async Task<SampleProgress> Look(string job, CancellationToken cancel) =>
+        SampleProgress.Of(await Tasks(job, cancel), options.Regions);
+
+    private async Task<IReadOnlyList<TaskSummary>> Tasks(string job, CancellationToken cancel)
     {
-        var page = await Patiently(() => fleet.Lepton.ListTasksAsync(new TaskFilter { Job = job, Limit = ListLimits.Longest }, cancel), cancel);
-        return SampleProgress.Of(page.Items, options.Regions);
+        var filter = new TaskFilter { Job = job, Limit = ListLimits.Longest };
+        return (await Patiently(() => fleet.Lepton.ListTasksAsync(filter, cancel), cancel)).Items;
     }
 
-    private async Task PrintResult(string job, CancellationToken cancel)
+    private async Task PrintSummary(JobDetail job, CancellationToken cancel)
     {
-        var tasks = await Patiently(() => fleet.Lepton.ListTasksAsync(new TaskFilter { Job = job, Limit = ListLimits.Longest }, cancel), cancel);
-        var pick = tasks.Items.Single(t => t.Group == "pick");
-        var report = pick.Artifacts.Single(a => a.Name == "report.md");
-        var best = pick.Artifacts.Single(a => a.Name == "best.zip");
-        var store = fleet.Regions.Single(r => r.Configuration.Region == report.Region).Services.GetRequiredService<IArtifactStore>();
-        await using var content = await store.Open(report.Sha256, cancel)
-            ?? throw new InvalidOperationException($"The report {report.Sha256} is not in {report.Region}, although {pick.Id} succeeded.");
-        Console.WriteLine();
-        Console.WriteLine(await new StreamReader(content).ReadToEndAsync(cancel));
-        AnsiConsole.MarkupLineInterpolated($" best model: {best.SizeBytes:N0} bytes, artifact {best.Sha256} in {best.Region}");
+        var tasks = await Tasks(job.Id, cancel);
+        var filter = new CostFilter { From = job.SubmittedAt, Filter = $"job:{job.Id}", Owner = job.Owner };
+        var cost = await Patiently(() => fleet.Lepton.GetCostAsync(filter, cancel), cancel);
+        List<string> lines = ["", .. SampleSummary.OfJob(new SampleOutcome(job, tasks, cost))];
+        if (job.State == nameof(JobPhase.Succeeded))
+        {
+            lines.AddRange(await ModelLines(tasks.Single(t => t.Group == "pick"), cancel));
+        }
+
+        if (!options.Once) lines.AddRange(["", $" The fleet keeps running at {Server} until you press Ctrl-C."]);
+
+        // Spectre would break a long command into lines that cannot be pasted.
+        foreach (var line in lines) Console.WriteLine(line);
     }
+
+    private async Task<IEnumerable<string>> ModelLines(TaskSummary pick, CancellationToken cancel)
+    {
+        await using var json = await Output(pick, BestModel.JsonReportFile, cancel);
+        using var report = await JsonDocument.ParseAsync(json.Content, cancellationToken: cancel);
+        var size = pick.Artifacts.Single(a => a.Name == BestModel.ModelFile).SizeBytes;
+        var commands = new List<string>();
+        foreach (var name in (string[])[BestModel.ModelFile, BestModel.ReportFile])
+        {
+            commands.Add(options.Once
+                ? FetchCommands.FromFile(await Save(pick, name, cancel))
+                : FetchCommands.FromFleet(Server, pick.Id, name));
+        }
+
+        return SampleSummary.OfModel(BestModel.Of(report.RootElement, size), commands);
+    }
+
+    /// <summary>Saves an output in the home folder: with <c>--once</c>, no server is left to ask for it.</summary>
+    private async Task<string> Save(TaskSummary task, string name, CancellationToken cancel)
+    {
+        // No region's folder has a dot in its name.
+        var path = Path.Combine(Directory.CreateDirectory(Path.Combine(options.Home, "sample.out")).FullName, name);
+        await using var output = await Output(task, name, cancel);
+        await using var file = File.Create(path);
+        await output.Content.CopyToAsync(file, cancel);
+        return path;
+    }
+
+    private Task<OutputContent> Output(TaskSummary task, string name, CancellationToken cancel) =>
+        Patiently(() => fleet.Lepton.OpenOutputAsync(task.Id, name, cancel: cancel), cancel);
 
     /// <summary>A machine that is busy with 24 trainings may answer late: "not now" is asked again, "no" is not.</summary>
     private static async Task<T> Patiently<T>(Func<Task<T>> ask, CancellationToken cancel)
