@@ -10,8 +10,9 @@ namespace Lepton.Grains.Regions;
 
 /// <summary>
 /// Keeps a region alive without callers: wakes region, seat and coordinator each second, and at the start and every
-/// <see cref="SweepEvery"/> each node and each grain that owes a message and is not at rest, so that nothing waits for
-/// a caller after a crash. Of several silos each wakes the region, and one sweeps.
+/// <see cref="SweepEvery"/> each machine that waits for a time (see <see cref="MachineTable"/>) or owes a message and
+/// is not at rest, so that nothing waits for a caller after a crash.
+/// Of several silos each wakes the region, and one sweeps.
 /// </summary>
 public sealed partial class RegionKeeper(
     IGrainFactory grains,
@@ -31,6 +32,8 @@ public sealed partial class RegionKeeper(
 
     internal RestingRows Resting { get; set; } = new();
 
+    private RegionSettings Now => live?.Now ?? settings;
+
     protected override async Task ExecuteAsync(CancellationToken stoppingToken)
     {
         var nextSweep = clock.GetUtcNow();
@@ -44,10 +47,8 @@ public sealed partial class RegionKeeper(
             if (tick.IsCompleted) tick = timer.WaitForNextTickAsync(stoppingToken).AsTask();
             try
             {
-                await grains.GetGrain<ISeatGrain>(settings.Region.Value).Wake();
+                foreach (var machine in MachineTable.WokenEverySecond(Now)) await grains.GetMachine(machine).Wake();
                 if (settings.Witnesses.Contains(settings.Region)) continue;
-                await grains.GetGrain<IRegionGrain>(settings.Region.Value).Wake();
-                if ((live?.Now ?? settings).Fleet.Length > 1) await grains.GetGrain<ICoordinatorGrain>(settings.Region.Value).Wake();
                 if (duty is { IsMine: false })
                 {
                     // Whoever takes it over knows nothing of what was woken, and begins at once.
@@ -80,7 +81,12 @@ public sealed partial class RegionKeeper(
 
     private async Task Sweep(CancellationToken cancel)
     {
-        await foreach (var record in store.Scan(new RowScan("node/", LiveOnly: false), cancel)) await WakeOne(record.Key);
+        foreach (var rows in MachineTable.RowsWokenAtStart)
+        {
+            await foreach (var record in store.Scan(rows, cancel)) await WakeOne(record.Key);
+        }
+
+        foreach (var machine in MachineTable.WokenAtStart(Now)) await WakeOne(MachineTable.Create(machine, Now).RowKey);
         foreach (var key in _owing.Open) _owing.Woken(key, await WakeOne(key));
         await foreach (var row in store.ScanOwing(_owing.Seen, cancel))
             _owing.Woken(row.Key, row.ETag, Resting.Has(row.Key, row.ETag) || await WakeOne(row.Key));

@@ -19,12 +19,30 @@ public static class MachineTable
 {
     private static readonly ImmutableArray<Line> Lines =
     [
-        new(ActorKind.Region, ["region"], (_, settings) => new RegionMachine(settings.Region, settings)),
-        new(ActorKind.Seat, ["seat"], (_, settings) => new SeatMachine(settings.Region, settings)),
-        new(ActorKind.Coordinator, ["coordinator"], (_, settings) => new CoordinatorMachine(settings.Region, settings)),
-        new(ActorKind.Access, ["access"], (_, settings) => new AccessMachine(settings.Region, settings)),
-        new(ActorKind.Vault, ["vault"], (_, settings) => new VaultMachine(settings.Region, settings)),
-        new(ActorKind.Node, ["node"], (key, settings) => new NodeMachine(Node(key), settings)),
+        new(ActorKind.Seat, ["seat"], (_, settings) => new SeatMachine(settings.Region, settings))
+        {
+            WakeEverySecond = _ => true,
+        },
+        new(ActorKind.Region, ["region"], (_, settings) => new RegionMachine(settings.Region, settings))
+        {
+            WakeEverySecond = IsRegion,
+        },
+        new(ActorKind.Coordinator, ["coordinator"], (_, settings) => new CoordinatorMachine(settings.Region, settings))
+        {
+            WakeEverySecond = HasPeers,
+        },
+        new(ActorKind.Access, ["access"], (_, settings) => new AccessMachine(settings.Region, settings))
+        {
+            WakeAtStart = HasPeers,
+        },
+        new(ActorKind.Vault, ["vault"], (_, settings) => new VaultMachine(settings.Region, settings))
+        {
+            WakeAtStart = HasPeers,
+        },
+        new(ActorKind.Node, ["node"], (key, settings) => new NodeMachine(Node(key), settings))
+        {
+            WakeRowsAtStart = new RowScan("node/", LiveOnly: false),
+        },
         new(ActorKind.Job, ["job"], (key, settings) => new JobMachine(Job(key), settings.Region, settings)),
         new(ActorKind.Task, ["task", "guest"], (key, settings) => OfTask(Task(key), settings)),
     ];
@@ -33,6 +51,18 @@ public static class MachineTable
 
     private static readonly ImmutableDictionary<string, Line> ByRow =
         Lines.SelectMany(line => line.Rows.Select(row => (row, line))).ToImmutableDictionary(pair => pair.row, pair => pair.line);
+
+    /// <summary>The rows whose machines a host wakes after its start and at each sweep, owing or not.</summary>
+    internal static ImmutableArray<RowScan> RowsWokenAtStart { get; } =
+        [.. Lines.Select(line => line.WakeRowsAtStart).OfType<RowScan>()];
+
+    /// <summary>The region's own machines that a host wakes after its start and at each sweep, stored or not.</summary>
+    internal static IEnumerable<Address> WokenAtStart(RegionSettings settings) =>
+        Lines.Where(line => line.WakeAtStart(settings)).Select(line => line.Of(settings.Region));
+
+    /// <summary>The region's own machines that a host wakes every second, in this order.</summary>
+    internal static IEnumerable<Address> WokenEverySecond(RegionSettings settings) =>
+        Lines.Where(line => line.WakeEverySecond(settings)).Select(line => line.Of(settings.Region));
 
     /// <summary>The machine that lives at an address of the region of these settings.</summary>
     /// <exception cref="ArgumentException">The key is none of its kind.</exception>
@@ -62,6 +92,10 @@ public static class MachineTable
         var key = rowKey[(slash + 1)..];
         return new Address(region, line.Kind, line.Kind == ActorKind.Task ? Unpadded(key) : key);
     }
+
+    private static bool IsRegion(RegionSettings settings) => !settings.Witnesses.Contains(settings.Region);
+
+    private static bool HasPeers(RegionSettings settings) => IsRegion(settings) && settings.Fleet.Length > 1;
 
     /// <summary>In a region that does not own the task: the guest record.</summary>
     private static IStateMachine OfTask(TaskId task, RegionSettings settings) => task.Owner == settings.Region
@@ -93,5 +127,17 @@ public static class MachineTable
     /// <param name="Kind">Part of its address. Its grain is named after it: <c>IRegionGrain</c>, <c>RegionGrain</c>.</param>
     /// <param name="Rows">What the keys of its rows begin with.</param>
     /// <param name="Create">The machine of a key.</param>
-    private sealed record Line(ActorKind Kind, ImmutableArray<string> Rows, Func<string, RegionSettings, IStateMachine> Create);
+    private sealed record Line(ActorKind Kind, ImmutableArray<string> Rows, Func<string, RegionSettings, IStateMachine> Create)
+    {
+        /// <summary>Whether the region's one machine of this kind must come back at once when it is lost.</summary>
+        public Func<RegionSettings, bool> WakeEverySecond { get; init; } = _ => false;
+
+        /// <summary>Whether the region's one machine of this kind waits for a time without being called.</summary>
+        public Func<RegionSettings, bool> WakeAtStart { get; init; } = _ => false;
+
+        /// <summary>For a kind with many machines: the rows of those that wait for a time.</summary>
+        public RowScan? WakeRowsAtStart { get; init; }
+
+        public Address Of(RegionId region) => new(region, Kind, region.Value);
+    }
 }

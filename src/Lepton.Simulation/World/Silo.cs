@@ -214,24 +214,26 @@ internal sealed class Silo(VirtualWorld world, int index, RegionSettings setting
 
     /// <summary>
     /// What the hosted service of a production silo does: wakes region, seat and coordinator each second, and sweeps
-    /// nodes, and debtors that are not at rest, now and then.
+    /// machines that wait for a time, and debtors that are not at rest, now and then.
     /// </summary>
     private void Keep()
     {
-        Wake(Address.Seat(Region));
+        foreach (var machine in MachineTable.WokenEverySecond(Settings)) Wake(machine);
         if (!Settings.Witnesses.Contains(Region)) KeepRegion();
         world.After(this, WakeEvery, Keep);
     }
 
     private void KeepRegion()
     {
-        Wake(Address.Of(Region));
-        if (Settings.Fleet.Length > 1) Wake(Address.Coordinator(Region));
         var local = Clock.At(world.Queue.Now);
         if (local >= _nextSweep)
         {
             _nextSweep = local + SweepEvery;
-            foreach (var record in disk.Scan("node/")) Wake(MachineTable.AddressOf(record.Key, Region));
+            foreach (var row in MachineTable.RowsWokenAtStart.SelectMany(rows => disk.Scan(rows)))
+            {
+                Wake(MachineTable.AddressOf(row.Key, Region));
+            }
+
             foreach (var key in _owing.Open) _owing.Woken(key, disk.Read(key) is not { } record || Wake(MachineTable.AddressOf(record.Key, Region)));
             foreach (var (record, written) in disk.ScanOwing(_owing.Seen)) _owing.Woken(record.Key, written, Wake(MachineTable.AddressOf(record.Key, Region)));
             _owing.EndPass();

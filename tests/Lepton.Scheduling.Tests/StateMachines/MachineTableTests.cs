@@ -29,6 +29,30 @@ public sealed class MachineTableTests
         Assert.Equal(address, MachineTable.AddressOf(machine.RowKey, Some.East));
     }
 
+    [Fact]
+    public void Wakes_every_machine_that_starts_with_a_timer()
+    {
+        var settings = Some.Settings();
+        var woken = MachineTable.WokenEverySecond(settings).Concat(MachineTable.WokenAtStart(settings));
+
+        var timed = Addresses.Where(address =>
+            new MachineHarness(() => MachineTable.Create(address, settings)).Activate().Shell.NextWake is not null);
+
+        Assert.Contains(Address.Vault(Some.East), timed);
+        Assert.Empty(timed.Except(woken));
+    }
+
+    [Fact]
+    public void Wakes_only_the_seat_of_a_witness_and_nothing_for_peers_in_a_single_region()
+    {
+        var witness = Some.Settings() with { Region = new("witness"), Witnesses = [new("witness")] };
+        var alone = Some.Settings() with { Fleet = [Some.East] };
+
+        Assert.Equal([Address.Seat(witness.Region)], MachineTable.WokenEverySecond(witness));
+        Assert.Equal([Address.Seat(Some.East), Address.Of(Some.East)], MachineTable.WokenEverySecond(alone));
+        Assert.Empty(MachineTable.WokenAtStart(witness).Concat(MachineTable.WokenAtStart(alone)));
+    }
+
     /// <summary>Whoever adds a kind adds its line to the table, and its address above.</summary>
     [Fact]
     public void Has_a_line_for_every_kind() => Assert.Equal(Enum.GetValues<ActorKind>(), Addresses.Select(a => a.Kind).Distinct().Order());
