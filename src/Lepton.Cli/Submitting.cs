@@ -8,11 +8,12 @@ namespace Lepton.Cli;
 /// <summary>What commands that submit a spec have in common: words for a refusal, and for an answer that never came.</summary>
 internal static class Submitting
 {
-    /// <summary>The key says which job it would be, unless a residency chooses the owner.</summary>
-    public static (string, string) InDoubt(string key, string json)
+    /// <summary>The key and the team say which job it would be, unless a residency chooses the owner.</summary>
+    public static async Task<(string, string)> InDoubt(CommandContext context, string key, string json)
     {
         var job = IdempotencyKey.Parse(key) is { Owner: { } owner, Text: var text } && !json.Contains("residency", StringComparison.Ordinal)
-            ? $" as {JobIds.FromKey(owner, TenantId.Default, "tasks", text)}"
+            && await TeamOf(context) is { } team
+            ? $" as {JobIds.FromKey(owner, team, "tasks", text)}"
             : "";
         return ($"it is unknown whether the job was accepted{job}.", $"Submit again with --idempotency-key {key}: it is accepted once, however often it is sent.");
     }
@@ -35,6 +36,20 @@ internal static class Submitting
                 Hint = reword is null ? e.Problem.Hint : null,      // it speaks of the spec, which nobody wrote
                 Detail = errors.Length == 1 ? ErrorPrinter.Line(errors[0]) : $"The server refused the spec for {errors.Length} reasons.",
             });
+        }
+    }
+
+    /// <summary>The caller's team, or null if the server does not say. Without a key it is the default team.</summary>
+    private static async Task<TenantId?> TeamOf(CommandContext context)
+    {
+        if (context.Token is null) return TenantId.Default;
+        try
+        {
+            return new TenantId((await context.Lepton.WhoAmIAsync(context.Cancel)).Team);
+        }
+        catch (LeptonException)
+        {
+            return null;        // The submit follows, and reports the problem if it has the same one.
         }
     }
 }

@@ -87,7 +87,7 @@ internal static class RunCommand
     private static async Task<SubmitAccepted> Submit(CommandContext context, string json, string? given)
     {
         var key = given ?? IdempotencyKey.NewFor((await context.Lepton.GetVersionAsync(context.Cancel)).Region);
-        var (says, hint) = Submitting.InDoubt(key, json);
+        var (says, hint) = await Submitting.InDoubt(context, key, json);
         context.InDoubt = (says, hint);
         using var patience = new CancellationTokenSource();
         await using var lost = context.Cancel.Register(() => patience.CancelAfter(s_lastWord));

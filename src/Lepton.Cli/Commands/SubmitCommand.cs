@@ -62,7 +62,7 @@ internal static class SubmitCommand
 
         var json = await SpecFile.ReadJson(context, asked.File, asked.Set, isToSubmit: true);
         var key = asked.Key ?? IdempotencyKey.NewFor((await context.Lepton.GetVersionAsync(context.Cancel)).Region);
-        context.InDoubt = Submitting.InDoubt(key, json);
+        context.InDoubt = await Submitting.InDoubt(context, key, json);
         var accepted = await Submitting.Judged(() => context.Lepton.SubmitAsync(json, new SubmitOptions(key), context.Cancel));
         context.Submitted(accepted.Job);
         if (accepted.Replayed) context.Print.Note($"{accepted.Job} was accepted before under this key; nothing new was made");
