@@ -32,7 +32,7 @@ internal static class MachineChecks
 
     public static IEnumerable<Finding> Tools(IMachine machine)
     {
-        foreach (var (tool, package) in new[] { ("setsid", "util-linux"), ("sh", "dash") })
+        foreach (var (tool, package) in new[] { ("sleep", "coreutils"), ("grep", "grep"), ("sh", "dash") })
         {
             yield return machine.Find(tool) is { } path
                 ? Finding.Ok(tool, path)

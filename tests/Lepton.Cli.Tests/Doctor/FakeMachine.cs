@@ -18,7 +18,10 @@ internal sealed class FakeMachine : IMachine
 
     public HashSet<string> Present { get; } = [];
 
-    public Dictionary<string, string?> Programs { get; } = new() { ["dotnet"] = "/usr/bin/dotnet", ["setsid"] = "/usr/bin/setsid", ["sh"] = "/bin/sh" };
+    public Dictionary<string, string?> Programs { get; } = new()
+    {
+        ["dotnet"] = "/usr/bin/dotnet", ["sleep"] = "/usr/bin/sleep", ["grep"] = "/usr/bin/grep", ["sh"] = "/bin/sh",
+    };
 
     public Dictionary<int, Holder?> Taken { get; } = [];
 

@@ -25,7 +25,7 @@ public sealed class MachineChecksTests
         var found = MachineChecks.All(_machine, Home).ToList();
         Assert.All(found, f => Assert.NotEqual(Finding.IsOk, f.Level));
         Assert.All(found, f => Assert.False(string.IsNullOrEmpty(f.Do)));
-        Assert.Equal(["runtime", "setsid", "sh", "cgroup", "open files", "processes", "inotify", "disk", "fsync", "clock", "gpu"], found.Select(f => f.Check));
+        Assert.Equal(["runtime", "sleep", "grep", "sh", "cgroup", "open files", "processes", "inotify", "disk", "fsync", "clock", "gpu"], found.Select(f => f.Check));
     }
 
     [Theory]
