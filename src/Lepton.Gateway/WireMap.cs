@@ -237,6 +237,7 @@ internal static class WireMap
         Labels = n.Labels ?? ImmutableSortedDictionary<string, string>.Empty,
         Taints = n.Taints.IsDefault ? [] : [.. n.Taints.Select(t => t.ToString())],
         Repair = RepairMap.Of(n.Repair),
+        Abilities = n.Abilities.IsDefault ? null : n.Abilities,
     };
 
     /// <summary>What was never dispatched has no record of its own: its job's says it.</summary>

@@ -129,6 +129,9 @@ public sealed record NodeDetail
 
     /// <summary>A repair of its devices for which it has to be empty; absent: none.</summary>
     public NodeRepairDetail? Repair { get; init; }
+
+    /// <summary>What its agent can do, by name. Absent if its region is of version 0.1.0.</summary>
+    public ImmutableArray<string>? Abilities { get; init; }
 }
 
 /// <summary>A repair for which a node has to be empty.</summary>

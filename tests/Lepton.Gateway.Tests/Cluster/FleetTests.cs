@@ -70,6 +70,19 @@ public sealed class FleetTests
     }
 
     [Fact]
+    public async Task Shows_the_abilities_of_nodes_unless_their_region_reports_none()
+    {
+        var size = new Capacity(1000, 1);
+        _fleet.Nodes[FakeFleet.East] = [FakeFleet.ANode(FakeFleet.East, "a", size) with { Abilities = ["files"] }];
+        _fleet.Nodes[FakeFleet.West] = [FakeFleet.ANode(FakeFleet.West, "b", size) with { Abilities = default }];
+
+        var nodes = (await _fleet.Client().ListNodesAsync(new NodeFilter())).Items;
+
+        Assert.Equal("files", Assert.Single(nodes.Single(n => n.Id == "us-east/a").Abilities!.Value));
+        Assert.Null(nodes.Single(n => n.Id == "eu-west/b").Abilities);
+    }
+
+    [Fact]
     public async Task Tells_the_region_it_speaks_for()
     {
         var version = await _fleet.Client().GetVersionAsync();
