@@ -94,10 +94,15 @@ if [ ${#waiting[@]} != 0 ]; then
   prepare_podman "$scratch"
 fi
 
-# Projects with servers wait much of their time, so one lane is kept for projects that compute.
-[ "$jobs" = 1 ] || { lane "${computing[@]}" & jobs=$((jobs - 1)); }
+# The end-to-end tests run several fleets at once, with real leases. Only projects without a clock run beside them,
+# at a lower priority, and take the time in which the fleets wait.
 (
+  if [[ " ${waiting[*]} " == *" $end_to_end "* && $jobs != 1 ]]; then
+    mapfile -t fillers < <(without_clock "${computing[@]}")
+    niceness=5 lane "${fillers[@]}" &
+  fi
   ! starts_programs "${waiting[@]}" || precompile
+  [[ " ${waiting[*]} " != *" $end_to_end "* ]] || lane "$end_to_end"
   for ((i = 0; i < jobs; i++)); do lane "${waiting[@]}" "${computing[@]}" & done
   wait
 ) &

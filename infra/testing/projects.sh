@@ -3,7 +3,8 @@
 source infra/testing/machine.sh
 
 # Long projects start first, so that none of them runs alone at the end.
-longest=(EndToEnd Dashboard Agent Silo Hosting Grains Simulation Optimising Scheduling Cli Specs)
+longest=(Dashboard Agent Silo Hosting Grains Simulation Scheduling Cli Specs)
+end_to_end=Lepton.EndToEnd.Tests
 
 # projects_named [WORD...]: prints the projects with one of the words in their name; without a word, all.
 projects_named() {
@@ -24,6 +25,9 @@ needs_servers() {
   grep -vF 'Started="false"' "tests/$1/$1.csproj" |
     grep -qE '/silos/|Orleans\.TestingHost|Shared/(\*|Servers|PodmanImage)'
 }
+
+# without_clock NAME...: prints those that test the pure core. They pass however little CPU time they get.
+without_clock() { printf '%s\n' "$@" | grep -E '^Lepton\.(Model|Scheduling|Optimising|Simulation)\.Tests$'; }
 
 # starts_programs NAME...: does one of them start the programs that precompile.sh compiles?
 starts_programs() {
@@ -67,9 +71,13 @@ stop_steps() {
   wait
 }
 
-# run_project SCRATCH NAME
+# run_project SCRATCH NAME: the variable niceness, if set, lowers its priority.
 run_project() {
   local name=$2 command=() options=(-noColor -noLogo -result-xml "$1/results/$2.xml")
+  if [ -n "${niceness:-}" ]; then
+    # Linux may share the cores by session first, and each session has a niceness of its own.
+    command+=(sh -c "echo $niceness 2>/dev/null >/proc/self/autogroup; exec nice -n $niceness \"\$@\"" sh)
+  fi
   # catatonit adopts the processes whose parent a test has killed, so their CPU time is counted too.
   if command -v catatonit >/dev/null; then command+=(catatonit -g --); fi
   if needs_servers "$name"; then
@@ -79,6 +87,6 @@ run_project() {
     command+=(env DOTNET_TC_QuickJit=1 DOTNET_TC_CallCountThreshold=1000 DOTNET_gcServer=0 DOTNET_gcConcurrent=0)
   fi
   # These tests wait for their fleets much of the time.
-  [ "$name" != Lepton.EndToEnd.Tests ] || options+=(-maxThreads 2x)
+  [ "$name" != "$end_to_end" ] || options+=(-maxThreads 1.5x)
   step "$1/results" "$name" "${command[@]}" "tests/$name/bin/Release/net10.0/$name" "${options[@]}"
 }

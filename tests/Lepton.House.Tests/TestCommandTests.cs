@@ -13,7 +13,7 @@ public sealed class TestCommandTests : IDisposable
     private static readonly string[] Found =
     [
         "bash", "sh", "setsid", "env", "dirname", "basename", "cat", "grep", "head", "mkdir", "mktemp", "rm", "sed",
-        "sort", "tail",
+        "nice", "sort", "tail",
     ];
 
     private readonly string _root = Directory.CreateTempSubdirectory("lepton-test-command-").FullName;
@@ -38,7 +38,7 @@ public sealed class TestCommandTests : IDisposable
         Put("infra/lint.sh", "exit 0");
         Put("infra/testing/precompile.sh", "exit 0");
         Project("Model", "\"../../silos/Lepton.Silo/Lepton.Silo.csproj\" Started=\"false\"");
-        Project("Fleet", "\"../../silos/Lepton.Local/Lepton.Local.csproj\" ReferenceOutputAssembly=\"false\"");
+        Project("EndToEnd", "\"../../silos/Lepton.Local/Lepton.Local.csproj\" ReferenceOutputAssembly=\"false\"");
         Project("Store", "../Shared/Servers/*.cs");
     }
 
