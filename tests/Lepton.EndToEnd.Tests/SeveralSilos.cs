@@ -60,9 +60,21 @@ internal sealed class SeveralSilos : IAsyncDisposable
             if (!OperatingSystem.IsWindows()) File.SetUnixFileMode(region.FileOf(i), UnixFileMode.UserRead | UnixFileMode.UserWrite);
         }
 
-        for (var i = 0; i < count; i++) region.StartSilo(i);
-        if (front > 0) await region.Key("data");
-        for (var i = 0; i < count; i++) await region.Eventually($"silo {i} to answer", i, async c => (await c.GetVersionAsync()).Region == Region);
+        try
+        {
+            for (var i = 0; i < count; i++) region.StartSilo(i);
+            if (front > 0) await region.Key("data");
+            for (var i = 0; i < count; i++)
+            {
+                await region.Eventually($"silo {i}", i, async c => (await c.GetVersionAsync()).Region == Region);
+            }
+        }
+        catch
+        {
+            await region.DisposeAsync();
+            throw;
+        }
+
         return region;
     }
 
