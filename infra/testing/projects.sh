@@ -80,9 +80,9 @@ run_project() {
   fi
   # catatonit adopts the processes whose parent a test has killed, so their CPU time is counted too.
   if command -v catatonit >/dev/null; then command+=(catatonit -g --); fi
-  if needs_servers "$name"; then
-    command+=("${with_disks[@]}")
-    # Silos and agents are set up to run for weeks. In a test they live for seconds, so they optimise only hot code.
+  if needs_servers "$name"; then command+=("${with_disks[@]}"); fi
+  if ! without_clock "$name" >/dev/null; then
+    # Servers and agents are set up to run for weeks. In a test they live for seconds, so they optimise only hot code.
     # The threshold is hexadecimal.
     command+=(env DOTNET_TC_QuickJit=1 DOTNET_TC_CallCountThreshold=1000 DOTNET_gcServer=0 DOTNET_gcConcurrent=0)
   fi
