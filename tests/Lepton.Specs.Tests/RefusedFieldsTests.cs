@@ -15,7 +15,7 @@ public sealed class RefusedFieldsTests
     [InlineData(
         "queue: Train", "queue: \"Train\" is not a name: 1 to 63 of a-z, 0-9 and -. Did you mean 'train'? line 5:8")]
     [InlineData(
-        "durability: buddy", "durability: buddy is not supported by this server. Did you mean 'region'? line 5:13")]
+        "durability: buddy", "durability: buddy is not supported by this server. Use region. line 5:13")]
     [InlineData("durability: regoin", "durability: \"regoin\" is not region. Did you mean 'region'? line 5:13")]
     [InlineData("labels: [a]", "labels: a list is not a map of labels. For example {name: value}. line 5:9")]
     [InlineData("labels: {a b: c}", "labels.a b: \"a b\" is not a label name: 1 to 63 letters, digits and . _ / - in between. line 5:10")]
@@ -126,7 +126,7 @@ public sealed class RefusedFieldsTests
         "run.handler: a task runs a handler or a command, not both. Remove one of them. line 4:30")]
     [InlineData(
         "run: {handler: finetune}",
-        "run.handler: finetune is not supported by this server. Did you mean 'noop'? line 4:16")]
+        "run.handler: finetune is not supported by this server. Use noop. line 4:16")]
     [InlineData(
         "run: {command: [a], workdir: tmp}",
         "run.workdir: \"tmp\" is not an absolute folder. "

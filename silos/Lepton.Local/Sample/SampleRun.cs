@@ -90,7 +90,9 @@ public sealed class SampleRun(LocalFleet fleet, LocalOptions options)
 
         return shards.Count > 0
             ? shards
-            : throw new InvalidOperationException($"The sample has no shard for any of {string.Join(", ", options.Regions)}. Maybe use us-east, eu-west and ap-south, or --no-sample.");
+            : throw new InvalidOperationException(
+                $"The sample has no shard for any of {string.Join(", ", options.Regions)}. "
+                + "Use us-east, eu-west and ap-south, or --no-sample.");
     }
 
     private async Task<JobDetail> Follow(string job, long started, CancellationToken cancel)

@@ -28,8 +28,9 @@ internal static class CommandLine
                 case "pick": PickCommand.Run(rest, task, output); return Succeeded;
                 case "deal": DealCommand.Run(rest, output); return Succeeded;
                 case "help" or "--help" or "-h": output.WriteLine(Usage); return Succeeded;
-                case null: throw new UsageException("No command was given. Maybe 'train', 'pick' or 'deal'.");
-                case var other: throw new UsageException($"There is no command '{other}'. Maybe 'train', 'pick' or 'deal'.");
+                case null: throw new UsageException("No command was given. Use 'train', 'pick' or 'deal'.");
+                case var other:
+                    throw new UsageException($"There is no command '{other}'. Use 'train', 'pick' or 'deal'.");
             }
         }
         catch (UsageException refusal)

@@ -19,14 +19,15 @@ internal sealed class Options
             {
                 var name = word[2..];
                 if (!known.Contains(name))
-                    throw new UsageException($"There is no option '{word}' here. Maybe one of --{string.Join(", --", known)}.");
+                    throw new UsageException(
+                        $"There is no option '{word}' here. Use one of --{string.Join(", --", known)}.");
                 current = [];
                 if (!options._values.TryAdd(name, current))
-                    throw new UsageException($"Option '{word}' is given twice. Maybe drop one.");
+                    throw new UsageException($"Option '{word}' is given twice. Drop one.");
             }
             else if (current is null)
             {
-                throw new UsageException($"'{word}' belongs to no option. Maybe '--{known[0]} {word}'.");
+                throw new UsageException($"'{word}' belongs to no option. Did you mean '--{known[0]} {word}'?");
             }
             else
             {
@@ -56,7 +57,8 @@ internal sealed class Options
         var path = One(name);
         return File.Exists(path)
             ? path
-            : throw new UsageException($"--{name} '{path}' is not a file. Maybe it is relative to '{Environment.CurrentDirectory}'.");
+            : throw new UsageException(
+                $"--{name} '{path}' is not a file. Relative paths start at '{Environment.CurrentDirectory}'.");
     }
 
     public int Whole(string name, int least, int most, int? orElse = null)

@@ -21,7 +21,8 @@ internal sealed record Entrants(IReadOnlyList<Entrant> Models, IReadOnlyList<Sha
             })
             .ToList();
         if (models.Count == 0)
-            throw new InvalidDataException($"No model was found under '{string.Join("', '", places)}'. Maybe the training tasks have not run.");
+            throw new InvalidDataException(
+                $"No model was found under '{string.Join("', '", places)}'. The training tasks may not have run.");
         return new Entrants(models, [.. models.GroupBy(model => model.Card.Shard).OrderBy(group => group.Key, StringComparer.Ordinal).Select(Rows)]);
     }
 
@@ -68,6 +69,7 @@ internal sealed record Entrants(IReadOnlyList<Entrant> Models, IReadOnlyList<Sha
         var path = Path.Combine(Path.GetDirectoryName(model.Path)!, TrainCommand.HeldOutFile);
         return File.Exists(path)
             ? path
-            : throw new InvalidDataException($"'{path}' is missing beside its model. Maybe the task does not declare it as an output.");
+            : throw new InvalidDataException(
+                $"'{path}' is missing beside its model. The task may not declare it as an output.");
     }
 }

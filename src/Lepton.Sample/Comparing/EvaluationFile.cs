@@ -28,7 +28,8 @@ internal static class EvaluationFile
     {
         using var reader = new StreamReader(new GZipStream(File.OpenRead(path), CompressionMode.Decompress), Encoding.UTF8);
         if (reader.ReadLine() != Header)
-            throw new InvalidDataException($"'{path}' has other columns than this program writes. Maybe an older version made it.");
+            throw new InvalidDataException(
+                $"'{path}' has other columns than this program writes. An older version may have made it.");
         var rows = new List<FeatureRow>();
         for (var line = 2; reader.ReadLine() is { } text; line++)
         {

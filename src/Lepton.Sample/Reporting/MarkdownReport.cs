@@ -29,7 +29,8 @@ internal static class MarkdownReport
                 $"| {shard.Name} | {shard.HeldOut.Count} | {ours.Rmse:F4}, {ours.MedianFactor:F3} | {theirs.Rmse:F4}, {theirs.MedianFactor:F3} |\n");
         }
 
-        text.Append("\nAll candidates, by validation error (held-out figures shown for the record, not used to choose):\n\n");
+        text.Append(
+            "\nAll candidates, by validation error (held-out metrics shown for the record, not used to choose):\n\n");
         text.Append("| candidate | validation RMSE | held-out RMSE | held-out factor |\n|---|--:|--:|--:|\n");
         foreach (var candidate in result.Candidates)
         {

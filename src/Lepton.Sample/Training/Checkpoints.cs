@@ -72,7 +72,9 @@ internal sealed class Checkpoints
         }
         var manifest = Read(path);
         if (manifest.Work != _manifest.Work)
-            throw new InvalidDataException($"Checkpoint '{path}' is of '{manifest.Work}', not of '{_manifest.Work}'. Maybe RESTORE_FROM is another task's.");
+            throw new InvalidDataException(
+                $"Checkpoint '{path}' is of '{manifest.Work}', not of '{_manifest.Work}'. "
+                + "RESTORE_FROM may belong to another task.");
         foreach (var name in manifest.Files)
         {
             var file = Path.Combine(_restoreFolder, name);

@@ -38,7 +38,9 @@ internal static class ModelArchive
         catch (Exception broken) when (broken is JsonException or FormatException
             || (broken is InvalidDataException && !broken.Message.Contains(path, StringComparison.Ordinal)))
         {
-            throw new InvalidDataException($"'{path}' cannot be read as a model: {broken.Message.TrimEnd('.')}. Maybe the task that wrote it was cut off.");
+            throw new InvalidDataException(
+                $"'{path}' cannot be read as a model: {broken.Message.TrimEnd('.')}. "
+                + "The task that wrote it may have been interrupted.");
         }
     }
 

@@ -16,6 +16,8 @@ public sealed class DoctorCommandTests
     public async Task Exits_with_0_when_machine_and_fleet_are_well()
     {
         await using var server = await Fleet("us-east", "eu-west", "ap-south");
+        var own = typeof(UsageException).Assembly.GetName().Version!.ToString(3);
+        server.Lepton.Version = server.Lepton.Version with { Version = own };
         var run = await Doctor(server);
         Assert.True(run.Exit == 0, run.Out);
         Assert.DoesNotContain(run.Lines, l => l.StartsWith("fail", StringComparison.Ordinal));
