@@ -11,37 +11,27 @@ namespace Lepton.Agent.Attempts;
 /// <summary>Brings what a task reads onto the machine: its input, outputs of other tasks, the checkpoint it goes on from.</summary>
 internal sealed class Staging(IRegionData data, RegionId region)
 {
-    private const string ArtifactScheme = "artifact:";
-
-    /// <summary>An artifact that comes with another hash so often is damaged where it lies.</summary>
-    private const int WrongContents = 3;
-
     /// <summary>How long a region may fail to answer before the attempt ends, and its task waits again.</summary>
     public TimeSpan Limit { get; init; } = TimeSpan.FromMinutes(2);
 
     /// <summary>Where an artifact is looked for first whose spec names no region: where the job was given.</summary>
     public required RegionId Home { get; init; }
 
+    private ArtifactSource Artifacts => new(data, Home, Limit);
+
     /// <summary>Path of the input on this machine.</summary>
     public async Task<string> Input(InputRef input, AttemptFolder folder, CancellationToken cancel)
     {
-        if (input.Uri.StartsWith(ArtifactScheme, StringComparison.OrdinalIgnoreCase))
+        var uri = DataUri.Parse(input.Uri);
+        IInputSource source = uri.Scheme switch
         {
-            var sha256 = input.Uri[ArtifactScheme.Length..].Trim('/');
-            var path = Path.Combine(folder.Inputs, "input", sha256);
-            await Fetch(sha256, input.Region ?? Home, path, $"input '{input.Uri}'", cancel);
-            return path;
-        }
-        if (!Uri.TryCreate(input.Uri, UriKind.Absolute, out var uri) || !uri.IsFile)
-            throw new PreparationException(
-                $"The input '{input.Uri}' is neither a file:// path nor an artifact:. "
-                + "Put the file on the machine and name it as file:///path.");
-        var file = uri.LocalPath;
-        if (!File.Exists(file) && !Directory.Exists(file))
-            throw new PreparationException(
-                $"The input '{file}' does not exist on this machine. "
-                + "It may be on another node or region, or the path may be misspelt.");
-        return file;
+            DataScheme.Artifact => Artifacts,
+            DataScheme.File or DataScheme.None => new FileSource(),
+            _ => throw new PreparationException(
+                $"The input '{uri}' is neither a file:// path nor an artifact:. "
+                + "Put the file on the machine and name it as file:///path."),
+        };
+        return await source.Stage(uri, input.Region, folder, cancel);
     }
 
     /// <summary>Secrets of the task, by the variable that each becomes.</summary>
@@ -65,7 +55,9 @@ internal sealed class Staging(IRegionData data, RegionId region)
     /// <summary>Lays out in the working folder what the task brings along.</summary>
     public async Task Files(InputRef files, AttemptFolder folder, BroughtFiles brought, CancellationToken cancel)
     {
-        var (sha256, from) = (files.Uri[ArtifactScheme.Length..], files.Region ?? Home);
+        var from = files.Region ?? Home;
+        var sha256 = DataUri.Parse(files.Uri).Sha256
+            ?? throw new PreparationException($"The files of the task, '{files.Uri}', are not an artifact.");
         try
         {
             await using var archive = await Patience.Try(Limit, c => brought.Open(sha256, from, c), cancel);
@@ -172,28 +164,8 @@ internal sealed class Staging(IRegionData data, RegionId region)
         }
     }
 
-    private async Task Fetch(string sha256, RegionId from, string path, string what, CancellationToken cancel)
-    {
-        Directory.CreateDirectory(Path.GetDirectoryName(path)!);
-        var wrong = 0;
-        try
-        {
-            await Patience.Try(
-                Limit,
-                async c =>
-                {
-                    await data.Fetch(sha256, from, path, c);
-                    return true;
-                },
-                cancel,
-                failure => failure is WrongContentException ? ++wrong < WrongContents : Patience.IsPassing(failure));
-        }
-        catch (Exception failure) when (failure is FileNotFoundException or InvalidDataException || (Patience.IsPassing(failure) && !cancel.IsCancellationRequested))
-        {
-            var why = $"The {what} could not be fetched from region '{from}': {failure.Message}";
-            throw new PreparationException(why, failure) { MayWorkLater = failure is StoreUnavailableException };
-        }
-    }
+    private Task Fetch(string sha256, RegionId from, string path, string what, CancellationToken cancel) =>
+        Artifacts.Fetch(sha256, from, path, what, cancel);
 
     /// <summary>A name from elsewhere never leads out of the folder.</summary>
     private static string Inside(string folder, string name)

@@ -12,8 +12,6 @@ namespace Lepton.Client.Cluster;
 internal sealed class ArtifactCheck(
     Caller caller, RegionDirectory directory, TimeProvider time, JobIntake intake, ArtifactsOfTeam? teamArtifacts)
 {
-    private const string ArtifactScheme = "artifact:";
-
     /// <summary>Returns why the job may not use the artifacts that its spec names, or null if it may.</summary>
     /// <remarks>An artifact of another team is refused in the same words as one that does not exist.</remarks>
     public async Task<LeptonException?> LacksArtifacts(string specJson, JobSpec spec, CancellationToken cancel)
@@ -57,9 +55,8 @@ internal sealed class ArtifactCheck(
             : [.. (intake.Lacks(specJson, artifacts).Problem.Errors ?? []).Select(error => $"{error.Path}: {what}")];
     }
 
-    private static IEnumerable<string> ArtifactsOf(IEnumerable<InputRef> inputs) => inputs
-        .Where(input => input.Uri.StartsWith(ArtifactScheme, StringComparison.Ordinal))
-        .Select(input => input.Uri[ArtifactScheme.Length..]);
+    private static IEnumerable<string> ArtifactsOf(IEnumerable<InputRef> inputs) =>
+        inputs.Select(input => DataUri.Parse(input.Uri).Sha256).OfType<string>();
 
     /// <summary>Finds the artifacts of the spec that the team has in no region that answers.</summary>
     /// <returns>Their hashes, and a region that did not answer, if there is one.</returns>

@@ -10,7 +10,7 @@ internal static class Inputs
     public const long WorthGoing = 64L << 20;
 
     /// <summary>A file of a machine's own disk: it cannot be fetched from another region.</summary>
-    public static bool IsFile(this InputRef input) => input.Uri.StartsWith("file://", StringComparison.OrdinalIgnoreCase);
+    public static bool IsFile(this InputRef input) => DataUri.Parse(input.Uri).Scheme == DataScheme.File;
 
     /// <summary>The region where most bytes of these outputs lie, first name first; null: home, or not worth going there. Cost: O(outputs).</summary>
     public static RegionId? RegionOf(ImmutableArray<UpstreamOutput> upstream, RegionId home)

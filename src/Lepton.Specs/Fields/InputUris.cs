@@ -1,21 +1,20 @@
-using System.Text.RegularExpressions;
+using Lepton.Model;
 
 namespace Lepton.Specs;
 
 /// <summary>What an input may point to: a file of a region's machines, or an artifact by its SHA-256.</summary>
-internal static partial class InputUris
+internal static class InputUris
 {
-    private const string FileScheme = "file://";
-    private const string LocalHost = "localhost/";
-    private const string ArtifactScheme = "artifact:";
+    private const string FileScheme = DataUri.FilePrefix;
 
-    public static bool IsFile(string uri) => uri.StartsWith(FileScheme, StringComparison.Ordinal);
+    public static bool IsFile(string uri) => DataUri.Parse(uri).Scheme == DataScheme.File;
 
-    public static bool IsArtifact(string uri) => uri.StartsWith(ArtifactScheme, StringComparison.OrdinalIgnoreCase);
+    public static bool IsArtifact(string uri) => DataUri.Parse(uri).Scheme == DataScheme.Artifact;
 
     /// <summary>Nothing but an artifact.</summary>
     public static readonly TextShape Artifact = new(
-        "an artifact", SpecLimits.ShortChars, CheckArtifact, "^artifact:[0-9a-fA-F]{64}$")
+        "an artifact", SpecLimits.ShortChars, static (uri, scope) => CheckArtifact(DataUri.Parse(uri), scope),
+        "^artifact:[0-9a-fA-F]{64}$")
     {
         Normalize = static (uri, _) => uri.ToLowerInvariant(),
     };
@@ -24,22 +23,22 @@ internal static partial class InputUris
 
     private static TextProblem? Check(string uri, Scope scope)
     {
-        if (IsFile(uri)) return CheckFile(PathOf(uri), scope);
-        if (uri.StartsWith(ArtifactScheme, StringComparison.Ordinal)) return CheckArtifact(uri, scope);
-        var scheme = SchemeRegex().Match(uri);
-        return scheme.Success
+        var parsed = DataUri.Parse(uri);
+        if (parsed.Path is { } path) return CheckFile(path, scope);
+        if (parsed.Scheme == DataScheme.Artifact) return CheckArtifact(parsed, scope);
+        return parsed.Scheme == DataScheme.Unknown
             ? new TextProblem(
-                $"uses {Words.Shown(scheme.Groups[1].Value)}, which is not supported by this server.",
+                $"uses {Words.Shown(parsed.SchemeText)}, which is not supported by this server.",
                 "Use `file://` or `artifact:`.")
             : new TextProblem(
                 "is not a URI.", $"Did you mean 'file://{(uri.StartsWith('/') ? "" : "./")}{Words.Shown(uri)}'?");
     }
 
-    private static TextProblem? CheckArtifact(string uri, Scope scope)
+    private static TextProblem? CheckArtifact(DataUri uri, Scope scope)
     {
-        if (!IsArtifact(uri) || !ShaRegex().IsMatch(uri[ArtifactScheme.Length..]))
+        if (!uri.IsExactArtifact)
             return new TextProblem("is not an artifact.", "Write `artifact:` and the 64 hex digits of its SHA-256.");
-        return scope.Context.MissingArtifacts.Contains(uri[ArtifactScheme.Length..].ToLowerInvariant())
+        return scope.Context.MissingArtifacts.Contains(uri.Sha256!)
             ? new("is not an artifact that your team has.", "It may have expired, or it was never uploaded.")
             : null;
     }
@@ -81,22 +80,13 @@ internal static partial class InputUris
             : null;
     }
 
-    /// <summary>What follows file://, the name of this machine aside; a blank may be written as such or as %20.</summary>
-    private static string PathOf(string uri) => Uri.UnescapeDataString(uri[(uri.AsSpan(FileScheme.Length).StartsWith(LocalHost, StringComparison.OrdinalIgnoreCase) ? FileScheme.Length + LocalHost.Length - 1 : FileScheme.Length)..]);
-
     private static string Absolute(string path, Scope scope) => path[0] == '/' ? path : scope.Context.BaseFolder + "/" + path;
 
     /// <summary>Absolute path without empty and <c>.</c> segments; lower-case digits.</summary>
     private static string Resolve(string uri, Scope scope)
     {
-        if (!IsFile(uri)) return uri.ToLowerInvariant();
-        var segments = Absolute(PathOf(uri), scope).Split('/').Where(s => s is not ("" or "."));
+        if (DataUri.Parse(uri).Path is not { } path) return uri.ToLowerInvariant();
+        var segments = Absolute(path, scope).Split('/').Where(s => s is not ("" or "."));
         return $"{FileScheme}/{string.Join('/', segments)}";
     }
-
-    [GeneratedRegex(@"\A[0-9a-fA-F]{64}\z")]
-    private static partial Regex ShaRegex();
-
-    [GeneratedRegex(@"\A([A-Za-z][A-Za-z0-9+.-]*:)")]
-    private static partial Regex SchemeRegex();
 }

@@ -1,0 +1,46 @@
+using Lepton.Agent.Data;
+using Lepton.Contracts;
+using Lepton.Model;
+
+namespace Lepton.Agent.Attempts;
+
+/// <summary>Downloads artifacts through the agent's region.</summary>
+/// <param name="home">The region that is asked first where the spec names none.</param>
+/// <param name="limit">How long a region may fail to answer.</param>
+internal sealed class ArtifactSource(IRegionData data, RegionId home, TimeSpan limit) : IInputSource
+{
+    /// <summary>An artifact that arrives with a wrong hash this often is damaged at its source.</summary>
+    private const int WrongContents = 3;
+
+    public async Task<string> Stage(DataUri uri, RegionId? region, AttemptFolder folder, CancellationToken cancel)
+    {
+        var path = Path.Combine(folder.Inputs, "input", uri.Sha256!);
+        await Fetch(uri.Sha256!, region ?? home, path, $"input '{uri}'", cancel);
+        return path;
+    }
+
+    /// <param name="what">Names the file in the message of a failure.</param>
+    public async Task Fetch(string sha256, RegionId from, string path, string what, CancellationToken cancel)
+    {
+        Directory.CreateDirectory(Path.GetDirectoryName(path)!);
+        var wrong = 0;
+        try
+        {
+            await Patience.Try(
+                limit,
+                async c =>
+                {
+                    await data.Fetch(sha256, from, path, c);
+                    return true;
+                },
+                cancel,
+                failure => failure is WrongContentException ? ++wrong < WrongContents : Patience.IsPassing(failure));
+        }
+        catch (Exception failure) when (failure is FileNotFoundException or InvalidDataException
+            || (Patience.IsPassing(failure) && !cancel.IsCancellationRequested))
+        {
+            var why = $"The {what} could not be fetched from region '{from}': {failure.Message}";
+            throw new PreparationException(why, failure) { MayWorkLater = failure is StoreUnavailableException };
+        }
+    }
+}

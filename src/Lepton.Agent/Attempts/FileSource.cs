@@ -1,0 +1,20 @@
+using Lepton.Model;
+
+namespace Lepton.Agent.Attempts;
+
+/// <summary>Inputs that lie on this machine already. The task reads them in place.</summary>
+internal sealed class FileSource : IInputSource
+{
+    /// <remarks>A program that sends grains a job itself may give an absolute path without a scheme.</remarks>
+    public Task<string> Stage(DataUri uri, RegionId? region, AttemptFolder folder, CancellationToken cancel)
+    {
+        var path = uri.Path ?? uri.Text;
+        if (!path.StartsWith('/'))
+        {
+            throw new PreparationException($"The input '{uri}' names no absolute path. Write it as file:///path.");
+        }
+
+        return File.Exists(path) || Directory.Exists(path) ? Task.FromResult(path) : throw new PreparationException(
+            $"The input '{path}' does not exist on this machine. Check the path, and on which nodes the file lies.");
+    }
+}
