@@ -70,7 +70,12 @@ public static class LeptonHostingExtensions
                 : provider.GetService<IMachineKey>() is { } key ? new HttpArtifactFetcher(options, time, key)
                 : new HttpArtifactFetcher(options, time);
         });
-        services.AddSingleton<FileArtifactStore>();
+        services.TryAddSingleton<IBlobStore, FolderBlobStore>();
+        services.AddSingleton<RegionArtifacts>();
+        services.AddSingleton(provider => new FileArtifactStore(
+            provider.GetRequiredService<RegionArtifacts>(),
+            provider.GetRequiredService<RegionDirectory>(),
+            provider.GetRequiredService<HttpArtifactFetcher>()));
         services.AddSingleton<IArtifactStore>(provider => provider.GetRequiredService<FileArtifactStore>());
         services.AddSingleton(provider =>
         {

@@ -31,9 +31,9 @@ public interface IArtifactStore
     Task<Stream?> Open(string sha256, CancellationToken cancel);
 
     /// <summary>Makes the artifact present here, fetching it from its region over HTTP with range resume, compression and checksum.</summary>
-    /// <exception cref="FileNotFoundException">Neither here nor in any region that answers.</exception>
+    /// <exception cref="FileNotFoundException">Every region says that it does not have it.</exception>
     /// <exception cref="InvalidDataException">What the region sent is not the artifact, or may not be here; nothing is left behind.</exception>
-    /// <exception cref="StoreUnavailableException">The region cannot be reached, or the disk here takes nothing.</exception>
+    /// <exception cref="StoreUnavailableException">A region that may have it is away, or the disk failed.</exception>
     Task<Stream> Fetch(ArtifactRef artifact, CancellationToken cancel);
 }
 

@@ -124,7 +124,7 @@ public sealed class HttpArtifactFetcher : IDisposable
         }
 
         Check(answer, source, artifact);
-        if (target.Length > 0 && !ContinuesAt(answer, target.Length)) target.Restart();
+        if (target.Length > 0 && !ContinuesAt(answer, target.Length)) await target.Restart();
 
         await using var body = await Network(() => answer.Content.ReadAsStreamAsync(stall.Token));
         var buffer = new byte[BufferBytes];

@@ -1,3 +1,4 @@
+using System.Collections.Immutable;
 using System.IO.Compression;
 using System.Text.Json;
 using Lepton.Contracts;
@@ -20,14 +21,14 @@ internal static class ArtifactEndpoints
     {
         var caller = FileCaller.Of(context);
         // What a team does not have is not there for it, nor brought from elsewhere.
-        if (caller?.Only is { } team && !Noted(artifacts).Has(team, sha256)) return Missing(sha256);
+        if (caller?.Only is { } team && !await Noted(artifacts).Has(team, sha256, cancel)) return Missing(sha256);
         var content = await artifacts.Open(sha256, cancel) ?? (from is null ? null : await FetchFrom(from, sha256, artifacts, cancel));
         if (content is null) return Missing(sha256);
         // A region that shows a certificate is the one that it says, whatever it writes.
         var machine = context.Features.Get<MachineName>();
         var certified = machine is { Role: not MachineRole.Node } region ? region.Region : null;
         var asking = certified ?? context.Request.Headers[DataRoutes.RegionHeader].FirstOrDefault();
-        if (artifacts.Within(sha256) is { IsDefault: false } within)
+        if (await Within(artifacts, sha256, cancel) is { IsDefault: false } within)
         {
             context.Response.Headers[DataRoutes.WithinHeader] = WithinNotes.Header(within);
             if (asking is not null && !within.Any(r => r.Value == asking))
@@ -41,7 +42,7 @@ internal static class ArtifactEndpoints
         }
 
         if (caller is { Role: AccessRole.Machine } && asking is not null
-            && Noted(artifacts).Teams(sha256) is { IsDefault: false } teams)
+            && await Noted(artifacts).Teams(sha256, cancel) is { IsDefault: false } teams)
         {
             context.Response.Headers[DataRoutes.TeamHeader] = TeamNotes.Header(teams);
         }
@@ -67,9 +68,14 @@ internal static class ArtifactEndpoints
         var within = WithinNotes.Of(context.Request.Headers[DataRoutes.WithinHeader].FirstOrDefault());
         await using var content = Unpacked(context.Request);
         var (hash, size) = FileCaller.Of(context)?.Team is { } team
-            ? await Noted(artifacts).PutNoted(content, sha256, new ArtifactNotes(within, [team]), cancel)
+            ? await Noted(artifacts).Put(content, sha256, new ArtifactNotes(within, [team]), cancel)
             : await artifacts.Put(content, sha256, within, cancel);
-        if (context.Request.Headers.ContainsKey(DataRoutes.CheckpointHeader)) artifacts.NoteCheckpoint(hash);
+        if (context.Request.Headers.ContainsKey(DataRoutes.CheckpointHeader))
+        {
+            if (artifacts is IHasRegionArtifacts ours) await ours.Local.NoteCheckpoint(hash, cancel);
+            else artifacts.NoteCheckpoint(hash);
+        }
+
         return Results.Json(new StoredArtifact(hash, size), DataJson.Default.StoredArtifact);
     }
 
@@ -78,11 +84,16 @@ internal static class ArtifactEndpoints
         string team, HttpContext context, IArtifactStore artifacts, CancellationToken cancel)
     {
         var asked = await JsonSerializer.DeserializeAsync(context.Request.Body, DataJson.Default.StringArray, cancel);
-        return Results.Json([.. Noted(artifacts).Of(TeamNotes.Named(team), asked ?? [])], DataJson.Default.StringArray);
+        var found = await Noted(artifacts).Of(TeamNotes.Named(team), asked ?? [], cancel);
+        return Results.Json([.. found], DataJson.Default.StringArray);
     }
 
-    /// <summary>Only this store knows teams. Another one is in no server where callers sign in.</summary>
-    private static FileArtifactStore Noted(IArtifactStore artifacts) => (FileArtifactStore)artifacts;
+    /// <summary>Only Lepton's own store knows teams. A server where callers sign in has no other.</summary>
+    private static RegionArtifacts Noted(IArtifactStore artifacts) => ((IHasRegionArtifacts)artifacts).Local;
+
+    private static ValueTask<ImmutableArray<RegionId>> Within(
+        IArtifactStore artifacts, string sha256, CancellationToken cancel) =>
+        artifacts is IHasRegionArtifacts ours ? ours.Local.Within(sha256, cancel) : new(artifacts.Within(sha256));
 
     private static Stream Unpacked(HttpRequest request) => request.Headers.ContentEncoding.ToString() switch
     {

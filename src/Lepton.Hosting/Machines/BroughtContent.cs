@@ -2,53 +2,20 @@ using Lepton.Model;
 
 namespace Lepton.Hosting;
 
-/// <summary>
-/// Which content each node has brought: an empty file for each in <c>artifacts/brought/NODE</c>. To know the hash of
-/// something is not to have it.
-/// </summary>
-internal sealed class BroughtContent
+/// <summary>Which content each node has uploaded. To know the hash of something is not to have it.</summary>
+internal sealed class BroughtContent(IBlobStore blobs, TimeProvider time)
 {
-    private readonly string _folder;
+    /// <summary>Uploads before this time were not noted.</summary>
+    public DateTimeOffset Since { get; } =
+        blobs.Notes.UploadersSince(time.GetUtcNow(), CancellationToken.None).AsTask().GetAwaiter().GetResult();
 
-    public BroughtContent(ArtifactOptions options, TimeProvider time)
-    {
-        _folder = Path.Combine(Path.GetFullPath(options.Root), "artifacts", "brought");
-        var began = Path.Combine(_folder, ".since");
-        if (!File.Exists(began))
-        {
-            Directory.CreateDirectory(_folder);
-            File.WriteAllBytes(began, []);
-            File.SetLastWriteTimeUtc(began, time.GetUtcNow().UtcDateTime);
-        }
+    /// <summary>Notes an upload durably, after the content itself is stored.</summary>
+    public ValueTask Note(NodeId node, string sha256) =>
+        blobs.Notes.AddUploader(sha256, node.Name, CancellationToken.None);
 
-        Since = new DateTimeOffset(File.GetLastWriteTimeUtc(began));
-    }
-
-    /// <summary>Nobody has noted what was brought before.</summary>
-    public DateTimeOffset Since { get; }
-
-    /// <summary>After the content itself is there. Durable when it returns.</summary>
-    public void Note(NodeId node, string sha256)
-    {
-        var file = FileOf(node, sha256);
-        if (File.Exists(file)) return;
-        Directory.CreateDirectory(Path.GetDirectoryName(file)!);
-        DurableFile.MakeEmpty(file);
-    }
-
-    public bool Has(NodeId node, string sha256) => Sha256Hex.IsValid(sha256) && File.Exists(FileOf(node, sha256));
+    public async ValueTask<bool> Has(NodeId node, string sha256, CancellationToken cancel) =>
+        Sha256Hex.IsValid(sha256) && await blobs.Notes.HasUploader(sha256, node.Name, cancel);
 
     /// <summary>Forgets content that is gone.</summary>
-    public void Sweep(FileArtifactStore artifacts)
-    {
-        foreach (var node in Directory.EnumerateDirectories(_folder))
-        {
-            foreach (var note in Directory.EnumerateFiles(node))
-            {
-                if (!artifacts.Holds(Path.GetFileName(note))) File.Delete(note);
-            }
-        }
-    }
-
-    private string FileOf(NodeId node, string sha256) => Path.Combine(_folder, node.Name, sha256);
+    public ValueTask Sweep(CancellationToken cancel) => blobs.Notes.SweepUploaders(cancel);
 }

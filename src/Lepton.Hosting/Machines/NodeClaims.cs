@@ -11,8 +11,8 @@ namespace Lepton.Hosting;
 /// brought the content itself, or the attempt was given it. The same holds for what a list or a checkpoint names.
 /// </summary>
 internal sealed partial class NodeClaims(
-    BroughtContent brought, NodeReach reach, FileArtifactStore artifacts, IRegionStore store, RegionDirectory directory, ILogger<NodeClaims> log)
-    : IDisposable
+    BroughtContent brought, NodeReach reach, RegionArtifacts artifacts, IRegionStore store, RegionDirectory directory,
+    ILogger<NodeClaims> log) : IDisposable
 {
     /// <summary>Claims in mind that were found true: heartbeats repeat them.</summary>
     private const int Kept = 10_000;
@@ -102,7 +102,8 @@ internal sealed partial class NodeClaims(
 
         return true;
 
-        async ValueTask<bool> Has(string hash) => brought.Has(node, hash) || await reach.IsGiven(attempt, hash, cancel);
+        async ValueTask<bool> Has(string hash) =>
+            await brought.Has(node, hash, cancel) || await reach.IsGiven(attempt, hash, cancel);
     }
 
     /// <summary>What the node brought to an earlier version of this silo was not noted.</summary>

@@ -12,7 +12,8 @@ namespace Lepton.Hosting;
 /// rows that the region has anyway, as of now: a pass in each grant would need a secret that all silos share, and would outlive the grant.
 /// </summary>
 internal sealed class NodeReach(
-    IRegionStore store, FileArtifactStore artifacts, AttemptPlaces places, BroughtContent brought, RegionDirectory directory) : IDisposable
+    IRegionStore store, RegionArtifacts artifacts, AttemptPlaces places, BroughtContent brought,
+    RegionDirectory directory) : IDisposable
 {
     /// <summary>Hashes in mind, of all attempts together.</summary>
     private const int Kept = 250_000;
@@ -39,7 +40,7 @@ internal sealed class NodeReach(
         }
 
         var answer = await next(call);
-        if (HttpMethods.IsPut(http.Request.Method)) brought.Note(node, sha256);
+        if (HttpMethods.IsPut(http.Request.Method)) await brought.Note(node, sha256);
         return answer;
     }
 
@@ -71,7 +72,7 @@ internal sealed class NodeReach(
 
     /// <summary>What the node has not brought itself it brings, though it may be here: else it could name what is not its own.</summary>
     private async ValueTask<bool> MayName(NodeId node, string sha256, CancellationToken cancel) =>
-        brought.Has(node, sha256)
+        await brought.Has(node, sha256, cancel)
         || ((await store.Read(NodeRow.KeyOf(node), cancel))?.Value.Row is NodeRow row && await IsGiven(row.Grants.OrEmpty(), sha256, cancel));
 
     private async ValueTask<bool> IsGiven(ImmutableArray<Grant> held, string sha256, CancellationToken cancel)

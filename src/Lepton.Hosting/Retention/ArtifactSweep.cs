@@ -7,15 +7,15 @@ namespace Lepton.Hosting;
 /// Removes artifacts unused for long that no kept row names; beyond the total size also the oldest of those that only rows of ended jobs
 /// name. What live work names stays, whatever the size. Copies that were fetched from other regions are fetched again when they are wanted.
 /// </summary>
-internal sealed class ArtifactSweep(FileArtifactStore artifacts, IRegionStore store, RetentionOptions options)
+internal sealed class ArtifactSweep(RegionArtifacts artifacts, IRegionStore store, RetentionOptions options)
 {
     /// <summary>How many artifacts went; and the size of what live work names, when that alone is beyond the limit.</summary>
     public async Task<(int Removed, long? HeldBytes)> Run(DateTimeOffset now, CancellationToken cancel)
     {
-        var all = artifacts.All().OrderBy(a => a.UsedAt).ToList();
+        var all = await artifacts.All(cancel).OrderBy(a => a.UsedAt).ToListAsync(cancel);
         var total = all.Sum(a => a.SizeBytes);
         var oldest = all.Count > 0 ? all[0].UsedAt : now;
-        var noted = artifacts.Checkpoints().ToHashSet(StringComparer.Ordinal);
+        var noted = await artifacts.Checkpoints(cancel).ToHashSetAsync(StringComparer.Ordinal, cancel);
         var checkpoints = all.Where(a => a.UsedAt < now - options.FreshArtifacts && noted.Contains(a.Sha256)).ToList();
         var isWorthIt = checkpoints.Count > 0 || total > options.MaxArtifactBytes || oldest < now - options.Artifacts;
         if (!isWorthIt) return (0, null);
@@ -38,7 +38,7 @@ internal sealed class ArtifactSweep(FileArtifactStore artifacts, IRegionStore st
             var isOld = usedAt < now - keep && standing == ArtifactStanding.Unnamed;
             var isTooMuch = total > options.MaxArtifactBytes && usedAt < now - options.FreshArtifacts;
             if (!isOld && !isTooMuch) continue;
-            if (!artifacts.Remove(hash, usedAt)) continue;       // used since it was looked at
+            if (!await artifacts.Remove(hash, usedAt, cancel)) continue;       // used since it was looked at
             total -= size;
             removed++;
         }

@@ -32,7 +32,8 @@ internal sealed class NamedArtifacts
     public ArtifactStanding StandingOf(string sha256) => _standings.GetValueOrDefault(sha256);
 
     /// <summary>Cost: all job, task and guest rows, and one small file for each checkpoint that lies in this region.</summary>
-    public static Task<NamedArtifacts> Read(IRegionStore store, FileArtifactStore artifacts, CancellationToken cancel) => Read(
+    public static Task<NamedArtifacts> Read(
+        IRegionStore store, RegionArtifacts artifacts, CancellationToken cancel) => Read(
         prefix => store.Scan(new RowScan(prefix, false), cancel), (hash, stop) => artifacts.Peek(hash, ListedFiles.IndexBytesAtMost, stop), cancel);
 
     /// <param name="scan">All records whose key begins so.</param>
@@ -110,8 +111,7 @@ internal sealed class NamedArtifacts
 
     private void AddInput(InputRef input, ArtifactStanding standing)
     {
-        const string scheme = "artifact:";
-        if (input.Uri.StartsWith(scheme, StringComparison.OrdinalIgnoreCase)) AddHash(input.Uri[scheme.Length..].Trim('/'), standing);
+        if (DataUri.Parse(input.Uri).Sha256 is { } sha256) AddHash(sha256, standing);
     }
 
     private async Task AddAll(

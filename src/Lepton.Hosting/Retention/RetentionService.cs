@@ -11,7 +11,7 @@ internal sealed partial class RetentionService(
     TimeProvider time,
     ILogger<RetentionService> log,
     FileLogStore? logs = null,
-    FileArtifactStore? artifacts = null,
+    RegionArtifacts? artifacts = null,
     IRegionDuty? duty = null,
     BroughtContent? brought = null) : BackgroundService
 {
@@ -24,7 +24,7 @@ internal sealed partial class RetentionService(
         var rows = await new RowSweep(store, options).Run(now, cancel);
         var goneLogs = logs is null ? 0 : await new LogSweep(logs, store, options).Run(now, cancel);
         var (goneArtifacts, heldBytes) = artifacts is null ? (0, null) : await new ArtifactSweep(artifacts, store, options).Run(now, cancel);
-        if (goneArtifacts > 0) brought?.Sweep(artifacts!);
+        if (goneArtifacts > 0 && brought is not null) await brought.Sweep(cancel);
         if (heldBytes is { } held) LogHeld(options.MaxArtifactBytes, held);
         return (rows, goneLogs, goneArtifacts);
     }

@@ -96,7 +96,7 @@ public sealed class ArtifactResidencyTests : IDisposable
         await east.Put(new MemoryStream(content), null, [East], Cancel);
         Assert.Equal(Stores.Hash(content), Assert.Single(east.All()).Sha256);
 
-        Assert.True(east.Remove(Stores.Hash(content), DateTimeOffset.MaxValue));
+        Assert.True(await east.Local.Remove(Stores.Hash(content), DateTimeOffset.MaxValue, Cancel));
         Assert.Empty(Directory.EnumerateFiles(_folder.Path, "*", SearchOption.AllDirectories));
     }
 

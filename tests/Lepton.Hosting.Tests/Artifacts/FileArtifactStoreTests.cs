@@ -136,8 +136,8 @@ public sealed class FileArtifactStoreTests : IDisposable
         _time.Advance(TimeSpan.FromSeconds(1));
         await _store.Put(new MemoryStream(Content), null, Cancel);
 
-        Assert.False(_store.Remove(hash, seen));
-        Assert.True(_store.Remove(hash, _store.All().Single().UsedAt));
+        Assert.False(await _store.Local.Remove(hash, seen, Cancel));
+        Assert.True(await _store.Local.Remove(hash, _store.All().Single().UsedAt, Cancel));
         Assert.Equal(0, _store.TotalBytes);
         Assert.Null(await _store.Open(hash, Cancel));
     }

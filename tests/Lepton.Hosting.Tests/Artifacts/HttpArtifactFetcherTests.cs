@@ -153,6 +153,27 @@ public sealed class HttpArtifactFetcherTests : IDisposable
     }
 
     [Fact]
+    public async Task A_file_is_not_called_missing_while_any_region_is_away()
+    {
+        var isAway = true;
+        await using var named = await DataHost.Start();
+        await using var third = await DataHost.Start("ap-south", (context, next) =>
+            Volatile.Read(ref isAway) ? Results.StatusCode(503).ExecuteAsync(context) : next(context));
+        await third.Artifacts.Put(new MemoryStream([1]), null, Cancel);
+        RegionEndpoint[] others =
+            [new(Some.Region, "127.0.0.1:1", named.Address), new(new("ap-south"), "127.0.0.1:1", third.Address)];
+        using var store = Stores.Artifacts(
+            new ArtifactOptions { Root = _folder.Path, FetchTries = 1 }, new RegionDirectory(new("eu-west"), others));
+
+        var away = await Assert.ThrowsAsync<StoreUnavailableException>(() => store.Fetch(Stores.Ref([1]), Cancel));
+        Assert.Contains("ap-south", away.Message, StringComparison.Ordinal);
+
+        Volatile.Write(ref isAway, false);
+        Assert.Equal(new byte[] { 1 }, await Stores.ReadAll(await store.Fetch(Stores.Ref([1]), Cancel)));
+        await Assert.ThrowsAsync<FileNotFoundException>(() => store.Fetch(Stores.Ref([2]), Cancel));
+    }
+
+    [Fact]
     public async Task A_connection_that_falls_silent_counts_as_broken()
     {
         var content = Stores.Noise(100_000);

@@ -10,6 +10,9 @@ internal static class Stores
     public static FileArtifactStore Artifacts(ArtifactOptions options, RegionDirectory regions, TimeProvider? time = null) =>
         new(options, regions, new HttpArtifactFetcher(options, time ?? TimeProvider.System), time ?? TimeProvider.System);
 
+    public static List<BlobInfo> All(this FileArtifactStore store) =>
+        [.. store.Local.All(CancellationToken.None).ToBlockingEnumerable()];
+
     /// <summary>Content that does not compress, the same for the same seed.</summary>
     public static byte[] Noise(int bytes, int seed = 1)
     {

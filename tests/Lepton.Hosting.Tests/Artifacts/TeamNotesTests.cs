@@ -32,8 +32,10 @@ public sealed class TeamNotesTests : IDisposable
             }
 
             using var store = Store();
-            Assert.Equal(owners[0] == 0 || owners.Contains(1), store.Has(s_nlp, Stores.Hash(content)));
-            Assert.Equal(owners[0] == 0 || owners.Contains(2), store.Has(s_vision, Stores.Hash(content)));
+            Assert.Equal(
+                owners[0] == 0 || owners.Contains(1), await store.Local.Has(s_nlp, Stores.Hash(content), Cancel));
+            Assert.Equal(
+                owners[0] == 0 || owners.Contains(2), await store.Local.Has(s_vision, Stores.Hash(content), Cancel));
         }
     }
 
@@ -43,10 +45,10 @@ public sealed class TeamNotesTests : IDisposable
         using var store = Store();
         var hash = (await Put(store, [1], [s_nlp, s_vision])).Sha256;
         Assert.Equal(hash, Assert.Single(store.All()).Sha256);
-        Assert.Equal([s_nlp, s_vision], store.Teams(hash));
+        Assert.Equal([s_nlp, s_vision], await store.Local.Teams(hash, Cancel));
 
-        Assert.True(store.Remove(hash, DateTimeOffset.MaxValue));
-        Assert.False(store.Has(s_nlp, hash));
+        Assert.True(await store.Local.Remove(hash, DateTimeOffset.MaxValue, Cancel));
+        Assert.False(await store.Local.Has(s_nlp, hash, Cancel));
         Assert.Empty(Directory.EnumerateFileSystemEntries(Path.Combine(_folder.Path, "artifacts", hash[..2])));
     }
 
@@ -59,8 +61,8 @@ public sealed class TeamNotesTests : IDisposable
         await Put(one, [1], [s_nlp]);
         TenantId[] teams = [.. Enumerable.Range(0, 40).Select(i => new TenantId($"team-{i}"))];
         await Task.WhenAll(teams.Select((team, i) => Task.Run(() => Put(i % 2 == 0 ? one : other, [1], [team]))));
-        Assert.All(teams.Append(s_nlp), team => Assert.True(one.Has(team, Stores.Hash([1]))));
-        Assert.False(one.Has(s_vision, Stores.Hash([1])));
+        foreach (var team in teams.Append(s_nlp)) Assert.True(await one.Local.Has(team, Stores.Hash([1]), Cancel));
+        Assert.False(await one.Local.Has(s_vision, Stores.Hash([1]), Cancel));
     }
 
     [Fact]
@@ -108,7 +110,7 @@ public sealed class TeamNotesTests : IDisposable
         Assert.False(await client.HasArtifact(Stores.Hash([1]), Cancel));
 
         await client.PutArtifact(Stores.Hash([1]), new MemoryStream([1]), Cancel);
-        Assert.Equal([s_nlp, s_vision], host.Artifacts.Teams(Stores.Hash([1])));
+        Assert.Equal([s_nlp, s_vision], await host.Artifacts.Local.Teams(Stores.Hash([1]), Cancel));
         var address = new Uri(host.Address, DataRoutes.ArtifactPath(Stores.Hash([1])));
         using var request = new HttpRequestMessage(HttpMethod.Head, address);
         request.Headers.Add(DataRoutes.RegionHeader, "eu-west");
@@ -118,7 +120,7 @@ public sealed class TeamNotesTests : IDisposable
     }
 
     private static Task<(string Sha256, long SizeBytes)> Put(FileArtifactStore store, byte[] content, ImmutableArray<TenantId> teams) =>
-        store.PutNoted(new MemoryStream(content), null, new ArtifactNotes(default, teams), Cancel);
+        store.Local.Put(new MemoryStream(content), null, new ArtifactNotes(default, teams), Cancel);
 
     private static DataHost.RequestDelegateWrapper As(string role, string team) => (context, next) =>
     {

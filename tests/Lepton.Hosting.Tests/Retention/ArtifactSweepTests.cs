@@ -263,7 +263,7 @@ public sealed class ArtifactSweepTests : IDisposable
     private async Task<int> Sweep()
     {
         _time.SetUtcNow(Some.Noon);
-        using var service = new RetentionService(_options, _store, _time, _said, null, _artifacts);
+        using var service = new RetentionService(_options, _store, _time, _said, null, _artifacts.Local);
         return (await service.Sweep(Cancel)).Artifacts;
     }
 

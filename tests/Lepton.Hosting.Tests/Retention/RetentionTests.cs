@@ -154,7 +154,7 @@ public sealed class RetentionTests : IDisposable
         Assert.Equal(Stores.Hash(named), Assert.Single(_artifacts.All()).Sha256);
 
         await _artifacts.Put(new MemoryStream(fresh), null, Cancel);
-        Assert.True(_artifacts.Remove(Stores.Hash(named), Some.Noon));
+        Assert.True(await _artifacts.Local.Remove(Stores.Hash(named), Some.Noon, Cancel));
         await _artifacts.Put(new MemoryStream(unnamed), null, Cancel);
         Assert.Equal(0, (await Sweep()).Artifacts);
     }
@@ -230,7 +230,8 @@ public sealed class RetentionTests : IDisposable
 
     private async Task<List<string>> Keys() => (await _store.Scan(new RowScan("", false), Cancel).ToList()).ConvertAll(r => r.Key);
 
-    private RetentionService Service(IRegionStore store) => new(_options, store, _time, NullLogger<RetentionService>.Instance, _logs, _artifacts);
+    private RetentionService Service(IRegionStore store) =>
+        new(_options, store, _time, NullLogger<RetentionService>.Instance, _logs, _artifacts.Local);
 
     private async Task<(int Rows, int Logs, int Artifacts)> Sweep()
     {

@@ -30,7 +30,7 @@ internal sealed class ArtifactCopies(string from, string to)
             files.Add($"../{BackupFolder.Artifacts}/{hash[..2]}/{hash[2..]}", hash);
             if (File.Exists(source.FullName + Note)) File.Copy(source.FullName + Note, copy + Note, overwrite: true);
             else File.Delete(copy + Note);
-            TeamNotes.Copy(source.FullName, copy);
+            FolderNotes.CopyTeams(source.FullName, copy);
             (count, bytes) = (count + 1, bytes + source.Length);
         }
 
@@ -44,7 +44,7 @@ internal sealed class ArtifactCopies(string from, string to)
         {
             if (hashes.Contains(file.Directory!.Name + Path.GetFileNameWithoutExtension(file.Name))) continue;
             file.Delete();
-            TeamNotes.Remove(file.FullName);
+            FolderNotes.RemoveTeams(file.FullName);
         }
     }
 

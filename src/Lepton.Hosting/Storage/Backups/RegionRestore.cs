@@ -154,7 +154,7 @@ public sealed class RegionRestore(StoredMachineCodec codec, TimeProvider time)
                 if (copy is null) continue;
                 File.SetLastWriteTimeUtc(copy, File.GetLastWriteTimeUtc(source));
                 if (File.Exists(source + ".within")) File.Copy(source + ".within", copy + ".within");
-                TeamNotes.Copy(source, copy);
+                FolderNotes.CopyTeams(source, copy);
                 continue;
             }
 

@@ -118,7 +118,7 @@ public sealed class RegionBackupTests : IAsyncDisposable
             new FakeTimeProvider(DateTimeOffset.UtcNow.AddYears(1)),
             NullLogger<RetentionService>.Instance,
             _region.Logs,
-            _region.Artifacts);
+            _region.Artifacts.Local);
         await _region.Put("old and nobody's");
 
         using (await SweepGate.Take(_region.Store.Path, TimeProvider.System, Cancel))

@@ -1,0 +1,209 @@
+using System.Collections.Immutable;
+using System.Diagnostics.Metrics;
+using Lepton.Contracts;
+using Lepton.Model;
+
+namespace Lepton.Hosting;
+
+/// <summary>
+/// The artifacts that lie in a region, in any blob store. The same content is stored once. Without a note of regions it
+/// may be anywhere, and without a note of teams every team has it.
+/// </summary>
+/// <remarks>Notes are written before the content and removed after it, so a crash never lifts a restriction.</remarks>
+internal sealed class RegionArtifacts : IDisposable
+{
+    private const int BufferBytes = 128 << 10;
+
+    private readonly IBlobStore _blobs;
+    private readonly long _maxBytes;
+    private readonly RegionId _self;
+    private readonly TimeProvider _time;
+    private readonly Meter _meter = new("Lepton");
+
+    /// <summary>Callers that store or remove the same content take turns, so that they agree on its notes.</summary>
+    private readonly SemaphoreSlim[] _turns = [.. Enumerable.Range(0, 32).Select(_ => new SemaphoreSlim(1))];
+
+    private long _totalBytes;
+
+    public RegionArtifacts(IBlobStore blobs, ArtifactOptions options, RegionDirectory regions, TimeProvider time)
+    {
+        (_blobs, _maxBytes, _self, _time) = (blobs, options.MaxArtifactBytes, regions.Self, time);
+        _totalBytes = blobs.List(CancellationToken.None).ToBlockingEnumerable().Sum(blob => blob.SizeBytes);
+        _meter.CreateObservableGauge(
+            "lepton.artifacts.bytes", () => TotalBytes, "By", "Size of all artifacts of the region.");
+    }
+
+    public long TotalBytes => Interlocked.Read(ref _totalBytes);
+
+    /// <exception cref="InvalidDataException">It is too large, not as expected, or not allowed here.</exception>
+    public async Task<(string Sha256, long SizeBytes)> Put(
+        Stream content, string? expectedSha256, ArtifactNotes notes, CancellationToken cancel)
+    {
+        if (expectedSha256 is not null) Sha256Hex.Require(expectedSha256);
+        if (!notes.Within.IsDefault && !notes.Within.Contains(_self))
+        {
+            throw new InvalidDataException(
+                $"Artifact {expectedSha256 ?? "content"} may be in {WithinNotes.Words(notes.Within)} only; "
+                + $"this is {_self}, which keeps nothing of it. Send it to a region that may keep it.");
+        }
+
+        await using var writer = BeginPut();
+        var buffer = new byte[BufferBytes];
+        while (await ReadSource(content, buffer, cancel) is var count and > 0)
+        {
+            await writer.Write(buffer.AsMemory(0, count), cancel);
+        }
+
+        var hash = writer.Hash();
+        if (expectedSha256 is not null && hash != expectedSha256)
+        {
+            throw new InvalidDataException(
+                $"The content has SHA-256 {hash}, expected was {expectedSha256}. "
+                + "It may have been truncated or changed in transit. Send it again.");
+        }
+
+        await Commit(writer, notes);
+        return (hash, writer.Length);
+    }
+
+    public HashingWriter BeginPut() => new(_blobs, _maxBytes);
+
+    /// <summary>Stores what was written. Content that is here already gets the new owner's regions and teams.</summary>
+    public async Task Commit(HashingWriter writer, ArtifactNotes notes)
+    {
+        var (hash, never) = (writer.Hash(), CancellationToken.None);
+        await TurnOf(hash).WaitAsync(never);
+        try
+        {
+            if (await _blobs.Touch(hash, _time.GetUtcNow(), never))
+            {
+                await Widen(hash, notes, never);
+                return;
+            }
+
+            await _blobs.Notes.SetRegions(hash, notes.Within, never);
+            if (!notes.Teams.IsDefault) await _blobs.Notes.AddTeams(hash, notes.Teams, never);
+            await writer.Commit(_time.GetUtcNow());
+            Interlocked.Add(ref _totalBytes, writer.Length);
+        }
+        finally
+        {
+            TurnOf(hash).Release();
+        }
+    }
+
+    /// <summary>Opens an artifact as a stream that can seek, which counts as a use; null if it is not here.</summary>
+    public async Task<Stream?> Open(string sha256, CancellationToken cancel)
+    {
+        Sha256Hex.Require(sha256);
+        cancel.ThrowIfCancellationRequested();
+        if (!await _blobs.Touch(sha256, _time.GetUtcNow(), cancel)) return null;
+        if (await _blobs.Find(sha256, cancel) is not { } blob) return null;
+        var content = await _blobs.Open(sha256, 0, cancel);
+        return content is { CanSeek: false } ? new SeekingBlobStream(_blobs, blob, content) : content;
+    }
+
+    /// <summary>Reads an artifact without counting a use; null if it is not here or larger than the limit.</summary>
+    public async Task<byte[]?> Peek(string sha256, int bytesAtMost, CancellationToken cancel)
+    {
+        Sha256Hex.Require(sha256);
+        if (await _blobs.Find(sha256, cancel) is not { } blob || blob.SizeBytes > bytesAtMost) return null;
+        await using var content = await _blobs.Open(sha256, 0, cancel);
+        if (content is null) return null;
+        var bytes = new byte[blob.SizeBytes];
+        try
+        {
+            await content.ReadExactlyAsync(bytes, cancel);
+            return bytes;
+        }
+        catch (IOException e)
+        {
+            throw new StoreUnavailableException($"Artifact {sha256} cannot be read: {e.Message}", false, e);
+        }
+    }
+
+    public IAsyncEnumerable<BlobInfo> All(CancellationToken cancel) => _blobs.List(cancel);
+
+    /// <summary>Removes an artifact unless it was used after that time. Returns whether it was removed.</summary>
+    public async Task<bool> Remove(string sha256, DateTimeOffset usedAt, CancellationToken cancel)
+    {
+        await TurnOf(sha256).WaitAsync(cancel);
+        try
+        {
+            if (await _blobs.Find(sha256, cancel) is not { } blob) return false;
+            if (!await _blobs.Remove(sha256, usedAt, cancel)) return false;
+            Interlocked.Add(ref _totalBytes, -blob.SizeBytes);
+            return true;
+        }
+        finally
+        {
+            TurnOf(sha256).Release();
+        }
+    }
+
+    /// <summary>Returns the regions in which an artifact may be; the default array means all.</summary>
+    public ValueTask<ImmutableArray<RegionId>> Within(string sha256, CancellationToken cancel)
+    {
+        Sha256Hex.Require(sha256);
+        return _blobs.Notes.Regions(sha256, cancel);
+    }
+
+    /// <summary>Returns the teams that have an artifact; the default array means all.</summary>
+    public ValueTask<ImmutableArray<TenantId>> Teams(string sha256, CancellationToken cancel) =>
+        _blobs.Notes.Teams(sha256, cancel);
+
+    /// <summary>Tells whether an artifact is here and the team has it.</summary>
+    /// <remarks>The note is read twice: it is absent both before a put and after a removal.</remarks>
+    public async ValueTask<bool> Has(TenantId team, string sha256, CancellationToken cancel)
+    {
+        Sha256Hex.Require(sha256);
+        return await Allows() && await _blobs.Find(sha256, cancel) is not null && await Allows();
+
+        async ValueTask<bool> Allows() => await Teams(sha256, cancel) is not { IsDefault: false } teams
+            || teams.Contains(team);
+    }
+
+    /// <summary>Returns those of the artifacts that are here and that the team has.</summary>
+    public ValueTask<List<string>> Of(TenantId team, IEnumerable<string> hashes, CancellationToken cancel) =>
+        hashes.ToAsyncEnumerable().Where((hash, stop) => Has(team, hash, stop)).ToListAsync(cancel);
+
+    public ValueTask NoteCheckpoint(string sha256, CancellationToken cancel)
+    {
+        Sha256Hex.Require(sha256);
+        return _blobs.Notes.MarkCheckpoint(sha256, cancel);
+    }
+
+    public IAsyncEnumerable<string> Checkpoints(CancellationToken cancel) => _blobs.Notes.Checkpoints(cancel);
+
+    public void Dispose() => _meter.Dispose();
+
+    /// <summary>A source that breaks is the sender's failure, not the store's.</summary>
+    private static async ValueTask<int> ReadSource(Stream content, Memory<byte> buffer, CancellationToken cancel)
+    {
+        try
+        {
+            return await content.ReadAsync(buffer, cancel);
+        }
+        catch (Exception e) when (e is IOException or InvalidOperationException)       // The latter: bad compression.
+        {
+            throw new InvalidDataException($"The content broke off: {e.Message}", e);
+        }
+    }
+
+    /// <summary>Content with several owners may be wherever one of them allows.</summary>
+    private async Task Widen(string sha256, ArtifactNotes notes, CancellationToken cancel)
+    {
+        if (await Within(sha256, cancel) is { IsDefault: false } before)
+        {
+            ImmutableArray<RegionId> after = notes.Within.IsDefault ? default : [.. before.Union(notes.Within).Order()];
+            if (after.IsDefault || after.Except(before).Any()) await _blobs.Notes.SetRegions(sha256, after, cancel);
+        }
+
+        if (!notes.Teams.IsDefaultOrEmpty && !(await Teams(sha256, cancel)).IsDefault)
+        {
+            await _blobs.Notes.AddTeams(sha256, notes.Teams, cancel);
+        }
+    }
+
+    private SemaphoreSlim TurnOf(string sha256) => _turns[Convert.ToByte(sha256[..2], 16) % _turns.Length];
+}
