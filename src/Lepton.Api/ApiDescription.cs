@@ -1,3 +1,4 @@
+using Lepton.Api.Description;
 using Microsoft.AspNetCore.OpenApi;
 using Microsoft.OpenApi;
 
@@ -13,10 +14,27 @@ internal static class ApiDescription
             document.Info.Version = "v1";
             document.Info.Description =
                 "One scheduler for all GPUs of an organisation. Ids are <ownerRegion>.<key> for jobs and <job>/<index> for tasks; " +
-                "any unambiguous prefix is accepted. Errors are application/problem+json with code, detail and hint.";
+                "any unambiguous prefix is accepted. Errors are application/problem+json with code, detail and hint. " +
+                "Later versions may add fields, and values to enums.";
             foreach (var schema in document.Components?.Schemas?.Values ?? []) LeaveOutNull(schema);
+            WireEnums.AddTo(document);
+            SpecBodies.AddTo(document);
+            DataOperations.AddTo(document);
+            RouteSecurity.AddTo(document);
+            AddTables(document);
             return Task.CompletedTask;
         });
+
+    /// <summary>An operation that takes <c>format</c> can also answer with CSV.</summary>
+    private static void AddTables(OpenApiDocument document)
+    {
+        foreach (var (path, _, operation) in document.AllOperations())
+        {
+            if (!path.StartsWith(LeptonApi.Prefix, StringComparison.Ordinal)) continue;
+            if (operation.Parameters?.Any(parameter => parameter.Name == "format") != true) continue;
+            operation.Responses!["200"].Content!["text/csv"] = new OpenApiMediaType { Schema = Schemas.Text };
+        }
+    }
 
     /// <summary>What is not there is absent, never null: types made from the description need not ask for both.</summary>
     private static void LeaveOutNull(IOpenApiSchema schema)

@@ -91,7 +91,7 @@ internal static class FleetEndpoints
         api.MapGet("/schema/{kind}", async (string kind, ILepton l, CancellationToken c) =>
                 Results.Text(await l.GetSchemaAsync(kind, c), "application/schema+json"))
             .WithName("GetSchema").WithTags("server").WithSummary("JSON Schema of a spec kind").Takes()
-            .Produces<string>(StatusCodes.Status200OK, "application/schema+json").Fails(404);
+            .Produces<JsonElement>(StatusCodes.Status200OK, "application/schema+json").Fails(404);
     }
 
     private static async Task<IResult> Nodes(

@@ -142,6 +142,12 @@ internal static class RouteRules
         return HttpMethods.IsHead(method) ? s_rules.GetValueOrDefault((HttpMethods.Get, pattern)) : null;
     }
 
+    /// <summary>Finds the rule for a path of the OpenAPI document, which has no route constraints.</summary>
+    public static string? OfDescribed(string method, string path) => s_rules
+        .Where(rule => rule.Key.Method == method)
+        .FirstOrDefault(rule => $"/{rule.Key.Pattern.Replace(":int}", "}").Replace("{**", "{")}" == path)
+        .Value;
+
     public static bool Allows(string needed, string role) => needed switch
     {
         Anyone => true,

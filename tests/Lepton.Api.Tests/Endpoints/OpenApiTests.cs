@@ -2,6 +2,7 @@ using System.Text.Encodings.Web;
 using System.Text.Json;
 using System.Text.Json.Nodes;
 using Lepton.Fakes;
+using Lepton.Specs;
 using Lepton.Tests.Shared;
 
 namespace Lepton.Api.Tests.Endpoints;
@@ -60,6 +61,36 @@ public sealed class OpenApiTests
         var file = RepositoryRoot.PathOf("src", "Lepton.Api", "openapi.json");
         if (Environment.GetEnvironmentVariable("LEPTON_OPENAPI") == "write") await File.WriteAllTextAsync(file, text);
         Assert.True(await File.ReadAllTextAsync(file) == text, "src/Lepton.Api/openapi.json is not what the server says. Run this test with LEPTON_OPENAPI=write.");
+    }
+
+    [Theory]
+    [InlineData("/api/v1/tasks")]
+    [InlineData("/api/v1/tasks:validate")]
+    public async Task Describes_a_spec_by_the_whole_schema_of_each_kind(string path)
+    {
+        await using var server = await ApiServer.Start();
+        var document = JsonNode.Parse((await server.Get("/openapi/v1.json")).Body)!;
+        var bodies = document["paths"]![path]!["post"]!["requestBody"]!["content"]!;
+        foreach (var type in (string[])["application/json", "application/yaml"])
+        {
+            var described = Inlined(bodies[type]!["schema"])!["oneOf"]!.AsArray();
+            Assert.Equal(SpecSchema.Kinds.Count, described.Count);
+            foreach (var (kind, schema) in SpecSchema.Kinds.Zip(described))
+            {
+                var expected = JsonNode.Parse(SpecSchema.For(kind)!)!.AsObject();
+                expected.Remove("$schema");
+                Assert.True(JsonNode.DeepEquals(expected, schema), $"The schema of {kind} differs: {schema}");
+            }
+        }
+
+        JsonNode? Inlined(JsonNode? node) => node switch
+        {
+            JsonObject map when (string?)map["$ref"] is { } to =>
+                Inlined(document["components"]!["schemas"]![to.Split('/')[^1]]),
+            JsonObject map => new JsonObject(map.Select(field => KeyValuePair.Create(field.Key, Inlined(field.Value)))),
+            JsonArray list => new JsonArray([.. list.Select(Inlined)]),
+            _ => node?.DeepClone(),
+        };
     }
 
     [Fact]

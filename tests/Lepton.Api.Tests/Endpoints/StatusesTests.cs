@@ -19,6 +19,7 @@ public sealed class StatusesTests : IAsyncLifetime
         _operations =
         [
             .. from path in JsonDocument.Parse(body).RootElement.GetProperty("paths").EnumerateObject()
+               where !path.Name.StartsWith("/data/", StringComparison.Ordinal)      // Only a region maps these.
                from method in path.Value.EnumerateObject()
                select (HttpMethod.Parse(method.Name), path.Name, Described(method.Value)),
         ];

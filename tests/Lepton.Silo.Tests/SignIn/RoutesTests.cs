@@ -37,6 +37,24 @@ public sealed partial class RoutesTests(SignedInFleet fleet)
         Assert.True(wrong.Count == 0, string.Join('\n', wrong));
     }
 
+    [Fact]
+    public async Task The_description_has_every_route_with_the_lowest_role_that_may_call_it()
+    {
+        var api = await DescribedApi.Of(fleet);
+        string[] roles = [Nobody, .. AccessRoles.All, Machine];
+        var served =
+            from route in Routes()
+            where route.Pattern.Split('/')[0] is "api" or "data" or "healthz" or "readyz"
+            where !route.Pattern.StartsWith("api/v1/sign-ins", StringComparison.Ordinal)
+            let path = route.Pattern.Replace(":int}", "}").Replace("{**", "{")
+            where route.Method != "HEAD" || !path.StartsWith("api/", StringComparison.Ordinal)
+            select $"{route.Method} /{path} {roles.First(role => May(role, route.Method, route.Pattern))}";
+        var described = api.Operations.Select(
+            one => $"{one.Method} {one.Path} {(string?)one.Description["security"]?[0]?["ApiKey"]?[0] ?? Nobody}");
+
+        Assert.Equal(served.Order(), described.Order());
+    }
+
     /// <summary>Whoever has not signed in does not even learn which addresses there are.</summary>
     [Theory]
     [InlineData("/api/v1/nowhere")]

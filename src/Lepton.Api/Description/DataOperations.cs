@@ -1,0 +1,190 @@
+using System.Globalization;
+using System.Text.RegularExpressions;
+using Microsoft.OpenApi;
+using static Lepton.Api.Description.Schemas;
+
+namespace Lepton.Api.Description;
+
+/// <summary>Describes the <c>/data</c> routes, which a region maps beside the API.</summary>
+/// <remarks>Their handlers read streams and headers themselves, so the framework cannot derive a description.</remarks>
+internal sealed partial class DataOperations(OpenApiDocument document)
+{
+    private const string Tag = "data";
+    private const string Artifact = "/data/artifacts/{sha256}";
+    private const string Attempt = "{job}/{index}/{attempt}";
+    private const string Json = "application/json";
+    private const string Binary = "application/octet-stream";
+    private const string Within = "Lepton-Within";
+    private const string Team = "Lepton-Team";
+
+    private static readonly (int Status, string Meaning)[] s_errors =
+    [
+        (400, "Bad Request"), (401, "Unauthorized"), (403, "Forbidden"), (404, "Not Found"), (409, "Conflict"),
+        (422, "Unprocessable Entity"), (500, "Internal Server Error"), (503, "Service Unavailable"),
+    ];
+
+    public static void AddTo(OpenApiDocument document)
+    {
+        (document.Tags ??= new HashSet<OpenApiTag>()).Add(new OpenApiTag { Name = Tag });
+        var data = new DataOperations(document);
+        data.AddArtifacts();
+        data.AddAppendable("logs", "Log", "log");
+        data.AddAppendable("series", "Series", "metric series");
+        var secrets = data.Add(
+            HttpMethod.Get, $"/data/secrets/{Attempt}", "ReadAttemptSecrets", "Read the secrets of a running attempt");
+        var values = new OpenApiSchema { Type = JsonSchemaType.Object, AdditionalProperties = Text };
+        Answer(secrets, 200, "The value of each environment variable.", Json, values);
+    }
+
+    private void AddArtifacts()
+    {
+        var head = Add(HttpMethod.Head, Artifact, "HasArtifact", "Ask whether the region has an artifact");
+        Answer(head, 200, "The region has the artifact, and the caller may use it.");
+
+        var get = Add(HttpMethod.Get, Artifact, "ReadArtifact", "Download an artifact");
+        Header(get, "Range", "The bytes to send, to resume a download.");
+        Header(get, "Lepton-Region", "The region that asks for a copy of its own.");
+        Answer(get, 200, "The content, compressed if the caller accepts br or gzip and that pays.", Binary, Bytes);
+        Answer(get, 206, "The requested range, not compressed.", Binary, Bytes);
+        get.Responses!["416"] = Error("Range Not Satisfiable", hasBody: true);
+
+        var put = Add(HttpMethod.Put, Artifact, "PutArtifact", "Upload an artifact");
+        put.Description = "The SHA-256 of the content must match the path. A spec names it as `artifact:SHA256`.";
+        put.RequestBody = Body(Binary, Bytes);
+        Header(put, "Content-Encoding", "br or gzip, if the body is compressed. The hash is of the plain content.");
+        Header(put, Within, "The regions in which the artifact may be stored, with commas between. By default, all.");
+        Header(put, "Lepton-Checkpoint", "Any value marks the artifact as the index of a checkpoint.");
+        var stored = document.Named("StoredArtifact", ObjectOf(("sha256", Text), ("sizeBytes", LongInteger)));
+        Answer(put, 200, "The artifact is stored.", Json, stored);
+
+        foreach (var read in (OpenApiOperation[])[head, get])
+        {
+            Query(read, "from", Text, "The region to fetch the artifact from, if this one does not have it.");
+            ((OpenApiResponse)read.Responses!["200"]).Headers = Headers(
+                (Within, Text, "The regions in which the artifact may be stored. It is absent if all may."));
+        }
+
+        foreach (var operation in (OpenApiOperation[])[head, get, put])
+        {
+            Header(operation, Team, "The team for which a machine asks. Other callers ask for the team of their key.");
+        }
+
+        var ofTeam = Add(
+            HttpMethod.Post, "/data/teams/{team}/artifacts", "FindTeamArtifacts", "Ask which artifacts a team has");
+        ofTeam.RequestBody = Body(Json, ListOf(Text));
+        Answer(ofTeam, 200, "Those of the given hashes that the team has in this region.", Json, ListOf(Text));
+    }
+
+    /// <summary>Logs and metric series have the same four operations.</summary>
+    private void AddAppendable(string folder, string name, string what)
+    {
+        var path = $"/data/{folder}/{Attempt}";
+        var read = Add(HttpMethod.Get, path, $"ReadAttempt{name}", $"Read a part of an attempt's {what}");
+        Query(read, "offset", LongInteger, "The first byte to send. The default is 0.");
+        Query(read, "limit", Integer, "The most bytes to send. The default and the maximum is 1 MiB.");
+        Answer(read, 200, "The bytes.", Binary, Bytes).Headers = Headers(
+            ("Lepton-Log-Offset", LongInteger, "The offset of the first byte of this answer."),
+            ("Lepton-Log-First", LongInteger, "The offset of the first byte that is kept."),
+            ("Lepton-Log-Length", LongInteger, "The length so far."),
+            ("Lepton-Log-Complete", Flag, "Whether no more will come."));
+
+        var append = Add(HttpMethod.Post, path, $"AppendAttempt{name}", $"Append to an attempt's {what}");
+        Query(append, "offset", LongInteger, "The offset of the first byte of the body.").Required = true;
+        Query(append, "gap", Flag, "Whether bytes before the offset may be missing.");
+        append.RequestBody = Body(Binary, Bytes);
+        var length = document.Named("LogLength", ObjectOf(("length", LongInteger)));
+        Answer(append, 200, "The length now. If it is less than what was sent, send again from there.", Json, length);
+
+        var measure = Add(
+            HttpMethod.Get, $"{path}/extent", $"GetAttempt{name}Extent", $"Measure an attempt's {what}");
+        var extent = ObjectOf(
+            ("first", LongInteger),
+            ("length", LongInteger),
+            ("complete", Flag),
+            ("quiet?", Text),
+            ("keepsAtMost?", LongInteger));
+        Answer(measure, 200, "The bytes from first to length are kept.", Json, document.Named("LogExtent", extent));
+
+        var complete = Add(HttpMethod.Post, $"{path}/complete", $"CompleteAttempt{name}", $"Close an attempt's {what}");
+        Answer(complete, 204, "No more can be appended.");
+    }
+
+    private OpenApiOperation Add(HttpMethod method, string path, string id, string summary)
+    {
+        var operation = new OpenApiOperation
+        {
+            OperationId = id,
+            Summary = summary,
+            Tags = new HashSet<OpenApiTagReference> { new(Tag, document) },
+            Parameters = [.. Variable().Matches(path).Select(variable => InPath(variable.Groups[1].Value))],
+            Responses = [],
+        };
+        foreach (var (status, meaning) in s_errors)
+        {
+            operation.Responses[Key(status)] = Error(meaning, hasBody: method != HttpMethod.Head);
+        }
+
+        document.Paths.TryAdd(path, new OpenApiPathItem());
+        ((OpenApiPathItem)document.Paths[path]).AddOperation(method, operation);
+        return operation;
+    }
+
+    /// <summary>The stores answer with a plain RFC 9457 body. Only the guards in front of them add a code.</summary>
+    private OpenApiResponse Error(string meaning, bool hasBody)
+    {
+        var problem = ObjectOf(
+            ("type?", Text), ("title", Text), ("status", Integer), ("detail", Text),
+            ("code?", new OpenApiSchemaReference("ProblemCode", document)), ("hint?", Text), ("traceId?", Text));
+        return new OpenApiResponse
+        {
+            Description = meaning,
+            Content = hasBody ? Content("application/problem+json", document.Named("DataProblem", problem)) : null,
+        };
+    }
+
+    private static OpenApiResponse Answer(
+        OpenApiOperation operation, int status, string meaning, string? type = null, IOpenApiSchema? schema = null)
+    {
+        var content = type is null ? null : Content(type, schema);
+        var answer = new OpenApiResponse { Description = meaning, Content = content };
+        operation.Responses![Key(status)] = answer;
+        return answer;
+    }
+
+    private static OpenApiParameter InPath(string name) => new()
+    {
+        Name = name,
+        In = ParameterLocation.Path,
+        Required = true,
+        Schema = name is "index" or "attempt" ? Integer : Text,
+    };
+
+    private static OpenApiParameter Query(OpenApiOperation operation, string name, OpenApiSchema schema, string meaning)
+    {
+        var query = new OpenApiParameter
+        {
+            Name = name, In = ParameterLocation.Query, Schema = schema, Description = meaning,
+        };
+        operation.Parameters!.Add(query);
+        return query;
+    }
+
+    private static void Header(OpenApiOperation operation, string name, string meaning) => operation.Parameters!.Add(
+        new OpenApiParameter { Name = name, In = ParameterLocation.Header, Schema = Text, Description = meaning });
+
+    private static Dictionary<string, IOpenApiHeader> Headers(
+        params (string Name, OpenApiSchema Schema, string Meaning)[] headers) => headers.ToDictionary(
+            header => header.Name,
+            IOpenApiHeader (header) => new OpenApiHeader { Schema = header.Schema, Description = header.Meaning });
+
+    private static OpenApiRequestBody Body(string type, OpenApiSchema schema) =>
+        new() { Required = true, Content = Content(type, schema) };
+
+    private static Dictionary<string, OpenApiMediaType> Content(string type, IOpenApiSchema? schema) =>
+        new() { [type] = new OpenApiMediaType { Schema = schema } };
+
+    private static string Key(int status) => status.ToString(CultureInfo.InvariantCulture);
+
+    [GeneratedRegex(@"\{(\w+)\}")]
+    private static partial Regex Variable();
+}

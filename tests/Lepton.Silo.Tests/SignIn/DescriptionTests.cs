@@ -1,0 +1,147 @@
+using System.Security.Cryptography;
+using System.Text;
+using System.Text.Json.Nodes;
+using Lepton.Client;
+using Lepton.Contracts;
+using Lepton.Model;
+using Microsoft.Extensions.DependencyInjection;
+using static Lepton.Silo.Tests.SignIn.DescribedApi;
+
+namespace Lepton.Silo.Tests.SignIn;
+
+/// <summary>
+/// A region answers as its OpenAPI document says. The fleet is not the shared one, as it gets a node.
+/// </summary>
+public sealed class DescriptionTests(SignedInFleet fleet) : IClassFixture<SignedInFleet>
+{
+    private const string Spec = """
+        {
+          "apiVersion": "lepton.dev/v1", "kind": "Task", "name": "described", "run": {"command": ["true"]},
+          "resources": {"gpus": 1}, "estimate": {"runtime": "1h"}, "outputs": ["n01"]
+        }
+        """;
+
+    private static readonly byte[] s_output = "model"u8.ToArray();
+    private static readonly string s_hash = Convert.ToHexStringLower(SHA256.HashData(s_output));
+
+    /// <summary>This fleet has no plan, broken GPU, certificates or session, so it shows only their errors.</summary>
+    private static readonly string[] s_refusedHere =
+    [
+        "ApplyPlan", "GetPlan", "GetPlanInputs", "GetRepair", "Invite", "MoveTask", "MoveTaskById", "Rebalance",
+        "RejectPlan", "RemoveNode", "RemoveRegion", "RepairNode", "RollBackPlan", "SignOut",
+    ];
+
+    private string Admin => fleet.OwnerKey(SignedInFleet.East);
+
+    private string Machine => fleet.Services(SignedInFleet.East).GetRequiredService<IMachineKey>().Token!;
+
+    [Fact]
+    public async Task Every_operation_answers_as_it_is_described()
+    {
+        var api = await Of(fleet);
+        var east = new RegionId(SignedInFleet.East);
+        await using var node = new PlayedNode(fleet, new NodeId(east, "n01"));
+        await Shows(api, "ListNodes", "\"Ready\"");
+        (api.Variables["region"], api.Variables["name"], api.Variables["sha256"]) = (east.Value, "n01", s_hash);
+        (api.Variables["index"], api.Variables["kind"], api.Variables["team"]) = ("0", "Job", "default");
+
+        // One task runs, and a second one waits for its GPU.
+        await api.Call("ValidateTask", Admin, body: new StringContent(Spec, null, "application/yaml"));
+        await api.Call("SubmitTask", Admin, "?dryRun=true", JsonBody(Spec));
+        var running = await Submit(api);
+        await Shows(api, "GetTask", "\"Running\"");
+        await UploadFiles(api);
+        await ReadAll(api);
+        await Submit(api);
+        await ReadAll(api);
+        foreach (var id in (string[])["CancelTask", "CancelTaskById", "CancelJob"]) await api.Call(id, Admin);
+        await Shows(api, "GetJob", "\"Cancelled\"");
+
+        api.Variables["job"] = api.Variables["id"] = api.Variables["key"] = running;
+        node.Complete(new ArtifactRef("n01", east, s_hash, s_output.Length), new MetricValue("loss", 0.5, 1));
+        await Shows(api, "GetJob", "\"Succeeded\"");
+        await ReadAll(api);
+        await ChangeAll(api);
+        await api.Call("ListAudit", Admin);
+        foreach (var operation in api.Operations) await api.Call(operation.Id, token: null);
+
+        var unseen = api.Operations.Select(operation => operation.Id).Except(api.Succeeded).Except(s_refusedHere);
+        string[] faults = [.. api.Differences, .. unseen.Select(id => $"{id} has never succeeded.")];
+        Assert.True(faults.Length == 0, string.Join('\n', faults));
+    }
+
+    [Fact]
+    public async Task A_snapshot_of_the_watch_matches_its_schema()
+    {
+        var api = await Of(fleet);
+        await using var watch = fleet.As(Admin).WatchAsync(new WatchFilter()).GetAsyncEnumerator();
+
+        Assert.True(await watch.MoveNextAsync());
+        Assert.Empty(api.FaultsAs("WatchSnapshot", Encoding.UTF8.GetString(watch.Current.Json.Span)));
+    }
+
+    [Theory]
+    [InlineData("Spec", Spec, "\"gpus\"", "\"gpsu\"")]
+    [InlineData("Spec", Spec, "\"Task\"", "\"Gang\"")]
+    [InlineData("CancelAccepted", """{"id": "a", "kind": "Job", "force": true}""", "Job", "job")]
+    [InlineData("LogLength", """{"length": 1}""", "1", "1, \"more\": 2")]
+    public async Task The_schemas_refuse_a_wrong_field_or_value(string schema, string json, string right, string wrong)
+    {
+        var api = await Of(fleet);
+
+        Assert.Empty(api.FaultsAs(schema, json));
+        Assert.NotEmpty(api.FaultsAs(schema, json.Replace(right, wrong)));
+    }
+
+    private async Task<string> Submit(DescribedApi api)
+    {
+        var job = (string)JsonNode.Parse(await api.Call("SubmitTask", Admin, body: JsonBody(Spec)))!["job"]!;
+        return api.Variables["job"] = api.Variables["id"] = api.Variables["key"] = job;
+    }
+
+    private async Task UploadFiles(DescribedApi api)
+    {
+        await api.Call("PutArtifact", Admin, body: Bytes("other content"u8.ToArray()));
+        await api.Call("PutArtifact", Admin, body: Bytes(s_output));
+        await api.Call("FindTeamArtifacts", Machine, body: JsonBody($"[\"{s_hash}\"]"));
+        await api.Call("AppendAttemptLog", Machine, "?offset=0", Bytes("hello\n"u8.ToArray()));
+        await api.Call("AppendAttemptSeries", Machine, "?offset=0", Bytes("1000\t1\t0.5\tloss\n"u8.ToArray()));
+        await api.Call("CompleteAttemptLog", Machine);
+        await api.Call("CompleteAttemptSeries", Machine);
+
+        static ByteArrayContent Bytes(byte[] bytes) =>
+            new(bytes) { Headers = { ContentType = new("application/octet-stream") } };
+    }
+
+    private async Task ReadAll(DescribedApi api)
+    {
+        foreach (var operation in api.Operations.Where(one => one.Method.Method is "GET" or "HEAD"))
+        {
+            var isData = operation.Path.StartsWith("/data/", StringComparison.Ordinal);
+            await api.Call(operation.Id, isData ? Machine : Admin);
+        }
+
+        await api.Call("CompareTasks", Admin, "?format=csv");
+        await api.Call("GetCost", Admin, "?format=csv");
+    }
+
+    private async Task ChangeAll(DescribedApi api)
+    {
+        await api.Call("SetSecret", Admin, body: JsonBody("""{"name": "n01", "value": "hush"}"""));
+        await api.Call("ListSecrets", Admin);
+        await api.Call("RemoveSecret", Admin);
+        var key = await api.Call("CreateKey", Admin, body: JsonBody("""{"role": "viewer"}"""));
+        api.Variables["key"] = (string)JsonNode.Parse(key)!["key"]!["id"]!;
+        await api.Call("RevokeKey", Admin);
+        await api.Call(
+            "ApplySettings",
+            Admin,
+            "?dryRun=true",
+            JsonBody("""{"region": "us-east", "queues": [{"name": "default"}]}"""));
+        string[] plain = ["CordonNode", "DrainNode", "ResumeNode", "RetryJob", .. s_refusedHere];
+        foreach (var id in plain) await api.Call(id, Admin);
+    }
+
+    private Task Shows(DescribedApi api, string id, string text) => SignedInFleet.Eventually(
+        $"{id} to show {text}", async () => (await api.Call(id, Admin)).Contains(text, StringComparison.Ordinal));
+}
