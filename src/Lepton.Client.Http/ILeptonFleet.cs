@@ -21,15 +21,15 @@ public interface ILeptonFleet
     /// What happens, as it happens: first all there is, then what changes, joined once a second. Goes on until it is cancelled or the link breaks.
     /// </summary>
     IAsyncEnumerable<WatchMessage> WatchAsync(WatchFilter filter, CancellationToken cancel = default) =>
-        throw new NotSupportedException($"{GetType().Name} cannot be watched. Maybe ask the REST API of the region.");
+        throw new NotSupportedException($"{GetType().Name} cannot be watched. Use the REST API of the region.");
 
     /// <summary>A page of what has happened, newest first.</summary>
     Task<Page<FleetEvent>> ListEventsAsync(EventFilter filter, CancellationToken cancel = default) =>
-        throw new NotSupportedException($"{GetType().Name} tells no events.");
+        throw new NotSupportedException($"{GetType().Name} does not report events.");
 
     /// <summary>What work has cost within a span of time, by team, queue or what else is asked.</summary>
     Task<CostReport> GetCostAsync(CostFilter filter, CancellationToken cancel = default) =>
-        throw new NotSupportedException($"{GetType().Name} tells no costs.");
+        throw new NotSupportedException($"{GetType().Name} does not report costs.");
 
     /// <summary>Run times as they were expected, and as they were.</summary>
     /// <param name="from">Of runs that ended since then.</param>
@@ -38,15 +38,15 @@ public interface ILeptonFleet
     /// <param name="cancel">Ends the wait.</param>
     Task<Feedback> GetFeedbackAsync(
         DateTimeOffset from, string? filter = null, string? owner = null, CancellationToken cancel = default) =>
-        throw new NotSupportedException($"{GetType().Name} remembers no run times.");
+        throw new NotSupportedException($"{GetType().Name} does not report estimates.");
 
     /// <summary>The processes of all regions, or of one.</summary>
     Task<Page<SiloDetail>> ListSilosAsync(string? region = null, CancellationToken cancel = default) =>
-        throw new NotSupportedException($"{GetType().Name} tells no silos.");
+        throw new NotSupportedException($"{GetType().Name} does not report silos.");
 
     /// <summary>The queues of all regions, or of one: what waits in them, what they hold, and of which quota.</summary>
     Task<Page<QueueDetail>> ListQueuesAsync(string? region = null, CancellationToken cancel = default) =>
-        throw new NotSupportedException($"{GetType().Name} tells no queues.");
+        throw new NotSupportedException($"{GetType().Name} does not report queues.");
 
     /// <summary>Cordons, drains or resumes a node, named as <c>region/name</c>; answers once the wish is durable.</summary>
     Task<NodeHeld> HoldNodeAsync(string id, NodeAction action, string? reason = null, CancellationToken cancel = default);
@@ -60,7 +60,7 @@ public interface ILeptonFleet
 
     /// <summary>The newest repair of a node, and how it ended.</summary>
     Task<NodeRepairRun> GetRepairAsync(string id, CancellationToken cancel = default) =>
-        throw new NotSupportedException($"{GetType().Name} tells no repairs.");
+        throw new NotSupportedException($"{GetType().Name} does not report repairs.");
 
     /// <summary>Lets one machine join the region of the server, once.</summary>
     Task<InvitationDetail> InviteAsync(InvitationRequest request, CancellationToken cancel = default) =>

@@ -21,7 +21,7 @@ public interface ILeptonTasks
 
     /// <summary>What the task has reported, as curves; also while it runs.</summary>
     Task<TaskSeries> GetMetricsAsync(string id, MetricFilter filter, CancellationToken cancel = default) =>
-        throw new NotSupportedException($"{GetType().Name} tells no metrics.");
+        throw new NotSupportedException($"{GetType().Name} does not report metrics.");
 
     /// <summary>A page of tasks side by side: their parameters, and the last value of each metric.</summary>
     Task<TaskComparison> CompareAsync(TaskFilter filter, CancellationToken cancel = default) =>

@@ -31,6 +31,6 @@ public sealed record Caller(TenantId Team, string Name, ImmutableArray<string> R
         throw LeptonException.Of(
             ProblemCodes.NotAllowed,
             $"'{Name}' may submit and change jobs in the queue{(Queues.Length > 1 ? "s" : "")} {string.Join(", ", Queues)} only; this is {queue}.",
-            "Maybe name that queue in the spec, or ask an admin for a key with this one.");
+            "Name an allowed queue in the spec, or ask an admin for a key for this queue.");
     }
 }

@@ -37,7 +37,7 @@ internal sealed class IdResolver(RegionDirectory directory, Func<JobFilter, Canc
         if (slash < 0) return (await Job(text, cancel), null);
         if (!int.TryParse(text.AsSpan(slash + 1), NumberStyles.None, CultureInfo.InvariantCulture, out var index))
         {
-            throw NotAnId(text, "Behind the '/' stands the index of a task, a number.");
+            throw NotAnId(text, "Write the task's index, a number, after the '/'.");
         }
 
         return (await Job(text[..slash], cancel), index);
@@ -103,7 +103,10 @@ internal sealed class IdResolver(RegionDirectory directory, Func<JobFilter, Canc
         }
 
         throw missing.Count == 0
-            ? LeptonException.Of(ProblemCodes.NotFound, $"There is no job '{text}'.", "Maybe its record is past retention; `lepton jobs` lists what there is.")
+            ? LeptonException.Of(
+                ProblemCodes.NotFound,
+                $"There is no job '{text}'.",
+                "Its record may be past retention. List the jobs with `lepton jobs`.")
             : Unknown(text, missing);
     }
 

@@ -45,7 +45,7 @@ internal sealed class JobIntake(RegionDirectory directory, TimeProvider time)
         throw LeptonException.Of(
             ProblemCodes.BadParameter,
             $"Idempotency-Key '{key}' belongs to region '{owner}', which is not in this fleet.",
-            $"Known are: {string.Join(", ", directory.Regions.Select(r => r.Region))}.");
+            $"Use one of: {string.Join(", ", directory.Regions.Select(r => r.Region))}.");
     }
 
     /// <summary>

@@ -19,7 +19,7 @@ internal sealed class MachineAsker(IRegionGateway gateway)
             Refused refused => throw Of(refused),
             Busy busy => throw LeptonException.Of(
                 ProblemCodes.Busy,
-                $"Region {to.Region} has too much unhandled to take more.",
+                $"Region {to.Region} has too many pending requests to accept more.",
                 "Ask again after the given time.",
                 retryAfter: busy.RetryAfter),
             Unanswered silent => throw Unreachable(to.Region, silent.Why),

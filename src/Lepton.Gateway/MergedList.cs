@@ -130,6 +130,9 @@ internal sealed class MergedList<T>(
             // Told below, in the words of the list.
         }
 
-        throw LeptonException.Of(ProblemCodes.BadParameter, $"cursor '{cursor}' is none of this list.", "Begin again without a cursor, and change no filter between pages.");
+        throw LeptonException.Of(
+            ProblemCodes.BadParameter,
+            $"cursor '{cursor}' does not belong to this list.",
+            "Begin again without a cursor, and change no filter between pages.");
     }
 }

@@ -11,10 +11,12 @@ internal static class NeverFits
     {
         if (outlooks.Tasks.FirstOrDefault(t => !t.CanEver) is not { } never) return null;
         var others = never.Regions.Where(r => r.Verdict.Region != outlooks.Region).Select(r => $"{r.Verdict.Region} {r.Verdict.Reason}").ToList();
-        var next = never.Next.IsDefaultOrEmpty ? "" : $"Maybe {string.Join(", or ", never.Next)}.";
+        var next = never.Next.IsDefaultOrEmpty ? "" : Sentence(string.Join(", or ", never.Next));
         return LeptonException.Of(
             never.Reason == PendingReason.Misconfigured ? ProblemCodes.InvalidSpec : ProblemCodes.NeverFits,
             $"Task {never.Group} could never start. {never.Reason}: {never.Evidence}{(others.Count > 0 && never.Reason != PendingReason.Misconfigured ? $" (other regions: {string.Join(", ", others)})" : "")}.",
-            next.Length > 0 ? next : "Maybe ask for less.");
+            next.Length > 0 ? next : "Request fewer resources.");
     }
+
+    private static string Sentence(string advice) => $"{char.ToUpperInvariant(advice[0])}{advice[1..]}.";
 }

@@ -101,7 +101,7 @@ public sealed partial class BadInputTests
 
             Assert.NotNull(refused);
             Assert.Contains("submits of", refused, StringComparison.Ordinal);
-            Assert.Contains("Come again in a moment.", refused, StringComparison.Ordinal);
+            Assert.Contains("Try again in a moment", refused, StringComparison.Ordinal);
             Assert.Equal(Region, (await fleet.Client(Region).GetVersionAsync(limit.Token)).Region);
         }
         finally

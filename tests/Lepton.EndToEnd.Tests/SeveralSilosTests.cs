@@ -116,7 +116,7 @@ public sealed class SeveralSilosTests
         await redis.DisposeAsync();
         await using var empty = await TestRedis.Start(int.Parse(redis.Address.Split(':')[1], CultureInfo.InvariantCulture));
         var why = Assert.Single((await region.Client(0).ListSilosAsync()).Missing!.Value).Why;
-        Assert.Matches(@"cannot be read \(\w+Exception\): .+ Maybe Redis", why);
+        Assert.Matches(@"cannot be read \(\w+Exception\): .+ Redis or the Azure", why);
         bool HasWarned() => region.Output.Contains("none would take over", StringComparison.Ordinal);
         await region.Eventually("a warning", 0, _ => Task.FromResult(HasWarned()));
 

@@ -34,6 +34,8 @@ internal static class Ages
         }
 
         throw LeptonException.Of(
-            ProblemCodes.BadParameter, $"{parameter} '{text}' is no time.", "Write 30m, 12h or 7d, or a time such as 2026-11-23T20:00:00Z.");
+            ProblemCodes.BadParameter,
+            $"{parameter} '{text}' is not a time.",
+            "Write 30m, 12h or 7d, or a time such as 2026-11-23T20:00:00Z.");
     }
 }

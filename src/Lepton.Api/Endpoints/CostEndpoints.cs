@@ -20,11 +20,12 @@ internal static class CostEndpoints
             .WithName("GetCost").WithTags("costs").WithSummary("What work has cost within a span of time")
             .WithDescription(
                 "by is team (the default), queue, model, region, job or name, or several with commas between. since and until are times, or ages such as 1h or 7d; "
-                + "without them it is the last day. With format=csv it is a table for a spreadsheet. Work whose record is past retention is in no answer.")
+                + "without them it is the last day. With format=csv it is a table for a spreadsheet. "
+                + "Work whose record is past retention is left out.")
             .Takes("by", "since", "until", "filter", "owner", "format")
             .Produces<CostReport>().Fails(404);
         api.MapGet("/feedback", GetFeedback)
-            .WithName("GetFeedback").WithTags("costs").WithSummary("Run times as they were expected, and as they were")
+            .WithName("GetFeedback").WithTags("costs").WithSummary("Estimated and actual durations")
             .Takes("since", "filter", "owner")
             .Produces<Feedback>().Fails(404);
     }

@@ -21,7 +21,8 @@ internal sealed class CsvTable
     {
         null or "JSON" => false,
         "CSV" => true,
-        _ => throw LeptonException.Of(ProblemCodes.BadParameter, $"format '{format}' is not known.", "Known are: json, csv."),
+        _ => throw LeptonException.Of(
+            ProblemCodes.BadParameter, $"format '{format}' is not known.", "Use one of: json, csv."),
     };
 
     public void Add(IEnumerable<string?> cells) => _text.AppendJoin(',', cells.Select(Cell)).Append("\r\n");

@@ -19,7 +19,7 @@ internal static class Filters
             ?? throw LeptonException.Of(
                 ProblemCodes.BadParameter,
                 $"state '{given}' is not known.",
-                $"Known are: {string.Join(", ", known)}.");
+                $"Use one of: {string.Join(", ", known)}.");
     }
 
     /// <exception cref="LeptonException">One that is not name=value.</exception>

@@ -36,8 +36,12 @@ internal static class FleetEndpoints
                 "Queues: what waits in them, what they hold, and of which quota")
             .Takes("region")
             .Produces<Page<QueueDetail>>().Fails(404);
-        MapHold(api, "cordon", NodeAction.Cordon, "Place nothing new on a node; what runs goes on");
-        MapHold(api, "drain", NodeAction.Drain, "Place nothing new on a node; what runs ends with its grace as preempted and goes on elsewhere");
+        MapHold(api, "cordon", NodeAction.Cordon, "Place nothing new on a node; running tasks continue");
+        MapHold(
+            api,
+            "drain",
+            NodeAction.Drain,
+            "Place nothing new on a node; running tasks are preempted and resume elsewhere");
         MapHold(api, "resume", NodeAction.Resume, "Let a node take work again");
         api.MapPost("/nodes/{region}/{name}:repair", async (string region, string name, ILepton l, CancellationToken c) =>
                 Results.Json(await l.RepairNodeAsync($"{region}/{name}", c), LeptonJson.Default.NodeRepairRun))
@@ -50,12 +54,12 @@ internal static class FleetEndpoints
             .Produces<NodeRepairRun>().Fails(404);
         api.MapDelete("/nodes/{region}/{name}", async (string region, string name, ILepton l, CancellationToken c) =>
                 Results.Json(await l.RemoveNodeAsync($"{region}/{name}", c), LeptonJson.Default.NodeRemoved))
-            .WithName("RemoveNode").WithTags("fleet").WithSummary("End the identity of a node that has joined")
+            .WithName("RemoveNode").WithTags("fleet").WithSummary("Remove a node and revoke its certificate")
             .WithDescription("Its agent is cut off at once. What it runs ends with its lease and goes on elsewhere.").Takes()
             .Produces<NodeRemoved>().Fails(404, 409, 415);
         api.MapDelete("/regions/{region}", async (string region, ILepton l, CancellationToken c) =>
                 Results.Json(await l.RemoveRegionAsync(region, c), LeptonJson.Default.RegionRemoved))
-            .WithName("RemoveRegion").WithTags("fleet").WithSummary("Take the certificates of a region back")
+            .WithName("RemoveRegion").WithTags("fleet").WithSummary("Revoke the certificates of a region")
             .WithDescription("The organisation's first region does it. The others stop talking to the region within seconds.").Takes()
             .Produces<RegionRemoved>().Fails(404, 409, 415);
         api.MapPost("/invitations", async (ILepton l, CancellationToken c, string kind = "node", string? region = null, string? name = null, int? seconds = null) =>
@@ -118,6 +122,9 @@ internal static class FleetEndpoints
         api.MapPost($"/nodes/{{region}}/{{name}}:{word}", async (string region, string name, ILepton l, CancellationToken c, string? reason = null) =>
                 Results.Json(await l.HoldNodeAsync($"{region}/{name}", action, reason, c), LeptonJson.Default.NodeHeld))
             .WithName($"{action}Node").WithTags("fleet").WithSummary(summary)
-            .WithDescription("Answers once the wish is durable. It outlives the node's agent and restarts, until the node is resumed.").Takes("reason")
+            .WithDescription(
+                "Answers once the request is durable. It outlives the node's agent and restarts, "
+                + "until the node is resumed.")
+            .Takes("reason")
             .Produces<NodeHeld>().Fails(404, 409, 415);
 }

@@ -33,7 +33,8 @@ internal static class JobEndpoints
             .Takes("failed")
             .Produces<SubmitAccepted>(StatusCodes.Status202Accepted).Fails(404, 409, 415, 422);
         api.MapDelete("/jobs/{id}", Cancel)
-            .WithName("CancelJob").WithTags("jobs").WithSummary("Ask all tasks of the job to end; answers once the wish is durable")
+            .WithName("CancelJob").WithTags("jobs")
+            .WithSummary("Ask all tasks of the job to end; answers once the request is durable")
             .WithDescription("With state only its tasks in these states.")
             .Takes("reason", "force", "state")
             .Produces<CancelAccepted>(StatusCodes.Status202Accepted).Fails(404, 409, 415);

@@ -19,7 +19,9 @@ internal static class KeyEndpoints
             .Produces<WhoAmI>().Fails();
         api.MapDelete("/me", async (ILepton l, CancellationToken c) =>
                 Results.Json(await l.SignOutAsync(c), LeptonJson.Default.ApiKeyDetail))
-            .WithName("SignOut").WithTags("access").WithSummary("End the sign-in that is shown; other keys go on").Takes()
+            .WithName("SignOut").WithTags("access")
+            .WithSummary("End the caller's sign-in; other keys stay valid")
+            .Takes()
             .Produces<ApiKeyDetail>().Fails(404, 409, 415);
         api.MapGet("/keys", async (ILepton l, CancellationToken c) =>
                 Results.Json(await l.ListKeysAsync(c), LeptonJson.Default.PageApiKeyDetail))
@@ -38,7 +40,9 @@ internal static class KeyEndpoints
             .Produces<ApiKeyCreated>().Fails(409, 413, 415);
         api.MapDelete("/keys/{key}", async (string key, ILepton l, CancellationToken c) =>
                 Results.Json(await l.RevokeKeyAsync(Answers.Id(key), c), LeptonJson.Default.ApiKeyDetail))
-            .WithName("RevokeKey").WithTags("access").WithSummary("End a key in every region, by its id or name").Takes()
+            .WithName("RevokeKey").WithTags("access")
+            .WithSummary("Revoke a key in every region, by its id or name")
+            .Takes()
             .Produces<ApiKeyDetail>().Fails(404, 409, 415);
     }
 }

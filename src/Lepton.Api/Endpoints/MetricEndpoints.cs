@@ -31,7 +31,7 @@ internal static class MetricEndpoints
 
     private static RouteHandlerBuilder Describe(RouteHandlerBuilder endpoint) => endpoint
         .WithTags("tasks")
-        .WithSummary("What a task has reported, as curves; also while it runs")
+        .WithSummary("The metrics of a task, as curves; also while it runs")
         .WithDescription("name may be given several times. Each curve has at most so many points; its peaks stay.")
         .Takes("name", "attempt", "points")
         .Produces<TaskSeries>()

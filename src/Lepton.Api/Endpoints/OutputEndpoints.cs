@@ -26,7 +26,7 @@ internal static class OutputEndpoints
 
     private static RouteHandlerBuilder Describe(RouteHandlerBuilder endpoint) => endpoint
         .WithTags("tasks")
-        .WithSummary("A file that a task has left, by its name")
+        .WithSummary("An output file of a task, by its name")
         .WithDescription("Takes ranges. Its ETag is the SHA-256 of the whole file.")
         .Takes()
         .Produces<string>(StatusCodes.Status200OK, Binary)

@@ -36,9 +36,9 @@ internal static class PlanEndpoints
             .WithName("GetPlanInputs").WithTags("plans").WithSummary(
                 "What a plan was made from, to find it again elsewhere").Takes()
             .Produces<PlanInputs>().Fails(404);
-        MapDecision(api, "apply", PlanAction.Apply, "Have a plan carried out");
-        MapDecision(api, "reject", PlanAction.Reject, "Turn a plan down");
-        MapDecision(api, "rollback", PlanAction.RollBack, "Let what a plan moved go on where it was before");
+        MapDecision(api, "apply", PlanAction.Apply, "Apply a plan");
+        MapDecision(api, "reject", PlanAction.Reject, "Reject a plan");
+        MapDecision(api, "rollback", PlanAction.RollBack, "Move the work of a plan back");
     }
 
     private static void MapDecision(IEndpointRouteBuilder api, string word, PlanAction action, string summary) =>

@@ -16,7 +16,8 @@ internal static class SubmitEndpoints
     public static void Map(IEndpointRouteBuilder api)
     {
         api.MapPost("/tasks", Submit)
-            .WithName("SubmitTask").WithTags("tasks").WithSummary("Submit a spec of any kind: Task, TaskArray or Job")
+            .WithName("SubmitTask").WithTags("tasks")
+            .WithSummary("Submit a spec of any kind: Task, TaskArray, Gang or Job")
             .WithDescription(
                 "Answers once the job is durable. Repeating with the same Idempotency-Key meets the same job. "
                 + "With dryRun=true nothing is submitted: the answer says which region could run it, when and at what price, and what stands against it.")
@@ -42,7 +43,9 @@ internal static class SubmitEndpoints
         {
             if (idempotencyKey is null) return Results.Json(await lepton.DryRunAsync(spec, cancel), LeptonJson.Default.SubmitOutlook);
             throw LeptonException.Of(
-                ProblemCodes.BadParameter, $"Idempotency-Key '{idempotencyKey}' stands beside dryRun=true, which submits nothing and uses no key.", "Maybe leave the header out, or dryRun.");
+                ProblemCodes.BadParameter,
+                $"Idempotency-Key '{idempotencyKey}' was sent with dryRun=true, which submits nothing and uses no key.",
+                "Leave out either the header or dryRun.");
         }
 
         if (idempotencyKey is not null) _ = SubmitKey.Parse(idempotencyKey);

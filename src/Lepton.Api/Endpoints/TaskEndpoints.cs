@@ -27,10 +27,10 @@ internal static class TaskEndpoints
             .WithName("GetTaskById").WithTags("tasks").WithSummary("One task by its whole id or the id of a job of one task").Takes()
             .Produces<TaskDetail>().Fails(404, 409);
         api.MapGet("/tasks/{job}/{index:int}/attempts", (string job, int index, ILepton l, CancellationToken c) => Attempts(Answers.Id(job, index), l, c))
-            .WithName("ListAttempts").WithTags("tasks").WithSummary("The runs of a task, oldest first").Takes()
+            .WithName("ListAttempts").WithTags("tasks").WithSummary("The attempts of a task, oldest first").Takes()
             .Produces<Page<TaskAttempt>>().Fails(404, 409);
         api.MapGet("/tasks/{id}/attempts", (string id, ILepton l, CancellationToken c) => Attempts(Answers.Id(id), l, c))
-            .WithName("ListAttemptsById").WithTags("tasks").WithSummary("The runs of a task, oldest first").Takes()
+            .WithName("ListAttemptsById").WithTags("tasks").WithSummary("The attempts of a task, oldest first").Takes()
             .Produces<Page<TaskAttempt>>().Fails(404, 409);
         api.MapGet("/tasks/{job}/{index:int}/explain", (string job, int index, ILepton l, CancellationToken c) => Explain(Answers.Id(job, index), l, c))
             .WithName("ExplainTask").WithTags("tasks").WithSummary("Why the task is where it is, and what would help").Takes()
@@ -41,18 +41,22 @@ internal static class TaskEndpoints
         api.MapDelete(
                 "/tasks/{job}/{index:int}",
                 (string job, int index, string? reason, bool? force, ILepton l, CancellationToken c) => Cancel(Answers.Id(job, index), reason, force, l, c))
-            .WithName("CancelTask").WithTags("tasks").WithSummary("Ask the task to end; answers once the wish is durable").Takes("reason", "force")
+            .WithName("CancelTask").WithTags("tasks")
+            .WithSummary("Ask the task to end; answers once the request is durable")
+            .Takes("reason", "force")
             .Produces<CancelAccepted>(StatusCodes.Status202Accepted).Fails(404, 409, 415);
         api.MapDelete(
                 "/tasks/{id}",
                 (string id, string? reason, bool? force, ILepton l, CancellationToken c) => Cancel(Answers.Id(id), reason, force, l, c))
-            .WithName("CancelTaskById").WithTags("tasks").WithSummary("Ask the task to end; answers once the wish is durable").Takes("reason", "force")
+            .WithName("CancelTaskById").WithTags("tasks")
+            .WithSummary("Ask the task to end; answers once the request is durable")
+            .Takes("reason", "force")
             .Produces<CancelAccepted>(StatusCodes.Status202Accepted).Fails(404, 409, 415);
     }
 
     private static void MapMoves(IEndpointRouteBuilder api)
     {
-        const string Summary = "Let a running task go on in another region";
+        const string Summary = "Move a running task to another region";
         api.MapPost(
                 "/tasks/{job}/{index:int}:move",
                 (string job, int index, string? to, bool? restart, string? reason, ILepton l, CancellationToken c) =>

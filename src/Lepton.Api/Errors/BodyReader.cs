@@ -28,7 +28,9 @@ internal static class BodyReader
         {
             throw LeptonException.Of(
                 ProblemCodes.UnsupportedMediaType,
-                request.ContentType is null ? "The body has no Content-Type." : $"Content-Type '{request.ContentType}' is not taken here.",
+                request.ContentType is null
+                    ? "The body has no Content-Type."
+                    : $"Content-Type '{request.ContentType}' is not accepted here.",
                 $"Send the spec as application/json or {Yaml}.");
         }
 
@@ -71,7 +73,9 @@ internal static class BodyReader
         catch (JsonException e)
         {
             throw LeptonException.Of(
-                ProblemCodes.BadParameter, $"The body is no {typeof(T).Name}: {Bare(e.Message)}", "See /openapi/v1.json for its fields.");
+                ProblemCodes.BadParameter,
+                $"The body is not a valid {typeof(T).Name}: {Bare(e.Message)}",
+                "See /openapi/v1.json for its fields.");
         }
     }
 
@@ -80,7 +84,7 @@ internal static class BodyReader
     public static LeptonException TooLarge() => LeptonException.Of(
         ProblemCodes.TooLarge,
         $"The body is larger than {LeptonApi.LargestBodyBytes} bytes ({LeptonApi.LargestBodyBytes / 1024 / 1024} MiB).",
-        "Maybe list the inputs in fewer, larger shards, or submit several jobs.");
+        "List the inputs in fewer, larger shards, or submit several jobs.");
 
     private static byte[] Larger(byte[] full)
     {
@@ -105,7 +109,7 @@ internal static class BodyReader
             throw LeptonException.Of(
                 ProblemCodes.MalformedJson,
                 $"The body is not JSON: line {line}:{column}: {what}",
-                "Maybe a comma, a quote or a brace is missing before that place.",
+                "A comma, a quote or a brace may be missing before that place.",
                 [new ProblemError { Line = line, Column = column, Message = what }]);
         }
     }

@@ -20,7 +20,9 @@ internal sealed record KnownParameters(FrozenSet<string> Names)
             throw LeptonException.Of(
                 ProblemCodes.BadParameter,
                 $"Query parameter '{name}' is not known here.",
-                known.Names.Count == 0 ? "This address takes no parameters." : $"Known are: {string.Join(", ", known.Names.Order())}.");
+                known.Names.Count == 0
+                    ? "This address takes no parameters."
+                    : $"Use one of: {string.Join(", ", known.Names.Order())}.");
         }
 
         return next(context);

@@ -53,7 +53,7 @@ internal sealed class ProblemMiddleware(RequestDelegate next, ILogger<ProblemMid
                     Title = "Too slow",
                     Status = StatusCodes.Status408RequestTimeout,
                     Detail = "The body came too slowly: at least 240 bytes a second are expected.",
-                    Hint = "Send the body at once; maybe the connection is bad.",
+                    Hint = "Send the body at once. The connection may be bad.",
                 });
             case BadHttpRequestException bad:
                 return LeptonException.Of(
@@ -61,7 +61,7 @@ internal sealed class ProblemMiddleware(RequestDelegate next, ILogger<ProblemMid
                     Plain(bad.Message),
                     IsApi(context)
                         ? "See /openapi/v1.json for the parameters and their types."
-                        : "Programs of Lepton ask this. Maybe the one that asks is of another version.");
+                        : "This route is for Lepton's own programs. The caller may be of another version.");
             default:
                 var trace = ProblemWriter.TraceIdOf(context);
                 log.LogError(e, "{Method} {Path} failed; trace {Trace}", context.Request.Method, context.Request.Path, trace);
@@ -101,16 +101,16 @@ internal sealed class ProblemMiddleware(RequestDelegate next, ILogger<ProblemMid
             "See /openapi/v1.json."),
         415 => LeptonException.Of(
             ProblemCodes.UnsupportedMediaType,
-            $"Content-Type '{context.Request.ContentType}' is not taken here.",
+            $"Content-Type '{context.Request.ContentType}' is not accepted here.",
             "Send application/json."),
         416 => new LeptonException(new Problem
         {
             Code = ProblemCodes.BadParameter,
             Title = "Range not satisfiable",
             Status = status,
-            Detail = $"Range '{context.Request.Headers.Range}' begins behind the end: there is "
+            Detail = $"Range '{context.Request.Headers.Range}' begins after the end: there is "
                 + $"{context.Response.Headers.ContentRange}.",
-            Hint = "Maybe the transfer is whole already.",
+            Hint = "The transfer may already be complete.",
         }),
         _ => new LeptonException(new Problem
         {

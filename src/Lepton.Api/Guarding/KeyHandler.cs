@@ -81,7 +81,7 @@ internal sealed class KeyHandler(
 
     private static LeptonException Nobody() => LeptonException.Of(
         ProblemCodes.NotSignedIn,
-        "This server wants to know who asks, and the request does not say.",
+        "This server requires sign-in, and the request has no credentials.",
         "Sign in with `lepton login`, or put an API key into LEPTON_TOKEN. Other programs send it as "
         + "`Authorization: Bearer KEY`.");
 

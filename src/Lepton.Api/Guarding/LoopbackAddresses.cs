@@ -18,7 +18,8 @@ internal sealed class LoopbackAddresses(IServiceProvider services) : IHostedLife
         {
             if (IsLoopback(address) || (isGuarded && address.StartsWith("https://", StringComparison.OrdinalIgnoreCase))) continue;
             throw new InvalidOperationException(
-                $"The API listens on {address} and has no authentication there. Maybe bind it to http://127.0.0.1:8080 (ASPNETCORE_URLS or --urls).");
+                $"The API listens on {address} and has no authentication there. "
+                + "Bind it to http://127.0.0.1:8080 (ASPNETCORE_URLS or --urls).");
         }
 
         return Task.CompletedTask;

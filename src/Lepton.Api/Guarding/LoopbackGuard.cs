@@ -67,7 +67,9 @@ internal sealed class LoopbackGuard(RequestDelegate next)
         return request.Path.StartsWithSegments("/api") && !IsRead(request) && !IsOfNoForm(request)
             ? LeptonException.Of(
                 ProblemCodes.UnsupportedMediaType,
-                request.ContentType is null ? $"{request.Method} came without a Content-Type." : $"Content-Type '{request.ContentType}' is not taken here.",
+                request.ContentType is null
+                    ? $"{request.Method} came without a Content-Type."
+                    : $"Content-Type '{request.ContentType}' is not accepted here.",
                 "Send application/json.")
             : null;
     }

@@ -26,7 +26,8 @@ internal sealed class SubmitGate(int most, long mostBytes)
                 throw LeptonException.Of(
                     ProblemCodes.Busy,
                     $"{_inside} submits of {_bytes >> 10} KiB are being worked on; the limits are {most} and {mostBytes >> 10} KiB.",
-                    "Come again in a moment. Maybe the store of this region is slow, or an array of tasks would do instead of many jobs.",
+                    "Try again in a moment, or submit one task array instead of many jobs. "
+                    + "The store of this region may be slow.",
                     retryAfter: TimeSpan.FromSeconds(1));
             }
 

@@ -52,7 +52,7 @@ internal static class ApproveEndpoints
         var shown = await BodyReader.Read(http.Request, LeptonJson.Default.SignInPoll, http.RequestAborted);
         if (requests.Poll(id, shown.Secret) is not { } request)
         {
-            throw LeptonException.Of(ProblemCodes.NotFound, "This sign-in does not wait any more: its time is over.", "Begin again: lepton login");
+            throw LeptonException.Of(ProblemCodes.NotFound, "This sign-in has expired.", "Begin again: lepton login");
         }
 
         http.Response.Headers.CacheControl = "no-store";

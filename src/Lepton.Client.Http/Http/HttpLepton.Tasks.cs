@@ -116,7 +116,7 @@ public sealed partial class HttpLepton
             throw LeptonException.Of(
                 ProblemCodes.UnexpectedAnswer,
                 $"{response.RequestMessage?.RequestUri} does not say what it sends, or not from byte {offset} on.",
-                "Maybe client and server are of different versions: compare `lepton version`.");
+                "Client and server may be of different versions: compare `lepton version`.");
         }
     }
 
@@ -130,7 +130,7 @@ public sealed partial class HttpLepton
             ?? throw LeptonException.Of(
                 ProblemCodes.UnexpectedAnswer,
                 $"{response.RequestMessage?.RequestUri} answered without the header {name}.",
-                "Maybe client and server are of different versions: compare `lepton version`.");
+                "Client and server may be of different versions: compare `lepton version`.");
 
     private static long Number(HttpResponseMessage response, string name) =>
         long.TryParse(Header(response, name), NumberStyles.None, CultureInfo.InvariantCulture, out var number)

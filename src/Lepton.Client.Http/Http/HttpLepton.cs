@@ -73,7 +73,8 @@ public sealed partial class HttpLepton(HttpClient http, TimeProvider? time = nul
             throw LeptonException.Of(
                 ProblemCodes.UnexpectedAnswer,
                 $"{response.RequestMessage?.RequestUri} answered with a body this client does not understand: {e.Message}",
-                "Maybe another program answers at this address, or client and server are of different versions: compare `lepton version`.",
+                "Another program may be at this address, or client and server may be of different versions: "
+                + "compare `lepton version`.",
                 inner: e);
         }
         catch (Exception e) when (e is HttpRequestException or IOException)

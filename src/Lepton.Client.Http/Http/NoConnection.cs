@@ -20,10 +20,10 @@ internal static class NoConnection
                 ("There is no secure connection to", OfSecure(server, why, authorities)),
             HttpRequestError.ResponseEnded when server?.Scheme == Uri.UriSchemeHttp => (
                 "No server answers at",
-                $"Maybe it has just stopped. Or it speaks https: then write {With(server, Uri.UriSchemeHttps)}"),
+                $"It may have just stopped. If it uses https, write {With(server, Uri.UriSchemeHttps)}"),
             _ => (
                 "No server answers at",
-                "Maybe it is not running, or it listens elsewhere: set --server or LEPTON_SERVER."),
+                "It may not be running. If it listens elsewhere, set --server or LEPTON_SERVER."),
         };
         return LeptonException.Of(ProblemCodes.ServerUnreachable, $"{what} {server}: {why}.", hint, inner: e);
     }
@@ -33,13 +33,13 @@ internal static class NoConnection
         // What a server without TLS answers is no frame of TLS. .NET has no code for that.
         if (server is not null && why.Contains("frame", StringComparison.Ordinal))
         {
-            return $"Maybe it speaks http: then write {With(server, Uri.UriSchemeHttp)}";
+            return $"It may use plain http. If so, write {With(server, Uri.UriSchemeHttp)}";
         }
 
         return authorities is { Length: > 0 } && !File.Exists(authorities)
             ? $"{Authorities} names '{authorities}', and there is no such file. "
                 + "Name the file of the authority that signed the server's certificate."
-            : "Maybe this machine does not know the authority that signed its certificate: "
+            : "This machine may not know the authority that signed its certificate: "
                 + $"name the authority's file in {Authorities}.";
     }
 

@@ -31,8 +31,8 @@ internal sealed class Retrying(HttpClient http, TimeProvider time)
         {
             throw LeptonException.Of(
                 ProblemCodes.NotSignedIn,
-                "What was given as a key is none: it has characters that no key has.",
-                "Maybe it is several lines, and the key is one of them.");
+                "The API key is not valid: it has characters that no key has.",
+                "The text may have several lines, of which the key is one.");
         }
 
         for (var attempt = 1; ; attempt++)
@@ -62,7 +62,7 @@ internal sealed class Retrying(HttpClient http, TimeProvider time)
                 throw LeptonException.Of(
                     ProblemCodes.ServerUnreachable,
                     $"{http.BaseAddress} did not answer within {http.Timeout.TotalSeconds:0} s.",
-                    "Maybe it is overloaded; ask again, or ask another region with --server.",
+                    "It may be overloaded. Try again, or ask another region with --server.",
                     inner: e);
             }
         }
@@ -90,7 +90,7 @@ internal sealed class Retrying(HttpClient http, TimeProvider time)
         return LeptonException.Of(
             response.StatusCode == HttpStatusCode.NotFound ? ProblemCodes.NotFound : ProblemCodes.UnexpectedAnswer,
             $"{response.RequestMessage?.RequestUri} answered {(int)response.StatusCode} {response.ReasonPhrase} without a Lepton error body.",
-            "Maybe this is no Lepton server: check --server or LEPTON_SERVER.");
+            "This may not be a Lepton server. Check --server or LEPTON_SERVER.");
     }
 
     private static int? RetryAfterOf(HttpResponseMessage response) =>

@@ -23,12 +23,16 @@ public readonly record struct SubmitKey(string Text, string? Region)
             throw Bad($"Idempotency-Key has {text.Length} characters; allowed are 1 to {LongestCharacters}.");
         }
 
-        if (text.Any(c => c is < '!' or > '~')) throw Bad($"Idempotency-Key '{text}' holds a blank or a character outside ASCII.");
+        if (text.Any(c => c is < '!' or > '~'))
+        {
+            throw Bad($"Idempotency-Key '{text}' contains a space or a character outside ASCII.");
+        }
+
         var slash = text.IndexOf('/', StringComparison.Ordinal);
         if (slash < 0) return new(text, null);
         return slash > 0 && slash < text.Length - 1
             ? new(text, text[..slash])
-            : throw Bad($"Idempotency-Key '{text}' has nothing before or behind its '/'.");
+            : throw Bad($"Idempotency-Key '{text}' has nothing before or after its '/'.");
     }
 
     private static LeptonException Bad(string detail) =>

@@ -26,8 +26,8 @@ public sealed class KeyBook(RegionId self, IRegionGateway gateway, TimeProvider 
         {
             throw LeptonException.Of(
                 ProblemCodes.NotSignedIn,
-                "What was shown as a key is none: keys begin with lep_.",
-                "Maybe a part of it is missing, or it is meant for another program.");
+                "The token is not an API key: keys begin with lep_.",
+                "A part of it may be missing, or it may belong to another program.");
         }
 
         var asked = time.GetTimestamp();
@@ -79,7 +79,7 @@ public sealed class KeyBook(RegionId self, IRegionGateway gateway, TimeProvider 
             return LeptonException.Of(
                 ProblemCodes.NotSignedIn,
                 $"The key {ApiToken.Prefix}{id}... is not known here.",
-                "Maybe it expired long ago, or belongs to another fleet.");
+                "It may have expired long ago, or it may belong to another fleet.");
         }
 
         if (key.Of is { } of && _pages!.Keys.GetValueOrDefault(of) is { } shown && key.RevokedAt is null) key = shown;

@@ -86,5 +86,5 @@ internal static class KeyWishes
         && text.All(c => char.IsAsciiLetterLower(c) || char.IsAsciiDigit(c) || c == '-');
 
     private static LeptonException Bad(string what, string given, string wanted) => LeptonException.Of(
-        ProblemCodes.BadParameter, $"{what} is '{given}'.", $"Maybe {wanted}.");
+        ProblemCodes.BadParameter, $"{what} is '{given}'.", $"Use {wanted}.");
 }

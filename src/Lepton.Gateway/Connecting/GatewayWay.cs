@@ -43,8 +43,8 @@ internal sealed class GatewayWay(IPEndPoint address, string? key, GatewayTls? tl
         {
             throw LeptonException.Of(
                 ProblemCodes.NotSignedIn,
-                $"Region {region} lets nobody in at {gateway} without a key.",
-                "Give the client one that `lepton key create` shows.");
+                $"Region {region} requires an API key at {gateway}.",
+                "Create one with `lepton key create` and give it to the client.");
         }
 
         return authority is not null

@@ -45,8 +45,8 @@ internal sealed class RegionConnection : IAsyncDisposable
             throw LeptonException.Of(
                 ProblemCodes.ServerUnreachable,
                 $"Region {region} does not answer at {gateway}: {why.TrimEnd('.')}.",
-                "Maybe it is not running, or this is the gateway of another region: `lepton up` and the region file "
-                + "say which is whose. Other machines need its privateAddress, and a key.",
+                "It may not be running, or this may be another region's gateway: `lepton up` and the region file "
+                + "name the addresses. Other machines need its privateAddress, and a key.",
                 inner: failure);
         }
     }
@@ -89,5 +89,5 @@ internal sealed class RegionConnection : IAsyncDisposable
 
     private static LeptonException Refused(RegionId region, GatewayWay way, string? why) => LeptonException.Of(
         way.Key is null ? ProblemCodes.NotSignedIn : ProblemCodes.NotAllowed,
-        $"Region {region} lets nobody in at {way.Address} with this: {why}");
+        $"Region {region} refuses these credentials at {way.Address}: {why}");
 }

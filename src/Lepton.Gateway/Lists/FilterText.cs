@@ -17,7 +17,12 @@ internal static class FilterText
     public static ImmutableArray<ListTerm> Terms(string? text, IReadOnlyList<string> keys)
     {
         if (string.IsNullOrWhiteSpace(text)) return [];
-        if (text.Length > LongestText) throw Wrong($"The filter has {text.Length} characters; {LongestText} are allowed.", "Maybe use *, or fewer words.");
+        if (text.Length > LongestText)
+        {
+            throw Wrong(
+                $"The filter has {text.Length} characters; {LongestText} are allowed.", "Use *, or fewer words.");
+        }
+
         return [.. Words(text).Select(word => Term(word, keys))];
     }
 
@@ -38,14 +43,15 @@ internal static class FilterText
 
         throw Wrong(
             $"This list cannot be sorted by '{word}'.",
-            $"Known are: {string.Join(", ", keys.Select(k => k[^1] == '.' ? $"{k}NAME" : k))}; with - before it the largest come first.");
+            $"Use one of: {string.Join(", ", keys.Select(k => k[^1] == '.' ? $"{k}NAME" : k))}; "
+            + "with - before it the largest come first.");
     }
 
     private static ListTerm Term(Word word, IReadOnlyList<string> keys)
     {
         if (word.Key is null) return new ListTerm(ListTerm.Anywhere, word.Values, word.IsNot);
         var key = keys.FirstOrDefault(k => string.Equals(k, word.Key, StringComparison.OrdinalIgnoreCase))
-            ?? throw Wrong($"This list has no '{word.Key}' to filter by.", $"Known are: {string.Join(", ", keys)}.");
+            ?? throw Wrong($"This list has no '{word.Key}' to filter by.", $"Use one of: {string.Join(", ", keys)}.");
         return word.Values.IsEmpty ? throw Wrong($"'{word.Key}:' has no value.", $"Write it as {key}:VALUE.") : new ListTerm(key, word.Values, word.IsNot);
     }
 
@@ -84,7 +90,7 @@ internal static class FilterText
             }
         }
 
-        if (isQuoted) throw Wrong("A double quote of the filter is not closed.", "Maybe write \"two words\".");
+        if (isQuoted) throw Wrong("A double quote of the filter is not closed.", "Close it, as in \"two words\".");
         End();
         return words;
 

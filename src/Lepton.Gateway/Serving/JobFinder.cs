@@ -16,7 +16,7 @@ internal sealed class JobFinder(Caller caller, MachineAsker asker, IdResolver id
         return caller.Sees(known.Spec.Tenant) ? known : throw LeptonException.Of(
             ProblemCodes.NotFound,
             $"Job {job} is not known in region {job.Owner}.",
-            "Maybe it was submitted elsewhere, or its record is past retention.",
+            "It may have been submitted elsewhere, or its record may be past retention.",
             inner: new UnauthorizedAccessException());
     }
 

@@ -31,13 +31,13 @@ internal sealed class OwnGrains(RegionDirectory directory, IGrainFactory grainFa
 
     public static LeptonException BadCursor(string? cursor, ArgumentException cause) => LeptonException.Of(
         ProblemCodes.BadParameter,
-        $"cursor '{cursor}' is none of this list.",
+        $"cursor '{cursor}' does not belong to this list.",
         "Begin again without a cursor.",
         inner: cause);
 
     public static LeptonException StoreFailure(StoreUnavailableException cause) => LeptonException.Of(
         ProblemCodes.StoreUnavailable,
         cause.Message,
-        "Ask again; the region's log says what its store lacks.",
+        "Try again. The region's log says why its store failed.",
         inner: cause);
 }

@@ -56,7 +56,7 @@ internal sealed class PeerAsker(
         catch (LeptonException e) when (e.Problem.Status == 401)
         {
             // A new key may not have arrived there yet, and the key of a region's owner counts in that region only.
-            throw MachineAsker.Unreachable(region, $"it does not take the key of {caller.Name}: {e.Message}");
+            throw MachineAsker.Unreachable(region, $"it does not accept the key of {caller.Name}: {e.Message}");
         }
         catch (LeptonException e) when (e.Code is ProblemCodes.ServerUnreachable or ProblemCodes.UnexpectedAnswer)
         {

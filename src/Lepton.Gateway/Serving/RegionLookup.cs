@@ -22,7 +22,7 @@ internal static class RegionLookup
         ?? throw LeptonException.Of(
             ProblemCodes.NotFound,
             of is null || of == name ? $"There is no region '{name}'." : $"There is no region '{name}' for '{of}'.",
-            $"Known are: {string.Join(", ", directory.Regions.Select(r => r.Region))}.");
+            $"Use one of: {string.Join(", ", directory.Regions.Select(r => r.Region))}.");
 
     /// <exception cref="LeptonException">The id is malformed, or the fleet has no such region.</exception>
     public static NodeId NodeNamed(this RegionDirectory directory, string id)

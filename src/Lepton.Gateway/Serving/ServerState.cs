@@ -50,7 +50,7 @@ internal sealed class ServerState
     private WatchHub NewHub()
     {
         var streams = Settings.Streams
-            ?? throw new NotSupportedException("This server was made without a way to be watched.");
+            ?? throw new NotSupportedException("This server has no stream provider, so it cannot be watched.");
         return new WatchHub(
             name =>
             {

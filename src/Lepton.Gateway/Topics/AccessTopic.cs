@@ -58,12 +58,12 @@ internal sealed class AccessTopic(
         if (signedIn is { Key: { Kind: ApiKeyKind.Session } session }) return RevokeKeyAsync(session.Id, cancel);
         throw LeptonException.Of(
             ProblemCodes.Conflict,
-            $"'{caller.Name}' is an API key and not the sign-in of a person: it goes on.",
-            "To end it everywhere: lepton key revoke.");
+            $"'{caller.Name}' is an API key and not the sign-in of a person, so it stays valid.",
+            "Revoke it with `lepton key revoke`.");
     }
 
     public static KeyBook RequireKeys(KeyBook? book) => book ?? throw LeptonException.Of(
         ProblemCodes.Conflict,
         "Nobody signs in to this server: it serves its own machine only, and has no keys.",
-        "To ask people who they are, write signIn into the region file.");
+        "To require sign-in, add signIn to the region file.");
 }

@@ -58,8 +58,8 @@ internal sealed class CostTopic(
         SpentQuery.ByKeys.FirstOrDefault(k => string.Equals(k, given, StringComparison.OrdinalIgnoreCase))
         ?? throw LeptonException.Of(
             ProblemCodes.BadParameter,
-            $"Cost cannot be told by '{given}'.",
-            $"Known are: {string.Join(", ", SpentQuery.ByKeys)}.");
+            $"Cost cannot be grouped by '{given}'.",
+            $"Use one of: {string.Join(", ", SpentQuery.ByKeys)}.");
 
     private async Task<CostReport> CostOf(RegionId region, CostFilter filter, CancellationToken cancel)
     {

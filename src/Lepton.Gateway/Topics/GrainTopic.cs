@@ -14,7 +14,9 @@ internal sealed class GrainTopic(Caller caller, RegionDirectory directory, IGrai
         if (!caller.IsOperator)
         {
             throw LeptonException.Of(
-                ProblemCodes.NotFound, $"{caller.Name} of team {caller.Team} sees no grains.", "Ask an operator.");
+                ProblemCodes.NotFound,
+                $"{caller.Name} of team {caller.Team} may not inspect grains.",
+                "Ask an operator.");
         }
 
         if (!Enum.TryParse<ActorKind>(kind, ignoreCase: true, out var known) || !Enum.IsDefined(known)
@@ -23,7 +25,7 @@ internal sealed class GrainTopic(Caller caller, RegionDirectory directory, IGrai
             throw LeptonException.Of(
                 ProblemCodes.BadParameter,
                 $"There is no kind of grain '{kind}'.",
-                $"Known are: {string.Join(", ", Enum.GetNames<ActorKind>())}.");
+                $"Use one of: {string.Join(", ", Enum.GetNames<ActorKind>())}.");
         }
 
         // Keys begin with their region: us-east, us-east/n01, us-east.01J.../0.

@@ -33,7 +33,7 @@ internal sealed class LogTopic(
                 $"Task {taskId} has {task.Attempt} attempts; attempt {number} is not kept.",
                 task.Attempts.IsEmpty
                     ? "It has not run yet."
-                    : $"Kept are {task.Attempts[0].Number} to {task.Attempts[^1].Number}.");
+                    : $"The attempts that are kept are {task.Attempts[0].Number} to {task.Attempts[^1].Number}.");
         }
 
         var over = record.EndedAt is { } ended && time.GetUtcNow() - ended > LateLines;
@@ -56,7 +56,7 @@ internal sealed class LogTopic(
             var heard = fleet.HeardAt(region) is { } at ? $" since {at:u}" : "";
             throw LeptonException.Of(
                 ProblemCodes.RegionUnreachable,
-                $"The log of {taskId} attempt {number} lies in region {region}, which does not give it{heard}: "
+                $"The log of {taskId} attempt {number} is in region {region}, which is unavailable{heard}: "
                 + $"{e.Message}",
                 "Ask again when the region is back; nothing of the log is lost.",
                 retryAfter: TimeSpan.FromSeconds(2),

@@ -19,7 +19,7 @@ internal sealed class MemberTopic(
         if (!s_kinds.Contains(request.Kind))
         {
             throw LeptonException.Of(
-                ProblemCodes.BadParameter, $"kind is '{request.Kind}'.", $"Maybe one of {string.Join(", ", s_kinds)}.");
+                ProblemCodes.BadParameter, $"kind is '{request.Kind}'.", $"Use one of {string.Join(", ", s_kinds)}.");
         }
 
         var life = request.Life ?? InvitationRequest.UsualLife;
@@ -27,8 +27,8 @@ internal sealed class MemberTopic(
         {
             throw LeptonException.Of(
                 ProblemCodes.BadParameter,
-                $"An invitation for {life.TotalSeconds:0} s is not given.",
-                "It is open for 1 minute to 7 days.");
+                $"An invitation cannot be valid for {life.TotalSeconds:0} s.",
+                "Choose a time from 1 minute to 7 days.");
         }
 
         return Task.FromResult(
@@ -47,7 +47,7 @@ internal sealed class MemberTopic(
                 ? LeptonException.Of(ProblemCodes.NotFound, $"There is no node {node}.", "`lepton nodes` shows all.")
                 : LeptonException.Of(
                     ProblemCodes.Conflict,
-                    $"{node} works on the machine of its region, without an identity that could be ended.",
+                    $"{node} runs on the machine of its region and has no certificate to revoke.",
                     "Stop its agent, and remove it when it is lost.");
         }
 

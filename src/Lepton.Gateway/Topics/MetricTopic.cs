@@ -46,7 +46,7 @@ internal sealed class MetricTopic(
             {
                 missing[attempt.Region] = fleet.Missing(
                     new RegionId(attempt.Region),
-                    $"The curves of run {attempt.Number} lie in {attempt.Region}: {e.Message}");
+                    $"The metrics of attempt {attempt.Number} are in {attempt.Region}: {e.Message}");
             }
         }
 

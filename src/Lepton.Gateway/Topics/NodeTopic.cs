@@ -19,7 +19,7 @@ internal sealed class NodeTopic(RegionDirectory directory, MachineAsker asker, I
             throw LeptonException.Of(
                 ProblemCodes.BadParameter,
                 $"The reason has {reason.Length} characters; the limit is {LongestReason}.",
-                "Maybe make it shorter.");
+                "Shorten the reason.");
         }
 
         var hold = action switch
@@ -79,7 +79,7 @@ internal sealed class NodeTopic(RegionDirectory directory, MachineAsker asker, I
                     ProblemCodes.Conflict,
                     $"{node} was removed.",
                     $"Let it back in: `lepton node invite --region {node.Region} --name {node.Name}`. "
-                    + "An agent on the machine of its region only has to start anew.");
+                    + "An agent on the machine of its region only has to restart.");
             }
 
             try

@@ -18,7 +18,11 @@ internal sealed class OutputTopic(
 
     public async Task<OutputContent> OpenOutputAsync(string id, string name, long offset, CancellationToken cancel)
     {
-        if (openContent is null) throw new NotSupportedException("This server was made without a way to outputs.");
+        if (openContent is null)
+        {
+            throw new NotSupportedException("This server has no artifact reader, so it serves no outputs.");
+        }
+
         var (taskId, job) = await finder.Find(id, cancel);
         served.RequireServedHere(job, taskId, "outputs", $"lepton download {taskId}");
         var row = (await asker.Find<TaskDescription>(Address.Of(taskId), new DescribeTask(taskId), cancel))?.Row;
@@ -42,7 +46,7 @@ internal sealed class OutputTopic(
         {
             throw LeptonException.Of(
                 ProblemCodes.RegionUnreachable,
-                $"The output '{name}' of {taskId} lies in region {region}, which does not give it: {e.Message}",
+                $"The output '{name}' of {taskId} is in region {region}, which is unavailable: {e.Message}",
                 "Ask again when the region is back; nothing of it is lost.",
                 retryAfter: TimeSpan.FromSeconds(2),
                 inner: e);

@@ -96,7 +96,7 @@ internal sealed class PlanTopic(Caller caller, RegionDirectory directory, Machin
     private static PlanNumber Number(string text) =>
         PlanNumber.TryParse(text, out var number) ? number : throw LeptonException.Of(
             ProblemCodes.BadParameter,
-            $"'{text}' is no plan.",
+            $"'{text}' is not a plan number.",
             "Plans have numbers like 7.3, as lepton plans shows them; last is the newest.");
 
     private async Task<Address> Leader(CancellationToken cancel) => Address.Coordinator(await LeaderName(cancel));

@@ -70,7 +70,7 @@ internal sealed class RetryTopic(
             throw LeptonException.Of(
                 ProblemCodes.StoreUnavailable,
                 e.Message,
-                "Ask again; the log of the region says what it lacks.",
+                "Try again. The region's log says why its store failed.",
                 inner: e);
         }
         catch (Exception e) when (e is TimeoutException or Orleans.Runtime.OrleansException)
@@ -85,7 +85,7 @@ internal sealed class RetryTopic(
         {
             throw LeptonException.Of(
                 ProblemCodes.Conflict,
-                $"Job {job.Job} is {job.Phase}: what fails of it is known when it is over.",
+                $"Job {job.Job} is {job.Phase}: it can be retried only after it has ended.",
                 $"Wait for it (`lepton wait {job.Job}`), or cancel it.");
         }
 
@@ -102,7 +102,7 @@ internal sealed class RetryTopic(
         var tomorrow = $"{now.AddDays(1):yyyy-MM-dd'T'HH:mm:ss'Z'}";
         throw LeptonException.Of(
             ProblemCodes.Conflict,
-            $"Job {job.Job} had to be over by {deadline:u}: it would end at once.",
-            $"Submit it anew: lepton get job {job.Job} | lepton submit - --set deadline={tomorrow}");
+            $"Job {job.Job} had the deadline {deadline:u}, so a retry would end at once.",
+            $"Submit it with a new deadline: lepton get job {job.Job} | lepton submit - --set deadline={tomorrow}");
     }
 }

@@ -22,7 +22,7 @@ internal sealed class SecretTopic(Caller caller, RegionDirectory directory, Time
             throw LeptonException.Of(
                 ProblemCodes.BadParameter,
                 $"The value has {secret.Value.Length:N0} characters.",
-                $"Maybe 1 to {LongestSecret:N0}, without the character NUL: it becomes a variable.");
+                $"Use 1 to {LongestSecret:N0} characters and no NUL: the value becomes an environment variable.");
         }
 
         var known = await VaultWithOwnKey(cancel);
@@ -103,7 +103,7 @@ internal sealed class SecretTopic(Caller caller, RegionDirectory directory, Time
             : throw LeptonException.Of(
                 ProblemCodes.BadParameter,
                 $"name is '{name}'.",
-                $"Maybe letters, digits and -_., at most {LongestSecretName}.");
+                $"Use letters, digits and -_., at most {LongestSecretName}.");
 
     private static SecretDetail Of(Secret secret) => new()
     {

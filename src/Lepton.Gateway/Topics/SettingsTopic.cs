@@ -30,7 +30,7 @@ internal sealed class SettingsTopic(
             throw LeptonException.Of(
                 ProblemCodes.Conflict,
                 $"The settings of {directory.Self} cannot change while it runs.",
-                "Write them where its silo is started, and start it anew.");
+                "Change them where its silo is started, and restart it.");
         }
 
         var (change, next) = regionSettings.Read(file);
@@ -41,7 +41,7 @@ internal sealed class SettingsTopic(
             throw LeptonException.Of(
                 ProblemCodes.Conflict,
                 $"{string.Join(", ", lasting)} cannot change while {region} runs. Nothing was changed.",
-                "Write it into the region's own file and start the region anew; to apply the rest alone, leave "
+                "Write it into the region's own file and restart the region; to apply the rest alone, leave "
                 + "it here as it is.");
         }
 

@@ -43,7 +43,7 @@ internal sealed class SiloTopic(RegionDirectory directory, IGrainFactory grainFa
             // statistics and headers.
             var cause = e.Message.Split(['\n', ';'], 2)[0].Trim().TrimEnd('.');
             var why = $"The list of its silos cannot be read ({e.GetType().Name}): {cause}. "
-                + "Maybe Redis or the Azure tables are away, or have lost their data.";
+                + "Redis or the Azure tables may be unreachable, or may have lost their data.";
             return ([], new MissingRegion { Region = region.Value, Why = why });
         }
     }

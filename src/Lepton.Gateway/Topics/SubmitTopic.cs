@@ -88,7 +88,7 @@ internal sealed class SubmitTopic(
         Task.FromResult(SpecSchema.For(kind) ?? throw LeptonException.Of(
             ProblemCodes.NotFound,
             $"There is no kind '{kind}'.",
-            $"Known are: {string.Join(", ", SpecSchema.Kinds)}."));
+            $"Use one of: {string.Join(", ", SpecSchema.Kinds)}."));
 
     public static SubmitAccepted Accepted(JobId job, JobSpec spec, ImmutableArray<string>? notes, bool isReplayed) =>
         new()

@@ -79,7 +79,11 @@ internal sealed class OtherRegion(Func<CancellationToken, Task<ILepton>> connect
             var now = time.GetUtcNow();
             var answer = (await fleet.Ask([region.Region], cancel))[0];
             var detail = Seen(WireMap.Of(answer, default, now));
-            if (answer.View is not null) detail = detail with { Message = detail.Message ?? $"Its nodes are not told anew: {why}" };
+            if (answer.View is not null)
+            {
+                detail = detail with { Message = detail.Message ?? $"Its nodes are not being updated: {why}" };
+            }
+
             var last = board.Find(region.Region.Value);
             if (last is not null && last.State == detail.State && last.State == RegionDetail.Unreachable) return;
             board.Take(new WatchDelta { At = now, Regions = [detail], Nodes = last is null ? NodesOf(answer, now) : null });

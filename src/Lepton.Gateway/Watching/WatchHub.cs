@@ -22,8 +22,8 @@ internal sealed class WatchHub(Func<string, RegionFeed> feedOf, Func<IReadOnlyLi
         {
             throw LeptonException.Of(
                 ProblemCodes.LimitReached,
-                $"{MostViewers} watch already.",
-                "Maybe ask for lists instead, or watch in another region.",
+                $"{MostViewers} clients are watching already.",
+                "Use the lists instead, or watch in another region.",
                 retryAfter: TimeSpan.FromSeconds(10));
         }
 

@@ -32,7 +32,7 @@ public sealed class BadRequestsPageTests
             Assert.DoesNotContain("Nullable", problem.Detail, StringComparison.Ordinal);
             var said = $"{problem.Detail} {problem.Hint}".Replace(server.Address.Port.ToString(CultureInfo.InvariantCulture), "8080", StringComparison.Ordinal);
             // What is known grows with the server: it is not what this page is about.
-            said = Regex.Replace(said, "Known are: [A-Za-z, ]+", "Known are: ...");
+            said = Regex.Replace(said, "Use one of: [A-Za-z, ]+", "Use one of: ...");
             rows.Add(DocSection.Row(what, status.ToString(CultureInfo.InvariantCulture), DocSection.Code(said)));
         }
 

@@ -96,7 +96,7 @@ public sealed class CopiesTests
         var refused = await Assert.ThrowsAsync<LeptonException>(() => server.ReadLogAsync($"{s_task}", new LogRead()));
         var series = await server.GetMetricsAsync($"{s_task}", new MetricFilter());
 
-        Assert.Contains("lies in region eu-west, which does not give it since 2026-11-23 12:00:00Z", refused.Message, StringComparison.Ordinal);
+        Assert.Contains("is in region eu-west, which is unavailable since 2026-11-23 12:00:00Z", refused.Message, StringComparison.Ordinal);
         Assert.Equal(("eu-west", FakeFleet.Noon), (Assert.Single(series.Missing!.Value).Region, series.Missing!.Value[0].LastHeardAt));
     }
 }

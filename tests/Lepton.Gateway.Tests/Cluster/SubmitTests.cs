@@ -251,7 +251,7 @@ public sealed class SubmitTests
         var failed = await Assert.ThrowsAsync<LeptonException>(() => _fleet.Client().SubmitAsync(Spec, new SubmitOptions("k")));
         Assert.Equal(ProblemCodes.NeverFits, failed.Code);
         Assert.Equal("Task train could never start. Unsatisfiable: us-east has 4 cpus (other regions: eu-west Unsatisfiable, ap-south RegionNotAllowed).", failed.Message);
-        Assert.Equal("Maybe ask at most 4 cpus, or add a node.", failed.Problem.Hint);
+        Assert.Equal("Ask at most 4 cpus, or add a node.", failed.Problem.Hint);
         Assert.DoesNotContain(_fleet.Asked, a => a.Message is SubmitJob);
     }
 
