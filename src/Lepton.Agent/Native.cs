@@ -8,6 +8,7 @@ internal static partial class Native
     public const int SigTerm = 15;
     public const int SigKill = 9;
     public const int SigCont = 18;
+    public const int SigStop = 19;
 
     private const long PidfdSendSignalCall = 424;
     private const long PidfdOpenCall = 434;

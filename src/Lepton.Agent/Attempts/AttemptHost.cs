@@ -1,15 +1,14 @@
 using System.Collections.Concurrent;
 using System.Diagnostics.CodeAnalysis;
-using Lepton.Agent.Containers;
-using Lepton.Agent.Keeping;
-using Lepton.Agent.Processes;
+using Lepton.Agent.Runners;
 using Lepton.Model;
 
 namespace Lepton.Agent.Attempts;
 
-/// <summary>All attempts that this agent runs in processes.</summary>
+/// <summary>All attempts that this agent has given to its runners.</summary>
 internal sealed class AttemptHost(AttemptTools tools, IAttemptReports reports) : IAttemptHost
 {
+    private readonly RunnerSet _runners = new(tools);
     private readonly ConcurrentDictionary<AttemptId, AttemptRun> _runs = [];
     private readonly ConcurrentDictionary<AttemptId, AttemptFolder> _folders = [];
     private readonly ConcurrentDictionary<Task, bool> _background = [];
@@ -90,46 +89,27 @@ internal sealed class AttemptHost(AttemptTools tools, IAttemptReports reports) :
                 _folders[assignment.Attempt] = folder;
                 adopt(assignment, end.StartedAt, end);
             }
-            else if (tools.Keepers.Find(assignment.Attempt) is { } kept)
+            else if (_runners.For(assignment).Find(assignment, folder) is { } execution)
             {
-                adopt(assignment, StartOf(kept.Identity), null);
-                if (New(assignment, folder) is { } run) Background(() => run.Adopt(kept));
-            }
-            else if (ProcessIdentity.Read(folder.Pid) is { } identity)
-            {
-                adopt(assignment, StartOf(identity), null);
-                if (New(assignment, folder) is { } run) Background(() => run.Adopt(WithoutKeeper(assignment, folder, identity)));
+                adopt(assignment, execution.StartedAt, null);
+                if (New(assignment, folder) is { } run) Background(() => run.Adopt(execution));
             }
             else
             {
-                if (AttemptContainer.Of(folder) is { } container) await container.Removed(tools.Log);
-                await tools.Sweeper.Gone(assignment.Attempt, null);
+                await _runners.For(assignment).Remove(assignment.Attempt, folder);
                 await Delete(folder);
             }
         }
-        if (tools.Containers is { } engine) await engine.RemoveStrays(_folders.Keys.Select(AttemptContainer.NameOf).ToHashSet(StringComparer.Ordinal), tools.Log);
+        await _runners.RemoveStrays(_folders.Keys);
     }
 
     /// <summary>Waits for work under way: ends that are being reported, folders that are being removed.</summary>
     public Task Drained() => Task.WhenAll(_background.Keys);
 
-    /// <summary>Of a shim of an earlier release, which goes on; or of a keeper that is gone: nobody would hear how it ends, so it is asked to end now.</summary>
-    private ProcessHandle WithoutKeeper(Assignment assignment, AttemptFolder folder, ProcessIdentity identity)
-    {
-        if (!identity.Lives(assignment.Attempt)) return ProcessHandle.Ended(identity);
-        return SessionRecord.IsKept(folder.Pid)
-            ? ProcessHandle.EndWithoutKeeper(identity, tools.Exits, folder.Path, assignment.Run.Template.Grace)
-            : ProcessHandle.Follow(identity, tools.Exits, isShim: true);
-    }
-
-    private DateTimeOffset? StartOf(ProcessIdentity identity) => identity.BootId == ProcessIdentity.ThisBoot
-        ? tools.Clock.At(TimeSpan.FromSeconds((double)identity.StartTicks / ProcStat.TicksPerSecond))
-        : null;
-
     [SuppressMessage("Reliability", "CA2000:Dispose objects before losing scope", Justification = "Disposed in Forget.")]
     private AttemptRun? New(Assignment assignment, AttemptFolder folder)
     {
-        var run = new AttemptRun(assignment, folder, tools, reports);
+        var run = new AttemptRun(assignment, folder, _runners.For(assignment), tools, reports);
         if (_runs.TryAdd(assignment.Attempt, run))
         {
             _folders[assignment.Attempt] = folder;

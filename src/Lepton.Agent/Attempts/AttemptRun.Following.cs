@@ -1,5 +1,5 @@
 using Lepton.Agent.Logs;
-using Lepton.Agent.Processes;
+using Lepton.Agent.Runners;
 
 namespace Lepton.Agent.Attempts;
 
@@ -12,18 +12,18 @@ internal sealed partial class AttemptRun
     /// <summary>Between two readings of its devices that are kept.</summary>
     private static readonly TimeSpan s_measureEvery = TimeSpan.FromSeconds(5);
 
-    private async Task Follow(IAttemptProcess process)
+    private async Task Follow(IExecution execution)
     {
         using var over = new CancellationTokenSource();
         var shipping = Task.CompletedTask;
         var shippingSeries = Task.CompletedTask;
         var saving = _checkpoints.WhileRunning(saved => reports.Saved(Attempt, saved), over.Token);
         long? measuredAt = null;
-        while (!process.Exited.IsCompleted)
+        while (!execution.Exited.IsCompleted)
         {
-            await process.Exited.WaitAsync(tools.LogLimits.LookEvery)
+            await execution.Exited.WaitAsync(tools.LogLimits.LookEvery)
                 .ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
-            if (process.Exited.IsCompleted) break;
+            if (execution.Exited.IsCompleted) break;
             if (ReadMetrics()) reports.Reported(Attempt, _metrics.Values);
             if (_metrics.Remark() is { } remark) folder.TellLog(remark);
             if (measuredAt is null || tools.Clock.GetElapsedTime(measuredAt.Value) >= s_measureEvery)

@@ -1,11 +1,10 @@
 using Lepton.Agent.Checkpoints;
-using Lepton.Agent.Containers;
 using Lepton.Agent.Devices;
 using Lepton.Agent.Gangs;
 using Lepton.Agent.Keeping;
 using Lepton.Agent.Logs;
 using Lepton.Agent.Metrics;
-using Lepton.Agent.Processes;
+using Lepton.Agent.Runners;
 using Lepton.Model;
 
 namespace Lepton.Agent.Attempts;
@@ -15,7 +14,8 @@ namespace Lepton.Agent.Attempts;
 /// only when nothing of the attempt lives: its resources may then be used again.
 /// </summary>
 internal sealed partial class AttemptRun(
-    Assignment assignment, AttemptFolder folder, AttemptTools tools, IAttemptReports reports) : IDisposable
+    Assignment assignment, AttemptFolder folder, IRunner runner, AttemptTools tools, IAttemptReports reports)
+    : IDisposable
 {
     /// <summary>For sending outputs, where others wait for the room or a person wants the end now.</summary>
     private static readonly TimeSpan s_keepInHurry = TimeSpan.FromSeconds(30);
@@ -28,18 +28,14 @@ internal sealed partial class AttemptRun(
     private readonly LogShipper _log =
         new(assignment.Attempt, folder.Log, tools.Data, tools.LeftLogs.Budget, tools.LogLimits);
     private readonly AttemptCheckpoints _checkpoints = new(tools, assignment, folder);
-    private long? _oomKillsBefore;
     private StopAsked? _stop;
     private bool _isKeeping;
-    private Stopper? _stopper;
+    private IExecution? _execution;
     private IHeldDevices? _devices;
     private AttemptUsage? _used;
-    private ContainerState? _inContainer;
     private volatile bool _tookTheDisk;
 
     public AttemptId Attempt => assignment.Attempt;
-
-    private AttemptContainer? Container => assignment.Run.Template.Image is null ? null : AttemptContainer.Of(folder);
 
     /// <summary>Its end was reported: nothing of it lives.</summary>
     public bool IsOver { get; private set; }
@@ -47,23 +43,22 @@ internal sealed partial class AttemptRun(
     /// <summary>Prepares and starts the command, and sees it to its end.</summary>
     public Task Begin() => ToTheEnd(async () =>
     {
-        var launch = await Prepared();
-        if (launch is null) return Stopped(null, null);
+        var start = await Prepared();
+        if (start is null) return Stopped(null, null);
         if (assignment.Run.RestoreFrom is not null) _checkpoints.BeginRestored();
         if (await DeviceRefusal() is { } refusal) return EndWith(AttemptEndCause.NotStarted, null, refusal);
         if (_stopped.IsCancellationRequested) return Stopped(null, null);
-        var process = await tools.Keepers.Start(launch);
-        _oomKillsBefore = OomKills.Recent();
+        var execution = await start();
         var startedAt = tools.Clock.GetUtcNow();
         reports.Started(Attempt, startedAt);
-        return await Supervised(process, startedAt);
+        return await Supervised(execution, startedAt);
     });
 
-    /// <summary>Takes over a process that an earlier agent started; it may have ended meanwhile.</summary>
-    public Task Adopt(IAttemptProcess process) => ToTheEnd(async () =>
+    /// <summary>Takes over an execution that an earlier agent started; it may have ended meanwhile.</summary>
+    public Task Adopt(IExecution execution) => ToTheEnd(async () =>
     {
         await Resume();
-        return await Supervised(process, StartOf(process.Identity));
+        return await Supervised(execution, execution.StartedAt);
     });
 
     /// <summary>Asks the attempt to end with this cause; null grace = at once. Safe to repeat; the first cause stands.</summary>
@@ -85,8 +80,8 @@ internal sealed partial class AttemptRun(
         lock (_gate)
         {
             _stop ??= new StopAsked(cause, why);
-            _stopper?.Stop(grace);
-            if (_stopper is null) _stop.Grace = grace;
+            _execution?.Stop(grace);
+            if (_execution is null) _stop.Grace = grace;
             var isAtOnce = cause == AttemptEndCause.Cancelled && grace is null;
             if (_isKeeping || isAtOnce) _hurried.CancelAfter(s_keepInHurry);
         }
@@ -98,10 +93,6 @@ internal sealed partial class AttemptRun(
         _stopped.Dispose();
         _hurried.Dispose();
     }
-
-    /// <summary>When the process of an identity began, on the agent's clock.</summary>
-    private DateTimeOffset StartOf(ProcessIdentity identity) =>
-        tools.Clock.At(TimeSpan.FromSeconds((double)identity.StartTicks / ProcStat.TicksPerSecond));
 
     private async Task ToTheEnd(Func<Task<AttemptEnd>> run)
     {
@@ -125,7 +116,8 @@ internal sealed partial class AttemptRun(
             // All members of an elastic gang read the set of the first, and only that one knows the set before.
             var follows = assignment.Run.Template.IsElasticGang && GangVariables.Of(assignment) is { IsFirst: false };
             if (isDamaged && follows && await IsStoppedWithItsGang()) end = Stopped(null, null);
-            await Gone(null, isSeen: false, end.EndedAt);
+            await runner.Remove(Attempt, folder);
+            await ReleaseDevices(end.EndedAt);
         }
         end = end with { Usage = _used };
         try
@@ -142,12 +134,13 @@ internal sealed partial class AttemptRun(
     }
 
     /// <summary>Null when it was stopped meanwhile.</summary>
-    private async Task<Launch?> Prepared()
+    private async Task<StartExecution?> Prepared()
     {
         try
         {
             folder.Create(assignment, tools.Spares);
-            return await new Preparation(tools).Prepare(assignment, folder, _stopped.Token);
+            var workload = await new Preparation(tools).Prepare(assignment, folder, _stopped.Token);
+            return await runner.Prepare(workload, _stopped.Token);
         }
         catch (Exception) when (_stopped.IsCancellationRequested)
         {
@@ -168,38 +161,36 @@ internal sealed partial class AttemptRun(
         }
     }
 
-    /// <summary>Nothing of the attempt lives, and no device lists it any more: only then is what it held free.</summary>
-    /// <param name="leader">Of its session; null: it has none that is known.</param>
-    /// <param name="isSeen">Its keeper has seen everybody end: only what ran elsewhere is left to look for.</param>
-    /// <param name="endedAt">When the command ended.</param>
-    private async Task Gone(ProcessIdentity? leader, bool isSeen, DateTimeOffset endedAt)
+    /// <summary>What the attempt held is free only when no device lists it any more.</summary>
+    private async Task ReleaseDevices(DateTimeOffset endedAt)
     {
-        var group = tools.Cgroups?.Of(Attempt);
-        group?.Kill();
-        if (Container is { } container) await container.Removed(tools.Log);       // before the sweep: the engine's own helpers carry the mark too
-        if (!isSeen) await tools.Sweeper.Gone(Attempt, leader);
         if (_devices is { } devices) _used = await devices.Release(endedAt);
     }
 
-    private async Task<AttemptEnd> Supervised(IAttemptProcess process, DateTimeOffset startedAt)
+    /// <param name="began">When the command began; null: before the machine was last started.</param>
+    private async Task<AttemptEnd> Supervised(IExecution execution, DateTimeOffset? began)
     {
-        _devices = tools.Devices.Hold(assignment, folder, process.Identity, startedAt, why => Stop(AttemptEndCause.OutOfMemory, OverrunGrace(), why));
+        var startedAt = began ?? tools.Clock.GetUtcNow();
+        _devices = tools.Devices.Hold(
+            assignment,
+            folder,
+            execution.Session,
+            startedAt,
+            why => Stop(AttemptEndCause.OutOfMemory, OverrunGrace(), why));
         lock (_gate)
         {
-            _stopper = new Stopper(process, Container is { } inContainer ? inContainer.AskedToStop : null);
-            if (_stop is not null) _stopper.Stop(_stop.Grace);
+            _execution = execution;
+            if (_stop is not null) execution.Stop(_stop.Grace);
         }
-        await Follow(process);
+        await Follow(execution);
         var endedAt = tools.Clock.GetUtcNow();
-        if (Container is { } container) _inContainer = await container.Inspect();
-        await Gone(process.Identity, isSeen: process.End is not null && Container is null, endedAt);
+        var seen = await execution.Collect();
+        await ReleaseDevices(endedAt);
         var hasNoResults = folder.HasNoResults();
         if (!hasNoResults) ReadMetrics(isLast: true);
         if (_metrics.Remark() is { } remark) folder.AddToLog([remark]);
         if (_tookTheDisk) folder.GiveBack();
-        var end = await Ended(process, startedAt, endedAt, hasNoResults);
-        tools.Cgroups?.Of(Attempt).Remove();
-        return end;
+        return await Ended(seen, startedAt, endedAt, hasNoResults);
     }
 
     /// <summary>
@@ -220,24 +211,11 @@ internal sealed partial class AttemptRun(
         }
     }
 
-    private async Task<AttemptEnd> Ended(IAttemptProcess process, DateTimeOffset startedAt, DateTimeOffset endedAt, bool hasNoResults)
+    private async Task<AttemptEnd> Ended(
+        ExecutionEnd seen, DateTimeOffset startedAt, DateTimeOffset endedAt, bool hasNoResults)
     {
-        var recorded = process.End ?? folder.ReadProcessEnd();
-        var (code, leaseRanOut) = recorded;
-        // Where the guard has come before the keeper, only the folder tells why it was killed.
-        leaseRanOut |= ExitText.SignalOf(code) == Native.SigKill && folder.ReadProcessEnd().LeaseRanOut;
-        var exit = _inContainer is { HasEnded: true, ExitCode: var own } && code is not null ? own : code;
-        var stop = _stop;
-        var end = stop is not null ? Stopped(exit, startedAt)
-            : leaseRanOut ? EndWith(AttemptEndCause.LeaseExpired, exit, "the lease of the machine ran out and its shim ended the task")
-            : exit is null ? Vanished(process)
-            : exit == 0 ? EndWith(AttemptEndCause.Completed, exit, "")
-            : _inContainer is { OomKilled: true } ? EndWith(AttemptEndCause.OutOfMemory, exit, $"killed by the kernel in its container: more than {assignment.Run.Template.Demand.Capacity.MemoryBytes / 1048576.0:0.#} MiB of memory were used. Maybe ask for more memory.")
-            : EngineFailed(exit.Value) ? EndWith(AttemptEndCause.Internal, exit, $"the container engine could not run it: {ExitText.OfEngine(exit.Value, folder.Log)}")
-            : _inContainer is { IsRunning: true } ? EndWith(AttemptEndCause.NodeLost, exit, $"the container engine's client ended ({ExitText.Of(exit.Value, "run", folder.Log)}) while the container ran, and it was removed: not the program's doing. Maybe the engine was restarted.")
-            : RanOutOfGroup() ? EndWith(AttemptEndCause.OutOfMemory, exit, $"killed by the kernel: more than {assignment.Run.Template.Demand.Capacity.MemoryBytes / 1048576.0:0.#} MiB of memory were used. Maybe ask for more memory.")
-            : RanOutOfMemory(exit) ? EndWith(AttemptEndCause.OutOfMemory, exit, "killed while the kernel was killing for lack of memory. Maybe ask for more memory.")
-            : EndWith(AttemptEndCause.ExitNonZero, exit, ExitText.Of(exit.Value, assignment.Run.Template.Command[0], folder.Log));
+        var (exit, stop) = (seen.ExitCode, _stop);
+        var end = stop is not null ? Stopped(exit, startedAt) : EndWith(seen.Cause, exit, seen.Message);
         if (end.Cause == AttemptEndCause.ExitNonZero && await IsStoppedWithItsGang()) end = Stopped(exit, startedAt);
         end = end with { StartedAt = startedAt, EndedAt = endedAt, Metrics = _metrics.Values };
         if (end.Cause == AttemptEndCause.ExitNonZero && DiskTrouble.OfFullDisk(folder.Path) is { } full)
@@ -253,7 +231,7 @@ internal sealed partial class AttemptRun(
 
         var isOrderly = ExitText.SignalOf(exit) is null && (exit == 0 || (exit is not null && stop is not null));
         // A shell dies at once, and the program below it saves.
-        isOrderly |= ExitText.SignalOf(exit) == Native.SigTerm && recorded.OthersEndedInOrder && Container is null;
+        isOrderly |= seen.ChildrenEndedInOrder;
         if (GoesOn(end.Cause)) end = await WithCheckpoint(end, isOrderly);       // first: the next one begins with it
         end = await WithOutputs(end, outputs);
         if (exit == 0 && stop is null && GoesOn(end.Cause))
@@ -302,23 +280,6 @@ internal sealed partial class AttemptRun(
         var (reference, note) = await _checkpoints.KeepLast(isOrderly, end.EndedAt, tools.KeepingIsOver.Token);
         return end with { CheckpointRef = reference, Message = note is null ? end.Message : Joined(end.Message, note) };
     }
-
-    /// <summary>The engine's client came back with its own code, not with one of the command: there is no container, or one that never ran and not for lack of the program.</summary>
-    private bool EngineFailed(int exit) =>
-        assignment.Run.Template.Image is not null && (_inContainer is null ? exit == 125 : _inContainer.NeverRan && (exit is not (126 or 127) || ExitText.LacksDevice(folder.Log)));
-
-    /// <summary>The kernel killed in the attempt's own control group.</summary>
-    private bool RanOutOfGroup() => tools.Cgroups?.Of(Attempt) is { RanOutOfMemory: true };
-
-    /// <summary>Killed by SIGKILL, not by us, and the kernel killed somebody for lack of memory since the start: as good as it gets without a control group.</summary>
-    private bool RanOutOfMemory(int? exit) =>
-        ExitText.SignalOf(exit) == Native.SigKill && _oomKillsBefore is { } before && OomKills.Count() > before;
-
-    private AttemptEnd Vanished(IAttemptProcess process) => process.Identity.BootId != ProcessIdentity.ThisBoot
-        ? EndWith(AttemptEndCause.NodeLost, null, "the machine was restarted")
-        : process is KeptProcess { HasLostKeeper: true }
-        ? EndWith(AttemptEndCause.NodeLost, null, "the process that keeps the tasks of the machine ended or hung, and the task was asked to end: not the program's doing")
-        : EndWith(AttemptEndCause.NodeLost, null, "the processes of the task vanished without an exit code: not the program's doing. Maybe the machine was out of memory, or somebody killed them.");
 
     private AttemptEnd Stopped(int? exit, DateTimeOffset? startedAt) => EndWith(
         _stop?.Cause ?? AttemptEndCause.Internal,

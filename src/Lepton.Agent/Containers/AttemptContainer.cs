@@ -27,6 +27,7 @@ internal sealed record AttemptContainer(EngineKind Kind, string Program, string 
     public void Note(AttemptFolder folder)
     {
         WholeFile.Write(folder.KillScript, $"exec {string.Join(' ', RemoveCommand().Prepend(Program).Select(Quoted))} </dev/null >/dev/null 2>&1\n");
+        WholeFile.Write(Path.Combine(folder.Path, PauseScript.Name), PauseScript.Of(Quoted(Program), Quoted(Name)));
         WholeFile.Write(Path.Combine(folder.Path, FileName), AgentJson.Write(this));
     }
 
@@ -39,6 +40,20 @@ internal sealed record AttemptContainer(EngineKind Kind, string Program, string 
 
     /// <summary>Asks the command to stop, by the engine: a client that gets the signal while it is still attaching may lose it. False: nothing runs in the container yet.</summary>
     public async Task<bool> AskedToStop() => (await EngineCall.Run(Program, ["kill", "--signal", "TERM", Name], s_limit, CancellationToken.None)).Ok;
+
+    /// <summary>Pauses the container by its <see cref="PauseScript"/>.</summary>
+    /// <param name="client">The process group of the engine's client.</param>
+    public async Task Pause(AttemptFolder folder, int client)
+    {
+        var script = Path.Combine(folder.Path, PauseScript.Name);
+        if (!File.Exists(script)) Note(folder);     // An agent of 0.1.0 wrote no such script.
+        await EngineCall.Run("/bin/sh", [script, Keeping.Frame.Text(client)], s_limit, CancellationToken.None);
+    }
+
+    /// <summary>Returns false when the container may still be paused.</summary>
+    public async Task<bool> Resume() =>
+        (await EngineCall.Run(Program, ["unpause", Name], s_limit, CancellationToken.None)).Ok
+        || await Inspect() is { Status: not "paused" };
 
     /// <summary>Completes when there is no such container: whoever was in it is gone. An engine that does not answer is asked again until it does.</summary>
     public async Task Removed(ILogger log)

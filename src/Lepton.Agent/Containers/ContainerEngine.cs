@@ -57,6 +57,8 @@ internal sealed class ContainerEngine(EngineKind kind, string program, string st
                 + "Its name may be misspelt, or the engine may not be logged in to the registry.");
     }
 
+    public AttemptContainer ContainerOf(AttemptId attempt) => new(kind, program, AttemptContainer.NameOf(attempt));
+
     /// <summary>The command in a container of its own, as the shim starts it. The container is noted in the attempt's folder.</summary>
     public IReadOnlyList<string> Wrap(
         Assignment assignment, AttemptFolder folder, IReadOnlyList<string> command, string workFolder, IReadOnlyDictionary<string, string> variables, string? input, ContainerDevices devices, IEnumerable<string>? secrets = null)
@@ -75,7 +77,7 @@ internal sealed class ContainerEngine(EngineKind kind, string program, string st
         }
         var environmentFile = Path.Combine(folder.Path, "env");
         File.WriteAllText(environmentFile, string.Concat(ofLine));
-        var container = new AttemptContainer(kind, program, AttemptContainer.NameOf(assignment.Attempt));
+        var container = ContainerOf(assignment.Attempt);
         container.Note(folder);
         var plan = new ContainerPlan(
             kind, container.Name, assignment.Run.Template.Image!, command, assignment.Run.Template.Demand.Capacity, workFolder, User, hasInit)

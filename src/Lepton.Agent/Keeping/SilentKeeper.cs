@@ -8,8 +8,6 @@ internal static class SilentKeeper
     /// <summary>Silence after which a keeper is looked at, and after which it is given up. Busy machines are slow, and tasks are lost with it.</summary>
     public static readonly TimeSpan LookAfter = TimeSpan.FromSeconds(6), EndAfter = TimeSpan.FromSeconds(30);
 
-    private const int SigStop = 19;
-
     /// <summary>Somebody has stopped it: it goes on where it was. False: that is not the reason.</summary>
     public static bool Wake(int pid) => ProcStat.Read(pid) is { State: 'T' } && Native.Kill(pid, Native.SigCont);
 
@@ -19,7 +17,7 @@ internal static class SilentKeeper
     /// </summary>
     public static void End(int pid)
     {
-        Native.Kill(pid, SigStop);
+        Native.Kill(pid, Native.SigStop);
         foreach (var child in Family.Below(pid))
         {
             if (child.Parent == pid && ProgramOf(child.Pid) == ProgramOf(pid) && ProcFile.Variable(child.Pid, ProcessIdentity.Marker) is null)

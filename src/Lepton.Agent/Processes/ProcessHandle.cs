@@ -45,7 +45,7 @@ internal sealed class ProcessHandle : IAttemptProcess
     {
         var pipe = folder is null ? null : LogPump.Shared.Follow(LogPipe.TakeOver(folder));
         var process = Follow(identity, watch, isShim: false);
-        process.Stop(grace, ask: true);
+        _ = process.AskUnlessPaused(folder is null ? null : new PauseMark(folder), grace);
         process.Exited = process.Exited.ContinueWith(_ => LogPump.Shared.Finish(pipe), TaskScheduler.Default);
         return process;
     }
@@ -65,6 +65,13 @@ internal sealed class ProcessHandle : IAttemptProcess
             SignalGroup(Native.SigCont);        // a stopped process gets its SIGTERM only when it goes on
         }
         _ = KillAfter(grace);
+    }
+
+    /// <summary>A request to end thaws a task, so a paused one is asked only after it was resumed.</summary>
+    private async Task AskUnlessPaused(PauseMark? mark, TimeSpan grace)
+    {
+        while (mark is { IsSet: true } && !Exited.IsCompleted) await Task.Delay(s_lookEvery * 4);
+        Stop(grace, ask: true);
     }
 
     private async Task KillAfter(TimeSpan grace)

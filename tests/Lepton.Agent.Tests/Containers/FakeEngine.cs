@@ -31,6 +31,9 @@ internal sealed class FakeEngine : IDisposable
         else File.Delete(In("down"));
     }
 
+    /// <summary>From now on the engine can pause no container.</summary>
+    public void LoseFreezer() => File.WriteAllText(In("no-freezer"), "");
+
     /// <summary>What it answers from now on when it is asked about itself.</summary>
     public void Says(string info) => File.WriteAllText(In("info"), info);
 

@@ -1,0 +1,65 @@
+using Lepton.Agent.Attempts;
+using Lepton.Agent.Containers;
+using Lepton.Agent.Processes;
+using Lepton.Model;
+
+namespace Lepton.Agent.Runners;
+
+/// <summary>A command in a container. The engine asks, pauses and removes it.</summary>
+internal sealed class ContainerExecution(
+    AttemptTools tools, Assignment assignment, AttemptFolder folder, IAttemptProcess client, AttemptContainer container)
+    : KeptExecution(tools, assignment, folder, client, container.AskedToStop)
+{
+    /// <summary>The exit code of an engine's client that has failed by itself.</summary>
+    private const int EngineFailure = 125;
+
+    private const int NotExecutable = 126, NotFound = 127;
+
+    public override async Task<ExecutionEnd> Collect()
+    {
+        var state = await container.Inspect();
+
+        // The engine's helpers carry the attempt's mark, so they must finish their work before the sweep.
+        await container.Removed(Tools.Log);
+        await Tools.Sweeper.Gone(Attempt, Session);
+        var recorded = Recorded();
+        if (state is { HasEnded: true } && recorded.Code is not null)
+        {
+            recorded = recorded with { Code = state.ExitCode };
+        }
+
+        return Judged(recorded, exit => Failure(state, exit));
+    }
+
+    protected override Task Freeze() => container.Pause(Folder, Session.Pid);
+
+    protected override Task<bool> Thaw() => container.Resume();
+
+    protected override void KillFrozen() => Tree.KillContained();
+
+    private ExecutionEnd? Failure(ContainerState? state, int exit)
+    {
+        if (state is { OomKilled: true })
+        {
+            var why = $"killed by the kernel in its container: more than {MemoryLimit} of memory were used. "
+                + "Ask for more memory.";
+            return new(AttemptEndCause.OutOfMemory, exit, why);
+        }
+
+        if (IsOfEngine(state, exit))
+        {
+            var why = $"the container engine could not run it: {ExitText.OfEngine(exit, Folder.Log)}";
+            return new(AttemptEndCause.Internal, exit, why);
+        }
+
+        if (state is not { IsRunning: true }) return null;
+        var lost = $"the container engine's client ended ({ExitText.Of(exit, "run", Folder.Log)}) while the container "
+            + "ran, and it was removed. The program is not at fault: the engine may have been restarted.";
+        return new(AttemptEndCause.NodeLost, exit, lost);
+    }
+
+    /// <summary>There is no container, or one that never ran although its program is there.</summary>
+    private bool IsOfEngine(ContainerState? state, int exit) => state is null
+        ? exit == EngineFailure
+        : state.NeverRan && (exit is not (NotExecutable or NotFound) || ExitText.LacksDevice(Folder.Log));
+}

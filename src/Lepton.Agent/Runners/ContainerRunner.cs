@@ -1,0 +1,73 @@
+using Lepton.Agent.Attempts;
+using Lepton.Agent.Containers;
+using Lepton.Agent.Processes;
+using Lepton.Model;
+
+namespace Lepton.Agent.Runners;
+
+/// <summary>
+/// Runs a command in a container, whose engine's client runs under the keeper. The keeper enforces the lease by scripts
+/// in the attempt's folder that call the engine, and its guard does so when the keeper is dead too.
+/// </summary>
+internal sealed class ContainerRunner(AttemptTools tools) : IRunner
+{
+    private readonly KeptSessions _sessions = new(tools);
+
+    public bool Runs(TaskTemplate template) => template.Image is not null;
+
+    public async Task<StartExecution> Prepare(Workload workload, CancellationToken cancel)
+    {
+        var (assignment, folder, image) = (workload.Assignment, workload.Folder, workload.Template.Image!);
+        var engine = tools.Containers ?? throw new PreparationException(
+            $"The task runs in the image '{image}', and this agent runs no containers. Start it with --containers.");
+        await engine.Fetch(image, cancel);
+        var command = engine.Wrap(
+            assignment,
+            folder,
+            workload.Command,
+            workload.WorkFolder ?? folder.Work,
+            workload.Variables,
+            workload.Input,
+            tools.Devices.ForContainer(assignment),
+            workload.Secrets.Keys);
+        var container = engine.ContainerOf(workload.Attempt);
+        var launch = _sessions.LaunchOf(workload, folder.Work, command, OfClient(workload)) with { IsClient = true };
+        return async () =>
+            new ContainerExecution(tools, assignment, folder, await tools.Keepers.Start(launch), container)
+            {
+                OomKillsBefore = OomKills.Recent(),
+            };
+    }
+
+    /// <summary>The folder names the engine, so an agent that was given none still finds the container.</summary>
+    public IExecution? Find(Assignment assignment, AttemptFolder folder) =>
+        AttemptContainer.Of(folder) is { } container && _sessions.Find(assignment, folder) is { } client
+            ? new ContainerExecution(tools, assignment, folder, client, container)
+            : null;
+
+    public async Task Remove(AttemptId attempt, AttemptFolder folder)
+    {
+        if (AttemptContainer.Of(folder) is { } container) await container.Removed(tools.Log);
+        await tools.Sweeper.Gone(attempt, null);
+    }
+
+    public Task RemoveStrays(IEnumerable<AttemptId> known) =>
+        tools.Containers?.RemoveStrays(known.Select(AttemptContainer.NameOf).ToHashSet(), tools.Log)
+        ?? Task.CompletedTask;
+
+    /// <summary>Secrets reach the container through the environment of the engine's client.</summary>
+    private static SortedDictionary<string, string> OfClient(Workload workload)
+    {
+        var client = ClientVariables.Make();
+        foreach (var (name, value) in workload.Secrets)
+        {
+            if (client.TryAdd(name, value)) continue;
+            throw new PreparationException(
+                $"The secret cannot be given to a container as '{name}': the container engine reads that variable "
+                + "itself. Choose another name.");
+        }
+
+        client[ProcessIdentity.Marker] = workload.Attempt.ToString();
+        return client;
+    }
+}

@@ -1,0 +1,46 @@
+using Lepton.Agent.Attempts;
+using Lepton.Agent.Keeping;
+using Lepton.Agent.Processes;
+using Lepton.Model;
+
+namespace Lepton.Agent.Runners;
+
+/// <summary>Starts and finds sessions under a keeper, for the runners that use one.</summary>
+internal sealed class KeptSessions(AttemptTools tools)
+{
+    /// <summary>Describes a session for the keeper, with what the end of the lease does to it.</summary>
+    public Launch LaunchOf(
+        Workload workload,
+        string workFolder,
+        IReadOnlyList<string> command,
+        IReadOnlyDictionary<string, string> environment) =>
+        new(workload.Attempt, workload.Folder.Path, workFolder, command, environment, LeaseGrace(workload.Template))
+        {
+            Secrets = workload.Secrets.Values,
+        };
+
+    /// <summary>The session of an earlier agent; null: none was started.</summary>
+    public IAttemptProcess? Find(Assignment assignment, AttemptFolder folder)
+    {
+        if (tools.Keepers.Find(assignment.Attempt) is { } kept) return kept;
+        if (ProcessIdentity.Read(folder.Pid) is not { } identity) return null;
+        if (!identity.Lives(assignment.Attempt)) return ProcessHandle.Ended(identity);
+
+        // Without its keeper nobody would learn the exit code, so the task is asked to end. A shim still records it.
+        return SessionRecord.IsKept(folder.Pid)
+            ? ProcessHandle.EndWithoutKeeper(identity, tools.Exits, folder.Path, assignment.Run.Template.Grace)
+            : ProcessHandle.Follow(identity, tools.Exits, isShim: true);
+    }
+
+    /// <summary>
+    /// The time between SIGTERM and SIGKILL when the lease runs out. It is a third of the lease at most, or the task
+    /// would be asked to stop between two heartbeats.
+    /// </summary>
+    private TimeSpan LeaseGrace(TaskTemplate template)
+    {
+        var now = tools.Clock.GetUtcNow();
+        var third = ((tools.Deadline.Until ?? now) - now) / 3;
+        if (third < TimeSpan.Zero) third = TimeSpan.Zero;
+        return template.Grace < third ? template.Grace : third;
+    }
+}

@@ -1,0 +1,86 @@
+using Lepton.Agent.Attempts;
+using Lepton.Agent.Processes;
+using Lepton.Model;
+
+namespace Lepton.Agent.Runners;
+
+/// <summary>
+/// Runs a command as a process of the machine, in a session of its own. The keeper enforces the lease, and its guard
+/// does so when the keeper is dead too.
+/// </summary>
+internal sealed class ProcessRunner(AttemptTools tools) : IRunner
+{
+    private const string Delegation = "Check that the agent's control group is still delegated to it.";
+
+    private readonly KeptSessions _sessions = new(tools);
+
+    public bool Runs(TaskTemplate template) => template.Image is null;
+
+    public Task<StartExecution> Prepare(Workload workload, CancellationToken cancel)
+    {
+        var launch = _sessions.LaunchOf(workload, WorkFolder(workload), InGroup(workload), WithSecrets(workload));
+        return Task.FromResult<StartExecution>(async () =>
+            new ProcessExecution(tools, workload.Assignment, workload.Folder, await tools.Keepers.Start(launch))
+            {
+                OomKillsBefore = OomKills.Recent(),
+            });
+    }
+
+    public IExecution? Find(Assignment assignment, AttemptFolder folder) =>
+        _sessions.Find(assignment, folder) is { } process
+            ? new ProcessExecution(tools, assignment, folder, process)
+            : null;
+
+    public async Task Remove(AttemptId attempt, AttemptFolder folder)
+    {
+        var group = tools.Cgroups?.Of(attempt);
+        group?.Kill();
+        await tools.Sweeper.Gone(attempt, null);
+        group?.Remove();
+    }
+
+    /// <summary>A process has a folder from before its start, so none is unknown.</summary>
+    public Task RemoveStrays(IEnumerable<AttemptId> known) => Task.CompletedTask;
+
+    private static IReadOnlyDictionary<string, string> WithSecrets(Workload workload)
+    {
+        if (workload.Secrets.Count == 0) return workload.Variables;
+        var variables = new Dictionary<string, string>(workload.Variables, StringComparer.Ordinal);
+        foreach (var (name, value) in workload.Secrets) variables[name] = value;
+        return variables;
+    }
+
+    private static string WorkFolder(Workload workload)
+    {
+        if (workload.WorkFolder is not { } asked) return workload.Folder.Work;
+        var path = Path.GetFullPath(Path.Combine(workload.Folder.Work, asked));
+        return Directory.Exists(path)
+            ? path
+            : throw new PreparationException(
+                $"The working folder '{path}' does not exist on this machine. "
+                + "Leave 'workdir' out, and the task gets an empty one.");
+    }
+
+    private IReadOnlyList<string> InGroup(Workload workload)
+    {
+        var demand = workload.Template.Demand;
+        if (tools.Cgroups is not { } groups)
+        {
+            return demand.Isolation.HasFlag(IsolationAbilities.Cgroup)
+                ? throw new PreparationException(
+                    $"The task asks for a control group, and this agent has none to give. {Delegation}")
+                : workload.Command;
+        }
+
+        try
+        {
+            return groups.Make(workload.Attempt, demand.Capacity).Wrap(workload.Command);
+        }
+        catch (Exception refused) when (refused is IOException or UnauthorizedAccessException)
+        {
+            // The node reports that it enforces limits, so the task does not run without them.
+            throw new PreparationException(
+                $"The control group of the task cannot be made: {refused.Message}. {Delegation}", refused);
+        }
+    }
+}

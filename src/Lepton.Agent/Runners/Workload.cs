@@ -1,0 +1,22 @@
+using Lepton.Agent.Attempts;
+using Lepton.Model;
+
+namespace Lepton.Agent.Runners;
+
+/// <summary>What a runner is given: the files of the attempt are staged, and its placeholders are filled in.</summary>
+/// <param name="WorkFolder">The working folder that the spec names; null: the attempt's own.</param>
+/// <param name="Secrets">Variables whose values must stand in no file, log or command line.</param>
+/// <param name="Input">The path of the task's input; null: it has none.</param>
+internal sealed record Workload(
+    Assignment Assignment,
+    AttemptFolder Folder,
+    IReadOnlyList<string> Command,
+    string? WorkFolder,
+    IReadOnlyDictionary<string, string> Variables,
+    IReadOnlyDictionary<string, string> Secrets,
+    string? Input)
+{
+    public AttemptId Attempt => Assignment.Attempt;
+
+    public TaskTemplate Template => Assignment.Run.Template;
+}

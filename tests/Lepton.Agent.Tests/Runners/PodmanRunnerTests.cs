@@ -1,0 +1,35 @@
+using Lepton.Agent.Containers;
+using Lepton.Agent.Tests.Kit;
+using Lepton.Model;
+using Lepton.Tests.Shared;
+
+namespace Lepton.Agent.Tests.Runners;
+
+/// <summary>The container runner over a real Podman.</summary>
+public sealed class PodmanRunnerTests : RunnerContract
+{
+    private static readonly Lazy<Task<(string Program, bool HasInit)>> s_podman = new(async () =>
+    {
+        var folder = Directory.CreateTempSubdirectory("lepton-podman-").FullName;
+        try
+        {
+            return await PodmanImage.MadeOrSkip(folder);
+        }
+        finally
+        {
+            Directory.Delete(folder, recursive: true);
+        }
+    });
+
+    private protected override async Task<Bench> NewBench()
+    {
+        var (program, hasInit) = await s_podman.Value;
+        return new Bench(containers: state => new ContainerEngine(EngineKind.Podman, program, state, hasInit));
+    }
+
+    private protected override TaskTemplate OfRunner(TaskTemplate template) =>
+        template with { Image = PodmanImage.Name, Demand = new Demand(new Capacity(500, 64 << 20)) };
+
+    private protected override bool IsFrozen() =>
+        Bench.Tools.Containers!.ContainerOf(Attempt).Inspect().GetAwaiter().GetResult() is { Status: "paused" };
+}

@@ -1,0 +1,232 @@
+using System.Globalization;
+using Lepton.Agent.Attempts;
+using Lepton.Agent.Keeping;
+using Lepton.Agent.Processes;
+using Lepton.Agent.Runners;
+using Lepton.Agent.Tests.Kit;
+using Lepton.Model;
+
+namespace Lepton.Agent.Tests.Runners;
+
+/// <summary>What every runner must do. A new runner gets a class that derives from this one.</summary>
+public abstract class RunnerContract : IAsyncLifetime
+{
+    /// <summary>A command that writes <c>seen</c> once <c>go</c> exists, unless it is frozen.</summary>
+    private const string Watcher = "echo up >up; while [ ! -e go ]; do sleep 0.02; done; echo seen >seen";
+
+    private const string Stubborn = "trap : TERM; echo up >up; while :; do sleep 0.05; done";
+
+    private static readonly TimeSpan s_long = TimeSpan.FromMinutes(10);
+
+    private readonly List<Keepers> _later = [];
+    private Bench? _bench;
+    private Assignment _assignment = null!;
+    private IExecution? _execution;
+
+    private protected Bench Bench => _bench!;
+
+    private protected AttemptId Attempt => _assignment.Attempt;
+
+    private AttemptFolder Folder => AttemptFolder.Of(Bench.Folder, Attempt);
+
+    public async ValueTask InitializeAsync() => _bench = await NewBench();
+
+    public virtual async ValueTask DisposeAsync()
+    {
+        GC.SuppressFinalize(this);
+        if (_bench is null) return;
+        if (_execution is not null) await new RunnerSet(Bench.Tools).For(_assignment).Remove(Attempt, Folder);
+        _later.ForEach(keepers => keepers.Dispose());
+        await _bench.DisposeAsync();
+    }
+
+    [Theory]
+    [InlineData(0, AttemptEndCause.Completed)]
+    [InlineData(9, AttemptEndCause.ExitNonZero)]
+    public async Task Says_how_the_command_ended_and_leaves_nothing(int code, AttemptEndCause cause)
+    {
+        var execution = await Start($"echo up >up; echo last words; sleep 600 & exit {code}");
+
+        var end = await Ended(execution);
+
+        Assert.Equal((cause, code), (end.Cause, end.ExitCode));
+        Assert.Contains("last words", await File.ReadAllTextAsync(Folder.Log), StringComparison.Ordinal);
+        Assert.Empty(Marked());
+    }
+
+    [Fact]
+    public async Task Asks_the_command_to_stop()
+    {
+        var execution = await Start("trap 'exit 7' TERM; echo up >up; while :; do sleep 0.05; done");
+
+        execution.Stop(s_long);
+
+        Assert.Equal(7, (await Ended(execution)).ExitCode);
+    }
+
+    [Fact]
+    public async Task Kills_a_command_that_outlasts_its_grace()
+    {
+        var execution = await Start(Stubborn);
+
+        execution.Stop(TimeSpan.FromMilliseconds(100));
+
+        Assert.Equal(128 + Native.SigKill, (await Ended(execution)).ExitCode);
+        Assert.Empty(Marked());
+    }
+
+    [Fact]
+    public async Task The_next_agent_finds_the_command_and_learns_its_exit_code()
+    {
+        var first = await Start($"{Watcher}; exit 4");
+
+        var found = await FoundByNextAgent();
+        await Go();
+
+        Assert.Equal(first.StartedAt, found.StartedAt);
+        Assert.Equal(4, (await Ended(found)).ExitCode);
+    }
+
+    [Fact]
+    public void Finds_nothing_of_a_command_that_was_never_started()
+    {
+        _assignment = Bench.Assignment(["/bin/true"], OfRunner);
+        Folder.Create(_assignment);
+
+        Assert.Null(new RunnerSet(Bench.Tools).For(_assignment).Find(_assignment, Folder));
+    }
+
+    [Fact]
+    public async Task A_paused_command_stands_still_and_goes_on_when_it_is_resumed()
+    {
+        var execution = await Start(Watcher);
+        Assert.Null(execution.PausedSince);
+
+        await execution.Pause();
+        await execution.Pause();
+        await Frozen();
+        await Go();
+        var found = await FoundByNextAgent();
+        Assert.NotNull(found.PausedSince);
+        Assert.False(File.Exists(InWork("seen")));
+        await found.Resume();
+        await found.Resume();
+
+        Assert.Equal(AttemptEndCause.Completed, (await Ended(found)).Cause);
+        Assert.True(File.Exists(InWork("seen")));
+    }
+
+    [Fact]
+    public async Task A_paused_command_is_killed_without_being_thawed()
+    {
+        var execution = await Start($"trap 'echo asked >seen' TERM CONT; {Watcher}");
+        await execution.Pause();
+        await Frozen();
+        await Go();
+
+        execution.Stop(s_long);
+        execution.Stop(null);
+
+        await Ended(execution);
+        Assert.False(File.Exists(InWork("seen")));
+        Assert.Empty(Marked());
+    }
+
+    [Fact]
+    public async Task A_paused_command_is_asked_to_stop_once_it_is_resumed()
+    {
+        var execution = await Start("trap 'exit 7' TERM; echo up >up; while :; do sleep 0.05; done");
+        await execution.Pause();
+        await Frozen();
+
+        execution.Stop(s_long);
+        await execution.Resume();
+
+        Assert.Equal(7, (await Ended(execution)).ExitCode);
+    }
+
+    [Theory]
+    [InlineData(false)]
+    [InlineData(true)]
+    public async Task The_end_of_the_lease_stops_the_command_when_the_agent_is_dead(bool keeperToo)
+    {
+        await Start(Stubborn);
+
+        await LoseLease(keeperToo);
+
+        await Within.So(() => Marked().Count == 0, "the command is gone");
+        Assert.Equal(AttemptEndCause.LeaseExpired, (await Ended(await FoundByNextAgent())).Cause);
+    }
+
+    private protected abstract Task<Bench> NewBench();
+
+    /// <summary>Makes a template one that this runner runs.</summary>
+    private protected abstract TaskTemplate OfRunner(TaskTemplate template);
+
+    /// <summary>Whether the command is frozen, as the kernel or the engine reports it.</summary>
+    private protected abstract bool IsFrozen();
+
+    /// <summary>The living processes that carry the attempt's mark.</summary>
+    private protected List<ProcStat> Marked() =>
+    [
+        .. ProcFile.Pids()
+            .Where(pid => ProcFile.Variable(pid, ProcessIdentity.Marker) == Attempt.ToString())
+            .Select(pid => ProcStat.Read(pid))
+            .OfType<ProcStat>()
+            .Where(process => process.IsLiving),
+    ];
+
+    /// <summary>Starts a script, and waits until it has written <c>up</c>.</summary>
+    private protected async Task<IExecution> Start(string script, Func<TaskTemplate, TaskTemplate>? change = null)
+    {
+        change ??= template => template;
+        _assignment = Bench.Assignment(
+            ["/bin/sh", "-c", script], template => change(OfRunner(template) with { Grace = TimeSpan.Zero }));
+        Folder.Create(_assignment);
+        var cancel = TestContext.Current.CancellationToken;
+        var workload = await new Preparation(Bench.Tools).Prepare(_assignment, Folder, cancel);
+        var start = await new RunnerSet(Bench.Tools).For(_assignment).Prepare(workload, cancel);
+        _execution = await start();
+        await Within.Line(InWork("up"));
+        return _execution;
+    }
+
+    private protected static async Task<ExecutionEnd> Ended(IExecution execution)
+    {
+        await Within.Limit(execution.Exited, "the end of the command");
+        return await Within.Limit(execution.Collect(), "the removal of what is left");
+    }
+
+    private protected Task Frozen() => Within.So(IsFrozen, "the command is frozen");
+
+    private protected string InWork(string name) => Path.Combine(Folder.Work, name);
+
+    private Task Go() => File.WriteAllTextAsync(InWork("go"), "");
+
+    /// <summary>Lets the agent die, and the keeper too if asked, and ends the lease.</summary>
+    private async Task LoseLease(bool keeperToo)
+    {
+        var keeper = (await Bench.Keepers.Begin()).Pid;
+        var guardFile = Path.Combine(Bench.Folder, "keeper", "guard");
+        var guard = int.Parse(await Within.Line(guardFile), CultureInfo.InvariantCulture);
+        if (!keeperToo) await Bench.HoldGuard();
+        if (!keeperToo) await Bench.ShortenLease(TimeSpan.FromSeconds(1));
+        Bench.Keepers.Dispose();
+        if (!keeperToo) return;
+        Native.Kill(keeper, Native.SigKill);
+        Bench.Deadline.Renew(Bench.Clock.GetUtcNow());
+
+        // The guard looks again when its sleep ends.
+        foreach (var sleep in Family.Below(guard)) Native.Kill(sleep.Pid, Native.SigTerm);
+    }
+
+    private async Task<IExecution> FoundByNextAgent()
+    {
+        Bench.Keepers.Dispose();
+        var keepers = new Keepers(Bench.Folder, Bench.Exits);
+        _later.Add(keepers);
+        await keepers.Join();
+        var runner = new RunnerSet(Bench.Tools with { Keepers = keepers }).For(_assignment);
+        return Assert.IsAssignableFrom<IExecution>(runner.Find(_assignment, Folder));
+    }
+}
