@@ -56,6 +56,8 @@ public sealed partial class FakeLepton : ILepton
     /// <summary>Called before each read of a job or task.</summary>
     public Action? BeforeGet { get; set; }
 
+    public Action? BeforeSubmit { get; set; }
+
     /// <summary>Answer to every dry run.</summary>
     public SubmitOutlook? Outlook { get; set; }
 
@@ -70,6 +72,7 @@ public sealed partial class FakeLepton : ILepton
 
     public Task<SubmitAccepted> SubmitAsync(string specJson, SubmitOptions options, CancellationToken cancel = default)
     {
+        BeforeSubmit?.Invoke();
         Fail(specJson);
         var replayed = false;
         if (options.IdempotencyKey is { } key)
