@@ -69,6 +69,7 @@ internal sealed class Simulator
         new OneResult(world),
         new OneCopy(world),
         new HardRules(world),
+        new AbleAgents(world),
         new StaleOrders(world),
         new EveryWaitHasReason(world),
         new HealthyDevices(world),

@@ -25,7 +25,11 @@ internal sealed record JobAcknowledged(JobId Job, JobSpec Spec, string BodyHash)
 internal sealed record ExplanationGiven(Explanation Explanation) : SimulationEvent;
 
 /// <summary>A process of an attempt begins to use its node.</summary>
-internal sealed record ProcessStarted(NodeId Node, AttemptId Attempt, Capacity Demand, Epoch NodeEpoch, ImmutableArray<DeviceGrant> Devices) : SimulationEvent;
+internal sealed record ProcessStarted(NodeId Node, AttemptId Attempt, Capacity Demand, Epoch NodeEpoch, ImmutableArray<DeviceGrant> Devices) : SimulationEvent
+{
+    /// <summary>What the agent that started it can really do.</summary>
+    public ImmutableArray<string> Abilities { get; init; } = [];
+}
 
 /// <summary>A process is gone. <see cref="ExitCode"/> null: it was killed.</summary>
 internal sealed record ProcessEnded(NodeId Node, AttemptId Attempt, int? ExitCode) : SimulationEvent;

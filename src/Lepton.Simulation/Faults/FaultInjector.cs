@@ -54,6 +54,7 @@ internal sealed class FaultInjector(VirtualWorld world)
         _devices.Calm();
         _stores.Calm();
         world.Operator.Calm();
+        UpgradeAgents();
         world.Trace.Add(TraceKind.Note, "world", null, "quiet from here on");
     }
 
@@ -88,6 +89,15 @@ internal sealed class FaultInjector(VirtualWorld world)
         world.Count(FaultKind.SiloCrash);
         silo.Crash();
         RestartLater(silo);
+    }
+
+    private void UpgradeAgents()
+    {
+        foreach (var host in world.Hosts.Where(host => host.Up && host.Release != AgentRelease.Current))
+        {
+            host.CrashAgent();
+            host.StartAgent();
+        }
     }
 
     private void CrashAgent()

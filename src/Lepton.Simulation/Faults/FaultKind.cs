@@ -76,4 +76,7 @@ public enum FaultKind
 
     /// <summary>A region begins again with an empty store.</summary>
     StoreEmptied,
+
+    /// <summary>An agent starts that has fewer abilities than its region knows.</summary>
+    OlderAgent,
 }

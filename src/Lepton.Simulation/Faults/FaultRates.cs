@@ -21,6 +21,9 @@ public sealed record FaultRates
 
     public double IgnoresSigterm { get; init; }
 
+    /// <summary>The chance that an agent starts as an older release. All are upgraded when the quiet begins.</summary>
+    internal double OlderAgent { get; init; }
+
     public TimeSpan? PartitionEvery { get; init; }
 
     public TimeSpan? ReplayEvery { get; init; }
@@ -98,6 +101,7 @@ public sealed record FaultRates
             HoldEvery = DrawHolds(seed),
             MoveEvery = DrawMoves(seed),
             FleetChangeEvery = DrawFleetChanges(seed),
+            OlderAgent = SeedStream.For(seed, "older agents").Chance(0.3) ? 0.4 : 0,
             StoreGoesBack = SeedStream.For(seed, "store rates").Chance(0.4),
             DeviceFaultEvery = Pause(ref chance, 0.3, 5),
         };

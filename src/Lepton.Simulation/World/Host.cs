@@ -26,6 +26,7 @@ internal sealed class Host : SimProcess
     private readonly HashSet<AttemptId> _starting = [];
     private readonly AgentEffects _fx = new();
     private SeedStream _chance;
+    private SeedStream _releases;
     private AgentMachine? _agent;
     private DateTimeOffset? _deadline;
     private long _incarnation;
@@ -39,6 +40,7 @@ internal sealed class Host : SimProcess
         Devices = new VirtualDevices(world, this, devices);
         _agentSettings = new AgentSettings(_settings.HeartbeatEvery, _settings.HeartbeatEvery * 2);
         _chance = SeedStream.For(world.Seed, $"host {node}");
+        _releases = SeedStream.For(world.Seed, $"releases {node}");
     }
 
     public NodeId Node { get; }
@@ -47,7 +49,11 @@ internal sealed class Host : SimProcess
 
     public VirtualDevices Devices { get; }
 
-    private NodeSpec Spec => _spec with { Devices = Devices.Listed };
+    /// <summary>The release of its present agent. Each start may bring another one.</summary>
+    public AgentRelease Release { get; private set; } = AgentRelease.Current;
+
+    private NodeSpec Spec =>
+        _spec with { Devices = Devices.Listed, AgentVersion = Release.Version, Abilities = Release.Abilities };
 
     public bool Powered { get; private set; }
 
@@ -69,6 +75,9 @@ internal sealed class Host : SimProcess
         _tickAt = long.MaxValue;
         _world.Trace.Add(TraceKind.Up, $"agent {Name}");
         Devices.AgentStarted();
+        var isOlder = _releases.Chance(_world.Rates.OlderAgent);
+        if (isOlder) _world.Count(FaultKind.OlderAgent);
+        Release = isOlder ? AgentRelease.DrawOlder(ref _releases) : AgentRelease.Current;
         _agent = new AgentMachine(Node, ++_incarnation, Spec, _agentSettings);
         var now = Now();
         foreach (var shim in _kept)

@@ -34,7 +34,10 @@ internal sealed class VirtualShim
         if (run.Template.Compares) exit = exit == 0 ? Compare(run.Upstream.OrEmpty()) : exit + 1;
         _ignoresSigterm = chance.Chance(world.Rates.IgnoresSigterm);
         world.Trace.Add(TraceKind.ProcessStarted, host.Name, null, attempt);
-        world.Emit(new ProcessStarted(host.Node, attempt, run.Template.Demand.Capacity, nodeEpoch, devices));
+        world.Emit(new ProcessStarted(host.Node, attempt, run.Template.Demand.Capacity, nodeEpoch, devices)
+        {
+            Abilities = host.Release.Abilities,
+        });
         world.Queue.After((long)(seconds * TimeSpan.TicksPerSecond), () => End(exit, null, "finished"));
         Watch();
         if (run.Template.CheckpointEvery is { } every) _world.Queue.After(every.Ticks, () => Save(every, 1));

@@ -19,6 +19,7 @@ internal sealed class Workload(ulong seed, Fleet fleet)
     private SeedStream _limits = SeedStream.For(seed, "parallelism");
     private SeedStream _copies = SeedStream.For(seed, "copies");
     private SeedStream _elastic = SeedStream.For(seed, "elastic sizes");
+    private SeedStream _needs = SeedStream.For(seed, "abilities");
     private int _jobs;
 
     public ClientJob Next(DateTimeOffset now)
@@ -144,6 +145,8 @@ internal sealed class Workload(ulong seed, Fleet fleet)
             Avoid = avoid,
             Tolerations = tolerations,
             Outputs = ["out"],
+            Script = _needs.Chance(0.3) ? "work" : null,
+            FirstIndex = _needs.Chance(0.15) ? 1 : 0,
             TimeLimit = _chance.Chance(0.1) ? TimeSpan.FromSeconds(0.5 + (_chance.NextDouble() * 3)) : null,
             Grace = TimeSpan.FromSeconds(_chance.NextDouble() * 2),
             Retry = _chance.Chance(0.5) ? RetryPolicy.Default : DrawRetry(),

@@ -70,6 +70,11 @@ public sealed class SabotageTests
     public void A_task_on_a_node_with_a_taint_it_does_not_tolerate_is_found() => AssertFound(() => new ForgetsTaints(), Rules.HardRules, seeds: 10);
 
     [Fact]
+    public void A_task_on_an_agent_that_lacks_an_ability_is_found() =>
+        AssertFound(
+            () => new TrustsEveryAgent(), Rules.AbleAgents, seeds: 10, FaultRates.None with { OlderAgent = 0.5 });
+
+    [Fact]
     public void A_task_beside_one_that_it_must_be_away_from_is_found() => AssertFound(() => new ForgetsNeighbours(), Rules.HardRules, seeds: 10);
 
     [Fact]
