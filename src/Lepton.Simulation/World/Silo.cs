@@ -234,6 +234,7 @@ internal sealed class Silo(VirtualWorld world, int index, RegionSettings setting
                 Wake(MachineTable.AddressOf(row.Key, Region));
             }
 
+            foreach (var machine in MachineTable.WokenAtStart(Settings)) Wake(machine);
             foreach (var key in _owing.Open) _owing.Woken(key, disk.Read(key) is not { } record || Wake(MachineTable.AddressOf(record.Key, Region)));
             foreach (var (record, written) in disk.ScanOwing(_owing.Seen)) _owing.Woken(record.Key, written, Wake(MachineTable.AddressOf(record.Key, Region)));
             _owing.EndPass();
