@@ -15,6 +15,7 @@ times:
   heartbeatEvery: 1s
   leaseMargin: 5s                  # clock drift and time of flight, before a node is given up
   delegationLease: 60s             # right of a region to run another's tasks unheard
+  outageLease: 1h                  # how long running work goes on after an orderly stop
   regionBeatEvery: 1s
 limits:
   storeQueue: 8192                 # writes that wait for the disk; beyond, callers are told "busy"

@@ -16,6 +16,12 @@ groups:
         annotations:
           summary: "No region coordinates the others."
           description: "Running work stays where it is; everything else continues. A majority of the voters may be unreachable."
+      - alert: LeptonMostNodesSilent
+        expr: max by (region) (lepton_nodes_awaited) > 0
+        labels: { severity: critical }
+        annotations:
+          summary: "{{ $value }} nodes of {{ $labels.region }} fell silent at once."
+          description: "Their tasks are paused and not replaced, for times.outageLease. Check the region's network."
       - alert: LeptonNodesLost
         expr: sum by (region) (lepton_nodes{state="Lost"}) > 0
         for: 15m

@@ -113,6 +113,13 @@ public sealed class RegionHost : IAsyncDisposable
         return new RegionHost(app, configuration);
     }
 
+    /// <summary>
+    /// Lets running work outlast the stop that follows, for <c>times.outageLease</c>. Returns what an operator should
+    /// know of that.
+    /// </summary>
+    public Task<string> AnnounceOutage() =>
+        OutageNotice.Give(Services.GetRequiredService<Orleans.IGrainFactory>(), Configuration, 2 * ShutdownLimit);
+
     /// <summary>A silo that cannot tell the others that it goes would try for ever: they see by themselves that it is gone.</summary>
     public async ValueTask DisposeAsync() =>
         await await Task.WhenAny(Stop(), Task.Delay(2 * ShutdownLimit));

@@ -153,7 +153,8 @@ public sealed class SiloCommand(TextWriter output, TextWriter error, Cancellatio
         await Task.Delay(Timeout.InfiniteTimeSpan, either.Token).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
         if (stop.IsCancellationRequested)
         {
-            await error.WriteLineAsync($"Lepton.Silo {configuration.Region}: stopping; agents keep their tasks until their lease of {configuration.Times.NodeLease.TotalSeconds:0} s ends.");
+            var notice = configuration.IsSeatOnly ? "" : $" {await region.AnnounceOutage()}";
+            await error.WriteLineAsync($"Lepton.Silo {configuration.Region}: stopping.{notice}");
             return SiloExit.Stopped;
         }
 

@@ -8,6 +8,8 @@ internal static class AgentAbilities
 {
     public static ImmutableArray<string> All { get; } =
     [
+        Ability.DisconnectPause,
+        Ability.DisconnectRun,
         Ability.Files,
         Ability.FirstIndex,
         Ability.GangAddress,

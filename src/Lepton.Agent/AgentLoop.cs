@@ -37,6 +37,9 @@ internal sealed class AgentLoop : IAttemptReports, IDeviceNews
         link.Hinted = () => Post(machine.Hinted);
     }
 
+    /// <summary>Who writes the deadline of an announced outage; null: whoever writes the others.</summary>
+    public Action<DateTimeOffset>? RenewLong { get; init; }
+
     /// <summary>Who looks after devices in trouble.</summary>
     public Action<ImmutableArray<DeviceState>> Troubled { get; init; } = static _ => { };
 
@@ -52,6 +55,9 @@ internal sealed class AgentLoop : IAttemptReports, IDeviceNews
 
     public void Saved(AttemptId attempt, KeptCheckpoint checkpoint) =>
         Post((_, fx) => _machine.Saved(attempt, checkpoint, fx));
+
+    public void Paused(AttemptId attempt, DateTimeOffset since) =>
+        Post((_, fx) => _machine.Paused(attempt, since, fx));
 
     public void Ended(AttemptId attempt, AttemptEnd end) => Post((now, fx) => _machine.Ended(attempt, end, now, fx));
 
@@ -72,8 +78,17 @@ internal sealed class AgentLoop : IAttemptReports, IDeviceNews
         {
             var template = assignment.Run.Template;
             var began = startedAt ?? end?.EndedAt ?? _time.GetUtcNow();
-            _machine.Adopt(
-                new AdoptedAttempt(assignment.Attempt, assignment.NodeEpoch, template.Demand.Capacity, began, template.TimeLimit, template.Grace, end) { Devices = assignment.Devices }, Now());
+            var (paused, pausedSince) = host.PausesOf(assignment.Attempt);
+            var (attempt, capacity) = (assignment.Attempt, template.Demand.Capacity);
+            var found = new AdoptedAttempt(
+                attempt, assignment.NodeEpoch, capacity, began, template.TimeLimit, template.Grace, end)
+            {
+                Devices = assignment.Devices,
+                Disconnect = assignment.Run.Disconnect,
+                Paused = paused,
+                PausedSince = pausedSince,
+            };
+            _machine.Adopt(found, Now());
             count++;
         });
         return count;
@@ -135,9 +150,11 @@ internal sealed class AgentLoop : IAttemptReports, IDeviceNews
                 case StartAttempt { Assignment: { Run.Template.InAgentNoOp: true } assignment }: DoNothing(assignment); break;
                 case StartAttempt start: host.Start(start.Assignment); break;
                 case Scheduling.StateMachines.Agents.StopAttempt stop: host.Stop(stop.Attempt, stop.Cause, stop.Grace); break;
+                case PauseAttempt pause: host.Pause(pause.Attempt); break;
+                case ResumeAttempt resume: host.Resume(resume.Attempt, resume.Paused); break;
                 case KeepUntil keep: host.KeepUntil(keep.Until); break;
                 case ForgetAttempt: host.Forget(Forgotten(ref i)); break;
-                case RenewDeadline renew: RenewDeadline(renew.Until); break;
+                case RenewDeadline renew: RenewDeadline(renew); break;
                 case BeatNow: SendBeat(); break;
                 case Repair repair: StartRepair(repair.Order); break;
                 case Remark remark: AgentEvents.Remarked(_log, remark.Text); break;
@@ -157,11 +174,11 @@ internal sealed class AgentLoop : IAttemptReports, IDeviceNews
     }
 
     /// <summary>A deadline that cannot be written ends the tasks in their time: the agent itself lives on.</summary>
-    private void RenewDeadline(DateTimeOffset until)
+    private void RenewDeadline(RenewDeadline renew)
     {
         try
         {
-            _renewDeadline(until);
+            (renew.IsLong ? RenewLong ?? _renewDeadline : _renewDeadline)(renew.Until);
         }
         catch (Exception failure) when (failure is IOException or UnauthorizedAccessException)
         {

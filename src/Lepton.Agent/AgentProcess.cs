@@ -124,11 +124,13 @@ internal static class AgentProcess
             Abilities = AgentAbilities.All,
         };
         var machine = new AgentMachine(options.Node, Incarnation.Next(options.StateFolder), devices.Picture.In(bare), s_settings);
+        machine.Inherit(deadline.Stored());
         var parent = new ParentWatch(options.UntilParentExits, exits);
         using var handsOver = new CancellationTokenSource();
         AttemptHost? host = null;
         var loop = new AgentLoop(machine, way.Link, deadline.Renew, clock, log)
         {
+            RenewLong = deadline.RenewLong,
             Troubled = devices.Troubled,
             Repairs = new RepairRunner(options.Repairs, devices, clock, log).Run,
             EndAnyway = () => handsOver.IsCancellationRequested ? AgentExit.HandedOver

@@ -276,6 +276,9 @@ internal static class WireMap
         Signal = a.End?.Signal,
         Message = Said(a.End?.Message),
         ExpectedRunSeconds = a.ExpectedRun?.TotalSeconds,
+        PausedSeconds = (a.End?.Paused > a.Paused ? a.End.Paused : a.Paused) is { Ticks: > 0 } paused
+            ? paused.TotalSeconds
+            : null,
         Checkpoint = a.Checkpoints.IsDefaultOrEmpty ? null : CheckpointMap.Of(a.Checkpoints[^1].Reference, row),
         RestoredFrom = a.RestoredFrom is { } from ? CheckpointMap.Of(from, row) : null,
         Usage = DeviceMap.Of(a.End?.Usage),

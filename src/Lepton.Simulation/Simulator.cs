@@ -70,6 +70,7 @@ internal sealed class Simulator
         new OneCopy(world),
         new HardRules(world),
         new AbleAgents(world),
+        new LeasesHold(world),
         new StaleOrders(world),
         new EveryWaitHasReason(world),
         new HealthyDevices(world),

@@ -32,7 +32,7 @@ internal sealed class Capabilities
         "placement.dataLocality.inputs.uri", "placement.dataLocality.inputs.region", "placement.dataLocality.inputs.size", "placement.dataLocality.inputs.sizeGiB", "placement.dataLocality.mode",
         "placement.spread.by", "placement.spread.count", "placement.spread.maxPerDomain", "placement.spread.maxSkew",
         "timeLimit", "startAfter", "deadline", "estimate.runtime", "retry.max", "retry.backoff", "retry.on", "preemption.graceSeconds",
-        "preemption.preemptible", "preemption.maxMoves",
+        "preemption.preemptible", "preemption.maxMoves", "disconnect.then", "disconnect.for",
     ];
 
     private static readonly ImmutableArray<string> Work =

@@ -45,7 +45,8 @@ public sealed class LedgerGrain(IRegionStore store, RegionSettings settings) : G
             {
                 if (run is not { ExpectedRun: { } expected, End: { Cause: AttemptEndCause.Completed, StartedAt: { } started, EndedAt: var ended } }) continue;
                 if (ended < query.From || ended > query.To || !tally.Matches(task, job, run)) continue;
-                runs.Add(new ForetoldRun(task.Task, NameOf(task, job), ended, expected, ended - started));
+                var took = ended - started - run.End.Paused;
+                runs.Add(new ForetoldRun(task.Task, NameOf(task, job), ended, expected, took));
             }
         });
         return [.. runs.OrderByDescending(r => r.EndedAt).Take(most)];

@@ -27,6 +27,8 @@ internal sealed class RegionFigures : IDisposable
         Gauge("lepton.guests", "{task}", "Tasks of other regions that are here.", () => One(_view?.Summary.GuestsHeld));
         Gauge("lepton.nodes", "{node}", "Nodes by their state.", () =>
             (_view?.Nodes ?? []).CountBy(n => n.Phase).Select(n => Of(n.Value, ("state", n.Key.ToString()))));
+        Gauge("lepton.nodes.awaited", "{node}", "Silent nodes that the region waits for, as they are most.", () =>
+            One(_view?.AwaitedNodes));
         Gauge("lepton.devices", "{device}", "Devices by model and state.", () =>
             from pool in _view?.Summary.Devices.OrEmpty() ?? []
             from one in new[] { ("free", pool.FreeWhole), ("unhealthy", pool.Unhealthy), ("held", pool.Total - pool.FreeWhole - pool.Unhealthy) }

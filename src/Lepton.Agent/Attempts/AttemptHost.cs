@@ -12,6 +12,7 @@ internal sealed class AttemptHost(AttemptTools tools, IAttemptReports reports) :
     private readonly ConcurrentDictionary<AttemptId, AttemptRun> _runs = [];
     private readonly ConcurrentDictionary<AttemptId, AttemptFolder> _folders = [];
     private readonly ConcurrentDictionary<Task, bool> _background = [];
+    private readonly Dictionary<AttemptId, DateTimeOffset?> _pausedSince = [];
 
     /// <summary>Does no attempt run that is not over?</summary>
     public bool IsIdle => _runs.Values.All(run => run.IsOver);
@@ -33,6 +34,20 @@ internal sealed class AttemptHost(AttemptTools tools, IAttemptReports reports) :
     {
         if (_runs.TryGetValue(attempt, out var run)) run.Stop(cause, grace);
     }
+
+    public void Pause(AttemptId attempt)
+    {
+        if (_runs.TryGetValue(attempt, out var run)) Track(run.Pauses.Pause());
+    }
+
+    public void Resume(AttemptId attempt, TimeSpan paused)
+    {
+        if (_runs.TryGetValue(attempt, out var run)) Track(run.Pauses.Resume(paused));
+    }
+
+    /// <summary>Of an attempt to adopt: the length of its past pauses, and the start of one that lasts.</summary>
+    public (TimeSpan Total, DateTimeOffset? Since) PausesOf(AttemptId attempt) =>
+        (AttemptPauses.TotalOf(AttemptFolder.Of(tools.StateFolder, attempt)), _pausedSince.GetValueOrDefault(attempt));
 
     /// <summary>
     /// Ends at once an attempt that takes the room which others need, and removes what it has written.
@@ -91,8 +106,11 @@ internal sealed class AttemptHost(AttemptTools tools, IAttemptReports reports) :
             }
             else if (_runners.For(assignment).Find(assignment, folder) is { } execution)
             {
+                if (!execution.Exited.IsCompleted) _pausedSince[assignment.Attempt] = execution.PausedSince;
                 adopt(assignment, execution.StartedAt, null);
-                if (New(assignment, folder) is { } run) Background(() => run.Adopt(execution));
+                if (New(assignment, folder) is not { } run) continue;
+                run.Pauses.Follow(execution);
+                Background(() => run.Adopt(execution));
             }
             else
             {
@@ -119,9 +137,10 @@ internal sealed class AttemptHost(AttemptTools tools, IAttemptReports reports) :
         return null;
     }
 
-    private void Background(Func<Task> work)
+    private void Background(Func<Task> work) => Track(Task.Run(work));
+
+    private void Track(Task task)
     {
-        var task = Task.Run(work);
         _background[task] = true;
         _ = task.ContinueWith(
             done =>

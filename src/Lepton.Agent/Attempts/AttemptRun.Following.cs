@@ -24,6 +24,7 @@ internal sealed partial class AttemptRun
             await execution.Exited.WaitAsync(tools.LogLimits.LookEvery)
                 .ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
             if (execution.Exited.IsCompleted) break;
+            Pauses.Look();
             if (ReadMetrics()) reports.Reported(Attempt, _metrics.Values);
             if (_metrics.Remark() is { } remark) folder.TellLog(remark);
             if (measuredAt is null || tools.Clock.GetElapsedTime(measuredAt.Value) >= s_measureEvery)

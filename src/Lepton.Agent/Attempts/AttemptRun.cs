@@ -37,6 +37,8 @@ internal sealed partial class AttemptRun(
 
     public AttemptId Attempt => assignment.Attempt;
 
+    public AttemptPauses Pauses { get; } = new(assignment.Attempt, folder, tools, reports);
+
     /// <summary>Its end was reported: nothing of it lives.</summary>
     public bool IsOver { get; private set; }
 
@@ -49,6 +51,7 @@ internal sealed partial class AttemptRun(
         if (await DeviceRefusal() is { } refusal) return EndWith(AttemptEndCause.NotStarted, null, refusal);
         if (_stopped.IsCancellationRequested) return Stopped(null, null);
         var execution = await start();
+        Pauses.Follow(execution);
         var startedAt = tools.Clock.GetUtcNow();
         reports.Started(Attempt, startedAt);
         return await Supervised(execution, startedAt);

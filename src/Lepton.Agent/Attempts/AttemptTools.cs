@@ -56,6 +56,11 @@ internal sealed record AttemptTools(
 
     public LastWords LastWords { get; } = new(LogLimits, () => Deadline.Until, Clock);
 
+    /// <summary>Whether the region is in an outage that the results of this attempt wait out on the node.</summary>
+    public bool IsInOutage(Assignment assignment) =>
+        Deadline.Silence is var silence && silence > Deadline.Length
+        && (silence < assignment.Run.Disconnect.For || Deadline.Until > Clock.GetUtcNow());
+
     /// <summary>Cancelled when the agent leaves and has no more time for keeping checkpoints.</summary>
     public CancellationTokenSource KeepingIsOver { get; } = new();
 }

@@ -10,6 +10,12 @@ internal interface IAttemptHost
     /// <summary>Asks an attempt to end with this cause; null grace = at once.</summary>
     void Stop(AttemptId attempt, AttemptEndCause cause, TimeSpan? grace);
 
+    /// <summary>Freezes an attempt that has started.</summary>
+    void Pause(AttemptId attempt);
+
+    /// <summary>Thaws a paused attempt. <paramref name="paused"/> is the length of all its pauses.</summary>
+    void Resume(AttemptId attempt, TimeSpan paused);
+
     /// <summary>The agent leaves: checkpoints are kept by then, or not at all.</summary>
     void KeepUntil(DateTimeOffset until);
 

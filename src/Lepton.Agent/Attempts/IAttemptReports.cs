@@ -15,6 +15,9 @@ internal interface IAttemptReports
     /// <summary>The region has a new set of its checkpoint files.</summary>
     void Saved(AttemptId attempt, KeptCheckpoint checkpoint);
 
+    /// <summary>The attempt is frozen since then. Each pause is reported once.</summary>
+    void Paused(AttemptId attempt, DateTimeOffset since);
+
     /// <summary>Nothing of the attempt lives any more and what is worth keeping is kept.</summary>
     void Ended(AttemptId attempt, AttemptEnd end);
 }

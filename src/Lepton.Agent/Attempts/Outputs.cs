@@ -19,7 +19,7 @@ internal sealed class Outputs(AttemptTools tools, Assignment assignment, Attempt
     /// <summary>Sentences about single files in one message.</summary>
     private const int ToldAtMost = 5;
 
-    /// <summary>How long a region may be away before the rest is given up.</summary>
+    /// <summary>How long a region that answers heartbeats may refuse files before they are given up.</summary>
     private static readonly TimeSpan s_patience = TimeSpan.FromMinutes(5);
 
     private readonly RegionCopies _copies = new(tools, assignment);
@@ -145,7 +145,8 @@ internal sealed class Outputs(AttemptTools tools, Assignment assignment, Attempt
         s_patience,
         c => _copies.Put(name, path, c),
         cancel,
-        static failure => failure is StoreUnavailableException);
+        static failure => failure is StoreUnavailableException,
+        () => tools.IsInOutage(assignment));
 
     /// <summary>Others may be kept all the same.</summary>
     private static bool IsOfThisFile(Exception failure) =>

@@ -77,9 +77,12 @@ internal sealed class CheckpointSender(AttemptTools tools, Assignment assignment
         return await Patiently(c => _data.Put(name, path, Residency, c), cancel);
     }
 
-    private static Task<T> Patiently<T>(
-        Func<CancellationToken, Task<T>> call, CancellationToken cancel) => Patience.Try(
-        AgentSettings.KeepFileWithin, call, cancel, static failure => failure is StoreUnavailableException);
+    private Task<T> Patiently<T>(Func<CancellationToken, Task<T>> call, CancellationToken cancel) => Patience.Try(
+        AgentSettings.KeepFileWithin,
+        call,
+        cancel,
+        static failure => failure is StoreUnavailableException,
+        () => tools.IsInOutage(assignment));
 
     /// <summary>The files of a set, held so that their content stays though their names may go.</summary>
     private sealed class HeldFiles : IDisposable

@@ -13,11 +13,13 @@ internal static class Patience
     /// <param name="call">Made anew each time.</param>
     /// <param name="cancel">Gives up.</param>
     /// <param name="isPassing">Which failures are worth another try; null: as <see cref="IsPassing"/> says.</param>
+    /// <param name="isAway">While this holds, the limit begins anew with each failure.</param>
     public static async Task<T> Try<T>(
         TimeSpan limit,
         Func<CancellationToken, Task<T>> call,
         CancellationToken cancel,
-        Func<Exception, bool>? isPassing = null)
+        Func<Exception, bool>? isPassing = null,
+        Func<bool>? isAway = null)
     {
         isPassing ??= IsPassing;
         long? since = null;
@@ -27,9 +29,10 @@ internal static class Patience
             {
                 return await call(cancel);
             }
-            catch (Exception failure) when (
-                isPassing(failure) && (since is not { } first || TimeProvider.System.GetElapsedTime(first) < limit))
+            catch (Exception failure) when (isPassing(failure))
             {
+                if (isAway?.Invoke() == true) since = null;
+                if (since is { } first && TimeProvider.System.GetElapsedTime(first) >= limit) throw;
                 since ??= TimeProvider.System.GetTimestamp();
                 await Task.Delay(pause, cancel);
             }

@@ -11,18 +11,32 @@ internal sealed class DeadlineFile(string stateFolder, BootClock clock, UptimeCl
 
     private readonly UptimeClock _uptime = uptime ?? new UptimeClock();
     private readonly string spare = System.IO.Path.Combine(stateFolder, "deadline.spare");
+    private long _renewedAt = clock.GetTimestamp();
 
     public string Path { get; } = System.IO.Path.Combine(stateFolder, Name);
 
     /// <summary>When the tasks end unless renewed; null before the first lease.</summary>
     public DateTimeOffset? Until { get; private set; }
 
-    /// <summary>How long the newest lease was when it came; before the first one, the default of regions.</summary>
+    /// <summary>The length of the newest short lease; before the first one, the default of regions.</summary>
     public TimeSpan Length { get; private set; } = TimeSpan.FromSeconds(15);
+
+    /// <summary>How long ago the region last renewed the lease, or this agent began.</summary>
+    public TimeSpan Silence => clock.GetElapsedTime(Interlocked.Read(ref _renewedAt));
+
+    /// <summary>The deadline in the file, which an earlier agent may have left; null: there is none.</summary>
+    public DateTimeOffset? Stored() => clock.GetUtcNow() + new Lease(stateFolder, _uptime).Left();
 
     public void Renew(DateTimeOffset until)
     {
-        Length = until - clock.GetUtcNow();
+        if (until > clock.GetUtcNow()) Length = until - clock.GetUtcNow();
+        RenewLong(until);
+    }
+
+    /// <summary>Sets the deadline of an announced outage, which says nothing of the usual lease.</summary>
+    public void RenewLong(DateTimeOffset until)
+    {
+        Interlocked.Exchange(ref _renewedAt, clock.GetTimestamp());
         if (Until is { } last && until >= last && until - last < s_worthWriting) return;        // a burst of beats is not a burst of writes
         // Rounded down to a hundredth: never later than allowed. A date before the first second of the machine is as good as over.
         var seconds = Math.Max(1, Math.Floor((clock.SinceBoot(until) - _uptime.Behind()).TotalSeconds * 100) / 100);

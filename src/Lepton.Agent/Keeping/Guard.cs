@@ -1,8 +1,8 @@
 namespace Lepton.Agent.Keeping;
 
 /// <summary>
-/// The dead-man's switch of the dead-man's switch: one small shell that ends all tasks at their deadline should the keeper not do it, because
-/// it was killed, was stopped or hangs. The keeper starts another when it ends.
+/// The dead-man's switch of the dead-man's switch: one small shell that stops or pauses tasks at their deadline should
+/// the keeper not do it, because it was killed, was stopped or hangs. The keeper starts another when it ends.
 /// </summary>
 internal sealed class Guard(string stateFolder)
 {

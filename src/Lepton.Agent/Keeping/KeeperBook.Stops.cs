@@ -1,3 +1,7 @@
+using Lepton.Agent.Containers;
+using Lepton.Agent.Processes;
+using Lepton.Model;
+
 namespace Lepton.Agent.Keeping;
 
 /// <content>Stops: asked for by an agent, or because the lease runs out.</content>
@@ -9,12 +13,13 @@ internal sealed partial class KeeperBook
     /// <summary>The last kill comes so long before the deadline: at the deadline nothing lives.</summary>
     private static readonly TimeSpan Ahead = TimeSpan.FromMilliseconds(200);
 
-    /// <summary>Waits do not count time asleep: a machine that slept notices within this time what has lapsed meanwhile.</summary>
-    private static readonly TimeSpan s_longestWait = TimeSpan.FromSeconds(5);
+    /// <summary>Within this time the keeper notices that the machine slept, or a long lease was taken back.</summary>
+    private static readonly TimeSpan s_longestWait = TimeSpan.FromSeconds(1);
 
     private static readonly TimeSpan s_flushEvery = TimeSpan.FromMilliseconds(10);
 
     private TimeSpan _wakeAt = TimeSpan.MaxValue;
+    private TimeSpan _readAt;
 
     /// <summary>Ends an attempt within the grace. Safe to repeat; it can only become quicker.</summary>
     /// <param name="id">Of the attempt.</param>
@@ -25,7 +30,10 @@ internal sealed partial class KeeperBook
         lock (_gate)
         {
             if (!_byId.TryGetValue(id, out var kept) || kept.IsOver) return;
-            if (grace <= TimeSpan.Zero) Kill(kept);
+            if (kept.FrozenAt is not null) lease.Read();
+
+            // A request to end would thaw an attempt that has no lease.
+            if (grace <= TimeSpan.Zero || (kept.FrozenAt is not null && kept.FrozenAt == lease.Until)) Kill(kept);
             else Stop(kept, Native.BootTime() + grace, ask);
         }
     }
@@ -61,6 +69,7 @@ internal sealed partial class KeeperBook
     {
         kept.KillAt = null;
         kept.IsKilled = true;
+        if (kept is { FrozenAt: not null, Client: null }) ProcessTree.Kill([kept.Tree]);
         if (kept.IsLeaderGone) Settle();
         else if (kept.Pid != Kept.NoPid) Native.Kill(-kept.Pid, Native.SigKill);
     }
@@ -68,7 +77,8 @@ internal sealed partial class KeeperBook
     /// <summary>Wakes the clock for a new attempt, if it would sleep through its end.</summary>
     private void Consider(Kept kept)
     {
-        if (lease.Until - Ahead - kept.LeaseGrace < _wakeAt && _wakeAt - Native.BootTime() > s_longestWait) Monitor.PulseAll(_gate);
+        if (!(lease.Until - Ahead - kept.Notice < _wakeAt)) return;
+        if (_wakeAt - Native.BootTime() > s_longestWait) Monitor.PulseAll(_gate);
     }
 
     /// <summary>Does what is due; returns how long nothing is. Null: until something happens.</summary>
@@ -76,17 +86,25 @@ internal sealed partial class KeeperBook
     {
         TimeSpan? wait = _bySession.Count > 0 ? s_longestWait : null;
         if (!audience.Flush()) wait = s_flushEvery;
-        if (_bySession.Values.Any(k => !k.LeaseRanOut && !(lease.Until - Ahead - k.LeaseGrace > now))) lease.Read();
+        if (now - _readAt >= s_longestWait / 2
+            || _bySession.Values.Any(k => !k.LeaseRanOut && !(lease.Until - Ahead - k.Notice > now)))
+        {
+            lease.Read();
+            _readAt = now;
+        }
+
+        if (lease.Until - Ahead <= now) Freeze();
         foreach (var kept in _bySession.Values.ToList())
         {
             if (!kept.LeaseRanOut && lease.Until - Ahead is { } end)
             {
-                if (end - kept.LeaseGrace <= now) Lapse(kept, end);
-                else if (end - kept.LeaseGrace - now < wait) wait = end - kept.LeaseGrace - now;
+                var untilDue = Judge(kept, end, now) - now;
+                if (untilDue < wait) wait = untilDue;
             }
             if (kept.KillAt <= now)
             {
-                if (kept is { LeaseRanOut: true, Client: not null }) RemoveContainer(kept);
+                if (kept is { FrozenAt: not null, Client: not null }) kept.Tree.KillContained();
+                if (kept is { LeaseRanOut: true, Client: not null }) RunScript(kept, "kill");
                 Kill(kept);
             }
             else if (kept.KillAt - now < wait)
@@ -97,16 +115,43 @@ internal sealed partial class KeeperBook
         return wait;
     }
 
-    private void Lapse(Kept kept, TimeSpan end)
+    /// <summary>Ends an attempt that may outlive the lease no longer. Returns when it is due next, if ever.</summary>
+    private TimeSpan? Judge(Kept kept, TimeSpan leaseEnd, TimeSpan now)
     {
+        // No agent can adopt an attempt whose folder was removed.
+        var end = leaseEnd <= now && !Directory.Exists(kept.Folder) ? now : leaseEnd + kept.For;
+        var isFrozen = kept.Then == DisconnectAction.Pause;
+        var askAt = isFrozen ? end : end - kept.LeaseGrace;
+        if (now < askAt) return isFrozen && now < leaseEnd ? leaseEnd : askAt;
         kept.LeaseRanOut = true;
-        Stop(kept, end, ask: true);
+        Stop(kept, end, ask: !isFrozen);
+        return null;
     }
 
-    /// <summary>A container lives outside of the session: what its folder says ends it, also when no agent does.</summary>
-    private void RemoveContainer(Kept kept)
+    /// <summary>Freezes the attempts that pause, once for each lease that ends.</summary>
+    private void Freeze()
     {
-        var script = Path.Combine(kept.Folder, "kill");
-        if (File.Exists(script) && Command.Start(["timeout", "30", "/bin/sh", script], kept.Client!, "/", "/dev/null") is { Pid: > 0 and var pid }) _helpers.Add(pid);
+        var due = _bySession.Values
+            .Where(kept => kept is { Then: DisconnectAction.Pause, IsKilled: false } && kept.FrozenAt != lease.Until)
+            .ToList();
+        foreach (var kept in due)
+        {
+            kept.FrozenAt = lease.Until;
+            new PauseMark(kept.Folder).Set();
+            if (kept.Client is not null) RunScript(kept, PauseScript.Name);
+        }
+
+        due.RemoveAll(kept => kept.Client is not null);
+        ProcessTree.Freeze(due.ConvertAll(kept => kept.Tree));
+        foreach (var kept in due) new PauseMark(kept.Folder).Set();
+    }
+
+    /// <summary>A container lives outside of the session: scripts in its folder pause and end it.</summary>
+    private void RunScript(Kept kept, string name)
+    {
+        var script = Path.Combine(kept.Folder, name);
+        if (!File.Exists(script)) return;
+        string[] command = ["timeout", "30", "/bin/sh", script, Frame.Text(kept.Pid)];
+        if (Command.Start(command, kept.Client!, "/", "/dev/null") is { Pid: > 0 and var pid }) _helpers.Add(pid);
     }
 }

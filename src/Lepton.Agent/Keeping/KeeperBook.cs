@@ -1,4 +1,5 @@
 using Lepton.Agent.Processes;
+using Lepton.Model;
 
 namespace Lepton.Agent.Keeping;
 
@@ -57,6 +58,12 @@ internal sealed partial class KeeperBook(Lease lease, Audience audience)
     public void Start(Frame frame)
     {
         var kept = new Kept(frame["id"], frame["folder"], TimeSpan.FromMilliseconds(frame.Number("grace") ?? 0), frame["client"] == "1" ? Unmarked(frame.Environment) : null);
+        if (frame.Number("then") is { } then && (DisconnectAction)then != DisconnectAction.Stop)
+        {
+            var time = TimeSpan.FromMilliseconds(frame.Number("for") ?? 0);
+            kept = kept with { Then = (DisconnectAction)then, For = time };
+        }
+
         long since;
         lock (_gate)
         {
@@ -90,7 +97,7 @@ internal sealed partial class KeeperBook(Lease lease, Audience audience)
         if (start.Code is not null) Complain(log, start.Why);
         var pid = start.Pid > 0 ? start.Pid : Kept.NoPid;
         var descriptor = start.Pid > 0 || start.Code is not null
-            ? SessionRecord.Begin(Path.Combine(kept.Folder, "pid"), pid, ticks, kept.Id, out var endAt)
+            ? SessionRecord.Begin(Path.Combine(kept.Folder, "pid"), pid, ticks, kept.Id, out var endAt, kept.Policy)
             : endAt = -1;
         lock (_gate)
         {

@@ -76,6 +76,8 @@ internal sealed class KeeperLink : IDisposable
         Send(new Frame("start", [
             ("id", id), ("folder", launch.Folder), ("work", launch.WorkFolder), ("grace", Frame.Text((long)launch.Grace.TotalMilliseconds)), ("client", launch.IsClient ? "1" : ""),
             ("secrets", string.Join('\0', launch.Secrets)),
+            ("then", Frame.Text((int)launch.Disconnect.Then)),
+            ("for", Frame.Text((long)launch.Disconnect.For.TotalMilliseconds)),
         ]) { Command = launch.Command, Environment = environment });
         if (IsLost) started.TrySetException(new KeeperLostException());
         return started.Task;

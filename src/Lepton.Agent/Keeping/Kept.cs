@@ -1,3 +1,6 @@
+using Lepton.Agent.Processes;
+using Lepton.Model;
+
 namespace Lepton.Agent.Keeping;
 
 /// <summary>One attempt as the keeper holds it: from its start until the agent has taken note of its end.</summary>
@@ -14,6 +17,28 @@ internal sealed record Kept(string Id, string Folder, TimeSpan LeaseGrace, IRead
     public int Pid { get; init; } = NoPid;
 
     public long StartTicks { get; init; }
+
+    /// <summary>What the end of the lease does to it.</summary>
+    public DisconnectAction Then { get; init; } = DisconnectAction.Stop;
+
+    /// <summary>How long it may outlive the lease, paused or running.</summary>
+    public TimeSpan For { get; init; }
+
+    /// <summary>The deadline at which it was last frozen; null: it never was.</summary>
+    public TimeSpan? FrozenAt { get; set; }
+
+    public ProcessTree Tree => new(new ProcessIdentity(ProcessIdentity.ThisBoot, Pid, StartTicks), Id);
+
+    /// <summary>How long before the deadline the keeper first has to act.</summary>
+    public TimeSpan Notice => Then == DisconnectAction.Stop ? LeaseGrace : TimeSpan.Zero;
+
+    /// <summary>The policy as the guard reads it in the record, with hundredths of a second.</summary>
+    public string Policy => Then switch
+    {
+        DisconnectAction.Pause => $"pause:{Frame.Text((long)For.TotalMilliseconds / 10)}",
+        DisconnectAction.Run => $"run:{Frame.Text((long)For.TotalMilliseconds / 10)}",
+        _ => "stop",
+    };
 
     /// <summary>Of its record, see <see cref="SessionRecord"/>.</summary>
     public int Descriptor { get; init; } = -1;

@@ -30,13 +30,14 @@ internal static class SessionRecord
     /// <param name="ticks">When it began.</param>
     /// <param name="attempt">Value of the mark.</param>
     /// <param name="offset">Where the end is to be written.</param>
-    public static int Begin(string path, int pid, long ticks, string attempt, out int offset)
+    /// <param name="policy">What the guard does to the attempt at the deadline.</param>
+    public static int Begin(string path, int pid, long ticks, string attempt, out int offset, string policy = "stop")
     {
         // In the form of /proc/PID/stat from the state on, which every release reads.
         // The guard knows the attempts of its keeper by their parent.
         var rest = string.Create(
             CultureInfo.InvariantCulture,
-            $"R {Environment.ProcessId} {pid} {pid} 0 -1 0 0 0 0 0 0 0 0 0 20 0 1 0 {ticks} 0");
+            $"R {Environment.ProcessId} {pid} {pid} 0 -1 0 0 0 0 0 0 0 0 0 20 0 1 0 {ticks} 0 {policy}");
         var text = Encoding.UTF8.GetBytes($"{ProcessIdentity.ThisBoot} {Frame.Text(pid)} {rest}\n{ProcessIdentity.Marker}={attempt}\n{new string(' ', RoomForEnd)}");
         offset = text.Length - RoomForEnd;
         return NativeProcesses.Create(path, text);

@@ -1,7 +1,7 @@
 # sh -c THIS lepton-guard STATE-FOLDER KEEPER-PID
 #
-# Ends all tasks of an agent at the deadline in STATE-FOLDER/deadline (a second of /proc/uptime with two decimals). The keeper does so a
-# little earlier: there is work here only when it was killed, was stopped or hangs. One process and its sleep for all tasks.
+# Stops or pauses the tasks of an agent at the deadline in STATE-FOLDER/deadline (a second of /proc/uptime with two
+# decimals). The keeper does so a little earlier: there is work here only when it was killed, was stopped or hangs.
 trap : HUP INT QUIT TERM
 state=$1 keeper=$2 until= ended= asked=
 echo $$ >"$state/keeper/guard"
@@ -34,16 +34,17 @@ is_alone() {
 }
 
 # Calls "$@ FOLDER SESSION MARK" for each attempt that is not over. A record has a third line once it is.
+# The last word of its first line is the policy: pause:TIME, run:TIME, or anything else for stop.
 each() {
     for record in "$state"/attempts/*/pid; do
         { IFS= read -r line && IFS= read -r mark && ! IFS= read -r over; } <"$record" || continue
-        line=${line#* }
+        line=${line#* } policy=${line##* }
         "$@" "${record%/pid}" "${line%% *}" "$mark"
     done
 } 2>/dev/null
 
 # To a whole session. Without "--": dash and busybox take it for a number that is wrong.
-ask() { kill -TERM "-$2" && kill -CONT "-$2"; }
+ask() { case $policy in pause:* | run:*) ;; *) kill -TERM "-$2" && kill -CONT "-$2" ;; esac; }
 lives() { kill -0 "-$2" && somebody=1; }
 
 # Adds what a task prints to its log, as its keeper did. The agent may be faster: whoever renames the pipe reads it.
@@ -56,32 +57,59 @@ copy() {
     (exec cat 3<>"$1/pipe.taken" <"$1/pipe.taken" 3>&- >>"$log") &
 }
 
-end() {
-    echo lapsed >"$1/lease"
-    kill -KILL "-$2"
-    [ ! -f "$1/kill" ] || timeout 30 /bin/sh "$1/kill" &
-    sessions="$sessions$2 "
-    marks="$marks$3
+# A session's number may have passed to another process, whose start time differs from the record's.
+is_reused() {
+    IFS= read -r stat <"/proc/$1/stat" || return 1
+    set -- ${stat##*) }
+    case $line in *" ${20} 0 $policy") return 1 ;; esac
+}
+
+chosen() {
+    sessions="$sessions$1 "
+    marks="$marks$2
 "
 }
 
+end() {
+    case $policy in
+        pause:* | run:*) [ $((-left)) -ge "${policy#*:}" ] && [ ! -f "$1/lease" ] && ! is_reused "$2" || return 0 ;;
+        *) [ "$ended" != "$until" ] || return 0 ;;
+    esac
+    echo lapsed >"$1/lease"
+    kill -KILL "-$2"
+    [ ! -f "$1/kill" ] || timeout 30 /bin/sh "$1/kill" &
+    chosen "$2" "$3"
+}
+
+mark_paused() { case $policy in pause:*) true >>"$1/paused" ;; esac; }
+
+freeze() {
+    case $policy in pause:*) ! is_reused "$2" || return 0 ;; *) return 0 ;; esac
+    mark_paused "$1"
+    if [ -f "$1/pause" ]; then
+        timeout 30 /bin/sh "$1/pause" "$2" &
+    else
+        kill -STOP "-$2"
+        chosen "$2" "$3"
+    fi
+}
+
+# Sends signal $1 to the attempts that function $2 chooses, except to processes in one of the states $3.
 # Again until nothing is found: victims may have been forking, and may have left their session.
-end_all() {
+signal_all() {
     sessions=' ' marks=
-    each end
+    each "$2"
     [ "$sessions" != ' ' ] || return 0
     for round in 1 2 3 4 5 6 7 8 9; do
-        found=
+        found= marked=" $(grep -lazFx -e "${marks%?}" /proc/[0-9]*/environ)"
         for process in /proc/[0-9]*; do
             IFS= read -r line <"$process/stat" || continue
             line=${line##*) }
-            case $line in [ZX]*) continue ;; esac
+            case $3 in *"${line%% *}"*) continue ;; esac
             line=${line#* * * }
-            case $sessions in *" ${line%% *} "*) kill -KILL "${process#/proc/}" && found=1 ;; esac
-        done
-        for process in $(grep -lazFx -e "${marks%?}" /proc/[0-9]*/environ); do
-            process=${process%/environ}
-            kill -KILL "${process#/proc/}" && found=1
+            case "$sessions$marked" in
+                *" ${line%% *} "* | *"$process/environ"*) kill "-$1" "${process#/proc/}" && found=1 ;;
+            esac
         done
         [ -n "$found" ] || return 0
     done
@@ -91,8 +119,9 @@ while :; do
     read_deadline
     clock
     left=$((${until:-$up} - up))
-    if [ $left -le 0 ] && [ "$ended" != "$until" ]; then
-        end_all
+    if [ $left -le 0 ] && [ -n "$until" ]; then
+        signal_all KILL end ZX
+        [ "$ended" = "$until" ] || { signal_all STOP freeze ZXTt; each mark_paused; }
         ended=$until
     fi
     if is_alone; then

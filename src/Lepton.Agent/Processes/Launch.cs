@@ -16,6 +16,9 @@ internal sealed record Launch(
     /// <summary>The command is the client of a container engine: what it stands for lives elsewhere.</summary>
     public bool IsClient { get; init; }
 
+    /// <summary>What the end of the lease does to the session.</summary>
+    public DisconnectPolicy Disconnect { get; init; } = new(DisconnectAction.Stop, TimeSpan.Zero);
+
     /// <summary>Values that its log must not show.</summary>
     public IEnumerable<string> Secrets { get; init; } = [];
 }

@@ -20,6 +20,9 @@ internal abstract class KeptExecution(
     private TimeSpan? _graceAfterResume;
     private volatile bool _isKilled;
 
+    /// <summary>Stands in for a mark that a full disk did not take.</summary>
+    private DateTimeOffset? _frozenAt;
+
     /// <summary>The kernel's count of out-of-memory kills at the start; null: an earlier agent started it.</summary>
     public long? OomKillsBefore { get; init; }
 
@@ -31,7 +34,13 @@ internal abstract class KeptExecution(
 
     public Task Exited => process.Exited;
 
-    public DateTimeOffset? PausedSince => tools.Clock.GetUtcNow() - _mark.Age;
+    public DateTimeOffset? PausedSince
+    {
+        get
+        {
+            lock (_gate) return tools.Clock.GetUtcNow() - _mark.Age ?? _frozenAt;
+        }
+    }
 
     protected AttemptTools Tools => tools;
 
@@ -52,6 +61,7 @@ internal abstract class KeptExecution(
         _mark.Set();
         await Freeze();
         _mark.Set();
+        lock (_gate) _frozenAt ??= tools.Clock.GetUtcNow();
     });
 
     public Task Resume() => InTurn(async () =>
@@ -62,7 +72,7 @@ internal abstract class KeptExecution(
         _mark.Clear();
         if (!isThawed) _mark.Set();
         TimeSpan? grace;
-        lock (_gate) (grace, _graceAfterResume) = (_graceAfterResume, null);
+        lock (_gate) (grace, _graceAfterResume, _frozenAt) = (_graceAfterResume, null, null);
         if (grace is not null) Stop(grace);
     });
 
@@ -72,7 +82,7 @@ internal abstract class KeptExecution(
         {
             lock (_gate)
             {
-                if (!_mark.IsSet) _stopper.Stop(grace);
+                if (PausedSince is null) _stopper.Stop(grace);
                 else if (!(_graceAfterResume < grace)) _graceAfterResume = grace;
             }
 
@@ -80,7 +90,7 @@ internal abstract class KeptExecution(
         }
 
         _isKilled = true;
-        if (_mark.IsSet && !Exited.IsCompleted) KillFrozen();
+        if (PausedSince is not null && !Exited.IsCompleted) KillFrozen();
         _stopper.Stop(null);
     }
 

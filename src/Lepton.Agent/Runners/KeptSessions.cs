@@ -17,6 +17,7 @@ internal sealed class KeptSessions(AttemptTools tools)
         new(workload.Attempt, workload.Folder.Path, workFolder, command, environment, LeaseGrace(workload.Template))
         {
             Secrets = workload.Secrets.Values,
+            Disconnect = workload.Assignment.Run.Disconnect,
         };
 
     /// <summary>The session of an earlier agent; null: none was started.</summary>
@@ -39,7 +40,8 @@ internal sealed class KeptSessions(AttemptTools tools)
     private TimeSpan LeaseGrace(TaskTemplate template)
     {
         var now = tools.Clock.GetUtcNow();
-        var third = ((tools.Deadline.Until ?? now) - now) / 3;
+        var left = (tools.Deadline.Until ?? now) - now;
+        var third = (left < tools.Deadline.Length ? left : tools.Deadline.Length) / 3;
         if (third < TimeSpan.Zero) third = TimeSpan.Zero;
         return template.Grace < third ? template.Grace : third;
     }

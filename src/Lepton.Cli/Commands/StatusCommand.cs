@@ -106,6 +106,12 @@ internal static class StatusCommand
     {
         if (attempt.RestoredFrom is { } from)
             context.Print.Line($"attempt {attempt.Number} resumed from {Words.Of(from, context.Now)}");
+        if (attempt.PausedSeconds is { } seconds)
+        {
+            var time = Words.Span(TimeSpan.FromSeconds(seconds));
+            context.Print.Line($"attempt {attempt.Number} was paused for {time} while a region was silent");
+        }
+
         if (attempt is { EndedAt: null, Checkpoint: { } newest })
             context.Print.Line($"attempt {attempt.Number} is saved: {Words.Of(newest, context.Now)}");
     }

@@ -84,6 +84,8 @@ public abstract record SpecWork
 
     public SpecPreemption? Preemption { get; init; }
 
+    public SpecDisconnect? Disconnect { get; init; }
+
     public SpecCheckpoint? Checkpoint { get; init; }
 
     public SpecEstimate? Estimate { get; init; }

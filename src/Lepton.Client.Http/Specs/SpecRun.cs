@@ -58,6 +58,16 @@ public sealed record SpecPreemption
     public int? MaxMoves { get; init; }
 }
 
+/// <summary>What a running task does while its region is silent.</summary>
+public sealed record SpecDisconnect
+{
+    /// <summary><c>pause</c>, <c>run</c> or <c>stop</c>. Default: <c>pause</c>.</summary>
+    public string? Then { get; init; }
+
+    /// <summary>How long it stays paused, or runs on, before it is stopped. Default: 24 hours.</summary>
+    public TimeSpan? For { get; init; }
+}
+
 /// <summary>How a task saves its progress.</summary>
 public sealed record SpecCheckpoint
 {

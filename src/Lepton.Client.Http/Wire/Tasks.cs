@@ -135,6 +135,9 @@ public sealed record TaskAttempt
     /// <summary>Run time that was expected when it was placed, learned from runs like it or told by its job; what it took is from startedAt to endedAt. Absent: nobody knew.</summary>
     public double? ExpectedRunSeconds { get; init; }
 
+    /// <summary>How long it was paused while a region was silent; absent: it never was.</summary>
+    public double? PausedSeconds { get; init; }
+
     /// <summary>The newest of its checkpoints that left its node while it ran; absent: none did.</summary>
     public TaskCheckpoint? Checkpoint { get; init; }
 

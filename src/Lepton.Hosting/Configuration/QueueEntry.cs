@@ -35,6 +35,9 @@ public sealed record QueueEntry
     /// </summary>
     public IdleEntry? Idle { get; init; }
 
+    /// <summary>What its tasks do when their lease ends; left out = as its parent says, else they pause.</summary>
+    public DisconnectEntry? Disconnect { get; init; }
+
     internal static QueueEntry Read(SettingsMap map)
     {
         map.Require("name", "nlp");
@@ -49,6 +52,7 @@ public sealed record QueueEntry
             Teams = map.Texts("teams") ?? [],
             Copies = map.Whole("copies"),
             Idle = map.Map("idle") is { } idle ? IdleEntry.Read(idle) : null,
+            Disconnect = map.Map("disconnect") is { } disconnect ? DisconnectEntry.Read(disconnect) : null,
         };
         map.Done();
         return entry;
@@ -65,6 +69,7 @@ public sealed record QueueEntry
         Teams = [.. Teams.Select(team => new TenantId(team))],
         Copies = Copies ?? 0,
         Idle = Idle?.ToSettings(),
+        Disconnect = Disconnect?.ToSettings(),
     };
 }
 

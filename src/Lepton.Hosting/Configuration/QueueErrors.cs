@@ -22,6 +22,7 @@ internal static class QueueErrors
             errors.Check(queue.Copies is null or (>= 2 and <= 9), $"{at}.copies", queue.Copies, "2 to 9");
             foreach (var team in queue.Teams) errors.Check(RegionConfigurationValidator.IsName(team), $"{at}.teams", team, "lower-case letters, digits and '-', at most 40");
             queue.Idle?.Check($"{at}.idle", errors);
+            queue.Disconnect?.Check($"{at}.disconnect", errors);
             Quotas(queue, at, errors);
         }
 

@@ -151,6 +151,7 @@ public sealed record RegionConfiguration
             LeaseMargin = Times.LeaseMargin,
             DelegationLease = Times.DelegationLease,
             RegionBeatEvery = Times.RegionBeatEvery,
+            OutageLease = Times.OutageLease,
             InboxLimit = Limits.Inbox,
             AssignmentsPerPass = Limits.AssignmentsPerPass,
             StandbyNodes = Planning.StandbyNodes,
@@ -228,6 +229,9 @@ public sealed record RegionTimes
 
     /// <summary>Pause between beats among regions. Default 1 s; 50 ms to 10 min.</summary>
     public TimeSpan RegionBeatEvery { get; init; } = TimeSpan.FromSeconds(1);
+
+    /// <summary>How long running work goes on after an orderly stop of the silo. Default 1 h; 0 to 7 days.</summary>
+    public TimeSpan OutageLease { get; init; } = TimeSpan.FromHours(1);
 }
 
 /// <summary>What a region takes at most; all may be left out.</summary>

@@ -112,6 +112,7 @@ public static partial class RegionConfigurationFile
             LeaseMargin = map.Time("leaseMargin") ?? usual.LeaseMargin,
             DelegationLease = map.Time("delegationLease") ?? usual.DelegationLease,
             RegionBeatEvery = map.Time("regionBeatEvery") ?? usual.RegionBeatEvery,
+            OutageLease = map.Time("outageLease") ?? usual.OutageLease,
         };
         map.Done();
         return times;

@@ -158,6 +158,7 @@ public static class RegionConfigurationValidator
         errors.Range(t.LeaseMargin, TimeSpan.FromMilliseconds(100), TimeSpan.FromMinutes(10), "times.leaseMargin");
         errors.Range(t.DelegationLease, TimeSpan.FromSeconds(1), TimeSpan.FromDays(1), "times.delegationLease");
         errors.Range(t.RegionBeatEvery, TimeSpan.FromMilliseconds(50), TimeSpan.FromMinutes(10), "times.regionBeatEvery");
+        errors.Range(t.OutageLease, TimeSpan.Zero, TimeSpan.FromDays(7), "times.outageLease");
         errors.Check(
             t.NodeLease >= 3 * t.HeartbeatEvery, "times.nodeLease", SettingsText.Of(t.NodeLease), $"at least three heartbeats ({SettingsText.Of(3 * t.HeartbeatEvery)})");
         errors.Check(

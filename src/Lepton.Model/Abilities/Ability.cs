@@ -5,6 +5,8 @@ namespace Lepton.Model;
 /// </summary>
 internal static class Ability
 {
+    public const string DisconnectPause = "disconnect:pause";
+    public const string DisconnectRun = "disconnect:run";
     public const string Files = "files";
     public const string FirstIndex = "firstIndex";
     public const string GangAddress = "gang:address";

@@ -10,6 +10,8 @@ internal static class TaskNeeds
 {
     private static readonly ImmutableArray<Need> Needs =
     [
+        new(Ability.DisconnectPause, task => task.Disconnect?.Then == DisconnectAction.Pause),
+        new(Ability.DisconnectRun, task => task.Disconnect?.Then == DisconnectAction.Run),
         new(Ability.Files, task => task.Files is not null),
         new(Ability.FirstIndex, task => task.FirstIndex != 0),
         new(Ability.GangAddress, task => task.IsGang && !task.InAgentNoOp),

@@ -14,7 +14,11 @@ public sealed record CheckGuest([property: Id(0)] TaskId Task) : Message;
 /// <see cref="Stale"/>: then it is stopped.
 /// </summary>
 [GenerateSerializer, Immutable, Alias("StillWanted")]
-public sealed record StillWanted([property: Id(0)] AttemptId Attempt, [property: Id(1)] RegionId Holder) : Message;
+public sealed record StillWanted([property: Id(0)] AttemptId Attempt, [property: Id(1)] RegionId Holder) : Message
+{
+    /// <summary>A node asks before it resumes the attempt, which the owner then leaves there for a lease.</summary>
+    [Id(2)] public bool Resumes { get; init; }
+}
 
 /// <summary>
 /// Region to an owned task: the region it is delegated to has begun anew and may not know it any more; ask it. Replies

@@ -59,6 +59,12 @@ public sealed record AgentAttempt(
 {
     /// <summary>The newest set of checkpoint files that the region has of it; null: none yet.</summary>
     [Id(6)] public KeptCheckpoint? Checkpoint { get; init; }
+
+    /// <summary>The attempt is frozen until a reply lists it in <see cref="LeaseReply.Resume"/>.</summary>
+    [Id(7)] public bool IsPaused { get; init; }
+
+    /// <summary>The length of its pauses that are over.</summary>
+    [Id(8)] public TimeSpan Paused { get; init; }
 }
 
 /// <summary>
@@ -96,6 +102,9 @@ public sealed record AgentBeat(
 
     /// <summary>How the newest repair of this agent process has ended; null: there was none, or it goes on.</summary>
     [Id(71)] public RepairOutcome? Repaired { get; init; }
+
+    /// <summary>What is left of the agent's lease; null: an agent of 0.1.0, which cannot pause tasks.</summary>
+    [Id(80)] public TimeSpan? LeaseLeft { get; init; }
 }
 
 /// <summary>Work for the agent: start this attempt.</summary>
@@ -163,6 +172,15 @@ public sealed record LeaseReply(
 
     /// <summary>A repair to carry out; repeated until its outcome has come.</summary>
     [Id(70)] public RepairOrder? Repair { get; init; }
+
+    /// <summary>Guests to pause, because their owner is silent.</summary>
+    [Id(80)] public ImmutableArray<AttemptId> Pause { get; init; } = [];
+
+    /// <summary>Paused attempts that still count.</summary>
+    [Id(81)] public ImmutableArray<AttemptId> Resume { get; init; } = [];
+
+    /// <summary>The lease is the long one of an announced outage.</summary>
+    [Id(82)] public bool IsLong { get; init; }
 }
 
 /// <summary>To a node: tell me your record. Replies <see cref="NodeDescription"/> or <see cref="Refused"/> (NotFound).</summary>

@@ -117,6 +117,9 @@ public sealed record NodeChanged(
     /// <summary>A person has removed the node.</summary>
     [Id(40)] public bool IsRemoved { get; init; }
 
+    /// <summary>The agent has been silent for a whole lease, and is not given up yet.</summary>
+    [Id(80)] public bool IsSilent { get; init; }
+
     /// <summary>A repair for which the node has to be empty; null: none.</summary>
     [Id(70)] public NodeRepair? Repair { get; init; }
 }
@@ -136,6 +139,12 @@ public sealed record RegionBeat([property: Id(0)] RegionSummary Summary) : Messa
 
     /// <summary>The one that it had seen before that.</summary>
     [Id(31)] public Epoch RememberedBefore { get; init; }
+
+    /// <summary>How long the sender wants to run the receiver's tasks unheard; zero: for the usual lease.</summary>
+    [Id(32)] public TimeSpan LongLeaseWanted { get; init; }
+
+    /// <summary>What is left of the long lease that the sender relies on; zero: it relies on none.</summary>
+    [Id(33)] public TimeSpan LongLeaseHeld { get; init; }
 }
 
 [GenerateSerializer, Immutable, Alias("RegionBeatReply")]
@@ -146,6 +155,9 @@ public sealed record RegionBeatReply([property: Id(0)] RegionSummary Summary) : 
 
     /// <summary>The one that it had seen before that.</summary>
     [Id(31)] public Epoch RememberedBefore { get; init; }
+
+    /// <summary>How long after its heartbeat the receiver may run the sender's tasks; zero: the usual lease.</summary>
+    [Id(32)] public TimeSpan LongLease { get; init; }
 }
 
 /// <summary>To a region: why is this task where it is. Replies <see cref="Explained"/>.</summary>
@@ -264,6 +276,9 @@ public sealed record RegionView(
 
     /// <summary>What the devices of its nodes do, where that was asked; unset = not told.</summary>
     [Id(5)] public ImmutableArray<NodeActivity> Activity { get; init; }
+
+    /// <summary>Silent nodes that the region waits for, because they are most of its nodes.</summary>
+    [Id(20)] public int AwaitedNodes { get; init; }
 }
 
 /// <summary>A queue of a region.</summary>

@@ -46,7 +46,11 @@ public sealed record ConfirmGrant([property: Id(0)] AttemptId Attempt, [property
 public sealed record AttemptStarted(
     [property: Id(0)] AttemptId Attempt,
     [property: Id(1)] NodeId Node,
-    [property: Id(2)] DateTimeOffset StartedAt) : Message;
+    [property: Id(2)] DateTimeOffset StartedAt) : Message
+{
+    /// <summary>The length of its pauses so far. The message is sent again after each.</summary>
+    [Id(3)] public TimeSpan Paused { get; init; }
+}
 
 /// <summary>
 /// Node (or guest record) to a task: a set of checkpoint files of the attempt is in safe hands. Replies <see
@@ -96,11 +100,18 @@ public sealed record DelegationLost([property: Id(0)] TaskId Task, [property: Id
     /// It is silent, and may still run what it was sent. The task is superseded: whatever comes of that counts for nothing.
     /// </summary>
     [Id(2)] public bool Superseded { get; init; }
+
+    /// <summary>When the region decided this; null: just now.</summary>
+    [Id(3)] public DateTimeOffset? DecidedAt { get; init; }
 }
 
-/// <summary>Region to a guest record: its owner has been silent past the lease; stop and keep the outcome for it.</summary>
+/// <summary>Region to a guest record: its owner has been silent past the lease; do as the policy says.</summary>
 [GenerateSerializer, Immutable, Alias("OwnerLost")]
-public sealed record OwnerLost([property: Id(0)] TaskId Task) : Message;
+public sealed record OwnerLost([property: Id(0)] TaskId Task) : Message
+{
+    /// <summary>How long ago the lease ended.</summary>
+    [Id(1)] public TimeSpan Overdue { get; init; }
+}
 
 /// <summary>
 /// Region to a task: its deadline has passed before it started (again). It ends as timed out; one that was never dispatched leaves a record.

@@ -81,4 +81,7 @@ public sealed record QueueSettings
 
     /// <summary>Each task of its jobs runs in at least so many copies; 0: as often as the job says.</summary>
     [Id(8)] public int Copies { get; init; }
+
+    /// <summary>The default for tasks whose job names none; null: as its cohort says.</summary>
+    [Id(20)] public DisconnectPolicy? Disconnect { get; init; }
 }

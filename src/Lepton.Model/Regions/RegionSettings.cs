@@ -125,6 +125,11 @@ public sealed record RegionSettings
     /// </summary>
     [Id(70)] public double RepairPercent { get; init; } = 20;
 
+    /// <summary>
+    /// How long running work goes on after an orderly stop, and how long the region waits when most nodes are silent.
+    /// </summary>
+    [Id(80)] public TimeSpan OutageLease { get; init; } = TimeSpan.FromHours(1);
+
     /// <summary>Everybody who votes, by name.</summary>
     public ImmutableArray<RegionId> Voters => [.. Fleet.Concat(Witnesses).Distinct().Order()];
 

@@ -178,6 +178,12 @@ public sealed record Grant(
     /// The store has gone back since: the attempt may be over. Good for what its agent holds, never handed out again.
     /// </summary>
     [Id(30)] public bool MayBeOver { get; init; }
+
+    /// <summary>What the attempt does without a lease.</summary>
+    [Id(31)] public DisconnectAction OnDisconnect { get; init; }
+
+    /// <summary>The attempt is a guest that has to be paused until its owner confirms it.</summary>
+    [Id(32)] public bool PauseAsked { get; init; }
 }
 
 /// <summary>A node: what it has and every grant it has given and not got back.</summary>
@@ -230,6 +236,9 @@ public sealed record NodeRow : Row
     /// <summary>It is lost because its agent has stopped in order, not for silence.</summary>
     [Id(72)] public bool HasLeft { get; init; }
 
+    /// <summary>Its agent may hold a lease until then, for an announced outage; null: it holds a short one.</summary>
+    [Id(80)] public DateTimeOffset? LongLeaseUntil { get; init; }
+
     /// <summary>How a node goes on whose store has gone back: it refuses what its region ordered before.</summary>
     public NodeRow Behind(Epoch regionEpoch) => this with
     {
@@ -276,6 +285,12 @@ public sealed record RegionRow : Row
     /// The first epoch since this store began, or went back: whoever remembers an older one remembers another store.
     /// </summary>
     [Id(6)] public Epoch First { get; init; }
+
+    /// <summary>An announced outage for which nodes may still hold long leases; null: there is none.</summary>
+    [Id(7)] public AnnouncedOutage? Outage { get; init; }
+
+    /// <summary>The long leases that other regions hold for this region's tasks.</summary>
+    [Id(8)] public ImmutableArray<LeasePromise> Promises { get; init; } = [];
 
     /// <summary>Epochs and attempts left out when the store has gone back: nobody counts what was used since.</summary>
     public const int Skipped = 1_000;

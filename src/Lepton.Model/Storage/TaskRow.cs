@@ -31,6 +31,12 @@ public sealed record AttemptRecord(
     /// Members with which its elastic gang began this time; 0: its gang has one size, or it is of none.
     /// </summary>
     [Id(20)] public int Members { get; init; }
+
+    /// <summary>The length of its pauses, as far as its node reported them while it ran.</summary>
+    [Id(21)] public TimeSpan Paused { get; init; }
+
+    /// <summary>When another region was last allowed to resume it; null: never.</summary>
+    [Id(22)] public DateTimeOffset? ResumedAt { get; init; }
 }
 
 /// <summary>The first thing that was said of when a task starts.</summary>

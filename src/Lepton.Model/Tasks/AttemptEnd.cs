@@ -89,6 +89,15 @@ public sealed record AttemptEnd(
     /// <summary>It did not start: a file of the checkpoint that it was to go on from is lost or damaged.</summary>
     [Id(11)] public bool CheckpointIsDamaged { get; init; }
 
+    /// <summary>How long the attempt was paused between its start and its end.</summary>
+    [Id(12)] public TimeSpan Paused { get; init; }
+
+    /// <summary>The attempt lost its lease to the outage of a region, so no retry is counted.</summary>
+    [Id(13)] public bool IsOutage { get; init; }
+
+    /// <summary>How long the attempt computed; null: it never began.</summary>
+    internal TimeSpan? RunTime => EndedAt - StartedAt - Paused;
+
     /// <summary>An end that carries nothing but its cause.</summary>
     public static AttemptEnd Bare(AttemptEndCause cause, string message, DateTimeOffset at) =>
         new(cause, null, null, message, null, at, [], []);

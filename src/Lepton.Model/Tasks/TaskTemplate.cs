@@ -128,6 +128,9 @@ public sealed record TaskTemplate
 
     /// <summary>May be put off for a task of higher priority or for a queue that takes its quota back.</summary>
     [Id(17)] public bool Preemptible { get; init; } = true;
+
+    /// <summary>What its attempts do without a lease; null: as its queue says.</summary>
+    [Id(140)] public DisconnectPolicy? Disconnect { get; init; }
 }
 
 /// <summary>One input of a job: where it lies decides where tasks on it run best.</summary>
@@ -166,4 +169,10 @@ public sealed record RunSpec(
     /// The epoch of the other region that it was sent to, as its owner knew it then; none: it runs in its own region.
     /// </summary>
     [Id(13)] public Epoch SentUnder { get; init; }
+
+    /// <summary>The default of its queue in the owner's region; null: the queue has none.</summary>
+    [Id(14)] public DisconnectPolicy? QueueDisconnect { get; init; }
+
+    /// <summary>What the attempt does without a lease.</summary>
+    internal DisconnectPolicy Disconnect => Template.Disconnect ?? QueueDisconnect ?? DisconnectPolicy.Default;
 }

@@ -128,7 +128,7 @@ public sealed class JobTally
         {
             if (end?.StartedAt is not { } started) return;
             _ended++;
-            _took += end.EndedAt - started;
+            _took += end.EndedAt - started - end.Paused;
         }
     }
 }

@@ -31,6 +31,12 @@ internal sealed class Peer(RegionId region, double? roundTripMs = null)
     /// <summary>True once it answered a beat of this activation: only then are its guests started.</summary>
     public bool WasAcked { get; private set; }
 
+    /// <summary>Until when its tasks may run here unheard, by a long lease; null: only for the usual one.</summary>
+    public DateTimeOffset? LongLeaseUntil { get; set; }
+
+    /// <summary>Until when it may run this region's tasks unheard, by a long lease; null: it holds none.</summary>
+    public DateTimeOffset? PromisedUntil { get; set; }
+
     /// <summary>Demand of everything delegated there that has not ended.</summary>
     public Capacity Delegated { get; private set; }
 

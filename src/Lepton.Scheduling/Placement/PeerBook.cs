@@ -85,11 +85,22 @@ internal sealed class PeerBook
     public bool IsSilent(Peer peer, DateTimeOffset now) => now - peer.HeardAt > SilentAfter;
 
     /// <summary>Whether work of this owner may be started here.</summary>
-    public bool MayStartFor(RegionId owner, DateTimeOffset now) => Find(owner) is { WasAcked: true } peer && !IsOwnerLost(peer, now);
+    public bool MayStartFor(RegionId owner, DateTimeOffset now) =>
+        Find(owner) is { WasAcked: true } peer && now - peer.AckedAt <= _settings.DelegationLease;
 
-    public bool IsOwnerLost(Peer owner, DateTimeOffset now) => now - owner.AckedAt > _settings.DelegationLease;
+    public bool IsOwnerLost(Peer owner, DateTimeOffset now) => now > LeaseEnd(owner);
 
-    public bool IsDelegationLost(Peer silent, DateTimeOffset now) => now - silent.HeardAt > _settings.DelegationTakeBack;
+    /// <summary>When the right to run this owner's tasks ends, unless the owner answers again.</summary>
+    public DateTimeOffset LeaseEnd(Peer owner) =>
+        Later(owner.AckedAt + _settings.DelegationLease, owner.LongLeaseUntil);
+
+    public bool IsDelegationLost(Peer silent, DateTimeOffset now) => now > TakeBackAt(silent);
+
+    /// <summary>When tasks are taken back from this region, unless it is heard again.</summary>
+    public DateTimeOffset TakeBackAt(Peer silent) =>
+        Later(silent.HeardAt, silent.PromisedUntil) + _settings.DelegationTakeBack;
+
+    private static DateTimeOffset Later(DateTimeOffset one, DateTimeOffset? other) => other > one ? other.Value : one;
 
     /// <summary>It is heard, one of its nodes is large enough, and by its word there is room.</summary>
     public bool HasRoom(Peer peer, Demand demand, DateTimeOffset now) =>

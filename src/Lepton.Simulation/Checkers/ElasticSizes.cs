@@ -23,6 +23,13 @@ internal sealed class ElasticSizes(IWorldView world) : IChecker
             case ProcessStarted started:
                 _running.Add((started.Node, started.Attempt));
                 Count(started.Attempt.Task);
+                if (started.RunsUnleased) _running.Remove((started.Node, started.Attempt));
+                break;
+            case ProcessPaused paused:
+                _running.Remove((paused.Node, paused.Attempt));
+                break;
+            case ProcessResumed resumed:
+                _running.Add((resumed.Node, resumed.Attempt));
                 break;
             case ProcessEnded ended:
                 _running.Remove((ended.Node, ended.Attempt));

@@ -12,6 +12,7 @@ namespace Lepton.Simulation.Checkers;
 internal sealed class HardRules(IWorldView world) : IChecker
 {
     private readonly Dictionary<(NodeId Node, AttemptId Attempt), Running> _running = [];
+    private readonly Dictionary<(NodeId Node, AttemptId Attempt), Running> _paused = [];
 
     /// <summary>A process with what its job said of it.</summary>
     private sealed record Running(NodeId Node, AttemptId Attempt, TenantId Tenant, string Queue, long MilliCpu, TaskTemplate Template, TaskGroup Group)
@@ -38,6 +39,15 @@ internal sealed class HardRules(IWorldView world) : IChecker
                 }
 
                 Limited(run, job.Spec.Parallelism);
+
+                // An attempt that may outlive its replacement's start counts against nobody.
+                if (started.RunsUnleased) _running.Remove((run.Node, run.Attempt));
+                break;
+            case ProcessPaused paused when _running.Remove((paused.Node, paused.Attempt), out var frozen):
+                _paused[(paused.Node, paused.Attempt)] = frozen;
+                break;
+            case ProcessResumed resumed when _paused.Remove((resumed.Node, resumed.Attempt), out var thawed):
+                _running[(resumed.Node, resumed.Attempt)] = thawed;
                 break;
             case RowWritten written:
                 Written(written);

@@ -3,7 +3,8 @@ using Lepton.Model;
 namespace Lepton.Simulation.Checkers;
 
 /// <summary>
-/// Rule 3: at most one attempt of a task runs at any time (clocks are wrong within the margin only), and the accepted result is what the
+/// Rule 3: at most one attempt of a task computes at any time, unless its job has asked otherwise (clocks are wrong
+/// within the margin only), and the accepted result is what the
 /// process of the accepted attempt really did.
 /// </summary>
 internal sealed class OneResult(IWorldView world) : IChecker
@@ -19,8 +20,14 @@ internal sealed class OneResult(IWorldView world) : IChecker
             case ProcessStarted started:
                 Started(started);
                 break;
+            case ProcessResumed resumed:
+                Computes(resumed.Attempt, resumed.Node, "is thawed");
+                break;
+            case ProcessPaused paused:
+                _running.GetValueOrDefault(paused.Attempt.Task)?.Remove((paused.Attempt, paused.Node));
+                break;
             case ProcessEnded ended:
-                if (_running.TryGetValue(ended.Attempt.Task, out var left)) left.RemoveAll(run => run.Attempt == ended.Attempt && run.Node == ended.Node);
+                _running.GetValueOrDefault(ended.Attempt.Task)?.Remove((ended.Attempt, ended.Node));
                 _ended[ended.Attempt] = ended.ExitCode;
                 break;
             case RowWritten { After.Value.Row: TaskRow row } written:
@@ -38,12 +45,16 @@ internal sealed class OneResult(IWorldView world) : IChecker
     private void Started(ProcessStarted started)
     {
         var attempt = started.Attempt;
+        if (!started.RunsUnleased) Computes(attempt, started.Node, "starts");
+        if (!_started.Add(attempt)) Broken($"{attempt} starts a second time, on {started.Node}.", attempt.Task);
+    }
+
+    private void Computes(AttemptId attempt, NodeId node, string does)
+    {
         if (!_running.TryGetValue(attempt.Task, out var running)) _running.Add(attempt.Task, running = []);
-        if (running.Count > 0)
-            Broken($"{attempt} starts on {started.Node} while {running[0].Attempt} still runs on {running[0].Node}.", attempt.Task);
-        else if (!_started.Add(attempt))
-            Broken($"{attempt} starts a second time, on {started.Node}.", attempt.Task);
-        running.Add((attempt, started.Node));
+        if (running is [var other, ..])
+            Broken($"{attempt} {does} on {node} while {other.Attempt} still runs on {other.Node}.", attempt.Task);
+        running.Add((attempt, node));
     }
 
     /// <summary>An attempt is recorded as ended: if a process is said to have exited, one has, in just that way.</summary>

@@ -23,5 +23,6 @@ public static class Rules
     public const string GoesOnFromCheckpoint = "work goes on from its newest checkpoint";
     public const string StaysPut = "what must not be stopped is not moved";
     internal const string AbleAgents = "agents get only what they can run";
+    internal const string LeasesHold = "leases hold through outages";
     public const string NeverThrows = "machines never throw";
 }

@@ -29,7 +29,19 @@ internal sealed record ProcessStarted(NodeId Node, AttemptId Attempt, Capacity D
 {
     /// <summary>What the agent that started it can really do.</summary>
     public ImmutableArray<string> Abilities { get; init; } = [];
+
+    /// <summary>Its job has asked that it goes on without a lease, even beside its replacement.</summary>
+    public bool RunsUnleased { get; init; }
 }
 
 /// <summary>A process is gone. <see cref="ExitCode"/> null: it was killed.</summary>
 internal sealed record ProcessEnded(NodeId Node, AttemptId Attempt, int? ExitCode) : SimulationEvent;
+
+/// <summary>A process is frozen: it holds its resources and computes nothing.</summary>
+internal sealed record ProcessPaused(NodeId Node, AttemptId Attempt) : SimulationEvent;
+
+/// <summary>A frozen process computes again.</summary>
+internal sealed record ProcessResumed(NodeId Node, AttemptId Attempt) : SimulationEvent;
+
+/// <summary>An agent has written a new deadline, given here in the time of the world.</summary>
+internal sealed record LeaseRenewed(NodeId Node, TimeSpan Until, bool IsLong) : SimulationEvent;

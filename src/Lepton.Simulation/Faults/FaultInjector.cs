@@ -20,6 +20,7 @@ internal sealed class FaultInjector(VirtualWorld world)
     private SeedStream _fleets = SeedStream.For(world.Seed, "when the fleet changes");
     private readonly DeviceFaults _devices = new(world);
     private readonly StoreFaults _stores = new(world);
+    private readonly OutageFaults _outages = new(world);
     private bool _quiet;
 
     public void Start()
@@ -42,6 +43,7 @@ internal sealed class FaultInjector(VirtualWorld world)
         RepeatFleetChange();
         _devices.Start();
         _stores.Start();
+        _outages.Start();
     }
 
     /// <summary>From now on nothing goes wrong, and what is broken is repaired within seconds.</summary>
@@ -53,6 +55,7 @@ internal sealed class FaultInjector(VirtualWorld world)
         world.Client.ResumeAll();
         _devices.Calm();
         _stores.Calm();
+        _outages.Calm();
         world.Operator.Calm();
         UpgradeAgents();
         world.Trace.Add(TraceKind.Note, "world", null, "quiet from here on");
@@ -79,7 +82,7 @@ internal sealed class FaultInjector(VirtualWorld world)
         world.Queue.After(Seconds(0.3, _quiet ? 1 : 15), () =>
         {
             _down.Remove(silo);
-            if (silo.IsKept) silo.Start();
+            if (silo is { IsKept: true, Up: false }) silo.Start();
         });
     }
 

@@ -79,4 +79,13 @@ public enum FaultKind
 
     /// <summary>An agent starts that has fewer abilities than its region knows.</summary>
     OlderAgent,
+
+    /// <summary>A silo announces an outage and stops.</summary>
+    OutageAnnounced,
+
+    /// <summary>A silo is away without a word, mostly for longer than a lease.</summary>
+    OutageUnannounced,
+
+    /// <summary>A paused process goes on.</summary>
+    ProcessResumed,
 }

@@ -30,6 +30,8 @@ public sealed record FaultRates
 
     public TimeSpan? SiloCrashEvery { get; init; }
 
+    internal TimeSpan? OutageEvery { get; init; }
+
     public TimeSpan? PauseEvery { get; init; }
 
     public TimeSpan? DropEvery { get; init; }
@@ -98,6 +100,7 @@ public sealed record FaultRates
             KillEvery = Pause(ref chance, 1, 10),
             ClockOffset = chance.Chance(0.7) ? TimeSpan.FromSeconds(chance.NextDouble() * 20) : TimeSpan.Zero,
             ClockDriftPerMillion = chance.Chance(0.7) ? chance.Next(20_000) : 0,
+            OutageEvery = DrawOutages(seed),
             HoldEvery = DrawHolds(seed),
             MoveEvery = DrawMoves(seed),
             FleetChangeEvery = DrawFleetChanges(seed),
@@ -112,6 +115,12 @@ public sealed record FaultRates
     {
         var chance = SeedStream.For(seed, "holds");
         return Pause(ref chance, 3, 40);
+    }
+
+    private static TimeSpan? DrawOutages(ulong seed)
+    {
+        var chance = SeedStream.For(seed, "outage rates");
+        return chance.Chance(0.5) ? TimeSpan.FromSeconds(Between(ref chance, 4, 30)) : null;
     }
 
     private static TimeSpan? DrawMoves(ulong seed)

@@ -32,6 +32,7 @@ internal sealed class Fleet
             HeartbeatEvery = TimeSpan.FromSeconds(1),
             LeaseMargin = TimeSpan.FromSeconds(1.5),
             DelegationLease = TimeSpan.FromSeconds(8),
+            OutageLease = TimeSpan.FromSeconds(28),
             RegionBeatEvery = TimeSpan.FromSeconds(1),
             ResendFirst = TimeSpan.FromMilliseconds(200),
             ResendLongest = TimeSpan.FromSeconds(2),

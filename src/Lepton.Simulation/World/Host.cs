@@ -4,6 +4,7 @@ using Lepton.Model;
 using Lepton.Scheduling;
 using Lepton.Scheduling.Shell;
 using Lepton.Scheduling.StateMachines.Agents;
+using Lepton.Simulation.Checkers;
 using Lepton.Simulation.Faults;
 using Lepton.Simulation.Traces;
 
@@ -17,6 +18,8 @@ internal sealed class Host : SimProcess
 {
     /// <summary>An output that differs a little with each machine that makes it. Only a program finds two of them equal.</summary>
     public const string Inexact = "figures";
+
+    private static readonly DisconnectPolicy s_stop = DisconnectPolicy.Default with { Then = DisconnectAction.Stop };
 
     private readonly VirtualWorld _world;
     private readonly RegionSettings _settings;
@@ -83,9 +86,19 @@ internal sealed class Host : SimProcess
         foreach (var shim in _kept)
         {
             var template = shim.Run.Template;
-            _agent.Adopt(new AdoptedAttempt(shim.Attempt, shim.NodeEpoch, template.Demand.Capacity, shim.StartedAt, template.TimeLimit, template.Grace, EndOf(shim)) { Devices = shim.Devices }, now);
+            var (attempt, capacity, end) = (shim.Attempt, template.Demand.Capacity, EndOf(shim));
+            var found = new AdoptedAttempt(
+                attempt, shim.NodeEpoch, capacity, shim.StartedAt, template.TimeLimit, template.Grace, end)
+            {
+                Devices = shim.Devices,
+                Disconnect = Release.CanPause ? shim.Run.Disconnect : s_stop,
+                Paused = shim.Paused,
+                PausedSince = shim.Running ? shim.PausedSince : null,
+            };
+            _agent.Adopt(found, now);
         }
 
+        _agent.Inherit(_deadline);
         Tick();
     }
 
@@ -146,6 +159,12 @@ internal sealed class Host : SimProcess
     public void ProcessEnded(VirtualShim shim) =>
         _world.After(this, TimeSpan.TicksPerMillisecond + _chance.Next(100_000), () => With((agent, now) => agent.Ended(shim.Attempt, EndOf(shim)!, now, _fx)));
 
+    /// <summary>The agent finds the mark of a pause at its next look.</summary>
+    public void ProcessPaused(VirtualShim shim) => _world.After(this, _chance.Next(2_500_000), () => With((agent, _) =>
+    {
+        if (shim is { Running: true, PausedSince: { } since }) agent.Paused(shim.Attempt, since, _fx);
+    }));
+
     public void Saved(AttemptId attempt, KeptCheckpoint checkpoint) =>
         With((agent, _) => agent.Saved(attempt, checkpoint, _fx));
 
@@ -171,7 +190,9 @@ internal sealed class Host : SimProcess
                 case BeatNow: Beat(); break;
                 case StartAttempt start: Launch(start.Assignment); break;
                 case Scheduling.StateMachines.Agents.StopAttempt stop: Stop(stop); break;
-                case RenewDeadline renew: Renew(renew.Until); break;
+                case RenewDeadline renew: Renew(renew); break;
+                case PauseAttempt pause: ShimOf(pause.Attempt)?.Pause(); break;
+                case ResumeAttempt resume: ShimOf(resume.Attempt)?.Resume(resume.Paused); break;
                 case KeepUntil: break;      // keeping takes no time here
                 case Remark: break;
                 case ForgetAttempt forget: _kept.RemoveAll(shim => shim.Attempt == forget.Attempt && !shim.Running); break;
@@ -215,6 +236,7 @@ internal sealed class Host : SimProcess
     {
         if (Devices.HasAny) _agent!.Swept(Devices.Sweep(Clock.At(_world.Queue.Now)));
         var beat = _agent!.NextBeat(Now());
+        if (!Release.CanPause) beat = beat with { LeaseLeft = null };
         var timeout = _agentSettings.BeatTimeout.Ticks;
         _world.Ask(this, _world.SiloOf(Node.Region), Address.Of(Node), beat, timeout, reply => With((agent, now) =>
         {
@@ -266,10 +288,13 @@ internal sealed class Host : SimProcess
         _world.After(this, grace.Ticks, shim.Kill);
     }
 
-    private void Renew(DateTimeOffset until)
+    private VirtualShim? ShimOf(AttemptId attempt) => _kept.Find(shim => shim.Attempt == attempt);
+
+    private void Renew(RenewDeadline renew)
     {
-        _deadline = until;
-        foreach (var shim in _kept) shim.Renew(until);
+        _deadline = renew.Until;
+        _world.Emit(new LeaseRenewed(Node, TimeSpan.FromTicks(Clock.When(renew.Until)), renew.IsLong));
+        foreach (var shim in _kept) shim.Renew(renew.Until);
     }
 
     /// <summary>Now and then a machine calculates wrongly.</summary>

@@ -8,8 +8,8 @@ using Lepton.Simulation.Traces;
 namespace Lepton.Simulation.World;
 
 /// <summary>
-/// The process of one attempt under its shim, as both live on the machine: it outlives the agent, and the shim ends it when nobody has renewed
-/// its deadline. What it did stays on the machine's disk.
+/// The process of one attempt under its shim, as both live on the machine: it outlives the agent, and the shim applies
+/// its policy when nobody has renewed its deadline. What it did stays on the machine's disk.
 /// </summary>
 internal sealed class VirtualShim
 {
@@ -23,11 +23,16 @@ internal sealed class VirtualShim
     private readonly Host _host;
     private readonly bool _ignoresSigterm;
     private long _timer;
+    private readonly int _exit;
+    private long _finishAt;
+    private long _pausedAt;
+    private bool _isAskedOnResume;
 
     public VirtualShim(
         VirtualWorld world, Host host, AttemptId attempt, Epoch nodeEpoch, RunSpec run, ImmutableArray<DeviceGrant> devices, DateTimeOffset startedAt, DateTimeOffset deadline)
     {
         (_world, _host, Attempt, NodeEpoch, Run, Devices, StartedAt, Deadline) = (world, host, attempt, nodeEpoch, run, devices, startedAt, deadline);
+        Policy = host.Release.CanPause ? run.Disconnect : run.Disconnect with { Then = DisconnectAction.Stop };
         var chance = SeedStream.For(world.Seed, $"process {attempt}");
         var seconds = Shortest * Math.Pow((chance.Chance(0.15) ? Longest : Usual) / Shortest, chance.NextDouble());
         var exit = chance.Chance(0.85) ? 0 : 1 + chance.Next(100);
@@ -37,8 +42,10 @@ internal sealed class VirtualShim
         world.Emit(new ProcessStarted(host.Node, attempt, run.Template.Demand.Capacity, nodeEpoch, devices)
         {
             Abilities = host.Release.Abilities,
+            RunsUnleased = Policy.Then == DisconnectAction.Run,
         });
-        world.Queue.After((long)(seconds * TimeSpan.TicksPerSecond), () => End(exit, null, "finished"));
+        _exit = exit;
+        FinishAt(world.Queue.Now + (long)(seconds * TimeSpan.TicksPerSecond));
         Watch();
         if (run.Template.CheckpointEvery is { } every) _world.Queue.After(every.Ticks, () => Save(every, 1));
     }
@@ -56,6 +63,14 @@ internal sealed class VirtualShim
     /// <summary>On the clock of the machine: the shim ends the process then.</summary>
     public DateTimeOffset Deadline { get; private set; }
 
+    public DisconnectPolicy Policy { get; }
+
+    /// <summary>On the clock of the machine; null: it is not paused.</summary>
+    public DateTimeOffset? PausedSince { get; private set; }
+
+    /// <summary>The length of its past pauses, as an agent has written it down.</summary>
+    public TimeSpan Paused { get; private set; }
+
     public bool Running => EndedAt is null;
 
     public DateTimeOffset? EndedAt { get; private set; }
@@ -71,15 +86,40 @@ internal sealed class VirtualShim
 
     public void Renew(DateTimeOffset deadline)
     {
-        if (!Running || deadline <= Deadline) return;
+        if (!Running || deadline == Deadline) return;
         Deadline = deadline;
         Watch();
+    }
+
+    public void Pause()
+    {
+        if (!Running) return;
+        if (PausedSince is null)
+        {
+            (PausedSince, _pausedAt) = (_host.Clock.At(_world.Queue.Now), _world.Queue.Now);
+            _world.Trace.Add(TraceKind.ProcessSignalled, _host.Name, "SIGSTOP", Attempt);
+            _world.Emit(new ProcessPaused(_host.Node, Attempt));
+        }
+
+        _host.ProcessPaused(this);
+    }
+
+    public void Resume(TimeSpan paused)
+    {
+        if (!Running || PausedSince is null) return;
+        (PausedSince, Paused) = (null, paused);
+        _world.Count(FaultKind.ProcessResumed);
+        _world.Trace.Add(TraceKind.ProcessSignalled, _host.Name, "SIGCONT", Attempt);
+        _world.Emit(new ProcessResumed(_host.Node, Attempt));
+        FinishAt(_finishAt + _world.Queue.Now - _pausedAt);
+        if (_isAskedOnResume) Terminate();
     }
 
     /// <summary>SIGTERM: most end soon, some do not care.</summary>
     public void Terminate()
     {
-        if (!Running) return;
+        _isAskedOnResume = PausedSince is not null;
+        if (!Running || _isAskedOnResume) return;
         _world.Trace.Add(TraceKind.ProcessSignalled, _host.Name, "SIGTERM", Attempt);
         if (_ignoresSigterm)
         {
@@ -114,23 +154,42 @@ internal sealed class VirtualShim
         return one.Sha256[0] == other.Sha256[0] ? 0 : Comparison.Different;
     }
 
+    private void FinishAt(long at)
+    {
+        _finishAt = at;
+        _world.Queue.At(at, () =>
+        {
+            if (_finishAt == at && PausedSince is null) End(_exit, null, "finished");
+        });
+    }
+
     private void Watch()
     {
         if (_world.Sabotage.ShimsIgnoreTheirDeadline) return;
-        var at = Math.Max(_host.Clock.When(Deadline), _world.Queue.Now);
-        if (_timer == at) return;
-        _timer = at;
+        At(Deadline, () =>
+        {
+            if (Policy.Then == DisconnectAction.Pause) Pause();
+            if (Policy.Then == DisconnectAction.Stop) Expire();
+            else At(Deadline + Policy.For, Expire);
+        });
+    }
+
+    /// <summary>Sets the one timer of the shim.</summary>
+    private void At(DateTimeOffset time, Action act)
+    {
+        var at = Math.Max(_host.Clock.When(time), _world.Queue.Now);
+        var timer = ++_timer;
         _world.Queue.At(at, () =>
         {
-            if (!Running || _timer != at)
-            {
-                _world.Queue.Moot();
-                return;
-            }
-
-            EndedByDeadline = true;
-            End(null, 9, "its deadline has passed");
+            if (Running && _timer == timer) act();
+            else _world.Queue.Moot();
         });
+    }
+
+    private void Expire()
+    {
+        EndedByDeadline = true;
+        End(null, 9, "its deadline has passed");
     }
 
     /// <summary>The program has written a whole checkpoint, and the agent has brought it to the region.</summary>
@@ -144,7 +203,8 @@ internal sealed class VirtualShim
 
         var reference = string.Create(
             System.Globalization.CultureInfo.InvariantCulture, $"{_host.Node.Region}/{Attempt}:{step}");
-        _host.Saved(Attempt, new KeptCheckpoint(reference, _host.Clock.At(_world.Queue.Now), step, 1, 1 << 20));
+        var kept = new KeptCheckpoint(reference, _host.Clock.At(_world.Queue.Now), step, 1, 1 << 20);
+        if (PausedSince is null) _host.Saved(Attempt, kept);
         _world.Queue.After(every.Ticks, () => Save(every, step + 1));
     }
 

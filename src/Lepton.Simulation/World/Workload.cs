@@ -20,6 +20,7 @@ internal sealed class Workload(ulong seed, Fleet fleet)
     private SeedStream _copies = SeedStream.For(seed, "copies");
     private SeedStream _elastic = SeedStream.For(seed, "elastic sizes");
     private SeedStream _needs = SeedStream.For(seed, "abilities");
+    private SeedStream _disconnect = SeedStream.For(seed, "disconnect");
     private int _jobs;
 
     public ClientJob Next(DateTimeOffset now)
@@ -147,6 +148,7 @@ internal sealed class Workload(ulong seed, Fleet fleet)
             Outputs = ["out"],
             Script = _needs.Chance(0.3) ? "work" : null,
             FirstIndex = _needs.Chance(0.15) ? 1 : 0,
+            Disconnect = DrawDisconnect(),
             TimeLimit = _chance.Chance(0.1) ? TimeSpan.FromSeconds(0.5 + (_chance.NextDouble() * 3)) : null,
             Grace = TimeSpan.FromSeconds(_chance.NextDouble() * 2),
             Retry = _chance.Chance(0.5) ? RetryPolicy.Default : DrawRetry(),
@@ -157,6 +159,10 @@ internal sealed class Workload(ulong seed, Fleet fleet)
             StartAfter = _chance.Chance(0.1) ? now + TimeSpan.FromSeconds(_chance.NextDouble() * 8) : null,
         }) with { Data = DrawData(pins, out var required), DataRequired = required }, !impossible);
     }
+
+    private DisconnectPolicy? DrawDisconnect() => _disconnect.Chance(0.5)
+        ? new((DisconnectAction)_disconnect.Next(3), TimeSpan.FromSeconds(1 + _disconnect.Next(40)))
+        : null;
 
     /// <summary>Where data lie: a must only where the task has to run anyway.</summary>
     private ImmutableArray<DataPlace> DrawData(ImmutableArray<RegionId> pins, out bool required)
@@ -229,6 +235,7 @@ internal sealed class Workload(ulong seed, Fleet fleet)
         Grace = TimeSpan.FromSeconds(_gangs.NextDouble()),
         Retry = new RetryPolicy(4, TimeSpan.FromSeconds(_gangs.NextDouble()), [AttemptEndCause.ExitNonZero, AttemptEndCause.NodeLost, AttemptEndCause.LeaseExpired]),
         GangSize = size,
+        Disconnect = DrawDisconnect(),
         Preemptible = _gangs.Chance(0.8),
         TimeLimit = _gangs.Chance(0.3) ? TimeSpan.FromSeconds(2 + (_gangs.NextDouble() * 6)) : null,
         Tolerations = [new Toleration("team", null, null)],

@@ -34,6 +34,8 @@ public abstract record WorkDocument
 
     public PreemptionDocument? Preemption { get; init; }
 
+    public DisconnectDocument? Disconnect { get; init; }
+
     public CheckpointDocument? Checkpoint { get; init; }
 
     public EstimateDocument? Estimate { get; init; }

@@ -28,6 +28,18 @@ internal static class PolicyFields
         .Field("maxMoves", new IntShape(0, 1_000), d => d.MaxMoves, (d, v) => d with { MaxMoves = v },
             "How often it may be preempted or moved to another region, at most.");
 
+    private static readonly EnumShape<OnDisconnect> Then =
+        new(("pause", OnDisconnect.Pause), ("run", OnDisconnect.Run), ("stop", OnDisconnect.Stop));
+
+    public static readonly ObjectShape<DisconnectDocument> Disconnect = new ObjectShape<DisconnectDocument>(() => new())
+    {
+        Short = ShortForm.Of("then", "string", "For example {then: pause, for: 24h}."),
+    }
+        .Field("then", Then, d => d.Then, (d, v) => d with { Then = v },
+            "What a running task does when its lease ends. Default pause.")
+        .Field("for", Rules.DisconnectFor, d => d.For, (d, v) => d with { For = v },
+            "How long it stays paused, or runs on, before it is stopped. Default 24h.");
+
     public static readonly ObjectShape<CheckpointDocument> Checkpoint = new ObjectShape<CheckpointDocument>(() => new())
     {
         Short = ShortForm.Of("every", "string", "For example {every: 10m}."),

@@ -69,6 +69,15 @@ internal static partial class Rules
 
     public static readonly UnitShape<TimeSpan> DurationOrZero = OfDuration(TimeSpan.Zero);
 
+    public static readonly UnitShape<TimeSpan> DisconnectFor = new(
+        "a duration",
+        "24h",
+        DurationText.TryParse,
+        DurationText.Format,
+        DurationText.Guess,
+        Model.DisconnectPolicy.Shortest,
+        Model.DisconnectPolicy.Longest);
+
     public static readonly UnitShape<DateTimeOffset> Timestamp = new(
         "a point in time with a zone (ISO 8601)", "2026-11-24T08:00:00Z", TimestampText.TryParse, TimestampText.Format, TimestampText.Guess,
         new DateTimeOffset(2000, 1, 1, 0, 0, 0, TimeSpan.Zero), new DateTimeOffset(2200, 1, 1, 0, 0, 0, TimeSpan.Zero));

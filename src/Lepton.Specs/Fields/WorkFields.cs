@@ -32,6 +32,8 @@ internal static class WorkFields
             d => d.Retry, (d, v) => (T)(d with { Retry = v }), "When a failed attempt is retried.")
         .Field("preemption", PolicyFields.Preemption,
             d => d.Preemption, (d, v) => (T)(d with { Preemption = v }), "How the task may be preempted.")
+        .Field("disconnect", PolicyFields.Disconnect,
+            d => d.Disconnect, (d, v) => (T)(d with { Disconnect = v }), "What it does while its region is silent.")
         .Field("checkpoint", PolicyFields.Checkpoint,
             d => d.Checkpoint, (d, v) => (T)(d with { Checkpoint = v }), "How the task saves its progress.")
         .Field("estimate", PolicyFields.Estimate,

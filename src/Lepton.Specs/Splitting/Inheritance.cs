@@ -19,6 +19,7 @@ internal static class Inheritance
         Estimate = task.Estimate ?? job.Estimate,
         Retry = Retry(job.Retry, task.Retry),
         Preemption = Preemption(job.Preemption, task.Preemption),
+        Disconnect = Disconnect(job.Disconnect, task.Disconnect),
     };
 
     /// <summary>What a program takes over of another one that it runs for: image, folder and variables.</summary>
@@ -65,6 +66,12 @@ internal static class Inheritance
         GraceSeconds = task.GraceSeconds ?? job.GraceSeconds,
         Preemptible = task.Preemptible ?? job.Preemptible,
     };
+
+    /// <summary>A task that stops waits for nothing, so it inherits no time.</summary>
+    private static DisconnectDocument? Disconnect(DisconnectDocument? job, DisconnectDocument? task) =>
+        job is null || task is null || task.Then == OnDisconnect.Stop
+            ? task ?? job
+            : new() { Then = task.Then ?? job.Then, For = task.For ?? job.For };
 
     private static RetryDocument? Retry(RetryDocument? job, RetryDocument? task) =>
         job is null || task is null ? task ?? job : task with

@@ -84,6 +84,13 @@ internal sealed class Planner(JobDocument document, SplitScope scope)
         CheckRegions(task);
         DeviceChecks.Check(task, document.Kind == SpecKind.Job, scope);
         if (task.Work.Elastic is not null || task.Work.Gang?.MinAvailable is not null) ElasticChecks.Check(task, document.Array?.Parallelism is not null, scope);
+        if (task.Work.Disconnect is { Then: OnDisconnect.Stop, For: not null })
+        {
+            var own = task.Path.Field("disconnect").Field("for");
+            var at = scope.Holds(own) ? own : SpecPath.Root.Field("disconnect").Field("for");
+            scope.Add(at, "does not go with then: stop, which waits for nothing.", "Remove it, or use pause or run.");
+        }
+
         if (task.Work.Gang?.SameRegion == false)
             scope.Add(
                 task.Path.Field("gang").Field("sameRegion"),

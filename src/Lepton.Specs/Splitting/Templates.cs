@@ -42,6 +42,7 @@ internal static class Templates
             Elastic = task.Elastic,
             FirstIndex = task.FirstIndex,
             MaxMoves = work.Preemption?.MaxMoves,
+            Disconnect = DisconnectOf(work.Disconnect),
             RegionsOrdered = work.Placement?.Ordered ?? false,
             NodeSelector = MapOf(work.Placement?.NodeSelector),
             Constraints = NodeRulesOf.Constraints(work.Placement),
@@ -60,6 +61,18 @@ internal static class Templates
         return work.Preemption?.GraceSeconds is { } seconds
             ? template with { Grace = TimeSpan.FromSeconds(seconds) }
             : template;
+    }
+
+    private static DisconnectPolicy? DisconnectOf(DisconnectDocument? asked)
+    {
+        if (asked is null or { Then: null, For: null }) return null;
+        var then = asked.Then switch
+        {
+            OnDisconnect.Run => DisconnectAction.Run,
+            OnDisconnect.Stop => DisconnectAction.Stop,
+            _ => DisconnectAction.Pause,
+        };
+        return new DisconnectPolicy(then, asked.For ?? DisconnectPolicy.Default.For);
     }
 
     /// <summary>A shell is given its program as an argument; everything else reads it from a file.</summary>

@@ -225,7 +225,7 @@ public sealed class AttemptRunTests : IAsyncDisposable
     {
         _bench.Deadline.Renew(_bench.Clock.GetUtcNow() + TimeSpan.FromSeconds(1));
 
-        var end = await _bench.Run(_bench.Assignment(["sleep", "600"]));
+        var end = await _bench.Run(_bench.Assignment(["sleep", "600"], Bench.Stopping));
 
         Assert.Equal(AttemptEndCause.LeaseExpired, end.Cause);
     }

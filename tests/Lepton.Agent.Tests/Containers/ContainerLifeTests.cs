@@ -112,7 +112,7 @@ public sealed class ContainerLifeTests : IAsyncDisposable
     [Fact]
     public async Task The_shim_ends_the_container_when_the_lease_runs_out_and_no_agent_lives()
     {
-        var assignment = Image("exec env -i /bin/sh -c 'trap : TERM; echo $$ >pid; while :; do sleep 0.05; done'", t => t with { Grace = TimeSpan.FromMilliseconds(100) });
+        var assignment = Image("exec env -i /bin/sh -c 'trap : TERM; echo $$ >pid; while :; do sleep 0.05; done'", t => Bench.Stopping(t) with { Grace = TimeSpan.FromMilliseconds(100) });
         _bench.Host.Start(assignment);
         var pid = int.Parse(await Within.Line(_bench.InTask(assignment.Attempt, "work/pid")), CultureInfo.InvariantCulture);
         await Within.So(() => File.Exists(_bench.InTask(assignment.Attempt, "kill")), "the shim knows what to end it with");

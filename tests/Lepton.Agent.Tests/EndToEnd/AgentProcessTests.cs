@@ -130,7 +130,7 @@ public sealed class AgentProcessTests : IAsyncLifetime
     {
         using var parent = StartParent();
         var agent = StartAgent("--until-parent-exits", $"{parent.Id}");
-        var assignment = _bench.Assignment(["sleep", "600"]);
+        var assignment = _bench.Assignment(["sleep", "600"], Bench.Stopping);
         _node.Assign(assignment);
         await Within.So(() => _node.Starts.ContainsKey(assignment.Attempt), "the task runs");
         await Within.Line(Path.Combine(AttemptFolder.Of(State, assignment.Attempt).Path, "pid"));

@@ -61,7 +61,7 @@ public sealed class GuardTests : IAsyncDisposable
     [Fact]
     public async Task A_task_that_the_guard_has_killed_has_lost_its_lease_and_has_not_failed()
     {
-        var assignment = _bench.Assignment(["sleep", "600"]);
+        var assignment = _bench.Assignment(["sleep", "600"], Bench.Stopping);
         var ended = _bench.Run(assignment);
         await _bench.Reports.HasStarted(assignment.Attempt);
         await _bench.ShortenLease(TimeSpan.FromMinutes(9));

@@ -101,6 +101,10 @@ internal sealed class Bench : IAsyncDisposable
         return new Assignment(attempt, new Epoch(1), run?.Invoke(spec) ?? spec);
     }
 
+    /// <summary>Makes a task one that is stopped at the end of its lease.</summary>
+    public static TaskTemplate Stopping(TaskTemplate template) =>
+        template with { Disconnect = DisconnectPolicy.Default with { Then = DisconnectAction.Stop } };
+
     /// <summary>Runs an assignment to its end.</summary>
     public async Task<AttemptEnd> Run(Assignment assignment)
     {

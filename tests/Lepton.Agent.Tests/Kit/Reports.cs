@@ -24,6 +24,10 @@ internal sealed class Reports : IAttemptReports
 
     public IReadOnlyList<KeptCheckpoint> Checkpoints(AttemptId attempt) => _saved.GetValueOrDefault(attempt, []);
 
+    public ConcurrentQueue<(AttemptId Attempt, DateTimeOffset Since)> Pauses { get; } = [];
+
+    public void Paused(AttemptId attempt, DateTimeOffset since) => Pauses.Enqueue((attempt, since));
+
     public void Ended(AttemptId attempt, AttemptEnd end) => End(attempt).TrySetResult(end);
 
     public Task<DateTimeOffset> HasStarted(AttemptId attempt) => Within.Limit(Start(attempt).Task, $"the start of {attempt}");

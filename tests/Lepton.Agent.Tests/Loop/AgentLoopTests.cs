@@ -101,7 +101,7 @@ public sealed class AgentLoopTests : IAsyncDisposable
     {
         _link.Lease = TimeSpan.FromMinutes(10);
         Begin();
-        var assignment = _bench.Assignment(["sleep", "600"]);
+        var assignment = _bench.Assignment(["sleep", "600"], Bench.Stopping);
         _link.Assign(assignment);
         await Within.So(() => _link.Starts.ContainsKey(assignment.Attempt), "the task runs");
         await Within.Line(_bench.InTask(assignment.Attempt, "pid"));
@@ -248,6 +248,14 @@ public sealed class AgentLoopTests : IAsyncDisposable
         }
 
         public void Stop(AttemptId attempt, AttemptEndCause cause, TimeSpan? grace) => Stops[attempt] = grace;
+
+        public void Pause(AttemptId attempt)
+        {
+        }
+
+        public void Resume(AttemptId attempt, TimeSpan paused)
+        {
+        }
 
         public void KeepUntil(DateTimeOffset until)
         {

@@ -150,11 +150,49 @@ public abstract class RunnerContract : IAsyncLifetime
     [InlineData(true)]
     public async Task The_end_of_the_lease_stops_the_command_when_the_agent_is_dead(bool keeperToo)
     {
-        await Start(Stubborn);
+        await Start(Stubborn, Bench.Stopping);
 
         await LoseLease(keeperToo);
 
         await Within.So(() => Marked().Count == 0, "the command is gone");
+        Assert.Equal(AttemptEndCause.LeaseExpired, (await Ended(await FoundByNextAgent())).Cause);
+    }
+
+    [Theory]
+    [InlineData(false)]
+    [InlineData(true)]
+    public async Task The_end_of_the_lease_pauses_the_command_when_the_agent_is_dead(bool keeperToo)
+    {
+        await Start($"trap '' TERM; {Watcher}", t => t with { Grace = s_long });
+
+        await LoseLease(keeperToo);
+
+        await Frozen();
+        await Go();
+        var found = await FoundByNextAgent();
+        Assert.NotNull(found.PausedSince);
+        Assert.False(File.Exists(InWork("seen")));
+        Bench.Deadline.Renew(Bench.Clock.GetUtcNow() + s_long);
+
+        // The guard of the next keeper may freeze the command once more, so it is resumed until it ends.
+        await Within.So(() => found.Resume().Wait(s_long) && found.Exited.IsCompleted, "the command goes on");
+        await Ended(found);
+        Assert.True(File.Exists(InWork("seen")));
+    }
+
+    [Theory]
+    [InlineData(DisconnectAction.Pause, false)]
+    [InlineData(DisconnectAction.Run, false)]
+    [InlineData(DisconnectAction.Run, true)]
+    public async Task A_command_outlives_its_lease_no_longer_than_its_policy_says(DisconnectAction then, bool keeperToo)
+    {
+        var time = TimeSpan.FromSeconds(1);
+        await Start(Stubborn, t => t with { Disconnect = new(then, time) });
+
+        await LoseLease(keeperToo);
+
+        await Within.So(() => Marked().Count == 0, "the command is gone");
+        Assert.True(Bench.Clock.GetUtcNow() >= Bench.Deadline.Until + (time / 2));
         Assert.Equal(AttemptEndCause.LeaseExpired, (await Ended(await FoundByNextAgent())).Cause);
     }
 

@@ -64,6 +64,14 @@ internal static class Latency
         {
         }
 
+        public void Pause(AttemptId attempt)
+        {
+        }
+
+        public void Resume(AttemptId attempt, TimeSpan paused)
+        {
+        }
+
         public void KeepUntil(DateTimeOffset until)
         {
         }

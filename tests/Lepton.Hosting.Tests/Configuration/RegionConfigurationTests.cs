@@ -112,6 +112,8 @@ public sealed class RegionConfigurationTests
     [InlineData("""{ "name": "a", "idle": { "action": "kill" } }""", "queues[0].idle.action")]
     [InlineData("""{ "name": "a", "idle": { "action": "warn", "after": "30s" } }""", "queues[0].idle.after")]
     [InlineData("""{ "name": "a", "idle": { "after": "30m" } }""", "queues[0].idle.after")]
+    [InlineData("""{ "name": "a", "disconnect": { "then": "freeze" } }""", "queues[0].disconnect.then")]
+    [InlineData("""{ "name": "a", "disconnect": { "then": "stop", "for": "1h" } }""", "queues[0].disconnect.for")]
     public void Refuses_wrong_queues_and_names_the_field(string queues, string place)
     {
         var error = Assert.Throws<InvalidDataException>(() => RegionConfigurationFile.Parse(WithQueues(queues), "us-east.json"));
@@ -126,6 +128,16 @@ public sealed class RegionConfigurationTests
             WithQueues("""{ "name": "a", "idle": { "action": "requeue", "after": "30m" } }, { "name": "b" }"""), "us-east.json").ToSettings().Queues;
 
         Assert.Equal([new IdleRule(IdleAction.Requeue, TimeSpan.FromMinutes(30)), null], queues.Select(q => q.Idle));
+    }
+
+    [Fact]
+    public void Reads_what_a_queue_does_without_a_lease()
+    {
+        var file = WithQueues("""{ "name": "a", "disconnect": { "then": "run", "for": "2h" } }, { "name": "b" }""");
+
+        var queues = RegionConfigurationFile.Parse(file, "us-east.json").ToSettings().Queues;
+
+        Assert.Equal([new(DisconnectAction.Run, TimeSpan.FromHours(2)), null], queues.Select(q => q.Disconnect));
     }
 
     private static string WithQueues(string queues) => Good.Replace("\"times\"", $"\"queues\": [{queues}], \"times\"", StringComparison.Ordinal);

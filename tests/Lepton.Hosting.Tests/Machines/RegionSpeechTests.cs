@@ -17,6 +17,7 @@ public sealed class RegionSpeechTests
         typeof(NodeChanged), typeof(Offer), typeof(OwnerLost), typeof(SendBack), typeof(StopAttempt), typeof(StopMember), typeof(StoreBehind), typeof(TaskEnded),
         typeof(TaskRuns), typeof(TaskSaved), typeof(TaskSettled), typeof(TaskWaits), typeof(Withdraw),
         typeof(DecideRepair), typeof(TakeSettings),
+        typeof(AnnounceOutage), typeof(ExtendLease), typeof(AwaitAgent), typeof(PauseGuest),
     ];
 
     [Fact]

@@ -42,6 +42,18 @@ public sealed class SabotageTests
     public void A_shim_that_runs_on_is_found() => AssertFound(() => new ShimsRunOn(), Rules.OneResult, seeds: 30, AgentsDie);
 
     [Fact]
+    public void A_replaced_attempt_that_is_thawed_is_found() =>
+        AssertFound(() => new ThawsReplacedAttempts(), Rules.LeasesHold, seeds: 30, AgentsDie);
+
+    [Fact]
+    public void A_node_given_up_within_an_announced_outage_is_found() =>
+        AssertFound(() => new ForgetsLongLeases(), Rules.LeasesHold, seeds: 100, SilosStop);
+
+    [Fact]
+    public void An_owner_that_forgets_its_promise_is_found() =>
+        AssertFound(() => new ForgetsPromises(), Rules.OneResult, seeds: 200, SilosStop);
+
+    [Fact]
     public void A_lost_owed_message_is_found() => AssertFound(() => new LosesOwedMessages(), Rules.EverythingEnds, seeds: 10);
 
     [Fact]
@@ -165,6 +177,12 @@ public sealed class SabotageTests
 
     /// <summary>Agents die often and stay away for longer than a lease: the shims are alone with their tasks.</summary>
     private static FaultRates AgentsDie => FaultRates.None with { AgentCrashEvery = TimeSpan.FromSeconds(0.7) };
+
+    /// <summary>Silos stop often, and some agents are not there when they are back.</summary>
+    private static FaultRates SilosStop => FaultRates.None with
+    {
+        OutageEvery = TimeSpan.FromSeconds(4), AgentCrashEvery = TimeSpan.FromSeconds(1),
+    };
 
     /// <summary>People have much work moved, leaders change, and messages arrive late and again.</summary>
     private static FaultRates PlansComeLate => FaultRates.None with

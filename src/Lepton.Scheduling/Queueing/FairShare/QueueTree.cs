@@ -52,6 +52,17 @@ internal sealed class QueueTree
     /// <summary>The queue with this name; -1 when there is none, or it is a cohort.</summary>
     public int FindQueue(string name) => Find(name) is var node && node > 0 && IsQueue(node) ? node : -1;
 
+    /// <summary>The nearest default: of the queue, or of a cohort above it. Null: there is none.</summary>
+    public DisconnectPolicy? DisconnectOf(string queue)
+    {
+        for (var node = Find(queue); node > Root; node = ParentOf(node))
+        {
+            if (SettingsOf(node).Disconnect is { } policy) return policy;
+        }
+
+        return null;
+    }
+
     public bool IsQueue(int node) => node != Root && _count[node] == 0;
 
     public QueueSettings SettingsOf(int node) => _settings[node]!;

@@ -14,4 +14,12 @@ public sealed record AdoptedAttempt(
     AttemptEnd? End)
 {
     public ImmutableArray<DeviceGrant> Devices { get; init; } = [];
+
+    public DisconnectPolicy Disconnect { get; init; } = DisconnectPolicy.Default;
+
+    /// <summary>The length of its pauses that are over.</summary>
+    public TimeSpan Paused { get; init; }
+
+    /// <summary>When the pause began that lasts; null: it is not paused.</summary>
+    public DateTimeOffset? PausedSince { get; init; }
 }

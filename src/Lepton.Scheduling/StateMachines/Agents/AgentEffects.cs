@@ -27,7 +27,17 @@ public sealed record StopAttempt(AttemptId Attempt, AttemptEndCause Cause, TimeS
 public sealed record KeepUntil(DateTimeOffset Until) : AgentEffect;
 
 /// <summary>All processes may run until then (the agent's own clock): give it to every shim.</summary>
-public sealed record RenewDeadline(DateTimeOffset Until) : AgentEffect;
+public sealed record RenewDeadline(DateTimeOffset Until) : AgentEffect
+{
+    /// <summary>The lease is the long one of an announced outage.</summary>
+    public bool IsLong { get; init; }
+}
+
+/// <summary>Freeze this attempt; then call <see cref="AgentMachine.Paused"/>.</summary>
+internal sealed record PauseAttempt(AttemptId Attempt) : AgentEffect;
+
+/// <summary>Thaw this attempt, and keep the length of all its pauses for the next agent.</summary>
+internal sealed record ResumeAttempt(AttemptId Attempt, TimeSpan Paused) : AgentEffect;
 
 /// <summary>The outcome is in safe hands: delete what is kept of this attempt.</summary>
 public sealed record ForgetAttempt(AttemptId Attempt) : AgentEffect;

@@ -35,6 +35,14 @@ public sealed partial class AgentMachine
         Hurry(fx);
     }
 
+    /// <summary>The attempt is frozen, whoever froze it. The node hears of it at once.</summary>
+    internal void Paused(AttemptId attempt, DateTimeOffset since, AgentEffects fx)
+    {
+        if (!_held.TryGetValue(attempt, out var held) || held.End is not null) return;
+        held.Pauses.Begin(since);
+        Hurry(fx);
+    }
+
     /// <summary>The process is gone, with everything below it. If we had stopped it, it ended for our reason, unless it had finished by itself.</summary>
     public void Ended(AttemptId attempt, AttemptEnd end, Moment now, AgentEffects fx)
     {
@@ -47,8 +55,10 @@ public sealed partial class AgentMachine
     private void End(HeldAttempt held, AttemptEnd end)
     {
         Unwait(held);
+        held.Pauses.End(end.EndedAt);
         held.End = end with
         {
+            Paused = held.Pauses.Total,
             StartedAt = end.StartedAt ?? held.StartedAt,
             Metrics = end.Metrics.IsDefaultOrEmpty ? held.Metrics : end.Metrics,
             Artifacts = end.Artifacts.OrEmpty(),
@@ -73,6 +83,7 @@ public sealed partial class AgentMachine
             Devices = assignment.Devices.OrEmpty(),
             TimeLimit = template.TimeLimit,
             Grace = template.Grace,
+            Disconnect = assignment.Run.Disconnect,
         });
         _waiting++;
     }
@@ -122,11 +133,36 @@ public sealed partial class AgentMachine
         return true;
     }
 
+    /// <summary>An attempt that has not begun, or is being stopped, has nothing to go on with, and is ended.</summary>
+    private void Pause(HeldAttempt held, Moment now, AgentEffects fx)
+    {
+        if (held.End is not null || held.Pauses.IsPausedOrAsked) return;
+        if (held.StartedAt is null || held.StopCause is not null)
+        {
+            Expire(held, now, fx);
+            return;
+        }
+
+        held.Pauses.IsAsked = true;
+        fx.Add(new PauseAttempt(held.Attempt));
+    }
+
+    private static void Resume(HeldAttempt held, Moment now, AgentEffects fx)
+    {
+        if (held is not { End: null, Killed: false, Pauses.Since: not null }) return;
+        held.Pauses.End(now.At);
+        fx.Add(new ResumeAttempt(held.Attempt, held.Pauses.Total));
+    }
+
+    private void Expire(HeldAttempt held, Moment now, AgentEffects fx) =>
+        Stop(held, AttemptEndCause.LeaseExpired, null, now, fx);
+
     private void StopAll(AttemptEndCause cause, bool kill, Moment now, AgentEffects fx)
     {
         foreach (var held in _held.Values)
         {
-            if (held.End is null) Stop(held, cause, kill ? null : held.Grace, now, fx);
+            // A paused attempt could use no grace.
+            if (held.End is null) Stop(held, cause, kill || held.Pauses.Since is not null ? null : held.Grace, now, fx);
         }
     }
 

@@ -26,6 +26,7 @@ public sealed partial class AgentMachine(NodeId node, long incarnation, NodeSpec
     private DateTimeOffset _nextBeatAt = DateTimeOffset.MinValue;
     private DateTimeOffset? _tellStartBy;
     private DateTimeOffset? _deadline;
+    private DateTimeOffset? _inheritedDeadline;
     private Epoch _nodeEpoch;
     private DateTimeOffset? _leaveBy;
     private bool _leavesNow;
@@ -58,7 +59,8 @@ public sealed partial class AgentMachine(NodeId node, long incarnation, NodeSpec
             if (_leaveBy is { } leaveBy && !_leaveIsOver) wake = Earlier(wake, leaveBy);
             foreach (var held in _held.Values)
             {
-                if (held is { IsAlive: true, StopCause: null, StartedAt: { } startedAt, TimeLimit: { } limit }) wake = Earlier(wake, startedAt + limit);
+                if (held.TimesOutAt is { } limit) wake = Earlier(wake, limit);
+                if (GivesUpAt(held) is { } end) wake = Earlier(wake, end);
             }
 
             return wake;
@@ -73,16 +75,22 @@ public sealed partial class AgentMachine(NodeId node, long incarnation, NodeSpec
     public void Adopt(AdoptedAttempt attempt, Moment now)
     {
         if (_sequence > 0) throw new InvalidOperationException($"Agent of {node} has beaten before; {attempt.Attempt} cannot be adopted any more.");
-        _held[attempt.Attempt] = new HeldAttempt(attempt.Attempt, attempt.NodeEpoch, attempt.Demand)
+        var held = _held[attempt.Attempt] = new HeldAttempt(attempt.Attempt, attempt.NodeEpoch, attempt.Demand)
         {
             StartedAt = attempt.StartedAt,
             TimeLimit = attempt.TimeLimit,
             Grace = attempt.Grace,
-            End = attempt.End,
+            End = attempt.End is { } end ? end with { Paused = attempt.Paused } : null,
             Devices = attempt.Devices.OrEmpty(),
+            Disconnect = attempt.Disconnect,
+            Pauses = { Total = attempt.Paused },
         };
+        if (attempt.PausedSince is { } since) held.Pauses.Begin(since);
         _nextBeatAt = now.At;
     }
+
+    /// <summary>Before the first beat: the deadline that an earlier agent left to the keeper.</summary>
+    internal void Inherit(DateTimeOffset? deadline) => _inheritedDeadline = deadline;
 
     /// <summary>The beat to send now; its answer goes to <see cref="BeatAnswered"/> or <see cref="BeatFailed"/>.</summary>
     public AgentBeat NextBeat(Moment now)
@@ -98,6 +106,9 @@ public sealed partial class AgentMachine(NodeId node, long incarnation, NodeSpec
             StartsNothing = _startsNothing,
             BootedAt = settings.BootedAt,
             Repaired = _repaired,
+            LeaseLeft = (_deadline ?? _inheritedDeadline) is { } until && until > now.At
+                ? until - now.At
+                : TimeSpan.Zero,
         };
     }
 
@@ -166,10 +177,8 @@ public sealed partial class AgentMachine(NodeId node, long incarnation, NodeSpec
         CheckLease(now, fx);
         foreach (var held in _held.Values)
         {
-            if (held is { IsAlive: true, StopCause: null, StartedAt: { } startedAt, TimeLimit: { } limit } && now.At >= startedAt + limit)
-            {
-                Stop(held, AttemptEndCause.TimedOut, held.Grace, now, fx);
-            }
+            if (now.At >= held.TimesOutAt) Stop(held, AttemptEndCause.TimedOut, held.Grace, now, fx);
+            if (now.At >= GivesUpAt(held)) Expire(held, now, fx);
         }
 
         if (now.At >= _leaveBy) _leaveIsOver = true;
@@ -181,11 +190,14 @@ public sealed partial class AgentMachine(NodeId node, long incarnation, NodeSpec
         _nodeEpoch = lease.NodeEpoch;
         _nextBeatAt = now.At + lease.NextBeat;
         var until = _sentAt + lease.Lease;
-        if (until > now.At)
+        var isLeased = until > now.At;
+
+        // A reply that comes late still takes a long lease back.
+        if (isLeased || (_deadline ?? _inheritedDeadline) > until)
         {
             _deadline = until;
             _lapsed = false;
-            fx.Add(new RenewDeadline(until));
+            fx.Add(new RenewDeadline(until) { IsLong = lease.IsLong });
         }
 
         foreach (var attempt in lease.Forget)
@@ -200,6 +212,16 @@ public sealed partial class AgentMachine(NodeId node, long incarnation, NodeSpec
             if (!_held.TryGetValue(order.Attempt, out var held)) continue;
             if (order.Why is { } why && held is { End: null, StopCause: null }) fx.Add(new Remark(why));
             Stop(held, order.Cause, order.Grace, now, fx);
+        }
+
+        foreach (var attempt in lease.Pause.OrEmpty())
+        {
+            if (_held.TryGetValue(attempt, out var held)) Pause(held, now, fx);
+        }
+
+        foreach (var attempt in isLeased ? lease.Resume.OrEmpty() : [])
+        {
+            if (_held.TryGetValue(attempt, out var held)) Resume(held, now, fx);
         }
 
         foreach (var assignment in lease.Assign) Take(assignment);
@@ -237,13 +259,23 @@ public sealed partial class AgentMachine(NodeId node, long incarnation, NodeSpec
         }
     }
 
-    /// <summary>The lease has run out: the node may have given the work to others. Nothing may go on here.</summary>
+    /// <summary>The lease has run out: the node may have given the work to others, so each policy applies.</summary>
     private void CheckLease(Moment now, AgentEffects fx)
     {
         if (_lapsed || _deadline is not { } deadline || now.At < deadline) return;
         _lapsed = true;
-        StopAll(AttemptEndCause.LeaseExpired, kill: true, now, fx);
+        foreach (var held in _held.Values)
+        {
+            var then = held.Disconnect.Then;
+            if (then == DisconnectAction.Pause) Pause(held, now, fx);
+            else if (then == DisconnectAction.Stop || held.StartedAt is null) Expire(held, now, fx);
+        }
     }
+
+    /// <summary>When an attempt has been paused, or without a lease, for as long as its policy allows.</summary>
+    private DateTimeOffset? GivesUpAt(HeldAttempt held) => held is { IsAlive: true, Killed: false }
+        ? (held.Pauses.Since ?? (_lapsed ? _deadline : null)) + held.Disconnect.For
+        : null;
 
     private static DateTimeOffset Earlier(DateTimeOffset a, DateTimeOffset b) => a < b ? a : b;
 }

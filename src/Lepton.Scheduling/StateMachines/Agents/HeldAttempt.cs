@@ -26,6 +26,14 @@ internal sealed class HeldAttempt(AttemptId attempt, Epoch nodeEpoch, Capacity d
 
     public TimeSpan Grace { get; init; }
 
+    public DisconnectPolicy Disconnect { get; init; } = DisconnectPolicy.Default;
+
+    public AgentPauses Pauses { get; } = new();
+
+    /// <summary>When the attempt reaches its time limit; null: it has none, or its time stands still.</summary>
+    public DateTimeOffset? TimesOutAt =>
+        IsAlive && StopCause is null && !Pauses.IsPausedOrAsked ? StartedAt + TimeLimit + Pauses.Total : null;
+
     public AttemptEndCause? StopCause { get; set; }
 
     public bool Killed { get; set; }
@@ -46,7 +54,7 @@ internal sealed class HeldAttempt(AttemptId attempt, Epoch nodeEpoch, Capacity d
         End is not null || StopCause is not null ? TaskPhase.Stopping : StartedAt is null ? TaskPhase.Starting : TaskPhase.Running,
         StartedAt,
         End,
-        Metrics) { Checkpoint = Checkpoint };
+        Metrics) { Checkpoint = Checkpoint, IsPaused = Pauses.Since is not null, Paused = Pauses.Total };
 
     public void Report(ImmutableArray<MetricValue> values)
     {

@@ -40,6 +40,18 @@ internal sealed class LiveGrant(Grant grant, RunSpec? run, bool restored)
     /// <summary>Reference of the newest checkpoint that its task was told of.</summary>
     public string? CheckpointTold { get; set; }
 
+    /// <summary>The length of its pauses, as its task was told.</summary>
+    public TimeSpan PausedTold { get; set; }
+
+    /// <summary>The last beat listed it as paused, and the reply did not resume it.</summary>
+    public bool StaysPaused { get; set; }
+
+    /// <summary>When its owner was asked whether it may be resumed; null: no question is open.</summary>
+    public DateTimeOffset? OwnerAskedAt { get; set; }
+
+    /// <summary>Until when its owner's answer allows it to be resumed.</summary>
+    public DateTimeOffset? OwnerAgreesUntil { get; set; }
+
     /// <summary>Its end, being told to the task; the grant is given back when that was answered.</summary>
     public AttemptEnd? End { get; set; }
 

@@ -54,24 +54,28 @@ public sealed partial class NodeMachine
         }
 
         (_lastBeat, _sequence, _beats, _loads) = (now.At, beat.Sequence, _beats + 1, beat.Loads.OrEmpty());
+        _silence.Hear(now);
+        _news.SetSilent(false);
         if (_lettingGo.Count > 0) _lettingGo.IntersectWith(beat.Attempts.Select(held => held.Attempt));
         TakeDevices(beat, respecified, now, effects);
         WatchKernels(now);
         TakeRepair(beat, now, effects);
-        var reply = new ReplyParts();
+        var reply = new ReplyParts { OffersLongLease = _longLease.IsOfferedTo(beat, now) };
+        if (reply.OffersLongLease) HaltUncovered(effects);
         FreeStuck(beat, now, effects);
-        foreach (var attempt in beat.Attempts) Listed(attempt, reply, now, effects);
+        foreach (var attempt in beat.Attempts) Listed(attempt, beat, reply, now, effects);
         foreach (var live in _grants.Values)
         {
             if (live.ListedIn != _beats && live.End is null) Unlisted(live, beat, replaced, reply, now, effects);
         }
 
+        var longLease = LongLeaseFor(beat, reply.OffersLongLease, now, effects);
         SetPhase(beat, now, effects);
         Watch(now, effects);
         return new LeaseReply(
             _row.Epoch,
             beat.Sequence,
-            settings.NodeLease,
+            longLease ?? settings.NodeLease,
             reply.Assign.ToImmutable(),
             reply.Stop.ToImmutable(),
             reply.Forget.ToImmutable(),
@@ -80,11 +84,14 @@ public sealed partial class NodeMachine
             SignalsTaken = _row.SignalsTaken,
             Troubled = _devices.Troubled,
             Repair = _row.RepairRun is { Outcome: null } run ? run.Order : null,
+            Pause = [.. reply.Pause],
+            Resume = [.. reply.Resume],
+            IsLong = longLease is not null,
         };
     }
 
     /// <summary>The agent holds this attempt.</summary>
-    private void Listed(AgentAttempt held, ReplyParts reply, Moment now, Effects effects)
+    private void Listed(AgentAttempt held, AgentBeat beat, ReplyParts reply, Moment now, Effects effects)
     {
         if (!_grants.TryGetValue(held.Attempt, out var live) || held.NodeEpoch < live.Grant.NodeEpoch)
         {
@@ -109,17 +116,17 @@ public sealed partial class NodeMachine
         }
         else if (held.End is { } end)
         {
-            End(live, Told(live, end), effects);
+            End(live, WithOutage(live, Told(live, end)), effects);
             reply.Hurry = true;
         }
         else
         {
-            if (held.StartedAt is { } startedAt && live.StartedAt is null)
+            if (held.StartedAt is { } startedAt && (live.StartedAt is null || held.Paused > live.PausedTold))
             {
-                live.StartedAt = startedAt;
+                (live.StartedAt, live.PausedTold) = (startedAt, held.Paused);
                 effects.Send(
                     Address.Of(held.Attempt.Task, node.Region),
-                    new AttemptStarted(held.Attempt, node, startedAt),
+                    new AttemptStarted(held.Attempt, node, startedAt) { Paused = held.Paused },
                     SendMode.UntilAnswered);
             }
 
@@ -130,7 +137,9 @@ public sealed partial class NodeMachine
                 effects.Send(Address.Of(held.Attempt.Task, node.Region), kept, SendMode.UntilAnswered);
             }
 
-            if (live.Grant.StopAsked is { } cause) reply.Stop.Add(new StopOrder(held.Attempt, cause, live.Grant.StopForce ? null : live.Grant.Grace));
+            PauseOrResume(live, held, beat, reply, now, effects);
+            TimeSpan? grace = live.Grant.StopForce || live.StaysPaused ? null : live.Grant.Grace;
+            if (live.Grant.StopAsked is { } cause) reply.Stop.Add(new StopOrder(held.Attempt, cause, grace));
         }
     }
 
@@ -153,7 +162,8 @@ public sealed partial class NodeMachine
             effects.Save();
             End(live, AttemptEnd.Bare(AttemptEndCause.NodeLost, $"The agent of {node} was restarted and does not hold attempt {grant.Attempt} any more.", now.At), effects);
         }
-        else if (live.Run is { } run && grant.StopAsked is null && !beat.Leaving && WhyUnable(run) is null)
+        else if (live.Run is { } run && grant is { StopAsked: null, PauseAsked: false } && !beat.Leaving
+            && WhyUnable(run) is null)
         {
             if (!live.Confirmed) return;        // its task is being asked; the answer hints the agent
             live.AssignedAt = beat.Sequence;
@@ -172,7 +182,7 @@ public sealed partial class NodeMachine
             var cause = grant.StopAsked is null or AttemptEndCause.DeviceFault ? AttemptEndCause.NotStarted : grant.StopAsked.Value;
             var unable = grant.StopAsked is null && live.Run is { } granted ? WhyUnable(granted) : null;
             var message = unable ?? $"Attempt {grant.Attempt} {why} on {node}.";
-            End(live, AttemptEnd.Bare(cause, message, now.At), effects);
+            End(live, WithOutage(live, AttemptEnd.Bare(cause, message, now.At)), effects);
         }
         else
         {
@@ -237,6 +247,12 @@ public sealed partial class NodeMachine
         public ImmutableArray<StopOrder>.Builder Stop { get; } = ImmutableArray.CreateBuilder<StopOrder>();
 
         public ImmutableArray<AttemptId>.Builder Forget { get; } = ImmutableArray.CreateBuilder<AttemptId>();
+
+        public List<AttemptId> Pause { get; } = [];
+
+        public List<AttemptId> Resume { get; } = [];
+
+        public bool OffersLongLease { get; init; }
 
         public bool Hurry { get; set; }
     }

@@ -3,22 +3,29 @@ using Lepton.Scheduling.Shell;
 
 namespace Lepton.Scheduling.StateMachines.Nodes;
 
-/// <content>The lease of the agent: silence makes the node suspect, then lost.</content>
+/// <content>The lease of the agent: silence makes the node suspect, then lost. An outage makes it longer.</content>
 public sealed partial class NodeMachine
 {
+    private static readonly Refused s_takesNoLongLease =
+        new(RefusalCode.NotReady, "The agent is leaving, or is of a version that takes no long lease.");
+
     public void Tick(Moment now, Effects effects)
     {
-        _watching = false;
+        _silence.Wake(now);
         if (_row is null || _row.Phase == NodePhase.Lost) return;
-        var silence = now.At - _lastBeat;
-        if (silence >= settings.NodeLease + settings.LeaseMargin)
+        if (now.At >= _silence.GiveUpAt(_row))
         {
             Lose(now, effects);
         }
         else
         {
             // Not saved: after a restart the node is joining anyway.
-            if (silence >= settings.NodeLease && _row.Phase == NodePhase.Ready) _row = _row with { Phase = NodePhase.Suspect, ChangedAt = now.At };
+            _news.SetSilent(_silence.At(now.At) >= settings.NodeLease);
+            if (_news.IsSilent && _row.Phase == NodePhase.Ready)
+            {
+                _row = _row with { Phase = NodePhase.Suspect, ChangedAt = now.At };
+            }
+
             _news.Touch();
             Watch(now, effects);
         }
@@ -29,6 +36,8 @@ public sealed partial class NodeMachine
     private void Lose(Moment now, Effects effects)
     {
         _row = _row! with { Epoch = _row.Epoch.Next(), Phase = NodePhase.Lost, ChangedAt = now.At, HasLeft = false };
+        _row = _row with { LongLeaseUntil = null };
+        _news.SetSilent(false);
         effects.Save();
         foreach (var live in _grants.Values.Where(live => live.End is null))
         {
@@ -49,16 +58,115 @@ public sealed partial class NodeMachine
         live,
         AttemptEnd.Bare(
             AttemptEndCause.LeaseExpired,
-            $"Node {node} sent no heartbeat for {(settings.NodeLease + settings.LeaseMargin).TotalSeconds:0} s.",
+            $"Node {node} sent no heartbeat for {SilentFor(now):0} s.",
             now.At),
         effects);
 
-    /// <summary>Wakes at the next moment at which silence would mean something; beats need no wake of their own.</summary>
+    private double SilentFor(Moment now) =>
+        Math.Max((now.At - _lastBeat).TotalSeconds, (settings.NodeLease + settings.LeaseMargin).TotalSeconds);
+
     private void Watch(Moment now, Effects effects)
     {
-        if (_watching || _row is null || _row.Phase == NodePhase.Lost) return;
-        _watching = true;
-        var suspectAt = _lastBeat + settings.NodeLease;
-        effects.WakeAt(suspectAt > now.At ? suspectAt : suspectAt + settings.LeaseMargin);
+        if (_row is { Phase: not NodePhase.Lost }) _silence.Watch(_row, now, effects);
+    }
+
+    private Ack OnAwaitAgent(AwaitAgent order, Moment now)
+    {
+        _silence.Await(order.Until, now);
+        return Ack.Done;
+    }
+
+    private void OnExtendLease(ExtendLease order, CallId call, Effects effects)
+    {
+        _longLease.Take(order, call);
+        if (_grants.Count == 0) _longLease.Tell(Ack.Done, effects);
+        else effects.HintAgent();
+    }
+
+    private Reply OnPauseGuest(PauseGuest order, Effects effects)
+    {
+        if (!_grants.TryGetValue(order.Attempt, out var live))
+        {
+            return new Refused(RefusalCode.NotFound, $"Attempt {order.Attempt} holds nothing on {node}.");
+        }
+
+        AskToPause(live, effects);
+        return Ack.Done;
+    }
+
+    private static void AskToPause(LiveGrant live, Effects effects)
+    {
+        if (live.End is not null || live.Grant.PauseAsked) return;
+        live.Grant = live.Grant with { PauseAsked = true };
+        effects.Save();
+        effects.HintAgent();
+    }
+
+    /// <summary>Guests whose owner has not promised to wait must stop computing before a long lease.</summary>
+    private void HaltUncovered(Effects effects)
+    {
+        foreach (var live in _grants.Values.Where(live => live.End is null && !_longLease.Covers(live.Grant)))
+        {
+            if (live.Grant.OnDisconnect == DisconnectAction.Pause) AskToPause(live, effects);
+            else AskToStop(live, AttemptEndCause.LeaseExpired, true, effects);
+        }
+    }
+
+    /// <summary>Pauses or resumes an attempt that the agent holds.</summary>
+    private void PauseOrResume(
+        LiveGrant live, AgentAttempt held, AgentBeat beat, ReplyParts reply, Moment now, Effects effects)
+    {
+        var mayResume = held.IsPaused && (!reply.OffersLongLease || _longLease.Covers(live.Grant))
+            && _resumptions.Allows(live, _silence.RegionBackAt, now, effects);
+        live.StaysPaused = held.IsPaused && !mayResume;
+        if (mayResume)
+        {
+            reply.Resume.Add(held.Attempt);
+            if (live.Grant.PauseAsked) effects.Save();
+            live.Grant = live.Grant with { PauseAsked = false };
+        }
+        else if (live.Grant.PauseAsked && beat.LeaseLeft is null)
+        {
+            // An agent of 0.1.0 cannot pause. The owner waits for no longer grace than a lease.
+            AskToStop(live, AttemptEndCause.LeaseExpired, live.Grant.Grace > settings.NodeLease, effects);
+        }
+        else if (live.Grant.PauseAsked && !held.IsPaused)
+        {
+            reply.Pause.Add(held.Attempt);
+        }
+    }
+
+    /// <summary>The long lease for this beat; null: the agent gets the short one.</summary>
+    private TimeSpan? LongLeaseFor(AgentBeat beat, bool isOffered, Moment now, Effects effects)
+    {
+        var isIdle = _grants.Count == 0 && beat.Attempts.IsEmpty;
+        if (isOffered && !isIdle && _grants.Values.All(MayOutlastOutage))
+        {
+            var lease = _longLease.Give(beat, now);
+            var until = now.At + AnnouncedOutage.WithDrift(lease);
+            _row = _row! with { LongLeaseUntil = _row.LongLeaseUntil > until ? _row.LongLeaseUntil : until };
+            effects.Save();
+            _longLease.Tell(Ack.Done, effects);
+            return lease > settings.NodeLease ? lease : null;
+        }
+
+        if (isIdle) _longLease.Tell(Ack.Done, effects);
+        else if (!isOffered) _longLease.Tell(s_takesNoLongLease, effects);
+        if (_row!.LongLeaseUntil is null) return null;
+        if (!isIdle && !_longLease.IsGivenBack(beat, _row.Epoch, settings.NodeLease)) return null;
+        _row = _row with { LongLeaseUntil = null };
+        effects.Save();
+        return null;
+    }
+
+    private bool MayOutlastOutage(LiveGrant live) =>
+        live.End is not null || live.StaysPaused || _longLease.Covers(live.Grant);
+
+    /// <summary>Marks the end of a lease that a region's outage caused, and not the node's own silence.</summary>
+    private AttemptEnd WithOutage(LiveGrant live, AttemptEnd end)
+    {
+        var isOutage = live.Grant.GrantedAt <= _silence.RegionBackAt || live.Grant.PauseAsked
+            || live.Grant.StopAsked == AttemptEndCause.LeaseExpired;
+        return end.Cause == AttemptEndCause.LeaseExpired && isOutage ? end with { IsOutage = true } : end;
     }
 }

@@ -36,6 +36,7 @@ public sealed partial class NodeMachine
             Devices = offer.Devices,
             GangPort = PortFor(offer.Run),
             Tenant = offer.Run.Tenant,
+            OnDisconnect = offer.Run.Disconnect.Then,
         };
         var live = new LiveGrant(grant, offer.Run, restored: false);
         Add(live);

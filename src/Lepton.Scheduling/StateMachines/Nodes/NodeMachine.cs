@@ -20,13 +20,15 @@ public sealed partial class NodeMachine(NodeId node, RegionSettings settings) : 
     private readonly Dictionary<TaskId, AttemptId> _byTask = [];
     private readonly RecentAttempts _over = new(RememberedAttempts);
     private readonly NodeNews _news = new();
+    private readonly AgentSilence _silence = new(settings);
+    private readonly LongLease _longLease = new();
+    private readonly Resumptions _resumptions = new(node, settings);
 
     /// <summary>Given back without having begun, but the agent still lists them: not to be granted again before it has let go.</summary>
     private readonly HashSet<AttemptId> _lettingGo = [];
     private NodeRow? _row;
     private Capacity _taken;
     private DateTimeOffset _lastBeat;
-    private bool _watching;
     private ImmutableArray<DeviceLoad> _loads = [];
 
     public Address Self { get; } = Address.Of(node);
@@ -46,6 +48,7 @@ public sealed partial class NodeMachine(NodeId node, RegionSettings settings) : 
     public void Restore(Row? own, IReadOnlyList<Row> scanned, Moment now, Effects effects)
     {
         _lastBeat = now.At;         // a stored grant is good for one full lease from here
+        _silence.Begin(now);
         if (own is not NodeRow stored) return;
         var phase = stored.Phase == NodePhase.Lost ? NodePhase.Lost : NodePhase.Joining;
         _row = stored with { Epoch = stored.Epoch.Next(), Phase = phase, ChangedAt = now.At, Grants = [] };
@@ -70,6 +73,9 @@ public sealed partial class NodeMachine(NodeId node, RegionSettings settings) : 
             case HoldNode hold: effects.Reply(call, OnHold(hold, now, effects)); break;
             case RepairNode repair: effects.Reply(call, OnRepairNode(repair, now, effects)); break;
             case DecideRepair decision: effects.Reply(call, OnDecideRepair(decision, now, effects)); break;
+            case ExtendLease order: OnExtendLease(order, call, effects); break;
+            case AwaitAgent order: effects.Reply(call, OnAwaitAgent(order, now)); break;
+            case PauseGuest order: effects.Reply(call, OnPauseGuest(order, effects)); break;
             case DescribeNode: effects.Reply(call, Describe()); break;
             case AskPlace ask: effects.Reply(call, PlaceFor(ask.First)); break;
             default: effects.Reply(call, Replies.DoesNotTake(Self, message)); break;
@@ -93,6 +99,10 @@ public sealed partial class NodeMachine(NodeId node, RegionSettings settings) : 
                 break;
             case AttemptStarted started when reply is Stale && _grants.TryGetValue(started.Attempt, out var live) && live.End is null:
                 AskToStop(live, AttemptEndCause.Superseded, true, effects);
+                break;
+            case StillWanted asked when _grants.TryGetValue(asked.Attempt, out var live) && live.End is null:
+                _resumptions.TakeAnswer(live, reply, effects);
+                if (reply is Stale) AskToStop(live, AttemptEndCause.Superseded, true, effects);
                 break;
             case NodeChanged:
                 _news.Answered(reply is WantFull);

@@ -20,6 +20,11 @@ internal sealed class NodeNews
     private bool _kernels;
     private bool _any;
 
+    /// <summary>The agent has been silent for a whole lease, and is not given up yet.</summary>
+    public bool IsSilent { get; private set; }
+
+    public void SetSilent(bool isSilent) => (_any, IsSilent) = (_any || isSilent != IsSilent, isSilent);
+
     /// <summary>The phase changed, or it is time for a sign of life.</summary>
     public void Touch() => _any = true;
 
@@ -82,6 +87,7 @@ internal sealed class NodeNews
             Mute = _full || _kernels ? kernels.Mute : default,
             IsRemoved = row.Hold == NodeHold.Removed,
             Repair = row.Repair,
+            IsSilent = IsSilent,
         };
         (_onItsWay, _any, _full, _spec, _devices, _kernels) = (true, false, false, false, false, false);
         _added.Clear();

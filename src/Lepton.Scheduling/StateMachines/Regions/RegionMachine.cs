@@ -42,6 +42,10 @@ public sealed class RegionMachine : IStateMachine
     private readonly NodeFences _fences;
     private readonly RepairDrains _repairs;
     private readonly PeerContact _contact;
+    private readonly PeerLeases _leases;
+    private readonly Announcement _announcement;
+    private readonly OutageEnd _outageEnd;
+    private readonly SilentNodes _silent;
     private readonly JobIntake _jobs;
     private readonly TaskNews _tasks;
     private readonly Recounting _recounting;
@@ -73,7 +77,11 @@ public sealed class RegionMachine : IStateMachine
         _restarts = new Restarts(_books, _orders);
         _fences = new NodeFences(_books, _gate, _restarts);
         _repairs = new RepairDrains(_books);
-        _contact = new PeerContact(_books, _summaries, _restarts);
+        _leases = new PeerLeases(_books);
+        _contact = new PeerContact(_books, _summaries, _restarts, _leases);
+        _announcement = new Announcement(_books, _leases);
+        _outageEnd = new OutageEnd(_books);
+        _silent = new SilentNodes(_books);
         _recounting = new Recounting(_books);
         _jobs = new JobIntake(_books, _orders, _pass.Gangs);
         _tasks = new TaskNews(_books, _orders, _jobs, _recounting);
@@ -122,6 +130,7 @@ public sealed class RegionMachine : IStateMachine
         effects.Save();
         effects.Send(Address.Seat(_self), new ClaimOwnership(_self, _tenure.Epoch), SendMode.UntilAnswered);
         _books.Peers.Restart(now.At);
+        _leases.Restore(now);
         new Restorer(_books, _recounting).Read(scanned, now);
         _gate.BreakWhatWasCut(effects);
         _fences.Fence(now, effects);
@@ -131,7 +140,7 @@ public sealed class RegionMachine : IStateMachine
     {
         switch (message)
         {
-            case AskRegion: effects.Reply(call, _summaries.View(now)); return;
+            case AskRegion: effects.Reply(call, _summaries.View(now) with { AwaitedNodes = _silent.Awaited }); return;
             case AskQueues: effects.Reply(call, _queues.Write()); return;
             case AskWaiting: effects.Reply(call, _waiting.Write(now)); return;
             case AskOverlay ask: effects.Reply(call, _explanations.Overlay(ask, now)); return;
@@ -173,6 +182,9 @@ public sealed class RegionMachine : IStateMachine
             case TakeSettings take: effects.Reply(call, _newSettings.Take(take, now, effects)); break;
             case CarryOut order: _planned.Take(order, call, effects); break;
             case RegionBeat beat: effects.Reply(call, _contact.TakeBeat(beat, now, effects)); break;
+            case AnnounceOutage ask:
+                if (_announcement.Take(ask, call, now, effects)) _contact.BeatSoon(now);
+                break;
             default:
                 effects.Reply(call, Replies.DoesNotTake(Self, message));
                 break;
@@ -190,6 +202,9 @@ public sealed class RegionMachine : IStateMachine
             case AskSeat: _planned.TakeSeatWord(reply, now, effects); break;
             case FenceNode fence: _fences.TakeFence(fence, reply, now, effects); break;
             case DescribeJob ask: _jobs.TakeJobDescription(ask.Job, reply, now, effects); break;
+            case DelegationLost lost when reply is Refused: _contact.TakeRefusal(lost); break;
+            case ExtendLease order: _announcement.TakeAnswer(order, reply); break;
+            case DescribeNode ask: _outageEnd.TakeAnswer(ask.Node, reply); break;
             case GroupsEnded or DecideRepair: break;        // heard; said again while nothing comes of it
         }
     }
@@ -200,6 +215,9 @@ public sealed class RegionMachine : IStateMachine
         if (_contact.NextBeat <= now.At) _contact.Beat(now, effects);
         if (_recounting.Next <= now.At) _recounting.Recount(now, effects);
         if (_idle.IsDue(now)) _idle.Judge(now, effects);
+        if (_announcement.Next <= now.At) _announcement.Look(now, effects);
+        if (_outageEnd.Next <= now.At) _outageEnd.Look(now, effects);
+        if (_silent.Next <= now.At) _silent.Look(now, effects);
         if (_agenda.PlanAt <= now.At && _fences.IsFenced(now, effects))
         {
             _pass.Run(now, effects);
@@ -211,6 +229,9 @@ public sealed class RegionMachine : IStateMachine
         if (_contact.NextBeat is { } beat) effects.WakeAt(beat);
         if (_recounting.Next is { } recount) effects.WakeAt(recount);
         if (_idle.Next is { } idle) effects.WakeAt(idle);
+        if (_announcement.Next is { } announce) effects.WakeAt(announce);
+        if (_outageEnd.Next is { } outageEnd) effects.WakeAt(outageEnd);
+        if (_silent.Next is { } silent) effects.WakeAt(silent);
     }
 
     private void TakeSeatAnswer(ClaimOwnership claim, Reply reply, Moment now, Effects effects)
@@ -245,6 +266,7 @@ public sealed class RegionMachine : IStateMachine
         var reply = ledger.Apply(change);
         _books.Neighbours.FollowGrants(change);
         _idle.Hear(change, now, effects);
+        _silent.Hear(change, now, effects);
         if (ledger.Revision != before) _agenda.PlanSoon(now, effects);
         return reply;
     }

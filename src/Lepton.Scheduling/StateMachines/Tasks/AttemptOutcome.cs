@@ -28,6 +28,8 @@ internal readonly record struct AttemptOutcome(TaskPhase Phase, int Retries, Dat
         {
             case AttemptEndCause.NotStarted:
                 return new(TaskPhase.Pending, row.Retries, now + AfterRefusals(row, settings), Say(row, end));
+            case AttemptEndCause.LeaseExpired when end.IsOutage:
+                return new(TaskPhase.Pending, row.Retries, now, Then(Say(row, end), "An outage uses up no retry."));
             case AttemptEndCause.Preempted when IsCounted(retry, end.Cause):
                 break;      // its submitter wants each one counted
             case AttemptEndCause.Preempted or AttemptEndCause.Migrated or AttemptEndCause.Superseded or AttemptEndCause.Resized:

@@ -54,9 +54,26 @@ public sealed partial class GuestMachine
         StopWith(stop.Cause, false, stop.Why, now, effects);
     }
 
-    private void OnOwnerLost(CallId call, Moment now, Effects effects)
+    /// <summary>The region repeats this while the owner is silent. What no node holds yet is given back.</summary>
+    private void OnOwnerLost(OwnerLost lost, CallId call, Moment now, Effects effects)
     {
         effects.Reply(call, Ack.Done);
+        if (_row is { Phase: GuestPhase.Leased, Run.Disconnect: var policy } row && (_placed || _restored))
+        {
+            if (policy.Then == DisconnectAction.Run && lost.Overdue < policy.For) return;
+            if (policy.Then == DisconnectAction.Pause && row.StopAsked is null)
+            {
+                effects.Drop(static (_, message) => message is PauseGuest);
+                effects.Send(Address.Of(row.Node!.Value), new PauseGuest(row.Attempt), SendMode.UntilAnswered);
+                return;
+            }
+        }
+
+        StopForOwner(now, effects);
+    }
+
+    private void StopForOwner(Moment now, Effects effects)
+    {
         var silence = settings.DelegationLease.TotalSeconds;
 
         // The owner takes back after two node leases more: whoever asks for a longer grace is not given it.
@@ -118,10 +135,12 @@ public sealed partial class GuestMachine
     {
         effects.Drop(static (_, message) => message is Offer or StopAttempt or ConfirmGrant or GuestWaits or AttemptStarted);
         _gate.Close(effects);
-        _row = _row! with { Phase = GuestPhase.Ended, End = end, Run = null };
+        var isOwners = _row!.Phase == GuestPhase.Waiting || _row.StopAsked == AttemptEndCause.LeaseExpired;
+        if (end.Cause == AttemptEndCause.LeaseExpired && isOwners) end = end with { IsOutage = true };
+        _row = _row with { Phase = GuestPhase.Ended, End = end, Run = null };
         effects.Save();
         TellOwner(_row.Attempt, end, SendMode.Owed, effects);
-        var ran = end is { Cause: AttemptEndCause.Completed, StartedAt: { } started } && end.EndedAt > started ? end.EndedAt - started : (TimeSpan?)null;
+        var ran = end is { Cause: AttemptEndCause.Completed, RunTime.Ticks: > 0 } ? end.RunTime : null;
         effects.Send(Address.Of(self), new TaskSettled(task, _row.Attempt.Number) { Ran = ran }, SendMode.Owed);
     }
 

@@ -47,7 +47,7 @@ public sealed partial class GuestMachine(TaskId task, RegionId self, RegionSetti
             case GuestStop stop: OnGuestStop(stop, call, now, effects); break;
             case StopMember stop: OnStopMember(stop, call, now, effects); break;
             case SendBack back: OnSendBack(back, call, now, effects); break;
-            case OwnerLost: OnOwnerLost(call, now, effects); break;
+            case OwnerLost lost: OnOwnerLost(lost, call, now, effects); break;
             case CheckGuest: OnCheckGuest(call, effects); break;
             case StillHeld held: OnStillHeld(held, call, now, effects); break;
             case DescribeTask: effects.Reply(call, Describe()); break;
@@ -69,6 +69,9 @@ public sealed partial class GuestMachine(TaskId task, RegionId self, RegionSetti
             case GangReady ready: _gate.Opened(ready, reply, _row?.Attempt.Number ?? 0, effects); break;
             case AttemptStarted started when reply is Stale: OnRefusedByOwner(started, effects); break;
             case StillWanted wanted when reply is Stale: OnUnwanted(wanted, now, effects); break;
+            case PauseGuest pause when reply is Refused && pause.Attempt == _row?.Attempt:
+                StopForOwner(now, effects);
+                break;
             case AttemptEnded ended: OnEndTaken(ended, now, effects); break;
             case TaskSettled when _row is { Phase: GuestPhase.Settled }: effects.Save(); break;     // strike it: it is over
             default: break;

@@ -17,9 +17,7 @@ public sealed partial class TaskMachine
 
         OnPlaced(effects);
         var current = _row.Current!;
-        var saved = current with { Checkpoints = current.Checkpoints.With(kept.Checkpoint) };
-        _row = _row with { Attempts = _row.Attempts.SetItem(_row.Attempts.Length - 1, saved) };
-        effects.Save();
+        Store(current with { Checkpoints = current.Checkpoints.With(kept.Checkpoint) }, effects);
         effects.Reply(call, Ack.Done);
         var news = new TaskSaved(kept.Attempt, kept.Checkpoint.SavedAt) { SizeBytes = kept.Checkpoint.SizeBytes };
         effects.Send(Address.Of(self), news, SendMode.Once);

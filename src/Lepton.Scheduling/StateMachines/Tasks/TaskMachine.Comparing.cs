@@ -33,9 +33,10 @@ public sealed partial class TaskMachine
         EndAttempt(AttemptEnd.Bare(AttemptEndCause.Superseded, why, now.At), null, null, SendMode.Owed, now, effects);
     }
 
-    private void OnStillWanted(StillWanted wanted, CallId call, Effects effects)
+    private void OnStillWanted(StillWanted wanted, CallId call, Moment now, Effects effects)
     {
         var isWanted = IsLive && wanted.Attempt.Number == _row!.Attempt && _row.Current!.Region == wanted.Holder;
+        if (isWanted && wanted.Resumes) Store(_row!.Current! with { ResumedAt = now.At }, effects);
         if (isWanted) effects.Reply(call, Ack.Done);
         else NotLive(call, wanted.Attempt.Number, wanted.Holder, effects);
     }

@@ -151,5 +151,5 @@ public sealed partial class TaskMachine
         a.Cause == b.Cause && a.EndedAt == b.EndedAt && a.ExitCode == b.ExitCode && a.Signal == b.Signal;
 
     private static TimeSpan? RanFor(AttemptEnd? end) =>
-        end is { Cause: AttemptEndCause.Completed, StartedAt: { } started } && end.EndedAt > started ? end.EndedAt - started : null;
+        end is { Cause: AttemptEndCause.Completed, RunTime: { Ticks: > 0 } ran } ? ran : null;
 }

@@ -66,6 +66,15 @@ public sealed partial class TaskMachine
             return;
         }
 
+        var decidedAt = lost.DecidedAt ?? now.At;
+        if (IsLive && !lost.Superseded && _row!.Current is { } current
+            && (decidedAt < current.LeasedAt || decidedAt < current.ResumedAt + settings.DelegationTakeBack))
+        {
+            // The attempt began, or was resumed, after the silence that the region has judged.
+            effects.Reply(call, new Refused(RefusalCode.StillRunning, $"Attempt {current.Number} still has a lease."));
+            return;
+        }
+
         effects.Reply(call, Ack.Done);
         if (!IsLive || lost.Silent == self || _row!.Current!.Region != lost.Silent) return;
         if (lost.Superseded)
@@ -78,7 +87,7 @@ public sealed partial class TaskMachine
             AttemptEndCause.LeaseExpired,
             $"Region {lost.Silent} has been silent for {settings.DelegationTakeBack.TotalSeconds:0} s; attempt {_row.Attempt} was taken back.",
             now.At);
-        EndAttempt(end, null, null, SendMode.Owed, now, effects);
+        EndAttempt(end with { IsOutage = true }, null, null, SendMode.Owed, now, effects);
     }
 
     /// <summary>

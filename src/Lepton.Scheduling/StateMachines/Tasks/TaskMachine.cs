@@ -66,7 +66,7 @@ public sealed partial class TaskMachine(TaskId task, RegionId self, RegionSettin
             case DelegationLost lost: OnDelegationLost(lost, call, now, effects); break;
             case StopMember stop: OnStopMember(stop, call, effects); break;
             case CheckDelegation check: OnCheckDelegation(check, call, effects); break;
-            case StillWanted wanted: OnStillWanted(wanted, call, effects); break;
+            case StillWanted wanted: OnStillWanted(wanted, call, now, effects); break;
             case DescribeTask: effects.Reply(call, Describe()); break;
             default: effects.Reply(call, Replies.DoesNotTake(Self, message)); break;
         }
@@ -229,8 +229,15 @@ public sealed partial class TaskMachine(TaskId task, RegionId self, RegionSettin
 
         OnPlaced(effects);
         if (_live != TaskPhase.Stopping) _live = TaskPhase.Running;
+        if (started.Paused > _row.Current!.Paused) Store(_row.Current with { Paused = started.Paused }, effects);
         effects.Reply(call, Ack.Done);
         effects.Send(Address.Of(self), new TaskRuns(started.Attempt, started.Node, started.StartedAt), SendMode.Once);
+    }
+
+    private void Store(AttemptRecord current, Effects effects)
+    {
+        _row = _row! with { Attempts = _row.Attempts.SetItem(_row.Attempts.Length - 1, current) };
+        effects.Save();
     }
 
     /// <summary>True for a node that the live attempt was not sent to. In another region any node may have it.</summary>

@@ -307,7 +307,8 @@ public sealed partial class AgentMachineTests
     {
         _last = _agent.NextBeat(Now);
         var template = Some.Template(timeLimit: timeLimit);
-        Answer(Reply() with { Assign = [new Assignment(Some.Attempt(), Some.Epoch1, Some.Run(template: template))] });
+        var run = Stopping(Some.Run(template: template));
+        Answer(Reply() with { Assign = [new Assignment(Some.Attempt(), Some.Epoch1, run)] });
         _agent.Started(Some.Attempt(), _now);
         Beat();
         Take();
@@ -339,8 +340,13 @@ public sealed partial class AgentMachineTests
             new Epoch(epoch),
             sequence ?? _last.Sequence,
             Lease,
-            [.. (assign ?? []).Select(attempt => new Assignment(attempt, new Epoch(epoch), Some.Run(attempt.Task.Index)))],
+            [.. (assign ?? []).Select(attempt =>
+                new Assignment(attempt, new Epoch(epoch), Stopping(Some.Run(attempt.Task.Index))))],
             [.. stop ?? []],
             [.. forget ?? []],
             nextBeat ?? TimeSpan.FromSeconds(1));
+
+    /// <summary>These tests end attempts with their lease; AgentOutageTests has the other policies.</summary>
+    private static RunSpec Stopping(RunSpec run) =>
+        run with { QueueDisconnect = DisconnectPolicy.Default with { Then = DisconnectAction.Stop } };
 }

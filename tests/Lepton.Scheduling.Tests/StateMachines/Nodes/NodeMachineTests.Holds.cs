@@ -78,7 +78,7 @@ public sealed partial class NodeMachineTests
     }
 
     [Theory]
-    [InlineData("Preempted for us-east.Y/0 of priority 90.", "Put off for us-east.Y/0 of priority 90. It ended.")]
+    [InlineData("Preempted for us-east.Y/0 of priority 90.", "Preempted for us-east.Y/0 of priority 90. It ended.")]
     [InlineData(null, "The agent on us-east/n1 was stopped. It ended.")]
     public void The_end_of_what_was_put_off_says_for_whom(string? why, string expected)
     {

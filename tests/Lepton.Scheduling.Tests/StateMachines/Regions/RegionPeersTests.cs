@@ -214,7 +214,8 @@ public sealed class RegionPeersTests
         Assert.False(region.HasWaiting<DelegationLost>());
         region.Pass(TimeSpan.FromSeconds(3));
 
-        Assert.Equal(new DelegationLost(Some.Task(), Some.West), region.Waiting<DelegationLost>());
+        var lost = region.Waiting<DelegationLost>();
+        Assert.Equal(new DelegationLost(Some.Task(), Some.West), lost with { DecidedAt = null });
     }
 
     [Fact]
@@ -243,7 +244,7 @@ public sealed class RegionPeersTests
         region.Ask(new RegionBeat(RegionHarness.Summary(Some.West, 7)));         // it beats us, and hears nothing of ours
         region.Pass(TimeSpan.FromSeconds(5));
 
-        Assert.Equal(new OwnerLost(Guest), region.Waiting<OwnerLost>());
+        Assert.Equal(Guest, region.Waiting<OwnerLost>().Task);
     }
 
     [Fact]
@@ -262,7 +263,7 @@ public sealed class RegionPeersTests
 
         region.Pass(Settings.NodeLease + TimeSpan.FromSeconds(2));
 
-        Assert.Equal(new OwnerLost(Guest), region.Waiting<OwnerLost>());
+        Assert.Equal(Guest, region.Waiting<OwnerLost>().Task);
     }
 
     [Fact]

@@ -267,7 +267,7 @@ public sealed class GuestMachineTests
     }
 
     [Fact]
-    public void A_lost_owner_ends_what_waits_and_stops_what_runs()
+    public void A_lost_owner_ends_what_waits_and_stops_what_asked_for_that()
     {
         var waiting = Guest();
         Assert.Equal(Ack.Done, waiting.Ask(new OwnerLost(Some.Task())));
@@ -275,7 +275,7 @@ public sealed class GuestMachineTests
         waiting.Ask(new OwnerLost(Some.Task()));
         Assert.Equal(AttemptEndCause.LeaseExpired, waiting.Waiting<AttemptEnded>().End.Cause);
 
-        var running = Leased();
+        var running = Leased(Some.Template() with { Disconnect = new(DisconnectAction.Stop, TimeSpan.Zero) });
         running.Ask(new OwnerLost(Some.Task()));
         Assert.Equal(AttemptEndCause.LeaseExpired, running.Waiting<StopAttempt>().Cause);
         Assert.False(running.Waiting<StopAttempt>().Force);
@@ -350,10 +350,10 @@ public sealed class GuestMachineTests
     internal static MachineHarness Guest() =>
         new MachineHarness(() => new GuestMachine(Some.Task(), Some.West, Some.Settings(Some.West)), Some.Settings(Some.West)).Activate();
 
-    private static MachineHarness Leased()
+    private static MachineHarness Leased(TaskTemplate? template = null)
     {
         var guest = Guest();
-        guest.Ask(Offer());
+        guest.Ask(Offer() with { Run = Some.Run(0, template) });
         guest.Answer<GuestWaits>(Ack.Done);
         guest.Ask(Order());
         guest.Answer<Offer>(Granted);

@@ -202,7 +202,7 @@ public sealed partial class TaskMachineTests
 
         var waits = task.Waiting<TaskWaits>();
         Assert.Equal(AttemptEndCause.LeaseExpired, waits.Cause);
-        Assert.Equal(1, waits.Retries);
+        Assert.Equal(0, waits.Retries);
         Assert.DoesNotContain(task.Stored!.Owed, owed => owed.Body is GuestOffer);
         Assert.IsType<Stale>(task.Ask(new AttemptEnded(Some.Attempt(), Some.End(), Some.W1)));
         Assert.IsType<Stale>(task.Ask(new AttemptStarted(Some.Attempt(), Some.W1, task.Now)));
@@ -222,15 +222,16 @@ public sealed partial class TaskMachineTests
     }
 
     [Fact]
-    public void Taken_back_with_no_retry_left_the_end_is_owed()
+    public void Taken_back_while_it_is_cancelled_the_end_is_owed()
     {
         var task = Task();
-        task.Ask(Some.DispatchTo(Some.West) with { Run = Some.Run(template: Some.Template(retry: new RetryPolicy(0, default, []))) });
+        task.Ask(Some.DispatchTo(Some.West));
+        task.Ask(new CancelTask(Some.Task(), "", false));
 
         task.Ask(new DelegationLost(Some.Task(), Some.West));
         task.Restart();
 
-        Assert.Equal(TaskPhase.Failed, task.Waiting<TaskEnded>().Phase);
+        Assert.Equal(TaskPhase.Cancelled, task.Waiting<TaskEnded>().Phase);
         task.Waiting<TaskSettled>();
     }
 }

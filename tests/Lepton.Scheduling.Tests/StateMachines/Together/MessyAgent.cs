@@ -72,6 +72,9 @@ internal sealed class MessyAgent(NodeId node, NodeSpec spec, MessyWorld world)
                 case Lepton.Scheduling.StateMachines.Agents.StopAttempt stop:
                     End(stop.Attempt, AttemptEnd.Bare(AttemptEndCause.ExitNonZero, "Stopped.", world.Now.At), fx);
                     break;
+                case PauseAttempt pause:
+                    _machine.Paused(pause.Attempt, world.Now.At, fx);
+                    break;
                 case ForgetAttempt forget:
                     _folders.Remove(KeyOf(forget.Attempt));
                     break;

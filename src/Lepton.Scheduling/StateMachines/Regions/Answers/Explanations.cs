@@ -296,7 +296,7 @@ internal sealed class Explanations(
     {
         if (flight.Region == _self || IsUnstartedElsewhere(flight)) return null;
         if (_peers.Find(flight.Region) is not { } peer || !_peers.IsSilent(peer, now.At)) return null;
-        var takenBack = peer.HeardAt + _books.Settings.DelegationTakeBack;
+        var takenBack = _peers.TakeBackAt(peer);
         return new(
             PendingReason.RegionUnreachable,
             $"region {flight.Region}, where it was started, is silent for {Wording.Seconds(now.At - peer.HeardAt)}",

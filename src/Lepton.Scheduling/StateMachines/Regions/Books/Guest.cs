@@ -9,6 +9,6 @@ internal sealed class Guest(AttemptId attempt, RunSpec run)
 
     public RunSpec Run => run;
 
-    /// <summary>Its owner has been silent too long; it was told to stop.</summary>
-    public bool ToldOwnerLost { get; set; }
+    /// <summary>When it was last told that its owner has been silent too long; null: the owner is heard.</summary>
+    public DateTimeOffset? ToldOwnerLostAt { get; set; }
 }

@@ -6,7 +6,7 @@ using Lepton.Scheduling.StateMachines.Regions.Books;
 namespace Lepton.Scheduling.StateMachines.Regions.Contact;
 
 /// <summary>Beats between regions, and what silence means.</summary>
-internal sealed class PeerContact(RegionBooks books, SummaryWriter summaries, Restarts restarts)
+internal sealed class PeerContact(RegionBooks books, SummaryWriter summaries, Restarts restarts, PeerLeases leases)
 {
     private readonly RegionId _self = books.Self;
     private readonly RegionSettings _settings = books.Settings;
@@ -16,9 +16,12 @@ internal sealed class PeerContact(RegionBooks books, SummaryWriter summaries, Re
     private readonly SortedDictionary<TaskId, Guest> _guests = books.Guests;
     private readonly SummaryWriter _summaries = summaries;
     private readonly Restarts _restarts = restarts;
+    private readonly HashSet<RegionId> _lostOwners = [];
 
     /// <summary>Null: there is nobody to tell.</summary>
     public DateTimeOffset? NextBeat { get; set; }
+
+    public void BeatSoon(Moment now) => NextBeat = NextBeat is null ? null : now.At;
 
     public void Beat(Moment now, Effects effects)
     {
@@ -32,15 +35,16 @@ internal sealed class PeerContact(RegionBooks books, SummaryWriter summaries, Re
                 Remembered = _restarts.RememberedOf(to),
                 RememberedBefore = _restarts.RememberedBefore(to),
             };
-            effects.Send(Address.Of(to), told, SendMode.Once);
+            effects.Send(Address.Of(to), leases.AddTo(told, peer, now), SendMode.Once);
         }
 
         _restarts.CompareDelegations(now, effects);
         foreach (var peer in _peers.Known)
         {
-            if (_peers.IsOwnerLost(peer, now.At)) LoseOwner(peer.Region, effects);
+            if (_peers.IsOwnerLost(peer, now.At)) LoseOwner(peer, now, effects);
+            else if (_lostOwners.Remove(peer.Region)) FindOwner(peer.Region, effects);
             if (_peers.IsSilent(peer, now.At)) GiveUpCopiesIn(peer.Region, effects);
-            if (_peers.IsDelegationLost(peer, now.At)) TakeBackFrom(peer.Region, effects);
+            if (_peers.IsDelegationLost(peer, now.At)) TakeBackFrom(peer.Region, now, effects);
         }
     }
 
@@ -66,6 +70,7 @@ internal sealed class PeerContact(RegionBooks books, SummaryWriter summaries, Re
         {
             Remembered = _restarts.RememberedOf(from),
             RememberedBefore = _restarts.RememberedBefore(from),
+            LongLease = leases.Give(beat, now, effects),
         };
     }
 
@@ -78,22 +83,44 @@ internal sealed class PeerContact(RegionBooks books, SummaryWriter summaries, Re
         }
 
         var mightStart = _peers.MayStartFor(region, now.At);
+        leases.Take(peer, sent, answer.LongLease);
         peer.Acked(sent.Summary.At, now.At);
         var opens = _peers.Hear(answer.Summary, now.At);
         _restarts.Meet(answer.Summary, answer.Remembered, answer.RememberedBefore, now, effects);
         if (opens || (!mightStart && _peers.MayStartFor(region, now.At))) _agenda.PlanSoon(now, effects);
     }
 
-    /// <summary>
-    /// The owner has acknowledged nothing for a whole lease: before it takes its work back, that work stops.
-    /// </summary>
-    private void LoseOwner(RegionId owner, Effects effects)
+    /// <summary>A task that has refused to be taken back is judged again at the next beat.</summary>
+    public void TakeRefusal(DelegationLost lost)
     {
+        if (_flights.Find(lost.Task) is { } flight) flight.TakenBack = false;
+    }
+
+    /// <summary>
+    /// The owner has acknowledged nothing for a whole lease, and will take its work back. Guests hear this again and
+    /// again, because the owner may let one be resumed while heartbeats still fail.
+    /// </summary>
+    private void LoseOwner(Peer owner, Moment now, Effects effects)
+    {
+        _lostOwners.Add(owner.Region);
         foreach (var (task, guest) in _guests)
         {
-            if (task.Owner != owner || guest.ToldOwnerLost) continue;
-            guest.ToldOwnerLost = true;
-            effects.Send(Address.Of(task, _self), new OwnerLost(task), SendMode.UntilAnswered);
+            if (task.Owner != owner.Region || now.At - guest.ToldOwnerLostAt < _settings.NodeLease / 2) continue;
+            if (guest is { ToldOwnerLostAt: not null, Run.Disconnect.Then: DisconnectAction.Stop }) continue;
+            guest.ToldOwnerLostAt = now.At;
+            var lost = new OwnerLost(task) { Overdue = now.At - _peers.LeaseEnd(owner) };
+            effects.Send(Address.Of(task, _self), lost, SendMode.UntilAnswered);
+        }
+    }
+
+    /// <summary>The owner answers again. A guest that ran on may have been replaced meanwhile.</summary>
+    private void FindOwner(RegionId owner, Effects effects)
+    {
+        foreach (var (task, guest) in _guests.Where(guest => guest.Key.Owner == owner))
+        {
+            guest.ToldOwnerLostAt = null;
+            if (guest.Run.Disconnect.Then != DisconnectAction.Run) continue;
+            effects.Send(Address.Of(task, _self), new CheckGuest(task), SendMode.UntilAnswered);
         }
     }
 
@@ -114,7 +141,7 @@ internal sealed class PeerContact(RegionBooks books, SummaryWriter summaries, Re
         }
     }
 
-    private void TakeBackFrom(RegionId silent, Effects effects)
+    private void TakeBackFrom(RegionId silent, Moment now, Effects effects)
     {
         var flights = _flights.Values
             .Where(f => f.Region == silent && !f.TakenBack && f.Attempt > 0)
@@ -122,7 +149,8 @@ internal sealed class PeerContact(RegionBooks books, SummaryWriter summaries, Re
         foreach (var flight in flights)
         {
             flight.TakenBack = true;
-            effects.Send(Address.Of(flight.Task), new DelegationLost(flight.Task, silent), SendMode.UntilAnswered);
+            var lost = new DelegationLost(flight.Task, silent) { DecidedAt = now.At };
+            effects.Send(Address.Of(flight.Task), lost, SendMode.UntilAnswered);
         }
     }
 }

@@ -57,7 +57,7 @@ internal sealed class Restorer(RegionBooks books, Recounting recounting)
 
             _runTimes.Learn(
                 RunTimes.Granted(learns, attempt.Node is { } node ? _ledger.Find(node) : null, attempt.Devices),
-                end.EndedAt - started,
+                end.EndedAt - started - end.Paused,
                 end.EndedAt);
         }
     }

@@ -211,6 +211,7 @@ internal sealed class OrderDesk(RegionBooks books, GangGate gate)
             run = run with { Template = run.Template with { MaxMoves = Math.Max(0, left) } };
         }
 
+        if (!isGuest && _desk.Tree.DisconnectOf(run.Queue) is { } policy) run = run with { QueueDisconnect = policy };
         if (choice.Region?.Summary is { } other) run = run with { SentUnder = other.RegionEpoch };
         var template = run.Template;
         if (template.Deadline is { } deadline)

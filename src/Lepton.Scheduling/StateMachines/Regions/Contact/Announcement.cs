@@ -1,0 +1,93 @@
+using System.Collections.Immutable;
+using Lepton.Model;
+using Lepton.Scheduling.Shell;
+using Lepton.Scheduling.StateMachines.Regions.Books;
+
+namespace Lepton.Scheduling.StateMachines.Regions.Contact;
+
+/// <summary>
+/// Announces an outage before the silo stops. The owners of guests are asked first, because a node may only hand out
+/// a long lease for tasks whose owner has promised to wait. Then the nodes hand it to their agents.
+/// </summary>
+internal sealed class Announcement(RegionBooks books, PeerLeases leases)
+{
+    /// <summary>How long silent nodes and regions may delay the stop. Owners get the first third of it.</summary>
+    private static readonly TimeSpan Patience = TimeSpan.FromSeconds(10);
+
+    private readonly List<CallId> _callers = [];
+    private readonly SortedSet<NodeId> _waitingFor = [];
+    private readonly SortedSet<NodeId> _unleased = [];
+    private AnnouncedOutage? _outage;
+    private ImmutableArray<RegionId> _owners;
+    private DateTimeOffset _startedAt;
+
+    /// <summary>When to look next; null: no announcement is under way.</summary>
+    public DateTimeOffset? Next { get; private set; }
+
+    /// <summary>Returns true if an announcement has begun, and the other regions are to get a heartbeat now.</summary>
+    public bool Take(AnnounceOutage ask, CallId call, Moment now, Effects effects)
+    {
+        if (Next is null && books.Flights.Values.Count == 0 && books.Guests.Count == 0)
+        {
+            effects.Reply(call, new OutageAnnounced(null, [], []));
+            return false;
+        }
+
+        _callers.Add(call);
+        if (Next is not null) return false;
+        (_startedAt, _owners, Next) = (now.At, default, now.At);
+        _outage = new AnnouncedOutage(now.At + ask.Lease, now.At + Patience + ask.GoneWithin);
+        var before = books.Tenure.Row.Outage ?? _outage;
+        books.Tenure.Row = books.Tenure.Row with
+        {
+            Outage = new(Later(before.Until, _outage.Until), Later(before.HandOutUntil, _outage.HandOutUntil)),
+        };
+        leases.Offer(_outage);
+        effects.Save();
+        effects.WakeAt(now.At);
+        return true;
+    }
+
+    public void TakeAnswer(ExtendLease sent, Reply reply)
+    {
+        if (sent.Outage == _outage && _waitingFor.Remove(sent.Node) && reply is Ack) _unleased.Remove(sent.Node);
+    }
+
+    public void Look(Moment now, Effects effects)
+    {
+        var waited = now.At - _startedAt;
+        Next = now.At + (books.Settings.HeartbeatEvery / 10);
+        if (_owners.IsDefault && (waited >= Patience / 3 || !OwnersOfGuests().Any(IsUnleased))) AskNodes(effects);
+        if (_owners.IsDefault) return;
+        var hosts = books.Peers.Known.Where(peer => peer.DelegatedTasks > 0 && !leases.IsHeldBy(peer.Region)).ToList();
+        var waits = _waitingFor.Count > 0 || hosts.Exists(host => !books.Peers.IsSilent(host, now.At));
+        if (waits && waited < Patience) return;
+        var regions = OwnersOfGuests().Except(_owners).Union(hosts.Select(host => host.Region)).Order();
+        var done = new OutageAnnounced(_outage!.Until, [.. _unleased], [.. regions]);
+        foreach (var caller in _callers) effects.Reply(caller, done);
+        _callers.Clear();
+        effects.Drop(static (_, message) => message is ExtendLease);
+        Next = null;
+    }
+
+    private static DateTimeOffset Later(DateTimeOffset one, DateTimeOffset other) => one > other ? one : other;
+
+    private IEnumerable<RegionId> OwnersOfGuests() => books.Guests.Keys.Select(task => task.Owner).Distinct();
+
+    private bool IsUnleased(RegionId owner) => !(books.Peers.Find(owner)?.LongLeaseUntil >= _outage!.Until);
+
+    private void AskNodes(Effects effects)
+    {
+        _owners = [books.Self, .. books.Peers.Known.Select(peer => peer.Region).Where(owner => !IsUnleased(owner))];
+        _waitingFor.Clear();
+        _unleased.Clear();
+        foreach (var node in books.Ledger.Nodes.Where(node => node.Phase != NodePhase.Lost))
+        {
+            // An idle node hears of it too, because it may get a task before the silo is gone.
+            effects.Send(Address.Of(node.Id), new ExtendLease(node.Id, _outage!, _owners), SendMode.UntilAnswered);
+            if (node.Attempts == 0) continue;
+            _unleased.Add(node.Id);
+            if (node.Phase != NodePhase.Suspect) _waitingFor.Add(node.Id);
+        }
+    }
+}

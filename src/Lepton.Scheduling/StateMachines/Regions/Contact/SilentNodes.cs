@@ -1,0 +1,63 @@
+using System.Globalization;
+using Lepton.Model;
+using Lepton.Scheduling.Explaining;
+using Lepton.Scheduling.Shell;
+using Lepton.Scheduling.StateMachines.Regions.Books;
+
+namespace Lepton.Scheduling.StateMachines.Regions.Contact;
+
+/// <summary>
+/// Keeps a region from replacing all its work when most of its nodes fall silent at once. The fault is then more
+/// likely its own network than so many machines.
+/// </summary>
+internal sealed class SilentNodes(RegionBooks books)
+{
+    /// <summary>Fewer nodes than this may well fail together.</summary>
+    private const int Least = 5;
+
+    private readonly SortedSet<NodeId> _silent = [];
+    private DateTimeOffset? _since;
+
+    /// <summary>When to look next; null: too few nodes are silent.</summary>
+    public DateTimeOffset? Next { get; private set; }
+
+    /// <summary>The silent nodes that the region waits for instead of giving them up.</summary>
+    public int Awaited { get; private set; }
+
+    /// <summary>To be called after the ledger has applied the change.</summary>
+    public void Hear(NodeChanged change, Moment now, Effects effects)
+    {
+        if (!change.IsSilent && _silent.Count == 0) return;
+        if (books.Ledger.Find(change.Node) is not { } node || node.Epoch != change.NodeEpoch) return;
+        if (node.Version != change.Version) return;
+        if (change.IsSilent) _silent.Add(change.Node);
+        else _silent.Remove(change.Node);
+        if (Next is not null || _silent.Count < Least) return;
+        Next = now.At;
+        effects.WakeAt(now.At);
+    }
+
+    public void Look(Moment now, Effects effects)
+    {
+        var settings = books.Settings;
+        var all = books.Ledger.Nodes.Count(node => node.Phase != NodePhase.Lost);
+        var areMost = _silent.Count >= Least && _silent.Count * 2 > all;
+        Next = _silent.Count < Least ? null : now.At + (settings.LeaseMargin / 4);
+        if (areMost && _since is null) Alert(all, now, effects);
+        _since = areMost ? _since ?? now.At : null;
+        Awaited = now.At < _since + settings.OutageLease ? _silent.Count : 0;
+        if (Awaited == 0) return;
+        var order = new AwaitAgent(now.At + settings.NodeLease);
+        foreach (var node in _silent) effects.Send(Address.Of(node), order, SendMode.Once);
+    }
+
+    private void Alert(int all, Moment now, Effects effects) => effects.Tell(new EventRow
+    {
+        Id = string.Create(CultureInfo.InvariantCulture, $"{(uint)now.Seed:x8}"),
+        At = now.At,
+        Kind = "NodesSilent",
+        Level = EventLevel.Error,
+        Text = $"{_silent.Count} of {Wording.Count(all, "node")} of {books.Self} fell silent at once. Their tasks are "
+            + $"not replaced before {Wording.Time(now.At + books.Settings.OutageLease)}. Check the region's network.",
+    });
+}

@@ -1,0 +1,10 @@
+using Lepton.Model;
+
+namespace Lepton.Simulation.Faults.Planted;
+
+/// <summary>Nodes do not store that they have handed out a long lease, and are given up within the outage.</summary>
+internal sealed class ForgetsLongLeases : Sabotage
+{
+    internal override StoredMachine Writing(string key, StoredMachine value) =>
+        value.Row is NodeRow node ? value with { Row = node with { LongLeaseUntil = null } } : value;
+}
