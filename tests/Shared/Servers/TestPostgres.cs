@@ -28,7 +28,7 @@ internal sealed class TestPostgres : IAsyncDisposable
     }
 
     /// <summary>Why tests that need it are skipped; null: it is there.</summary>
-    public static string? Missing => Bin is null ? "No PostgreSQL is on this machine. Maybe: apt-get install postgresql" : null;
+    public static string? Missing => Bin is null ? "No PostgreSQL is on this machine. Install it: apt-get install postgresql" : null;
 
     public string ConnectionString => $"Host=127.0.0.1;Port={_port};Database=postgres;Username=lepton;Password={Password}";
 
@@ -67,6 +67,46 @@ internal sealed class TestPostgres : IAsyncDisposable
         return server;
     }
 
+    /// <summary>Starts a synchronous standby: from then on, this server commits nothing without it.</summary>
+    public async Task<TestPostgres> StartStandby(int port)
+    {
+        var folder = Directory.CreateTempSubdirectory("lepton-postgres-").FullName;
+        if (IsRoot) await Run("chown", User, folder);
+        await Run(
+            AsUser(
+                Tool("pg_basebackup"), "--no-sync", "--checkpoint", "fast", "--write-recovery-conf",
+                "--dbname", Uri, "-D", Path.Combine(folder, "data")));
+        var standby = new TestPostgres(folder, _bin, port);
+        await standby.Begin();
+        await Sql("ALTER SYSTEM SET synchronous_standby_names = '*'");
+        await Sql("SELECT pg_reload_conf()");
+        await Sql(
+            """
+            DO $$ BEGIN
+              WHILE NOT EXISTS (SELECT FROM pg_stat_replication WHERE sync_state = 'sync') LOOP
+                PERFORM pg_sleep(0.02), pg_stat_clear_snapshot();
+              END LOOP;
+            END $$
+            """);
+        return standby;
+    }
+
+    /// <summary>The connection string that names this server first and the other one second.</summary>
+    public string ConnectionStringWith(TestPostgres other) =>
+        $"Host=127.0.0.1:{_port},127.0.0.1:{other._port};Database=postgres;Username=lepton;Password={Password}";
+
+    /// <summary>Comes back read-only, as a former primary does after a failover.</summary>
+    public async Task RestartAsStandby()
+    {
+        await Stop();
+        await Run(AsUser("touch", Path.Combine(_folder, "data", "standby.signal")));
+        await Begin();
+    }
+
+    public Task Promote() => Sql("SELECT pg_promote()");
+
+    public Task Sql(string statement) => Run(Tool("psql"), "-X", "--dbname", Uri, "-c", statement);
+
     /// <summary>As after a loss of power.</summary>
     public async Task Stop()
     {
@@ -90,10 +130,19 @@ internal sealed class TestPostgres : IAsyncDisposable
         if (Directory.Exists(_folder)) Directory.Delete(_folder, recursive: true);
     }
 
+    private string Uri => $"postgresql://lepton:{Password}@127.0.0.1:{_port}/postgres";
+
     private static bool IsRoot => Environment.UserName == "root";
 
     /// <summary>It refuses to run as root.</summary>
     private static string User => File.ReadLines("/etc/passwd").Any(l => l.StartsWith("postgres:", StringComparison.Ordinal)) ? "postgres" : "nobody";
+
+    /// <summary>The server may be on the PATH by a link, without the programs that were installed beside it.</summary>
+    private string Tool(string name)
+    {
+        var server = new FileInfo(Path.Combine(_bin, "postgres"));
+        return Path.Combine(Path.GetDirectoryName((server.ResolveLinkTarget(true) ?? server).FullName)!, name);
+    }
 
     private static string[] AsUser(params string[] command) =>
         IsRoot ? ["setpriv", "--reuid", User, "--clear-groups", "--", .. command] : command;

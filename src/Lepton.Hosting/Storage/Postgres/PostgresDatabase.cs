@@ -8,9 +8,12 @@ internal sealed class PostgresDatabase : IAsyncDisposable
     /// <summary>
     /// jit: compiling a statement takes longer than any of ours runs. enable_seqscan: each of ours has an index, and a plan
     /// that was made while the table was small is kept when it has grown. lock_timeout: a lock that is held for longer is
-    /// that of a process which stands still, see <see cref="FreeLocks"/>.
+    /// that of a process which stands still, see <see cref="FreeLocks"/>. synchronous_commit: with `off`, a crash loses
+    /// commits that were answered; stricter values stay.
     /// </summary>
-    private const string Tune = "SET jit = off; SET enable_seqscan = off; SET lock_timeout = '2s'; SET client_min_messages = warning";
+    private const string Tune =
+        "SET jit = off; SET enable_seqscan = off; SET lock_timeout = '2s'; SET client_min_messages = warning; "
+        + "SELECT set_config('synchronous_commit', 'on', false) WHERE current_setting('synchronous_commit') = 'off'";
 
     private readonly NpgsqlDataSource _source;
     private readonly string _application;
@@ -43,6 +46,9 @@ internal sealed class PostgresDatabase : IAsyncDisposable
     public string Schema { get; }
 
     public ValueTask<NpgsqlConnection> Open(CancellationToken cancel) => _source.OpenConnectionAsync(cancel);
+
+    /// <summary>Closes idle connections now and busy ones on their return: they may lead to a former primary.</summary>
+    public void CloseConnections() => _source.Clear();
 
     /// <summary>
     /// Ends transactions of this region's silos that stand still in the middle: their process was stopped, or its

@@ -20,6 +20,10 @@ internal static class PostgresFaults
         ? IsGoingDown(state) || state is PostgresErrorCodes.TooManyConnections || state.StartsWith("08", StringComparison.Ordinal)
         : error is NpgsqlException or IOException or TimeoutException or System.Net.Sockets.SocketException;
 
+    /// <summary>The server is a standby. During a failover it, or another one, soon takes writes.</summary>
+    public static bool IsReadOnly(Exception error) =>
+        error is PostgresException { SqlState: PostgresErrorCodes.ReadOnlySqlTransaction };
+
     /// <summary>Several silos wanted the same rows: repeated, it succeeds.</summary>
     public static bool IsClash(Exception error) => error is PostgresException
     {

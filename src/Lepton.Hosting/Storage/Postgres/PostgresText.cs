@@ -55,6 +55,12 @@ internal static class PostgresText
         if (!Says("Max Auto Prepare", "MaxAutoPrepare")) built.MaxAutoPrepare = 60;
         if (!Says("Auto Prepare Min Usages", "AutoPrepareMinUsages")) built.AutoPrepareMinUsages = 2;
         if (!Says("Tcp Keepalive", "TcpKeepAlive")) built.TcpKeepAlive = true;
+        if (built.Host?.Contains(',', StringComparison.Ordinal) == true)
+        {
+            built.TargetSessionAttributes ??= "primary";
+            if (!Says("Host Recheck Seconds", "HostRecheckSeconds")) built.HostRecheckSeconds = 1;
+        }
+
         return built;
 
         bool Says(params ReadOnlySpan<string> names)

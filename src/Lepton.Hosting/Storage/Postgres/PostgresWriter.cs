@@ -91,7 +91,8 @@ internal sealed class PostgresWriter : IAsyncDisposable
             return;
         }
 
-        if (group.Count > 1 && !failure.Unknown && failure.InnerException is { } said && !PostgresFaults.IsPassing(said) && !PostgresFaults.IsClash(said))
+        if (group.Count > 1 && !failure.Unknown && failure.InnerException is { } said && !PostgresFaults.IsPassing(said) && !PostgresFaults.IsClash(said)
+            && !PostgresFaults.IsReadOnly(said))
         {
             // One of them is at fault: the others shall not hear of it.
             foreach (var job in group) await Write([job]).ConfigureAwait(false);
@@ -133,7 +134,13 @@ internal sealed class PostgresWriter : IAsyncDisposable
 
                 if (IsShutOut) return PostgresFaults.ShutOut(_database.Name);
                 var isClash = PostgresFaults.IsClash(error);
-                if (isLate || !(isClash || PostgresFaults.IsPassing(error))) return PostgresFaults.Unavailable(_database.Name, error, unknown: false);
+                var isReadOnly = PostgresFaults.IsReadOnly(error);
+                if (isReadOnly) await Drop().ConfigureAwait(false);
+                if (isLate || !(isClash || isReadOnly || PostgresFaults.IsPassing(error)))
+                {
+                    return PostgresFaults.Unavailable(_database.Name, error, unknown: false);
+                }
+
                 if (isClash) await FreeLocks().ConfigureAwait(false);
                 else await Task.Delay(s_pause, _time).ConfigureAwait(false);
             }
@@ -150,8 +157,9 @@ internal sealed class PostgresWriter : IAsyncDisposable
                 await Ready().ConfigureAwait(false);
                 return _counted >= _number;
             }
-            catch (Exception away) when (PostgresFaults.IsPassing(away) || PostgresFaults.IsClash(away))
+            catch (Exception away)
             {
+                // The server may also be back as a standby, or refuse the password for now.
                 if (_time.GetElapsedTime(began) > _options.Patience) return null;
                 if (PostgresFaults.IsClash(away)) await FreeLocks().ConfigureAwait(false);
                 else await Task.Delay(s_pause, _time).ConfigureAwait(false);
@@ -216,7 +224,7 @@ internal sealed class PostgresWriter : IAsyncDisposable
         _connection = null;
         if (connection is null) return;
         // Not back to the others: who knows what state it is in.
-        NpgsqlConnection.ClearPool(connection);
+        _database.CloseConnections();
         await connection.DisposeAsync().ConfigureAwait(false);
     }
 }
