@@ -35,6 +35,8 @@ internal sealed class VirtualShim
         Policy = host.Release.CanPause ? run.Disconnect : run.Disconnect with { Then = DisconnectAction.Stop };
         var chance = SeedStream.For(world.Seed, $"process {attempt}");
         var seconds = Shortest * Math.Pow((chance.Chance(0.15) ? Longest : Usual) / Shortest, chance.NextDouble());
+        // Where silos have outages, some tasks have to outlast one.
+        if (world.Rates.OutageEvery is not null && seconds > 1) seconds = Math.Min(seconds * 6, Longest);
         var exit = chance.Chance(0.85) ? 0 : 1 + chance.Next(100);
         if (run.Template.Compares) exit = exit == 0 ? Compare(run.Upstream.OrEmpty()) : exit + 1;
         _ignoresSigterm = chance.Chance(world.Rates.IgnoresSigterm);

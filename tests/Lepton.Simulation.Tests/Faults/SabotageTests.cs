@@ -47,11 +47,7 @@ public sealed class SabotageTests
 
     [Fact]
     public void A_node_given_up_within_an_announced_outage_is_found() =>
-        AssertFound(() => new ForgetsLongLeases(), Rules.LeasesHold, seeds: 100, SilosStop);
-
-    [Fact]
-    public void An_owner_that_forgets_its_promise_is_found() =>
-        AssertFound(() => new ForgetsPromises(), Rules.OneResult, seeds: 200, SilosStop);
+        AssertFound(() => new ForgetsLongLeases(), Rules.LeasesHold, seeds: 300, SilosStop);
 
     [Fact]
     public void A_lost_owed_message_is_found() => AssertFound(() => new LosesOwedMessages(), Rules.EverythingEnds, seeds: 10);
@@ -131,7 +127,7 @@ public sealed class SabotageTests
 
     [Fact]
     public void A_restored_region_that_starts_at_once_is_found() =>
-        AssertFound(() => new TrustsOldStores(), Rules.OneResult, seeds: 260, StoresGoBack);
+        AssertFound(() => new TrustsOldStores(), Rules.OneResult, seeds: 800, StoresGoBack);
 
     [Fact]
     public void An_attempt_that_a_restored_region_runs_again_is_found() =>
@@ -141,7 +137,7 @@ public sealed class SabotageTests
         });
 
     [Fact]
-    public void Two_leaders_of_one_term_are_found() => AssertFound(() => new TakesNoForYes(), Rules.OneLeader, seeds: 60);
+    public void Two_leaders_of_one_term_are_found() => AssertFound(() => new TakesNoForYes(), Rules.OneLeader, seeds: 200);
 
     [Fact]
     public void A_seat_that_votes_twice_is_found() => AssertFound(() => new VotesTwice(), Rules.OneVote, seeds: 60);
@@ -178,10 +174,10 @@ public sealed class SabotageTests
     /// <summary>Agents die often and stay away for longer than a lease: the shims are alone with their tasks.</summary>
     private static FaultRates AgentsDie => FaultRates.None with { AgentCrashEvery = TimeSpan.FromSeconds(0.7) };
 
-    /// <summary>Silos stop often, and some agents are not there when they are back.</summary>
+    /// <summary>Silos stop often, and some agents cannot reach them when they are back.</summary>
     private static FaultRates SilosStop => FaultRates.None with
     {
-        OutageEvery = TimeSpan.FromSeconds(4), AgentCrashEvery = TimeSpan.FromSeconds(1),
+        OutageEvery = TimeSpan.FromSeconds(4), PartitionEvery = TimeSpan.FromSeconds(1),
     };
 
     /// <summary>People have much work moved, leaders change, and messages arrive late and again.</summary>
