@@ -70,7 +70,7 @@ internal static class BrowserScript
 
         if (!folders.Any(f => File.Exists(Path.Combine(f, "chromium"))))
         {
-            return "There is no chromium on the PATH. Maybe apt-get install chromium.";
+            return "There is no chromium on the PATH. Install it: apt-get install chromium.";
         }
 
         var packages = RepositoryRoot.PathOf("src", "Lepton.Dashboard", "web", "node_modules", "playwright-core");

@@ -52,7 +52,7 @@ public sealed partial class ObservabilityTests
         var folders = (Environment.GetEnvironmentVariable("PATH") ?? "").Split(Path.PathSeparator);
         Assert.SkipUnless(
             folders.Any(f => File.Exists(Path.Combine(f, "promtool"))),
-            "There is no promtool on the PATH. Maybe apt-get install prometheus.");
+            "There is no promtool on the PATH. Install it: apt-get install prometheus.");
         using var tool = Process.Start(new ProcessStartInfo("promtool", ["check", "rules", rules])
         {
             RedirectStandardOutput = true,

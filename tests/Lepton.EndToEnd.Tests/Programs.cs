@@ -77,7 +77,7 @@ internal static partial class Programs
         var path = Precompiled is null
             ? Path.Combine(Root, project, "bin", Flavour, file)
             : Path.Combine(Precompiled, published, file);
-        return File.Exists(path) ? path : throw new FileNotFoundException($"{path} was not built. Maybe build the solution first.");
+        return File.Exists(path) ? path : throw new FileNotFoundException($"{path} was not built. Build the solution first.");
     }
 
     private static string FindRoot(string folder) =>

@@ -38,7 +38,7 @@ internal static class ReservedPorts
             }
         }
 
-        throw new InvalidOperationException($"No {count} neighbouring ports from {First} to {End - 1} are free. Maybe other tests run: wait for them.");
+        throw new InvalidOperationException($"No {count} neighbouring ports from {First} to {End - 1} are free. Other tests may be running: wait for them.");
     }
 
     /// <summary>What is reserved of a block that is given up stays reserved: there are enough.</summary>

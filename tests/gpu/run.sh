@@ -19,7 +19,7 @@ if [ "${1:-}" = publish ] || { [ ! -x publish/Lepton.GpuChecks ] && command -v d
     dotnet publish Lepton.GpuChecks -c Release -r linux-x64 --self-contained -o publish -p:NuGetLockFilePath=obj/publish.lock.json -v q --nologo || exit 2
     [ "${1:-}" != publish ] || exit 0
 fi
-[ -x publish/Lepton.GpuChecks ] || { echo "publish/Lepton.GpuChecks is missing, and there is no .NET SDK here to make it. Maybe run 'run.sh publish' elsewhere and copy tests/gpu here." >&2; exit 2; }
+[ -x publish/Lepton.GpuChecks ] || { echo "publish/Lepton.GpuChecks is missing, and there is no .NET SDK here to make it. Run 'run.sh publish' elsewhere and copy tests/gpu here." >&2; exit 2; }
 results=results.jsonl
 if [ "${1:-}" = dry ]; then
     command -v cc >/dev/null && [ -d ../fakes/nvml ] || { echo "A dry run needs a C compiler 'cc' and tests/fakes/nvml." >&2; exit 2; }

@@ -60,7 +60,7 @@ public sealed class BadRequestsPageTests
         yield return ("a limit of 0", () => Get("tasks?limit=0"));
         yield return ("a limit beyond all numbers", () => Get("tasks?limit=99999999999999"));
         yield return ("two limits", () => Get("tasks?limit=3&limit=4"));
-        yield return ("a flag that is none", () => Get("jobs?live=maybe"));
+        yield return ("a flag that is none", () => Get("jobs?live=perhaps"));
         yield return ("a state that is none", () => Get("tasks?state=asleep"));
         yield return ("a label without a value", () => Get("tasks?label=x"));
         yield return ("a method that is not taken", () => new HttpRequestMessage(HttpMethod.Put, "api/v1/tasks") { Content = new StringContent("{}", Encoding.UTF8, Json) });

@@ -32,7 +32,7 @@ internal sealed partial class FakeNvml : IDisposable
         {
             if (Path.GetDirectoryName(root) is not { } above)
             {
-                Console.Error.WriteLine("The fake driver is built from the repository: no Lepton.Orleans.sln stands above this program. Maybe run it from a checkout.");
+                Console.Error.WriteLine("The fake driver is built from the repository: no Lepton.Orleans.sln stands above this program. Run it from a checkout.");
                 return null;
             }
 
@@ -50,7 +50,7 @@ internal sealed partial class FakeNvml : IDisposable
         }
         catch (Win32Exception)
         {
-            Console.Error.WriteLine("There is no C compiler 'cc' on this machine: the fake driver cannot be built. Maybe install gcc.");
+            Console.Error.WriteLine("There is no C compiler 'cc' on this machine: the fake driver cannot be built. Install gcc.");
             return null;
         }
     }

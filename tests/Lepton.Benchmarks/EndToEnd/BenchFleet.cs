@@ -101,6 +101,6 @@ internal sealed class BenchFleet : IAsyncDisposable
             await Task.Delay(100, cancel);
         }
 
-        throw new TimeoutException($"Not all agents have joined within {JoinWithin.TotalMinutes:0} minutes. Maybe the machine is busy.");
+        throw new TimeoutException($"Not all agents have joined within {JoinWithin.TotalMinutes:0} minutes. The machine may be busy.");
     }
 }

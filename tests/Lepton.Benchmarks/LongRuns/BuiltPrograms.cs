@@ -14,7 +14,7 @@ internal static class BuiltPrograms
         var root = Root(AppContext.BaseDirectory);
         var flavour = Path.GetRelativePath(Path.Combine(root, "tests", "Lepton.Benchmarks", "bin"), AppContext.BaseDirectory);
         var path = Path.Combine(root, project, "bin", flavour, file);
-        return File.Exists(path) ? path : throw new FileNotFoundException($"{path} was not built. Maybe dotnet build -c Release {project}.");
+        return File.Exists(path) ? path : throw new FileNotFoundException($"{path} was not built. Run dotnet build -c Release {project}.");
     }
 
     private static string Root(string folder) =>

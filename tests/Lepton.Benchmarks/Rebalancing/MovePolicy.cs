@@ -12,5 +12,5 @@ internal sealed record MovePolicy(string Name, string Mode, string How)
     ];
 
     public static MovePolicy Of(string name) => All.FirstOrDefault(policy => policy.Name == name)
-        ?? throw new UsageException($"'{name}' is no policy. Maybe one of {string.Join(", ", All.Select(policy => policy.Name))}.");
+        ?? throw new UsageException($"'{name}' is no policy. Use one of {string.Join(", ", All.Select(policy => policy.Name))}.");
 }

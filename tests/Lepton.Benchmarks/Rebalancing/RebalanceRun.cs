@@ -37,7 +37,7 @@ internal sealed class RebalanceRun(MovePolicy policy, Crowd crowd)
             {
                 if (await work.Count("Succeeded", cancel) > 0)
                 {
-                    throw new TimeoutException($"Work of {LongSeconds} s ended before {Crowd.Crowded} regions were full. Maybe the machine is busy.");
+                    throw new TimeoutException($"Work of {LongSeconds} s ended before {Crowd.Crowded} regions were full. The machine may be busy.");
                 }
 
                 return await work.Count("Running", cancel) is var running && running == full

@@ -39,9 +39,9 @@ internal sealed class NumberFile : IDisposable
     public long Next(Func<string> what, long least = 0, long most = Largest)
     {
         if (Read() is not { } value)
-            throw Wrong($"the file ends where {what()} should be, after {Count} numbers. Maybe it is cut off, or a count before it is too large");
+            throw Wrong($"the file ends where {what()} should be, after {Count} numbers. It may be cut off, or a count before it too large");
         if (value < least || value > most)
-            throw Wrong($"{what()} is {value}; it must be from {least} to {most}. Maybe a number before it is missing or one too many");
+            throw Wrong($"{what()} is {value}; it must be from {least} to {most}. A number before it may be missing or one too many");
         return value;
     }
 
@@ -51,7 +51,7 @@ internal sealed class NumberFile : IDisposable
     /// <param name="last">What was read last.</param>
     public void End(string last)
     {
-        if (Read() is { } value) throw Wrong($"{value} stands after the end: {last} was the last number announced. Maybe a count is too small");
+        if (Read() is { } value) throw Wrong($"{value} stands after the end: {last} was the last number announced. A count may be too small");
     }
 
     public InvalidDataException Wrong(string what) =>
@@ -96,7 +96,7 @@ internal sealed class NumberFile : IDisposable
             catch (InvalidDataException error)
             {
                 _at = (_line, _column + 1);
-                throw Wrong($"it is no whole gzip file: {error.Message.TrimEnd('.')}. Maybe copy it again");
+                throw Wrong($"it is no whole gzip file: {error.Message.TrimEnd('.')}. Copy it again");
             }
 
             _next = 0;

@@ -30,7 +30,7 @@ internal static class ReferenceTable
         if (index < 0 || index >= cells.Count || cells[index].Length == 0) return null;
         return double.TryParse(cells[index], NumberStyles.Float, CultureInfo.InvariantCulture, out var value)
             ? value
-            : throw new InvalidDataException($"{path}({line + 1}): {column} is '{cells[index]}', which is no number. Maybe leave the cell empty.");
+            : throw new InvalidDataException($"{path}({line + 1}): {column} is '{cells[index]}', which is no number. Leave the cell empty.");
     }
 
     private static List<string> Cells(string line)

@@ -8,8 +8,8 @@ internal sealed record RoadefOutput(string? Pattern)
     {
         if (Pattern is null) return;
         var folder = Path.GetDirectoryName(Path.GetFullPath(Of("a", 1)));
-        if (!Directory.Exists(folder)) throw new UsageException($"--out {Pattern}: there is no folder {folder}. Maybe make it first.");
-        if (Directory.Exists(Of("a", 1))) throw new UsageException($"--out {Pattern} is a folder. Maybe {Path.Combine(Pattern, "{instance}-{seed}.txt")}.");
+        if (!Directory.Exists(folder)) throw new UsageException($"--out {Pattern}: there is no folder {folder}. Make it first.");
+        if (Directory.Exists(Of("a", 1))) throw new UsageException($"--out {Pattern} is a folder. Use {Path.Combine(Pattern, "{instance}-{seed}.txt")}.");
     }
 
     public string Of(string instance, ulong seed) => Pattern!

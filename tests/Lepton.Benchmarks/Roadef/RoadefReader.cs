@@ -11,7 +11,7 @@ internal static class RoadefReader
     /// <exception cref="UsageException">The folder has no instances.</exception>
     public static IReadOnlyList<string> Names(string folder)
     {
-        if (!Directory.Exists(folder)) throw new UsageException($"There is no folder {folder}. Maybe --data names another one.");
+        if (!Directory.Exists(folder)) throw new UsageException($"There is no folder {folder}. Name another with --data.");
         string[] names =
         [
             .. Directory.EnumerateFiles(folder, "model_*.txt*")
@@ -24,7 +24,7 @@ internal static class RoadefReader
         ];
         return names.Length > 0
             ? names
-            : throw new UsageException($"{folder} has no instances: no file model_NAME.txt or model_NAME.txt.gz. Maybe --data names another folder.");
+            : throw new UsageException($"{folder} has no instances: no file model_NAME.txt or model_NAME.txt.gz. Name another with --data.");
     }
 
     /// <summary>Checks that the instance is there, without reading it.</summary>
@@ -42,7 +42,7 @@ internal static class RoadefReader
         var initial = Assignment(assignmentPath, parts.Processes.Length, parts.Machines);
         var instance = new RoadefInstance(name, parts.Model(initial), initial, ReferenceTable.Of(folder, name));
         return PlacementAudit.Violation(instance.Model, initial) is { } violation
-            ? throw new InvalidDataException($"{assignmentPath}: the assignment breaks a rule of {modelPath}: {violation}. Maybe the two files belong to different instances.")
+            ? throw new InvalidDataException($"{assignmentPath}: the assignment breaks a rule of {modelPath}: {violation}. The two files may belong to different instances.")
             : instance;
     }
 
@@ -64,5 +64,5 @@ internal static class RoadefReader
 
     private static string Find(string folder, string kind, string name) =>
         Endings.Select(e => Path.Combine(folder, kind + name + e)).FirstOrDefault(File.Exists)
-        ?? throw new UsageException($"No {kind}{name}.txt or {kind}{name}.txt.gz in {folder}. Maybe one of {string.Join(", ", Names(folder))}.");
+        ?? throw new UsageException($"No {kind}{name}.txt or {kind}{name}.txt.gz in {folder}. Use one of {string.Join(", ", Names(folder))}.");
 }

@@ -31,5 +31,5 @@ internal static class Tuning
     }
 
     private static UsageException Wrong(string pair) => new(
-        $"--around has '{pair}', which is no NAME=NUMBER. Maybe one of swaps, reliefs, displacements, homes, toll, draws, targets, window, as in swaps=0.3,toll=2.");
+        $"--around has '{pair}', which is no NAME=NUMBER. Use one of swaps, reliefs, displacements, homes, toll, draws, targets, window, as in swaps=0.3,toll=2.");
 }

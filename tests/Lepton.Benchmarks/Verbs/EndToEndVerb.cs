@@ -83,7 +83,7 @@ internal static class EndToEndVerb
         var only = parse.GetValue(Only)!.Split(',', StringSplitOptions.TrimEntries).ToHashSet();
         if (only.FirstOrDefault(m => !Metrics.Contains(m)) is { } unknown)
         {
-            await Console.Error.WriteLineAsync($"'{unknown}' is no metric of endtoend. Maybe one of {string.Join(", ", Metrics)}.");
+            await Console.Error.WriteLineAsync($"'{unknown}' is no metric of endtoend. Use one of {string.Join(", ", Metrics)}.");
             return 2;
         }
 

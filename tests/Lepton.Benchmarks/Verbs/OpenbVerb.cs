@@ -38,7 +38,7 @@ internal static class OpenbVerb
         var folder = parse.GetValue(Folder)!;
         if (!File.Exists(Path.Combine(folder, "openb_node_list_gpu_node.csv.gz")))
         {
-            Console.Error.WriteLine($"No openb data in '{Path.GetFullPath(folder)}'. Maybe give another --data: it holds openb_node_list_gpu_node.csv.gz.");
+            Console.Error.WriteLine($"No openb data in '{Path.GetFullPath(folder)}'. Give another --data: it holds openb_node_list_gpu_node.csv.gz.");
             return 1;
         }
 
@@ -51,7 +51,7 @@ internal static class OpenbVerb
         {
             if (!OpenbTrace.Lists(folder).Contains(list))
             {
-                Console.Error.WriteLine($"There is no openb list '{list}'. Maybe one of {string.Join(", ", OpenbTrace.Lists(folder))}.");
+                Console.Error.WriteLine($"There is no openb list '{list}'. Use one of {string.Join(", ", OpenbTrace.Lists(folder))}.");
                 return 1;
             }
 

@@ -31,7 +31,7 @@ internal static class PlacementVerb
         var folder = parse.GetValue(Folder)!;
         if (!File.Exists(Path.Combine(folder, "openb_pod_list_default.csv.gz")))
         {
-            Console.Error.WriteLine($"No openb data in '{Path.GetFullPath(folder)}': the requests are drawn from its default list. Maybe give --data.");
+            Console.Error.WriteLine($"No openb data in '{Path.GetFullPath(folder)}': the requests are drawn from its default list. Give --data.");
             return 1;
         }
 

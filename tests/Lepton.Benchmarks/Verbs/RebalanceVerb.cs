@@ -55,7 +55,7 @@ internal static class RebalanceVerb
         }
         catch (OperationCanceledException)
         {
-            await Console.Error.WriteLineAsync($"Not done after {Longest.TotalMinutes:0} minutes. Maybe the machine is busy: take fewer --tasks.");
+            await Console.Error.WriteLineAsync($"Not done after {Longest.TotalMinutes:0} minutes. The machine may be busy: take fewer --tasks.");
             return 1;
         }
     }

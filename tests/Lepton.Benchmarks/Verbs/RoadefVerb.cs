@@ -79,7 +79,7 @@ internal static class RoadefVerb
         var known = RoadefReader.Names(folder);
         if (asked == "all") return known;
         var names = asked.Split(',', StringSplitOptions.TrimEntries | StringSplitOptions.RemoveEmptyEntries);
-        return names.Length > 0 ? names : throw new UsageException($"--instance names none. Maybe all, or some of {string.Join(", ", known)}.");
+        return names.Length > 0 ? names : throw new UsageException($"--instance names none. Use all, or some of {string.Join(", ", known)}.");
     }
 
     private static int[]? StartOf(ParseResult parse, RoadefInstance instance)
@@ -87,10 +87,10 @@ internal static class RoadefVerb
         if (parse.GetValue(Start) is not { } path) return null;
         var start = RoadefReader.Assignment(path, instance.Initial.Length, instance.Model.Nodes.Length);
         if (PlacementAudit.Violation(instance.Model, start) is { } violation)
-            throw new UsageException($"{path} is no valid plan for {instance.Name}: {violation}. Maybe it belongs to another instance.");
+            throw new UsageException($"{path} is no valid plan for {instance.Name}: {violation}. It may belong to another instance.");
         var moved = instance.Initial.Where((home, p) => start[p] != home).Count();
         return parse.GetValue(MoveBudget) is { } most && moved > most
-            ? throw new UsageException($"{path} moves {moved} processes, more than --move-budget {most}. Maybe allow at least {moved}.")
+            ? throw new UsageException($"{path} moves {moved} processes, more than --move-budget {most}. Allow at least {moved}.")
             : start;
     }
 
@@ -124,7 +124,7 @@ internal static class RoadefVerb
             var log = RoundLog.Parse(moves, PassRunner.Rounds);
             return log.Runs[0].Moves > 0
                 ? log
-                : throw new UsageException($"--moves {moves} is less than one move in each of {log.Rounds} rounds. Maybe at least {log.Rounds}.");
+                : throw new UsageException($"--moves {moves} is less than one move in each of {log.Rounds} rounds. Use at least {log.Rounds}.");
         }
         catch (FormatException error)
         {

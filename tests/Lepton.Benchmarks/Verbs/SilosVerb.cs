@@ -37,7 +37,7 @@ internal static class SilosVerb
     {
         if ((TestPostgres.Missing ?? TestRedis.Missing) is { } missing) throw new UsageException(missing);
         var (count, kills) = (parse.GetValue(Count), parse.GetValue(Kills));
-        if (kills >= count) throw new UsageException($"--kills {kills} leaves none of {count} silos. Maybe --kills {count - 1}.");
+        if (kills >= count) throw new UsageException($"--kills {kills} leaves none of {count} silos. Use --kills {count - 1}.");
         await Rates(count, parse, cancel);
         if (kills > 0) await Lost(count, kills, cancel);
         return 0;

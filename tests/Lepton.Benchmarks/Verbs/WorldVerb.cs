@@ -40,7 +40,7 @@ internal static class WorldVerb
     private static void Run(ParseResult parse)
     {
         if (parse.GetValue(MoveBudget) is not null && parse.GetValue(Nodes) > 0)
-            throw new UsageException("--move-budget is for pools alone: a coordinator moves bundles, whose tasks it does not count. Maybe leave out --nodes.");
+            throw new UsageException("--move-budget is for pools alone: a coordinator moves bundles, whose tasks it does not count. Leave out --nodes.");
         var shape = new WorldShape(
             parse.GetValue(Regions), parse.GetValue(Nodes), parse.GetValue(Tasks), parse.GetValue(Load), parse.GetValue(Pinned), (ulong)parse.GetValue(Seed))
         {

@@ -15,7 +15,7 @@ public sealed class GoldenTests
         var bin = Path.Combine(Folder(), $"{name}.v1.bin");
         var text = Path.ChangeExtension(bin, ".txt");
         if (Environment.GetEnvironmentVariable("LEPTON_GOLDEN") == "write" && !File.Exists(bin)) Write(name, bin, text);
-        Assert.True(File.Exists(bin), $"{bin} is missing. Maybe {name} is new: run once with LEPTON_GOLDEN=write and commit the file.");
+        Assert.True(File.Exists(bin), $"{bin} is missing. If {name} is new, run once with LEPTON_GOLDEN=write and commit the file.");
 
         var lines = Deep.Lines(Codecs.Machines.Decode(File.ReadAllBytes(bin))).ToHashSet();
 

@@ -95,9 +95,9 @@ public sealed class RoadefReaderTests : IDisposable
     }
 
     [Theory]
-    [InlineData("0 1", "(1,4): the file ends where the machine of process 2 of 3 should be, after 2 numbers. Maybe")]
-    [InlineData("0 1 2", "(1,5): the machine of process 2 of 3 is 2; it must be from 0 to 1. Maybe")]
-    [InlineData("0 1 0 1", "(1,7): 1 stands after the end: the machine of process 2 was the last number announced. Maybe")]
+    [InlineData("0 1", "(1,4): the file ends where the machine of process 2 of 3 should be, after 2 numbers. It may be cut off")]
+    [InlineData("0 1 2", "(1,5): the machine of process 2 of 3 is 2; it must be from 0 to 1. A number before")]
+    [InlineData("0 1 0 1", "(1,7): 1 stands after the end: the machine of process 2 was the last number announced. A count")]
     [InlineData("0 0 1", "the assignment breaks a rule of")]
     [InlineData("", "after 0 numbers")]
     public void Refuses_an_assignment_that_does_not_fit_the_model(string assignment, string expected)
@@ -123,7 +123,7 @@ public sealed class RoadefReaderTests : IDisposable
         Write(Model, Assignment);
         var error = Assert.Throws<UsageException>(() => RoadefReader.Look(_folder, "a9_9"));
         Assert.Contains("model_a9_9.txt", error.Message, StringComparison.Ordinal);
-        Assert.Contains("Maybe one of t_1.", error.Message, StringComparison.Ordinal);
+        Assert.Contains("Use one of t_1.", error.Message, StringComparison.Ordinal);
     }
 
     [Fact]

@@ -74,7 +74,7 @@ public sealed class SplitterTests
         "- {name: a, run: {handler: noop}, priority: 3}",
         "priority: there is no such field here. Use one of name, split, grid, labels, dependsOn, run, files, "
         + "resources, placement, redundancy, gang, elastic, timeLimit, deadline, startAfter, retry, preemption, "
-        + "checkpoint, estimate, outputs. line 6:35")]
+        + "disconnect, checkpoint, estimate, outputs. line 6:35")]
     [InlineData("- a", "tasks[0]: \"a\" is not a map of fields. line 6:3")]
     public void A_job_that_cannot_be_split_is_refused(string tasks, string expected) => Texts.RefusedWith(Texts.Job(tasks), expected);
 

@@ -9,7 +9,7 @@ internal sealed class TestRedis : IAsyncDisposable
     private TestRedis(string folder, int port, ServerProcess server) => (_folder, Address, _server) = (folder, $"127.0.0.1:{port}", server);
 
     /// <summary>Why tests that need it are skipped; null: it is there.</summary>
-    public static string? Missing => Program is null ? "No Redis is on this machine. Maybe: apt-get install redis-server" : null;
+    public static string? Missing => Program is null ? "No Redis is on this machine. Install it: apt-get install redis-server" : null;
 
     public string Address { get; }
 

@@ -56,7 +56,7 @@ internal static class Checklist
 
     private static int Nothing(string why)
     {
-        Console.Error.WriteLine($"No GPU of this machine can be asked, because {why}: nothing was checked. Maybe run this where NVIDIA GPUs are.");
+        Console.Error.WriteLine($"No GPU of this machine can be asked, because {why}: nothing was checked. Run this where NVIDIA GPUs are.");
         return NoGpu;
     }
 
