@@ -15,6 +15,7 @@ var root = new RootCommand("Measures Lepton: one JSON line per figure.")
     PassVerb.Create(),
     FailoverVerb.Create(),
     SilosVerb.Create(),
+    OutageVerb.Create(),
     RebalanceVerb.Create(),
     BalanceVerb.Create(),
     PlanningVerb.Create(),
@@ -31,7 +32,7 @@ var parsed = root.Parse(args);
 if (parsed.Action is ParseErrorAction)
 {
     foreach (var error in parsed.Errors) Console.Error.WriteLine(error.Message);
-    Console.Error.WriteLine("Maybe --help says more.");
+    Console.Error.WriteLine("See --help.");
     return UsageException.ExitCode;
 }
 

@@ -20,6 +20,7 @@ internal sealed class OneRegion : IAsyncDisposable
     private readonly string _home = Directory.CreateTempSubdirectory("lepton-bench-silos-").FullName;
     private readonly List<KeptProcess> _silos = [];
     private readonly List<KeptProcess> _agents = [];
+    private readonly List<string[]> _agentArguments = [];
     private readonly int _ports;
 
     private OneRegion(int silos) => _ports = ReservedPorts.Block(silos * 3);
@@ -44,13 +45,13 @@ internal sealed class OneRegion : IAsyncDisposable
                 await File.WriteAllTextAsync(file, region.TextOf(i, shared), cancel);
                 if (!OperatingSystem.IsWindows()) File.SetUnixFileMode(file, UnixFileMode.UserRead | UnixFileMode.UserWrite);
                 region._silos.Add(new KeptProcess($"silo {i}"));
-                region._silos[i].Keep(Path.Combine(region._home, $"silo-{i}.log"), BuiltPrograms.Silo, file);
+                region.StartSilo(i);
                 // One after the other: the region's machines live at the first, and that is the one whose loss costs most.
                 var client = region.Clients[i];
                 await region.Until(async () => (await client.GetVersionAsync(cancel)).Region == Region, cancel);
             }
 
-            for (var i = 0; i < agents; i++) region.StartAgent(i, without + (i % (silos - without)), slots);
+            for (var i = 0; i < agents; i++) region.AddAgent(i, without + (i % (silos - without)), slots);
             await region.Until(
                 async () => (await region.Clients[0].ListNodesAsync(new NodeFilter(), cancel)).Items.Count(n => n.State == "Ready") == agents, cancel);
             return region;
@@ -68,6 +69,24 @@ internal sealed class OneRegion : IAsyncDisposable
 
     /// <summary>kill -9.</summary>
     public void Kill(int silo) => _silos[silo].Kill();
+
+    /// <summary>SIGTERM.</summary>
+    public Task Stop(int silo) => _silos[silo].Stop();
+
+    /// <summary>Starts a silo unless it runs.</summary>
+    public void StartSilo(int silo) => _silos[silo].Keep(
+        Path.Combine(_home, $"silo-{silo}.log"), BuiltPrograms.Silo, Path.Combine(_home, $"silo-{silo}.yaml"));
+
+    public void KillAgent(int number) => _agents[number].Kill();
+
+    /// <summary>SIGTERM, which leaves its tasks running.</summary>
+    public Task StopAgent(int number) => _agents[number].Stop();
+
+    public void StartAgent(int number) =>
+        _agents[number].Keep(Path.Combine(_home, $"agent-{number}.log"), BuiltPrograms.Agent, _agentArguments[number]);
+
+    /// <summary>A place for the caller's files, which goes with the region.</summary>
+    public string PathOf(string name) => Path.Combine(_home, name);
 
     public async ValueTask DisposeAsync()
     {
@@ -91,7 +110,7 @@ internal sealed class OneRegion : IAsyncDisposable
         }
     }
 
-    private async Task Until(Func<Task<bool>> holds, CancellationToken cancel)
+    public async Task Until(Func<Task<bool>> holds, CancellationToken cancel)
     {
         for (var began = Stopwatch.GetTimestamp(); Stopwatch.GetElapsedTime(began) < s_startsWithin; await Task.Delay(100, cancel))
         {
@@ -106,17 +125,17 @@ internal sealed class OneRegion : IAsyncDisposable
         }
 
         var said = Directory.GetFiles(_home, "*.log").Select(File.ReadAllText);
-        throw new TimeoutException($"The region is not ready after {s_startsWithin}. {string.Join('\n', said)}");
+        throw new TimeoutException($"The region has not got there after {s_startsWithin}. {string.Join('\n', said)}");
     }
 
-    private void StartAgent(int number, int silo, int slots)
+    private void AddAgent(int number, int silo, int slots)
     {
-        var agent = new KeptProcess($"agent {number}");
-        agent.Keep(
-            Path.Combine(_home, $"agent-{number}.log"), BuiltPrograms.Agent,
+        _agents.Add(new KeptProcess($"agent {number}"));
+        _agentArguments.Add([
             "--region", Region, "--name", $"n{number}", "--gateway", $"127.0.0.1:{Port(silo, 1)}", "--data", $"http://127.0.0.1:{Port(silo, 2)}",
-            "--state", Path.Combine(_home, $"agent-{number}"), "--cpus", $"{slots}", "--memory", $"{slots}GiB", "--devices", "none");
-        _agents.Add(agent);
+            "--state", Path.Combine(_home, $"agent-{number}"), "--cpus", $"{slots}", "--memory", $"{slots}GiB", "--devices", "none",
+            "--on-stop", "keep"]);
+        StartAgent(number);
     }
 
     private int Port(int silo, int of) => _ports + (silo * 3) + of;
