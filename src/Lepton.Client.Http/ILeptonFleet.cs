@@ -51,6 +51,11 @@ public interface ILeptonFleet
     /// <summary>Cordons, drains or resumes a node, named as <c>region/name</c>; answers once the wish is durable.</summary>
     Task<NodeHeld> HoldNodeAsync(string id, NodeAction action, string? reason = null, CancellationToken cancel = default);
 
+    /// <summary>Drains a node, but lets tasks that are not preemptible finish within the deadline.</summary>
+    Task<NodeHeld> DrainNodeAsync(
+        string id, TimeSpan deadline, string? reason = null, CancellationToken cancel = default) =>
+        throw new NotSupportedException($"{GetType().Name} knows no deadline for a drain.");
+
     /// <summary>
     /// Lets the agent of a node reset the GPUs that wait for it, or restart its machine, by the command in that machine's own file. Answers once the
     /// order is durable.

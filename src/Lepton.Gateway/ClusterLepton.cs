@@ -194,6 +194,10 @@ public sealed class ClusterLepton : ILepton
         string id, NodeAction action, string? reason = null, CancellationToken cancel = default) =>
         _topics.Nodes.HoldNodeAsync(id, action, reason, cancel);
 
+    public Task<NodeHeld> DrainNodeAsync(
+        string id, TimeSpan deadline, string? reason = null, CancellationToken cancel = default) =>
+        _topics.Nodes.DrainNodeAsync(id, deadline, reason, cancel);
+
     public Task<NodeRepairRun> RepairNodeAsync(string id, CancellationToken cancel = default) =>
         _topics.Nodes.RepairNodeAsync(id, cancel);
 

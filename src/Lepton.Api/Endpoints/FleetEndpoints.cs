@@ -3,6 +3,7 @@ using Lepton.Api.Errors;
 using Lepton.Api.Guarding;
 using Lepton.Client;
 using Lepton.Client.Wire;
+using Lepton.Specs;
 using Microsoft.AspNetCore.Builder;
 using Microsoft.AspNetCore.Http;
 using Microsoft.AspNetCore.Routing;
@@ -12,6 +13,9 @@ namespace Lepton.Api.Endpoints;
 /// <summary>Regions, nodes, version, schemas.</summary>
 internal static class FleetEndpoints
 {
+    private const string HoldLasts =
+        "Answers once the request is durable. It outlives the node's agent and restarts, until the node is resumed.";
+
     public static void Map(IEndpointRouteBuilder api)
     {
         api.MapGet("/regions", async (ILepton l, CancellationToken c) =>
@@ -37,11 +41,13 @@ internal static class FleetEndpoints
             .Takes("region")
             .Produces<Page<QueueDetail>>().Fails(404);
         MapHold(api, "cordon", NodeAction.Cordon, "Place nothing new on a node; running tasks continue");
-        MapHold(
-            api,
-            "drain",
-            NodeAction.Drain,
-            "Place nothing new on a node; running tasks are preempted and resume elsewhere");
+        api.MapPost("/nodes/{region}/{name}:drain", Drain)
+            .WithName("DrainNode").WithTags("fleet")
+            .WithSummary("Place nothing new on a node; running tasks are preempted and resume elsewhere")
+            .WithDescription(
+                $"{HoldLasts} With a deadline, such as 2h, tasks that are not preemptible may finish until then.")
+            .Takes("reason", "deadline")
+            .Produces<NodeHeld>().Fails(404, 409, 415);
         MapHold(api, "resume", NodeAction.Resume, "Let a node take work again");
         api.MapPost("/nodes/{region}/{name}:repair", async (string region, string name, ILepton l, CancellationToken c) =>
                 Results.Json(await l.RepairNodeAsync($"{region}/{name}", c), LeptonJson.Default.NodeRepairRun))
@@ -118,13 +124,23 @@ internal static class FleetEndpoints
         return Results.Json(await lepton.ListDevicesAsync(wanted, cancel), LeptonJson.Default.PageDeviceItem);
     }
 
+    private static async Task<IResult> Drain(
+        string region, string name, ILepton lepton, CancellationToken cancel, string? reason = null,
+        string? deadline = null)
+    {
+        var id = $"{region}/{name}";
+        var held = deadline is null ? lepton.HoldNodeAsync(id, NodeAction.Drain, reason, cancel)
+            : SettingsText.TryParse(deadline, out TimeSpan time) ? lepton.DrainNodeAsync(id, time, reason, cancel)
+            : throw LeptonException.Of(
+                ProblemCodes.BadParameter, $"deadline '{deadline}' is not a time.", "Write it as 90s, 30m or 2h.");
+        return Results.Json(await held, LeptonJson.Default.NodeHeld);
+    }
+
     private static void MapHold(IEndpointRouteBuilder api, string word, NodeAction action, string summary) =>
         api.MapPost($"/nodes/{{region}}/{{name}}:{word}", async (string region, string name, ILepton l, CancellationToken c, string? reason = null) =>
                 Results.Json(await l.HoldNodeAsync($"{region}/{name}", action, reason, c), LeptonJson.Default.NodeHeld))
             .WithName($"{action}Node").WithTags("fleet").WithSummary(summary)
-            .WithDescription(
-                "Answers once the request is durable. It outlives the node's agent and restarts, "
-                + "until the node is resumed.")
+            .WithDescription(HoldLasts)
             .Takes("reason")
             .Produces<NodeHeld>().Fails(404, 409, 415);
 }

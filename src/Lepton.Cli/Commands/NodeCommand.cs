@@ -31,18 +31,32 @@ internal static class NodeCommand
         {
             Description = "Stored with the node and shown for the attempts that it ends.", HelpName = "TEXT",
         };
+        var deadline = new Option<TimeSpan?>("--deadline")
+        {
+            Description = "Let tasks with `preemptible: false` finish within this time, for example 2h.",
+            HelpName = "TIME",
+            CustomParser = Durations.Parse,
+        };
         var command = new Command(word, description) { name };
         if (action != NodeAction.Resume) command.Options.Add(reason);
+        if (action == NodeAction.Drain) command.Options.Add(deadline);
         runner.Bind(command, async (parsed, context) =>
         {
             var node = await context.NodeOf(parsed.GetRequiredValue(name));
             var why = action == NodeAction.Resume ? null : parsed.GetValue(reason);
-            var held = await context.Lepton.HoldNodeAsync(node, action, why, context.Cancel);
+            var held = action == NodeAction.Drain && parsed.GetValue(deadline) is { } time
+                ? await context.Lepton.DrainNodeAsync(node, time, why, context.Cancel)
+                : await context.Lepton.HoldNodeAsync(node, action, why, context.Cancel);
             context.Print.Data(
                 held,
                 LeptonJson.Default.NodeHeld,
                 h => [h.Id],
                 h => context.Print.Line($"{h.Id} {(h.Hold == "None" ? "resumed" : h.Hold.ToLowerInvariant())}: {h.State}, {h.Attempts} attempt{(h.Attempts == 1 ? "" : "s")} on it"));
+            if (held.Deadline is { } until)
+            {
+                context.Print.Note($"Tasks that are not preemptible may run until {until.ToUniversalTime():u}.");
+            }
+
             return ExitCodes.Done;
         });
         return command;

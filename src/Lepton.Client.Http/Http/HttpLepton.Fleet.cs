@@ -74,7 +74,19 @@ public sealed partial class HttpLepton
     public Task<NodeHeld> HoldNodeAsync(string id, NodeAction action, string? reason = null, CancellationToken cancel = default)
     {
         var word = action switch { NodeAction.Cordon => "cordon", NodeAction.Drain => "drain", _ => "resume" };
-        var path = new Query($"api/v1/nodes/{Query.Segments(id)}:{word}").With("reason", reason).ToString();
+        return Hold(new Query($"api/v1/nodes/{Query.Segments(id)}:{word}").With("reason", reason).ToString(), cancel);
+    }
+
+    public Task<NodeHeld> DrainNodeAsync(
+        string id, TimeSpan deadline, string? reason = null, CancellationToken cancel = default)
+    {
+        var seconds = FormattableString.Invariant($"{Math.Ceiling(deadline.TotalSeconds)}s");
+        var query = new Query($"api/v1/nodes/{Query.Segments(id)}:drain").With("deadline", seconds);
+        return Hold(query.With("reason", reason).ToString(), cancel);
+    }
+
+    private Task<NodeHeld> Hold(string path, CancellationToken cancel)
+    {
         return Read(
             () => new HttpRequestMessage(HttpMethod.Post, path) { Content = new StringContent("{}", System.Text.Encoding.UTF8, "application/json") },
             LeptonJson.Default.NodeHeld,

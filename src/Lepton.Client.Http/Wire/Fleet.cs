@@ -206,6 +206,9 @@ public sealed record NodeHeld
     public required int Attempts { get; init; }
 
     public string? Reason { get; init; }
+
+    /// <summary>When a drain stops the tasks that are not preemptible; null: it spares none.</summary>
+    public DateTimeOffset? Deadline { get; init; }
 }
 
 /// <summary>The server that answers.</summary>

@@ -138,6 +138,10 @@ public sealed class OrleansLepton(string region, string gateway, string? key) : 
     public Task<NodeHeld> HoldNodeAsync(string id, NodeAction action, string? reason = null, CancellationToken cancel = default) =>
         Ask(lepton => lepton.HoldNodeAsync(id, action, reason, cancel), cancel);
 
+    public Task<NodeHeld> DrainNodeAsync(
+        string id, TimeSpan deadline, string? reason = null, CancellationToken cancel = default) =>
+        Ask(lepton => lepton.DrainNodeAsync(id, deadline, reason, cancel), cancel);
+
     public Task<NodeRepairRun> RepairNodeAsync(string id, CancellationToken cancel = default) =>
         Ask(lepton => lepton.RepairNodeAsync(id, cancel), cancel);
 

@@ -11,7 +11,26 @@ internal sealed class NodeTopic(RegionDirectory directory, MachineAsker asker, I
 
     private const int HoldRounds = 3;
 
-    public async Task<NodeHeld> HoldNodeAsync(string id, NodeAction action, string? reason, CancellationToken cancel)
+    private static readonly TimeSpan s_longestDeadline = TimeSpan.FromDays(365);
+
+    public Task<NodeHeld> HoldNodeAsync(string id, NodeAction action, string? reason, CancellationToken cancel) =>
+        Apply(id, action, reason, null, cancel);
+
+    public async Task<NodeHeld> DrainNodeAsync(string id, TimeSpan deadline, string? reason, CancellationToken cancel)
+    {
+        if (deadline <= TimeSpan.Zero || deadline > s_longestDeadline)
+        {
+            throw LeptonException.Of(
+                ProblemCodes.BadParameter,
+                $"The deadline of a drain must be above 0 and at most {s_longestDeadline.Days} days.",
+                "Leave it out to stop all tasks now.");
+        }
+
+        return await Apply(id, NodeAction.Drain, reason, deadline, cancel);
+    }
+
+    private async Task<NodeHeld> Apply(
+        string id, NodeAction action, string? reason, TimeSpan? deadline, CancellationToken cancel)
     {
         var node = directory.NodeNamed(id);
         if (reason?.Length > LongestReason)
@@ -28,7 +47,7 @@ internal sealed class NodeTopic(RegionDirectory directory, MachineAsker asker, I
             NodeAction.Drain => NodeHold.Draining,
             _ => NodeHold.None,
         };
-        var row = await Hold(node, hold, hold == NodeHold.None ? null : reason, cancel);
+        var row = await Hold(node, hold, hold == NodeHold.None ? null : reason, cancel, deadline);
         return new NodeHeld
         {
             Id = node.ToString(),
@@ -36,6 +55,7 @@ internal sealed class NodeTopic(RegionDirectory directory, MachineAsker asker, I
             State = row.Phase.ToString(),
             Attempts = row.Grants.Length,
             Reason = row.HoldReason,
+            Deadline = row.DrainDeadline,
         };
     }
 
@@ -68,7 +88,8 @@ internal sealed class NodeTopic(RegionDirectory directory, MachineAsker asker, I
                 ProblemCodes.NotFound, $"Nobody has asked for a repair of {node}.", $"lepton node repair {node}");
     }
 
-    public async Task<NodeRow> Hold(NodeId node, NodeHold hold, string? reason, CancellationToken cancel)
+    public async Task<NodeRow> Hold(
+        NodeId node, NodeHold hold, string? reason, CancellationToken cancel, TimeSpan? deadline = null)
     {
         for (var round = 1; ; round++)
         {
@@ -82,9 +103,17 @@ internal sealed class NodeTopic(RegionDirectory directory, MachineAsker asker, I
                     + "An agent on the machine of its region only has to restart.");
             }
 
+            if (deadline is not null && !known.TakesDeadline)
+            {
+                throw LeptonException.Of(
+                    ProblemCodes.Conflict,
+                    $"Region {node.Region} runs a version that knows no deadline for a drain.",
+                    "Upgrade it, or cordon the node and drain it later.");
+            }
+
             try
             {
-                var order = new HoldNode(node, hold, known.Row.HoldNumber + 1, reason);
+                var order = new HoldNode(node, hold, known.Row.HoldNumber + 1, reason) { Deadline = deadline };
                 return (await asker.Ask<NodeDescription>(Address.Of(node), order, cancel)).Row;
             }
             catch (LeptonException e) when (e.Code == ProblemCodes.Stale && round < HoldRounds)

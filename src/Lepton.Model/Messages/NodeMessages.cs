@@ -190,7 +190,11 @@ public sealed record DescribeNode([property: Id(0)] NodeId Node) : Message;
 /// <param name="Row">Grants, device states and their history.</param>
 /// <param name="Loads">The newest sweep of each device that this activation has heard of.</param>
 [GenerateSerializer, Immutable, Alias("NodeDescription")]
-public sealed record NodeDescription([property: Id(0)] NodeRow Row, [property: Id(1)] ImmutableArray<DeviceLoad> Loads) : Reply;
+public sealed record NodeDescription([property: Id(0)] NodeRow Row, [property: Id(1)] ImmutableArray<DeviceLoad> Loads) : Reply
+{
+    /// <summary>False from a region of 0.1.0, which would pass over <see cref="HoldNode.Deadline"/>.</summary>
+    [Id(2)] public bool TakesDeadline { get; init; }
+}
 
 /// <summary>
 /// A person to a node: take no new work, let your work go, or take work again. Replies <see cref="NodeDescription"/> once the wish is durable,
@@ -202,7 +206,11 @@ public sealed record HoldNode(
     [property: Id(0)] NodeId Node,
     [property: Id(1)] NodeHold Hold,
     [property: Id(2)] long Number,
-    [property: Id(3)] string? Reason) : Message;
+    [property: Id(3)] string? Reason) : Message
+{
+    /// <summary>How long a drain lets attempts run that are not preemptible; null: it stops them at once.</summary>
+    [Id(4)] public TimeSpan? Deadline { get; init; }
+}
 
 /// <summary>
 /// A region to a node that has to be empty for a repair: let your work go, or wait for a person. Replies <see cref="Ack"/>, <see cref="Stale"/> or

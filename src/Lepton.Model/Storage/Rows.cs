@@ -184,6 +184,9 @@ public sealed record Grant(
 
     /// <summary>The attempt is a guest that has to be paused until its owner confirms it.</summary>
     [Id(32)] public bool PauseAsked { get; init; }
+
+    /// <summary>Whether its spec allows preemption; null: it was granted by an earlier version.</summary>
+    [Id(33)] public bool? IsPreemptible { get; init; }
 }
 
 /// <summary>A node: what it has and every grant it has given and not got back.</summary>
@@ -238,6 +241,9 @@ public sealed record NodeRow : Row
 
     /// <summary>Its agent may hold a lease until then, for an announced outage; null: it holds a short one.</summary>
     [Id(80)] public DateTimeOffset? LongLeaseUntil { get; init; }
+
+    /// <summary>Until then a drain spares attempts that are not preemptible; null: it spares none.</summary>
+    [Id(81)] public DateTimeOffset? DrainDeadline { get; init; }
 
     /// <summary>How a node goes on whose store has gone back: it refuses what its region ordered before.</summary>
     public NodeRow Behind(Epoch regionEpoch) => this with

@@ -47,7 +47,10 @@ internal sealed partial class Client
     private void Ask(NodeId node, HeldNode known)
     {
         known.IsAsking = true;
-        var wish = new HoldNode(node, known.Wish, known.Number + 1, "maintenance");
+        var wish = new HoldNode(node, known.Wish, known.Number + 1, "maintenance")
+        {
+            Deadline = world.Seed % 2 == 0 ? TimeSpan.FromSeconds(5) : null,
+        };
         world.Trace.Add(TraceKind.Client, "client", node.ToString(), $"wants it {wish.Hold}");
         Repeat(node, known, wish);
     }

@@ -270,6 +270,13 @@ public sealed partial class FakeLepton : ILepton
         return Task.FromResult(new NodeHeld { Id = id, Hold = hold, State = hold == "None" ? "Ready" : hold, Attempts = node.Attempts, Reason = reason });
     }
 
+    public async Task<NodeHeld> DrainNodeAsync(
+        string id, TimeSpan deadline, string? reason = null, CancellationToken cancel = default) =>
+        await HoldNodeAsync(id, NodeAction.Drain, reason, cancel) with
+        {
+            Deadline = DateTimeOffset.UnixEpoch + deadline,
+        };
+
     /// <summary>What a repair answers at first, and when it is asked for again.</summary>
     public Queue<NodeRepairRun> Repairs { get; } = [];
 

@@ -73,6 +73,21 @@ public sealed class ListTests
     }
 
     [Fact]
+    public async Task A_drain_takes_a_deadline()
+    {
+        await using var server = await With(0);
+        string[] drain = ["node", "drain", "us-east/n01", "--server", server.Address.ToString(), "--deadline"];
+
+        var run = await CliRun.Of([.. drain, "1h30m"]);
+        var wrong = await CliRun.Of([.. drain, "soon"]);
+
+        Assert.Equal(0, run.Exit);
+        Assert.Contains("may run until 1970-01-01 01:30:00Z.", run.Err, StringComparison.Ordinal);
+        Assert.Contains("'soon' is not a time.", wrong.Err, StringComparison.Ordinal);
+        Assert.Single(server.Lepton.Holds);
+    }
+
+    [Fact]
     public async Task The_name_of_a_node_does_without_its_region()
     {
         await using var server = await With(0);

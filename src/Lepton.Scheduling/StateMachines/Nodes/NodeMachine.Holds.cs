@@ -16,6 +16,7 @@ public sealed partial class NodeMachine
         if (!isRepeat)
         {
             _row = _row with { Hold = wish.Hold, HoldNumber = wish.Number, HoldReason = wish.Reason };
+            _row = _row with { DrainDeadline = wish.Hold == NodeHold.Draining ? now.At + wish.Deadline : null };
             if (wish.Hold == NodeHold.None && _row.Repair is { Step: RepairStep.Draining } repair) _row = _row with { Repair = repair with { Step = RepairStep.Declined } };
             TurnIfHeard(now);
             _news.Touch();
@@ -23,8 +24,21 @@ public sealed partial class NodeMachine
 
         // A repeat, too: an older activation may answer from what it remembers, but it cannot write.
         effects.Save();
-        if (_row.Hold == NodeHold.Draining) LetGo($"Node {node} is being drained{(string.IsNullOrEmpty(_row.HoldReason) ? "" : $": {_row.HoldReason.TrimEnd('.')}")}.", now, effects);
+        if (_row.Hold == NodeHold.Draining) Drain(now, effects);
         return Describe();
+    }
+
+    private void Drain(Moment now, Effects effects)
+    {
+        var reason = string.IsNullOrEmpty(_row!.HoldReason) ? "" : $": {_row.HoldReason.TrimEnd('.')}";
+        var isBeforeDeadline = now.At < _row.DrainDeadline;
+        LetGo($"Node {node} is being drained{reason}.", now, effects, isBeforeDeadline);
+        if (isBeforeDeadline) effects.WakeAt(_row.DrainDeadline!.Value);
+    }
+
+    private void WatchDrainDeadline(Moment now, Effects effects)
+    {
+        if (_row is { Hold: NodeHold.Draining, DrainDeadline: not null }) Drain(now, effects);
     }
 
     /// <summary>Only a node that is heard changes at once; the others do with their next beat.</summary>
@@ -45,11 +59,12 @@ public sealed partial class NodeMachine
     };
 
     /// <summary>Everything that runs is asked to end with its grace; what was never handed out is over at once.</summary>
-    private void LetGo(string why, Moment now, Effects effects)
+    private void LetGo(string why, Moment now, Effects effects, bool onlyPreemptible = false)
     {
         foreach (var live in _grants.Values)
         {
             if (live.End is not null) continue;
+            if (onlyPreemptible && live.Grant.IsPreemptible != true && !live.NeverHandedOut) continue;
             if (live.Grant.StopAsked is null) live.StopWhy ??= why;
             AskToStop(live, AttemptEndCause.Preempted, false, effects);
             if (live.NeverHandedOut) End(live, AttemptEnd.Bare(AttemptEndCause.NotStarted, $"{why} Attempt {live.Grant.Attempt} had not begun.", now.At), effects);

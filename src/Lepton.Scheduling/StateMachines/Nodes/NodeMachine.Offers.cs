@@ -37,6 +37,7 @@ public sealed partial class NodeMachine
             GangPort = PortFor(offer.Run),
             Tenant = offer.Run.Tenant,
             OnDisconnect = offer.Run.Disconnect.Then,
+            IsPreemptible = template.Preemptible,
         };
         var live = new LiveGrant(grant, offer.Run, restored: false);
         Add(live);

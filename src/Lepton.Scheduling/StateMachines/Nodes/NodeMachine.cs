@@ -60,6 +60,7 @@ public sealed partial class NodeMachine(NodeId node, RegionSettings settings) : 
         _news.SayAll();
         Tell(effects);
         Watch(now, effects);
+        WatchDrainDeadline(now, effects);
     }
 
     public void Ask(Message message, CallId call, Moment now, Effects effects)
@@ -114,7 +115,7 @@ public sealed partial class NodeMachine(NodeId node, RegionSettings settings) : 
     }
 
     private Reply Describe() => Row is NodeRow row
-        ? new NodeDescription(row, _loads)
+        ? new NodeDescription(row, _loads) { TakesDeadline = true }
         : NeverHeardOf();
 
     private Refused NeverHeardOf() => new(RefusalCode.NotFound, $"Node {node} is not known.", "Start its agent.");

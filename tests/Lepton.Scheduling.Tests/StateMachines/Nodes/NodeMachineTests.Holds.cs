@@ -153,5 +153,53 @@ public sealed partial class NodeMachineTests
         Assert.Equal(NodePhase.Draining, said.Row.Phase);
     }
 
+    [Theory]
+    [InlineData(false)]
+    [InlineData(true)]
+    public void A_drain_spares_what_is_not_preemptible_until_its_deadline(bool restarts)
+    {
+        var (node, held) = DrainedWithinAMinute();
+        Assert.Equal(held[0].Attempt, Assert.Single(Beat(node, held).Stop).Attempt);
+        if (restarts) node.Restart();
+
+        for (var second = 1; second <= 60; second++)
+        {
+            Assert.Single(Beat(node, held).Stop);
+            node.Pass(TimeSpan.FromSeconds(1));
+        }
+
+        var stops = Beat(node, held).Stop;
+        Assert.Equal([AttemptEndCause.Preempted, AttemptEndCause.Preempted], stops.Select(stop => stop.Cause));
+    }
+
+    [Theory]
+    [InlineData(NodeHold.Draining, 2)]
+    [InlineData(NodeHold.None, 1)]
+    public void A_later_decision_replaces_the_deadline(NodeHold hold, int stopped)
+    {
+        var (node, held) = DrainedWithinAMinute();
+
+        node.Ask(Hold(hold, 2));
+
+        for (var second = 1; second <= 70; second++)
+        {
+            Assert.Equal(stopped, Beat(node, held).Stop.Length);
+            node.Pass(TimeSpan.FromSeconds(1));
+        }
+    }
+
+    /// <summary>Of its two attempts, the second is not preemptible.</summary>
+    private (MachineHarness Node, AgentAttempt[] Held) DrainedWithinAMinute()
+    {
+        var node = Ready();
+        AgentAttempt[] held = [Held(started: true), Held(index: 1, started: true)];
+        node.Ask(Offer());
+        node.Ask(Offer(index: 1) with { Run = Some.Run(1, Some.Template() with { Preemptible = false }) });
+        Beat(node);
+        Beat(node, held);
+        node.Ask(Hold(NodeHold.Draining, 1) with { Deadline = TimeSpan.FromMinutes(1) });
+        return (node, held);
+    }
+
     private static HoldNode Hold(NodeHold hold, long number) => new(Some.N1, hold, number, "new memory.");
 }
