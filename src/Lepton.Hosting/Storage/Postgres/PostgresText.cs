@@ -34,7 +34,8 @@ internal static class PostgresText
     public static string NameOf(PostgresStoreOptions options)
     {
         var text = Complete(options.ConnectionString, options.Region);
-        return $"PostgreSQL database '{text.Database ?? text.Username ?? Environment.GetEnvironmentVariable("PGDATABASE")}' at {text.Host}:{text.Port}";
+        var at = text.Host?.Contains(',', StringComparison.Ordinal) == true ? text.Host : $"{text.Host}:{text.Port}";
+        return $"PostgreSQL database '{text.Database ?? text.Username ?? Environment.GetEnvironmentVariable("PGDATABASE")}' at {at}";
     }
 
     /// <summary>With what the store wants where the text says nothing.</summary>

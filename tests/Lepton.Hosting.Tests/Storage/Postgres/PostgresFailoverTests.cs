@@ -19,6 +19,7 @@ public sealed class PostgresFailoverTests
         await using var primary = await TestPostgres.Start(ReservedPorts.Next());
         await using var standby = await primary.StartStandby(ReservedPorts.Next());
         await using var store = await Open(standby.ConnectionStringWith(primary), TimeSpan.FromMinutes(2));
+        Assert.Matches(@"at 127.0.0.1:\d+,127.0.0.1:\d+$", store.Name);
         Assert.NotNull(await store.Write([Some.New(Some.Task(0))], Cancel));
 
         await primary.Stop();
