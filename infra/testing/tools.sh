@@ -44,6 +44,7 @@ install_tools() {
   [ -n "$1" ] || optional+=(
     "podman:podman runc catatonit" busybox:busybox-static chromium:chromium
     redis-server:redis-server pg_ctlcluster:postgresql promtool:prometheus
+    nginx:nginx-light pgbouncer:pgbouncer
     ip:iproute2 nft:nftables wirefilter:vde-wirefilter ping:iputils-ping
   )
   packages=$(missing "${required[@]}" "${optional[@]}")

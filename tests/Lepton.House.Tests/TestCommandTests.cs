@@ -54,7 +54,7 @@ public sealed class TestCommandTests : IDisposable
         string[] packages =
         [
             "fish", "zsh", "podman", "busybox-static", "chromium", "redis-server", "postgresql",
-            "iproute2", "nftables", "vde-wirefilter",
+            "iproute2", "nftables", "vde-wirefilter", "nginx-light", "pgbouncer",
         ];
         foreach (var name in packages)
         {

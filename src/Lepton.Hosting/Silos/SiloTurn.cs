@@ -21,7 +21,13 @@ public sealed class SiloTurn : IAsyncDisposable
     public long Start { get; private set; }
 
     /// <exception cref="StoreUnavailableException">The database cannot be used, or the folder is not that of the other silos.</exception>
-    public static async Task<SiloTurn> Take(PostgresStoreOptions options, string folder, CancellationToken cancel)
+    public static Task<SiloTurn> Take(PostgresStoreOptions options, string folder, CancellationToken cancel) =>
+        Take(options, folder, static _ => { }, cancel);
+
+    /// <param name="waits">Told why this silo has to wait.</param>
+    /// <inheritdoc cref="Take(PostgresStoreOptions, string, CancellationToken)"/>
+    public static async Task<SiloTurn> Take(
+        PostgresStoreOptions options, string folder, Action<string> waits, CancellationToken cancel)
     {
         var database = new PostgresDatabase(options);
         try
@@ -29,7 +35,13 @@ public sealed class SiloTurn : IAsyncDisposable
             await PostgresSchema.Prepare(database, options.StartPatience, TimeProvider.System, cancel).ConfigureAwait(false);
             var turn = new SiloTurn(database, await database.Open(cancel).ConfigureAwait(false));
             await turn.Ask("SET lock_timeout = 0", cancel).ConfigureAwait(false);
-            await turn.Ask($"SELECT pg_advisory_lock({StoreFormat.ApplicationId + 2}, hashtext('{database.Schema}'))", cancel).ConfigureAwait(false);
+            var key = $"{StoreFormat.ApplicationId + 2}, hashtext('{database.Schema}')";
+            if (await turn.Ask($"SELECT pg_try_advisory_lock({key})::text", cancel).ConfigureAwait(false) != "true")
+            {
+                waits("Another silo of the region is starting, and silos start one at a time.");
+                await turn.Ask($"SELECT pg_advisory_lock({key})", cancel).ConfigureAwait(false);
+            }
+
             await turn.Require(folder, cancel).ConfigureAwait(false);
             var before = await turn.Ask($"SELECT count(*)::text FROM {database.Schema}.writers", cancel).ConfigureAwait(false);
             turn.Start = 1 + long.Parse(before!, System.Globalization.CultureInfo.InvariantCulture);

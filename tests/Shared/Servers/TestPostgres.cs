@@ -32,6 +32,8 @@ internal sealed class TestPostgres : IAsyncDisposable
 
     public string ConnectionString => $"Host=127.0.0.1;Port={_port};Database=postgres;Username=lepton;Password={Password}";
 
+    public int Port => _port;
+
     /// <summary>Above all its processes; null: it is stopped.</summary>
     public int? Pid => _server?.Pid;
 
@@ -89,6 +91,13 @@ internal sealed class TestPostgres : IAsyncDisposable
             END $$
             """);
         return standby;
+    }
+
+    /// <summary>Lets this server commit without its standby.</summary>
+    public async Task MakeAsynchronous()
+    {
+        await Sql("ALTER SYSTEM RESET synchronous_standby_names");
+        await Sql("SELECT pg_reload_conf()");
     }
 
     /// <summary>The connection string that names this server first and the other one second.</summary>

@@ -10,7 +10,13 @@ namespace Lepton.Hosting;
 /// <param name="MovedTo">Where the data lie that were there before; null: there were none.</param>
 /// <param name="LeftOut">Damaged files of the backup that were left out, as was asked.</param>
 public sealed record RestoreResult(
-    string Folder, BackupInfo Backup, string? MovedTo, double Seconds, IReadOnlyList<string> LeftOut);
+    string Folder, BackupInfo Backup, string? MovedTo, double Seconds, IReadOnlyList<string> LeftOut)
+{
+    /// <summary>
+    /// Keys that were revoked after the backup, and stay so. Null: there was no store to tell, so they count again.
+    /// </summary>
+    public int? RevocationsKept { get; init; }
+}
 
 /// <summary>
 /// Puts a backup where a silo finds it. Nothing in the folder changes before all files of the backup are there and
@@ -49,12 +55,16 @@ public sealed class RegionRestore(StoredMachineCodec codec, TimeProvider time)
         {
             var leftOut = await Stage(backup, staged, withoutDamaged, cancel);
             BeginBehind(staged.Store);
+            var revocations = KeepRevocations(target.Store, staged.Store);
             DurableFile.SyncDisk(staged.Path);
             var moved = MoveAside(target);
             if (Directory.Exists(staged.Data)) Directory.Move(staged.Data, target.Data);
             File.Move(staged.Store, target.Store);      // last: without it the folder is no region's
             DurableFile.SyncDisk(target.Path);
-            return new RestoreResult(target.Path, info, moved, watch.Elapsed.TotalSeconds, leftOut);
+            return new RestoreResult(target.Path, info, moved, watch.Elapsed.TotalSeconds, leftOut)
+            {
+                RevocationsKept = revocations,
+            };
         }
         finally
         {
@@ -71,23 +81,32 @@ public sealed class RegionRestore(StoredMachineCodec codec, TimeProvider time)
     {
         using var db = StoreCopy.Open(store, SqliteOpenMode.ReadWrite);
         using var rows = new ReadStatements(StoreCopy.Open(store, SqliteOpenMode.ReadOnly));
-        var epoch = Epoch.None;
-        foreach (
-            var raw in rows.Scan(KeyRange.Of("region/"), false, null).Concat(
-                rows.Scan(KeyRange.Of("node/"), false, null)))
+        var behind = new RowsBehind();
+        foreach (var raw in RowsBehind.Prefixes.SelectMany(prefix => rows.Scan(KeyRange.Of(prefix), false, null)))
         {
-            var stored = codec.Decode(raw.Bytes);
-            if (stored.Row is RegionRow region)
-            {
-                var behind = region.Behind(Epoch.None);
-                epoch = behind.Epoch;
-                Put(db, raw.Key, stored with { Row = behind });
-            }
-            else if (stored.Row is NodeRow node)
-            {
-                Put(db, raw.Key, stored with { Row = node.Behind(epoch) });
-            }
+            Put(db, raw.Key, behind.Of(codec.Decode(raw.Bytes)));
         }
+    }
+
+    /// <summary>
+    /// Keys that were revoked after the backup stay revoked, as far as the store that is replaced still tells.
+    /// </summary>
+    /// <returns>How many there are; null: there is no such store, or it cannot be read.</returns>
+    private int? KeepRevocations(string replaced, string store)
+    {
+        if (RevokedKeys.In(replaced, codec) is not { } revoked) return null;
+        using var db = StoreCopy.Open(store, SqliteOpenMode.ReadWrite);
+        using var rows = new ReadStatements(StoreCopy.Open(store, SqliteOpenMode.ReadOnly));
+        var count = 0;
+        foreach (var raw in rows.Scan(KeyRange.Of(RevokedKeys.Prefix), false, null))
+        {
+            if (codec.Decode(raw.Bytes) is not { Row: AccessRow access } stored) continue;
+            var keys = access.Keys.Select(key => revoked.TryGetValue(key.Id, out var gone) ? gone : key).ToList();
+            count += access.Keys.Count(key => key.RevokedAt is null && revoked.ContainsKey(key.Id));
+            Put(db, raw.Key, stored with { Row = access with { Keys = [.. keys] } });
+        }
+
+        return count;
     }
 
     private void Put(SqliteConnection db, string key, StoredMachine value)

@@ -21,18 +21,17 @@ public static class PostgresArrival
     /// <exception cref="Contracts.StoreUnavailableException">It refuses, and waiting does not help.</exception>
     public static async Task Await(PostgresStoreOptions options, TimeProvider time, Action<string> waits, CancellationToken cancel)
     {
-        await using var database = new PostgresDatabase(options);
         var (said, at) = ("", 0L);
         while (true)
         {
             try
             {
-                await using var connection = await database.Open(cancel).ConfigureAwait(false);
+                await PostgresPooler.RequireSessions(options, cancel).ConfigureAwait(false);
                 return;
             }
             catch (Exception away) when (away is NpgsqlException or IOException or TimeoutException && !cancel.IsCancellationRequested)
             {
-                var why = PostgresFaults.Unavailable(database.Name, away, unknown: false);
+                var why = PostgresFaults.Unavailable(PostgresText.NameOf(options), away, unknown: false);
                 if (!PostgresFaults.IsPassing(away)) throw why;
                 if (why.Message != said || time.GetElapsedTime(at) >= s_sayAgain)
                 {

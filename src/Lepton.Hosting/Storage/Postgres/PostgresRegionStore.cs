@@ -38,6 +38,7 @@ public sealed class PostgresRegionStore : IRegionStore, IWatchedStore, IAsyncDis
             await PostgresSchema.Prepare(database, options.StartPatience, time, cancel).ConfigureAwait(false);
             var store = new PostgresRegionStore(options, database, codec, time);
             await store.Tell(store._sql.Begin, options.Writer, options.IsAlone, cancel).ConfigureAwait(false);
+            await store.GoOnAfterLostCommits(cancel).ConfigureAwait(false);
             return store;
         }
         catch (Exception error)
@@ -55,6 +56,12 @@ public sealed class PostgresRegionStore : IRegionStore, IWatchedStore, IAsyncDis
 
     /// <summary>The other silos have taken this one for dead. It writes nothing more, and should end.</summary>
     public bool IsShutOut => _writer.IsShutOut;
+
+    /// <summary>
+    /// Completes when the database has lost commits that it had answered, as after a failover to an asynchronous
+    /// standby. This store writes nothing more then; one that is opened anew goes on as after a restore.
+    /// </summary>
+    public Task LostCommits => _writer.LostCommits;
 
     public async ValueTask<StoredRecord?> Read(string key, CancellationToken cancel) =>
         await _lookups.Read(key, cancel).ConfigureAwait(false) is { } raw ? _rows.Decode(raw) : null;
@@ -147,6 +154,26 @@ public sealed class PostgresRegionStore : IRegionStore, IWatchedStore, IAsyncDis
         await _writer.DisposeAsync().ConfigureAwait(false);
         await _lookups.DisposeAsync().ConfigureAwait(false);
         await _database.DisposeAsync().ConfigureAwait(false);
+    }
+
+    /// <summary>Others have seen epochs and attempts that the rows do not know, so the region skips them.</summary>
+    private async Task GoOnAfterLostCommits(CancellationToken cancel)
+    {
+        await using var connection = await _database.Open(cancel).ConfigureAwait(false);
+        await using var find = new NpgsqlCommand(_sql.FindLostCommits, connection);
+        if (await find.ExecuteScalarAsync(cancel).ConfigureAwait(false) is null) return;
+        var behind = new RowsBehind();
+        foreach (var prefix in RowsBehind.Prefixes)
+        {
+            await foreach (var record in Scan(new RowScan(prefix, false), cancel).ConfigureAwait(false))
+            {
+                var write = new RowWrite(record.Value.Row.Key, record.ETag, behind.Of(record.Value));
+                await Write([write], cancel).ConfigureAwait(false);
+            }
+        }
+
+        await using var clear = new NpgsqlCommand(_sql.ClearLostCommits, connection);
+        await clear.ExecuteNonQueryAsync(cancel).ConfigureAwait(false);
     }
 
     private async Task Tell(string sql, string writer, bool? isAlone, CancellationToken cancel)

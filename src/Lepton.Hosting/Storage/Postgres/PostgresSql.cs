@@ -57,6 +57,17 @@ internal sealed class PostgresSql(string schema)
         WHERE silo = $1 RETURNING epoch, last_group
         """;
 
+    /// <summary>No running silo may write on what it remembers. The next one to start finds the mark.</summary>
+    public string MarkLostCommits { get; } =
+        $"""
+        WITH mark AS (INSERT INTO {schema}.meta VALUES ('lost_commits', now()::text) ON CONFLICT DO NOTHING)
+        UPDATE {schema}.writers SET epoch = 0 WHERE epoch > 0
+        """;
+
+    public string FindLostCommits { get; } = $"SELECT value FROM {schema}.meta WHERE name = 'lost_commits'";
+
+    public string ClearLostCommits { get; } = $"DELETE FROM {schema}.meta WHERE name = 'lost_commits'";
+
     /// <summary>A silo that is taken for dead writes nothing more, whatever it thinks itself.</summary>
     public string ShutOut { get; } = $"UPDATE {schema}.writers SET epoch = 0 WHERE silo = $1 AND epoch > 0";
 

@@ -12,7 +12,7 @@ internal static class PostgresText
     public static string? Fault(string text)
     {
         if (string.IsNullOrWhiteSpace(text)) return $"a connection string such as {Example}";
-        if (text.Contains("://", StringComparison.Ordinal) && !text.Contains('=', StringComparison.Ordinal))
+        if (text.Split('=')[0].Contains("://", StringComparison.Ordinal))
         {
             return $"names and values instead of an address, as in {Example}";
         }
@@ -20,9 +20,12 @@ internal static class PostgresText
         try
         {
             var read = new NpgsqlConnectionStringBuilder(text);
-            return read.Host is null && Environment.GetEnvironmentVariable("PGHOST") is null
-                ? $"a Host as well, as in {Example}"
-                : null;
+            if (read.Host?.Contains('=', StringComparison.Ordinal) == true)
+            {
+                return $"';' between the names, not blanks as psql has them, as in {Example}";
+            }
+
+            return Complete(text, "").Host is null ? $"a Host as well, as in {Example}" : null;
         }
         catch (Exception wrong) when (wrong is ArgumentException or FormatException or InvalidCastException)
         {
@@ -49,6 +52,19 @@ internal static class PostgresText
             // Errors of the server may quote values of rows; the reason is enough.
             IncludeErrorDetail = false,
         };
+        if (built.Host is null && Variable("PGHOST") is { } host)
+        {
+            // Npgsql reads most variables of libpq by itself, but not these.
+            built.Host = host;
+            built.Database ??= Variable("PGDATABASE");
+            if (!Says("Port") && Variable("PGPORT") is { } port) built["Port"] = port;
+        }
+
+        if (!Says("SSL Mode", "SslMode") && Variable("PGSSLMODE") is { } mode)
+        {
+            built.SslMode = Enum.Parse<SslMode>(mode.Replace("-", "", StringComparison.Ordinal), ignoreCase: true);
+        }
+
         if (!Says("Application Name", "ApplicationName")) built.ApplicationName = $"lepton {region}";
         if (!Says("Timeout", "Connection Timeout")) built.Timeout = 5;
         if (!Says("Command Timeout", "CommandTimeout")) built.CommandTimeout = 15;
@@ -74,4 +90,7 @@ internal static class PostgresText
             return false;
         }
     }
+
+    private static string? Variable(string name) =>
+        Environment.GetEnvironmentVariable(name) is { Length: > 0 } value ? value : null;
 }

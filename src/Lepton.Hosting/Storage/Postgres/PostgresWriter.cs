@@ -23,10 +23,12 @@ internal sealed class PostgresWriter : IAsyncDisposable
     private readonly Channel<PostgresJob> _queue;
     private readonly List<PostgresJob> _group = [];
     private readonly Task _ended;
+    private readonly TaskCompletionSource _lost = new(TaskCreationOptions.RunContinuationsAsynchronously);
     private NpgsqlConnection? _connection;
     private long _epoch = 1;
     private long _number;
     private long _counted;
+    private long _answered;
     private bool _inDoubt;
     private long _waitingBytes;
     private volatile bool _closing;
@@ -40,6 +42,9 @@ internal sealed class PostgresWriter : IAsyncDisposable
 
     /// <summary>The other silos have taken this one for dead. It writes nothing more, and should end.</summary>
     public bool IsShutOut => Volatile.Read(ref _epoch) == 0;
+
+    /// <summary>Completes when the database turns out to have lost a commit that it had answered.</summary>
+    public Task LostCommits => _lost.Task;
 
     /// <exception cref="StoreUnavailableException">Too much waits already, or the store is closed.</exception>
     public void Enqueue(PostgresJob job)
@@ -117,6 +122,7 @@ internal sealed class PostgresWriter : IAsyncDisposable
                 _number++;
                 isSent = true;
                 await Send(connection, group, _number).ConfigureAwait(false);
+                _answered = _number;
                 return null;
             }
             catch (Exception error)
@@ -135,7 +141,7 @@ internal sealed class PostgresWriter : IAsyncDisposable
                 if (IsShutOut) return PostgresFaults.ShutOut(_database.Name);
                 var isClash = PostgresFaults.IsClash(error);
                 var isReadOnly = PostgresFaults.IsReadOnly(error);
-                if (isReadOnly) await Drop().ConfigureAwait(false);
+                _inDoubt |= isReadOnly;
                 if (isLate || !(isClash || isReadOnly || PostgresFaults.IsPassing(error)))
                 {
                     return PostgresFaults.Unavailable(_database.Name, error, unknown: false);
@@ -173,14 +179,27 @@ internal sealed class PostgresWriter : IAsyncDisposable
         if (_inDoubt) await Drop().ConfigureAwait(false);
         _connection ??= await _database.Open(CancellationToken.None).ConfigureAwait(false);
         if (!_inDoubt) return _connection;
-        await using var ask = new NpgsqlCommand(_sql.Resolve, _connection) { Parameters = { PostgresSql.Value(_options.Writer) } };
-        await using var reader = await ask.ExecuteReaderAsync().ConfigureAwait(false);
-        var isKnown = await reader.ReadAsync().ConfigureAwait(false);
-        Volatile.Write(ref _epoch, isKnown ? reader.GetInt64(0) : 0);
-        _counted = isKnown ? reader.GetInt64(1) : 0;
-        while (await reader.NextResultAsync().ConfigureAwait(false)) { }
-        _inDoubt = false;
+        var (epoch, counted) = await Resolve(_connection).ConfigureAwait(false);
+        var hasLost = counted < _answered;
+        if (hasLost)
+        {
+            await using var mark = new NpgsqlCommand(_sql.MarkLostCommits, _connection);
+            await mark.ExecuteNonQueryAsync().ConfigureAwait(false);
+        }
+
+        Volatile.Write(ref _epoch, hasLost ? 0 : epoch);
+        (_counted, _inDoubt) = (counted, false);
+        if (hasLost) _lost.TrySetResult();
         return _connection;
+    }
+
+    private async Task<(long Epoch, long LastGroup)> Resolve(NpgsqlConnection connection)
+    {
+        await using var ask = new NpgsqlCommand(_sql.Resolve, connection) { Parameters = { PostgresSql.Value(_options.Writer) } };
+        await using var reader = await ask.ExecuteReaderAsync().ConfigureAwait(false);
+        var known = await reader.ReadAsync().ConfigureAwait(false) ? (reader.GetInt64(0), reader.GetInt64(1)) : (0, 0);
+        while (await reader.NextResultAsync().ConfigureAwait(false)) { }
+        return known;
     }
 
     private async Task Send(NpgsqlConnection connection, List<PostgresJob> group, long number)

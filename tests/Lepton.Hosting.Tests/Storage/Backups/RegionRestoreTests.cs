@@ -1,5 +1,6 @@
 using System.Text.Json.Nodes;
 using Lepton.Contracts;
+using Lepton.Model;
 
 namespace Lepton.Hosting.Tests;
 
@@ -53,6 +54,35 @@ public sealed class RegionRestoreTests : IAsyncDisposable
         await Assert.ThrowsAsync<InvalidDataException>(
             () => _region.Restore(backup, replace: true, withoutDamaged: true));
         Assert.True(File.Exists(_region.Elsewhere.Store));
+    }
+
+    [Fact]
+    public async Task A_key_that_was_revoked_after_the_backup_stays_revoked()
+    {
+        var key = new ApiKey
+        {
+            Id = "k1",
+            Name = "nightly",
+            Hash = "hash",
+            Role = AccessRole.Submitter,
+            Team = TenantId.Default,
+            CreatedAt = Some.Noon,
+            CreatedBy = "ada",
+            ExpiresAt = Some.Noon.AddDays(90),
+        };
+        var access = new AccessRow { Region = Some.Region, Keys = [key] };
+        var etag = (await _region.Store.Write([Some.New(new StoredMachine(access, []))], Cancel))![0];
+        var backup = await Saved();
+        var revoked = new StoredMachine(access with { Keys = [key with { RevokedAt = Some.Noon }] }, []);
+        await _region.Store.Write([Some.Over(etag, revoked)], Cancel);
+        await _region.Close();
+
+        Assert.Null((await _region.Restore(backup)).RevocationsKept);
+        Assert.Equal(1, (await _region.Restore(backup, _region.Folder, replace: true)).RevocationsKept);
+
+        _region.Open();
+        var restored = (AccessRow)(await _region.Store.Read(access.Key, Cancel))!.Value.Row;
+        Assert.Equal(Some.Noon, Assert.Single(restored.Keys).RevokedAt);
     }
 
     [Fact]

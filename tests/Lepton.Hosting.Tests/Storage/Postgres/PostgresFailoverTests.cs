@@ -1,4 +1,5 @@
 using Lepton.Contracts;
+using Lepton.Model;
 using Lepton.Tests.Shared;
 using Npgsql;
 
@@ -28,6 +29,34 @@ public sealed class PostgresFailoverTests
 
         Assert.NotNull(await write);
         Assert.NotNull(await store.Read(Some.TaskKey(0), Cancel));
+    }
+
+    [Fact]
+    public async Task It_notices_commits_that_a_standby_lacks_and_goes_on_behind_them()
+    {
+        await using var primary = await TestPostgres.Start(ReservedPorts.Next());
+        await using var standby = await primary.StartStandby(ReservedPorts.Next());
+        var text = primary.ConnectionStringWith(standby);
+        var region = new RegionRow { Region = Some.Region, Epoch = new Epoch(1) };
+        await using (var store = await Open(text, TimeSpan.FromMinutes(2)))
+        {
+            Assert.NotNull(await store.Write([Some.New(new StoredMachine(region, []))], Cancel));
+            await primary.MakeAsynchronous();
+            await standby.Stop();
+            Assert.NotNull(await store.Write([Some.New(Some.Task(0))], Cancel));
+            await primary.Stop();
+            await standby.Begin();
+            await standby.Promote();
+
+            await Assert.ThrowsAsync<StoreUnavailableException>(
+                async () => await store.Write([Some.New(Some.Task(1))], Cancel));
+            await store.LostCommits.WaitAsync(Cancel);
+        }
+
+        await using var again = await Open(text, TimeSpan.FromMinutes(2));
+        Assert.Null(await again.Read(Some.TaskKey(1), Cancel));
+        var stored = (RegionRow)(await again.Read(region.Key, Cancel))!.Value.Row;
+        Assert.Equal(region.Behind(Epoch.None).Epoch, stored.Epoch);
     }
 
     [Fact]
