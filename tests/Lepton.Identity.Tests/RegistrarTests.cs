@@ -97,7 +97,7 @@ public sealed class RegistrarTests : IDisposable
         Join(registrar, registrar.Invite(MachineRole.Region, "eu-west", TimeSpan.FromHours(1)).Invitation, "eu-west");
         Assert.True(first.Removals.Holds(back.Certificate));
         Assert.True(new Removals(Path.Combine(_folder, "removed.json"), first.Papers.Now.Roots).Holds(back.Certificate), "forgotten after a restart");
-        Assert.Contains("holds the organisation's authority", Assert.Throws<IdentityRefusedException>(() => registrar.RemoveRegion("us-east")).Message, StringComparison.Ordinal);
+        Assert.Contains("cannot remove itself", Assert.Throws<IdentityRefusedException>(() => registrar.RemoveRegion("us-east")).Message, StringComparison.Ordinal);
     }
 
     [Fact]
@@ -132,6 +132,7 @@ public sealed class RegistrarTests : IDisposable
     {
         Invitation own;
         using (var region = await Open(first: true)) own = new Registrar(region, _time).Invite(MachineRole.Region, "eu-west", TimeSpan.FromHours(1)).Invitation;
+        own = own with { Address = new Uri("https://127.0.0.1:1/") };
         (await Open(first: true, own)).Dispose();
         Assert.Empty(_said);
 

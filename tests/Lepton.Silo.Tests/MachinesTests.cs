@@ -228,7 +228,7 @@ public sealed class MachinesTests : IAsyncLifetime
         using var server = new HttpClient { BaseAddress = new Uri($"http://127.0.0.1:{_ports + 3}/") };
         var lepton = new HttpLepton(server);
 
-        Assert.Equal("eu-west", (await lepton.RemoveRegionAsync("eu-west", Cancel)).Region);
+        Assert.Equal("eu-west", (await lepton.ForceRemoveRegionAsync("eu-west", Cancel)).Region);
 
         Assert.Contains("lepton region invite eu-west", await Lost(link, why => why.Contains("removed", StringComparison.Ordinal)), StringComparison.Ordinal);
         await using var back = Link(await Join(MachineRole.Region, "eu-west", "eu-west"), out var http);
@@ -236,7 +236,7 @@ public sealed class MachinesTests : IAsyncLifetime
 
         // Others take the list from whoever has it, and do not talk to a server that stands on it.
         using var client = http.NewClient(new SocketsHttpHandler(), Address, TimeSpan.FromMinutes(1));
-        Assert.Equal(HttpStatusCode.NoContent, (await client.GetAsync("machines/removed?after=1", Cancel)).StatusCode);
+        Assert.Equal(HttpStatusCode.NoContent, (await client.GetAsync("machines/removed?after=99", Cancel)).StatusCode);
         Assert.Equal(HttpStatusCode.OK, (await client.GetAsync("machines/removed?after=0", Cancel)).StatusCode);
         var shunning = new MachineHttp(() => old, _ => new MachineName(MachineRole.Region, "us-east"), _ => true).NewClient(new SocketsHttpHandler(), Address, TimeSpan.FromMinutes(1));
         using (shunning)

@@ -75,9 +75,13 @@ public sealed class Authority : IDisposable
     /// <param name="now">Begin of its life.</param>
     /// <param name="life">It never outlives the authority.</param>
     /// <exception cref="InvalidDataException">It is no request, or its signature or key is wrong.</exception>
-    public X509Certificate2 Sign(byte[] request, MachineName name, IEnumerable<string> hosts, DateTimeOffset now, TimeSpan life)
+    public X509Certificate2 Sign(byte[] request, MachineName name, IEnumerable<string> hosts, DateTimeOffset now, TimeSpan life) =>
+        Sign(request, name, hosts, now, life, generation: 0);
+
+    internal X509Certificate2 Sign(
+        byte[] request, MachineName name, IEnumerable<string> hosts, DateTimeOffset now, TimeSpan life, int generation)
     {
-        var leaf = new CertificateRequest(Subject(name.ToString()), KeyOf(request), HashAlgorithmName.SHA256);
+        var leaf = new CertificateRequest(Subject(name.ToString(), generation), KeyOf(request), HashAlgorithmName.SHA256);
         leaf.CertificateExtensions.Add(new X509BasicConstraintsExtension(false, false, 0, true));
         leaf.CertificateExtensions.Add(new X509KeyUsageExtension(X509KeyUsageFlags.DigitalSignature, true));
         leaf.CertificateExtensions.Add(new X509EnhancedKeyUsageExtension(Uses, false));
@@ -93,6 +97,19 @@ public sealed class Authority : IDisposable
         using var rsa = _root.GetRSAPrivateKey();
         var signer = ecdsa is not null ? X509SignatureGenerator.CreateForECDsa(ecdsa) : X509SignatureGenerator.CreateForRSA(rsa!, RSASignaturePadding.Pkcs1);
         return leaf.Create(_root.SubjectName, signer, from, until, Serial());
+    }
+
+    /// <summary>Checks that machines would trust a certificate that this authority has signed.</summary>
+    /// <exception cref="InvalidDataException">They would not, for example because of name constraints.</exception>
+    internal void RequireTrusted(X509Certificate2 signed)
+    {
+        using var chain = new X509Chain { ChainPolicy = Papers.Trusting([Certificate]) };
+        chain.ChainPolicy.VerificationFlags = X509VerificationFlags.IgnoreNotTimeValid;
+        if (chain.Build(signed)) return;
+        var why = string.Join(", ", chain.ChainStatus.Select(status => status.StatusInformation.Trim()).Distinct());
+        throw new InvalidDataException(
+            $"Machines would not trust the certificates that '{Certificate.Subject}' signs: {why}. If it has name "
+            + "constraints, they must permit the domain .lepton and the addresses of the regions.");
     }
 
     /// <summary>Signs what regions tell each other in the name of the organisation.</summary>
@@ -153,11 +170,12 @@ public sealed class Authority : IDisposable
         return names.Build();
     }
 
-    private static X500DistinguishedName Subject(string name)
+    private static X500DistinguishedName Subject(string name, int generation = 0)
     {
         var subject = new X500DistinguishedNameBuilder();
         subject.AddOrganizationName("Lepton");
         subject.AddCommonName(name);
+        Generation.AddTo(subject, generation);
         return subject.Build();
     }
 

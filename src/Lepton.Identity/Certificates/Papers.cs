@@ -102,6 +102,9 @@ public sealed record PapersText(string Certificate, string Key, IReadOnlyList<st
 {
     /// <summary>Who belonged to the fleet when they were signed.</summary>
     public SignedFleet? Fleet { get; init; }
+
+    /// <summary>The region had sign-in when the machine joined it. Renewals do not change this.</summary>
+    public bool JoinedWithSignIn { get; init; }
 }
 
 [JsonSourceGenerationOptions(PropertyNamingPolicy = JsonKnownNamingPolicy.CamelCase, UseStringEnumConverter = true, WriteIndented = true)]

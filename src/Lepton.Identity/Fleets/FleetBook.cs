@@ -4,8 +4,8 @@ using System.Text.Json;
 namespace Lepton.Identity;
 
 /// <summary>
-/// The newest record of the fleet that this region has, in its file. The first region writes it and the organisation's
-/// authority signs it; regions pass it on, so one that is cut off from the first region gets it all the same.
+/// The newest record of the fleet that this region has, in its file. A region that holds the organisation's
+/// authority writes and signs it. Regions pass it on, so one that is cut off from the signer gets it all the same.
 /// </summary>
 public sealed class FleetBook
 {
@@ -46,6 +46,16 @@ public sealed class FleetBook
         }
 
         Changed?.Invoke();
+        return true;
+    }
+
+    /// <summary>Takes a record in a region that holds the authority, without losing a change of its own.</summary>
+    /// <returns>False: the signature is wrong.</returns>
+    internal bool Merge(SignedFleet said, Authority organisation)
+    {
+        if (said.Record == Signed?.Record) return true;
+        if (said.Read(_authorities()) is not { } theirs) return false;
+        Change(organisation, own => FleetMerge.Of(own, theirs));
         return true;
     }
 

@@ -27,6 +27,12 @@ public sealed record FleetRecord(long Number, IReadOnlyList<FleetEntry> Regions)
 {
     public static readonly FleetRecord None = new(0, []);
 
+    /// <summary>
+    /// For each region, the number of the record that last added, changed or removed it. Null: a silo of version 0.1.0
+    /// wrote the record.
+    /// </summary>
+    public IReadOnlyDictionary<string, long>? Changes { get; init; }
+
     public FleetEntry? Find(string region) => Regions.FirstOrDefault(entry => entry.Region == region);
 
     /// <summary>The next record, in which these stand as they are here; the same one when nothing changes.</summary>
@@ -42,7 +48,10 @@ public sealed record FleetRecord(long Number, IReadOnlyList<FleetEntry> Regions)
     private FleetRecord Next(IEnumerable<FleetEntry> regions)
     {
         var sorted = regions.OrderBy(entry => entry.Region, StringComparer.Ordinal).ToList();
-        return sorted.SequenceEqual(Regions) ? this : new FleetRecord(Number + 1, sorted);
+        if (sorted.SequenceEqual(Regions)) return this;
+        var changes = new SortedDictionary<string, long>(Changes?.ToDictionary() ?? [], StringComparer.Ordinal);
+        foreach (var entry in sorted.Except(Regions).Concat(Regions.Except(sorted))) changes[entry.Region] = Number + 1;
+        return new FleetRecord(Number + 1, sorted) { Changes = changes };
     }
 }
 

@@ -29,7 +29,11 @@ public static class JoinClient
         var request = new JoinRequest(invitation.Secret, invitation.Role, name, key.Request()) { Entry = entry };
         var signed = await Answer(
             () => http.PostAsJsonAsync(JoinRoutes.Join, request, JoinJson.Default.JoinRequest, cancel), invitation.Address, cancel);
-        return Papers.Of(new PapersText(signed.Certificate, key.Export(), signed.Roots, invitation.Address, Invitation.HashOf(invitation.Secret)) { Fleet = signed.Fleet });
+        return Papers.Of(new PapersText(signed.Certificate, key.Export(), signed.Roots, invitation.Address, Invitation.HashOf(invitation.Secret))
+        {
+            Fleet = signed.Fleet,
+            JoinedWithSignIn = signed.HasSignIn,
+        });
     }
 
     /// <summary>A new certificate for a new key, in the name of the old one.</summary>

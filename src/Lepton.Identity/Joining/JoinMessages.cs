@@ -39,6 +39,9 @@ public sealed record SignedAnswer(string Certificate, IReadOnlyList<string> Root
 {
     /// <summary>Who belongs to the fleet; null: a version that did not say so.</summary>
     public SignedFleet? Fleet { get; init; }
+
+    /// <summary>People sign in to the region.</summary>
+    public bool HasSignIn { get; init; }
 }
 
 /// <summary>What went wrong, in the form of RFC 9457.</summary>

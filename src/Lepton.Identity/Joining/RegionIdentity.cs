@@ -21,31 +21,43 @@ public sealed record RegionIdentityOptions(string Folder, MachineName Name, Uri 
 
     /// <summary>The fleet as the region's own file lists it, itself among them.</summary>
     public IReadOnlyList<FleetEntry> InFile { get; init; } = [];
+
+    /// <summary>Further addresses under which people reach the region, through a proxy or a balancer.</summary>
+    public IReadOnlyList<Uri> PublicAddresses { get; init; } = [];
+
+    /// <summary>People sign in to the region, so nodes that join it keep their teams apart.</summary>
+    public bool HasSignIn { get; init; }
 }
 
 /// <summary>
-/// The papers of a region, the authority of its nodes, and where it is the first one that of the organisation. Each region signs its own nodes:
-/// one that is cut off lets machines in and renews them all the same, and none can make nodes of another.
+/// The papers of a region, the authority of its nodes, and that of the organisation if it holds it.
+/// Each region signs its own nodes: one that is cut off lets machines in and renews them all the same, and none can
+/// make nodes of another.
 /// </summary>
 public sealed class RegionIdentity : IDisposable
 {
     private readonly RegionIdentityOptions _options;
     private readonly TimeProvider _time;
+    private Authority? _organisation;
 
     private RegionIdentity(RegionIdentityOptions options, TimeProvider time, Authority nodes, Authority? organisation, PapersFile papers)
     {
-        (_options, _time, Nodes, Organisation, Papers) = (options, time, nodes, organisation, papers);
+        (_options, _time, Nodes, _organisation, Papers) = (options, time, nodes, organisation, papers);
         Removals = new Removals(Path.Combine(options.Folder, "removed.json"), papers.Now.Roots);
         Fleet = new FleetBook(Path.Combine(options.Folder, "fleet.json"), () => papers.Now.Roots);
         if (papers.Now.Text.Fleet is { } signed) Fleet.Take(signed);
-        if (organisation is not null && options.InFile.Count > 0) Fleet.TakeFile(organisation, options.InFile);
+        var isFirst = papers.Now.Text.JoinedBy is null;
+        if (organisation is not null && isFirst && options.InFile.Count > 0)
+        {
+            Fleet.TakeFile(organisation, options.InFile);
+        }
     }
 
     /// <summary>Signs the nodes of this region.</summary>
     public Authority Nodes { get; }
 
     /// <summary>Signs regions and witnesses; null: another region has it.</summary>
-    public Authority? Organisation { get; }
+    public Authority? Organisation => Volatile.Read(ref _organisation);
 
     public PapersFile Papers { get; }
 
@@ -75,10 +87,13 @@ public sealed class RegionIdentity : IDisposable
                 + "Give each region a dataFolder of its own.");
         }
 
-        var organisation = AuthorityIn(options.Folder, "authority");
+        var organisation = AuthorityFiles.Read(options.Folder, AuthorityFiles.Organisation);
+        var invitation = options.Invitation;
+        if (organisation is not null && invitation?.Region == options.Name.Region) invitation = null;
         if (organisation is not null && options.Invitation is { } other
             && other.Fingerprint != Fingerprints.Of(organisation.Certificate))
         {
+            invitation = null;
             log(
                 $"It does not join {other.Region}: it was once started without an invitation, and has an authority of "
                 + $"its own since then. To let it join, move {options.Folder} away and start it again in the same "
@@ -88,11 +103,15 @@ public sealed class RegionIdentity : IDisposable
 
         if (organisation is null && papers is null && options.Invitation is null && options.IsFirst)
         {
-            organisation = Make(options.Folder, "authority", "authority", time.GetUtcNow());
+            organisation = Make(options.Folder, AuthorityFiles.Organisation, "authority", time.GetUtcNow());
         }
 
-        if (organisation is not null && (papers is null || IsDue(papers, options, time))) papers = SignSelf(organisation, options, time);
-        if (organisation is null && options.Invitation is { } invitation) papers = await Joining.PapersBy(invitation, options.Name, papers, time, log, cancel, options.InFile.FirstOrDefault(entry => entry.Region == options.Name.Region));
+        if (invitation is not null) papers = await Joining.PapersBy(invitation, options.Name, papers, time, log, cancel, options.InFile.FirstOrDefault(entry => entry.Region == options.Name.Region));
+        if (organisation is not null && (papers is null || IsDue(papers, options, time)))
+        {
+            papers = SignSelf(organisation, papers, options, time);
+        }
+
         if (papers is null)
         {
             throw new InvalidDataException(
@@ -101,7 +120,8 @@ public sealed class RegionIdentity : IDisposable
                 + "printed; or, if it is the first region of the organisation, start it once with --first.");
         }
 
-        var nodes = AuthorityIn(options.Folder, "nodes") ?? Make(options.Folder, "nodes", $"nodes of {options.Name}", time.GetUtcNow());
+        var nodes = AuthorityFiles.Read(options.Folder, AuthorityFiles.Nodes)
+            ?? Make(options.Folder, AuthorityFiles.Nodes, $"nodes of {options.Name}", time.GetUtcNow());
         return new RegionIdentity(options, time, nodes, organisation, new PapersFile(file, papers));
     }
 
@@ -112,8 +132,17 @@ public sealed class RegionIdentity : IDisposable
     public bool TryRenewSelf()
     {
         if (Organisation is null) return false;
-        Papers.Replace(SignSelf(Organisation, _options, _time));
+        Papers.Replace(SignSelf(Organisation, Papers.Now, _options, _time));
         return true;
+    }
+
+    /// <summary>Takes up the organisation's authority if it was imported while the region ran.</summary>
+    /// <exception cref="InvalidDataException">Its files are damaged, or others can read the key.</exception>
+    internal void FindImported()
+    {
+        if (Organisation is not null) return;
+        var found = AuthorityFiles.Read(_options.Folder, AuthorityFiles.Organisation);
+        if (Interlocked.CompareExchange(ref _organisation, found, null) is not null) found?.Dispose();
     }
 
     public void Dispose()
@@ -125,37 +154,19 @@ public sealed class RegionIdentity : IDisposable
     private static bool IsDue(Papers papers, RegionIdentityOptions options, TimeProvider time) =>
         time.GetUtcNow() >= papers.RenewAt || !papers.Certificate.MatchesHostname(options.Address.Host, allowWildcards: false, allowCommonName: false);
 
-    private static Papers SignSelf(Authority organisation, RegionIdentityOptions options, TimeProvider time)
+    private static Papers SignSelf(
+        Authority organisation, Papers? old, RegionIdentityOptions options, TimeProvider time)
     {
         using var key = new OwnKey();
-        using var signed = organisation.Sign(key.Request(), options.Name, [options.Address.Host], time.GetUtcNow(), options.Life);
-        return Identity.Papers.Of(new PapersText(signed.ExportCertificatePem(), key.Export(), [organisation.Certificate.ExportCertificatePem()]));
+        var generation = old is null ? 0 : Generation.Of(old.Certificate);
+        using var signed = organisation.Sign(
+            key.Request(), options.Name, [options.Address.Host], time.GetUtcNow(), options.Life, generation);
+        organisation.RequireTrusted(signed);
+        string[] roots = [organisation.Certificate.ExportCertificatePem()];
+        return Identity.Papers.Of(
+            new PapersText(signed.ExportCertificatePem(), key.Export(), roots, old?.Address, old?.Text.JoinedBy));
     }
 
-    /// <summary>One that was made here, or that somebody has put there before the first start.</summary>
-    private static Authority? AuthorityIn(string folder, string name)
-    {
-        var (certificate, key) = (Path.Combine(folder, $"{name}.pem"), Path.Combine(folder, $"{name}.key"));
-        if (PrivateFile.Read(key) is not { } secret) return null;
-        if (!File.Exists(certificate))
-            throw new InvalidDataException(
-                $"{key} is there and {certificate} is not. Put the certificate beside its key.");
-        try
-        {
-            return Authority.Open(File.ReadAllText(certificate), secret);
-        }
-        catch (InvalidDataException e)
-        {
-            throw new InvalidDataException($"{certificate}: {e.Message}", e);
-        }
-    }
-
-    private static Authority Make(string folder, string name, string title, DateTimeOffset now)
-    {
-        var made = Authority.Make(title, now);
-        // The key last: without it the pair counts as absent.
-        PrivateFile.Write(Path.Combine(folder, $"{name}.pem"), made.Certificate.ExportCertificatePem());
-        PrivateFile.Write(Path.Combine(folder, $"{name}.key"), made.ExportKey());
-        return made;
-    }
+    private static Authority Make(string folder, string name, string title, DateTimeOffset now) =>
+        AuthorityFiles.Write(folder, name, Authority.Make(title, now));
 }

@@ -24,6 +24,9 @@ public sealed record Member(string HostName, string Key, string? KeyBefore, Date
     /// </summary>
     public IReadOnlyList<RemovedKey>? Signed { get; init; }
 
+    /// <summary>Of a region: the start of the certificate that it last showed here. Null: it has shown none.</summary>
+    public DateTimeOffset? ShownFrom { get; init; }
+
     /// <summary>All of its certificates, to be taken back.</summary>
     public IReadOnlyList<RemovedKey> SignedUntil(DateTimeOffset longest) =>
         Signed ?? [.. new[] { Key, KeyBefore }.OfType<string>().Select(key => new RemovedKey(HostName, key, longest))];
@@ -97,6 +100,25 @@ public sealed record RegisterState
         if (Judge(name, keyShown) is { } refused) throw refused;
         var member = Members.First(m => m.HostName == name.HostName);
         return this with { Members = Members.Replace(member, member with { Key = newKey, KeyBefore = keyShown }) };
+    }
+
+    /// <summary>
+    /// Renews a region, which may have joined or been renewed at another region with the authority. So a key that is
+    /// not known here counts, if its certificate is newer than the last one that was shown here.
+    /// </summary>
+    /// <exception cref="IdentityRefusedException">The certificate is an old one.</exception>
+    internal RegisterState RenewRegion(MachineName name, string keyShown, DateTimeOffset shownFrom, string newKey)
+    {
+        var known = Members.FirstOrDefault(m => m.HostName == name.HostName);
+        var isNewer = known is null || shownFrom > (known.ShownFrom ?? known.JoinedAt - Authority.ClockMargin);
+        if (!isNewer && Judge(known, name, keyShown) is { } refused) throw refused;
+        var member = (known ?? new Member(name.HostName, newKey, keyShown, shownFrom)) with
+        {
+            Key = newKey,
+            KeyBefore = keyShown,
+            ShownFrom = shownFrom,
+        };
+        return this with { Members = known is null ? Members.Add(member) : Members.Replace(known, member) };
     }
 
     /// <summary>Notes a certificate that a region was given.</summary>

@@ -50,7 +50,7 @@ public sealed class Registrar
         if (role != MachineRole.Node)
         {
             if (name is null) throw new IdentityRefusedException("A region is invited by its name.", "For example lepton region invite eu-west.");
-            if (_region.Organisation is null) throw NoAuthority(": --server.");
+            _ = Organisation();
             if (name == _region.Options.Name.Region)
             {
                 throw new IdentityRefusedException(
@@ -78,11 +78,20 @@ public sealed class Registrar
             ? new MachineName(MachineRole.Node, _region.Options.Name.Region, request.Name)
             : new MachineName(request.Role, request.Name);
         if (request.Entry is { } entry) CheckEntry(name, entry);
-        using var signed = Sign(name, request.Request, request.Entry);
-        var (key, before) = (Fingerprints.OfKey(signed), _register.State.Members.FirstOrDefault(m => m.HostName == name.HostName));
-        _register.Change(state => Noted(state.Join(Invitation.HashOf(request.Secret), name, key, _time.GetUtcNow()), name, signed));
-        if (before is not null && before.Key != key) End(name, before);
-        if (request.Entry is { } member) _region.Fleet.Change(_region.Organisation!, record => record.With([member]));
+        using var tried = Sign(name, request.Request, request.Entry);
+        var (key, before) = (Fingerprints.OfKey(tried), _register.State.Members.FirstOrDefault(m => m.HostName == name.HostName));
+        _register.Change(state => Noted(state.Join(Invitation.HashOf(request.Secret), name, key, _time.GetUtcNow()), name, tried));
+        if (name.Role == MachineRole.Node)
+        {
+            if (before is not null && before.Key != key) Ended?.Invoke(name);
+            return Answer(tried);
+        }
+
+        // Another machine may have joined under this name at another region with the authority.
+        var replaces = before is null ? _region.Fleet.Now.Find(name.Region) is not null : before.Key != key;
+        if (replaces) Revoke(name.Region, before is null ? [] : [before]);
+        using var signed = Sign(name, request.Request, request.Entry, _region.Removals.GenerationOf(name.Region));
+        if (request.Entry is { } member) _region.Fleet.Change(Organisation(), record => record.With([member]));
         return Answer(signed);
     }
 
@@ -93,8 +102,16 @@ public sealed class Registrar
     public SignedAnswer Renew(X509Certificate2 shown, byte[] request)
     {
         var name = MachineName.Of(shown) ?? throw new InvalidDataException("The certificate names no machine.");
-        using var signed = Sign(name, request);
-        _register.Change(state => Noted(state.Renew(name, Fingerprints.OfKey(shown), Fingerprints.OfKey(signed)), name, signed));
+        using var signed = Sign(name, request, generation: Generation.Of(shown));
+        if (name.Role != MachineRole.Node && (_region.Removals.Holds(shown) || !Belongs(name)))
+        {
+            throw RegisterState.Removed(name);
+        }
+
+        var (old, key) = (Fingerprints.OfKey(shown), Fingerprints.OfKey(signed));
+        _register.Change(state => name.Role == MachineRole.Node
+            ? state.Renew(name, old, key)
+            : Noted(state.RenewRegion(name, old, shown.NotBefore.ToUniversalTime(), key), name, signed));
         return Answer(signed);
     }
 
@@ -119,24 +136,25 @@ public sealed class Registrar
     /// <exception cref="IdentityRefusedException">It is not for this region to remove it.</exception>
     public bool RemoveRegion(string region)
     {
-        if (_region.Organisation is null) throw NoAuthority(": --server.");
-        if (region == _region.Options.Name.Region)
-        {
-            throw new IdentityRefusedException(
-                $"{region} holds the organisation's authority: without it no region gets a new certificate.", "To leave it, take its entry out of `fleet` in the files of the others.");
-        }
-
+        RequireRemovable(region);
         var members = _register.State.Members.Where(m => MachineName.Parse(m.HostName) is { Role: not MachineRole.Node } name && name.Region == region).ToList();
-        foreach (var member in members)
-        {
-            // The certificates first: after a crash in between, the same command does the rest.
-            var name = MachineName.Parse(member.HostName)!;
-            End(name, member);
-            _register.Change(state => state.Remove(name));
-        }
+        if (members.Count == 0 && _region.Fleet.Now.Find(region) is null) return false;
 
-        if (members.Count > 0) _region.Fleet.Change(_region.Organisation, record => record.Without(region));
-        return members.Count > 0;
+        // The certificates first: after a crash in between, the same command does the rest.
+        Revoke(region, members);
+        foreach (var member in members) _register.Change(state => state.Remove(MachineName.Parse(member.HostName)!));
+        _region.Fleet.Change(Organisation(), record => record.Without(region));
+        return true;
+    }
+
+    /// <exception cref="IdentityRefusedException">It is not for this region to remove it.</exception>
+    internal void RequireRemovable(string region)
+    {
+        _ = Organisation();
+        if (region != _region.Options.Name.Region) return;
+        throw new IdentityRefusedException(
+            $"{region} cannot remove itself.",
+            "Give another region the authority (lepton authority export, import), and ask that one: --server.");
     }
 
     /// <summary>Who shows this certificate, which TLS has found to be signed by a trusted authority.</summary>
@@ -172,19 +190,27 @@ public sealed class Registrar
     }
 
     /// <summary>What it has until now counts no longer. Other regions know a region by its certificate alone, so they are told.</summary>
-    private void End(MachineName name, Member member)
+    private void Revoke(string region, IEnumerable<Member> members)
     {
         var now = _time.GetUtcNow();
-        if (name.Role == MachineRole.Node) Ended?.Invoke(name);
-        else _region.Removals.Add(_region.Organisation!, member.SignedUntil(now + s_longestLife), now);
+        var keys = members.SelectMany(member => member.SignedUntil(now + s_longestLife));
+        _region.Removals.Revoke(Organisation(), region, keys, now);
     }
 
     private RegisterState Noted(RegisterState state, MachineName name, X509Certificate2 signed) => name.Role == MachineRole.Node
         ? state
         : state.Note(new RemovedKey(name.HostName, Fingerprints.OfKey(signed), signed.NotAfter.ToUniversalTime()), _time.GetUtcNow());
 
-    private IdentityRefusedException NoAuthority(string how) =>
-        new($"{_region.Options.Name} does not hold the organisation's authority.", $"Ask the organisation's first region{how}");
+    private bool Belongs(MachineName region) => _region.Fleet.Now.Find(region.Region) is not null
+        || _register.State.Members.Any(m => m.HostName == region.HostName);
+
+    private Authority Organisation()
+    {
+        _region.FindImported();
+        return _region.Organisation ?? throw new IdentityRefusedException(
+            $"{_region.Options.Name} does not hold the organisation's authority.",
+            "Ask a region that does, such as the first region (--server), or import it: lepton authority import.");
+    }
 
     /// <summary>A region says itself where it is reached. Its invitation vouches for that, but for nothing of others.</summary>
     private void CheckEntry(MachineName name, FleetEntry entry)
@@ -207,18 +233,20 @@ public sealed class Registrar
         }
     }
 
-    private X509Certificate2 Sign(MachineName name, byte[] request, FleetEntry? entry = null)
+    private X509Certificate2 Sign(MachineName name, byte[] request, FleetEntry? entry = null, int generation = 0)
     {
         var (now, life) = (_time.GetUtcNow(), _region.Options.Life);
         if (name.Role == MachineRole.Node) return _region.Nodes.Sign(request, name, [], now, life);
-        return _region.Organisation is { } organisation
-            ? organisation.Sign(request, name, [entry?.Address.Host ?? HostOf(name.Region)], now, life)
-            : throw NoAuthority(".");
+        return Organisation().Sign(request, name, [entry?.Address.Host ?? HostOf(name.Region)], now, life, generation);
     }
 
     /// <summary>A region gets a certificate for the address that the fleet says, and for no other one.</summary>
     private string HostOf(string region) => (_region.Fleet.Now.Find(region)?.Address ?? _region.Options.AddressOf(region))?.Host
         ?? throw new IdentityRefusedException($"'{region}' is not in the fleet of {_region.Options.Name}.", $"Let it join: `lepton region invite {region}`.");
 
-    private SignedAnswer Answer(X509Certificate2 signed) => new(signed.ExportCertificatePem(), _region.Papers.Now.Text.Roots) { Fleet = _region.Fleet.Signed };
+    private SignedAnswer Answer(X509Certificate2 signed) => new(signed.ExportCertificatePem(), _region.Papers.Now.Text.Roots)
+    {
+        Fleet = _region.Fleet.Signed,
+        HasSignIn = _region.Options.HasSignIn,
+    };
 }

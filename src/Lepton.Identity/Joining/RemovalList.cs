@@ -13,9 +13,37 @@ public sealed record RemovedKey(string HostName, string Key, DateTimeOffset Unti
 /// <summary>Which certificates of regions count no longer. The higher number is the newer list.</summary>
 public sealed record RemovalList(long Number, IReadOnlyList<RemovedKey> Keys)
 {
+    /// <summary>For each region that was revoked, the lowest generation of certificates that still counts.</summary>
+    public IReadOnlyDictionary<string, int>? Generations { get; init; }
+
     /// <summary>The next list, without what has ended by itself.</summary>
     public RemovalList With(IEnumerable<RemovedKey> more, DateTimeOffset now) =>
-        new(Number + 1, [.. Keys.Where(key => key.Until > now), .. more]);
+        this with { Number = Number + 1, Keys = [.. Keys.Where(key => key.Until > now), .. more] };
+
+    internal int GenerationOf(string region) => Generations?.GetValueOrDefault(region) ?? 0;
+
+    /// <summary>The same list, in which these generations count at the least.</summary>
+    internal RemovalList From(IEnumerable<KeyValuePair<string, int>> generations)
+    {
+        var all = new SortedDictionary<string, int>(StringComparer.Ordinal);
+        foreach (var (region, generation) in generations.Concat(Generations ?? new Dictionary<string, int>()))
+        {
+            all[region] = Math.Max(generation, all.GetValueOrDefault(region));
+        }
+
+        return this with { Generations = all };
+    }
+
+    /// <summary>It revokes everything that the other list revokes.</summary>
+    internal bool Covers(RemovalList other, DateTimeOffset now) =>
+        other.Keys.All(key => key.Until <= now || Keys.Contains(key))
+        && other.Generations?.All(entry => GenerationOf(entry.Key) >= entry.Value) != false;
+
+    /// <summary>A list that follows both, and revokes what either does.</summary>
+    internal RemovalList Merge(RemovalList other, DateTimeOffset now) =>
+        (this with { Number = Math.Max(Number, other.Number) })
+        .With(other.Keys.Except(Keys).Where(key => key.Until > now), now)
+        .From(other.Generations ?? new Dictionary<string, int>());
 }
 
 /// <summary>A list as regions pass it on: whoever brings it, it counts by its signature.</summary>

@@ -6,7 +6,7 @@ namespace Lepton.Identity;
 
 /// <summary>
 /// The newest list of removed regions that this region has heard of, in its file. The organisation's authority signs it, and regions pass it on: so
-/// one that is cut off from the first region learns of it all the same.
+/// one that is cut off from the signer learns of it all the same.
 /// </summary>
 public sealed class Removals
 {
@@ -36,7 +36,44 @@ public sealed class Removals
     public long Number => _known.List.Number;
 
     /// <summary>Asked for every connection and request of a region.</summary>
-    public bool Holds(X509Certificate2 certificate) => _known.Keys.Count > 0 && _known.Keys.Contains(Fingerprints.OfKey(certificate));
+    public bool Holds(X509Certificate2 certificate) => _known is { Signed: not null } known
+        && (known.Keys.Contains(Fingerprints.OfKey(certificate))
+            || (MachineName.Of(certificate) is { Role: not MachineRole.Node } name
+                && Generation.Of(certificate) < known.List.GenerationOf(name.Region)));
+
+    /// <summary>The generation of the certificate that a region gets when it joins now.</summary>
+    internal int GenerationOf(string region) => _known.List.GenerationOf(region);
+
+    /// <summary>
+    /// Takes a list in a region that holds the authority. Two such regions may have revoked different certificates
+    /// while they were cut off from each other; then this one signs a list with both.
+    /// </summary>
+    /// <returns>False: the signature is wrong.</returns>
+    internal bool Merge(SignedRemovals said, Authority organisation, DateTimeOffset now)
+    {
+        if (said.List == Signed?.List) return true;
+        if (said.Read(_authorities) is not { } theirs) return false;
+        lock (_gate)
+        {
+            var own = _known.List;
+            if (theirs.Number > own.Number && theirs.Covers(own, now)) Replace(said, theirs);
+            else if (theirs.Number > own.Number || !own.Covers(theirs, now)) Sign(organisation, own.Merge(theirs, now));
+            else if (theirs.Number == own.Number && !theirs.Covers(own, now)) Sign(organisation, own.With([], now));
+        }
+
+        return true;
+    }
+
+    /// <summary>Revokes all certificates that a region has now, whoever has signed them.</summary>
+    /// <param name="keys">Those that are known here: silos of version 0.1.0 know no generations.</param>
+    internal void Revoke(Authority organisation, string region, IEnumerable<RemovedKey> keys, DateTimeOffset now)
+    {
+        Refresh();
+        lock (_gate)
+        {
+            Sign(organisation, _known.List.With(keys, now).From([new(region, GenerationOf(region) + 1)]));
+        }
+    }
 
     /// <summary>Takes a list that is newer and signed; any other changes nothing.</summary>
     /// <returns>False: the signature is wrong.</returns>
@@ -65,10 +102,11 @@ public sealed class Removals
         Refresh();
         lock (_gate)
         {
-            var next = _known.List.With(keys, now);
-            Replace(SignedRemovals.By(organisation, next), next);
+            Sign(organisation, _known.List.With(keys, now));
         }
     }
+
+    private void Sign(Authority organisation, RemovalList next) => Replace(SignedRemovals.By(organisation, next), next);
 
     private Known? Read(string text)
     {
@@ -88,10 +126,16 @@ public sealed class Removals
         PrivateFile.Write(_path, JsonSerializer.Serialize(said, RemovalJson.Default.SignedRemovals));
         var before = _known;
         _known = new Known(said, list);
-        foreach (var host in list.Keys.Where(key => !before.Keys.Contains(key.Key)).Select(key => key.HostName).Distinct())
-        {
-            if (MachineName.Parse(host) is { } name) Removed?.Invoke(name);
-        }
+        var byKey = list.Keys.Where(key => !before.Keys.Contains(key.Key))
+            .Select(key => MachineName.Parse(key.HostName))
+            .OfType<MachineName>()
+            .ToList();
+        var byGeneration = from region in list.Generations?.Keys ?? []
+                           where list.GenerationOf(region) > before.List.GenerationOf(region)
+                           where !byKey.Exists(name => name.Region == region)
+                           from role in new[] { MachineRole.Region, MachineRole.Witness }
+                           select new MachineName(role, region);
+        foreach (var name in byKey.Union(byGeneration)) Removed?.Invoke(name);
     }
 
     private sealed record Known(SignedRemovals? Signed, RemovalList List)
