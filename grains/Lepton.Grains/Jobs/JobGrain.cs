@@ -1,7 +1,10 @@
 using Lepton.Contracts;
 using Lepton.Grains.Placement;
+using Lepton.Model;
+using Lepton.Scheduling.Queueing;
 using Lepton.Scheduling.StateMachines.Jobs;
 using Orleans;
+using Orleans.Runtime;
 
 namespace Lepton.Grains.Jobs;
 
@@ -17,4 +20,43 @@ public sealed class JobGrain(GrainSetup setup) : MachineGrain(setup), IJobGrain
 
     /// <summary>A job reads the rows of all its tasks when it begins again: one of many tasks stays while ends of them come in.</summary>
     protected override TimeSpan WorthKeeping => Machine is JobMachine { OutcomesKnown: > FewTasks } ? s_whileItRuns : TimeSpan.Zero;
+
+    /// <summary>A job that has ended counts against no limit, so a large one must not stay in memory.</summary>
+    private protected override bool LeavesAtRest =>
+        Machine?.Row is JobRow { EndedAt: not null } row && row.Spec.Source.Length >= Backlog.LargeBytes;
+
+    public override Task<Reply> Ask(Message message) =>
+        message is SubmitJob submit && Machine is { Row: null } && Setup.Now.Backlog is { } limits
+            ? SubmitWithin(submit, limits)
+            : base.Ask(message);
+
+    private protected override void Written(Row row)
+    {
+        if (row is JobRow { EndedAt: not null } ended) Setup.Backlog.Release(ended.Job);
+    }
+
+    private async Task<Reply> SubmitWithin(SubmitJob submit, BacklogLimits limits)
+    {
+        if (!Setup.Backlog.IsLoaded) await AwaitRegion();
+        if (Machine?.Row is not null) return await base.Ask(submit);
+        if (Setup.Backlog.Reserve(submit, limits) is { } refused) return refused;
+        var reply = await base.Ask(submit);
+
+        // A conflict means that another submit has made this very job.
+        if (reply is not (JobAccepted or Refused { Code: RefusalCode.Conflict })) Setup.Backlog.Release(submit.Job);
+        return reply;
+    }
+
+    /// <summary>The region grain counts the stored jobs when it is activated.</summary>
+    private async Task AwaitRegion()
+    {
+        try
+        {
+            await GrainFactory.GetGrain<IRegionGrain>(Setup.Settings.Region.Value).Wake();
+        }
+        catch (Exception away) when (away is StoreUnavailableException or TimeoutException or OrleansException)
+        {
+            // The job's own write tells its submitter what is wrong with the store.
+        }
+    }
 }

@@ -3,6 +3,7 @@ using Lepton.Contracts;
 using Lepton.Grains.Placement;
 using Lepton.Grains.Watching;
 using Lepton.Model;
+using Microsoft.Extensions.DependencyInjection;
 
 namespace Lepton.Grains.Regions;
 
@@ -27,7 +28,20 @@ public sealed class RegionGrain(GrainSetup setup, IStoreHealth? health = null) :
         var reply = await base.Ask(message);
         if (reply is not RegionView view) return reply;
         if (health is not null) view = view with { StoreTrouble = await health.Trouble(CancellationToken.None) };
+        view = view with { Certificate = ServiceProvider.GetService<Func<RegionCertificate>>()?.Invoke() };
+        if (message is AskRegion { Leaving: { } leaving })
+        {
+            var losses = await Task.Run(() => Losses.With(leaving, Setup.Settings.Region, Setup.Store));
+            view = view with { Losses = losses };
+        }
+
         return message is AskRegion { WithActivity: true } ? view with { Activity = await Activity(view) } : view;
+    }
+
+    public override Task OnActivateAsync(CancellationToken cancellationToken)
+    {
+        Setup.Backlog.BeginLoading();
+        return base.OnActivateAsync(cancellationToken);
     }
 
     public Task<TouchedTasks> Touched(int most) => Task.FromResult(_notes.Take(most));
@@ -37,6 +51,8 @@ public sealed class RegionGrain(GrainSetup setup, IStoreHealth? health = null) :
     /// until the cycle ends; the nodes, who own what is granted, refuse the part of a plan that has been overtaken.
     /// </remarks>
     protected override bool DecidesApart => true;
+
+    private protected override void Scanned(IReadOnlyList<Row> rows) => Setup.Backlog.Load(rows.OfType<JobRow>());
 
     private Task<ImmutableArray<NodeActivity>> Activity(RegionView view)
     {

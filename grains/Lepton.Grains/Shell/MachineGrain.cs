@@ -1,5 +1,6 @@
 using Lepton.Contracts;
 using Lepton.Grains.Events;
+using Lepton.Grains.Jobs;
 using Lepton.Grains.Regions;
 using Lepton.Model;
 using Lepton.Scheduling.Shell;
@@ -24,6 +25,8 @@ public sealed record GrainSetup(
     internal RegionSettings Now => Live?.Now ?? Settings;
 
     internal RestingRows Resting { get; } = new();
+
+    internal LiveBacklog Backlog { get; } = new();
 }
 
 /// <summary>
@@ -72,6 +75,7 @@ public abstract partial class MachineGrain(GrainSetup setup) : Grain, IMachineGr
             await foreach (var record in setup.Store.Scan(scan, cancellationToken)) scanned.Add(record.Value.Row);
         }
 
+        Scanned(scanned);
         _shell = new MachineShell(machine, _settings);
         _shell.Start(own, scanned, Now());
         _activeSince = setup.Clock.GetUtcNow();
@@ -128,6 +132,19 @@ public abstract partial class MachineGrain(GrainSetup setup) : Grain, IMachineGr
     /// How long an idle activation is worth keeping beyond the age at which its class is collected: what it costs to read it again. Zero: not at all.
     /// </summary>
     protected virtual TimeSpan WorthKeeping => TimeSpan.Zero;
+
+    /// <summary>True where an idle activation holds too much memory to wait for its collection.</summary>
+    private protected virtual bool LeavesAtRest => false;
+
+    /// <summary>The activation has read these rows beside its own.</summary>
+    private protected virtual void Scanned(IReadOnlyList<Row> rows)
+    {
+    }
+
+    /// <summary>The row is durable.</summary>
+    private protected virtual void Written(Row row)
+    {
+    }
 
     /// <summary>The machine has work for its agent.</summary>
     protected virtual void Hint()
@@ -198,6 +215,7 @@ public abstract partial class MachineGrain(GrainSetup setup) : Grain, IMachineGr
             etag = written[0];
             _owing = write.Value.Owed.IsEmpty ? null : (write.Key, written[0]);
             setup.Events?.Written(write.Value.Row, write.ExpectedETag == 0);
+            Written(write.Value.Row);
         }
 
         var release = shell.Commit(etag, Now());
@@ -256,6 +274,7 @@ public abstract partial class MachineGrain(GrainSetup setup) : Grain, IMachineGr
         var wake = _shell!.NextWake;
         if (wake != _armedFor) Arm(wake);
         var keep = _shell.Unanswered > 0 || wake is not null || _calls.Count > 0;
+        if (!keep && LeavesAtRest) DeactivateOnIdle();
         var delay = keep ? KeepWhileBusy : WorthKeeping;
         if (delay == TimeSpan.Zero && !_keptAlive) return;
         _keptAlive = delay > TimeSpan.Zero;

@@ -42,7 +42,11 @@ public sealed record QueueState(
     [property: Id(3)] double Share,
     [property: Id(4)] int Waiting,
     [property: Id(5)] DateTimeOffset? OldestSince,
-    [property: Id(6)] ImmutableArray<QueueHolding> Holdings);
+    [property: Id(6)] ImmutableArray<QueueHolding> Holdings)
+{
+    /// <summary>The only teams whose tasks run in it; empty: all. Unset if the region is of version 0.1.0.</summary>
+    [Id(7)] internal ImmutableArray<TenantId> Teams { get; init; }
+}
 
 /// <summary>What a queue holds of one kind of resource, in the units of <see cref="QuotaSettings"/>.</summary>
 /// <param name="Quota">Its own; null: the kind is not limited.</param>
@@ -53,4 +57,8 @@ public sealed record QueueHolding(
     [property: Id(1)] long Held,
     [property: Id(2)] long? Quota,
     [property: Id(3)] long? Most,
-    [property: Id(4)] long Borrowed);
+    [property: Id(4)] long Borrowed)
+{
+    /// <summary>The fleet's quota, of which <see cref="Quota"/> is this region's share; null: none.</summary>
+    [Id(5)] internal long? Fleet { get; init; }
+}

@@ -89,6 +89,9 @@ public sealed record SendBack([property: Id(0)] AttemptId Attempt, [property: Id
 public sealed record Held([property: Id(0)] AttemptId Attempt, [property: Id(1)] Capacity Demand)
 {
     [Id(2)] public ImmutableArray<DeviceGrant> Devices { get; init; } = [];
+
+    /// <summary>The team whose task it is; null: an earlier version granted it.</summary>
+    [Id(3)] internal TenantId? Team { get; init; }
 }
 
 /// <summary>Node to its region: what I am and hold. <see cref="Full"/>: everything; else changes since <c>Version - 1</c>.</summary>
@@ -204,6 +207,9 @@ public sealed record AskRegion : Message
     public static readonly AskRegion AtWork = new() { WithActivity = true };
 
     [Id(0)] public bool WithActivity { get; init; }
+
+    /// <summary>A region that is about to be removed: the view then says what would be lost with it.</summary>
+    [Id(1)] internal RegionId? Leaving { get; init; }
 }
 
 /// <summary>A node in a region's picture.</summary>
@@ -237,6 +243,11 @@ public sealed record NodeView(
 
     /// <summary>What its agent can do, by name. Unset if the region is of version 0.1.0.</summary>
     [Id(80)] public ImmutableArray<string> Abilities { get; init; } = [];
+
+    /// <summary>The only teams whose tasks it takes; empty: all.</summary>
+    [Id(90)] public ImmutableArray<TenantId> Teams { get; init; } = [];
+
+    [Id(91)] public TeamIsolation TeamIsolation { get; init; }
 }
 
 /// <summary>A device in a region's picture.</summary>
@@ -279,12 +290,22 @@ public sealed record RegionView(
 
     /// <summary>Silent nodes that the region waits for, because they are most of its nodes.</summary>
     [Id(20)] public int AwaitedNodes { get; init; }
+
+    /// <summary>Null: the region has no certificate, or is of version 0.1.0.</summary>
+    [Id(21)] internal RegionCertificate? Certificate { get; init; }
+
+    /// <summary>The answer to <see cref="AskRegion.Leaving"/>; null: not asked, or the region is of 0.1.0.</summary>
+    [Id(22)] internal RegionLosses? Losses { get; init; }
 }
 
 /// <summary>A queue of a region.</summary>
 /// <param name="Ceilings">What it can hold at most, borrowed quota included, by kind; kinds without limit are left out.</param>
 [GenerateSerializer, Immutable, Alias("QueueView")]
-public sealed record QueueView([property: Id(0)] string Name, [property: Id(1)] ImmutableArray<QueueCeiling> Ceilings);
+public sealed record QueueView([property: Id(0)] string Name, [property: Id(1)] ImmutableArray<QueueCeiling> Ceilings)
+{
+    /// <summary>The only teams whose tasks run in it; empty: all.</summary>
+    [Id(2)] internal ImmutableArray<TenantId> Teams { get; init; } = [];
+}
 
 /// <summary>The most of one kind of resource, in the units of <see cref="QuotaSettings"/>.</summary>
 [GenerateSerializer, Immutable, Alias("QueueCeiling")]

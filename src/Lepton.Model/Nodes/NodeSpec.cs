@@ -40,6 +40,13 @@ public sealed record NodeSpec(
     /// <summary>What its agent can do, by name. Agents of version 0.1.0 name nothing.</summary>
     [Id(80)] public ImmutableArray<string> Abilities { get; init; } = [];
 
+    /// <summary>The only teams whose tasks it takes; empty: all.</summary>
+    [Id(90)] public ImmutableArray<TenantId> Teams { get; init; } = [];
+
+    [Id(91)] public TeamIsolation TeamIsolation { get; init; }
+
+    internal bool Takes(TenantId team) => Teams.IsDefaultOrEmpty || Teams.Contains(team);
+
     /// <summary>Equal by what they say: a spec that came over the wire shares no arrays with the one before.</summary>
     public bool Equals(NodeSpec? other) => ReferenceEquals(this, other) || (other is not null
         && (Capacity, AgentVersion, DriverVersion, CudaVersion, Isolation, DevicesFault)
@@ -48,6 +55,7 @@ public sealed record NodeSpec(
         && Devices.AsSpan().SequenceEqual(other.Devices.AsSpan())
         && Repairs.AsSpan().SequenceEqual(other.Repairs.AsSpan())
         && Abilities.AsSpan().SequenceEqual(other.Abilities.AsSpan())
+        && TeamIsolation == other.TeamIsolation && Teams.AsSpan().SequenceEqual(other.Teams.AsSpan())
         && Taints.AsSpan().SequenceEqual(other.Taints.AsSpan())
         && (Labels?.Count ?? 0) == (other.Labels?.Count ?? 0)
         && (Labels is null || other.Labels is null || Labels.SequenceEqual(other.Labels)));

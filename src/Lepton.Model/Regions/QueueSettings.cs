@@ -16,7 +16,11 @@ public sealed record QuotaSettings(
     [property: Id(0)] string Kind,
     [property: Id(1)] long Nominal,
     [property: Id(2)] long? BorrowLimit = null,
-    [property: Id(3)] long? LendLimit = null);
+    [property: Id(3)] long? LendLimit = null)
+{
+    /// <summary>The fleet's quota, of which <see cref="Nominal"/> is this region's share; null: none.</summary>
+    [Id(4)] internal long? Fleet { get; init; }
+}
 
 /// <summary>Whom a queue may put off to get its own quota back from those that borrow it.</summary>
 [GenerateSerializer, Alias("ReclaimPolicy")]
@@ -84,4 +88,6 @@ public sealed record QueueSettings
 
     /// <summary>The default for tasks whose job names none; null: as its cohort says.</summary>
     [Id(20)] public DisconnectPolicy? Disconnect { get; init; }
+
+    internal bool IsOpenTo(TenantId team) => Teams.IsDefaultOrEmpty || Teams.Contains(team);
 }

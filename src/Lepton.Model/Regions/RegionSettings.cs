@@ -130,6 +130,9 @@ public sealed record RegionSettings
     /// </summary>
     [Id(80)] public TimeSpan OutageLease { get; init; } = TimeSpan.FromHours(1);
 
+    /// <summary>Null: the region accepts any number of jobs.</summary>
+    [Id(90)] internal BacklogLimits? Backlog { get; init; }
+
     /// <summary>Everybody who votes, by name.</summary>
     public ImmutableArray<RegionId> Voters => [.. Fleet.Concat(Witnesses).Distinct().Order()];
 

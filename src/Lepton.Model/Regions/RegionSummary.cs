@@ -48,6 +48,12 @@ public sealed record RegionSummary(
 
     /// <summary>The different lists of abilities that its nodes have. Unset if the silo does not report them.</summary>
     [Id(31)] public ImmutableArray<ImmutableArray<string>> NodeAbilities { get; init; }
+
+    /// <summary>
+    /// Its queues, sorted: <c>name</c> for one that is open to all, else <c>name/team</c> for each of its teams. Unset
+    /// if the silo does not report them, or they are too many.
+    /// </summary>
+    [Id(32)] internal ImmutableArray<string> OpenQueues { get; init; }
 }
 
 /// <summary>All devices of a region that look the same to a task. Free: on ready nodes, healthy.</summary>

@@ -37,7 +37,8 @@ internal static class Explainer
         DateTimeOffset now,
         Verdict? quota = null,
         Func<DateTimeOffset?>? start = null,
-        ImmutableArray<Refusal> refusals = default)
+        ImmutableArray<Refusal> refusals = default,
+        string? queue = null)
     {
         var (own, ownRegion) = OwnRegion.Judge(shape, self, ledger);
         if (quota is not null && shape.Allows(self) && own.Reason is not PendingReason.Unsatisfiable)
@@ -52,7 +53,7 @@ internal static class Explainer
         regions.Add(ownRegion);
         foreach (var peer in peers.Fleet)
         {
-            var (verdict, region) = OtherRegion.Judge(shape, peer, peers, now);
+            var (verdict, region) = OtherRegion.Judge(shape, peer, peers, now, queue);
             if (verdict.Reason == PendingReason.BehindInQueue
                 && refusals.OrEmpty().FirstOrDefault(r => r.Region == peer.Region) is { } refusal)
             {

@@ -1,15 +1,25 @@
 using Lepton.Model;
 using Lepton.Scheduling.Placement;
 using Lepton.Scheduling.Queueing;
+using Lepton.Scheduling.Queueing.FairShare;
 
 namespace Lepton.Scheduling.Explaining;
 
 /// <summary>What another region's summary says to a shape: as old as the picture.</summary>
 internal static class OtherRegion
 {
-    public static (Verdict Verdict, RegionVerdict Region) Judge(TaskShape shape, Peer peer, PeerBook peers, DateTimeOffset now)
+    public static (Verdict Verdict, RegionVerdict Region) Judge(
+        TaskShape shape, Peer peer, PeerBook peers, DateTimeOffset now, string? queue = null)
     {
         var verdict = Reason(shape, peer, peers, now);
+        if (queue is not null && shape.Allows(peer.Region) && OpenQueueList.Refuses(peer.Summary, queue, shape.Team))
+        {
+            verdict = new(
+                PendingReason.Misconfigured,
+                $"region {peer.Region} has no queue {queue} that takes tasks of team {shape.Team}",
+                "name another queue, or configure this one there");
+        }
+
         var nodes = peer.Summary?.Nodes ?? 0;
         return (verdict, new RegionVerdict(peer.Region, verdict.Reason, verdict.Evidence, nodes, 0, [], now - peer.HeardAt));
     }

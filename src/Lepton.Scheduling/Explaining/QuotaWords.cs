@@ -1,5 +1,6 @@
 using System.Globalization;
 using Lepton.Model;
+using Lepton.Scheduling.Placement;
 using Lepton.Scheduling.Queueing.FairShare;
 
 namespace Lepton.Scheduling.Explaining;
@@ -34,6 +35,21 @@ internal static class QuotaWords
             $"asked {Amount(desk, kind, asked[kind])}; queue {desk.Tree.NameOf(queue)} of {region} holds {Amount(desk, kind, held)} of its {Amount(desk, kind, desk.Quotas.NominalOf(queue, kind))} "
             + $"({Amount(desk, kind, desk.Quotas.BorrowedBy(queue, kind))} borrowed) and may take {Amount(desk, kind, free)} more{Others(desk, queue, kind)}",
             [.. next]);
+    }
+
+    /// <summary>Why a firm task waits although its queue could borrow; null: that is not the reason.</summary>
+    public static Verdict? OfFirm(QueueDesk desk, TaskShape shape, int queue, long[] asked, RegionId region)
+    {
+        var firm = desk.QuotasOf(shape);
+        if (desk.Quotas.NeverFits(queue, asked) >= 0 || !firm.LacksFirmQuota(queue, asked)) return null;
+        var kind = firm.NeverFits(queue, asked) is >= 0 and var never ? never : firm.Shortage(queue, asked);
+        if (firm.Ceiling(queue, kind) == desk.Quotas.Ceiling(queue, kind)) return null;
+        return new(
+            PendingReason.QuotaExceeded,
+            $"asked {Amount(desk, kind, asked[kind])}; tasks that cannot be preempted do not borrow, and in queue "
+            + $"{desk.Tree.NameOf(queue)} of {region} they hold {Amount(desk, kind, firm.HeldBy(queue, kind))} of "
+            + Amount(desk, kind, firm.Ceiling(queue, kind)),
+            "let it be preempted (preemption.preemptible, preemption.maxMoves), or raise the quota");
     }
 
     /// <summary>A quantity with its unit: cores, bytes or devices.</summary>

@@ -60,6 +60,18 @@ internal sealed class NodeEntry(NodeId id)
     /// <summary>Its room is held for others: for whom, in words. Null: it is anybody's.</summary>
     public string? HeldFor { get; set; }
 
+    /// <summary>The team of its newest attempt. It counts only while the node has attempts.</summary>
+    public TenantId? Team { get; set; }
+
+    /// <summary>The team for which a node that runs one team at a time is left to empty in this pass.</summary>
+    public TenantId? AwaitedBy { get; set; }
+
+    /// <summary>It runs one team at a time, and has attempts.</summary>
+    public bool IsOfOneTeam => Spec is { TeamIsolation: TeamIsolation.Exclusive } && Attempts > 0 && Team is not null;
+
+    /// <summary>Another team has the node now, or is the next to get it.</summary>
+    public bool IsClosedTo(TenantId team) => IsOfOneTeam && (Team != team || AwaitedBy is not null);
+
     /// <summary>Tasks on their way to it.</summary>
     public Dictionary<TaskId, (int After, Capacity Demand)>.KeyCollection Offered => _offered.Keys;
 

@@ -60,13 +60,24 @@ internal sealed class NodeLedger
         entry.LastBeat = row.ChangedAt;
         entry.Repair = row.Repair;
         foreach (var grant in row.Grants) entry.Hold(grant.Attempt, grant.Demand, grant.Devices);
+        entry.Team = row.Grants.LastOrDefault()?.Tenant;
         Changed(entry, opens: true);
     }
 
-    public void Offer(TaskId task, int after, NodeId node, Capacity demand, ImmutableArray<DeviceGrant> devices = default)
+    public void Offer(TaskId task, int after, NodeId node, TaskShape shape, ImmutableArray<DeviceGrant> devices) =>
+        Offer(task, after, node, shape.Demand.Capacity, devices, shape.Team);
+
+    public void Offer(
+        TaskId task,
+        int after,
+        NodeId node,
+        Capacity demand,
+        ImmutableArray<DeviceGrant> devices = default,
+        TenantId? team = null)
     {
         Retract(task);
         var entry = Entry(node);
+        entry.Team = team ?? entry.Team;
         entry.Offer(task, after, demand, devices);
         _offers[task] = entry;
         LastOffered = entry;
@@ -100,6 +111,13 @@ internal sealed class NodeLedger
         var changes = opens || (node.HeldFor is null && heldFor is not null);
         node.HeldFor = heldFor;
         if (changes) Changed(node, opens);
+    }
+
+    /// <summary>Says which team is the next to get a node; null: none is.</summary>
+    public void Await(NodeEntry node, TenantId? team)
+    {
+        node.AwaitedBy = team;
+        Changed(node, opens: team is null);
     }
 
     /// <summary>Ends rests that are over. Returns when the next one is.</summary>
@@ -145,6 +163,7 @@ internal sealed class NodeLedger
         {
             EndOffer(entry, held.Attempt);
             entry.Hold(held.Attempt, held.Demand, held.Devices);
+            entry.Team = held.Team ?? entry.Team;
         }
 
         entry.Epoch = change.NodeEpoch;

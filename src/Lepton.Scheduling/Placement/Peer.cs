@@ -61,7 +61,9 @@ internal sealed class Peer(RegionId region, double? roundTripMs = null)
         WasHeard = true;
         if (Summary is not null && (summary.RegionEpoch, summary.Sequence).CompareTo((Summary.RegionEpoch, Summary.Sequence)) <= 0) return false;
         var news = Summary is null || Summary with { Sequence = summary.Sequence, At = summary.At, NodeSizes = summary.NodeSizes, Devices = summary.Devices, Labels = summary.Labels, Prices = summary.Prices, Isolations = summary.Isolations, Yields = summary.Yields,
-                Abilities = summary.Abilities, NodeAbilities = summary.NodeAbilities } != summary
+                Abilities = summary.Abilities, NodeAbilities = summary.NodeAbilities,
+                OpenQueues = summary.OpenQueues } != summary
+            || !Summary.OpenQueues.AsSpan().SequenceEqual(summary.OpenQueues.AsSpan())
             || !AbilitySets.AreSame(Summary, summary)
             || !Summary.Devices.AsSpan().SequenceEqual(summary.Devices.AsSpan()) || !Summary.Yields.AsSpan().SequenceEqual(summary.Yields.AsSpan())
             || Summary.Isolations.IsDefault != summary.Isolations.IsDefault || !Summary.Isolations.AsSpan().SequenceEqual(summary.Isolations.AsSpan())

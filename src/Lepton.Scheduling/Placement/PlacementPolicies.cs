@@ -25,8 +25,10 @@ internal static class PlacementPolicies
         new Tolerated(),
         new Isolation(),
         new HasAbilities(),
+        new TakesTeam(),
         new Ready(),
         new NotHeldBack(),
+        new OneTeamAtATime(),
         new EnoughCpu(),
         new EnoughMemory(),
     ];

@@ -37,6 +37,7 @@ internal sealed class TaskShape : IEquatable<TaskShape>
         (Demand, Ways, AskedWays) = (other.Demand, other.Ways, other.AskedWays);
         (Allowed, AvoidedNodes, Rules, IsOrdered) = (other.Allowed, other.AvoidedNodes, other.Rules, other.IsOrdered);
         (PinnedTo, Data, Residency, IsBoundToData) = (other.PinnedTo, other.Data, other.Residency, other.IsBoundToData);
+        (Team, IsFirm) = (other.Team, other.IsFirm);
         _key = $"{other._key}|{key}";
     }
 
@@ -47,6 +48,12 @@ internal sealed class TaskShape : IEquatable<TaskShape>
         : this(plain, $"only {string.Join('+', ways.Select(way => (way.Rank, way.Ask)))}") => Ways = ways;
 
     public Demand Demand { get; }
+
+    /// <summary>Whose task it is: some nodes take certain teams only, or one team at a time.</summary>
+    public TenantId Team { get; private init; } = TenantId.Default;
+
+    /// <summary>The task cannot be preempted, so it uses no quota that another queue could reclaim.</summary>
+    public bool IsFirm { get; private init; }
 
     /// <summary>Ways to fill its need for devices in this region, best first; empty: it needs none.</summary>
     public ImmutableArray<DeviceWay> Ways { get; }
@@ -102,8 +109,15 @@ internal sealed class TaskShape : IEquatable<TaskShape>
     /// <summary>Neither avoided nor against a rule: what is wrong with the node for this task stays wrong however empty the node is.</summary>
     public bool Suits(NodeEntry node) => !AvoidedNodes.Contains(node.Id) && Rules.HoldOn(node) && !IsBarredFrom(node);
 
-    /// <summary>Its neighbours stand against this node now; empty or not.</summary>
-    public bool IsKeptOff(NodeEntry node) => Neighbours?.TurnsDown(this, node) == true;
+    /// <summary>Its neighbours, or another team, stand against this node now.</summary>
+    public bool IsKeptOff(NodeEntry node) => node.IsClosedTo(Team) || Neighbours?.TurnsDown(this, node) == true;
+
+    /// <summary>The same task of a team.</summary>
+    public TaskShape OfTeam(TenantId team) => team == Team ? this : new(this, $"team {team}") { Team = team };
+
+    /// <summary>The same task, which is firm once it has used up <c>maxMoves</c>.</summary>
+    public TaskShape WithMovesLeft(int? moves) =>
+        moves <= 0 && !IsFirm ? new(this, "firm") { IsFirm = true } : this;
 
     /// <summary>The same task among its neighbours.</summary>
     public TaskShape Among(NeighbourRules neighbours) => new(Plain, neighbours);
@@ -129,18 +143,24 @@ internal sealed class TaskShape : IEquatable<TaskShape>
             .Where(r => template.Residency is not { } residency || residency.Allows(r))
             .Where(r => pinned is null || r == pinned)
             .Where(r => !bound || template.Data.All(d => d.Region == r));
-        return new TaskShape(template.Demand, [.. allowed], Avoided(template), NodeRules.Of(template), pinned, data, ordered, template.Residency) { IsBoundToData = bound };
+        return new TaskShape(template.Demand, [.. allowed], Avoided(template), NodeRules.Of(template), pinned, data, ordered, template.Residency) { IsBoundToData = bound }
+            .WithMovesLeft(MovesOf(template));
     }
 
     /// <summary>The shape of another region's task: it was sent here and goes nowhere else.</summary>
-    public static TaskShape OfGuest(TaskTemplate template, RegionId here) => new(
-        template.Demand, template.Residency is { } residency && !residency.Allows(here) ? [] : [here], Avoided(template), NodeRules.Of(template), null, DataShares.None, residency: template.Residency);
+    public static TaskShape OfGuest(RunSpec run, RegionId here) => OfGuest(run.Template, here).OfTeam(run.Tenant);
+
+    public static TaskShape OfGuest(TaskTemplate template, RegionId here) => new TaskShape(
+        template.Demand, template.Residency is { } residency && !residency.Allows(here) ? [] : [here], Avoided(template), NodeRules.Of(template), null, DataShares.None, residency: template.Residency)
+        .WithMovesLeft(MovesOf(template));
 
     public bool Equals(TaskShape? other) => other is not null && _key == other._key;
 
     public override bool Equals(object? obj) => Equals(obj as TaskShape);
 
     public override int GetHashCode() => _key.GetHashCode(StringComparison.Ordinal);
+
+    private static int? MovesOf(TaskTemplate template) => template.Preemptible ? template.MaxMoves : 0;
 
     private bool IsBarredFrom(NodeEntry node)
     {

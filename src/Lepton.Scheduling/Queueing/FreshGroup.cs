@@ -24,13 +24,13 @@ internal sealed class FreshGroup
     private RunTimeKey? _learns;
     private TaskTemplate? _template;
 
-    public FreshGroup(TaskGroup group, TaskPlace[] places, SharedShapes shared)
+    public FreshGroup(TaskGroup group, TenantId team, TaskPlace[] places, SharedShapes shared)
     {
         Group = group;
         _places = places;
         _low = group.End;
         _shared = shared;
-        (_shapes, _shapeOf) = ShapesOf(group, shared);
+        (_shapes, _shapeOf) = ShapesOf(group, team, shared);
         _fresh = _shapes.Length == 1 ? [] : new int[_shapes.Length];
     }
 
@@ -56,7 +56,7 @@ internal sealed class FreshGroup
         {
             _upstream = value;
             if (Inputs.RegionOf(value, Owner.Job.Owner) is not { } region) return;
-            _shapes = ShapesOf(Group, _shared, region).Shapes;
+            _shapes = ShapesOf(Group, Owner.Spec.Tenant, _shared, region).Shapes;
             Owner.Line?.Change();
         }
     }
@@ -162,9 +162,10 @@ internal sealed class FreshGroup
 
     private int Number(int index) => _shapeOf is null ? 0 : _shapeOf[index - Group.First];
 
-    private static (TaskShape[] Shapes, ushort[]? ShapeOf) ShapesOf(TaskGroup group, SharedShapes shared, RegionId? outputs = null)
+    private static (TaskShape[] Shapes, ushort[]? ShapeOf) ShapesOf(
+        TaskGroup group, TenantId team, SharedShapes shared, RegionId? outputs = null)
     {
-        if (group.Inputs.IsDefaultOrEmpty) return (shared.Of(group.Template, null, outputs).Alone, null);
+        if (group.Inputs.IsDefaultOrEmpty) return (shared.Of(group.Template, team, null, outputs).Alone, null);
         var shapes = new List<TaskShape>();
         var numbers = new Dictionary<(RegionId? Region, bool IsFile), ushort>();
         var shapeOf = new ushort[group.Count];
@@ -176,7 +177,7 @@ internal sealed class FreshGroup
             {
                 number = (ushort)shapes.Count;
                 numbers.Add(kind, number);
-                shapes.Add(shared.Of(group.Template, input, outputs));
+                shapes.Add(shared.Of(group.Template, team, input, outputs));
             }
 
             shapeOf[index - group.First] = number;

@@ -20,7 +20,7 @@ internal sealed class QueuedJob
         SubmittedAt = submittedAt;
         _places = new TaskPlace[spec.TaskCount];
         _groups = new FreshGroup[spec.Groups.Length];
-        for (var i = 0; i < _groups.Length; i++) _groups[i] = new FreshGroup(spec.Groups[i], _places, shapes) { Owner = this };
+        for (var i = 0; i < _groups.Length; i++) _groups[i] = new FreshGroup(spec.Groups[i], spec.Tenant, _places, shapes) { Owner = this };
         IsElastic = _groups.Any(group => group.Group.Template.Elastic is not null);
         foreach (var index in spec.Earlier?.Indexes ?? []) _places[index] = TaskPlace.Settled;
     }

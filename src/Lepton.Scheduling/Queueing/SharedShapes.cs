@@ -12,9 +12,9 @@ internal sealed class SharedShapes(ImmutableArray<RegionId> fleet)
     private readonly HashSet<TaskShape> _known = [];
 
     /// <param name="outputs">Region where the outputs of others lie that the task reads; null: it makes no difference.</param>
-    public TaskShape Of(TaskTemplate template, InputRef? input, RegionId? outputs = null)
+    public TaskShape Of(TaskTemplate template, TenantId team, InputRef? input, RegionId? outputs = null)
     {
-        var shape = TaskShape.Of(template, input, fleet, outputs);
+        var shape = TaskShape.Of(template, input, fleet, outputs).OfTeam(team);
         if (_known.TryGetValue(shape, out var known)) return known;
         if (_known.Count >= PoolLimit) _known.Clear();
         _known.Add(shape);

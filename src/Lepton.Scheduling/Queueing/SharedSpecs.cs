@@ -37,7 +37,12 @@ internal sealed class SharedSpecs
     /// <summary>The spec as a region needs it: without its name and the text it was made from, its parts shared with equal specs.</summary>
     public JobSpec Of(JobSpec spec)
     {
-        if (spec.Groups.Length != 1) return spec with { Name = "", Source = "" };
+        // The pools would keep a large spec long after its job has ended.
+        if (spec.Groups.Length != 1 || spec.Source.Length >= Backlog.LargeBytes)
+        {
+            return spec with { Name = "", Source = "" };
+        }
+
         return One(_specs, spec with
         {
             Name = "",

@@ -23,11 +23,14 @@ public sealed class FiltersTests
         Gen.Select(Gen.Int[1, 3], Gen.Int[1, 3], Gen.Int[0, 1], Gen.Int[0, 3], Gen.Int[0, 3]),
         Gen.Select(Gen.Int[0, 5], Gen.Int[0, 5], Gen.Bool, Gen.Bool, Gen.Bool),
         Gen.Select(Devices, Gen.Int[0, 6], Gen.Int[0, 4]).Array[0, 4],
-        (size, state, devices) => new Machine(
+        Gen.Int[0, 11],
+        (size, state, devices, teams) => new Machine(
             size.Item1, size.Item2, Zones[size.Item3], size.Item4 == 0, state.Item1 != 0, state.Item2 == 0, state.Item3, state.Item4,
             [.. devices.DistinctBy(d => d.Item1.Uuid).Select(d => (state.Item5 ? Alike(d.Item1) : d.Item1, d.Item2 != 0, d.Item3 switch { 0 => 1000, 1 => 500, _ => 0 }))])
         {
             RunsScripts = size.Item5 != 0,
+            IsForOthers = teams == 0,
+            RunsAnotherTeamAlone = teams == 1,
         });
 
     private static readonly Gen<TaskTemplate> Templates = Gen.Select(
@@ -71,6 +74,7 @@ public sealed class FiltersTests
         if (task.NodeSelector.TryGetValue("zone", out var zone) && zone != machine.Zone) return false;
         if (task.Constraints.Length > 0 && machine.Zone == "b") return false;
         if (task.Script is not null && !machine.RunsScripts) return false;
+        if (machine.IsForOthers || machine.RunsAnotherTeamAlone) return false;
         if (machine.Tainted && task.Tolerations.IsEmpty) return false;
         if (task.Demand.Isolation != IsolationAbilities.None && !machine.HasCgroup) return false;
         if (task.Demand.Capacity.MilliCpu > machine.Cores * 1000 || task.Demand.Capacity.MemoryBytes > (long)machine.Gib << 30) return false;
@@ -141,9 +145,16 @@ public sealed class FiltersTests
             Taints = machine.Tainted ? [new Taint("team", "x", TaintEffect.NoSchedule)] : [],
             Devices = [.. machine.Devices.Select(d => d.Device)],
             Abilities = machine.RunsScripts ? ["files", "script"] : ["files"],
+            Teams = machine.IsForOthers ? [new TenantId("other")] : [],
+            TeamIsolation = machine.RunsAnotherTeamAlone ? TeamIsolation.Exclusive : TeamIsolation.None,
             DriverVersion = machine.IsNewDriver ? "580.65.06" : "570.10",
             Isolation = machine.HasCgroup ? IsolationAbilities.Cgroup : IsolationAbilities.None,
         };
+        if (machine.RunsAnotherTeamAlone)
+        {
+            held = held.Append(new(Some.Attempt(1, 9), Capacity.Zero) { Team = new("other") });
+        }
+
         ledger.Apply(Specs.Says(id, 1, spec, machine.Ready ? NodePhase.Ready : NodePhase.Suspect, holds: [.. held]) with
         {
             Devices = [.. machine.Devices.Select(d => new DeviceState(d.Device.Uuid, d.Healthy ? DevicePhase.Healthy : DevicePhase.Lost, Some.Epoch1, MachineHarness.Start, null))],
@@ -157,5 +168,9 @@ public sealed class FiltersTests
         int Cores, int Gib, string Zone, bool Tainted, bool Ready, bool HeldBack, bool IsNewDriver, bool HasCgroup, ImmutableArray<(Device Device, bool Healthy, int Held)> Devices)
     {
         public bool RunsScripts { get; init; }
+
+        public bool IsForOthers { get; init; }
+
+        public bool RunsAnotherTeamAlone { get; init; }
     }
 }

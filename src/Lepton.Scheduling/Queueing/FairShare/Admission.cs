@@ -38,15 +38,15 @@ internal sealed class Admission(QueueDesk desk, NodeLedger ledger)
     /// <summary>What so many tasks ask for that their queue can never hold at a time; null: it can.</summary>
     public long[]? Beyond(TaskShape shape, int queue, int members = 1)
     {
-        var choices = ChoicesOf(shape, queue);
+        var (choices, quotas) = (ChoicesOf(shape, queue), desk.QuotasOf(shape));
         if (choices.Length == 0) return Never(desk.AmountsOf(shape));
-        var held = choices.Sum(choice => Math.Min(choice.Room, MostEver(choice, queue, ofModel: true)));
+        var held = choices.Sum(choice => Math.Min(choice.Room, MostEver(quotas, choice, queue, ofModel: true)));
         var mayHold = held >= Math.Min(members, choices.Sum(choice => choice.Room))
-            && choices.Any(choice => MostEver(choice, queue, ofModel: false) >= members);
+            && choices.Any(choice => MostEver(quotas, choice, queue, ofModel: false) >= members);
         return mayHold ? null : choices.Select(choice => Never(choice.Amounts)).First(asked => asked is not null);
 
         long[]? Never(long[] each) =>
-            Amounts.Times(each, members) is var all && Quotas.NeverFits(queue, all) >= 0 ? all : null;
+            Amounts.Times(each, members) is var all && quotas.NeverFits(queue, all) >= 0 ? all : null;
     }
 
     /// <summary>
@@ -58,25 +58,25 @@ internal sealed class Admission(QueueDesk desk, NodeLedger ledger)
             .Select(choice => (Shape: shape.Only([choice.Way]), choice.Amounts))
             .DefaultIfEmpty((Shape: shape, Amounts: desk.AmountsOf(shape)))
             .Select(one => (one.Shape, Amounts: Amounts.Times(one.Amounts, members)))
-            .Where(all => Quotas.Shortage(queue, all.Amounts) >= 0)
-            .OrderBy(all => Quotas.NeverFits(queue, all.Amounts) >= 0);
+            .Where(all => desk.QuotasOf(shape).Shortage(queue, all.Amounts) >= 0)
+            .OrderBy(all => desk.QuotasOf(shape).NeverFits(queue, all.Amounts) >= 0);
 
     private ModelChoice[] ChoicesOf(TaskShape shape, int queue) =>
         shape.NeedsDevices && Quotas.MetersDevices(queue) ? _choices.Of(shape) : [];
 
     private TaskShape? Narrow(TaskShape shape, int queue, int members, int sharing)
     {
-        var choices = ChoicesOf(shape, queue);
+        var (choices, quotas) = (ChoicesOf(shape, queue), desk.QuotasOf(shape));
         if (choices.Length == 0)
         {
-            return Quotas.Shortage(queue, Amounts.Times(desk.AmountsOf(shape), members)) < 0 ? shape : null;
+            return quotas.Shortage(queue, Amounts.Times(desk.AmountsOf(shape), members)) < 0 ? shape : null;
         }
 
         var ways = ImmutableArray.CreateBuilder<DeviceWay>(choices.Length);
         var isWhole = true;
         foreach (var choice in choices)
         {
-            var (ask, most) = (choice.Way.Ask, MostDevices(choice, queue, members, sharing));
+            var (ask, most) = (choice.Way.Ask, MostDevices(quotas, choice, queue, members, sharing));
             isWhole &= most == ask.Most;
             if (most > 0) ways.Add(choice.Way with { Ask = ask with { MaxCount = most > ask.Count ? most : 0 } });
         }
@@ -85,14 +85,14 @@ internal sealed class Admission(QueueDesk desk, NodeLedger ledger)
     }
 
     /// <summary>How many devices each task may get now; 0: not as many as it needs.</summary>
-    private int MostDevices(ModelChoice choice, int queue, int members, int sharing)
+    private int MostDevices(QuotaBook quotas, ModelChoice choice, int queue, int members, int sharing)
     {
         var ask = choice.Way.Ask;
         long most = ask.Most;
         for (var kind = 0; kind < choice.Amounts.Length; kind++)
         {
             if (choice.Amounts[kind] == 0) continue;
-            var free = Quotas.Available(queue, kind);
+            var free = quotas.Available(queue, kind);
             var tasks = desk.Kinds.IsModel(kind) ? Math.Min(members, choice.Room) : members;
             if (free / choice.Amounts[kind] < tasks) return 0;
             if (kind > ResourceKinds.Memory) most = Math.Min(most, free / DeviceAsk.Whole / sharing);
@@ -103,9 +103,10 @@ internal sealed class Admission(QueueDesk desk, NodeLedger ledger)
 
     /// <summary>How many such tasks the queue could hold if nobody held anything.</summary>
     /// <param name="ofModel">False: as if models had no quota.</param>
-    private long MostEver(ModelChoice choice, int queue, bool ofModel) => Enumerable.Range(0, choice.Amounts.Length)
+    private long MostEver(QuotaBook quotas, ModelChoice choice, int queue, bool ofModel) => Enumerable
+        .Range(0, choice.Amounts.Length)
         .Where(kind => choice.Amounts[kind] > 0 && (ofModel || !desk.Kinds.IsModel(kind)))
-        .Min(kind => Quotas.Ceiling(queue, kind) / choice.Amounts[kind]);
+        .Min(kind => quotas.Ceiling(queue, kind) / choice.Amounts[kind]);
 
     private bool HasQuota(ModelChoice choice, int queue) => Enumerable.Range(0, choice.Amounts.Length)
         .Any(kind => choice.Amounts[kind] > 0 && desk.Kinds.IsModel(kind) && Quotas.IsMetered(queue, kind));

@@ -10,6 +10,7 @@ internal sealed class QueueDesk
 {
     private readonly List<long> _totals = [];
     private readonly NodeLedger? _nodes;
+    private QuotaBook _firm;
     private ImmutableArray<QueueView> _views;
     private long _totalsAt = -1;
 
@@ -28,15 +29,29 @@ internal sealed class QueueDesk
 
     public ShareTree Shares { get; private set; }
 
+    /// <summary>What other regions are told of the queues.</summary>
+    public ImmutableArray<string> OpenQueues { get; private set; }
+
+    /// <summary>The quotas that a task is judged by and charged to.</summary>
+    public QuotaBook QuotasOf(TaskShape shape) => shape.IsFirm ? _firm : Quotas;
+
+    /// <summary>Why a queue takes no task of a team; null: it does.</summary>
+    public string? WhyClosed(int queue, TenantId team, RegionId region) =>
+        Tree.SettingsOf(queue) is var settings && settings.IsOpenTo(team)
+            ? null
+            : $"Queue {settings.Name} of {region} takes tasks of {string.Join(", ", settings.Teams)} only.";
+
     /// <summary>
     /// Other queues, under other numbers: whoever was charged has to be charged anew, and nobody may keep
     /// <see cref="Tree"/>, <see cref="Quotas"/> or <see cref="Shares"/> of before.
     /// </summary>
-    [MemberNotNull(nameof(Tree), nameof(Quotas), nameof(Shares))]
+    [MemberNotNull(nameof(Tree), nameof(Quotas), nameof(Shares), nameof(_firm))]
     public void Take(ImmutableArray<QueueSettings> settings)
     {
         Tree = new QueueTree(settings);
         Quotas = new QuotaBook(Tree, Kinds);
+        _firm = new QuotaBook(Tree, Kinds, Quotas);
+        OpenQueues = OpenQueueList.Of(Tree);
         Shares = new ShareTree(Tree, Kinds.Count);
         (_views, _totalsAt) = (default, -1);
     }
@@ -54,7 +69,10 @@ internal sealed class QueueDesk
 
     private QueueView View(int queue) => new(
         Tree.NameOf(queue),
-        [.. Enumerable.Range(0, Quotas.Kinds).Where(kind => Quotas.IsMetered(queue, kind)).Select(kind => new QueueCeiling(Kinds.NameOf(kind), Quotas.Ceiling(queue, kind)))]);
+        [.. Enumerable.Range(0, Quotas.Kinds).Where(kind => Quotas.IsMetered(queue, kind)).Select(kind => new QueueCeiling(Kinds.NameOf(kind), Quotas.Ceiling(queue, kind)))])
+    {
+        Teams = Tree.SettingsOf(queue).Teams,
+    };
 
     /// <summary>What a task of this shape counts as; worked out once per shape, as soon as a node has said what the model is that it names.</summary>
     public long[] AmountsOf(TaskShape shape)
@@ -83,13 +101,13 @@ internal sealed class QueueDesk
 
     public void Charge(int queue, TaskShape shape, long[] granted)
     {
-        Quotas.Charge(queue, granted);
+        QuotasOf(shape).Charge(queue, granted);
         Shares.Charge(queue, ForShare(shape, granted));
     }
 
     public void Release(int queue, TaskShape shape, long[] granted)
     {
-        Quotas.Release(queue, granted);
+        QuotasOf(shape).Release(queue, granted);
         Shares.Release(queue, ForShare(shape, granted));
     }
 

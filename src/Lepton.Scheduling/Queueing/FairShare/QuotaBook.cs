@@ -13,6 +13,7 @@ internal sealed class QuotaBook
 
     private readonly QueueTree _tree;
     private readonly int _kinds;
+    private readonly QuotaBook? _all;
 
     // [node * kinds + kind]
     private readonly long[] _nominal;       // of the node itself
@@ -24,9 +25,13 @@ internal sealed class QuotaBook
     private readonly long[] _entitled;      // nominal of everything at and below it
     private readonly bool[] _metered;       // [top node * kinds + kind]
 
-    public QuotaBook(QueueTree tree, ResourceKinds kinds)
+    /// <param name="all">
+    /// The book of all tasks, where this one is for firm tasks. Queues that may reclaim their quota lend nothing here.
+    /// What is charged here is charged there too.
+    /// </param>
+    public QuotaBook(QueueTree tree, ResourceKinds kinds, QuotaBook? all = null)
     {
-        _tree = tree;
+        (_tree, _all) = (tree, all);
         for (var node = 1; node < tree.Count; node++)
         {
             foreach (var quota in tree.SettingsOf(node).Quotas.OrEmpty()) kinds.NumberOf(quota.Kind);
@@ -57,7 +62,20 @@ internal sealed class QuotaBook
     public long HeldBy(int node, int kind) => kind < _kinds ? _held[(node * _kinds) + kind] : 0;
 
     /// <summary>How much more of a kind a node can take now.</summary>
-    public long Available(int node, int kind) => IsMetered(node, kind) ? Available(node, kind, _taken) : Unlimited;
+    public long Available(int node, int kind) => IsMetered(node, kind)
+        ? Math.Min(Available(node, kind, _taken), _all?.Available(node, kind) ?? Unlimited)
+        : Unlimited;
+
+    /// <summary>Firm tasks would have to borrow for what is asked, which no preemption can change.</summary>
+    public bool LacksFirmQuota(int queue, ReadOnlySpan<long> asked)
+    {
+        for (var kind = 0; _all is not null && kind < Math.Min(asked.Length, _kinds); kind++)
+        {
+            if (asked[kind] > 0 && IsMetered(queue, kind) && asked[kind] > Available(queue, kind, _taken)) return true;
+        }
+
+        return false;
+    }
 
     /// <summary>How much of a kind a node could hold if nobody else held any.</summary>
     public long Ceiling(int node, int kind) => IsMetered(node, kind) ? Available(node, kind, null) : Unlimited;
@@ -124,6 +142,7 @@ internal sealed class QuotaBook
             _metered[(_tree.TopOf(node) * _kinds) + kind] = true;
         }
 
+        if (_all is not null && _tree.SettingsOf(node).Reclaim != ReclaimPolicy.Never) Array.Fill(lend, 0L);
         var parent = _tree.ParentOf(node) * _kinds;
         for (var kind = 0; kind < _kinds; kind++)
         {
@@ -156,6 +175,7 @@ internal sealed class QuotaBook
 
     private void Add(int queue, ReadOnlySpan<long> amounts, int sign)
     {
+        _all?.Add(queue, amounts, sign);
         for (var kind = 0; kind < Math.Min(amounts.Length, _kinds); kind++)
         {
             var moved = sign * amounts[kind];

@@ -40,6 +40,7 @@ public sealed class CoordinatorMachine : IStateMachine
     public void Restore(Row? own, IReadOnlyList<Row> scanned, Moment now, Effects effects)
     {
         _shelf.Restore((CoordinatorRow?)own);
+        _shelf.GiveUpOpen(now, effects);
         effects.WakeAt(now.At);
     }
 
@@ -102,10 +103,11 @@ public sealed class CoordinatorMachine : IStateMachine
         {
             _maker.Abandon(effects);
             _runner.Abandon();
+            _shelf.GiveUpOpen(now, effects);
         }
 
         _leads = term;
-        if (term != Epoch.None) _shelf.BeginTerm(term, now, effects);
+        if (term != Epoch.None) _shelf.BeginTerm(term, effects);
     }
 
     private void Make(MakePlan ask, CallId call, Moment now, Effects effects)

@@ -30,16 +30,18 @@ internal sealed class PlanShelf(RegionId self, RebalancingSettings settings)
 
     public void Restore(CoordinatorRow? row) => Row = row ?? Row;
 
-    /// <summary>Plans of an earlier term count no more: seats refuse them.</summary>
-    public void BeginTerm(Epoch term, Moment now, Effects effects)
+    public void BeginTerm(Epoch term, Effects effects)
     {
-        Row = Row with
-        {
-            Term = term,
-            Made = 0,
-            Plans = [.. Row.Plans.Select(
-                plan => plan.State is PlanState.Proposed or PlanState.Running ? Replaced(plan, now) : plan)],
-        };
+        Row = Row with { Term = term, Made = 0 };
+        effects.Save();
+    }
+
+    /// <summary>Gives up the plans of a term that is over: seats refuse them.</summary>
+    public void GiveUpOpen(Moment now, Effects effects)
+    {
+        static bool IsOpen(WorldPlan plan) => plan.State is PlanState.Proposed or PlanState.Running;
+        if (!Row.Plans.Any(IsOpen)) return;
+        Row = Row with { Plans = [.. Row.Plans.Select(plan => IsOpen(plan) ? Replaced(plan, now) : plan)] };
         effects.Save();
     }
 

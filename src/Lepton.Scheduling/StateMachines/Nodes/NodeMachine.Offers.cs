@@ -139,6 +139,7 @@ public sealed partial class NodeMachine
             return new Refused(RefusalCode.DoesNotFit, unable, "Upgrade the agent.");
         }
 
+        if (TeamRule.WhyNot(row.Spec, offer.Run.Tenant, _grants.Values, node) is { } closed) return closed;
         var free = row.Spec.Capacity - _taken;
         if (free.Fits(demand.Capacity)) return _devices.WhyNot(offer, row.Spec, node);
         return row.Spec.Capacity.Fits(demand.Capacity)

@@ -96,5 +96,6 @@ internal sealed class NodeNews
         return message;
     }
 
-    private static Held HeldBy(Grant grant) => new(grant.Attempt, grant.Demand) { Devices = grant.Devices };
+    private static Held HeldBy(Grant grant) =>
+        new(grant.Attempt, grant.Demand) { Devices = grant.Devices, Team = grant.Tenant };
 }

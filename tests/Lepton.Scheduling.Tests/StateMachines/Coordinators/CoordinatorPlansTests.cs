@@ -127,6 +127,21 @@ public sealed class CoordinatorPlansTests
     }
 
     [Fact]
+    public void A_plan_is_given_up_when_its_coordinator_was_killed()
+    {
+        var plan = Propose();
+        Decide(plan.Number, PlanDecision.Apply);
+        var first = Leader;
+        _senate.Kill(first);
+        _senate.Elect();
+
+        _senate.Restart(first);
+        _senate.Run(10);
+
+        Assert.NotEqual(PlanState.Running, _senate.View(first).Plans.Single(p => p.Number == plan.Number).State);
+    }
+
+    [Fact]
     public void Automatic_plans_need_nobody_and_keep_their_limit()
     {
         _senate.Configure = settings => settings with

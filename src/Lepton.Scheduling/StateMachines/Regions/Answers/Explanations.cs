@@ -114,7 +114,8 @@ internal sealed class Explanations(
                 now.At,
                 _verdicts.QuotaVerdict(shape, _books.QueueOf(task)),
                 () => start?.Expected,
-                _books.Refusals.Standing(waiting, now));
+                _books.Refusals.Standing(waiting, now),
+                _books.QueueOf(task));
             var verdict = (_verdicts.IsNeverAnywhere(shape, dominant) ? dominant : null)
                 ?? _verdicts.Held(task, waiting, now) ?? _gangWords.OfGang(task, waiting, now)
                 ?? _verdicts.OnItsWay(dominant, now);
@@ -211,7 +212,8 @@ internal sealed class Explanations(
                 now.At,
                 _verdicts.QuotaVerdict(shape, _books.QueueOf(task)),
                 () => start?.Expected,
-                _books.Refusals.Standing(_queue.Find(task), now)));
+                _books.Refusals.Standing(_queue.Find(task), now),
+                _books.QueueOf(task)));
         if (made.Reason != PendingReason.WaitingForVictims
             && _gangWords.OfGang(task, _queue.Find(task), now) is { } gang)
         {
@@ -340,7 +342,8 @@ internal sealed class Explanations(
             now.At,
             _verdicts.QuotaVerdict(shape, queue),
             () => _roomWords.StartOf(shape, task, null, now)?.Expected,
-            refusals);
+            refusals,
+            queue);
         var verdict = _verdicts.OnItsWay(dominant, now);
         return refusals.IsEmpty ? judged[(shape, queue)] = verdict : verdict;
     }

@@ -90,7 +90,7 @@ internal sealed class OutlookWriter(
                     new Kind(
                         group,
                         _neighbours.Among(
-                            TaskShape.Of(group.Template, null, _books.Settings.Fleet),
+                            TaskShape.Of(group.Template, null, _books.Settings.Fleet).OfTeam(spec.Tenant),
                             spec.Tenant,
                             _books.Nobody,
                             group.Template),
@@ -105,7 +105,7 @@ internal sealed class OutlookWriter(
                     inputs => new Kind(
                         group,
                         _neighbours.Among(
-                            TaskShape.Of(group.Template, inputs.First(), _books.Settings.Fleet),
+                            TaskShape.Of(group.Template, inputs.First(), _books.Settings.Fleet).OfTeam(spec.Tenant),
                             spec.Tenant,
                             _books.Nobody,
                             group.Template),
@@ -124,6 +124,11 @@ internal sealed class OutlookWriter(
         var never = Explainer.IsForGood(verdict.Reason)
             && !(verdict.Reason == PendingReason.Unsatisfiable && _never.IsInDoubt(shape));
         if (!never && _verdicts.NoSuchQueue(spec.Queue) is { } unknown) (verdict, never) = (unknown, true);
+        if (!never && _desk.WhyClosed(_desk.Find(spec.Queue), spec.Tenant, _self) is { } closed)
+        {
+            (verdict, never) = (new(PendingReason.Misconfigured, closed.TrimEnd('.'), "name another queue"), true);
+        }
+
         if (!never && _verdicts.QuotaVerdict(shape, spec.Queue) is { } quota)
         {
             never = _books.Admission.Beyond(shape, _desk.Find(spec.Queue)) is not null;
@@ -178,7 +183,7 @@ internal sealed class OutlookWriter(
                 continue;
             }
 
-            var (verdict, region) = OtherRegion.Judge(shape, peer, _peers, now.At);
+            var (verdict, region) = OtherRegion.Judge(shape, peer, _peers, now.At, ask.Spec.Queue);
             regions.Add(
                 new RegionOutlook(
                     region,

@@ -40,7 +40,10 @@ internal sealed class QueueReport(RegionBooks books)
         var (tasks, oldest) = waiting.GetValueOrDefault(name);
         var parent = tree.ParentOf(queue) is var above && above == QueueTree.Root ? null : tree.NameOf(above);
         return new QueueState(
-            name, parent, tree.WeightOf(queue), _desk.Shares.ShareOf(queue), tasks, oldest, Holdings(queue));
+            name, parent, tree.WeightOf(queue), _desk.Shares.ShareOf(queue), tasks, oldest, Holdings(queue))
+        {
+            Teams = tree.SettingsOf(queue).Teams.OrEmpty(),
+        };
     }
 
     private ImmutableArray<QueueHolding> Holdings(int queue)
@@ -56,7 +59,11 @@ internal sealed class QueueReport(RegionBooks books)
                    isMetered ? quotas.HeldBy(queue, kind) : _desk.Shares.HeldBy(queue, kind),
                    isMetered ? quotas.NominalOf(queue, kind) : null,
                    isMetered ? quotas.Ceiling(queue, kind) : null,
-                   quotas.BorrowedBy(queue, kind)),
+                   quotas.BorrowedBy(queue, kind))
+               {
+                   Fleet = _desk.Tree.SettingsOf(queue).Quotas.OrEmpty()
+                       .FirstOrDefault(quota => kinds.NumberOf(quota.Kind) == kind)?.Fleet,
+               },
         ];
     }
 }

@@ -70,6 +70,17 @@ internal sealed class Verdicts(
                 $"wait until {Wording.Time(waiting.NotBefore)}");
         }
 
+        var checkpoint = waiting?.Run?.RestoreFrom ?? job?.CheckpointOf(task.Index, waiting);
+        if (_books.SilentHolderOf(checkpoint, now) is { } holder)
+        {
+            return new(
+                PendingReason.DataNotReady,
+                $"its checkpoint is in region {holder.Region}, which has been silent for "
+                + $"{Wording.Seconds(now.At - holder.HeardAt)}",
+                $"wait until {holder.Region} is back",
+                $"if it is lost for good, give up its checkpoints: lepton region remove {holder.Region} --force");
+        }
+
         if (job?.IsFull == true)
         {
             return new(
@@ -102,13 +113,16 @@ internal sealed class Verdicts(
         if (_desk.Find(queue) is not (var number and >= 0)) return null;
         var admitted = _books.Admission.Admit(shape, number);
         var lacking = _books.Admission.Lacking(shape, number);
-        if (admitted is null) return QuotaWords.Judge(_desk, number, lacking.First().Amounts, _self);
+        if (admitted is null) return Words(lacking.First().Amounts);
 
         // It has quota for some models: the quota holds it up only where all that is free is of the others.
         if (lacking.FirstOrDefault(model => HasRoom(model.Shape)).Amounts is not { } asked) return null;
-        if (HasRoom(admitted) || QuotaWords.Judge(_desk, number, asked, _self) is not { } verdict) return null;
+        if (HasRoom(admitted) || Words(asked) is not { } verdict) return null;
         var others = string.Join(" or ", admitted.Ways.SelectMany(way => way.Ask.Models).Distinct());
         return verdict with { Evidence = $"{verdict.Evidence}; it may have {others}, where nothing has room for it" };
+
+        Verdict? Words(long[] amounts) =>
+            QuotaWords.OfFirm(_desk, shape, number, amounts, _self) ?? QuotaWords.Judge(_desk, number, amounts, _self);
     }
 
     public Verdict? NoSuchQueue(string queue) => _desk.Find(queue) >= 0 ? null : new(

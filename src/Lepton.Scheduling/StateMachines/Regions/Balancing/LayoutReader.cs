@@ -90,6 +90,7 @@ internal sealed class LayoutReader(RegionBooks books, RoomKeeper keeper, Movable
     private bool Suits(TaskShape shape, TaskId? waits, NodeEntry node) => waits is { } task
         ? node is { Phase: NodePhase.Ready, IsResting: false } && !keeper.Standby.IsHeld(node.Number)
             && keeper.Conflicts.IsOpenTo(task, node) && NodeFit.CouldEverFit(shape, node) && HasIsland(shape, node)
+            && !node.IsClosedTo(shape.Team)
         : Placer.Takes(shape, node);
 
     /// <summary>Which GPUs become free is not chosen by islands: only a whole node is sure to be one.</summary>

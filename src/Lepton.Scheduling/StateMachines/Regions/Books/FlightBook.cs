@@ -41,7 +41,7 @@ internal sealed class FlightBook(
         flights[flight.Task] = flight;
         flight.Devices = place.Devices;
         if (flight.Region == self) Charge(flight, queue);
-        if (place.Node is { } node) ledger.Offer(flight.Task, flight.After, node.Id, demand.Capacity, place.Devices);
+        if (place.Node is { } node) ledger.Offer(flight.Task, flight.After, node.Id, flight.Shape, place.Devices);
         else place.Region!.Delegate(demand, at);
         neighbours.Enter(flight);
     }
@@ -63,7 +63,7 @@ internal sealed class FlightBook(
         if (flight.Region != self) peers.Meet(flight.Region, now.At).Recall(demand);
         else if (flight.Node is { } node && !IsHeld(flight, node))
         {
-            ledger.Offer(flight.Task, flight.After, node, demand.Capacity, devices);
+            ledger.Offer(flight.Task, flight.After, node, flight.Shape, devices);
         }
 
         if (neighbours.Near.IsOn || !Neighbourhood.HasRules(flight.Template)) neighbours.Enter(flight);

@@ -2,6 +2,7 @@ using System.Collections.Immutable;
 using Lepton.Model;
 using Lepton.Scheduling.Placement;
 using Lepton.Scheduling.Queueing;
+using Lepton.Scheduling.Queueing.FairShare;
 using Lepton.Scheduling.Shell;
 
 namespace Lepton.Scheduling.StateMachines.Regions.Books;
@@ -41,6 +42,18 @@ internal sealed class RefusalBook(RegionId self, RegionSettings settings, PeerBo
         var standing = Standing(task, now);
         foreach (var refusal in standing) _agenda.WakeFor(refusal.Until);
         return [.. standing.Select(refusal => refusal.Region)];
+    }
+
+    /// <summary>The regions that lack a queue, or keep it for other teams.</summary>
+    public ImmutableArray<RegionId> ClosedTo(string queue, TenantId team)
+    {
+        var closed = ImmutableArray<RegionId>.Empty;
+        foreach (var peer in _peers.Fleet)
+        {
+            if (OpenQueueList.Refuses(peer.Summary, queue, team)) closed = closed.Add(peer.Region);
+        }
+
+        return closed;
     }
 
     /// <summary>What other regions have said to a task, as long as they are not asked again.</summary>

@@ -110,7 +110,7 @@ internal sealed class RegionBooks
     public WaitingTask WaitingGuest(AttemptId attempt, RunSpec run, Moment now) => new()
     {
         Task = attempt.Task,
-        Shape = TaskShape.OfGuest(run.Template, Self),
+        Shape = TaskShape.OfGuest(run, Self),
         Queue = run.Queue,
         Priority = run.Priority,
         SubmittedAt = run.SubmittedAt,
@@ -130,10 +130,26 @@ internal sealed class RegionBooks
     public TaskShape? AdmitAgain(Flight flight, TaskShape shape)
     {
         if (flight.Amounts is not { } held) return null;
-        Desk.Quotas.Release(flight.Queue, held);
+        var quotas = Desk.QuotasOf(flight.Shape);
+        quotas.Release(flight.Queue, held);
         var admitted = Admission.Admit(shape, flight.Queue);
-        Desk.Quotas.Charge(flight.Queue, held);
+        quotas.Charge(flight.Queue, held);
         return admitted;
+    }
+
+    /// <summary>The silent region that holds this checkpoint, so that no attempt could fetch it; else null.</summary>
+    public Peer? SilentHolderOf(string? checkpoint, Moment now)
+    {
+        if (checkpoint?.LastIndexOf('/') is not (> 0 and var slash)) return null;
+        foreach (var peer in Peers.Fleet)
+        {
+            if (checkpoint.AsSpan(0, slash).SequenceEqual(peer.Region.Value) && Peers.IsSilent(peer, now.At))
+            {
+                return peer;
+            }
+        }
+
+        return null;
     }
 
     /// <summary>Some node here could hold it if it were empty.</summary>

@@ -64,6 +64,8 @@ internal sealed class SummaryWriter(RegionBooks books, RunningWork work)
             Labels = node.Spec?.Labels ?? ImmutableSortedDictionary<string, string>.Empty,
             Repair = node.Repair,
             Abilities = Abilities.Of(node.Spec),
+            Teams = node.Spec?.Teams.OrEmpty() ?? [],
+            TeamIsolation = node.Spec?.TeamIsolation ?? TeamIsolation.None,
             Taints = node.Spec is { Taints.IsDefault: false } spec ? spec.Taints : [],
         };
     }
@@ -106,6 +108,7 @@ internal sealed class SummaryWriter(RegionBooks books, RunningWork work)
             Yields = _work.Yields(now),
             Abilities = TaskNeeds.All,
             NodeAbilities = _abilities,
+            OpenQueues = _desk.OpenQueues,
         };
     }
 

@@ -125,7 +125,7 @@ internal sealed class Restorer(RegionBooks books, Recounting recounting)
             _flights.Recall(new Flight
             {
                 Task = row.Task,
-                Shape = job.ShapeOf(index),
+                Shape = job.ShapeOf(index).WithMovesLeft(MovesLeft(template, row)),
                 Tenant = job.Spec.Tenant,
                 Template = MovesLeft(template, row) is { } left ? template with { MaxMoves = left } : template,
                 Region = current.Region,
@@ -152,7 +152,7 @@ internal sealed class Restorer(RegionBooks books, Recounting recounting)
             _queue.Put(new WaitingTask
             {
                 Task = row.Task,
-                Shape = job.ShapeOf(index),
+                Shape = job.ShapeOf(index).WithMovesLeft(MovesLeft(job.GroupOf(index).Group.Template, row)),
                 Queue = job.Spec.Queue,
                 Priority = job.Spec.Priority,
                 SubmittedAt = job.SubmittedAt,
@@ -184,7 +184,7 @@ internal sealed class Restorer(RegionBooks books, Recounting recounting)
             _flights.Recall(new Flight
             {
                 Task = row.Attempt.Task,
-                Shape = TaskShape.OfGuest(row.Run.Template, _self),
+                Shape = TaskShape.OfGuest(row.Run, _self),
                 Tenant = row.Run.Tenant,
                 Template = row.Run.Template,
                 Region = _self,

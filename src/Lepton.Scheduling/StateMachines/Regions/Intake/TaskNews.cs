@@ -71,10 +71,11 @@ internal sealed class TaskNews(RegionBooks books, OrderDesk orders, JobIntake jo
             _orders.End(task, effects, $"ended as {waits.Cause}");
         }
 
+        if (waits.Cause is AttemptEndCause.Preempted or AttemptEndCause.Migrated) movesLeft--;
         _queue.Put(new WaitingTask
         {
             Task = task,
-            Shape = job.ShapeOf(task.Index),
+            Shape = job.ShapeOf(task.Index).WithMovesLeft(movesLeft),
             Queue = job.Spec.Queue,
             Priority = job.Spec.Priority,
             SubmittedAt = job.SubmittedAt,
@@ -87,7 +88,7 @@ internal sealed class TaskNews(RegionBooks books, OrderDesk orders, JobIntake jo
             RestoreFrom = waits.RestoreFrom,
             Refusals = refusals,
             TimesPutOff = putOff,
-            MovesLeft = waits.Cause is AttemptEndCause.Preempted or AttemptEndCause.Migrated ? movesLeft - 1 : movesLeft,
+            MovesLeft = movesLeft,
             MoveTo = _books.Moves.Take(task, now.At),
         });
         _agenda.PlanSoon(now, effects);

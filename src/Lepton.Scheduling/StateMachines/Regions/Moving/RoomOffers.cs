@@ -28,9 +28,10 @@ internal sealed class RoomOffers(RegionBooks books, RoomKeeper keeper, GangTrial
                 RefusalCode.NotFound, $"Region {_self} has no queue {run.Queue}; its queues are {_desk.Names}.");
         }
 
+        if (_desk.WhyClosed(queue, run.Tenant, _self) is { } closed) return new Refused(RefusalCode.NotAllowed, closed);
         var plain = ask.Task.Owner == _self
-            ? TaskShape.Of(template, run.Input, _settings.Fleet)
-            : TaskShape.OfGuest(template, _self);
+            ? TaskShape.Of(template, run.Input, _settings.Fleet).OfTeam(run.Tenant)
+            : TaskShape.OfGuest(run, _self);
         if (books.Admission.Admit(plain, queue, ask.Members) is not { } admitted)
         {
             return new Refused(RefusalCode.LimitReached, $"Queue {run.Queue} has no quota left for it in {_self}.");

@@ -30,7 +30,8 @@ internal sealed class GangPass(
     Chances chances,
     GuestReturns returns,
     MoveTargets targets,
-    SpareRoom spare)
+    SpareRoom spare,
+    TeamTurns teams)
 {
     private readonly RegionId _self = books.Self;
     private readonly Tenure _tenure = books.Tenure;
@@ -57,6 +58,9 @@ internal sealed class GangPass(
 
     /// <summary>So many members are enough; others start with them where there is spare room.</summary>
     private int _least;
+
+    /// <summary>The regions that do not take the gang's queue or team.</summary>
+    private ImmutableArray<RegionId> _closed = [];
 
     /// <summary>
     /// What came of the last try for a gang, named by its first member; null: it was not tried, or fitted.
@@ -180,10 +184,14 @@ internal sealed class GangPass(
     {
         var name = new TaskId(job.Job, first);
         var group = job.GroupOf(first);
+        var (index, before) = _members[0];
+        if (books.SilentHolderOf(job.CheckpointOf(index, before), now) is not null) return false;
+        _closed = _refusals.ClosedTo(job.Spec.Queue, job.Spec.Tenant);
 
         // It begins at the end of the pass: who is placed before that sees it only where neighbours are counted.
         if (group.Group.Template.IsElasticGang && !_near.IsOn) _neighbours.StartCounting();
-        var shape = _neighbours.Among(group.ShapeOf(first), job.Spec.Tenant, job.Job, group.Group.Template);
+        var plain = group.ShapeOf(first).WithMovesLeft(before?.MovesLeft);
+        var shape = _neighbours.Among(plain, job.Spec.Tenant, job.Job, group.Group.Template);
         var asker = _runTimes.AskerOf(group, _members[0].Index, queue, now) with
         {
             LostItsPlace = LostAPlace(),
@@ -206,6 +214,7 @@ internal sealed class GangPass(
                 _short[name] = new GangTry(_tried.Count, _least, isByQuota);
                 _keeper.AskForRoom(shape, ForAll(shape, asker), asker, now, effects);
                 peer = _keeper.PickYielding(shape, asker, RefusersOfMembers(now), now);
+                if (peer is null && !isByQuota) teams.Await(shape, _least, now);
                 if (peer is null) return false;
             }
 
@@ -258,10 +267,12 @@ internal sealed class GangPass(
             return false;
         }
 
+        if (_returns.SendsBackStranger(guest, queue, effects)) return false;
+
         // The last member in order speaks for all: by then every other one was seen.
         var gang = guest.Run!.Gang!;
         var speaks = guest.Task.Index == gang.Members[^1] && _peers.MayStartFor(guest.Task.Owner, now.At);
-        if (!speaks || !CollectGuests(line, gang, now))
+        if (!speaks || books.SilentHolderOf(guest.Run.RestoreFrom, now) is not null || !CollectGuests(line, gang, now))
         {
             _returns.MaySendBack(guest, queue, now, effects);
             return false;
@@ -322,17 +333,17 @@ internal sealed class GangPass(
             if (choice.IsNowhere) choice = _keeper.ChooseHeld(shape, asker, now);
             if (choice.Node is not { } node) break;
             var (task, amounts) = (new TaskId(job, index), _desk.Granted(asked, choice));
-            _ledger.Offer(task, before?.LastAttempt ?? 0, node.Id, shape.Demand.Capacity, choice.Devices);
+            _ledger.Offer(task, before?.LastAttempt ?? 0, node.Id, shape, choice.Devices);
             _neighbours.EnterMember(task, before, node);
             _keeper.Times.Tried.Add(task, amounts);
-            _desk.Quotas.Charge(asker.Queue, amounts);
+            _desk.QuotasOf(asked).Charge(asker.Queue, amounts);
             _tried.Add(choice);
         }
 
         for (var m = 0; m < _tried.Count; m++)
         {
             _keeper.Times.Tried.Remove(new TaskId(job, _members[m].Index), out var amounts);
-            _desk.Quotas.Release(asker.Queue, amounts);
+            _desk.QuotasOf(asked).Release(asker.Queue, amounts);
         }
 
         if (_tried.Count == _least) return true;
@@ -347,7 +358,7 @@ internal sealed class GangPass(
 
     private ImmutableArray<RegionId> RefusersOfMembers(Moment now)
     {
-        var refusers = ImmutableArray<RegionId>.Empty;
+        var refusers = _closed;
         foreach (var (_, before) in _members)
         {
             if (before is not null) refusers = refusers.AddRange(_refusals.Of(before, now));

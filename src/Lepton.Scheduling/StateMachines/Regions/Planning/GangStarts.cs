@@ -56,7 +56,7 @@ internal sealed class GangStarts(RegionBooks books, OrderDesk orders, RoomKeeper
             if (choice.Node is not { } node) return;
             var (index, before) = begun.Members[begun.Places.Count];
             var task = new TaskId(begun.Job.Job, index);
-            books.Ledger.Offer(task, before?.LastAttempt ?? 0, node.Id, shape.Demand.Capacity, choice.Devices);
+            books.Ledger.Offer(task, before?.LastAttempt ?? 0, node.Id, shape, choice.Devices);
             books.Neighbours.EnterMember(task, before, node);
             begun.Places.Add(choice);
             Take(begun, begun.Places.Count - 1);

@@ -23,6 +23,14 @@ internal sealed class GuestReturns(RegionBooks books, OrderDesk orders)
     public void SendBack(WaitingTask guest, string why, Effects effects) =>
         orders.SendBack(new SendBackProposal(guest.Task, why), effects);
 
+    /// <summary>Sends a guest back if its queue is kept for other teams here, whatever its owner allows.</summary>
+    public bool SendsBackStranger(WaitingTask guest, int queue, Effects effects)
+    {
+        if (_desk.WhyClosed(queue, guest.Run!.Tenant, _self) is not { } why) return false;
+        SendBack(guest, why, effects);
+        return true;
+    }
+
     /// <summary>Guests whose queue this region does not have: their owner has all regions to choose from.</summary>
     public void SendHomeless(Moment now, Effects effects)
     {

@@ -41,6 +41,7 @@ internal sealed class QueuePass
     private readonly GangPass _gangs;
     private readonly ArrayGrowth _growth;
     private readonly GangGrowth _gangGrowth;
+    private readonly TeamTurns _teams;
     private readonly SortedDictionary<int, IEnumerator<TaskId>> _turns = [];
 
     /// <summary>
@@ -68,7 +69,8 @@ internal sealed class QueuePass
         _returns = new GuestReturns(books, orders);
         _targets = new MoveTargets(books, keeper);
         var spare = new SpareRoom(books, keeper);
-        _gangs = new GangPass(books, orders, keeper, _budget, _deadlines, _chances, _returns, _targets, spare);
+        _teams = new TeamTurns(books);
+        _gangs = new GangPass(books, orders, keeper, _budget, _deadlines, _chances, _returns, _targets, spare, _teams);
         _growth = new ArrayGrowth(books, orders, spare);
         _gangGrowth = new GangGrowth(books, orders, keeper, spare);
     }
@@ -99,6 +101,7 @@ internal sealed class QueuePass
         _budget.Left = limit;
         _desk.Count(_ledger);
         _keeper.Begin(now);
+        _teams.BeginPass();
         _chances.BeginCounting();
         _turns.Clear();
         _keptApart.Clear();
@@ -177,6 +180,7 @@ internal sealed class QueuePass
         }
 
         if (task.Run is not null && !_peers.MayStartFor(task.Task.Owner, now.At)) return false;
+        if (task.Run is not null && _returns.SendsBackStranger(task, queue, effects)) return false;
         var job = task.Run is null ? _queue.Find(task.Task.Job)! : null;
         var template = task.Run?.Template ?? job!.GroupOf(task.Task.Index).Group.Template;
         if (_deadlines.HasMissed(template, now))
@@ -187,9 +191,16 @@ internal sealed class QueuePass
         }
 
         if (job is not null && !MayStart(job, job.GroupOf(task.Task.Index), task.Shape)) return false;
+        if (_books.SilentHolderOf(task.Run?.RestoreFrom ?? job?.CheckpointOf(task.Task.Index, task), now) is not null)
+        {
+            if (job is null) _returns.MaySendBack(task, queue, now, effects);
+            return false;
+        }
+
         var asker = _runTimes.AskerOf(task, template, queue, now);
         var shape = _neighbours.Among(task);
         var refusers = _refusals.Of(task, now);
+        if (job is not null) refusers = refusers.AddRange(_refusals.ClosedTo(task.Queue, job.Spec.Tenant));
         var choice = task.MoveTo is { } target ? _targets.Choose(target, shape, asker, refusers, now) : Choice.Nowhere;
         if (choice.IsNowhere) choice = Choose(shape, asker, refusers, now, effects);
         if (!choice.IsNowhere) return Start(asker, choice, now, effects);
@@ -220,11 +231,12 @@ internal sealed class QueuePass
             return false;
         }
 
+        if (_books.SilentHolderOf(job.CheckpointOf(index, null), now) is not null) return false;
         var beside = group.HasManyCopied ? _near.PlacesBeside(job.Spec.Tenant, job.Job, group.TemplateOf(index)) : "";
         if (beside.Length > 0 && _keptApart.Contains((group.ShapeOf(index), beside))) return false;
         var shape = _neighbours.Among(group.ShapeOf(index), job.Spec.Tenant, job.Job, group.TemplateOf(index));
         var asker = _runTimes.AskerOf(group, index, queue, now);
-        var choice = Choose(shape, asker, [], now, effects);
+        var choice = Choose(shape, asker, _refusals.ClosedTo(job.Spec.Queue, job.Spec.Tenant), now, effects);
         if (!choice.IsNowhere) return Start(asker, choice, now, effects);
 
         // Within a pass nothing becomes free. Copies of another task may still stand where these must not.
@@ -272,6 +284,7 @@ internal sealed class QueuePass
         }
 
         if (!choice.IsNowhere) _keeper.Leave(asker.Task);
+        else if (hasQuota) _teams.Await(shape, 1, now);
         _hasNoChance = choice.IsNowhere && !isKeptApart && shape.Neighbours is null && !_keeper.MayAskForRoom(shape);
         return choice;
     }

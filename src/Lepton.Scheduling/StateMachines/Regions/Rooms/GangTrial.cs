@@ -26,7 +26,7 @@ internal sealed class GangTrial(RegionBooks books)
             && books.Picker.PickHere(admitted) is { Node: { } node } place)
         {
             trial.Place(job, tenant, template, shape, place);
-            trial.Charge(queue, books.Desk.Granted(shape, place));
+            trial.Charge(queue, books.Desk.Granted(shape, place), shape);
             nodes[node.Number] = nodes.GetValueOrDefault(node.Number) + 1;
         }
 

@@ -139,6 +139,7 @@ internal sealed class PutOffs(
     {
         var amounts = Amounts.Times(_desk.AmountsOf(shape), asker.Members);
         if (_desk.Quotas.NeverFits(asker.Queue, amounts) >= 0) return null;
+        if (_desk.QuotasOf(shape).LacksFirmQuota(asker.Queue, amounts)) return null;
         var preemptor = new Preemptor(asker.Queue, asker.Priority, amounts, asker.Members)
         {
             Limits = conflicts.LimitsBeside(shape, asker.Task, now),
@@ -148,6 +149,7 @@ internal sealed class PutOffs(
         foreach (var node in books.Ledger.Nodes)
         {
             if (node.Phase != NodePhase.Ready || node.IsResting || !NodeFit.CouldEverFit(shape, node)) continue;
+            if (node.IsClosedTo(shape.Team)) continue;
             if (conflicts.IsOpenTo(asker.Task, node)) nodes.Add((node.Number, times.FreeOn(node)));
             else if (leaving is not null && FreeBeside(asker.Task, node, leaving) is { } free) nodes.Add((node.Number, free));
         }

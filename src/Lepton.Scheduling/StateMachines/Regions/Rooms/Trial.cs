@@ -1,5 +1,6 @@
 using Lepton.Model;
 using Lepton.Scheduling.Placement;
+using Lepton.Scheduling.Queueing.FairShare;
 using Lepton.Scheduling.StateMachines.Regions.Books;
 
 namespace Lepton.Scheduling.StateMachines.Regions.Rooms;
@@ -14,7 +15,7 @@ internal sealed class Trial(RegionBooks books) : IDisposable
 
     private readonly List<(NodeEntry Node, string? HeldFor)> _opened = [];
     private readonly List<TaskId> _placed = [];
-    private readonly List<(int Queue, long[] Amounts)> _charged = [];
+    private readonly List<(QuotaBook Quotas, int Queue, long[] Amounts)> _charged = [];
 
     public int Placed => _placed.Count;
 
@@ -30,20 +31,22 @@ internal sealed class Trial(RegionBooks books) : IDisposable
     {
         var task = new TaskId(job, Imagined + _placed.Count);
         if (books.Near.IsOn) books.Near.Enter(task, tenant, template, place.Node, books.Self);
-        books.Ledger.Offer(task, 0, place.Node!.Id, shape.Demand.Capacity, place.Devices);
+        books.Ledger.Offer(task, 0, place.Node!.Id, shape, place.Devices);
         _placed.Add(task);
     }
 
     /// <summary>As if a queue held so much more of its quota; less where the amounts are negative.</summary>
-    public void Charge(int queue, long[] amounts)
+    /// <param name="shape">Whose amounts they are; null: of tasks that can be preempted.</param>
+    public void Charge(int queue, long[] amounts, TaskShape? shape = null)
     {
-        books.Desk.Quotas.Charge(queue, amounts);
-        _charged.Add((queue, amounts));
+        var quotas = shape is null ? books.Desk.Quotas : books.Desk.QuotasOf(shape);
+        quotas.Charge(queue, amounts);
+        _charged.Add((quotas, queue, amounts));
     }
 
     public void Dispose()
     {
-        foreach (var (queue, amounts) in _charged) books.Desk.Quotas.Release(queue, amounts);
+        foreach (var (quotas, queue, amounts) in _charged) quotas.Release(queue, amounts);
         foreach (var task in _placed)
         {
             books.Near.Leave(task);

@@ -55,6 +55,7 @@ internal sealed class ChangeTrial(RegionBooks books, RoomKeeper keeper, GangTria
         var shape = wish.IsGuest
             ? TaskShape.OfGuest(template, books.Self)
             : TaskShape.Of(template, wish.Input, books.Settings.Fleet);
+        shape = shape.OfTeam(wish.Tenant);
         return books.Near.IsOn
             ? books.Near.AsIf(shape, wish.Tenant, wish.Task.Job, template)
             : template.IsGang
