@@ -13,6 +13,7 @@ using Lepton.Agent.Logs;
 using Lepton.Agent.Options;
 using Lepton.Agent.Processes;
 using Lepton.Agent.Repairs;
+using Lepton.Agent.Teams;
 using Lepton.Identity;
 using Lepton.Linux;
 using Lepton.Model;
@@ -89,6 +90,7 @@ internal static class AgentProcess
         var limits = new LogLimits();
         var (cgroups, whyNot) = CgroupTree.Open();
         if (cgroups is null) DeviceEvents.NoCgroups(log, whyNot);
+        var teams = await TeamGate.Open(options.Teams, options.StateFolder, way.JoinedWithSignIn, log);
         var keeper = keepers.Begin();       // while the rest is made ready, and in the agent's own control group
         var engine = options.Containers is { } kind ? await Containers(kind, options.StateFolder, log) : null;
         await using var devices = new DeviceSession(options.Devices, clock, log);
@@ -109,6 +111,7 @@ internal static class AgentProcess
         {
             Devices = devices,
             Cgroups = cgroups,
+            Teams = teams,
             Containers = engine,
             LeftSeries = new LeftLogs(options.StateFolder, series, limits, log, "series"),
         };
@@ -122,6 +125,8 @@ internal static class AgentProcess
             Ports = ports.Count,
             Repairs = options.Repairs.Kinds,
             Abilities = AgentAbilities.All,
+            Teams = teams.Only,
+            TeamIsolation = teams.Isolation,
         };
         var machine = new AgentMachine(options.Node, Incarnation.Next(options.StateFolder), devices.Picture.In(bare), s_settings);
         machine.Inherit(deadline.Stored());

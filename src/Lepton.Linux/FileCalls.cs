@@ -24,6 +24,9 @@ public readonly record struct FileState(
     /// <summary>Who may read, write and execute it.</summary>
     public UnixFileMode Mode { get; init; }
 
+    /// <summary>The id of the user who owns it.</summary>
+    internal uint Owner { get; init; }
+
     /// <summary>The same content: a name or a right that changed makes it no other file.</summary>
     public bool Equals(FileState other) => (Kind, SizeBytes, Device, Inode, WrittenAt)
         == (other.Kind, other.SizeBytes, other.Device, other.Inode, other.WrittenAt);
@@ -208,6 +211,7 @@ public static unsafe partial class FileCalls
         Time(state + 96))
     {
         Mode = (UnixFileMode)(*(ushort*)(state + 28) & 0xFFF),
+        Owner = *(uint*)(state + 20),
     };
 
     private static long Time(byte* at) => (*(long*)at * 1_000_000_000) + *(uint*)(at + 8);

@@ -2,6 +2,7 @@ using System.Globalization;
 using System.Text;
 using Lepton.Agent.Data;
 using Lepton.Agent.Keeping;
+using Lepton.Agent.Teams;
 using Lepton.Linux;
 using Lepton.Model;
 
@@ -113,6 +114,7 @@ internal sealed class AttemptFolder(string path)
 
     public void Delete()
     {
+        if (TeamFolders.IsOfTeam(this)) TeamFolders.Remove(path);
         if (!Directory.Exists(path)) return;
         try
         {
@@ -128,12 +130,14 @@ internal sealed class AttemptFolder(string path)
     /// <summary>Removes what the task wrote, but for its log; folders stay.</summary>
     public void GiveBack()
     {
-        foreach (var folder in new[] { Work, Out, Checkpoint, Inputs, Restore })
+        var isOfTeam = TeamFolders.IsOfTeam(this);
+        foreach (var folder in new[] { Out, Checkpoint, Inputs, Restore, Work })
         {
             try
             {
                 if (!Directory.Exists(folder)) continue;
-                Directory.Delete(folder, recursive: true);
+                if (isOfTeam) TeamFolders.Remove(folder);
+                else Directory.Delete(folder, recursive: true);
                 Directory.CreateDirectory(folder);
             }
             catch (Exception stays) when (stays is IOException or UnauthorizedAccessException)
@@ -189,7 +193,7 @@ internal sealed class AttemptFolder(string path)
     private static string NameOf(AttemptId attempt) =>
         string.Concat(attempt.ToString().Select(c => char.IsAsciiLetterOrDigit(c) || c is '.' or '-' ? c : '_'));
 
-    private static string Root(string stateFolder) => System.IO.Path.Combine(stateFolder, "attempts");
+    public static string Root(string stateFolder) => System.IO.Path.Combine(stateFolder, "attempts");
 
     private string In(string name) => System.IO.Path.Combine(path, name);
 }

@@ -60,6 +60,7 @@ internal sealed partial class AttemptRun(
     /// <summary>Takes over an execution that an earlier agent started; it may have ended meanwhile.</summary>
     public Task Adopt(IExecution execution) => ToTheEnd(async () =>
     {
+        tools.Teams.Adopt(assignment);
         await Resume();
         return await Supervised(execution, execution.StartedAt);
     });
@@ -132,6 +133,7 @@ internal sealed partial class AttemptRun(
             AttemptEvents.EndNotWritten(tools.Log, Attempt, failure);
         }
         if (end.LogBytes > 0) _log.Remove();        // what is there when the attempt is forgotten still has to be brought
+        tools.Teams.Leave(Attempt);
         IsOver = true;
         reports.Ended(Attempt, end);
     }

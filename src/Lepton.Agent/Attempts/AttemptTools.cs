@@ -6,6 +6,7 @@ using Lepton.Agent.Disks;
 using Lepton.Agent.Keeping;
 using Lepton.Agent.Logs;
 using Lepton.Agent.Processes;
+using Lepton.Agent.Teams;
 using Lepton.Model;
 using Microsoft.Extensions.Logging;
 
@@ -35,6 +36,9 @@ internal sealed record AttemptTools(
 
     /// <summary>Where the kernel holds each attempt to its CPU and memory; null: it does not.</summary>
     public CgroupTree? Cgroups { get; init; }
+
+    /// <summary>Keeps teams apart; by default all run side by side as the agent's user.</summary>
+    public TeamGate Teams { get; init; } = new([], TeamIsolation.None, null);
 
     /// <summary>Runs images; null: this agent runs none.</summary>
     public ContainerEngine? Containers { get; init; }

@@ -1,6 +1,7 @@
 using Lepton.Agent.Gangs;
 using Lepton.Agent.Keeping;
 using Lepton.Agent.Runners;
+using Lepton.Agent.Teams;
 using Lepton.Model;
 
 namespace Lepton.Agent.Attempts;
@@ -15,6 +16,7 @@ internal sealed class Preparation(AttemptTools tools)
         if (run.Template.Command.IsDefaultOrEmpty) throw new PreparationException("The task has no command.");
         if (GangVariables.Of(assignment) is { IsFirst: true, Port: > 0 } gang && !GangPorts.IsFree(gang.Port))
             throw new PreparationException($"Somebody else listens on port {gang.Port}, where the gang was to meet.") { MayWorkLater = true };
+        var user = await tools.Teams.Enter(assignment);
         var staging = new Staging(tools.Data, tools.Node.Region) { Home = assignment.Attempt.Task.Owner };
         if (run.Template.Files is { } files) await staging.Files(files, folder, tools.BroughtFiles, cancel);
         await staging.Upstream(run, folder, cancel);
@@ -28,7 +30,20 @@ internal sealed class Preparation(AttemptTools tools)
         if (run.Template.Script is { } script) command.Add(folder.WriteScript(script));
         var asks = run.Template.Workdir is { } folderAsked ? Expand(folderAsked) : null;
         var variables = TaskVariables.Make(assignment, tools.Node, folder, restore, tools.Devices.Variables(assignment), Expand, input);
-        return new Workload(assignment, folder, command, asks, variables, secrets, input);
+        if (user is not null) GiveTo(user, run.Template, folder, variables);
+        return new Workload(assignment, folder, command, asks, variables, secrets, input) { User = user };
+    }
+
+    private static void GiveTo(
+        TeamUser user, TaskTemplate template, AttemptFolder folder, SortedDictionary<string, string> variables)
+    {
+        TeamFolders.HandOver(folder, user);
+        foreach (var (name, value) in new[] { ("USER", user.Name), ("LOGNAME", user.Name), ("HOME", user.Home) })
+        {
+            // A container sees no home folder of the machine.
+            if (template.Env.ContainsKey(name)) continue;
+            variables[name] = name == "HOME" && template.Image is not null ? folder.Work : value;
+        }
     }
 
     private static string? Value(string name, RunSpec run, AttemptFolder folder, string? input)

@@ -36,14 +36,22 @@ internal static class WorkOutputs
         }
     }
 
+    /// <summary>Follows no link on the way: a task could have the agent write wherever that leads.</summary>
+    private static bool IsLinkedIn(string parent, ReadOnlySpan<string> names, string target)
+    {
+        using var held = FileCalls.HoldItself(Encoding.UTF8.GetBytes(parent));
+        if (held.IsInvalid || FileCalls.StateOf(held)?.Kind != FileKind.Folder) return false;
+        var path = Path.Combine(FileCalls.PathOf(held), names[0]);
+        if (names.Length > 1) return IsLinkedIn(Directory.CreateDirectory(path).FullName, names[1..], target);
+        FileCalls.MakeLink(path, Encoding.UTF8.GetBytes(target));
+        return true;
+    }
+
     private static bool IsLinked(AttemptFolder folder, string name)
     {
         try
         {
-            var link = Path.Combine(folder.Out, name);
-            Directory.CreateDirectory(Path.GetDirectoryName(link)!);
-            FileCalls.MakeLink(link, Encoding.UTF8.GetBytes(Path.Combine(folder.Work, name)));
-            return true;
+            return IsLinkedIn(folder.Out, name.Split('/'), Path.Combine(folder.Work, name));
         }
         catch (Exception failure) when (failure is IOException or UnauthorizedAccessException)
         {

@@ -48,10 +48,10 @@ internal sealed record CheckpointSet(long Step, IReadOnlyList<CheckpointPart> Pa
     /// <summary>Null: it is a manifest of something else, and a file like any other.</summary>
     private static CheckpointSet? Read(TaskFolder files, string manifest)
     {
-        if (new FileInfo(manifest).Length > ManifestBytesAtMost)
+        using var held = files.Hold(ManifestName, out var written);
+        if (written.SizeBytes > ManifestBytesAtMost)
             throw new InvalidDataException($"{ManifestName} is larger than {ManifestBytesAtMost} bytes");
-        var written = files.StateOf(ManifestName);
-        var bytes = File.ReadAllBytes(manifest);
+        var bytes = File.ReadAllBytes(FileCalls.PathOf(held));
         if (Parsed(bytes) is not var (step, names, hashes)) return null;
         var parts = FilesOf(names, files, Path.GetDirectoryName(manifest)!)
             .Select(n => new CheckpointPart(n, Named(files, n), hashes.GetValueOrDefault(n))).ToList();

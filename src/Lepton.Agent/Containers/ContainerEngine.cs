@@ -1,4 +1,5 @@
 using Lepton.Agent.Attempts;
+using Lepton.Agent.Teams;
 using Lepton.Model;
 using Microsoft.Extensions.Logging;
 
@@ -61,7 +62,8 @@ internal sealed class ContainerEngine(EngineKind kind, string program, string st
 
     /// <summary>The command in a container of its own, as the shim starts it. The container is noted in the attempt's folder.</summary>
     public IReadOnlyList<string> Wrap(
-        Assignment assignment, AttemptFolder folder, IReadOnlyList<string> command, string workFolder, IReadOnlyDictionary<string, string> variables, string? input, ContainerDevices devices, IEnumerable<string>? secrets = null)
+        Assignment assignment, AttemptFolder folder, IReadOnlyList<string> command, string workFolder, IReadOnlyDictionary<string, string> variables, string? input, ContainerDevices devices, IEnumerable<string>? secrets = null,
+        TeamUser? team = null)
     {
         var (ofLine, ofArgument) = (new List<string>(), new Dictionary<string, string>());
         foreach (var (name, value) in variables)
@@ -88,6 +90,8 @@ internal sealed class ContainerEngine(EngineKind kind, string program, string st
             Handed = [.. secrets ?? []],
             Mounts = Mounts(folder, input),
             Devices = devices,
+            Team = team,
+            InfiniBand = InfiniBand.OfThisMachine(kind),
         };
         return [program, .. plan.Arguments()];
     }

@@ -1,4 +1,5 @@
 using System.Globalization;
+using Lepton.Agent.Teams;
 using Lepton.Model;
 
 namespace Lepton.Agent.Containers;
@@ -28,6 +29,11 @@ internal sealed record ContainerPlan(
 
     public ContainerDevices Devices { get; init; } = ContainerDevices.None;
 
+    /// <summary>The user of the task's team, in the place of <see cref="User"/>; null: teams have no users.</summary>
+    public TeamUser? Team { get; init; }
+
+    public InfiniBand InfiniBand { get; init; } = InfiniBand.None;
+
     /// <summary>Arguments behind the program's name.</summary>
     public IReadOnlyList<string> Arguments()
     {
@@ -44,7 +50,9 @@ internal sealed record ContainerPlan(
         arguments.AddRange(["--cpus", (Math.Max(10, Limits.MilliCpu) / 1000m).ToString("0.###", CultureInfo.InvariantCulture)]);
         // A Podman that is no root would map the user to another one of this machine.
         if (Kind == EngineKind.Podman && !User.StartsWith("0:", StringComparison.Ordinal)) arguments.AddRange(["--userns", "keep-id"]);
-        arguments.AddRange(["--user", User]);
+        arguments.AddRange(["--user", Team is null ? User : $"{Team.Id}:{Team.Group}"]);
+        foreach (var group in Team?.Groups ?? []) arguments.AddRange(["--group-add", $"{group}"]);
+        arguments.AddRange(InfiniBand.Arguments());
         arguments.AddRange(["--env-file", EnvironmentFile]);
         foreach (var (name, value) in LongValues) arguments.AddRange(["--env", $"{name}={value}"]);
         foreach (var name in Handed) arguments.AddRange(["--env", name]);

@@ -34,7 +34,7 @@ internal sealed class TaskFolder(string path, IReadOnlyList<string> within)
         _throughLinks = 0;
         var entries = new List<FolderEntry>();
         using var top = FileCalls.Hold(_path);
-        if (!top.IsInvalid) Read(_path, "", [Identity(top)], throughLink: false, entries);
+        if (!top.IsInvalid) Read(top, _path, "", [Identity(top)], throughLink: false, entries);
         return entries;
     }
 
@@ -58,10 +58,16 @@ internal sealed class TaskFolder(string path, IReadOnlyList<string> within)
         return state;
     }
 
+    /// <param name="held">The folder that was checked: its path may lead elsewhere by now.</param>
     private void Read(
-        byte[] folder, string prefix, List<(ulong, ulong)> above, bool throughLink, List<FolderEntry> entries)
+        SafeFileHandle held,
+        byte[] folder,
+        string prefix,
+        List<(ulong, ulong)> above,
+        bool throughLink,
+        List<FolderEntry> entries)
     {
-        if (FileCalls.Names(folder) is not { } names)
+        if (FileCalls.Names(Encoding.UTF8.GetBytes(FileCalls.PathOf(held))) is not { } names)
         {
             var why = $"a folder that cannot be read ({LastError()})";
             entries.Add(new FolderEntry(prefix.TrimEnd('/'), why, IsLoss: true));
@@ -113,7 +119,7 @@ internal sealed class TaskFolder(string path, IReadOnlyList<string> within)
         else
         {
             above.Add(self);
-            Read(path, name + "/", above, throughLink || told != FileKind.Folder, entries);
+            Read(held, path, name + "/", above, throughLink || told != FileKind.Folder, entries);
             above.RemoveAt(above.Count - 1);
         }
     }

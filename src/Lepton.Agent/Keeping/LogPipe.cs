@@ -55,6 +55,14 @@ internal sealed unsafe partial class LogPipe
     public static void MarkSecrets(string folder) =>
         File.WriteAllText(System.IO.Path.Combine(folder, SecretsName), LeftOut);
 
+    /// <summary>Makes the pipe ahead of the keeper, so that it can get another owner. Returns its path.</summary>
+    public static string MakeNode(string folder)
+    {
+        var path = System.IO.Path.Combine(folder, Name);
+        _ = MakeCall(path, ForOwner);
+        return path;
+    }
+
     /// <summary>For an attempt that is about to start. Null: the file system makes no pipe.</summary>
     public static LogPipe? Make(string folder, SecretMask? mask = null)
     {

@@ -19,6 +19,9 @@ internal sealed class RegionWay : IAsyncDisposable
 
     public INodeLink Link { get; }
 
+    /// <summary>The region had sign-in when this machine joined it.</summary>
+    public bool JoinedWithSignIn { get; private init; }
+
     /// <summary>Joins first where that is still to be done, for as long as it takes.</summary>
     /// <exception cref="IdentityRefusedException">The region does not let this machine in.</exception>
     public static async Task<RegionWay> Open(AgentOptions options, ILoggerFactory loggers, CancellationToken cancel)
@@ -39,7 +42,10 @@ internal sealed class RegionWay : IAsyncDisposable
         var (address, region) = (first.Address!, new MachineName(MachineRole.Region, options.Node.Region.Value));
         var http = new MachineHttp(() => papers.Now, _ => region);
         var link = new HttpsNodeLink(address, papers, http, log);
-        return new RegionWay(link, link, ofSeries => new RegionData(options.Node.Region, address, http, ofSeries), new CertificateRenewal(papers, http, address, log));
+        return new RegionWay(link, link, ofSeries => new RegionData(options.Node.Region, address, http, ofSeries), new CertificateRenewal(papers, http, address, log))
+        {
+            JoinedWithSignIn = first.Text.JoinedWithSignIn,
+        };
     }
 
     /// <param name="ofSeries">For what attempts have reported; else for their logs and files.</param>

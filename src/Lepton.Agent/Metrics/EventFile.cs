@@ -1,5 +1,7 @@
 using System.Buffers.Binary;
 using Google.Protobuf;
+using Lepton.Linux;
+using Microsoft.Win32.SafeHandles;
 
 namespace Lepton.Agent.Metrics;
 
@@ -8,7 +10,8 @@ namespace Lepton.Agent.Metrics;
 /// scalars are figures. What else they hold (images, graphs) is passed over.
 /// </summary>
 /// <param name="prefix">Before each tag: which of several files of the task it is.</param>
-internal sealed class EventFile(string path, string prefix)
+/// <param name="hold">Holds the file, if it is still one of the task.</param>
+internal sealed class EventFile(string path, string prefix, Func<SafeFileHandle> hold)
 {
     private const int HeadBytes = 12;
     private const int ChecksumBytes = 4;
@@ -27,7 +30,8 @@ internal sealed class EventFile(string path, string prefix)
     /// <param name="take">Gets each point, and the place behind its record.</param>
     public void Read(Action<MetricPoint, long> take)
     {
-        using var file = File.OpenHandle(path, FileMode.Open, FileAccess.Read, FileShare.ReadWrite | FileShare.Delete);
+        using var held = hold();
+        using var file = FileCalls.OpenToRead(FileCalls.PathOf(held));
         var length = RandomAccess.GetLength(file);
         var head = new byte[HeadBytes];
         while (length - Position > HeadBytes + ChecksumBytes)

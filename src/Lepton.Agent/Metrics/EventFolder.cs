@@ -1,7 +1,9 @@
+using Lepton.Agent.Data;
+
 namespace Lepton.Agent.Metrics;
 
 /// <summary>The TensorBoard event files that a task has in its output folder.</summary>
-internal sealed class EventFolder(string folder, TimeProvider time)
+internal sealed class EventFolder(string folder, TaskFolder files, TimeProvider time)
 {
     private const string NamePart = "tfevents";
     private const int FilesAtMost = 32;
@@ -34,7 +36,9 @@ internal sealed class EventFolder(string folder, TimeProvider time)
         foreach (var path in Directory.EnumerateFiles(folder, $"*{NamePart}*", options))
         {
             if (_files.Count == FilesAtMost) return;
-            if (!_files.Exists(f => f.Path == path)) _files.Add(new EventFile(path, PrefixOf(path)));
+            if (_files.Exists(f => f.Path == path)) continue;
+            var name = Path.GetRelativePath(folder, path);
+            _files.Add(new EventFile(path, PrefixOf(path), () => files.Hold(name, out _)));
         }
     }
 

@@ -21,7 +21,7 @@ internal sealed class RunMetrics(AttemptFolder folder, TimeProvider time)
     private const string Lines = "lines";
 
     private readonly MetricsFile _file = new(folder.Metrics);
-    private readonly EventFolder _events = new(folder.Out, time);
+    private readonly EventFolder _events = new(folder.Out, new(folder.Out, folder.OfTask), time);
     private readonly SeriesFile _series = new(folder.Series);
     private readonly SortedDictionary<string, MetricValue> _last = new(StringComparer.Ordinal);
     private Dictionary<string, long>? _before;

@@ -32,6 +32,12 @@ internal static class AgentCommand
             Of("--memory", "SIZE", "Memory offered (KiB, MiB, GiB, TiB), as in 4GiB. Default: all."),
             Of("--label", "KEY=VALUE", "A label of the machine, as in zone=a. May be given several times; zone and rack say in which failure domains it stands."),
             Of("--taint", "KEY=VALUE:EFFECT", "Keeps tasks away that do not tolerate it, as in gpu=h100:NoSchedule (PreferNoSchedule: while others have room). May be given several times."),
+            Of("--teams", "TEAMS", "Takes tasks of these teams only, as in vision,nlp. Default: of all."),
+            Of(
+                "--team-isolation", "HOW",
+                "Keeps teams apart: users (a Unix user for each; needs root), exclusive (one team at a time) or none. "
+                + "Default: users where it can, else exclusive, if the machine joined a region with sign-in."),
+            Of("--team-users", "FILE", "The users of teams, or a range of ids for them. Default: ids from 70000 on."),
             Of(
                 "--devices", "WHICH",
                 "Devices offered beside the CPU: auto (the NVIDIA driver's, if there is one; the default), none, emulated:8xH100,2xA100 (never beside real ones), "

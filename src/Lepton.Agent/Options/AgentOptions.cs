@@ -4,6 +4,7 @@ using Lepton.Agent.Containers;
 using Lepton.Agent.Devices;
 using Lepton.Agent.Link;
 using Lepton.Agent.Repairs;
+using Lepton.Agent.Teams;
 using Lepton.Model;
 
 namespace Lepton.Agent.Options;
@@ -31,6 +32,8 @@ internal sealed record AgentOptions
     public ImmutableSortedDictionary<string, string> Labels { get; init; } = ImmutableSortedDictionary<string, string>.Empty;
 
     public ImmutableArray<Taint> Taints { get; init; } = [];
+
+    public TeamOptions Teams { get; init; } = new();
 
     /// <summary>Which devices it offers, and how they are reached.</summary>
     public DeviceSettings Devices { get; init; } = new();

@@ -9,6 +9,7 @@ using Lepton.Agent.Devices.Sources;
 using Lepton.Agent.Gangs;
 using Lepton.Agent.Link;
 using Lepton.Agent.Repairs;
+using Lepton.Agent.Teams;
 using Lepton.Identity;
 using Lepton.Linux;
 using Lepton.Model;
@@ -40,6 +41,7 @@ internal static class AgentOptionsParser
                 reading.Optional("memory", Sizes.Bytes, "a size, as in 512MiB or 4GiB") ?? MachineMemory.Bytes()),
             Labels = reading.Pairs("label"),
             Taints = reading.Taints(),
+            Teams = TeamsOf(reading),
             Devices = new DeviceSettings
             {
                 Devices = reading.Devices($"{node.Region}-{node.Name}"),
@@ -89,6 +91,38 @@ internal static class AgentOptionsParser
             return null;
         }
     }
+
+    private static TeamOptions TeamsOf(Reading reading)
+    {
+        var names = reading.OptionalText("teams", "names of teams")?.Split(',', StringSplitOptions.TrimEntries) ?? [];
+        if (Array.Find(names, name => !MachineName.IsPart(name.TrimEnd('-'))) is { } wrong)
+        {
+            reading.Errors.Add($"--teams '{wrong}' is wrong; it takes lower-case names with commas, as in vision,nlp.");
+        }
+
+        var options = new TeamOptions
+        {
+            Only = [.. names.Distinct().Order(StringComparer.Ordinal).Select(name => new TenantId(name))],
+            Isolation = reading.Optional("team-isolation", Isolation, "users, exclusive or none"),
+            Users = reading.OptionalText("team-users", "a file") is { } file
+                ? TeamUsersFile.Read(file, reading.Errors)
+                : null,
+        };
+        if (options is { Users: not null, Isolation: TeamIsolation.Exclusive or TeamIsolation.None })
+        {
+            reading.Errors.Add("--team-users goes with --team-isolation users only.");
+        }
+
+        return options;
+    }
+
+    private static TeamIsolation? Isolation(string text) => text switch
+    {
+        "users" => TeamIsolation.Users,
+        "exclusive" => TeamIsolation.Exclusive,
+        "none" => TeamIsolation.None,
+        _ => null,
+    };
 
     /// <summary>Its region is on the same machine.</summary>
     private static bool IsHere(Reading reading) => reading.Has("gateway") || reading.Has("data");

@@ -1,6 +1,7 @@
 using Lepton.Agent.Attempts;
 using Lepton.Agent.Containers;
 using Lepton.Agent.Processes;
+using Lepton.Agent.Teams;
 using Lepton.Model;
 
 namespace Lepton.Agent.Runners;
@@ -20,6 +21,7 @@ internal sealed class ContainerRunner(AttemptTools tools) : IRunner
         var (assignment, folder, image) = (workload.Assignment, workload.Folder, workload.Template.Image!);
         var engine = tools.Containers ?? throw new PreparationException(
             $"The task runs in the image '{image}', and this agent runs no containers. Start it with --containers.");
+        if (workload.User is { } user) await TeamContainers.Check(workload, user);
         await engine.Fetch(image, cancel);
         var command = engine.Wrap(
             assignment,
@@ -29,7 +31,8 @@ internal sealed class ContainerRunner(AttemptTools tools) : IRunner
             workload.Variables,
             workload.Input,
             tools.Devices.ForContainer(assignment),
-            workload.Secrets.Keys);
+            workload.Secrets.Keys,
+            workload.User);
         var container = engine.ContainerOf(workload.Attempt);
         var launch = _sessions.LaunchOf(workload, folder.Work, command, OfClient(workload)) with { IsClient = true };
         return async () =>

@@ -18,7 +18,14 @@ internal sealed class ProcessRunner(AttemptTools tools) : IRunner
 
     public Task<StartExecution> Prepare(Workload workload, CancellationToken cancel)
     {
-        var launch = _sessions.LaunchOf(workload, WorkFolder(workload), InGroup(workload), WithSecrets(workload));
+        var (folder, command, variables) = (WorkFolder(workload), workload.Command, WithSecrets(workload));
+        if (workload.User is { } user)
+        {
+            (command, variables) = user.Launch(command, variables, folder);
+            folder = workload.Folder.Work;
+        }
+
+        var launch = _sessions.LaunchOf(workload, folder, InGroup(workload, command), variables);
         return Task.FromResult<StartExecution>(async () =>
             new ProcessExecution(tools, workload.Assignment, workload.Folder, await tools.Keepers.Start(launch))
             {
@@ -61,7 +68,7 @@ internal sealed class ProcessRunner(AttemptTools tools) : IRunner
                 + "Leave 'workdir' out, and the task gets an empty one.");
     }
 
-    private IReadOnlyList<string> InGroup(Workload workload)
+    private IReadOnlyList<string> InGroup(Workload workload, IReadOnlyList<string> command)
     {
         var demand = workload.Template.Demand;
         if (tools.Cgroups is not { } groups)
@@ -69,12 +76,12 @@ internal sealed class ProcessRunner(AttemptTools tools) : IRunner
             return demand.Isolation.HasFlag(IsolationAbilities.Cgroup)
                 ? throw new PreparationException(
                     $"The task asks for a control group, and this agent has none to give. {Delegation}")
-                : workload.Command;
+                : command;
         }
 
         try
         {
-            return groups.Make(workload.Attempt, demand.Capacity).Wrap(workload.Command);
+            return groups.Make(workload.Attempt, demand.Capacity).Wrap(command);
         }
         catch (Exception refused) when (refused is IOException or UnauthorizedAccessException)
         {

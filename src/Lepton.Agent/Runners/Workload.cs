@@ -1,4 +1,5 @@
 using Lepton.Agent.Attempts;
+using Lepton.Agent.Teams;
 using Lepton.Model;
 
 namespace Lepton.Agent.Runners;
@@ -16,6 +17,9 @@ internal sealed record Workload(
     IReadOnlyDictionary<string, string> Secrets,
     string? Input)
 {
+    /// <summary>The user of the task's team; null: it runs as the agent's user.</summary>
+    public TeamUser? User { get; init; }
+
     public AttemptId Attempt => Assignment.Attempt;
 
     public TaskTemplate Template => Assignment.Run.Template;

@@ -6,6 +6,7 @@ using Lepton.Agent.Devices.Isolation;
 using Lepton.Agent.Keeping;
 using Lepton.Agent.Logs;
 using Lepton.Agent.Processes;
+using Lepton.Agent.Teams;
 using Lepton.Model;
 using Microsoft.Extensions.Logging.Abstractions;
 
@@ -20,7 +21,8 @@ internal sealed class Bench : IAsyncDisposable
     private int _number;
     private int? _heldGuard;
 
-    public Bench(LogLimits? logs = null, IAttemptDevices? devices = null, Func<string, CgroupTree>? cgroups = null, string? below = null, Func<string, ContainerEngine>? containers = null, TimeSpan? gangNews = null)
+    public Bench(LogLimits? logs = null, IAttemptDevices? devices = null, Func<string, CgroupTree>? cgroups = null, string? below = null, Func<string, ContainerEngine>? containers = null, TimeSpan? gangNews = null,
+        Func<string, TeamGate>? teams = null)
     {
         Folder = below is null ? Directory.CreateTempSubdirectory("lepton-agent-").FullName : Directory.CreateDirectory(Path.Combine(below, $"lepton-agent-{Guid.NewGuid().ToString("N")[..6]}")).FullName;
         Deadline = new DeadlineFile(Folder, Clock);
@@ -36,6 +38,7 @@ internal sealed class Bench : IAsyncDisposable
             Containers = containers?.Invoke(Folder),
             GangNewsWithin = gangNews,
         };
+        if (teams is not null) Tools = Tools with { Teams = teams(Folder) };
         Host = new AttemptHost(Tools, Reports);
     }
 

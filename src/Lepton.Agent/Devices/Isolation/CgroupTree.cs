@@ -60,6 +60,9 @@ internal sealed class CgroupTree
     {
         var group = Of(attempt);
         Directory.CreateDirectory(group.Path);
+
+        // Runtimes read their own limits, also where they run as another user and the agent creates files privately.
+        if (OperatingSystem.IsLinux()) File.SetUnixFileMode(group.Path, File.GetUnixFileMode(_attempts));
         Set(group, "memory.max", limits.MemoryBytes.ToString(CultureInfo.InvariantCulture));
         Set(group, "cpu.max", string.Create(CultureInfo.InvariantCulture, $"{Math.Max(1000, limits.MilliCpu * PeriodMicroseconds / 1000)} {PeriodMicroseconds}"));
         Set(group, "memory.oom.group", "1");

@@ -1,0 +1,86 @@
+using System.Diagnostics;
+using System.Text;
+using Lepton.Agent.Attempts;
+using Lepton.Agent.Keeping;
+using Lepton.Linux;
+
+namespace Lepton.Agent.Teams;
+
+/// <summary>Lays out the state folder so that a team's user reaches its own task folders, and nothing else.</summary>
+/// <remarks>
+/// The folder of an attempt stays root's, and so do its records. A task can therefore replace none of the names that
+/// the agent opens. Only what lies below its working, output and checkpoint folders is in its hands.
+/// </remarks>
+internal static class TeamFolders
+{
+    private const UnixFileMode ForGroup = FileRights.OwnerOnly | UnixFileMode.GroupExecute;
+    private const UnixFileMode ForAll = ForGroup | UnixFileMode.OtherExecute;
+
+    public static string HomesIn(string stateFolder) => Path.Combine(stateFolder, "teams");
+
+    /// <summary>Lets other users pass through the state folder, after everything in it is closed to them.</summary>
+    public static void Open(string stateFolder)
+    {
+        string[] passed = [HomesIn(stateFolder), AttemptFolder.Root(stateFolder)];
+        foreach (var entry in Directory.GetFileSystemEntries(stateFolder).Except(passed)) FileRights.MakePrivate(entry);
+        foreach (var folder in AttemptFolder.All(stateFolder).Where(folder => !IsOfTeam(folder)))
+        {
+            FileRights.MakePrivate(folder.Path);
+        }
+
+        foreach (var folder in passed.Append(stateFolder)) SetMode(Directory.CreateDirectory(folder).FullName, ForAll);
+    }
+
+    public static void MakeHome(string home, uint id)
+    {
+        Directory.CreateDirectory(home);
+        FileRights.Give(Encoding.UTF8.GetBytes(home), id, id);
+    }
+
+    /// <summary>Gives a team what its task may use. Until the last step, the team cannot reach the folder.</summary>
+    public static void HandOver(AttemptFolder folder, TeamUser user)
+    {
+        // A keeper that an earlier agent has started would create these readable for all.
+        foreach (var file in new[] { folder.Log, folder.Metrics }) File.AppendAllText(file, "");
+
+        // A task opens the pipe again when it writes to /dev/stderr.
+        var pipe = LogPipe.MakeNode(folder.Path);
+        foreach (var path in folder.OfTask.Append(folder.Metrics).Append(pipe))
+        {
+            if (FileCalls.StateOf(path) is { } state) Give(Encoding.UTF8.GetBytes(path), state.Kind, user);
+        }
+
+        FileRights.Give(Encoding.UTF8.GetBytes(folder.Path), 0, user.Group);
+        SetMode(folder.Path, ForGroup);
+    }
+
+    public static bool IsOfTeam(AttemptFolder folder) =>
+        FileRights.User == 0 && FileCalls.StateOf(folder.Work) is { Owner: > 0 };
+
+    /// <summary>
+    /// Removes a folder in which another task of the team may still swap a folder for a link. Unlike .NET, rm works by
+    /// descriptors, so no such link leads it out.
+    /// </summary>
+    /// <exception cref="IOException">Something stays.</exception>
+    public static void Remove(string path)
+    {
+        var start = new ProcessStartInfo("/bin/rm", ["-rf", "--", path]) { RedirectStandardError = true };
+        using var rm = Process.Start(start)!;
+        var said = rm.StandardError.ReadToEnd();
+        rm.WaitForExit();
+        if (rm.ExitCode != 0) throw new IOException(said.Split('\n')[0]);
+    }
+
+    private static void Give(byte[] path, FileKind kind, TeamUser user)
+    {
+        FileRights.Give(path, user.Id, user.Group);
+        if (kind == FileKind.Unknown) kind = FileCalls.StateOf(Encoding.UTF8.GetString(path))?.Kind ?? kind;
+        if (kind != FileKind.Folder) return;
+        foreach (var (name, inner) in FileCalls.Names(path) ?? []) Give([.. path, (byte)'/', .. name], inner, user);
+    }
+
+    private static void SetMode(string path, UnixFileMode mode)
+    {
+        if (OperatingSystem.IsLinux()) File.SetUnixFileMode(path, mode);
+    }
+}

@@ -1,0 +1,52 @@
+using System.Runtime.InteropServices;
+
+namespace Lepton.Linux;
+
+/// <summary>Who owns files, and who else may use them.</summary>
+internal static unsafe partial class FileRights
+{
+    public const UnixFileMode OwnerOnly = UnixFileMode.UserRead | UnixFileMode.UserWrite | UnixFileMode.UserExecute;
+
+    /// <summary>The effective user of this process.</summary>
+    public static uint User => UserCall();
+
+    /// <summary>From now on, what this process and its children create is for their user alone.</summary>
+    public static void CreatePrivately() => _ = MaskCall(0b000_111_111);
+
+    /// <summary>Takes all rights from the group and from others. What this user does not own stays as it is.</summary>
+    public static void MakePrivate(string path)
+    {
+        if (!OperatingSystem.IsLinux() || !Path.Exists(path)) return;
+        try
+        {
+            var mode = File.GetUnixFileMode(path);
+            if ((mode & OwnerOnly) != mode) File.SetUnixFileMode(path, mode & OwnerOnly);
+        }
+        catch (Exception fixedRights) when (fixedRights is IOException or UnauthorizedAccessException)
+        {
+            // Some file systems take their modes from the options of the mount.
+        }
+    }
+
+    /// <summary>Changes the owner of a file. A link is changed itself, and not followed.</summary>
+    /// <exception cref="IOException">The system refuses.</exception>
+    public static void Give(ReadOnlySpan<byte> path, uint user, uint group)
+    {
+        fixed (byte* name = (byte[])[.. path, 0])
+        {
+            if (OwnCall(name, user, group) == 0) return;
+        }
+
+        var why = Marshal.GetPInvokeErrorMessage(Marshal.GetLastPInvokeError());
+        throw new IOException($"'{RawName.ToText(path.ToArray())}' cannot be given to user {user}: {why}");
+    }
+
+    [LibraryImport("libc", EntryPoint = "geteuid")]
+    private static partial uint UserCall();
+
+    [LibraryImport("libc", EntryPoint = "umask")]
+    private static partial uint MaskCall(uint mask);
+
+    [LibraryImport("libc", EntryPoint = "lchown", SetLastError = true)]
+    private static partial int OwnCall(byte* path, uint user, uint group);
+}

@@ -1,0 +1,124 @@
+using Lepton.Agent.Attempts;
+using Lepton.Agent.Containers;
+using Lepton.Agent.Teams;
+using Lepton.Agent.Tests.Kit;
+using Lepton.Model;
+using Lepton.Tests.Shared;
+
+namespace Lepton.Agent.Tests.Teams;
+
+/// <summary>Real processes of two teams on an agent that is root.</summary>
+public sealed class TeamUsersTests
+{
+    public TeamUsersTests() => Assert.SkipUnless(Environment.IsPrivilegedProcess, "Only root can switch users.");
+
+    [Fact]
+    public async Task A_task_reaches_nothing_of_another_team_or_of_the_agent()
+    {
+        await using var bench = new Bench(teams: Gate);
+        var key = Path.Combine(bench.Folder, "key");
+        var vision = Of(bench, "vision", "echo $$ >$LEPTON_CHECKPOINT_DIR/pid; echo $$ >pid; exec sleep 600");
+        bench.Host.Start(vision);
+        var pid = await Within.Line(bench.InTask(vision.Attempt, "work/pid"));
+        var probe = $"""
+            cat {bench.InTask(vision.Attempt, "work/pid")} >/dev/null 2>&1 && echo work
+            cat {bench.InTask(vision.Attempt, "checkpoint/pid")} >/dev/null 2>&1 && echo checkpoint
+            cat /proc/{pid}/environ >/dev/null 2>&1 && echo environment
+            kill -0 {pid} 2>/dev/null && echo task
+            cat {key} >/dev/null 2>&1 && echo key
+            kill -0 {Environment.ProcessId} 2>/dev/null && echo agent
+            echo done >/dev/stderr
+            """;
+
+        Assert.Equal("done\n", await Log(bench, Of(bench, "nlp", probe)));
+        Assert.Equal("work\ncheckpoint\nenvironment\ntask\ndone\n", await Log(bench, Of(bench, "vision", probe)));
+        bench.Host.Stop(vision.Attempt, AttemptEndCause.Cancelled, TimeSpan.FromSeconds(30));
+        await bench.Reports.HasEnded(vision.Attempt);
+    }
+
+    [Fact]
+    public async Task A_team_keeps_its_id_and_its_home()
+    {
+        await using var bench = new Bench(teams: Gate);
+
+        var id = await Log(bench, Of(bench, "vision", "id -u | tee $HOME/cache"));
+
+        Assert.InRange(int.Parse(id, null), 70_000, 79_999);
+        Assert.Equal(id, await Log(bench, Of(bench, "vision", "cat $HOME/cache")));
+        Assert.Equal(id, $"{(await Gate(bench.Folder).Enter(Of(bench, "vision", "")))!.Id}\n");
+    }
+
+    [Fact]
+    public async Task The_variables_of_a_task_reach_no_program_that_is_root()
+    {
+        await using var bench = new Bench(teams: Gate);
+        var task = Of(bench, "vision", "echo \"$TEXT\"", template => template with
+        {
+            Env = template.Env.Add("LD_PRELOAD", "/no/such.so").Add("TEXT", "a \"$(id)\" 'b'\nc"),
+        });
+
+        var log = await Log(bench, task);
+
+        // Each program that starts with the variable complains once.
+        Assert.Equal(1, log.AsSpan().Count("/no/such.so"));
+        Assert.EndsWith("a \"$(id)\" 'b'\nc\n", log, StringComparison.Ordinal);
+    }
+
+    [Theory]
+    [InlineData("echo own >$LEPTON_OUTPUT_DIR/model", 1)]
+    [InlineData("ln -s KEY $LEPTON_OUTPUT_DIR/model", 0)]
+    [InlineData("ln -s KEY model", 0)]
+    public async Task The_agent_uploads_only_what_the_team_has_written(string script, int outputs)
+    {
+        await using var bench = new Bench(teams: Gate);
+        var command = script.Replace("KEY", Path.Combine(bench.Folder, "key"), StringComparison.Ordinal);
+
+        var end = await bench.Run(Of(bench, "vision", command, template => template with { Outputs = ["model"] }));
+
+        Assert.Equal(outputs, end.Artifacts.OrEmpty().Length);
+    }
+
+    [Fact]
+    public async Task A_container_runs_as_the_user_of_its_team()
+    {
+        var folder = Directory.CreateTempSubdirectory("lepton-podman-").FullName;
+        try
+        {
+            var (podman, hasInit) = await PodmanImage.MadeOrSkip(folder);
+            await using var bench = new Bench(
+                containers: state => new ContainerEngine(EngineKind.Podman, podman, state, hasInit), teams: Gate);
+            var script = "busybox id -u; echo a >a && echo b >$LEPTON_OUTPUT_DIR/model";
+            var inImage = Of(bench, "vision", script, template => template with
+            {
+                Image = PodmanImage.Name,
+                Outputs = ["model"],
+                Demand = new Demand(new Capacity(500, 64 << 20)),
+            });
+
+            Assert.Equal(await Log(bench, Of(bench, "vision", "id -u")), await Log(bench, inImage));
+        }
+        finally
+        {
+            Directory.Delete(folder, recursive: true);
+        }
+    }
+
+    /// <summary>This gate leaves the umask alone, because all tests of the process share it.</summary>
+    private static TeamGate Gate(string state)
+    {
+        File.WriteAllText(Path.Combine(state, "key"), "of the node");
+        TeamFolders.Open(state);
+        return new TeamGate([], TeamIsolation.Users, TeamUsers.Open(state, new()).GetAwaiter().GetResult());
+    }
+
+    private static Assignment Of(
+        Bench bench, string team, string script, Func<TaskTemplate, TaskTemplate>? and = null) =>
+        bench.Assignment(["/bin/sh", "-c", script], and, run => run with { Tenant = new TenantId(team) });
+
+    private static async Task<string> Log(Bench bench, Assignment task)
+    {
+        var end = await bench.Run(task);
+        Assert.True(end.Cause == AttemptEndCause.Completed, $"{end.Message} {bench.Data.Log(task.Attempt)}");
+        return bench.Data.Log(task.Attempt);
+    }
+}
