@@ -9,6 +9,34 @@ groups:
         annotations:
           summary: "{{ $labels.region }} cannot write to its store."
           description: "It takes no jobs and starts nothing. Its disk may be full. Run `lepton doctor` to check the store."
+      - alert: LeptonSiloDown
+        expr: up{job=~"lepton.*"} == 0
+        for: 2m
+        labels: { severity: critical }
+        annotations:
+          summary: "{{ $labels.instance }} does not answer Prometheus."
+          description: "This rule covers scrape jobs whose names begin with lepton."
+      - alert: LeptonRegionSilent
+        expr: count by (peer) (lepton_peer_silent == 1) > 0
+        for: 2m
+        labels: { severity: critical }
+        annotations:
+          summary: "{{ $value }} regions do not hear {{ $labels.peer }}."
+          description: "Its jobs cannot be reached, and it gets no work. Check its silo and the network."
+      - alert: LeptonCertificateNotRenewed
+        expr: min by (region) (lepton_certificate_renewal_seconds) < 0
+        for: 2h
+        labels: { severity: critical }
+        annotations:
+          summary: "The renewal of the certificate of {{ $labels.region }} is overdue."
+          description: "When it expires, no machine reaches the region. `lepton doctor` says how long is left."
+      - alert: LeptonNobodyHoldsAuthority
+        expr: max(lepton_authority_held) == 0
+        for: 1h
+        labels: { severity: warning }
+        annotations:
+          summary: "No running region holds the certificate authority."
+          description: "No region's certificate is renewed. Start one that holds it, or run `lepton authority import`."
       - alert: LeptonNobodyCoordinates
         expr: sum(lepton_coordinator_leads) == 0
         for: 10m

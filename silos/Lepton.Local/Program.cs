@@ -10,6 +10,7 @@ using Spectre.Console;
 
 var root = LocalOptions.Command(Run);
 using var interrupt = args is ["region", ..] ? new StopSignals() : null;
+if (args is ["region", ..]) FileRights.CreatePrivately();       // a backup holds the work of all teams
 root.Subcommands.Add(new RegionCommand(Console.Out, Console.Error, TimeProvider.System, interrupt?.Asked ?? CancellationToken.None).Create());
 var parsed = root.Parse(args);
 foreach (var wrong in parsed.Errors) await Console.Error.WriteLineAsync($"error: {wrong.Message}");

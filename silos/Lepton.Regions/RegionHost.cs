@@ -51,6 +51,10 @@ public sealed class RegionHost : IAsyncDisposable
     /// </summary>
     public string? RememberedBy => _app.Services.GetRequiredService<NewStoreWatch>().RememberedBy;
 
+    /// <summary>Completes when the database has lost answered commits. The region must be started anew then.</summary>
+    public Task LostCommits =>
+        _app.Services.GetService<PostgresRegionStore>()?.LostCommits ?? new TaskCompletionSource().Task;
+
     /// <exception cref="ArgumentException">The configuration is wrong: every error is in the message.</exception>
     /// <exception cref="InvalidDataException">The region is to be reached from other machines and has no certificate, or its keys are damaged or not secret.</exception>
     /// <exception cref="IdentityRefusedException">It may not join.</exception>
@@ -63,9 +67,10 @@ public sealed class RegionHost : IAsyncDisposable
         WorkerThreads.Begin();
         MakeFolder(configuration);
         var postgres = configuration.ToPostgres();
-        if (postgres is not null) await PostgresArrival.Await(postgres, TimeProvider.System, why => Console.Error.WriteLine($"{configuration.Region} waits. {why}"), cancel);
+        void Waits(string why) => Console.Error.WriteLine($"{configuration.Region} waits. {why}");
+        if (postgres is not null) await PostgresArrival.Await(postgres, TimeProvider.System, Waits, cancel);
         await using var turn = configuration.Cluster is not null && postgres is { } shared
-            ? await SiloTurn.Take(shared, configuration.DataFolder, cancel)
+            ? await SiloTurn.Take(shared, configuration.DataFolder, Waits, cancel)
             : null;
         var identity = configuration.ToIdentity() is { } options
             ? await RegionIdentity.Open(options, TimeProvider.System, said => Console.Error.WriteLine($"{options.Name}: {said}"), cancel)
@@ -101,6 +106,7 @@ public sealed class RegionHost : IAsyncDisposable
             }
 
             await app.StartAsync(cancel);
+            PrivateData.Close(configuration.Folder);
         }
         catch (Exception failure)
         {
@@ -134,7 +140,7 @@ public sealed class RegionHost : IAsyncDisposable
     {
         try
         {
-            Directory.CreateDirectory(configuration.DataFolder);
+            PrivateData.Make(configuration.Folder);
         }
         catch (Exception failure) when (failure is IOException or UnauthorizedAccessException)
         {
@@ -224,7 +230,7 @@ public sealed class RegionHost : IAsyncDisposable
             services.AddHostedService<FleetWatch>();
             services.AddHostedService<PeerWatch>();
             services.AddHostedService<CopyWatch>();
-            services.AddLeptonTelemetry(configuration.Id);
+            services.AddLeptonTelemetry(configuration);
             services.AddSingleton(provider => new SecretKeys(
                 configuration, provider.GetRequiredService<IRegionGateway>(), provider.GetRequiredService<TimeProvider>()));
             services.AddHostedService(provider => provider.GetRequiredService<SecretKeys>());

@@ -25,11 +25,19 @@ internal sealed class RegionMembers(Registrar registrar) : IRegionMembers
 
     public bool Has(string node) => registrar.Has(node);
 
-    public bool RemoveRegion(string region)
+    public bool RemoveRegion(string region) => Asked(() => registrar.RemoveRegion(region));
+
+    public void RequireRemovable(string region) => Asked(() =>
+    {
+        registrar.RequireRemovable(region);
+        return true;
+    });
+
+    private static bool Asked(Func<bool> ask)
     {
         try
         {
-            return registrar.RemoveRegion(region);
+            return ask();
         }
         catch (IdentityRefusedException refused)
         {

@@ -109,7 +109,10 @@ public sealed class SiloCommand(TextWriter output, TextWriter error, Cancellatio
                 return SiloExit.Taken;
             }
 
-            return await Serve(configuration);
+            while (true)
+            {
+                if (await Serve(configuration) is { } exit) return exit;
+            }
         }
         catch (OperationCanceledException) when (stop.IsCancellationRequested)
         {
@@ -139,7 +142,8 @@ public sealed class SiloCommand(TextWriter output, TextWriter error, Cancellatio
         }
     }
 
-    private async Task<int> Serve(RegionConfiguration configuration)
+    /// <returns>The exit code; null: the region is to start again.</returns>
+    private async Task<int?> Serve(RegionConfiguration configuration)
     {
         using var memory = LibcMemory.KeepSmall();
         await using var region = await RegionHost.Start(configuration, stop);
@@ -150,7 +154,17 @@ public sealed class SiloCommand(TextWriter output, TextWriter error, Cancellatio
                 + Places(configuration));
         await output.FlushAsync(CancellationToken.None);
         using var either = CancellationTokenSource.CreateLinkedTokenSource(stop, region.Stopping);
-        await Task.Delay(Timeout.InfiniteTimeSpan, either.Token).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
+        var lost = region.LostCommits;
+        await lost.WaitAsync(either.Token).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
+        if (lost.IsCompleted)
+        {
+            await error.WriteLineAsync(
+                $"error: The {configuration.StorePlace} has lost commits that it had confirmed, as after a failover "
+                + "to an asynchronous standby. Jobs that were accepted shortly before may be gone.");
+            await error.WriteLineAsync("  The region starts again, as after a restore. Use a synchronous standby.");
+            return stop.IsCancellationRequested ? SiloExit.Stopped : null;
+        }
+
         if (stop.IsCancellationRequested)
         {
             var notice = configuration.IsSeatOnly ? "" : $" {await region.AnnounceOutage()}";

@@ -4,6 +4,7 @@ using Lepton.Client;
 using Microsoft.AspNetCore.Authentication;
 using Microsoft.AspNetCore.Authorization;
 using Microsoft.Extensions.DependencyInjection;
+using Microsoft.Extensions.DependencyInjection.Extensions;
 
 namespace Lepton.Api;
 
@@ -18,7 +19,9 @@ public static class LeptonSignIn
         where TCallers : class, ICallers
     {
         services.AddSingleton<ICallers, TCallers>();
-        services.AddSingleton(provider => new SignInRequests(provider.GetService<TimeProvider>() ?? TimeProvider.System));
+        services.TryAddSingleton<ISignInNotes>(
+            provider => new SignInNotes(provider.GetService<TimeProvider>() ?? TimeProvider.System));
+        services.AddSingleton<SignInRequests>();
         services.AddScoped<CallerSlot>();
         services.AddScoped(provider => provider.GetRequiredService<CallerSlot>().Lepton);
         services.AddAuthentication(KeyHandler.Bearer)

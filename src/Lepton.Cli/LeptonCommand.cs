@@ -61,7 +61,7 @@ internal static class LeptonCommand
                 PlanCommands.Apply(runner), PlanCommands.Reject(runner), PlanCommands.RollBack(runner),
                 ExplainCommand.Create(runner), GetCommand.Create(runner), NodesCommand.Create(runner), NodeCommand.Create(runner, become ?? Programs.Become), DevicesCommand.Create(runner), RegionsCommand.Create(runner),
                 FeedbackCommand.Create(runner),
-                RegionCommand.Create(runner, become ?? Programs.Become),
+                RegionCommand.Create(runner, become ?? Programs.Become), AuthorityCommand.Create(runner),
                 SimulateCommand.Create(runner), UpCommand.Create(runner, become ?? Programs.Become), DashboardCommand.Create(runner),
                 DoctorCommand.Create(runner, machine ?? new ThisMachine(terminal.Environment, time)), ConfigCommand.Create(runner),
                 SignInCommands.Login(runner), SignInCommands.Logout(runner), SignInCommands.WhoAmI(runner), KeyCommand.Create(runner),

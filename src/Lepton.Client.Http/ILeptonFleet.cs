@@ -75,8 +75,15 @@ public interface ILeptonFleet
     Task<NodeRemoved> RemoveNodeAsync(string id, CancellationToken cancel = default) =>
         throw new NotSupportedException($"{GetType().Name} removes nobody.");
 
-    /// <summary>Takes the certificates of a region back: the others stop talking to it. Only the organisation's first region can.</summary>
+    /// <summary>
+    /// Revokes the certificates of a region: the others stop talking to it. Only a region that holds the organisation's
+    /// authority can. It is refused while jobs or files exist only there, or if that cannot be checked.
+    /// </summary>
     Task<RegionRemoved> RemoveRegionAsync(string region, CancellationToken cancel = default) =>
+        throw new NotSupportedException($"{GetType().Name} removes nobody.");
+
+    /// <summary>Removes a region, and gives up the jobs and files that exist only there.</summary>
+    Task<RegionRemoved> ForceRemoveRegionAsync(string region, CancellationToken cancel = default) =>
         throw new NotSupportedException($"{GetType().Name} removes nobody.");
 
     /// <summary>

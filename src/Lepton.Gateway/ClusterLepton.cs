@@ -211,7 +211,10 @@ public sealed class ClusterLepton : ILepton
         _topics.Members.RemoveNodeAsync(id, cancel);
 
     public Task<RegionRemoved> RemoveRegionAsync(string region, CancellationToken cancel = default) =>
-        _topics.Members.RemoveRegionAsync(region);
+        _topics.Members.RemoveRegionAsync(region, isForced: false, cancel);
+
+    public Task<RegionRemoved> ForceRemoveRegionAsync(string region, CancellationToken cancel = default) =>
+        _topics.Members.RemoveRegionAsync(region, isForced: true, cancel);
 
     public Task<GrainDetail> GetGrainAsync(
         string kind, string key, string? region = null, CancellationToken cancel = default) =>

@@ -20,4 +20,9 @@ public interface IRegionMembers
     /// <summary>Takes the certificates of a region back. False: no such region has joined.</summary>
     /// <exception cref="LeptonException">It is not for this region to remove it.</exception>
     bool RemoveRegion(string region) => false;
+
+    /// <exception cref="LeptonException">It is not for this region to remove it.</exception>
+    void RequireRemovable(string region)
+    {
+    }
 }

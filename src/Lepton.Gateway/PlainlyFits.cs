@@ -1,3 +1,4 @@
+using System.Collections.Immutable;
 using Lepton.Model;
 
 namespace Lepton.Client.Cluster;
@@ -10,14 +11,20 @@ internal static class PlainlyFits
 {
     public static bool Of(JobSpec spec, RegionId owner, IReadOnlyList<FleetPicture.RegionAnswer> fleet)
     {
-        if (!fleet.Any(region => region.Region == owner && QueueOf(region, spec.Queue) is not null)) return false;
+        var own = fleet.Where(r => r.Region == owner).Select(r => QueueOf(r, spec.Queue)).FirstOrDefault();
+        if (own is null) return false;
+
+        // The owner itself refuses a team that its queue does not take.
+        if (!IsAmong(spec.Tenant, own.Teams)) return true;
         foreach (var group in spec.Groups)
         {
             var template = group.Template;
             if (template.IsGang) return false;
             if (!template.NodeSelector.IsEmpty || !template.Constraints.IsDefaultOrEmpty) return false;
-            var open = fleet.Where(r => QueueOf(r, spec.Queue) is { } queue && !IsBeyond(queue, template.Demand));
-            if (!HasNode(template, open)) return false;
+            var open = fleet.Where(r => QueueOf(r, spec.Queue) is { } queue && !IsBeyond(queue, template.Demand)
+                && IsAmong(spec.Tenant, queue.Teams)
+                && (template is { Preemptible: true, MaxMoves: not 0 } || queue.Ceilings.IsEmpty));
+            if (!HasNode(template, spec.Tenant, open)) return false;
         }
 
         return true;
@@ -38,7 +45,7 @@ internal static class PlainlyFits
         return false;
     }
 
-    private static bool HasNode(TaskTemplate template, IEnumerable<FleetPicture.RegionAnswer> fleet)
+    private static bool HasNode(TaskTemplate template, TenantId team, IEnumerable<FleetPicture.RegionAnswer> fleet)
     {
         foreach (var region in fleet)
         {
@@ -46,12 +53,16 @@ internal static class PlainlyFits
                 || template.Residency?.Allows(region.Region) == false) continue;
             foreach (var node in region.View?.Nodes ?? [])
             {
+                if (!IsAmong(team, node.Teams)) continue;
                 if (node.Taints.IsDefaultOrEmpty && !Avoids(template, node.Node.ToString()) && node.Total.Fits(template.Demand.Capacity) && Enforces(node, template.Demand) && HasDevices(node, template.Demand)) return true;
             }
         }
 
         return false;
     }
+
+    private static bool IsAmong(TenantId team, ImmutableArray<TenantId> only) =>
+        only.IsDefaultOrEmpty || only.Contains(team);
 
     private static bool Avoids(TaskTemplate template, string place) => !template.Avoid.IsDefaultOrEmpty && template.Avoid.Contains(place);
 

@@ -16,6 +16,7 @@ internal static class QueueMap
         Waiting = queue.Waiting,
         OldestWaitingSince = queue.OldestSince,
         Amounts = [.. queue.Holdings.Select(Of)],
+        Teams = queue.Teams.IsDefault ? null : [.. queue.Teams.Select(team => team.Value)],
     };
 
     private static QueueAmount Of(QueueHolding held) => new()
@@ -23,6 +24,7 @@ internal static class QueueMap
         Kind = held.Kind,
         Held = held.Held,
         Quota = held.Quota,
+        FleetQuota = held.Fleet,
         Most = held.Most,
         Borrowed = held.Borrowed,
     };

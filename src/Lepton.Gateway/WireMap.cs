@@ -205,6 +205,9 @@ internal static class WireMap
             Links = answer.View is { Peers.IsDefaultOrEmpty: false } seen ? [.. seen.Peers.Select(p => Of(p, seen.Summary.At))] : null,
             Message = answer.Why ?? answer.View?.StoreTrouble,
             RepairNotice = answer.View is { } shown ? RepairMap.Notice(shown) : null,
+            Certificate = answer.View?.Certificate is { } own
+                ? new() { ExpiresAt = own.ExpiresAt, RenewsAt = own.RenewsAt, HoldsAuthority = own.HoldsAuthority }
+                : null,
         };
     }
 
@@ -238,6 +241,8 @@ internal static class WireMap
         Taints = n.Taints.IsDefault ? [] : [.. n.Taints.Select(t => t.ToString())],
         Repair = RepairMap.Of(n.Repair),
         Abilities = n.Abilities.IsDefault ? null : n.Abilities,
+        Teams = n.Teams.IsDefaultOrEmpty ? null : [.. n.Teams.Select(team => team.Value)],
+        TeamIsolation = n.TeamIsolation.ToString(),
     };
 
     /// <summary>What was never dispatched has no record of its own: its job's says it.</summary>

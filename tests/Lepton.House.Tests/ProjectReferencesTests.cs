@@ -29,6 +29,7 @@ public sealed class ProjectReferencesTests
         ["Lepton.Cli"] =
         [
             "Lepton.Client.Http", "Lepton.Gateway", "Lepton.Model", "Lepton.Contracts", "Lepton.Specs", "Lepton.Simulation", "Lepton.Linux", "Lepton.Folders", "Lepton.Cuda", "Lepton.Local",
+            "Lepton.Identity",
         ],
         ["Lepton.Sample"] = [],
         ["Lepton.Grains"] = ["Lepton.Model", "Lepton.Contracts", "Lepton.Scheduling"],

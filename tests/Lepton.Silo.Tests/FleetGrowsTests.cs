@@ -1,7 +1,9 @@
 using Lepton.Client;
+using Lepton.Client.Wire;
 using Lepton.Hosting;
 using Lepton.Identity;
 using Lepton.Regions;
+using Lepton.Silo.Tests.SignIn;
 using Lepton.Tests.Shared;
 using Microsoft.Extensions.DependencyInjection;
 
@@ -47,7 +49,50 @@ public sealed class FleetGrowsTests : IDisposable
         }
     }
 
+    [Fact]
+    public async Task A_region_that_gets_the_authority_removes_the_first_one_and_invites_another()
+    {
+        var east = await Start(0, null, "us-east");
+        await using var west = await Start(1, Invite(east, "eu-west"), "eu-west");
+        var lepton = new HttpLepton(west.Configuration.Http);
+        await using (east)
+        {
+            var first = new HttpLepton(east.Configuration.Http);
+            await Shows(east, "lepton_peer_silent", "0");
+            var job = await lepton.SubmitAsync(
+                Spec.Replace("ap-south", "eu-west", StringComparison.Ordinal), new SubmitOptions(), Cancel);
+            Assert.Contains(job.Job, await Refusal(first, "eu-west"), StringComparison.Ordinal);
+        }
+
+        await Shows(west, "lepton_peer_silent", "1");
+        Assert.Contains("does not hold", await Refusal(lepton, "us-east"), StringComparison.Ordinal);
+        foreach (var name in (string[])["authority.pem", "authority.key"])
+        {
+            var source = Path.Combine(_folder, "us-east", "identity", name);
+            PrivateFile.Write(Path.Combine(_folder, "eu-west", "identity", name), File.ReadAllText(source));
+        }
+
+        await Shows(west, "lepton_authority_held", "1");
+        Assert.Contains("does not answer", await Refusal(lepton, "us-east"), StringComparison.Ordinal);
+        await lepton.ForceRemoveRegionAsync("us-east", Cancel);
+        await using var north = await Start(2, Invite(west, "eu-north"), "eu-north");
+        await SignedInFleet.Eventually("the new fleet", async () =>
+            (await lepton.ListRegionsAsync(Cancel)).Items is [{ State: "NoNodes" }, { State: "NoNodes" }]);
+    }
+
     public void Dispose() => Directory.Delete(_folder, recursive: true);
+
+    private static async Task<string> Refusal(HttpLepton lepton, string region) =>
+        (await Assert.ThrowsAsync<LeptonException>(() => lepton.RemoveRegionAsync(region, Cancel))).Message;
+
+    private static async Task Shows(RegionHost region, string metric, string value)
+    {
+        using var http = HttpLepton.NewHttpClient(region.Configuration.Http);
+        await SignedInFleet.Eventually($"{metric} {value}", async () =>
+            (await http.GetStringAsync("metrics", Cancel)).Split('\n').Any(line =>
+                line.StartsWith($"{metric}{{", StringComparison.Ordinal)
+                && line.Split("} ")[1].Split(' ')[0] == value));
+    }
 
     private static async Task Until(string what, Func<Task<IEnumerable<string>>> see)
     {

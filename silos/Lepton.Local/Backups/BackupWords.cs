@@ -35,6 +35,17 @@ internal static class BackupWords
             lines.Add($"What was there before is in {aside}; remove it when nobody misses it.");
         }
 
+        if (restored.RevocationsKept is not { } kept)
+        {
+            lines.Add(
+                "API keys that were revoked after the backup count again, unless another region knows of it. "
+                + "Check `lepton key list`.");
+        }
+        else if (kept > 0)
+        {
+            lines.Add($"API keys that were revoked after the backup stay revoked: {kept}.");
+        }
+
         if (restored.LeftOut.Count > 0) lines.Add($"Left out as damaged: {string.Join(", ", restored.LeftOut)}.");
         return string.Join(Environment.NewLine, lines);
     }

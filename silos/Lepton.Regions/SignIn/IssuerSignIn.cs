@@ -1,5 +1,3 @@
-using System.Collections.Concurrent;
-using System.Collections.Immutable;
 using System.Security.Claims;
 using Lepton.Api;
 using Lepton.Api.SignIn;
@@ -22,10 +20,16 @@ internal static class IssuerSignIn
     public const string Scheme = "issuer";
     private const string Callback = "/sign-in/callback";
 
-    public static IServiceCollection AddIssuer(this IServiceCollection services, RegionIssuer issuer)
+    public static IServiceCollection AddIssuer(
+        this IServiceCollection services, RegionIssuer issuer, RegionConfiguration region)
     {
         // It protects what travels with the browser to the issuer and back: a minute's worth.
-        services.AddDataProtection().UseEphemeralDataProtectionProvider();
+        // Several silos share its keys, because the browser may come back to another one.
+        var protection = services.AddDataProtection().SetApplicationName("lepton");
+        var keys = Path.Combine(region.Folder.Identity, "sign-in");
+        if (region.Cluster is null) protection.UseEphemeralDataProtectionProvider();
+        else protection.PersistKeysToFileSystem(PrivateData.FolderAt(keys));
+        services.AddSingleton<IssuerKeys>();
         services.AddSingleton<TeamChoices>();
         services.AddSingleton(provider => ActivatorUtilities.CreateInstance<IssuerTokens>(provider, issuer));
         var secret = issuer.ClientSecretFile is { } file ? Secret(file) : null;
@@ -68,7 +72,7 @@ internal static class IssuerSignIn
             new AuthenticationProperties { RedirectUri = LeptonSignInPages.Local(to) }, [Scheme])).ExcludeFromDescription();
         app.MapGet("/sign-in/team", async (HttpContext http, TeamChoices choices, string? team = null) =>
         {
-            if (choices.Take(LeptonSignInPages.ChoiceOf(http) ?? "", team ?? "") is not { } chosen)
+            if (await choices.Take(LeptonSignInPages.ChoiceOf(http) ?? "", team ?? "") is not { } chosen)
                 await LeptonSignInPages.Refuse(http, "That choice was made before, or has expired.");
             else await Begin(http, chosen.Name, chosen.Team, chosen.Role, chosen.To);
         }).ExcludeFromDescription();
@@ -97,9 +101,12 @@ internal static class IssuerSignIn
         {
             await Begin(http, name, only.Team, only.Role, to);
         }
+        else if (await http.RequestServices.GetRequiredService<TeamChoices>().Offer(name, grants, to) is not { } choice)
+        {
+            await LeptonSignInPages.Refuse(http, "Too many people are choosing a team. Try again in a few minutes.");
+        }
         else
         {
-            var choice = http.RequestServices.GetRequiredService<TeamChoices>().Offer(name, grants, to);
             await LeptonSignInPages.Choose(http, name, [.. grants.Select(g => (g.Team.Value, g.Role.ToString().ToLowerInvariant()))], choice);
         }
     }
@@ -109,34 +116,5 @@ internal static class IssuerSignIn
         var sessions = http.RequestServices.GetRequiredService<Sessions>();
         var begun = await sessions.Begin(name, role, team, [], null, DateTimeOffset.MaxValue, http.RequestAborted);
         await LeptonSignInPages.Enter(http, begun, to);
-    }
-}
-
-/// <summary>People of several teams who are choosing for which one they act.</summary>
-internal sealed class TeamChoices(TimeProvider time)
-{
-    private const int Most = 1_000;
-    private static readonly TimeSpan s_life = TimeSpan.FromMinutes(5);
-
-    private readonly ConcurrentDictionary<string, (string Name, ImmutableArray<(TenantId Team, AccessRole Role)> Grants, string To, DateTimeOffset Until)> _open = new();
-
-    public string Offer(string name, ImmutableArray<(TenantId Team, AccessRole Role)> grants, string to)
-    {
-        var now = time.GetUtcNow();
-        foreach (var old in _open.Where(o => o.Value.Until < now || _open.Count >= Most).ToList()) _open.TryRemove(old.Key, out _);
-        var choice = Guid.NewGuid().ToString("N") + Guid.NewGuid().ToString("N");
-        _open[choice] = (name, grants, to, now + s_life);
-        return choice;
-    }
-
-    public (string Name, TenantId Team, AccessRole Role, string To)? Take(string choice, string team)
-    {
-        if (!_open.TryRemove(choice, out var open) || open.Until < time.GetUtcNow()) return null;
-        foreach (var grant in open.Grants)
-        {
-            if (grant.Team.Value == team) return (open.Name, grant.Team, grant.Role, open.To);
-        }
-
-        return null;
     }
 }

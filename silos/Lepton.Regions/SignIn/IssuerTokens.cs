@@ -3,8 +3,6 @@ using Lepton.Client.Wire;
 using Lepton.Gateway;
 using Lepton.Hosting;
 using Lepton.Model;
-using Microsoft.AspNetCore.Authentication.OpenIdConnect;
-using Microsoft.Extensions.Options;
 using Microsoft.IdentityModel.JsonWebTokens;
 using Microsoft.IdentityModel.Tokens;
 
@@ -14,7 +12,7 @@ namespace Lepton.Regions.SignIn;
 /// Programs and people who show a signed token of the issuer itself: an ID token, or an access token that is made out
 /// for Lepton. It counts as long as it says, and nothing of it is stored.
 /// </summary>
-internal sealed class IssuerTokens(IOptionsMonitor<OpenIdConnectOptions> issuers, RegionIssuer issuer)
+internal sealed class IssuerTokens(IssuerKeys keys, RegionIssuer issuer)
 {
     private const string Id = "issuer-token";
 
@@ -44,15 +42,7 @@ internal sealed class IssuerTokens(IOptionsMonitor<OpenIdConnectOptions> issuers
     /// <exception cref="LeptonException">It is of somebody else, for somebody else or over, or grants nothing here.</exception>
     public async Task<SignedIn> Find(string token)
     {
-        var options = issuers.Get(IssuerSignIn.Scheme);
-        var judged = await _reader.ValidateTokenAsync(token, new TokenValidationParameters
-        {
-            // Asks the issuer for its keys again when it signs with a new one.
-            ConfigurationManager = options.ConfigurationManager as BaseConfigurationManager,
-            ValidAudiences = Audiences,
-            ValidAlgorithms = s_signatures,
-            ClockSkew = s_skew,
-        });
+        var judged = await Judge(token);
         if (!judged.IsValid) throw Refusal(token, judged.Exception);
         var read = (JsonWebToken)judged.SecurityToken;
         if (read.Typ is { Length: > 0 } type && !s_types.Contains(type, StringComparer.OrdinalIgnoreCase))
@@ -86,6 +76,33 @@ internal sealed class IssuerTokens(IOptionsMonitor<OpenIdConnectOptions> issuers
             token);
     }
 
+    private async Task<TokenValidationResult> Judge(string token)
+    {
+        try
+        {
+            var judged = await Judge(token, await keys.Known());
+
+            // The issuer may have begun to sign with a new key.
+            var isOfNewKey = judged.Exception is SecurityTokenSignatureKeyNotFoundException;
+            return isOfNewKey ? await Judge(token, await keys.Fresh()) : judged;
+        }
+        catch (IOException away)
+        {
+            throw Refusal(token, away);
+        }
+    }
+
+    private Task<TokenValidationResult> Judge(string token, BaseConfiguration known) => _reader.ValidateTokenAsync(
+        token,
+        new TokenValidationParameters
+        {
+            ValidIssuer = known.Issuer,
+            IssuerSigningKeys = known.SigningKeys,
+            ValidAudiences = Audiences,
+            ValidAlgorithms = s_signatures,
+            ClockSkew = s_skew,
+        });
+
     private LeptonException Refusal(string token, Exception why) => why switch
     {
         SecurityTokenExpiredException over => LeptonException.Of(
@@ -93,6 +110,10 @@ internal sealed class IssuerTokens(IOptionsMonitor<OpenIdConnectOptions> issuers
         SecurityTokenNotYetValidException early => NotSignedIn($"counts only from {early.NotBefore:u} on", "the clocks"),
         SecurityTokenInvalidAudienceException => NotSignedIn(
             $"is made out for '{string.Join(", ", _reader.ReadJsonWebToken(token).Audiences)}'", $"one with the audience {string.Join(" or ", Audiences)}"),
+        SecurityTokenInvalidIssuerException { InvalidIssuer: { } other }
+            when other.StartsWith("https://sts.windows.net/", StringComparison.Ordinal) => NotSignedIn(
+                $"is a version 1 token of Entra ID, of {other}",
+                "version 2: set requestedAccessTokenVersion to 2 in the manifest of the app"),
         SecurityTokenInvalidIssuerException other => NotSignedIn($"is one of {other.InvalidIssuer}", $"one of {issuer.Url}"),
         SecurityTokenNoExpirationException => NotSignedIn("never expires", "one that does"),
         SecurityTokenDecryptionFailedException or SecurityTokenEncryptionKeyNotFoundException => NotSignedIn(

@@ -1,4 +1,5 @@
 using Lepton.Api;
+using Lepton.Api.SignIn;
 using Lepton.Client.Wire;
 using Lepton.Contracts;
 using Lepton.Gateway;
@@ -25,7 +26,8 @@ internal static class SignInServices
             .Add(new AuditNote(null, $"{from}", call, why[..Math.Min(why.Length, 300)], 403, ProblemCodes.NotAllowed)));
         services.AddSingleton(configuration.SignIn!);
         services.AddSingleton<Sessions>();
+        if (configuration.Cluster is not null) services.AddSingleton<ISignInNotes, SharedSignInNotes>();
         services.AddLeptonSignIn<RegionCallers>();
-        return configuration.SignIn!.Issuer is { } issuer ? services.AddIssuer(issuer) : services;
+        return configuration.SignIn!.Issuer is { } issuer ? services.AddIssuer(issuer, configuration) : services;
     }
 }

@@ -13,13 +13,15 @@ internal sealed class RegionFigures : IDisposable
     private readonly IGrainFactory _grains;
     private readonly RegionId _region;
     private readonly Meter _meter;
+    private readonly TimeProvider _time;
+    private readonly IRegionDuty? _duty;
     private RegionView? _view;
     private WaitingTasks? _waiting;
     private CoordinatorView? _coordinator;
 
-    public RegionFigures(IGrainFactory grains, RegionSettings settings)
+    public RegionFigures(IGrainFactory grains, RegionSettings settings, TimeProvider time, IRegionDuty? duty = null)
     {
-        (_grains, _region) = (grains, settings.Region);
+        (_grains, _region, _time, _duty) = (grains, settings.Region, time, duty);
         _meter = RegionMeter.Of(_region);
         Gauge("lepton.queue.waiting", "{task}", "Tasks that wait, by queue and reason.", () =>
             (_waiting?.Counts ?? []).Select(c => Of(c.Tasks, ("queue", c.Queue), ("reason", c.Reason.ToString()))));
@@ -33,18 +35,33 @@ internal sealed class RegionFigures : IDisposable
             from pool in _view?.Summary.Devices.OrEmpty() ?? []
             from one in new[] { ("free", pool.FreeWhole), ("unhealthy", pool.Unhealthy), ("held", pool.Total - pool.FreeWhole - pool.Unhealthy) }
             select Of(Math.Max(0, one.Item2), ("model", pool.Model), ("state", one.Item1)));
-        Gauge("lepton.store.failing", "1", "1: the region cannot write down what it decides.", () =>
+        Gauge("lepton.store.failing", null, "1: the region cannot write down what it decides.", () =>
             One(_view is null ? null : _view.StoreTrouble is null ? 0 : 1));
         Gauge("lepton.plans", "{plan}", "Plans of the coordinator that this region made, by state.", () =>
             from state in _coordinator is null ? [] : Enum.GetValues<PlanState>()
             select Of(_coordinator!.Plans.OrEmpty().Count(p => p.State == state), ("state", state.ToString())));
-        Gauge("lepton.coordinator.leads", "1", "1: this region coordinates the others.", () =>
+        Gauge("lepton.coordinator.leads", null, "1: this region coordinates the others.", () =>
             One(_coordinator is null ? null : _coordinator.Leader == _region ? 1 : 0));
+        Gauge("lepton.peer.silent", null, "1: the other region is not heard here.", () =>
+            (_view?.Peers ?? []).Select(peer => Of(peer.IsSilent ? 1 : 0, ("peer", peer.Region.Value))));
+        Gauge("lepton.authority.held", null, "1: this region holds the organisation's certificate authority.", () =>
+            One(_view?.Certificate is { } own ? own.HoldsAuthority ? 1 : 0 : null));
+        Gauge("lepton.certificate.expiry", "s", "Time until the region's certificate expires.", () =>
+            One(SecondsUntil(_view?.Certificate?.ExpiresAt)));
+        Gauge("lepton.certificate.renewal", "s", "Time until its renewal is due; negative: it is overdue.", () =>
+            One(SecondsUntil(_view?.Certificate?.RenewsAt)));
     }
 
     /// <summary>Looks at the region now. What does not answer has no figures.</summary>
     public async Task Refresh()
     {
+        if (_duty is { IsMine: false })
+        {
+            // Only the eldest of several silos reports the region, or sums would count it once for each.
+            (_view, _waiting, _coordinator) = (null, null, null);
+            return;
+        }
+
         var region = _grains.GetGrain<IRegionGrain>(_region.Value);
         _view = await Ask<RegionView>(region, AskRegion.Now);
         _waiting = await Ask<WaitingTasks>(region, AskWaiting.Now);
@@ -66,7 +83,10 @@ internal sealed class RegionFigures : IDisposable
         }
     }
 
-    private void Gauge(string name, string unit, string what, Func<IEnumerable<Measurement<long>>> read) =>
+    private int? SecondsUntil(DateTimeOffset? at) => (int?)(at - _time.GetUtcNow())?.TotalSeconds;
+
+    /// <param name="unit">Null for a flag: collectors add <c>_ratio</c> to the name of a gauge whose unit is 1.</param>
+    private void Gauge(string name, string? unit, string what, Func<IEnumerable<Measurement<long>>> read) =>
         _meter.CreateObservableGauge(name, read, unit, what);
 
     private Measurement<long>[] One(int? value) => value is { } known ? [Of(known)] : [];

@@ -1,5 +1,6 @@
 using Lepton.Contracts;
 using Lepton.Grains.Telemetry;
+using Lepton.Hosting;
 using Lepton.Model;
 using Microsoft.AspNetCore.Builder;
 using Microsoft.AspNetCore.Routing;
@@ -26,13 +27,16 @@ internal static class TelemetryExtensions
 
     private static bool IsSent => !string.IsNullOrWhiteSpace(Environment.GetEnvironmentVariable(Collector));
 
-    public static IServiceCollection AddLeptonTelemetry(this IServiceCollection services, RegionId region)
+    public static IServiceCollection AddLeptonTelemetry(this IServiceCollection services, RegionConfiguration file)
     {
+        var region = file.Id;
+        var instance = file.Cluster is { } cluster ? $"{region}/{cluster.Address}:{file.SiloPort}" : region.Value;
         services.AddSingleton<RegionFigures>();
         var telemetry = services.AddOpenTelemetry()
             .ConfigureResource(resource => resource
-                .AddService("lepton", serviceInstanceId: region.Value)
-                .AddAttributes([new("lepton.region", region.Value)]))
+                .AddService("lepton", serviceInstanceId: instance)
+                .AddAttributes([new("lepton.region", region.Value)])
+                .AddEnvironmentVariableDetector())
             .WithMetrics(metrics =>
             {
                 metrics.AddMeter(s_meters)

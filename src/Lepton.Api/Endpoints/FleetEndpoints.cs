@@ -63,10 +63,15 @@ internal static class FleetEndpoints
             .WithName("RemoveNode").WithTags("fleet").WithSummary("Remove a node and revoke its certificate")
             .WithDescription("Its agent is cut off at once. What it runs ends with its lease and goes on elsewhere.").Takes()
             .Produces<NodeRemoved>().Fails(404, 409, 415);
-        api.MapDelete("/regions/{region}", async (string region, ILepton l, CancellationToken c) =>
-                Results.Json(await l.RemoveRegionAsync(region, c), LeptonJson.Default.RegionRemoved))
+        api.MapDelete("/regions/{region}", async (string region, ILepton l, CancellationToken c, bool force = false) =>
+                Results.Json(
+                    await (force ? l.ForceRemoveRegionAsync(region, c) : l.RemoveRegionAsync(region, c)),
+                    LeptonJson.Default.RegionRemoved))
             .WithName("RemoveRegion").WithTags("fleet").WithSummary("Revoke the certificates of a region")
-            .WithDescription("The organisation's first region does it. The others stop talking to the region within seconds.").Takes()
+            .WithDescription(
+                "A region that holds the organisation's authority does it. The others stop talking to the region "
+                + "within seconds. It is refused while jobs or files exist only there; force=true gives them up.")
+            .Takes("force")
             .Produces<RegionRemoved>().Fails(404, 409, 415);
         api.MapPost("/invitations", async (ILepton l, CancellationToken c, string kind = "node", string? region = null, string? name = null, int? seconds = null) =>
                 Results.Json(

@@ -18,11 +18,11 @@ internal sealed class HttpsGuard(RequestDelegate next)
         context.Request.IsHttps && context.RequestServices.GetService<Registrar>() is not null;
 
     public Task InvokeAsync(HttpContext context, Registrar registrar, RegionIdentity region) =>
-        (context.Connection.ClientCertificate is null ? Person(context, region.Options.Address) : Machine(context, registrar)) is { } refusal
+        (context.Connection.ClientCertificate is null ? Person(context, region.Options) : Machine(context, registrar)) is { } refusal
             ? ProblemWriter.Write(context, refusal)
             : next(context);
 
-    private static LeptonException? Person(HttpContext context, Uri address)
+    private static LeptonException? Person(HttpContext context, RegionIdentityOptions region)
     {
         var path = context.Request.Path;
         if (path.Equals($"/{JoinRoutes.Authority}") || path.Equals($"/{JoinRoutes.Join}")) return null;        // an invitation is checked there
@@ -31,7 +31,8 @@ internal sealed class HttpsGuard(RequestDelegate next)
                 ProblemCodes.NotSignedIn,
                 "This address serves machines that show a certificate, and people where they can sign in.",
                 "Ask on the machine of the region itself, or let people sign in: `signIn` in the region file. To add a machine: lepton node invite.")
-            : LoopbackGuard.OfForeignPage(context.Request, address.Scheme, [address.Host], address.Port);
+            : path == "/healthz" || path == "/readyz" ? null       // a balancer asks each silo by its own address
+            : PageGuard.Refusal(context.Request, [.. region.PublicAddresses.Prepend(region.Address).Select(Site.Of)]);
     }
 
     private static LeptonException? Machine(HttpContext context, Registrar registrar)
@@ -60,5 +61,11 @@ internal sealed class HttpsGuard(RequestDelegate next)
     private static bool May(MachineName name, HttpRequest request) =>
         request.Path.StartsWithSegments("/machines")
         || (request.Path.StartsWithSegments("/data") && name.Role != MachineRole.Witness)
-        || (request.Path.StartsWithSegments("/api") && name.Role == MachineRole.Region && HttpMethods.IsGet(request.Method));
+        || (request.Path.StartsWithSegments("/api") && name.Role == MachineRole.Region && HttpMethods.IsGet(request.Method))
+        || (name.Role == MachineRole.Region && PassesOnSettings(request));
+
+    /// <summary>A region passes another one's file on with the sender's key, and that key is judged.</summary>
+    private static bool PassesOnSettings(HttpRequest request) =>
+        request.Path == $"{LeptonApi.Prefix}/regions:apply" && request.Headers.Authorization.Count > 0
+        && request.HttpContext.RequestServices.GetService<ICallers>() is not null;
 }

@@ -29,19 +29,19 @@ internal static class ApproveEndpoints
     {
         var wish = await BodyReader.Read(http.Request, LeptonJson.Default.SignInWish, http.RequestAborted);
         var name = wish.Name.Length > LongestName ? wish.Name[..LongestName] : wish.Name;
-        if (requests.Add(name, $"{http.Connection.RemoteIpAddress}") is not var (request, secret))
+        if (await requests.Add(name, $"{http.Connection.RemoteIpAddress}") is not { } request)
         {
-            throw LeptonException.Of(ProblemCodes.Busy, "Too many sign-ins wait for somebody.", "Try again in a few minutes.", retryAfter: SignInRequests.Life);
+            throw LeptonException.Of(ProblemCodes.Busy, "Too many sign-ins wait for somebody.", "Try again in a few minutes.", retryAfter: SignInNotes.Life);
         }
 
         var asked = new SignInAsked
         {
-            Id = request.Id,
-            Secret = secret,
+            Id = request.Code,
+            Secret = request.Secret,
             Code = request.Code,
             Page = $"/sign-in/approve?code={request.Code}",
             HasIssuer = callers.Issuer is not null,
-            ExpiresInSeconds = (int)SignInRequests.Life.TotalSeconds,
+            ExpiresInSeconds = (int)SignInNotes.Life.TotalSeconds,
             PollSeconds = PollSeconds,
         };
         return Results.Json(asked, LeptonJson.Default.SignInAsked);
@@ -50,24 +50,20 @@ internal static class ApproveEndpoints
     private static async Task<IResult> Poll(string id, HttpContext http, SignInRequests requests)
     {
         var shown = await BodyReader.Read(http.Request, LeptonJson.Default.SignInPoll, http.RequestAborted);
-        if (requests.Poll(id, shown.Secret) is not { } request)
+        if (await requests.Poll(id, shown.Secret) is not { } answer)
         {
             throw LeptonException.Of(ProblemCodes.NotFound, "This sign-in has expired.", "Begin again: lepton login");
         }
 
         http.Response.Headers.CacheControl = "no-store";
-        var answer = new SignInAnswer
-        {
-            State = request.IsRefused ? SignInAnswer.Refused : request.Given is null ? SignInAnswer.Waiting : SignInAnswer.Given,
-            Token = request.Given?.Token,
-            Who = request.Given?.Who,
-        };
         return Results.Json(answer, LeptonJson.Default.SignInAnswer);
     }
 
-    private static Task Show(HttpContext http, SignInRequests requests, CallerSlot slot, string? code)
+    private static async Task Show(HttpContext http, SignInRequests requests, CallerSlot slot, string? code) =>
+        await (await requests.WithCode(code ?? "") is { } request ? Question(http, request, slot) : Gone(http));
+
+    private static Task Question(HttpContext http, SignInRequest request, CallerSlot slot)
     {
-        if (requests.WithCode(code ?? "") is not { } request) return Gone(http);
         var me = slot.Caller!;
         var here = $"{http.Connection.RemoteIpAddress}";
         var elsewhere = request.From == here ? "" : $"<p class=\"bad\">It comes from another address than you do ({SignInPage.Text(here)}).</p>";
@@ -93,7 +89,7 @@ internal static class ApproveEndpoints
     private static async Task Decide(HttpContext http, ICallers callers, SignInRequests requests, CallerSlot slot)
     {
         var form = await SignInEndpoints.Form(http);
-        if (requests.WithCode(form["code"].ToString()) is not { } request)
+        if (await requests.WithCode(form["code"].ToString()) is not { } request)
         {
             await Gone(http);
             return;
@@ -101,10 +97,16 @@ internal static class ApproveEndpoints
 
         var isLetIn = form["answer"] == "yes";
         AuditTrail.IsAbout(http, $"{(isLetIn ? "let in" : "refused")} {request.Name} at {request.From}");
-        if (isLetIn) request.Given = await callers.Begin(slot.Caller!, Most(slot.Caller!.Role), http.RequestAborted);
-        else request.IsRefused = true;
-        await SignInPage.Write(
-            http, isLetIn ? "It is let in" : "Refused", "<p>You can close this page.</p>");
+        var given = isLetIn ? await callers.Begin(slot.Caller!, Most(slot.Caller!.Role), http.RequestAborted) : null;
+        var answer = new SignInAnswer
+        {
+            State = isLetIn ? SignInAnswer.Given : SignInAnswer.Refused,
+            Token = given?.Token,
+            Who = given?.Who,
+        };
+        await (await requests.Answer(request, answer)
+            ? SignInPage.Write(http, isLetIn ? "It is let in" : "Refused", "<p>You can close this page.</p>")
+            : Gone(http));
     }
 
     /// <summary>Codes are what thieves ask people for: the rights of an admin are not given away by one.</summary>

@@ -18,7 +18,8 @@ internal static class KeyCookie
     public static string? ReadChoice(HttpRequest request) => request.Cookies[$"{NameOf(request.HttpContext)}-choice"];
 
     /// <summary>Browsers give cookies to every port of a machine: two fleets on one must not take each other's.</summary>
-    private static string NameOf(HttpContext context) => $"lepton-{context.Connection.LocalPort}";
+    private static string NameOf(HttpContext context) =>
+        $"lepton-{context.Request.Host.Port ?? (context.Request.IsHttps ? 443 : 80)}";
 
     private static CookieOptions Options(HttpContext context, DateTimeOffset? until) => new()
     {

@@ -33,6 +33,13 @@ internal static class SignInEndpoints
     private static Task Show(HttpContext http, ICallers callers, string? to, LeptonException? refused = null)
     {
         var next = SignInPage.Local(to);
+        if (refused is null && http.Request.Headers["Sec-Fetch-Site"] == "cross-site")
+        {
+            // A browser sends its key only when it comes from a page of this server.
+            var link = $"<p><a href=\"{SignInPage.Text(next)}\">Continue</a></p>";
+            return SignInPage.Write(http, "Lepton", link, next: next);
+        }
+
         var why = refused is null ? "" : $"<p class=\"bad\" role=\"alert\">{SignInPage.Text(refused.Message)} {SignInPage.Text(refused.Problem.Hint)}</p>";
         var other = callers.Issuer is { } issuer
             ? $"<a class=\"other\" href=\"/sign-in/issuer?to={Uri.EscapeDataString(next)}\">Sign in with {SignInPage.Text(issuer)}</a><p>Or with an API key:</p>"

@@ -1,85 +1,56 @@
 using System.Security.Cryptography;
 using System.Text;
+using System.Text.Json;
+using Lepton.Client.Wire;
 
 namespace Lepton.Api.SignIn;
 
 /// <summary>A command line that waits until somebody approves it in a browser.</summary>
-internal sealed class SignInRequest(string id, string code, string secret, string name, string from, DateTimeOffset until)
+/// <param name="Code">Shown on both sides, so that a person sees that they belong together.</param>
+/// <param name="Secret">Only the command line has it, and needs it to hear the answer.</param>
+/// <param name="Name">What it says of itself.</param>
+/// <param name="From">The network address that it came from.</param>
+internal sealed record SignInRequest(string Code, string Secret, string Name, string From);
+
+/// <summary>Those that wait, for a few minutes each.</summary>
+internal sealed class SignInRequests(ISignInNotes notes)
 {
-    public string Id => id;
-
-    /// <summary>Shown on both sides, so that a person sees that they belong together.</summary>
-    public string Code => code;
-
-    /// <summary>What it says of itself.</summary>
-    public string Name => name;
-
-    /// <summary>The network address that it came from.</summary>
-    public string From => from;
-
-    public DateTimeOffset Until => until;
-
-    public SignInBegun? Given { get; set; }
-
-    public bool IsRefused { get; set; }
-
-    public bool IsOf(string shown) => CryptographicOperations.FixedTimeEquals(Encoding.UTF8.GetBytes(secret), Encoding.UTF8.GetBytes(shown));
-}
-
-/// <summary>Those that wait, for a few minutes each. They are in memory only: after a restart a person begins again.</summary>
-internal sealed class SignInRequests(TimeProvider time)
-{
-    public static readonly TimeSpan Life = TimeSpan.FromMinutes(5);
-
-    private const int Most = 1_000;
-    private const int MostFromOne = 20;
     private const int SecretLength = 43;
 
     /// <summary>Without vowels, so that no words come out, and without what looks alike.</summary>
     private const string CodeLetters = "BCDFGHJKLMNPQRSTVWXZ";
 
-    private readonly Lock _gate = new();
-    private readonly Dictionary<string, SignInRequest> _waiting = new(StringComparer.Ordinal);
-
     /// <summary>Null: too many wait already.</summary>
-    public (SignInRequest Request, string Secret)? Add(string name, string from)
+    public async Task<SignInRequest?> Add(string name, string from)
     {
-        lock (_gate)
-        {
-            Forget();
-            if (_waiting.Count >= Most || _waiting.Values.Count(r => r.From == from) >= MostFromOne) return null;
-            var secret = RandomNumberGenerator.GetString("0123456789abcdefghjkmnpqrstvwxyz", SecretLength);
-            var code = $"{RandomNumberGenerator.GetString(CodeLetters, 4)}-{RandomNumberGenerator.GetString(CodeLetters, 4)}";
-            var request = new SignInRequest(Guid.NewGuid().ToString("N"), code, secret, name, from, time.GetUtcNow() + Life);
-            _waiting.Add(request.Id, request);
-            return (request, secret);
-        }
+        var secret = RandomNumberGenerator.GetString("0123456789abcdefghjkmnpqrstvwxyz", SecretLength);
+        var code = RandomNumberGenerator.GetString(CodeLetters, 8).Insert(4, "-");
+        var request = new SignInRequest(code, secret, name, from);
+        return await notes.Add($"request/{code}", JsonSerializer.Serialize(request), from) ? request : null;
     }
 
-    public SignInRequest? WithCode(string code)
+    /// <summary>Null: none waits under this code, or it has its answer.</summary>
+    public async Task<SignInRequest?> WithCode(string code) =>
+        await Find(code.Trim().ToUpperInvariant()) is { } request && await notes.Read($"answer/{request.Code}") is null
+            ? request
+            : null;
+
+    /// <summary>False: it has another answer already.</summary>
+    public Task<bool> Answer(SignInRequest request, SignInAnswer answer) =>
+        notes.Add($"answer/{request.Code}", JsonSerializer.Serialize(answer, LeptonJson.Default.SignInAnswer), null);
+
+    /// <summary>Whoever waits hears the answer once. Null: nothing waits under this code and secret.</summary>
+    public async Task<SignInAnswer?> Poll(string code, string secret)
     {
-        lock (_gate)
-        {
-            Forget();
-            return _waiting.Values.FirstOrDefault(r => r.Given is null && !r.IsRefused && string.Equals(r.Code, code.Trim(), StringComparison.OrdinalIgnoreCase));
-        }
+        if (await Find(code) is not { } request || !AreSame(request.Secret, secret)) return null;
+        if (await notes.Take($"answer/{code}") is not { } answer) return new() { State = SignInAnswer.Waiting };
+        await notes.Take($"request/{code}");
+        return JsonSerializer.Deserialize(answer, LeptonJson.Default.SignInAnswer);
     }
 
-    /// <summary>Whoever waits hears the answer once.</summary>
-    public SignInRequest? Poll(string id, string secret)
-    {
-        lock (_gate)
-        {
-            Forget();
-            if (!_waiting.TryGetValue(id, out var request) || !request.IsOf(secret)) return null;
-            if (request.Given is not null || request.IsRefused) _waiting.Remove(id);
-            return request;
-        }
-    }
+    private async Task<SignInRequest?> Find(string code) =>
+        await notes.Read($"request/{code}") is { } text ? JsonSerializer.Deserialize<SignInRequest>(text) : null;
 
-    private void Forget()
-    {
-        var now = time.GetUtcNow();
-        foreach (var old in _waiting.Values.Where(r => r.Until < now).ToList()) _waiting.Remove(old.Id);
-    }
+    private static bool AreSame(string secret, string shown) =>
+        CryptographicOperations.FixedTimeEquals(Encoding.UTF8.GetBytes(secret), Encoding.UTF8.GetBytes(shown));
 }

@@ -29,20 +29,24 @@ internal static class DoctorCommand
             found.AddRange(MachineChecks.All(machine, folder, parsed.GetValue(library)));
             found.AddRange(PortChecks.All(machine));
             found.AddRange(StoreChecks.All(machine, stores));
-            if (!parsed.GetValue(local)) found.AddRange(await Fleet(context));
+            if (!parsed.GetValue(local)) found.AddRange(await Fleet(context, parsed.GetValue(data) is [_, ..]));
             context.Print.Data(found.ToArray(), CliJson.Default.FindingArray, all => all.Select(f => f.Check), all => Show(context, all));
             return found.Any(f => f.Level == Finding.IsFailure) ? ExitCodes.Failure : ExitCodes.Done;
         });
         return command;
     }
 
-    private static async Task<ImmutableArray<Finding>> Fleet(CommandContext context)
+    private static async Task<ImmutableArray<Finding>> Fleet(CommandContext context, bool isOfSilo)
     {
         var version = typeof(DoctorCommand).Assembly.GetCustomAttribute<AssemblyInformationalVersionAttribute>()!.InformationalVersion;
         var peers = new List<HttpClient>();
         try
         {
-            return await new FleetChecks(context.Lepton, context.Server, Peer, context.Time, version).All(context.Cancel);
+            var checks = new FleetChecks(context.Lepton, context.Server, Peer, context.Time, version)
+            {
+                HowToStart = isOfSilo ? "start the silo: lepton region start FILE." : FleetChecks.StartFleet,
+            };
+            return await checks.All(context.Cancel);
         }
         finally
         {

@@ -9,6 +9,8 @@ namespace Lepton.Cli.Commands;
 /// <summary>How machines come to belong to a region, and how that ends.</summary>
 internal static class MachineCommands
 {
+    private const string SystemState = "/var/lib/lepton/node";
+
     public static Command InviteNode(Runner runner)
     {
         var region = new Option<string?>("--region") { Description = "The region that the machine joins. Default: that of the server.", HelpName = "NAME" };
@@ -43,7 +45,7 @@ internal static class MachineCommands
     {
         var invitation = new Argument<string>("invitation") { Description = "What `lepton node invite` has printed.", HelpName = "INVITATION" };
         var name = new Option<string?>("--name") { Description = "Name of the node. Default: the one it was invited by, else the host name.", HelpName = "NAME" };
-        var state = new Option<string?>("--state") { Description = "Folder of the agent; kept between starts. Default: node in the data folder of `lepton up`.", HelpName = "DIR" };
+        var state = new Option<string?>("--state") { Description = "Folder of the agent; kept between starts. Default: node in the data folder of `lepton up`; for root, /var/lib/lepton/node.", HelpName = "DIR" };
         var more = new Argument<string[]>("options") { Description = "Further options of the agent, after --.", HelpName = "OPTIONS", Arity = ArgumentArity.ZeroOrMore };
         var service = new Option<bool>("--install-service") { Description = "Run the agent as a service of systemd, from now on and whenever the machine starts." };
         var command = new Command("join", "Let this machine join a region and run its tasks, until Ctrl-C.") { invitation, more, name, state, service };
@@ -51,7 +53,7 @@ internal static class MachineCommands
         {
             context.RefuseOutput("join writes the log of the agent");
             if (parsed.GetValue(service)) return await InstallService(context, parsed.GetRequiredValue(invitation), parsed.GetValue(name), parsed.GetValue(state), parsed.GetValue(more) ?? []);
-            var folder = Path.GetFullPath(parsed.GetValue(state) ?? Path.Combine(HomeFolder.Of(context.Terminal.Environment), "node"));
+            var folder = Path.GetFullPath(parsed.GetValue(state) ?? UsualState(context.Terminal.Environment));
             List<string> arguments = ["--join", parsed.GetRequiredValue(invitation), "--state", folder];
             if (parsed.GetValue(name) is { } given) arguments.AddRange(["--name", given]);
             arguments.AddRange(parsed.GetValue(more) ?? []);
@@ -62,6 +64,13 @@ internal static class MachineCommands
         });
         return command;
     }
+
+    /// <summary>The users of teams cannot enter root's home, so a new node of root lies outside it.</summary>
+    private static string UsualState(Func<string, string?> environment) =>
+        Path.Combine(HomeFolder.Of(environment), "node") is var own
+        && (own != "/root/.local/share/lepton/node" || Directory.Exists(own))
+            ? own
+            : SystemState;
 
     /// <summary>The service runs this very program: an update of it serves the next start.</summary>
     private static async Task<int> InstallService(CommandContext context, string invitation, string? name, string? state, string[] more)
@@ -75,7 +84,7 @@ internal static class MachineCommands
 
         var self = Environment.ProcessPath!;
         List<string> command = Path.GetFileName(self) == "dotnet" ? [self, Path.Combine(AppContext.BaseDirectory, "lepton.dll")] : [self];
-        command.AddRange(["node", "join", invitation, "--state", state is null ? "/var/lib/lepton/node" : Path.GetFullPath(state)]);
+        command.AddRange(["node", "join", invitation, "--state", state is null ? SystemState : Path.GetFullPath(state)]);
         if (name is not null) command.AddRange(["--name", name]);
         command.AddRange(["--", "--on-stop", "keep", .. more]);
         var unit = await AgentService.OfThisMachine.Install(command, context.Terminal.Environment);
@@ -104,11 +113,14 @@ internal static class MachineCommands
     public static Command RemoveRegion(Runner runner)
     {
         var name = new Argument<string>("name") { Description = "The region, as the fleet names it.", HelpName = "NAME" };
+        var force = new Option<bool>("--force") { Description = "Give up the jobs and files that exist only there." };
         var command = new Command(
-            "remove", "Revoke the certificates of a region: the others stop talking to it.") { name };
+            "remove", "Revoke the certificates of a region: the others stop talking to it.") { name, force };
         runner.Bind(command, async (parsed, context) =>
         {
-            var removed = await context.Lepton.RemoveRegionAsync(parsed.GetRequiredValue(name), context.Cancel);
+            var removed = await (parsed.GetValue(force)
+                ? context.Lepton.ForceRemoveRegionAsync(parsed.GetRequiredValue(name), context.Cancel)
+                : context.Lepton.RemoveRegionAsync(parsed.GetRequiredValue(name), context.Cancel));
             context.Print.Data(removed, LeptonJson.Default.RegionRemoved, r => [r.Region], r => context.Print.Line($"{r.Region} removed"));
             return ExitCodes.Done;
         });

@@ -20,6 +20,12 @@ internal static class NodesCommand
                 context.Cancel);
             context.Print.Data(page, LeptonJson.Default.PageNodeDetail, p => p.Items.Select(n => n.Id), p => context.Print.Table(Grids.Of(p.Items, context.Print.Wide, context.Now)));
             foreach (var line in RepairWords.Of(page.Items)) context.Print.Note(line);
+            if (TeamWords.NotApart(page.Items) is { } open
+                && (await context.Lepton.GetVersionAsync(context.Cancel)).SignIn == true)
+            {
+                context.Print.Note($"{open}. {TeamWords.Advice}");
+            }
+
             context.Print.Rest(page, "nodes");
             return ExitCodes.Done;
         });

@@ -28,13 +28,21 @@ internal static class RegionCommand
         var file = new Argument<string>("file") { Description = "The region's file, YAML or JSON.", HelpName = "FILE" };
         var join = new Option<string?>("--join") { Description = "What `lepton region invite` has printed. Needed once.", HelpName = "INVITATION" };
         var first = new Option<bool>("--first") { Description = "It is the first region of several and makes the authority for all. Needed once." };
-        var command = new Command("start", "Run a region on this machine, until Ctrl-C.") { file, join, first };
+        var check = new Option<bool>("--check") { Description = "Only read the file, and say what is wrong with it." };
+        var anew = new Option<bool>("--begin-anew")
+        {
+            Description = "Start although the store is empty and others remember the region. Needed once.",
+        };
+        var command = new Command("start", "Run a region on this machine, until Ctrl-C.")
+        {
+            file, join, first, check, anew,
+        };
         runner.Bind(command, async (parsed, context) =>
         {
             context.RefuseOutput("start writes lines for people");
             List<string> arguments = [Path.GetFullPath(parsed.GetRequiredValue(file))];
             if (parsed.GetValue(join) is { } invitation) arguments.AddRange(["--join", invitation]);
-            if (parsed.GetValue(first)) arguments.Add("--first");
+            arguments.AddRange(new[] { first, check, anew }.Where(parsed.GetValue).Select(option => option.Name));
             var program = LocalProgram.FindSilo(AppContext.BaseDirectory);
             await context.Terminal.Out.FlushAsync(context.Cancel);
             become(LocalProgram.Dotnet(context.Terminal.Environment), [program, .. arguments]);

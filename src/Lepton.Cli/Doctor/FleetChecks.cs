@@ -8,6 +8,8 @@ namespace Lepton.Cli.Doctor;
 /// <summary>Whether the fleet answers and holds together, as the server and each region's own server tell it.</summary>
 internal sealed class FleetChecks(ILepton lepton, Uri server, Func<Uri, ILepton> serverOf, TimeProvider time, string ownVersion)
 {
+    public const string StartFleet = "start a fleet here: lepton up.";
+
     private static readonly TimeSpan Skewed = TimeSpan.FromSeconds(2);
 
     /// <summary>A margin of the leases by default: beyond, a node may be given up while it still works.</summary>
@@ -20,6 +22,9 @@ internal sealed class FleetChecks(ILepton lepton, Uri server, Func<Uri, ILepton>
 
     private const int MostNodes = ListLimits.Longest;
 
+    /// <summary>What to do when no server answers.</summary>
+    public string HowToStart { get; init; } = StartFleet;
+
     public async Task<ImmutableArray<Finding>> All(CancellationToken cancel)
     {
         ServerVersion version;
@@ -29,7 +34,7 @@ internal sealed class FleetChecks(ILepton lepton, Uri server, Func<Uri, ILepton>
         }
         catch (LeptonException e)
         {
-            return [Finding.Fail("api", $"{server}: {e.Message}", e.Problem.Hint is { } hint ? $"{hint} Or start a fleet here: lepton up." : "Start a fleet here: lepton up.")];
+            return [Finding.Fail("api", $"{server}: {e.Message}", e.Problem.Hint is { } hint ? $"{hint} Or {HowToStart}" : char.ToUpperInvariant(HowToStart[0]) + HowToStart[1..])];
         }
 
         var found = ImmutableArray.CreateBuilder<Finding>();
@@ -38,7 +43,9 @@ internal sealed class FleetChecks(ILepton lepton, Uri server, Func<Uri, ILepton>
         {
             var regions = (await lepton.ListRegionsAsync(cancel)).Items;
             foreach (var region in regions) found.AddRange(await Region(region, version, cancel));
-            found.AddRange(await Coordinator(regions.Length, cancel));
+            found.AddRange(CertificateChecks.All(regions, time.GetUtcNow()));
+            found.AddRange(await Coordinator(regions, cancel));
+            if (regions.Length > 1) found.AddRange(QueueChecks.All((await lepton.ListQueuesAsync(null, cancel)).Items));
             found.AddRange(Nodes(await lepton.ListNodesAsync(new NodeFilter { Limit = MostNodes }, cancel), version));
         }
         catch (LeptonException e)
@@ -76,8 +83,9 @@ internal sealed class FleetChecks(ILepton lepton, Uri server, Func<Uri, ILepton>
     };
 
     /// <summary>Servers of the first release know no voters but their regions.</summary>
-    private async Task<List<Finding>> Coordinator(int regions, CancellationToken cancel)
+    private async Task<List<Finding>> Coordinator(ImmutableArray<RegionDetail> all, CancellationToken cancel)
     {
+        var regions = all.Length;
         RebalancingDetail told;
         try
         {
@@ -106,11 +114,28 @@ internal sealed class FleetChecks(ILepton lepton, Uri server, Func<Uri, ILepton>
                 "It is starting, or does not answer: see the regions."));
         }
 
+        var away = all.Where(region => region.State == RegionDetail.Unreachable).Select(r => r.Region).ToList();
+        if (told.Leader is null && away.Count > 0)
+        {
+            found.Add(Finding.Warn(
+                "coordinator",
+                "no region coordinates: that takes a majority, and a region that has restarted votes only after it "
+                + "has heard from half of all voters",
+                $"Bring back {Some(away)}. If it is lost for good: lepton region remove {away[0]} --force."));
+        }
+
         return found;
     }
 
     public IEnumerable<Finding> Nodes(Page<NodeDetail> nodes, ServerVersion version)
     {
+        // Of the nodes of a region that does not answer nothing is known; the region has a finding of its own.
+        nodes = nodes with { Items = [.. nodes.Items.Where(n => n.LastHeardAt is null)] };
+        if (version.SignIn == true && TeamWords.NotApart(nodes.Items) is { } open)
+        {
+            yield return Finding.Warn("teams", open, TeamWords.Advice);
+        }
+
         var silent = nodes.Items.Where(n => n.State is "Lost" or "Suspect").ToList();
         foreach (var node in silent)
         {

@@ -73,7 +73,7 @@ internal static class Grids
         var grid = wide
             ? new Grid(
                 "ID", "STATE", "CPUS", "ALLOC", "MEMORY", "ALLOC", "DEVICES", "TASKS", "SEEN", "AGENT", "LABELS",
-                "TAINTS")
+                "TAINTS", "TEAMS")
             : new Grid("ID", "STATE", "CPUS", "ALLOC", "MEMORY", "ALLOC", "DEVICES", "TASKS", "SEEN");
         foreach (var n in nodes)
         {
@@ -82,7 +82,7 @@ internal static class Grids
                 n.Id, n.State, Words.Cpus(n.Total), Words.Share(n.Allocated.MilliCpu, n.Total.MilliCpu), Words.Memory(n.Total),
                 Words.Share(n.Allocated.MemoryBytes, n.Total.MemoryBytes), Words.Devices(n), $"{n.Attempts}", $"{Words.Span(now - n.LastBeat)} ago",
             ];
-            grid.Add(wide ? [.. cells, n.AgentVersion, string.Join(' ', n.Labels.Select(l => $"{l.Key}={l.Value}")), string.Join(' ', n.Taints)] : cells);
+            grid.Add(wide ? [.. cells, n.AgentVersion, string.Join(' ', n.Labels.Select(l => $"{l.Key}={l.Value}")), string.Join(' ', n.Taints), TeamWords.Of(n)] : cells);
         }
 
         return grid;

@@ -125,6 +125,11 @@ public sealed partial class HttpLepton
     public Task<RegionRemoved> RemoveRegionAsync(string region, CancellationToken cancel = default) =>
         Read(() => new HttpRequestMessage(HttpMethod.Delete, $"api/v1/regions/{Uri.EscapeDataString(region)}"), LeptonJson.Default.RegionRemoved, cancel);
 
+    public Task<RegionRemoved> ForceRemoveRegionAsync(string region, CancellationToken cancel = default) => Read(
+        () => new HttpRequestMessage(HttpMethod.Delete, $"api/v1/regions/{Uri.EscapeDataString(region)}?force=true"),
+        LeptonJson.Default.RegionRemoved,
+        cancel);
+
     public Task<GrainDetail> GetGrainAsync(string kind, string key, string? region = null, CancellationToken cancel = default) =>
         Get(
             new Query($"api/v1/grains/{Uri.EscapeDataString(kind)}/{Query.Segments(key)}").With("region", region).ToString(),

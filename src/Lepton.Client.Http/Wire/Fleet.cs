@@ -59,10 +59,25 @@ public sealed record RegionDetail
     /// <summary>Nodes that have to be empty for a repair and that the region does not empty by itself, and why. Absent: there are none.</summary>
     public string? RepairNotice { get; init; }
 
+    /// <summary>Absent: it has no https address, does not answer, or is of version 0.1.0.</summary>
+    public CertificateDetail? Certificate { get; init; }
+
     public const string Ready = nameof(Ready);
     public const string NoNodes = nameof(NoNodes);
     public const string StoreFailing = nameof(StoreFailing);
     public const string Unreachable = nameof(Unreachable);
+}
+
+/// <summary>The certificate by which machines know a region.</summary>
+public sealed record CertificateDetail
+{
+    public required DateTimeOffset ExpiresAt { get; init; }
+
+    /// <summary>When its renewal is due.</summary>
+    public required DateTimeOffset RenewsAt { get; init; }
+
+    /// <summary>The region holds the organisation's authority: it can renew, invite and remove regions.</summary>
+    public required bool HoldsAuthority { get; init; }
 }
 
 /// <summary>The way from one region to another, as the first one sees it. They exchange a beat each second.</summary>
@@ -132,6 +147,15 @@ public sealed record NodeDetail
 
     /// <summary>What its agent can do, by name. Absent if its region is of version 0.1.0.</summary>
     public ImmutableArray<string>? Abilities { get; init; }
+
+    /// <summary>The only teams whose tasks it takes; absent: all.</summary>
+    public ImmutableArray<string>? Teams { get; init; }
+
+    /// <summary>
+    /// How it keeps teams apart: Users (a Unix user for each), Exclusive (one team at a time) or None. Absent if the
+    /// server is of version 0.1.0.
+    /// </summary>
+    public string? TeamIsolation { get; init; }
 }
 
 /// <summary>A repair for which a node has to be empty.</summary>

@@ -27,6 +27,9 @@ public sealed record QueueDetail
     public DateTimeOffset? OldestWaitingSince { get; init; }
 
     public required ImmutableArray<QueueAmount> Amounts { get; init; }
+
+    /// <summary>The only teams whose tasks run in it; empty: all. Absent if the region is of version 0.1.0.</summary>
+    public ImmutableArray<string>? Teams { get; init; }
 }
 
 /// <summary>
@@ -41,6 +44,9 @@ public sealed record QueueAmount
 
     /// <summary>Its own quota; absent: not limited.</summary>
     public long? Quota { get; init; }
+
+    /// <summary>The quota of the whole fleet, of which <see cref="Quota"/> is a share; absent: there is none.</summary>
+    public long? FleetQuota { get; init; }
 
     /// <summary>The most it could hold, borrowed included; absent: not limited.</summary>
     public long? Most { get; init; }

@@ -216,6 +216,9 @@ public sealed class OrleansLepton(string region, string gateway, string? key) : 
     public Task<RegionRemoved> RemoveRegionAsync(string region, CancellationToken cancel = default) =>
         AskApi(lepton => lepton.RemoveRegionAsync(region, cancel), cancel);
 
+    public Task<RegionRemoved> ForceRemoveRegionAsync(string region, CancellationToken cancel = default) =>
+        AskApi(lepton => lepton.ForceRemoveRegionAsync(region, cancel), cancel);
+
     public Task<SettingsChange> ApplySettingsAsync(
         string file, bool dryRun = false, CancellationToken cancel = default) =>
         AskApi(lepton => lepton.ApplySettingsAsync(file, dryRun, cancel), cancel);

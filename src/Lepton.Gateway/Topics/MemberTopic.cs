@@ -56,11 +56,15 @@ internal sealed class MemberTopic(
         return new NodeRemoved { Id = node.ToString() };
     }
 
-    public Task<RegionRemoved> RemoveRegionAsync(string region)
+    public async Task<RegionRemoved> RemoveRegionAsync(string region, bool isForced, CancellationToken cancel)
     {
-        var id = directory.RegionNamed(region).Value;
-        return MembersOf(directory.Self.Value, "removes").RemoveRegion(id)
-            ? Task.FromResult(new RegionRemoved { Region = id })
+        var isWitness = directory.Witnesses.Any(witness => witness.Region.Value == region);
+        var id = isWitness ? new RegionId(region) : directory.RegionNamed(region);
+        var registrar = MembersOf(directory.Self.Value, "removes");
+        registrar.RequireRemovable(id.Value);
+        if (!isForced && !isWitness) await new RemovalCheck(directory, asker).Require(id, cancel);
+        return registrar.RemoveRegion(id.Value)
+            ? new RegionRemoved { Region = id.Value }
             : throw LeptonException.Of(
                 ProblemCodes.NotFound,
                 $"No region has joined as {id}.",

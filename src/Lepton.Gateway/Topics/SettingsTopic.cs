@@ -22,7 +22,18 @@ internal sealed class SettingsTopic(
         var region = named is null ? directory.Self : directory.RegionNamed(named);
         if (region != directory.Self)
         {
-            return await peers.Ask(region, (peer, c) => peer.ApplySettingsAsync(file, dryRun, c), cancel);
+            try
+            {
+                return await peers.Ask(region, (peer, c) => peer.ApplySettingsAsync(file, dryRun, c), cancel);
+            }
+            catch (LeptonException refused) when (refused.Code == ProblemCodes.NotAllowed)
+            {
+                throw LeptonException.Of(
+                    ProblemCodes.NotAllowed,
+                    $"The file is that of {region}, which does not take it through {directory.Self}.",
+                    $"Ask {region} itself: --server {directory.EndpointOf(region).Http}, or on its own machine.",
+                    inner: refused);
+            }
         }
 
         if (regionSettings is null)

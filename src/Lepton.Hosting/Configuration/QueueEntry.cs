@@ -58,12 +58,12 @@ public sealed record QueueEntry
         return entry;
     }
 
-    internal QueueSettings ToSettings() => new()
+    internal QueueSettings ToSettings(RegionId region, IReadOnlyList<RegionId> fleet) => new()
     {
         Name = Name,
         Parent = Parent,
         Weight = Weight,
-        Quotas = [.. Quotas.GroupBy(q => q.Name, StringComparer.OrdinalIgnoreCase).Select(alike => QuotaEntry.Counting([.. alike]).ToSettings())],
+        Quotas = [.. Quotas.GroupBy(q => q.Name, StringComparer.OrdinalIgnoreCase).Select(alike => QuotaEntry.Counting([.. alike]).ToSettings(region, fleet))],
         Reclaim = Enum.Parse<ReclaimPolicy>(Reclaim, ignoreCase: true),
         PreemptsLowerPriority = Preempt == "lowerPriority",
         Teams = [.. Teams.Select(team => new TenantId(team))],
@@ -82,12 +82,26 @@ public sealed record QueueEntry
 /// <param name="LendLimit">What others of its cohort may use of its own while it does not; left out = all of it.</param>
 public sealed record QuotaEntry(string Kind, decimal Nominal, decimal? BorrowLimit = null, decimal? LendLimit = null)
 {
+    /// <summary>A quota for the whole fleet, in the place of <see cref="Nominal"/>: each region has a share.</summary>
+    public decimal? Fleet { get; init; }
+
+    /// <summary>How <see cref="Fleet"/> is shared out; left out = evenly, to all regions of the fleet.</summary>
+    public IReadOnlyList<QuotaShare>? Shares { get; init; }
+
     internal static QuotaEntry Read(SettingsMap map)
     {
-        map.Require("kind", "cpu").Require("nominal", "64");
+        map.Require("kind", "cpu");
+        if (!map.Names.Contains("fleet")) map.Require("nominal", "64");
+        else map.Refuse("nominal", "does not go with fleet.", "Leave it out: it is the region's share of fleet.");
         var kind = map.Text("kind") ?? "";
         var hint = ResourceWords.NameOf(kind) == ResourceWords.Memory ? "For example 64: memory is counted in GiB." : "For example 8.";
-        var entry = new QuotaEntry(kind, map.Number("nominal", hint) ?? 0, map.Number("borrowLimit", hint), map.Number("lendLimit", hint));
+        var entry = new QuotaEntry(kind, map.Number("nominal", hint) ?? 0, map.Number("borrowLimit", hint), map.Number("lendLimit", hint))
+        {
+            Fleet = map.Number("fleet", hint),
+            Shares = map.Map("shares") is { } shares
+                ? [.. shares.Names.ToList().Select(region => new QuotaShare(region, shares.Number(region) ?? 0))]
+                : null,
+        };
         map.Done();
         return entry;
     }
@@ -101,7 +115,15 @@ public sealed record QuotaEntry(string Kind, decimal Nominal, decimal? BorrowLim
     internal static QuotaEntry Counting(IReadOnlyList<QuotaEntry> alike) =>
         alike.FirstOrDefault(q => string.Equals(q.Kind, q.Name, StringComparison.OrdinalIgnoreCase)) ?? alike[0];
 
-    internal QuotaSettings ToSettings() => new(Name, Units(Nominal), BorrowLimit is { } b ? Units(b) : null, LendLimit is { } l ? Units(l) : null);
+    internal QuotaSettings ToSettings(RegionId region, IReadOnlyList<RegionId> fleet)
+    {
+        var shares = Shares ?? [.. fleet.Select(member => new QuotaShare(member.Value, 1))];
+        var own = Fleet is { } all ? QuotaShare.Of(all, shares, region.Value) : Nominal;
+        return new(Name, Units(own), BorrowLimit is { } b ? Units(b) : null, LendLimit is { } l ? Units(l) : null)
+        {
+            Fleet = Fleet is { } total ? Units(total) : null,
+        };
+    }
 
     private long Units(decimal amount) => (long)decimal.Round(amount * (Name == ResourceWords.Memory ? 1L << 30 : 1000));
 }

@@ -45,6 +45,19 @@ internal static class QueueErrors
         errors.Check(levels <= MostLevels, at, parent, $"a cohort above it that is not below it, at most {MostLevels} levels in all");
     }
 
+    private static void FleetQuota(QuotaEntry quota, string at, RegionConfigurationValidator.Found errors)
+    {
+        errors.Check(quota.Fleet is null or (>= 0 and <= Most), $"{at}.fleet", quota.Fleet, "0 to 1,000,000,000");
+        if (quota.Shares is not { } shares) return;
+        errors.Check(quota.Fleet is not null, $"{at}.shares", "given", "fleet as well: the quota that is shared out");
+        errors.Check(shares.Any(share => share.Weight > 0), $"{at}.shares", "given", "a region with a share above 0");
+        foreach (var (region, weight) in shares)
+        {
+            errors.Check(RegionConfigurationValidator.IsName(region), $"{at}.shares", region, "the name of a region");
+            errors.Check(weight is >= 0 and <= Most, $"{at}.shares.{region}", weight, "0 to 1,000,000,000");
+        }
+    }
+
     private static void Quotas(QueueEntry queue, string at, RegionConfigurationValidator.Found errors)
     {
         for (var i = 0; i < queue.Quotas.Count; i++)
@@ -53,6 +66,7 @@ internal static class QueueErrors
             errors.Check(!string.IsNullOrWhiteSpace(quota.Kind), $"{place}.kind", quota.Kind, "cpu, memory, a device kind such as gpu, or a device model");
             errors.Check(queue.Quotas.Take(i).All(q => !string.Equals(q.Kind, quota.Kind, StringComparison.OrdinalIgnoreCase)), $"{place}.kind", quota.Kind, "each kind once");
             errors.Check(quota.Nominal is >= 0 and <= Most, $"{place}.nominal", quota.Nominal, "0 to 1,000,000,000");
+            FleetQuota(quota, place, errors);
             errors.Check(quota.BorrowLimit is null or (>= 0 and <= Most), $"{place}.borrowLimit", quota.BorrowLimit, "0 to 1,000,000,000");
             errors.Check(quota.LendLimit is null or (>= 0 and <= Most), $"{place}.lendLimit", quota.LendLimit, "0 to 1,000,000,000");
             errors.Check(queue.Parent is not null || quota.BorrowLimit is null, $"{place}.borrowLimit", quota.BorrowLimit, "none, or a parent: without a cohort there is nobody to borrow from");

@@ -153,6 +153,7 @@ public sealed record RegionConfiguration
             RegionBeatEvery = Times.RegionBeatEvery,
             OutageLease = Times.OutageLease,
             InboxLimit = Limits.Inbox,
+            Backlog = BacklogDefaults.Of(Limits, GC.GetGCMemoryInfo().TotalAvailableMemoryBytes),
             AssignmentsPerPass = Limits.AssignmentsPerPass,
             StandbyNodes = Planning.StandbyNodes,
             StandbyPercent = (double)Planning.StandbyPercent,
@@ -170,7 +171,7 @@ public sealed record RegionConfiguration
             Links = Links is null
                 ? RegionDefaults.LinksFrom(Id, fleet)
                 : new LinkTable([.. Links.Select(l => new Link(Id, new RegionId(l.To), l.RoundTripMs, l.MegabitPerSecond, Micros(l.EgressUsdPerGb)))]),
-            Queues = [.. (Queues ?? []).Select(q => q.ToSettings())],
+            Queues = [.. (Queues ?? []).Select(q => q.ToSettings(Id, fleet))],
         };
     }
 
@@ -191,6 +192,9 @@ public sealed record RegionConfiguration
             IsFirst = IsFirst || Fleet.Count == 1,
             IsShared = Cluster is not null,
             InFile = this.Entries(),
+            HasSignIn = SignIn is { Required: true },
+            PublicAddresses = [.. (Https.PublicAddresses ?? []).Append(SignIn?.Issuer?.Address)
+                .OfType<string>().Select(address => new Uri(address))],
             AddressOf = region => Fleet.FirstOrDefault(f => f.Region == region)?.Https is { } https ? new Uri(https) : null,
         };
 
@@ -256,6 +260,18 @@ public sealed record RegionLimits
 
     /// <summary>Assignments of one planning pass. Default 2,000; 1 to 100,000.</summary>
     public int AssignmentsPerPass { get; init; } = 2_000;
+
+    /// <summary>Unfinished jobs of all teams. Null: as many as the silo's memory allows.</summary>
+    public int? Jobs { get; init; }
+
+    /// <summary>The size of all unfinished jobs. Null: as much as the silo's memory allows.</summary>
+    public long? JobBytes { get; init; }
+
+    /// <summary>Unfinished jobs of one team. Null: three quarters of <see cref="Jobs"/>.</summary>
+    public int? TeamJobs { get; init; }
+
+    /// <summary>The size of one team's unfinished jobs. Null: three quarters of <see cref="JobBytes"/>.</summary>
+    public long? TeamJobBytes { get; init; }
 }
 
 /// <summary>A price in USD per hour; spot left out = not sold as spot.</summary>

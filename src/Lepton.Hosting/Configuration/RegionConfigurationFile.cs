@@ -129,6 +129,10 @@ public static partial class RegionConfigurationFile
             LogBytesPerAttempt = map.Size("logBytesPerAttempt") ?? usual.LogBytesPerAttempt,
             Inbox = map.Whole("inbox") ?? usual.Inbox,
             AssignmentsPerPass = map.Whole("assignmentsPerPass") ?? usual.AssignmentsPerPass,
+            Jobs = map.Whole("jobs"),
+            JobBytes = map.Size("jobBytes"),
+            TeamJobs = map.Whole("teamJobs"),
+            TeamJobBytes = map.Size("teamJobBytes"),
         };
         map.Done();
         return limits;

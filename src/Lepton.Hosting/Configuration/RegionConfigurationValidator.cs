@@ -173,6 +173,10 @@ public static class RegionConfigurationValidator
         errors.Check(l.LogBytesPerAttempt >= 2 << 20, "limits.logBytesPerAttempt", l.LogBytesPerAttempt, "2MiB or more");
         errors.Check(l.Inbox is >= 100 and <= 1_000_000, "limits.inbox", l.Inbox, "100 to 1,000,000");
         errors.Check(l.AssignmentsPerPass is >= 1 and <= 100_000, "limits.assignmentsPerPass", l.AssignmentsPerPass, "1 to 100,000");
+        errors.Check(l.Jobs is null or >= 1, "limits.jobs", l.Jobs, "1 or more");
+        errors.Check(l.TeamJobs is null or >= 1, "limits.teamJobs", l.TeamJobs, "1 or more");
+        errors.Check(l.JobBytes is null or >= 1 << 20, "limits.jobBytes", l.JobBytes, "1MiB or more");
+        errors.Check(l.TeamJobBytes is null or >= 1 << 20, "limits.teamJobBytes", l.TeamJobBytes, "1MiB or more");
     }
 
     private static void Planning(RegionPlanning p, Found errors)

@@ -61,12 +61,31 @@ public sealed record RegionIssuer
         errors.Check(Grants.Count is > 0 and <= MostGrants, $"{At}.grants", $"{Grants.Count} grants", $"1 to {MostGrants}: without one nobody comes in");
         for (var i = 0; i < Grants.Count; i++)
         {
+            errors.Check(
+                Grants[i].Group is not null || !IsOpenToAll(),
+                $"{At}.grants[{i}].group",
+                "",
+                "a group, because anybody can get a token of this issuer. "
+                + "For Google, set groupsClaim: hd, and name your domain as the group");
             errors.Check(RegionGrant.Roles.Contains(Grants[i].Role), $"{At}.grants[{i}].role", Grants[i].Role, $"one of {string.Join(", ", RegionGrant.Roles)}");
             errors.Check(RegionConfigurationValidator.IsName(Grants[i].Team), $"{At}.grants[{i}].team", Grants[i].Team, "lower-case letters, digits and '-', at most 40, a letter first");
         }
     }
 
     private const int MostGrants = 1_000;
+
+    /// <summary>These issuers serve every organisation under one address.</summary>
+    private static readonly string[] s_public =
+        ["accounts.google.com", "appleid.apple.com", "gitlab.com", "token.actions.githubusercontent.com"];
+
+    /// <summary>The tenants of Entra ID that stand for all tenants, or for all personal accounts.</summary>
+    private static readonly string[] s_publicTenants =
+        ["common", "organizations", "consumers", "9188040d-6c67-4c5b-b112-36a304b66dad"];
+
+    private bool IsOpenToAll() => Uri.TryCreate(Url, UriKind.Absolute, out var uri)
+        && (uri.Host == "login.microsoftonline.com"
+            ? s_publicTenants.Contains(uri.AbsolutePath.Split('/')[1], StringComparer.OrdinalIgnoreCase)
+            : s_public.Contains(uri.Host));
 
     private static bool IsSafe(string text) =>
         Uri.TryCreate(text, UriKind.Absolute, out var uri) && uri.Query.Length == 0 && (uri.Scheme == Uri.UriSchemeHttps || uri.IsLoopback);

@@ -37,8 +37,8 @@ public sealed record RegionSilos
         errors.Check(region.Store.Postgres is not null, "cluster", "given", "store: {postgres: ...} as well: SQLite is a file that one silo has for itself");
         errors.Check(AzureTables is null != Redis is null, "cluster", AzureTables is null ? "without a place where silos find each other" : "two places", "either redis or azureTables");
         errors.Range(ProbeTimeout, TimeSpan.FromSeconds(1), TimeSpan.FromMinutes(1), "cluster.probeTimeout");
-        if (Redis?.Fault() is { } noRedis) errors.Check(false, "cluster.redis", "given", noRedis);
-        if (AzureTables?.Fault() is { } noTables) errors.Check(false, "cluster.azureTables", "given", noTables);
+        if ((Redis?.Fault() ?? RedisFault()) is { } noRedis) errors.Check(false, "cluster.redis", "given", noRedis);
+        if ((AzureTables?.Fault() ?? AzureFault()) is { } noTables) errors.Check(false, "cluster.azureTables", "given", noTables);
         errors.Check(
             IPAddress.TryParse(Address, out var address) && !address.Equals(IPAddress.Any) && !address.Equals(IPAddress.IPv6Any),
             "cluster.address",
@@ -49,5 +49,19 @@ public sealed record RegionSilos
             "cluster.address",
             Address,
             "an https address for the region in fleet as well: silos on different machines show each other its certificate");
+    }
+
+    private string? RedisFault() => Redis?.Reveal().Split(',')[0].Contains("://", StringComparison.Ordinal) == true
+        ? "host and options instead of a URL, as in redis.internal:6380,ssl=true,user=lepton,password=PASSWORD"
+        : null;
+
+    private string? AzureFault()
+    {
+        string[] ways = ["AccountKey=", "SharedAccessSignature=", "UseDevelopmentStorage="];
+        var parts = AzureTables?.Reveal().Split(';', StringSplitOptions.TrimEntries);
+        return parts?.Any(part => ways.Any(way => part.StartsWith(way, StringComparison.OrdinalIgnoreCase))) == false
+            ? "a connection string with AccountKey or SharedAccessSignature. An address alone, for a managed identity, "
+                + "is not supported"
+            : null;
     }
 }

@@ -13,20 +13,23 @@ namespace Lepton.Hosting;
 internal sealed partial class CertificateRenewal(RegionIdentity identity, RegionDirectory directory, MachineHttp machines, TimeProvider time, ILogger<CertificateRenewal> log, IRegionDuty? duty = null) : BackgroundService
 {
     private static readonly TimeSpan s_patience = TimeSpan.FromSeconds(10);
+    private static readonly TimeSpan s_againAfter = TimeSpan.FromMinutes(1);
 
     protected override async Task ExecuteAsync(CancellationToken stoppingToken)
     {
         while (!stoppingToken.IsCancellationRequested)
         {
             if (duty is not { IsMine: false } && identity.IsDue() && !identity.TryRenewSelf()) await RenewElsewhere(stoppingToken);
-            await Task.Delay(identity.Papers.Now.LookEvery, time, stoppingToken).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
+            var pause = identity.Papers.Now.LookEvery;
+            if (identity.IsDue() && pause > s_againAfter) pause = s_againAfter;
+            await Task.Delay(pause, time, stoppingToken).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
         }
     }
 
     private async Task RenewElsewhere(CancellationToken cancel)
     {
         var reasons = new List<string>();
-        foreach (var region in directory.Regions.Where(r => r.Region != directory.Self))
+        foreach (var region in directory.All.Where(r => r.Region != directory.Self))
         {
             try
             {

@@ -64,10 +64,15 @@ internal sealed partial class FleetNews(
 
         try
         {
-            using var answer = await http.GetAsync($"{SignedFleet.Route}?after={identity.Fleet.Now.Number}", cancel);
+            // A region with the authority reads every record, because an older one may have a change that it lacks.
+            var organisation = identity.Organisation;
+            var after = organisation is null ? identity.Fleet.Now.Number : 0;
+            using var answer = await http.GetAsync($"{SignedFleet.Route}?after={after}", cancel);
             if (answer.StatusCode != HttpStatusCode.OK) return;
             var said = await answer.Content.ReadFromJsonAsync(FleetJson.Default.SignedFleet, cancel);
-            if (said is not null && !identity.Fleet.Take(said)) LogForged(region.Region.Value);
+            if (said is null) return;
+            var isSigned = organisation is null ? identity.Fleet.Take(said) : identity.Fleet.Merge(said, organisation);
+            if (!isSigned) LogForged(region.Region.Value);
         }
         catch (Exception silent) when (silent is HttpRequestException or IOException or UnauthorizedAccessException
             || silent is JsonException

@@ -1,6 +1,7 @@
 using Lepton.Contracts;
 using Lepton.Identity;
 using Lepton.Links;
+using Lepton.Model;
 using Microsoft.Extensions.DependencyInjection;
 using Microsoft.Extensions.Logging;
 using Orleans.Serialization;
@@ -25,6 +26,8 @@ public static class LeptonMachines
         services.AddSingleton<NodeClaims>();
         services.AddSingleton<MachineTalk>();
         services.AddHostedService<CertificateRenewal>();
+        services.AddHostedService<ImportWatch>();
+        services.AddSingleton<Func<RegionCertificate>>(() => CertificateOf(identity));
         if (identity.Options.IsShared) services.AddHostedService<SharedIdentity>();
         services.AddHostedService<RemovalWatch>();
         services.AddHostedService<FleetNews>();
@@ -37,6 +40,15 @@ public static class LeptonMachines
             provider.GetRequiredService<TimeProvider>(),
             provider.GetRequiredService<ILoggerFactory>()));
         return services;
+    }
+
+    private static RegionCertificate CertificateOf(RegionIdentity identity)
+    {
+        var papers = identity.Papers.Now;
+        return new RegionCertificate(
+            papers.Certificate.NotAfter.ToUniversalTime(),
+            papers.RenewAt.ToUniversalTime(),
+            HoldsAuthority: identity.Organisation is not null);
     }
 
     private static MachineHttp HttpOf(RegionIdentity identity, RegionDirectory directory)

@@ -45,10 +45,16 @@ internal sealed partial class RemovalWatch(
     {
         try
         {
-            using var answer = await other.GetAsync($"{JoinRoutes.Removed}?after={identity.Removals.Number}", cancel);
+            var (removals, organisation) = (identity.Removals, identity.Organisation);
+            var after = organisation is null ? removals.Number : 0;
+            using var answer = await other.GetAsync($"{JoinRoutes.Removed}?after={after}", cancel);
             if (answer.StatusCode != HttpStatusCode.OK) return;
             var said = await answer.Content.ReadFromJsonAsync(RemovalJson.Default.SignedRemovals, cancel);
-            if (said is not null && !identity.Removals.Take(said)) LogForged(other.BaseAddress!);
+            if (said is null) return;
+            var isSigned = organisation is null
+                ? removals.Take(said)
+                : removals.Merge(said, organisation, time.GetUtcNow());
+            if (!isSigned) LogForged(other.BaseAddress!);
         }
         catch (Exception silent) when (silent is HttpRequestException or IOException or System.Text.Json.JsonException || (silent is OperationCanceledException && !cancel.IsCancellationRequested))
         {

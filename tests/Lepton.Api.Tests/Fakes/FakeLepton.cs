@@ -309,6 +309,9 @@ public sealed partial class FakeLepton : ILepton
         return region == "eu-west" ? Task.FromResult(new RegionRemoved { Region = region }) : throw Missing404("region", region);
     }
 
+    public Task<RegionRemoved> ForceRemoveRegionAsync(string region, CancellationToken cancel = default) =>
+        RemoveRegionAsync(region, cancel);
+
     public Task<ServerVersion> GetVersionAsync(CancellationToken cancel = default)
     {
         Fail();

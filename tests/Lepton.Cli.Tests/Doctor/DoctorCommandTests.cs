@@ -132,6 +132,37 @@ public sealed class DoctorCommandTests
             StringComparison.Ordinal);
     }
 
+    [Theory]
+    [InlineData(20, true, "ok    authority")]
+    [InlineData(20, false, "no region that answers holds the authority")]
+    [InlineData(5, true, "was not renewed")]
+    [InlineData(-1, true, "has expired")]
+    public async Task Tells_of_certificates_that_end(int daysLeft, bool holdsAuthority, string finding)
+    {
+        await using var server = await Fleet("us-east");
+        var ends = _time.GetUtcNow().AddDays(daysLeft);
+        server.Lepton.Regions[0] = server.Lepton.Regions[0] with
+        {
+            Certificate = new() { ExpiresAt = ends, RenewsAt = ends.AddDays(-10), HoldsAuthority = holdsAuthority },
+        };
+
+        Assert.Contains(finding, (await Doctor(server)).Out, StringComparison.Ordinal);
+    }
+
+    [Fact]
+    public async Task Names_nodes_that_do_not_keep_teams_apart_where_callers_sign_in()
+    {
+        await using var server = await Fleet("us-east");
+        server.Lepton.Nodes.Add(FakeLepton.ANode("us-east/n02") with { TeamIsolation = "None" });
+        server.Lepton.Nodes.Add(FakeLepton.ANode("us-east/n03") with { TeamIsolation = "Users" });
+        Assert.DoesNotContain("teams apart", (await Doctor(server)).Out, StringComparison.Ordinal);
+
+        server.Lepton.Version = server.Lepton.Version with { SignIn = true };
+
+        var run = await Doctor(server);
+        Assert.Contains("1 node does not keep teams apart: us-east/n02", run.Out, StringComparison.Ordinal);
+    }
+
     [Fact]
     public async Task Writes_findings_as_json()
     {

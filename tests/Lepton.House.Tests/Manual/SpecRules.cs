@@ -24,9 +24,9 @@ internal static class SpecRules
     public static string? YamlFault(string text)
     {
         var first = text.Split('\n').First(l => l.Length > 0 && !l.StartsWith('#')).Split(':')[0];
-        if (first is "devices" or "reset") return null;        // files of an agent: read by its tests
+        if (first is "devices" or "reset" or "range") return null;        // files of an agent: read by its tests
         if (text.Contains("apiVersion:", StringComparison.Ordinal)) return SpecFault(text, SpecFormat.Yaml);
-        if (text.Contains("fleet:", StringComparison.Ordinal)) return RegionFault(text);
+        if (text.Contains("\nfleet:", StringComparison.Ordinal)) return RegionFault(text);
         if (first == "region") return RegionFault(text, RegionConfigurationFile.Parse(Region, "the file"));     // only what changes
         if (s_regionFields.Contains(first)) return RegionFault(Region + text);
         return SpecFault(Task + (text.Contains("run:", StringComparison.Ordinal) ? "" : "run: {command: [/bin/true]}\n") + text, SpecFormat.Yaml);

@@ -3,9 +3,9 @@ using System.Net;
 namespace Lepton.Silo.Tests.SignIn;
 
 /// <summary>What a browser does for signing in: it keeps cookies, and goes where it is sent.</summary>
-internal sealed class TestBrowser(Uri server) : IDisposable
+internal sealed class TestBrowser(Uri server, SocketsHttpHandler? network = null) : IDisposable
 {
-    private readonly HttpClient _http = new(new SocketsHttpHandler { AllowAutoRedirect = false, UseProxy = false, CookieContainer = new CookieContainer() });
+    private readonly HttpClient _http = new(AsBrowser(network ?? new SocketsHttpHandler()));
 
     public async Task<(int Status, string Body, Uri At)> Get(string path)
     {
@@ -37,4 +37,10 @@ internal sealed class TestBrowser(Uri server) : IDisposable
     }
 
     public void Dispose() => _http.Dispose();
+
+    private static SocketsHttpHandler AsBrowser(SocketsHttpHandler network)
+    {
+        (network.AllowAutoRedirect, network.UseProxy, network.CookieContainer) = (false, false, new CookieContainer());
+        return network;
+    }
 }

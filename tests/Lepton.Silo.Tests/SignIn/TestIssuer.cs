@@ -15,19 +15,21 @@ internal sealed class TestIssuer : IAsyncDisposable
 {
     private readonly WebApplication _app;
     private readonly RSA _key;
+    private readonly string _keyId;
 
-    private TestIssuer(WebApplication app, RSA key, int port) => (_app, _key, Address) = (app, key, new Uri($"http://127.0.0.1:{port}/"));
+    private TestIssuer(WebApplication app, RSA key, int port, string keyId) =>
+        (_app, _key, _keyId, Address) = (app, key, keyId, new Uri($"http://127.0.0.1:{port}/"));
 
     public Uri Address { get; }
 
     /// <summary>What it signs with; regions read the open half of it there.</summary>
-    public SecurityKey Key => new RsaSecurityKey(_key) { KeyId = "test" };
+    public SecurityKey Key => new RsaSecurityKey(_key) { KeyId = _keyId };
 
     public string Name { get; set; } = "ada";
 
     public string[] Groups { get; set; } = [];
 
-    public static async Task<TestIssuer> Start(int port)
+    public static async Task<TestIssuer> Start(int port, string keyId = "test")
     {
         TestIssuer? issuer = null;
         var key = RSA.Create(2048);
@@ -39,7 +41,7 @@ internal sealed class TestIssuer : IAsyncDisposable
         {
             server.SetAuthorizationEndpointUris("authorize").SetTokenEndpointUris("token");
             server.AllowAuthorizationCodeFlow().RequireProofKeyForCodeExchange();
-            server.AddEphemeralEncryptionKey().AddSigningKey(new RsaSecurityKey(key) { KeyId = "test" });
+            server.AddEphemeralEncryptionKey().AddSigningKey(new RsaSecurityKey(key) { KeyId = keyId });
             server.RegisterScopes("profile");
             server.EnableDegradedMode();
             server.UseAspNetCore().DisableTransportSecurityRequirement();
@@ -62,7 +64,7 @@ internal sealed class TestIssuer : IAsyncDisposable
             }));
         });
         var app = builder.Build();
-        issuer = new TestIssuer(app, key, port);
+        issuer = new TestIssuer(app, key, port, keyId);
         await app.StartAsync();
         return issuer;
     }
