@@ -136,6 +136,8 @@ public sealed class RegionLink : IAsyncDisposable
     {
         OperationCanceledException => $"{_address} does not answer.",
         { InnerException: IdentityRefusedException removed } => removed.Whole,
+        { InnerException.Message: var why } when why.EndsWith(": NotTimeValid", StringComparison.Ordinal) =>
+            $"The certificate of {_address} has expired, or the clock of this machine is wrong.",
         { InnerException: System.Security.Authentication.AuthenticationException refused } => $"{_address} is not the region that this machine belongs to: {refused.Message.TrimEnd('.')}.",
         HttpRequestException { HttpRequestError: HttpRequestError.ConnectionError or HttpRequestError.NameResolutionError } => $"{_address} cannot be reached: {failure.Message.TrimEnd('.')}.",
         _ =>

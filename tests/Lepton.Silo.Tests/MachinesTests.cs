@@ -220,6 +220,25 @@ public sealed class MachinesTests : IAsyncLifetime
     }
 
     [Fact]
+    public async Task A_region_whose_certificate_has_expired_is_not_taken_for_a_stranger()
+    {
+        var papers = await Join(MachineRole.Region, "eu-west", "eu-west");
+        var identity = _region.Services.GetRequiredService<RegionIdentity>();
+        using var key = new OwnKey();
+        using var ended = identity.Organisation!.Sign(
+            key.Request(), identity.Options.Name, [], DateTimeOffset.UtcNow.AddHours(-3), TimeSpan.FromHours(1));
+        var own = identity.Papers.Now.Text with { Certificate = ended.ExportCertificatePem(), Key = key.Export() };
+        identity.Papers.Replace(Papers.Of(own));
+
+        var file = new PapersFile(Path.Combine(_folder, "west.json"), papers);
+        var http = new MachineHttp(() => papers, _ => identity.Options.Name, _ => false);
+        await using var link = new RegionLink(Address, file, http, () => new SocketsHttpHandler(), () => { });
+
+        var why = await Lost(link, said => said.Contains("certificate", StringComparison.Ordinal));
+        Assert.Contains("has expired", why, StringComparison.Ordinal);
+    }
+
+    [Fact]
     public async Task A_removed_region_is_cut_off_on_both_sides_until_it_is_invited_again()
     {
         var old = await Join(MachineRole.Region, "eu-west", "eu-west");

@@ -8,6 +8,11 @@ namespace Lepton.Agent.Teams;
 /// <param name="Groups">Its supplementary groups.</param>
 internal sealed record TeamUser(string Name, uint Id, uint Group, ImmutableArray<uint> Groups, string Home)
 {
+    /// <summary>With a closed folder on the PATH, exec would call a missing program forbidden.</summary>
+    private const string Found = """
+        case $1 in */*) ;; *) command -v -- "$1" >/dev/null || { echo "$1: not found" >&2; exit 127; } ;; esac
+        """;
+
     /// <summary>The program of util-linux that changes user and groups, and then becomes the command.</summary>
     public static string? Switcher { get; } = Array.Find(["/usr/bin/setpriv", "/bin/setpriv"], File.Exists);
 
@@ -46,7 +51,7 @@ internal sealed record TeamUser(string Name, uint Id, uint Group, ImmutableArray
         }
 
         var script = "umask 027; cd -- \"$1\" || exit 126; shift; unset OLDPWD; "
-            + $"export {string.Join(' ', exports)}; unset {string.Join(' ', carried.Keys)}; exec \"$@\"";
+            + $"export {string.Join(' ', exports)}; unset {string.Join(' ', carried.Keys)}; {Found}; exec \"$@\"";
         carried[ProcessIdentity.Marker] = variables[ProcessIdentity.Marker];
         return (Run(["/bin/sh", "-c", script, "sh", folder, .. command]), carried);
     }

@@ -121,7 +121,7 @@ internal sealed class FleetChecks(ILepton lepton, Uri server, Func<Uri, ILepton>
                 "coordinator",
                 "no region coordinates: that takes a majority, and a region that has restarted votes only after it "
                 + "has heard from half of all voters",
-                $"Bring back {Some(away)}. If it is lost for good: lepton region remove {away[0]} --force."));
+                $"Bring back {Some(away)}. Remove one that is lost for good: lepton region remove NAME --force."));
         }
 
         return found;

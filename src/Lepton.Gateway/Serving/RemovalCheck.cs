@@ -18,8 +18,8 @@ internal sealed class RemovalCheck(RegionDirectory directory, MachineAsker asker
         throw LeptonException.Of(
             ProblemCodes.Conflict,
             $"{leaving} was not removed. {string.Join(' ', sentences.OfType<string>())}",
-            "Let its jobs finish and download what you need. "
-            + $"To give up the rest: lepton region remove {leaving} --force");
+            (views.Contains(null) ? "Ask again when all regions answer. " : "Let jobs finish, and get their files. ")
+            + $"To give up what is only there: lepton region remove {leaving} --force");
     }
 
     private static string? Sentence(RegionId region, RegionId leaving, RegionView? view)

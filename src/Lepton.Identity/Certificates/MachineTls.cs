@@ -1,4 +1,5 @@
 using System.Net.Security;
+using System.Security.Authentication;
 using System.Security.Cryptography.X509Certificates;
 
 namespace Lepton.Identity;
@@ -45,8 +46,15 @@ public static class MachineTls
             AllowTlsResume = false,
         };
         if (isRemoved is null) return options;
-        options.RemoteCertificateValidationCallback = (_, shown, _, errors) =>
+        options.RemoteCertificateValidationCallback = (_, shown, chain, errors) =>
         {
+            if (errors == SslPolicyErrors.RemoteCertificateChainErrors && chain is not null)
+            {
+                // The statuses end the message, as they do where no callback is set.
+                var statuses = string.Join(", ", chain.ChainStatus.Select(status => status.Status));
+                throw new AuthenticationException($"The certificate chain has errors: {statuses}");
+            }
+
             if (errors != SslPolicyErrors.None || shown is not X509Certificate2 certificate) return false;
             if (!isRemoved(certificate)) return true;
             var name = MachineName.Of(certificate);

@@ -64,6 +64,19 @@ public sealed class TeamUsersTests
         Assert.EndsWith("a \"$(id)\" 'b'\nc\n", log, StringComparison.Ordinal);
     }
 
+    [Fact]
+    public async Task A_missing_program_is_called_missing_although_the_PATH_has_a_closed_folder()
+    {
+        await using var bench = new Bench(teams: Gate);
+        var closed = Directory.CreateDirectory(Path.Combine(bench.Folder, "closed"));
+        TeamFolders.Open(bench.Folder);
+
+        var end = await bench.Run(
+            bench.Assignment(["no-such"], plain => plain with { Env = plain.Env.Add("PATH", $"{closed}:/bin") }));
+
+        Assert.Equal(127, end.ExitCode);
+    }
+
     [Theory]
     [InlineData("echo own >$LEPTON_OUTPUT_DIR/model", 1)]
     [InlineData("ln -s KEY $LEPTON_OUTPUT_DIR/model", 0)]
