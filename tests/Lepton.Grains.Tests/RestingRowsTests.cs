@@ -1,3 +1,4 @@
+using Lepton.Contracts;
 using Lepton.Grains.Regions;
 using Lepton.Grains.Tests.Clusters;
 using Lepton.Hosting;
@@ -22,6 +23,24 @@ public sealed class RestingRowsTests
 
         rows.Age();
         Assert.False(rows.Has("task/a", 5));
+    }
+
+    [Fact]
+    public async Task A_large_job_that_waits_leaves_memory_and_still_answers()
+    {
+        await using var region = await RegionCluster.Start(new MemoryRegionStore());
+        var submit = SomeJob.Array("A1", 1);
+        submit = submit with { Spec = submit.Spec with { Source = new string('x', 100_000) } };
+        await region.AskUntilAnswered(submit.Job, submit);
+        var accepted = DateTimeOffset.UtcNow;
+        var grain = region.Grains.GetGrain<IJobGrain>(submit.Job.ToString()).AsReference<IOpenGrain>();
+
+        await RegionCluster.Eventually("a new activation", async () => (await grain.Peek()).ActiveSince > accepted);
+
+        for (var again = 0; again < 20; again++)
+        {
+            Assert.IsType<JobDescription>(await region.Ask(submit.Job, new DescribeJob(submit.Job)));
+        }
     }
 
     [Fact]

@@ -18,12 +18,32 @@ public sealed class JobGrain(GrainSetup setup) : MachineGrain(setup), IJobGrain
 
     private static readonly TimeSpan s_whileItRuns = TimeSpan.FromMinutes(15);
 
+    private bool _isCounted;
+
     /// <summary>A job reads the rows of all its tasks when it begins again: one of many tasks stays while ends of them come in.</summary>
     protected override TimeSpan WorthKeeping => Machine is JobMachine { OutcomesKnown: > FewTasks } ? s_whileItRuns : TimeSpan.Zero;
 
-    /// <summary>A job that has ended counts against no limit, so a large one must not stay in memory.</summary>
-    private protected override bool LeavesAtRest =>
-        Machine?.Row is JobRow { EndedAt: not null } row && row.Spec.Source.Length >= Backlog.LargeBytes;
+    /// <summary>
+    /// An activation takes several times the memory of a job in the queue. So large jobs stay only while their tasks
+    /// end, and of the others only as many as the silo's memory allows.
+    /// </summary>
+    private protected override bool LeavesAtRest => Machine is JobMachine { Row: JobRow row } job
+        && (row.Spec.Source.Length >= Backlog.LargeBytes
+            ? row.EndedAt is not null || job.OutcomesKnown == 0
+            : job.OutcomesKnown <= FewTasks && Setup.Backlog.IsCrowded(Setup.Now.Backlog));
+
+    public override async Task OnActivateAsync(CancellationToken cancellationToken)
+    {
+        await base.OnActivateAsync(cancellationToken);
+        Setup.Backlog.CountActivation(1);
+        _isCounted = true;
+    }
+
+    public override Task OnDeactivateAsync(DeactivationReason reason, CancellationToken cancellationToken)
+    {
+        if (_isCounted) Setup.Backlog.CountActivation(-1);
+        return base.OnDeactivateAsync(reason, cancellationToken);
+    }
 
     public override Task<Reply> Ask(Message message) =>
         message is SubmitJob submit && Machine is { Row: null } && Setup.Now.Backlog is { } limits

@@ -9,11 +9,19 @@ namespace Lepton.Grains.Jobs;
 /// </summary>
 internal sealed class LiveBacklog
 {
+    private const int JobsForEachActivation = 8;
+
     private readonly Lock _gate = new();
     private readonly Backlog _jobs = new();
     private HashSet<JobId>? _endedWhileLoading;
+    private int _activations;
 
     public bool IsLoaded { get; private set; }
+
+    public void CountActivation(int change) => Interlocked.Add(ref _activations, change);
+
+    /// <summary>More job grains are active than the memory behind these limits is meant to hold.</summary>
+    public bool IsCrowded(BacklogLimits? limits) => _activations > limits?.Jobs / JobsForEachActivation;
 
     public void BeginLoading()
     {

@@ -87,7 +87,12 @@ public sealed partial class RegionKeeper(
         }
 
         foreach (var machine in MachineTable.WokenAtStart(Now)) await WakeOne(MachineTable.Create(machine, Now).RowKey);
-        foreach (var key in _owing.Open) _owing.Woken(key, await WakeOne(key));
+        foreach (var key in _owing.Open)
+        {
+            // A grain may have come to rest and left since the last sweep.
+            _owing.Woken(key, Resting.Has(key, await store.ReadETag(key, cancel)) || await WakeOne(key));
+        }
+
         await foreach (var row in store.ScanOwing(_owing.Seen, cancel))
             _owing.Woken(row.Key, row.ETag, Resting.Has(row.Key, row.ETag) || await WakeOne(row.Key));
         _owing.EndPass();

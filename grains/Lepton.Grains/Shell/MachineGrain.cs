@@ -51,6 +51,7 @@ public abstract partial class MachineGrain(GrainSetup setup) : Grain, IMachineGr
     private DateTimeOffset? _armedFor;
     private bool _keptAlive;
     private bool _pumping;
+    private bool _wasCalled;
     private Reply? _dead;       // what everybody hears from then on
     private (string Key, long ETag)? _owing;       // the last write, until all that it owes is answered
     private ulong _seed;
@@ -78,6 +79,7 @@ public abstract partial class MachineGrain(GrainSetup setup) : Grain, IMachineGr
         Scanned(scanned);
         _shell = new MachineShell(machine, _settings);
         _shell.Start(own, scanned, Now());
+        if (own is { Value.Owed.IsEmpty: false } owing) _owing = (machine.RowKey, owing.ETag);
         _activeSince = setup.Clock.GetUtcNow();
         Kick();
     }
@@ -91,6 +93,7 @@ public abstract partial class MachineGrain(GrainSetup setup) : Grain, IMachineGr
     public virtual Task<Reply> Ask(Message message)
     {
         if (_dead is not null || _shell is null) return Task.FromResult(_dead ?? new Unanswered("not activated"));
+        _wasCalled = true;
         FollowSettings(_shell);
         if (!_shell.Receive(message, out var call)) return Task.FromResult<Reply>(new Busy(setup.Settings.ResendFirst));
         var completion = new TaskCompletionSource<Reply>(TaskCreationOptions.RunContinuationsAsynchronously);
@@ -109,7 +112,13 @@ public abstract partial class MachineGrain(GrainSetup setup) : Grain, IMachineGr
         FollowSettings(_shell);
         var stored = await setup.Store.ReadETag(_shell.Machine.RowKey, CancellationToken.None);
         if (_dead is not null) return false;
-        if (!_shell.IsBehind(stored)) return _shell.Rests;
+        if (!_shell.IsBehind(stored))
+        {
+            _wasCalled = true;
+            if (_shell.Rests && LeavesAtRest) DeactivateOnIdle();
+            return _shell.Rests;
+        }
+
         LogConflict(setup.Log, _shell.Machine.Self, stored);
         Die("another activation has written the row");
         DeactivateOnIdle();
@@ -274,7 +283,9 @@ public abstract partial class MachineGrain(GrainSetup setup) : Grain, IMachineGr
         var wake = _shell!.NextWake;
         if (wake != _armedFor) Arm(wake);
         var keep = _shell.Unanswered > 0 || wake is not null || _calls.Count > 0;
-        if (!keep && LeavesAtRest) DeactivateOnIdle();
+
+        // The call that caused the activation must not find it gone.
+        if (!keep && _wasCalled && LeavesAtRest) DeactivateOnIdle();
         var delay = keep ? KeepWhileBusy : WorthKeeping;
         if (delay == TimeSpan.Zero && !_keptAlive) return;
         _keptAlive = delay > TimeSpan.Zero;
