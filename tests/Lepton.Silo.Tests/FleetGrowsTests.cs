@@ -73,6 +73,7 @@ public sealed class FleetGrowsTests : IDisposable
         }
 
         await Shows(west, "lepton_authority_held", "1");
+        await Shows(west, "lepton_certificate_renewal_seconds", null);
         Assert.Contains("does not answer", await Refusal(lepton, "us-east"), StringComparison.Ordinal);
         await lepton.ForceRemoveRegionAsync("us-east", Cancel);
         await using var north = await Start(2, Invite(west, "eu-north"), "eu-north");
@@ -85,13 +86,13 @@ public sealed class FleetGrowsTests : IDisposable
     private static async Task<string> Refusal(HttpLepton lepton, string region) =>
         (await Assert.ThrowsAsync<LeptonException>(() => lepton.RemoveRegionAsync(region, Cancel))).Message;
 
-    private static async Task Shows(RegionHost region, string metric, string value)
+    private static async Task Shows(RegionHost region, string metric, string? value)
     {
         using var http = HttpLepton.NewHttpClient(region.Configuration.Http);
         await SignedInFleet.Eventually($"{metric} {value}", async () =>
             (await http.GetStringAsync("metrics", Cancel)).Split('\n').Any(line =>
                 line.StartsWith($"{metric}{{", StringComparison.Ordinal)
-                && line.Split("} ")[1].Split(' ')[0] == value));
+                && (value is null || line.Split("} ")[1].Split(' ')[0] == value)));
     }
 
     private static async Task Until(string what, Func<Task<IEnumerable<string>>> see)

@@ -100,7 +100,8 @@ public sealed class MachineRoutesTests
     {
         var (method, path) = (route.Split(' ')[0], route.Split(' ')[1]);
         using var key = new OwnKey();
-        using var request = new HttpRequestMessage(new HttpMethod(method), $"{path}?after=0");
+        var after = path == JoinRoutes.Removed ? door.Identity.Removals.Number : 0;
+        using var request = new HttpRequestMessage(new HttpMethod(method), $"{path}?after={after}");
         request.Version = HttpVersion.Version20;
         request.Content = path switch
         {
