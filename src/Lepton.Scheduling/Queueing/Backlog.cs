@@ -15,21 +15,35 @@ internal sealed class Backlog
     /// <summary>What an input or a value of a grid counts beyond the text that it was expanded from.</summary>
     private const long EntryBytes = 16;
 
+    /// <summary>How many tasks of one group are expected to run at once.</summary>
+    private const int RunningAtMost = 1_000;
+
+    /// <summary>So many copies of a template in running tasks take the memory of one spec of that length.</summary>
+    private const int CopiesPerSpec = 4;
+
     private readonly Dictionary<JobId, (TenantId Team, long Bytes)> _jobs = [];
     private readonly Dictionary<TenantId, (long Jobs, long Bytes)> _teams = [];
     private long _bytes;
 
-    /// <summary>The length of the spec, a byte for each task, and its expanded lists. Cost: O(groups).</summary>
+    /// <summary>
+    /// The length of the spec, a byte for each task, its expanded lists, and the copies of large templates that running
+    /// tasks hold. Cost: O(groups, arguments and variables).
+    /// </summary>
     public static long SizeOf(JobSpec spec)
     {
-        var size = (long)spec.Source.Length + spec.TaskCount;
+        var (expanded, beyond) = (0L, (long)spec.TaskCount);
+        var running = spec.Parallelism is > 0 and < RunningAtMost ? spec.Parallelism : RunningAtMost;
         foreach (var group in spec.Groups.OrEmpty())
         {
             var values = group.GridRows.IsDefaultOrEmpty ? 0L : (long)group.GridRows.Length * group.GridRows[0].Count;
-            size += (values + group.Inputs.OrEmpty().Length) * EntryBytes;
+            beyond += (values + group.Inputs.OrEmpty().Length) * EntryBytes;
+            var length = LengthOf(group.Template);
+            expanded += length;
+            if (length >= LargeBytes) beyond += length * (Math.Min(group.Count, running) - 1) / CopiesPerSpec;
         }
 
-        return size;
+        // With YAML aliases a short text expands to long templates.
+        return Math.Max(spec.Source.Length, expanded) + beyond;
     }
 
     /// <summary>Counts a job once, whatever the limits are.</summary>
@@ -71,6 +85,10 @@ internal sealed class Backlog
             + $"the limit is {Size(most)} (limits.{setting}).",
             "Wait until some have finished, cancel some, or move large values out of the spec into files.");
     }
+
+    private static long LengthOf(TaskTemplate template) => (template.Script?.Length ?? 0)
+        + template.Command.OrEmpty().Sum(argument => (long)argument.Length)
+        + template.Env.Values.Sum(value => (long)value.Length);
 
     private static string Size(long bytes) => bytes >= 1 << 20
         ? string.Create(CultureInfo.InvariantCulture, $"{bytes / 1048576.0:0.#} MiB")

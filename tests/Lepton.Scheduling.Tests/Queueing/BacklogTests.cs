@@ -33,6 +33,19 @@ public sealed class BacklogTests
         Assert.Null(Submit(1, "a", 2 << 20));
     }
 
+    [Theory]
+    [InlineData(1_000, 401, 0, 1_000)]
+    [InlineData(100_000, 1, 0, 100_000)]
+    [InlineData(100_000, 401, 0, 10_100_000)]
+    [InlineData(100_000, 401, 5, 200_000)]
+    public void Counts_the_copies_that_running_tasks_hold(int length, int tasks, int parallelism, long size)
+    {
+        var template = Some.Template() with { Command = [], Script = new string('x', length) };
+        var spec = Specs.Job(Specs.Group("only", 0, tasks, template)) with { Parallelism = parallelism };
+
+        Assert.Equal(size + tasks, Backlog.SizeOf(spec));
+    }
+
     [Fact]
     public void A_repeated_submit_counts_once()
     {
