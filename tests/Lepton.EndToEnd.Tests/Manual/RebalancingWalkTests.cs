@@ -18,15 +18,15 @@ public sealed partial class RebalancingWalkTests
         foreach (var line in lines[..2]) await Run(fleet, line);
         await fleet.Eventually("all trainings to run", async client => await Count(client, "anywhere", "Running") == 4);
 
-        // What has just begun is left alone: the page says to ask again.
+        // What has just begun is left alone, so an early plan moves fewer tasks: the page says to ask again.
         var plan = "";
-        await Until(fleet, "a plan", lines[2], said => (plan = said).StartsWith("Plan ", StringComparison.Ordinal));
+        await Until(fleet, "a plan", lines[2], said => MovesIn(plan = said) == 2);
         Assert.Contains("Why: work waits for 2 H100 in us-east", plan, StringComparison.Ordinal);
         await Run(fleet, lines[3]);
+        await Until(fleet, "the plan to be done", lines[4], said => said.Contains("2 of 2", StringComparison.Ordinal));
         await fleet.Eventually("the bound work to run", async client => await Count(client, "bound", "Running") == 2);
         await fleet.Eventually(
             "the moved work to run", async client => await Count(client, "anywhere", "Running") == 4);
-        await Until(fleet, "the plan to be done", lines[4], said => said.Contains("2 of 2", StringComparison.Ordinal));
 
         var moved = (await fleet.Client().ListTasksAsync(new TaskFilter { JobName = "anywhere" })).Items.Where(t => t.Region != "us-east").ToList();
         Assert.Equal(2, moved.Count);
@@ -41,6 +41,8 @@ public sealed partial class RebalancingWalkTests
             b => b.Contains("--dry-run", StringComparison.Ordinal));
         return [.. block.Split('\n', StringSplitOptions.RemoveEmptyEntries)];
     }
+
+    private static int MovesIn(string plan) => Move().Matches(plan).Sum(move => int.Parse(move.Groups[1].Value, null));
 
     private static async Task<int> Count(ILepton client, string name, string state) =>
         (await client.ListTasksAsync(new TaskFilter { JobName = name, States = [state] })).Items.Length;
@@ -68,6 +70,9 @@ public sealed partial class RebalancingWalkTests
 
     [GeneratedRegex("^```sh\n(.*?)^```$", RegexOptions.Singleline | RegexOptions.Multiline)]
     private static partial Regex Block();
+
+    [GeneratedRegex(@"^(\d+) +H100:1 ", RegexOptions.Multiline)]
+    private static partial Regex Move();
 
     [GeneratedRegex(@"goes on from step [1-9]\d* in (eu-west|ap-south)")]
     private static partial Regex GoesOn();
