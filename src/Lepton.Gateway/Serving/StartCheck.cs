@@ -16,7 +16,7 @@ internal sealed class StartCheck(RegionDirectory directory, MachineAsker asker, 
         if (PlainlyFits.Of(spec, owner, await fleet.OfLately(cancel))) return null;
         try
         {
-            return NeverFits.Of(await AskOutlooks(spec, owner, cancel));
+            return NeverFits.Of(await Ask(new AskOutlook(spec, []) { WithoutPosition = true }, owner, cancel));
         }
         catch (LeptonException)
         {
@@ -25,12 +25,15 @@ internal sealed class StartCheck(RegionDirectory directory, MachineAsker asker, 
         }
     }
 
-    public async Task<Outlooks> AskOutlooks(JobSpec spec, RegionId owner, CancellationToken cancel)
+    public Task<Outlooks> AskOutlooks(JobSpec spec, RegionId owner, CancellationToken cancel) =>
+        Ask(new AskOutlook(spec, []), owner, cancel);
+
+    private async Task<Outlooks> Ask(AskOutlook question, RegionId owner, CancellationToken cancel)
     {
-        var asked = directory.RegionIds().Where(r => r != owner && spec.Residency?.Allows(r) != false);
+        var asked = directory.RegionIds().Where(r => r != owner && question.Spec.Residency?.Allows(r) != false);
         var others = await Task.WhenAll(
-            asked.Select(r => asker.Try<Outlooks>(Address.Of(r), new AskOutlook(spec, []), cancel)));
+            asked.Select(r => asker.Try<Outlooks>(Address.Of(r), question, cancel)));
         return await asker.Ask<Outlooks>(
-            Address.Of(owner), new AskOutlook(spec, [.. others.OfType<Outlooks>()]), cancel);
+            Address.Of(owner), question with { Told = [.. others.OfType<Outlooks>()] }, cancel);
     }
 }

@@ -8,7 +8,11 @@ namespace Lepton.Model;
 /// </summary>
 /// <param name="Told">What other regions answered to the same question; each knows its own nodes better than a summary tells them.</param>
 [GenerateSerializer, Immutable, Alias("AskOutlook")]
-public sealed record AskOutlook([property: Id(0)] JobSpec Spec, [property: Id(1)] ImmutableArray<Outlooks> Told) : Message;
+public sealed record AskOutlook([property: Id(0)] JobSpec Spec, [property: Id(1)] ImmutableArray<Outlooks> Told) : Message
+{
+    /// <summary>The tasks ahead of it are not counted, because that walks the whole queue.</summary>
+    [Id(2)] public bool WithoutPosition { get; init; }
+}
 
 /// <summary>What one region can offer to tasks that all look the same.</summary>
 /// <param name="CanEver">False: it stands against them for good, whatever ends or joins.</param>

@@ -119,6 +119,8 @@ public sealed class RegionOutlookTests
         region.AnswerDispatches();
 
         Assert.Equal(2, Ask(region, Some.Template()).Regions[0].Ahead);
+        var ofSubmit = new AskOutlook(Specs.Job(Specs.Group("only", 0, 1)), []) { WithoutPosition = true };
+        Assert.Null(((Outlooks)region.Ask(ofSubmit)!).Tasks[0].Regions[0].Ahead);
     }
 
     [Fact]

@@ -64,7 +64,7 @@ internal sealed class OutlookWriter(
             var key = (kind.Shape, template.GangLeast, learns, RunTimes.BoundOf(template, null));
             if (!judged.TryGetValue(key, out var own))
             {
-                judged.Add(key, own = OwnOutlook(ask.Spec, kind, learns, pools, now));
+                judged.Add(key, own = OwnOutlook(ask, kind, learns, pools, now));
             }
 
             outlooks.Add(Merge(ask, kind, i, own.Own, own.Outlook, now));
@@ -117,9 +117,9 @@ internal sealed class OutlookWriter(
     }
 
     private (Verdict Own, RegionOutlook Outlook) OwnOutlook(
-        JobSpec spec, Kind kind, RunTimeKey learns, ImmutableArray<DevicePool> pools, Moment now)
+        AskOutlook ask, Kind kind, RunTimeKey learns, ImmutableArray<DevicePool> pools, Moment now)
     {
-        var (shape, template) = (kind.Shape, kind.Group.Template);
+        var (spec, shape, template) = (ask.Spec, kind.Shape, kind.Group.Template);
         var (verdict, region) = OwnRegion.Judge(shape, _self, _ledger);
         var never = Explainer.IsForGood(verdict.Reason)
             && !(verdict.Reason == PendingReason.Unsatisfiable && _never.IsInDoubt(shape));
@@ -158,7 +158,7 @@ internal sealed class OutlookWriter(
             HourlyPrice.Of(shape, _books.Settings.Prices, pools),
             NotBefore(start, template.StartAfter),
             learned?.Median ?? template.ExpectedRun,
-            _queue.Ahead(spec.Queue, new QueueKey(spec.Priority, now.At, _books.Nobody))));
+            ask.WithoutPosition ? null : _queue.Ahead(spec.Queue, new QueueKey(spec.Priority, now.At, _books.Nobody))));
     }
 
     /// <summary>
