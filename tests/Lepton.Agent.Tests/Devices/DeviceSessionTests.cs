@@ -194,7 +194,7 @@ public sealed class DeviceSessionTests
         await kit.News.Signal(s => s.Event is { Kind: DeviceEventKind.Lost, Uuid: "GPU-1" }, "the loss is told");
         kit.Session.Troubled([new DeviceState("GPU-1", DevicePhase.Lost, new Epoch(2), since, "lost")]);
         await kit.Swept("the device reads as lost and its neighbour well", loads =>
-            loads.Single(l => l.Uuid == "GPU-1").Reading!.Lost && !loads.Single(l => l.Uuid == "GPU-0").Reading!.Lost);
+            loads is [{ Uuid: "GPU-0", Reading.Lost: false }, { Uuid: "GPU-1", Reading.Lost: true }]);
         Assert.DoesNotContain(kit.News.Signals, s => s.Kind == DeviceSignalKind.FoundAgain);
 
         kit.Driver.Order("restore 1");
