@@ -53,6 +53,8 @@ internal sealed class AgentLoop : IAttemptReports, IDeviceNews
 
     public void Reported(AttemptId attempt, ImmutableArray<MetricValue> metrics) => Post((_, _) => _machine.Reported(attempt, metrics));
 
+    public void Measured(AttemptId attempt, AttemptUsage usage) => Post((_, _) => _machine.Measured(attempt, usage));
+
     public void Saved(AttemptId attempt, KeptCheckpoint checkpoint) =>
         Post((_, fx) => _machine.Saved(attempt, checkpoint, fx));
 

@@ -70,6 +70,12 @@ internal sealed class Runner(Terminal terminal, GlobalOptions globals, TimeProvi
                 : "Wait longer; nothing was cancelled.");
             return ownFailure ?? context?.TimeoutExit ?? ExitCodes.TimedOut;
         }
+        catch (ReaderLeftException)
+        {
+            if (context?.GoesOn is not { } job) return ExitCodes.Done;
+            context.Print.Note($"stdout was closed; {job} was not cancelled");
+            return ownFailure ?? ExitCodes.Failure;
+        }
         catch (IOException e)
         {
             // A reader such as `head` that has seen enough is no error worth words; a full disk is.

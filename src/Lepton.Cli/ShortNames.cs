@@ -17,8 +17,19 @@ internal static class ShortNames
     public static async Task<string> IdOf(this CommandContext context, string typed)
     {
         var job = typed.Split('/')[0];
-        if (job == Last) return await FindLast(context) + typed[job.Length..];
-        return IsName(job) ? (await context.Lepton.GetJobAsync(job, context.Cancel)).Id + typed[job.Length..] : typed;
+        var rest = typed[job.Length..];
+        if (job == Last) job = await FindLast(context);
+        else if (IsName(job)) job = (await context.Lepton.GetJobAsync(job, context.Cancel)).Id;
+        var namesGroup = !rest.Skip(1).All(char.IsAsciiDigit);
+        return namesGroup ? (await context.Lepton.GetTaskAsync(job + rest, context.Cancel)).Id : job + rest;
+    }
+
+    /// <summary>The same for a command that takes a job. The only task of a job stands for that job.</summary>
+    public static async Task<string> JobOf(this CommandContext context, string typed)
+    {
+        var id = await context.IdOf(typed);
+        if (!id.EndsWith("/0", StringComparison.Ordinal)) return id;
+        return await context.Lepton.GetJobAsync(id[..^2], context.Cancel) is { Tasks: 1 } job ? job.Id : id;
     }
 
     /// <summary>This user has submitted a job.</summary>

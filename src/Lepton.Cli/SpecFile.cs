@@ -1,6 +1,7 @@
 using Lepton.Cli.Output;
 using Lepton.Cli.Sending;
 using Lepton.Client.Wire;
+using Lepton.Linux;
 using Lepton.Model;
 using Lepton.Specs;
 
@@ -78,10 +79,10 @@ internal static class SpecFile
         if (Directory.Exists(file)) throw new UsageException($"'{file}' is a folder.", WhatToGive);
         try
         {
-            await using var stream = File.OpenRead(file);
+            await using var stream = FileCalls.ReadUnlocked(file);
             return await ReadAll(stream, $"'{file}'", cancel);
         }
-        catch (Exception e) when (e is FileNotFoundException or DirectoryNotFoundException)
+        catch (Exception e) when (e is FileNotFoundException or DirectoryNotFoundException || !Path.Exists(file))
         {
             throw new UsageException($"There is no file '{file}' in {Environment.CurrentDirectory}.", WhatToGive);
         }
@@ -92,7 +93,7 @@ internal static class SpecFile
         }
         catch (IOException e)
         {
-            throw new UsageException($"'{file}' cannot be read: {e.Message}", WhatToGive);
+            throw new UsageException($"'{file}' cannot be read: {e.Message.Split(" : '")[0]}", WhatToGive);
         }
     }
 

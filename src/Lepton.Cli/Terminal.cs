@@ -1,4 +1,5 @@
 using System.Text;
+using Lepton.Linux;
 
 namespace Lepton.Cli;
 
@@ -43,6 +44,12 @@ internal sealed class Terminal : IDisposable
     /// <summary>Is there a person now who reads stderr and can answer?</summary>
     public Func<bool> MayAsk { get; init; } = static () => false;
 
+    /// <summary>Has the program that read stdout ended, as <c>head</c> does?</summary>
+    public Func<bool> HasReaderLeft { get; init; } = static () => false;
+
+    /// <summary>Does stdin hold data? With true, an open pipe counts that has none yet.</summary>
+    public Func<bool, bool> HasInput { get; init; } = static _ => false;
+
     /// <param name="isByKey">Was it a person who interrupted, and not a program?</param>
     public static Terminal OfProcess(Func<bool> isByKey)
     {
@@ -59,12 +66,16 @@ internal sealed class Terminal : IDisposable
             MayAsk = () => isByKey() && !Console.IsInputRedirected && !Console.IsErrorRedirected,
             IsErrorTerminal = !Console.IsErrorRedirected && canMove,
             IsInputTerminal = !Console.IsInputRedirected,
+            HasReaderLeft = StandardStreams.HasReaderLeft,
+            HasInput = StandardStreams.HasInput,
         };
     }
 
     /// <summary>Bytes as they are: logs may hold anything.</summary>
+    /// <exception cref="ReaderLeftException">Nobody reads them any more.</exception>
     public async Task Raw(ReadOnlyMemory<byte> bytes, CancellationToken cancel)
     {
+        if (!bytes.IsEmpty && HasReaderLeft()) throw new ReaderLeftException();
         await Out.FlushAsync(cancel);
         await _out.WriteAsync(bytes, cancel);
         await _out.FlushAsync(cancel);

@@ -1,4 +1,5 @@
 using System.Formats.Tar;
+using System.IO.Compression;
 using Lepton.Linux;
 
 namespace Lepton.Folders;
@@ -14,7 +15,7 @@ public static class FolderUnpacker
 
     private const UnixFileMode Rights = (UnixFileMode)0x1FF;        // no setuid, setgid or sticky bit
 
-    /// <param name="archive">A tar file.</param>
+    /// <param name="archive">A tar file, plain or compressed with gzip.</param>
     /// <param name="target">An empty folder.</param>
     /// <param name="cancel">Gives up; what was laid out stays.</param>
     /// <exception cref="InvalidDataException">It is no such archive, or something in it leads out of the
@@ -25,13 +26,19 @@ public static class FolderUnpacker
         var renamed = new List<string>();
         try
         {
-            await using var reader = new TarReader(archive, leaveOpen: true);
+            await using var unzipped = IsGzip(archive)
+                ? new GZipStream(archive, CompressionMode.Decompress, leaveOpen: true)
+                : null;
+            await using var reader = new TarReader(unzipped ?? archive, leaveOpen: true);
             while (await reader.GetNextEntryAsync(copyData: false, cancel) is { } entry)
             {
+                // git archive writes its commit into such a header.
+                if (entry.EntryType == TarEntryType.GlobalExtendedAttributes) continue;
                 var name = Checked(entry.Name);
                 if (name.Length == 0) continue;
                 if (RawName.HasBytes(Path.GetFileName(name))) renamed.Add(name);
-                await Lay(entry, name, Path.Combine(target, name), links, cancel);
+                if (entry.EntryType == TarEntryType.HardLink) Copy(Checked(entry.LinkName), name, target, links);
+                else await Lay(entry, name, Path.Combine(target, name), links, cancel);
             }
         }
         catch (EndOfStreamException cut)
@@ -46,6 +53,32 @@ public static class FolderUnpacker
         {
             FileCalls.Name(Path.Combine(target, Path.GetDirectoryName(name)!), Path.GetFileName(name));
         }
+    }
+
+    private static bool IsGzip(Stream archive)
+    {
+        if (!archive.CanSeek) return false;
+        var start = archive.Position;
+        var isGzip = archive.ReadByte() == 0x1F && archive.ReadByte() == 0x8B;
+        archive.Position = start;
+        return isGzip;
+    }
+
+    /// <summary>A hard link becomes a copy of the entry that it names.</summary>
+    private static void Copy(string from, string name, string target, Dictionary<string, string> links)
+    {
+        var (source, path) = (Path.Combine(target, from), Path.Combine(target, name));
+        if (from == name) return;
+        if (links.TryGetValue(from, out var to))
+        {
+            links[name] = to;
+            return;
+        }
+
+        if (!File.Exists(source)) throw new InvalidDataException($"'{name}' is a hard link to the missing '{from}'.");
+        links.Remove(name);
+        Directory.CreateDirectory(Path.GetDirectoryName(path)!);
+        File.Copy(source, path, overwrite: true);
     }
 
     /// <summary>All folders are there before the first link: none is made through another.</summary>

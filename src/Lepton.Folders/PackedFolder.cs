@@ -110,8 +110,7 @@ public sealed class PackedFolder : IDisposable
             if (held.IsInvalid || FileCalls.StateOf(held) is not { Kind: FileKind.File } before) return;      // gone
             try
             {
-                const FileShare Any = FileShare.ReadWrite | FileShare.Delete;
-                using var file = new FileStream(FileCalls.PathOf(held), FileMode.Open, FileAccess.Read, Any, 0);
+                using var file = FileCalls.ReadUnlocked(FileCalls.PathOf(held));
                 var entry = Entry(TarEntryType.RegularFile, found, before.WrittenAt);
                 entry.DataStream = new OnceRead(file);
                 writer.WriteEntry(entry);
@@ -120,6 +119,10 @@ public sealed class PackedFolder : IDisposable
             {
                 notes.Add($"'{found.Name}' may not be read, and is not uploaded");
                 return;
+            }
+            catch (IOException failure)
+            {
+                throw new IOException($"'{found.Name}': {failure.Message.Split(": '/proc/")[0].TrimEnd()}", failure);
             }
 
             if (FileCalls.StateOf(held) == before) return;

@@ -270,7 +270,7 @@ public sealed class ClusterLepton : ILepton
         _topics.Metrics.GetMetricsAsync(id, filter, cancel);
 
     public Task<TaskComparison> CompareAsync(TaskFilter filter, CancellationToken cancel = default) =>
-        _topics.Metrics.CompareAsync(filter, cancel);
+        _topics.Comparisons.CompareAsync(filter, cancel);
 
     public Task<OutputContent> OpenOutputAsync(
         string id, string name, long offset = 0, CancellationToken cancel = default) =>

@@ -17,9 +17,10 @@ internal sealed class JobIntake(RegionDirectory directory, TimeProvider time)
 
     /// <summary>The spec as a job of the caller's team.</summary>
     /// <exception cref="LeptonException">Every error of the spec, with its place.</exception>
-    public (JobSpec Spec, ImmutableArray<string>? Notes) Read(string text, Caller caller)
+    public (JobSpec Spec, ImmutableArray<string>? Notes) Read(
+        string text, Caller caller, ImmutableArray<string> changes = default)
     {
-        var result = SpecReader.Read(text, SpecFormat.Detect, Context);
+        var result = SpecReader.Read(text, SpecFormat.Detect, Context with { Overrides = changes.OrEmpty() });
         if (result.Spec is { } spec) return (spec with { Tenant = caller.Team }, result.Notes.IsEmpty ? null : [.. result.Notes.Select(n => n.Text)]);
         throw Invalid(result.Errors);
     }

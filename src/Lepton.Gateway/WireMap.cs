@@ -1,4 +1,5 @@
 using System.Collections.Immutable;
+using Lepton.Client.Metrics;
 using Lepton.Client.Wire;
 using Lepton.Contracts;
 using Lepton.Model;
@@ -53,7 +54,7 @@ internal static class WireMap
         task.StartedAt,
         task.EndedAt,
         name => task.Metrics.FirstOrDefault(m => m.Name == name)?.Value,
-        name => task.Parameters?.GetValueOrDefault(name));
+        name => task.Parameters?.GetValueOrDefault(name)) { NonFinite = task.NonFiniteMetrics?.Keys };
 
     public static JobDetail Of(JobDescription j) => new()
     {
@@ -108,7 +109,9 @@ internal static class WireMap
         Devices = DeviceMap.Of(t.Devices),
         Parameters = t.Parameters is { Count: > 0 } parameters ? parameters : null,
         Number = t.Number,
-        Metrics = Of(t.Metrics),
+        NameInJob = t.NameInJob,
+        Metrics = MetricMap.Finite(t.Metrics),
+        NonFiniteMetrics = MetricMap.NonFinite(t.Metrics),
         Artifacts = Of(t.Artifacts),
     };
 
@@ -142,7 +145,9 @@ internal static class WireMap
             Devices = DeviceMap.Of(live?.Devices),
             Parameters = group.ParametersOf(task.Index) is { Count: > 0 } parameters ? parameters : null,
             Number = job.Spec.NumberOf(task.Index),
-            Metrics = Of(end?.Metrics ?? []),
+            NameInJob = job.Spec.NameOf(task.Index),
+            Metrics = MetricMap.Finite(row?.Metrics ?? []),
+            NonFiniteMetrics = MetricMap.NonFinite(row?.Metrics ?? []),
             Artifacts = Of(group.Publishes(task.Index, job.Accepted) ? end?.Artifacts ?? [] : []),
             TakenFrom = row?.TakenFrom?.ToString(),
             Index = task.Index,
@@ -290,12 +295,17 @@ internal static class WireMap
         LogBytes = a.End?.LogBytes,
     };
 
-    private static ImmutableArray<TaskMetric> Of(ImmutableArray<MetricValue> metrics) =>
-        metrics.IsDefault ? [] : [.. metrics.Select(m => new TaskMetric { Name = m.Name, Value = m.Value, Step = m.Step })];
-
-    private static ImmutableArray<TaskArtifact> Of(ImmutableArray<ArtifactRef> artifacts) => artifacts.IsDefault
-        ? []
-        : [.. artifacts.Select(a => new TaskArtifact { Name = a.Name, Region = a.Region.Value, Sha256 = a.Sha256, SizeBytes = a.SizeBytes })];
+    private static ImmutableArray<TaskArtifact> Of(ImmutableArray<ArtifactRef> artifacts) =>
+    [
+        .. artifacts.OrEmpty().Select(a => new TaskArtifact
+        {
+            Name = a.Name,
+            Region = a.Region.Value,
+            Sha256 = a.Sha256,
+            SizeBytes = a.SizeBytes,
+            Executable = a.IsExecutable ? true : null,
+        }),
+    ];
 
     private static string? Said(string? text) => string.IsNullOrEmpty(text) ? null : text;
 }

@@ -116,6 +116,14 @@ public static class LeptonHostingExtensions
         Require(options.Errors());
         services.AddSingleton(options);
         services.TryAddSingleton(TimeProvider.System);
+        if (services.Any(service => service.ServiceType == typeof(RegionDirectory)))
+        {
+            services.AddSingleton(provider => PeerClaims.Over(
+                provider.GetRequiredService<RegionDirectory>(),
+                provider.GetService<MachineHttp>(),
+                provider.GetService<IMachineKey>()));
+        }
+
         services.AddHostedService<RetentionService>();
         return services;
     }

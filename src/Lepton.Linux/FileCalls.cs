@@ -27,6 +27,8 @@ public readonly record struct FileState(
     /// <summary>The id of the user who owns it.</summary>
     internal uint Owner { get; init; }
 
+    internal bool IsExecutable => Mode.HasFlag(UnixFileMode.UserExecute);
+
     /// <summary>The same content: a name or a right that changed makes it no other file.</summary>
     public bool Equals(FileState other) => (Kind, SizeBytes, Device, Inode, WrittenAt)
         == (other.Kind, other.SizeBytes, other.Device, other.Inode, other.WrittenAt);
@@ -118,6 +120,22 @@ public static unsafe partial class FileCalls
         }
     }
 
+    /// <summary>Reads a file as <c>cp</c> does. .NET would fail on a lock that another program holds.</summary>
+    /// <exception cref="IOException">It cannot be opened.</exception>
+    /// <exception cref="UnauthorizedAccessException">It may not be read.</exception>
+    internal static FileStream ReadUnlocked(string path)
+    {
+        if (!OperatingSystem.IsLinux()) return File.OpenRead(path);
+        try
+        {
+            return new FileStream(OpenToRead(path), FileAccess.Read, bufferSize: 0);
+        }
+        catch (IOException refused) when (refused.HResult == NoAccess)
+        {
+            throw new UnauthorizedAccessException(refused.Message, refused);
+        }
+    }
+
     /// <summary>State of what is held or open; null: the file system does not tell.</summary>
     public static FileState? StateOf(SafeFileHandle held)
     {
@@ -170,8 +188,10 @@ public static unsafe partial class FileCalls
     public static string PathOf(SafeFileHandle held) => $"/proc/self/fd/{held.DangerousGetHandle()}";
 
     /// <summary>Removes a folder with all that can be removed in it; links are removed, not followed.</summary>
+    /// <remarks>Folders that are read-only are made writable first.</remarks>
     public static void DeleteFolder(ReadOnlySpan<byte> folder)
     {
+        fixed (byte* name = Ended(folder)) _ = ModeCall(name, (uint)FileRights.OwnerOnly);
         foreach (var (name, kind) in Names(folder) ?? [])
         {
             byte[] path = [.. folder, (byte)'/', .. name];
@@ -241,6 +261,9 @@ public static unsafe partial class FileCalls
 
     [LibraryImport("libc", EntryPoint = "symlink", SetLastError = true)]
     private static partial int Link(byte* target, byte* path);
+
+    [LibraryImport("libc", EntryPoint = "chmod")]
+    private static partial int ModeCall(byte* path, uint mode);
 
     [LibraryImport("libc", EntryPoint = "remove")]
     private static partial int RemoveCall(byte* path);

@@ -28,6 +28,14 @@ internal static unsafe partial class FileRights
         }
     }
 
+    /// <summary>Lets everybody who may read a file execute it too.</summary>
+    public static void MakeExecutable(string path)
+    {
+        if (OperatingSystem.IsWindows()) return;
+        var mode = (int)File.GetUnixFileMode(path);
+        File.SetUnixFileMode(path, (UnixFileMode)(mode | ((mode & 0b100_100_100) >> 2)));
+    }
+
     /// <summary>Changes the owner of a file. A link is changed itself, and not followed.</summary>
     /// <exception cref="IOException">The system refuses.</exception>
     public static void Give(ReadOnlySpan<byte> path, uint user, uint group)

@@ -47,7 +47,9 @@ public static class SpecReader
         var groups = new Splitter(document, split).Split();
         var residency = ResidencyOf.Job(document, context);
         if (residency is not null) ResidencyOf.Check(document, residency, context, groups, split);
-        return errors.Any ? SpecResult.Refused(errors) : new SpecResult(SpecOf(document, groups, residency), document, []) { Notes = RunRemarks.Of(document, tree) };
+        if (errors.Any) return SpecResult.Refused(errors);
+        var notes = SpecRemarks.Of(document, tree, context.Overrides);
+        return new SpecResult(SpecOf(document, groups, residency), document, []) { Notes = notes };
     }
 
     /// <summary>The document, as far as it could be read; whether it is right is said by the errors.</summary>

@@ -15,6 +15,9 @@ public sealed class SpecTree
     /// <summary>What stands at exactly this path; null: nothing does.</summary>
     internal NodeKind? KindOf(SpecPath path) => Deepest(path, out var whole) is var node && whole ? node.Kind : null;
 
+    /// <summary>The letters of the value at exactly this path; null: nothing is there.</summary>
+    internal string? TextOf(SpecPath path) => Deepest(path, out var whole) is var node && whole ? node.Text : null;
+
     /// <summary>True where the text has a value at exactly this path.</summary>
     internal bool Holds(SpecPath path)
     {

@@ -34,7 +34,7 @@ public sealed class RefusedFieldsTests
     [InlineData("resources: {cpus: 1e-9}", "resources.cpus: 1e-9 is not a number of cores. For example 0.5. line 5:19")]
     [InlineData("resources: {cpus: -1}", "resources.cpus: -1 is not a number of cores. For example 0.5. line 5:19")]
     [InlineData(
-        "resources: {memory: 40GB}", "resources.memory: \"40GB\" is not a size. Did you mean '40GiB'? line 5:21")]
+        "resources: {memory: 40}", "resources.memory: 40 is not a size. Did you mean '40GiB'? line 5:21")]
     [InlineData("resources: {memory: 512}", "resources.memory: 512 is not a size. Did you mean '512MiB'? line 5:21")]
     [InlineData("resources: {memory: 1KiB}", "resources.memory: \"1KiB\" is outside the limit: at least 1MiB. line 5:21")]
     [InlineData("resources: {memory: 9000000PiB}", "resources.memory: \"9000000PiB\" is not a size. For example 40GiB. line 5:21")]
@@ -60,7 +60,7 @@ public sealed class RefusedFieldsTests
     [InlineData(
         "retry: {on: [nodeLots]}",
         "retry.on[0]: \"nodeLots\" is not one of preempted, nodeLost, leaseExpired, deviceFault, outOfMemory, "
-        + "exitNonZero. Did you mean 'nodeLost'? line 5:14")]
+        + "exitNonZero, timedOut. Did you mean 'nodeLost'? line 5:14")]
     [InlineData(
         "retry: {on: [nodeLost, NODELOST]}", "retry.on[1]: \"NODELOST\" appears twice. Remove one of them. line 5:24")]
     [InlineData(
@@ -210,7 +210,7 @@ public sealed class RefusedFieldsTests
             run: {command: [train, "${grid.x}"]}
             resources:
               cpus: many
-              memory: 1GB
+              memory: 1
               acceleraters: H100:8
             timeLimit: 90
             budget: {maxUsd: 5}
@@ -224,7 +224,7 @@ public sealed class RefusedFieldsTests
                 "run.command[1]: ${grid.x}: task My Job has no grid value of that name. Declare it under grid. "
                 + "line 5:24",
                 "resources.cpus: \"many\" is not a number of cores. For example 0.5. line 7:9",
-                "resources.memory: \"1GB\" is not a size. Did you mean '1GiB'? line 8:11",
+                "resources.memory: 1 is not a size. Did you mean '1GiB'? line 8:11",
                 "acceleraters: did you mean accelerators? line 9:3",
                 "timeLimit: 90 is not a duration. Did you mean '90s'? line 10:12",
                 "budget is not supported by this server. line 11:1",

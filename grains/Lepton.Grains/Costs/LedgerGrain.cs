@@ -1,6 +1,7 @@
 using System.Collections.Immutable;
 using Lepton.Contracts;
 using Lepton.Model;
+using Microsoft.Extensions.DependencyInjection;
 using Orleans.Concurrency;
 
 namespace Lepton.Grains.Costs;
@@ -19,8 +20,24 @@ public sealed class LedgerGrain(IRegionStore store, RegionSettings settings) : G
     public async Task<SpentBook> Spent(SpentQuery query)
     {
         var tally = await Tally(query);
+        tally.Running = await Running();
         var isWhole = await ForEach(query, tally.Meet);
         return new SpentBook(tally.Lines, isWhole);
+    }
+
+    /// <summary>Asks this region, and those that run its tasks, what running attempts have used so far.</summary>
+    private async Task<Dictionary<AttemptId, AttemptUsage>> Running()
+    {
+        var own = await GrainFactory.GetGrain<IRegionGrain>(settings.Region.Value).Ask(AskRegion.AtWork) as RegionView;
+        var hosts = (own?.Peers.OrEmpty() ?? []).Where(peer => peer is { IsSilent: false, TasksSent: > 0 });
+        var gateway = ServiceProvider.GetRequiredService<IRegionGateway>();
+        var others = await Task.WhenAll(
+            hosts.Select(peer => gateway.Ask(Address.Of(peer.Region), AskRegion.AtWork, CancellationToken.None)));
+        return others.Append(own).OfType<RegionView>()
+            .SelectMany(view => view.Activity.OrEmpty())
+            .SelectMany(node => node.Usage.OrEmpty())
+            .DistinctBy(running => running.Attempt)
+            .ToDictionary(running => running.Attempt, running => running.Usage);
     }
 
     private async Task<SpentTally> Tally(SpentQuery query)

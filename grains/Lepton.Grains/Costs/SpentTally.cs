@@ -23,6 +23,10 @@ internal sealed class SpentTally(
 
     private readonly Dictionary<string, SpentLine> _lines = new(StringComparer.Ordinal);
 
+    /// <summary>What running attempts have used so far, as their nodes last heard.</summary>
+    public IReadOnlyDictionary<AttemptId, AttemptUsage> Running { get; set; } =
+        ImmutableDictionary<AttemptId, AttemptUsage>.Empty;
+
     public ImmutableArray<SpentLine> Lines => [.. _lines.Values.OrderByDescending(l => l.UsdMicros).ThenBy(l => string.Join('\n', l.Key), StringComparer.Ordinal)];
 
     public void Meet(TaskRow task, JobRow job)
@@ -35,7 +39,8 @@ internal sealed class SpentTally(
             var model = ModelOf(run, template.Demand);
             ImmutableArray<string> key = [.. query.By.Select(by => Of(by, task, job, run))];
             var name = string.Join('\n', key);
-            var line = Line(key, run, used, template.Demand, model) with { Tasks = counted.Add(name) ? 1 : 0 };
+            var usage = run.End is { } end ? end.Usage : Running.GetValueOrDefault(new(task.Task, run.Number));
+            var line = Line(key, run, used, template.Demand, model, usage) with { Tasks = counted.Add(name) ? 1 : 0 };
             _lines[name] = _lines.TryGetValue(name, out var before) ? before.Plus(line) : line;
         }
     }
@@ -85,24 +90,35 @@ internal sealed class SpentTally(
     }
 
     private SpentLine Line(
-        ImmutableArray<string> key, AttemptRecord run, (TimeSpan Time, bool IsRunning, double Part) used, Demand demand, string? model)
+        ImmutableArray<string> key,
+        AttemptRecord run,
+        (TimeSpan Time, bool IsRunning, double Part) used,
+        Demand demand,
+        string? model,
+        AttemptUsage? usage)
     {
         var book = prices.GetValueOrDefault(run.Region);
         var cores = demand.Capacity.MilliCpu / 1000.0;
         var devices = Devices(run, demand);
         var (core, device) = (book?.Of(PriceBook.Cpu), model is null ? 0 : book?.Of(model));
         var hourly = (cores * (core ?? 0)) + (devices * (device ?? 0));
-        var usage = run.End?.Usage;
+        // A running attempt was last measured a moment ago, and the span may end before that.
+        var held = devices * used.Time.TotalSeconds;
+        var part = used.Part;
+        if (used.IsRunning && usage?.DeviceSeconds > 0) part = Math.Min(part, held / usage.DeviceSeconds);
+        var measured = usage?.BusySeconds is null ? 0 : usage.DeviceSeconds * part;
         return new SpentLine
         {
             Key = key,
             UsdMicros = hourly * used.Time.TotalHours,
             UsdMicrosPerHour = used.IsRunning ? hourly : 0,
-            DeviceSeconds = devices * used.Time.TotalSeconds,
+            DeviceSeconds = held,
+            MeasuredSeconds = measured,
+            MeasuredUsdMicros = devices > 0 ? hourly * measured / devices / 3600 : 0,
             CoreSeconds = cores * used.Time.TotalSeconds,
-            BusySeconds = (usage?.BusySeconds ?? 0) * used.Part,
-            IdleSeconds = (usage?.IdleSeconds ?? 0) * used.Part,
-            IdleUsdMicros = (usage?.IdleSeconds ?? 0) * used.Part / 3600 * (device ?? 0),
+            BusySeconds = (usage?.BusySeconds ?? 0) * part,
+            IdleSeconds = (usage?.IdleSeconds ?? 0) * part,
+            IdleUsdMicros = (usage?.IdleSeconds ?? 0) * part / 3600 * (device ?? 0),
             Running = used.IsRunning ? 1 : 0,
             Unpriced = (model is null ? core : device) is null ? 1 : 0,
         };

@@ -54,7 +54,7 @@ internal sealed class EventTeller
             At = end.EndedAt > now ? now : end.EndedAt,
             Kind = $"Task{end.Cause}",
             Level = isPassing ? EventLevel.Info : isOver ? EventLevel.Error : EventLevel.Warning,
-            Text = $"Attempt {run.Number} of {task.Name} ended: {Reason(end)}. "
+            Text = $"Attempt {run.Number} of {NameOf(task)} ended: {Reason(end)}. "
                 + $"{(isOver ? "The task has finished." : "The task continues with another attempt.")}",
             Tenant = task.Tenant.Value,
             Job = task.Task.Job,
@@ -62,6 +62,10 @@ internal sealed class EventTeller
             Node = run.Node,
         };
     }
+
+    /// <summary>A task is stored as <c>train-1</c>, and people know it as <c>train/1</c>.</summary>
+    private static string NameOf(TaskRow task) =>
+        task.Name.LastIndexOf('-') is >= 0 and var at ? $"{task.Name[..at]}/{task.Name[(at + 1)..]}" : task.Name;
 
     private IEnumerable<EventRow> Of(NodeRow node, bool isNew, DateTimeOffset now)
     {

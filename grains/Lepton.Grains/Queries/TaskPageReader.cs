@@ -250,6 +250,7 @@ internal sealed class TaskPageReader
             return new TaskItem(task, name, group.Name, phase, null, null, 0, null, null, job.SubmittedAt, null, ended, null, message, group.Template.Demand, [], [])
             {
                 Parameters = group.ParametersOf(index),
+                NameInJob = job.Spec.NameOf(index),
                 Number = job.Spec.NumberOf(index),
                 Queue = job.Spec.Queue,
             };
@@ -261,10 +262,11 @@ internal sealed class TaskPageReader
         var said = group.Why(index, row.Phase, seen, job.Accepted) ?? row.Message;
         return new TaskItem(
             task, name, group.Name, seen, current?.Region, current?.Node, row.Attempt, null, null, job.SubmittedAt,
-            end?.StartedAt, row.EndedAt, end?.ExitCode, said, group.Template.Demand, end?.Metrics ?? [],
+            end?.StartedAt, row.EndedAt, end?.ExitCode, said, group.Template.Demand, row.Metrics,
             group.Publishes(index, job.Accepted) ? end?.Artifacts ?? [] : [])
         {
             Parameters = group.ParametersOf(index),
+            NameInJob = job.Spec.NameOf(index),
             Number = job.Spec.NumberOf(index),
             Queue = job.Spec.Queue,
         };

@@ -6,7 +6,6 @@ files: .
 resources: {accelerators: H100:8, cpus: 32, memory: 256GiB}
 run:
   command: [torchrun, train_torch.py]     # finds the other members and its GPUs by itself
-  env: {OMP_NUM_THREADS: 4}               # 32 cpus for eight processes; torchrun gives each only one
 checkpoint: {every: 10m}
 preemption: {graceSeconds: 60}            # time to save when it has to stop
 outputs: [model.pt]                       # written by the first member

@@ -23,25 +23,36 @@ internal sealed class AttemptFolder(string path)
     /// <summary>Names of the files that every attempt writes anew; blank ones count as missing.</summary>
     public static IReadOnlyList<string> OfEach { get; } = [EndName, PidName];
 
+    private string? _home;
+
     public string Path => path;
 
+    /// <summary>Where the folder really lies. The task is told this path: see <see cref="TaskPaths"/>.</summary>
+    public string Home => _home ?? path;
+
+    /// <summary>The secrets of the task, which no remark may show.</summary>
+    public IReadOnlyCollection<string> Secrets { get; set; } = [];
+
     /// <summary>Working folder of the task unless its spec names another one.</summary>
-    public string Work => In(WorkName);
+    public string Work => AtHome(WorkName);
 
     /// <summary>LEPTON_OUTPUT_DIR.</summary>
-    public string Out => In(OutName);
+    public string Out => AtHome(OutName);
 
     /// <summary>Staged inputs and outputs of other tasks.</summary>
-    public string Inputs => In("in");
+    public string Inputs => AtHome("in");
 
     /// <summary>CHECKPOINT_DIR.</summary>
-    public string Checkpoint => In(CheckpointName);
+    public string Checkpoint => AtHome(CheckpointName);
 
     /// <summary>RESTORE_FROM.</summary>
-    public string Restore => In("restore");
+    public string Restore => AtHome("restore");
+
+    /// <summary>The index of the checkpoint in <see cref="Restore"/>.</summary>
+    public string RestoreIndex => In("restore.json");
 
     /// <summary>LEPTON_METRICS_FILE.</summary>
-    public string Metrics => In("metrics.jsonl");
+    public string Metrics => AtHome("metrics.jsonl");
 
     /// <summary>Every value that the task has reported, for the region.</summary>
     public string Series => In("series");
@@ -70,7 +81,8 @@ internal sealed class AttemptFolder(string path)
     public long? BeganAt => FileCalls.StateOf(AssignmentFile)?.WrittenAt;
 
     public static IEnumerable<AttemptFolder> All(string stateFolder) =>
-        Directory.Exists(Root(stateFolder)) ? Directory.GetDirectories(Root(stateFolder)).Select(d => new AttemptFolder(d)) : [];
+        from folder in Directory.Exists(Root(stateFolder)) ? Directory.GetDirectories(Root(stateFolder)) : []
+        select new AttemptFolder(folder) { _home = TaskPaths.Of(folder) };
 
     /// <summary>As its folders were before the task began; null: they are used once.</summary>
     public FolderSeal? Seal { get; private set; }
@@ -85,8 +97,22 @@ internal sealed class AttemptFolder(string path)
         WholeFile.WriteNew(AssignmentFile, AgentJson.ToBytes(assignment));
     }
 
-    /// <summary>Has the task, which is over, reported nothing and written nothing into its output folder? False also where nobody knows.</summary>
-    public bool HasNoResults() => Seal is { Files: { } files } seal && files.AreIn(FileCalls.StateOf(path)) && seal.IsWhole(path, OutName);
+    /// <summary>Gives the folder the path that all attempts of its task have. False: another attempt has it.</summary>
+    public bool TakeTaskPath()
+    {
+        Seal = null;
+        return (_home = TaskPaths.Take(path)) is not null;
+    }
+
+    public void ReleaseTaskPath()
+    {
+        if (_home is not null) TaskPaths.Release(path, _home);
+        _home = null;
+    }
+
+    /// <summary>Has the task, which is over, reported nothing and written no file? False also where nobody knows.</summary>
+    public bool HasNoResults() => Seal is { Files: { } files } seal && files.AreIn(FileCalls.StateOf(path))
+        && seal.IsWhole(path, OutName) && seal.IsWhole(path, WorkName);
 
     /// <summary>The folders that every task has.</summary>
     public static void Make(string path)
@@ -114,15 +140,21 @@ internal sealed class AttemptFolder(string path)
 
     public void Delete()
     {
+        ReleaseTaskPath();
         if (TeamFolders.IsOfTeam(this)) TeamFolders.Remove(path);
-        if (!Directory.Exists(path)) return;
+        if (Directory.Exists(path)) Remove(path);
+    }
+
+    /// <summary>.NET alone finds no names that are not UTF-8, and fails at read-only folders.</summary>
+    private static void Remove(string path)
+    {
         try
         {
             Directory.Delete(path, recursive: true);
         }
-        catch (IOException)
+        catch (Exception stays) when (stays is IOException or UnauthorizedAccessException)
         {
-            FileCalls.DeleteFolder(Encoding.UTF8.GetBytes(path));       // .NET finds no names that are not UTF-8
+            FileCalls.DeleteFolder(Encoding.UTF8.GetBytes(path));
             if (Directory.Exists(path)) throw;
         }
     }
@@ -137,7 +169,7 @@ internal sealed class AttemptFolder(string path)
             {
                 if (!Directory.Exists(folder)) continue;
                 if (isOfTeam) TeamFolders.Remove(folder);
-                else Directory.Delete(folder, recursive: true);
+                else Remove(folder);
                 Directory.CreateDirectory(folder);
             }
             catch (Exception stays) when (stays is IOException or UnauthorizedAccessException)
@@ -162,7 +194,11 @@ internal sealed class AttemptFolder(string path)
     public AttemptEnd? ReadEnd() => File.Exists(EndFile) ? AgentJson.Read<AttemptEnd>(File.ReadAllText(EndFile)) : null;
 
     /// <summary>Adds a remark of the agent to the log while the task writes to it.</summary>
-    public void TellLog(string remark) => Native.Append(Log, $"[lepton: {remark}]\n");
+    public void TellLog(string remark) => Native.Append(Log, $"[lepton: {Masked(remark)}]\n");
+
+    public string Masked(string text) => Secrets.Count == 0
+        ? text
+        : Encoding.UTF8.GetString(new SecretMask(Secrets).Take(Encoding.UTF8.GetBytes(text), isLast: true));
 
     /// <summary>Adds remarks of the agent to the end of the log, when nobody writes to it any more.</summary>
     public void AddToLog(IReadOnlyCollection<string> remarks)
@@ -173,8 +209,10 @@ internal sealed class AttemptFolder(string path)
             const FileShare Any = FileShare.ReadWrite | FileShare.Delete;
             using var log = new FileStream(Log, FileMode.OpenOrCreate, FileAccess.ReadWrite, Any);
             log.Position = Math.Max(0, log.Length - 1);
-            var begin = log.Length == 0 || log.ReadByte() == '\n' ? "" : "\n";
-            log.Write(Encoding.UTF8.GetBytes(begin + string.Concat(remarks.Select(r => $"[lepton: {r}]\n"))));
+            var lines = remarks.Select(remark => $"[lepton: {Masked(remark)}]").ToList();
+            // A space behind a note tells readers that the line break before it is not the program's.
+            if (log.Length > 0 && log.ReadByte() != '\n') lines[0] = $"\n{lines[0]} ";
+            log.Write(Encoding.UTF8.GetBytes(string.Join('\n', lines) + "\n"));
         }
         catch (Exception failure) when (failure is IOException or UnauthorizedAccessException)
         {
@@ -196,4 +234,6 @@ internal sealed class AttemptFolder(string path)
     public static string Root(string stateFolder) => System.IO.Path.Combine(stateFolder, "attempts");
 
     private string In(string name) => System.IO.Path.Combine(path, name);
+
+    private string AtHome(string name) => System.IO.Path.Combine(Home, name);
 }

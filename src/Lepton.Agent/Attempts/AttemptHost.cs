@@ -22,7 +22,7 @@ internal sealed class AttemptHost(AttemptTools tools, IAttemptReports reports) :
     [
         .. from run in _runs
            where !run.Value.IsOver
-           select (run.Key, AttemptFolder.Of(tools.StateFolder, run.Key).Path),
+           select (run.Key, run.Value.Home),
     ];
 
     public void Start(Assignment assignment)
@@ -93,6 +93,7 @@ internal sealed class AttemptHost(AttemptTools tools, IAttemptReports reports) :
         tools.LeftSeries?.Recover();
         UnsentOutputs.RemoveOld(tools.StateFolder);
         await tools.Keepers.Join();
+        TaskPaths.Recover(tools.StateFolder);
         foreach (var folder in AttemptFolder.All(tools.StateFolder))
         {
             if (folder.ReadAssignment() is not { } assignment)
@@ -101,6 +102,7 @@ internal sealed class AttemptHost(AttemptTools tools, IAttemptReports reports) :
             }
             else if (folder.ReadEnd() is { } end)
             {
+                folder.ReleaseTaskPath();
                 _folders[assignment.Attempt] = folder;
                 adopt(assignment, end.StartedAt, end);
             }

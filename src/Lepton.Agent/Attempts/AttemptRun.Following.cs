@@ -1,3 +1,4 @@
+using Lepton.Agent.Gangs;
 using Lepton.Agent.Logs;
 using Lepton.Agent.Runners;
 
@@ -17,7 +18,7 @@ internal sealed partial class AttemptRun
         using var over = new CancellationTokenSource();
         var shipping = Task.CompletedTask;
         var shippingSeries = Task.CompletedTask;
-        var saving = _checkpoints.WhileRunning(saved => reports.Saved(Attempt, saved), over.Token);
+        var saving = Checkpoints.WhileRunning(saved => reports.Saved(Attempt, saved), over.Token);
         long? measuredAt = null;
         while (!execution.Exited.IsCompleted)
         {
@@ -26,11 +27,13 @@ internal sealed partial class AttemptRun
             if (execution.Exited.IsCompleted) break;
             Pauses.Look();
             if (ReadMetrics()) reports.Reported(Attempt, _metrics.Values);
-            if (_metrics.Remark() is { } remark) folder.TellLog(remark);
+            foreach (var remark in _metrics.Remarks()) folder.TellLog(remark);
+            if (FindsMpiAlone()) folder.TellLog(MpiAlone.Note);
             if (measuredAt is null || tools.Clock.GetElapsedTime(measuredAt.Value) >= s_measureEvery)
             {
                 measuredAt = tools.Clock.GetTimestamp();
                 _metrics.Add(_devices!.Figures());
+                if (_devices.UsageAt(tools.Clock.GetUtcNow()) is { } usage) reports.Measured(Attempt, usage);
             }
             // At most one at a time, and none hurries a region that is away.
             if (shipping.IsCompleted) shipping = ShipLog(_log, over.Token);
@@ -41,6 +44,10 @@ internal sealed partial class AttemptRun
         await shippingSeries;       // the rest is brought when the attempt is forgotten
         await saving;
     }
+
+    /// <summary>True once, when it is first seen.</summary>
+    private bool FindsMpiAlone() =>
+        !_isMpiAlone && assignment.Run.Gang is not null && (_isMpiAlone = MpiAlone.HasStarted(folder));
 
     private bool ReadMetrics(bool isLast = false)
     {

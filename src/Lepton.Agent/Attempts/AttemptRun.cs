@@ -23,19 +23,23 @@ internal sealed partial class AttemptRun(
     private readonly Lock _gate = new();
     private readonly CancellationTokenSource _stopped = new();
     private readonly CancellationTokenSource _hurried = new();
-    private readonly RunMetrics _metrics = new(folder, tools.Clock);
+    private readonly RunMetrics _metrics = new(folder, tools.Clock, assignment.Run.Template);
     private readonly LogShipper? _series = tools.LeftSeries?.ShipperOf(assignment.Attempt, folder.Series);
     private readonly LogShipper _log =
         new(assignment.Attempt, folder.Log, tools.Data, tools.LeftLogs.Budget, tools.LogLimits);
-    private readonly AttemptCheckpoints _checkpoints = new(tools, assignment, folder);
     private StopAsked? _stop;
     private bool _isKeeping;
+    private bool _isMpiAlone;
     private IExecution? _execution;
     private IHeldDevices? _devices;
     private AttemptUsage? _used;
     private volatile bool _tookTheDisk;
 
     public AttemptId Attempt => assignment.Attempt;
+
+    public string Home => folder.Home;
+
+    private AttemptCheckpoints Checkpoints => field ??= new(tools, assignment, folder, _metrics);
 
     public AttemptPauses Pauses { get; } = new(assignment.Attempt, folder, tools, reports);
 
@@ -47,7 +51,7 @@ internal sealed partial class AttemptRun(
     {
         var start = await Prepared();
         if (start is null) return Stopped(null, null);
-        if (assignment.Run.RestoreFrom is not null) _checkpoints.BeginRestored();
+        if (assignment.Run.RestoreFrom is not null) Checkpoints.BeginRestored();
         if (await DeviceRefusal() is { } refusal) return EndWith(AttemptEndCause.NotStarted, null, refusal);
         if (_stopped.IsCancellationRequested) return Stopped(null, null);
         var execution = await start();
@@ -123,10 +127,11 @@ internal sealed partial class AttemptRun(
             await runner.Remove(Attempt, folder);
             await ReleaseDevices(end.EndedAt);
         }
-        end = end with { Usage = _used };
+        end = end with { Usage = _used, Message = folder.Masked(end.Message) };
         try
         {
             folder.SaveEnd(end);
+            folder.ReleaseTaskPath();
         }
         catch (Exception failure) when (failure is IOException or UnauthorizedAccessException)
         {
@@ -144,6 +149,11 @@ internal sealed partial class AttemptRun(
         try
         {
             folder.Create(assignment, tools.Spares);
+            if (TaskPaths.AreNeeded(assignment.Run.Template) && !folder.TakeTaskPath() && Attempt.Number > 1)
+            {
+                folder.AddToLog(["an earlier attempt is still on this node, so CHECKPOINT_DIR has another path"]);
+            }
+
             var workload = await new Preparation(tools).Prepare(assignment, folder, _stopped.Token);
             return await runner.Prepare(workload, _stopped.Token);
         }
@@ -187,13 +197,15 @@ internal sealed partial class AttemptRun(
             _execution = execution;
             if (_stop is not null) execution.Stop(_stop.Grace);
         }
+        _metrics.Inherit(Checkpoints.Earlier.Metrics);
         await Follow(execution);
         var endedAt = tools.Clock.GetUtcNow();
         var seen = await execution.Collect();
         await ReleaseDevices(endedAt);
         var hasNoResults = folder.HasNoResults();
         if (!hasNoResults) ReadMetrics(isLast: true);
-        if (_metrics.Remark() is { } remark) folder.AddToLog([remark]);
+        folder.AddToLog(_metrics.Remarks());
+        if (FindsMpiAlone()) folder.AddToLog([MpiAlone.Note]);
         if (_tookTheDisk) folder.GiveBack();
         return await Ended(seen, startedAt, endedAt, hasNoResults);
     }
@@ -223,9 +235,10 @@ internal sealed partial class AttemptRun(
         var end = stop is not null ? Stopped(exit, startedAt) : EndWith(seen.Cause, exit, seen.Message);
         if (end.Cause == AttemptEndCause.ExitNonZero && await IsStoppedWithItsGang()) end = Stopped(exit, startedAt);
         end = end with { StartedAt = startedAt, EndedAt = endedAt, Metrics = _metrics.Values };
+        if (_isMpiAlone) end = end with { Message = Joined(end.Message, MpiAlone.Note) };
         if (end.Cause == AttemptEndCause.ExitNonZero && DiskTrouble.OfFullDisk(folder.Path) is { } full)
             end = end with { Message = Joined(end.Message, full) };
-        var outputs = new Outputs(tools, assignment, folder);
+        var outputs = new Outputs(tools, assignment, folder) { Earlier = Checkpoints.Earlier };
         if (!_tookTheDisk) outputs.Look(isEmpty: hasNoResults);
         var lastWords = tools.LastWords.Arrive(_log, tools.KeepingIsOver.Token);
         if (_tookTheDisk)
@@ -282,8 +295,9 @@ internal sealed partial class AttemptRun(
 
     private async Task<AttemptEnd> WithCheckpoint(AttemptEnd end, bool isOrderly)
     {
-        var (reference, note) = await _checkpoints.KeepLast(isOrderly, end.EndedAt, tools.KeepingIsOver.Token);
-        return end with { CheckpointRef = reference, Message = note is null ? end.Message : Joined(end.Message, note) };
+        var (set, note) = await Checkpoints.KeepLast(isOrderly, end.EndedAt, tools.KeepingIsOver.Token);
+        var message = note is null ? end.Message : Joined(end.Message, note);
+        return end with { CheckpointRef = set?.Reference, CheckpointStep = set?.Step ?? 0, Message = message };
     }
 
     private AttemptEnd Stopped(int? exit, DateTimeOffset? startedAt) => EndWith(

@@ -1,4 +1,5 @@
 using System.Text;
+using System.Text.RegularExpressions;
 using System.Xml;
 using Lepton.Agent.Keeping;
 using Lepton.Agent.Logs;
@@ -7,7 +8,7 @@ using Lepton.Model;
 namespace Lepton.Agent.Attempts;
 
 /// <summary>Exit codes in words.</summary>
-internal static class ExitText
+internal static partial class ExitText
 {
     private const int TailBytes = 4 * 1024;
     private const int LineAtMost = 200;
@@ -107,7 +108,11 @@ internal static class ExitText
 
     /// <summary>The last lines that say anything, the newest last; none when there is no log.</summary>
     private static List<string> LastLines(string logFile) =>
-        [.. Tail(logFile, TailBytes).Split('\n').Select(l => Harmless(PrintedLine.Newest(l))).Where(l => l.Length > 0)];
+        [.. OwnNote().Replace(Tail(logFile, TailBytes), "").Split('\n')
+            .Select(l => Harmless(PrintedLine.Newest(l))).Where(l => l.Length > 0)];
+
+    [GeneratedRegex(@"\[lepton: .*\] ?\n")]
+    private static partial Regex OwnNote();
 
     /// <summary>Empty when there is no log.</summary>
     private static string Tail(string logFile, int bytes)

@@ -12,6 +12,11 @@ internal interface IAttemptReports
     /// <summary>The task reported figures.</summary>
     void Reported(AttemptId attempt, ImmutableArray<MetricValue> metrics);
 
+    /// <summary>The use of its devices was measured.</summary>
+    void Measured(AttemptId attempt, AttemptUsage usage)
+    {
+    }
+
     /// <summary>The region has a new set of its checkpoint files.</summary>
     void Saved(AttemptId attempt, KeptCheckpoint checkpoint);
 

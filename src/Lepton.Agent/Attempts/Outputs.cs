@@ -1,4 +1,5 @@
 using System.Collections.Immutable;
+using Lepton.Agent.Checkpoints;
 using Lepton.Agent.Data;
 using Lepton.Contracts;
 using Lepton.Linux;
@@ -26,6 +27,11 @@ internal sealed class Outputs(AttemptTools tools, Assignment assignment, Attempt
     private OutputFiles _files = OutputFiles.None;
     private IReadOnlyList<string> _fromWork = [];
     private IReadOnlyList<string> _unsent = [];
+    private IReadOnlyList<ArtifactRef> _inherited = [];
+    private IReadOnlyList<string> _shrunk = [];
+
+    /// <summary>What earlier attempts have written. It counts unless a later file has the same name.</summary>
+    public EarlierResults Earlier { get; init; } = EarlierResults.None;
 
     private ImmutableArray<string> Declared =>
         assignment.Run.Template.Outputs is { IsDefault: false } declared ? declared : [];
@@ -43,6 +49,7 @@ internal sealed class Outputs(AttemptTools tools, Assignment assignment, Attempt
         _files = Choose();
         _fromWork = WorkOutputs.Adopt(folder, _files.Lacking);
         if (_fromWork.Count > 0) _files = Choose();
+        if (!Earlier.Outputs.IsEmpty) Inherit();
         folder.AddToLog([.. _files.Missing, .. Notes()]);
     }
 
@@ -52,6 +59,7 @@ internal sealed class Outputs(AttemptTools tools, Assignment assignment, Attempt
     public async Task<AttemptEnd> Keep(AttemptEnd end, CancellationToken cancel)
     {
         var (kept, lost) = _files.Names.Count == 0 ? ([], []) : await Send(new Sending(_files.Names.Count), cancel);
+        if (_inherited.Count > 0) kept = [.. kept.Concat(_inherited).OrderBy(a => a.Name, StringComparer.Ordinal)];
         if (kept.Length > OutputList.InRecordAtMost) kept = await WithList(kept, lost, cancel);
         var isDone = end.Cause == AttemptEndCause.Completed;
         List<string> failures = isDone ? [.. _files.Missing, .. lost] : lost;
@@ -71,6 +79,27 @@ internal sealed class Outputs(AttemptTools tools, Assignment assignment, Attempt
             ? $"outputs that were not sent stay on {tools.Node} for {UnsentOutputs.Days} days, in {at}"
             : null;
 
+    private void Inherit()
+    {
+        var (own, files) = (_files.Names.ToHashSet(StringComparer.Ordinal), new TaskFolder(folder.Out, folder.OfTask));
+        _inherited = Earlier.Beside(_files.Names);
+        _shrunk = [.. Earlier.Outputs.Where(o => own.Contains(o.Name) && IsShorter(files, o)).Select(o => o.Name)];
+        FolderEntry[] all = [.. files.Read(), .. _inherited.Select(o => new FolderEntry(o.Name))];
+        _files = _files with { Missing = OutputFiles.Choose(all, Declared, MayLack).Missing };
+    }
+
+    private static bool IsShorter(TaskFolder files, ArtifactRef earlier)
+    {
+        try
+        {
+            return files.StateOf(earlier.Name).SizeBytes < earlier.SizeBytes;
+        }
+        catch (IOException)
+        {
+            return false;
+        }
+    }
+
     private OutputFiles Choose() =>
         OutputFiles.Choose(new TaskFolder(folder.Out, folder.OfTask).Read(), Declared, MayLack);
 
@@ -87,8 +116,9 @@ internal sealed class Outputs(AttemptTools tools, Assignment assignment, Attempt
             {
                 try
                 {
-                    using var held = folderNow.Hold(names[i], out _);
-                    sending.Kept[i] = await Put(names[i], FileCalls.PathOf(held), c);
+                    using var held = folderNow.Hold(names[i], out var state);
+                    var sent = await Put(names[i], FileCalls.PathOf(held), c);
+                    sending.Kept[i] = sent with { IsExecutable = state.IsExecutable };
                 }
                 catch (Exception failure) when (IsOfThisFile(failure))
                 {
@@ -157,6 +187,8 @@ internal sealed class Outputs(AttemptTools tools, Assignment assignment, Attempt
     {
         if (_fromWork.Count > 0)
             yield return $"kept from the working folder, as LEPTON_OUTPUT_DIR has none: {OutputFiles.Listing(_fromWork)}";
+        if (_shrunk.Count > 0)
+            yield return $"shorter files replace those of an earlier attempt: {OutputFiles.Listing(_shrunk)}";
         foreach (var passed in _files.Passed.Take(ToldAtMost)) yield return $"{passed}, and is not kept";
         var more = _files.Passed.Count - ToldAtMost;
         if (more > 0) yield return $"{more} more entries in the output folder are not files, and are not kept";

@@ -1,3 +1,4 @@
+using Lepton.Agent.Checkpoints;
 using Lepton.Agent.Gangs;
 using Lepton.Agent.Keeping;
 using Lepton.Agent.Runners;
@@ -20,10 +21,15 @@ internal sealed class Preparation(AttemptTools tools)
         var staging = new Staging(tools.Data, tools.Node.Region) { Home = assignment.Attempt.Task.Owner };
         if (run.Template.Files is { } files) await staging.Files(files, folder, tools.BroughtFiles, cancel);
         await staging.Upstream(run, folder, cancel);
+        SingleOutputs.Link(run, folder);
         var input = run.Input is { } asked ? await staging.Input(asked, folder, cancel) : null;
         var restore = run.RestoreFrom is { } reference ? await staging.Checkpoint(reference, folder, cancel) : null;
 
+        var earlier = EarlierResults.Read(assignment, folder, tools.Node.Region);
+        if (!earlier.Outputs.IsEmpty) await earlier.Bring(tools, assignment, folder, cancel);
+        if (run.RestoreNote is { } note) folder.AddToLog([note]);
         var secrets = await staging.Secrets(assignment, cancel);
+        folder.Secrets = [.. secrets.Values];
         if (secrets.Count > 0) LogPipe.MarkSecrets(folder.Path);
         string Expand(string text) => Placeholders.Expand(text, name => Value(name, run, folder, input));
         var command = run.Template.Command.Select(Expand).ToList();

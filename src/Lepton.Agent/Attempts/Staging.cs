@@ -88,6 +88,7 @@ internal sealed class Staging(IRegionData data, RegionId region)
             {
                 var path = Inside(target, artifact.Name);
                 await Fetch(artifact.Sha256, artifact.Region, path, $"output '{artifact.Name}' of {output.Group}/{output.IndexInGroup}", cancel);
+                if (artifact.IsExecutable) FileRights.MakeExecutable(path);
                 FileCalls.Name(target, artifact.Name);
             }
         }
@@ -117,7 +118,7 @@ internal sealed class Staging(IRegionData data, RegionId region)
     public async Task<string> Checkpoint(string reference, AttemptFolder folder, CancellationToken cancel)
     {
         var (from, sha256) = CheckpointIndex.ParseReference(reference, region);
-        var indexFile = folder.Restore + ".json";
+        var indexFile = folder.RestoreIndex;
         try
         {
             await Fetch(sha256, from, indexFile, $"checkpoint '{reference}'", cancel);
@@ -134,6 +135,7 @@ internal sealed class Staging(IRegionData data, RegionId region)
                 if (CheckpointLinks.Above(file.Name).Any(linked.Contains)) continue;
                 var path = Inside(folder.Restore, file.Name);
                 await Fetch(file.Sha256, from, path, $"file '{file.Name}' of checkpoint '{reference}'", cancel);
+                if (file.IsExecutable) FileRights.MakeExecutable(path);
                 if (file.WrittenAt is { } at) File.SetLastWriteTimeUtc(path, DateTime.UnixEpoch.AddTicks(at / 100));
                 var writable = Inside(folder.Checkpoint, file.Name);
                 Directory.CreateDirectory(Path.GetDirectoryName(writable)!);

@@ -25,6 +25,7 @@ internal static class TaskVariables
         }
         // What a Python program prints is seen while it runs, and is not lost when it is stopped.
         variables["PYTHONUNBUFFERED"] = "1";
+        variables["OMP_NUM_THREADS"] = Threads(assignment).ToString(CultureInfo.InvariantCulture);
         variables[VariableNames.CheckpointFolder] = variables[VariableNames.OwnCheckpointFolder] = folder.Checkpoint;
         if (restoreFolder is not null) variables[VariableNames.RestoreFolder] = variables[VariableNames.OwnRestoreFolder] = restoreFolder;
         var gang = GangVariables.Of(assignment);
@@ -66,6 +67,14 @@ internal static class TaskVariables
     /// <summary>The index that the task reads: an array may count from another number than 0.</summary>
     public static string IndexOf(RunSpec run) =>
         (run.Template.FirstIndex + run.IndexInGroup).ToString(CultureInfo.InvariantCulture);
+
+    /// <summary>Numeric libraries would start a thread for each core of the machine.</summary>
+    private static long Threads(Assignment assignment)
+    {
+        // A gang member runs one process for each of its devices.
+        var processes = assignment.Run.Gang is null ? 1 : Math.Max(1, assignment.Devices.OrEmpty().Length);
+        return Math.Max(1, assignment.Run.Template.Demand.Capacity.MilliCpu / 1000 / processes);
+    }
 
     private static string NameOf(string prefix, string name) =>
         prefix + name.Replace('-', '_').ToUpperInvariant();

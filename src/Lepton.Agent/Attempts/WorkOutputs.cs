@@ -13,14 +13,18 @@ internal static class WorkOutputs
     /// <summary>The names of what was found, in order.</summary>
     /// <param name="folder">Of an attempt that writes no more.</param>
     /// <param name="lacking">Patterns of which the output folder has nothing.</param>
-    public static IReadOnlyList<string> Adopt(AttemptFolder folder, IReadOnlyList<string> lacking)
+    public static IReadOnlyList<string> Adopt(AttemptFolder folder, IReadOnlyList<string> lacking) =>
+        [.. Find(folder, lacking).Where(name => IsLinked(folder, name))];
+
+    /// <summary>The files of the working folder that the patterns name and that the attempt has written.</summary>
+    public static IReadOnlyList<string> Find(AttemptFolder folder, IReadOnlyList<string> lacking)
     {
         // A pattern like '*' means the output folder: here it would take the program itself along.
         var patterns = lacking.Where(p => p.Any(char.IsLetterOrDigit)).ToList();
         if (patterns.Count == 0) return [];
         var work = new TaskFolder(folder.Work, folder.OfTask);
         var found = OutputFiles.Choose(work.Read(), patterns).Names;
-        return [.. found.Where(n => !RawName.HasBytes(n) && IsOfRun(work, n, folder.BeganAt) && IsLinked(folder, n))];
+        return [.. found.Where(n => !RawName.HasBytes(n) && IsOfRun(work, n, folder.BeganAt))];
     }
 
     /// <summary>Files that the task brought along keep their times: they are no results.</summary>

@@ -1,6 +1,7 @@
 using System.Text.Json;
 using Lepton.Agent.Attempts;
 using Lepton.Agent.Data;
+using Lepton.Agent.Metrics;
 using Lepton.Contracts;
 using Lepton.Linux;
 using Lepton.Model;
@@ -11,7 +12,8 @@ namespace Lepton.Agent.Checkpoints;
 /// Keeps the checkpoints of one attempt: whole sets while it runs, as often as its spec says, and the last one when it
 /// was ended before its time. One set is on its way at a time; what is due meanwhile waits for the next look.
 /// </summary>
-internal sealed class AttemptCheckpoints(AttemptTools tools, Assignment assignment, AttemptFolder folder)
+internal sealed class AttemptCheckpoints(
+    AttemptTools tools, Assignment assignment, AttemptFolder folder, RunMetrics? metrics = null)
 {
     /// <summary>Sets in a row that are not kept before the log of the task says so.</summary>
     private const int FailuresToTell = 3;
@@ -24,11 +26,16 @@ internal sealed class AttemptCheckpoints(AttemptTools tools, Assignment assignme
     /// </summary>
     private static readonly TimeSpan s_openAtLeast = TimeSpan.FromMinutes(10);
 
-    private readonly CheckpointSender _sender = new(tools, assignment, folder);
     private readonly QuietTime _quiet = new(LookEvery(assignment) * 2);
     private IReadOnlyList<CheckpointPart>? _known;
     private IReadOnlyList<CheckpointPart>? _whole;
     private KeptCheckpoint? _last;
+
+    /// <summary>The outputs and metrics that came with the restored checkpoint.</summary>
+    public EarlierResults Earlier => field ??= EarlierResults.Read(assignment, folder, tools.Node.Region);
+
+    private CheckpointSender Sender =>
+        field ??= new(tools, assignment, folder) { Results = () => (Earlier, metrics?.Values ?? []) };
 
     private TimeSpan? Every => assignment.Run.Template.CheckpointEvery;
 
@@ -51,7 +58,7 @@ internal sealed class AttemptCheckpoints(AttemptTools tools, Assignment assignme
     {
         if (Every is not { } every) return;
         var look = LookEvery(assignment);
-        var dueAt = tools.Clock.GetUtcNow() + every;
+        var dueAt = DueAfter(tools.Clock.GetUtcNow(), every);
         var failures = 0;
         while (await Passed(look, over))
         {
@@ -59,8 +66,8 @@ internal sealed class AttemptCheckpoints(AttemptTools tools, Assignment assignme
             {
                 var now = tools.Clock.GetUtcNow();
                 if (Look(now) is not { } set || !IsWhole(set, now) || now < dueAt) continue;
-                dueAt = now + every;
-                _last = await _sender.Send(set, _quiet.Since, over);
+                dueAt = DueAfter(now, every);
+                _last = await Sender.Send(set, _quiet.Since, over);
                 _known = set.Parts;
                 failures = 0;
                 kept(_last);
@@ -85,16 +92,23 @@ internal sealed class AttemptCheckpoints(AttemptTools tools, Assignment assignme
     /// </summary>
     /// <param name="isOrderly">The program ended by itself after it was asked to: what it left is whole.</param>
     /// <param name="cancel">The time for keeping is over.</param>
-    public async Task<(string? Reference, string? Note)> KeepLast(
+    public async Task<(KeptCheckpoint? Set, string? Note)> KeepLast(
         bool isOrderly, DateTimeOffset endedAt, CancellationToken cancel)
     {
         try
         {
-            if (CheckpointSet.Read(folder) is not { } set || (_known is not null && set.Parts.SequenceEqual(_known)))
-                return (_last?.Reference, null);
+            if (CheckpointSet.Read(folder) is not { } set) return (_last, null);
+            if (_known is not null && set.Parts.SequenceEqual(_known))
+            {
+                // Outputs that were written after the set belong to it too.
+                var hasOutputs = !assignment.Run.Template.Outputs.IsDefaultOrEmpty;
+                if (!hasOutputs) return (_last, null);
+                return (await Sender.Renew(endedAt, cancel) ?? await Sender.Send(set, endedAt, cancel), null);
+            }
+
             if (!isOrderly && WhyHalf(set, endedAt) is { } half)
-                return (_last?.Reference, $"its last checkpoint is not used: {half}");
-            return ((await _sender.Send(set, endedAt, cancel)).Reference, null);
+                return (_last, $"its last checkpoint is not used: {half}");
+            return (await Sender.Send(set, endedAt, cancel), null);
         }
         catch (Exception failure)
             when (IsOfSet(failure) || failure is StoreUnavailableException or OperationCanceledException)
@@ -102,9 +116,13 @@ internal sealed class AttemptCheckpoints(AttemptTools tools, Assignment assignme
             var why = cancel.IsCancellationRequested
                 ? $"the agent had to leave before region '{tools.Node.Region}' had all of it"
                 : failure.Message;
-            return (_last?.Reference, $"the checkpoint was not kept: {why}");
+            return (_last, $"the checkpoint was not kept: {why}");
         }
     }
+
+    /// <summary>The members of a gang upload at the same moments, so that they keep sets of the same steps.</summary>
+    private DateTimeOffset DueAfter(DateTimeOffset now, TimeSpan every) =>
+        assignment.Run.Gang is null ? now + every : now + every - TimeSpan.FromTicks(now.UtcTicks % every.Ticks);
 
     /// <summary>Often enough to see the pauses between the files of a set.</summary>
     private static TimeSpan LookEvery(Assignment assignment)

@@ -1,4 +1,5 @@
 using System.Collections.Concurrent;
+using System.Collections.Immutable;
 using System.Text;
 using Lepton.Agent.Attempts;
 using Lepton.Agent.Data;
@@ -18,7 +19,13 @@ internal sealed class CheckpointSender(AttemptTools tools, Assignment assignment
     private readonly RegionCopies _copies = new(tools, assignment);
     private readonly IRegionData _data = tools.Data.For(assignment.Run.Tenant);
     private readonly ConcurrentDictionary<string, (FileState State, ArtifactRef Kept)> _sent = [];
+    private OutputsSoFar? _outputs;
+    private CheckpointIndex? _index;
     private bool _wasOvertaken;
+
+    /// <summary>What the attempt has inherited, and what it has reported so far.</summary>
+    public Func<(EarlierResults Earlier, ImmutableArray<MetricValue> Metrics)> Results { get; init; } =
+        static () => (EarlierResults.None, []);
 
     private Residency? Residency => assignment.Run.Template.Residency;
 
@@ -35,7 +42,10 @@ internal sealed class CheckpointSender(AttemptTools tools, Assignment assignment
         {
             var part = set.Parts[i];
             var kept = await Send(part, held.Files[i], c);
-            files[i] = new CheckpointFile(part.Name, kept.Sha256, kept.SizeBytes, part.State.WrittenAt);
+            files[i] = new CheckpointFile(part.Name, kept.Sha256, kept.SizeBytes, part.State.WrittenAt)
+            {
+                IsExecutable = part.State.IsExecutable,
+            };
         });
 
         // A change may be the rest of this set. Twice in a row it is a program that saves faster than its sets travel,
@@ -49,10 +59,26 @@ internal sealed class CheckpointSender(AttemptTools tools, Assignment assignment
             files = [.. files, new CheckpointFile(CheckpointSet.ManifestName, kept.Sha256, kept.SizeBytes)];
         }
 
-        var index = Encoding.UTF8.GetBytes(AgentJson.Write(new CheckpointIndex(set.Step, files) { Links = links }));
+        return await SendIndex(new CheckpointIndex(set.Step, files) { Links = links }, savedAt, cancel);
+    }
+
+    /// <summary>Sends the newest set again with the outputs and metrics of now. Null: no set was sent.</summary>
+    public async Task<KeptCheckpoint?> Renew(DateTimeOffset savedAt, CancellationToken cancel) =>
+        _index is null ? null : await SendIndex(_index, savedAt, cancel);
+
+    private async Task<KeptCheckpoint> SendIndex(CheckpointIndex set, DateTimeOffset savedAt, CancellationToken cancel)
+    {
+        _outputs ??= new(assignment, folder, (name, path, stop) => Patiently(c => _copies.Put(name, path, c), stop));
+        var outputs = await _outputs.Send(Results().Earlier, cancel);
+        var metrics = Results().Metrics;
+        var whole = outputs.Count + metrics.Length == 0
+            ? set
+            : set with { Outputs = outputs, Metrics = metrics, Task = assignment.Attempt.Task.Index };
+        var index = Encoding.UTF8.GetBytes(AgentJson.Write(whole));
         var reference = await Patiently(c => _data.PutCheckpoint(index, Residency, c), cancel);
+        _index = set;
         var name = CheckpointIndex.Reference(tools.Node.Region, reference.Sha256);
-        return new KeptCheckpoint(name, savedAt, set.Step, files.Length, files.Sum(f => f.SizeBytes));
+        return new KeptCheckpoint(name, savedAt, set.Step, set.Files.Count, set.Files.Sum(f => f.SizeBytes));
     }
 
     private async Task<ArtifactRef> Send(CheckpointPart part, SafeFileHandle held, CancellationToken cancel)

@@ -51,7 +51,9 @@ internal sealed record CheckpointSet(long Step, IReadOnlyList<CheckpointPart> Pa
         using var held = files.Hold(ManifestName, out var written);
         if (written.SizeBytes > ManifestBytesAtMost)
             throw new InvalidDataException($"{ManifestName} is larger than {ManifestBytesAtMost} bytes");
-        var bytes = File.ReadAllBytes(FileCalls.PathOf(held));
+        using var open = FileCalls.OpenToRead(FileCalls.PathOf(held));
+        var bytes = new byte[written.SizeBytes];
+        Array.Resize(ref bytes, RandomAccess.Read(open, bytes, 0));
         if (Parsed(bytes) is not var (step, names, hashes)) return null;
         var parts = FilesOf(names, files, Path.GetDirectoryName(manifest)!)
             .Select(n => new CheckpointPart(n, Named(files, n), hashes.GetValueOrDefault(n))).ToList();

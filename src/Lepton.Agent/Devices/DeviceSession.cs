@@ -182,6 +182,8 @@ internal sealed partial class DeviceSession : IAttemptDevices, IAsyncDisposable
         public IEnumerable<MetricPoint> Figures() =>
             Volatile.Read(ref session._latest) is { } sweep ? HeldFigures.Of(hold.Devices, hold.Used, sweep.Loads) : [];
 
+        public AttemptUsage? UsageAt(DateTimeOffset now) => hold.Devices.IsEmpty ? null : hold.Meter.At(now);
+
         public async Task<AttemptUsage?> Release(DateTimeOffset endedAt)
         {
             // A device that keeps a dead process is not to be trusted with another one.

@@ -34,6 +34,9 @@ internal interface IHeldDevices
     /// <summary>What they do now, as figures of the attempt; none where nobody can say.</summary>
     IEnumerable<MetricPoint> Figures() => [];
 
+    /// <summary>What the attempt has used so far; null: it holds no device.</summary>
+    AttemptUsage? UsageAt(DateTimeOffset now) => null;
+
     /// <summary>Completes when no device lists a process of the attempt any more, with what it used; null when it held none. The attempt's processes must have ended.</summary>
     Task<AttemptUsage?> Release(DateTimeOffset endedAt);
 }

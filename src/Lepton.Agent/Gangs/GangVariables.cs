@@ -72,14 +72,18 @@ internal sealed class GangVariables
         yield return ("PET_NPROC_PER_NODE", Text(Math.Max(1, devices)));
         yield return ("WORLD_SIZE", Text(_size));
         yield return ("RANK", Text(_rank));
-        yield return ("LOCAL_WORLD_SIZE", Text(localSize));
-        yield return ("LOCAL_RANK", Text(localRank));
+        // Lightning and torchrun take each member for a node, wherever it runs.
+        yield return ("NODE_RANK", Text(_rank));
+        yield return ("GROUP_RANK", Text(_rank));
+        yield return ("LOCAL_WORLD_SIZE", "1");
+        yield return ("LOCAL_RANK", "0");
         yield return ($"{OfMpi}SIZE", Text(_size));
         yield return ($"{OfMpi}RANK", Text(_rank));
         yield return ($"{OfMpi}LOCAL_SIZE", Text(localSize));
         yield return ($"{OfMpi}LOCAL_RANK", Text(localRank));
         var hosts = folder.WriteHosts(addresses);
         foreach (var name in s_hostFiles) yield return (name, hosts);
+        foreach (var variable in _size > 1 ? MpiAlone.Variables(folder) : []) yield return variable;
         if (OwnAddress.InterfaceOf(addresses[_rank]) is not { } network) yield break;
         yield return ("NCCL_SOCKET_IFNAME", $"={network}");
         yield return ("GLOO_SOCKET_IFNAME", network);

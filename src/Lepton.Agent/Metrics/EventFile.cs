@@ -1,7 +1,7 @@
 using System.Buffers.Binary;
 using Google.Protobuf;
+using Lepton.Agent.Data;
 using Lepton.Linux;
-using Microsoft.Win32.SafeHandles;
 
 namespace Lepton.Agent.Metrics;
 
@@ -9,9 +9,8 @@ namespace Lepton.Agent.Metrics;
 /// Follows a TensorBoard event file: records, each with its length before it and a checksum behind, of which those with
 /// scalars are figures. What else they hold (images, graphs) is passed over.
 /// </summary>
-/// <param name="prefix">Before each tag: which of several files of the task it is.</param>
-/// <param name="hold">Holds the file, if it is still one of the task.</param>
-internal sealed class EventFile(string path, string prefix, Func<SafeFileHandle> hold)
+/// <param name="name">Its path below the folder.</param>
+internal sealed class EventFile(TaskFolder folder, string path, string name)
 {
     private const int HeadBytes = 12;
     private const int ChecksumBytes = 4;
@@ -23,14 +22,17 @@ internal sealed class EventFile(string path, string prefix, Func<SafeFileHandle>
 
     public string Path => path;
 
+    /// <summary>The folder in which it lies, below the output or working folder; empty at their top.</summary>
+    public string Run { get; } = System.IO.Path.GetDirectoryName(name)!;
+
     /// <summary>Everything before it was read.</summary>
-    public long Position { get; private set; }
+    public long Position { get; set; }
 
     /// <summary>Reads the records that are whole.</summary>
     /// <param name="take">Gets each point, and the place behind its record.</param>
     public void Read(Action<MetricPoint, long> take)
     {
-        using var held = hold();
+        using var held = folder.Hold(name, out _);
         using var file = FileCalls.OpenToRead(FileCalls.PathOf(held));
         var length = RandomAccess.GetLength(file);
         var head = new byte[HeadBytes];
@@ -52,7 +54,7 @@ internal sealed class EventFile(string path, string prefix, Func<SafeFileHandle>
     }
 
     /// <summary>Event: 1 wall time, 2 step, 5 summary.</summary>
-    private List<MetricPoint> Points(byte[] record)
+    private static List<MetricPoint> Points(byte[] record)
     {
         var found = new List<MetricPoint>();
         var (at, step) = ((DateTimeOffset?)null, 0L);
@@ -76,7 +78,7 @@ internal sealed class EventFile(string path, string prefix, Func<SafeFileHandle>
                     if (tag >> 3 != 1) return false;
                     if (Scalar(input.ReadBytes()) is var (name, value) && name is not null && value is { } known)
                     {
-                        var point = new MetricPoint(prefix + name, known, step, at);
+                        var point = new MetricPoint(name, known, step, at);
                         if (MetricPoint.IsKept(point)) found.Add(point);
                     }
 

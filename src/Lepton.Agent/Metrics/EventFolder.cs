@@ -1,50 +1,92 @@
+using Lepton.Agent.Attempts;
 using Lepton.Agent.Data;
+using Lepton.Linux;
 
 namespace Lepton.Agent.Metrics;
 
-/// <summary>The TensorBoard event files that a task has in its output folder.</summary>
-internal sealed class EventFolder(string folder, TaskFolder files, TimeProvider time)
+/// <summary>The TensorBoard event files that a task writes into its output folder or its working folder.</summary>
+/// <param name="declared">The outputs of the task's spec.</param>
+internal sealed class EventFolder(
+    AttemptFolder folder, IEnumerable<string> declared, CurveNames names, TimeProvider time)
 {
-    private const string NamePart = "tfevents";
-    private const int FilesAtMost = 32;
+    public const int FilesAtMost = 256;
+
     private const int DepthAtMost = 6;
 
     /// <summary>To look for new files costs more than to look into known ones.</summary>
     private static readonly TimeSpan s_lookEvery = TimeSpan.FromSeconds(5);
 
-    /// <summary>Folders whose name says which of several curves of the same tag it is.</summary>
-    private static readonly string[] s_parts = ["train", "val", "valid", "validation", "eval", "test"];
+    /// <summary>PyTorch, Lightning and the examples of Keras write here unless they are told otherwise.</summary>
+    private static readonly string[] s_usual = ["runs", "lightning_logs", "logs"];
 
     private readonly List<EventFile> _files = [];
     private long _lookedAt = time.GetTimestamp();
 
     public IReadOnlyList<EventFile> Files => _files;
 
+    /// <summary>The task has more event files than are read.</summary>
+    public bool HasTooMany { get; private set; }
+
     /// <summary>Reads what was written since the last call.</summary>
     /// <param name="isLast">Look for new files in any case: the task is over.</param>
     public void Read(Action<EventFile, MetricPoint, long> take, bool isLast)
     {
         if (isLast || time.GetElapsedTime(_lookedAt) >= s_lookEvery) Look();
-        foreach (var file in _files) file.Read((point, behind) => take(file, point, behind));
+        foreach (var file in _files)
+        {
+            try
+            {
+                file.Read((point, behind) => take(file, point with { Name = names.Of(file.Run, point.Name) }, behind));
+            }
+            catch (Exception gone) when (gone is IOException or UnauthorizedAccessException)
+            {
+                // The next look drops a file that is gone.
+            }
+        }
     }
 
     private void Look()
     {
         _lookedAt = time.GetTimestamp();
-        if (!Directory.Exists(folder)) return;
-        var options = new EnumerationOptions { RecurseSubdirectories = true, MaxRecursionDepth = DepthAtMost, AttributesToSkip = FileAttributes.ReparsePoint };
-        foreach (var path in Directory.EnumerateFiles(folder, $"*{NamePart}*", options))
+        var gone = _files.FindAll(file => !File.Exists(file.Path));
+        _files.RemoveAll(gone.Contains);
+        foreach (var run in gone.Select(f => f.Run).Except(_files.Select(f => f.Run))) names.Forget(run);
+
+        // A working folder may hold a data set, so only some of its folders are searched.
+        var tops = s_usual.Union(declared.Select(pattern => pattern.Split('/')[0]));
+        var inWork = tops.SelectMany(top => Below(Path.Combine(folder.Work, top)));
+        Add(folder.Work, inWork.Where(path => FileCalls.StateOf(path)?.WrittenAt >= folder.BeganAt), gone);
+        Add(folder.Out, Below(folder.Out), gone);
+    }
+
+    /// <remarks>A file of the same name in the other folder is a copy, and one that is gone was moved.</remarks>
+    private void Add(string top, IEnumerable<string> paths, List<EventFile> gone)
+    {
+        var known = _files.Select(file => file.Path).ToHashSet(StringComparer.Ordinal);
+        var elsewhere = known.Where(path => !IsBelow(top, path)).Select(Path.GetFileName).ToHashSet();
+        foreach (var path in paths.Where(path => !known.Contains(path)).Order(StringComparer.Ordinal))
         {
-            if (_files.Count == FilesAtMost) return;
-            if (_files.Exists(f => f.Path == path)) continue;
-            var name = Path.GetRelativePath(folder, path);
-            _files.Add(new EventFile(path, PrefixOf(path), () => files.Hold(name, out _)));
+            var name = Path.GetFileName(path);
+            if (elsewhere.Contains(name)) continue;
+            HasTooMany |= _files.Count >= FilesAtMost;
+            if (_files.Count >= FilesAtMost) return;
+            var moved = gone.Find(file => !IsBelow(top, file.Path) && Path.GetFileName(file.Path) == name);
+            var files = new TaskFolder(top, folder.OfTask);
+            _files.Add(new EventFile(files, path, Path.GetRelativePath(top, path)) { Position = moved?.Position ?? 0 });
         }
     }
 
-    private static string PrefixOf(string path)
+    private static bool IsBelow(string top, string path) => path.StartsWith(top + "/", StringComparison.Ordinal);
+
+    private static string[] Below(string top)
     {
-        var last = Path.GetFileName(Path.GetDirectoryName(path))!;
-        return s_parts.Contains(last, StringComparer.OrdinalIgnoreCase) ? $"{last}/" : "";
+        if (FileCalls.StateOf(top)?.Kind != FileKind.Folder) return [];
+        var options = new EnumerationOptions
+        {
+            RecurseSubdirectories = true,
+            MaxRecursionDepth = DepthAtMost,
+            AttributesToSkip = FileAttributes.ReparsePoint,
+        };
+        return Directory.GetFiles(top, "*tfevents*", options);
     }
 }

@@ -1,4 +1,5 @@
 using System.Text;
+using Lepton.Linux;
 
 namespace Lepton.Agent.Metrics;
 
@@ -22,7 +23,7 @@ internal sealed class MetricsFile(string path)
     public void Read(Action<MetricPoint, long> take)
     {
         if (!File.Exists(path)) return;
-        using var file = new FileStream(path, FileMode.Open, FileAccess.Read, FileShare.ReadWrite | FileShare.Delete, bufferSize: 0);
+        using var file = new FileStream(FileCalls.OpenToRead(path), FileAccess.Read, bufferSize: 0);
         if (file.Length < Position) Position = 0;      // written anew
         if (file.Length == Position) return;
         var buffer = new byte[Math.Min(file.Length - Position, ReadAtMost)];

@@ -6,38 +6,60 @@ using Lepton.Model;
 namespace Lepton.Agent.Metrics;
 
 /// <summary>
-/// All figures that a task reports: lines in its metrics file, and TensorBoard event files in its output folder. Keeps
+/// All figures that a task reports: lines in its metrics file, and TensorBoard event files in its folders. Keeps
 /// the last value of each name, and writes all of them for the region.
 /// </summary>
 /// <remarks>
 /// An agent that takes the attempt over reads everything again for the last values. How far the agent before it had come
 /// stands beside the series, so that nothing is in there twice.
 /// </remarks>
-internal sealed class RunMetrics(AttemptFolder folder, TimeProvider time)
+internal sealed class RunMetrics
 {
-    /// <summary>Names beyond these are not kept: the values travel in every heartbeat.</summary>
-    public const int NamesAtMost = 64;
-
+    private const int NameLengthAtMost = 200;
     private const string Lines = "lines";
 
-    private readonly MetricsFile _file = new(folder.Metrics);
-    private readonly EventFolder _events = new(folder.Out, new(folder.Out, folder.OfTask), time);
-    private readonly SeriesFile _series = new(folder.Series);
+    private readonly AttemptFolder _folder;
+    private readonly TimeProvider _time;
+    private readonly bool _hasSecrets;
+    private readonly MetricsFile _file;
+    private readonly EventFolder _events;
+    private readonly SeriesFile _series;
     private readonly SortedDictionary<string, MetricValue> _last = new(StringComparer.Ordinal);
+    private readonly HashSet<string> _told = new(StringComparer.Ordinal);
     private Dictionary<string, long>? _before;
-    private bool _isTold;
+    private ImmutableArray<MetricValue> _values = [];
+    private string? _dropped;
 
-    public ImmutableArray<MetricValue> Values => [.. _last.Values];
+    public RunMetrics(AttemptFolder folder, TimeProvider time, TaskTemplate? template = null)
+    {
+        (_folder, _time, _hasSecrets) = (folder, time, template?.Secrets is { Count: > 0 });
+        _file = new(folder.Metrics);
+        _series = new(folder.Series);
+        _events = new(folder, template?.Outputs.OrEmpty() ?? [], new CurveNames(Rename), time);
+    }
+
+    /// <summary>The last value of each name. Any thread may read it.</summary>
+    public ImmutableArray<MetricValue> Values => _values;
+
+    /// <summary>Begins with what earlier attempts had reported when the restored checkpoint was saved.</summary>
+    public void Inherit(IEnumerable<MetricValue> earlier)
+    {
+        foreach (var value in earlier) _last.TryAdd(value.Name, value);
+        _values = [.. _last.Values];
+        _series.Repeat(_values);
+    }
 
     /// <summary>Takes in what was written since the last call. True when a value changed.</summary>
     /// <param name="isLast">The task writes no more.</param>
     public bool Read(bool isLast = false)
     {
         _before ??= ReadState();
-        var (now, changed) = (time.GetUtcNow(), false);
+        var (now, changed) = (_time.GetUtcNow(), false);
         _file.Read((point, behind) => changed |= Take(point, now, behind > _before.GetValueOrDefault(Lines)));
         _events.Read((file, point, behind) => changed |= Take(point, now, behind > _before.GetValueOrDefault(file.Path)), isLast);
         if (!changed) return false;
+        _values = [.. _last.Values];
+        _series.Repeat(_values);
         _series.Save();
         SaveState();
         return true;
@@ -46,24 +68,52 @@ internal sealed class RunMetrics(AttemptFolder folder, TimeProvider time)
     /// <summary>Keeps what the agent has measured beside the series of the task; only those travel with the beats.</summary>
     public void Add(IEnumerable<MetricPoint> measured)
     {
-        var now = time.GetUtcNow();
+        var now = _time.GetUtcNow();
         foreach (var point in measured) _series.Add(point, now);
+        _series.Repeat(_values);
         _series.Save();
     }
 
-    /// <summary>Once, what was in the metrics file and was no figure; null: nothing, or it was said.</summary>
-    public string? Remark()
+    /// <summary>Says what is not kept, each thing once.</summary>
+    public IReadOnlyList<string> Remarks() => _file.Unknown is null && _dropped is null && !_events.HasTooMany
+        ? []
+        : [.. AllRemarks().Where(_told.Add)];
+
+    private IEnumerable<string> AllRemarks()
     {
-        if (_isTold || _file.Unknown is not { } line) return null;
-        _isTold = true;
-        return $"a line of LEPTON_METRICS_FILE is not a metric and is ignored, as are all like it: '{line}'. "
-            + "Write {\"name\":\"loss\",\"value\":0.25,\"step\":40}, or: loss 0.25 40";
+        if (_file.Unknown is { } line)
+        {
+            // A quote that is cut or escaped could show a secret in spite of the mask.
+            var quote = _hasSecrets ? "" : $": '{line}'";
+            yield return $"a line of LEPTON_METRICS_FILE is not a metric and is ignored, as are all like it{quote}. "
+                + "Write {\"name\":\"loss\",\"value\":0.25,\"step\":40}, or: loss 0.25 40";
+        }
+
+        if (_dropped is { } name)
+        {
+            yield return $"the metric '{OutputFiles.Shown(name)}' is not kept, and others may not be: a task has at "
+                + $"most {MetricValue.NamesKept} names of {NameLengthAtMost} characters each";
+        }
+
+        if (_events.HasTooMany) yield return $"only the first {EventFolder.FilesAtMost} TensorBoard files are read";
+    }
+
+    private void Rename(string from, string to)
+    {
+        if (_last.Remove(from, out var value)) _last[to] = value with { Name = to };
+        _series.Rename(from, to);
     }
 
     private bool Take(MetricPoint point, DateTimeOffset now, bool isNew)
     {
-        if (!_last.ContainsKey(point.Name) && _last.Count >= NamesAtMost) return false;
-        _last[point.Name] = new MetricValue(point.Name, point.Value, point.Step);
+        var isFull = _last.Count >= MetricValue.NamesKept && !_last.ContainsKey(point.Name);
+        if (isFull || point.Name.Length > NameLengthAtMost)
+        {
+            _dropped ??= point.Name;
+            return false;
+        }
+
+        _last[point.Name] = MetricValue.Of(point.Name, point.Value, point.Step);
         if (isNew) _series.Add(point, now);
         return true;
     }
@@ -71,8 +121,8 @@ internal sealed class RunMetrics(AttemptFolder folder, TimeProvider time)
     private Dictionary<string, long> ReadState()
     {
         var state = new Dictionary<string, long>(StringComparer.Ordinal);
-        if (!File.Exists(folder.SeriesState)) return state;
-        foreach (var line in File.ReadLines(folder.SeriesState))
+        if (!File.Exists(_folder.SeriesState)) return state;
+        foreach (var line in File.ReadLines(_folder.SeriesState))
         {
             var space = line.IndexOf(' ', StringComparison.Ordinal);
             if (space > 0 && long.TryParse(line.AsSpan(0, space), NumberStyles.None, CultureInfo.InvariantCulture, out var position)) state[line[(space + 1)..]] = position;
@@ -87,7 +137,7 @@ internal sealed class RunMetrics(AttemptFolder folder, TimeProvider time)
         var text = string.Concat(read.Select(l => string.Create(CultureInfo.InvariantCulture, $"{l.Position} {l.Path}\n")));
         try
         {
-            WholeFile.Write(folder.SeriesState, text);
+            WholeFile.Write(_folder.SeriesState, text);
         }
         catch (Exception failure) when (failure is IOException or UnauthorizedAccessException)
         {

@@ -21,7 +21,7 @@ internal static class TeamFolders
     /// <summary>Lets other users pass through the state folder, after everything in it is closed to them.</summary>
     public static void Open(string stateFolder)
     {
-        string[] passed = [HomesIn(stateFolder), AttemptFolder.Root(stateFolder)];
+        string[] passed = [HomesIn(stateFolder), AttemptFolder.Root(stateFolder), TaskPaths.Root(stateFolder)];
         foreach (var entry in Directory.GetFileSystemEntries(stateFolder).Except(passed)) FileRights.MakePrivate(entry);
         foreach (var folder in AttemptFolder.All(stateFolder).Where(folder => !IsOfTeam(folder)))
         {
@@ -50,7 +50,7 @@ internal static class TeamFolders
             if (FileCalls.StateOf(path) is { } state) Give(Encoding.UTF8.GetBytes(path), state.Kind, user);
         }
 
-        FileRights.Give(Encoding.UTF8.GetBytes(folder.Path), 0, user.Group);
+        FileRights.Give(Encoding.UTF8.GetBytes(folder.Home), 0, user.Group);
         SetMode(folder.Path, ForGroup);
     }
 

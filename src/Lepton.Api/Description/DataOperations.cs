@@ -30,6 +30,10 @@ internal sealed partial class DataOperations(OpenApiDocument document)
         data.AddArtifacts();
         data.AddAppendable("logs", "Log", "log");
         data.AddAppendable("series", "Series", "metric series");
+        var claims = data.Add(HttpMethod.Get, "/data/claims", "ReadClaims", "Ask which files the region's jobs need");
+        var lists = ObjectOf(
+            ("jobs", ListOf(Text)), ("live", ListOf(Text)), ("ended", ListOf(Text)), ("indexes", ListOf(Text)));
+        Answer(claims, 200, "The active jobs, and the hashes that active and ended jobs name.", Json, lists);
         var secrets = data.Add(
             HttpMethod.Get, $"/data/secrets/{Attempt}", "ReadAttemptSecrets", "Read the secrets of a running attempt");
         var values = new OpenApiSchema { Type = JsonSchemaType.Object, AdditionalProperties = Text };

@@ -29,8 +29,9 @@ internal static class JobEndpoints
             .WithName("RetryJob").WithTags("jobs").WithSummary("Run a job that is over again, as a new job")
             .WithDescription(
                 "With failed=true only what did not succeed runs; the rest is taken over with its outputs. "
+                + "Each set changes a field of the spec first, as in set=timeLimit=2h. "
                 + "Answers once the new job is durable. Repeating with the same Idempotency-Key meets the same job.")
-            .Takes("failed")
+            .Takes("failed", "set")
             .Produces<SubmitAccepted>(StatusCodes.Status202Accepted).Fails(404, 409, 415, 422);
         api.MapDelete("/jobs/{id}", Cancel)
             .WithName("CancelJob").WithTags("jobs")
@@ -75,12 +76,13 @@ internal static class JobEndpoints
     private static async Task<IResult> Retry(
         string id,
         bool? failed,
+        [FromQuery(Name = "set")] string[]? changes,
         [FromHeader(Name = LeptonHeaders.IdempotencyKey)] string? idempotencyKey,
         HttpResponse response,
         ILepton lepton,
         CancellationToken cancel)
     {
-        var options = new RetryOptions(failed ?? false, idempotencyKey);
+        var options = new RetryOptions(failed ?? false, idempotencyKey) { Changes = [.. changes ?? []] };
         var accepted = await lepton.RetryJobAsync(Answers.Id(id), options, cancel);
         if (accepted.Replayed) response.Headers[LeptonHeaders.IdempotentReplayed] = "true";
         response.Headers.Location = $"{LeptonApi.Prefix}/jobs/{accepted.Job}";

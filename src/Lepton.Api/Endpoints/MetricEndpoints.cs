@@ -24,7 +24,8 @@ internal static class MetricEndpoints
                 Read(Answers.Id(id), names, attempt, points, l, c))).WithName("GetMetricsById");
         api.MapGet("/compare", Compare)
             .WithName("CompareTasks").WithTags("tasks").WithSummary("Tasks side by side: their parameters, and the last value of each metric")
-            .WithDescription("With format=csv it is a table for a spreadsheet.")
+            .WithDescription(
+                "sort=best ranks them as `lepton compare` does. With format=csv it is a table for a spreadsheet.")
             .Takes("job", "name", "queue", "state", "region", "label", "owner", "filter", "sort", "limit", "cursor", "format")
             .Produces<TaskComparison>().Fails(404, 409);
     }
@@ -60,7 +61,7 @@ internal static class MetricEndpoints
 
     private static CsvTable Table(TaskComparison found)
     {
-        var table = new CsvTable(["task", "name", "state", .. found.Parameters, .. found.Metrics]);
+        var table = new CsvTable(ColumnNames.Of(["task", "name", "state"], found.Parameters, found.Metrics));
         foreach (var task in found.Items)
         {
             table.Add(
@@ -69,7 +70,9 @@ internal static class MetricEndpoints
                 task.Name,
                 task.State,
                 .. found.Parameters.Select(p => task.Parameters.GetValueOrDefault(p)),
-                .. found.Metrics.Select(m => task.Metrics.TryGetValue(m, out var value) ? value.ToString("R", CultureInfo.InvariantCulture) : null),
+                .. found.Metrics.Select(m => task.Metrics.TryGetValue(m, out var value)
+                    ? value.ToString("R", CultureInfo.InvariantCulture)
+                    : task.NonFiniteMetrics?.GetValueOrDefault(m)),
             ]);
         }
 

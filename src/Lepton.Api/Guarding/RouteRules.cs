@@ -114,6 +114,7 @@ internal static class RouteRules
         PUT     data/artifacts/{sha256}                             sender
         GET     data/artifacts/{sha256}                             machine
         POST    data/teams/{team}/artifacts                         machine
+        GET     data/claims                                         machine
         GET     data/secrets/{job}/{index:int}/{attempt:int}        machine
         GET     data/logs/{job}/{index:int}/{attempt:int}           machine
         POST    data/logs/{job}/{index:int}/{attempt:int}           machine

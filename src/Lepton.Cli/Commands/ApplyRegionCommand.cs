@@ -32,6 +32,7 @@ internal static class ApplyRegionCommand
                 c => c.Changes.Select(s => s.Field),
                 c => Show(context, c));
             context.Print.Note(Words(change));
+            foreach (var warning in change.Warnings ?? []) context.Print.Warn(warning);
             return ExitCodes.Done;
         });
         return command;

@@ -21,7 +21,7 @@ internal static class Arguments
 
     public static Option<TaskNumbers?> TasksOfJob() => new("--task")
     {
-        Description = "Only these tasks of the job, by index: 3, or 0-3,7.",
+        Description = "Only these tasks of the job, by index or name: 3, 0-3,7, train/1, train.",
         HelpName = "INDEXES",
         CustomParser = TaskNumbers.Parse,
     };

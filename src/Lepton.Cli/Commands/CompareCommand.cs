@@ -1,8 +1,8 @@
 using System.CommandLine;
-using System.Globalization;
 using Lepton.Cli.Comparing;
 using Lepton.Cli.Output;
 using Lepton.Client;
+using Lepton.Client.Metrics;
 using Lepton.Client.Wire;
 
 namespace Lepton.Cli.Commands;
@@ -36,7 +36,7 @@ internal static class CompareCommand
                 throw new UsageException("--highest and --lowest exclude each other.", "Leave one of them out.");
             if (parsed.GetValue(csv)) context.RefuseOutput("--csv says how to write it");
             var asked = new Asked(
-                await context.IdOf(parsed.GetRequiredValue(id)),
+                await context.JobOf(parsed.GetRequiredValue(id)),
                 parsed.GetValue(by),
                 isHighest || isLowest ? isHighest : null,
                 parsed.GetValue(top),
@@ -50,43 +50,71 @@ internal static class CompareCommand
     private static async Task Run(CommandContext context, Asked asked)
     {
         var job = await context.Lepton.GetJobAsync(asked.Id, context.Cancel);
-        var tasks = new List<TaskSummary>();
-        await foreach (var task in new JobHandle(context.Lepton, job.Id).TasksAsync(context.Cancel)) tasks.Add(task);
-        var comparison = new Comparison(tasks, metrics => Ranked(metrics, asked));
+        var tasks = new List<ComparedTask>();
+        var filter = new TaskFilter { Job = job.Id, Limit = ListLimits.Longest };
+        do
+        {
+            var page = await context.Lepton.CompareAsync(filter, context.Cancel);
+            tasks.AddRange(page.Items);
+            filter = filter with { Cursor = page.NextCursor };
+        }
+        while (filter.Cursor is not null);
+
+        // The only task of a job is named without its group.
+        if (tasks is [var only] && job.Groups is [var group]) tasks = [only with { Name = $"{job.Name}/{group.Name}" }];
+        var comparison = new Comparison(tasks, Ranked(tasks, asked));
+        var picksBest = asked.Top is not null && !asked.Csv && context.Print.Kind == OutputKind.Name;
+        if (picksBest) RequireBest(context, comparison);
         Compared[] shown = [.. comparison.Tasks.Take(asked.Top ?? (asked.Csv || !context.Print.ForPeople ? int.MaxValue : UsuallyShown))];
         if (asked.Csv) WriteCsv(context, comparison, shown);
         else context.Print.Data(shown, CliJson.Default.ComparedArray, rows => rows.Select(t => t.Task), rows => Show(context, comparison, rows));
         Note(context, comparison, shown.Length, tasks.Count(t => !TaskStates.IsOver(t.State)));
     }
 
-    private static Ranking? Ranked(IReadOnlyCollection<string> metrics, Asked asked)
+    /// <summary>A script takes the first name for the best task, and sees no table.</summary>
+    private static void RequireBest(CommandContext context, Comparison comparison)
     {
+        if (comparison.Ranking is { IsGuess: true, Metric: var metric } && comparison.Tasks.Count > 1)
+        {
+            throw new UsageException(
+                $"The name '{metric}' does not tell whether its highest or its lowest value is the best.",
+                "Add --highest or --lowest, or choose another metric with --by.");
+        }
+
+        if (comparison.IsFirstSound) return;
+        context.Print.Warn($"no task has succeeded with a finite {comparison.Ranking?.Metric ?? "metric"}");
+    }
+
+    private static Ranking? Ranked(IReadOnlyList<ComparedTask> tasks, Asked asked)
+    {
+        var metrics = Ranking.MetricsOf(tasks);
         if (asked.By is { } by && !metrics.Contains(by))
         {
             var known = metrics.Count == 0 ? "No task has reported one." : $"There are: {string.Join(", ", metrics)}.";
             throw new UsageException($"--by '{by}' is not a metric of this job.", known);
         }
 
-        return Ranking.Of(metrics, asked.By, asked.HighestFirst);
+        return Ranking.Of(tasks, asked.By, asked.HighestFirst);
     }
 
     private static void Show(CommandContext context, Comparison comparison, Compared[] tasks)
     {
         if (tasks.Length == 0) return;
-        var hasGroups = tasks.Select(t => t.Group).Distinct().Skip(1).Any();
+        var hasNames = tasks[0].NameInJob is not null;
         var isDone = tasks.All(t => TaskStates.HasSucceeded(t.State));
         string[] parameters = [.. comparison.Varying];
         var columns = new List<string> { "TASK" };
-        if (hasGroups) columns.Add("GROUP");
+        if (hasNames) columns.Add("INDEX");
         if (!isDone) columns.Add("STATE");
-        var grid = new Grid([.. columns, .. parameters, .. comparison.Metrics]) { Spare = [.. comparison.Metrics.Skip(1).Reverse()] };
+        var names = ColumnNames.Of(columns, parameters, comparison.Metrics);
+        var grid = new Grid([.. names]) { Spare = [.. names.Skip(columns.Count + parameters.Length + 1).Reverse()] };
         foreach (var task in tasks)
         {
-            var cells = new List<string?> { task.Index };
-            if (hasGroups) cells.Add(task.Group);
+            var cells = new List<string?> { task.NameInJob ?? task.Index };
+            if (hasNames) cells.Add(task.Index);
             if (!isDone) cells.Add(task.State);
             cells.AddRange(parameters.Select(p => task.Parameters.GetValueOrDefault(p)));
-            cells.AddRange(comparison.Metrics.Select(m => task.Metrics.TryGetValue(m, out var value) ? Short(value) : null));
+            cells.AddRange(comparison.Metrics.Select(m => task.Text(m, "G6")));
             grid.Add([.. cells]);
         }
 
@@ -96,11 +124,11 @@ internal static class CompareCommand
     private static void WriteCsv(CommandContext context, Comparison comparison, Compared[] tasks)
     {
         var lines = context.Terminal.Out;
-        lines.WriteLine(Csv.Row(["task", "group", "state", .. comparison.Parameters, .. comparison.Metrics]));
+        lines.WriteLine(Csv.Row(ColumnNames.Of(["task", "group", "state"], comparison.Parameters, comparison.Metrics)));
         foreach (var task in tasks)
         {
             var parameters = comparison.Parameters.Select(p => task.Parameters.GetValueOrDefault(p));
-            var metrics = comparison.Metrics.Select(m => task.Metrics.TryGetValue(m, out var value) ? Csv.Number(value) : null);
+            var metrics = comparison.Metrics.Select(m => task.Text(m, "R"));
             lines.WriteLine(Csv.Row([task.Task, task.Group, task.State, .. parameters, .. metrics]));
         }
     }
@@ -110,7 +138,8 @@ internal static class CompareCommand
         if (comparison.Ranking is { } ranking)
         {
             var (first, other) = ranking.HighestFirst ? ("highest", "lowest") : ("lowest", "highest");
-            context.Print.Note($"{first} {ranking.Metric} first; otherwise: --by METRIC, --{other}");
+            var guess = ranking.IsGuess ? ", which is a guess" : "";
+            context.Print.Note($"{first} {ranking.Metric} first{guess}; otherwise: --by METRIC, --{other}");
         }
         else
         {
@@ -119,8 +148,6 @@ internal static class CompareCommand
 
         if (shown < comparison.Tasks.Count) context.Print.Note(FormattableString.Invariant($"{shown:N0} of {comparison.Tasks.Count:N0} tasks shown; more: --top N"));
         if (unfinished > 0)
-            context.Print.Note($"{Words.Count(unfinished, "task")} not finished: metrics are shown when a task ends");
+            context.Print.Note($"{Words.Count(unfinished, "task")} not finished: ranked after those that have succeeded");
     }
-
-    private static string Short(double value) => value.ToString("G6", CultureInfo.InvariantCulture);
 }

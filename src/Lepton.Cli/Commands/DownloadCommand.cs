@@ -94,6 +94,7 @@ internal static class DownloadCommand
                 var size = Words.Bytes(lines.Sum(l => l.SizeBytes));
                 context.Print.Line($"{Words.Count(lines.Length, "file")}, {size}, in {place}");
             });
+        if (!choice.IsOneTask) NamedFolders.Link(context, folder, files);
         choice.NoteUnfinished(context);
     }
 

@@ -7,6 +7,8 @@ namespace Lepton.Cli.Commands;
 /// <summary><c>lepton logs ID</c>: the log of a task, or of all tasks of a job, as it is or as it grows.</summary>
 internal static class LogsCommand
 {
+    private static readonly TimeSpan s_lookEvery = TimeSpan.FromMilliseconds(250);
+
     private sealed record Asked(string Id, bool Follow, int? Attempt, int? Tail);
 
     public static Command Create(Runner runner)
@@ -24,11 +26,24 @@ internal static class LogsCommand
             context.RefuseOutput("logs writes the log as it is");
             var whose = await context.IdOf(parsed.GetRequiredValue(id));
             var asked = new Asked(whose, parsed.GetValue(follow), parsed.GetValue(attempt), parsed.GetValue(tail));
-            if (whose.Contains('/', StringComparison.Ordinal)) await OneTask(context, asked);
-            else await OfJob(context, asked);
+            var isTask = whose.Contains('/', StringComparison.Ordinal);
+            var printing = isTask ? OneTask(context, asked) : OfJob(context, asked);
+            await (asked.Follow ? WhileRead(context, printing) : printing);
             return ExitCodes.Done;
         });
         return command;
+    }
+
+    /// <summary>A task may print nothing for hours after the line that <c>grep -m1</c> has waited for.</summary>
+    private static async Task WhileRead(CommandContext context, Task printing)
+    {
+        while (!printing.IsCompleted)
+        {
+            if (context.Terminal.HasReaderLeft()) throw new ReaderLeftException();
+            await printing.WaitAsync(s_lookEvery).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
+        }
+
+        await printing;
     }
 
     private static async Task OfJob(CommandContext context, Asked asked)

@@ -40,8 +40,14 @@ internal static class OutputsCommand
     private static void Show(CommandContext context, OutputChoice choice)
     {
         if (choice.Files.Count == 0) return;
-        var grid = new Grid("TASK", "NAME", "SIZE", "REGION");
-        foreach (var f in choice.Files) grid.Add(f.Index, f.File.Name, Words.Bytes(f.File.SizeBytes), f.File.Region);
+        var hasNames = choice.Files[0].TaskName is not null;
+        var grid = new Grid([.. hasNames ? ["TASK", "INDEX"] : (string[])["TASK"], "NAME", "SIZE", "REGION"]);
+        foreach (var f in choice.Files)
+        {
+            string?[] task = hasNames ? [f.TaskName, f.Index] : [f.Index];
+            grid.Add([.. task, f.File.Name, Words.Bytes(f.File.SizeBytes), f.File.Region]);
+        }
+
         context.Print.Table(grid);
     }
 }

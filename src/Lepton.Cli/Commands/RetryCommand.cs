@@ -23,11 +23,14 @@ internal static class RetryCommand
         {
             Description = "Wait until it has finished; exit code 8 when it failed.",
         };
-        var command = new Command("retry", "Run a finished job again, as a new job.") { id, failed, wait };
+        var set = Arguments.Set();
+        var command = new Command("retry", "Run a finished job again, as a new job.") { id, failed, set, wait };
         runner.Bind(command, async (parsed, context) =>
         {
-            var earlier = await context.IdOf(parsed.GetRequiredValue(id));
-            var accepted = await Submit(context, earlier, parsed.GetValue(failed));
+            var earlier = await context.JobOf(parsed.GetRequiredValue(id));
+            var options = new RetryOptions(parsed.GetValue(failed)) { Changes = [.. parsed.GetValue(set) ?? []] };
+            var accepted = await Submitting.Judged(() => Submit(context, earlier, options));
+            foreach (var note in accepted.Notes ?? []) context.Print.Note($"note: {note}");
             context.Submitted(accepted.Job);
             if (!parsed.GetValue(wait))
             {
@@ -47,19 +50,19 @@ internal static class RetryCommand
     }
 
     /// <remarks>A repeat under another key would make a second job: whoever is in doubt looks first.</remarks>
-    private static async Task<SubmitAccepted> Submit(CommandContext context, string id, bool onlyFailed)
+    private static async Task<SubmitAccepted> Submit(CommandContext context, string id, RetryOptions options)
     {
         context.InDoubt = ("it is unknown whether a new job was accepted.", "Look for it first: `lepton jobs`.");
         using var http = HttpLepton.NewHttpClient(context.Server, s_patience);
         var lepton = new HttpLepton(http, context.Time) { Token = context.Token };
-        return await lepton.RetryJobAsync(id, new RetryOptions(onlyFailed), context.Cancel);
+        return await lepton.RetryJobAsync(id, options, context.Cancel);
     }
 
     private static string Said(SubmitAccepted accepted)
     {
         var tasks = Words.Count(accepted.Tasks, "task");
         var again = accepted.TakenOver is { } taken and > 0
-            ? $"{accepted.Tasks - taken} of {tasks} run again, {taken} reused from {accepted.RetryOf}"
+            ? $"{accepted.Tasks - taken} of {tasks} run again, {taken} taken over from {accepted.RetryOf}"
             : $"{tasks} again";
         return $"job {accepted.Job} accepted  {accepted.Name}  {again}";
     }

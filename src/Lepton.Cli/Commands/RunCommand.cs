@@ -10,6 +10,9 @@ namespace Lepton.Cli.Commands;
 /// <summary><c>lepton run -- COMMAND</c>: submits it, prints what it prints, and ends as it ends.</summary>
 internal static class RunCommand
 {
+    private const string InputUnread =
+        "stdin is not passed on, so the program reads nothing. Save the data to a file, and name it in the command";
+
     /// <summary>For the answer to a submit that was on its way when somebody lost patience.</summary>
     private static readonly TimeSpan s_lastWord = TimeSpan.FromSeconds(3);
 
@@ -34,9 +37,21 @@ internal static class RunCommand
             async (parsed, context) =>
             {
                 if (!parsed.GetValue(detach)) context.RefuseOutput("run writes what the program prints");
-                var json = await Spec(context, options.Read(parsed), parsed.GetValue(set) ?? []);
+                var asked = options.Read(parsed);
+                var (json, sendsNothing) = await Spec(context, asked, parsed.GetValue(set) ?? []);
+                var hasInput = context.Terminal.HasInput(false);
+                if (hasInput) context.Print.Warn(InputUnread);
                 var run = new ProgramRun(await Submit(context, json, parsed.GetValue(key)));
-                return parsed.GetValue(detach) ? Leave(context, run) : await Follow(context, run);
+                if (parsed.GetValue(detach)) return Leave(context, run);
+
+                var exit = await Follow(context, run);
+                if (!hasInput && context.Terminal.HasInput(true)) context.Print.Warn(InputUnread);
+                if (sendsNothing && exit is not (ExitCodes.Done or ExitCodes.Interrupted or ProgramRun.OwnFailure))
+                {
+                    context.Print.Note("no files were uploaded; if the program needs this folder, add --files .");
+                }
+
+                return exit;
             },
             ProgramRun.OwnFailure);
         return command;
@@ -45,16 +60,18 @@ internal static class RunCommand
     /// <summary>
     /// What the server takes. Without files and changes it alone judges the spec: reading it here would cost time.
     /// </summary>
-    private static async Task<string> Spec(CommandContext context, RunAsked asked, string[] changes)
+    private static async Task<(string Json, bool SendsNothing)> Spec(
+        CommandContext context, RunAsked asked, string[] changes)
     {
         // In a folder that the node has already, the command finds its files there.
         var isUnasked = !asked.NoFiles && asked.Files is null && asked.Workdir is null;
         var named = isUnasked ? NamedPaths.Of(asked.Command, Environment.CurrentDirectory) : [];
         if (named.Count > 0) asked = asked with { Files = "." };
         var json = RunSpec.Of(asked, context.Terminal.Environment).ToJsonString();
-        if (asked.Files is null && changes.Length == 0) return json;
+        if (asked.Files is null && changes.Length == 0) return (json, isUnasked);
         var document = SpecFile.Made(json, changes, RunSpec.InOptions);
-        return SpecText.ToJson(await new SentFiles(context, named, isToSubmit: true).Of(document));
+        var sent = await new SentFiles(context, named, isToSubmit: true).Of(document);
+        return (SpecText.ToJson(sent), isUnasked && sent.Files is null);
     }
 
     private static int Leave(CommandContext context, ProgramRun run)

@@ -1,5 +1,4 @@
 using System.CommandLine;
-using System.Text;
 using Lepton.Cli.Output;
 using Lepton.Cli.Settings;
 using Lepton.Client.Wire;
@@ -9,12 +8,6 @@ namespace Lepton.Cli.Commands;
 /// <summary><c>lepton secret set|list|remove</c>: values that tasks get as variables and nobody sees.</summary>
 internal static class SecretCommand
 {
-    /// <summary>No secret takes more as a file. The region counts the characters.</summary>
-    private const long MostBytes = 4 * 32 * 1024;
-
-    /// <summary>Refuses what it cannot read, instead of putting other characters there.</summary>
-    private static readonly UTF8Encoding s_text = new(encoderShouldEmitUTF8Identifier: false, throwOnInvalidBytes: true);
-
     public static Command Create(Runner runner) => new("secret", "Keep passwords and tokens for the tasks of a team.")
     {
         Set(runner), List(runner), Remove(runner),
@@ -24,11 +17,15 @@ internal static class SecretCommand
     {
         var name = new Argument<string>("name") { Description = "What specs call it under run.secrets.", HelpName = "NAME" };
         var team = Team();
-        var file = new Option<string?>("--from-file") { Description = "Take the value from this file, as it is. Default: asked for, or the first line of stdin.", HelpName = "FILE" };
+        var file = new Option<string?>("--from-file")
+        {
+            Description = "Take the value from this file. Default: asked for, or all of stdin.",
+            HelpName = "FILE",
+        };
         var command = new Command("set", "Set a secret, or replace its value.") { name, team, file };
         runner.Bind(command, async (parsed, context) =>
         {
-            var value = parsed.GetValue(file) is { } path ? Read(path) : KeyInput.Read(context, "Value", "Type it, or pipe it in: lepton secret set NAME < FILE");
+            var value = SecretInput.Read(context, parsed.GetValue(file));
             var secret = new NewSecret { Name = parsed.GetRequiredValue(name), Value = value, Team = parsed.GetValue(team) };
             var set = await context.Lepton.SetSecretAsync(secret, context.Cancel);
             context.Print.Data(set, LeptonJson.Default.SecretDetail, s => [s.Name], s => context.Print.Line($"secret {s.Name} of team {s.Team} is set"));
@@ -71,26 +68,4 @@ internal static class SecretCommand
     }
 
     private static Option<string?> Team() => new("--team") { Description = "Whose it is. Default: your own team.", HelpName = "TEAM" };
-
-    private static string Read(string path)
-    {
-        try
-        {
-            return new FileInfo(path).Length <= MostBytes
-                ? File.ReadAllText(path, s_text)
-                : throw new UsageException(
-                    $"'{path}' is too large: a secret has at most 32,768 characters.",
-                    "A secret is passed as an environment variable. Store a key to the data in it, not the data.");
-        }
-        catch (DecoderFallbackException)
-        {
-            throw new UsageException(
-                $"'{path}' is not UTF-8 text, and a program gets a secret as text.",
-                "Encode it first: base64 FILE.");
-        }
-        catch (Exception e) when (e is IOException or UnauthorizedAccessException)
-        {
-            throw new UsageException($"'{path}' cannot be read: {e.Message}", "Check the path.");
-        }
-    }
 }

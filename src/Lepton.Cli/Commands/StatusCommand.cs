@@ -66,7 +66,8 @@ internal static class StatusCommand
     {
         var age = task.EndedAt is { } end ? $"took {Words.Span(end - task.SubmittedAt)}" : $"submitted {Words.Span(context.Now - task.SubmittedAt)} ago";
         context.Print.Line(
-            $"{JobWait.Progress(task)}  ({Words.Name(task.Name)}, {age}, requests {Words.Asked(task.Demand)})");
+            $"{JobWait.Progress(task)}  ({Words.Name(Words.WholeName(task))}, {age}, "
+            + $"requests {Words.Asked(task.Demand)})");
         if (task.Parameters is { IsEmpty: false } parameters) context.Print.Line($"with {string.Join(", ", parameters.Select(p => $"{p.Key}={p.Value}"))}");
         Heard(context, task.LastHeardAt);
         ShowDevices(context, task);
@@ -75,6 +76,11 @@ internal static class StatusCommand
         if (task.Attempts.Length > 0) context.Print.Table(Grids.Of(task.Attempts, context.Now));
         foreach (var a in task.Attempts) ShowCheckpoints(context, a);
         foreach (var m in task.Metrics) context.Print.Line(FormattableString.Invariant($"{m.Name} = {m.Value:0.######} (step {m.Step})"));
+        foreach (var m in task.NonFiniteMetrics ?? Enumerable.Empty<KeyValuePair<string, string>>())
+        {
+            context.Print.Line($"{m.Key} = {m.Value} (not finite)");
+        }
+
         foreach (var a in task.Artifacts) context.Print.Line($"{a.Name}  {Words.Bytes(a.SizeBytes)}  {a.Region}  sha256:{a.Sha256}");
         if (task.State == "Pending") context.Print.Note($"why: lepton explain {task.Id}");
     }

@@ -24,7 +24,7 @@ internal static class TasksCommand
                 new TaskFilter
                 {
                     States = filters.States(parsed),
-                    Job = parsed.GetValue(job) is { } whose ? await context.IdOf(whose) : null,
+                    Job = parsed.GetValue(job) is { } whose ? await context.JobOf(whose) : null,
                     Labels = filters.Labels(parsed),
                     JobName = filters.Name(parsed),
                     Queue = filters.Queue(parsed),

@@ -1,3 +1,5 @@
+using System.Globalization;
+using Lepton.Client.Metrics;
 using Lepton.Client.Wire;
 
 namespace Lepton.Cli.Comparing;
@@ -6,16 +8,16 @@ namespace Lepton.Cli.Comparing;
 internal sealed class Comparison
 {
     /// <param name="tasks">In the order of their indexes.</param>
-    /// <param name="rank">From the names of the metrics, in the order in which they were reported, to how they rank.</param>
-    public Comparison(IEnumerable<TaskSummary> tasks, Func<IReadOnlyCollection<string>, Ranking?> rank)
+    /// <param name="ranking">Null: no task has reported anything.</param>
+    public Comparison(IReadOnlyList<ComparedTask> tasks, Ranking? ranking)
     {
-        Compared[] all = [.. tasks.Select(t => new Compared(t)).Where(t => t.Parameters.Count + t.Metrics.Count > 0)];
-        Metrics = [.. all.SelectMany(t => t.Metrics.Keys).Distinct()];
-        Ranking = rank(Metrics);
-        Tasks = Ranking is null ? all : [.. all.OrderBy(Place)];
-        Parameters = [.. all.SelectMany(t => t.Parameters.Keys).Distinct().Order(StringComparer.Ordinal)];
+        var ranked = ranking?.Order(tasks) ?? tasks;
+        Ranking = ranking;
+        IsFirstSound = ranked.Count > 0 && ranking?.IsSound(ranked[0]) == true;
+        Tasks = [.. ranked.Where(HasValues).Select(task => new Compared(task))];
+        Parameters = [.. tasks.SelectMany(t => t.Parameters.Keys).Distinct().Order(StringComparer.Ordinal)];
         // The metric that decides stands next to the parameters.
-        if (Ranking is { } ranking) Metrics = [.. Metrics.OrderBy(m => m != ranking.Metric)];
+        Metrics = [.. Ranking.MetricsOf(tasks).OrderBy(metric => metric != ranking?.Metric)];
     }
 
     public IReadOnlyList<Compared> Tasks { get; }
@@ -24,32 +26,39 @@ internal sealed class Comparison
 
     public IReadOnlyList<string> Metrics { get; }
 
-    /// <summary>Null: no task has reported anything.</summary>
     public Ranking? Ranking { get; }
+
+    /// <summary>The first task has succeeded with a finite value.</summary>
+    public bool IsFirstSound { get; }
 
     /// <summary>The parameters that make a difference.</summary>
     public IEnumerable<string> Varying =>
         Parameters.Where(p => Tasks.Select(t => t.Parameters.GetValueOrDefault(p)).Distinct().Skip(1).Any());
 
-    private double Place(Compared task)
-    {
-        // What has not reported it comes last, and so does what is no number.
-        if (!task.Metrics.TryGetValue(Ranking!.Metric, out var value) || double.IsNaN(value)) return double.PositiveInfinity;
-        return Ranking.HighestFirst ? -value : value;
-    }
+    private static bool HasValues(ComparedTask task) =>
+        task.Parameters.Count + task.Metrics.Count > 0 || task.NonFiniteMetrics is not null;
 }
 
 /// <summary>One task as <c>compare</c> writes it.</summary>
 internal sealed record Compared(
-    string Task, string Group, string State, IReadOnlyDictionary<string, string> Parameters, IReadOnlyDictionary<string, double> Metrics)
+    string Task,
+    string Group,
+    string State,
+    IReadOnlyDictionary<string, string> Parameters,
+    IReadOnlyDictionary<string, double> Metrics)
 {
-    public Compared(TaskSummary task)
-        : this(task.Id, task.Group, task.State, ParametersOf(task), task.Metrics.DistinctBy(m => m.Name).ToDictionary(m => m.Name, m => m.Value))
-    {
-    }
+    public Compared(ComparedTask task)
+        : this(task.Id, task.Name[(task.Name.IndexOf('/') + 1)..], task.State, task.Parameters, task.Metrics) =>
+        (NameInJob, NonFiniteMetrics) = (task.NameInJob, task.NonFiniteMetrics);
 
     public string Index => Task[(Task.LastIndexOf('/') + 1)..];
 
-    private static IReadOnlyDictionary<string, string> ParametersOf(TaskSummary task) =>
-        task.Parameters is { } parameters ? parameters : new Dictionary<string, string>();
+    public string? NameInJob { get; }
+
+    public IReadOnlyDictionary<string, string>? NonFiniteMetrics { get; }
+
+    /// <summary>The last value of a metric in a number format; null: the task has none.</summary>
+    public string? Text(string metric, string format) => Metrics.TryGetValue(metric, out var value)
+        ? value.ToString(format, CultureInfo.InvariantCulture)
+        : NonFiniteMetrics?.GetValueOrDefault(metric);
 }

@@ -10,8 +10,6 @@ internal static class Csv
 
     public static string Row(IEnumerable<string?> cells) => string.Join(',', cells.Select(c => Cell(c ?? "")));
 
-    public static string Number(double value) => value.ToString("R", CultureInfo.InvariantCulture);
-
     private static string Cell(string text)
     {
         var isNumber = double.TryParse(text, NumberStyles.Float, CultureInfo.InvariantCulture, out _);

@@ -8,6 +8,9 @@ namespace Lepton.Cli.Downloads;
 /// <param name="Number">Of the task where copies are counted once; null: its job has none.</param>
 internal sealed record ChosenOutput(string Task, int? Number, TaskArtifact File)
 {
+    /// <summary>The name of its task in a job of several groups, such as <c>train/1</c>.</summary>
+    public string? TaskName { get; init; }
+
     /// <summary>Whichever copy counts, its outputs have the same place.</summary>
     public string Index => Number is { } number
         ? number.ToString(CultureInfo.InvariantCulture)
@@ -20,5 +23,6 @@ internal sealed record ChosenOutput(string Task, int? Number, TaskArtifact File)
         int.Parse(task.Id.AsSpan(task.Id.LastIndexOf('/') + 1), CultureInfo.InvariantCulture);
 
     /// <param name="file">Where it came to; null: nowhere.</param>
-    public OutputLine Line(string? file = null) => new(Task, File.Name, File.SizeBytes, File.Region, File.Sha256, file);
+    public OutputLine Line(string? file = null) =>
+        new(Task, File.Name, File.SizeBytes, File.Region, File.Sha256, file) { NameInJob = TaskName };
 }

@@ -2,6 +2,7 @@ using System.Security.Cryptography;
 using System.Text;
 using Lepton.Client;
 using Lepton.Client.Wire;
+using Lepton.Linux;
 
 namespace Lepton.Cli.Downloads;
 
@@ -39,6 +40,7 @@ internal sealed class Downloader(ILepton lepton, TimeProvider time, string folde
         Directory.CreateDirectory(Path.Combine(folder, Unfinished));
         var part = Path.Combine(folder, Unfinished, PartName(output, place));
         await Fill(part, output, cancel);
+        if (output.File.Executable == true) FileRights.MakeExecutable(part);
         Directory.CreateDirectory(Path.GetDirectoryName(file)!);
         File.Move(part, file, overwrite: true);
         return file;

@@ -8,6 +8,8 @@ namespace Lepton.Cli.Downloads;
 /// <summary>Which outputs of a job are meant, and how it stands with the rest.</summary>
 internal sealed record OutputChoice
 {
+    private const int NamesShown = 10;
+
     /// <summary>Whole id of the job.</summary>
     public required string Job { get; init; }
 
@@ -24,6 +26,9 @@ internal sealed record OutputChoice
     /// <summary>Chosen tasks that are not over: their outputs come with their end.</summary>
     public required int Unfinished { get; init; }
 
+    /// <summary>Chosen tasks that ended without success and have outputs, which may be incomplete.</summary>
+    public required IReadOnlyList<TaskSummary> Unsuccessful { get; init; }
+
     public long Bytes => Files.Sum(f => f.File.SizeBytes);
 
     /// <param name="id">A job; or a task, written with its index.</param>
@@ -38,18 +43,30 @@ internal sealed record OutputChoice
         }
 
         if (tasks?.Only is { } only) one = $"{id}/{only}";
-        var job = await context.Lepton.GetJobAsync(one is null ? id : one[..one.LastIndexOf('/')], context.Cancel);
+        var job = await context.Lepton.GetJobAsync(one is null ? id : one.Split('/')[0], context.Cancel);
+        if (tasks?.Groups.Except(job.Groups.Select(group => group.Name)).FirstOrDefault() is { } unknown)
+        {
+            throw new UsageException(
+                $"--task is '{unknown}', which is not an index or a name of a task of this job.",
+                $"For example 3, 0-3,7, or {job.Groups[0].Name}/0.");
+        }
+
         if (job.Tasks == 1 && tasks is null) one ??= $"{job.Id}/0";
         List<TaskSummary> chosen = one is null
             ? await TasksOf(context, job, tasks)
             : [await context.Lepton.GetTaskAsync(one, context.Cancel)];
-        var files = chosen.SelectMany(t => t.Artifacts.Select(a => new ChosenOutput(t.Id, t.Number, a))).ToList();
+        var files = chosen
+            .SelectMany(t => t.Artifacts.Select(a => new ChosenOutput(t.Id, t.Number, a) { TaskName = t.NameInJob }))
+            .ToList();
+        var meant = patterns.Count == 0 ? files : [.. files.Where(f => patterns.Any(p => IsMeant(p, f)))];
+        var writers = meant.Select(file => file.Task).ToHashSet(StringComparer.Ordinal);
         return new OutputChoice
         {
             Job = job.Id,
             Name = job.Name,
             IsOneTask = one is not null,
-            Files = patterns.Count == 0 ? files : [.. files.Where(f => patterns.Any(p => IsMeant(p, f)))],
+            Files = meant,
+            Unsuccessful = [.. chosen.Where(t => writers.Contains(t.Id) && !TaskStates.HasSucceeded(t.State))],
             All = files.Count,
             Unfinished = chosen.Count(t => !TaskStates.IsOver(t.State)),
         };
@@ -72,6 +89,11 @@ internal sealed record OutputChoice
     public void NoteUnfinished(CommandContext context)
     {
         if (Unfinished > 0) context.Print.Note($"{Words.Count(Unfinished, "task")} not finished: more may come");
+        if (Unsuccessful.Count == 0) return;
+        var named = Unsuccessful.Take(NamesShown)
+            .Select(task => $"{task.NameInJob ?? $"task {ChosenOutput.IndexOf(task)}"} ({task.State})");
+        var more = Unsuccessful.Count > NamesShown ? $" and {Unsuccessful.Count - NamesShown} more" : "";
+        context.Print.Warn($"files may be incomplete, as these did not succeed: {string.Join(", ", named)}{more}");
     }
 
     private static async Task<List<TaskSummary>> TasksOf(CommandContext context, JobDetail job, TaskNumbers? tasks)
@@ -79,7 +101,7 @@ internal sealed record OutputChoice
         var chosen = new List<TaskSummary>();
         await foreach (var task in new JobHandle(context.Lepton, job.Id).TasksAsync(context.Cancel))
         {
-            if (tasks?.Has(ChosenOutput.IndexOf(task)) != false) chosen.Add(task);
+            if (tasks?.Has(task) != false) chosen.Add(task);
         }
 
         return chosen;
@@ -87,7 +109,8 @@ internal sealed record OutputChoice
 
     /// <summary>By the name, or by the one that it has among those of all tasks.</summary>
     private static bool IsMeant(string pattern, ChosenOutput output) =>
-        Matches(pattern, output.File.Name) || Matches(pattern, output.InJob);
+        Matches(pattern, output.File.Name) || Matches(pattern, output.InJob)
+        || (output.TaskName is { } task && Matches(pattern, $"{task}/{output.File.Name}"));
 
     /// <summary>A star stands for anything, folders too; a folder for all that is in it.</summary>
     private static bool Matches(string pattern, string name) =>

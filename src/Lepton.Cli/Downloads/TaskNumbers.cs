@@ -1,21 +1,31 @@
 using System.CommandLine.Parsing;
 using System.Globalization;
+using Lepton.Client.Wire;
 
 namespace Lepton.Cli.Downloads;
 
 /// <summary>Tasks of a job by their indexes, as array jobs write them: <c>3</c>, <c>0-3,7</c>.</summary>
-internal sealed class TaskNumbers(IReadOnlyList<(int First, int Last)> ranges)
+/// <param name="names">Further tasks by their names, such as <c>train/1</c>, or whole groups.</param>
+internal sealed class TaskNumbers(IReadOnlyList<(int First, int Last)> ranges, IReadOnlyList<string> names)
 {
-    /// <summary>The index, where it is a single one.</summary>
-    public int? Only => ranges is [var (first, last)] && first == last ? first : null;
+    /// <summary>The index or name, where a single task is meant.</summary>
+    public string? Only => (ranges, names) switch
+    {
+        ([var (first, last)], []) when first == last => first.ToString(CultureInfo.InvariantCulture),
+        ([], [var name]) when name.Contains('/', StringComparison.Ordinal) => name,
+        _ => null,
+    };
 
-    public bool Has(int index) => ranges.Any(r => index >= r.First && index <= r.Last);
+    public IEnumerable<string> Groups => names.Select(name => name.Split('/')[0]);
+
+    public bool Has(TaskSummary task) => names.Contains(task.Group) || names.Contains(task.NameInJob)
+        || (ChosenOutput.IndexOf(task) is var index && ranges.Any(r => index >= r.First && index <= r.Last));
 
     /// <summary>Null with an error at the option where it says something else.</summary>
     public static TaskNumbers? Parse(ArgumentResult result)
     {
         const StringSplitOptions Clean = StringSplitOptions.RemoveEmptyEntries | StringSplitOptions.TrimEntries;
-        var ranges = new List<(int, int)>();
+        var (ranges, names) = (new List<(int, int)>(), new List<string>());
         foreach (var part in result.Tokens.SelectMany(t => t.Value.Split(',', Clean)))
         {
             var ends = part.Split('-', 2);
@@ -25,11 +35,17 @@ internal sealed class TaskNumbers(IReadOnlyList<(int First, int Last)> ranges)
                 continue;
             }
 
+            if (char.IsAsciiLetterLower(part[0]))
+            {
+                names.Add(part);
+                continue;
+            }
+
             result.AddError($"--task is '{part}', which is not an index of a task. For example 3, or 0-3,7.");
             return null;
         }
 
-        return new TaskNumbers(ranges);
+        return new TaskNumbers(ranges, names);
     }
 
     private static int? Number(string text) =>

@@ -12,7 +12,10 @@ internal sealed record ContextLine(string Name, bool Current, string? Server, st
 
 /// <summary>An output as <c>outputs</c> writes it, and, with its file, as <c>download</c> does.</summary>
 internal sealed record OutputLine(
-    string Task, string Name, long SizeBytes, string Region, string Sha256, string? File = null);
+    string Task, string Name, long SizeBytes, string Region, string Sha256, string? File = null)
+{
+    public string? NameInJob { get; init; }
+}
 
 /// <summary>What this program itself writes as JSON; everything else is the body of the REST API.</summary>
 [JsonSourceGenerationOptions(PropertyNamingPolicy = JsonKnownNamingPolicy.CamelCase, UseStringEnumConverter = true, DefaultIgnoreCondition = JsonIgnoreCondition.WhenWritingNull)]

@@ -18,7 +18,8 @@ internal static class Grids
             };
         foreach (var t in tasks)
         {
-            string?[] cells = [t.Id, t.Name, t.State, t.Region, NodeName(t.Node), Words.Asked(t.Demand), Words.Span(now - t.SubmittedAt), t.Reason];
+            var (name, age) = (Words.WholeName(t), Words.Span(now - t.SubmittedAt));
+            string?[] cells = [t.Id, name, t.State, t.Region, NodeName(t.Node), Words.Asked(t.Demand), age, t.Reason];
             if (wide) cells = [.. cells, $"{t.Attempt}", Ran(t.StartedAt, t.EndedAt, now), $"{t.ExitCode}", DeviceGrid.Computing(t.Devices), t.Evidence ?? t.Message];
             grid.Add(cells);
         }

@@ -81,6 +81,14 @@ internal sealed class Printer(Terminal terminal, OutputKind? asked, OutputKind u
         terminal.Error.WriteLine(Harmless.Text(text));
     }
 
+    /// <summary>A note without which the data would be misread. It is printed even with <c>--quiet</c>.</summary>
+    public void Warn(string text)
+    {
+        Status.Clear();
+        terminal.Out.Flush();
+        terminal.Error.WriteLine(Harmless.Text($"warning: {text}"));
+    }
+
     /// <summary>What a list leaves out, and how to see it.</summary>
     public void Rest<T>(Page<T> page, string what)
     {

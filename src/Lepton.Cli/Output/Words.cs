@@ -82,4 +82,8 @@ internal static class Words
     public static string Name(string task) => task.Split('/') is [var job, var group] && job == group ? job : task;
 
     public static string Count(long n, string one) => Counted.Of(n, one);
+
+    /// <summary>The name of a task with that of its job: <c>sweep/train/1</c>.</summary>
+    public static string WholeName(TaskSummary task) =>
+        task.NameInJob is { } name ? $"{task.Name.Split('/')[0]}/{name}" : task.Name;
 }

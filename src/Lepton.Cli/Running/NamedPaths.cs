@@ -13,16 +13,20 @@ internal static class NamedPaths
     public static IReadOnlyCollection<string> Of(IReadOnlyList<string> words, string folder)
     {
         var found = new HashSet<string>(StringComparer.Ordinal);
-        for (var i = 0; i < words.Count; i++)
+        var before = "";
+        foreach (var word in words)
         {
-            var isModule = i > 0 && words[i - 1] == "-m";
-            var value = words[i][(words[i].IndexOf('=', StringComparison.Ordinal) + 1)..];
-            foreach (var part in words[i].Split(s_between, StringSplitOptions.RemoveEmptyEntries).Append(value))
+            var value = word[(word.IndexOf('=', StringComparison.Ordinal) + 1)..];
+            if (InFolder(value, folder) is { } whole) found.Add(whole);
+            foreach (var part in word.Split(s_between, StringSplitOptions.RemoveEmptyEntries))
             {
-                foreach (var path in isModule ? ModuleFiles(part) : [part])
-                {
-                    if (InFolder(path, folder) is { } name) found.Add(name);
-                }
+                // Python takes -m after other letters, as in -um, and with its module attached.
+                var module = before is ['-', not '-', .., 'm'] or "-m" or "--module" ? part
+                    : part is ['-', 'm', _, ..] ? part[2..]
+                    : null;
+                var paths = module is null ? [part] : ModuleFiles(module).Append(part);
+                found.UnionWith(paths.Select(path => InFolder(path, folder)).OfType<string>());
+                before = part;
             }
         }
 

@@ -19,6 +19,7 @@ internal sealed class ProgramRun(SubmitAccepted job)
     private static readonly TimeSpan s_longestPause = TimeSpan.FromSeconds(15);
 
     private LogRead _next = new();
+    private OwnNotes? _notes;
     private string _state = "Pending";
 
     public SubmitAccepted Job => job;
@@ -69,7 +70,8 @@ internal sealed class ProgramRun(SubmitAccepted job)
             await begun.CancelAsync();
             if (_next.Attempt is { } before && before != page.Attempt)
                 context.Print.Note($"{Task} restarts: attempt {page.Attempt}");
-            if (page.Bytes.Length > 0) await context.Terminal.Raw(page.Bytes, context.Cancel);
+            var own = (_notes ??= new(context.Print)).Take(page.Bytes.Span, page.Next < page.Length);
+            if (!own.IsEmpty) await context.Terminal.Raw(own, context.Cancel);
             _next = new LogRead(page.Attempt, page.Next);
         }
     }
@@ -100,7 +102,7 @@ internal sealed class ProgramRun(SubmitAccepted job)
 
     private async Task<int> Several(CommandContext context)
     {
-        using var logs = new JobLogs(context, job.Job);
+        using var logs = new JobLogs(context, job.Job) { NotesApart = true };
         await logs.Follow();
         if (TaskStates.HasSucceeded(await JobWait.End(context, job.Job))) return ExitCodes.Done;
         var filter = new TaskFilter { Job = job.Job, States = ["Failed"], Limit = ListLimits.Longest };

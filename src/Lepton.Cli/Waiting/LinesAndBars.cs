@@ -23,14 +23,14 @@ internal sealed partial class LinesAndBars(CommandContext context) : IDisposable
 
     /// <param name="lines">Whole lines, or none.</param>
     /// <param name="bar">The bar of this task now; empty: it has none.</param>
-    public async Task Write(ReadOnlyMemory<byte> lines, int task, string bar)
+    public async Task Write(ReadOnlyMemory<byte> lines, int task, string bar, string? prefix = null)
     {
         await _turn.WaitAsync(context.Cancel);
         try
         {
             var before = _bars.GetValueOrDefault(task, "");
             if (bar.Length == 0) _bars.Remove(task);
-            else _bars[task] = $"{task}| {Plain(bar)}";
+            else _bars[task] = (prefix ?? $"{task}| ") + Plain(bar);
             var isNews = !lines.IsEmpty || (before.Length == 0) != (bar.Length == 0);
             if (!isNews && (bar.Length == 0 || context.Time.GetElapsedTime(_drawnAt) < s_drawEvery)) return;
             if (_drawn + _bars.Count == 0) await context.Terminal.Raw(lines, context.Cancel);

@@ -120,7 +120,10 @@ public sealed partial class HttpLepton
         }
     }
 
-    private static string TaskPath(string id) => $"api/v1/tasks/{Query.Segments(id)}";
+    /// <summary>An id that names a group, such as <c>sweep/train/1</c>, travels as one segment.</summary>
+    private static string TaskPath(string id) => id.Split('/', 2) is not [_, var rest] || rest.All(char.IsAsciiDigit)
+        ? $"api/v1/tasks/{Query.Segments(id)}"
+        : $"api/v1/tasks/{Uri.EscapeDataString(id)}";
 
     private static string? Maybe(HttpResponseMessage response, string name) =>
         response.Headers.TryGetValues(name, out var values) ? values.First() : null;

@@ -7,7 +7,7 @@ namespace Lepton.Client;
 internal static class JobLines
 {
     /// <summary>Tasks that are followed at one time; the next one begins when one of them ends.</summary>
-    private const int AtATime = 32;
+    private const int AtATime = 256;
 
     private const int Ahead = 1000;
 

@@ -11,7 +11,11 @@ public sealed record SubmitOptions(string? IdempotencyKey = null);
 /// <summary>How a job that is over runs again.</summary>
 /// <param name="OnlyFailed">Only what did not succeed; the rest is taken over.</param>
 /// <param name="IdempotencyKey">As for a submit. Null: the client makes one.</param>
-public sealed record RetryOptions(bool OnlyFailed = false, string? IdempotencyKey = null);
+public sealed record RetryOptions(bool OnlyFailed = false, string? IdempotencyKey = null)
+{
+    /// <summary>Changes to the spec, in the form of <c>--set</c>: <c>timeLimit=2h</c>.</summary>
+    public ImmutableArray<string> Changes { get; init; } = [];
+}
 
 /// <summary>How running work moves to another region.</summary>
 /// <param name="To">The region where it is to go on.</param>

@@ -41,10 +41,16 @@ public sealed record CostItem
 
     public required double CpuHours { get; init; }
 
-    /// <summary>Device hours in which a kernel ran, and in which none did, of runs that are over; absent: not measured.</summary>
+    /// <summary>Device hours in which a kernel ran, and in which none did; absent: not measured.</summary>
     public double? BusyHours { get; init; }
 
     public double? IdleHours { get; init; }
+
+    /// <summary>The device hours of the attempts that were measured: divide busy and idle hours by these.</summary>
+    public double? MeasuredHours { get; init; }
+
+    /// <summary>What the measured attempts have cost.</summary>
+    public decimal? MeasuredUsd { get; init; }
 
     /// <summary>What the idle ones have cost.</summary>
     public decimal? IdleUsd { get; init; }

@@ -51,6 +51,9 @@ public sealed record TaskComparison
 
     public required ImmutableArray<ComparedTask> Items { get; init; }
 
+    /// <summary>How the items are ranked. Absent: they are not sorted by <c>best</c> or by a metric.</summary>
+    public TaskRanking? Ranking { get; init; }
+
     public string? NextCursor { get; init; }
 
     public required long Total { get; init; }
@@ -58,6 +61,20 @@ public sealed record TaskComparison
     public required bool Truncated { get; init; }
 
     public ImmutableArray<MissingRegion>? Missing { get; init; }
+}
+
+/// <summary>By which metric tasks are ranked, and which task is the best.</summary>
+public sealed record TaskRanking
+{
+    public required string Metric { get; init; }
+
+    public required bool HighestFirst { get; init; }
+
+    /// <summary>The metric's name does not tell which end is good, and the caller did not say.</summary>
+    public required bool DirectionUnknown { get; init; }
+
+    /// <summary>The id of the best task. Absent: none has succeeded with a finite value, or nobody knows.</summary>
+    public string? Best { get; init; }
 }
 
 /// <summary>A row of a comparison.</summary>
@@ -71,8 +88,14 @@ public sealed record ComparedTask
 
     public required ImmutableSortedDictionary<string, string> Parameters { get; init; }
 
-    /// <summary>The last value of each.</summary>
+    /// <summary>Its name in a job of several groups, such as <c>train/1</c>.</summary>
+    public string? NameInJob { get; init; }
+
+    /// <summary>The last value of each, where that is finite.</summary>
     public required ImmutableSortedDictionary<string, double> Metrics { get; init; }
+
+    /// <summary>The metrics that ended as <c>NaN</c>, <c>Infinity</c> or <c>-Infinity</c>. Absent: none.</summary>
+    public ImmutableSortedDictionary<string, string>? NonFiniteMetrics { get; init; }
 
     public DateTimeOffset? StartedAt { get; init; }
 

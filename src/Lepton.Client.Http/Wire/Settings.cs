@@ -12,6 +12,9 @@ public sealed record SettingsChange
 
     /// <summary>Empty: the region has these settings already.</summary>
     public ImmutableArray<SettingDetail> Changes { get; init; } = [];
+
+    /// <summary>What is valid and probably not meant, such as a quota that limits nothing. Absent: nothing.</summary>
+    public ImmutableArray<string>? Warnings { get; init; }
 }
 
 /// <summary>One setting that differs.</summary>

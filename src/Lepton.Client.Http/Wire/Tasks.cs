@@ -15,6 +15,12 @@ public record TaskSummary
 
     public required string Group { get; init; }
 
+    /// <summary>
+    /// Its name in a job of several groups, such as <c>train/1</c>. The number is that of its folder below
+    /// <c>${outputs.train}</c>. Absent: its job has one group, and the index in its id is that number.
+    /// </summary>
+    public string? NameInJob { get; init; }
+
     /// <summary>Empty: its region is of an earlier version and does not tell.</summary>
     public virtual string Queue { get; init; } = "";
 
@@ -57,7 +63,11 @@ public record TaskSummary
     /// </summary>
     public int? Number { get; init; }
 
+    /// <summary>The last value of each metric, where that is finite.</summary>
     public required ImmutableArray<TaskMetric> Metrics { get; init; }
+
+    /// <summary>The metrics that ended as <c>NaN</c>, <c>Infinity</c> or <c>-Infinity</c>. Absent: none.</summary>
+    public ImmutableSortedDictionary<string, string>? NonFiniteMetrics { get; init; }
 
     public required ImmutableArray<TaskArtifact> Artifacts { get; init; }
 
@@ -189,6 +199,9 @@ public sealed record TaskArtifact
     public required string Region { get; init; }
 
     public required string Sha256 { get; init; }
+
+    /// <summary>True if the file had the execute permission; else absent.</summary>
+    public bool? Executable { get; init; }
 
     public required long SizeBytes { get; init; }
 }

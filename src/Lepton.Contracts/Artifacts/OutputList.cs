@@ -1,5 +1,6 @@
 using System.Collections.Immutable;
 using System.Text.Json;
+using System.Text.Json.Serialization;
 using Lepton.Model;
 
 namespace Lepton.Contracts;
@@ -18,7 +19,7 @@ public static class OutputList
 
     public static byte[] Write(ImmutableArray<ArtifactRef> outputs)
     {
-        var listed = outputs.Select(o => new ListedOutput(o.Name, o.Region.Value, o.Sha256, o.SizeBytes)).ToArray();
+        var listed = outputs.Select(Listed).ToArray();
         return JsonSerializer.SerializeToUtf8Bytes(listed, DataJson.Default.ListedOutputArray);
     }
 
@@ -28,7 +29,7 @@ public static class OutputList
         try
         {
             var outputs = await JsonSerializer.DeserializeAsync(list, DataJson.Default.ListedOutputArray, cancel) ?? [];
-            return [.. outputs.Select(o => new ArtifactRef(o.Name, new RegionId(o.Region), o.Sha256, o.SizeBytes))];
+            return [.. outputs.Select(Output)];
         }
         catch (JsonException broken)
         {
@@ -39,7 +40,18 @@ public static class OutputList
     /// <summary>The list that stands for all of these outputs; null: they are all there are.</summary>
     public static ArtifactRef? In(ImmutableArray<ArtifactRef> outputs) =>
         outputs.IsDefaultOrEmpty || outputs[^1].Listed == 0 ? null : outputs[^1];
+
+    private static ListedOutput Listed(ArtifactRef output) =>
+        new(output.Name, output.Region.Value, output.Sha256, output.SizeBytes) { Executable = output.IsExecutable };
+
+    private static ArtifactRef Output(ListedOutput one) =>
+        new(one.Name, new RegionId(one.Region), one.Sha256, one.SizeBytes) { IsExecutable = one.Executable };
 }
 
 /// <summary>One output in such a list.</summary>
-public sealed record ListedOutput(string Name, string Region, string Sha256, long SizeBytes);
+public sealed record ListedOutput(string Name, string Region, string Sha256, long SizeBytes)
+{
+    /// <summary>The file had the execute permission.</summary>
+    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingDefault)]
+    public bool Executable { get; init; }
+}

@@ -62,7 +62,7 @@ public sealed record SpentLine
 
     [Id(4)] public double CoreSeconds { get; init; }
 
-    /// <summary>Device seconds in which a kernel ran, and in which none did, of runs that are over and were measured.</summary>
+    /// <summary>Device seconds in which a kernel ran, and in which none did, of attempts that were measured.</summary>
     [Id(5)] public double BusySeconds { get; init; }
 
     [Id(6)] public double IdleSeconds { get; init; }
@@ -76,6 +76,11 @@ public sealed record SpentLine
     /// <summary>Tasks that used something without a price.</summary>
     [Id(10)] public int Unpriced { get; init; }
 
+    /// <summary>The device seconds of the attempts that were measured.</summary>
+    [Id(11)] public double MeasuredSeconds { get; init; }
+
+    [Id(12)] public double MeasuredUsdMicros { get; init; }
+
     public SpentLine Plus(SpentLine other) => this with
     {
         UsdMicros = UsdMicros + other.UsdMicros,
@@ -88,6 +93,8 @@ public sealed record SpentLine
         Tasks = Tasks + other.Tasks,
         Running = Running + other.Running,
         Unpriced = Unpriced + other.Unpriced,
+        MeasuredSeconds = MeasuredSeconds + other.MeasuredSeconds,
+        MeasuredUsdMicros = MeasuredUsdMicros + other.MeasuredUsdMicros,
     };
 }
 

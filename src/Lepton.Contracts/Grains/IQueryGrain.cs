@@ -81,15 +81,21 @@ public sealed record TaskItem(
     /// <summary>Its number where copies are counted once; null: no task of its job has copies.</summary>
     [Id(20)] public int? Number { get; init; }
 
+    /// <summary>Its name in a job of several groups, such as <c>train/1</c>.</summary>
+    [Id(21)] public string? NameInJob { get; init; }
+
     /// <summary>By what it is sorted.</summary>
     public TaskOrder Order => new(
-        Name, Phase.ToString(), Region?.Value, SubmittedAt, StartedAt, EndedAt, LastOf, name => Parameters?.GetValueOrDefault(name));
+        Name, Phase.ToString(), Region?.Value, SubmittedAt, StartedAt, EndedAt, LastOf, name => Parameters?.GetValueOrDefault(name))
+    {
+        NonFinite = Metrics.IsDefaultOrEmpty ? null : Metrics.Where(m => m.NonFinite is not null).Select(m => m.Name),
+    };
 
     private double? LastOf(string metric)
     {
         foreach (var one in Metrics.OrEmpty())
         {
-            if (one.Name == metric) return one.Value;
+            if (one.Name == metric && one.NonFinite is null) return one.Value;
         }
 
         return null;

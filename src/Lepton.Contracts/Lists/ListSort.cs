@@ -18,6 +18,7 @@ public sealed record ListSort(
     {
         var isNothing = one.Value.IsNothing.CompareTo(other.Value.IsNothing);
         if (isNothing != 0) return isNothing;
+        if (one.Value.Rank != other.Value.Rank) return one.Value.Rank < other.Value.Rank ? -1 : 1;
         var byValue = one.Value.CompareTo(other.Value);
         if (byValue != 0) return IsDescending ? -byValue : byValue;
         return string.CompareOrdinal(one.Id, other.Id);
@@ -37,12 +38,19 @@ public readonly record struct SortPlace(SortValue Value, string Id)
         var value = Value.Number is { } number ? string.Create(CultureInfo.InvariantCulture, $"n{number:R}")
             : Value.Text is { } text ? $"t{text}"
             : "-";
-        return $"{value}{Separator}{Id}";
+        var rank = Value.Rank == default ? "" : Value.Rank.ToString("D");
+        return $"{rank}{value}{Separator}{Id}";
     }
 
     /// <exception cref="ArgumentException">Not a cursor of a sorted list.</exception>
     public static SortPlace Parse(string cursor)
     {
+        if (cursor is [>= '1' and <= '3', 'n', ..])
+        {
+            var place = Parse(cursor[1..]);
+            return place with { Value = place.Value with { Rank = (MetricRank)(cursor[0] - '0') } };
+        }
+
         var at = cursor.LastIndexOf(Separator);
         if (at > 0)
         {
@@ -77,6 +85,9 @@ public readonly record struct SortValue : IComparable<SortValue>
     public double? Number { get; }
 
     public string? Text { get; }
+
+    /// <summary>Goes before the value, in either direction.</summary>
+    internal MetricRank Rank { get; init; }
 
     public bool IsNothing => Number is null && Text is null;
 

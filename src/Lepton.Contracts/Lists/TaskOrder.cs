@@ -17,6 +17,9 @@ public readonly record struct TaskOrder(
     public static readonly IReadOnlyList<string> Keys =
         ["submitted", "started", "ended", "name", "state", "region", "run", "wait", "metric.", "param."];
 
+    /// <summary>The names of its metrics that are not finite.</summary>
+    internal IEnumerable<string>? NonFinite { get; init; }
+
     public SortValue By(ListSort sort, DateTimeOffset now) => sort.Key switch
     {
         "submitted" => new SortValue(SubmittedAt),
@@ -27,7 +30,7 @@ public readonly record struct TaskOrder(
         "region" => new SortValue(Region),
         "run" => new SortValue(StartedAt is { } started ? (EndedAt ?? now) - started : (TimeSpan?)null),
         "wait" => new SortValue((StartedAt ?? EndedAt ?? now) - SubmittedAt),
-        "metric" => new SortValue(Metric(sort.Of!)),
+        "metric" => MetricRanks.Of(sort.Of!, State, Metric(sort.Of!), NonFinite ?? []),
         "param" => SortValue.OfText(Parameter(sort.Of!)),
         _ => default,
     };

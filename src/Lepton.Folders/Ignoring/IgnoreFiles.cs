@@ -1,65 +1,87 @@
+using System.Collections.Immutable;
 using Lepton.Linux;
 
 namespace Lepton.Folders.Ignoring;
 
 /// <summary>
-/// The ignore files that count in a folder: its own, and those of the folders above it up to the root of its git
-/// repository. A deeper one goes before a higher one, and any <c>.leptonignore</c> before any <c>.gitignore</c>.
+/// What is left out of a folder: what git ignores, unless git tracks it. A deeper ignore file goes before a higher one,
+/// and any <c>.leptonignore</c> before git.
 /// </summary>
-internal sealed class IgnoreFiles
+internal sealed record IgnoreFiles
 {
     private const string OfGit = ".gitignore";
     private const string Own = ".leptonignore";
-    private const string GitFolder = ".git";
 
-    private readonly List<Rules> _rules;
+    /// <summary>The weakest come first.</summary>
+    private ImmutableList<Rules> All { get; init; } = [];
 
     /// <summary>Steps from the first folder that counts to the packed one.</summary>
-    private readonly string[] _above;
+    private string[] Above { get; init; } = [];
 
-    private IgnoreFiles(List<Rules> rules, string[] above) => (_rules, _above) = (rules, above);
+    /// <summary>What the innermost repository tracks, and how deep its top lies.</summary>
+    private (IReadOnlySet<string>? Paths, int Depth) Tracked { get; init; }
+
+    /// <summary>Git ignores this folder, which is entered for the sake of its tracked files.</summary>
+    private bool IsInIgnored { get; init; }
+
+    /// <summary>The folder is in a repository of which git does not say what it tracks.</summary>
+    public bool LacksGit { get; private init; }
 
     /// <summary>For the folder that is packed.</summary>
     public static IgnoreFiles For(string folder)
     {
         var top = new DirectoryInfo(folder);
-        while (top is not null && !Path.Exists(Path.Combine(top.FullName, GitFolder))) top = top.Parent;
-        var above = top is null ? [] : Steps(Path.GetRelativePath(top.FullName, folder));
-        var files = new IgnoreFiles([], above);
+        while (top is not null && !IsRepository(top.FullName)) top = top.Parent;
+        if (top is null) return new IgnoreFiles().With(folder, []);
+
+        var above = Steps(Path.GetRelativePath(top.FullName, folder));
+        var repository = new IgnoreFiles { Above = above }.WithRepository(top.FullName, 0);
+        var files = repository;
         for (var i = 0; i < above.Length; i++)
         {
-            var at = Path.Combine([top!.FullName, .. above.Take(i)]);
-            files = new IgnoreFiles([.. files._rules, .. Read(at, i)], above);
+            files = files.WithFiles(Path.Combine([top.FullName, .. above.Take(i)]), i);
+            if (!files.IsIgnored(above.AsSpan(0, i + 1), isFolder: true)) continue;
+
             // Nothing above says what to do inside of a folder that it leaves out, and that is packed all the same.
-            if (files.Leaves(above.AsSpan(0, i + 1), isFolder: true)) return new IgnoreFiles([], []).With(folder, []);
+            files = repository with { All = [.. repository.All.Select(rules => rules with { Depth = above.Length })] };
+            break;
         }
 
-        return files.With(folder, []);
+        return files.WithFiles(folder, above.Length);
     }
 
-    /// <summary>The same with the files of a folder.</summary>
+    /// <summary>The same inside of a folder.</summary>
     /// <param name="folder">Where it lies.</param>
     /// <param name="path">Steps to it from the folder that is packed.</param>
     public IgnoreFiles With(string folder, IReadOnlyCollection<string> path)
     {
-        var own = Read(folder, _above.Length + path.Count).ToList();
-        return own.Count == 0 ? this : new IgnoreFiles([.. _rules, .. own], _above);
+        var whole = Whole(path);
+        var files = this with { IsInIgnored = path.Count > 0 && IsIgnored(whole, isFolder: true) };
+        if (IsRepository(folder)) files = files.WithRepository(folder, whole.Length);
+        return files.WithFiles(folder, whole.Length);
     }
 
     /// <summary>Is this left out?</summary>
     /// <param name="path">Steps from the folder that is packed.</param>
     /// <param name="isFolder">A folder, and no link to one.</param>
-    public bool LeavesOut(IReadOnlyCollection<string> path, bool isFolder) =>
-        Leaves([.. _above, .. path.Select(RawName.ForPatterns)], isFolder);
+    public bool LeavesOut(IReadOnlyCollection<string> path, bool isFolder)
+    {
+        var whole = Whole(path);
+        return Judged(Own, whole, isFolder) ?? (IsIgnored(whole, isFolder) && !IsTracked(whole));
+    }
 
-    private bool Leaves(ReadOnlySpan<string> whole, bool isFolder) =>
-        Judged(Own, whole, isFolder) ?? (whole[^1] == GitFolder || Judged(OfGit, whole, isFolder) == true);
+    private bool IsTracked(string[] whole) => Tracked.Paths?.Contains(string.Join('/', whole[Tracked.Depth..])) == true;
+
+    private string[] Whole(IReadOnlyCollection<string> path) => [.. Above, .. path.Select(RawName.ForPatterns)];
+
+    private bool IsIgnored(ReadOnlySpan<string> whole, bool isFolder) => Judged(Own, whole, isFolder)
+        ?? (IsInIgnored || whole[^1] == GitRepository.Folder || Judged(OfGit, whole, isFolder) == true);
 
     private bool? Judged(string file, ReadOnlySpan<string> whole, bool isFolder)
     {
-        for (var i = _rules.Count - 1; i >= 0; i--)
+        for (var i = All.Count - 1; i >= 0; i--)
         {
-            var (name, depth, lines) = _rules[i];
+            var (name, depth, lines) = All[i];
             if (name != file) continue;
             for (var line = lines.Count - 1; line >= 0; line--)
             {
@@ -70,15 +92,26 @@ internal sealed class IgnoreFiles
         return null;
     }
 
-    private static IEnumerable<Rules> Read(string folder, int depth)
+    private IgnoreFiles WithRepository(string top, int depth)
     {
-        foreach (var name in (string[])[OfGit, Own])
-        {
-            var path = Path.Combine(folder, name);
-            if (!File.Exists(path)) continue;
-            yield return new Rules(name, depth, [.. File.ReadLines(path).Select(IgnoreRule.Of).OfType<IgnoreRule>()]);
-        }
+        var git = GitRepository.At(top);
+        var lists = git.ExcludeFiles.Where(File.Exists).Select(path => Read(OfGit, path, depth));
+        return this with { All = All.AddRange(lists), Tracked = (git.Tracked, depth), LacksGit = git.Tracked is null };
     }
+
+    private IgnoreFiles WithFiles(string folder, int depth)
+    {
+        var there = ((string[])[OfGit, Own]).Where(name => File.Exists(Path.Combine(folder, name)));
+        return this with { All = All.AddRange(there.Select(name => Read(name, Path.Combine(folder, name), depth))) };
+    }
+
+    private static Rules Read(string kind, string path, int depth)
+    {
+        using var reader = new StreamReader(FileCalls.ReadUnlocked(path));
+        return new Rules(kind, depth, [.. reader.ReadToEnd().Split('\n').Select(IgnoreRule.Of).OfType<IgnoreRule>()]);
+    }
+
+    private static bool IsRepository(string folder) => Path.Exists(Path.Combine(folder, GitRepository.Folder));
 
     private static string[] Steps(string path) => path == "." ? [] : path.Split('/');
 

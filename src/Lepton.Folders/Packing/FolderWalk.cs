@@ -19,6 +19,7 @@ internal sealed class FolderWalk(string root, IReadOnlyCollection<string> named,
     private readonly string _place = PlaceOf(root);
     private readonly List<FoundEntry> _found = [];
     private readonly List<string> _notes = [];
+    private readonly List<(string Name, string Target)> _inside = [];
     private readonly Dictionary<string, long> _bytesOf = new(StringComparer.Ordinal);
     private long _bytes;
 
@@ -35,6 +36,12 @@ internal sealed class FolderWalk(string root, IReadOnlyCollection<string> named,
             Encoding.UTF8.GetBytes(root), [], IgnoreFiles.For(root), [_place], IsNamed: false, IsOut: onlyNamed);
         Folder(here);
         DropLinksThatLeave();
+        NoteLinksToIgnored();
+        if (here.Ignoring.LacksGit && File.Exists(Path.Combine(root, GitRepository.Folder, "index")) && !onlyNamed)
+        {
+            _notes.Add("git does not say which files it tracks, so those that a pattern ignores are not uploaded");
+        }
+
         return _found;
     }
 
@@ -74,7 +81,8 @@ internal sealed class FolderWalk(string root, IReadOnlyCollection<string> named,
                 break;
             case FileKind.Folder:
                 Add(new FoundEntry(place.Name, FileKind.Folder, state.Mode), 0);
-                Folder(place with { Ignoring = place.Ignoring.With(FileCalls.PathOf(held), place.Steps) });
+                if (place.IsOut && IsEnvironment(FileCalls.PathOf(held))) NoteEnvironment(place.Name);
+                Folder(place with { Ignoring = place.Ignoring.With(PathFor(place, held), place.Steps) });
                 break;
             case FileKind.Link:
                 Link(place, RawName.ToText(FileCalls.TargetOf(held) ?? []));
@@ -82,6 +90,28 @@ internal sealed class FolderWalk(string root, IReadOnlyCollection<string> named,
             default:
                 Leave(place.Name, $"is a {KindOf(state.Kind)}");
                 break;
+        }
+    }
+
+    /// <summary>Git cannot use the descriptors of this process, so it gets the name where that is text.</summary>
+    private static string PathFor(Place folder, SafeFileHandle held) =>
+        RawName.HasBytes(folder.Name) ? FileCalls.PathOf(held) : Encoding.UTF8.GetString(folder.Path);
+
+    private static bool IsEnvironment(string folder) =>
+        File.Exists(Path.Combine(folder, "pyvenv.cfg")) || Directory.Exists(Path.Combine(folder, "conda-meta"));
+
+    private void NoteEnvironment(string name) => _notes.Add(
+        $"the Python environment '{name}' is ignored, so its packages stay here. Install them in the command, use an "
+        + "image that has them, or name an environment on the nodes by its absolute path");
+
+    private void NoteLinksToIgnored()
+    {
+        if (_inside.Count == 0) return;
+        var names = _found.Select(entry => entry.Name).Append(".").ToHashSet(StringComparer.Ordinal);
+        foreach (var (link, target) in _inside.Where(l => names.Contains(l.Name) && !names.Contains(l.Target)))
+        {
+            _notes.Add($"'{link}' is a link to '{target}', which is ignored. To upload that too, name it or its "
+                + "ignored folder after a '!' in .leptonignore");
         }
     }
 
@@ -93,6 +123,7 @@ internal sealed class FolderWalk(string root, IReadOnlyCollection<string> named,
         {
             var kept = leadsTo is null || LinkRoom.StaysInside(link.Name, target) ? target : FromInside(link, leadsTo);
             Add(new FoundEntry(link.Name, FileKind.Link, default, Target: kept), 0);
+            if (leadsTo is not null && !RawName.HasBytes(target)) _inside.Add((link.Name, Below(leadsTo)));
         }
         else if (leadsTo is null || FileCalls.StateOf(held) is not { } state)
         {
@@ -107,6 +138,8 @@ internal sealed class FolderWalk(string root, IReadOnlyCollection<string> named,
             Entry(link with { Above = [.. link.Above, leadsTo], IsOutside = true }, state, held);
         }
     }
+
+    private string Below(string place) => Path.GetRelativePath(_place, place);
 
     private bool IsInside(string place) => place == _place || place.StartsWith(_place + "/", StringComparison.Ordinal);
 

@@ -9,9 +9,11 @@ using Lepton.Model;
 namespace Lepton.Client.Metrics;
 
 /// <summary>Reads what attempts have reported: lines of time, step, value and name, with tabs between.</summary>
+/// <remarks>A line with '=' for its time holds only a last value. One with '>' renames a series.</remarks>
 internal sealed class SeriesReader
 {
     private readonly SortedDictionary<string, List<Point>> _series = new(StringComparer.Ordinal);
+    private readonly Dictionary<string, MetricValue> _last = new(StringComparer.Ordinal);
 
     private readonly record struct Point(double At, long Step, double Value);
 
@@ -50,17 +52,28 @@ internal sealed class SeriesReader
         foreach (var range in text.Split((byte)'\n'))
         {
             var line = text[range];
-            if (!Number(ref line, out long at) || !Number(ref line, out long step)) continue;
+            if (line.StartsWith(">\t"u8) && Encoding.UTF8.GetString(line).Split('\t') is [_, var from, var to])
+            {
+                if (_series.Remove(from, out var moved)) _series[to] = moved;
+                if (_last.Remove(from, out var last)) _last[to] = last with { Name = to };
+                continue;
+            }
+
+            var (isPoint, at) = (!line.StartsWith("=\t"u8), 0L);
+            if (!isPoint) line = line[2..];
+            if ((isPoint && !Number(ref line, out at)) || !Number(ref line, out long step)) continue;
             if (!Utf8Parser.TryParse(line, out double value, out var used) || used >= line.Length || line[used] != '\t') continue;
             var name = Encoding.UTF8.GetString(line[(used + 1)..]);
             if (name.Length == 0) continue;
+            _last[name] = MetricValue.Of(name, value, step);
+            if (!isPoint) continue;
             if (!_series.TryGetValue(name, out var points)) _series.Add(name, points = []);
             points.Add(new Point(at / 1000.0, step, value));
         }
     }
 
     public ImmutableSortedDictionary<string, MetricValue> Last() =>
-        _series.ToImmutableSortedDictionary(s => s.Key, s => new MetricValue(s.Key, s.Value[^1].Value, s.Value[^1].Step), StringComparer.Ordinal);
+        _last.ToImmutableSortedDictionary(StringComparer.Ordinal);
 
     /// <param name="names">Empty: all.</param>
     /// <param name="most">Points of each.</param>

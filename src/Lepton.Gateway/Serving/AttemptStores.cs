@@ -18,8 +18,8 @@ internal sealed class AttemptStores(
     /// <summary>A copy keeps this many points of each curve.</summary>
     private const int CopiedPoints = 200;
 
-    /// <summary>This many bytes hold the last value of each metric, unless one is written very rarely.</summary>
-    private const int TailBytes = 16 * 1024;
+    /// <summary>This many bytes hold the last value of each metric, as agents repeat the rare ones.</summary>
+    private const int TailBytes = 32 * 1024;
 
     /// <summary>Copies the end of an attempt's log, and its curves with fewer points, from another region.</summary>
     /// <remarks>This region must own the task. The residency of a job always allows its owner.</remarks>
@@ -81,7 +81,7 @@ internal sealed class AttemptStores(
     }
 
     /// <summary>Reads the latest metrics of a running task. There are none if its region does not answer.</summary>
-    public async Task<ImmutableArray<TaskMetric>> LastValues(TaskSummary task, CancellationToken cancel)
+    public async Task<ImmutableArray<MetricValue>> LastValues(TaskSummary task, CancellationToken cancel)
     {
         if (seriesOf is null || task.Region is not { } region || task.Attempt == 0) return [];
         if (!TaskId.TryParse(task.Id, out var id)) return [];
@@ -89,8 +89,7 @@ internal sealed class AttemptStores(
         {
             var store = seriesOf(directory.EndpointOf(new RegionId(region)));
             var read = await SeriesReader.Read(store, new AttemptId(id, task.Attempt), TailBytes, cancel);
-            var values = read.Last().Values;
-            return [.. values.Select(m => new TaskMetric { Name = m.Name, Value = m.Value, Step = m.Step })];
+            return [.. read.Last().Values];
         }
         catch (Exception e) when (e is StoreUnavailableException or LeptonException)
         {

@@ -37,13 +37,13 @@ internal sealed class CallerTopics(ServerState state, Caller caller, SignedIn? s
         caller, state.Directory, state.Time, state.Asker, state.Intake, ArtifactCheck, Owners, StartCheck);
 
     public RetryTopic Retries => new(
-        caller, state.Directory, state.Time, state.Grains, state.Asker, Ids, Peers, Finder, StartCheck);
+        caller, state.Directory, state.Time, state.Grains, state.Asker, Ids, Peers, Finder, StartCheck, Submits);
 
     public JobTopic Jobs => new(caller, state.Directory, state.Asker, Ids, Peers, Own, Finder, LastKnown);
 
     public JobListTopic JobLists => new(caller, state.Directory, Peers, Own, LastKnown);
 
-    public TaskTopic Tasks => new(caller, state.Directory, state.Asker, Ids, Finder, Reader, LastKnown, Stores);
+    public TaskTopic Tasks => new(caller, state.Directory, state.Asker, Finder, Reader, LastKnown, Stores);
 
     public TaskListTopic TaskLists => new(
         caller, state.Directory, state.Time, Ids, Peers, Own, Finder, Reader, LastKnown, Settings.Artifacts);
@@ -52,7 +52,9 @@ internal sealed class CallerTopics(ServerState state, Caller caller, SignedIn? s
 
     public LogTopic Logs => new(state.Time, state.Fleet, Served, Stores, Settings.Logs);
 
-    public MetricTopic Metrics => new(state.Fleet, Served, Stores, TaskLists, Settings.Series);
+    public MetricTopic Metrics => new(state.Fleet, Served, Stores, Settings.Series);
+
+    public CompareTopic Comparisons => new(Stores, TaskLists);
 
     public OutputTopic Outputs => new(
         state.Directory, state.Asker, state.Outputs, Finder, Reader, Served, Settings.Contents);
@@ -77,7 +79,7 @@ internal sealed class CallerTopics(ServerState state, Caller caller, SignedIn? s
 
     private LastKnown LastKnown => new(caller, state.Directory, state.Memory);
 
-    private ServedTasks Served => new(state.Directory, Ids, Finder, Reader, LastKnown);
+    private ServedTasks Served => new(state.Directory, Finder, Reader, LastKnown);
 
     private ArtifactCheck ArtifactCheck => new(
         caller, state.Directory, state.Time, state.Intake, Settings.TeamArtifacts);

@@ -20,9 +20,21 @@ internal sealed class JobFinder(Caller caller, MachineAsker asker, IdResolver id
             inner: new UnauthorizedAccessException());
     }
 
+    /// <summary>Takes a job, a task by its index, or a task by its name in its job: <c>JOB/train/1</c>.</summary>
+    public async Task<(JobId Job, int? Index)> Resolve(string id, CancellationToken cancel)
+    {
+        if (id.Split('/', 2) is not [var text, var name] || name.All(char.IsAsciiDigit))
+        {
+            return await ids.JobOrTask(id, cancel);
+        }
+
+        var job = await Describe(await ids.Job(text, cancel), cancel);
+        return (job.Job, TaskNames.IndexOf(name, job));
+    }
+
     public async Task<(TaskId Task, JobDescription Job)> Find(string id, CancellationToken cancel)
     {
-        var (jobId, index) = await ids.JobOrTask(id, cancel);
+        var (jobId, index) = await Resolve(id, cancel);
         var job = await Describe(jobId, cancel);
         var count = job.Spec.TaskCount;
         if (index is { } i && i >= count)

@@ -83,6 +83,8 @@ internal sealed class LastKnown(Caller caller, RegionDirectory directory, Lazy<P
             Parameters = known.Parameters,
             Number = known.Number,
             Metrics = known.Metrics,
+            NonFiniteMetrics = known.NonFiniteMetrics,
+            NameInJob = known.NameInJob,
             Artifacts = known.Artifacts,
             LastHeardAt = known.LastHeardAt,
             Index = task.Index,

@@ -6,13 +6,13 @@ namespace Lepton.Client.Cluster;
 
 /// <summary>Decides whether this region may serve the logs, metrics and outputs of a task.</summary>
 internal sealed class ServedTasks(
-    RegionDirectory directory, IdResolver ids, JobFinder finder, TaskReader reader, LastKnown lastKnown)
+    RegionDirectory directory, JobFinder finder, TaskReader reader, LastKnown lastKnown)
 {
     /// <summary>Finds a task to read its log or curves. These may be reachable while its owner is not.</summary>
     public async Task<(TaskId Id, TaskDetail Task)> ToRead(
         string id, string what, Func<TaskId, string> command, CancellationToken cancel)
     {
-        var (jobId, index) = await ids.JobOrTask(id, cancel);
+        var (jobId, index) = await finder.Resolve(id, cancel);
         try
         {
             var (task, job) = await finder.Find(id, cancel);

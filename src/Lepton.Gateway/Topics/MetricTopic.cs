@@ -1,4 +1,3 @@
-using System.Collections.Immutable;
 using Lepton.Client.Metrics;
 using Lepton.Client.Wire;
 using Lepton.Contracts;
@@ -6,17 +5,13 @@ using Lepton.Model;
 
 namespace Lepton.Client.Cluster;
 
-/// <summary>Reads and compares the metrics that tasks report.</summary>
+/// <summary>Reads the metrics that tasks report.</summary>
 internal sealed class MetricTopic(
     FleetPicture fleet,
     ServedTasks served,
     AttemptStores attemptStores,
-    TaskListTopic taskLists,
     Func<RegionEndpoint, ILogStore>? seriesOf)
 {
-    /// <summary>A comparison reads the metrics of this many attempts at a time.</summary>
-    private const int ReadAtATime = 16;
-
     public async Task<TaskSeries> GetMetricsAsync(string id, MetricFilter filter, CancellationToken cancel)
     {
         var (taskId, task) = await served.ToRead(id, "metrics", t => $"lepton compare {t.Job}", cancel);
@@ -56,54 +51,6 @@ internal sealed class MetricTopic(
             Names = [.. names],
             Series = [.. series.OrderBy(s => s.Name, StringComparer.Ordinal).ThenBy(s => s.Attempt)],
             Missing = missing.Count == 0 ? null : [.. missing.Values],
-        };
-    }
-
-    public async Task<TaskComparison> CompareAsync(TaskFilter filter, CancellationToken cancel)
-    {
-        var page = await taskLists.ListTasksAsync(filter, cancel);
-        using var room = new SemaphoreSlim(ReadAtATime);
-        var items = await Task.WhenAll(page.Items.Select(async task =>
-        {
-            await room.WaitAsync(cancel);
-            try
-            {
-                return await Compared(task, cancel);
-            }
-            finally
-            {
-                room.Release();
-            }
-        }));
-        return new TaskComparison
-        {
-            Parameters = [.. items.SelectMany(i => i.Parameters.Keys).Distinct()
-                .OrderByDescending(
-                    name => items.Select(i => i.Parameters.GetValueOrDefault(name)).Distinct().Count() > 1)
-                .ThenBy(name => name, StringComparer.Ordinal)],
-            Metrics = [.. items.SelectMany(i => i.Metrics.Keys).Distinct().Order(StringComparer.Ordinal)],
-            Items = [.. items],
-            NextCursor = page.NextCursor,
-            Total = page.Total,
-            Truncated = page.Truncated,
-            Missing = page.Missing,
-        };
-    }
-
-    private async Task<ComparedTask> Compared(TaskSummary task, CancellationToken cancel)
-    {
-        var metrics = task.Metrics.IsEmpty && TaskStates.InFlight.Contains(task.State)
-            ? await attemptStores.LastValues(task, cancel)
-            : task.Metrics;
-        return new ComparedTask
-        {
-            Id = task.Id,
-            Name = task.Name,
-            State = task.State,
-            Parameters = task.Parameters ?? ImmutableSortedDictionary<string, string>.Empty,
-            Metrics = metrics.ToImmutableSortedDictionary(m => m.Name, m => m.Value, StringComparer.Ordinal),
-            StartedAt = task.StartedAt,
-            EndedAt = task.EndedAt,
         };
     }
 }

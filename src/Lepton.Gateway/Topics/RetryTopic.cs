@@ -6,7 +6,7 @@ using Lepton.Model;
 namespace Lepton.Client.Cluster;
 
 /// <summary>
-/// Runs a job again as a new job of the same spec, in the same region. The earlier job stays as it is.
+/// Runs a job again as a new job of the same or a changed spec, in the same region. The earlier job stays as it is.
 /// Tasks that succeeded can be taken over with their records.
 /// </summary>
 internal sealed class RetryTopic(
@@ -18,7 +18,8 @@ internal sealed class RetryTopic(
     IdResolver ids,
     PeerAsker peers,
     JobFinder finder,
-    StartCheck startCheck)
+    StartCheck startCheck,
+    SubmitTopic submits)
 {
     /// <summary>Retries have their own scope of idempotency keys, as a submit may have used the same key.</summary>
     private const string Retries = "retries";
@@ -36,21 +37,26 @@ internal sealed class RetryTopic(
                 earlier.Job.Owner, (peer, c) => peer.RetryJobAsync(name, patient, c), cancel, PeerAsker.LongTimeout);
         }
 
-        RequireOver(earlier, options);
+        var (spec, notes) = options.Changes.IsDefaultOrEmpty
+            ? (earlier.Spec, null)
+            : await submits.Changed(earlier.Spec, options.Changes, cancel);
+        RequireOver(earlier with { Spec = spec }, options);
+        RequireSameTasks(earlier.Spec, spec, options);
         var job = key is null
             ? JobIds.Random(directory.Self, time.GetUtcNow())
             : JobIds.FromKey(directory.Self, earlier.Spec.Tenant, Retries, key);
-        var spec = earlier.Spec with { Earlier = new EarlierJob(earlier.Job) };
-        var message = new SubmitJob(job, spec, $"{Retries} {earlier.Job} {options.OnlyFailed}");
+        spec = spec with { Earlier = new EarlierJob(earlier.Job) };
+        var changes = string.Concat(options.Changes.OrEmpty().Select(change => $" {change}"));
+        var message = new SubmitJob(job, spec, $"{Retries} {earlier.Job} {options.OnlyFailed}{changes}");
         if (!await asker.KnowsJob(job, cancel))
         {
-            if (await startCheck.NeverStarts(earlier.Spec, directory.Self, cancel) is { } refusal) throw refusal;
+            if (await startCheck.NeverStarts(spec, directory.Self, cancel) is { } refusal) throw refusal;
             if (options.OnlyFailed) message = await TakeOver(message, earlier.Job, cancel);
         }
 
         var accepted = await asker.Ask<JobAccepted>(Address.Of(job), message, cancel);
         spec = accepted.Replayed ? (await finder.Describe(job, cancel)).Spec : message.Spec;
-        return SubmitTopic.Accepted(job, spec, null, accepted.Replayed) with
+        return SubmitTopic.Accepted(job, spec, notes, accepted.Replayed) with
         {
             RetryOf = earlier.Job.ToString(),
             TakenOver = spec.Earlier?.Count,
@@ -79,6 +85,34 @@ internal sealed class RetryTopic(
         }
     }
 
+    /// <summary>Results are taken over by index, so each index must mean the same task in both jobs.</summary>
+    private static void RequireSameTasks(JobSpec before, JobSpec after, RetryOptions options)
+    {
+        if (ReferenceEquals(before, after)) return;
+        if (before.Residency?.ToString() != after.Residency?.ToString())
+        {
+            throw LeptonException.Of(
+                ProblemCodes.InvalidSpec,
+                "A retry stays in the region of the earlier job, so placement.residency cannot change.",
+                "Submit it as a new job: lepton get job ID | lepton submit - --set ...");
+        }
+
+        if (!options.OnlyFailed || before.Groups.Select(TasksOf).SequenceEqual(after.Groups.Select(TasksOf))) return;
+        throw LeptonException.Of(
+            ProblemCodes.InvalidSpec,
+            "The changes give the job other tasks, so the results of the earlier job cannot be taken over.",
+            "Keep names, counts, grids, inputs and dependencies, or retry the whole job without --failed.");
+    }
+
+    private static string TasksOf(TaskGroup group) => string.Join(
+        '\n',
+        [
+            $"{group.Name} {group.Count} {group.Distinct} {group.Template.GangSize} {group.Template.FirstIndex}",
+            .. group.DependsOn.OrEmpty(),
+            .. group.Inputs.OrEmpty().Select(input => input.Uri),
+            .. group.GridRows.OrEmpty().Select(row => string.Join('\t', row)),
+        ]);
+
     private void RequireOver(JobDescription job, RetryOptions options)
     {
         if (job.EndedAt is null)
@@ -103,6 +137,6 @@ internal sealed class RetryTopic(
         throw LeptonException.Of(
             ProblemCodes.Conflict,
             $"Job {job.Job} had the deadline {deadline:u}, so a retry would end at once.",
-            $"Submit it with a new deadline: lepton get job {job.Job} | lepton submit - --set deadline={tomorrow}");
+            $"Give it a new deadline: lepton retry {job.Job} --set deadline={tomorrow}");
     }
 }

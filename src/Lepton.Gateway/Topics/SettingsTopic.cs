@@ -45,6 +45,12 @@ internal sealed class SettingsTopic(
         }
 
         var (change, next) = regionSettings.Read(file);
+        if (await asker.Try<RegionView>(Address.Of(region), AskRegion.Now, cancel) is { } view)
+        {
+            var devices = view.Nodes.OrEmpty().SelectMany(node => node.Devices.OrEmpty()).Select(state => state.Device);
+            change = change with { Warnings = QuotaWarnings.Of(next, devices) };
+        }
+
         if (change.Changes.IsEmpty) return change with { DryRun = dryRun };
         var lasting = change.Changes.Where(c => c.NeedsRestart).Select(c => c.Field).ToList();
         if (lasting.Count > 0 && !dryRun)

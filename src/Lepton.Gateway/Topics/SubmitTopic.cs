@@ -57,6 +57,18 @@ internal sealed class SubmitTopic(
         }
     }
 
+    /// <summary>Reads a stored spec again with changes, and checks it as a submit would.</summary>
+    public async Task<(JobSpec Spec, ImmutableArray<string>? Notes)> Changed(
+        JobSpec stored, ImmutableArray<string> changes, CancellationToken cancel)
+    {
+        var (spec, notes) = intake.Read(stored.Source, caller, changes);
+        spec = spec with { Tenant = stored.Tenant };
+        caller.RequireQueue(spec.Queue);
+        await RequireSecrets(spec, cancel);
+        if (await artifactCheck.LacksArtifacts(spec.Source, spec, cancel) is { } refusal) throw refusal;
+        return (spec, notes);
+    }
+
     public Task<SpecCheck> ValidateAsync(string specJson)
     {
         var (spec, notes) = intake.Read(specJson, caller);

@@ -1,3 +1,4 @@
+using Lepton.Client.Metrics;
 using Lepton.Client.Wire;
 using Lepton.Contracts;
 using Lepton.Gateway;
@@ -10,7 +11,6 @@ internal sealed class TaskTopic(
     Caller caller,
     RegionDirectory directory,
     MachineAsker asker,
-    IdResolver ids,
     JobFinder finder,
     TaskReader reader,
     LastKnown lastKnown,
@@ -18,7 +18,7 @@ internal sealed class TaskTopic(
 {
     public async Task<TaskDetail> GetTaskAsync(string id, CancellationToken cancel)
     {
-        var (jobId, index) = await ids.JobOrTask(id, cancel);
+        var (jobId, index) = await finder.Resolve(id, cancel);
         TaskDetail known;
         try
         {
@@ -30,9 +30,9 @@ internal sealed class TaskTopic(
             return last;
         }
 
-        if (known.Metrics.IsEmpty && TaskStates.InFlight.Contains(known.State))
+        if (TaskStates.InFlight.Contains(known.State))
         {
-            known = known with { Metrics = await attemptStores.LastValues(known, cancel) };
+            known = MetricMap.With(known, await attemptStores.LastValues(known, cancel));
         }
 
         return caller.Shows(known, ForeignTasks.Hide);

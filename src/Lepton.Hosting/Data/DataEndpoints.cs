@@ -1,6 +1,7 @@
 using Lepton.Contracts;
 using Microsoft.AspNetCore.Builder;
 using Microsoft.AspNetCore.Http;
+using Microsoft.AspNetCore.Mvc;
 using Microsoft.AspNetCore.Routing;
 using Microsoft.Extensions.DependencyInjection;
 
@@ -22,6 +23,8 @@ public static class DataEndpoints
         group.MapMethods(DataRoutes.Artifact, [HttpMethods.Get, HttpMethods.Head], ArtifactEndpoints.Get);
         group.MapPut(DataRoutes.Artifact, ArtifactEndpoints.Put);
         group.MapPost(DataRoutes.TeamArtifacts, ArtifactEndpoints.OfTeam);
+        group.MapGet(Claims.Route, async ([FromServices] IRegionStore store, CancellationToken cancel) =>
+            Results.Json(await NamedArtifacts.ClaimsOf(store, cancel), ClaimsJson.Default.Claims));
         group.MapGet(DataRoutes.Log, LogEndpoints.Read);
         group.MapPost(DataRoutes.Log, LogEndpoints.Append);
         group.MapGet(DataRoutes.LogExtent, LogEndpoints.Extent);

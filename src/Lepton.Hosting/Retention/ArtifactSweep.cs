@@ -9,6 +9,9 @@ namespace Lepton.Hosting;
 /// </summary>
 internal sealed class ArtifactSweep(RegionArtifacts artifacts, IRegionStore store, RetentionOptions options)
 {
+    /// <summary>Gives what other regions claim. It is called only if something may be removed.</summary>
+    public Func<Task<FleetClaims>> Others { get; init; } = static () => Task.FromResult(FleetClaims.None);
+
     /// <summary>How many artifacts went; and the size of what live work names, when that alone is beyond the limit.</summary>
     public async Task<(int Removed, long? HeldBytes)> Run(DateTimeOffset now, CancellationToken cancel)
     {
@@ -22,6 +25,8 @@ internal sealed class ArtifactSweep(RegionArtifacts artifacts, IRegionStore stor
 
         // Only now: reading all rows is the dear part.
         var named = await NamedArtifacts.Read(store, artifacts, cancel);
+        var others = await Others();
+        foreach (var claims in others.All) await named.Add(claims, cancel);
         var replaced = await Replaced(checkpoints.Select(a => a.Sha256), named, cancel);
         var removed = 0;
         long held = 0;
@@ -36,6 +41,7 @@ internal sealed class ArtifactSweep(RegionArtifacts artifacts, IRegionStore stor
 
             var keep = replaced.Contains(hash) ? options.FreshArtifacts : options.Artifacts;
             var isOld = usedAt < now - keep && standing == ArtifactStanding.Unnamed;
+            isOld &= others.Silent.Count == 0 || replaced.Contains(hash);
             var isTooMuch = total > options.MaxArtifactBytes && usedAt < now - options.FreshArtifacts;
             if (!isOld && !isTooMuch) continue;
             if (!await artifacts.Remove(hash, usedAt, cancel)) continue;       // used since it was looked at

@@ -4,7 +4,7 @@ namespace Lepton.Hosting;
 
 /// <summary>
 /// Which artifacts an index lists, as the agent writes it: of a checkpoint <c>{ "files": [{ "sha256": "..." }] }</c>,
-/// of many outputs the array alone.
+/// with <c>outputs</c> in the same form; of many outputs the array alone.
 /// </summary>
 internal static class ListedFiles
 {
@@ -18,12 +18,15 @@ internal static class ListedFiles
         try
         {
             using var document = JsonDocument.Parse(index);
-            var files = document.RootElement;
-            if (files.ValueKind == JsonValueKind.Object && !files.TryGetProperty("files", out files)) return [];
-            if (files.ValueKind != JsonValueKind.Array) return [];
+            var root = document.RootElement;
+            var lists = root.ValueKind == JsonValueKind.Object
+                ? root.EnumerateObject().Where(list => list.Name is "files" or "outputs").Select(list => list.Value)
+                : [root];
             return
             [
-                .. from file in files.EnumerateArray()
+                .. from files in lists
+                   where files.ValueKind == JsonValueKind.Array
+                   from file in files.EnumerateArray()
                    where file.ValueKind == JsonValueKind.Object
                    let hash = file.TryGetProperty("sha256", out var text) && text.ValueKind == JsonValueKind.String ? text.GetString()! : ""
                    where hash.Length > 0

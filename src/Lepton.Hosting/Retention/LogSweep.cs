@@ -5,8 +5,14 @@ using Lepton.Model;
 namespace Lepton.Hosting;
 
 /// <summary>Removes logs that are old, and the oldest beyond the total size. The log of a live task stays.</summary>
+/// <remarks>The logs of an active job are never old, whichever region owns it.</remarks>
 internal sealed class LogSweep(FileLogStore logs, IRegionStore store, RetentionOptions options)
 {
+    /// <summary>Gives what other regions claim. It is called only if an old log is of one of their jobs.</summary>
+    public Func<Task<FleetClaims>> Others { get; init; } = static () => Task.FromResult(FleetClaims.None);
+
+    private HashSet<string>? _liveElsewhere;
+
     /// <summary>How many logs went.</summary>
     public async Task<int> Run(DateTimeOffset now, CancellationToken cancel)
     {
@@ -17,12 +23,23 @@ internal sealed class LogSweep(FileLogStore logs, IRegionStore store, RetentionO
         {
             if (changedAt >= now - options.Logs && total <= options.MaxLogBytes) break;
             if (await IsLive(path, cancel)) continue;
+            if (total <= options.MaxLogBytes && await IsOfLiveJob(path, cancel)) continue;
             FileLogStore.Remove(path);
             total -= size;
             removed++;
         }
 
         return removed;
+    }
+
+    private async Task<bool> IsOfLiveJob(string path, CancellationToken cancel)
+    {
+        var name = Path.GetFileName(Path.GetDirectoryName(Path.GetDirectoryName(path)))!;
+        if (!JobId.TryParse(name, out var job)) return false;
+        if (await store.Read(JobRow.KeyOf(job), cancel) is { } own) return own.Value.Row.Index.Live;
+        var others = await Others();
+        _liveElsewhere ??= [.. others.All.SelectMany(claims => claims.Jobs)];
+        return others.Silent.Contains(job.Owner) || _liveElsewhere.Contains(name);
     }
 
     /// <summary>The path ends in job, index, attempt.</summary>

@@ -22,6 +22,7 @@ internal sealed class NamedArtifacts
 {
     private readonly Dictionary<string, ArtifactStanding> _standings = new(StringComparer.Ordinal);
     private readonly Dictionary<string, ArtifactStanding> _indexes = new(StringComparer.Ordinal);
+    private readonly HashSet<JobId> _liveJobs = [];
     private readonly Func<string, CancellationToken, Task<byte[]?>> _peek;
 
     private NamedArtifacts(Func<string, CancellationToken, Task<byte[]?>> peek) => _peek = peek;
@@ -41,8 +42,51 @@ internal sealed class NamedArtifacts
     public static async Task<NamedArtifacts> Read(
         Func<string, IAsyncEnumerable<StoredRecord>> scan, Func<string, CancellationToken, Task<byte[]?>> peek, CancellationToken cancel)
     {
+        var named = await OfOwnJobs(scan, peek, cancel);
+        await foreach (var record in scan("guest/"))
+        {
+            // Whether the job of a settled guest is over only its owner knows; the record's own retention limits how long it counts.
+            if (record.Value.Row is not GuestRow guest) continue;
+            await named.Add(guest.Run, Standing(guest.Index.Live), cancel);
+            await named.Add(guest.End, ArtifactStanding.Live, cancel);
+            await named.AddCheckpoint(guest.End?.CheckpointRef, ArtifactStanding.Live, cancel);
+            foreach (var set in guest.Checkpoints.OrEmpty())
+            {
+                await named.AddCheckpoint(set.Reference, ArtifactStanding.Live, cancel);
+            }
+        }
+
+        return named;
+    }
+
+    /// <summary>What the region's own jobs name, for the regions in which their files may lie.</summary>
+    public static async Task<Claims> ClaimsOf(IRegionStore store, CancellationToken cancel)
+    {
+        var named = await OfOwnJobs(
+            prefix => store.Scan(new RowScan(prefix, false), cancel), (_, _) => Task.FromResult<byte[]?>(null), cancel);
+        var hashes = named._standings.ToLookup(hash => hash.Value, hash => hash.Key);
+        return new Claims(
+            [.. named._liveJobs.Select(job => job.ToString())],
+            [.. hashes[ArtifactStanding.Live]],
+            [.. hashes[ArtifactStanding.Ended]],
+            [.. named._indexes.Keys]);
+    }
+
+    /// <summary>Adds what the jobs of another region name.</summary>
+    public async Task Add(Claims claims, CancellationToken cancel)
+    {
+        foreach (var hash in claims.Live) AddHash(hash, ArtifactStanding.Live);
+        foreach (var hash in claims.Ended) AddHash(hash, ArtifactStanding.Ended);
+        foreach (var index in claims.Indexes) await AddListed(index, StandingOf(index), cancel);
+    }
+
+    private static async Task<NamedArtifacts> OfOwnJobs(
+        Func<string, IAsyncEnumerable<StoredRecord>> scan,
+        Func<string, CancellationToken, Task<byte[]?>> peek,
+        CancellationToken cancel)
+    {
         var named = new NamedArtifacts(peek);
-        var liveJobs = new HashSet<JobId>();
+        var (liveJobs, withGangs) = (named._liveJobs, new HashSet<JobId>());
         await foreach (var record in scan("job/"))
         {
             if (record.Value.Row is not JobRow job) continue;
@@ -50,6 +94,7 @@ internal sealed class NamedArtifacts
             foreach (var group in job.Spec.Groups.OrEmpty())
             {
                 foreach (var input in group.Inputs.OrEmpty()) named.AddInput(input, Standing(job.Index.Live));
+                if (group.Template.IsGang) withGangs.Add(job.Job);
                 if (group.Template.Files is { } files) named.AddInput(files, Standing(job.Index.Live));
             }
 
@@ -65,21 +110,9 @@ internal sealed class NamedArtifacts
             var standing = Standing(task.Index.Live || liveJobs.Contains(task.Task.Job));
             await named.Add(task.Run, standing, cancel);
             var sets = task.CheckpointsNewestFirst().Distinct().Take(KeptCheckpoint.SetsKept);
+            if (withGangs.Contains(task.Task.Job)) sets = sets.Union(CheckpointStep.Of(task).Select(s => s.Reference));
             foreach (var set in sets) await named.AddCheckpoint(set, standing, cancel);
             foreach (var attempt in task.Attempts.OrEmpty()) await named.Add(attempt.End, standing, cancel);
-        }
-
-        await foreach (var record in scan("guest/"))
-        {
-            // Whether the job of a settled guest is over only its owner knows; the record's own retention limits how long it counts.
-            if (record.Value.Row is not GuestRow guest) continue;
-            await named.Add(guest.Run, Standing(guest.Index.Live), cancel);
-            await named.Add(guest.End, ArtifactStanding.Live, cancel);
-            await named.AddCheckpoint(guest.End?.CheckpointRef, ArtifactStanding.Live, cancel);
-            foreach (var set in guest.Checkpoints.OrEmpty())
-            {
-                await named.AddCheckpoint(set.Reference, ArtifactStanding.Live, cancel);
-            }
         }
 
         return named;

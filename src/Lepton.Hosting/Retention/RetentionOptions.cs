@@ -20,7 +20,7 @@ public sealed class RetentionOptions
 
     /// <summary>
     /// Size of all artifacts in bytes; beyond, those that no row names go first, then the oldest that only ended jobs name; what live jobs
-    /// name stays and is said in the log. Outputs made for other regions stay as long as <see cref="Guests"/>. Default 200 GiB; 1 MiB or more.
+    /// name stays and is said in the log. Default 200 GiB; 1 MiB or more.
     /// </summary>
     public long MaxArtifactBytes { get; set; } = 200L << 30;
 

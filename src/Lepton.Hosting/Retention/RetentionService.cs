@@ -13,7 +13,8 @@ internal sealed partial class RetentionService(
     FileLogStore? logs = null,
     RegionArtifacts? artifacts = null,
     IRegionDuty? duty = null,
-    BroughtContent? brought = null) : BackgroundService
+    BroughtContent? brought = null,
+    PeerClaims? peers = null) : BackgroundService
 {
     /// <summary>One sweep: rows first, so that nothing names the logs and artifacts that go with them.</summary>
     internal async Task<(int Rows, int Logs, int Artifacts)> Sweep(CancellationToken cancel)
@@ -22,8 +23,13 @@ internal sealed partial class RetentionService(
         if (gate is null && store is SqliteRegionStore) return (0, 0, 0);       // a backup takes what the rows name: the next sweep is soon enough
         var now = time.GetUtcNow();
         var rows = await new RowSweep(store, options).Run(now, cancel);
-        var goneLogs = logs is null ? 0 : await new LogSweep(logs, store, options).Run(now, cancel);
-        var (goneArtifacts, heldBytes) = artifacts is null ? (0, null) : await new ArtifactSweep(artifacts, store, options).Run(now, cancel);
+        Task<FleetClaims>? claims = null;
+        Task<FleetClaims> Others() => claims ??= peers?.Ask(cancel) ?? Task.FromResult(FleetClaims.None);
+        var goneLogs = logs is null ? 0 : await new LogSweep(logs, store, options) { Others = Others }.Run(now, cancel);
+        var (goneArtifacts, heldBytes) = artifacts is null
+            ? (0, null)
+            : await new ArtifactSweep(artifacts, store, options) { Others = Others }.Run(now, cancel);
+        if (claims is not null && (await claims).Silent is { Count: > 0 } silent) LogSilent(string.Join(", ", silent));
         if (goneArtifacts > 0 && brought is not null) await brought.Sweep(cancel);
         if (heldBytes is { } held) LogHeld(options.MaxArtifactBytes, held);
         return (rows, goneLogs, goneArtifacts);
@@ -71,6 +77,11 @@ internal sealed partial class RetentionService(
         "Artifacts are over the limit of {Limit} bytes, but live jobs name all that is left: {Held} bytes. "
         + "Raise MaxArtifactBytes.")]
     private partial void LogHeld(long limit, long held);
+
+    [LoggerMessage(
+        LogLevel.Warning,
+        "Retention keeps old artifacts, because {Regions} cannot say which of them active jobs need.")]
+    private partial void LogSilent(string regions);
 
     [LoggerMessage(LogLevel.Warning, "Retention could not finish: {Why} It begins again in {Every}.")]
     private partial void LogFailed(string why, TimeSpan every);

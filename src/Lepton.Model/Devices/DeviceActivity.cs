@@ -25,4 +25,12 @@ public sealed record DeviceActivity(
 [GenerateSerializer, Immutable, Alias("NodeActivity")]
 public sealed record NodeActivity(
     [property: Id(0)] NodeId Node,
-    [property: Id(1)] ImmutableArray<DeviceActivity> Devices);
+    [property: Id(1)] ImmutableArray<DeviceActivity> Devices)
+{
+    /// <summary>What its running attempts have used of their devices so far.</summary>
+    [Id(2)] internal ImmutableArray<RunningUsage> Usage { get; init; }
+}
+
+/// <summary>What a running attempt has used of its devices, as of its agent's last heartbeat.</summary>
+[GenerateSerializer, Immutable, Alias("RunningUsage")]
+internal sealed record RunningUsage([property: Id(0)] AttemptId Attempt, [property: Id(1)] AttemptUsage Usage);

@@ -54,6 +54,12 @@ public sealed record JobSpec
         return null;
     }
 
+    /// <summary>A task's name in a job of several groups, such as <c>train/1</c>; null in other jobs.</summary>
+    /// <remarks>The number is that of the task's folder below <c>${outputs.train}</c>.</remarks>
+    internal string? NameOf(int index) => Groups is [_, { Compares: null }, ..] && GroupOf(index) is var group
+        ? FormattableString.Invariant($"{group.Name}/{group.PlaceOf(index)}")
+        : null;
+
     /// <summary>The group of a task index. Cost: O(groups).</summary>
     public TaskGroup GroupOf(int index)
     {

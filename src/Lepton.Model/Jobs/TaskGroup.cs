@@ -57,6 +57,11 @@ public sealed record TaskGroup(
     public ImmutableSortedDictionary<string, string> ParametersOf(int index)
     {
         var grid = GridOf(index);
+        if (Template.FirstIndex != 0)
+        {
+            grid = grid.SetItem("index", FormattableString.Invariant($"{Template.FirstIndex + PlaceOf(index)}"));
+        }
+
         return InputOf(index) is { } input && !grid.ContainsKey("input") ? grid.Add("input", input.Uri) : grid;
     }
 }

@@ -65,6 +65,9 @@ public sealed record AgentAttempt(
 
     /// <summary>The length of its pauses that are over.</summary>
     [Id(8)] public TimeSpan Paused { get; init; }
+
+    /// <summary>What it has used of its devices so far; null: it holds none, or has ended.</summary>
+    [Id(9)] internal AttemptUsage? Usage { get; init; }
 }
 
 /// <summary>

@@ -41,7 +41,11 @@ public sealed record TaskWaits(
     [property: Id(3)] string Message,
     [property: Id(4)] RegionId? RefusedBy,
     [property: Id(5)] int Retries,
-    [property: Id(6)] string? RestoreFrom) : Message;
+    [property: Id(6)] string? RestoreFrom) : Message
+{
+    /// <summary>The checkpoints of a gang member, newest first; unset for other tasks.</summary>
+    [Id(7)] internal ImmutableArray<CheckpointStep> Steps { get; init; }
+}
 
 /// <summary>Task to its region: I am over.</summary>
 /// <param name="Attempt">Newest attempt; a guest record names it, so that word of an earlier attempt does not settle a later one. 0 = any.</param>

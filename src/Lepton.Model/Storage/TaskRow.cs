@@ -100,6 +100,10 @@ public sealed record TaskRow : Row
 
     public AttemptRecord? Current => Attempts.IsDefaultOrEmpty ? null : Attempts[^1];
 
+    /// <summary>The metrics of the newest attempt that has ended. They include those of earlier attempts.</summary>
+    internal ImmutableArray<MetricValue> Metrics =>
+        (Current?.End ?? (Attempts.OrEmpty() is [.., var before, _] ? before.End : null))?.Metrics.OrEmpty() ?? [];
+
     /// <summary>
     /// References of the sets that its attempts left or began from, newest first.
     /// A set that a later attempt has found damaged is left out.

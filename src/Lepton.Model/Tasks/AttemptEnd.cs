@@ -1,4 +1,5 @@
 using System.Collections.Immutable;
+using System.Globalization;
 using Orleans;
 
 namespace Lepton.Model;
@@ -43,11 +44,38 @@ public sealed record ArtifactRef(
 
     /// <summary>Size of the outputs that only the list names.</summary>
     [Id(5)] public long ListedBytes { get; init; }
+
+    /// <summary>The file had the execute permission when its task wrote it.</summary>
+    [Id(6)] public bool IsExecutable { get; init; }
 }
 
 /// <summary>Last value of a figure that a task reported.</summary>
 [GenerateSerializer, Immutable, Alias("MetricValue")]
-public sealed record MetricValue([property: Id(0)] string Name, [property: Id(1)] double Value, [property: Id(2)] long Step);
+public sealed record MetricValue([property: Id(0)] string Name, [property: Id(1)] double Value, [property: Id(2)] long Step)
+{
+    /// <summary>At most so many metric names of one task are kept.</summary>
+    internal const int NamesKept = 256;
+
+    /// <summary>
+    /// <c>NaN</c>, <c>Infinity</c> or <c>-Infinity</c>; null: the value is finite. <see cref="Value"/> is then the
+    /// largest double, because JSON and older regions take finite numbers only.
+    /// </summary>
+    [Id(3)] public string? NonFinite { get; init; }
+
+    /// <summary>The value as it was reported.</summary>
+    internal double Number => NonFinite is null ? Value : double.Parse(NonFinite, CultureInfo.InvariantCulture);
+
+    internal static MetricValue Of(string name, double value, long step) => double.IsFinite(value)
+        ? new(name, value, step)
+        : new(name, double.MaxValue, step) { NonFinite = value.ToString(CultureInfo.InvariantCulture) };
+
+    /// <summary>Earlier values count until later ones of the same name replace them.</summary>
+    internal static ImmutableArray<MetricValue> Merged(
+        ImmutableArray<MetricValue> earlier, ImmutableArray<MetricValue> later) => earlier.IsDefaultOrEmpty
+        ? later.OrEmpty()
+        : [.. later.OrEmpty().UnionBy(earlier, m => m.Name).Take(NamesKept)
+            .OrderBy(m => m.Name, StringComparer.Ordinal)];
+}
 
 /// <summary>What an attempt used of the devices it held, all together: the base of its bill.</summary>
 /// <param name="DeviceSeconds">Seconds times granted part of a device, from start to end.</param>
@@ -94,6 +122,9 @@ public sealed record AttemptEnd(
 
     /// <summary>The attempt lost its lease to the outage of a region, so no retry is counted.</summary>
     [Id(13)] public bool IsOutage { get; init; }
+
+    /// <summary>The step that the manifest of <see cref="CheckpointRef"/> names; 0: it names none.</summary>
+    [Id(14)] public long CheckpointStep { get; init; }
 
     /// <summary>How long the attempt computed; null: it never began.</summary>
     internal TimeSpan? RunTime => EndedAt - StartedAt - Paused;

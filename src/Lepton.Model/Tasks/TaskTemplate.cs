@@ -173,6 +173,9 @@ public sealed record RunSpec(
     /// <summary>The default of its queue in the owner's region; null: the queue has none.</summary>
     [Id(14)] public DisconnectPolicy? QueueDisconnect { get; init; }
 
+    /// <summary>What the attempt's log says about the choice of its checkpoint; null: nothing.</summary>
+    [Id(15)] public string? RestoreNote { get; init; }
+
     /// <summary>What the attempt does without a lease.</summary>
     internal DisconnectPolicy Disconnect => Template.Disconnect ?? QueueDisconnect ?? DisconnectPolicy.Default;
 }

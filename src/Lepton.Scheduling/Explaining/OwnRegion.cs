@@ -22,9 +22,10 @@ internal static class OwnRegion
             var filter = Placer.TurnedDownBy(shape, node);
             if (filter is null) fitting++;
             else turnedDown[PlacementPolicies.Filters.IndexOf(filter)].Nodes++;
-            if (filter is Placement.Filters.NotHeldBack && node.Free.Fits(shape.Demand.Capacity)) held.Add($"{node.Id.Name} {node.HeldFor}");
             var tally = devices is null || !shape.Suits(node) ? null : DeviceTally.Of(shape, node);
             devices?.Add(tally);
+            var hasRoom = node.Free.Fits(shape.Demand.Capacity) && (devices is null || tally?.Miss == DeviceMiss.None);
+            if (filter is Placement.Filters.NotHeldBack && hasRoom) held.Add($"{node.Id.Name} {node.HeldFor}");
             if (!NodeFit.CouldEverFit(shape, node)) continue;
             possible++;
             if (node.Phase != NodePhase.Ready)
@@ -100,7 +101,8 @@ internal static class OwnRegion
         {
             return new(
                 PendingReason.InsufficientCapacity,
-                $"asked {asked}; {Wording.Count(c.Held.Count, "node")} of {self} have the cpus and memory and hold them for others: {string.Join(", ", c.Held.Take(3))}",
+                $"asked {asked}; the room on {Wording.Count(c.Held.Count, "node")} of {self} is held for others: "
+                + string.Join(", ", c.Held.Take(3)),
                 "wait until a task ends, give it a time limit so that it may run in front of a reservation, or allow more regions");
         }
 

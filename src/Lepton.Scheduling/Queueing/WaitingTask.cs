@@ -41,6 +41,9 @@ internal sealed record WaitingTask
 
     public string? RestoreFrom { get; init; }
 
+    /// <summary>The checkpoints of a gang member, newest first; unset for other tasks.</summary>
+    public ImmutableArray<CheckpointStep> Steps { get; init; }
+
     /// <summary>Room is kept for it there: it runs there if that region is heard, else anywhere.</summary>
     public RegionId? MoveTo { get; init; }
 

@@ -1,12 +1,16 @@
 using Lepton.Model;
+using Lepton.Simulation.World;
 
 namespace Lepton.Simulation.Checkers;
 
 /// <summary>
 /// Whatever ended an attempt, a move among them, the next one goes on from the newest checkpoint that was kept.
+/// The members of a gang go on from one step, or are told that they do not.
 /// </summary>
 internal sealed class NewestCheckpoint(IWorldView world) : IChecker
 {
+    private readonly Dictionary<(JobId, Epoch, long), int> _gangSteps = [];
+
     public void Observe(SimulationEvent happened)
     {
         if (happened is not RowWritten { Before.Value.Row: TaskRow before, After.Value.Row: TaskRow after }) return;
@@ -17,6 +21,13 @@ internal sealed class NewestCheckpoint(IWorldView world) : IChecker
 
         // An elastic gang goes on from what its first member has saved.
         if (after.Run is { Template.IsElasticGang: true, Gang: { } gang } && gang.Members[0] != after.Task.Index) return;
+        if (after.Run is { Template.IsElasticGang: false, Gang: { } start } run)
+        {
+            if (run.RestoreNote is null && next.RestoredFrom is { } from) RequireOneStep(after.Task, start, from);
+            if (run.RestoreNote is not null || CheckpointStep.Of(before).IsEmpty) return;
+            if (CheckpointStep.Of(before).Any(set => set.Reference == next.RestoredFrom)) return;
+        }
+
         if (next.RestoredFrom == newest) return;
         world.Violate(
             Rules.GoesOnFromCheckpoint,
@@ -26,5 +37,15 @@ internal sealed class NewestCheckpoint(IWorldView world) : IChecker
 
     public void End()
     {
+    }
+
+    private void RequireOneStep(TaskId task, GangRun start, string reference)
+    {
+        var (key, step) = ((task.Job, start.Epoch, start.Order), VirtualShim.StepOf(reference));
+        if (_gangSteps.TryAdd(key, step) || _gangSteps[key] == step) return;
+        world.Violate(
+            Rules.GoesOnFromCheckpoint,
+            $"{task} resumes from step {step}, and another member of its gang from step {_gangSteps[key]}.",
+            task.ToString());
     }
 }

@@ -49,8 +49,13 @@ internal sealed class VirtualShim
         _exit = exit;
         FinishAt(world.Queue.Now + (long)(seconds * TimeSpan.TicksPerSecond));
         Watch();
-        if (run.Template.CheckpointEvery is { } every) _world.Queue.After(every.Ticks, () => Save(every, 1));
+        var next = StepOf(run.RestoreFrom) + 1;
+        if (run.Template.CheckpointEvery is { } every) _world.Queue.After(every.Ticks, () => Save(every, next));
     }
+
+    /// <summary>A simulated checkpoint has its step at the end of its reference.</summary>
+    public static int StepOf(string? reference) =>
+        int.TryParse(reference?[(reference.LastIndexOf(':') + 1)..], out var step) ? step : 0;
 
     public AttemptId Attempt { get; }
 

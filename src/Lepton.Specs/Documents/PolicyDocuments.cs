@@ -19,6 +19,7 @@ public enum RetryCause
     DeviceFault,
     OutOfMemory,
     ExitNonZero,
+    TimedOut,
 }
 
 /// <summary>How a task may be interrupted.</summary>

@@ -5,6 +5,9 @@ public sealed record ResourcesDocument
 {
     public AcceleratorsDocument? Accelerators { get; init; }
 
+    /// <summary>The spec says <c>gpus: 0</c>, so a task inherits no devices from its job.</summary>
+    internal bool HasNoGpus { get; init; }
+
     /// <summary>Bytes per GPU, at least.</summary>
     public long? GpuMemoryBytes { get; init; }
 

@@ -16,7 +16,8 @@ internal sealed class GpusShape : Shape<AcceleratorsDocument>
         return count == 0 || full.TryRead(node with { Kind = NodeKind.Text, Text = string.Create(CultureInfo.InvariantCulture, $"GPU:{count}") }, scope, out value);
     }
 
-    public override SpecNode Write(AcceleratorsDocument value) => full.Write(value);
+    public override SpecNode Write(AcceleratorsDocument value) =>
+        value.Choices.Count == 0 ? SpecNode.OfNumber("0") : full.Write(value);
 
     public override JsonObject Schema(SchemaScope scope)
     {

@@ -7,10 +7,15 @@ internal static class ResourceFields
         ("visibility", IsolationAsk.Visibility), ("memoryWatch", IsolationAsk.MemoryWatch), ("mig", IsolationAsk.Mig),
         ("mps", IsolationAsk.Mps), ("cgroup", IsolationAsk.Cgroup), ("container", IsolationAsk.Container));
 
-    public static readonly ObjectShape<ResourcesDocument> Shape = new ObjectShape<ResourcesDocument>(() => new()) { Check = OneWord }
+    public static readonly ObjectShape<ResourcesDocument> Shape = new ObjectShape<ResourcesDocument>(() => new())
+    {
+        Check = OneWord,
+        Aliases = new Dictionary<string, string> { ["nvidia.com/gpu"] = "gpus" },
+    }
         .Field("accelerators", new AcceleratorsShape(), d => d.Accelerators, (d, v) => d with { Accelerators = v },
             "Devices by model and number: H100:8, {H100: 8}, H100:4..8, any_of or ordered with a list of these. GPU, TPU and FPGA stand for any model.")
-        .Field("gpus", new GpusShape(), _ => null, (d, v) => v.Choices.Count == 0 ? d : d with { Accelerators = v },
+        .Field("gpus", new GpusShape(), d => d.HasNoGpus ? new AcceleratorsDocument() : null,
+            (d, v) => v.Choices.Count == 0 ? d with { HasNoGpus = true } : d with { Accelerators = v },
             "GPUs of any model, by number; another way to write accelerators: GPU:1.")
         .Field("gpuMemory", Rules.CardMemory, d => d.GpuMemoryBytes, (d, v) => d with { GpuMemoryBytes = v },
             "Memory of each device, at least: 80GB as cards are sold, or 40GiB; with a fraction: the memory the task is given.")
@@ -32,7 +37,8 @@ internal static class ResourceFields
 
     private static void OneWord(SpecNode node, Scope scope)
     {
-        if (node.Find("accelerators") is not null && node.Find("gpus") is { } second)
-            scope.Add(second.Mark, "accelerators and gpus say the same thing.", "Keep accelerators.");
+        var given = ((string[])["accelerators", "gpus", "nvidia.com/gpu"]).Select(node.Find).OfType<SpecField>();
+        if (given.ToList() is [var first, var second, ..])
+            scope.Add(second.Mark, $"{first.Name} and {second.Name} say the same thing.", $"Keep {first.Name}.");
     }
 }

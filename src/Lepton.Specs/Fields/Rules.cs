@@ -82,8 +82,9 @@ internal static partial class Rules
         "a point in time with a zone (ISO 8601)", "2026-11-24T08:00:00Z", TimestampText.TryParse, TimestampText.Format, TimestampText.Guess,
         new DateTimeOffset(2000, 1, 1, 0, 0, 0, TimeSpan.Zero), new DateTimeOffset(2200, 1, 1, 0, 0, 0, TimeSpan.Zero));
 
-    public static readonly UnitShape<long> Memory =
-        OfSize("40GiB", SpecLimits.LeastMemoryBytes, SpecLimits.MemoryBytes);
+    public static readonly UnitShape<long> Memory = new(
+        "a size", "40GiB", SizeText.TryParseMemory, SizeText.Format, SizeText.Guess, SpecLimits.LeastMemoryBytes,
+        SpecLimits.MemoryBytes);
 
     public static readonly UnitShape<long> CardMemory = new(
         "a size", "80GB", CardSizeText.TryParse, CardSizeText.Format, CardSizeText.Guess, SpecLimits.LeastMemoryBytes, SpecLimits.MemoryBytes);

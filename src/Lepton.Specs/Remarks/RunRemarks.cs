@@ -1,4 +1,3 @@
-using System.Collections.Immutable;
 using System.Globalization;
 using System.Text.RegularExpressions;
 using Lepton.Model;
@@ -14,9 +13,8 @@ internal static partial class RunRemarks
     private static readonly string[] s_usual =
         ["HOME", "PATH", "PWD", "USER", "TMPDIR", "LD_LIBRARY_PATH", "PYTHONPATH", "CUDA_VISIBLE_DEVICES", VariableNames.CheckpointFolder, VariableNames.RestoreFolder];
 
-    public static ImmutableArray<SpecNote> Of(JobDocument document, SpecTree tree)
+    public static void Add(JobDocument document, NoteList notes)
     {
-        var notes = new NoteList(tree);
         var shared = (document.Run?.Env ?? []).Select(e => e.Name).Concat(s_usual).ToHashSet(StringComparer.Ordinal);
         Check(document.Run, SpecPath.Root.Field("run"), shared, notes);
         for (var i = 0; i < (document.Tasks?.Count ?? 0) && !notes.Full; i++)
@@ -24,8 +22,6 @@ internal static partial class RunRemarks
             var run = document.Tasks![i].Run;
             Check(run, SpecPath.Root.Field("tasks").Item(i).Field("run"), [.. shared, .. (run?.Env ?? []).Select(e => e.Name)], notes);
         }
-
-        return notes.ToImmutable();
     }
 
     private static void Check(RunDocument? run, SpecPath path, HashSet<string> variables, NoteList notes)
@@ -103,6 +99,14 @@ internal static partial class RunRemarks
     /// <summary>What a word processor makes of quotes and hyphens at the beginning of a word; an apostrophe within one is left alone.</summary>
     private static void Typographic(string text, SpecPath at, NoteList notes)
     {
+        if (text.FirstOrDefault(c => ForeignText.IsFalseBlank(c) || c is '\u200b' or '\ufeff') is > '\0' and var blank)
+        {
+            var code = string.Create(CultureInfo.InvariantCulture, $"U+{(int)blank:X4}");
+            notes.Add(
+                at, $"holds {code}, a non-breaking space or the like, which programs take for a letter.",
+                "Remove it, or type a space.");
+        }
+
         if (TypographicRegex().Match(text) is not { Success: true } found) return;
         var rest = found.Groups["rest"].Value;
         var isQuote = found.Groups["quote"].Success;

@@ -22,6 +22,9 @@ internal sealed class ObjectShape<T>(Func<T> create, params string[] required) :
     /// <summary>What people write in place of the map, where it can mean one thing only.</summary>
     public ShortForm? Short { get; init; }
 
+    /// <summary>Names that other systems have for a field and that can mean nothing else.</summary>
+    public IReadOnlyDictionary<string, string>? Aliases { get; init; }
+
     public ObjectShape<T> Field<TValue>(string name, Shape<TValue> shape, Func<T, TValue?> get, Func<T, TValue, T> set, string description)
         where TValue : class => Add(new ClassField<T, TValue>(name, shape, get, set, description));
 
@@ -44,8 +47,9 @@ internal sealed class ObjectShape<T>(Func<T> create, params string[] required) :
         if (node.Kind != NodeKind.Map) return scope.Wrong(node, "a map of fields", Short?.Example);
         foreach (var given in node.Fields)
         {
-            var at = scope.Field(given.Name);
-            if (!byName.TryGetValue(given.Name, out var field)) Unknown(given, at);
+            var name = Aliases?.GetValueOrDefault(given.Name) ?? given.Name;
+            var at = scope.Field(name) with { Path = scope.Path.Field(given.Name) };
+            if (!byName.TryGetValue(name, out var field)) Unknown(given, at);
             else if (!scope.Capabilities.Supports(scope.Place, at.Relative)) Unsupported(given, at);
             else value = ReadField(field, given, at, value);
         }
@@ -119,6 +123,10 @@ internal sealed class ObjectShape<T>(Func<T> create, params string[] required) :
         return read;
     }
 
+    /// <summary>YAML reads <c>{count: 10,000}</c> as 10 and a field named 000.</summary>
+    private static bool IsRestOfNumber(SpecField given) =>
+        given.Name.Length > 0 && char.IsAsciiDigit(given.Name[0]) && given.Value is { Kind: NodeKind.Null, Text: "" };
+
     private static void Unsupported(SpecField given, Scope at)
     {
         var elsewhere = at.Capabilities.ElsewhereHint(at.Place, at.Relative);
@@ -131,7 +139,13 @@ internal sealed class ObjectShape<T>(Func<T> create, params string[] required) :
     private void Unknown(SpecField given, Scope at)
     {
         if (at.Errors.Full) return;
-        if (given.Name.Length > 0 && ForeignText.IsFalseBlank(given.Name[0]))
+        if (IsRestOfNumber(given))
+        {
+            at.Errors.Add(
+                at.Path, given.Mark, "A comma ends a value here, so the number before it is cut short.",
+                "Write the number without a comma: 10000, or 0.5.");
+        }
+        else if (given.Name.Length > 0 && ForeignText.IsFalseBlank(given.Name[0]))
         {
             at.Errors.Add(
                 at.Path, given.Mark, string.Create(CultureInfo.InvariantCulture, $"This line is indented by U+{(int)given.Name[0]:X4}, a non-breaking space or the like, which YAML takes for a letter."),

@@ -11,12 +11,13 @@ internal static class Inheritance
         Labels = Join(job.Labels, task.Labels),
         Run = Run(job.Run, task.Run),
         Files = task.Files ?? job.Files,
-        Resources = Resources(job.Resources, task.Resources),
+        Resources = Resources(
+            task.Resources is { HasNoGpus: true } ? WithoutDevices(job.Resources) : job.Resources, task.Resources),
         Placement = Placement(job.Placement, task.Placement),
         TimeLimit = task.TimeLimit ?? job.TimeLimit,
         StartAfter = task.StartAfter ?? job.StartAfter,
         Deadline = task.Deadline ?? job.Deadline,
-        Estimate = task.Estimate ?? job.Estimate,
+        Estimate = task.Estimate?.Runtime is null ? job.Estimate ?? task.Estimate : task.Estimate,
         Retry = Retry(job.Retry, task.Retry),
         Preemption = Preemption(job.Preemption, task.Preemption),
         Disconnect = Disconnect(job.Disconnect, task.Disconnect),
@@ -46,6 +47,9 @@ internal static class Inheritance
         Isolation = task.Isolation ?? job.Isolation,
     };
 
+    private static ResourcesDocument WithoutDevices(ResourcesDocument? job) =>
+        new() { MilliCpu = job?.MilliCpu, MemoryBytes = job?.MemoryBytes, Isolation = job?.Isolation };
+
     private static PlacementDocument? Placement(PlacementDocument? job, PlacementDocument? task) =>
         job is null || task is null ? task ?? job : task with
     {
@@ -58,6 +62,9 @@ internal static class Inheritance
         Affinity = task.Affinity ?? job.Affinity,
         AntiAffinity = task.AntiAffinity ?? job.AntiAffinity,
         Spread = task.Spread ?? job.Spread,
+        DataLocality = task.DataLocality is { } own
+            ? own with { Mode = own.Mode ?? job.DataLocality?.Mode }
+            : job.DataLocality,
     };
 
     private static PreemptionDocument? Preemption(PreemptionDocument? job, PreemptionDocument? task) =>
@@ -65,6 +72,7 @@ internal static class Inheritance
     {
         GraceSeconds = task.GraceSeconds ?? job.GraceSeconds,
         Preemptible = task.Preemptible ?? job.Preemptible,
+        MaxMoves = task.MaxMoves ?? job.MaxMoves,
     };
 
     /// <summary>A task that stops waits for nothing, so it inherits no time.</summary>

@@ -18,7 +18,7 @@ internal static class Templates
         var template = new TaskTemplate
         {
             Group = task.Name,
-            Command = CommandOf(work.Run),
+            Command = BashWords.WithShell(CommandOf(work.Run)),
             Script = IsForFile(work.Run) ? work.Run!.Script : null,
             Workdir = work.Run?.Workdir,
             Image = work.Run?.Image,
@@ -146,6 +146,7 @@ internal static class Templates
         RetryCause.DeviceFault => AttemptEndCause.DeviceFault,
         RetryCause.OutOfMemory => AttemptEndCause.OutOfMemory,
         RetryCause.ExitNonZero => AttemptEndCause.ExitNonZero,
+        RetryCause.TimedOut => AttemptEndCause.TimedOut,
         _ => throw new ArgumentOutOfRangeException(nameof(cause), cause, "No such cause."),
     };
 

@@ -28,6 +28,15 @@ internal static partial class ForeignText
             return true;
         }
 
+        if (NomadJob().Match(text) is { Success: true } job)
+        {
+            errors.Add(
+                SpecPath.Root, new(text.AsSpan(0, job.Index).Count('\n') + 1, 1),
+                "This is a job file of Nomad, not a job spec.",
+                $"Put the command of its task under run of a spec, and its needs under resources: {Page}.");
+            return true;
+        }
+
         if (text.StartsWith("#!", StringComparison.Ordinal))
             errors.Add(
                 SpecPath.Root, new(1, 1), "This is a script, not a job spec.",
@@ -89,6 +98,9 @@ internal static partial class ForeignText
     }
 
     public static bool IsFalseBlank(char c) => c is '\u00a0' or (>= '\u2000' and <= '\u200a') or '\u202f' or '\u205f' or '\u3000';
+
+    [GeneratedRegex(@"^job[ \t]+(""[^""\n]*""|[\w-]+)[ \t]*\{", RegexOptions.Multiline | RegexOptions.ExplicitCapture)]
+    private static partial Regex NomadJob();
 
     [GeneratedRegex(@"^ *([\w.]+:|-)?(?<blank>[\u00a0\u2000-\u200a\u202f\u205f\u3000])", RegexOptions.Multiline | RegexOptions.ExplicitCapture)]
     private static partial Regex FalseBlankRegex();

@@ -40,6 +40,18 @@ internal static class SizeText
         return false;
     }
 
+    /// <summary>Also takes <c>12G</c> and <c>12GB</c> for 12 GiB, as Slurm and Docker do for memory.</summary>
+    public static bool TryParseMemory(string text, out long bytes) =>
+        TryParse(text, out bytes) || TryParse(InBinaryUnit(text) ?? "", out bytes);
+
+    /// <summary><c>12 G</c> → <c>12 GiB</c>; null where the text has no such unit.</summary>
+    public static string? InBinaryUnit(string text)
+    {
+        var size = text.EndsWith('+') ? text[..^1] : text;
+        if (size.EndsWith('B') || size.EndsWith('b')) size = size[..^1];
+        return size.ToUpperInvariant() is [.., 'K' or 'M' or 'G' or 'T'] upper ? $"{upper}iB" : null;
+    }
+
     public static string Format(long bytes)
     {
         foreach (var (unit, size) in Units)

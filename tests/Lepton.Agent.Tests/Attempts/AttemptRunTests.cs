@@ -75,7 +75,7 @@ public sealed class AttemptRunTests : IAsyncDisposable
         await _bench.Run(assignment);
 
         var log = _bench.Data.Log(assignment.Attempt).Split('\n');
-        var folder = _bench.TaskFolder(assignment.Attempt);
+        var folder = _bench.HomeOf(assignment);
         Assert.Contains($"LEPTON_TASK_ID={assignment.Attempt.Task}", log);
         Assert.Contains("LEPTON_ATTEMPT=1", log);
         Assert.Contains($"LEPTON_ATTEMPT_ID={assignment.Attempt}", log);
@@ -120,7 +120,7 @@ public sealed class AttemptRunTests : IAsyncDisposable
 
         var log = _bench.Data.Log(assignment.Attempt).Split('\n');
         Assert.Contains($"{name}={value}", log);
-        Assert.Contains($"LEPTON_CHECKPOINT_DIR={_bench.TaskFolder(assignment.Attempt)}/checkpoint", log);
+        Assert.Contains($"LEPTON_CHECKPOINT_DIR={_bench.HomeOf(assignment)}/checkpoint", log);
     }
 
     [Fact]

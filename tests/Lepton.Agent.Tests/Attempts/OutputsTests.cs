@@ -106,7 +106,7 @@ public sealed class OutputsTests : IAsyncDisposable
 
         Assert.Equal(
             "no newline\n"
-            + "[lepton: 1 file in the output folder is not kept, as 'outputs' does not name it: forgotten.bin]\n",
+            + "[lepton: 1 file in the output folder is not kept, as 'outputs' does not name it: forgotten.bin] \n",
             _bench.Data.Log(assignment.Attempt));
     }
 

@@ -211,7 +211,7 @@ public sealed class StagingTests : IAsyncDisposable
             var assignment = _bench.Assignment(["sh", "src/run.sh"], t => t with { Files = files });
             var end = await _bench.Run(assignment);
             Assert.True(end.Cause == AttemptEndCause.Completed, end.Message);
-            Assert.Equal($"ran in {_bench.InTask(assignment.Attempt, "work")}\n", _bench.Data.Log(assignment.Attempt));
+            Assert.Equal($"ran in {_bench.HomeOf(assignment)}/work\n", _bench.Data.Log(assignment.Attempt));
         }
 
         Assert.Equal(1, _bench.Data.Fetched);

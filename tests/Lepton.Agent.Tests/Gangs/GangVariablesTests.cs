@@ -39,8 +39,8 @@ public sealed class GangVariablesTests : IAsyncDisposable
         var found = await Variables(30_501);
         foreach (var expected in (string[])
             [
-                "MASTER_ADDR=10.0.0.1", "MASTER_PORT=30501", "WORLD_SIZE=4", "RANK=2", "LOCAL_RANK=1",
-                "LOCAL_WORLD_SIZE=2",
+                "MASTER_ADDR=10.0.0.1", "MASTER_PORT=30501", "WORLD_SIZE=4", "RANK=2", "LOCAL_RANK=0",
+                "LOCAL_WORLD_SIZE=1", "NODE_RANK=2", "GROUP_RANK=2",
                 "PET_NNODES=4", "PET_NODE_RANK=2", "PET_MASTER_ADDR=10.0.0.1", "PET_MASTER_PORT=30501",
                 "PET_NPROC_PER_NODE=1",
                 "OMPI_COMM_WORLD_SIZE=4", "OMPI_COMM_WORLD_RANK=2", "OMPI_COMM_WORLD_LOCAL_RANK=1",

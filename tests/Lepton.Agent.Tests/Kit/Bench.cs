@@ -91,6 +91,11 @@ internal sealed class Bench : IAsyncDisposable
 
     public string TaskFolder(AttemptId attempt) => AttemptFolder.Of(Folder, attempt).Path;
 
+    /// <summary>The folder as the task itself sees it.</summary>
+    public string HomeOf(Assignment assignment) => TaskPaths.AreNeeded(assignment.Run.Template)
+        ? Path.Combine(TaskPaths.Root(Folder), assignment.Attempt.Task.ToString().Replace('/', '_'))
+        : TaskFolder(assignment.Attempt);
+
     public string InTask(AttemptId attempt, string name) => Path.Combine(TaskFolder(attempt), name);
 
     /// <summary>An assignment of a command, changed as the test likes.</summary>

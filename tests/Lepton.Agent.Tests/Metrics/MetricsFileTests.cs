@@ -43,7 +43,7 @@ public sealed class MetricsFileTests : IDisposable
     [Theory]
     [InlineData("hello")]
     [InlineData("epoch 3 of 10")]
-    [InlineData("loss nan 3")]
+    [InlineData("loss none 3")]
     [InlineData("loss 0.5 1.5")]
     [InlineData("[1]")]
     [InlineData("{}")]

@@ -51,10 +51,11 @@ public sealed class RunMetricsTests : IDisposable
     [Fact]
     public void Names_beyond_the_limit_are_not_kept_but_known_ones_go_on()
     {
-        File.WriteAllLines(_folder.Metrics, Enumerable.Range(0, 100).Select(i => $"m{i:D3} {i}").Append("m000 77"));
+        File.WriteAllLines(_folder.Metrics, Enumerable.Range(0, 300).Select(i => $"m{i:D3} {i}").Append("m000 77"));
         var metrics = New();
         metrics.Read();
-        Assert.Equal(RunMetrics.NamesAtMost, metrics.Values.Length);
+        Assert.Equal(MetricValue.NamesKept, metrics.Values.Length);
+        Assert.StartsWith("the metric 'm256' is not kept", Assert.Single(metrics.Remarks()), StringComparison.Ordinal);
         Assert.Equal(77, metrics.Values[0].Value);
     }
 
@@ -64,8 +65,8 @@ public sealed class RunMetricsTests : IDisposable
         File.WriteAllText(_folder.Metrics, "epoch 1 of 3\nepoch 2 of 3\n");
         var metrics = New();
         metrics.Read();
-        Assert.Contains("'epoch 1 of 3'", metrics.Remark(), StringComparison.Ordinal);
-        Assert.Null(metrics.Remark());
+        Assert.Contains("'epoch 1 of 3'", Assert.Single(metrics.Remarks()), StringComparison.Ordinal);
+        Assert.Empty(metrics.Remarks());
     }
 
     /// <summary>As TensorBoard's own writer has written them: like PyTorch, and like Keras.</summary>

@@ -13,7 +13,16 @@ public sealed class CompareTests
     {
         var server = await ApiServer.Start();
         server.Lepton.Jobs.Add(FakeLepton.AJob(Job, "Succeeded", tasks.Length));
-        server.Lepton.Tasks.AddRange(tasks);
+        var items = tasks.Select(task => new ComparedTask
+        {
+            Id = task.Id,
+            Name = $"sweep/{task.Group}",
+            State = task.State,
+            Parameters = task.Parameters ?? ImmutableSortedDictionary<string, string>.Empty,
+            Metrics = task.Metrics.ToImmutableSortedDictionary(metric => metric.Name, metric => metric.Value),
+        });
+        server.Lepton.Compared =
+            new() { Parameters = [], Metrics = [], Items = [.. items], Total = tasks.Length, Truncated = false };
         return server;
     }
 

@@ -12,7 +12,7 @@ public sealed class RetryTests
         await using var server = await ApiServer.Start();
         var run = await CliRun.Of(server, "retry", "us-east.01AAA", "--failed");
         Assert.Equal(
-            (0, "job us-east.01BBB accepted  train  3 of 24 tasks run again, 21 reused from us-east.01AAA\n"),
+            (0, "job us-east.01BBB accepted  train  3 of 24 tasks run again, 21 taken over from us-east.01AAA\n"),
             (run.Exit, run.Out));
         Assert.True(server.Lepton.Retries.Single().Options is { OnlyFailed: true, IdempotencyKey: not null });
         Assert.Contains("24 tasks again", (await CliRun.Of(server, "retry", "us-east.01AAA")).Out, StringComparison.Ordinal);

@@ -1,4 +1,6 @@
 using System.Collections.Immutable;
+using System.Net;
+using System.Net.Http.Json;
 using System.Text;
 using Lepton.Contracts;
 using Lepton.Model;
@@ -52,6 +54,30 @@ public sealed class ArtifactSweepTests : IDisposable
         Assert.Equal(1, await Sweep());
 
         Assert.Equal([.. files.Append(index).Order()], Left());
+    }
+
+    [Theory]
+    [InlineData(HttpStatusCode.OK, 1)]
+    [InlineData(HttpStatusCode.ServiceUnavailable, 0)]
+    [InlineData(HttpStatusCode.NotFound, 5)]
+    public async Task What_a_job_of_another_region_names_stays(HttpStatusCode answer, int removed)
+    {
+        string input = await Put("input"), output = await Put("output"), frame = await Put("frame");
+        var index = await Put($$"""{"files": [], "outputs": [{"sha256": "{{frame}}"}]}""");
+        await Put("nobody's");
+        var end = End(checkpoint: $"eu-west/{index}") with { Artifacts = [new("model", new("eu-west"), output, 6)] };
+        var owner = new MemoryRegionStore();
+        StoredMachine[] rows =
+            [Job(JobPhase.Active, new InputRef($"artifact:{input}", null, 5)), Task(0, TaskPhase.Succeeded, end)];
+        await owner.Write([.. rows.Select(Some.New)], Cancel);
+        using var handler = new Answering(answer, await NamedArtifacts.ClaimsOf(owner, Cancel));
+        var peer = new RegionEndpoint(new("ap-south"), "", new Uri("http://127.0.0.1:1/"));
+        using var peers = new PeerClaims(new RegionDirectory(Some.Region, [peer]), new HttpClient(handler));
+
+        _time.SetUtcNow(Some.Noon);
+        using var service = new RetentionService(_options, _store, _time, _said, null, _artifacts.Local, peers: peers);
+
+        Assert.Equal(removed, (await service.Sweep(Cancel)).Artifacts);
     }
 
     [Fact]
@@ -265,6 +291,14 @@ public sealed class ArtifactSweepTests : IDisposable
         _time.SetUtcNow(Some.Noon);
         using var service = new RetentionService(_options, _store, _time, _said, null, _artifacts.Local);
         return (await service.Sweep(Cancel)).Artifacts;
+    }
+
+    private sealed class Answering(HttpStatusCode status, Claims claims) : HttpMessageHandler
+    {
+        protected override Task<HttpResponseMessage> SendAsync(
+            HttpRequestMessage request, CancellationToken cancellationToken) =>
+            System.Threading.Tasks.Task.FromResult(
+                new HttpResponseMessage(status) { Content = JsonContent.Create(claims, ClaimsJson.Default.Claims) });
     }
 
     /// <summary>What was logged.</summary>

@@ -134,6 +134,18 @@ public sealed class AdviceTests
             Next(region, Some.Template(8000) with { Regions = [Some.East] }));
     }
 
+    [Theory]
+    [InlineData("night")]
+    [InlineData("default/nlp")]
+    public void Names_no_region_whose_queues_would_refuse_it(string open)
+    {
+        var region = RegionHarness.Confirmed(Alone with { Fleet = [Some.East, Some.West] }).WithNodes(Some.N1);
+        region.Ask(new RegionBeat(RegionHarness.Summary(Some.West) with { OpenQueues = [open] }));
+        Assert.DoesNotContain(
+            Next(region, Some.Template(8000) with { Regions = [Some.East] }),
+            advice => advice.Contains("allow eu-west", StringComparison.Ordinal));
+    }
+
     [Fact]
     public void Names_the_lowest_priority_that_would_put_others_off() =>
         Assert.Contains(

@@ -2,4 +2,4 @@ apiVersion: lepton.dev/v1
 kind: Task
 name: t
 run: {command: [/bin/true]}
-resources: {memory: 40GB}
+resources: {memory: 40}

@@ -43,10 +43,12 @@ internal sealed class UsageMeter(DateTimeOffset startedAt, double parts, bool em
     public AttemptUsage At(DateTimeOffset now)
     {
         var sums = SoFar();
-        return new AttemptUsage(Math.Max(0, (now - startedAt).TotalSeconds) * parts, sums.Joules, sums.PeakMemoryBytes, emulated)
+        var held = Math.Max(0, (now - startedAt).TotalSeconds) * parts;
+        // The interval of the first sweep may begin before the attempt did.
+        return new AttemptUsage(held, sums.Joules, sums.PeakMemoryBytes, emulated)
         {
-            BusySeconds = sums.BusySeconds,
-            IdleSeconds = sums.IdleSeconds,
+            BusySeconds = sums.BusySeconds > held ? held : sums.BusySeconds,
+            IdleSeconds = sums.IdleSeconds > held ? held : sums.IdleSeconds,
         };
     }
 }

@@ -27,6 +27,12 @@ public sealed partial class AgentMachine
         if (_held.TryGetValue(attempt, out var held) && held.End is null && !values.IsDefault) held.Report(values);
     }
 
+    /// <summary>The use of the attempt's devices was measured; it travels with the next beat.</summary>
+    internal void Measured(AttemptId attempt, AttemptUsage usage)
+    {
+        if (_held.TryGetValue(attempt, out var held)) held.Usage = usage;
+    }
+
     /// <summary>The region has a new set of its checkpoint files: its task hears of it at once.</summary>
     public void Saved(AttemptId attempt, KeptCheckpoint checkpoint, AgentEffects fx)
     {

@@ -45,6 +45,9 @@ internal sealed class HeldAttempt(AttemptId attempt, Epoch nodeEpoch, Capacity d
     /// <summary>The newest checkpoint that the region has.</summary>
     public KeptCheckpoint? Checkpoint { get; set; }
 
+    /// <summary>What it has used of its devices so far.</summary>
+    public AttemptUsage? Usage { get; set; }
+
     /// <summary>A process may exist: its resources are in use.</summary>
     public bool IsAlive => Waiting is null && End is null;
 
@@ -54,7 +57,13 @@ internal sealed class HeldAttempt(AttemptId attempt, Epoch nodeEpoch, Capacity d
         End is not null || StopCause is not null ? TaskPhase.Stopping : StartedAt is null ? TaskPhase.Starting : TaskPhase.Running,
         StartedAt,
         End,
-        Metrics) { Checkpoint = Checkpoint, IsPaused = Pauses.Since is not null, Paused = Pauses.Total };
+        Metrics)
+    {
+        Checkpoint = Checkpoint,
+        IsPaused = Pauses.Since is not null,
+        Paused = Pauses.Total,
+        Usage = End is null ? Usage : null,
+    };
 
     public void Report(ImmutableArray<MetricValue> values)
     {

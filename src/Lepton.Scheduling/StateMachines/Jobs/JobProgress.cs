@@ -231,9 +231,10 @@ internal sealed partial class JobProgress
     }
 
     /// <summary>"task 3: exit code 1". That the job failed is said by whoever shows this.</summary>
-    private static string Words(int index, TaskMark mark, string message)
+    private string Words(int index, TaskMark mark, string message)
     {
-        var what = mark == TaskMark.Cancelled ? $"task {index} was cancelled" : $"task {index}";
+        var task = _spec.NameOf(index) is { } name ? $"task {index} ({name})" : $"task {index}";
+        var what = mark == TaskMark.Cancelled ? $"{task} was cancelled" : task;
         return message.Length > 0 ? $"{what}: {message}" : mark == TaskMark.Cancelled ? what : $"{what} failed";
     }
 

@@ -1,5 +1,6 @@
 using System.Collections.Immutable;
 using Lepton.Model;
+using Lepton.Scheduling.Queueing;
 
 namespace Lepton.Scheduling.StateMachines.Jobs;
 
@@ -14,6 +15,7 @@ public sealed class RetryPlan
     private readonly bool[] _isDone;
     private readonly SortedDictionary<int, ImmutableArray<ArtifactRef>> _outputs = [];
     private readonly SortedDictionary<int, string> _checkpoints = [];
+    private readonly Dictionary<int, ImmutableArray<CheckpointStep>> _memberSets = [];
 
     /// <param name="spec">Of the job that is over.</param>
     public RetryPlan(JobSpec spec)
@@ -34,6 +36,7 @@ public sealed class RetryPlan
         if (row.Phase != TaskPhase.Succeeded)
         {
             if (row.NewestCheckpoint() is { } checkpoint) _checkpoints[index] = checkpoint;
+            if (_spec.GroupOf(index).Template.IsGang) _memberSets[index] = CheckpointStep.Of(row);
             return;
         }
 
@@ -54,6 +57,7 @@ public sealed class RetryPlan
                 var needed = group.LastNeeded(first, Accepted) is { } last ? last - first + 1 : group.Template.GangSize;
                 var members = _isDone.AsSpan(first, needed);
                 if (members.Contains(false)) members.Clear();
+                if (!group.Template.IsElasticGang) MatchSteps(first, needed);
             }
         }
 
@@ -83,6 +87,17 @@ public sealed class RetryPlan
         Order = 0,
         TakenFrom = row.TakenFrom ?? row.Task,
     };
+
+    private void MatchSteps(int first, int size)
+    {
+        var sets = Enumerable.Range(first, size).Select(index => _memberSets.GetValueOrDefault(index, []));
+        var restore = GangRestore.Of([.. sets]);
+        for (var member = 0; member < size; member++)
+        {
+            if (restore.References[member] is { } reference) _checkpoints[first + member] = reference;
+            else _checkpoints.Remove(first + member);
+        }
+    }
 
     private IEnumerable<TaskRange> Ranges()
     {

@@ -40,6 +40,9 @@ internal sealed class LiveGrant(Grant grant, RunSpec? run, bool restored)
     /// <summary>Reference of the newest checkpoint that its task was told of.</summary>
     public string? CheckpointTold { get; set; }
 
+    /// <summary>What it has used of its devices, as of the last beat.</summary>
+    public AttemptUsage? Usage { get; set; }
+
     /// <summary>The length of its pauses, as its task was told.</summary>
     public TimeSpan PausedTold { get; set; }
 

@@ -130,6 +130,7 @@ public sealed partial class NodeMachine
                     SendMode.UntilAnswered);
             }
 
+            live.Usage = held.Usage;
             if (held.Checkpoint is { } saved && saved.Reference != live.CheckpointTold)
             {
                 live.CheckpointTold = saved.Reference;

@@ -10,7 +10,10 @@ public sealed partial class NodeMachine
     private readonly KernelWatch _kernels = new();
 
     /// <summary>What its devices do now, for people who look; null: its agent has not told of itself yet.</summary>
-    public NodeActivity? Activity() => Row is NodeRow row ? _kernels.Of(row) : null;
+    public NodeActivity? Activity() => Row is NodeRow row ? _kernels.Of(row) with { Usage = [.. Usage()] } : null;
+
+    private IEnumerable<RunningUsage> Usage() =>
+        from live in _grants where live.Value.Usage is not null select new RunningUsage(live.Key, live.Value.Usage!);
 
     private void WatchKernels(Moment now)
     {

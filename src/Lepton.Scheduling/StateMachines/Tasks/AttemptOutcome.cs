@@ -39,7 +39,8 @@ internal readonly record struct AttemptOutcome(TaskPhase Phase, int Retries, Dat
         }
 
         var said = Say(row, end) + WhyLate(row, end, now);
-        var retryable = IsCounted(retry, end.Cause);
+        var isLate = end.Cause == AttemptEndCause.TimedOut && row.Run?.Template.Deadline <= now;
+        var retryable = IsCounted(retry, end.Cause) && !isLate;
         if (retryable && row.Retries < retry.Max)
         {
             var pause = Doubled(retry.Backoff, row.Retries, LongestBackoff);
@@ -48,6 +49,8 @@ internal readonly record struct AttemptOutcome(TaskPhase Phase, int Retries, Dat
 
         return end.Cause switch
         {
+            AttemptEndCause.TimedOut when retryable =>
+                Over(TaskPhase.TimedOut, Then(said, $"All {retry.Max} retries are used.")),
             AttemptEndCause.TimedOut => Over(TaskPhase.TimedOut, Say(row, end)),
             AttemptEndCause.Preempted => Over(TaskPhase.Preempted, Then(said, $"All {retry.Max} retries are used, and preemptions are counted (retry.on).")),
             AttemptEndCause.Cancelled => Over(TaskPhase.Cancelled, Say(row, end)),

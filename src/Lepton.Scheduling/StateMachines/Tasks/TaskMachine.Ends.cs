@@ -57,7 +57,8 @@ public sealed partial class TaskMachine
         var id = new AttemptId(task, current.Number);
         effects.Drop((_, message) => IsOrderFor(id, message));
         _gate.Close(effects);
-        var kept = end with { Artifacts = end.Artifacts.OrEmpty(), Metrics = end.Metrics.OrEmpty() };
+        var metrics = MetricValue.Merged(row.Metrics, end.Metrics);
+        var kept = end with { Artifacts = end.Artifacts.OrEmpty(), Metrics = metrics };
         var ended = row with { Attempts = row.Attempts.SetItem(row.Attempts.Length - 1, current with { Node = node ?? current.Node, End = kept }) };
         var outcome = AttemptOutcome.Of(ended, kept, settings, now.At);
         var over = outcome.Phase.IsTerminal();
@@ -84,7 +85,10 @@ public sealed partial class TaskMachine
             outcome.Message,
             refusedBy == self ? null : refusedBy,
             outcome.Retries,
-            ended.NewestCheckpoint());
+            ended.NewestCheckpoint())
+        {
+            Steps = row.Run is { Template.IsGang: true } ? CheckpointStep.Of(ended) : default,
+        };
         effects.Send(Address.Of(self), waits, SendMode.Owed);
     }
 

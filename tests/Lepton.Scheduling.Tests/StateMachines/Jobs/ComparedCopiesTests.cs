@@ -72,7 +72,9 @@ public sealed class ComparedCopiesTests
 
         var row = job.RowAs<JobRow>();
         Assert.Equal((JobPhase.Failed, 6, 1), (row.Phase, row.Failed, row.CancelledCount));
-        Assert.EndsWith("do not agree on a result. They could not all be compared: task 4: exit code 127", row.Message, StringComparison.Ordinal);
+        Assert.EndsWith(
+            "do not agree on a result. They could not all be compared: task 4 (train.compare/0): exit code 127",
+            row.Message, StringComparison.Ordinal);
     }
 
     [Fact]

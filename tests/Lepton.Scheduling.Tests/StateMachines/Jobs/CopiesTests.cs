@@ -67,7 +67,7 @@ public sealed class CopiesTests
         var row = job.RowAs<JobRow>();
 
         Assert.Equal((JobPhase.Failed, 2, 1), (row.Phase, row.Failed, row.CancelledCount));
-        Assert.Equal("task 1: exit code 2", row.Message);
+        Assert.Equal("task 1 (train/0): exit code 2", row.Message);
     }
 
     [Fact]

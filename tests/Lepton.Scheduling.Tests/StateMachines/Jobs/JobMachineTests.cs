@@ -101,7 +101,7 @@ public sealed class JobMachineTests
         var row = job.RowAs<JobRow>();
 
         Assert.Equal((JobPhase.Failed, 1, 1, 4), (row.Phase, row.Succeeded, row.Failed, row.CancelledCount));
-        Assert.Equal("task 0: exit code 1", row.Message);
+        Assert.Equal("task 0 (train/0): exit code 1", row.Message);
         Assert.Equal(TaskPhase.Cancelled, TaskDerivation.Of(row, 5, hasRow: false)!.Value.Phase);
         Assert.Null(TaskDerivation.Of(row, 0, hasRow: true));
     }

@@ -25,6 +25,6 @@ public sealed class JobProgressTests
         var progress = new JobProgress(Specs.Submit(Specs.Group("a", 0, 2), Specs.Group("b", 2, 2)).Spec);
         progress.End(1, TaskPhase.Cancelled, "", []);
         progress.End(3, TaskPhase.Failed, "exit code 3", []);
-        Assert.Equal("task 3: exit code 3", progress.FirstFailure);
+        Assert.Equal("task 3 (b/1): exit code 3", progress.FirstFailure);
     }
 }

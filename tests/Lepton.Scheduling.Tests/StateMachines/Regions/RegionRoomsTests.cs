@@ -26,7 +26,7 @@ public sealed class RegionRoomsTests
         End(region, stops[0].Attempt, 3);
         region.Ask(Ready(new JobId(Some.East, "other"), 1, tasks: 1));
         Assert.DoesNotContain(region.Dispatches(), d => d.Run.Task.Job.Key == "other");
-        Assert.Contains("hold them for others: n1 for us-east.high/0", region.Explain(new TaskId(new JobId(Some.East, "other"), 0)).Evidence, StringComparison.Ordinal);
+        Assert.Contains("is held for others: n1 for us-east.high/0", region.Explain(new TaskId(new JobId(Some.East, "other"), 0)).Evidence, StringComparison.Ordinal);
         End(region, stops[1].Attempt, 4);
         Assert.Equal(High, region.Dispatches()[^1].Run.Task.Job);
         Assert.Equal(2, region.AllSent.Select(s => s.Body).OfType<StopMember>().Count());
@@ -80,7 +80,7 @@ public sealed class RegionRoomsTests
         Assert.Contains("room on us-east/n1 is reserved for it from 2026-01-01 00:01:40Z on, in 1m 40s", large.Evidence, StringComparison.Ordinal);
         Assert.Equal(MachineHarness.Start.AddSeconds(100), large.Start!.Expected);
         Assert.InRange(large.Start.Latest, large.Start.Expected, DateTimeOffset.MaxValue);
-        Assert.Contains("hold them for others", region.Explain(new TaskId(new JobId(Some.East, "long"), 0)).Evidence, StringComparison.Ordinal);
+        Assert.Contains("is held for others", region.Explain(new TaskId(new JobId(Some.East, "long"), 0)).Evidence, StringComparison.Ordinal);
     }
 
     [Fact]

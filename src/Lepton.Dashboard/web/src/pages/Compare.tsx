@@ -59,14 +59,15 @@ function Begin() {
 
 function Runs({ job }: { job: string }) {
   const [filters, change] = useFilters();
-  const sort = filters.get("sort") ?? "";
+  const sort = filters.get("sort") || "best";
   const list = `${api}/compare${query({ job, sort })}`;
   const rows = useRows<ComparedRun, Comparison>(list, watchTasks);
   const ticks = useTicks();
-  const { parameters = [], metrics: known = [] } = rows.page ?? {};
+  const { parameters = [], metrics: known = [], ranking } = rows.page ?? {};
   // What most runs report comes first: a job may end with a task that reports something of its own.
   const reporting = (name: string) => rows.items.slice(0, 100).filter((run) => run.metrics[name] !== undefined).length;
-  const metrics = known.toSorted((a, b) => reporting(b) - reporting(a));
+  const decides = (name: string) => Number(name === ranking?.metric);
+  const metrics = known.toSorted((a, b) => decides(b) - decides(a) || reporting(b) - reporting(a));
   const columns = [
     { title: "Task" },
     { title: "State", sort: "state" },
@@ -75,10 +76,19 @@ function Runs({ job }: { job: string }) {
       sort: `param.${name}`,
       isNumber: rows.items.every((run) => isNumber(run.parameters[name])),
     })),
-    ...metrics.map((name) => ({ title: name, sort: `metric.${name}`, isNumber: true })),
+    ...metrics.map((name) => ({
+      title: parameters.includes(name) ? `metric.${name}` : name,
+      sort: `metric.${name}`,
+      isNumber: true,
+    })),
     { title: "Duration", sort: "run", isNumber: true },
   ];
+  // A click on a column may put the worst first, so only the server's own choice has a best task.
+  const best = sort === "best" ? ranking?.best : undefined;
   const by = /^-?metric\.(.*)$/.exec(sort)?.[1];
+  // A diverged curve would flatten all others, so it is drawn only when it is selected.
+  const finite = rows.items.filter((run) => run.nonFiniteMetrics?.[ranking?.metric ?? ""] === undefined);
+  const drawn = (finite.length > 0 ? finite : rows.items).slice(0, mostCurves).map((run) => run.id);
   return (
     <>
       <Title
@@ -104,7 +114,7 @@ function Runs({ job }: { job: string }) {
         <>
           {metrics.length === 0 ? (
             <div className="notice">
-              No task has reported a metric yet. To report metrics from a program, see infra/docs/programs.md.
+              No task has reported a metric yet. To report metrics from a program, see infra/docs/metrics.md.
             </div>
           ) : (
             <div className="two">
@@ -117,26 +127,28 @@ function Runs({ job }: { job: string }) {
                   <small>
                     {ticks.all.length > 0
                       ? `Showing ${count(ticks.all.length)} selected of ${count(rows.total)}`
-                      : `Showing ${Math.min(mostCurves, rows.total)} of ${count(rows.total)}. Select tasks below.`}
+                      : `Showing ${drawn.length} of ${count(rows.total)}. Select tasks below.`}
                   </small>
                 }
               >
                 <Curves
-                  tasks={ticks.all.length > 0 ? ticks.all : rows.items.map((run) => run.id)}
+                  tasks={ticks.all.length > 0 ? ticks.all : drawn}
                   runs={rows.items}
                   metrics={metrics}
                 />
               </Panel>
             </div>
           )}
-          <Panel title={many(rows.total, "task")}>
+          <Panel title={many(rows.total, "task")} extra={ranking && <small>{rankingWords(ranking)}</small>}>
             <LongTable
               name="Tasks"
               rows={rows}
               columns={columns}
               order={{ sort, change: (next) => change({ sort: next }) }}
               id={(run) => run.id}
-              cells={(run) => <Cells run={run} parameters={parameters} metrics={metrics} ticks={ticks} />}
+              cells={(run) => (
+                <Cells run={run} parameters={parameters} metrics={metrics} ticks={ticks} isBest={run.id === best} />
+              )}
             />
           </Panel>
         </>
@@ -145,16 +157,23 @@ function Runs({ job }: { job: string }) {
   );
 }
 
+function rankingWords({ metric, highestFirst, directionUnknown }: NonNullable<Comparison["ranking"]>) {
+  const guess = directionUnknown ? ", which is a guess" : "";
+  return `${highestFirst ? "Highest" : "Lowest"} ${metric} first${guess}. Failed and diverged tasks come last.`;
+}
+
 function Cells({
   run,
   parameters,
   metrics,
   ticks,
+  isBest,
 }: {
   run: ComparedRun;
   parameters: string[];
   metrics: string[];
   ticks: Ticks;
+  isBest: boolean;
 }) {
   const now = useNow();
   return (
@@ -167,7 +186,8 @@ function Cells({
           disabled={ticks.all.length >= mostCurves && !ticks.has(run.id)}
           onChange={() => ticks.turn(run.id)}
         />{" "}
-        <Link href={`/tasks/${run.id}`}>{numberOf(run.id)}</Link>
+        <Link href={`/tasks/${run.id}`}>{run.nameInJob ?? numberOf(run.id)}</Link>
+        {isBest && <strong> best</strong>}
       </td>
       <td>
         <StateChip state={run.state} />
@@ -179,7 +199,7 @@ function Cells({
       ))}
       {metrics.map((name) => (
         <td key={name} className="number">
-          {run.metrics[name] === undefined ? "" : figure(run.metrics[name])}
+          {run.metrics[name] === undefined ? run.nonFiniteMetrics?.[name] : figure(run.metrics[name])}
         </td>
       ))}
       <td className="number">{run.startedAt && since(run.startedAt, run.endedAt ?? now)}</td>

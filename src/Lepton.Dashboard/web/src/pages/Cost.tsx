@@ -96,6 +96,7 @@ function Report({ of, isOld, since, filter }: { of: CostReport; isOld: boolean; 
     sum((i) => i.deviceHours),
     sum((i) => i.unpriced),
   ];
+  const [measuredHours, measuredUsd] = [sum((i) => i.measuredHours), sum((i) => i.measuredUsd)];
   return (
     <>
       <div className="cards">
@@ -108,11 +109,11 @@ function Report({ of, isOld, since, filter }: { of: CostReport; isOld: boolean; 
         <Card title="Idle device cost" note={of.usd > 0 ? `${percent(idle, of.usd)} of the total` : undefined}>
           {usd(idle)}
         </Card>
-        <Card title="Device hours" note={busyHours > 0 ? `${percent(busyHours, deviceHours)} busy` : undefined}>
+        <Card title="Device hours" note={busyHours > 0 ? `${percent(busyHours, measuredHours)} busy` : undefined}>
           {figure(deviceHours)}
         </Card>
-        <Card title="$ per busy device hour" note="total cost / busy hours">
-          {busyHours > 0 ? usd(of.usd / busyHours) : "unknown"}
+        <Card title="$ per busy device hour" note="of the measured tasks">
+          {busyHours > 0 ? usd(measuredUsd / busyHours) : "unknown"}
         </Card>
       </div>
       {unpriced > 0 && (
@@ -175,7 +176,9 @@ function Items({
             </td>
             <td className="number">{item.idleUsd === undefined ? "" : usd(item.idleUsd)}</td>
             <td className="number">{figure(item.deviceHours)}</td>
-            <td className="number">{item.busyHours === undefined ? "" : percent(item.busyHours, item.deviceHours)}</td>
+            <td className="number">
+              {item.busyHours === undefined ? "" : percent(item.busyHours, item.measuredHours ?? item.deviceHours)}
+            </td>
             <td className="number">{figure(item.cpuHours)}</td>
             <td className="number">{count(item.tasks)}</td>
             <td className="number">{count(item.running)}</td>

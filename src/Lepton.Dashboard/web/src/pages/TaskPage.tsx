@@ -20,7 +20,8 @@ import { isOver } from "../parts/TaskCells";
 import { lifeOf, Timeline } from "../parts/Timeline";
 import { useNow } from "../parts/useNow";
 import { Why } from "../parts/Why";
-import { bytes, clock, computing, demand, duration, plain, sentence, since, taskName } from "../parts/words";
+import { bytes, clock, computing, demand, duration, plain, sentence, since } from "../parts/words";
+import { nonFinite, wholeName } from "../parts/taskWords";
 
 export function TaskPage({ id }: { id: string }) {
   const live = useLive<TaskDetail>(taskUrl(id), 1000, undefined, watchTasks);
@@ -45,7 +46,7 @@ export function TaskPage({ id }: { id: string }) {
   return (
     <>
       <Title extra={<Actions task={task} now={now} done={live.again} />}>
-        {taskName(task.name)} <small>{task.index}</small>
+        {wholeName(task)} <small>{task.nameInJob ? `index ${task.index}` : task.index}</small>
       </Title>
       {silentSince !== undefined && (
         <div className="notice wait">
@@ -77,7 +78,7 @@ function Actions({ task, now, done }: { task: TaskDetail; now: number; done: () 
         <Confirm
           word="Cancel task"
           isGrave
-          question={`${taskName(task.name)} will be cancelled. It gets its grace period to save a checkpoint.`}
+          question={`${wholeName(task)} will be cancelled. It gets its grace period to save a checkpoint.`}
           line={`lepton cancel ${task.id}`}
           method="DELETE"
           url={taskUrl(task.id)}
@@ -140,6 +141,11 @@ function Curves({ task, now }: { task: TaskDetail; now: number }) {
         </Panel>
         <About task={task} />
       </div>
+      {task.nonFiniteMetrics && (
+        <div className="notice wait">
+          Not finite: {nonFinite(task).join(", ")}. A curve ends at its last finite value.
+        </div>
+      )}
       {own.length > 0 && <RunMetrics series={own} />}
     </>
   );

@@ -14,7 +14,8 @@ import { Meter } from "./Meter";
 import { Notice } from "./Notice";
 import { RepairNotice } from "./Repair";
 import { StateChip } from "./StateChip";
-import { bytes, cores, many, taskName } from "./words";
+import { bytes, cores, many } from "./words";
+import { wholeName } from "./taskWords";
 
 const holds = {
   cordon: "No new tasks will be placed on the node. Running tasks continue.",
@@ -124,7 +125,7 @@ function TasksOn({ node }: { node: Node }) {
     <ul className="plain">
       {live.data.items.map((task) => (
         <li key={task.id}>
-          <Link href={`/tasks/${task.id}`}>{taskName(task.name)}</Link> <small>{task.id}</small>{" "}
+          <Link href={`/tasks/${task.id}`}>{wholeName(task)}</Link> <small>{task.id}</small>{" "}
           <StateChip state={task.state} />
         </li>
       ))}

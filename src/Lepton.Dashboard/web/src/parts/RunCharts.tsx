@@ -122,7 +122,7 @@ export function Curves({ tasks, runs, metrics }: { tasks: string[]; runs: Compar
     const about = Object.entries(run?.parameters ?? {})
       .map(([name, value]) => `${name}=${brief(value)}`)
       .join(" ");
-    return `${numberOf(task)} ${about}`.slice(0, 60);
+    return `${run?.nameInJob ?? numberOf(task)} ${about}`.slice(0, 60);
   };
   return (
     <>

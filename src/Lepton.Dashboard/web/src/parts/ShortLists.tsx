@@ -11,6 +11,7 @@ import { JobState, StateChip } from "./StateChip";
 import { Table } from "./Table";
 import { useNow } from "./useNow";
 import { count, demand, many, plain, since, taskName } from "./words";
+import { wholeName } from "./taskWords";
 
 /** A short list with what stands where it has none. */
 function Short<T>({
@@ -158,8 +159,8 @@ export function Running() {
           {items.map((task) => (
             <tr key={task.id}>
               <td>
-                <Link href={`/tasks/${task.id}`}>{taskName(task.name)}</Link>{" "}
-                <small>{task.id.slice(task.id.lastIndexOf("/") + 1)}</small>
+                <Link href={`/tasks/${task.id}`}>{wholeName(task)}</Link>{" "}
+                {!task.nameInJob && <small>{task.id.slice(task.id.lastIndexOf("/") + 1)}</small>}
               </td>
               <td>{task.node ?? task.region}</td>
               <td>{demand(task.demand)}</td>

@@ -5,7 +5,8 @@ import { LastHeard } from "./LastHeard";
 import { StateChip } from "./StateChip";
 import type { Column } from "./Table";
 import { useNow } from "./useNow";
-import { brief, demand, figure, plain, shortId, since, taskName } from "./words";
+import { brief, demand, figure, plain, shortId, since } from "./words";
+import { nonFinite, wholeName } from "./taskWords";
 
 export const isOver = (state: string) =>
   ["Succeeded", "Failed", "Cancelled", "Preempted", "TimedOut", "Rejected", "Superseded"].includes(state);
@@ -28,7 +29,7 @@ export function TaskCells({ task, tick, inJob }: { task: Task; tick: ReactNode; 
       <td>
         {tick}{" "}
         <Link href={`/tasks/${task.id}`}>
-          {inJob ? `${task.group} ${task.id.slice(task.id.lastIndexOf("/") + 1)}` : taskName(task.name)}
+          {inJob ? (task.nameInJob ?? `${task.group} ${task.id.split("/").at(-1)}`) : wholeName(task)}
         </Link>{" "}
         {!inJob && <small title={task.id}>{shortId(task.id)}</small>}
       </td>
@@ -62,8 +63,5 @@ const parameters = (task: Task, text = (value: string) => value) =>
 function words(task: Task): string {
   if (task.state === "Pending") return [task.reason && plain(task.reason), task.evidence].filter(Boolean).join(": ");
   if (task.message) return task.message;
-  return task.metrics
-    .slice(0, 3)
-    .map((m) => `${m.name} ${figure(m.value)}`)
-    .join("   ");
+  return [...nonFinite(task), ...task.metrics.map((m) => `${m.name} ${figure(m.value)}`)].slice(0, 3).join("   ");
 }

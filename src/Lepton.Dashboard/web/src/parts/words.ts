@@ -5,7 +5,8 @@ const tenths = new Intl.NumberFormat("en", { maximumFractionDigits: 1 });
 const figures = new Intl.NumberFormat("en", { maximumSignificantDigits: 4 });
 
 export const count = (n: number) => whole.format(n);
-export const figure = (n: number) => figures.format(n);
+export const figure = (n: number) =>
+  Math.abs(n) >= 1e15 || (n !== 0 && Math.abs(n) < 1e-9) ? n.toExponential(3) : figures.format(n);
 export const percent = (part: number, of: number) => `${of > 0 ? Math.round((part / of) * 100) : 0} %`;
 export const many = (n: number, one: string, more = `${one}s`) => `${count(n)} ${n === 1 ? one : more}`;
 

@@ -163,6 +163,7 @@ internal sealed class Restorer(RegionBooks books, Recounting recounting)
                 Message = row.Message,
                 Retries = row.Retries,
                 RestoreFrom = row.NewestCheckpoint(),
+                Steps = job.GroupOf(index).Group.Template.IsGang ? CheckpointStep.Of(row) : default,
                 TimesPutOff = row.Attempts.Count(a => a.End?.Cause == AttemptEndCause.Preempted),
                 MovesLeft = MovesLeft(job.GroupOf(index).Group.Template, row),
             });

@@ -86,6 +86,7 @@ internal sealed class TaskNews(RegionBooks books, OrderDesk orders, JobIntake jo
             Message = waits.Message,
             Retries = waits.Retries,
             RestoreFrom = waits.RestoreFrom,
+            Steps = waits.Steps,
             Refusals = refusals,
             TimesPutOff = putOff,
             MovesLeft = movesLeft,

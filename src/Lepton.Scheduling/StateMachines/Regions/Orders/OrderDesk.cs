@@ -204,8 +204,11 @@ internal sealed class OrderDesk(RegionBooks books, GangGate gate)
         var isGuest = before?.Run is not null;
         var run = before?.Run ?? job!.RunOf(task.Index, before?.RestoreFrom);
         if (start.Gang is not null) run = run with { Gang = start.Gang };
-        // Its members may have stopped at different times: all go on from where the first one was.
-        if (!isGuest && run.Template.IsElasticGang) run = run with { RestoreFrom = start.RestoreFrom };
+        if (!isGuest && run.Template.IsGang)
+        {
+            run = run with { RestoreFrom = start.RestoreFrom, RestoreNote = start.RestoreNote };
+        }
+
         if (!isGuest && before?.MovesLeft is { } left)
         {
             run = run with { Template = run.Template with { MaxMoves = Math.Max(0, left) } };

@@ -13,8 +13,11 @@ internal readonly record struct StartProposal(Asker By, Choice Place, GangRun? G
     /// <summary>It runs beyond the minimum of its elastic array, as long as nobody else waits for the room.</summary>
     public bool IsSurplus { get; init; }
 
-    /// <summary>The checkpoint that a member of an elastic gang goes on from: that of the first one.</summary>
+    /// <summary>The checkpoint that a member of an own gang goes on from.</summary>
     public string? RestoreFrom { get; init; }
+
+    /// <summary>What the member's log says about that choice.</summary>
+    public string? RestoreNote { get; init; }
 }
 
 /// <summary>

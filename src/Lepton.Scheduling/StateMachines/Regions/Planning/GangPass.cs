@@ -232,21 +232,22 @@ internal sealed class GangPass(
         _short.Remove(name);
         _members.RemoveRange(_least, _members.Count - _least);
         var gang = new GangRun(first, [.. _members.Select(m => m.Index)], _tenure.Epoch, _orders.NextOrder);
-        return Start(job.Job, asker, gang, job.CheckpointOf(_members[0].Index, _members[0].Before), now, effects);
+        return Start(job.Job, asker, gang, GangRestore.Of(job, _members), now, effects);
     }
 
     private bool MayBeHere(TaskShape shape) =>
         shape.Allows(_self) && (shape.PinnedTo is null || shape.PinnedTo == _self);
 
     /// <summary>Orders all members to the places that were tried.</summary>
-    private bool Start(JobId job, in Asker asker, GangRun? gang, string? restoreFrom, Moment now, Effects effects)
+    private bool Start(JobId job, in Asker asker, GangRun? gang, GangRestore? restore, Moment now, Effects effects)
     {
         _keeper.Leave(asker.Task);
         _starts.Clear();
         for (var m = 0; m < _members.Count; m++)
         {
             var member = asker with { Task = new TaskId(job, _members[m].Index), Members = 1 };
-            _starts.Add(new StartProposal(member, _tried[m], gang) { RestoreFrom = restoreFrom });
+            var start = new StartProposal(member, _tried[m], gang);
+            _starts.Add(start with { RestoreFrom = restore?.References[m], RestoreNote = restore?.Note });
         }
 
         if (_orders.Start(CollectionsMarshal.AsSpan(_starts), now, effects) is not null) return false;

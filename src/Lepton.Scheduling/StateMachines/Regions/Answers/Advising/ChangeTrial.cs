@@ -34,9 +34,10 @@ internal sealed class ChangeTrial(RegionBooks books, RoomKeeper keeper, GangTria
         }
 
         if (wish.IsGuest) return null;
+        var closed = books.Refusals.ClosedTo(wish.Queue, wish.Tenant);
         foreach (var peer in books.Peers.Fleet)
         {
-            if (books.Peers.MayTake(peer, shape, wish.Members, [], now.At))
+            if (books.Peers.MayTake(peer, shape, wish.Members, closed, now.At))
                 return $"{peer.Region} reports free capacity now";
         }
 

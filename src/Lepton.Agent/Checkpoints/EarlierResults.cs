@@ -1,0 +1,62 @@
+using System.Collections.Immutable;
+using Lepton.Agent.Attempts;
+using Lepton.Agent.Data;
+using Lepton.Contracts;
+using Lepton.Model;
+
+namespace Lepton.Agent.Checkpoints;
+
+/// <summary>What a task had written and reported when it saved the checkpoint from which an attempt resumes.</summary>
+/// <param name="Outputs">They stay in the region: the attempt's output folder begins empty.</param>
+internal sealed record EarlierResults(ImmutableArray<ArtifactRef> Outputs, IReadOnlyList<MetricValue> Metrics)
+{
+    public static readonly EarlierResults None = new([], []);
+
+    public static EarlierResults Read(Assignment assignment, AttemptFolder folder, RegionId region)
+    {
+        if (assignment.Run.RestoreFrom is null || !File.Exists(folder.RestoreIndex)) return None;
+        var index = AgentJson.Read<CheckpointIndex>(File.ReadAllText(folder.RestoreIndex));
+        if (index?.Task != assignment.Attempt.Task.Index) return None;
+        var outputs = (index.Outputs ?? []).Select(
+            f => new ArtifactRef(f.Name, region, f.Sha256, f.SizeBytes) { IsExecutable = f.IsExecutable });
+        return new([.. outputs], index.Metrics ?? []);
+    }
+
+    /// <summary>Copies the outputs from another region to the agent's, so that the task needs only that one.</summary>
+    /// <exception cref="PreparationException">A file cannot be had.</exception>
+    public async Task Bring(AttemptTools tools, Assignment assignment, AttemptFolder folder, CancellationToken cancel)
+    {
+        var (from, _) = CheckpointIndex.ParseReference(assignment.Run.RestoreFrom!, tools.Node.Region);
+        if (from == tools.Node.Region) return;
+        var limit = TimeSpan.FromMinutes(2);
+        var (source, copies) = (new ArtifactSource(tools.Data, from, limit), new RegionCopies(tools, assignment));
+        var path = Path.Combine(folder.Path, "earlier-output");
+        foreach (var output in Outputs.DistinctBy(output => output.Sha256))
+        {
+            var what = $"output '{output.Name}' of an earlier attempt";
+            await source.Fetch(output.Sha256, from, path, what, cancel);
+            try
+            {
+                await Patience.Try(limit, c => copies.Put(output.Name, path, c), cancel);
+            }
+            catch (StoreUnavailableException away)
+            {
+                throw new PreparationException($"The {what} cannot be kept: {away.Message}", away)
+                {
+                    MayWorkLater = true,
+                };
+            }
+
+            File.Delete(path);
+        }
+    }
+
+    /// <summary>The outputs that no later file replaces, by its name or by a folder on its path.</summary>
+    public IReadOnlyList<ArtifactRef> Beside(IReadOnlyList<string> later)
+    {
+        if (Outputs.IsEmpty) return [];
+        var files = later.ToHashSet(StringComparer.Ordinal);
+        var paths = later.SelectMany(CheckpointLinks.Above).ToHashSet(StringComparer.Ordinal);
+        return [.. Outputs.Where(o => !paths.Contains(o.Name) && !CheckpointLinks.Above(o.Name).Any(files.Contains))];
+    }
+}

@@ -1,0 +1,40 @@
+using Lepton.Agent.Attempts;
+using Lepton.Agent.Data;
+using Lepton.Linux;
+
+namespace Lepton.Agent.Gangs;
+
+/// <summary>Notices a gang member whose MPI program runs alone. MPI itself reports no error for that.</summary>
+/// <remarks>
+/// Open MPI is asked to write its parameters to a file at its start, and the head of that file has the size of its
+/// world. The attempt does not fail: Lightning and others load MPI without using it.
+/// </remarks>
+internal static class MpiAlone
+{
+    public const string Note = "MPI has started alone, as rank 0 of 1. If the members are to work together by MPI, "
+        + "they need one mpirun: see MPI in job-gangs.md";
+
+    private const string FileName = ".lepton-mpi";
+
+    public static IEnumerable<(string Name, string Value)> Variables(AttemptFolder folder) =>
+    [
+        ("OMPI_MCA_mpi_show_mca_params", "api"),
+        ("OMPI_MCA_mpi_show_mca_params_file", Path.Combine(folder.Work, FileName)),
+    ];
+
+    public static bool HasStarted(AttemptFolder folder)
+    {
+        if (!File.Exists(Path.Combine(folder.Work, FileName))) return false;
+        try
+        {
+            using var held = new TaskFolder(folder.Work, folder.OfTask).Hold(FileName, out _);
+            using var file = FileCalls.OpenToRead(FileCalls.PathOf(held));
+            Span<byte> head = stackalloc byte[512];
+            return head[..RandomAccess.Read(file, head, 0)].IndexOf("(out of a total of 1)"u8) >= 0;
+        }
+        catch (IOException)
+        {
+            return false;
+        }
+    }
+}

@@ -1,0 +1,30 @@
+using System.Text;
+using Lepton.Cli.Output;
+using Lepton.Cli.Waiting;
+
+namespace Lepton.Cli.Tests.Waiting;
+
+public sealed class OwnNotesTests
+{
+    [Theory]
+    [InlineData("a\n[lepton: x]\nb\n", "a\nb\n", "note: x\n")]
+    [InlineData("half[lepton: x]\n line\n", "half line\n", "note: x\n")]
+    [InlineData("{}\n[lepton: x] \n[lepton: y]\n", "{}", "note: x\nnote: y\n")]
+    [InlineData("a\n[lepton: 9 bytes of this log are lost]\nb", "ab", "warning: 9 bytes of this log are lost\n")]
+    [InlineData("[lepton: no note\n[lepton: ", "[lepton: no note\n[lepton: ", "")]
+    public void Stdout_has_the_bytes_of_the_program_wherever_a_page_is_cut(string log, string own, string notes)
+    {
+        for (var cut = 0; cut <= log.Length; cut++)
+        {
+            using var error = new MemoryStream();
+            using var terminal = new Terminal(Stream.Null, Stream.Null, error, false, 80, _ => null);
+            var apart = new OwnNotes(new Printer(terminal, null, OutputKind.Table, false, false, TimeProvider.System));
+            var bytes = Encoding.UTF8.GetBytes(log);
+
+            var first = apart.Take(bytes.AsSpan(..cut), moreFollows: true);
+            byte[] taken = [.. first.Span, .. apart.Take(bytes.AsSpan(cut..), moreFollows: false).Span];
+
+            Assert.Equal((own, notes), (Encoding.UTF8.GetString(taken), Encoding.UTF8.GetString(error.ToArray())));
+        }
+    }
+}
