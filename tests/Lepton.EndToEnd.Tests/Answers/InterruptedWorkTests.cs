@@ -4,7 +4,10 @@ namespace Lepton.EndToEnd.Tests.Answers;
 public sealed class InterruptedWorkTests(SharedFleet shared)
 {
     private const string Saving = """
-            save() { echo "{\"step\": $1, \"files\": []}" >next; mv next "$CHECKPOINT_DIR/manifest.json"; }
+            save() (
+              cd "$CHECKPOINT_DIR"; echo $1 >shard-$1
+              echo "{\"step\": $1, \"files\": [\"shard-$1\"]}" >next; mv next manifest.json
+            )
         """;
 
     [Fact]
@@ -47,14 +50,15 @@ public sealed class InterruptedWorkTests(SharedFleet shared)
               script: |
             {Saving}
                 [ -z "$RESTORE_FROM" ] || exec cat "$RESTORE_FROM/manifest.json"
-                [ $RANK = 1 ] || trap 'save 200; exit 1' TERM
-                save 100; sleep 600 & wait
+                save 100; [ $RANK = 0 ] || exec sleep 600
+                until [ -e '{desk.In("next")}' ]; do sleep 0.1; done
+                save 200; exec sleep 600
             """);
-        foreach (var member in (string[])["0", "1"])
-        {
-            await desk.Fleet.Eventually("a checkpoint", async client =>
-                (await client.GetTaskAsync($"{job}/{member}")).Attempts is [.., { Checkpoint.Step: 100 }]);
-        }
+        Task Saved(int member, int step) => desk.Fleet.Eventually($"step {step} of member {member}", async client =>
+            (await client.GetTaskAsync($"{job}/{member}")).Attempts is [.., var last] && last.Checkpoint?.Step == step);
+        await Task.WhenAll(Saved(0, 100), Saved(1, 100));
+        await File.WriteAllTextAsync(desk.In("next"), "");
+        await Saved(0, 200);
 
         var from = (await desk.Fleet.Client().GetTaskAsync($"{job}/0")).Region;
         await desk.Says("move", job, from == "eu-west" ? "us-east" : "eu-west");
