@@ -110,7 +110,9 @@ internal sealed class AttemptFolder(string path)
         _home = null;
     }
 
-    /// <summary>Has the task, which is over, reported nothing and written no file? False also where nobody knows.</summary>
+    /// <summary>
+    /// Has the task, which is over, reported nothing and written no file? False also where nobody knows.
+    /// </summary>
     public bool HasNoResults() => Seal is { Files: { } files } seal && files.AreIn(FileCalls.StateOf(path))
         && seal.IsWhole(path, OutName) && seal.IsWhole(path, WorkName);
 

@@ -114,7 +114,8 @@ internal sealed class ContainerEngine(EngineKind kind, string program, string st
         var mounts = new List<(string Path, bool ReadOnly)> { (folder.Work, false), (folder.Out, false), (folder.Checkpoint, false), (folder.Metrics, false) };
         if (Directory.Exists(folder.Inputs)) mounts.Add((folder.Inputs, true));
         if (Directory.Exists(folder.Restore)) mounts.Add((folder.Restore, true));
-        if (input is not null && !input.StartsWith(folder.Home + Path.DirectorySeparatorChar, StringComparison.Ordinal)) mounts.Add((input, true));
+        if (input is not null && !input.StartsWith(folder.Home + Path.DirectorySeparatorChar, StringComparison.Ordinal))
+            mounts.Add((input, true));
         if (mounts.Find(m => m.Path.Contains(',', StringComparison.Ordinal)).Path is { } comma)
             throw new PreparationException(
                 $"'{comma}' cannot be mounted into a container: its name holds a comma. Move it.");

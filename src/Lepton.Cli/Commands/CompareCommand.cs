@@ -148,6 +148,7 @@ internal static class CompareCommand
 
         if (shown < comparison.Tasks.Count) context.Print.Note(FormattableString.Invariant($"{shown:N0} of {comparison.Tasks.Count:N0} tasks shown; more: --top N"));
         if (unfinished > 0)
-            context.Print.Note($"{Words.Count(unfinished, "task")} not finished: ranked after those that have succeeded");
+            context.Print.Note(
+                $"{Words.Count(unfinished, "task")} not finished: ranked after those that have succeeded");
     }
 }

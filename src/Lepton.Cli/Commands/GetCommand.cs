@@ -22,7 +22,8 @@ internal static class GetCommand
         var command = new Command("job", "Get a job.") { id };
         runner.Bind(command, async (parsed, context) =>
         {
-            var job = await context.Lepton.GetJobAsync(await context.JobOf(parsed.GetRequiredValue(id)), context.Cancel);
+            var job = await context.Lepton.GetJobAsync(
+                await context.JobOf(parsed.GetRequiredValue(id)), context.Cancel);
             if (WantsSpec(context)) Spec(context, job);
             else context.Print.Data(job, LeptonJson.Default.JobDetail, j => [j.Id], j => context.Print.Table(Grids.Of([j], context.Print.Wide, context.Now)));
             return ExitCodes.Done;

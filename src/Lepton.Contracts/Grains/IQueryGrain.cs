@@ -86,7 +86,8 @@ public sealed record TaskItem(
 
     /// <summary>By what it is sorted.</summary>
     public TaskOrder Order => new(
-        Name, Phase.ToString(), Region?.Value, SubmittedAt, StartedAt, EndedAt, LastOf, name => Parameters?.GetValueOrDefault(name))
+        Name, Phase.ToString(), Region?.Value, SubmittedAt, StartedAt, EndedAt, LastOf,
+        name => Parameters?.GetValueOrDefault(name))
     {
         NonFinite = Metrics.IsDefaultOrEmpty ? null : Metrics.Where(m => m.NonFinite is not null).Select(m => m.Name),
     };

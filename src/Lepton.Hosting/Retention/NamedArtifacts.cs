@@ -45,7 +45,8 @@ internal sealed class NamedArtifacts
         var named = await OfOwnJobs(scan, peek, cancel);
         await foreach (var record in scan("guest/"))
         {
-            // Whether the job of a settled guest is over only its owner knows; the record's own retention limits how long it counts.
+            // Whether the job of a settled guest is over only its owner knows; the record's own retention
+            // limits how long it counts.
             if (record.Value.Row is not GuestRow guest) continue;
             await named.Add(guest.Run, Standing(guest.Index.Live), cancel);
             await named.Add(guest.End, ArtifactStanding.Live, cancel);

@@ -5,7 +5,8 @@ internal static class PolicyFields
 {
     private static readonly EnumShape<RetryCause> Cause = new(
         ("preempted", RetryCause.Preempted), ("nodeLost", RetryCause.NodeLost), ("leaseExpired", RetryCause.LeaseExpired),
-        ("deviceFault", RetryCause.DeviceFault), ("outOfMemory", RetryCause.OutOfMemory), ("exitNonZero", RetryCause.ExitNonZero),
+        ("deviceFault", RetryCause.DeviceFault), ("outOfMemory", RetryCause.OutOfMemory),
+        ("exitNonZero", RetryCause.ExitNonZero),
         ("timedOut", RetryCause.TimedOut));
 
     public static readonly ObjectShape<RetryDocument> Retry = new ObjectShape<RetryDocument>(() => new())
@@ -16,7 +17,9 @@ internal static class PolicyFields
             "Retries, not attempts. Default 3.")
         .Field("backoff", Rules.DurationOrZero, d => d.Backoff, (d, v) => d with { Backoff = v },
             "Delay before the next attempt. Default 1s.")
-        .Field("on", new ListShape<RetryCause>(Cause, 0, 7, "causes") { Unique = true, Single = ListShape<RetryCause>.One },
+        .Field(
+            "on",
+            new ListShape<RetryCause>(Cause, 0, 7, "causes") { Unique = true, Single = ListShape<RetryCause>.One },
             d => d.On, (d, v) => d with { On = v },
             "Failure causes that are retried. Default nodeLost, leaseExpired, deviceFault.");
 
