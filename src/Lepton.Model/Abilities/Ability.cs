@@ -5,12 +5,21 @@ namespace Lepton.Model;
 /// </summary>
 internal static class Ability
 {
+    public const string After = "after";
     public const string DisconnectPause = "disconnect:pause";
     public const string DisconnectRun = "disconnect:run";
+    public const string EarlyStopping = "earlyStopping";
     public const string Files = "files";
     public const string FirstIndex = "firstIndex";
     public const string GangAddress = "gang:address";
     public const string MaxMoves = "maxMoves";
+    public const string MemoryGrowth = "retry:memory";
+    public const string MinSucceeded = "minSucceeded";
+    public const string Notify = "notify";
+    public const string Results = "results";
     public const string Script = "script";
     public const string Secrets = "secrets";
+    public const string Setup = "setup";
+    public const string SetupMicromamba = "setup:micromamba";
+    public const string SetupUv = "setup:uv";
 }

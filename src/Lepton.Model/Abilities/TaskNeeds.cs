@@ -12,12 +12,19 @@ internal static class TaskNeeds
     [
         new(Ability.DisconnectPause, task => task.Disconnect?.Then == DisconnectAction.Pause),
         new(Ability.DisconnectRun, task => task.Disconnect?.Then == DisconnectAction.Run),
+        new(Ability.EarlyStopping, task => task.EarlyStopping is not null),
         new(Ability.Files, task => task.Files is not null),
         new(Ability.FirstIndex, task => task.FirstIndex != 0),
         new(Ability.GangAddress, task => task.IsGang && !task.InAgentNoOp),
         new(Ability.MaxMoves, task => task.MaxMoves is not null, OfAgent: false),
+        new(Ability.MemoryGrowth, task => task.MemoryGrowth is not null),
+        new(Ability.Results, task => task.ReadsResults),
         new(Ability.Script, task => task.Script is not null),
         new(Ability.Secrets, task => task.Secrets is { Count: > 0 }),
+        new(Ability.Setup, task => task.Setup is not null),
+        // An image brings its own tools.
+        new(Ability.SetupMicromamba, task => task is { Image: null, Setup.Kind: SetupKind.Conda }),
+        new(Ability.SetupUv, task => task is { Image: null, Setup.Kind: SetupKind.UvLock or SetupKind.Requirements }),
     ];
 
     /// <summary>The abilities of a silo of this version: it keeps these fields and places tasks by them.</summary>

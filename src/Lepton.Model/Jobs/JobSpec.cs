@@ -35,6 +35,12 @@ public sealed record JobSpec
     /// <summary>At most so many tasks run at a time, over all regions; 0: as many as there is room for.</summary>
     [Id(22)] public int Parallelism { get; init; }
 
+    /// <summary>Other jobs that it waits for; null: none.</summary>
+    [Id(23)] public AwaitedJobs? After { get; init; }
+
+    /// <summary>The names of the webhooks that are called at its end; unset: none.</summary>
+    [Id(24)] public ImmutableArray<string> Notify { get; init; }
+
     public int TaskCount => Groups.IsDefaultOrEmpty ? 0 : Groups[^1].End;
 
     /// <summary>

@@ -25,6 +25,9 @@ public sealed record TaskGroup(
     /// <summary>Its tasks compare copies of another group's tasks; null: they are work of their own.</summary>
     [Id(8)] public Comparison? Compares { get; init; }
 
+    /// <summary>The group has succeeded when all its tasks are over and this many succeeded; 0: all must.</summary>
+    [Id(9)] public int MinSucceeded { get; init; }
+
     public int End => First + Count;
 
     /// <summary>Tasks of the group, copies counted once.</summary>

@@ -52,6 +52,17 @@ public sealed record TaskEnded(
 
     /// <summary>Members with which its elastic gang ran; 0: its gang has one size, or it is of none.</summary>
     [Id(5)] public int Members { get; init; }
+
+    [Id(6)] internal ImmutableArray<MetricValue> Metrics { get; init; }
+
+    [Id(7)] internal ImmutableArray<double> Rungs { get; init; }
+
+    [Id(8)] internal bool StoppedEarly { get; init; }
+
+    /// <summary>Its set-up fails everywhere: the job stops.</summary>
+    [Id(9)] internal bool HasFailedSetup { get; init; }
+
+    [Id(10)] internal PeakUsage? Peak { get; init; }
 }
 
 /// <summary>
@@ -77,6 +88,12 @@ public sealed record GroupProgress(
 {
     /// <summary>Tasks of which another copy counts.</summary>
     [Id(6)] public int Superseded { get; init; }
+
+    /// <summary>Those of the succeeded tasks that were stopped early.</summary>
+    [Id(7)] public int StoppedEarly { get; init; }
+
+    /// <summary>The most that any of its ended tasks has used; null: none was measured.</summary>
+    [Id(8)] public PeakUsage? Peak { get; init; }
 }
 
 [GenerateSerializer, Immutable, Alias("JobDescription")]
@@ -97,4 +114,16 @@ public sealed record JobDescription(
 
     /// <summary>Of tasks with copies, the copies that count, in order.</summary>
     [Id(9)] public ImmutableArray<int> Accepted { get; init; } = [];
+
+    /// <summary>Whether retention leaves it alone; null: its region is of 0.1.0, and knows no such thing.</summary>
+    [Id(10)] public bool? IsKept { get; init; }
+
+    /// <summary>When retention removes it; null: it is not over, it is kept, or its region does not say.</summary>
+    [Id(11)] public DateTimeOffset? ExpiresAt { get; init; }
+
+    /// <summary>The other jobs that it still waits for.</summary>
+    [Id(12)] public ImmutableArray<JobId> Awaited { get; init; } = [];
+
+    /// <summary>See <see cref="JobRow.Webhooks"/>.</summary>
+    [Id(13)] public ImmutableSortedDictionary<string, string>? Webhooks { get; init; }
 }

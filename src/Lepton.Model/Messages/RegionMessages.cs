@@ -45,6 +45,15 @@ public sealed record TaskWaits(
 {
     /// <summary>The checkpoints of a gang member, newest first; unset for other tasks.</summary>
     [Id(7)] internal ImmutableArray<CheckpointStep> Steps { get; init; }
+
+    /// <summary>See <see cref="TaskRow.RaisedMemory"/>.</summary>
+    [Id(8)] internal long RaisedMemory { get; init; }
+
+    /// <summary>Where the attempt ran; null: on no node.</summary>
+    [Id(9)] internal NodeId? Node { get; init; }
+
+    /// <summary>How many of its newest attempts in a row have built an environment.</summary>
+    [Id(10)] internal int Setups { get; init; }
 }
 
 /// <summary>Task to its region: I am over.</summary>

@@ -45,6 +45,9 @@ public sealed record NodeSpec(
 
     [Id(91)] public TeamIsolation TeamIsolation { get; init; }
 
+    /// <summary>The keys of the environments that it has built, sorted.</summary>
+    [Id(100)] public ImmutableArray<string> Environments { get; init; } = [];
+
     internal bool Takes(TenantId team) => Teams.IsDefaultOrEmpty || Teams.Contains(team);
 
     /// <summary>Equal by what they say: a spec that came over the wire shares no arrays with the one before.</summary>
@@ -55,6 +58,7 @@ public sealed record NodeSpec(
         && Devices.AsSpan().SequenceEqual(other.Devices.AsSpan())
         && Repairs.AsSpan().SequenceEqual(other.Repairs.AsSpan())
         && Abilities.AsSpan().SequenceEqual(other.Abilities.AsSpan())
+        && Environments.AsSpan().SequenceEqual(other.Environments.AsSpan())
         && TeamIsolation == other.TeamIsolation && Teams.AsSpan().SequenceEqual(other.Teams.AsSpan())
         && Taints.AsSpan().SequenceEqual(other.Taints.AsSpan())
         && (Labels?.Count ?? 0) == (other.Labels?.Count ?? 0)

@@ -133,6 +133,12 @@ public sealed record RegionSettings
     /// <summary>Null: the region accepts any number of jobs.</summary>
     [Id(90)] internal BacklogLimits? Backlog { get; init; }
 
+    /// <summary>The webhooks that jobs of this region may name.</summary>
+    [Id(100)] internal ImmutableArray<WebhookName> Webhooks { get; init; }
+
+    /// <summary>How long an ended job is kept; null: no retention runs.</summary>
+    [Id(101)] internal TimeSpan? JobRetention { get; init; }
+
     /// <summary>Everybody who votes, by name.</summary>
     public ImmutableArray<RegionId> Voters => [.. Fleet.Concat(Witnesses).Distinct().Order()];
 

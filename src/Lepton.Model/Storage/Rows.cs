@@ -70,6 +70,18 @@ public sealed record JobRow : Row
     /// <summary>Final count of copies that another one has superseded.</summary>
     [Id(15)] public int SupersededCount { get; init; }
 
+    /// <summary>Retention leaves the job, its outputs, checkpoints and logs alone.</summary>
+    [Id(16)] public bool IsKept { get; init; }
+
+    /// <summary>The other jobs that it still waits for.</summary>
+    [Id(17)] public ImmutableArray<JobId> Awaited { get; init; }
+
+    /// <summary>It was stopped because a set-up fails everywhere, so it ends as failed.</summary>
+    [Id(18)] public bool HasFailedSetup { get; init; }
+
+    /// <summary>By name, the webhooks that were called: empty if delivered, else why they were given up.</summary>
+    [Id(19)] public ImmutableSortedDictionary<string, string>? Webhooks { get; init; }
+
     public override string Key => KeyOf(Job);
 
     public override RowIndex Index => new(Phase.ToString(), EndedAt is null, Spec.Tenant.Value, Spec.Queue, EndedAt ?? SubmittedAt, Spec.Name);
@@ -147,6 +159,9 @@ public sealed record GuestRow : Row
 
     /// <summary>The newest sets of checkpoint files that left its node while it ran, newest last.</summary>
     [Id(12)] public ImmutableArray<KeptCheckpoint> Checkpoints { get; init; } = [];
+
+    /// <summary>What it holds while it only builds its environment; null: it runs its command.</summary>
+    [Id(13)] public Capacity? ForSetup { get; init; }
 
     public override string Key => KeyOf(Attempt.Task);
 

@@ -37,6 +37,9 @@ public sealed record AttemptRecord(
 
     /// <summary>When another region was last allowed to resume it; null: never.</summary>
     [Id(22)] public DateTimeOffset? ResumedAt { get; init; }
+
+    /// <summary>The attempt only built the environment, or tried to.</summary>
+    internal bool WasSetup => End?.Cause is AttemptEndCause.SetUp or AttemptEndCause.SetupFailed;
 }
 
 /// <summary>The first thing that was said of when a task starts.</summary>
@@ -94,6 +97,15 @@ public sealed record TaskRow : Row
 
     /// <summary>The task of an earlier job that ran, and whose outcome this is; null: it runs itself.</summary>
     [Id(17)] public TaskId? TakenFrom { get; init; }
+
+    /// <summary>Its scores at the rungs of early stopping. The first score of a rung stands.</summary>
+    [Id(18)] public ImmutableArray<double> Rungs { get; init; }
+
+    /// <summary>Why it is, or was, stopped early; null: it was not.</summary>
+    [Id(19)] public string? StoppedEarly { get; init; }
+
+    /// <summary>The memory that it asks since an attempt ran out of it; 0: what its spec says.</summary>
+    [Id(20)] public long RaisedMemory { get; init; }
 
     /// <summary>Attempts a record keeps; older ones are dropped, the count goes on.</summary>
     public const int AttemptsKept = 20;

@@ -29,6 +29,15 @@ public enum AttemptEndCause
     /// against nothing.
     /// </summary>
     Resized,
+
+    /// <summary>It has built the task's environment and held no devices. Counted against nothing.</summary>
+    SetUp,
+
+    /// <summary>The environment could not be built. The task is tried on another node, without using a retry.</summary>
+    SetupFailed,
+
+    /// <summary>Other tasks of its sweep were better. The task has succeeded.</summary>
+    StoppedEarly,
 }
 
 /// <summary>An output kept in a region's artifact store: content-addressed by SHA-256 (lower-case hex).</summary>
@@ -125,6 +134,15 @@ public sealed record AttemptEnd(
 
     /// <summary>The step that the manifest of <see cref="CheckpointRef"/> names; 0: it names none.</summary>
     [Id(14)] public long CheckpointStep { get; init; }
+
+    /// <summary>The cpus and memory that it used; null: it was too short to be measured.</summary>
+    [Id(15)] public PeakUsage? Peak { get; init; }
+
+    /// <summary>The memory that it ran out of was a device's.</summary>
+    [Id(16)] public bool IsDeviceMemory { get; init; }
+
+    /// <summary>Its scores at the rungs of early stopping that it reached.</summary>
+    [Id(17)] public ImmutableArray<double> Rungs { get; init; } = [];
 
     /// <summary>How long the attempt computed; null: it never began.</summary>
     internal TimeSpan? RunTime => EndedAt - StartedAt - Paused;

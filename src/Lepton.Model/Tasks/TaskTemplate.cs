@@ -131,6 +131,18 @@ public sealed record TaskTemplate
 
     /// <summary>What its attempts do without a lease; null: as its queue says.</summary>
     [Id(140)] public DisconnectPolicy? Disconnect { get; init; }
+
+    /// <summary>The environment that the command runs in; null: what the node has.</summary>
+    [Id(150)] public TaskSetup? Setup { get; init; }
+
+    /// <summary>When the task is stopped for being worse than others of its group; null: never.</summary>
+    [Id(151)] public EarlyStopping? EarlyStopping { get; init; }
+
+    /// <summary>The task is given state, parameters and metrics of the tasks that it depends on.</summary>
+    [Id(152)] public bool ReadsResults { get; init; }
+
+    /// <summary>How the request grows after an attempt ran out of memory; null: it stays.</summary>
+    [Id(153)] public MemoryGrowth? MemoryGrowth { get; init; }
 }
 
 /// <summary>One input of a job: where it lies decides where tasks on it run best.</summary>
@@ -142,7 +154,11 @@ public sealed record InputRef([property: Id(0)] string Uri, [property: Id(1)] Re
 public sealed record UpstreamOutput(
     [property: Id(0)] string Group,
     [property: Id(1)] int IndexInGroup,
-    [property: Id(2)] ImmutableArray<ArtifactRef> Artifacts);
+    [property: Id(2)] ImmutableArray<ArtifactRef> Artifacts)
+{
+    /// <summary>How the task ended; null: no step reads results, and tasks without outputs are left out.</summary>
+    [Id(3)] public TaskResult? Result { get; init; }
+}
 
 /// <summary>Everything the agent needs to run one attempt of one task.</summary>
 [GenerateSerializer, Immutable, Alias("RunSpec")]
@@ -175,6 +191,12 @@ public sealed record RunSpec(
 
     /// <summary>What the attempt's log says about the choice of its checkpoint; null: nothing.</summary>
     [Id(15)] public string? RestoreNote { get; init; }
+
+    /// <summary>The attempt only builds the environment, and holds no devices.</summary>
+    [Id(16)] public bool IsSetupOnly { get; init; }
+
+    /// <summary>How many of the task's attempts before this one were such set-ups, in a row.</summary>
+    [Id(17)] public int SetupsBefore { get; init; }
 
     /// <summary>What the attempt does without a lease.</summary>
     internal DisconnectPolicy Disconnect => Template.Disconnect ?? QueueDisconnect ?? DisconnectPolicy.Default;

@@ -30,6 +30,9 @@ public static class VariableNames
         "NEURON_RT_VISIBLE_CORES", "HABANA_VISIBLE_DEVICES", "HABANA_VISIBLE_MODULES", "ASCEND_VISIBLE_DEVICES", "ASCEND_RT_VISIBLE_DEVICES",
     };
 
+    /// <summary>How the name of a parameter or group is written in the name of a variable.</summary>
+    internal static string PartOf(string name) => name.Replace('-', '_').Replace('.', '_').ToUpperInvariant();
+
     /// <summary>True for a variable that the agent sets for every task, also for those without devices.</summary>
     public static bool IsOfDevices(string name) => s_devices.Contains(name);
 

@@ -29,7 +29,7 @@ public sealed class JobTally
         var group = _groups.First(g => g.Spec.Contains(row.Task.Index));
         _withdrawn.Remove(row.Task.Index);
         group.Met++;
-        if (row.Attempt > 1) group.Retried++;
+        if (row.Attempt - row.Attempts.OrEmpty().Count(attempt => attempt.WasSetup) > 1) group.Retried++;
         group.Told ??= row.Current?.ExpectedRun;
         switch (group.Spec.Seen(row.Task.Index, row.Phase, _job.Accepted, _job.EndedAt is not null))
         {

@@ -18,7 +18,17 @@ internal static class AbilityWording
 
     /// <summary>The remedy for a node that lacks nothing but abilities.</summary>
     public static string Help(AbilityNeeds needs, NodeEntry node) =>
-        $"upgrade the agent of {node.Id}, or start an agent with {Names(needs.OfAgent)}";
+        ToolOf(Abilities.Lacking(Abilities.Of(node.Spec), needs.OfAgent)) is { } tool
+            ? $"install {tool} on {node.Id}, on the PATH of its agent, and restart the agent"
+            : $"upgrade the agent of {node.Id}, or start an agent with {Names(needs.OfAgent)}";
+
+    /// <summary>The program that an agent lacks, if that is all that it lacks.</summary>
+    private static string? ToolOf(ImmutableArray<string> lacking) => lacking switch
+    {
+        [Ability.SetupUv] => "uv",
+        [Ability.SetupMicromamba] => "micromamba",
+        _ => null,
+    };
 
     /// <summary>Why another region cannot run the task, or null if it has the abilities.</summary>
     public static Verdict? Against(AbilityNeeds needs, RegionSummary region)
@@ -36,6 +46,8 @@ internal static class AbilityWording
         return new(
             PendingReason.Unsatisfiable,
             $"no agent of {region.Region} can run the task; the nearest lacks {Names(fewest)}",
-            $"upgrade the agents of {region.Region}, or start one there with {Names(needs.OfAgent)}");
+            ToolOf(fewest) is { } tool
+                ? $"install {tool} on the nodes of {region.Region}, and restart their agents"
+                : $"upgrade the agents of {region.Region}, or start one there with {Names(needs.OfAgent)}");
     }
 }

@@ -72,6 +72,11 @@ internal sealed class NodeEntry(NodeId id)
     /// <summary>Another team has the node now, or is the next to get it.</summary>
     public bool IsClosedTo(TenantId team) => IsOfOneTeam && (Team != team || AwaitedBy is not null);
 
+    /// <summary>The keys of the environments that attempts are building on it.</summary>
+    public ImmutableArray<string> Building { get; set; } = [];
+
+    public bool HasEnvironment(string key) => Spec is not null && Spec.Environments.AsSpan().Contains(key);
+
     /// <summary>Tasks on their way to it.</summary>
     public Dictionary<TaskId, (int After, Capacity Demand)>.KeyCollection Offered => _offered.Keys;
 

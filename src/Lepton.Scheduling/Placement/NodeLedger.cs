@@ -45,6 +45,8 @@ internal sealed class NodeLedger
     /// <summary>The node of the newest offer.</summary>
     public NodeEntry? LastOffered { get; private set; }
 
+    public EnvironmentBook Environments { get; } = new();
+
     public NodeEntry? Find(NodeId node) => _byId.GetValueOrDefault(node);
 
     /// <summary>The picture that the store has of a node.</summary>
@@ -55,7 +57,7 @@ internal sealed class NodeLedger
         entry.Version = null;
         entry.Phase = row.Phase;
         entry.IsRemoved = row.Hold == NodeHold.Removed;
-        if (entry.Respecify(row.Spec)) Respecified++;
+        Respecify(entry, row.Spec);
         entry.Devices.Apply(row.Devices);
         entry.LastBeat = row.ChangedAt;
         entry.Repair = row.Repair;
@@ -120,6 +122,17 @@ internal sealed class NodeLedger
         Changed(node, opens: team is null);
     }
 
+    public void BeginSetup(string key, TaskId task, NodeId node)
+    {
+        Environments.Begin(key, task, Entry(node));
+        Changed(Entry(node), opens: false);
+    }
+
+    public void EndSetup(string key, TaskId task)
+    {
+        if (Environments.End(key, task) is { } node) Changed(node, opens: true);
+    }
+
     /// <summary>Ends rests that are over. Returns when the next one is.</summary>
     public DateTimeOffset? WakeRested(DateTimeOffset now)
     {
@@ -170,7 +183,7 @@ internal sealed class NodeLedger
         entry.Version = change.Version;
         entry.Phase = change.Phase;
         entry.IsRemoved = change.IsRemoved;
-        if (entry.Respecify(change.Spec)) Respecified++;
+        Respecify(entry, change.Spec);
         entry.Devices.Apply(change.Devices);
         entry.Devices.Apply(change.Quiet, change.Mute);
         if (change.LastBeat > entry.LastBeat) entry.LastBeat = change.LastBeat;
@@ -188,6 +201,14 @@ internal sealed class NodeLedger
     private void EndOffer(NodeEntry entry, AttemptId attempt)
     {
         if (_offers.GetValueOrDefault(attempt.Task) == entry && entry.Unoffer(attempt)) _offers.Remove(attempt.Task);
+    }
+
+    private void Respecify(NodeEntry entry, NodeSpec? spec)
+    {
+        var before = entry.Spec;
+        if (!entry.Respecify(spec)) return;
+        Environments.Respecify(before, spec!);
+        Respecified++;
     }
 
     private NodeEntry Entry(NodeId node)

@@ -110,6 +110,7 @@ internal sealed class Placer
     {
         var wish = 0.0;
         foreach (var scorer in PlacementPolicies.Wishes) wish += scorer.Score(shape, node);
-        return wish;
+        if (shape.Environment is not { } key || node.HasEnvironment(key)) return wish;
+        return wish - (node.Building.Contains(key) ? PlacementPolicies.Building : PlacementPolicies.Unbuilt);
     }
 }

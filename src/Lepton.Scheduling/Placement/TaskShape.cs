@@ -37,7 +37,7 @@ internal sealed class TaskShape : IEquatable<TaskShape>
         (Demand, Ways, AskedWays) = (other.Demand, other.Ways, other.AskedWays);
         (Allowed, AvoidedNodes, Rules, IsOrdered) = (other.Allowed, other.AvoidedNodes, other.Rules, other.IsOrdered);
         (PinnedTo, Data, Residency, IsBoundToData) = (other.PinnedTo, other.Data, other.Residency, other.IsBoundToData);
-        (Team, IsFirm) = (other.Team, other.IsFirm);
+        (Team, IsFirm, Environment) = (other.Team, other.IsFirm, other.Environment);
         _key = $"{other._key}|{key}";
     }
 
@@ -54,6 +54,9 @@ internal sealed class TaskShape : IEquatable<TaskShape>
 
     /// <summary>The task cannot be preempted, so it uses no quota that another queue could reclaim.</summary>
     public bool IsFirm { get; private init; }
+
+    /// <summary>The key of the environment that it runs in; null: it needs none.</summary>
+    public string? Environment { get; private init; }
 
     /// <summary>Ways to fill its need for devices in this region, best first; empty: it needs none.</summary>
     public ImmutableArray<DeviceWay> Ways { get; }
@@ -144,7 +147,7 @@ internal sealed class TaskShape : IEquatable<TaskShape>
             .Where(r => pinned is null || r == pinned)
             .Where(r => !bound || template.Data.All(d => d.Region == r));
         return new TaskShape(template.Demand, [.. allowed], Avoided(template), NodeRules.Of(template), pinned, data, ordered, template.Residency) { IsBoundToData = bound }
-            .WithMovesLeft(MovesOf(template));
+            .In(template.Setup).WithMovesLeft(MovesOf(template));
     }
 
     /// <summary>The shape of another region's task: it was sent here and goes nowhere else.</summary>
@@ -152,7 +155,7 @@ internal sealed class TaskShape : IEquatable<TaskShape>
 
     public static TaskShape OfGuest(TaskTemplate template, RegionId here) => new TaskShape(
         template.Demand, template.Residency is { } residency && !residency.Allows(here) ? [] : [here], Avoided(template), NodeRules.Of(template), null, DataShares.None, residency: template.Residency)
-        .WithMovesLeft(MovesOf(template));
+        .In(template.Setup).WithMovesLeft(MovesOf(template));
 
     public bool Equals(TaskShape? other) => other is not null && _key == other._key;
 
@@ -161,6 +164,9 @@ internal sealed class TaskShape : IEquatable<TaskShape>
     public override int GetHashCode() => _key.GetHashCode(StringComparison.Ordinal);
 
     private static int? MovesOf(TaskTemplate template) => template.Preemptible ? template.MaxMoves : 0;
+
+    private TaskShape In(TaskSetup? setup) =>
+        setup is null ? this : new(this, $"environment {setup.Key}") { Environment = setup.Key };
 
     private bool IsBarredFrom(NodeEntry node)
     {

@@ -23,6 +23,7 @@ internal sealed class FreshGroup
     private int _low;
     private RunTimeKey? _learns;
     private TaskTemplate? _template;
+    private Dictionary<int, long>? _raisedMemory;
 
     public FreshGroup(TaskGroup group, TenantId team, TaskPlace[] places, SharedShapes shared)
     {
@@ -46,7 +47,27 @@ internal sealed class FreshGroup
     public bool HasManyCopied => Group.Copies is not null && Group.Distinct > 1;
 
     /// <summary>What one task asks: copies are kept apart from copies of the same task only.</summary>
-    public TaskTemplate TemplateOf(int index) => HasManyCopied ? Template with { CopyOf = Group.PlaceOf(index) } : Template;
+    public TaskTemplate TemplateOf(int index)
+    {
+        var template = HasManyCopied ? Template with { CopyOf = Group.PlaceOf(index) } : Template;
+        if (_raisedMemory is null || !_raisedMemory.TryGetValue(index, out var bytes)) return template;
+        var capacity = template.Demand.Capacity with { MemoryBytes = bytes };
+        return template with { Demand = template.Demand with { Capacity = capacity } };
+    }
+
+    /// <summary>A task that has run before asks this much memory from now on; 0 changes nothing.</summary>
+    public void RaiseMemory(int index, long bytes)
+    {
+        if (bytes > 0) (_raisedMemory ??= [])[index] = bytes;
+    }
+
+    /// <summary>Keeps all tasks of the group away from a node.</summary>
+    public void Avoid(NodeId node)
+    {
+        if (Template.Avoid.OrEmpty().Contains(node.ToString())) return;
+        _template = Template with { Avoid = Template.Avoid.OrEmpty().Add(node.ToString()) };
+        Reshape();
+    }
 
     /// <summary>Outputs of other groups that its tasks read; they draw its tasks to where they lie.</summary>
     public ImmutableArray<UpstreamOutput> Upstream
@@ -55,9 +76,7 @@ internal sealed class FreshGroup
         set
         {
             _upstream = value;
-            if (Inputs.RegionOf(value, Owner.Job.Owner) is not { } region) return;
-            _shapes = ShapesOf(Group, Owner.Spec.Tenant, _shared, region).Shapes;
-            Owner.Line?.Change();
+            if (OutputsRegion is not null) Reshape();
         }
     }
 
@@ -85,7 +104,9 @@ internal sealed class FreshGroup
 
     public long EstimatedAt { get; set; } = -1;
 
-    public TaskShape ShapeOf(int index) => _shapes[Number(index)];
+    public TaskShape ShapeOf(int index) => _raisedMemory?.ContainsKey(index) == true
+        ? _shared.Of(TemplateOf(index), Owner.Spec.Tenant, Group.InputOf(index), OutputsRegion)
+        : _shapes[Number(index)];
 
     /// <summary>The shape of all its tasks; null when they differ.</summary>
     public TaskShape? OnlyShape => _shapes.Length == 1 ? _shapes[0] : null;
@@ -156,6 +177,14 @@ internal sealed class FreshGroup
         }
 
         return any;
+    }
+
+    private RegionId? OutputsRegion => Inputs.RegionOf(_upstream, Owner.Job.Owner);
+
+    private void Reshape()
+    {
+        _shapes = ShapesOf(Group with { Template = Template }, Owner.Spec.Tenant, _shared, OutputsRegion).Shapes;
+        Owner.Line?.Change();
     }
 
     private string NameOf(string shared) => shared == SharedSpecs.NameOfJob ? Owner.Name : shared;

@@ -36,6 +36,9 @@ internal sealed record WaitingTask
     /// <summary>How often it was put off for others.</summary>
     public int TimesPutOff { get; init; }
 
+    /// <summary>How many of its newest attempts in a row have built an environment.</summary>
+    public int Setups { get; init; }
+
     /// <summary>How often it may still be stopped for others or moved; null: its spec sets no limit.</summary>
     public int? MovesLeft { get; init; }
 

@@ -33,6 +33,21 @@ public sealed partial class AgentMachine
         if (_held.TryGetValue(attempt, out var held)) held.Usage = usage;
     }
 
+    /// <summary>The attempt has reached a rung of early stopping: its job judges it at once.</summary>
+    internal void Reached(AttemptId attempt, ImmutableArray<double> rungs, AgentEffects fx)
+    {
+        if (!_held.TryGetValue(attempt, out var held) || held.End is not null) return;
+        held.Rungs = rungs;
+        Hurry(fx);
+    }
+
+    /// <summary>The machine has other environments than before: the node hears of it at once.</summary>
+    internal void HasEnvironments(ImmutableArray<string> keys, AgentEffects fx)
+    {
+        _spec = _spec with { Environments = keys };
+        Hurry(fx);
+    }
+
     /// <summary>The region has a new set of its checkpoint files: its task hears of it at once.</summary>
     public void Saved(AttemptId attempt, KeptCheckpoint checkpoint, AgentEffects fx)
     {

@@ -26,6 +26,7 @@ public sealed partial class AgentMachine
     /// <summary>The machine has changed: a device came, went or was split up.</summary>
     public void Respecify(NodeSpec changed, AgentEffects fx)
     {
+        changed = changed with { Environments = _spec.Environments };
         if (_spec.Equals(changed)) return;
         _spec = changed;
         Hurry(fx);

@@ -48,6 +48,9 @@ internal sealed class HeldAttempt(AttemptId attempt, Epoch nodeEpoch, Capacity d
     /// <summary>What it has used of its devices so far.</summary>
     public AttemptUsage? Usage { get; set; }
 
+    /// <summary>Its scores at the rungs of early stopping.</summary>
+    public ImmutableArray<double> Rungs { get; set; }
+
     /// <summary>A process may exist: its resources are in use.</summary>
     public bool IsAlive => Waiting is null && End is null;
 
@@ -63,6 +66,7 @@ internal sealed class HeldAttempt(AttemptId attempt, Epoch nodeEpoch, Capacity d
         IsPaused = Pauses.Since is not null,
         Paused = Pauses.Total,
         Usage = End is null ? Usage : null,
+        Rungs = Rungs,
     };
 
     public void Report(ImmutableArray<MetricValue> values)

@@ -35,6 +35,14 @@ public sealed partial class JobMachine
         AskRegionToWithdraw(null, SendMode.Owed, effects);
     }
 
+    /// <summary>The other tasks would fail in the same way, so the job stops once.</summary>
+    private void StopForSetup(TaskEnded ended, Effects effects)
+    {
+        if (_row!.CancelAsked) return;
+        _row = _row with { HasFailedSetup = true };
+        CancelAll(new CancelJob(job, $"task {ended.Task.Index}: {ended.Message}", false), CallId.Nobody, effects);
+    }
+
     private void CancelTasks(ImmutableArray<TaskRange> tasks, bool force, CallId call, Effects effects)
     {
         if (_row is null || _progress is null)
@@ -116,7 +124,8 @@ public sealed partial class JobMachine
         {
             if (_progress.MarkOf(index) != TaskMark.Open) continue;
             if (left.Contains(index)) CancelDispatched(index, effects);
-            else _progress.CancelOpen(index, _row.CancelAsked ? _row.Message ?? "" : "before it was dispatched");
+            else if (_row.CancelAsked) _progress.CancelOpen(index, _row.Message ?? "");
+            else Announce(_progress.CancelOpen(index, "before it was dispatched"), [], SendMode.Owed, effects);
         }
 
         if (!_row.CancelAsked) CompareAnew(effects);

@@ -36,11 +36,16 @@ public sealed partial class JobMachine(JobId job, RegionId self, RegionSettings 
         (_row, _heldKey) = (own as JobRow, own as HeldKeyRow);
         if (_row is null) return;
         var rows = scanned.OfType<TaskRow>().Where(r => r.Task.Job == job).ToList();
-        _progress = JobProgress.Of(_row.Spec, rows, _row.Accepted);
+        _progress = JobProgress.Of(_row.Spec, rows, _row.Accepted, !_row.Awaited.IsDefaultOrEmpty);
         if (_row.EndedAt is not null) return;
         _progress.Choose();
         KeepChoice(effects);
         var withRow = rows.Select(r => r.Task.Index).ToHashSet();
+        if (rows.Find(r => r.Phase == TaskPhase.Failed && r.AsEnded().HasFailedSetup) is { } failed)
+        {
+            StopForSetup(failed.AsEnded(), effects);
+        }
+
         if (_row.CancelAsked)
         {
             AskRegionToWithdraw(null, SendMode.UntilAnswered, effects);
@@ -73,6 +78,10 @@ public sealed partial class JobMachine(JobId job, RegionId self, RegionSettings 
             case GroupsEnded when _row?.EndedAt is not null: WhenRegionKnows(call, effects); break;
             case GroupsEnded ended: effects.Reply(call, AskUnheard(ended, effects)); break;
             case DescribeJob: effects.Reply(call, _row is null ? Unknown() : Describe()); break;
+            case JudgeRungs rungs: effects.Reply(call, Judge(rungs)); break;
+            case AwaitJob: effects.Reply(call, _row is null ? Unknown() : JobWaiting.Answer(_row, settings)); break;
+            case KeepJob keep: effects.Reply(call, Keep(keep, effects)); break;
+            case CallWebhook: effects.Reply(call, new Refused(RefusalCode.Invalid, "This host calls none.")); break;
             default:
                 effects.Reply(call, Replies.DoesNotTake(Self, message));
                 break;
@@ -85,15 +94,13 @@ public sealed partial class JobMachine(JobId job, RegionId self, RegionSettings 
         {
             case JobReady ready: Announced(ready, effects); break;
             case DescribeTask when reply is TaskDescription { Row: var row } && row.Phase.IsTerminal():
-                Heard(new TaskEnded(row.Task, row.Phase, row.Attempts.ArtifactsOfLast(), row.Message)
-                {
-                    Differs = row.HasFoundDifferent(),
-                    Members = row.Current?.Members ?? 0,
-                }, now, effects);
+                Heard(row.AsEnded(), now, effects);
                 break;
             case DescribeTask ask when reply is Refused { Code: RefusalCode.NotFound } && IsUnexplained(ask.Task.Index):
                 effects.StartOver();        // over by the region's book, without a record, and no wish of ours: another activation wrote one
                 break;
+            case AwaitJob awaited: TakeAwaited(awaited.Job, reply, effects); break;
+            case CallWebhook webhook: _row = JobWebhooks.Answered(_row!, webhook, reply); break;
             case Withdraw withdraw when reply is Withdrawn withdrawn: TakeWithdrawn(withdraw, withdrawn, now, effects); break;
         }
 
@@ -132,13 +139,16 @@ public sealed partial class JobMachine(JobId job, RegionId self, RegionSettings 
             effects.Reply(call, new Refused(
                 RefusalCode.Invalid, $"Job {job} may be in {residency}; this is {self}, and nothing of it was kept.", "Submit it under a key of a region of its residency."));
         }
-        else if ((JobSpecCheck.Fault(submit.Spec) ?? JobSpecCheck.Closed(submit.Spec, settings)) is { } fault)
+        else if ((JobSpecCheck.Fault(submit.Spec) ?? JobSpecCheck.Closed(submit.Spec, settings)
+            ?? JobWebhooks.Unlisted(submit.Spec, settings)) is { } fault)
         {
             effects.Reply(call, fault);
         }
         else
         {
             _row = new JobRow { Job = job, Spec = submit.Spec, BodyHash = submit.BodyHash, SubmittedAt = now.At, Phase = JobPhase.Active };
+            if (submit.Spec.After is { } after) _row = _row with { Awaited = after.Jobs };
+            JobWaiting.Begin(_row, effects);
             _progress = JobProgress.After(submit.Spec, submit.Outputs);
             if (!_progress.Accepted.IsEmpty) _row = _row with { Accepted = _progress.Accepted };
             effects.Save();
@@ -206,7 +216,8 @@ public sealed partial class JobMachine(JobId job, RegionId self, RegionSettings 
     {
         if (_row!.EndedAt is not null) return;
         var index = ended.Task.Index;
-        var became = _progress!.End(index, ended.Phase, ended.Message, ended.Artifacts, ended.Differs, ended.Members);
+        var became = _progress!.End(ended);
+        if (ended.HasFailedSetup) StopForSetup(ended, effects);
         KeepChoice(effects);
         if (!_row.CancelAsked) Announce(became, [], SendMode.UntilAnswered, effects);
         if (ended.Phase != TaskPhase.Succeeded) CancelGang(index, effects);
@@ -281,11 +292,12 @@ public sealed partial class JobMachine(JobId job, RegionId self, RegionSettings 
     private void CloseWhenOver(Moment now, Effects effects, bool isRepeated = false)
     {
         if (!_progress!.IsOver) return;
-        var phase = (_progress.HasFailed, _progress.Cancelled) switch
+        var phase = _progress switch
         {
-            (_, > 0) when _row!.CancelAsked => JobPhase.Cancelled,
-            (true, _) => JobPhase.Failed,
-            (_, > 0) => JobPhase.Cancelled,
+            _ when _row!.HasFailedSetup => JobPhase.Failed,
+            { Cancelled: > 0 } when _row.CancelAsked => JobPhase.Cancelled,
+            { HasFailed: true } => JobPhase.Failed,
+            { HasCancelled: true } => JobPhase.Cancelled,
             _ => JobPhase.Succeeded,
         };
         _row = _row! with
@@ -299,9 +311,39 @@ public sealed partial class JobMachine(JobId job, RegionId self, RegionSettings 
             SupersededCount = _progress.Superseded,
         };
         effects.Save();
+        if (!_row.Awaited.IsDefaultOrEmpty) JobWaiting.End(effects);
+        JobWebhooks.Call(_row, effects);
         if (isRepeated) return;
         effects.Send(Address.Of(self), new JobClosed(job), SendMode.Owed);
         _regionKnows = true;
+    }
+
+    private Reply Judge(JudgeRungs rungs) =>
+        _progress?.Has(rungs.Task.Index) == true
+        && _progress.HalvingOf(rungs.Task.Index)?.Judge(rungs.Task.Index, rungs.Scores) is { } why
+            ? new StopEarly(why)
+            : Ack.Done;
+
+    private Reply Keep(KeepJob keep, Effects effects)
+    {
+        if (_row is null) return Unknown();
+        _row = _row with { IsKept = keep.Keep };
+        effects.Save();
+        return Describe();
+    }
+
+    private void TakeAwaited(JobId other, Reply reply, Effects effects)
+    {
+        if (_row is not { EndedAt: null, CancelAsked: false } || !_row.Awaited.OrEmpty().Contains(other)) return;
+        if (JobWaiting.WhyCancelled(_row.Spec.After!, other, reply) is { } why)
+        {
+            CancelAll(new CancelJob(job, why, Force: false), CallId.Nobody, effects);
+            return;
+        }
+
+        _row = _row with { Awaited = _row.Awaited.Remove(other) };
+        effects.Save();
+        if (_row.Awaited.IsEmpty) Announce(_progress!.Release(), [], SendMode.Owed, effects);
     }
 
     private JobDescription Describe() => new(
@@ -310,6 +352,10 @@ public sealed partial class JobMachine(JobId job, RegionId self, RegionSettings 
         CancelledIndexes = _row.CancelledIndexes.OrEmpty(),
         DoomedGroups = _row.DoomedGroups.OrEmpty(),
         Accepted = _row.Accepted.OrEmpty(),
+        IsKept = _row.IsKept,
+        ExpiresAt = _row.IsKept ? null : _row.EndedAt + settings.JobRetention,
+        Awaited = _row.Awaited.OrEmpty(),
+        Webhooks = _row.Webhooks,
     };
 
     private Refused Unknown() => new(

@@ -1,5 +1,6 @@
 using System.Collections.Immutable;
 using Lepton.Model;
+using Lepton.Scheduling.Sweeps;
 
 namespace Lepton.Scheduling.StateMachines.Jobs;
 
@@ -18,15 +19,18 @@ internal sealed partial class JobProgress
     private readonly SortedDictionary<int, ImmutableArray<ArtifactRef>> _artifacts = [];
     private readonly int[] _counts = new int[Marks];
 
-    public JobProgress(JobSpec spec)
+    private bool _isHeld;
+
+    /// <param name="isHeld">The job waits for other jobs: no group is ready before <see cref="Release"/>.</param>
+    public JobProgress(JobSpec spec, bool isHeld = false)
     {
-        _spec = spec;
+        (_spec, _isHeld) = (spec, isHeld);
         _marks = new TaskMark[spec.TaskCount];
         _counts[(int)TaskMark.Open] = spec.TaskCount;
         // What a comparison says may make the next one ready.
         var feeding = spec.Groups.SelectMany(g => g.DependsOn.OrEmpty())
             .Concat(spec.Groups.Where(g => g.Compares is not null).Select(g => g.Name)).ToHashSet(StringComparer.Ordinal);
-        _groups = [.. spec.Groups.Select(g => new GroupState(g, feeding.Contains(g.Name)))];
+        _groups = [.. spec.Groups.Select(g => new GroupState(g, feeding.Contains(g.Name), IsRead(spec, g)))];
         foreach (var group in _groups)
         {
             group.Dependencies = [.. group.Group.DependsOn.OrEmpty().Select(name => _groups.First(g => g.Group.Name == name))];
@@ -45,7 +49,10 @@ internal sealed partial class JobProgress
     public int Superseded => _counts[(int)TaskMark.Superseded];
 
     /// <summary>Some task failed, and no copy of it counts.</summary>
-    public bool HasFailed => Failed > Accepted.Sum(FailedBeside);
+    public bool HasFailed => Failed - Tolerated(TaskMark.Failed) > Accepted.Sum(FailedBeside);
+
+    /// <summary>Some task was cancelled that its group could not do without.</summary>
+    public bool HasCancelled => Cancelled > Tolerated(TaskMark.Cancelled);
 
     /// <summary>Every task has its outcome.</summary>
     public bool IsOver => _counts[(int)TaskMark.Open] == 0;
@@ -58,15 +65,15 @@ internal sealed partial class JobProgress
 
     /// <summary>Progress of a job as its stored rows tell it. Wishes to cancel count only where a row says that they came true.</summary>
     /// <param name="accepted">Of tasks with copies, the copies that count.</param>
-    public static JobProgress Of(JobSpec spec, IEnumerable<TaskRow> rows, ImmutableArray<int> accepted = default)
+    public static JobProgress Of(
+        JobSpec spec, IEnumerable<TaskRow> rows, ImmutableArray<int> accepted = default, bool isHeld = false)
     {
-        var progress = new JobProgress(spec) { _judges = false };
+        var progress = new JobProgress(spec, isHeld) { _judges = false };
         foreach (var index in accepted.OrEmpty()) progress.TakeAccepted(index);
         foreach (var row in rows)
         {
-            if (!row.Phase.IsTerminal()) continue;
-            var members = row.Current?.Members ?? 0;
-            progress.End(row.Task.Index, row.Phase, row.Message, row.Attempts.ArtifactsOfLast(), row.HasFoundDifferent(), members);
+            if (row.Phase.IsTerminal()) progress.End(row.AsEnded());
+            else progress.HalvingOf(row.Task.Index)?.Record(row.Task.Index, row.Rungs);
         }
 
         return progress;
@@ -76,19 +83,42 @@ internal sealed partial class JobProgress
     /// <param name="outputs">Of what is taken over, where other tasks read them.</param>
     public static JobProgress After(JobSpec spec, ImmutableArray<UpstreamOutput> outputs)
     {
-        var progress = new JobProgress(spec);
+        var progress = new JobProgress(spec, spec.After is not null);
         if (spec.Earlier is not { } earlier) return progress;
-        var read = outputs.OrEmpty().ToDictionary(o => (o.Group, o.IndexInGroup), o => o.Artifacts);
+        var read = outputs.OrEmpty().ToDictionary(o => (o.Group, o.IndexInGroup));
         foreach (var index in earlier.Indexes)
         {
             var group = spec.GroupOf(index);
             progress.Accept(index);
             var members = earlier.Indexes.Count(i => group.Contains(i) && group.GangOf(i) == group.GangOf(index));
-            progress.End(index, TaskPhase.Succeeded, "", read.GetValueOrDefault((group.Name, group.PlaceOf(index))), members: members);
+            var output = read.GetValueOrDefault((group.Name, group.PlaceOf(index)));
+            progress.GroupAt(index).Outcomes.TakeOver(index, output?.Result);
+            progress.End(index, TaskPhase.Succeeded, "", output?.Artifacts ?? [], members: members);
             foreach (var other in progress.OpenBeside(index)) progress.CancelOpen(other, "");
         }
 
         return progress;
+    }
+
+    /// <summary>Whether a later step reads the results of a group.</summary>
+    public static bool IsRead(JobSpec spec, TaskGroup group) => spec.Groups.Length > 1
+        && spec.Groups.Any(later => later.Template.ReadsResults && later.DependsOn.Contains(group.Name));
+
+    /// <summary>The jobs that it waited for are over. Returns the groups that became ready.</summary>
+    public ImmutableArray<TaskGroup> Release()
+    {
+        _isHeld = false;
+        return Settle();
+    }
+
+    /// <summary>Null: the task's group has no early stopping.</summary>
+    public SuccessiveHalving? HalvingOf(int index) => GroupAt(index).Outcomes.Halving;
+
+    /// <summary>Takes in what a task reports of its end. Returns the groups that became ready by it.</summary>
+    public ImmutableArray<TaskGroup> End(TaskEnded ended)
+    {
+        GroupAt(ended.Task.Index).Outcomes.Take(ended);
+        return End(ended.Task.Index, ended.Phase, ended.Message, ended.Artifacts, ended.Differs, ended.Members);
     }
 
     public TaskMark MarkOf(int index) => _marks[index];
@@ -155,10 +185,9 @@ internal sealed partial class JobProgress
     }
 
     /// <summary>A task that never left the queue is cancelled: there is no row and there will be none.</summary>
-    public void CancelOpen(int index, string message)
-    {
-        if (_marks[index] == TaskMark.Open) End(index, TaskPhase.Cancelled, message, []);
-    }
+    /// <returns>The groups that became ready by it, as their dependency can do without the task.</returns>
+    public ImmutableArray<TaskGroup> CancelOpen(int index, string message) =>
+        _marks[index] == TaskMark.Open ? End(index, TaskPhase.Cancelled, message, []) : [];
 
     /// <summary>Kept outputs of the groups that a group depends on, in index order.</summary>
     public ImmutableArray<UpstreamOutput> UpstreamOf(IEnumerable<TaskGroup> groups)
@@ -168,8 +197,20 @@ internal sealed partial class JobProgress
         var outputs = ImmutableArray.CreateBuilder<UpstreamOutput>();
         foreach (var (index, artifacts) in _artifacts)
         {
-            var group = GroupAt(index).Group;
+            if (GroupAt(index) is not { Outcomes.IsRead: false, Group: var group }) continue;
             if (wanted.Contains(group.Name)) outputs.Add(new UpstreamOutput(group.Name, group.PlaceOf(index), artifacts));
+        }
+
+        foreach (var read in _groups.Where(g => g.Outcomes.IsRead && wanted.Contains(g.Group.Name)))
+        {
+            outputs.AddRange(
+                from index in Enumerable.Range(read.Group.First, read.Group.Count)
+                where _marks[index] != TaskMark.Superseded && SupersededBy(index) is null
+                let artifacts = _artifacts.GetValueOrDefault(index, [])
+                select new UpstreamOutput(read.Group.Name, read.Group.PlaceOf(index), artifacts)
+                {
+                    Result = read.Outcomes.ResultOf(index),
+                });
         }
 
         return outputs.ToImmutable();
@@ -181,6 +222,8 @@ internal sealed partial class JobProgress
             g.Group.Name, g.Group.Count, g.Count(TaskMark.Succeeded), g.Count(TaskMark.Failed), g.Count(TaskMark.Cancelled), g.IsReady)
         {
             Superseded = g.Count(TaskMark.Superseded),
+            StoppedEarly = g.Outcomes.StoppedEarly,
+            Peak = g.Outcomes.Peak,
         }),
     ];
 
@@ -199,7 +242,7 @@ internal sealed partial class JobProgress
                 group.Blame(int.MaxValue, false, bad.IsDoomed ? bad.Bad! : $"dependency {bad.Group.Name} {bad.Bad}");
                 for (var index = group.Group.First; index < group.Group.End; index++) Mark(group, index, TaskMark.Cancelled);
             }
-            else if (group.Dependencies.All(d => d.IsDone))
+            else if (!_isHeld && group.Dependencies.All(d => d.IsDone))
             {
                 group.IsReady = true;
                 became.Add(group.Group);
@@ -208,6 +251,8 @@ internal sealed partial class JobProgress
 
         return became.ToImmutable();
     }
+
+    private int Tolerated(TaskMark mark) => _groups.Sum(group => group.ToleratesLosses ? group.Count(mark) : 0);
 
     private bool Mark(GroupState group, int index, TaskMark mark)
     {
@@ -238,13 +283,22 @@ internal sealed partial class JobProgress
         return message.Length > 0 ? $"{what}: {message}" : mark == TaskMark.Cancelled ? what : $"{what} failed";
     }
 
-    private sealed class GroupState(TaskGroup group, bool feeds)
+    private sealed class GroupState(TaskGroup group, bool feeds, bool isRead)
     {
         private readonly int[] _counts = new int[Marks];
+        private bool _isBlamed;
 
         public TaskGroup Group => group;
 
         public bool Feeds => feeds;
+
+        public GroupOutcomes Outcomes { get; } = new(group, isRead);
+
+        /// <summary>Enough of its tasks have succeeded, or still can, although others have not.</summary>
+        public bool ToleratesLosses =>
+            group.MinSucceeded > 0 && !IsDoomed && group.Count - Lost >= group.MinSucceeded;
+
+        private int Lost => _counts[(int)TaskMark.Failed] + _counts[(int)TaskMark.Cancelled];
 
         public GroupState[] Dependencies { get; set; } = [];
 
@@ -256,14 +310,19 @@ internal sealed partial class JobProgress
         public bool IsDoomed { get; set; }
 
         /// <summary>The bad outcome with the lowest index, in words; a failure before one that was cancelled.</summary>
-        public string? Bad { get; private set; }
+        public string? Bad
+        {
+            get => ToleratesLosses ? null : field;
+            private set;
+        }
 
         public bool HasFailed { get; private set; }
 
         public int BadIndex { get; private set; } = int.MaxValue;
 
         /// <summary>Every task of it has succeeded; of several copies, one; of an elastic gang, all that were needed.</summary>
-        public bool IsDone => _counts[(int)TaskMark.Succeeded] == group.Distinct - NotNeeded;
+        public bool IsDone =>
+            _counts[(int)TaskMark.Succeeded] == group.Distinct - NotNeeded - (ToleratesLosses ? Lost : 0);
 
         /// <summary>Members of elastic gangs that are not needed any more.</summary>
         public int NotNeeded { get; set; }
@@ -279,7 +338,8 @@ internal sealed partial class JobProgress
         public void Blame(int index, bool hasFailed, string words)
         {
             var isLess = HasFailed == hasFailed ? index >= BadIndex : HasFailed;
-            if (Bad is not null && isLess) return;
+            if (_isBlamed && isLess) return;
+            _isBlamed = true;
             (Bad, BadIndex, HasFailed) = (words, index, hasFailed);
         }
     }

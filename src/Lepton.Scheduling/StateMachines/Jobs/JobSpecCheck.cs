@@ -61,6 +61,14 @@ internal static class JobSpecCheck
                 return new Refused(RefusalCode.Invalid, $"Job {spec.Name} has two groups named '{group.Name}'.", "Give each group its own name.");
             }
 
+            if (group.Template.Setup is { Key: "" })
+            {
+                return new Refused(
+                    RefusalCode.Invalid,
+                    $"The set-up of group {group.Name} of job {spec.Name} has no key.",
+                    "Submit the job through the API, which reads its files.");
+            }
+
             var size = group.Template.GangSize;
             if (size < 0 || (size > 0 && group.Count % size != 0))
             {

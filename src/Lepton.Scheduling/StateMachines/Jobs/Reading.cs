@@ -14,6 +14,30 @@ internal static class Reading
     public static bool HasFoundDifferent(this TaskRow row) =>
         row is { Phase: TaskPhase.Succeeded, Current.End.ExitCode: Comparison.Different };
 
+    /// <summary>What the record of an ended task tells its job.</summary>
+    public static TaskEnded AsEnded(this TaskRow row) =>
+        new(row.Task, row.Phase, row.Phase == TaskPhase.Succeeded ? row.Attempts.ArtifactsOfLast() : [], row.Message)
+        {
+            Differs = row.HasFoundDifferent(),
+            Members = row.Current?.Members ?? 0,
+            Metrics = row.Metrics,
+            Rungs = row.Rungs,
+            StoppedEarly = row.WasStoppedEarly(),
+            HasFailedSetup = row is { Phase: TaskPhase.Failed, Current.End.Cause: AttemptEndCause.SetupFailed },
+            Peak = row.Attempts.OrEmpty().Aggregate(null, (PeakUsage? most, AttemptRecord a) => Max(most, a)),
+        };
+
+    public static bool WasStoppedEarly(this TaskRow row) => row is { Phase: TaskPhase.Succeeded, StoppedEarly: { } };
+
+    /// <summary>How many of the newest attempts in a row have built an environment.</summary>
+    public static int SetupsInARow(this TaskRow row) => row.Run?.Template.Setup is null
+        ? 0
+        : row.Attempts.Reverse().Where(a => a.End?.Cause != AttemptEndCause.NotStarted).TakeWhile(a => a.WasSetup)
+            .Count(a => a.End!.Cause == AttemptEndCause.SetUp);
+
     /// <summary>The newest checkpoint that any attempt of a record wrote, or what its last run began from.</summary>
     public static string? NewestCheckpoint(this TaskRow row) => row.CheckpointsNewestFirst().FirstOrDefault();
+
+    private static PeakUsage? Max(PeakUsage? most, AttemptRecord attempt) =>
+        attempt.WasSetup ? most : PeakUsage.Max(most, attempt.End?.Peak);
 }

@@ -16,6 +16,7 @@ public sealed class RetryPlan
     private readonly SortedDictionary<int, ImmutableArray<ArtifactRef>> _outputs = [];
     private readonly SortedDictionary<int, string> _checkpoints = [];
     private readonly Dictionary<int, ImmutableArray<CheckpointStep>> _memberSets = [];
+    private readonly Dictionary<int, TaskResult> _results = [];
 
     /// <param name="spec">Of the job that is over.</param>
     public RetryPlan(JobSpec spec)
@@ -45,6 +46,9 @@ public sealed class RetryPlan
         _isDone[index] = true;
         var isRead = _feeding.Contains(group.Name);
         if (isRead && row.Attempts.ArtifactsOfLast() is { IsEmpty: false } outputs) _outputs[index] = outputs;
+        if (!isRead || !JobProgress.IsRead(_spec, group)) return;
+        _outputs.TryAdd(index, []);
+        _results[index] = new TaskResult(row.Phase, row.WasStoppedEarly(), group.ParametersOf(index), row.Metrics);
     }
 
     /// <summary>What stands, when all records were met. A gang that is not whole runs again as a whole.</summary>
@@ -61,6 +65,7 @@ public sealed class RetryPlan
             }
         }
 
+        RunDependentsAgain();
         return new EarlierJob(job) { Done = [.. Ranges()], Checkpoints = _checkpoints.ToImmutableSortedDictionary() };
     }
 
@@ -70,7 +75,10 @@ public sealed class RetryPlan
         .. from output in _outputs
            where _isDone[output.Key]
            let theGroup = _spec.GroupOf(output.Key)
-           select new UpstreamOutput(theGroup.Name, theGroup.PlaceOf(output.Key), output.Value),
+           select new UpstreamOutput(theGroup.Name, theGroup.PlaceOf(output.Key), output.Value)
+        {
+            Result = _results.GetValueOrDefault(output.Key),
+        },
     ];
 
     /// <summary>
@@ -87,6 +95,19 @@ public sealed class RetryPlan
         Order = 0,
         TakenFrom = row.TakenFrom ?? row.Task,
     };
+
+    /// <summary>A step that went on without some tasks has to see them when they run again.</summary>
+    private void RunDependentsAgain()
+    {
+        var changed = new HashSet<string>(StringComparer.Ordinal);
+        foreach (var group in _spec.Groups)
+        {
+            var tasks = _isDone.AsSpan(group.First, group.Count);
+            var isBehindChange = group.DependsOn.OrEmpty().Any(changed.Contains);
+            if (isBehindChange) tasks.Clear();
+            if (isBehindChange || (group.MinSucceeded > 0 && tasks.Contains(false))) changed.Add(group.Name);
+        }
+    }
 
     private void MatchSteps(int first, int size)
     {

@@ -40,6 +40,9 @@ internal sealed class LiveGrant(Grant grant, RunSpec? run, bool restored)
     /// <summary>Reference of the newest checkpoint that its task was told of.</summary>
     public string? CheckpointTold { get; set; }
 
+    /// <summary>How many rungs of early stopping its task was told of.</summary>
+    public int RungsTold { get; set; }
+
     /// <summary>What it has used of its devices, as of the last beat.</summary>
     public AttemptUsage? Usage { get; set; }
 

@@ -138,6 +138,13 @@ public sealed partial class NodeMachine
                 effects.Send(Address.Of(held.Attempt.Task, node.Region), kept, SendMode.UntilAnswered);
             }
 
+            if (held.Rungs.OrEmpty().Length > live.RungsTold)
+            {
+                live.RungsTold = held.Rungs.Length;
+                var rungs = new RungsReached(held.Attempt, node, held.Rungs);
+                effects.Send(Address.Of(held.Attempt.Task, node.Region), rungs, SendMode.UntilAnswered);
+            }
+
             PauseOrResume(live, held, beat, reply, now, effects);
             TimeSpan? grace = live.Grant.StopForce || live.StaysPaused ? null : live.Grant.Grace;
             if (live.Grant.StopAsked is { } cause) reply.Stop.Add(new StopOrder(held.Attempt, cause, grace));

@@ -6,6 +6,9 @@ namespace Lepton.Scheduling.StateMachines.Tasks;
 /// <summary>What an ended attempt makes of its task.</summary>
 internal readonly record struct AttemptOutcome(TaskPhase Phase, int Retries, DateTimeOffset NotBefore, string Message)
 {
+    /// <summary>The memory that the next attempt asks; null: as much as this one.</summary>
+    public long? RaisedMemory { get; init; }
+
     /// <summary>Longest pause before a retry, however many there were.</summary>
     public static readonly TimeSpan LongestBackoff = TimeSpan.FromMinutes(10);
 
@@ -18,6 +21,7 @@ internal readonly record struct AttemptOutcome(TaskPhase Phase, int Retries, Dat
         if (row.Run?.Template.Compares == true && AnswerOf(end) is { } answer) return Over(TaskPhase.Succeeded, answer);
         if (end.Cause == AttemptEndCause.Completed) return Over(TaskPhase.Succeeded, end.Message);
         if (row.CancelAsked) return Over(TaskPhase.Cancelled, row.Message);
+        if (row.StoppedEarly is { } why) return Over(TaskPhase.Succeeded, why);
         if (end.CheckpointIsDamaged && row.CheckpointsNewestFirst().Any())
         {
             return new(
@@ -28,6 +32,11 @@ internal readonly record struct AttemptOutcome(TaskPhase Phase, int Retries, Dat
         {
             case AttemptEndCause.NotStarted:
                 return new(TaskPhase.Pending, row.Retries, now + AfterRefusals(row, settings), Say(row, end));
+            case AttemptEndCause.SetUp or AttemptEndCause.SetupFailed:
+                return new(TaskPhase.Pending, row.Retries, now, Say(row, end));
+            case AttemptEndCause.OutOfMemory when row.Retries < retry.Max && MoreMemory(row, end) is { } bytes:
+                var next = $"Retry {row.Retries + 1} of {retry.Max}, with {bytes >> 20} MiB.";
+                return new(TaskPhase.Pending, row.Retries + 1, now, Then(Say(row, end), next)) { RaisedMemory = bytes };
             case AttemptEndCause.LeaseExpired when end.IsOutage:
                 return new(TaskPhase.Pending, row.Retries, now, Then(Say(row, end), "An outage uses up no retry."));
             case AttemptEndCause.Preempted when IsCounted(retry, end.Cause):
@@ -60,6 +69,10 @@ internal readonly record struct AttemptOutcome(TaskPhase Phase, int Retries, Dat
 
         AttemptOutcome Over(TaskPhase phase, string message) => new(phase, row.Retries, default, message);
     }
+
+    private static long? MoreMemory(TaskRow row, AttemptEnd end) => end.IsDeviceMemory
+        ? null
+        : row.Run?.Template.MemoryGrowth?.After(row.Run.Template.Demand.Capacity.MemoryBytes);
 
     /// <summary>What a program that compares two results has said; null: it did not come to an answer.</summary>
     private static string? AnswerOf(AttemptEnd end) => end switch

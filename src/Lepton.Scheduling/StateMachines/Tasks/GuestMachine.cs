@@ -43,6 +43,7 @@ public sealed partial class GuestMachine(TaskId task, RegionId self, RegionSetti
             case ConfirmGrant confirm: OnConfirm(confirm, call, effects); break;
             case AttemptStarted started: OnStarted(started, call, effects); break;
             case CheckpointKept kept: OnCheckpointKept(kept, call, effects); break;
+            case RungsReached rungs: OnRungs(rungs, call, effects); break;
             case AttemptEnded ended: OnEnded(ended, call, effects); break;
             case GuestStop stop: OnGuestStop(stop, call, now, effects); break;
             case StopMember stop: OnStopMember(stop, call, now, effects); break;
@@ -151,10 +152,25 @@ public sealed partial class GuestMachine(TaskId task, RegionId self, RegionSetti
         effects.Reply(call, new Dispatched(row.Attempt));
         if (order.RegionEpoch == row.RegionEpoch && order.Order == row.Order) return;
         _row = row with { Phase = GuestPhase.Leased, Node = order.Node, Devices = order.Devices, RegionEpoch = order.RegionEpoch, Order = order.Order };
+        _row = _row with { ForSetup = order.Run.IsSetupOnly ? order.Run.Template.Demand.Capacity : null };
+        var run = order.Run.IsSetupOnly ? order.Run : row.Run!;
         (_running, _placed, _restored, _force, _stopWhy) = (false, false, false, false, null);
         effects.Drop(static (_, message) => message is GuestWaits);
         effects.Save();
-        effects.Send(Address.Of(order.Node!.Value), new Offer(row.Attempt, row.Run!, order.RegionEpoch) { Devices = order.Devices }, SendMode.Owed);
+        effects.Send(Address.Of(order.Node!.Value), new Offer(row.Attempt, run, order.RegionEpoch) { Devices = order.Devices }, SendMode.Owed);
+    }
+
+    /// <summary>The owner judges the scores. Should they be lost here, the next rung brings them again.</summary>
+    private void OnRungs(RungsReached rungs, CallId call, Effects effects)
+    {
+        if (_row is not { Phase: GuestPhase.Leased } row || rungs.Attempt != row.Attempt || rungs.Node != row.Node)
+        {
+            Replies.NotLive(call, rungs.Attempt.Number, _row?.Attempt.Number ?? 0, settings, effects);
+            return;
+        }
+
+        effects.Reply(call, Ack.Done);
+        effects.Send(Address.Of(task), rungs, SendMode.UntilAnswered);
     }
 
     private Reply? WhyNot(Dispatch order)

@@ -2,6 +2,7 @@ using System.Collections.Immutable;
 using Lepton.Model;
 using Lepton.Scheduling.Shell;
 using Lepton.Scheduling.StateMachines.Jobs;
+using Lepton.Scheduling.Sweeps;
 
 namespace Lepton.Scheduling.StateMachines.Tasks;
 
@@ -70,6 +71,9 @@ public sealed partial class TaskMachine
             Message = outcome.Message,
             EndedAt = over ? now.At : null,
             Run = over ? null : row.Run,
+            Rungs = RungScores.Merged(row.Rungs, end.Rungs),
+            StoppedEarly = end.Cause == AttemptEndCause.Completed ? null : row.StoppedEarly,
+            RaisedMemory = outcome.RaisedMemory ?? row.RaisedMemory,
         };
         effects.Save();
         if (over)
@@ -87,7 +91,10 @@ public sealed partial class TaskMachine
             outcome.Retries,
             ended.NewestCheckpoint())
         {
-            Steps = row.Run is { Template.IsGang: true } ? CheckpointStep.Of(ended) : default,
+            Steps = row.Run is { Template.IsGang: true } or { IsSetupOnly: true } ? CheckpointStep.Of(ended) : default,
+            RaisedMemory = _row.RaisedMemory,
+            Node = node ?? current.Node,
+            Setups = ended.SetupsInARow(),
         };
         effects.Send(Address.Of(self), waits, SendMode.Owed);
     }
@@ -95,14 +102,8 @@ public sealed partial class TaskMachine
     private void Tell(SendMode mode, Effects effects)
     {
         (_telling, _jobTold, _regionTold, _owesEnd) = (true, false, false, mode == SendMode.Owed || _beganOver);
-        var artifacts = _row!.Phase == TaskPhase.Succeeded ? _row.Current!.End!.Artifacts : [];
-        var ended = new TaskEnded(task, _row.Phase, artifacts, _row.Message)
-        {
-            Differs = _row.HasFoundDifferent(),
-            Members = _row.Current?.Members ?? 0,
-        };
-        effects.Send(Address.Of(task.Job), ended, mode);
-        effects.Send(Address.Of(self), new TaskSettled(task) { Ran = RanFor(_row.Current?.End) }, mode);
+        effects.Send(Address.Of(task.Job), _row!.AsEnded(), mode);
+        effects.Send(Address.Of(self), new TaskSettled(task) { Ran = RanFor(_row!.Current?.End) }, mode);
     }
 
     private void OnTold(ref bool told, Effects effects)
@@ -147,6 +148,7 @@ public sealed partial class TaskMachine
         GuestOffer offer => offer.Attempt == id,
         StopAttempt stop => stop.Attempt == id,
         GuestStop stop => stop.Attempt == id,
+        JudgeRungs => true,
         _ => false,
     };
 

@@ -38,6 +38,34 @@ public sealed partial class TaskMachine
         effects.Save();         // the stop is owed
     }
 
+    private void OnStopEarly(StopEarly stop, Effects effects)
+    {
+        if (!IsLive || _row!.CancelAsked || _row.StoppedEarly is not null) return;
+        _row = _row with { StoppedEarly = stop.Why };
+        (_live, _stopWhy, _stopCause) = (TaskPhase.Stopping, stop.Why, AttemptEndCause.StoppedEarly);
+        effects.Save();
+        SendStop(AttemptEndCause.StoppedEarly, effects);
+    }
+
+    private void OnGiveUpSetup(GiveUpSetup order, CallId call, Moment now, Effects effects)
+    {
+        if (Replies.IsUnheardOf(call, order.Attempt.Number, _row?.Attempt ?? 0, settings, effects)) return;
+        if (IsLive && order.Attempt.Number == _row!.Attempt)
+        {
+            effects.Reply(call, new Busy(settings.ResendFirst));        // The region has heard of a newer record.
+            effects.StartOver();
+            return;
+        }
+
+        effects.Reply(call, Ack.Done);
+        if (_row is not { Phase: TaskPhase.Pending } row || row.Attempt != order.Attempt.Number) return;
+        var message = order.Nodes > 1 ? $"On {order.Nodes} nodes, {row.Message}" : row.Message;
+        _row = row with { Phase = TaskPhase.Failed, Message = message, EndedAt = now.At, Run = null };
+        effects.Drop(static (_, sent) => sent is TaskWaits);
+        effects.Save();
+        Tell(SendMode.Owed, effects);
+    }
+
     private void CancelWaiting(CancelTask cancel, string message, Moment now, Effects effects)
     {
         var row = _row ?? new TaskRow

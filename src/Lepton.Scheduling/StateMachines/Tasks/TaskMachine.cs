@@ -2,6 +2,7 @@ using System.Collections.Immutable;
 using Lepton.Model;
 using Lepton.Scheduling.Estimation;
 using Lepton.Scheduling.Shell;
+using Lepton.Scheduling.Sweeps;
 
 namespace Lepton.Scheduling.StateMachines.Tasks;
 
@@ -49,7 +50,7 @@ public sealed partial class TaskMachine(TaskId task, RegionId self, RegionSettin
         _row = (TaskRow?)own;
         _restored = IsLive;
         _beganOver = _row is { Phase: var phase } && phase.IsTerminal();
-        if (_row is { CancelAsked: true }) _live = TaskPhase.Stopping;
+        if (_row is { CancelAsked: true } or { StoppedEarly: not null }) _live = TaskPhase.Stopping;
     }
 
     public void Ask(Message message, CallId call, Moment now, Effects effects)
@@ -60,6 +61,8 @@ public sealed partial class TaskMachine(TaskId task, RegionId self, RegionSettin
             case ConfirmGrant confirm: OnConfirm(confirm, call, effects); break;
             case AttemptStarted started: OnStarted(started, call, effects); break;
             case CheckpointKept kept: OnCheckpointKept(kept, call, effects); break;
+            case RungsReached rungs: OnRungs(rungs, call, effects); break;
+            case GiveUpSetup order: OnGiveUpSetup(order, call, now, effects); break;
             case AttemptEnded ended: OnEnded(ended, call, now, effects); break;
             case CancelTask cancel: OnCancel(cancel, call, now, effects); break;
             case MissDeadline missed: OnMissDeadline(missed, call, now, effects); break;
@@ -81,6 +84,7 @@ public sealed partial class TaskMachine(TaskId task, RegionId self, RegionSettin
             case TaskEnded: OnTold(ref _jobTold, effects); break;
             case TaskSettled: OnTold(ref _regionTold, effects); break;
             case StillHeld held: OnHeldAnswered(held, to, reply, now, effects); break;
+            case JudgeRungs when reply is StopEarly stop: OnStopEarly(stop, effects); break;
             case DescribeJob: OnJobDescribed(reply, effects); break;
             case GangReady ready: _gate.Opened(ready, reply, _row?.Attempt ?? 0, effects); break;
             default: break;         // stops and news: that they arrived is all there is to know
@@ -232,6 +236,24 @@ public sealed partial class TaskMachine(TaskId task, RegionId self, RegionSettin
         if (started.Paused > _row.Current!.Paused) Store(_row.Current with { Paused = started.Paused }, effects);
         effects.Reply(call, Ack.Done);
         effects.Send(Address.Of(self), new TaskRuns(started.Attempt, started.Node, started.StartedAt), SendMode.Once);
+    }
+
+    /// <summary>The record keeps the scores, so that a job which restarts finds them again.</summary>
+    private void OnRungs(RungsReached rungs, CallId call, Effects effects)
+    {
+        if (!IsLive || rungs.Attempt.Number != _row!.Attempt || IsElsewhere(rungs.Node))
+        {
+            Replies.NotLive(call, rungs.Attempt.Number, _row?.Attempt ?? 0, settings, effects);
+            return;
+        }
+
+        OnPlaced(effects);
+        effects.Reply(call, Ack.Done);
+        if (rungs.Scores.Length <= _row.Rungs.OrEmpty().Length || _row.StoppedEarly is not null) return;
+        _row = _row with { Rungs = RungScores.Merged(_row.Rungs, rungs.Scores) };
+        effects.Save();
+        effects.Drop(static (_, sent) => sent is JudgeRungs);
+        effects.Send(Address.Of(task.Job), new JudgeRungs(task, _row.Rungs), SendMode.Owed);
     }
 
     private void Store(AttemptRecord current, Effects effects)

@@ -44,7 +44,7 @@ public sealed class RegionAbilitiesTests
     {
         var view = With(Older).View();
 
-        Assert.Equal<string>(TaskNeeds.All, view.Summary.Abilities);
+        Assert.Equal<string>(JobNeeds.All, view.Summary.Abilities);
         Assert.Equal(["files", "handler:resize"], Assert.Single(view.Summary.NodeAbilities));
         Assert.Equal(["files", "handler:resize"], Assert.Single(view.Nodes).Abilities);
     }

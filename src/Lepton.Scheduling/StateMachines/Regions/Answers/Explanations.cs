@@ -269,6 +269,7 @@ internal sealed class Explanations(
                 ? $"{attempt} was placed on {where} {since} ago"
                 : $"{attempt} was delegated to {where} {since} ago";
         words += elastic.Beside(flight.Task, now) + _gangWords.AfterFailure(flight);
+        if (flight.IsSetup) words += "; it builds the environment and holds no devices";
         if (idle.Explain(flight, now) is not { } said)
         {
             return new Explanation(flight.Task, flight.Phase, null, words, [], [], null, now.At);

@@ -58,6 +58,7 @@ internal sealed class Verdicts(
         }
 
         if (_fences.WaitsForFences(now) is { } fences) return fences;
+        if (WaitsForSetup(task, waiting) is { } setup) return setup;
         if (waiting is not null && waiting.NotBefore > now.At)
         {
             return new(
@@ -152,10 +153,29 @@ internal sealed class Verdicts(
 
     private bool HasRoom(TaskShape shape) => _books.Ledger.Nodes.Any(node => Placer.Takes(shape, node));
 
+    private Verdict? WaitsForSetup(TaskId task, WaitingTask? waiting)
+    {
+        var template = waiting?.Run?.Template ?? _queue.Find(task.Job)?.GroupOf(task.Index).Group.Template;
+        if (template?.Setup is not { } setup) return null;
+        var builds = _books.Ledger.Environments.BuildsOf(setup.Key);
+        if (builds.Count == 0) return null;
+        var (builder, node) = builds.First();
+        return new(
+            PendingReason.DataNotReady,
+            $"its environment is being built on {node.Id}"
+            + (builds.Count > 1 ? $" and {Wording.Count(builds.Count - 1, "other node")}" : ""),
+            $"follow the build: lepton logs -f {builder}");
+    }
+
     private static Verdict WaitsForGroups(QueuedJob job, int index)
     {
         var waiting = job.GroupOf(index);
         var group = waiting.Group;
+        if (job.Spec.After is { } after && group.DependsOn.IsDefaultOrEmpty)
+        {
+            return new(PendingReason.WaitingForDependency, AwaitedJobs.Words(after.Jobs)!, "look at those jobs");
+        }
+
         var waits = new List<string>();
         foreach (var name in group.DependsOn.OrEmpty())
         {

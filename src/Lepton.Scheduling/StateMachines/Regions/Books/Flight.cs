@@ -17,6 +17,9 @@ internal sealed class Flight
 
     public required TaskShape Shape { get; init; }
 
+    /// <summary>Its attempt only builds the environment.</summary>
+    public bool IsSetup { get; init; }
+
     public required TenantId Tenant { get; init; }
 
     /// <summary>What its neighbours see of it.</summary>

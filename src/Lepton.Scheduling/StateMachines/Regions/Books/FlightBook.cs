@@ -43,6 +43,7 @@ internal sealed class FlightBook(
         if (flight.Region == self) Charge(flight, queue);
         if (place.Node is { } node) ledger.Offer(flight.Task, flight.After, node.Id, flight.Shape, place.Devices);
         else place.Region!.Delegate(demand, at);
+        BeginSetup(flight);
         neighbours.Enter(flight);
     }
 
@@ -66,6 +67,7 @@ internal sealed class FlightBook(
             ledger.Offer(flight.Task, flight.After, node, flight.Shape, devices);
         }
 
+        BeginSetup(flight);
         if (neighbours.Near.IsOn || !Neighbourhood.HasRules(flight.Template)) neighbours.Enter(flight);
         else neighbours.StartCounting();
     }
@@ -76,6 +78,7 @@ internal sealed class FlightBook(
         ledger.Unoffer(task);
         if (!flights.Remove(task, out var flight)) return null;
         neighbours.Near.Leave(task);
+        if (flight.IsSetup) ledger.EndSetup(flight.Template.Setup!.Key, task);
         if (flight.Amounts is { } amounts) desk.Release(flight.Queue, flight.Shape, amounts);
         if (flight.Region == self) return flight;
         peers.Find(flight.Region)?.TakeBack(flight.Shape.Demand);
@@ -97,6 +100,12 @@ internal sealed class FlightBook(
             (flight.Queue, flight.Amounts) = (0, null);
             Charge(flight, desk.Find(queue));
         }
+    }
+
+    private void BeginSetup(Flight flight)
+    {
+        if (flight is not { IsSetup: true, Node: { } node }) return;
+        ledger.BeginSetup(flight.Template.Setup!.Key, flight.Task, node);
     }
 
     private bool IsHeld(Flight flight, NodeId node) =>

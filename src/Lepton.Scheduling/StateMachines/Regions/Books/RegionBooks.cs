@@ -28,6 +28,7 @@ internal sealed class RegionBooks
         Refusals = new RefusalBook(self, settings, Peers, Agenda);
         Picker = new RegionPicker(self, Ledger, Peers);
         Hopeless = new HopelessShapes(self, Ledger, Peers);
+        Setups = new SetupFailures(self, Ledger, Peers);
         var flights = new Dictionary<TaskId, Flight>();
         Neighbours = new NeighbourBook(self, Ledger, Queue, flights);
         Flights = new FlightBook(self, flights, Ledger, Peers, Desk, Neighbours);
@@ -80,6 +81,8 @@ internal sealed class RegionBooks
     public ForetoldStarts Foretold { get; } = new();
 
     public RefusalBook Refusals { get; }
+
+    public SetupFailures Setups { get; }
 
     public RegionPicker Picker { get; }
 

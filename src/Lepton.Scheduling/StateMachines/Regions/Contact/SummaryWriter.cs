@@ -106,7 +106,7 @@ internal sealed class SummaryWriter(RegionBooks books, RunningWork work)
             Prices = _books.Settings.Prices.Prices.IsDefaultOrEmpty ? null : _books.Settings.Prices,
             Isolations = _isolations,
             Yields = _work.Yields(now),
-            Abilities = TaskNeeds.All,
+            Abilities = JobNeeds.All,
             NodeAbilities = _abilities,
             OpenQueues = _desk.OpenQueues,
         };

@@ -26,7 +26,8 @@ internal sealed class Restorer(RegionBooks books, Recounting recounting)
         foreach (var node in scanned.OfType<NodeRow>()) _ledger.Load(node);
         var tasks = scanned.OfType<TaskRow>().ToLookup(t => t.Task.Job);
         var jobs = scanned.OfType<JobRow>().ToList();
-        var done = scanned.OfType<TaskRow>().Where(t => t.Phase == TaskPhase.Succeeded).OrderBy(t => t.EndedAt);
+        var done = scanned.OfType<TaskRow>().Where(t => t is { Phase: TaskPhase.Succeeded, StoppedEarly: null })
+            .OrderBy(t => t.EndedAt);
         LearnFrom(done, jobs.ToDictionary(j => j.Job, j => j.Spec));
         foreach (var job in jobs.Where(j => j.EndedAt is null)) RestoreJob(job, [.. tasks[job.Job]], now);
         foreach (var guest in scanned.OfType<GuestRow>()) RestoreGuest(guest, now);
@@ -64,7 +65,7 @@ internal sealed class Restorer(RegionBooks books, Recounting recounting)
 
     private void RestoreJob(JobRow row, IReadOnlyList<TaskRow> tasks, Moment now)
     {
-        var progress = JobProgress.Of(row.Spec, tasks, row.Accepted);
+        var progress = JobProgress.Of(row.Spec, tasks, row.Accepted, !row.Awaited.IsDefaultOrEmpty);
         var job = _queue.Add(row.Job, row.Spec, row.SubmittedAt);
         job.IsWithdrawn = row.CancelAsked;
         _recounting.Watch(job, now);
@@ -80,6 +81,13 @@ internal sealed class Restorer(RegionBooks books, Recounting recounting)
         foreach (var index in tasks.Where(t => !t.Phase.IsTerminal()).Select(t => t.Task.Index).Union(wanted))
         {
             if (job.GroupOf(index).Group.Compares is not null) job.Compared.Set(index, progress.ReadBy(index));
+        }
+
+        foreach (var task in tasks)
+        {
+            var group = job.GroupOf(task.Task.Index);
+            group.RaiseMemory(task.Task.Index, task.RaisedMemory);
+            foreach (var attempt in task.Attempts) _books.Setups.Hear(group, attempt.End?.Cause, attempt.Node);
         }
 
         // after what they read is known: it draws them to where it lies
@@ -121,11 +129,14 @@ internal sealed class Restorer(RegionBooks books, Recounting recounting)
         else if (row is { Phase: not TaskPhase.Pending, Current: { End: null } current })
         {
             job.Move(index, TaskPlace.InFlight);
-            var template = job.GroupOf(index).TemplateOf(index);
+            var setup = row.Run is { IsSetupOnly: true } ? row.Run : null;
+            var template = setup?.Template ?? job.GroupOf(index).TemplateOf(index);
+            var shape = setup is null ? job.ShapeOf(index) : TaskShape.OfGuest(setup, _self);
             _flights.Recall(new Flight
             {
                 Task = row.Task,
-                Shape = job.ShapeOf(index).WithMovesLeft(MovesLeft(template, row)),
+                Shape = shape.WithMovesLeft(MovesLeft(template, row)),
+                IsSetup = setup is not null,
                 Tenant = job.Spec.Tenant,
                 Template = MovesLeft(template, row) is { } left ? template with { MaxMoves = left } : template,
                 Region = current.Region,
@@ -149,6 +160,7 @@ internal sealed class Restorer(RegionBooks books, Recounting recounting)
         }
         else
         {
+            if (row.Current?.End?.Cause == AttemptEndCause.SetupFailed) _books.Setups.Unjudged.Add(row.Task);
             _queue.Put(new WaitingTask
             {
                 Task = row.Task,
@@ -162,6 +174,7 @@ internal sealed class Restorer(RegionBooks books, Recounting recounting)
                 Cause = row.Current?.End?.Cause,
                 Message = row.Message,
                 Retries = row.Retries,
+                Setups = row.SetupsInARow(),
                 RestoreFrom = row.NewestCheckpoint(),
                 Steps = job.GroupOf(index).Group.Template.IsGang ? CheckpointStep.Of(row) : default,
                 TimesPutOff = row.Attempts.Count(a => a.End?.Cause == AttemptEndCause.Preempted),
@@ -182,12 +195,14 @@ internal sealed class Restorer(RegionBooks books, Recounting recounting)
         _guests[row.Attempt.Task] = new Guest(row.Attempt, row.Run);
         if (row is { Phase: GuestPhase.Leased, Node: { } node })
         {
+            var run = row.ForSetup is { } capacity ? row.Run.ForSetup(capacity) : row.Run;
             _flights.Recall(new Flight
             {
                 Task = row.Attempt.Task,
-                Shape = TaskShape.OfGuest(row.Run, _self),
+                Shape = TaskShape.OfGuest(run, _self),
+                IsSetup = run.IsSetupOnly,
                 Tenant = row.Run.Tenant,
-                Template = row.Run.Template,
+                Template = run.Template,
                 Region = _self,
                 Node = node,
                 After = row.Attempt.Number - 1,

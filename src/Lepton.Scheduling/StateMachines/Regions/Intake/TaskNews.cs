@@ -71,6 +71,9 @@ internal sealed class TaskNews(RegionBooks books, OrderDesk orders, JobIntake jo
             _orders.End(task, effects, $"ended as {waits.Cause}");
         }
 
+        job.GroupOf(task.Index).RaiseMemory(task.Index, waits.RaisedMemory);
+        _books.Setups.Hear(job.GroupOf(task.Index), waits.Cause, waits.Node);
+        if (waits.Cause == AttemptEndCause.SetupFailed) _books.Setups.Unjudged.Add(task);
         if (waits.Cause is AttemptEndCause.Preempted or AttemptEndCause.Migrated) movesLeft--;
         _queue.Put(new WaitingTask
         {
@@ -89,6 +92,7 @@ internal sealed class TaskNews(RegionBooks books, OrderDesk orders, JobIntake jo
             Steps = waits.Steps,
             Refusals = refusals,
             TimesPutOff = putOff,
+            Setups = waits.Setups,
             MovesLeft = movesLeft,
             MoveTo = _books.Moves.Take(task, now.At),
         });

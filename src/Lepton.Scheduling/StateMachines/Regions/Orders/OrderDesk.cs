@@ -27,7 +27,10 @@ internal sealed class OrderDesk(RegionBooks books, GangGate gate)
     private readonly FlightBook _flights = books.Flights;
     private readonly SortedDictionary<TaskId, Guest> _guests = books.Guests;
     private readonly GangGate _gate = gate;
+    private readonly SetupGate _setups = new(books);
     private long _order;
+
+    private static readonly Refused Unbuilt = new(RefusalCode.NotReady, "Its environment is not built yet.");
 
     /// <summary>Number that the next order will have.</summary>
     public long NextOrder => _order + 1;
@@ -37,8 +40,18 @@ internal sealed class OrderDesk(RegionBooks books, GangGate gate)
     {
         if (WhyNone() is { } none) return none;
         if (WhyNot(start) is { } refused) return refused;
-        Send(start, now, effects);
+        var step = _setups.StepOf(start, WaitingShape(start.By.Task)!);
+        if (step == SetupStep.Wait) return Unbuilt;
+        Send(start, now, effects, isSetup: step == SetupStep.Build);
         return null;
+    }
+
+    /// <summary>Lets a task that has no room yet build its environment meanwhile. False: nothing was ordered.</summary>
+    public bool BuildAhead(in Asker asker, TaskShape shape, Moment now, Effects effects)
+    {
+        if (WhyNone() is not null || _setups.Ahead(asker.Task, shape) is not { } node) return false;
+        Send(new StartProposal(asker, new Choice(node, null)), now, effects, isSetup: true);
+        return true;
     }
 
     /// <summary>Starts all, or none.</summary>
@@ -50,6 +63,7 @@ internal sealed class OrderDesk(RegionBooks books, GangGate gate)
             if (WhyNot(start) is { } refused) return refused;
         }
 
+        if (BuildsFirst(together, now, effects)) return Unbuilt;
         foreach (ref readonly var start in together) Send(start, now, effects);
         return null;
     }
@@ -112,6 +126,15 @@ internal sealed class OrderDesk(RegionBooks books, GangGate gate)
         job.Move(index, TaskPlace.InFlight);
         _flights.Missed.Add(task);
         effects.Send(Address.Of(task), new MissDeadline(job.RunOf(index, restoreFrom)), SendMode.UntilAnswered);
+    }
+
+    /// <summary>The set-up of a waiting task fails everywhere: its record ends it, and its job stops.</summary>
+    public void EndForSetup(QueuedJob job, WaitingTask waiting, int nodes, Effects effects)
+    {
+        _queue.TakeAgain(waiting.Task);
+        job.Move(waiting.Task.Index, TaskPlace.Stopping);
+        var order = new GiveUpSetup(new AttemptId(waiting.Task, waiting.LastAttempt), nodes);
+        effects.Send(Address.Of(waiting.Task), order, SendMode.UntilAnswered);
     }
 
     public void TakeDispatchAnswer(Dispatch sent, Reply reply, Moment now, Effects effects)
@@ -184,7 +207,7 @@ internal sealed class OrderDesk(RegionBooks books, GangGate gate)
         var waiting = flight.Before ?? new WaitingTask
         {
             Task = flight.Task,
-            Shape = flight.Shape,
+            Shape = flight.IsSetup ? job!.ShapeOf(flight.Task.Index) : flight.Shape,
             Queue = job!.Spec.Queue,
             Priority = job.Spec.Priority,
             SubmittedAt = job.SubmittedAt,
@@ -195,7 +218,30 @@ internal sealed class OrderDesk(RegionBooks books, GangGate gate)
         _agenda.PlanSoon(now, effects);
     }
 
-    private void Send(in StartProposal start, Moment now, Effects effects)
+    /// <summary>
+    /// A gang starts when all its nodes have its environment. Until then, one member builds it on each node that lacks
+    /// it. A gang of another region cannot give up single members, so it builds after its start.
+    /// </summary>
+    private bool BuildsFirst(ReadOnlySpan<StartProposal> members, Moment now, Effects effects)
+    {
+        if (members is not [{ Gang: not null } first, ..]) return false;
+        if (WaitingShape(first.By.Task) is not { Environment: not null } shape) return false;
+        if (members.ToArray().All(member => _setups.StepOf(member, shape) == SetupStep.Start)) return false;
+        foreach (var member in members)
+        {
+            _ledger.Retract(member.By.Task);
+            books.Near.Leave(member.By.Task);
+        }
+
+        foreach (var member in members)
+        {
+            if (_setups.StepOf(member, shape) == SetupStep.Build) Send(member, now, effects, isSetup: true);
+        }
+
+        return true;
+    }
+
+    private void Send(in StartProposal start, Moment now, Effects effects, bool isSetup = false)
     {
         var (asker, choice) = (start.By, start.Place);
         var task = asker.Task;
@@ -216,6 +262,14 @@ internal sealed class OrderDesk(RegionBooks books, GangGate gate)
 
         if (!isGuest && _desk.Tree.DisconnectOf(run.Queue) is { } policy) run = run with { QueueDisconnect = policy };
         if (choice.Region?.Summary is { } other) run = run with { SentUnder = other.RegionEpoch };
+        if (!isGuest && before?.Setups > 0) run = run with { SetupsBefore = before.Setups };
+        var shape = before?.Shape ?? job!.ShapeOf(task.Index);
+        if (isSetup)
+        {
+            (run, choice) = (run.ForSetup(SetupGate.DemandOn(choice.Node!, shape)), new Choice(choice.Node, null));
+            shape = TaskShape.OfGuest(run, _self);
+        }
+
         var template = run.Template;
         if (template.Deadline is { } deadline)
         {
@@ -228,7 +282,8 @@ internal sealed class OrderDesk(RegionBooks books, GangGate gate)
         var flight = new Flight
         {
             Task = task,
-            Shape = before?.Shape ?? job!.ShapeOf(task.Index),
+            Shape = shape,
+            IsSetup = isSetup,
             Tenant = run.Tenant,
             Template = template,
             Region = choice.Region?.Region ?? _self,
@@ -240,7 +295,9 @@ internal sealed class OrderDesk(RegionBooks books, GangGate gate)
             Before = before,
             Gang = run.Gang,
             Priority = run.Priority,
-            Bound = learns == asker.Learns ? asker.Bound : RunTimes.BoundOf(run.Template, estimate),
+            Bound = isSetup ? template.Setup!.TimeLimit
+                : learns == asker.Learns ? asker.Bound
+                : RunTimes.BoundOf(run.Template, estimate),
             Learns = learns,
         };
         _flights.Put(flight, asker.Queue, choice, now.At);
@@ -249,8 +306,8 @@ internal sealed class OrderDesk(RegionBooks books, GangGate gate)
         {
             AttemptsBehind = _tenure.Row.AttemptsBehind,
             Devices = choice.Devices.OrEmpty(),
-            ExpectedRun = estimate?.Median ?? run.Template.ExpectedRun,
-            Foretold = books.Foretold.Take(task),
+            ExpectedRun = isSetup ? null : estimate?.Median ?? run.Template.ExpectedRun,
+            Foretold = isSetup ? null : books.Foretold.Take(task),
         };
         effects.Send(Address.Of(task, _self), order, SendMode.UntilAnswered);
     }

@@ -18,6 +18,9 @@ internal readonly record struct StartProposal(Asker By, Choice Place, GangRun? G
 
     /// <summary>What the member's log says about that choice.</summary>
     public string? RestoreNote { get; init; }
+
+    /// <summary>Room was reserved or freed for it on that node, and a build without devices would lose it.</summary>
+    public bool HasRoomThere { get; init; }
 }
 
 /// <summary>

@@ -241,12 +241,13 @@ internal sealed class GangPass(
     /// <summary>Orders all members to the places that were tried.</summary>
     private bool Start(JobId job, in Asker asker, GangRun? gang, GangRestore? restore, Moment now, Effects effects)
     {
+        var hasRoom = _keeper.Rooms.TryGet(asker.Task, out _);
         _keeper.Leave(asker.Task);
         _starts.Clear();
         for (var m = 0; m < _members.Count; m++)
         {
             var member = asker with { Task = new TaskId(job, _members[m].Index), Members = 1 };
-            var start = new StartProposal(member, _tried[m], gang);
+            var start = new StartProposal(member, _tried[m], gang) { HasRoomThere = hasRoom };
             _starts.Add(start with { RestoreFrom = restore?.References[m], RestoreNote = restore?.Note });
         }
 

@@ -66,6 +66,7 @@ internal sealed class GangStarts(RegionBooks books, OrderDesk orders, RoomKeeper
     private void Send(Begun begun, Moment now, Effects effects)
     {
         var size = begun.Places.Count;
+        var hasRoom = keeper.Rooms.TryGet(begun.By.Task, out _);
         keeper.Leave(begun.By.Task);
         var gang = new GangRun(
             begun.First, [.. begun.Members.Take(size).Select(m => m.Index)], books.Tenure.Epoch, orders.NextOrder);
@@ -75,12 +76,14 @@ internal sealed class GangStarts(RegionBooks books, OrderDesk orders, RoomKeeper
         {
             GiveBack(begun, m);
             var member = begun.By with { Task = new TaskId(begun.Job.Job, begun.Members[m].Index), Members = 1 };
-            _starts.Add(new StartProposal(member, begun.Places[m], gang) { RestoreFrom = restoreFrom });
+            var start = new StartProposal(member, begun.Places[m], gang);
+            _starts.Add(start with { RestoreFrom = restoreFrom, HasRoomThere = hasRoom });
         }
 
         if (orders.Start(CollectionsMarshal.AsSpan(_starts), now, effects) is null) return;
         foreach (var start in _starts)
         {
+            if (books.Flights.Find(start.By.Task) is { IsSetup: true }) continue;
             books.Ledger.Retract(start.By.Task);
             books.Near.Leave(start.By.Task);
         }

@@ -4,6 +4,7 @@ using Lepton.Scheduling.Placement;
 using Lepton.Scheduling.Placement.Neighbours;
 using Lepton.Scheduling.Queueing;
 using Lepton.Scheduling.Queueing.FairShare;
+using Lepton.Scheduling.Queueing.Reserving;
 using Lepton.Scheduling.Shell;
 using Lepton.Scheduling.StateMachines.Regions.Books;
 using Lepton.Scheduling.StateMachines.Regions.Orders;
@@ -42,6 +43,7 @@ internal sealed class QueuePass
     private readonly ArrayGrowth _growth;
     private readonly GangGrowth _gangGrowth;
     private readonly TeamTurns _teams;
+    private readonly SetupWaits _setups;
     private readonly SortedDictionary<int, IEnumerator<TaskId>> _turns = [];
 
     /// <summary>
@@ -70,6 +72,7 @@ internal sealed class QueuePass
         _targets = new MoveTargets(books, keeper);
         var spare = new SpareRoom(books, keeper);
         _teams = new TeamTurns(books);
+        _setups = new SetupWaits(books, orders);
         _gangs = new GangPass(books, orders, keeper, _budget, _deadlines, _chances, _returns, _targets, spare, _teams);
         _growth = new ArrayGrowth(books, orders, spare);
         _gangGrowth = new GangGrowth(books, orders, keeper, spare);
@@ -96,6 +99,7 @@ internal sealed class QueuePass
     {
         _agenda.PlanAt = null;
         _agenda.Next = _ledger.WakeRested(now.At);
+        _setups.Begin(effects);
         if (_queue.BeginPass(now.At, _runTimes.Model) is { } start) _agenda.WakeFor(start);
         var limit = Math.Max(1, _settings.AssignmentsPerPass);
         _budget.Left = limit;
@@ -126,6 +130,7 @@ internal sealed class QueuePass
             if (!_turns[next].MoveNext()) _desk.Shares.SetActive(next, false);
         }
 
+        _setups.Release();
         foreach (var queue in _turns.Keys) _desk.Shares.SetActive(queue, false);
         if (_budget.Left > 0) _keeper.End();
         _gangs.StartElastic(isWhole: _budget.Left > 0, now, effects);
@@ -150,6 +155,7 @@ internal sealed class QueuePass
                 else if (ofClass.Look is not null && _hasNoChance) lines.Close(ofClass);
             }
 
+            if (line.Own?.Groups.Any(static group => group.Group.Template.IsGang) != false) _setups.Release();
             foreach (var placed in _gangs.ServeGangs(line, queue, now, effects)) yield return placed;
 
             if (line.Own is not { } job) continue;
@@ -201,9 +207,10 @@ internal sealed class QueuePass
         var shape = _neighbours.Among(task);
         var refusers = _refusals.Of(task, now);
         if (job is not null) refusers = refusers.AddRange(_refusals.ClosedTo(task.Queue, job.Spec.Tenant));
+        var room = RoomOf(shape, asker);
         var choice = task.MoveTo is { } target ? _targets.Choose(target, shape, asker, refusers, now) : Choice.Nowhere;
-        if (choice.IsNowhere) choice = Choose(shape, asker, refusers, now, effects);
-        if (!choice.IsNowhere) return Start(asker, choice, now, effects);
+        if (choice.IsNowhere) choice = ChooseBesideBuilds(shape, asker, refusers, now, effects);
+        if (!choice.IsNowhere) return Start(shape, asker, choice, room, now, effects);
         if (task.Run is not null) _returns.MaySendBack(task, queue, now, effects);
         return false;
     }
@@ -236,8 +243,11 @@ internal sealed class QueuePass
         if (beside.Length > 0 && _keptApart.Contains((group.ShapeOf(index), beside))) return false;
         var shape = _neighbours.Among(group.ShapeOf(index), job.Spec.Tenant, job.Job, group.TemplateOf(index));
         var asker = _runTimes.AskerOf(group, index, queue, now);
-        var choice = Choose(shape, asker, _refusals.ClosedTo(job.Spec.Queue, job.Spec.Tenant), now, effects);
-        if (!choice.IsNowhere) return Start(asker, choice, now, effects);
+        var room = RoomOf(shape, asker);
+        var closed = _refusals.ClosedTo(job.Spec.Queue, job.Spec.Tenant);
+        var choice = ChooseBesideBuilds(shape, asker, closed, now, effects);
+        if (!choice.IsNowhere && Start(shape, asker, choice, room, now, effects)) return true;
+        if (!choice.IsNowhere && shape.Environment is null) return false;
 
         // Within a pass nothing becomes free. Copies of another task may still stand where these must not.
         if (beside.Length > 0) _keptApart.Add((shape.Plain, beside));
@@ -248,11 +258,34 @@ internal sealed class QueuePass
     private bool MayStart(QueuedJob job, FreshGroup group, TaskShape shape) =>
         job.MayStart(group, group.Elastic is null || _books.IsAtHome(shape, job.Spec.Queue));
 
-    private bool Start(in Asker asker, in Choice choice, Moment now, Effects effects)
+    /// <summary>Gives back what is counted for other environments, and finds the task's reservation.</summary>
+    private Reservation? RoomOf(TaskShape shape, in Asker asker)
     {
-        if (_orders.Start(new StartProposal(asker, choice), now, effects) is not null) return false;
+        var room = shape.Environment is not null && _keeper.Rooms.TryGet(asker.Task, out var own) ? own : null;
+        _setups.Release(room is null ? shape : null);
+        return room;
+    }
+
+    private bool Start(
+        TaskShape shape, in Asker asker, in Choice choice, Reservation? room, Moment now, Effects effects)
+    {
+        var hasRoom = choice.Node is { } node && room?.CountOn(node.Number) > 0;
+        if (_orders.Start(new StartProposal(asker, choice) { HasRoomThere = hasRoom }, now, effects) is not null)
+        {
+            _mayAskOn = _setups.CountWaiting(shape, asker, choice);
+            return false;
+        }
+
         _budget.Left--;
         return true;
+    }
+
+    private Choice ChooseBesideBuilds(
+        TaskShape shape, Asker asker, ImmutableArray<RegionId> refusers, Moment now, Effects effects)
+    {
+        var choice = Choose(shape, asker, refusers, now, effects);
+        while (_setups.CountBuilder(shape, asker, choice)) choice = Choose(shape, asker, refusers, now, effects);
+        return choice;
     }
 
     /// <remarks>
@@ -277,6 +310,14 @@ internal sealed class QueuePass
 
         if (choice.IsNowhere && hasQuota) choice = _keeper.ChooseHeld(shape, asker, now);
         if (choice.IsNowhere) _chances.MissAmong(shape);
+        if (choice.IsNowhere && hasQuota && shape.Environment is not null && !_keeper.Rooms.TryGet(asker.Task, out _)
+            && (_setups.IsBuilding(shape) || _orders.BuildAhead(asker, shape, now, effects)))
+        {
+            // Nothing is reserved or preempted for a task that could not use it yet.
+            _hasNoChance = shape.Neighbours is null;
+            return choice;
+        }
+
         if (choice.IsNowhere)
         {
             _mayAskOn = _keeper.AskForRoom(asked, admitted, asker, now, effects);

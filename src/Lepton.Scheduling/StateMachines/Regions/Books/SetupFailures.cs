@@ -1,0 +1,84 @@
+using Lepton.Model;
+using Lepton.Scheduling.Placement;
+using Lepton.Scheduling.Queueing;
+
+namespace Lepton.Scheduling.StateMachines.Regions.Books;
+
+/// <summary>On which nodes the set-ups of the region's own jobs have failed, and when that means everywhere.</summary>
+internal sealed class SetupFailures(RegionId self, NodeLedger ledger, PeerBook peers)
+{
+    /// <summary>An environment that no node has built yet is tried on this many nodes.</summary>
+    public const int Tries = 3;
+
+    private readonly Dictionary<JobId, Dictionary<string, Record>> _jobs = [];
+
+    /// <summary>Waiting tasks whose set-up has failed, and that no pass has judged yet.</summary>
+    public SortedSet<TaskId> Unjudged { get; } = [];
+
+    /// <summary>Takes in how an attempt of a task with a set-up has ended.</summary>
+    public void Hear(FreshGroup group, AttemptEndCause? cause, NodeId? node)
+    {
+        if (group.Template.Setup is null || node is not { } on) return;
+        if (cause == AttemptEndCause.SetUp) Of(group).HasWorked = true;
+        if (cause != AttemptEndCause.SetupFailed) return;
+        Of(group).Nodes.Add(on);
+        foreach (var alike in group.Owner.Groups.Where(g => g.Template.Setup?.Key == group.Template.Setup.Key))
+        {
+            alike.Avoid(on);
+        }
+    }
+
+    /// <summary>How many further builds may begin now.</summary>
+    public int TriesLeft(FreshGroup group)
+    {
+        var (record, key) = (Of(group), group.Template.Setup!.Key);
+        return record.IsGivenUp ? 0
+            : HasWorked(group) ? int.MaxValue
+            : Tries - record.Nodes.Count - ledger.Environments.BuildsOf(key).Count;
+    }
+
+    /// <summary>Gives up a set-up that fails everywhere, and returns on how many nodes; else null.</summary>
+    public int? GiveUp(FreshGroup group, TaskShape shape)
+    {
+        var record = Of(group);
+        if (record.IsGivenUp) return null;
+        var isUntried = (shape.Allows(self) && ledger.Nodes.Any(node => MayBuild(shape, node)))
+            || peers.Known.Any(peer => MayBuild(shape, peer, record, HasWorked(group)));
+        if (isUntried && (HasWorked(group) || record.Nodes.Count < Tries)) return null;
+        record.IsGivenUp = true;
+        return record.Nodes.Count;
+    }
+
+    public void Forget(JobId job) => _jobs.Remove(job);
+
+    private static bool MayBuild(TaskShape shape, NodeEntry node) =>
+        node.Phase != NodePhase.Lost && NodeFit.CouldEverFit(shape, node);
+
+    /// <summary>Other regions tell no names of nodes, so each gets one try of what has never worked.</summary>
+    private static bool MayBuild(TaskShape shape, Peer peer, Record record, bool hasWorked)
+    {
+        var failed = record.Nodes.Count(node => node.Region == peer.Region);
+        return shape.Allows(peer.Region) && peer.Summary is { } summary && failed < summary.ReadyNodes
+            && (hasWorked || failed == 0)
+            && PeerBook.CouldEverFit(peer, shape.Demand) && PeerBook.HasNodesFor(peer, shape);
+    }
+
+    private bool HasWorked(FreshGroup group) =>
+        Of(group).HasWorked || ledger.Environments.IsReadySomewhere(group.Template.Setup!.Key);
+
+    private Record Of(FreshGroup group)
+    {
+        if (!_jobs.TryGetValue(group.Owner.Job, out var keys)) _jobs.Add(group.Owner.Job, keys = []);
+        var key = group.Template.Setup!.Key;
+        return keys.TryGetValue(key, out var record) ? record : keys[key] = new Record();
+    }
+
+    private sealed class Record
+    {
+        public HashSet<NodeId> Nodes { get; } = [];
+
+        public bool HasWorked { get; set; }
+
+        public bool IsGivenUp { get; set; }
+    }
+}

@@ -1,0 +1,85 @@
+using Lepton.Model;
+using Lepton.Scheduling.Placement;
+using Lepton.Scheduling.Shell;
+using Lepton.Scheduling.StateMachines.Regions.Books;
+using Lepton.Scheduling.StateMachines.Regions.Orders;
+
+namespace Lepton.Scheduling.StateMachines.Regions.Planning;
+
+/// <summary>
+/// Counts within a pass how much room the tasks will take that wait for a build, so that further nodes build only when
+/// they are needed. The room is given back before any other work is placed.
+/// </summary>
+internal sealed class SetupWaits(RegionBooks books, OrderDesk orders)
+{
+    /// <summary>More waiting tasks than this are not counted in one pass.</summary>
+    private const int CountedAtMost = 2000;
+
+    private readonly List<(TaskId StandIn, TaskShape Shape, int Queue, long[] Amounts)> _counted = [];
+    private readonly HashSet<NodeEntry> _builders = [];
+    private readonly Dictionary<JobId, int> _ofJob = [];
+    private int _left;
+
+    /// <summary>Begins a pass: ends one task of each job whose set-up fails everywhere, and with it the job.</summary>
+    public void Begin(Effects effects)
+    {
+        _left = CountedAtMost;
+        foreach (var task in books.Setups.Unjudged)
+        {
+            if (books.Queue.Find(task) is not { Cause: AttemptEndCause.SetupFailed } waiting) continue;
+            var job = books.Queue.Find(task.Job)!;
+            if (books.Setups.GiveUp(job.GroupOf(task.Index), job.ShapeOf(task.Index)) is not { } nodes) continue;
+            orders.EndForSetup(job, waiting, nodes, effects);
+        }
+
+        books.Setups.Unjudged.Clear();
+    }
+
+    public bool IsBuilding(TaskShape shape) =>
+        shape.Environment is { } key && books.Ledger.Environments.BuildsOf(key).Count > 0;
+
+    /// <summary>Counts the task that builds on the chosen node, once. True: the choice has to be made again.</summary>
+    public bool CountBuilder(TaskShape shape, in Asker asker, in Choice choice)
+    {
+        if (!Awaits(shape, choice) || !_builders.Add(choice.Node!)) return false;
+        Count(shape, asker.Queue, choice);
+        return true;
+    }
+
+    /// <summary>Counts a task that waits for the chosen node. False: no more such tasks need to be looked at.</summary>
+    public bool CountWaiting(TaskShape shape, in Asker asker, in Choice choice)
+    {
+        if (!Awaits(shape, choice) || --_left < 0) return false;
+        Count(shape, asker.Queue, choice);
+        var waiting = _ofJob[asker.Task.Job] = _ofJob.GetValueOrDefault(asker.Task.Job) + 1;
+        return books.Queue.Find(asker.Task.Job) is not { Spec.Parallelism: > 0 and var most } job
+            || job.UnderWay + waiting < most;
+    }
+
+    /// <summary>Gives the room back, unless the next task waits for the same environment.</summary>
+    public void Release(TaskShape? next = null)
+    {
+        if (_counted.Count == 0 || _counted[0].Shape.Environment == next?.Environment) return;
+        foreach (var (standIn, shape, queue, amounts) in _counted)
+        {
+            books.Ledger.Retract(standIn);
+            books.Desk.QuotasOf(shape).Release(queue, amounts);
+        }
+
+        _counted.Clear();
+        _builders.Clear();
+        _ofJob.Clear();
+    }
+
+    private static bool Awaits(TaskShape shape, in Choice choice) =>
+        shape.Environment is { } key && choice.Node is { } node
+        && node.Building.Contains(key) && !node.HasEnvironment(key);
+
+    private void Count(TaskShape shape, int queue, in Choice choice)
+    {
+        var (standIn, amounts) = (new TaskId(books.Nobody, _counted.Count), books.Desk.Granted(shape, choice));
+        books.Ledger.Offer(standIn, 0, choice.Node!.Id, shape, choice.Devices);
+        books.Desk.QuotasOf(shape).Charge(queue, amounts);
+        _counted.Add((standIn, shape, queue, amounts));
+    }
+}
