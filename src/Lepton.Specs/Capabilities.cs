@@ -18,7 +18,7 @@ internal enum SpecPlace
 internal sealed class Capabilities
 {
     private static readonly ImmutableArray<string> Header =
-        ["apiVersion", "kind", "name", "queue", "priority", "durability"];
+        ["apiVersion", "kind", "name", "queue", "priority", "durability", "after.jobs", "after.when", "notify"];
 
     /// <summary>What a job may say once for all its tasks.</summary>
     private static readonly ImmutableArray<string> Inherited =
@@ -33,6 +33,8 @@ internal sealed class Capabilities
         "placement.spread.by", "placement.spread.count", "placement.spread.maxPerDomain", "placement.spread.maxSkew",
         "timeLimit", "startAfter", "deadline", "estimate.runtime", "retry.max", "retry.backoff", "retry.on", "preemption.graceSeconds",
         "preemption.preemptible", "preemption.maxMoves", "disconnect.then", "disconnect.for",
+        "retry.memoryFactor", "retry.maxMemory",
+        "setup.file", "setup.script", "setup.python", "setup.key", "setup.timeLimit",
     ];
 
     private static readonly ImmutableArray<string> Work =
@@ -52,6 +54,13 @@ internal sealed class Capabilities
 
     private static readonly ImmutableArray<string> Gang = ["gang.size", "gang.minAvailable", "gang.sameRegion"];
 
+    private static readonly ImmutableArray<string> Sweep =
+    [
+        "parameters", "random.samples", "random.seed", "random.parameters.choice", "random.parameters.uniform",
+        "random.parameters.loguniform", "random.parameters.randint", "earlyStopping.metric", "earlyStopping.goal",
+        "earlyStopping.minSteps", "earlyStopping.reduction", "earlyStopping.maxSteps", "minSucceeded",
+    ];
+
     /// <summary>What this server supports.</summary>
     public static readonly Capabilities Server = new(
         new Dictionary<SpecPlace, ImmutableArray<string>>
@@ -59,8 +68,12 @@ internal sealed class Capabilities
             [SpecPlace.Task] = [.. Header, Residency, .. Copies, .. Work],
             [SpecPlace.TaskArray] = [.. Header, Residency, "array.count", "array.first", "array.parallelism", .. Elastic, .. Copies, .. Work],
             [SpecPlace.Gang] = [.. Header, Residency, .. Gang, .. Elastic, .. Work],
-            [SpecPlace.Job] = [.. Header, Residency, "inputs.uri", "inputs.region", .. Inherited, "tasks"],
-            [SpecPlace.JobTask] = ["name", "split.by", "split.of", "split.count", "grid", "dependsOn", .. Gang, .. Copies, .. Elastic, .. Work],
+            [SpecPlace.Job] = [.. Header, Residency, "inputs.uri", "inputs.region", "parallelism", .. Inherited, "tasks"],
+            [SpecPlace.JobTask] =
+            [
+                "name", "split.by", "split.of", "split.count", "grid", "dependsOn", .. Sweep, .. Gang, .. Copies,
+                .. Elastic, .. Work,
+            ],
         },
         new Dictionary<string, ImmutableArray<string>>
         {
@@ -117,6 +130,7 @@ internal sealed class Capabilities
         bool At(SpecPlace other) => other != place && Supports(other, path);
         return place switch
         {
+            SpecPlace.TaskArray when path == "parallelism" => "Did you mean 'array.parallelism'?",
             SpecPlace.JobTask when At(SpecPlace.Job) => "Put it at the top level.",
             SpecPlace.Job when At(SpecPlace.JobTask) => "Put it into the entries of tasks.",
             SpecPlace.JobTask => null,

@@ -74,6 +74,10 @@ public static class SpecReader
             : SpecPlace.Task,
     };
 
+    private static JobId JobOf(string id) => JobId.TryParse(id, out var job)
+        ? job
+        : throw new ArgumentException("The id was not checked.", nameof(id));
+
     private static JobSpec SpecOf(JobDocument document, ImmutableArray<TaskGroup> groups, Residency? residency)
     {
         var spec = new JobSpec
@@ -83,7 +87,11 @@ public static class SpecReader
             Labels = Templates.MapOf(document.Labels),
             Groups = residency is null ? groups : [.. groups.Select(g => g with { Template = g.Template with { Residency = residency } })],
             Residency = residency,
-            Parallelism = document.Array?.Parallelism ?? 0,
+            Parallelism = document.Array?.Parallelism ?? document.Parallelism ?? 0,
+            After = document.After is { } after
+                ? new AwaitedJobs([.. after.Jobs.Select(JobOf)], after.When == AfterOutcome.Ended)
+                : null,
+            Notify = document.Notify?.ToImmutableArray() ?? default,
             Source = SpecText.ToYaml(document),
         };
         return spec with { Queue = document.Queue ?? spec.Queue, Priority = document.Priority ?? spec.Priority };

@@ -48,6 +48,14 @@ public sealed record JobDocument : WorkDocument
     public ValueList<Named<ValueList<InputDocument>>>? Inputs { get; init; }
 
     public ValueList<TaskDocument>? Tasks { get; init; }
+
+    /// <summary>How many tasks of a Job run at a time.</summary>
+    internal int? Parallelism { get; init; }
+
+    internal AfterDocument? After { get; init; }
+
+    /// <summary>Names of the region's webhooks.</summary>
+    internal ValueList<string>? Notify { get; init; }
 }
 
 /// <summary>How many tasks an array has.</summary>

@@ -8,6 +8,10 @@ public sealed record RetryDocument
     public TimeSpan? Backoff { get; init; }
 
     public ValueList<RetryCause>? On { get; init; }
+
+    internal decimal? MemoryFactor { get; init; }
+
+    internal long? MaxMemoryBytes { get; init; }
 }
 
 /// <summary>Ends of an attempt that <c>retry.on</c> can name.</summary>

@@ -9,6 +9,15 @@ public sealed record TaskDocument : WorkDocument
 
     /// <summary>Axes in the given order; the last one varies fastest.</summary>
     public ValueList<Named<ValueList<string>>>? Grid { get; init; }
+
+    /// <summary>Chosen sets of parameters, each sorted by name.</summary>
+    internal ValueList<ValueList<Named<string>>>? Parameters { get; init; }
+
+    internal RandomDocument? Random { get; init; }
+
+    internal EarlyStoppingDocument? EarlyStopping { get; init; }
+
+    internal int? MinSucceeded { get; init; }
 }
 
 /// <summary>What a task is split by.</summary>

@@ -11,6 +11,8 @@ public abstract record WorkDocument
     /// <summary>What lies in the working folder from the beginning: an artifact, or, before it was sent, the absolute path of a folder.</summary>
     public InputDocument? Files { get; init; }
 
+    public SetupDocument? Setup { get; init; }
+
     public ResourcesDocument? Resources { get; init; }
 
     public PlacementDocument? Placement { get; init; }

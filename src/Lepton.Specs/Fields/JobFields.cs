@@ -46,6 +46,14 @@ internal static class JobFields
         .Field("grid", new MapShape<ValueList<string>>(Rules.Axis, GridValues, 16, "axes", sorted: false),
             d => d.Grid, (d, v) => d with { Grid = v },
             "Times every combination of these values, ${grid.NAME} in commands. The last axis varies fastest.")
+        .Field("parameters", SweepFields.Sets, d => d.Parameters, (d, v) => d with { Parameters = v },
+            "Times each of these sets of values, which commands read like those of a grid.")
+        .Field("random", SweepFields.Random, d => d.Random, (d, v) => d with { Random = v },
+            "Times so many sets of values that are drawn at random.")
+        .Field("earlyStopping", SweepFields.EarlyStopping, d => d.EarlyStopping, (d, v) => d with { EarlyStopping = v },
+            "Stops the tasks whose metric falls behind, by successive halving.")
+        .Field("minSucceeded", new IntShape(1, SpecLimits.Tasks), d => d.MinSucceeded,
+            (d, v) => d with { MinSucceeded = v }, "Later steps go on if this many of the tasks succeed. Default: all.")
         .AddWork();
 
     private static readonly ListShape<InputDocument> InputList = new(new InputShape(), 1, SpecLimits.Inputs, "inputs");
@@ -61,6 +69,15 @@ internal static class JobFields
             "0 to 100, higher first. Default 50.")
         .Field("durability", DurabilityWords, d => d.Durability, (d, v) => d with { Durability = v },
             "What an acknowledgement means. region: the job is durable in its owner region.")
+        .Field("after", AfterFields.Shape, d => d.After, (d, v) => d with { After = v }, "Jobs that must end first.")
+        .Field(
+            "notify",
+            new ListShape<string>(Rules.Name, 1, 8, "webhooks") { Unique = true, Single = ListShape<string>.One },
+            d => d.Notify,
+            (d, v) => d with { Notify = v },
+            "Webhooks of the region file, by name, that are called when the job ends.")
+        .Field("parallelism", new IntShape(1, SpecLimits.Tasks), d => d.Parallelism,
+            (d, v) => d with { Parallelism = v }, "How many tasks of a Job run at a time, over all regions.")
         .Field("array", Array, d => d.Array, (d, v) => d with { Array = v }, "Size of a TaskArray.")
         .Field("inputs", new MapShape<ValueList<InputDocument>>(Rules.Name, InputList, 100, "lists", sorted: false),
             d => d.Inputs,

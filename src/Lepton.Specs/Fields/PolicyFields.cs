@@ -21,7 +21,11 @@ internal static class PolicyFields
             "on",
             new ListShape<RetryCause>(Cause, 0, 7, "causes") { Unique = true, Single = ListShape<RetryCause>.One },
             d => d.On, (d, v) => d with { On = v },
-            "Failure causes that are retried. Default nodeLost, leaseExpired, deviceFault.");
+            "Failure causes that are retried. Default nodeLost, leaseExpired, deviceFault.")
+        .Field("memoryFactor", new DecimalShape("a factor", 1.1m, 16), d => d.MemoryFactor,
+            (d, v) => d with { MemoryFactor = v }, "An attempt that runs out of memory is retried with this much more.")
+        .Field("maxMemory", Rules.Memory, d => d.MaxMemoryBytes, (d, v) => d with { MaxMemoryBytes = v },
+            "The most memory that a retry may ask.");
 
     public static readonly ObjectShape<PreemptionDocument> Preemption = new ObjectShape<PreemptionDocument>(() => new())
         .Field("preemptible", Rules.Flag, d => d.Preemptible, (d, v) => d with { Preemptible = v },

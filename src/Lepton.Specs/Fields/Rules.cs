@@ -8,7 +8,7 @@ internal static partial class Rules
 {
     private const string NamePattern = "^[a-z0-9-]{1,63}$";
     private const string EnvPattern = "^[A-Za-z_][A-Za-z0-9_]{0,127}$";
-    private const string AxisPattern = "^[A-Za-z_][A-Za-z0-9_-]{0,62}$";
+    private const string AxisPattern = "^[A-Za-z_][A-Za-z0-9_.-]{0,62}$";
     private const string LabelPattern = "^[A-Za-z0-9]([A-Za-z0-9._/-]{0,61}[A-Za-z0-9])?$";
     private const string MigPattern = @"^[1-9][0-9]?g\.[1-9][0-9]{0,3}gb(\+[a-z.]{1,8})?$";
     private const string ImagePattern = @"^[A-Za-z0-9][A-Za-z0-9._:/@-]{0,254}$";
@@ -44,7 +44,7 @@ internal static partial class Rules
     public static readonly TextShape Script = new("a program", SpecLimits.ValueChars, CheckScript) { Multiline = true };
 
     public static readonly TextShape Axis = Matching(
-        "a grid name", AxisRegex, AxisPattern, "is not a grid name: a letter, then letters, digits, _ and -.");
+        "a grid name", AxisRegex, AxisPattern, "is not a grid name: a letter, then letters, digits, ., _ and -.");
 
     public static readonly TextShape GridValue =
         new("a number, a text or true or false", SpecLimits.ShortChars) { AnyScalar = true };
@@ -223,6 +223,6 @@ internal static partial class Rules
     [GeneratedRegex(@"\A>=[1-9][0-9]?(\.[0-9])?\z")]
     private static partial Regex CapabilityRegex();
 
-    [GeneratedRegex(@"\A[A-Za-z_][A-Za-z0-9_-]{0,62}\z")]
+    [GeneratedRegex(@"\A[A-Za-z_][A-Za-z0-9_.-]{0,62}\z")]
     private static partial Regex AxisRegex();
 }

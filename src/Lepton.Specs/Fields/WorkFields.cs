@@ -13,6 +13,8 @@ internal static class WorkFields
         .Field("run", RunFields.Shape, d => d.Run, (d, v) => (T)(d with { Run = v }), "What is executed.")
         .Field("files", new FilesShape(), d => d.Files, (d, v) => (T)(d with { Files = v }),
             "Files that the task finds in its working folder: artifact: and the SHA-256 of a tar file. The command line also takes a folder, and sends it.")
+        .Field("setup", SetupFields.Shape, d => d.Setup, (d, v) => (T)(d with { Setup = v }),
+            "The environment that the command runs in. Each node builds it once.")
         .Field("resources", ResourceFields.Shape,
             d => d.Resources, (d, v) => (T)(d with { Resources = v }), "Resources that the task requests.")
         .Field("placement", PlacementFields.Shape,

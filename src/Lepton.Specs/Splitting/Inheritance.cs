@@ -11,6 +11,7 @@ internal static class Inheritance
         Labels = Join(job.Labels, task.Labels),
         Run = Run(job.Run, task.Run),
         Files = task.Files ?? job.Files,
+        Setup = task.Setup ?? job.Setup,
         Resources = Resources(
             task.Resources is { HasNoGpus: true } ? WithoutDevices(job.Resources) : job.Resources, task.Resources),
         Placement = Placement(job.Placement, task.Placement),
@@ -87,6 +88,8 @@ internal static class Inheritance
         Max = task.Max ?? job.Max,
         Backoff = task.Backoff ?? job.Backoff,
         On = task.On ?? job.On,
+        MemoryFactor = task.MemoryFactor ?? job.MemoryFactor,
+        MaxMemoryBytes = task.MaxMemoryBytes ?? job.MaxMemoryBytes,
     };
 
     private static ValueList<Named<string>>? Join(ValueList<Named<string>>? job, ValueList<Named<string>>? task)

@@ -6,8 +6,13 @@ internal sealed class PlaceholderCheck(
 {
     private const string Grid = "grid.";
     private const string Outputs = "outputs.";
+    private const string Results = "results.";
     private const string ForShell = "Put the program under run.script, where braces are the shell's.";
     private const string Escape = "Write $${ for the literal text.";
+
+    public static bool ReadsResults(RunDocument? run) =>
+        (run?.Command ?? []).Concat((run?.Env ?? []).Select(variable => variable.Value)).Append(run?.Workdir ?? "")
+            .Any(text => Placeholders.In(text).Any(found => found.Name.StartsWith(Results, StringComparison.Ordinal)));
 
     public void Run()
     {
@@ -66,14 +71,16 @@ internal sealed class PlaceholderCheck(
             }
             else if (name.StartsWith(Grid, StringComparison.Ordinal)) CheckGrid(name[Grid.Length..], shown, task, place);
             else if (name.StartsWith(Outputs, StringComparison.Ordinal)) CheckOutputs(name[Outputs.Length..], shown, task, place);
+            else if (name.StartsWith(Results, StringComparison.Ordinal))
+                CheckResults(name[Results.Length..], shown, task, place);
             else if (name is not ("index" or "checkpoint")) Unknown(name, shown, task, place, inShell);
         }
     }
 
     private void CheckGrid(string axis, string shown, PlannedTask task, Func<SpecPath> place)
     {
-        if (task.Grid.Any(a => a.Name == axis)) return;
-        var nearest = scope.Nearest(axis, task.Grid.Select(a => a.Name)) ?? (task.Grid.Count > 0 ? task.Grid[0].Name : null);
+        if (task.ParameterNames.Contains(axis)) return;
+        var nearest = scope.Nearest(axis, task.ParameterNames) ?? task.ParameterNames.FirstOrDefault();
         scope.AddAlso(place(), $"{shown}: task {Words.Shown(task.Name)} has no grid value of that name.",
             nearest is null ? "Declare it under grid." : $"Did you mean '${{grid.{nearest}}}'?");
     }
@@ -107,10 +114,28 @@ internal sealed class PlaceholderCheck(
         }
     }
 
+    private void CheckResults(string name, string shown, PlannedTask task, Func<SpecPath> place)
+    {
+        if (!task.DependsOn.Contains(name))
+        {
+            var text = $"{shown}: task {Words.Shown(task.Name)} does not depend on {Words.Shown(name)}.";
+            scope.AddAlso(place(), text, $"Use `dependsOn: [{Words.Shown(name)}]`.");
+        }
+        else if (task.DependsOn.Where(byName.ContainsKey).Sum(before => tasks[byName[before]].Count) is var count
+            && count > SpecLimits.OutputsReferenced)
+        {
+            scope.AddAlso(
+                place(),
+                $"{shown}: task {Words.Shown(task.Name)} would be given the results of {Words.Number(count)} tasks; "
+                + $"the limit is {Words.Number(SpecLimits.OutputsReferenced)}.",
+                "Join them in an intermediate task.");
+        }
+    }
+
     private void Unknown(string name, string shown, PlannedTask task, Func<SpecPath> place, bool inShell)
     {
         var known = new List<string> { "input", "index", "checkpoint" };
-        known.AddRange(task.Grid.Select(a => Grid + a.Name));
+        known.AddRange(task.ParameterNames.Select(axis => Grid + axis));
         known.AddRange(task.DependsOn.Select(d => Outputs + d));
         var nearest = scope.Nearest(name, known);
         scope.AddAlso(

@@ -21,7 +21,17 @@ internal sealed record PlannedTask(string Name, SpecPath Path, WorkDocument Work
     public const long Uncounted = 1_000_000_000_000;
 
     /// <summary>Product of the axes, up to <see cref="Uncounted"/>.</summary>
-    public long Combinations => Grid.Aggregate(1L, (product, axis) => Math.Min(product * axis.Value.Count, Uncounted));
+    public long Combinations => Grid.Aggregate(
+        (long)(Sweep?.Parameters?.Count ?? 1) * Math.Max(1, Sweep?.Random?.Samples ?? 1),
+        (product, axis) => Math.Min(product * axis.Value.Count, Uncounted));
+
+    /// <summary>The entry of <c>tasks</c> that it is; null: the spec is of another kind.</summary>
+    public TaskDocument? Sweep => Work as TaskDocument;
+
+    /// <summary>The names of its grid, its chosen and its drawn parameters.</summary>
+    public IEnumerable<string> ParameterNames => Grid.Select(axis => axis.Name)
+        .Concat(Sweep?.Parameters is [var first, ..] ? first.Select(value => value.Name) : [])
+        .Concat(Sweep?.Random?.Parameters.Select(draw => draw.Name) ?? []);
 
     public long Count => Pieces * Combinations;
 

@@ -37,6 +37,13 @@ internal sealed class Planner(JobDocument document, SplitScope scope)
         {
             if (task.Split is not null) RefuseInGang(path, "split");
             if (task.Grid is not null) RefuseInGang(path, "grid");
+            if (task.Parameters is not null) RefuseInGang(path, "parameters");
+            if (task.Random is not null) RefuseInGang(path, "random");
+            if (document.Parallelism is not null)
+            {
+                scope.Add(SpecPath.Root.Field("parallelism"), "is not supported in a job with a gang.", "Remove it.");
+            }
+
             planned = planned with { Pieces = gang.Size };
         }
 
@@ -81,9 +88,12 @@ internal sealed class Planner(JobDocument document, SplitScope scope)
         CheckRun(task.Work.Run, task.Path.Field("run"));
         if (task.Work.Redundancy?.Compare is { } compare) CheckRun(compare.Run, task.Path.Field("redundancy").Field("compare"));
         if (string.Equals(task.Work.Run?.Handler, "noop", StringComparison.OrdinalIgnoreCase)) CheckNoop(task);
+        SetupOf.Check(task, scope);
+        MemoryGrowthOf.Check(task, scope);
+        SweepChecks.Check(task, scope);
         CheckRegions(task);
         DeviceChecks.Check(task, document.Kind == SpecKind.Job, scope);
-        if (task.Work.Elastic is not null || task.Work.Gang?.MinAvailable is not null) ElasticChecks.Check(task, document.Array?.Parallelism is not null, scope);
+        if (task.Work.Elastic is not null || task.Work.Gang?.MinAvailable is not null) ElasticChecks.Check(task, (document.Array?.Parallelism ?? document.Parallelism) is not null, scope);
         if (task.Work.Disconnect is { Then: OnDisconnect.Stop, For: not null })
         {
             var own = task.Path.Field("disconnect").Field("for");

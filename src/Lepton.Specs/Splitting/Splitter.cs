@@ -13,6 +13,9 @@ namespace Lepton.Specs;
 /// </remarks>
 internal sealed class Splitter(JobDocument document, SplitScope scope)
 {
+    /// <summary>As many as the largest grids have: 16 axes in each of their rows.</summary>
+    private const int ParameterValues = 16 * SpecLimits.SplitRows;
+
     private static readonly SpecPath Tasks = SpecPath.Root.Field("tasks");
 
     public ImmutableArray<TaskGroup> Split()
@@ -88,9 +91,12 @@ internal sealed class Splitter(JobDocument document, SplitScope scope)
         within &= Limit(
             Tasks, "tasks that run in copies",
             (long)Math.Min(copied, 1L << 50), SpecLimits.CopiedTasks, "Submit several jobs.");
-        var rows = tasks.Sum(t => (t.Inputs?.Count ?? 0L) + (t.Grid.Count == 0 ? 0 : t.Combinations));
+        var rows = tasks.Sum(t => (t.Inputs?.Count ?? 0L) + (t.ParameterNames.Any() ? t.Combinations : 0));
         within &= Limit(
             Tasks, "inputs and combinations over all tasks", rows, SpecLimits.SplitRows, "Submit several jobs.");
+        var values = tasks.Sum(t => (decimal)t.Combinations * t.ParameterNames.Count());
+        within &= Limit(
+            Tasks, "values of parameters", (long)Math.Min(values, 1L << 50), ParameterValues, "Submit several jobs.");
         var chars = tasks.Sum(t => CharsOf(t.Work));
         return within & Limit(
             Tasks, "characters of commands, environments and labels over all tasks", chars, SpecLimits.ExpandedChars,
@@ -104,7 +110,8 @@ internal sealed class Splitter(JobDocument document, SplitScope scope)
     }
 
     private static long CharsOf(WorkDocument work) =>
-        (work.Run?.Command?.Sum(a => (long)a.Length) ?? 0) + (work.Run?.Script?.Length ?? 0) + SumOf(work.Run?.Env) + SumOf(work.Labels) + (work.Outputs?.Sum(o => (long)o.Length) ?? 0);
+        (work.Run?.Command?.Sum(a => (long)a.Length) ?? 0) + (work.Run?.Script?.Length ?? 0)
+        + (work.Setup?.Script?.Length ?? 0) + SumOf(work.Run?.Env) + SumOf(work.Labels) + (work.Outputs?.Sum(o => (long)o.Length) ?? 0);
 
     private static long SumOf(ValueList<Named<string>>? map) =>
         map?.Sum(e => (long)e.Name.Length + e.Value.Length) ?? 0;
@@ -123,10 +130,11 @@ internal sealed class Splitter(JobDocument document, SplitScope scope)
                 (int)task.Count * task.Copies,
                 Templates.Of(task),
                 task.Inputs is null ? [] : refs[task.Inputs],
-                GridRows.Of(task.Grid, (int)task.Combinations),
+                SweepRows.Of(task),
                 [.. task.DependsOn])
             {
                 Copies = CopyRuleOf(task),
+                MinSucceeded = task.Sweep?.MinSucceeded ?? 0,
             };
             groups.Add(group);
             first = group.End;

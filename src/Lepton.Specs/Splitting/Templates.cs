@@ -43,6 +43,10 @@ internal static class Templates
             FirstIndex = task.FirstIndex,
             MaxMoves = work.Preemption?.MaxMoves,
             Disconnect = DisconnectOf(work.Disconnect),
+            Setup = SetupOf.Model(work.Setup),
+            MemoryGrowth = MemoryGrowthOf.Model(work.Retry),
+            ReadsResults = PlaceholderCheck.ReadsResults(work.Run),
+            EarlyStopping = task.Sweep?.EarlyStopping is { } rule ? EarlyStoppingOf(rule) : null,
             RegionsOrdered = work.Placement?.Ordered ?? false,
             NodeSelector = MapOf(work.Placement?.NodeSelector),
             Constraints = NodeRulesOf.Constraints(work.Placement),
@@ -62,6 +66,9 @@ internal static class Templates
             ? template with { Grace = TimeSpan.FromSeconds(seconds) }
             : template;
     }
+
+    private static EarlyStopping EarlyStoppingOf(EarlyStoppingDocument rule) =>
+        new(rule.Metric, rule.Goal == SweepGoal.Maximize, rule.MinSteps ?? 1, rule.Reduction ?? 3, rule.MaxSteps);
 
     private static DisconnectPolicy? DisconnectOf(DisconnectDocument? asked)
     {
@@ -116,7 +123,8 @@ internal static class Templates
     };
 
     private static bool ReadsInputs(string text) =>
-        text.Contains("${input}", StringComparison.Ordinal) || text.Contains("${outputs.", StringComparison.Ordinal);
+        text.Contains("${input}", StringComparison.Ordinal) || text.Contains("${outputs.", StringComparison.Ordinal)
+        || text.Contains("${results.", StringComparison.Ordinal);
 
     private static ImmutableArray<string> CommandOf(RunDocument? run)
     {
