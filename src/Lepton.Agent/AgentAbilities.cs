@@ -10,10 +10,21 @@ internal static class AgentAbilities
     [
         Ability.DisconnectPause,
         Ability.DisconnectRun,
+        Ability.EarlyStopping,
         Ability.Files,
         Ability.FirstIndex,
         Ability.GangAddress,
+        Ability.MemoryGrowth,
+        Ability.Results,
         Ability.Script,
         Ability.Secrets,
+        Ability.Setup,
+        Ability.SetupMicromamba,
+        Ability.SetupUv,
     ];
+
+    /// <summary>Without those whose program the machine lacks.</summary>
+    public static ImmutableArray<string> With(Func<string, bool> hasProgram) => All.RemoveAll(ability =>
+        (ability == Ability.SetupUv && !hasProgram("uv"))
+        || (ability == Ability.SetupMicromamba && !hasProgram("micromamba")));
 }

@@ -55,6 +55,11 @@ internal sealed class AgentLoop : IAttemptReports, IDeviceNews
 
     public void Measured(AttemptId attempt, AttemptUsage usage) => Post((_, _) => _machine.Measured(attempt, usage));
 
+    public void Reached(AttemptId attempt, ImmutableArray<double> rungs) =>
+        Post((_, fx) => _machine.Reached(attempt, rungs, fx));
+
+    public void HasEnvironments(ImmutableArray<string> keys) => Post((_, fx) => _machine.HasEnvironments(keys, fx));
+
     public void Saved(AttemptId attempt, KeptCheckpoint checkpoint) =>
         Post((_, fx) => _machine.Saved(attempt, checkpoint, fx));
 

@@ -124,7 +124,8 @@ internal static class AgentProcess
             FirstPort = ports.First,
             Ports = ports.Count,
             Repairs = options.Repairs.Kinds,
-            Abilities = AgentAbilities.All,
+            Abilities = AgentAbilities.With(IsInPath),
+            Environments = tools.Environments.Keys(),
             Teams = teams.Only,
             TeamIsolation = teams.Isolation,
         };
@@ -144,6 +145,7 @@ internal static class AgentProcess
                 : host!.IsIdle && !(deadline.Until > clock.GetUtcNow()) ? AgentExit.Orphaned
                 : null,
         };
+        tools.Environments.Changed = loop.HasEnvironments;
         host = new AttemptHost(tools, loop);
         var disk = options.KeepFree is null ? null : new AttemptDisk(host, options.StateFolder);
         if (disk is not null) tools.SharedDisk = new SharedDisk(disk);

@@ -26,7 +26,10 @@ internal sealed partial class AttemptRun
                 .ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
             if (execution.Exited.IsCompleted) break;
             Pauses.Look();
+            var rungs = _metrics.Rungs.Length;
             if (ReadMetrics()) reports.Reported(Attempt, _metrics.Values);
+            if (_metrics.Rungs.Length > rungs) reports.Reached(Attempt, _metrics.Rungs);
+            if (_host!.Sample(tools.Clock.GetUtcNow()) is { Count: > 0 } used) _metrics.Add(used);
             foreach (var remark in _metrics.Remarks()) folder.TellLog(remark);
             if (FindsMpiAlone()) folder.TellLog(MpiAlone.Note);
             if (measuredAt is null || tools.Clock.GetElapsedTime(measuredAt.Value) >= s_measureEvery)

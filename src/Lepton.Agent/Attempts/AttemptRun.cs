@@ -1,9 +1,11 @@
 using Lepton.Agent.Checkpoints;
 using Lepton.Agent.Devices;
+using Lepton.Agent.Environments;
 using Lepton.Agent.Gangs;
 using Lepton.Agent.Keeping;
 using Lepton.Agent.Logs;
 using Lepton.Agent.Metrics;
+using Lepton.Agent.Processes;
 using Lepton.Agent.Runners;
 using Lepton.Model;
 
@@ -33,6 +35,7 @@ internal sealed partial class AttemptRun(
     private IExecution? _execution;
     private IHeldDevices? _devices;
     private AttemptUsage? _used;
+    private HostMeter? _host;
     private volatile bool _tookTheDisk;
 
     public AttemptId Attempt => assignment.Attempt;
@@ -65,6 +68,7 @@ internal sealed partial class AttemptRun(
     public Task Adopt(IExecution execution) => ToTheEnd(async () =>
     {
         tools.Teams.Adopt(assignment);
+        tools.Environments.Adopt(assignment);
         await Resume();
         return await Supervised(execution, execution.StartedAt);
     });
@@ -127,7 +131,7 @@ internal sealed partial class AttemptRun(
             await runner.Remove(Attempt, folder);
             await ReleaseDevices(end.EndedAt);
         }
-        end = end with { Usage = _used, Message = folder.Masked(end.Message) };
+        end = WithPeak(end with { Usage = _used, Message = folder.Masked(end.Message), Rungs = _metrics.Rungs });
         try
         {
             folder.SaveEnd(end);
@@ -139,6 +143,7 @@ internal sealed partial class AttemptRun(
         }
         if (end.LogBytes > 0) _log.Remove();        // what is there when the attempt is forgotten still has to be brought
         tools.Teams.Leave(Attempt);
+        tools.Environments.Leave(Attempt);
         IsOver = true;
         reports.Ended(Attempt, end);
     }
@@ -197,6 +202,8 @@ internal sealed partial class AttemptRun(
             _execution = execution;
             if (_stop is not null) execution.Stop(_stop.Grace);
         }
+        var tree = new ProcessTree(execution.Session, Attempt.ToString());
+        _host = new HostMeter(tools.Processes, tree, assignment.Run.Template.Image is not null, startedAt);
         _metrics.Inherit(Checkpoints.Earlier.Metrics);
         await Follow(execution);
         var endedAt = tools.Clock.GetUtcNow();
@@ -205,6 +212,7 @@ internal sealed partial class AttemptRun(
         var hasNoResults = folder.HasNoResults();
         if (!hasNoResults) ReadMetrics(isLast: true);
         folder.AddToLog(_metrics.Remarks());
+        if (seen.Cause == AttemptEndCause.Completed && _metrics.Unjudged() is { } note) folder.AddToLog([note]);
         if (FindsMpiAlone()) folder.AddToLog([MpiAlone.Note]);
         if (_tookTheDisk) folder.GiveBack();
         return await Ended(seen, startedAt, endedAt, hasNoResults);
@@ -233,6 +241,9 @@ internal sealed partial class AttemptRun(
     {
         var (exit, stop) = (seen.ExitCode, _stop);
         var end = stop is not null ? Stopped(exit, startedAt) : EndWith(seen.Cause, exit, seen.Message);
+        var isBuilt = tools.Environments.HasBuilt(assignment.Run);
+        if (isBuilt) tools.Environments.Tell();
+        end = SetupEnd.Of(assignment.Run, end, isBuilt);
         if (end.Cause == AttemptEndCause.ExitNonZero && await IsStoppedWithItsGang()) end = Stopped(exit, startedAt);
         end = end with { StartedAt = startedAt, EndedAt = endedAt, Metrics = _metrics.Values };
         if (_isMpiAlone) end = end with { Message = Joined(end.Message, MpiAlone.Note) };
@@ -263,6 +274,17 @@ internal sealed partial class AttemptRun(
         return end with { LogBytes = await lastWords };
     }
 
+    /// <summary>Only the watch over devices stops an attempt for its memory; the kernel ends it by itself.</summary>
+    private AttemptEnd WithPeak(AttemptEnd end)
+    {
+        var isOfDevice = _stop?.Cause == AttemptEndCause.OutOfMemory;
+        var ranOut = end.Cause == AttemptEndCause.OutOfMemory && !isOfDevice;
+        var others = ranOut || _used?.PeakMemoryBytes is not null
+            ? new PeakUsage(null, null, _used?.PeakMemoryBytes) { RanOutOfMemory = ranOut }
+            : null;
+        return end with { Peak = PeakUsage.Max(_host?.Peak, others), IsDeviceMemory = isOfDevice };
+    }
+
     /// <summary>It failed by itself: was that because another member of its gang was gone?</summary>
     private async Task<bool> IsStoppedWithItsGang()
     {
@@ -275,7 +297,8 @@ internal sealed partial class AttemptRun(
 
     /// <summary>May another attempt go on where this one ended?</summary>
     private static bool GoesOn(AttemptEndCause cause) =>
-        cause is not (AttemptEndCause.Completed or AttemptEndCause.Cancelled or AttemptEndCause.Superseded);
+        cause is not (AttemptEndCause.Completed or AttemptEndCause.Cancelled or AttemptEndCause.Superseded
+            or AttemptEndCause.SetUp or AttemptEndCause.SetupFailed);
 
     /// <summary>Outputs are kept for as long as the region takes them, unless somebody waits for the end.</summary>
     private async Task<AttemptEnd> WithOutputs(AttemptEnd end, Outputs outputs)

@@ -3,6 +3,7 @@ using Lepton.Agent.Data;
 using Lepton.Agent.Devices;
 using Lepton.Agent.Devices.Isolation;
 using Lepton.Agent.Disks;
+using Lepton.Agent.Environments;
 using Lepton.Agent.Keeping;
 using Lepton.Agent.Logs;
 using Lepton.Agent.Processes;
@@ -57,6 +58,10 @@ internal sealed record AttemptTools(
 
     /// <summary>Archives that tasks bring along.</summary>
     public BroughtFiles BroughtFiles { get; } = new(StateFolder, Data);
+
+    public EnvironmentStore Environments { get; init; } = new(StateFolder, Clock);
+
+    public ProcessTable Processes { get; } = new(Clock);
 
     public LastWords LastWords { get; } = new(LogLimits, () => Deadline.Until, Clock);
 

@@ -17,6 +17,11 @@ internal interface IAttemptReports
     {
     }
 
+    /// <summary>It has reached a further rung of early stopping; these are all its scores.</summary>
+    void Reached(AttemptId attempt, ImmutableArray<double> rungs)
+    {
+    }
+
     /// <summary>The region has a new set of its checkpoint files.</summary>
     void Saved(AttemptId attempt, KeptCheckpoint checkpoint);
 

@@ -1,4 +1,5 @@
 using Lepton.Agent.Checkpoints;
+using Lepton.Agent.Environments;
 using Lepton.Agent.Gangs;
 using Lepton.Agent.Keeping;
 using Lepton.Agent.Runners;
@@ -36,8 +37,20 @@ internal sealed class Preparation(AttemptTools tools)
         if (run.Template.Script is { } script) command.Add(folder.WriteScript(script));
         var asks = run.Template.Workdir is { } folderAsked ? Expand(folderAsked) : null;
         var variables = TaskVariables.Make(assignment, tools.Node, folder, restore, tools.Devices.Variables(assignment), Expand, input);
+        var (cache, environment) = tools.Environments.Enter(assignment, user);
+        variables["LEPTON_CACHE_DIR"] = cache;
+        if (environment is not null)
+        {
+            var hasOwnHome = user is null && run.Template.Image is null;
+            command = SetupCommand.Wrap(run, command, environment, hasOwnHome, variables);
+        }
+
         if (user is not null) GiveTo(user, run.Template, folder, variables);
-        return new Workload(assignment, folder, command, asks, variables, secrets, input) { User = user };
+        return new Workload(assignment, folder, command, asks, variables, secrets, input)
+        {
+            User = user,
+            SharedFolders = environment is null ? [cache] : [cache, environment.Home],
+        };
     }
 
     private static void GiveTo(
@@ -54,6 +67,13 @@ internal sealed class Preparation(AttemptTools tools)
 
     private static string? Value(string name, RunSpec run, AttemptFolder folder, string? input)
     {
+        // A build belongs to no single task, and runs no command that could read these.
+        if (run.IsSetupOnly) return "";
+        if (name.StartsWith("results.", StringComparison.Ordinal))
+        {
+            return ResultsFile.Write(name["results.".Length..], run, folder);
+        }
+
         if (name == "input") return input ?? throw new PreparationException("'${input}' is used, but the task has no input.");
         if (name == "index") return TaskVariables.IndexOf(run);
         if (name == "checkpoint") return folder.Checkpoint;

@@ -11,7 +11,7 @@ internal static class SingleOutputs
     {
         foreach (var group in run.Upstream.OrEmpty().GroupBy(output => output.Group))
         {
-            if (group.ToList() is not [{ IndexInGroup: 0 }]) continue;
+            if (group.ToList() is not [{ IndexInGroup: 0, Artifacts.IsEmpty: false }]) continue;
             var (top, text) = (Staging.GroupFolder(group.Key, folder), SpecWords.Of(run.Template));
             foreach (var entry in new DirectoryInfo(Path.Combine(top, "0")).EnumerateFileSystemInfos())
             {

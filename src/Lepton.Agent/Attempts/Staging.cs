@@ -82,6 +82,7 @@ internal sealed class Staging(IRegionData data, RegionId region)
         if (run.Upstream.IsDefaultOrEmpty) return;
         foreach (var output in run.Upstream)
         {
+            if (output.Result is { Phase: not TaskPhase.Succeeded }) continue;
             var target = Path.Combine(GroupFolder(output.Group, folder), output.IndexInGroup.ToString(System.Globalization.CultureInfo.InvariantCulture));
             Directory.CreateDirectory(target);
             foreach (var artifact in await All(output, folder, cancel))

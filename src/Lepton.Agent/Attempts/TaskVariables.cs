@@ -77,7 +77,7 @@ internal static class TaskVariables
     }
 
     private static string NameOf(string prefix, string name) =>
-        prefix + name.Replace('-', '_').ToUpperInvariant();
+        prefix + VariableNames.PartOf(name);
 
     /// <summary>A shell passes on only names of this form, and ours are ours.</summary>
     private static string Checked(string name)

@@ -63,7 +63,8 @@ internal sealed class ContainerEngine(EngineKind kind, string program, string st
     /// <summary>The command in a container of its own, as the shim starts it. The container is noted in the attempt's folder.</summary>
     public IReadOnlyList<string> Wrap(
         Assignment assignment, AttemptFolder folder, IReadOnlyList<string> command, string workFolder, IReadOnlyDictionary<string, string> variables, string? input, ContainerDevices devices, IEnumerable<string>? secrets = null,
-        TeamUser? team = null)
+        TeamUser? team = null,
+        IReadOnlyList<string>? shared = null)
     {
         var (ofLine, ofArgument) = (new List<string>(), new Dictionary<string, string>());
         foreach (var (name, value) in variables)
@@ -88,7 +89,7 @@ internal sealed class ContainerEngine(EngineKind kind, string program, string st
             EnvironmentFile = environmentFile,
             LongValues = ofArgument,
             Handed = [.. secrets ?? []],
-            Mounts = Mounts(folder, input),
+            Mounts = Mounts(folder, input, shared ?? []),
             Devices = devices,
             Team = team,
             InfiniBand = InfiniBand.OfThisMachine(kind),
@@ -108,10 +109,11 @@ internal sealed class ContainerEngine(EngineKind kind, string program, string st
         }
     }
 
-    private static List<(string, bool)> Mounts(AttemptFolder folder, string? input)
+    private static List<(string, bool)> Mounts(AttemptFolder folder, string? input, IReadOnlyList<string> shared)
     {
         File.AppendAllText(folder.Metrics, "");        // a file is mounted as it is: it must be there
         var mounts = new List<(string Path, bool ReadOnly)> { (folder.Work, false), (folder.Out, false), (folder.Checkpoint, false), (folder.Metrics, false) };
+        mounts.AddRange(shared.Select(path => (path, false)));
         if (Directory.Exists(folder.Inputs)) mounts.Add((folder.Inputs, true));
         if (Directory.Exists(folder.Restore)) mounts.Add((folder.Restore, true));
         if (input is not null && !input.StartsWith(folder.Home + Path.DirectorySeparatorChar, StringComparison.Ordinal))

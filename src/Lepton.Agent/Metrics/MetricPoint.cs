@@ -23,11 +23,11 @@ internal readonly partial record struct MetricPoint(string Name, double Value, l
     public static bool IsKept(MetricPoint point) => point.Name.Length > 0 && !point.Name.Any(char.IsControl);
 
     /// <summary>Python writes NaN and Infinity without quotes, which JSON does not allow.</summary>
-    private static byte[] Quoted(ReadOnlySpan<byte> json) =>
+    public static byte[] Quoted(ReadOnlySpan<byte> json) =>
         Encoding.UTF8.GetBytes(BareWord().Replace(Encoding.UTF8.GetString(json), "\"$0\""));
 
     /// <summary>Reads a number, and the words that C, Python and R write for those that are not finite.</summary>
-    private static double? NumberOf(string text) => text.TrimStart('+', '-').ToUpperInvariant() switch
+    public static double? NumberOf(string text) => text.TrimStart('+', '-').ToUpperInvariant() switch
     {
         "NAN" => double.NaN,
         "INF" or "INFINITY" => text[0] == '-' ? double.NegativeInfinity : double.PositiveInfinity,

@@ -40,8 +40,11 @@ internal sealed class MetricsFile(string path)
 
             foreach (var line in buffer.AsSpan(0, whole).Split((byte)'\n'))
             {
-                if (MetricPoint.OfLine(buffer.AsMemory(line)) is { } point) take(point, Position + line.End.Value + 1);
-                else Pass(buffer.AsSpan(line));
+                var points = MetricPoint.OfLine(buffer.AsMemory(line)) is { } one
+                    ? [one]
+                    : SeveralMetrics.OfLine(buffer.AsSpan(line));
+                foreach (var point in points) take(point, Position + line.End.Value + 1);
+                if (points.Count == 0) Pass(buffer.AsSpan(line));
             }
 
             Position += whole;

@@ -2,6 +2,7 @@ using System.Collections.Immutable;
 using System.Globalization;
 using Lepton.Agent.Attempts;
 using Lepton.Model;
+using Lepton.Scheduling.Sweeps;
 
 namespace Lepton.Agent.Metrics;
 
@@ -24,6 +25,8 @@ internal sealed class RunMetrics
     private readonly MetricsFile _file;
     private readonly EventFolder _events;
     private readonly SeriesFile _series;
+    private readonly EarlyStopping? _rule;
+    private readonly RungScores? _rungs;
     private readonly SortedDictionary<string, MetricValue> _last = new(StringComparer.Ordinal);
     private readonly HashSet<string> _told = new(StringComparer.Ordinal);
     private Dictionary<string, long>? _before;
@@ -35,11 +38,20 @@ internal sealed class RunMetrics
         (_folder, _time, _hasSecrets) = (folder, time, template?.Secrets is { Count: > 0 });
         _file = new(folder.Metrics);
         _series = new(folder.Series);
+        if (template?.EarlyStopping is { } rule) (_rule, _rungs) = (rule, new RungScores(rule));
         _events = new(folder, template?.Outputs.OrEmpty() ?? [], new CurveNames(Rename), time);
     }
 
     /// <summary>The last value of each name. Any thread may read it.</summary>
     public ImmutableArray<MetricValue> Values => _values;
+
+    /// <summary>The scores at the rungs of early stopping. Any thread may read them.</summary>
+    public ImmutableArray<double> Rungs => _rungs?.Scores ?? [];
+
+    /// <summary>Says why early stopping has never judged the task; null: it has, or there is none.</summary>
+    public string? Unjudged() => _rule is null || !Rungs.IsEmpty
+        ? null
+        : $"earlyStopping never judged this task: it reported no '{_rule.Metric}' at step {_rule.MinSteps} or later";
 
     /// <summary>Begins with what earlier attempts had reported when the restored checkpoint was saved.</summary>
     public void Inherit(IEnumerable<MetricValue> earlier)
@@ -86,7 +98,7 @@ internal sealed class RunMetrics
             // A quote that is cut or escaped could show a secret in spite of the mask.
             var quote = _hasSecrets ? "" : $": '{line}'";
             yield return $"a line of LEPTON_METRICS_FILE is not a metric and is ignored, as are all like it{quote}. "
-                + "Write {\"name\":\"loss\",\"value\":0.25,\"step\":40}, or: loss 0.25 40";
+                + "Write {\"loss\":0.25,\"step\":40}, or: loss 0.25 40";
         }
 
         if (_dropped is { } name)
@@ -114,6 +126,7 @@ internal sealed class RunMetrics
         }
 
         _last[point.Name] = MetricValue.Of(point.Name, point.Value, point.Step);
+        _rungs?.Take(point.Name, point.Value, point.Step);
         if (isNew) _series.Add(point, now);
         return true;
     }

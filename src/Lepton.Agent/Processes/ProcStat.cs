@@ -10,6 +10,9 @@ internal readonly record struct ProcStat(int Pid, char State, int Parent, int Gr
     /// <summary>Clock ticks a second, the same on every Linux that .NET runs on.</summary>
     public const int TicksPerSecond = 100;
 
+    /// <summary>The time it has computed, with that of the children it has waited for (fields 14 to 17).</summary>
+    public long CpuTicks { get; init; }
+
     /// <summary>A zombie keeps its line and its start time, but runs no more.</summary>
     public bool IsLiving => State is not ('Z' or 'X' or 'x');
 
@@ -44,7 +47,10 @@ internal readonly record struct ProcStat(int Pid, char State, int Parent, int Gr
             else if (!Utf8Parser.TryParse(field, out fields[i], out _)) return null;
             rest = end < 0 ? default : rest[(end + 1)..];
         }
-        return new ProcStat(pid, state, (int)fields[1], (int)fields[2], (int)fields[3], fields[19]);
+        return new ProcStat(pid, state, (int)fields[1], (int)fields[2], (int)fields[3], fields[19])
+        {
+            CpuTicks = fields[11] + fields[12] + fields[13] + fields[14],
+        };
     }
 
     public static ProcStat? ParseRest(int pid, string rest) => ParseRest(pid, Encoding.ASCII.GetBytes(rest));

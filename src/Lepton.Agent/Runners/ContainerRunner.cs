@@ -32,7 +32,8 @@ internal sealed class ContainerRunner(AttemptTools tools) : IRunner
             workload.Input,
             tools.Devices.ForContainer(assignment),
             workload.Secrets.Keys,
-            workload.User);
+            workload.User,
+            workload.SharedFolders);
         var container = engine.ContainerOf(workload.Attempt);
         var launch = _sessions.LaunchOf(workload, folder.Work, command, OfClient(workload)) with { IsClient = true };
         return async () =>

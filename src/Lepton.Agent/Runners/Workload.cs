@@ -20,6 +20,9 @@ internal sealed record Workload(
     /// <summary>The user of the task's team; null: it runs as the agent's user.</summary>
     public TeamUser? User { get; init; }
 
+    /// <summary>Folders of the node that outlive the task, and that it may write to.</summary>
+    public IReadOnlyList<string> SharedFolders { get; init; } = [];
+
     public AttemptId Attempt => Assignment.Attempt;
 
     public TaskTemplate Template => Assignment.Run.Template;

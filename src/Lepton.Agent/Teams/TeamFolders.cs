@@ -1,6 +1,7 @@
 using System.Diagnostics;
 using System.Text;
 using Lepton.Agent.Attempts;
+using Lepton.Agent.Environments;
 using Lepton.Agent.Keeping;
 using Lepton.Linux;
 
@@ -21,7 +22,16 @@ internal static class TeamFolders
     /// <summary>Lets other users pass through the state folder, after everything in it is closed to them.</summary>
     public static void Open(string stateFolder)
     {
-        string[] passed = [HomesIn(stateFolder), AttemptFolder.Root(stateFolder), TaskPaths.Root(stateFolder)];
+        string[] passed =
+        [
+            HomesIn(stateFolder), AttemptFolder.Root(stateFolder), TaskPaths.Root(stateFolder),
+            EnvironmentStore.EnvironmentsIn(stateFolder), EnvironmentStore.CachesIn(stateFolder),
+        ];
+        foreach (var kept in passed[^2..].Where(Directory.Exists).SelectMany(Directory.GetDirectories))
+        {
+            FileRights.MakePrivate(kept);
+        }
+
         foreach (var entry in Directory.GetFileSystemEntries(stateFolder).Except(passed)) FileRights.MakePrivate(entry);
         foreach (var folder in AttemptFolder.All(stateFolder).Where(folder => !IsOfTeam(folder)))
         {

@@ -1,0 +1,63 @@
+using System.Globalization;
+using Lepton.Model;
+
+namespace Lepton.Agent.Environments;
+
+/// <summary>Wraps a task's command so that it runs in its environment, which is built first if it is missing.</summary>
+internal static class SetupCommand
+{
+    private static readonly string s_enter = Script("enter.sh"), s_build = Script("build.sh");
+
+    /// <summary>A build reaches package indexes as the machine does.</summary>
+    private static readonly string[] s_network =
+    [
+        "HTTP_PROXY", "HTTPS_PROXY", "NO_PROXY", "http_proxy", "https_proxy", "no_proxy", "SSL_CERT_FILE",
+        "SSL_CERT_DIR", "REQUESTS_CA_BUNDLE",
+    ];
+
+    /// <param name="hasOwnHome">The task has the home folder of the agent's user, with the caches of its tools.</param>
+    public static List<string> Wrap(
+        RunSpec run, List<string> command, HeldEnvironment held, bool hasOwnHome, IDictionary<string, string> variables)
+    {
+        var setup = run.Template.Setup!;
+        variables["LEPTON_ENV_HOME"] = held.Home;
+        variables["LEPTON_ENV_DIR"] = Path.Combine(held.Home, "env");
+        if (setup.HasSourceFolder)
+        {
+            var project = Path.Combine(variables["LEPTON_FILES_DIR"], Path.GetDirectoryName(setup.File) ?? "");
+            variables.TryAdd("PYTHONPATH", Path.Combine(project, "src"));
+        }
+
+        if (!held.WasReady) AddBuild(run.Template, hasOwnHome, variables);
+        return ["/bin/sh", "-c", s_enter, "sh", .. run.IsSetupOnly ? [] : command];
+    }
+
+    private static void AddBuild(TaskTemplate template, bool hasOwnHome, IDictionary<string, string> variables)
+    {
+        var setup = template.Setup!;
+        variables["LEPTON_SETUP_BUILD"] = s_build;
+        variables["LEPTON_SETUP_KIND"] = setup.Kind.ToString();
+        variables["LEPTON_SETUP_SECONDS"] = setup.TimeLimit.TotalSeconds.ToString("0", CultureInfo.InvariantCulture);
+        variables["LEPTON_SETUP_FILE"] = setup.File ?? "";
+        variables["LEPTON_SETUP_SCRIPT"] = setup.Script ?? "";
+        variables["LEPTON_SETUP_PYTHON"] = setup.Python ?? "";
+        variables["LEPTON_SETUP_PIP"] = setup.UsesPip ? "yes" : "";
+        variables["LEPTON_SETUP_OWN_CACHES"] = hasOwnHome ? "" : "yes";
+
+        // An image has no certificate files of this machine.
+        foreach (var name in s_network.Where(name => template.Image is null || IsProxy(name)))
+        {
+            if (Environment.GetEnvironmentVariable(name) is { Length: > 0 } value) variables.TryAdd(name, value);
+        }
+    }
+
+    private static bool IsProxy(string name) => name.EndsWith("_proxy", StringComparison.OrdinalIgnoreCase);
+
+    private static string Script(string name)
+    {
+        using var resource = typeof(SetupCommand).Assembly.GetManifestResourceStream(name)
+            ?? throw new InvalidOperationException($"The script {name} is missing in the assembly.");
+        using var reader = new StreamReader(resource);
+        return reader.ReadToEnd();
+    }
+}

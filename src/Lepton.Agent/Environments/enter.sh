@@ -1,0 +1,37 @@
+#!/bin/sh
+# Runs a task's command in its environment, and builds that first if it is missing. Without a command it only builds.
+# The agent passes this text to `sh -c`, also inside containers, so it needs no file there.
+
+if [ ! -e "$LEPTON_ENV_HOME/ready" ]; then
+  for tool in flock timeout; do
+    command -v $tool >/dev/null || { echo "$tool is missing. Install util-linux and coreutils." >&2; exit 1; }
+  done
+  (
+    flock 9
+    [ ! -e "$LEPTON_ENV_HOME/ready" ] || exit 0
+    echo "[lepton: building the environment from ${LEPTON_SETUP_FILE:-the script of the spec}]"
+    timeout -k 10 "$LEPTON_SETUP_SECONDS" /bin/sh -ec "$LEPTON_SETUP_BUILD" 9>&- || {
+      code=$?
+      [ $code != 124 ] || echo "The time limit of $LEPTON_SETUP_SECONDS s passed. Raise setup.timeLimit." >&2
+      exit $code
+    }
+    : >"$LEPTON_ENV_HOME/ready"
+    echo "[lepton: the environment is ready]"
+  ) 9>>"$LEPTON_ENV_HOME/lock" || exit
+fi
+[ $# != 0 ] || exit 0
+
+export PATH="$LEPTON_ENV_DIR/bin${PATH:+:$PATH}"
+[ ! -e "$LEPTON_ENV_DIR/pyvenv.cfg" ] || export VIRTUAL_ENV="$LEPTON_ENV_DIR"
+[ ! -d "$LEPTON_ENV_DIR/conda-meta" ] || export CONDA_PREFIX="$LEPTON_ENV_DIR"
+unset LEPTON_ENV_HOME LEPTON_SETUP_BUILD LEPTON_SETUP_KIND LEPTON_SETUP_FILE LEPTON_SETUP_SCRIPT \
+  LEPTON_SETUP_PYTHON LEPTON_SETUP_PIP LEPTON_SETUP_SECONDS LEPTON_SETUP_OWN_CACHES
+
+# Conda packages set variables by scripts of their own, which are often written for bash.
+for script in "$LEPTON_ENV_DIR"/etc/conda/activate.d/*.sh; do
+  [ -e "$script" ] || break
+  # shellcheck disable=SC2016 # The inner shell expands these.
+  exec "$(command -v bash || echo sh)" -c \
+    'for s in "$LEPTON_ENV_DIR"/etc/conda/activate.d/*.sh; do . "$s"; done; exec "$@"' sh "$@"
+done
+exec "$@"
