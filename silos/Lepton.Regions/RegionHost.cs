@@ -5,6 +5,7 @@ using Lepton.Dashboard;
 using Lepton.Gateway;
 using Lepton.Grains;
 using Lepton.Hosting;
+using Lepton.Hosting.Webhooks;
 using Lepton.Identity;
 using Lepton.Links;
 using Lepton.Regions.Secrets;
@@ -18,8 +19,8 @@ using Microsoft.Extensions.DependencyInjection;
 using Microsoft.Extensions.Hosting;
 using Microsoft.Extensions.Logging;
 using Microsoft.Extensions.Logging.Console;
-using Orleans.Streams;
 using Orleans.Configuration;
+using Orleans.Streams;
 
 namespace Lepton.Regions;
 
@@ -184,6 +185,7 @@ public sealed class RegionHost : IAsyncDisposable
         services.AddLeptonArtifacts(configuration.ToArtifacts());
         services.AddLeptonLogs(configuration.ToLogs());
         services.AddLeptonRetention(configuration.Retention);
+        services.AddLeptonWebhooks(configuration.Webhooks ?? []);
         services.AddSingleton<NewStoreWatch>();
         if (!configuration.IsSeatOnly)
         {

@@ -58,6 +58,7 @@ public static class LeptonApi
         TaskEndpoints.Map(api);
         LogEndpoints.Map(api);
         OutputEndpoints.Map(api);
+        CheckpointEndpoints.Map(api);
         MetricEndpoints.Map(api);
         JobEndpoints.Map(api);
         FleetEndpoints.Map(api);

@@ -35,6 +35,10 @@ public interface ILeptonJobs
     Task<SubmitAccepted> RetryJobAsync(string id, RetryOptions options, CancellationToken cancel = default) =>
         throw new NotSupportedException($"{GetType().Name} runs no job again.");
 
+    /// <summary>Protects a job with its outputs, checkpoints and logs from retention, or ends that.</summary>
+    Task<JobDetail> KeepJobAsync(string id, bool keep = true, CancellationToken cancel = default) =>
+        throw new NotSupportedException($"{GetType().Name} keeps no job.");
+
     /// <summary>Asks all tasks of a job to end. Returns when the wish is durable; the tasks end later.</summary>
     Task<CancelAccepted> CancelJobAsync(string id, CancelOptions options, CancellationToken cancel = default);
 }

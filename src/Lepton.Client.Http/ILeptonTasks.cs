@@ -39,4 +39,13 @@ public interface ILeptonTasks
     /// </summary>
     Task<OutputContent> OpenOutputAsync(string id, string name, long offset = 0, CancellationToken cancel = default) =>
         throw new NotSupportedException($"{GetType().Name} gives no outputs.");
+
+    /// <summary>The checkpoints that the task has saved and its regions keep; also while it runs.</summary>
+    Task<TaskCheckpoints> ListCheckpointsAsync(string id, CancellationToken cancel = default) =>
+        throw new NotSupportedException($"{GetType().Name} gives no checkpoints.");
+
+    /// <summary>Opens a file of the checkpoint with this id, as <see cref="OpenOutputAsync"/> does.</summary>
+    Task<OutputContent> OpenCheckpointFileAsync(
+        string id, string checkpoint, string name, long offset = 0, CancellationToken cancel = default) =>
+        throw new NotSupportedException($"{GetType().Name} gives no checkpoints.");
 }

@@ -239,6 +239,9 @@ public sealed class ClusterLepton : ILepton
     public Task<JobDetail> GetJobAsync(string id, CancellationToken cancel = default) =>
         _topics.Jobs.GetJobAsync(id, cancel);
 
+    public Task<JobDetail> KeepJobAsync(string id, bool keep = true, CancellationToken cancel = default) =>
+        _topics.Jobs.KeepJobAsync(id, keep, cancel);
+
     public Task<JobProgress> GetProgressAsync(string id, CancellationToken cancel = default) =>
         _topics.Jobs.GetProgressAsync(id, cancel);
 
@@ -271,6 +274,13 @@ public sealed class ClusterLepton : ILepton
 
     public Task<TaskComparison> CompareAsync(TaskFilter filter, CancellationToken cancel = default) =>
         _topics.Comparisons.CompareAsync(filter, cancel);
+
+    public Task<TaskCheckpoints> ListCheckpointsAsync(string id, CancellationToken cancel = default) =>
+        _topics.Checkpoints.ListAsync(id, cancel);
+
+    public Task<OutputContent> OpenCheckpointFileAsync(
+        string id, string checkpoint, string name, long offset = 0, CancellationToken cancel = default) =>
+        _topics.Checkpoints.OpenAsync(id, checkpoint, name, offset, cancel);
 
     public Task<OutputContent> OpenOutputAsync(
         string id, string name, long offset = 0, CancellationToken cancel = default) =>

@@ -54,7 +54,11 @@ internal static class WireMap
         task.StartedAt,
         task.EndedAt,
         name => task.Metrics.FirstOrDefault(m => m.Name == name)?.Value,
-        name => task.Parameters?.GetValueOrDefault(name)) { NonFinite = task.NonFiniteMetrics?.Keys };
+        name => task.Parameters?.GetValueOrDefault(name))
+    {
+        NonFinite = task.NonFiniteMetrics?.Keys,
+        StoppedEarly = task.StoppedEarly == true,
+    };
 
     public static JobDetail Of(JobDescription j) => new()
     {
@@ -80,11 +84,17 @@ internal static class WireMap
                 Cancelled = g.Cancelled,
                 Superseded = g.Superseded > 0 ? g.Superseded : null,
                 Ready = g.Ready,
+                StoppedEarly = g.StoppedEarly > 0 ? g.StoppedEarly : null,
+                Usage = UsageMap.Of(j.Spec.Groups.First(one => one.Name == g.Name).Template.Demand, g.Peak),
             }),
         ],
         Message = Said(j.Message),
         RetryOf = j.Spec.Earlier?.Job.ToString(),
         Spec = j.Spec.Source,
+        Kept = j.IsKept == true ? true : null,
+        ExpiresAt = j.ExpiresAt,
+        WaitsFor = j.Awaited.IsDefaultOrEmpty || j.EndedAt is not null ? null : [.. j.Awaited.Select(a => $"{a}")],
+        Webhooks = j.Spec.Notify.IsDefaultOrEmpty ? null : [.. j.Spec.Notify.Select(name => WebhookOf(name, j))],
     };
 
     public static TaskSummary Of(TaskItem t) => new()
@@ -110,6 +120,7 @@ internal static class WireMap
         Parameters = t.Parameters is { Count: > 0 } parameters ? parameters : null,
         Number = t.Number,
         NameInJob = t.NameInJob,
+        StoppedEarly = t.StoppedEarly ? true : null,
         Metrics = MetricMap.Finite(t.Metrics),
         NonFiniteMetrics = MetricMap.NonFinite(t.Metrics),
         Artifacts = Of(t.Artifacts),
@@ -122,6 +133,7 @@ internal static class WireMap
         var end = row?.Current?.End;
         var phase = PhaseOf(task, job, row, live);
         if (phase.IsTerminal()) live = null;
+        var awaits = phase == TaskPhase.Pending ? AwaitedJobs.Words(job.Awaited) : null;
         return new TaskDetail
         {
             Id = task.ToString(),
@@ -129,8 +141,8 @@ internal static class WireMap
             Name = job.Spec.TaskCount == 1 ? job.Spec.Name : $"{job.Spec.Name}/{group.Name}",
             Group = group.Name,
             State = phase.ToString(),
-            Reason = live?.Reason?.ToString(),
-            Evidence = Said(live?.Evidence),
+            Reason = live?.Reason?.ToString() ?? (awaits is null ? null : nameof(PendingReason.WaitingForDependency)),
+            Evidence = Said(live?.Evidence) ?? awaits,
             Region = (live?.Region ?? row?.Current?.Region)?.Value,
             Node = (live?.Node ?? row?.Current?.Node)?.ToString(),
             Attempt = Math.Max(live?.Attempt ?? 0, row?.Attempt ?? 0),
@@ -146,6 +158,7 @@ internal static class WireMap
             Parameters = group.ParametersOf(task.Index) is { Count: > 0 } parameters ? parameters : null,
             Number = job.Spec.NumberOf(task.Index),
             NameInJob = job.Spec.NameOf(task.Index),
+            StoppedEarly = row is { Phase: TaskPhase.Succeeded, StoppedEarly: not null } ? true : null,
             Metrics = MetricMap.Finite(row?.Metrics ?? []),
             NonFiniteMetrics = MetricMap.NonFinite(row?.Metrics ?? []),
             Artifacts = Of(group.Publishes(task.Index, job.Accepted) ? end?.Artifacts ?? [] : []),
@@ -248,6 +261,13 @@ internal static class WireMap
         Abilities = n.Abilities.IsDefault ? null : n.Abilities,
         Teams = n.Teams.IsDefaultOrEmpty ? null : [.. n.Teams.Select(team => team.Value)],
         TeamIsolation = n.TeamIsolation.ToString(),
+    };
+
+    private static JobWebhook WebhookOf(string name, JobDescription job) => job.Webhooks?.GetValueOrDefault(name) switch
+    {
+        null => new() { Name = name, State = "Pending" },
+        "" => new() { Name = name, State = "Delivered" },
+        var why => new() { Name = name, State = "Failed", Message = why },
     };
 
     /// <summary>What was never dispatched has no record of its own: its job's says it.</summary>

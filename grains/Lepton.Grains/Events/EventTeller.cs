@@ -44,6 +44,7 @@ internal sealed class EventTeller
     private IEnumerable<EventRow> Of(TaskRow task, DateTimeOffset now)
     {
         if (task.Current is not { End: { Cause: not AttemptEndCause.Completed } end } run || end.Cause == AttemptEndCause.NotStarted) yield break;
+        if (end.Cause is AttemptEndCause.SetUp or AttemptEndCause.StoppedEarly) yield break;
         if (end.Cause is AttemptEndCause.Cancelled || !_told.IsNew($"{task.Task}#{run.Number}")) yield break;
         var isPassing = end.Cause is AttemptEndCause.Preempted or AttemptEndCause.Migrated
             or AttemptEndCause.Superseded or AttemptEndCause.Resized;

@@ -3,6 +3,7 @@ using Lepton.Grains.Placement;
 using Lepton.Model;
 using Lepton.Scheduling.Queueing;
 using Lepton.Scheduling.StateMachines.Jobs;
+using Microsoft.Extensions.DependencyInjection;
 using Orleans;
 using Orleans.Runtime;
 
@@ -45,10 +46,16 @@ public sealed class JobGrain(GrainSetup setup) : MachineGrain(setup), IJobGrain
         return base.OnDeactivateAsync(reason, cancellationToken);
     }
 
-    public override Task<Reply> Ask(Message message) =>
-        message is SubmitJob submit && Machine is { Row: null } && Setup.Now.Backlog is { } limits
-            ? SubmitWithin(submit, limits)
-            : base.Ask(message);
+    public override Task<Reply> Ask(Message message) => message switch
+    {
+        SubmitJob submit when Machine is { Row: null } && Setup.Now.Backlog is { } limits =>
+            SubmitWithin(submit, limits),
+
+        // The machine owes the call, and its host makes it.
+        CallWebhook call when Machine?.Row is JobRow { EndedAt: not null } ended
+            && ServiceProvider.GetService<IWebhookCaller>() is { } webhooks => webhooks.Deliver(call.Name, ended),
+        _ => base.Ask(message),
+    };
 
     private protected override void Written(Row row)
     {

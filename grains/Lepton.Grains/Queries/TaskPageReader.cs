@@ -247,8 +247,11 @@ internal sealed class TaskPageReader
         {
             var (phase, message) = TaskDerivation.Of(job, index, hasRow: false)!.Value;
             var ended = phase.IsTerminal() ? job.EndedAt : null;
+            var awaits = phase == TaskPhase.Pending ? AwaitedJobs.Words(job.Awaited) : null;
             return new TaskItem(task, name, group.Name, phase, null, null, 0, null, null, job.SubmittedAt, null, ended, null, message, group.Template.Demand, [], [])
             {
+                Reason = awaits is null ? null : PendingReason.WaitingForDependency,
+                Evidence = awaits,
                 Parameters = group.ParametersOf(index),
                 NameInJob = job.Spec.NameOf(index),
                 Number = job.Spec.NumberOf(index),
@@ -265,6 +268,7 @@ internal sealed class TaskPageReader
             end?.StartedAt, row.EndedAt, end?.ExitCode, said, group.Template.Demand, row.Metrics,
             group.Publishes(index, job.Accepted) ? end?.Artifacts ?? [] : [])
         {
+            StoppedEarly = row is { Phase: TaskPhase.Succeeded, StoppedEarly: not null },
             Parameters = group.ParametersOf(index),
             NameInJob = job.Spec.NameOf(index),
             Number = job.Spec.NumberOf(index),

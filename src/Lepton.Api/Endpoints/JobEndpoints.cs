@@ -33,6 +33,12 @@ internal static class JobEndpoints
                 + "Answers once the new job is durable. Repeating with the same Idempotency-Key meets the same job.")
             .Takes("failed", "set")
             .Produces<SubmitAccepted>(StatusCodes.Status202Accepted).Fails(404, 409, 415, 422);
+        api.MapPut("/jobs/{id}/keep", (string id, ILepton l, CancellationToken c) => Keep(id, true, l, c))
+            .WithName("KeepJob").WithTags("jobs").WithSummary("Protect the job, its outputs and logs from retention")
+            .Takes().Produces<JobDetail>().Fails(404, 409, 415);
+        api.MapDelete("/jobs/{id}/keep", (string id, ILepton l, CancellationToken c) => Keep(id, false, l, c))
+            .WithName("ReleaseJob").WithTags("jobs").WithSummary("Leave the job to retention again")
+            .Takes().Produces<JobDetail>().Fails(404, 409, 415);
         api.MapDelete("/jobs/{id}", Cancel)
             .WithName("CancelJob").WithTags("jobs")
             .WithSummary("Ask all tasks of the job to end; answers once the request is durable")
@@ -88,6 +94,9 @@ internal static class JobEndpoints
         response.Headers.Location = $"{LeptonApi.Prefix}/jobs/{accepted.Job}";
         return Results.Json(accepted, LeptonJson.Default.SubmitAccepted, statusCode: StatusCodes.Status202Accepted);
     }
+
+    private static async Task<IResult> Keep(string id, bool keep, ILepton lepton, CancellationToken cancel) =>
+        Results.Json(await lepton.KeepJobAsync(Answers.Id(id), keep, cancel), LeptonJson.Default.JobDetail);
 
     private static async Task<IResult> Cancel(
         string id, string? reason, bool? force, string? state, ILepton lepton, CancellationToken cancel)

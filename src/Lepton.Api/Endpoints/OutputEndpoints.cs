@@ -24,7 +24,7 @@ internal static class OutputEndpoints
                 Read(Answers.Id(id), name, http, lepton, cancel))).WithName("ReadOutputById");
     }
 
-    private static RouteHandlerBuilder Describe(RouteHandlerBuilder endpoint) => endpoint
+    public static RouteHandlerBuilder Describe(RouteHandlerBuilder endpoint) => endpoint
         .WithTags("tasks")
         .WithSummary("An output file of a task, by its name")
         .WithDescription("Takes ranges. Its ETag is the SHA-256 of the whole file.")
@@ -33,11 +33,13 @@ internal static class OutputEndpoints
         .Produces<string>(StatusCodes.Status206PartialContent, Binary)
         .Fails(404, 409, 416);
 
-    /// <remarks>Whatever a task writes is data: a browser saves it and runs nothing of it.</remarks>
     private static async Task<IResult> Read(
-        string id, string name, HttpContext http, ILepton lepton, CancellationToken cancel)
+        string id, string name, HttpContext http, ILepton lepton, CancellationToken cancel) =>
+        Send(await lepton.OpenOutputAsync(id, name, cancel: cancel), name, http);
+
+    /// <remarks>Whatever a task writes is data: a browser saves it and runs nothing of it.</remarks>
+    public static IResult Send(OutputContent output, string name, HttpContext http)
     {
-        var output = await lepton.OpenOutputAsync(id, name, cancel: cancel);
         http.Response.RegisterForDisposeAsync(output);
         http.Response.Headers.XContentTypeOptions = "nosniff";
         return Results.Stream(

@@ -67,11 +67,17 @@ internal static class RouteRules
         GET     api/v1/tasks/{id}/metrics                           viewer
         GET     api/v1/tasks/{job}/{index:int}/outputs/{**name}     viewer
         GET     api/v1/tasks/{id}/outputs/{**name}                  viewer
+        GET     api/v1/tasks/{job}/{index:int}/checkpoints          viewer
+        GET     api/v1/tasks/{id}/checkpoints                       viewer
+        GET     api/v1/tasks/{job}/{index:int}/checkpoints/{checkpoint}/{**name} viewer
+        GET     api/v1/tasks/{id}/checkpoints/{checkpoint}/{**name} viewer
         POST    api/v1/tasks:validate                               viewer
         GET     api/v1/secrets                                      viewer
 
         POST    api/v1/tasks                                        submitter
         POST    api/v1/jobs/{id}:retry                              submitter
+        PUT     api/v1/jobs/{id}/keep                               submitter
+        DELETE  api/v1/jobs/{id}/keep                               submitter
         POST    api/v1/secrets                                      submitter
         DELETE  api/v1/secrets/{name}                               submitter
         DELETE  api/v1/jobs/{id}                                    submitter

@@ -36,6 +36,20 @@ public sealed partial class HttpLepton
     public Task<JobDetail> GetJobAsync(string id, CancellationToken cancel = default) =>
         Get($"api/v1/jobs/{Query.Segments(id)}", LeptonJson.Default.JobDetail, cancel);
 
+    public Task<JobDetail> KeepJobAsync(string id, bool keep = true, CancellationToken cancel = default)
+    {
+        var path = $"api/v1/jobs/{Query.Segments(id)}/keep";
+        return Read(
+            () => keep
+                ? new HttpRequestMessage(HttpMethod.Put, path)
+                {
+                    Content = new StringContent("{}", Encoding.UTF8, "application/json"),
+                }
+                : new HttpRequestMessage(HttpMethod.Delete, path),
+            LeptonJson.Default.JobDetail,
+            cancel);
+    }
+
     public Task<JobProgress> GetProgressAsync(string id, CancellationToken cancel = default) =>
         Get($"api/v1/jobs/{Query.Segments(id)}/progress", LeptonJson.Default.JobProgress, cancel);
 

@@ -92,10 +92,20 @@ public sealed partial class HttpLepton
         };
     }
 
-    public async Task<OutputContent> OpenOutputAsync(
-        string id, string name, long offset = 0, CancellationToken cancel = default)
+    public Task<TaskCheckpoints> ListCheckpointsAsync(string id, CancellationToken cancel = default) =>
+        Get($"{TaskPath(id)}/checkpoints", LeptonJson.Default.TaskCheckpoints, cancel);
+
+    public Task<OutputContent> OpenCheckpointFileAsync(
+        string id, string checkpoint, string name, long offset = 0, CancellationToken cancel = default) =>
+        OpenFile($"{TaskPath(id)}/checkpoints/{Query.Segments($"{checkpoint}/{name}")}", id, name, offset, cancel);
+
+    public Task<OutputContent> OpenOutputAsync(
+        string id, string name, long offset = 0, CancellationToken cancel = default) =>
+        OpenFile($"{TaskPath(id)}/outputs/{Query.Segments(name)}", id, name, offset, cancel);
+
+    private async Task<OutputContent> OpenFile(
+        string path, string id, string name, long offset, CancellationToken cancel)
     {
-        var path = $"{TaskPath(id)}/outputs/{Query.Segments(name)}";
         var response = await _wire.Send(
             () =>
             {

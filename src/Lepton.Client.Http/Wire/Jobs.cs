@@ -112,6 +112,18 @@ public sealed record JobDetail : JobSummary
     /// <summary>Canonical YAML; submits again as it is.</summary>
     [JsonPropertyOrder(1)]
     public required string Spec { get; init; }
+
+    /// <summary>Retention leaves the job, its outputs, checkpoints and logs alone. Absent: it does not.</summary>
+    public bool? Kept { get; init; }
+
+    /// <summary>When retention removes the job and its outputs. Absent: it is not over, or it is kept.</summary>
+    public DateTimeOffset? ExpiresAt { get; init; }
+
+    /// <summary>The other jobs that it still waits for. Absent: none.</summary>
+    public ImmutableArray<string>? WaitsFor { get; init; }
+
+    /// <summary>The webhooks that its spec names. Absent: none.</summary>
+    public ImmutableArray<JobWebhook>? Webhooks { get; init; }
 }
 
 /// <summary>Progress of one named task of a job. What is in no count is pending or in flight.</summary>
@@ -135,6 +147,12 @@ public sealed record JobGroup
 
     /// <summary>How many of its tasks run at a time. Absent: the job sets no size.</summary>
     public ElasticState? Elastic { get; init; }
+
+    /// <summary>Those of the succeeded tasks that were stopped early. Absent: none.</summary>
+    public int? StoppedEarly { get; init; }
+
+    /// <summary>Absent: no ended task of it was measured.</summary>
+    public GroupUsage? Usage { get; init; }
 }
 
 /// <summary>The size of an elastic task.</summary>

@@ -38,6 +38,7 @@ namespace Lepton.Client.Wire;
 [JsonSerializable(typeof(CostReport))]
 [JsonSerializable(typeof(Feedback))]
 [JsonSerializable(typeof(TaskSeries))]
+[JsonSerializable(typeof(TaskCheckpoints))]
 [JsonSerializable(typeof(TaskComparison))]
 [JsonSerializable(typeof(WatchSnapshot))]
 [JsonSerializable(typeof(WatchDelta))]

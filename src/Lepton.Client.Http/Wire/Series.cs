@@ -91,6 +91,9 @@ public sealed record ComparedTask
     /// <summary>Its name in a job of several groups, such as <c>train/1</c>.</summary>
     public string? NameInJob { get; init; }
 
+    /// <summary>It has succeeded, but early stopping ended it before its last step. Absent: it did not.</summary>
+    public bool? StoppedEarly { get; init; }
+
     /// <summary>The last value of each, where that is finite.</summary>
     public required ImmutableSortedDictionary<string, double> Metrics { get; init; }
 

@@ -21,6 +21,9 @@ public record TaskSummary
     /// </summary>
     public string? NameInJob { get; init; }
 
+    /// <summary>It has succeeded, but early stopping ended it before its last step. Absent: it did not.</summary>
+    public bool? StoppedEarly { get; init; }
+
     /// <summary>Empty: its region is of an earlier version and does not tell.</summary>
     public virtual string Queue { get; init; } = "";
 

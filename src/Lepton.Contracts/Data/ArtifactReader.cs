@@ -6,6 +6,9 @@ namespace Lepton.Contracts;
 /// <param name="store">That of the own region; null for a program that has none.</param>
 public sealed class ArtifactReader(RegionDirectory directory, IArtifactStore? store = null) : IDisposable
 {
+    /// <summary>As the size of an artifact: it is read to its end, and its length means nothing.</summary>
+    internal const long UnknownSize = long.MaxValue;
+
     /// <summary>How long a region may take to begin its answer.</summary>
     private static readonly TimeSpan s_patience = TimeSpan.FromSeconds(5);
 

@@ -37,7 +37,11 @@ internal sealed class RemoteArtifact(HttpClient http, Uri source, RegionId self,
         if (_position >= length || buffer.IsEmpty) return 0;
         _body ??= await Begin(cancellationToken);
         var count = await _body.ReadAsync(buffer, cancellationToken);
-        if (count == 0) throw new EndOfStreamException($"{source} ended after {_position} of {length} bytes.");
+        if (count == 0 && length != ArtifactReader.UnknownSize)
+        {
+            throw new EndOfStreamException($"{source} ended after {_position} of {length} bytes.");
+        }
+
         _position += count;
         return count;
     }

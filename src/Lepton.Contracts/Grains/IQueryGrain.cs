@@ -84,12 +84,15 @@ public sealed record TaskItem(
     /// <summary>Its name in a job of several groups, such as <c>train/1</c>.</summary>
     [Id(21)] public string? NameInJob { get; init; }
 
+    [Id(30)] public bool StoppedEarly { get; init; }
+
     /// <summary>By what it is sorted.</summary>
     public TaskOrder Order => new(
         Name, Phase.ToString(), Region?.Value, SubmittedAt, StartedAt, EndedAt, LastOf,
         name => Parameters?.GetValueOrDefault(name))
     {
         NonFinite = Metrics.IsDefaultOrEmpty ? null : Metrics.Where(m => m.NonFinite is not null).Select(m => m.Name),
+        StoppedEarly = StoppedEarly,
     };
 
     private double? LastOf(string metric)

@@ -47,6 +47,6 @@ internal static partial class MetricNames
     [GeneratedRegex("[A-Z]?[a-z]+[0-9]*|[A-Z]+(?![a-z])[0-9]*")]
     private static partial Regex CamelWord();
 
-    [GeneratedRegex(@"^device\.[0-9]+\.(busy|memory)$")]
+    [GeneratedRegex(@"^(device\.[0-9]+\.(busy|memory)|host\.(cpu|memory))$")]
     private static partial Regex DeviceFigure();
 }

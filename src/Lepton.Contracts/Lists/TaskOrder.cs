@@ -20,6 +20,8 @@ public readonly record struct TaskOrder(
     /// <summary>The names of its metrics that are not finite.</summary>
     internal IEnumerable<string>? NonFinite { get; init; }
 
+    internal bool StoppedEarly { get; init; }
+
     public SortValue By(ListSort sort, DateTimeOffset now) => sort.Key switch
     {
         "submitted" => new SortValue(SubmittedAt),
@@ -30,7 +32,7 @@ public readonly record struct TaskOrder(
         "region" => new SortValue(Region),
         "run" => new SortValue(StartedAt is { } started ? (EndedAt ?? now) - started : (TimeSpan?)null),
         "wait" => new SortValue((StartedAt ?? EndedAt ?? now) - SubmittedAt),
-        "metric" => MetricRanks.Of(sort.Of!, State, Metric(sort.Of!), NonFinite ?? []),
+        "metric" => MetricRanks.Of(sort.Of!, State, Metric(sort.Of!), NonFinite ?? [], StoppedEarly),
         "param" => SortValue.OfText(Parameter(sort.Of!)),
         _ => default,
     };

@@ -66,6 +66,9 @@ public sealed class OrleansLepton(string region, string gateway, string? key) : 
     public Task<JobDetail> GetJobAsync(string id, CancellationToken cancel = default) =>
         Ask(lepton => lepton.GetJobAsync(id, cancel), cancel);
 
+    public Task<JobDetail> KeepJobAsync(string id, bool keep = true, CancellationToken cancel = default) =>
+        Ask(lepton => lepton.KeepJobAsync(id, keep, cancel), cancel);
+
     public Task<JobProgress> GetProgressAsync(string id, CancellationToken cancel = default) =>
         Ask(lepton => lepton.GetProgressAsync(id, cancel), cancel);
 
@@ -106,6 +109,13 @@ public sealed class OrleansLepton(string region, string gateway, string? key) : 
 
     public Task<LogPage> ReadLogAsync(string id, LogRead read, CancellationToken cancel = default) =>
         AskApi(lepton => lepton.ReadLogAsync(id, read, cancel), cancel);
+
+    public Task<TaskCheckpoints> ListCheckpointsAsync(string id, CancellationToken cancel = default) =>
+        AskApi(lepton => lepton.ListCheckpointsAsync(id, cancel), cancel);
+
+    public Task<OutputContent> OpenCheckpointFileAsync(
+        string id, string checkpoint, string name, long offset = 0, CancellationToken cancel = default) =>
+        AskApi(lepton => lepton.OpenCheckpointFileAsync(id, checkpoint, name, offset, cancel), cancel);
 
     public Task<OutputContent> OpenOutputAsync(string id, string name, long offset = 0, CancellationToken cancel = default) =>
         AskApi(lepton => lepton.OpenOutputAsync(id, name, offset, cancel), cancel);

@@ -52,7 +52,8 @@ internal sealed record Ranking(string Metric, bool HighestFirst, bool IsGuess = 
         Metric,
         task.State,
         task.Metrics.TryGetValue(Metric, out var value) ? value : null,
-        task.NonFiniteMetrics?.Keys ?? []);
+        task.NonFiniteMetrics?.Keys ?? [],
+        task.StoppedEarly == true);
 
     private static bool IsHeldOut(KeyValuePair<string, int> metric) => MetricNames.IsHeldOut(metric.Key);
 

@@ -1,4 +1,5 @@
 using Lepton.Gateway;
+using Lepton.Gateway.Environments;
 
 namespace Lepton.Client.Cluster;
 
@@ -34,7 +35,9 @@ internal sealed class CallerTopics(ServerState state, Caller caller, SignedIn? s
     public GrainTopic Grains => new(caller, state.Directory, state.Grains, Peers);
 
     public SubmitTopic Submits => new(
-        caller, state.Directory, state.Time, state.Asker, state.Intake, ArtifactCheck, Owners, StartCheck);
+        caller, state.Directory, state.Time, state.Asker, state.Intake, ArtifactCheck, Owners, StartCheck,
+        new OwnerCheck(state.Directory, state.Fleet, Finder),
+        new SetupResolver(state.Directory.Self, Settings.Contents));
 
     public RetryTopic Retries => new(
         caller, state.Directory, state.Time, state.Grains, state.Asker, Ids, Peers, Finder, StartCheck, Submits);
@@ -58,6 +61,8 @@ internal sealed class CallerTopics(ServerState state, Caller caller, SignedIn? s
 
     public OutputTopic Outputs => new(
         state.Directory, state.Asker, state.Outputs, Finder, Reader, Served, Settings.Contents);
+
+    public CheckpointTopic Checkpoints => new(state.Asker, Finder, Served, Settings.Contents);
 
     public PlanTopic Plans => new(caller, state.Directory, state.Asker);
 

@@ -101,6 +101,7 @@ internal sealed class CompareTopic(AttemptStores attemptStores, TaskListTopic ta
             Name = task.Name,
             NameInJob = task.NameInJob,
             State = task.State,
+            StoppedEarly = task.StoppedEarly,
             Parameters = task.Parameters ?? ImmutableSortedDictionary<string, string>.Empty,
             Metrics = task.Metrics.Where(metric => !MetricNames.IsOfDevice(metric.Name))
                 .ToImmutableSortedDictionary(metric => metric.Name, metric => metric.Value, StringComparer.Ordinal),

@@ -61,6 +61,14 @@ internal sealed class JobTopic(
         };
     }
 
+    public async Task<JobDetail> KeepJobAsync(string id, bool keep, CancellationToken cancel)
+    {
+        var job = await finder.Describe(await ids.Job(id, cancel), cancel);
+        caller.RequireQueue(job.Spec.Queue);
+        if (job.IsKept is null) throw OwnerCheck.TooOld(job.Job.Owner, "keep");
+        return WireMap.Of(await asker.Ask<JobDescription>(Address.Of(job.Job), new KeepJob(keep), cancel));
+    }
+
     public async Task<CancelAccepted> CancelJobAsync(string id, CancelOptions options, CancellationToken cancel)
     {
         var job = await finder.Describe(await ids.Job(id, cancel), cancel);

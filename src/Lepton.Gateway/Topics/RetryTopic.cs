@@ -38,8 +38,8 @@ internal sealed class RetryTopic(
         }
 
         var (spec, notes) = options.Changes.IsDefaultOrEmpty
-            ? (earlier.Spec, null)
-            : await submits.Changed(earlier.Spec, options.Changes, cancel);
+            ? (earlier.Awaited.IsDefaultOrEmpty ? earlier.Spec with { After = null } : earlier.Spec, null)
+            : await submits.Changed(earlier.Spec, options.Changes, earlier.Awaited.IsDefaultOrEmpty, cancel);
         RequireOver(earlier with { Spec = spec }, options);
         RequireSameTasks(earlier.Spec, spec, options);
         var job = key is null
@@ -123,7 +123,9 @@ internal sealed class RetryTopic(
                 $"Wait for it (`lepton wait {job.Job}`), or cancel it.");
         }
 
-        if (options.OnlyFailed && job.Phase == JobPhase.Succeeded)
+        var hasLosses = job.Spec.Groups.Zip(job.Groups).Any(
+            group => group.First.MinSucceeded > 0 && group.Second.Succeeded < group.Second.Total);
+        if (options.OnlyFailed && job.Phase == JobPhase.Succeeded && !hasLosses)
         {
             throw LeptonException.Of(
                 ProblemCodes.Conflict,

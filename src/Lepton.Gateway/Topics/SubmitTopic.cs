@@ -2,6 +2,7 @@ using System.Collections.Immutable;
 using Lepton.Client.Wire;
 using Lepton.Contracts;
 using Lepton.Gateway;
+using Lepton.Gateway.Environments;
 using Lepton.Model;
 using Lepton.Specs;
 
@@ -16,7 +17,9 @@ internal sealed class SubmitTopic(
     JobIntake intake,
     ArtifactCheck artifactCheck,
     OwnerChoice ownerChoice,
-    StartCheck startCheck)
+    StartCheck startCheck,
+    OwnerCheck ownerCheck,
+    SetupResolver setups)
 {
     public async Task<SubmitAccepted> SubmitAsync(string specJson, SubmitOptions options, CancellationToken cancel)
     {
@@ -26,8 +29,18 @@ internal sealed class SubmitTopic(
         var sent = options.IdempotencyKey is { } given ? await ownerChoice.KeyOf(given, spec, cancel) : null;
         var owner = await ownerChoice.OwnerOf(spec, sent, cancel);
         var message = intake.MessageFor(spec, sent, owner);
-        var refusal = await artifactCheck.LacksArtifacts(specJson, spec, cancel)
-            ?? await startCheck.NeverStarts(spec, owner, cancel);
+        var refusal = await artifactCheck.LacksArtifacts(specJson, spec, cancel);
+        try
+        {
+            if (refusal is null) (spec, notes) = await Completed(spec, notes, owner, cancel);
+            message = message with { Spec = spec };
+        }
+        catch (LeptonException e)
+        {
+            refusal = e;
+        }
+
+        refusal ??= await startCheck.NeverStarts(spec, owner, cancel);
         if (refusal is not null && !await asker.KnowsJob(message.Job, cancel)) throw refusal;
         try
         {
@@ -58,15 +71,21 @@ internal sealed class SubmitTopic(
     }
 
     /// <summary>Reads a stored spec again with changes, and checks it as a submit would.</summary>
+    /// <param name="isReleased">The jobs that the stored one waited for were over, so they count no more.</param>
     public async Task<(JobSpec Spec, ImmutableArray<string>? Notes)> Changed(
-        JobSpec stored, ImmutableArray<string> changes, CancellationToken cancel)
+        JobSpec stored, ImmutableArray<string> changes, bool isReleased, CancellationToken cancel)
     {
         var (spec, notes) = intake.Read(stored.Source, caller, changes);
         spec = spec with { Tenant = stored.Tenant };
         caller.RequireQueue(spec.Queue);
         await RequireSecrets(spec, cancel);
         if (await artifactCheck.LacksArtifacts(spec.Source, spec, cancel) is { } refusal) throw refusal;
-        return (spec, notes);
+        if (isReleased && spec.After?.Jobs.SequenceEqual(stored.After?.Jobs ?? []) == true)
+        {
+            spec = spec with { After = null };
+        }
+
+        return await Completed(spec, notes, directory.Self, cancel);
     }
 
     public Task<SpecCheck> ValidateAsync(string specJson)
@@ -87,6 +106,7 @@ internal sealed class SubmitTopic(
         await RequireSecrets(spec, cancel);
         var owner = await ownerChoice.OwnerOf(spec, null, cancel);
         var (refusedFor, untold) = await artifactCheck.ForetellArtifacts(specJson, spec, cancel);
+        if (refusedFor is null && untold.IsEmpty) (spec, notes) = await Completed(spec, notes, owner, cancel);
         var outlooks = await startCheck.AskOutlooks(spec, owner, cancel);
         var outlook = OutlookMap.Of(spec, outlooks, NeverFits.Of(outlooks)?.Message, time.GetUtcNow());
         return outlook with
@@ -112,6 +132,14 @@ internal sealed class SubmitTopic(
             Residency = spec.Residency?.ToString(),
             Notes = notes,
         };
+
+    private async Task<(JobSpec Spec, ImmutableArray<string>? Notes)> Completed(
+        JobSpec spec, ImmutableArray<string>? notes, RegionId owner, CancellationToken cancel)
+    {
+        (spec, var found) = await setups.Resolve(spec, cancel);
+        await ownerCheck.Require(spec, owner, cancel);
+        return (spec, found.IsEmpty ? notes : [.. notes ?? [], .. found]);
+    }
 
     /// <summary>Refuses a job that names a secret which its team lacks. It would only fail on the node.</summary>
     private async Task RequireSecrets(JobSpec spec, CancellationToken cancel)

@@ -50,6 +50,9 @@ public sealed record RegionConfiguration
     /// <summary>How long what is over is kept; left out = defaults.</summary>
     public RetentionOptions Retention { get; init; } = new();
 
+    /// <summary>The addresses that jobs may have called at their end; left out = none.</summary>
+    public IReadOnlyList<WebhookEntry>? Webhooks { get; init; }
+
     /// <summary>How people and programs sign in; left out = nobody does, and the silo serves its own machine only.</summary>
     public RegionSignIn? SignIn { get; init; }
 
@@ -154,6 +157,8 @@ public sealed record RegionConfiguration
             OutageLease = Times.OutageLease,
             InboxLimit = Limits.Inbox,
             Backlog = BacklogDefaults.Of(Limits, GC.GetGCMemoryInfo().TotalAvailableMemoryBytes),
+            Webhooks = [.. (Webhooks ?? []).Select(webhook => webhook.ToSettings())],
+            JobRetention = Retention.Jobs,
             AssignmentsPerPass = Limits.AssignmentsPerPass,
             StandbyNodes = Planning.StandbyNodes,
             StandbyPercent = (double)Planning.StandbyPercent,

@@ -25,6 +25,11 @@ public static partial class RegionConfigurationFile
         var folder = Path.GetDirectoryName(Path.GetFullPath(path))!;
         var configuration = From(file, folder);
         SecretText.RequirePrivate(path, configuration.Store.Postgres, configuration.Cluster?.Redis, configuration.Cluster?.AzureTables);
+        if (configuration.Webhooks?.Any(webhook => webhook.Secret.Named is null) == true)
+        {
+            SecretText.RequireUnreadable(path);
+        }
+
         return configuration with { DataFolder = Path.GetFullPath(configuration.DataFolder, folder) };
     }
 
@@ -81,6 +86,7 @@ public static partial class RegionConfigurationFile
             Prices = map.Maps("prices")?.Select(Price).ToList(),
             Links = map.Maps("links")?.Select(Link).ToList(),
             Queues = map.Maps("queues")?.Select(QueueEntry.Read).ToList(),
+            Webhooks = map.Maps("webhooks")?.Select(WebhookEntry.Read).ToList(),
         };
         map.Done();
         return configuration;

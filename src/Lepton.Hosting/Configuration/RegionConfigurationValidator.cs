@@ -41,6 +41,7 @@ public static class RegionConfigurationValidator
         Prices(c, errors);
         Links(c, errors);
         QueueErrors.Find(c.Queues ?? [], errors);
+        WebhookEntry.Check(c.Webhooks ?? [], errors);
         return errors.All;
     }
 

@@ -59,14 +59,20 @@ public sealed class SecretText(string said) : IEquatable<SecretText>
     /// <exception cref="InvalidDataException">One of the texts has a password, and whoever is on this machine can read the file.</exception>
     internal static void RequirePrivate(string path, params ReadOnlySpan<SecretText?> texts)
     {
-        if (OperatingSystem.IsWindows() || (File.GetUnixFileMode(path) & UnixFileMode.OtherRead) == 0) return;
         foreach (var text in texts)
         {
             if (text is null || !s_words.Any(word => text._said.Contains(word, StringComparison.OrdinalIgnoreCase))) continue;
-            throw new InvalidDataException(
-                $"{path} has a password in it, and everybody on this machine can read it. "
-                + $"Run `chmod 640 {path}`, or write env:NAME and give the text to the silo in the variable NAME.");
+            RequireUnreadable(path);
         }
+    }
+
+    /// <exception cref="InvalidDataException">Whoever is on this machine can read the file.</exception>
+    internal static void RequireUnreadable(string path)
+    {
+        if (OperatingSystem.IsWindows() || (File.GetUnixFileMode(path) & UnixFileMode.OtherRead) == 0) return;
+        throw new InvalidDataException(
+            $"{path} has a password in it, and everybody on this machine can read it. "
+            + $"Run `chmod 640 {path}`, or write env:NAME and give the text to the silo in the variable NAME.");
     }
 
     private static bool IsTorn(SettingsMap map) => map.Names.Any(n => n.Contains('=', StringComparison.Ordinal));

@@ -36,7 +36,11 @@ internal sealed class LogSweep(FileLogStore logs, IRegionStore store, RetentionO
     {
         var name = Path.GetFileName(Path.GetDirectoryName(Path.GetDirectoryName(path)))!;
         if (!JobId.TryParse(name, out var job)) return false;
-        if (await store.Read(JobRow.KeyOf(job), cancel) is { } own) return own.Value.Row.Index.Live;
+        if (await store.Read(JobRow.KeyOf(job), cancel) is { } own)
+        {
+            return own.Value.Row is { Index.Live: true } or JobRow { IsKept: true };
+        }
+
         var others = await Others();
         _liveElsewhere ??= [.. others.All.SelectMany(claims => claims.Jobs)];
         return others.Silent.Contains(job.Owner) || _liveElsewhere.Contains(name);

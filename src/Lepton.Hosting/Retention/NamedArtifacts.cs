@@ -91,17 +91,18 @@ internal sealed class NamedArtifacts
         await foreach (var record in scan("job/"))
         {
             if (record.Value.Row is not JobRow job) continue;
-            if (job.Index.Live) liveJobs.Add(job.Job);
+            var isLive = job.Index.Live || job.IsKept;
+            if (isLive) liveJobs.Add(job.Job);
             foreach (var group in job.Spec.Groups.OrEmpty())
             {
-                foreach (var input in group.Inputs.OrEmpty()) named.AddInput(input, Standing(job.Index.Live));
+                foreach (var input in group.Inputs.OrEmpty()) named.AddInput(input, Standing(isLive));
                 if (group.Template.IsGang) withGangs.Add(job.Job);
-                if (group.Template.Files is { } files) named.AddInput(files, Standing(job.Index.Live));
+                if (group.Template.Files is { } files) named.AddInput(files, Standing(isLive));
             }
 
             foreach (var checkpoint in job.Spec.Earlier?.Checkpoints.Values ?? [])
             {
-                await named.AddCheckpoint(checkpoint, Standing(job.Index.Live), cancel);
+                await named.AddCheckpoint(checkpoint, Standing(isLive), cancel);
             }
         }
 

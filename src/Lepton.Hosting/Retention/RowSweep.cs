@@ -49,7 +49,8 @@ internal sealed class RowSweep(IRegionStore store, RetentionOptions options)
     private async Task<int> RemoveJob(StoredRecord record, DateTimeOffset before, CancellationToken cancel)
     {
         if (record.Value.Row is HeldKeyRow) return await store.Write([new RowWrite(record.Key, record.ETag, null)], cancel) is null ? 0 : 1;
-        if (record.Value.Row is not JobRow job || job.Index.Live || !record.Value.Owed.IsDefaultOrEmpty) return 0;
+        if (record.Value.Row is not JobRow { IsKept: false } job || job.Index.Live
+            || !record.Value.Owed.IsDefaultOrEmpty) return 0;
         var prefix = TaskRow.PrefixOf(job.Job);
         var removed = await PurgeAll(prefix, before, cancel);
 

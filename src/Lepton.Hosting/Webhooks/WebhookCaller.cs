@@ -1,0 +1,114 @@
+using System.Collections.Concurrent;
+using System.Globalization;
+using System.Net;
+using System.Security.Cryptography;
+using System.Text;
+using System.Text.Json.Nodes;
+using Lepton.Contracts;
+using Lepton.Model;
+using Microsoft.Extensions.Logging;
+
+namespace Lepton.Hosting.Webhooks;
+
+/// <summary>Posts the end of a job, signed as the Standard Webhooks specification says.</summary>
+internal sealed partial class WebhookCaller(
+    IReadOnlyList<WebhookEntry> listed, TimeProvider time, ILogger<WebhookCaller> log) : IWebhookCaller, IDisposable
+{
+    private static readonly TimeSpan s_giveUpAfter = TimeSpan.FromHours(24);
+    private static readonly TimeSpan s_shortestPause = TimeSpan.FromSeconds(1), s_longestPause = TimeSpan.FromHours(1);
+
+    // A redirect could lead to an address that the region file does not list.
+    private readonly HttpClient _http = new(
+        new SocketsHttpHandler
+        {
+            AllowAutoRedirect = false,
+            UseCookies = false,
+            MaxConnectionsPerServer = 8,
+            PooledConnectionLifetime = TimeSpan.FromMinutes(5),
+        })
+    {
+        Timeout = TimeSpan.FromSeconds(15),
+    };
+
+    private readonly ConcurrentDictionary<(JobId, string), Lazy<Task<(string? Why, bool MayPass)>>> _calls = [];
+
+    public async Task<Reply> Deliver(string webhook, JobRow ended)
+    {
+        if (listed.FirstOrDefault(entry => entry.Name == webhook) is not { } hook
+            || !hook.ToSettings().Takes(ended.Spec.Tenant))
+        {
+            return new Refused(RefusalCode.NotFound, "The region file does not list it for this team any more.");
+        }
+
+        // A grain waits only seconds for an answer, so a slow call goes on between its questions.
+        var call = _calls.GetOrAdd((ended.Job, webhook), _ => new(() => Post(hook, ended))).Value;
+        await Task.WhenAny(call, Task.Delay(s_shortestPause, time));
+        if (!call.IsCompleted) return new Busy(s_shortestPause);
+        _calls.TryRemove((ended.Job, webhook), out _);
+        var (why, mayPass) = await call;
+        if (why is null) return Ack.Done;
+        LogFailed(webhook, ended.Job, why);
+        var since = time.GetUtcNow() - ended.EndedAt!.Value;
+        return mayPass && since < s_giveUpAfter
+            ? new Busy(TimeSpan.FromTicks(Math.Clamp(since.Ticks / 2, s_shortestPause.Ticks, s_longestPause.Ticks)))
+            : new Refused(RefusalCode.Invalid, why);
+    }
+
+    public void Dispose() => _http.Dispose();
+
+    /// <summary>Why the call failed, in words that name no address, and whether another try may do.</summary>
+    private async Task<(string? Why, bool MayPass)> Post(WebhookEntry hook, JobRow ended)
+    {
+        var (id, body) = ($"{ended.Job}/{hook.Name}".Replace('.', '_').Replace('/', '_'), BodyOf(ended));
+        var at = time.GetUtcNow().ToUnixTimeSeconds().ToString(CultureInfo.InvariantCulture);
+        var signature = HMACSHA256.HashData(hook.Key()!, Encoding.UTF8.GetBytes($"{id}.{at}.{body}"));
+        using var request = new HttpRequestMessage(HttpMethod.Post, hook.Url.Reveal());
+        request.Content = new StringContent(body, Encoding.UTF8, "application/json");
+        request.Headers.Add("webhook-id", id);
+        request.Headers.Add("webhook-timestamp", at);
+        request.Headers.Add("webhook-signature", $"v1,{Convert.ToBase64String(signature)}");
+        try
+        {
+            using var answer = await _http.SendAsync(request, HttpCompletionOption.ResponseHeadersRead);
+            return (int)answer.StatusCode switch
+            {
+                >= 200 and < 300 => (null, false),
+                >= 300 and < 400 and var code => ($"It answered {code}, and redirects are not followed.", false),
+                var code => ($"It answered {code}.", answer.StatusCode != HttpStatusCode.Gone),
+            };
+        }
+        catch (HttpRequestException failure)
+        {
+            return ($"It could not be reached ({failure.HttpRequestError}).", true);
+        }
+        catch (OperationCanceledException)
+        {
+            return ($"It gave no answer within {_http.Timeout.TotalSeconds:0} s.", true);
+        }
+    }
+
+    /// <summary><c>text</c> is what chat services show, so it holds nothing that a task has printed.</summary>
+    private static string BodyOf(JobRow job) => new JsonObject
+    {
+        ["type"] = "job.ended",
+        ["timestamp"] = job.EndedAt,
+        ["text"] = $"Job {job.Spec.Name} ({job.Job}) ended as {job.Phase}: "
+            + $"{job.Succeeded} of {Counted.Of(job.Spec.TaskCount, "task")} succeeded.",
+        ["data"] = new JsonObject
+        {
+            ["job"] = job.Job.ToString(),
+            ["name"] = job.Spec.Name,
+            ["team"] = job.Spec.Tenant.Value,
+            ["state"] = job.Phase.ToString(),
+            ["message"] = job.Message,
+            ["tasks"] = job.Spec.TaskCount,
+            ["succeeded"] = job.Succeeded,
+            ["failed"] = job.Failed,
+            ["cancelled"] = job.CancelledCount,
+            ["submittedAt"] = job.SubmittedAt,
+        },
+    }.ToJsonString();
+
+    [LoggerMessage(LogLevel.Warning, "The webhook {Webhook} of job {Job} was not delivered. {Why}")]
+    private partial void LogFailed(string webhook, JobId job, string why);
+}
