@@ -101,7 +101,7 @@ internal static class CompareCommand
     {
         if (tasks.Length == 0) return;
         var hasNames = tasks[0].NameInJob is not null;
-        var isDone = tasks.All(t => TaskStates.HasSucceeded(t.State));
+        var isDone = tasks.All(t => TaskStates.HasSucceeded(t.State) && t.StoppedEarly is null);
         string[] parameters = [.. comparison.Varying];
         var columns = new List<string> { "TASK" };
         if (hasNames) columns.Add("INDEX");
@@ -112,7 +112,7 @@ internal static class CompareCommand
         {
             var cells = new List<string?> { task.NameInJob ?? task.Index };
             if (hasNames) cells.Add(task.Index);
-            if (!isDone) cells.Add(task.State);
+            if (!isDone) cells.Add(task.StoppedEarly is null ? task.State : Words.StoppedEarly);
             cells.AddRange(parameters.Select(p => task.Parameters.GetValueOrDefault(p)));
             cells.AddRange(comparison.Metrics.Select(m => task.Text(m, "G6")));
             grid.Add([.. cells]);
@@ -129,7 +129,8 @@ internal static class CompareCommand
         {
             var parameters = comparison.Parameters.Select(p => task.Parameters.GetValueOrDefault(p));
             var metrics = comparison.Metrics.Select(m => task.Text(m, "R"));
-            lines.WriteLine(Csv.Row([task.Task, task.Group, task.State, .. parameters, .. metrics]));
+            var state = task.StoppedEarly is null ? task.State : Words.StoppedEarly;
+            lines.WriteLine(Csv.Row([task.Task, task.Group, state, .. parameters, .. metrics]));
         }
     }
 

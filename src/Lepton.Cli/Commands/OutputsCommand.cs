@@ -30,6 +30,10 @@ internal static class OutputsCommand
             else
             {
                 choice.NoteUnfinished(context);
+                if (context.Print.ForPeople)
+                {
+                    RetentionWords.Note(context, await context.Lepton.GetJobAsync(whose.Split('/')[0], context.Cancel));
+                }
             }
 
             return ExitCodes.Done;

@@ -1,5 +1,6 @@
 using System.CommandLine;
 using Lepton.Cli.Output;
+using Lepton.Cli.Sending;
 using Lepton.Cli.Waiting;
 using Lepton.Client;
 using Lepton.Client.Wire;
@@ -23,12 +24,19 @@ internal static class RetryCommand
         {
             Description = "Wait until it has finished; exit code 8 when it failed.",
         };
+        var files = new Option<string?>("--files")
+        {
+            Description = "Upload this folder in place of the job's files.",
+            HelpName = "DIR",
+        };
         var set = Arguments.Set();
-        var command = new Command("retry", "Run a finished job again, as a new job.") { id, failed, set, wait };
+        var command = new Command("retry", "Run a finished job again, as a new job.") { id, failed, set, files, wait };
         runner.Bind(command, async (parsed, context) =>
         {
             var earlier = await context.JobOf(parsed.GetRequiredValue(id));
-            var options = new RetryOptions(parsed.GetValue(failed)) { Changes = [.. parsed.GetValue(set) ?? []] };
+            var changes = parsed.GetValue(set) ?? [];
+            var newFiles = await RetryFiles.Changes(context, earlier, parsed.GetValue(files), changes);
+            var options = new RetryOptions(parsed.GetValue(failed)) { Changes = [.. newFiles, .. changes] };
             var accepted = await Submitting.Judged(() => Submit(context, earlier, options));
             foreach (var note in accepted.Notes ?? []) context.Print.Note($"note: {note}");
             context.Submitted(accepted.Job);

@@ -38,6 +38,9 @@ internal static class RunCommand
             {
                 if (!parsed.GetValue(detach)) context.RefuseOutput("run writes what the program prints");
                 var asked = options.Read(parsed);
+                var awaited = new List<string>();
+                foreach (var typed in asked.After) awaited.Add(await WholeId(context, typed));
+                asked = asked with { After = awaited };
                 var (json, sendsNothing) = await Spec(context, asked, parsed.GetValue(set) ?? []);
                 var hasInput = context.Terminal.HasInput(false);
                 if (hasInput) context.Print.Warn(InputUnread);
@@ -66,13 +69,16 @@ internal static class RunCommand
         // In a folder that the node has already, the command finds its files there.
         var isUnasked = !asked.NoFiles && asked.Files is null && asked.Workdir is null;
         var named = isUnasked ? NamedPaths.Of(asked.Command, Environment.CurrentDirectory) : [];
-        if (named.Count > 0) asked = asked with { Files = "." };
+        if (named.Count > 0 || (asked is { Setup: not null, Files: null, NoFiles: false })) asked = asked with { Files = "." };
         var json = RunSpec.Of(asked, context.Terminal.Environment).ToJsonString();
         if (asked.Files is null && changes.Length == 0) return (json, isUnasked);
         var document = SpecFile.Made(json, changes, RunSpec.InOptions);
         var sent = await new SentFiles(context, named, isToSubmit: true).Of(document);
         return (SpecText.ToJson(sent), isUnasked && sent.Files is null);
     }
+
+    private static async Task<string> WholeId(CommandContext context, string typed) =>
+        (await context.Lepton.GetJobAsync(await context.JobOf(typed), context.Cancel)).Id;
 
     private static int Leave(CommandContext context, ProgramRun run)
     {

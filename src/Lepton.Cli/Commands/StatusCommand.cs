@@ -59,6 +59,7 @@ internal static class StatusCommand
             await Show(context, job);
         }
 
+        if (context.Print.ForPeople) JobEndView.Show(context, job);
         return ExitCodes.Done;
     }
 
@@ -133,7 +134,7 @@ internal static class StatusCommand
         context.Print.Table(Grids.Of(job.Groups));
         foreach (var group in job.Groups) ShowSize(context, group.Name, group.Elastic);
         string[] wanted = TaskStates.IsJobOver(job.State) ? ["Failed", "TimedOut", "Preempted", "Rejected"] : ["Pending", "Unreachable", "Failed", "TimedOut"];
-        if (job.State == "Succeeded") return;
+        if (job.State == "Succeeded" && job.Groups.All(group => group.Failed == 0)) return;
         var page = await context.Lepton.ListTasksAsync(new TaskFilter { Job = job.Id, States = [.. wanted], Limit = WaitingShown }, context.Cancel);
         if (page.Items.IsEmpty) return;
         context.Print.Line("");

@@ -49,11 +49,13 @@ internal sealed record Compared(
 {
     public Compared(ComparedTask task)
         : this(task.Id, task.Name[(task.Name.IndexOf('/') + 1)..], task.State, task.Parameters, task.Metrics) =>
-        (NameInJob, NonFiniteMetrics) = (task.NameInJob, task.NonFiniteMetrics);
+        (NameInJob, NonFiniteMetrics, StoppedEarly) = (task.NameInJob, task.NonFiniteMetrics, task.StoppedEarly);
 
     public string Index => Task[(Task.LastIndexOf('/') + 1)..];
 
     public string? NameInJob { get; }
+
+    public bool? StoppedEarly { get; }
 
     public IReadOnlyDictionary<string, string>? NonFiniteMetrics { get; }
 

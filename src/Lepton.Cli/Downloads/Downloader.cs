@@ -24,6 +24,9 @@ internal sealed class Downloader(ILepton lepton, TimeProvider time, string folde
 
     private static readonly TimeSpan s_pause = TimeSpan.FromMilliseconds(500);
 
+    /// <summary>The id of the checkpoint whose files are brought; null: they are outputs.</summary>
+    public string? Checkpoint { get; init; }
+
     /// <summary>Returns the path of the file.</summary>
     /// <param name="place">Its path below the folder, as its task and job have named it.</param>
     /// <exception cref="LeptonException">The server does not give it, or there is no place for it.</exception>
@@ -95,7 +98,9 @@ internal sealed class Downloader(ILepton lepton, TimeProvider time, string folde
 
         async Task Continue()
         {
-            await using var content = await lepton.OpenOutputAsync(output.Task, output.File.Name, file.Length, cancel);
+            await using var content = await (Checkpoint is { } set
+                ? lepton.OpenCheckpointFileAsync(output.Task, set, output.File.Name, file.Length, cancel)
+                : lepton.OpenOutputAsync(output.Task, output.File.Name, file.Length, cancel));
             if (content.Sha256 != output.File.Sha256)
             {
                 throw Conflict($"'{output.File.Name}' of {output.Task} has changed meanwhile: it ran again.");
@@ -138,6 +143,6 @@ internal sealed class Downloader(ILepton lepton, TimeProvider time, string folde
     private static string PartName(ChosenOutput output, string place) =>
         Convert.ToHexStringLower(SHA256.HashData(Encoding.UTF8.GetBytes($"{output.File.Sha256} {place}")));
 
-    private static LeptonException Conflict(string says, string more = "") =>
-        LeptonException.Of(ProblemCodes.Conflict, says, $"Choose another folder with -o{more}.");
+    private LeptonException Conflict(string says, string more = "") => LeptonException.Of(
+        ProblemCodes.Conflict, says, $"Choose another folder{(Checkpoint is null ? " with -o" : "")}{more}.");
 }

@@ -19,7 +19,8 @@ internal static class Grids
         foreach (var t in tasks)
         {
             var (name, age) = (Words.WholeName(t), Words.Span(now - t.SubmittedAt));
-            string?[] cells = [t.Id, name, t.State, t.Region, NodeName(t.Node), Words.Asked(t.Demand), age, t.Reason];
+            var state = t.StoppedEarly == true ? Words.StoppedEarly : t.State;
+            string?[] cells = [t.Id, name, state, t.Region, NodeName(t.Node), Words.Asked(t.Demand), age, t.Reason];
             if (wide) cells = [.. cells, $"{t.Attempt}", Ran(t.StartedAt, t.EndedAt, now), $"{t.ExitCode}", DeviceGrid.Computing(t.Devices), t.Evidence ?? t.Message];
             grid.Add(cells);
         }
@@ -52,7 +53,8 @@ internal static class Grids
         {
             var open = g.Total - g.Succeeded - g.Failed - g.Cancelled - (g.Superseded ?? 0);
             string[] superseded = hasCopies ? [$"{g.Superseded ?? 0}"] : [];
-            grid.Add([g.Name, $"{g.Total}", $"{g.Succeeded}", $"{g.Failed}", $"{g.Cancelled}", .. superseded, $"{open}", g.Ready ? "now" : "after others"]);
+            string[] counts = [$"{g.Total}", $"{g.Succeeded}", $"{g.Failed}", $"{g.Cancelled}", .. superseded];
+            grid.Add([g.Name, .. counts, $"{open}", open == 0 ? "-" : g.Ready ? "now" : "after others"]);
         }
 
         return grid;

@@ -42,6 +42,9 @@ internal static class Words
         return whose + when + step + size;
     }
 
+    /// <summary>What tables show as the state of a task that has succeeded by being stopped early.</summary>
+    public const string StoppedEarly = "StoppedEarly";
+
     public static string Cpus(long milliCpu) => string.Create(CultureInfo.InvariantCulture, $"{milliCpu / 1000.0:0.###}");
 
     public static string Cpus(ResourceAmount? amount) => amount is null ? "-" : Cpus(amount.MilliCpu);

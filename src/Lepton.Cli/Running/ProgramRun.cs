@@ -68,7 +68,7 @@ internal sealed class ProgramRun(SubmitAccepted job)
             context.TimeoutExit = _state == "Pending" ? ExitCodes.Refused : ExitCodes.TimedOut;
             if (page.Attempt == 0) continue;
             await begun.CancelAsync();
-            if (_next.Attempt is { } before && before != page.Attempt)
+            if (_next.Attempt is { } before && before != page.Attempt && _notes?.BeginAttempt() != true)
                 context.Print.Note($"{Task} restarts: attempt {page.Attempt}");
             var own = (_notes ??= new(context.Print)).Take(page.Bytes.Span, page.Next < page.Length);
             if (!own.IsEmpty) await context.Terminal.Raw(own, context.Cancel);
@@ -117,7 +117,12 @@ internal sealed class ProgramRun(SubmitAccepted job)
         const string echo = "; its last line: ";
         var at = message?.IndexOf(echo, StringComparison.Ordinal) ?? -1;
         var more = at < 0 || message!.IndexOf("; ", at + echo.Length, StringComparison.Ordinal) >= 0;
-        return more ? message : message![..at];
+        if (more) return message;
+
+        // The agent adds a remedy to the line that names a missing module.
+        var module = message!.IndexOf("No module named", at, StringComparison.Ordinal);
+        var remedy = module < 0 ? -1 : message.IndexOf(". ", module, StringComparison.Ordinal);
+        return message[..at] + (remedy < 0 ? "" : message[remedy..]);
     }
 
     /// <summary>A code other than 0 is the program's. What failed without one is told in words.</summary>

@@ -43,4 +43,13 @@ internal sealed record RunAsked(IReadOnlyList<string> Command)
 
     /// <summary>So many members that start together.</summary>
     public int? Gang { get; init; }
+
+    /// <summary>The file that the environment is built from, or <c>auto</c>.</summary>
+    public string? Setup { get; init; }
+
+    /// <summary>Axes as <c>NAME=A,B</c>.</summary>
+    public IReadOnlyList<string> Grid { get; init; } = [];
+
+    /// <summary>Ids of the jobs that must succeed first.</summary>
+    public IReadOnlyList<string> After { get; init; } = [];
 }

@@ -49,6 +49,18 @@ internal sealed class RunOptions
     private readonly Option<int?> _gang =
         Arguments.Number("--gang", "Number of members that start together.", 1, 100_000);
 
+    private readonly Option<bool> _setup = new("--setup")
+    {
+        Description = "Build an environment from uv.lock, requirements.txt, environment.yml or setup.sh.",
+    };
+
+    private readonly Option<string?> _setupFrom = Text("--setup-from", "Build it from this file.", "FILE");
+
+    private readonly Option<string[]> _grid =
+        Several("--grid", "A task for each value, which {NAME} in the command stands for.", "NAME=A,B");
+
+    private readonly Option<string[]> _after = Several("--after", "Start when this job has succeeded.", "ID");
+
     public void AddTo(Command command)
     {
         command.Arguments.Add(_command);
@@ -61,7 +73,7 @@ internal sealed class RunOptions
         foreach (var option in (ReadOnlySpan<Option>)
             [
                 _gpus, _cpus, _memory, _time, _name, _queue, _priority, _regions, _env, _labels, _image, _workdir,
-                _files, _noFiles, _outputs, _array, _gang,
+                _files, _noFiles, _outputs, _array, _gang, _setup, _setupFrom, _grid, _after,
             ])
         {
             command.Options.Add(option);
@@ -87,6 +99,9 @@ internal sealed class RunOptions
         NoFiles = parsed.GetValue(_noFiles),
         Array = parsed.GetValue(_array),
         Gang = parsed.GetValue(_gang),
+        Setup = parsed.GetValue(_setupFrom) ?? (parsed.GetValue(_setup) ? SetupDocument.Auto : null),
+        Grid = parsed.GetValue(_grid) ?? [],
+        After = parsed.GetValue(_after) ?? [],
     };
 
     private static Option<string?> Text(string name, string description, string value, params string[] aliases) =>

@@ -17,6 +17,8 @@ internal static class RunSpec
         ("resources.cpus", "--cpus"), ("resources.memory", "--memory"), ("placement.regions", "--region"),
         ("run.image", "--image"), ("run.workdir", "--workdir"), ("run.env", "--env"), ("array.count", "--array"),
         ("gang.size", "--gang"), ("run.command", "COMMAND"), ("run.script", "COMMAND"),
+        ("setup", "--setup"), ("after", "--after"), ("tasks[0].grid", "--grid"), ("tasks[0].run", "COMMAND"),
+        ("tasks[0].outputs", "--outputs"),
     ];
 
     /// <exception cref="UsageException">A variable or label lacks its value, or two options exclude each
@@ -57,6 +59,9 @@ internal static class RunSpec
         Set(spec, "files", asked.Files);
         Set(spec, "resources", resources);
         if (asked.Regions.Count > 0) spec["placement"] = new JsonObject { ["regions"] = List(asked.Regions) };
+        Set(spec, "setup", asked.Setup is null ? new JsonObject() : new JsonObject { ["file"] = asked.Setup });
+        Set(spec, "after", List(asked.After));
+        if (asked.Grid.Count > 0) RunGrid.Add(spec, asked);
         return spec;
     }
 

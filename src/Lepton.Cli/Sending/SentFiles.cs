@@ -38,7 +38,14 @@ internal sealed class SentFiles(CommandContext context, IReadOnlyCollection<stri
 
     /// <summary>What was not sent is no artifact yet, and a server would miss it.</summary>
     private static JobDocument Without(JobDocument document) =>
-        With(document, files => files is null || !files.Uri.StartsWith('/') ? files : null);
+        With(WithoutSetup(document), files => files is null || !files.Uri.StartsWith('/') ? files : null);
+
+    /// <summary>A set-up reads the files, so it goes with them.</summary>
+    private static JobDocument WithoutSetup(JobDocument document) => document with
+    {
+        Setup = null,
+        Tasks = document.Tasks is { } tasks ? [.. tasks.Select(task => task with { Setup = null })] : null,
+    };
 
     private InputDocument? Artifact(InputDocument? files) =>
         files is not null && _sent.TryGetValue(files.Uri, out var sent) ? sent : files;

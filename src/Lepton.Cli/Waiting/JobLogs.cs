@@ -102,8 +102,11 @@ internal sealed class JobLogs(CommandContext context, string job, int? tail = nu
             var index = IndexOf(id);
             var lines = new PrefixedLines(prefix, context.Time) { BarsMove = _out.BarsMove };
             var notes = NotesApart ? new OwnNotes(context.Print, prefix) : null;
+            var attempt = 0;
             await foreach (var page in context.Lepton.Follow(id, await From(id), context.Time, cancel))
             {
+                if (page.Attempt != attempt) notes?.BeginAttempt();
+                attempt = page.Attempt;
                 var bytes = notes?.Take(page.Bytes.Span, page.Next < page.Length) ?? page.Bytes;
                 await _out.Write(lines.Take(bytes.Span), index, lines.Bar, prefix);
             }

@@ -77,7 +77,7 @@ internal static class JobWait
     {
         var where = task.Node is { } node ? $" on {node}" : "";
         var why = task.Reason is { } reason ? $": {reason}{(task.Evidence is { } e ? $", {e}" : "")}" : "";
-        var exit = task.ExitCode is { } code and not 0 ? $" with exit code {code}" : "";
+        var exit = task is { ExitCode: { } code and not 0, StoppedEarly: null } ? $" with exit code {code}" : "";
         var message = TaskStates.IsOver(task.State) && task.Message is { } m && !exit.EndsWith(
             m, StringComparison.Ordinal) ? $": {m}" : "";
         return $"{task.Id} {task.State}{where}{exit}{why}{message}";
@@ -88,7 +88,8 @@ internal static class JobWait
         var (done, failed, cancelled) = (job.Groups.Sum(g => g.Succeeded), job.Groups.Sum(g => g.Failed), job.Groups.Sum(g => g.Cancelled));
         var bad = (failed > 0 ? $", {failed} failed" : "") + (cancelled > 0 ? $", {cancelled} cancelled" : "")
             + ((job.Groups.Sum(g => g.Superseded) ?? 0) is > 0 and var superseded ? $", {superseded} superseded" : "");
-        var said = $"{job.Id} {job.State}, {done} of {job.Tasks} succeeded{bad}";
+        var early = job.Groups.Sum(g => g.StoppedEarly) is > 0 and var stopped ? $" ({stopped} stopped early)" : "";
+        var said = $"{job.Id} {job.State}, {done} of {job.Tasks} succeeded{early}{bad}";
         if (!TaskStates.IsJobOver(job.State) || job.Message is not { } message) return said;
         // Older jobs have "failed: task 3" stored, and "13 cancelled: cancelled" would say it twice.
         var more = message.Replace("failed: task ", "task ", StringComparison.Ordinal);

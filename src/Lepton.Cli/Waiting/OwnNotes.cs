@@ -12,8 +12,18 @@ internal sealed class OwnNotes(Printer print, string prefix = "")
     private const int LongestNote = 4096;
 
     private byte[] _held = [];
+    private bool _isBuilding;
+    private bool _hasBuilt;
 
     private static ReadOnlySpan<byte> Begin => "[lepton: "u8;
+
+    /// <summary>The log of the next attempt begins. True: the one before was the build of an environment.</summary>
+    public bool BeginAttempt()
+    {
+        var hasBuilt = _hasBuilt;
+        (_isBuilding, _hasBuilt) = (false, false);
+        return hasBuilt;
+    }
 
     /// <param name="moreFollows">The log goes on behind these bytes already.</param>
     public ReadOnlyMemory<byte> Take(ReadOnlySpan<byte> bytes, bool moreFollows)
@@ -25,7 +35,7 @@ internal sealed class OwnNotes(Printer print, string prefix = "")
             var line = Encoding.UTF8.GetString(rest.Slice(at + Begin.Length, length - Begin.Length));
             if (!line.TrimEnd(' ').EndsWith(']'))
             {
-                own.Write(rest[..(at + Begin.Length)]);
+                Pass(rest[..(at + Begin.Length)], own);
                 rest = rest[(at + Begin.Length)..];
                 continue;
             }
@@ -33,15 +43,32 @@ internal sealed class OwnNotes(Printer print, string prefix = "")
             // A note on a gap in the log always brings its own line break, and others mark that by a space.
             var isGap = line.Contains("of this log ", StringComparison.Ordinal);
             var hasOwnBreak = (isGap || line.EndsWith(' ')) && at > 0 && rest[at - 1] == '\n';
-            own.Write(rest[..(hasOwnBreak ? at - 1 : at)]);
+            Pass(rest[..(hasOwnBreak ? at - 1 : at)], own);
+            if (line.StartsWith("building the environment", StringComparison.Ordinal)) _isBuilding = _hasBuilt = true;
+            if (line.StartsWith("the environment is ready", StringComparison.Ordinal)) _isBuilding = false;
             rest = rest[(at + length + 1)..];
             if (isGap) print.Warn(prefix + line.TrimEnd(' ')[..^1]);
             else print.Note($"note: {prefix}{line.TrimEnd(' ')[..^1]}");
         }
 
         var held = moreFollows ? Math.Min(rest.Length, LongestNote) : 0;
-        own.Write(rest[..^held]);
+        Pass(rest[..^held], own);
         _held = rest[^held..].ToArray();
         return own.WrittenMemory;
+    }
+
+    /// <summary>What the build of an environment prints is not the program's.</summary>
+    private void Pass(ReadOnlySpan<byte> bytes, ArrayBufferWriter<byte> own)
+    {
+        if (!_isBuilding)
+        {
+            own.Write(bytes);
+            return;
+        }
+
+        foreach (var line in Encoding.UTF8.GetString(bytes).Split('\n', StringSplitOptions.RemoveEmptyEntries))
+        {
+            print.Note(prefix + line);
+        }
     }
 }
