@@ -35,7 +35,7 @@ internal static class RetryCommand
         {
             var earlier = await context.JobOf(parsed.GetRequiredValue(id));
             var changes = parsed.GetValue(set) ?? [];
-            var newFiles = await RetryFiles.Changes(context, earlier, parsed.GetValue(files), changes);
+            var newFiles = parsed.GetValue(files) is { } dir ? await RetryFiles.Changes(context, earlier, dir) : [];
             var options = new RetryOptions(parsed.GetValue(failed)) { Changes = [.. newFiles, .. changes] };
             var accepted = await Submitting.Judged(() => Submit(context, earlier, options));
             foreach (var note in accepted.Notes ?? []) context.Print.Note($"note: {note}");

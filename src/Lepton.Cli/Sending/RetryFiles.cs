@@ -2,14 +2,11 @@ using Lepton.Specs;
 
 namespace Lepton.Cli.Sending;
 
-/// <summary>Gives a retry new files, or says that it runs the old ones.</summary>
+/// <summary>Gives a retry new files.</summary>
 internal static class RetryFiles
 {
     /// <summary>Uploads the folder, and returns the changes that put it in the place of the job's files.</summary>
-    /// <param name="folder">Null: the job keeps its files.</param>
-    /// <param name="others">The other changes of the retry.</param>
-    public static async Task<IReadOnlyList<string>> Changes(
-        CommandContext context, string job, string? folder, string[] others)
+    public static async Task<IReadOnlyList<string>> Changes(CommandContext context, string job, string folder)
     {
         var source = (await context.Lepton.GetJobAsync(job, context.Cancel)).Spec;
         var document = SpecReader.Read(source, SpecFormat.Detect, SpecContext.None).Document;
@@ -17,16 +14,6 @@ internal static class RetryFiles
             .Prepend((Path: "files", document?.Files))
             .Where(place => place.Files is not null)
             .ToList();
-        if (folder is null)
-        {
-            if (places.Count > 0 && !others.Any(change => change.Split('=')[0].Split('.').Contains("files")))
-            {
-                context.Print.Note("note: it runs the code that was uploaded then; for your changes, add --files .");
-            }
-
-            return [];
-        }
-
         if (document is null || places.DistinctBy(place => place.Files!.Uri).Count() > 1)
         {
             throw new UsageException(

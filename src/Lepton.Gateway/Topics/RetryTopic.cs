@@ -24,6 +24,9 @@ internal sealed class RetryTopic(
     /// <summary>Retries have their own scope of idempotency keys, as a submit may have used the same key.</summary>
     private const string Retries = "retries";
 
+    private const string OldCode = "the retry runs the code that was uploaded for the earlier job. "
+        + "To run your changes: lepton retry --files .";
+
     public async Task<SubmitAccepted> RetryJobAsync(string id, RetryOptions options, CancellationToken cancel)
     {
         var earlier = await finder.Describe(await ids.Job(id, cancel), cancel);
@@ -42,6 +45,12 @@ internal sealed class RetryTopic(
             : await submits.Changed(earlier.Spec, options.Changes, earlier.Awaited.IsDefaultOrEmpty, cancel);
         RequireOver(earlier with { Spec = spec }, options);
         RequireSameTasks(earlier.Spec, spec, options);
+        var namesFiles = options.Changes.OrEmpty().Any(change => change.Split('=')[0].Split('.').Contains("files"));
+        if (!namesFiles && spec.Groups.Any(group => group.Template.Files is not null))
+        {
+            notes = [.. notes ?? [], OldCode];
+        }
+
         var job = key is null
             ? JobIds.Random(directory.Self, time.GetUtcNow())
             : JobIds.FromKey(directory.Self, earlier.Spec.Tenant, Retries, key);

@@ -137,7 +137,9 @@ public sealed class StatusesTests : IAsyncLifetime
 
     private static HttpRequestMessage Request(HttpMethod method, string path) => new(method, path)
     {
-        Content = method == HttpMethod.Post ? new StringContent(BodyOf(path), Encoding.UTF8, "application/json") : null,
+        Content = method == HttpMethod.Post || method == HttpMethod.Put
+            ? new StringContent(BodyOf(path), Encoding.UTF8, "application/json")
+            : null,
     };
 
     private async Task Answers((HttpMethod Method, string Path, HashSet<int> Described) operation, int status, string path)

@@ -231,6 +231,19 @@ public sealed partial class FakeLepton : ILepton
         Tasks[at] = Tasks[at] with { Artifacts = Tasks[at].Artifacts.Add(file) };
     }
 
+    public Task<JobDetail> KeepJobAsync(string id, bool keep = true, CancellationToken cancel = default) =>
+        GetJobAsync(id, cancel);
+
+    public Task<TaskCheckpoints> ListCheckpointsAsync(string id, CancellationToken cancel = default)
+    {
+        Fail();
+        return Task.FromResult(new TaskCheckpoints { Task = id, Items = [] });
+    }
+
+    public Task<OutputContent> OpenCheckpointFileAsync(
+        string id, string checkpoint, string name, long offset = 0, CancellationToken cancel = default) =>
+        OpenOutputAsync(id, name, offset, cancel);
+
     public Task<OutputContent> OpenOutputAsync(string id, string name, long offset = 0, CancellationToken cancel = default)
     {
         Fail();
