@@ -19,6 +19,9 @@ internal sealed class HardRules(IWorldView world) : IChecker
     {
         public ImmutableArray<DeviceGrant> Devices { get; init; } = [];
 
+        /// <summary>A build counts against quotas and limits, and is nobody's neighbour.</summary>
+        public bool IsSetupOnly { get; init; }
+
         /// <summary>What is spread with it: its copies where it has any, else its group.</summary>
         public bool IsSpreadWith(Running other) => other.Attempt.Task.Job == Attempt.Task.Job && other.Group.Name == Group.Name
             && (Group.Copies is null || Group.PlaceOf(Attempt.Task.Index) == Group.PlaceOf(other.Attempt.Task.Index));
@@ -30,8 +33,9 @@ internal sealed class HardRules(IWorldView world) : IChecker
         {
             case ProcessStarted started when world.Read(started.Attempt.Task.Owner, JobRow.KeyOf(started.Attempt.Task.Job))?.Value.Row is JobRow job:
                 var run = new Running(started.Node, started.Attempt, job.Spec.Tenant, job.Spec.Queue, started.Demand.MilliCpu, job.Spec.GroupOf(started.Attempt.Task.Index).Template, job.Spec.GroupOf(started.Attempt.Task.Index));
+                run = run with { IsSetupOnly = started.IsSetupOnly };
                 Placed(run);
-                Crowded(run);
+                if (!run.IsSetupOnly) Crowded(run);
                 _running[(run.Node, run.Attempt)] = run with { Devices = started.Devices.OrEmpty() };
                 foreach (var kind in world.Queues.SelectMany(q => q.Quotas).Select(quota => quota.Kind).Distinct())
                 {
@@ -71,7 +75,7 @@ internal sealed class HardRules(IWorldView world) : IChecker
         if (!allowed || avoided) Violate(run, $"{run.Attempt} runs on {run.Node}, which its spec does not allow.");
         var taint = world.TaintsOf(run.Node).FirstOrDefault(t => t.Effect == TaintEffect.NoSchedule && !run.Template.Tolerations.Any(o => o.Tolerates(t)));
         if (taint is not null) Violate(run, $"{run.Attempt} runs on {run.Node}, which has the taint {taint}; it does not tolerate it.");
-        var asked = run.Template.Demand.Isolation;
+        var asked = run.IsSetupOnly ? IsolationAbilities.None : run.Template.Demand.Isolation;
         var enforced = world.Read(region, NodeRow.KeyOf(run.Node))?.Value.Row is NodeRow { Spec: { } spec } ? spec.Isolation : asked;
         if ((enforced & asked) != asked) Violate(run, $"{run.Attempt} asks isolation by {IsolationText.Of(asked)} and runs on {run.Node}, which enforces {IsolationText.Of(enforced)}.");
     }
@@ -92,7 +96,8 @@ internal sealed class HardRules(IWorldView world) : IChecker
     /// <summary>Beside a task that one of the two must be away from, or one too many of its group in a failure domain.</summary>
     private void Crowded(Running run)
     {
-        foreach (var other in _running.Values.Where(o => o.Attempt.Task != run.Attempt.Task && o.Tenant == run.Tenant))
+        var others = _running.Values.Where(other => !other.IsSetupOnly).ToList();
+        foreach (var other in others.Where(o => o.Attempt.Task != run.Attempt.Task && o.Tenant == run.Tenant))
         {
             var rule = Broken(run, other) ?? Broken(other, run);
             if (rule is not null) Violate(run, $"{run.Attempt} runs on {run.Node} beside {other.Attempt} on {other.Node}; by {rule.By} one must be away from {rule.Whom}.");
@@ -100,7 +105,7 @@ internal sealed class HardRules(IWorldView world) : IChecker
 
         if (run.Template.Spread is not { MaxPerDomain: > 0 } spread) return;
         if (spread.IsLasting) Repeated(run, spread.By);
-        var together = _running.Values
+        var together = others
             .Where(o => run.IsSpreadWith(o) && AreTogether(o.Node, run.Node, spread.By))
             .Select(o => o.Attempt.Task).Append(run.Attempt.Task).Distinct().ToList();
         if (together.Count > spread.MaxPerDomain) Violate(run, $"{run.Attempt} runs on {run.Node}; {together.Count} of its group are in one {spread.By}, at most {spread.MaxPerDomain} may be: {string.Join(", ", together)}.");

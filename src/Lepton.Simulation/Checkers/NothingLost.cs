@@ -104,6 +104,14 @@ internal sealed class NothingLost(IWorldView world) : IChecker
                 row.Job);
         }
 
+        // A group that tolerates failures counts as whole once enough of its tasks have succeeded.
+        foreach (var group in row.Spec.Groups.Where(g => g.MinSucceeded > 0))
+        {
+            var good = world.Rows(row.Job.Owner, TaskRow.PrefixOf(row.Job)).Select(record => (TaskRow)record.Value.Row)
+                .Count(task => task.Phase == TaskPhase.Succeeded && group.Contains(task.Task.Index));
+            if (good >= group.MinSucceeded) succeeded += group.Count - good;
+        }
+
         if (row.Phase == JobPhase.Succeeded && succeeded - compared != row.Spec.Groups.Where(g => g.Compares is null).Sum(g => Needed(g, row)))
             Broken($"{row.Job} has ended as Succeeded with {succeeded} of {row.Spec.TaskCount} tasks succeeded.", row.Job);
     }

@@ -75,6 +75,7 @@ internal sealed class OneResult(IWorldView world) : IChecker
             Broken($"{row.Task} ends as {row.Phase} under attempt {row.Attempt}; its newest attempt is {current.Number}.", row.Task);
         var isAnswer = row.Current?.End is { ExitCode: Comparison.Different }
             && world.Read(row.Task.Owner, JobRow.KeyOf(row.Task.Job))?.Value.Row is JobRow job && job.Spec.GroupOf(row.Task.Index).Compares is not null;
+        if (row.StoppedEarly is not null && !row.Rungs.IsDefaultOrEmpty) return;
         if (row.Phase == TaskPhase.Succeeded && row.Current?.End?.Cause != AttemptEndCause.Completed && !isAnswer)
             Broken($"{row.Task} succeeded by an attempt that ended as {row.Current?.End?.Cause.ToString() ?? "nothing"}.", row.Task);
     }

@@ -32,6 +32,9 @@ internal sealed record ProcessStarted(NodeId Node, AttemptId Attempt, Capacity D
 
     /// <summary>Its job has asked that it goes on without a lease, even beside its replacement.</summary>
     public bool RunsUnleased { get; init; }
+
+    /// <summary>It only builds its environment.</summary>
+    public bool IsSetupOnly { get; init; }
 }
 
 /// <summary>A process is gone. <see cref="ExitCode"/> null: it was killed.</summary>

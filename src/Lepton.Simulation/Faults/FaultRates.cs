@@ -69,6 +69,9 @@ public sealed record FaultRates
 
     public int ClockDriftPerMillion { get; init; }
 
+    /// <summary>Higher seeds also draw environments and early stopping. The recorded seeds keep their worlds.</summary>
+    internal const int PlainSeeds = 1_000_000;
+
     /// <summary>Nothing ever goes wrong.</summary>
     public static readonly FaultRates None = new();
 

@@ -1,6 +1,7 @@
 using Lepton.Model;
 using Lepton.Scheduling;
 using Lepton.Simulation.Checkers;
+using Lepton.Simulation.Faults;
 using Lepton.Simulation.Traces;
 
 namespace Lepton.Simulation.World;
@@ -16,7 +17,10 @@ internal sealed partial class Client(VirtualWorld world, int index, SkewedClock 
     /// <summary>Live tasks beyond which it submits nothing more.</summary>
     private const int Patience = 60;
 
-    private readonly Workload _workload = new(world.Seed, fleet);
+    private readonly Workload _workload = new(world.Seed, fleet)
+    {
+        Pipelines = world.Seed > FaultRates.PlainSeeds ? new Pipelines(world.Seed) : null,
+    };
     private readonly List<ClientJob> _jobs = [];
     private readonly Dictionary<TaskId, Explanation> _explained = [];
     private SeedStream _chance = SeedStream.For(world.Seed, "client");

@@ -28,6 +28,7 @@ internal sealed class Host : SimProcess
     private readonly List<VirtualShim> _kept = [];
     private readonly HashSet<AttemptId> _starting = [];
     private readonly AgentEffects _fx = new();
+    private readonly SortedSet<string> _environments = new(StringComparer.Ordinal);
     private SeedStream _chance;
     private SeedStream _releases;
     private AgentMachine? _agent;
@@ -56,7 +57,8 @@ internal sealed class Host : SimProcess
     public AgentRelease Release { get; private set; } = AgentRelease.Current;
 
     private NodeSpec Spec =>
-        _spec with { Devices = Devices.Listed, AgentVersion = Release.Version, Abilities = Release.Abilities };
+        _spec with { Devices = Devices.Listed, AgentVersion = Release.Version, Abilities = Release.Abilities }
+        with { Environments = [.. _environments] };
 
     public bool Powered { get; private set; }
 
@@ -167,6 +169,16 @@ internal sealed class Host : SimProcess
 
     public void Saved(AttemptId attempt, KeptCheckpoint checkpoint) =>
         With((agent, _) => agent.Saved(attempt, checkpoint, _fx));
+
+    public void Reached(AttemptId attempt, ImmutableArray<double> rungs) =>
+        With((agent, _) => agent.Reached(attempt, rungs, _fx));
+
+    public bool Has(string environment) => _environments.Contains(environment);
+
+    public void Built(string environment)
+    {
+        if (_environments.Add(environment)) With((agent, _) => agent.HasEnvironments([.. _environments], _fx));
+    }
 
     private Moment Now() => new(Clock.At(_world.Queue.Now), _chance.NextUInt64());
 
@@ -307,6 +319,8 @@ internal sealed class Host : SimProcess
         {
             { Vanished: true } => (AttemptEndCause.NodeLost, $"{Node} lost power."),
             { EndedByDeadline: true } => (AttemptEndCause.LeaseExpired, $"The lease of {Node} ran out."),
+            { ExitCode: 0, Run.IsSetupOnly: true } => (AttemptEndCause.SetUp, ""),
+            { ExitCode: > 0, FailsSetup: true } => (AttemptEndCause.SetupFailed, "the set-up failed"),
             { ExitCode: 0 } => (AttemptEndCause.Completed, ""),
             _ => (AttemptEndCause.ExitNonZero, ""),
         };

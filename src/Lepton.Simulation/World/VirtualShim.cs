@@ -39,11 +39,23 @@ internal sealed class VirtualShim
         if (world.Rates.OutageEvery is not null && seconds > 1) seconds = Math.Min(seconds * 6, Longest);
         var exit = chance.Chance(0.85) ? 0 : 1 + chance.Next(100);
         if (run.Template.Compares) exit = exit == 0 ? Compare(run.Upstream.OrEmpty()) : exit + 1;
+        if (run.Template.Setup is { Key: var key } && (run.IsSetupOnly || !host.Has(key)))
+        {
+            FailsSetup = Pipelines.Fails(key, host.Node);
+            exit = FailsSetup ? 1 : run.IsSetupOnly ? 0 : exit;
+            if (run.IsSetupOnly && !devices.IsDefaultOrEmpty)
+            {
+                world.Violate(Rules.HardRules, $"{attempt} holds devices while it only builds.", $"{attempt.Task}");
+            }
+        }
+
+        if (run.Template.EarlyStopping is not null && !FailsSetup) Report([], chance);
         _ignoresSigterm = chance.Chance(world.Rates.IgnoresSigterm);
         world.Trace.Add(TraceKind.ProcessStarted, host.Name, null, attempt);
         world.Emit(new ProcessStarted(host.Node, attempt, run.Template.Demand.Capacity, nodeEpoch, devices)
         {
             Abilities = host.Release.Abilities,
+            IsSetupOnly = run.IsSetupOnly,
             RunsUnleased = Policy.Then == DisconnectAction.Run,
         });
         _exit = exit;
@@ -56,6 +68,9 @@ internal sealed class VirtualShim
     /// <summary>A simulated checkpoint has its step at the end of its reference.</summary>
     public static int StepOf(string? reference) =>
         int.TryParse(reference?[(reference.LastIndexOf(':') + 1)..], out var step) ? step : 0;
+
+    /// <summary>It builds its environment first, and cannot.</summary>
+    public bool FailsSetup { get; }
 
     public AttemptId Attempt { get; }
 
@@ -161,6 +176,15 @@ internal sealed class VirtualShim
         return one.Sha256[0] == other.Sha256[0] ? 0 : Comparison.Different;
     }
 
+    private void Report(ImmutableArray<double> rungs, SeedStream chance) =>
+        _world.Queue.After((TimeSpan.TicksPerSecond / 3) << rungs.Length, () =>
+        {
+            if (!Running) return;
+            var more = rungs.Add(chance.NextDouble());
+            _host.Reached(Attempt, more);
+            Report(more, chance);
+        });
+
     private void FinishAt(long at)
     {
         _finishAt = at;
@@ -221,6 +245,7 @@ internal sealed class VirtualShim
         (EndedAt, ExitCode, Signal) = (_host.Clock.At(_world.Queue.Now), exit, signal);
         _world.Trace.Add(TraceKind.ProcessEnded, _host.Name, Attempt.ToString(), exit is { } code ? $"exit {code}" : why);
         _world.Emit(new ProcessEnded(_host.Node, Attempt, exit));
+        if (exit == 0 && Run.Template.Setup is { } setup) _host.Built(setup.Key);
         if (!Vanished) _host.ProcessEnded(this);
     }
 }

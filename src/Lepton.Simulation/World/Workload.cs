@@ -23,6 +23,9 @@ internal sealed class Workload(ulong seed, Fleet fleet)
     private SeedStream _disconnect = SeedStream.For(seed, "disconnect");
     private int _jobs;
 
+    /// <summary>Null: jobs have none of what it adds.</summary>
+    public Pipelines? Pipelines { get; init; }
+
     public ClientJob Next(DateTimeOffset now)
     {
         var number = ++_jobs;
@@ -49,6 +52,7 @@ internal sealed class Workload(ulong seed, Fleet fleet)
         var spec = new JobSpec { Kind = "job", Name = $"job-{number}", Priority = _chance.Next(101), Queue = queue, Groups = groups.ToImmutable() };
         if (_limits.Chance(0.15) && !hasGang) spec = spec with { Parallelism = 1 + _limits.Next(3) };
         if (spec.Parallelism == 0) spec = spec with { Groups = [.. spec.Groups.Select(WithSize)] };
+        spec = Pipelines?.Add(spec) ?? spec;
         return new ClientJob(id, InResidency(spec, owner), $"body-{number}", satisfiable);
     }
 

@@ -42,6 +42,13 @@ public sealed class SeedsTests
         foreach (var kind in Enum.GetValues<FaultKind>()) Assert.True(results.Sum(r => r.Faults[(int)kind]) > 0, $"No fault of kind {kind} in {Usual} seeds.");
     }
 
+    [Fact]
+    public void Seeds_with_environments_and_early_stopping_are_clean()
+    {
+        var options = new SimulationOptions { Seeds = [.. Enumerable.Range(FaultRates.PlainSeeds + 1, 12)] };
+        foreach (var result in FaultSimulation.Run(options)) AssertClean(result);
+    }
+
     private static void AssertClean(SeedResult result) => Assert.True(result.Clean, FaultReport.Violations(result));
 
     // The copy beside the tests: the compiler's own idea of where sources lie is a placeholder in reproducible builds.

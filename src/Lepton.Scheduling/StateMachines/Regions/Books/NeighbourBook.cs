@@ -77,9 +77,10 @@ internal sealed class NeighbourBook(
         foreach (var flight in _flights.Values) Enter(flight);
     }
 
+    /// <summary>The build of an environment is nobody's neighbour.</summary>
     public void Enter(Flight flight)
     {
-        if (!_near.IsOn) return;
+        if (!_near.IsOn || flight.IsSetup) return;
         var node = flight.Region == _self && flight.Node is { } id ? _ledger.Find(id) : null;
         var before = _near.Revision;
         _near.Enter(flight.Task, flight.Tenant, flight.Template, node, flight.Region);
@@ -102,7 +103,7 @@ internal sealed class NeighbourBook(
         if (!_near.IsOn || change.Added.IsDefaultOrEmpty) return;
         foreach (var held in change.Added)
         {
-            if (!_flights.TryGetValue(held.Attempt.Task, out var flight) || flight.Region != _self
+            if (!_flights.TryGetValue(held.Attempt.Task, out var flight) || flight.Region != _self || flight.IsSetup
                 || held.Attempt.Number <= flight.After)
             {
                 continue;
@@ -118,7 +119,7 @@ internal sealed class NeighbourBook(
     /// <summary>The node that holds an attempt which this region had lost sight of. Cost: O(nodes).</summary>
     public void FindGrant(Flight flight)
     {
-        if (!_near.IsOn || flight.Region != _self) return;
+        if (!_near.IsOn || flight.Region != _self || flight.IsSetup) return;
         foreach (var node in _ledger.Nodes)
         {
             if (node.Held.ContainsKey(new AttemptId(flight.Task, flight.Attempt)))

@@ -42,7 +42,8 @@ internal sealed class SetupFailures(RegionId self, NodeLedger ledger, PeerBook p
     {
         var record = Of(group);
         if (record.IsGivenUp) return null;
-        var isUntried = (shape.Allows(self) && ledger.Nodes.Any(node => MayBuild(shape, node)))
+        var places = ledger.Nodes.Where(node => MayBuild(shape, node)).Sum(node => NodeFit.MostOn(shape, node));
+        var isUntried = (shape.Allows(self) && places >= Math.Max(1, group.Template.GangLeast))
             || peers.Known.Any(peer => MayBuild(shape, peer, record, HasWorked(group)));
         if (isUntried && (HasWorked(group) || record.Nodes.Count < Tries)) return null;
         record.IsGivenUp = true;

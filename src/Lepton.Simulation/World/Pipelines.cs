@@ -1,0 +1,38 @@
+using Lepton.Model;
+using Lepton.Scheduling;
+
+namespace Lepton.Simulation.World;
+
+/// <summary>Gives drawn jobs environments, early stopping and tolerated failures.</summary>
+internal sealed class Pipelines(ulong seed)
+{
+    /// <summary>The keys of an environment that no node can build, and of one that some nodes cannot.</summary>
+    private const string Broken = "broken", Fragile = "fragile";
+
+    private SeedStream _chance = SeedStream.For(seed, "pipelines");
+
+    public static bool Fails(string key, NodeId node) =>
+        key == Broken || (key == Fragile && node.ToString().Sum(c => c) % 3 == 0);
+
+    public JobSpec Add(JobSpec spec) => spec with { Groups = [.. spec.Groups.Select(Add)] };
+
+    private TaskGroup Add(TaskGroup group)
+    {
+        if (group.Compares is not null) return group;
+        var isPlain = group is { Copies: null, Template.IsGang: false };
+        var template = group.Template;
+        if (_chance.Chance(0.6))
+        {
+            var isAnywhere = isPlain && template is { Spread: null, Affinity: [], AntiAffinity: [] };
+            var key = _chance.Chance(0.1) ? Broken
+                : isAnywhere && _chance.Chance(0.3) ? Fragile
+                : $"key{_chance.Next(6)}";
+            template = template with { Setup = new TaskSetup(SetupKind.Script, null) { Key = key } };
+        }
+
+        if (!isPlain || group.Count == 1) return group with { Template = template };
+        if (_chance.Chance(0.5)) template = template with { EarlyStopping = new("loss", false, 1, 2, null) };
+        var least = _chance.Chance(0.5) ? 1 + _chance.Next(group.Count) : 0;
+        return group with { Template = template, MinSucceeded = least };
+    }
+}
