@@ -63,6 +63,8 @@ public sealed record TaskSettled([property: Id(0)] TaskId Task, [property: Id(1)
 {
     /// <summary>How long its last attempt ran, if it completed: what estimates learn from.</summary>
     [Id(2)] public TimeSpan? Ran { get; init; }
+
+    [Id(3)] internal bool HasFailedSetup { get; init; }
 }
 
 /// <summary>Task to its region: my attempt runs there. For the picture only, nothing depends on it.</summary>

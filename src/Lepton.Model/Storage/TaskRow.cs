@@ -107,6 +107,9 @@ public sealed record TaskRow : Row
     /// <summary>The memory that it asks since an attempt ran out of it; 0: what its spec says.</summary>
     [Id(20)] public long RaisedMemory { get; init; }
 
+    /// <summary>It has failed because its set-up fails everywhere.</summary>
+    [Id(21)] public bool HasFailedSetup { get; init; }
+
     /// <summary>Attempts a record keeps; older ones are dropped, the count goes on.</summary>
     public const int AttemptsKept = 20;
 

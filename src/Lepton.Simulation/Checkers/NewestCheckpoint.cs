@@ -19,6 +19,8 @@ internal sealed class NewestCheckpoint(IWorldView world) : IChecker
             return;
         }
 
+        if (after.Run is { IsSetupOnly: true }) return;
+
         // An elastic gang goes on from what its first member has saved.
         if (after.Run is { Template.IsElasticGang: true, Gang: { } gang } && gang.Members[0] != after.Task.Index) return;
         if (after.Run is { Template.IsElasticGang: false, Gang: { } start } run)

@@ -14,7 +14,9 @@ internal static class SweepRows
     {
         var grid = GridRows.Of(task.Grid, task.Grid.Aggregate(1, (product, axis) => product * axis.Value.Count));
         if (task.Sweep is not { } sweep || sweep is { Parameters: null, Random: null }) return grid;
-        List<Values> drawn = sweep.Random is { } random ? [.. Enumerable.Range(0, random.Samples).Select(Drawn)] : [None];
+        List<Values> drawn = sweep.Random is { } random
+            ? [.. Enumerable.Range(0, random.Samples).Select(Drawn)]
+            : [None];
         return
         [
             .. from chosen in sweep.Parameters?.Select(Templates.MapOf) ?? [None]

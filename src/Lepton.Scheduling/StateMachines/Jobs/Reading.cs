@@ -23,7 +23,8 @@ internal static class Reading
             Metrics = row.Metrics,
             Rungs = row.Rungs,
             StoppedEarly = row.WasStoppedEarly(),
-            HasFailedSetup = row is { Phase: TaskPhase.Failed, Current.End.Cause: AttemptEndCause.SetupFailed },
+            HasFailedSetup = row.HasFailedSetup
+                || row is { Phase: TaskPhase.Failed, Current.End.Cause: AttemptEndCause.SetupFailed },
             Peak = row.Attempts.OrEmpty().Aggregate(null, (PeakUsage? most, AttemptRecord a) => Max(most, a)),
         };
 

@@ -103,7 +103,8 @@ public sealed partial class TaskMachine
     {
         (_telling, _jobTold, _regionTold, _owesEnd) = (true, false, false, mode == SendMode.Owed || _beganOver);
         effects.Send(Address.Of(task.Job), _row!.AsEnded(), mode);
-        effects.Send(Address.Of(self), new TaskSettled(task) { Ran = RanFor(_row!.Current?.End) }, mode);
+        var settled = new TaskSettled(task) { Ran = RanFor(_row!.Current?.End), HasFailedSetup = _row.HasFailedSetup };
+        effects.Send(Address.Of(self), settled, mode);
     }
 
     private void OnTold(ref bool told, Effects effects)

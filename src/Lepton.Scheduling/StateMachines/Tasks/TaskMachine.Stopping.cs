@@ -59,8 +59,13 @@ public sealed partial class TaskMachine
 
         effects.Reply(call, Ack.Done);
         if (_row is not { Phase: TaskPhase.Pending } row || row.Attempt != order.Attempt.Number) return;
-        var message = order.Nodes > 1 ? $"On {order.Nodes} nodes, {row.Message}" : row.Message;
+        var failure = row.Current?.End?.Cause == AttemptEndCause.SetupFailed
+            ? row.Message
+            : row.Attempts.LastOrDefault(a => a.End?.Cause == AttemptEndCause.SetupFailed)?.End!.Message
+                ?? "the set-up has failed; the logs of the job's other tasks say why";
+        var message = order.Nodes > 1 ? $"On {order.Nodes} nodes, {failure}" : failure;
         _row = row with { Phase = TaskPhase.Failed, Message = message, EndedAt = now.At, Run = null };
+        _row = _row with { HasFailedSetup = true };
         effects.Drop(static (_, sent) => sent is TaskWaits);
         effects.Save();
         Tell(SendMode.Owed, effects);

@@ -12,7 +12,7 @@ internal sealed class SetupFailures(RegionId self, NodeLedger ledger, PeerBook p
 
     private readonly Dictionary<JobId, Dictionary<string, Record>> _jobs = [];
 
-    /// <summary>Waiting tasks whose set-up has failed, and that no pass has judged yet.</summary>
+    /// <summary>Waiting tasks whose set-up has failed or was refused, and that no pass has judged yet.</summary>
     public SortedSet<TaskId> Unjudged { get; } = [];
 
     /// <summary>Takes in how an attempt of a task with a set-up has ended.</summary>
@@ -28,26 +28,52 @@ internal sealed class SetupFailures(RegionId self, NodeLedger ledger, PeerBook p
         }
     }
 
+    /// <summary>
+    /// Another region has sent a task back unstarted. That uses up its one try of what has never worked. For what has
+    /// worked, only its word that no node is left counts.
+    /// </summary>
+    public void HearRefusal(TaskId task, FreshGroup group, RegionId region, bool fitsNever)
+    {
+        if (group.Template.Setup is null || region == self || Of(group).Nodes.Count == 0) return;
+        if (!fitsNever && HasWorked(group)) return;
+        Of(group).Exhausted.Add((region, group));
+        Unjudged.Add(task);
+    }
+
     /// <summary>How many further builds may begin now.</summary>
     public int TriesLeft(FreshGroup group)
     {
         var (record, key) = (Of(group), group.Template.Setup!.Key);
-        return record.IsGivenUp ? 0
+
+        // Only a failure leads to giving up, so one try is always left.
+        return record.Ending is not null ? 0
             : HasWorked(group) ? int.MaxValue
-            : Tries - record.Nodes.Count - ledger.Environments.BuildsOf(key).Count;
+            : Math.Max(1, Tries - record.Nodes.Count) - ledger.Environments.BuildsOf(key).Count;
     }
 
     /// <summary>Gives up a set-up that fails everywhere, and returns on how many nodes; else null.</summary>
-    public int? GiveUp(FreshGroup group, TaskShape shape)
+    public int? GiveUp(TaskId task, FreshGroup group, TaskShape shape)
     {
         var record = Of(group);
-        if (record.IsGivenUp) return null;
+        if (record.Ending is not null) return null;
         var places = ledger.Nodes.Where(node => MayBuild(shape, node)).Sum(node => NodeFit.MostOn(shape, node));
         var isUntried = (shape.Allows(self) && places >= Math.Max(1, group.Template.GangLeast))
-            || peers.Known.Any(peer => MayBuild(shape, peer, record, HasWorked(group)));
-        if (isUntried && (HasWorked(group) || record.Nodes.Count < Tries)) return null;
-        record.IsGivenUp = true;
+            || peers.Known.Where(peer => !record.Exhausted.Contains((peer.Region, group)))
+                .Any(peer => MayBuild(shape, peer, record, HasWorked(group)));
+
+        // A gang tries all its nodes at once, and may fit nowhere without them.
+        var hasTries = record.Nodes.Count < Tries
+            && (!group.Template.IsGang || ledger.Environments.BuildsOf(group.Template.Setup!.Key).Count > 0);
+        if (isUntried && (HasWorked(group) || hasTries)) return null;
+        record.Ending = task;
         return record.Nodes.Count;
+    }
+
+    /// <summary>A task that was told to fail may end otherwise first. Then its job goes on.</summary>
+    public void EndedOtherwise(TaskId task)
+    {
+        if (!_jobs.TryGetValue(task.Job, out var keys)) return;
+        foreach (var record in keys.Values.Where(record => record.Ending == task)) record.Ending = null;
     }
 
     public void Forget(JobId job) => _jobs.Remove(job);
@@ -78,8 +104,11 @@ internal sealed class SetupFailures(RegionId self, NodeLedger ledger, PeerBook p
     {
         public HashSet<NodeId> Nodes { get; } = [];
 
+        public HashSet<(RegionId, FreshGroup)> Exhausted { get; } = [];
+
         public bool HasWorked { get; set; }
 
-        public bool IsGivenUp { get; set; }
+        /// <summary>The task that was told to fail, and with it its job.</summary>
+        public TaskId? Ending { get; set; }
     }
 }

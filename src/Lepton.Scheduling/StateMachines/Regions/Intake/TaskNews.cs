@@ -67,7 +67,13 @@ internal sealed class TaskNews(RegionBooks books, OrderDesk orders, JobIntake jo
 
             putOff += flight.Before?.TimesPutOff ?? 0;
             movesLeft = flight.Template.MaxMoves;
-            if (waits.Cause == AttemptEndCause.NotStarted) refusals = _refusals.After(flight, waits.Message, now);
+            if (waits.Cause == AttemptEndCause.NotStarted)
+            {
+                refusals = _refusals.After(flight, waits.Message, now);
+                var fitsNever = Planning.GuestReturns.SaysFitsNever(waits.Message);
+                _books.Setups.HearRefusal(task, job.GroupOf(task.Index), flight.Region, fitsNever);
+            }
+
             _orders.End(task, effects, $"ended as {waits.Cause}");
         }
 
@@ -125,6 +131,7 @@ internal sealed class TaskNews(RegionBooks books, OrderDesk orders, JobIntake jo
             _queue.Find(task.Job)?.SettleGang(gang.First, gang.Members[^1]);
         }
 
+        if (!settled.HasFailedSetup) _books.Setups.EndedOtherwise(task);
         _books.Moves.Forget(task);
         _flights.Missed.Remove(task);
         _queue.TakeAgain(task);

@@ -12,6 +12,9 @@ namespace Lepton.Scheduling.StateMachines.Regions.Planning;
 /// <summary>Tasks of other regions that find no place here and go back to their owner.</summary>
 internal sealed class GuestReturns(RegionBooks books, OrderDesk orders)
 {
+    /// <summary>Owners know this reason by its first words, which every version sends.</summary>
+    private const string NoNode = "None of the";
+
     private readonly RegionBooks _books = books;
     private readonly RegionId _self = books.Self;
     private readonly RegionSettings _settings = books.Settings;
@@ -19,6 +22,8 @@ internal sealed class GuestReturns(RegionBooks books, OrderDesk orders)
     private readonly NodeLedger _ledger = books.Ledger;
     private readonly TaskQueue _queue = books.Queue;
     private readonly QueueDesk _desk = books.Desk;
+
+    public static bool SaysFitsNever(string why) => why.StartsWith(NoNode, StringComparison.Ordinal);
 
     public void SendBack(WaitingTask guest, string why, Effects effects) =>
         orders.SendBack(new SendBackProposal(guest.Task, why), effects);
@@ -67,7 +72,7 @@ internal sealed class GuestReturns(RegionBooks books, OrderDesk orders)
             guest,
             beyondQuota ? $"Queue {guest.Queue} of {_self} can never hold {Wording.Asked(guest.Shape.Demand)}."
             : fitsNever
-                ? $"None of the {_ledger.Nodes.Count} nodes of {_self} that it may use holds "
+                ? $"{NoNode} {_ledger.Nodes.Count} nodes of {_self} that it may use holds "
                     + $"{Wording.Asked(guest.Shape.Demand)}."
             : $"It found no room in {_self} for {Wording.Seconds(now.At - guest.QueuedAt)}.",
             effects);

@@ -26,10 +26,11 @@ internal sealed class SetupWaits(RegionBooks books, OrderDesk orders)
         _left = CountedAtMost;
         foreach (var task in books.Setups.Unjudged)
         {
-            if (books.Queue.Find(task) is not { Cause: AttemptEndCause.SetupFailed } waiting) continue;
+            var waiting = books.Queue.Find(task);
+            if (waiting?.Cause is not (AttemptEndCause.SetupFailed or AttemptEndCause.NotStarted)) continue;
             var job = books.Queue.Find(task.Job)!;
-            if (books.Setups.GiveUp(job.GroupOf(task.Index), job.ShapeOf(task.Index)) is not { } nodes) continue;
-            orders.EndForSetup(job, waiting, nodes, effects);
+            var nodes = books.Setups.GiveUp(task, job.GroupOf(task.Index), job.ShapeOf(task.Index));
+            if (nodes is not null) orders.EndForSetup(job, waiting, nodes.Value, effects);
         }
 
         books.Setups.Unjudged.Clear();
