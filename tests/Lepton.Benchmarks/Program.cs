@@ -24,6 +24,7 @@ var root = new RootCommand("Measures Lepton: one JSON line per figure.")
     EndToEndVerb.Create(),
     EndToEndVerb.CreateRegion(),
     CliVerb.Create(),
+    SetupVerb.Create(),
     LongRunVerb.Create(),
     FuzzVerb.Create(),
     ViewersVerb.Create(),

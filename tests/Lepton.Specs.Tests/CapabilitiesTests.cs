@@ -83,7 +83,9 @@ public sealed class CapabilitiesTests
     [InlineData("timelimit: 1h", "timelimit: did you mean timeLimit? line 5:1")]
     [InlineData("lables: {}", "lables: did you mean labels? line 5:1")]
     [InlineData("retry: {mxa: 1}", "mxa: did you mean max? line 5:9")]
-    [InlineData("retry: {jitter: 1}", "jitter: there is no such field here. Use one of max, backoff, on. line 5:9")]
+    [InlineData(
+        "retry: {jitter: 1}",
+        "jitter: there is no such field here. Use one of max, backoff, on, memoryFactor, maxMemory. line 5:9")]
     [InlineData("redundency: {copies: 2}", "redundency: did you mean redundancy? line 5:1")]
     public void An_unknown_field_is_refused_with_the_nearest_or_its_home(string field, string expected) => Texts.RefusedWith(Texts.Task(field), expected);
 

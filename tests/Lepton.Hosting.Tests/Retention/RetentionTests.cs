@@ -43,6 +43,28 @@ public sealed class RetentionTests : IDisposable
         Assert.Equal(["job/us-east.young", "task/us-east.young/00000000"], await Keys());
     }
 
+    [Theory]
+    [InlineData(true, 0)]
+    [InlineData(false, 1)]
+    public async Task A_kept_job_stays_with_its_logs_and_outputs(bool isKept, int gone)
+    {
+        var job = Job("j1", JobPhase.Succeeded, LongAgo);
+        var sha256 = Convert.ToHexStringLower(System.Security.Cryptography.SHA256.HashData("model"u8));
+        using var content = new MemoryStream("model"u8.ToArray());
+        await _artifacts.Put(content, sha256, Cancel);
+        var end = AttemptEnd.Bare(AttemptEndCause.Completed, "", LongAgo) with
+        {
+            Artifacts = [new ArtifactRef("model", Some.Region, sha256, 5)],
+        };
+        var task = Some.Task(0, TaskPhase.Succeeded, LongAgo);
+        await Write(
+            job with { Row = (JobRow)job.Row with { IsKept = isKept } },
+            task with { Row = (TaskRow)task.Row with { Attempts = [new(1, Some.Region, null, LongAgo, end)] } });
+        await Log(0, 10, LongAgo);
+
+        Assert.Equal((2 * gone, gone, gone), await Sweep());
+    }
+
     [Fact]
     public async Task A_key_that_was_held_for_a_job_elsewhere_goes_as_an_ended_job_does()
     {

@@ -41,6 +41,9 @@ public sealed class InheritanceTests
         """retry: {"max": 7}""",
         """retry: {"backoff": "7s"}""",
         """retry: {"on": ["timedOut"]}""",
+        """retry: {"memoryFactor": 3}""",
+        """retry: {"maxMemory": "9GiB"}""",
+        """setup: {"script": "true", "python": "3.12", "timeLimit": "5m"}""",
         """preemption: {"graceSeconds": 7}""",
         """preemption: {"preemptible": false}""",
         """preemption: {"maxMoves": 2}""",
@@ -57,7 +60,8 @@ public sealed class InheritanceTests
     public void The_list_has_every_inherited_field()
     {
         var inherited = Capabilities.Server.PathsAt(SpecPlace.Job)
-            .Intersect(Capabilities.Server.PathsAt(SpecPlace.JobTask)).Except(["name"]);
+            .Intersect(Capabilities.Server.PathsAt(SpecPlace.JobTask))
+            .Except(["name", "setup.file", "setup.key"]);       // A set-up is inherited whole; these need `files`.
         var tried = s_fields.Select(Parsed).SelectMany(field => Paths(field.Name, field.Value));
 
         Assert.Empty(inherited.Except(tried));

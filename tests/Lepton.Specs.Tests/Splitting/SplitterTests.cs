@@ -69,10 +69,11 @@ public sealed class SplitterTests
     [InlineData(
         "- {name: a, run: {handler: noop}, grid: {x: [1, \"1\"]}}",
         "tasks[0].grid.x[1]: \"1\" appears twice. Remove one of them. line 6:49")]
-    [InlineData("- {name: a, run: {handler: noop}, grid: {1x: [1]}}", "tasks[0].grid.1x: \"1x\" is not a grid name: a letter, then letters, digits, _ and -. line 6:42")]
+    [InlineData("- {name: a, run: {handler: noop}, grid: {1x: [1]}}", "tasks[0].grid.1x: \"1x\" is not a grid name: a letter, then letters, digits, ., _ and -. line 6:42")]
     [InlineData(
         "- {name: a, run: {handler: noop}, priority: 3}",
-        "priority: there is no such field here. Use one of name, split, grid, labels, dependsOn, run, files, "
+        "priority: there is no such field here. Use one of name, split, grid, parameters, random, earlyStopping, "
+        + "minSucceeded, labels, dependsOn, run, files, setup, "
         + "resources, placement, redundancy, gang, elastic, timeLimit, deadline, startAfter, retry, preemption, "
         + "disconnect, checkpoint, estimate, outputs. line 6:35")]
     [InlineData("- a", "tasks[0]: \"a\" is not a map of fields. line 6:3")]
