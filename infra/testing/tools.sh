@@ -1,5 +1,6 @@
 # shellcheck shell=bash
 # Checks for the programs that tests use. As root, installs those that are missing.
+source infra/testing/python.sh
 
 require_dotnet() {
   command -v dotnet >/dev/null || refuse "dotnet is not on the PATH. Install the .NET 10 SDK."
@@ -38,6 +39,17 @@ install_azurite() {
   say "Tests that use Azurite are skipped. Run: $install"
 }
 
+# Puts uv on the PATH, and names the Python that has Optuna and submitit in LEPTON_TEST_PYTHON.
+install_python_tools() {
+  local folder
+  if folder=$(python_tools); then
+    export PATH=$folder/path:$PATH LEPTON_TEST_PYTHON=$folder/bin/python
+  else
+    say "Tests that use uv, Optuna or submitit are skipped where these are missing."
+  fi
+  command -v micromamba >/dev/null || say "Tests that use micromamba are skipped. Put it on the PATH to run them."
+}
+
 # install_tools QUICK: nothing runs without the required programs. Without an optional one, its tests are skipped.
 install_tools() {
   local required=(setsid:util-linux sh:dash) optional=(fish:fish zsh:zsh) packages
@@ -46,6 +58,7 @@ install_tools() {
     redis-server:redis-server pg_ctlcluster:postgresql promtool:prometheus
     nginx:nginx-light pgbouncer:pgbouncer
     ip:iproute2 nft:nftables wirefilter:vde-wirefilter ping:iputils-ping
+    "python3:python3 python3-venv" git:git
   )
   packages=$(missing "${required[@]}" "${optional[@]}")
   [ -z "$packages" ] || install_packages "$packages"
@@ -53,4 +66,5 @@ install_tools() {
   packages=$(missing "${optional[@]}")
   [ -z "$packages" ] || say "Tests that use$packages are skipped."
   [ -n "$1" ] || install_azurite
+  [ -n "$1" ] || install_python_tools
 }
