@@ -1,11 +1,13 @@
 #!/usr/bin/env bash
-# Lints every file that infra/lint/older-files.txt does not list: ESLint, ShellCheck and 120 columns.
-# Exits with 0 if all is clean, and with 1 if a linter finds a fault or cannot run.
+# Lints every file that infra/lint/older-files.txt does not list: ESLint, ShellCheck, ruff, mypy and 120 columns.
+# Exits with 0 if all is clean, and with 1 if a linter finds a fault or cannot run. It exits with 77 if the rest is
+# clean and the machine has no source for ruff and mypy, which Debian does not have in the pinned versions.
 set -u
 cd "$(dirname "$0")/.." || exit 1
 export LC_ALL=C
 tools=infra/lint
-failed=0
+failed=0 skipped=0
+source infra/testing/python.sh
 
 fail() { printf '%s\n' "$*" >&2; failed=1; }
 
@@ -57,9 +59,18 @@ while IFS= read -r file; do
   esac
 done < <(files | sort -u | grep -vxFf "$tools/older-files.txt")
 
-for file in "${python[@]}"; do
-  fail "$file: Python has no linter here yet. Add ruff and mypy to infra/lint.sh."
-done
+# ruff reads all Python, and mypy the source of the SDK.
+lint_python() {
+  local folder file typed=()
+  folder=$(python_tools) || { skipped=1; return; }
+  "$folder/bin/ruff" check -q --no-cache --config "$tools/ruff.toml" --output-format concise -- "$@" >&2 || failed=1
+  for file in "$@"; do [[ $file != src/* ]] || typed+=("$file"); done
+  [ ${#typed[@]} != 0 ] || return
+  "$folder/bin/mypy" --config-file "$tools/mypy.ini" --cache-dir "$folder/mypy-cache" --no-error-summary \
+    -- "${typed[@]}" >&2 || failed=1
+}
+
+[ ${#python[@]} = 0 ] || lint_python "${python[@]}"
 
 # A column is a character of UTF-8: one leading byte and the bytes that continue it.
 for file in "${csharp[@]}" "${scripts[@]}" "${shell[@]}"; do
@@ -82,4 +93,6 @@ if [ ${#scripts[@]} != 0 ] && require npm nodejs npm; then
 fi
 
 [ "$failed" = 0 ] || { echo "Lint failed." >&2; exit 1; }
-echo "Lint passed: ${#csharp[@]} C#, ${#scripts[@]} TypeScript or JavaScript, and ${#shell[@]} shell files."
+[ "$skipped" = 0 ] || { echo "[SKIP] ruff and mypy could not be installed. All other files are clean." >&2; exit 77; }
+echo "Lint passed: ${#csharp[@]} C#, ${#scripts[@]} TypeScript or JavaScript, ${#python[@]} Python," \
+  "and ${#shell[@]} shell files."

@@ -3,15 +3,18 @@
 source infra/testing/machine.sh
 
 # Long projects start first, so that none of them runs alone at the end.
-longest=(Dashboard Agent Silo Hosting Grains Simulation Scheduling Cli Specs)
+longest=(Dashboard Agent Python Silo Hosting Grains Simulation Scheduling Cli Specs)
 end_to_end=Lepton.EndToEnd.Tests
+
+# A project in Python has a run.py in place of a project file. Its tests start a fleet.
+is_python() { [ -f "tests/$1/run.py" ]; }
 
 # projects_named [WORD...]: prints the projects with one of the words in their name; without a word, all.
 projects_named() {
   local short folder folders=() word seen=" "
   for short in "${longest[@]}"; do folders+=("tests/Lepton.$short.Tests"); done
   for folder in "${folders[@]}" tests/*.Tests; do
-    [[ -f $folder/${folder#tests/}.csproj && $seen != *" $folder "* ]] || continue
+    [[ (-f $folder/${folder#tests/}.csproj || -f $folder/run.py) && $seen != *" $folder "* ]] || continue
     seen+="$folder "
     for word in "${@:-}"; do
       if [[ ${folder#tests/} == *"$word"* ]]; then echo "${folder#tests/}"; break; fi
@@ -22,7 +25,7 @@ projects_named() {
 # A project can start a server only with a host of silos, Orleans' test cluster, or the shared servers and images.
 # A reference with the attribute Started="false" does not count.
 needs_servers() {
-  grep -vF 'Started="false"' "tests/$1/$1.csproj" |
+  is_python "$1" || grep -vF 'Started="false"' "tests/$1/$1.csproj" |
     grep -qE '/silos/|Orleans\.TestingHost|Shared/(\*|Servers|PodmanImage)'
 }
 
@@ -32,7 +35,11 @@ without_clock() { printf '%s\n' "$@" | grep -E '^Lepton\.(Model|Scheduling|Optim
 # starts_programs NAME...: does one of them start the programs that precompile.sh compiles?
 starts_programs() {
   local name
-  for name in "$@"; do grep -q '/silos/.*ReferenceOutputAssembly="false"' "tests/$name/$name.csproj" && return; done
+  for name in "$@"; do
+    if is_python "$name" || grep -q '/silos/.*ReferenceOutputAssembly="false"' "tests/$name/$name.csproj"; then
+      return
+    fi
+  done
   return 1
 }
 
@@ -73,7 +80,7 @@ stop_steps() {
 
 # run_project SCRATCH NAME: the variable niceness, if set, lowers its priority.
 run_project() {
-  local name=$2 command=() options=(-noColor -noLogo -result-xml "$1/results/$2.xml")
+  local name=$2 python command=() options=(-noColor -noLogo -result-xml "$1/results/$2.xml")
   if [ -n "${niceness:-}" ]; then
     # Linux may share the cores by session first, and each session has a niceness of its own.
     command+=(sh -c "echo $niceness 2>/dev/null >/proc/self/autogroup; exec nice -n $niceness \"\$@\"" sh)
@@ -88,5 +95,13 @@ run_project() {
   fi
   # These tests wait for their fleets much of the time.
   [ "$name" != "$end_to_end" ] || options+=(-maxThreads 1.5x)
-  step "$1/results" "$name" "${command[@]}" "tests/$name/bin/Release/net10.0/$name" "${options[@]}"
+  if ! is_python "$name"; then
+    command+=("tests/$name/bin/Release/net10.0/$name" "${options[@]}")
+  elif python=$(command -v "${LEPTON_TEST_PYTHON:-python3}"); then
+    command+=("$python" -B "tests/$name/run.py" --result-xml "$1/results/$name.xml")
+  else
+    command+=(printf '%s\n' "[SKIP] There is no python3.")
+    command+=("$name Total: 1, Errors: 0, Failed: 0, Skipped: 1, Not Run: 0,")
+  fi
+  step "$1/results" "$name" "${command[@]}"
 }

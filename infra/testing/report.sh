@@ -26,8 +26,8 @@ report_counts() {
   cat "$1/$2.text"
 }
 
-# report_check RESULTS NAME EXIT-CODE: for a step that counts as one test.
-report_check() { report_counts "$1" "$2" $(($3 == 0)) $(($3 != 0)) 0; }
+# report_check RESULTS NAME EXIT-CODE: for a step that counts as one test. The exit code 77 means skipped.
+report_check() { report_counts "$1" "$2" $(($3 == 0)) $(($3 != 0 && $3 != 77)) $(($3 == 77)); }
 
 # report_project RESULTS NAME EXIT-CODE: a project that crashed or ran no test counts as a failure.
 report_project() {

@@ -1,0 +1,42 @@
+"""A server, with the key for it."""
+
+from collections.abc import Mapping
+from typing import Any
+from urllib.parse import quote
+
+from . import _settings
+from ._http import Connection
+from ._job import Job, submit
+
+
+class Client:
+    """What is not given comes from the environment and the settings of the command line."""
+
+    def __init__(
+        self,
+        server: str | None = None,
+        *,
+        token: str | None = None,
+        context: str | None = None,
+        authority: str | None = None,
+        retry_seconds: float = 60,
+        quiet: bool = False,
+    ) -> None:
+        self._connection = Connection(_settings.load(server, token, context, authority), retry_seconds, quiet)
+
+    @property
+    def server(self) -> str:
+        return self._connection.server
+
+    def attach(self, job: str) -> Job:
+        """Takes the id of a job, a unique prefix of it, or the name of an active job."""
+        return Job(self._connection, self._connection.get(f"/api/v1/jobs/{quote(job, safe='')}")["id"])
+
+    def submit(self, spec: Mapping[str, Any], idempotency_key: str | None = None) -> Job:
+        """Submits a job spec as it is."""
+        return Job(self._connection, submit(self._connection, dict(spec), idempotency_key))
+
+
+def attach(job: str, client: Client | None = None) -> Job:
+    """Finds a job from any process, also one that the command line submitted."""
+    return (client or Client()).attach(job)

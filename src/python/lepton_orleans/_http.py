@@ -1,0 +1,165 @@
+"""Calls to the REST API. Each can be repeated safely, so transient failures are retried."""
+
+import hashlib
+import http.client
+import json
+import os
+import random
+import ssl
+import sys
+import time
+import urllib.error
+import urllib.request
+import uuid
+from collections.abc import Callable, Iterator, Mapping
+from pathlib import Path
+from typing import IO, Any, TypeVar
+from urllib.parse import urlencode
+
+from ._errors import LeptonError
+from ._settings import Settings, is_loopback
+from ._version import VERSION
+
+T = TypeVar("T")
+Json = dict[str, Any]
+Response = http.client.HTTPResponse
+
+_SILENCE_SECONDS = 120
+
+
+class Connection:
+    def __init__(self, settings: Settings, retry_seconds: float, quiet: bool) -> None:
+        self.server = settings.server
+        self._token = settings.token
+        self._retry_seconds = retry_seconds
+        self._quiet = quiet
+        self._has_answered = False
+        # The opener has no handler for redirects, so the key reaches no other address.
+        self._opener = urllib.request.OpenerDirector()
+        self._opener.add_handler(urllib.request.HTTPHandler())
+        if not is_loopback(self.server):
+            self._opener.add_handler(urllib.request.ProxyHandler())
+        if self.server.lower().startswith("https:"):
+            self._opener.add_handler(urllib.request.HTTPSHandler(context=_trust(settings.authority)))
+
+    def say(self, line: str) -> None:
+        if not self._quiet:
+            print(f"lepton: {line}", file=sys.stderr, flush=True)
+
+    def get(self, path: str, **query: object) -> Json:
+        return self.call("GET", path, _json, query)
+
+    def send(self, method: str, path: str, body: Json | None = None, key: str = "", **query: object) -> Json:
+        headers = {"Content-Type": "application/json"}
+        if method == "POST":
+            headers["Idempotency-Key"] = key or uuid.uuid4().hex
+        data = b"" if body is None else json.dumps(body, ensure_ascii=False).encode()
+        return self.call(method, path, _json, query, headers, data)
+
+    def items(self, path: str, **query: object) -> Iterator[Json]:
+        """Yields the entries of all pages of a list."""
+        cursor = None
+        while True:
+            page = self.get(path, limit=500, cursor=cursor, **query)
+            yield from page["items"]
+            if not (cursor := page.get("nextCursor")):
+                return
+
+    def download(self, path: str, target: Path, sha256: str) -> None:
+        """Writes the file whole and with this hash, or not at all."""
+        target.parent.mkdir(parents=True, exist_ok=True)
+        partial = target.with_name(f".lepton-{uuid.uuid4().hex}")
+
+        def save(response: Response) -> None:
+            digest = hashlib.sha256()
+            with partial.open("wb") as file:
+                while chunk := response.read(1 << 20):
+                    digest.update(chunk)
+                    file.write(chunk)
+            if digest.hexdigest() != sha256:
+                raise http.client.HTTPException(f"'{target.name}' arrived incomplete or damaged")
+
+        try:
+            self.call("GET", path, save)
+            os.replace(partial, target)
+        finally:
+            partial.unlink(missing_ok=True)
+
+    def call(
+        self,
+        method: str,
+        path: str,
+        read: Callable[[Response], T],
+        query: Mapping[str, object] | None = None,
+        headers: Mapping[str, str] | None = None,
+        body: bytes | IO[bytes] | None = None,
+    ) -> T:
+        given = {k: str(v).lower() if isinstance(v, bool) else v for k, v in (query or {}).items() if v is not None}
+        url = self.server + path + (f"?{urlencode(given, doseq=True)}" if given else "")
+        sent = {"User-Agent": f"lepton-orleans/{VERSION}", **(headers or {})}
+        if self._token:
+            sent["Authorization"] = f"Bearer {self._token}"
+        pause, first_failure = 0.1, None
+        while True:
+            asked_pause, patience = 0.0, self._retry_seconds
+            if body is not None and not isinstance(body, bytes):
+                sent["Content-Length"] = str(body.seek(0, os.SEEK_END))
+                body.seek(0)
+            try:
+                request = urllib.request.Request(url, body, sent, method=method)
+                with self._opener.open(request, timeout=_SILENCE_SECONDS) as response:
+                    self._has_answered = True
+                    if response.status < 300:
+                        return read(response)
+                    failure = _refusal(response)
+                    after = response.headers.get("Retry-After", "")
+                    asked_pause = float(after) if after.isdecimal() else 0.0
+            except (
+                urllib.error.URLError, http.client.HTTPException, ConnectionError, TimeoutError, ssl.SSLError
+            ) as error:
+                failure = self._unreachable(getattr(error, "reason", None) or error)
+                # A server that has never answered is more likely not started than restarting.
+                patience = patience if self._has_answered else min(patience, 2)
+            first_failure = first_failure or time.monotonic()
+            wait = max(asked_pause, pause * random.uniform(0.5, 1))
+            if not failure.is_transient or time.monotonic() + wait - first_failure > patience:
+                raise failure
+            time.sleep(wait)
+            pause = min(pause * 2, 5)
+
+    def _unreachable(self, reason: object) -> LeptonError:
+        if isinstance(reason, ssl.SSLCertVerificationError):
+            hint = "Set SSL_CERT_FILE to the authority.pem of the fleet."
+            return LeptonError(f"{self.server} is not trusted: {reason.verify_message}.", hint, "Untrusted")
+        hint = "Start a fleet with `lepton up`, or set LEPTON_SERVER."
+        return LeptonError(f"{self.server} does not answer: {reason}.", hint, "Unreachable")
+
+
+def _trust(authority: str | None) -> ssl.SSLContext:
+    try:
+        return ssl.create_default_context(cafile=authority)
+    except OSError as error:
+        raise LeptonError(f"The certificate authority '{authority}' cannot be read: {error}.") from None
+
+
+def _json(response: Response) -> Json:
+    try:
+        answer: Json = json.loads(response.read())
+    except ValueError:
+        raise LeptonError("The answer is not JSON.", "Check that the address is a Lepton server.", "NotJson") from None
+    return answer
+
+
+def _refusal(response: Response) -> LeptonError:
+    status = response.status
+    if status < 400:
+        message = f"The server redirects to {response.headers.get('Location')}, and the SDK follows no redirect."
+        return LeptonError(message, "Set the address that serves the API.", "Redirected", status)
+    try:
+        problem = dict(json.loads(response.read(1 << 20)))
+    except (ValueError, TypeError):
+        problem = {}
+    lines = [problem.get("detail") or problem.get("title") or f"The server answered {status} {response.reason}."]
+    for error in problem.get("errors") or []:
+        lines.append(f"  {error.get('path', '')}: {error.get('message', '')} {error.get('hint') or ''}".rstrip())
+    return LeptonError("\n".join(lines), problem.get("hint") or "", problem.get("code") or "Http", status)

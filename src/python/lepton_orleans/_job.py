@@ -1,0 +1,124 @@
+"""A job that a server has."""
+
+from __future__ import annotations
+
+import json
+import threading
+from collections.abc import Mapping
+from concurrent import futures
+from typing import Any
+
+from ._errors import LeptonError
+from ._http import Connection, Json
+from ._run import Run
+from ._sweep import Sweep
+from ._watch import Watch
+
+
+class Job:
+    """`job["train"]` gives the runs of a step."""
+
+    def __init__(self, connection: Connection, id: str | None) -> None:
+        self._connection = connection
+        self._id = id
+        self._steps: dict[str, Sweep[Any]] = {}
+        self._watch: Watch | None = None
+        self._starting = threading.Lock()
+
+    def __repr__(self) -> str:
+        return f"<Job {self._id or 'not submitted'}>"
+
+    @property
+    def id(self) -> str:
+        if self._id is None:
+            raise LeptonError("The job is not submitted yet.", "Leave the `with` block first.")
+        return self._id
+
+    @property
+    def url(self) -> str:
+        """Its page in the dashboard."""
+        return f"{self._connection.server}/jobs/{self.id}"
+
+    @property
+    def state(self) -> str:
+        return str(self.info()["state"])
+
+    @property
+    def steps(self) -> Mapping[str, Sweep[Any]]:
+        self._watched()
+        return dict(self._steps)
+
+    def __getitem__(self, step: str) -> Sweep[Any]:
+        steps = self.steps
+        if found := steps.get(step) or steps.get(step.replace("_", "-")):
+            return found
+        raise KeyError(f"Job {self.id} has no step '{step}'. It has: {', '.join(steps)}.")
+
+    def info(self) -> Json:
+        """The job with its groups and its spec, as the REST API gives it."""
+        return self._connection.get(self._route)
+
+    def wait(self, timeout: float | None = None) -> str:
+        """Waits until the job has ended, and returns Succeeded, Failed or Cancelled."""
+        watch = self._watched()
+        watch.join(timeout)
+        if watch.is_alive():
+            raise futures.TimeoutError(f"Job {self.id} has not ended within {timeout} s.")
+        if watch.failure:
+            raise watch.failure
+        return watch.state
+
+    def cancel(self, reason: str | None = None, force: bool = False) -> bool:
+        """Asks all its tasks to stop. Returns False if the job had ended."""
+        try:
+            self._connection.send("DELETE", self._route, reason=reason, force=force)
+        except LeptonError as error:
+            if error.code != "AlreadyEnded":
+                raise
+            return False
+        return True
+
+    def keep(self, kept: bool = True) -> None:
+        """Protects the job and its outputs from retention, or ends that."""
+        self._connection.send("PUT" if kept else "DELETE", f"{self._route}/keep")
+
+    def retry(self, *, failed: bool = False, changes: Mapping[str, object] | None = None) -> Job:
+        """Runs the code that was uploaded again, as a new job. With `failed`, tasks that succeeded are reused."""
+        sets = [f"{path}={json.dumps(value)}" for path, value in (changes or {}).items()]
+        answer = self._connection.send("POST", f"{self._route}:retry", failed=failed, set=sets or None)
+        self._connection.say(f"job {answer['job']} runs the code that was uploaded for {self.id}")
+        return Job(self._connection, answer["job"])
+
+    @property
+    def _route(self) -> str:
+        return f"/api/v1/jobs/{self.id}"
+
+    def _watched(self) -> Watch:
+        with self._starting:
+            if self._watch is None:
+                self._bind()
+                self._watch = Watch(self._connection, self.id, (run for step in self._steps.values() for run in step))
+                self._watch.start()
+            return self._watch
+
+    def _bind(self) -> None:
+        ids: dict[str, list[str]] = {}
+        tasks = self._connection.items("/api/v1/tasks", job=self.id)
+        for task in sorted(tasks, key=lambda task: int(task["id"].rpartition("/")[2])):
+            ids.setdefault(task.get("group") or task["name"], []).append(task["id"])
+        for name, found in ids.items():
+            step = self._steps.setdefault(name, Sweep(name, [Run(name, index) for index in range(len(found))]))
+            if len(step) != len(found):
+                hint = f"Use lp.attach('{self.id}') to get them."
+                raise LeptonError(f"The spec gave '{name}' {len(found)} tasks in place of {len(step)}.", hint)
+            for run, task_id in zip(step, found, strict=True):
+                run._link = (self._connection, task_id)
+
+
+def submit(connection: Connection, spec: Json, idempotency_key: str | None) -> str:
+    answer = connection.send("POST", "/api/v1/tasks", spec, idempotency_key or "")
+    for note in answer.get("notes") or []:
+        connection.say(f"note: {note}")
+    count = answer["tasks"]
+    connection.say(f"job {answer['job']} is submitted, with {count:,} task{'s' * (count != 1)}")
+    return str(answer["job"])

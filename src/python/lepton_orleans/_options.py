@@ -1,0 +1,64 @@
+"""The options of a step, as fields of a spec."""
+
+import re
+from collections.abc import Container, Mapping
+from typing import Any
+
+from ._http import Json
+
+_PLACES = {
+    "cpus": "resources.cpus",
+    "memory": "resources.memory",
+    "gpus": "resources.gpus",
+    "gpu_memory": "resources.gpuMemory",
+    "time_limit": "timeLimit",
+    "retry": "retry",
+    "checkpoint": "checkpoint.every",
+    "env": "run.env",
+    "secrets": "run.secrets",
+    "image": "run.image",
+    "regions": "placement.regions",
+    "labels": "labels",
+    "outputs": "outputs",
+}
+_OTHERS = ("name", "after", "spec")
+
+
+def check(options: Mapping[str, Any]) -> None:
+    if unknown := options.keys() - {*_PLACES, *_OTHERS}:
+        raise TypeError(f"There is no option '{min(unknown)}'. The options are: {', '.join([*_PLACES, *_OTHERS])}.")
+
+
+def fields_of(options: Mapping[str, Any]) -> Json:
+    check(options)
+    fields: Json = {}
+    for name, value in options.items():
+        if name in _PLACES and value is not None:
+            place = "resources.accelerators" if name == "gpus" and not isinstance(value, int) else _PLACES[name]
+            for key in reversed(place.split(".")):
+                value = {key: value}
+            fields = merged(fields, value)
+    return merged(fields, options.get("spec") or {})
+
+
+def merged(weak: Mapping[str, Any], strong: Mapping[str, Any]) -> Json:
+    """Merges maps at every depth into a new one. All other values of `strong` replace those of `weak`."""
+    whole = dict(weak)
+    for key, value in strong.items():
+        below = whole.get(key)
+        whole[key] = merged(below if isinstance(below, Mapping) else {}, value) if isinstance(value, Mapping) else value
+    return whole
+
+
+def listed(value: Any) -> list[Any]:
+    return [] if value is None else list(value) if isinstance(value, (list, tuple)) else [value]
+
+
+def spec_name(text: str, taken: Container[str] = ()) -> str:
+    """Makes a name that a spec takes: `train_model` becomes `train-model`, and a second one `train-model-2`."""
+    base = re.sub("[^a-z0-9]+", "-", text.lower())[:56].strip("-") or "task"
+    name, number = base, 1
+    while name in taken:
+        number += 1
+        name = f"{base}-{number}"
+    return name

@@ -1,0 +1,187 @@
+"""Collects steps, and compiles them to one spec."""
+
+from __future__ import annotations
+
+import json
+from collections.abc import Callable, Iterable, Mapping, Sequence
+from contextvars import ContextVar, Token
+from typing import Any
+
+from . import _options, _source
+from ._archive import SDK_FOLDER
+from ._client import Client
+from ._errors import LeptonError
+from ._files import File, Folder, StrPath
+from ._http import Json
+from ._job import Job, submit
+from ._project import Project
+from ._run import Run
+from ._space import Space
+from ._sweep import GOAL_LABELS, Sweep
+from ._values import TAG, Tagged, encode, parameter_text
+
+_LONGEST_CALL = 32_768
+
+current: ContextVar[Pipeline | None] = ContextVar("lepton_pipeline", default=None)
+
+
+class Pipeline(Job):
+    """A job that is submitted at the end of its `with` block. The steps inside the block are its tasks."""
+
+    def __init__(
+        self,
+        name: str,
+        *,
+        folder: StrPath | None = ".",
+        include: Iterable[StrPath] = (),
+        setup: str | Mapping[str, Any] | None = "auto",
+        python: str = "python3",
+        queue: str | None = None,
+        priority: int | None = None,
+        parallel: int | None = None,
+        after: Job | str | Sequence[Job | str] | None = None,
+        notify: str | Sequence[str] | None = None,
+        spec: Mapping[str, Any] | None = None,
+        idempotency_key: str | None = None,
+        dry_run: bool = False,
+        client: Client | None = None,
+    ) -> None:
+        _source.refuse_while_importing()
+        super().__init__((client or Client())._connection, None)
+        self._project = Project(folder, [include] if isinstance(include, str) else include, setup)
+        self._python, self._key, self._is_dry = python, idempotency_key, dry_run
+        jobs = [job.id if isinstance(job, Job) else job for job in _options.listed(after)]
+        given = {"queue": queue, "priority": priority, "parallelism": parallel, "after": jobs or None}
+        given.update({"notify": _options.listed(notify) or None})
+        header = {"apiVersion": "lepton.dev/v1", "kind": "Job", "name": name}
+        self._top = _options.merged({**header, **{k: v for k, v in given.items() if v is not None}}, spec or {})
+        self._tasks: list[Json] = []
+        self._goals: dict[str, dict[str, str] | None] = {}
+        self._entered: Token[Pipeline | None] | None = None
+
+    def __enter__(self) -> Pipeline:
+        if self._entered:
+            raise LeptonError("The `with` block of a job is entered once.", "Call lp.job() again for another job.")
+        self._entered = current.set(self)
+        return self
+
+    def __exit__(self, failure: type[BaseException] | None, *_: object) -> None:
+        if self._entered:
+            current.reset(self._entered)
+        if failure is None and not self._is_dry:
+            self._submit()
+
+    def spec(self) -> Json:
+        """The ordinary job spec that the steps compile to. Nothing is uploaded for it."""
+        if self._project.sent:
+            return self._spec(self._project.sent)
+        with self._project.pack() as archive:
+            return self._spec({"uri": f"artifact:{archive.sha256}"})
+
+    def _spec(self, files: Json) -> Json:
+        setup = {"setup": self._project.setup} if self._project.setup else {}
+        return _options.merged(self._top, {"files": files, **setup, "tasks": self._tasks})
+
+    def _submit(self) -> None:
+        if not self._tasks:
+            raise LeptonError("The job has no steps.", "Inside the block, call f.submit(), f.sweep() or lp.run().")
+        if not self._project.sent:
+            self._project.announce(self._connection.say)
+            residency = self._residency()
+            with self._project.pack() as archive:
+                self._project.sent = archive.upload(self._connection, residency)
+        self._id = submit(self._connection, self.spec(), self._key)
+        self._watched()
+
+    def _residency(self) -> list[str] | None:
+        if "residency" not in self._top.get("placement", {}):
+            return None
+        checked = self._connection.send("POST", "/api/v1/tasks:validate", {**self._top, "tasks": self._tasks})
+        return list(checked["residency"])
+
+    def _add_command(self, command: str | Sequence[str], options: Mapping[str, Any], space: Space | None) -> Sweep[Any]:
+        def text(value: object) -> str:
+            return value if isinstance(value, str) else parameter_text(value)
+
+        words = command.split() if isinstance(command, str) else [str(word) for word in command]
+        if not words:
+            raise LeptonError("The command is empty.")
+        program = next((word for word in words[:3] if word.endswith((".py", ".sh"))), words[0])
+        fields = {"run": {"command": command if isinstance(command, str) else words}}
+        return self._add(program.rpartition("/")[2].partition(".")[0], fields, options, space, text, [])
+
+    def _add_call(
+        self,
+        function: Callable[..., Any],
+        args: Sequence[object],
+        kwargs: Mapping[str, object],
+        options: Mapping[str, Any],
+        space: Space | None,
+    ) -> Sweep[Any]:
+        earlier: dict[str, str] = {}
+        call = _source.locate(function, self._project.folder)
+        if "file" in call:
+            self._project.name(f"{self._project.folder}/{call['file']}")
+        for key, value in (("args", list(args)), ("kwargs", kwargs)):
+            call[key] = encode(value, lambda item: self._argument(item, earlier))
+        call["swept"] = space.names if space else []
+        # A node expands ${...} in a command, so JSON's own escape hides the dollar sign of the user's text.
+        text = json.dumps(call, separators=(",", ":")).replace("${", "\\u0024{")
+        if len(text) > _LONGEST_CALL:
+            message = f"The arguments of '{function.__name__}' take {len(text):,} characters; {_LONGEST_CALL:,} fit."
+            raise LeptonError(message, "Save the large ones to a file, and pass lp.File(path).", "TooLarge")
+        paths = [f"{step}=${{{kind}.{step}}}" for step, kind in earlier.items()]
+        fields = {"run": {"command": [self._python, "-m", "lepton_orleans._worker", text, *paths]}}
+        outputs = ["**", *_options.listed(options.get("outputs"))]
+        return self._add(function.__name__, fields, {**options, "outputs": outputs}, space, parameter_text, earlier)
+
+    def _argument(self, item: object, earlier: dict[str, str]) -> Tagged | None:
+        if isinstance(item, (File, Folder)):
+            return {TAG: "file" if isinstance(item, File) else "folder", "name": self._project.name(item.path)}
+        if not isinstance(item, (Run, Sweep)):
+            return None
+        step = self._own(item)
+        if isinstance(item, Sweep):
+            earlier[step] = "results"
+            return {TAG: "results", "step": step, "goal": self._goals[step]}
+        if step in self._goals:
+            raise LeptonError(f"{item!r} is one run of a sweep.", "Pass the whole sweep, and choose in the step.")
+        earlier[step] = "outputs"
+        return {TAG: "result", "step": step}
+
+    def _own(self, item: Run[Any] | Sweep[Any]) -> str:
+        step = self._steps.get(item.step)
+        if step is None or not (item is step or any(item is run for run in step)):
+            raise LeptonError(f"{item!r} belongs to another job.", "Pass its result(), or use one `with lp.job()`.")
+        return item.step
+
+    def _add(
+        self,
+        called: str,
+        fields: Json,
+        options: Mapping[str, Any],
+        space: Space | None,
+        text: Callable[[object], str],
+        earlier: Iterable[str],
+    ) -> Sweep[Any]:
+        name = options.get("name") or _options.spec_name(called, self._steps)
+        if name in self._steps:
+            raise LeptonError(f"The job has a step '{name}' already.", "Give this one another name.")
+        task = _options.merged({"name": name, **fields}, _options.fields_of(options))
+        if needs := sorted({*earlier, *map(self._own, _options.listed(options.get("after")))}):
+            task["dependsOn"] = needs
+        inherited = self._top.get("run", {}).get("env", {})
+        own_path = task["run"].get("env", {}).get("PYTHONPATH") or inherited.get("PYTHONPATH")
+        path = f"{SDK_FOLDER}:{own_path}" if own_path else SDK_FOLDER
+        task = _options.merged(task, {"run": {"env": {"PYTHONPATH": path}}})
+        if space:
+            task = _options.merged(task, space.fields(text))
+            if space.goal:
+                task = _options.merged(task, {"labels": {GOAL_LABELS[k]: v for k, v in space.goal.items()}})
+            if space.parallel is not None and self._top.setdefault("parallelism", space.parallel) != space.parallel:
+                message = f"parallel limits the whole job, and is {self._top['parallelism']} already."
+                raise LeptonError(message, "Give it once, or use a job for each sweep.")
+            self._goals[name] = space.goal
+        self._tasks.append(task)
+        self._steps[name] = Sweep(name, [Run(name, index) for index in range(space.size if space else 1)])
+        return self._steps[name]

@@ -1,0 +1,59 @@
+"""The folder of a job, and the environment that its files describe."""
+
+from collections.abc import Callable, Iterable, Mapping
+from contextlib import AbstractContextManager
+from pathlib import Path
+from typing import Any
+
+from ._archive import Archive, name_in, pack
+from ._errors import LeptonError
+from ._files import StrPath
+from ._http import Json
+from ._options import listed
+
+_SETUP_FILES = ("uv.lock", "requirements.txt", "environment.yml", "environment.yaml", "setup.sh")
+
+
+class Project:
+    def __init__(
+        self, folder: StrPath | None, include: Iterable[StrPath], setup: str | Mapping[str, Any] | None
+    ) -> None:
+        self.folder = None if folder is None else Path(folder).resolve()
+        if self.folder and not self.folder.is_dir():
+            raise LeptonError(f"There is no folder '{self.folder}'.")
+        self.excluded: set[str] = set()
+        self.added: dict[str, bytes] = {}
+        self.sent: Json | None = None
+        self._named: set[str] = set()
+        for path in include:
+            self.name(Path(self.folder or "", path))
+        self._is_found = setup == "auto"
+        self.setup = self._found() if self._is_found else setup
+        described = {"file": self.setup} if isinstance(self.setup, str) else self.setup or {}
+        for file in [*listed(described.get("file")), *listed(described.get("key"))]:
+            self.name(Path(self.folder or "", file))
+
+    def name(self, path: StrPath) -> str:
+        """Makes a path travel even if it is ignored, and returns its name on the node."""
+        if not Path(path).exists():
+            raise LeptonError(f"There is no '{path}'.")
+        name = name_in(self.folder, path) if self.folder else None
+        if name is None:
+            raise LeptonError(
+                f"'{path}' lies outside the folder that is sent ({self.folder}).",
+                "Copy or link it there. If the nodes have it, pass its path as text.",
+            )
+        if name not in self._named:
+            self._named.add(name)
+            self.sent = None
+        return name
+
+    def pack(self) -> AbstractContextManager[Archive]:
+        return pack(self.folder, self._named, self.excluded, self.added)
+
+    def announce(self, say: Callable[[str], None]) -> None:
+        if self._is_found and self.setup:
+            say(f"the environment is built from {self.setup} (setup=None turns that off)")
+
+    def _found(self) -> str | None:
+        return next((name for name in _SETUP_FILES if self.folder and (self.folder / name).is_file()), None)

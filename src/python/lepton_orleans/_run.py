@@ -1,0 +1,196 @@
+"""One task of a job, as a future."""
+
+import json
+import threading
+from collections.abc import Iterator
+from concurrent.futures import Future
+from dataclasses import dataclass
+from typing import Any, TypeVar
+
+from . import _logs
+from ._errors import LeptonError, TaskFailed
+from ._files import File, Folder, Stored
+from ._http import Connection, Json
+from ._ranking import Facts
+from ._values import RESULT_FILE, TAG, decode, parameter_value
+
+R = TypeVar("R")
+
+
+@dataclass(frozen=True)
+class Explanation:
+    """Why a task is in its state, and what would help."""
+
+    state: str
+    reason: str | None
+    evidence: str
+    next: list[str]
+
+    def __str__(self) -> str:
+        return " ".join([f"{self.reason or self.state}: {self.evidence}".rstrip(".: ") + ".", *self.next])
+
+
+@dataclass(frozen=True)
+class Checkpoint:
+    attempt: int
+    step: int | None
+    saved_at: str
+    files: Folder
+
+
+class Run(Future[R]):
+    """Its result is what the function returned, or the outputs of a command; None if it was stopped early."""
+
+    def __init__(self, step: str, index: int) -> None:
+        super().__init__()
+        self.step = step
+        self.index = index
+        self._link: tuple[Connection, str] | None = None
+        self._last: Json | None = None
+        self._settling = threading.Lock()
+
+    def __repr__(self) -> str:
+        return f"<Run {self.step}/{self.index}>"
+
+    @property
+    def id(self) -> str:
+        return self._bound[1]
+
+    @property
+    def state(self) -> str:
+        return self._facts().state
+
+    @property
+    def stopped_early(self) -> bool:
+        return self._facts().stopped_early
+
+    @property
+    def params(self) -> dict[str, Any]:
+        return self._facts().params
+
+    @property
+    def metrics(self) -> dict[str, float]:
+        """The last value of each metric, also while the task runs."""
+        return self._facts().metrics
+
+    @property
+    def outputs(self) -> Folder:
+        """The files that were kept, however the task ended."""
+        return Folder(".", self._stored(self._summary()))
+
+    def info(self) -> Json:
+        """The task with its attempts, as the REST API gives it."""
+        return self._connection.get(self._route)
+
+    def history(self, metric: str) -> list[tuple[float, float]]:
+        """The steps and finite values of a metric. Later attempts replace earlier ones."""
+        curves = self._connection.get(f"{self._route}/metrics", name=metric, points=2000)["series"]
+        curves.sort(key=lambda curve: curve["attempt"])
+        return sorted({s: v for curve in curves for s, v in zip(curve["steps"], curve["values"], strict=True)}.items())
+
+    def explain(self) -> Explanation:
+        said = self._connection.get(f"{self._route}/explain")
+        return Explanation(said["state"], said.get("reason"), said.get("evidence") or "", said.get("next") or [])
+
+    def log(self, tail: int | None = None, attempt: int | None = None) -> str:
+        """The log of the newest attempt so far, or its last lines."""
+        return _logs.read(self._connection, self._route, tail, attempt)
+
+    def follow(self) -> Iterator[str]:
+        """Yields the lines of the log until the task has ended."""
+        return _logs.follow(self._connection, self._route)
+
+    def checkpoints(self) -> list[Checkpoint]:
+        """The checkpoints that are kept, the newest first."""
+        route, found = f"{self._route}/checkpoints", []
+        for item in self._connection.get(route)["items"]:
+            stored = Stored(self._connection, f"{route}/{item['id']}", {file["name"]: file for file in item["files"]})
+            found.append(Checkpoint(item["attempt"], item.get("step"), item["savedAt"], Folder(".", stored)))
+        return found
+
+    def result(self, timeout: float | None = None) -> R:
+        _ = self._bound
+        return super().result(timeout)
+
+    def exception(self, timeout: float | None = None) -> BaseException | None:
+        _ = self._bound
+        return super().exception(timeout)
+
+    def running(self) -> bool:
+        return not self.done() and self.state == "Running"
+
+    def cancel(self) -> bool:
+        """Cancels the task, also while it runs. Returns False if it has ended in another way."""
+        if not self.done():
+            try:
+                self._connection.send("DELETE", self._route)
+            except LeptonError as error:
+                if error.code != "AlreadyEnded":
+                    raise
+                return self.state == "Cancelled"
+            self._finish(cancelled=True)
+        return self.cancelled()
+
+    @property
+    def _bound(self) -> tuple[Connection, str]:
+        if self._link is None:
+            hint = "Leave the `with` block first, or pass the run to a later step as an argument."
+            raise LeptonError(f"The job of '{self.step}' is not submitted yet.", hint)
+        return self._link
+
+    @property
+    def _connection(self) -> Connection:
+        return self._bound[0]
+
+    @property
+    def _route(self) -> str:
+        return f"/api/v1/tasks/{self.id}"
+
+    def _summary(self) -> Json:
+        return self._last or self.info()
+
+    def _facts(self, task: Json | None = None) -> Facts:
+        task = task or self._summary()
+        metrics = {metric["name"]: float(metric["value"]) for metric in task.get("metrics") or []}
+        metrics.update({name: float(value) for name, value in (task.get("nonFiniteMetrics") or {}).items()})
+        params = {name: parameter_value(text) for name, text in (task.get("parameters") or {}).items()}
+        return Facts(self.index, task["state"], task.get("stoppedEarly", False), params, metrics)
+
+    def _stored(self, task: Json) -> Stored:
+        files = {file["name"]: file for file in task.get("artifacts") or []}
+        return Stored(self._connection, f"{self._route}/outputs", files)
+
+    def _settle(self) -> None:
+        """Completes the future of a task that has ended."""
+        task = self.info()
+        self._last = task
+        state, message, stored = task["state"], task.get("message") or "", self._stored(task)
+        if state == "Cancelled" and not message.startswith("dependency "):
+            self._finish(cancelled=True)
+            return
+        report = None
+        if RESULT_FILE in stored.files:
+            route = f"{stored.route}/{RESULT_FILE}"
+            report = json.loads(self._connection.call("GET", route, lambda response: response.read()))
+        if state != "Succeeded":
+            said = f"Task {self.step}/{self.index} ({self.id}) ended as {state}: {message}".rstrip(": ")
+            trace = (report or {}).get("traceback", "")
+            self._finish(error=TaskFailed(said, self.id, state, trace, self.log(tail=20 + trace.count("\n"))))
+        elif report is None:
+            self._finish(Folder(".", stored))
+        else:
+            self._finish(decode(report.get("value"), lambda item: _KINDS[item[TAG]](item["name"], stored)))
+
+    def _finish(self, value: Any = None, error: BaseException | None = None, cancelled: bool = False) -> None:
+        if not self._settling.acquire(blocking=False):
+            return
+        if cancelled:
+            super().cancel()
+            self.set_running_or_notify_cancel()
+        elif error:
+            self.set_exception(error)
+        else:
+            self.set_result(value)
+
+
+_KINDS: dict[str, type[File] | type[Folder]] = {"file": File, "folder": Folder}

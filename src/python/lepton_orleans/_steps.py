@@ -1,0 +1,125 @@
+"""Functions and commands as steps. Outside `with lp.job()`, a step is a job of its own and is submitted at once."""
+
+from __future__ import annotations
+
+import functools
+import inspect
+from collections.abc import Callable, Mapping, Sequence
+from typing import TYPE_CHECKING, Any, Generic, ParamSpec, TypedDict, TypeVar, overload
+
+from . import _options
+from ._errors import LeptonError
+from ._files import Folder
+from ._pipeline import Pipeline, current
+from ._run import Run
+from ._space import SETTINGS, Space
+from ._sweep import Sweep
+
+if TYPE_CHECKING:
+    # Python 3.10 has no Unpack, and only type checkers need it.
+    from typing_extensions import Unpack
+
+P = ParamSpec("P")
+R = TypeVar("R")
+
+
+class Options(TypedDict, total=False):
+    """What a step asks for. `spec` holds any other fields of a task."""
+
+    name: str
+    cpus: float | str
+    memory: str
+    gpus: int | str
+    gpu_memory: str
+    time_limit: str
+    retry: int | Mapping[str, Any]
+    checkpoint: str
+    env: Mapping[str, str]
+    secrets: Mapping[str, str]
+    image: str
+    regions: Sequence[str]
+    labels: Mapping[str, str]
+    outputs: str | Sequence[str]
+    after: Run[Any] | Sweep[Any] | Sequence[Run[Any] | Sweep[Any]]
+    spec: Mapping[str, Any]
+
+
+class Task(Generic[P, R]):
+    """A function that can run on the fleet. Calling it runs it here."""
+
+    def __init__(self, function: Callable[P, R], options: Mapping[str, Any]) -> None:
+        _options.check(options)
+        functools.update_wrapper(self, function, updated=())
+        self.function = function
+        self._options = options
+
+    def __call__(self, *args: P.args, **kwargs: P.kwargs) -> R:
+        return self.function(*args, **kwargs)
+
+    def options(self, **options: Unpack[Options]) -> Task[P, R]:
+        """The same function with other options."""
+        return Task(self.function, _options.merged(self._options, options))
+
+    def submit(self, *args: Any, **kwargs: Any) -> Run[R]:
+        """Adds one run. An argument that is a run or a sweep makes it wait, and arrives as its result."""
+        self._check(args, kwargs)
+        return _step(self._name, lambda job: job._add_call(self.function, args, kwargs, self._options, None))[0]
+
+    def sweep(self, values: Mapping[str, object] | None = None, /, **keywords: Any) -> Sweep[R]:
+        """Adds a run for each combination or draw. Lists, ranges and distributions vary; all else is fixed."""
+        unset = inspect.signature(self.function).parameters.keys() - (values or {}).keys()
+        if both := SETTINGS & keywords.keys() & unset:
+            raise LeptonError(
+                f"'{min(both)}' is both a setting of a sweep and a parameter of '{self.function.__name__}'.",
+                f"Give the function's value in a dict before the keywords: sweep({{'{min(both)}': ...}}, ...).",
+            )
+        space = Space.of(values or {}, keywords)
+        self._check((), dict.fromkeys([*space.fixed, *space.names]))
+        return _step(self._name, lambda job: job._add_call(self.function, (), space.fixed, self._options, space))
+
+    @property
+    def _name(self) -> str:
+        return str(self._options.get("name") or self.function.__name__)
+
+    def _check(self, args: Sequence[object], kwargs: Mapping[str, object]) -> None:
+        try:
+            inspect.signature(self.function).bind(*args, **kwargs)
+        except TypeError as error:
+            raise TypeError(f"{self.function.__name__}(): {error}") from None
+
+
+@overload
+def task(function: Callable[P, R], /, **options: Unpack[Options]) -> Task[P, R]: ...
+
+
+@overload
+def task(**options: Unpack[Options]) -> Callable[[Callable[P, R]], Task[P, R]]: ...
+
+
+def task(function: Callable[P, R] | None = None, /, **options: Any) -> object:
+    """Decorates a function at the top level of a file, with or without options."""
+    return Task(function, options) if function else functools.partial(Task, options=options)
+
+
+def run(command: str | Sequence[str], **options: Unpack[Options]) -> Run[Folder]:
+    """Adds a command. A shell runs a text; a list runs as it is."""
+    return _step(options.get("name", "run"), lambda job: job._add_command(command, options, None))[0]
+
+
+def sweep(
+    command: str | Sequence[str], values: Mapping[str, object] | None = None, /, **keywords: Any
+) -> Sweep[Folder]:
+    """Adds a command for each combination or draw of `values`, which it reads as `${grid.NAME}`."""
+    settings = {name: value for name, value in keywords.items() if name in SETTINGS}
+    options = {name: value for name, value in keywords.items() if name not in SETTINGS}
+    space = Space(values or {}, **settings)
+    if space.fixed:
+        raise LeptonError(f"'{min(space.fixed)}' does not vary.", "Give it a list, or write it into the command.")
+    return _step(options.get("name", "sweep"), lambda job: job._add_command(command, options, space))
+
+
+def _step(name: str, add: Callable[[Pipeline], Sweep[Any]]) -> Sweep[Any]:
+    if job := current.get():
+        return add(job)
+    with Pipeline(_options.spec_name(name)) as own:
+        return add(own)

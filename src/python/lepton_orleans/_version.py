@@ -1,0 +1,3 @@
+"""The version, which is that of the other packages of Lepton."""
+
+VERSION = "0.2.0"

@@ -1,0 +1,100 @@
+"""Finds what of a folder travels with a job."""
+
+import os
+import stat
+from collections import Counter
+from collections.abc import Collection
+from dataclasses import dataclass
+from pathlib import Path
+
+from ._errors import LeptonError
+from ._ignore import Ignoring
+
+MOST_BYTES = 1 << 30
+MOST_ENTRIES = 100_000
+
+
+@dataclass(frozen=True)
+class Entry:
+    name: str
+    path: Path
+    state: os.stat_result
+    link: str | None = None
+
+
+class Walk:
+    """A link that stays in the folder is kept. Of one that leads out, the target is taken."""
+
+    def __init__(self, root: Path, named: Collection[str], excluded: Collection[str]) -> None:
+        """`named` travels even if an ignore file leaves it out; `excluded` never does."""
+        self.entries: list[Entry] = []
+        self.notes: list[str] = []
+        self.size = 0
+        self._root, self._named, self._excluded = root, named, excluded
+        self._sizes: Counter[str] = Counter()
+        ignoring = Ignoring.of(root)
+        if ignoring.lacks_git:
+            self.notes.append("git does not say which files it tracks, so those that a pattern ignores stay here")
+        self._folder(root, "", ignoring, (root,), None)
+        names = {".", *(entry.name for entry in self.entries)}
+        for entry in self.entries:
+            if entry.link and (target := self._inside(entry.path)) not in names:
+                self.notes.append(f"'{entry.name}' is a link to '{target}', which is not uploaded")
+
+    def _folder(
+        self, folder: Path, prefix: str, ignoring: Ignoring, above: tuple[Path, ...], whole: bool | None
+    ) -> None:
+        """`whole` is True in an ignored folder that was named, and False in one that only holds something named."""
+        for child in sorted(os.listdir(folder)):
+            path, name = folder / child, prefix + child
+            try:
+                state = path.lstat()
+                is_out = ignoring.leaves_out(child, stat.S_ISDIR(state.st_mode)) if whole is None else not whole
+                is_named = name in self._named
+                leads_to_named = any(named.startswith(name + "/") for named in self._named)
+                if name in self._excluded or (is_out and not is_named and not leads_to_named):
+                    continue
+                self._entry(Entry(name, path, state), ignoring, above, is_named if is_out else whole)
+            except OSError as error:
+                self._leave(name, f"cannot be read ({error.strerror})")
+
+    def _entry(self, entry: Entry, ignoring: Ignoring, above: tuple[Path, ...], whole: bool | None) -> None:
+        name, path = entry.name, entry.path
+        if stat.S_ISLNK(entry.state.st_mode):
+            target = Path(os.path.realpath(path))
+            if len(above) == 1 and (inside := self._inside(path)):
+                self._add(Entry(name, path, entry.state, "../" * name.count("/") + inside))
+            elif any(place.is_relative_to(target) for place in above):
+                self._leave(name, f"is a link to {target}, a folder that holds it")
+            else:
+                self._entry(Entry(name, path, path.stat()), ignoring, (*above, target), whole)
+        elif stat.S_ISDIR(entry.state.st_mode):
+            self._add(entry)
+            self._folder(path, name + "/", ignoring.inside(path), above, whole)
+        elif not stat.S_ISREG(entry.state.st_mode):
+            self._leave(name, "is a pipe, socket or device")
+        elif os.access(path, os.R_OK):
+            self._add(entry)
+        else:
+            self._leave(name, "may not be read")
+
+    def _inside(self, link: Path) -> str | None:
+        target = Path(os.path.realpath(link))
+        return target.relative_to(self._root).as_posix() if target.is_relative_to(self._root) else None
+
+    def _leave(self, name: str, why: str) -> None:
+        self.notes.append(f"'{name}' {why}, and is not uploaded")
+
+    def _add(self, entry: Entry) -> None:
+        self.entries.append(entry)
+        size = entry.state.st_size if stat.S_ISREG(entry.state.st_mode) else 0
+        self.size += size
+        self._sizes[entry.name.split("/")[0]] += size
+        if self.size > MOST_BYTES or len(self.entries) > MOST_ENTRIES:
+            largest = ", ".join(f"{name} ({size / 2**20:,.1f} MiB)" for name, size in self._sizes.most_common(3))
+            raise LeptonError(
+                f"'{self._root}' holds more than can be uploaded with a job: 1 GiB or {MOST_ENTRIES:,} files. "
+                f"The largest up to there: {largest}.",
+                "List what the job does not need in a file .leptonignore there.",
+                "TooLarge",
+            )

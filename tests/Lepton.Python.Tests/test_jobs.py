@@ -1,0 +1,69 @@
+from concurrent import futures
+from unittest import mock
+
+import steps
+from support import LIMIT, FleetTest, eventually
+
+import lepton_orleans as lp
+
+
+class JobTests(FleetTest):
+    def test_follows_the_log_of_every_attempt_and_gives_the_outputs_of_a_command(self) -> None:
+        command = 'printf "ü $LEPTON_ATTEMPT\\r\\nend"; echo done > out; test $LEPTON_ATTEMPT = 2'
+        run = lp.run(command, outputs="out", retry={"on": ["exitNonZero"]})
+        self.assertEqual(["ü 1", "end", "ü 2", "end"], list(run.follow()))
+        self.assertEqual("done\n", run.result(LIMIT)["out"].read_text())
+        self.assertEqual("ü 1\r\nend", run.log(attempt=1))
+
+    def test_downloads_a_checkpoint_of_a_running_task_and_cancels_it(self) -> None:
+        run = steps.save_and_stay.submit()
+        self.assertEqual("saved", next(run.follow()))
+        newest = eventually("a checkpoint", run.checkpoints)[0]
+        self.assertEqual((True, "epoch 3"), (run.running(), newest.files["state.txt"].read_text()))
+        self.assertTrue(run.cancel())
+        self.assertRaises(futures.CancelledError, run.result)
+        self.assertEqual("Cancelled", lp.attach(run.id.split("/")[0]).wait(LIMIT))
+
+    def test_a_wait_says_why_and_ends_when_another_process_cancels(self) -> None:
+        with mock.patch("lepton_orleans._watch._EXPLAIN_SECONDS", 0):
+            with lp.job("later", spec={"startAfter": "2099-01-01T00:00:00Z"}) as job:
+                run = lp.run("true")
+            eventually("the reason", lambda: "true/0 waits. NotBefore" in self.said.getvalue())
+        self.assertEqual(("NotBefore", ""), (run.explain().reason, run.log()))
+        self.assertRaises(futures.TimeoutError, job.wait, 0)
+        with lp.job("second", after=job) as second:
+            lp.run("true")
+        self.assertEqual([job.id], second.info()["waitsFor"])
+        self.assertTrue(lp.attach(job.id).cancel("enough"))
+        self.assertRaises(futures.CancelledError, run.result, LIMIT)
+        self.assertFalse(job.cancel())
+
+    def test_retries_what_failed_with_a_change_and_keeps_the_job(self) -> None:
+        with lp.job("twice") as job:
+            steps.variable.submit("LEPTON_TASK_ID")
+            steps.variable.options(name="mended").submit("FIX")
+        self.assertEqual("Failed", job.wait(LIMIT))
+        again = job.retry(failed=True, changes={"tasks.mended.run.env.FIX": "a=b, c"})
+        self.assertEqual("a=b, c", again["mended"].result(LIMIT))
+        self.assertEqual(f"{job.id}/0", again["variable"].result(LIMIT))
+        again.keep()
+        self.assertTrue(again.info()["kept"])
+        again.keep(False)
+        self.assertFalse(again.info().get("kept"))
+
+    def test_the_same_key_gives_the_same_job(self) -> None:
+        jobs = [lp.job("once", idempotency_key=self.home.name) for _ in range(2)]
+        for job in jobs:
+            with job:
+                lp.run("true")
+        self.assertEqual((jobs[0].id, "Succeeded"), (jobs[1].id, jobs[1].wait(LIMIT)))
+
+    def test_attaches_to_an_array_of_more_than_a_page(self) -> None:
+        spec = {"apiVersion": "lepton.dev/v1", "kind": "TaskArray", "name": "many", "run": {"handler": "noop"}}
+        spec.update(array={"count": 501, "first": 1}, startAfter="2099-01-01T00:00:00Z")
+        job = lp.attach(lp.Client().submit(spec).id)
+        self.assertEqual(501, len({run.id for run in job["many"]}))
+        self.assertRaisesRegex(KeyError, "It has: many", lambda: job["train"])
+        job.cancel()
+        self.assertEqual("Cancelled", job.wait(LIMIT))
+        self.assertTrue(all(run.cancelled() for run in job["many"]))
