@@ -5,6 +5,7 @@ namespace Lepton.House.Tests;
 /// <summary><c>infra/lint.sh</c> with the real linters, on small trees that the tests make.</summary>
 public sealed class LintTests : IDisposable
 {
+    private const int Skipped = 77;
     private const string BadScript = "const unused = 1;\n";
     private const string BadShell = "#!/bin/sh\nrm $1\n";
 
@@ -16,7 +17,7 @@ public sealed class LintTests : IDisposable
     {
         Assert.SkipWhen(Find("shellcheck") is null || Find("npm") is null, "The linters need ShellCheck and npm.");
         Directory.CreateDirectory(Path.Combine(_root, "infra"));
-        foreach (var name in new[] { "infra/lint.sh", "infra/lint" })
+        foreach (var name in new[] { "infra/lint.sh", "infra/lint", "infra/testing" })
         {
             File.CreateSymbolicLink(Path.Combine(_root, name), Path.Combine(House.Root, name));
         }
@@ -30,14 +31,12 @@ public sealed class LintTests : IDisposable
     [InlineData("tests/new", "SC2086")]
     [InlineData("src/new.tsx", "@typescript-eslint/no-unused-vars")]
     [InlineData("tests/Pages.Tests/Browser/new.mjs", "no-unused-vars")]
-    [InlineData("src/new.py", "Add ruff and mypy")]
     public async Task Fails_on_a_bad_new_file_and_names_it(string file, string fault)
     {
         Put(file, Path.GetExtension(file) switch
         {
             ".cs" => s_long,
             ".sh" or "" => BadShell,
-            ".py" => "print(1)\n",
             _ => BadScript,
         });
 
@@ -46,6 +45,38 @@ public sealed class LintTests : IDisposable
         Assert.Contains(file, output, StringComparison.Ordinal);
         Assert.Contains(fault, output, StringComparison.Ordinal);
         Assert.Equal(1, exit);
+    }
+
+    [Theory]
+    [InlineData("tests/new.py", "import os\n", "F401")]
+    [InlineData("src/new.py", "def first(names: list) -> str:\n    return str(names[0])\n", "[type-arg]")]
+    public async Task Fails_on_bad_Python_and_on_source_that_is_not_strictly_typed(
+        string file, string text, string fault)
+    {
+        Put(file, text);
+
+        var (exit, output) = await Lint();
+
+        Assert.SkipWhen(exit == Skipped, output);
+        Assert.Contains($"{file}:1:", output, StringComparison.Ordinal);
+        Assert.Contains(fault, output, StringComparison.Ordinal);
+        Assert.Equal(1, exit);
+    }
+
+    [Fact]
+    public async Task Is_skipped_with_the_remedy_where_nothing_can_install_the_linters_of_Python()
+    {
+        Put("src/new.py", "print(1)\n");
+        Directory.CreateDirectory(Path.Combine(_root, "bin"));
+        foreach (var name in new[] { "dirname", "find", "cut", "sort", "grep", "sha256sum", "mkdir", "flock", "tail" })
+        {
+            File.CreateSymbolicLink(Path.Combine(_root, "bin", name), Find(name)!);
+        }
+
+        var (exit, output) = await Lint(Path.Combine(_root, "bin"));
+
+        Assert.Contains("The Python tools need micromamba, or Python", output, StringComparison.Ordinal);
+        Assert.Equal(Skipped, exit);
     }
 
     [Fact]
@@ -62,7 +93,9 @@ public sealed class LintTests : IDisposable
         Put("infra/examples/gangs/meet.py", "print(1)\n");
         Put("src/obj/Generated.cs", s_long);
 
-        Assert.Equal((0, "Lint passed: 1 C#, 2 TypeScript or JavaScript, and 1 shell files.\n"), await Lint());
+        Assert.Equal(
+            (0, "Lint passed: 1 C#, 2 TypeScript or JavaScript, 0 Python, and 1 shell files.\n"),
+            await Lint());
     }
 
     [Fact]
@@ -125,7 +158,12 @@ public sealed class LintTests : IDisposable
     private Task<(int Exit, string Output)> Lint(string? path = null)
     {
         var start = new ProcessStartInfo(Find("bash")!, [Path.Combine(_root, "infra", "lint.sh")]);
-        if (path is not null) start.Environment["PATH"] = path;
+        if (path is not null)
+        {
+            start.Environment["PATH"] = path;
+            start.Environment["XDG_CACHE_HOME"] = Path.Combine(_root, "cache");
+        }
+
         return Run(start);
     }
 }

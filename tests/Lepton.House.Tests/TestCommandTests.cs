@@ -54,7 +54,7 @@ public sealed class TestCommandTests : IDisposable
         string[] packages =
         [
             "fish", "zsh", "podman", "busybox-static", "chromium", "redis-server", "postgresql",
-            "iproute2", "nftables", "vde-wirefilter", "nginx-light", "pgbouncer",
+            "iproute2", "nftables", "vde-wirefilter", "nginx-light", "pgbouncer", "python3", "python3-venv",
         ];
         foreach (var name in packages)
         {
@@ -91,6 +91,45 @@ public sealed class TestCommandTests : IDisposable
         var (output, _, exit) = await Run();
         Assert.Equal((last, 1), (output[^1], exit));
         Assert.Contains("it broke", output);
+    }
+
+    [Fact]
+    public async Task Linters_that_cannot_be_installed_count_as_skipped()
+    {
+        Put("infra/lint.sh", "echo '[SKIP] no ruff' >&2; exit 77");
+        var (output, _, exit) = await Run();
+        Assert.Equal(("9 passed, 0 failed, 1 skipped", 0), (output[^1], exit));
+        Assert.Contains("[SKIP] no ruff", output);
+    }
+
+    [Theory]
+    [InlineData(true, "4 passed, 1 failed, 0 skipped")]
+    [InlineData(false, "0 passed, 0 failed, 1 skipped")]
+    public async Task Counts_the_tests_in_Python_and_skips_them_without_it(bool hasPython, string last)
+    {
+        const string Counts = "Lepton.Python.Tests Total: 5, Errors: 0, Failed: 1, Skipped: 0, Not Run: 0,";
+        Put("tests/Lepton.Python.Tests/run.py", $"echo '{Counts}'");
+        if (hasPython) Put("bin/python3", "exec \"$2\"");
+        var (output, _, _) = await Run("Python");
+        Assert.Equal(last, output[^1]);
+    }
+
+    [Fact]
+    public async Task Gives_the_tests_uv_and_installs_it_once()
+    {
+        foreach (var name in new[] { "sha256sum", "flock", "ln" })
+        {
+            File.CreateSymbolicLink(At($"bin/{name}"), Real(name));
+        }
+
+        Put("infra/testing/python-tools.txt", "uv==1");
+        Put("made/uv", "echo the pinned uv");
+        Put("bin/micromamba", "echo once >>created; mkdir \"$5\"; ln -s \"$PWD/made\" \"$5/bin\"");
+        Project("Model", "", Passes, "uv >>seen");
+        await Run("Model");
+        await Run("Model");
+        Assert.Equal(["the pinned uv", "the pinned uv"], File.ReadAllLines(At("seen")));
+        Assert.Equal(["once"], File.ReadAllLines(At("created")));
     }
 
     [Fact]
@@ -181,6 +220,8 @@ public sealed class TestCommandTests : IDisposable
         };
         start.Environment["PATH"] = Path.Combine(_root, "bin");
         start.Environment["CONTAINERS_CONF"] = _containersConf;
+        start.Environment["XDG_CACHE_HOME"] = At("cache");
+        start.Environment["LEPTON_TEST_PYTHON"] = null;
         using var process = Process.Start(start)!;
         var (output, error) = (process.StandardOutput.ReadToEndAsync(), process.StandardError.ReadToEndAsync());
         await process.WaitForExitAsync(TestContext.Current.CancellationToken);

@@ -94,6 +94,9 @@ class FolderTest(unittest.TestCase):
     def setUp(self) -> None:
         stack = contextlib.ExitStack()
         self.addCleanup(stack.close)
+        signal.signal(signal.SIGALRM, lambda *_: self.fail("The test hangs."))
+        signal.alarm(2 * LIMIT)
+        stack.callback(signal.alarm, 0)
         self.home = Path(stack.enter_context(tempfile.TemporaryDirectory(prefix="lepton-python-"))).resolve()
         self.folder = self.home / "my project"
         self.folder.mkdir()

@@ -27,7 +27,7 @@ class InstallTests(FolderTest):
         self.assertEqual([lp.__version__], re.findall("<Version>(.*)</Version>", props))
 
     def test_the_wheel_of_pack_has_the_version_that_was_asked(self) -> None:
-        # PackagesTests runs the script with the real dotnet.
+        # The packages for .NET take long, and have a test of their own.
         self.put("../bin/dotnet", "#!/bin/sh\n").chmod(0o755)
         os.environ["PATH"] = f"{self.home}/bin:{os.environ['PATH']}"
         self.call("bash", ROOT / "infra/pack.sh", self.home / "out", "-p:Version=9.1.0-rc.2")

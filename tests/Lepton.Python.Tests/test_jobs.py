@@ -9,7 +9,7 @@ import lepton_orleans as lp
 
 class JobTests(FleetTest):
     def test_follows_the_log_of_every_attempt_and_gives_the_outputs_of_a_command(self) -> None:
-        command = 'printf "ü $LEPTON_ATTEMPT\\r\\nend"; echo done > out; test $LEPTON_ATTEMPT = 2'
+        command = 'cd $LEPTON_OUTPUT_DIR; printf "ü $LEPTON_ATTEMPT\\r\\nend"; echo done >out; test $LEPTON_ATTEMPT = 2'
         run = lp.run(command, outputs="out", retry={"on": ["exitNonZero"]})
         self.assertEqual(["ü 1", "end", "ü 2", "end"], list(run.follow()))
         self.assertEqual("done\n", run.result(LIMIT)["out"].read_text())
@@ -36,7 +36,7 @@ class JobTests(FleetTest):
         self.assertEqual([job.id], second.info()["waitsFor"])
         self.assertTrue(lp.attach(job.id).cancel("enough"))
         self.assertRaises(futures.CancelledError, run.result, LIMIT)
-        self.assertFalse(job.cancel())
+        self.assertIn("which it waited for", str(second["true"][0].exception(LIMIT)))
 
     def test_retries_what_failed_with_a_change_and_keeps_the_job(self) -> None:
         with lp.job("twice") as job:
@@ -57,6 +57,7 @@ class JobTests(FleetTest):
             with job:
                 lp.run("true")
         self.assertEqual((jobs[0].id, "Succeeded"), (jobs[1].id, jobs[1].wait(LIMIT)))
+        self.assertEqual((False, False), (jobs[0].cancel(), jobs[0]["true"][0].cancel()))
 
     def test_attaches_to_an_array_of_more_than_a_page(self) -> None:
         spec = {"apiVersion": "lepton.dev/v1", "kind": "TaskArray", "name": "many", "run": {"handler": "noop"}}

@@ -42,7 +42,7 @@ class SubmititTests(FleetTest):
         self.assertRaisesRegex(submitit.core.utils.FailedJobError, "ZeroDivisionError", bad.result)
 
     def test_a_callable_resumes_from_its_checkpoint(self) -> None:
-        self.executor.update_parameters(lepton_options={"retry": {"on": ["exitNonZero"]}, "checkpoint": "1s"})
+        self.executor.update_parameters(lepton_options={"retry": {"on": ["exitNonZero"]}})
         self.assertEqual("resumed in attempt 2", self.executor.submit(steps.Resumable()).result())
 
     def test_cancels_a_running_job(self) -> None:

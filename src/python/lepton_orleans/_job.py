@@ -69,7 +69,7 @@ class Job:
         return watch.state
 
     def cancel(self, reason: str | None = None, force: bool = False) -> bool:
-        """Asks all its tasks to stop. Returns False if the job had ended."""
+        """Asks all its tasks to stop. Returns False if the job has ended in another way."""
         try:
             self._connection.send("DELETE", self._route, reason=reason, force=force)
         except LeptonError as error:

@@ -1,7 +1,10 @@
 """One task of a job, as a future."""
 
 import json
+import math
+import re
 import threading
+import time
 from collections.abc import Iterator
 from concurrent.futures import Future
 from dataclasses import dataclass
@@ -15,6 +18,11 @@ from ._ranking import Facts
 from ._values import RESULT_FILE, TAG, decode, parameter_value
 
 R = TypeVar("R")
+
+# The last points of a curve may reach the server after the end of their task.
+_CURVE_SECONDS = 30
+# The server cancels a task whose dependency or set-up has failed. For its future that is a failure, with the cause.
+_FOR_A_FAILURE = re.compile(r"^dependency |: the set-up |, which it waited for, ")
 
 
 @dataclass(frozen=True)
@@ -84,8 +92,14 @@ class Run(Future[R]):
 
     def history(self, metric: str) -> list[tuple[float, float]]:
         """The steps and finite values of a metric. Later attempts replace earlier ones."""
-        curves = self._connection.get(f"{self._route}/metrics", name=metric, points=2000)["series"]
-        curves.sort(key=lambda curve: curve["attempt"])
+        last = self.metrics.get(metric, math.nan) if self._last else math.nan
+        give_up = time.monotonic() + _CURVE_SECONDS
+        while True:
+            curves = self._connection.get(f"{self._route}/metrics", name=metric, points=2000)["series"]
+            curves.sort(key=lambda curve: curve["attempt"])
+            if not math.isfinite(last) or (curves and curves[-1]["last"] == last) or time.monotonic() > give_up:
+                break
+            time.sleep(0.2)
         return sorted({s: v for curve in curves for s, v in zip(curve["steps"], curve["values"], strict=True)}.items())
 
     def explain(self) -> Explanation:
@@ -165,7 +179,7 @@ class Run(Future[R]):
         task = self.info()
         self._last = task
         state, message, stored = task["state"], task.get("message") or "", self._stored(task)
-        if state == "Cancelled" and not message.startswith("dependency "):
+        if state == "Cancelled" and not _FOR_A_FAILURE.search(message):
             self._finish(cancelled=True)
             return
         report = None

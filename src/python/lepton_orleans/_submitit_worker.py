@@ -1,5 +1,6 @@
 """Runs one pickled call of submitit in a task: python -m lepton_orleans._submitit_worker"""
 
+import json
 import os
 import shutil
 import signal
@@ -52,6 +53,12 @@ def main() -> None:
         shutil.copy(saved or Path(SDK_FOLDER, CALLS, os.environ["LEPTON_GRID_CALL"]), paths.submitted_pickle)
     try:
         submission.process_job(checkpoint_dir())
+    except SystemExit:
+        # With a manifest, what `checkpoint()` has just saved counts at once.
+        manifest = checkpoint_dir() / "manifest.new"
+        manifest.write_text(json.dumps({"files": [paths.submitted_pickle.name]}))
+        manifest.replace(manifest.with_suffix(".json"))
+        raise
     finally:
         if paths.result_pickle.exists():
             shutil.move(paths.result_pickle, output_dir() / RESULT)
