@@ -66,8 +66,8 @@ lint_python() {
   "$folder/bin/ruff" check -q --no-cache --config "$tools/ruff.toml" --output-format concise -- "$@" >&2 || failed=1
   for file in "$@"; do [[ $file != src/* ]] || typed+=("$file"); done
   [ ${#typed[@]} != 0 ] || return
-  "$folder/bin/mypy" --config-file "$tools/mypy.ini" --cache-dir "$folder/mypy-cache" --no-error-summary \
-    -- "${typed[@]}" >&2 || failed=1
+  flock "$folder/mypy.lock" "$folder/bin/mypy" --config-file "$tools/mypy.ini" --cache-dir "$folder/mypy-cache" \
+    --no-error-summary -- "${typed[@]}" >&2 || failed=1
 }
 
 [ ${#python[@]} = 0 ] || lint_python "${python[@]}"

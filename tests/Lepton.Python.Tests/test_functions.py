@@ -104,6 +104,8 @@ class FunctionTests(FleetTest):
             steps.double.submit("x" * 40_000)
         with self.refused("outside the folder"):
             steps.double.submit(lp.File(self.put("../other")))
+        with self.refused("folder that travels"):
+            lp.run("true", spec={"run": {"workdir": "/srv"}})
         with self.refused("no steps"), lp.job("empty"):
             pass
         with self.assertRaises(KeyError), lp.job("broken"):

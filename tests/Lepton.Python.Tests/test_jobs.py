@@ -51,6 +51,11 @@ class JobTests(FleetTest):
         again.keep(False)
         self.assertFalse(again.info().get("kept"))
 
+    def test_a_function_runs_as_a_gang(self) -> None:
+        with lp.job("gang") as job:
+            first = steps.variable.options(spec={"gang": {"size": 2}}).submit("LEPTON_GANG_RANK")
+        self.assertEqual(["0", "0", "1"], [run.result(LIMIT) for run in (first, *job["variable"])])
+
     def test_the_same_key_gives_the_same_job(self) -> None:
         jobs = [lp.job("once", idempotency_key=self.home.name) for _ in range(2)]
         for job in jobs:

@@ -1,5 +1,14 @@
 """Runs Python functions and commands on a Lepton fleet: `import lepton_orleans as lp`."""
 
+import sys
+
+# A node runs the copy that travelled with the job, which no installer has checked.
+if sys.hexversion < 0x030A0000:
+    raise ImportError(
+        f"lepton_orleans needs Python 3.10 or later, and {sys.executable} is {sys.version.split()[0]}. "
+        'Ask for another with lp.job(setup={"file": "requirements.txt", "python": "3.12"}) or lp.job(python=PATH).'
+    )
+
 from ._client import Client, attach
 from ._errors import LeptonError, TaskFailed
 from ._files import File, Folder

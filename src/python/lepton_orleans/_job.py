@@ -107,10 +107,9 @@ class Job:
         for task in sorted(tasks, key=lambda task: int(task["id"].rpartition("/")[2])):
             ids.setdefault(task.get("group") or task["name"], []).append(task["id"])
         for name, found in ids.items():
-            step = self._steps.setdefault(name, Sweep(name, [Run(name, index) for index in range(len(found))]))
-            if len(step) != len(found):
-                hint = f"Use lp.attach('{self.id}') to get them."
-                raise LeptonError(f"The spec gave '{name}' {len(found)} tasks in place of {len(step)}.", hint)
+            step = self._steps.setdefault(name, Sweep(name, []))
+            # A step of a pipeline has runs already, and more tasks than these if its spec makes it a gang.
+            step._runs += [Run(name, index) for index in range(len(step), len(found))]
             for run, task_id in zip(step, found, strict=True):
                 run._link = (self._connection, task_id)
 

@@ -170,6 +170,8 @@ class Pipeline(Job):
         task = _options.merged({"name": name, **fields}, _options.fields_of(options))
         if needs := sorted({*earlier, *map(self._own, _options.listed(options.get("after")))}):
             task["dependsOn"] = needs
+        if "workdir" in {**self._top.get("run", {}), **task["run"]}:
+            raise LeptonError("A step runs in the folder that travels with it.", "Change the folder in your code.")
         inherited = self._top.get("run", {}).get("env", {})
         own_path = task["run"].get("env", {}).get("PYTHONPATH") or inherited.get("PYTHONPATH")
         path = f"{SDK_FOLDER}:{own_path}" if own_path else SDK_FOLDER
