@@ -100,7 +100,7 @@ run_project() {
   elif python=$(command -v "${LEPTON_TEST_PYTHON:-python3}"); then
     command+=("$python" -B "tests/$name/run.py" --result-xml "$1/results/$name.xml")
   else
-    command+=(printf '%s\n' "[SKIP] There is no python3.")
+    command+=(bash -c 'printf "%s\n" "$@"' bash "[SKIP] There is no python3.")
     command+=("$name Total: 1, Errors: 0, Failed: 0, Skipped: 1, Not Run: 0,")
   fi
   step "$1/results" "$name" "${command[@]}"
