@@ -52,6 +52,7 @@ internal static class LeptonCommand
         foreach (var command in (ReadOnlySpan<Command>)
             [
                 RunCommand.Create(runner), SubmitCommand.Create(runner), ValidateCommand.Create(runner), StatusCommand.Create(runner), TasksCommand.Create(runner),
+                ConvertCommand.Create(runner),
                 JobsCommand.Create(runner), LogsCommand.Create(runner),
                 OutputsCommand.Create(runner), DownloadCommand.Create(runner),
                 CompareCommand.Create(runner),

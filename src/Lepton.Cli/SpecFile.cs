@@ -29,7 +29,7 @@ internal static class SpecFile
     public static async Task<(JobDocument Document, JobSpec Spec)> Read(CommandContext from, string file, IReadOnlyList<string> overrides)
     {
         var fromInput = file == "-";
-        var bytes = fromInput ? await ReadAll(from.Terminal.In, "stdin", from.Cancel) : await ReadAll(file, from.Cancel);
+        var bytes = await Bytes(from, file);
         var folder = fromInput ? Environment.CurrentDirectory : Path.GetDirectoryName(Path.GetFullPath(file));
         var context = SpecContext.None with { BaseFolder = folder, Overrides = [.. overrides] };
         var result = SpecReader.Read(bytes, FormatOf(file), context);
@@ -45,6 +45,11 @@ internal static class SpecFile
             $"{Environment.NewLine}       ",
             result.Errors.Select(e => e.Line > 0 ? $"{name}:{e.Line}:{e.Column}: {WithoutPlace(e)}" : $"{name}: {e}")));
     }
+
+    /// <summary>The content of a file or, for <c>-</c>, of stdin.</summary>
+    /// <exception cref="UsageException">It cannot be read, or is larger than a spec may be.</exception>
+    public static Task<byte[]> Bytes(CommandContext from, string file) =>
+        file == "-" ? ReadAll(from.Terminal.In, "stdin", from.Cancel) : ReadAll(file, from.Cancel);
 
     /// <summary>Tells what the server remarks on the spec and this program could not know.</summary>
     public static void TellRemarks(CommandContext from, SubmitOutlook outlook)

@@ -5,8 +5,7 @@ namespace Lepton.Specs;
 /// <summary>Texts of another kind that people hand over as a spec: named once, in place of an error for each of their lines.</summary>
 internal static partial class ForeignText
 {
-    /// <summary>The page for whoever comes from another system.</summary>
-    private const string Page = "coming-from.md in infra/docs shows how";
+    private const string Convert = "`lepton convert FILE` turns it into one.";
 
     /// <summary>How lines for the scheduler begin in batch scripts, and whose they are.</summary>
     private static readonly (string Mark, string System)[] Batch = [("#SBATCH", "Slurm"), ("#PBS", "PBS"), ("#BSUB", "LSF"), ("#$ -", "Grid Engine")];
@@ -23,8 +22,10 @@ internal static partial class ForeignText
             if (line < 0) continue;
             errors.Add(
                 SpecPath.Root, new(line + 1, 1), $"This is a batch script of {system}, not a job spec.",
-                $"Put its commands under run.script of a spec, and what {mark.Split(' ')[0]} asks for under resources "
-                + $"and timeLimit: {Page}.");
+                system == "Slurm"
+                    ? Convert
+                    : $"Put its commands under run.script of a spec, and what {mark.Split(' ')[0]} asks for under "
+                        + "resources and timeLimit.");
             return true;
         }
 
@@ -33,7 +34,7 @@ internal static partial class ForeignText
             errors.Add(
                 SpecPath.Root, new(text.AsSpan(0, job.Index).Count('\n') + 1, 1),
                 "This is a job file of Nomad, not a job spec.",
-                $"Put the command of its task under run of a spec, and its needs under resources: {Page}.");
+                "Put the command of its task under run of a spec, and its needs under resources.");
             return true;
         }
 
@@ -74,7 +75,9 @@ internal static partial class ForeignText
         if (root.Find("metadata") is null && root.Find("spec") is null && root.Find("items") is null) return false;
         errors.Add(
             SpecPath.Root.Field("apiVersion"), version.Mark, $"This is a manifest of Kubernetes (apiVersion {Words.Shown(version.Text)}), not a job spec.",
-            $"Use `apiVersion: lepton.dev/v1`, with name, run and resources at the top level: {Page}.");
+            root.Find("kind")?.Value.Text is "Job" or "PyTorchJob"
+                ? Convert
+                : "Use `apiVersion: lepton.dev/v1`, with name, run and resources at the top level.");
         return true;
     }
 
@@ -85,8 +88,7 @@ internal static partial class ForeignText
             f => f.Name is "setup" or "num_nodes" or "file_mounts" or "envs" or "workdir" or "resources");
         if (!isOne) return false;
         errors.Add(
-            SpecPath.Root, root.Mark, "This looks like a task of SkyPilot, not like a job spec.",
-            $"Add `apiVersion: lepton.dev/v1` and `kind: Task`, and write `files: .` in place of workdir: {Page}.");
+            SpecPath.Root, root.Mark, "This looks like a task of SkyPilot, not like a job spec.", Convert);
         return true;
     }
 

@@ -7,7 +7,7 @@ using Lepton.Tests.Shared.Fuzzing;
 
 namespace Lepton.Benchmarks.Verbs;
 
-/// <summary><c>fuzz</c>: the spec reader against broken specs by seed; exit code 1 and the texts where something does not hold.</summary>
+/// <summary><c>fuzz</c>: the spec reader and the converter against broken files by seed; exit code 1 and the texts where something does not hold.</summary>
 internal static partial class FuzzVerb
 {
     private const int ShownFailures = 10;
@@ -34,7 +34,21 @@ internal static partial class FuzzVerb
         foreach (var failure in fuzz.Failures.Take(ShownFailures)) Console.Error.WriteLine(failure + "\n");
         Figure.Print("fuzz", "texts", fuzz.Cases, "texts", ("seeds", $"{first}..{last}"), ("accepted", fuzz.Accepted), ("seconds", Math.Round(watch.Elapsed.TotalSeconds, 1)));
         Figure.Print("fuzz", "failures", fuzz.Failures.Count, "texts", ("seeds", $"{first}..{last}"));
-        return fuzz.Failures.Count == 0 ? 0 : 1;
+        var convertsWell = Convert(first, last, parse.GetValue(Cases));
+        return fuzz.Failures.Count == 0 && convertsWell ? 0 : 1;
+    }
+
+    private static bool Convert(int first, int last, int cases)
+    {
+        var fuzz = new ConvertFuzz();
+        var watch = Stopwatch.StartNew();
+        for (var seed = first; seed <= last; seed++) fuzz.Run(seed, cases);
+        foreach (var failure in fuzz.Failures.Take(ShownFailures)) Console.Error.WriteLine(failure + "\n");
+        Figure.Print(
+            "fuzz", "convert_texts", fuzz.Cases, "texts", ("seeds", $"{first}..{last}"), ("converted", fuzz.Converted),
+            ("probes", fuzz.Probes), ("seconds", Math.Round(watch.Elapsed.TotalSeconds, 1)));
+        Figure.Print("fuzz", "convert_failures", fuzz.Failures.Count, "texts", ("seeds", $"{first}..{last}"));
+        return fuzz.Failures.Count == 0;
     }
 
     [GeneratedRegex("^```(?:yaml|json)\n(.*?)^```$", RegexOptions.Singleline | RegexOptions.Multiline)]

@@ -10,23 +10,22 @@ public sealed class ForeignTextTests
         "Line 3 is ```, the fence of a code block in Markdown. Remove the line. line 3:1")]
     [InlineData(
         "#!/bin/bash\n#SBATCH --gres=gpu:1\nsrun a\n",
-        "This is a batch script of Slurm, not a job spec. Put its commands under run.script of a spec, and what "
-        + "#SBATCH asks for under resources and timeLimit: coming-from.md in infra/docs shows how. line 2:1")]
+        "This is a batch script of Slurm, not a job spec. `lepton convert FILE` turns it into one. line 2:1")]
     [InlineData(
         "#!/bin/sh\necho\n",
         "This is a script, not a job spec. Run it with `lepton run`, or put it under run.script of a spec. line 1:1")]
     [InlineData(
         "apiVersion: batch/v1\nkind: Job\nmetadata: {name: a}\nspec: {}\n",
-        "This is a manifest of Kubernetes (apiVersion batch/v1), not a job spec. Use `apiVersion: lepton.dev/v1`, "
-        + "with name, run and resources at the top level: coming-from.md in infra/docs shows how. line 1:13")]
+        "This is a manifest of Kubernetes (apiVersion batch/v1), not a job spec. "
+        + "`lepton convert FILE` turns it into one. line 1:13")]
     [InlineData(
         "#!/bin/bash\n#PBS -l nodes=1\na\n",
         "This is a batch script of PBS, not a job spec. Put its commands under run.script of a spec, and what #PBS "
-        + "asks for under resources and timeLimit: coming-from.md in infra/docs shows how. line 2:1")]
+        + "asks for under resources and timeLimit. line 2:1")]
     [InlineData(
         "name: a\nnum_nodes: 2\nrun: python a.py\n",
-        "This looks like a task of SkyPilot, not like a job spec. Add `apiVersion: lepton.dev/v1` and `kind: "
-        + "Task`, and write `files: .` in place of workdir: coming-from.md in infra/docs shows how. line 1:1")]
+        "This looks like a task of SkyPilot, not like a job spec. "
+        + "`lepton convert FILE` turns it into one. line 1:1")]
     public void A_text_of_another_kind_is_named_once(string text, params string[] expected) => Assert.Equal(expected, Texts.Refused(text));
 
     [Theory]

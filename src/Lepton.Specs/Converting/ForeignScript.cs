@@ -1,0 +1,31 @@
+using System.Text.RegularExpressions;
+
+namespace Lepton.Specs;
+
+/// <summary>A script of a converted file, with the lines that it has there.</summary>
+/// <param name="text">The script.</param>
+/// <param name="firstLine">The line of the file in which it begins.</param>
+/// <param name="keepsLines">False if its lines are not those of the file: notes then name the first one.</param>
+internal sealed class ForeignScript(string text, int firstLine, bool keepsLines = true)
+{
+    private readonly int[] starts = [0, .. text.Index().Where(c => c.Item == '\n').Select(c => c.Index + 1)];
+
+    public string Text => text;
+
+    public int LineOf(Match match) => firstLine + (keepsLines ? RowOf(match) : 0);
+
+    public bool IsComment(Match match) => text.AsSpan(starts[RowOf(match)]).TrimStart(" \t").StartsWith('#');
+
+    /// <summary>The matches outside of comment lines.</summary>
+    public IEnumerable<Match> Find(Regex pattern) => pattern.Matches(text).Where(match => !IsComment(match));
+
+    /// <summary>Puts lines at the top of a script, below the line that names its interpreter.</summary>
+    public static string WithPrelude(string script, IReadOnlyCollection<string> prelude)
+    {
+        var parts = (script.StartsWith("#!", StringComparison.Ordinal) ? script : "#!/bin/bash\n" + script)
+            .TrimEnd('\n').Split('\n', 2);
+        return string.Join('\n', [parts[0], .. prelude, .. parts[1..]]) + "\n";
+    }
+
+    private int RowOf(Match match) => Array.BinarySearch(starts, match.Index) is var at && at >= 0 ? at : ~at - 1;
+}

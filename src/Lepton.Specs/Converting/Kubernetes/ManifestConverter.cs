@@ -1,0 +1,142 @@
+namespace Lepton.Specs;
+
+/// <summary>Converts a Job of Kubernetes or a PyTorchJob of Kubeflow.</summary>
+internal sealed class ManifestConverter(Source manifest, Draft draft, Ledger ledger)
+{
+    private const string QueueLabel = "kueue.x-k8s.io/queue-name";
+
+    /// <summary>What Kubernetes takes for a Job without a backoffLimit.</summary>
+    private const int UsualBackoffLimit = 6;
+
+    private static readonly string[] s_ofTraining =
+    [
+        "MASTER_ADDR", "MASTER_PORT", "WORLD_SIZE", "RANK", "PET_NNODES", "PET_NODE_RANK", "PET_MASTER_ADDR",
+        "PET_MASTER_PORT", "PET_NPROC_PER_NODE",
+    ];
+
+    private readonly CommonFields common = new(draft, ledger);
+    private readonly Source? spec = manifest["spec"];
+
+    /// <summary>Other projects have a kind Job too, with other fields.</summary>
+    public static bool Reads(Source document) => (document["apiVersion"]?.Text, document["kind"]?.Text)
+        is ("batch/v1", "Job") or ("kubeflow.org/v1", "PyTorchJob");
+
+    public void Convert(string name)
+    {
+        ledger.Carried(manifest["apiVersion"], manifest["kind"]);
+        var metadata = manifest["metadata"];
+        var kind = manifest["kind"]!.Is("Job") ? ConvertJob() : ConvertPyTorchJob();
+        common.Header(kind, metadata?["name"] ?? metadata?["generateName"], name);
+        draft.CopyMap("labels", metadata?["labels"]);
+        common.Queue(metadata?["labels"]?[QueueLabel]);
+        ledger.Advise(metadata, field => field == "namespace" ? "Work belongs to a team and a `queue`." : null);
+    }
+
+    private string ConvertJob()
+    {
+        var (completions, parallelism) = (spec?["completions"], spec?["parallelism"]);
+        var isIndexed = spec?["completionMode"]?.Is("Indexed") == true;
+        var count = completions?.Count ?? parallelism?.Count ?? 1;
+        var isArray = isIndexed || count != 1;
+        ledger.Implied(spec?["completionMode"], "Indexed", "NonIndexed");
+        if (isArray)
+        {
+            var counted = completions?.Count is null ? parallelism : completions;
+            draft.Set("array.count", count, counted?.Count is null ? null : counted);
+            if (counted != completions) ledger.Changed(parallelism, "The job has so many tasks, and all must succeed.");
+            else if (parallelism is null) draft.Set("array.parallelism", 1);
+            else draft.Copy("array.parallelism", parallelism);
+        }
+        else
+        {
+            ledger.Implied(completions, "1");
+            ledger.Implied(parallelism, "1");
+        }
+
+        var (perIndex, whole) = (spec?["backoffLimitPerIndex"], spec?["backoffLimit"]);
+        var limit = new[] { perIndex, whole }.FirstOrDefault(source => source?.Count is not null);
+        common.RetryFailures(limit?.Count ?? UsualBackoffLimit, limit);
+        if (isArray && limit == whole) ledger.Changed(limit, "The retries count for each task, not for the job.");
+        ConvertPolicy(spec);
+        var template = spec?["template"];
+        ledger.Implied(template?["spec"]?["restartPolicy"], "Never", "OnFailure");
+        new PodConverter(template, draft, ledger).Convert(manifest.Line, isIndexed, []);
+        return isArray ? "TaskArray" : "Task";
+    }
+
+    private string ConvertPyTorchJob()
+    {
+        var replicas = spec?["pytorchReplicaSpecs"];
+        Source[] roles = [.. new[] { replicas?["Master"], replicas?["Worker"] }.OfType<Source>()];
+        var first = roles.FirstOrDefault();
+        new PodConverter(first?["template"], draft, ledger).Convert(manifest.Line, isIndexed: false, s_ofTraining);
+        if (roles is [_, var worker])
+        {
+            foreach (var name in (string[])["template", "restartPolicy"])
+            {
+                if (worker[name] is { } copy && first![name] is { } original) ledger.Repeats(copy, original);
+            }
+        }
+
+        ConvertSize(roles);
+        var policy = spec?["runPolicy"];
+        var limit = new[] { policy?["backoffLimit"], spec?["elasticPolicy"]?["maxRestarts"] }
+            .FirstOrDefault(source => source?.Count is not null);
+        var restart = first?["restartPolicy"];
+        ledger.Implied(restart, "Never", "OnFailure");
+        if (limit is not null || restart?.Is("Never") != true) common.RetryFailures(limit?.Count, limit);
+        if (limit is null && restart?.Is("OnFailure") == true) ledger.Changed(restart, "A task gets 3 retries.");
+        ConvertPolicy(policy);
+        common.Queue(policy?["schedulingPolicy"]?["queue"]);
+        var processes = spec?["nprocPerNode"] ?? spec?["elasticPolicy"]?["nProcPerNode"];
+        if (processes?.Text is { } each) draft.SetIn("run.env", "PET_NPROC_PER_NODE", Draft.Literal(each), processes);
+        return "Gang";
+    }
+
+    private void ConvertSize(Source[] roles)
+    {
+        var elastic = spec?["elasticPolicy"];
+        Source[] counts = [.. roles.Select(role => role["replicas"]).OfType<Source>().Where(c => c.Count is not null)];
+        if (elastic?["minReplicas"] is { Count: { } least } min && elastic["maxReplicas"] is { Count: { } most } max)
+        {
+            draft.Set("gang.size", most, max);
+            draft.Set("gang.minAvailable", least, min);
+            foreach (var count in counts) ledger.Changed(count, $"The gang has {least} to {most} members, as fit.");
+            if (least < most)
+            {
+                draft.Set("checkpoint.every", "10m");
+                ledger.Changed(min, "A gang restarts when its size changes. Save checkpoints in $CHECKPOINT_DIR.");
+            }
+        }
+        else
+        {
+            draft.Set("gang", roles.Sum(role => (long)(role["replicas"]?.Count ?? 1)), counts);
+        }
+
+        ledger.Advise(elastic, field => field switch
+        {
+            "metrics" => "The size follows free capacity, not metrics.",
+            ['r', 'd', 'z', 'v', ..] => "torchrun gets its rendezvous from the gang.",
+            _ => null,
+        });
+    }
+
+    /// <summary>A Job has these fields in its spec, and a PyTorchJob in its runPolicy.</summary>
+    private void ConvertPolicy(Source? policy)
+    {
+        if (policy?["activeDeadlineSeconds"] is { Count: { } seconds } deadline)
+        {
+            draft.Set("timeLimit", DurationText.Format(TimeSpan.FromSeconds(seconds)), deadline);
+            ledger.Changed(deadline, "The limit holds for each attempt of a task, not for the whole job.");
+        }
+
+        ledger.Implied(policy?["suspend"], "false");
+        ledger.Advise(policy, field => field switch
+        {
+            "ttlSecondsAfterFinished" => "The region's retention says how long ended jobs are kept.",
+            "podFailurePolicy" => "`retry.on` chooses by the cause of a failure, not by exit codes.",
+            "suspend" => "The job starts when it is submitted, or at `startAfter`.",
+            _ => null,
+        });
+    }
+}

@@ -1,0 +1,195 @@
+using System.Globalization;
+using System.Text.RegularExpressions;
+
+namespace Lepton.Specs;
+
+/// <summary>Converts a batch script of Slurm.</summary>
+internal sealed partial class SbatchConverter(SbatchOptions options, Draft draft, Ledger ledger)
+{
+    private const string TaskId = "SLURM_ARRAY_TASK_ID";
+
+    /// <summary>The most indexes of a list with gaps, which the script has to spell out.</summary>
+    private const int ListedIndexes = 2_000;
+
+    private readonly CommonFields common = new(draft, ledger);
+    private readonly Dictionary<string, string> ofArray = new(StringComparer.Ordinal);
+
+    public void Convert(string name)
+    {
+        if (!options.HasCommands) throw new NotConvertibleException(0, "The batch script has no command.");
+        var interpreter = ShellText.InterpreterOf(options.Script.Text);
+        var isShell = interpreter?.Any(word => ShellText.IsShell(word) && Path.GetFileName(word) != "fish") ?? true;
+        var commands = new SlurmCommands(options.Script, ledger);
+        var allocation = new SlurmAllocation(options, isShell && commands.StartsTasks, draft, ledger);
+        var isArray = ConvertArray(allocation.IsGang, isShell);
+        common.Header(allocation.IsGang ? "Gang" : isArray ? "TaskArray" : "Task", options["job-name"], name);
+        common.Queue(options["partition"]);
+        allocation.Convert();
+        ConvertTimes();
+        ConvertNodes("nodelist", "in");
+        ConvertNodes("exclude", "notIn");
+        ConvertFolder();
+        ConvertExport();
+
+        var (remaining, text) = isShell ? commands.Rewrite(allocation.IsGang) : (options.Script, options.Script.Text);
+        var variables = new ForeignVariables(draft, ledger, variable => ValueOf(variable, allocation));
+        var prelude = variables.Provide(remaining, Variable(), isShell, isArray ? [TaskId] : []);
+        var lines = text.Split('\n').Where((_, i) => !options.DirectiveLines.Contains(i + 1));
+        draft.Set("run.script", ForeignScript.WithPrelude(string.Join('\n', lines), prelude));
+        foreach (var option in options.Effective)
+        {
+            if (AdviceOn(option) is { } advice) ledger.Dropped(option, advice);
+        }
+    }
+
+    private static string Text(long number) => number.ToString(CultureInfo.InvariantCulture);
+
+    private static string? AdviceOn(Source option) => option.Name switch
+    {
+        "output" or "error" or "open-mode" => "Lepton keeps the log: `lepton logs`.",
+        "mail-type" or "mail-user" => "Lepton sends no mail. `notify` calls a webhook at the end.",
+        "account" => "Work is accounted to the team that submits it.",
+        "qos" or "nice" or "priority" => "Use `priority`, from 0 to 100, or another queue.",
+        "dependency" => "Use `after` with the id of a Lepton job, or `dependsOn` within one job.",
+        "begin" => "Use `startAfter`, with a time zone.",
+        "deadline" => "Use `deadline`, with a time zone.",
+        "constraint" => "Use `resources.accelerators` for a GPU model, or `placement.nodeSelector` for labels.",
+        "exclusive" => "Tasks share nodes. Ask for all cpus or GPUs of a node to have it alone.",
+        "container-image" => "Use `run.image`.",
+        "mem" when option.Is("0") => "A spec cannot ask for all memory of a node. Set `resources.memory`.",
+        _ => null,
+    };
+
+    private bool ConvertArray(bool isGang, bool isShell)
+    {
+        if (options["array"] is not { } array) return false;
+        if (SlurmValues.Array(array.Text) is not var (ranges, parallelism))
+        {
+            throw new NotConvertibleException(
+                array.Line, $"--array {Words.Shown(array.Text!)} is no list of indexes.", "For example 1-100%4.");
+        }
+
+        if (isGang)
+        {
+            ledger.Dropped(array, $"The spec is one gang. Submit it for each index, with --set run.env.{TaskId}=N.");
+            return false;
+        }
+
+        var count = ranges.Sum(range => (long)range.Count);
+        var isPlain = ranges is [{ Step: 1 }];
+        if (!isPlain && (!isShell || (ranges.Count > 1 && count > ListedIndexes)))
+        {
+            throw new NotConvertibleException(
+                array.Line, $"Indexes with gaps need a shell script, and a list has {ListedIndexes} at most.",
+                "Use one range without a step.");
+        }
+
+        draft.Set("array.count", count, array);
+        if (isPlain) draft.Set("array.first", ranges[0].First, array);
+        else ledger.Changed(array, $"Tasks are numbered from 0, and the script derives {TaskId} from that.");
+        if (parallelism is { } most) draft.Set("array.parallelism", most, array);
+        var indexes = ranges.SelectMany(r => Enumerable.Range(0, r.Count).Select(i => r.First + (i * r.Step)));
+        ofArray[TaskId] = isPlain ? ForeignVariables.Index
+            : ranges is [var (first, _, step)] ? $"$(({first} + {step} * LEPTON_INDEX))"
+            : $"$(echo {string.Join(',', indexes)} | cut -d, -f$((LEPTON_INDEX + 1)))";
+        ofArray["SLURM_ARRAY_TASK_COUNT"] = Text(count);
+        ofArray["SLURM_ARRAY_TASK_MIN"] = Text(ranges.Min(range => range.First));
+        ofArray["SLURM_ARRAY_TASK_MAX"] = Text(ranges.Max(range => range.First + ((range.Count - 1) * range.Step)));
+        ofArray["SLURM_ARRAY_TASK_STEP"] = Text(ranges[0].Step);
+        return true;
+    }
+
+    private void ConvertTimes()
+    {
+        var time = options["time"];
+        ledger.Implied(time, "0", "UNLIMITED", "INFINITE");
+        if (SlurmValues.Time(time?.Text) is { Ticks: > 0 } limit)
+        {
+            draft.Set("timeLimit", DurationText.Format(limit), time);
+        }
+
+        ledger.Implied(options["requeue"], "");
+        if (options["no-requeue"] is { Text: "" } never)
+        {
+            draft.Set("retry", Draft.Map(("max", Draft.Number(0)), ("on", Draft.Texts("preempted"))), never);
+        }
+
+        if (options["signal"] is { } signal && Signal().Match(signal.Text!) is { Success: true, Groups: var groups })
+        {
+            draft.Set("preemption.graceSeconds", SpecNode.OfNumber(groups[1].Success ? groups[1].Value : "60"), signal);
+            ledger.Changed(signal, "The signal is SIGTERM. It comes at the time limit, and the kill so much later.");
+        }
+    }
+
+    private void ConvertNodes(string name, string comparison)
+    {
+        if (options[name] is not { } nodes) return;
+        if (!NodeNames().IsMatch(nodes.Text!))
+        {
+            ledger.Dropped(nodes, "Name each node in `placement.constraints`: ranges and files are not read.");
+            return;
+        }
+
+        (string Name, string Value)[] fields =
+            [("attribute", "node"), ("operator", comparison), ("value", nodes.Text!)];
+        draft.Append("placement.constraints", Draft.Map(fields.Select(f => (f.Name, SpecNode.OfText(f.Value)))), nodes);
+    }
+
+    private void ConvertFolder()
+    {
+        if (options["chdir"] is { Text: ['/', ..] } folder)
+        {
+            draft.Set("run.workdir", Draft.Literal(folder.Text), folder);
+            return;
+        }
+
+        draft.Set("files", ".");
+        ledger.Note(
+            0, isDropped: false, "working folder",
+            "Each task runs in a copy of the spec's folder. To get files back, name them in `outputs`.");
+    }
+
+    private void ConvertExport()
+    {
+        if (options["export"] is not { } export) return;
+        ledger.Implied(export, "NONE", "NIL");
+        foreach (var part in export.Is("NONE", "NIL") ? [] : export.Text!.Split(','))
+        {
+            if (part.Split('=', 2) is [var name, var value]) draft.SetIn("run.env", name, Draft.Literal(value), export);
+            else ledger.Dropped(export, $"{Words.Shown(part)}: Tasks get no variables from your shell. Use `run.env`.");
+        }
+    }
+
+    /// <summary>Each member of a gang counts as a node with one task, as it does for torchrun.</summary>
+    private string? ValueOf(string variable, SlurmAllocation allocation) => variable["SLURM_".Length..] switch
+    {
+        "JOB_ID" or "JOBID" =>
+            allocation.IsGang ? "\"${LEPTON_TASK_ID%/*}\"" : "\"$(echo \"$LEPTON_TASK_ID\" | tr / _)\"",
+        "ARRAY_JOB_ID" => "\"${LEPTON_TASK_ID%/*}\"",
+        "JOB_NAME" => "\"$LEPTON_JOB_NAME\"",
+        "RESTART_COUNT" => "$((LEPTON_ATTEMPT - 1))",
+        "SUBMIT_DIR" => "\"$PWD\"",
+        "CLUSTER_NAME" => "\"$LEPTON_REGION\"",
+        "_NODENAME" => "\"$LEPTON_NODE\"",
+        "PROCID" or "NODEID" => allocation.IsGang ? "\"$LEPTON_GANG_RANK\"" : "0",
+        "LOCALID" => "0",
+        "NTASKS" or "NPROCS" => Text(allocation.IsGang ? allocation.Tasks : allocation.TasksPerNode),
+        "NNODES" or "JOB_NUM_NODES" => Text(allocation.IsGang ? allocation.Tasks : 1),
+        "NTASKS_PER_NODE" => Text(allocation.IsGang ? 1 : allocation.TasksPerNode),
+        "JOB_NODELIST" or "NODELIST" => allocation.IsGang ? "\"$LEPTON_GANG_ADDRESSES\"" : "127.0.0.1",
+        "LAUNCH_NODE_IPADDR" => allocation.IsGang ? "\"${LEPTON_GANG_ADDRESSES%%,*}\"" : "127.0.0.1",
+        "CPUS_PER_TASK" => Text(allocation.CpusPerTask),
+        "CPUS_ON_NODE" or "JOB_CPUS_PER_NODE" => Text(allocation.Cpus),
+        "GPUS_ON_NODE" or "GPUS_PER_NODE" or "GPUS_PER_TASK" => Text(allocation.Gpus),
+        _ => ofArray.GetValueOrDefault(variable),
+    };
+
+    [GeneratedRegex(@"\bSLURMD?_[A-Z0-9_]+\b")]
+    private static partial Regex Variable();
+
+    [GeneratedRegex(@"\A(?:[RB]{1,2}:)?\w+(?:@(0|[1-9][0-9]{0,4}))?\z")]
+    private static partial Regex Signal();
+
+    [GeneratedRegex(@"\A[\w.,-]+\z")]
+    private static partial Regex NodeNames();
+}

@@ -1,0 +1,138 @@
+using System.Globalization;
+
+namespace Lepton.Specs;
+
+/// <summary>
+/// Turns what a batch script asks of its nodes into the resources of one Lepton task. If srun starts several tasks,
+/// each is a member of a gang. Otherwise the script is one task with all that its first node had.
+/// </summary>
+internal sealed class SlurmAllocation
+{
+    private readonly SbatchOptions options;
+    private readonly Draft draft;
+    private readonly Ledger ledger;
+
+    public SlurmAllocation(SbatchOptions options, bool startsTasks, Draft draft, Ledger ledger)
+    {
+        (this.options, this.draft, this.ledger) = (options, draft, ledger);
+        var (nodes, tasks, perNode) = (NodesAsked(), Positive("ntasks"), Positive("ntasks-per-node"));
+        Nodes = nodes ?? (tasks is { } all && perNode is { } most ? Share(all, most) : 1);
+        Tasks = tasks ?? (Nodes * (perNode ?? 1));
+        TasksPerNode = Share(Tasks, Nodes);
+        IsGang = startsTasks && Tasks > 1;
+        if (nodes is not null) Shape.Add(options["nodes"]!);
+        if (tasks is not null) Shape.Add(options["ntasks"]!);
+        if (perNode is not null) Shape.Add(options["ntasks-per-node"]!);
+    }
+
+    public long Nodes { get; }
+
+    public long Tasks { get; }
+
+    public long TasksPerNode { get; }
+
+    public bool IsGang { get; }
+
+    public long CpusPerTask => Positive("cpus-per-task") ?? 1;
+
+    /// <summary>The cpus of one Lepton task.</summary>
+    public long Cpus { get; private set; }
+
+    /// <summary>The GPUs of one Lepton task.</summary>
+    public long Gpus { get; private set; }
+
+    /// <summary>The options that say how many nodes and tasks there are.</summary>
+    private List<Source> Shape { get; } = [];
+
+    /// <summary>How many Lepton tasks share what Slurm gave to one node.</summary>
+    private long Sharing => IsGang ? TasksPerNode : 1;
+
+    /// <summary>How many of Slurm's tasks one Lepton task stands for.</summary>
+    private long Merged => IsGang ? 1 : TasksPerNode;
+
+    public void Convert()
+    {
+        if (IsGang) draft.Set("gang", Tasks, [.. Shape]);
+        else ledger.Carried(Shape);
+        var message = IsGang
+            ? $"A gang of {Tasks} runs the whole script, one member for each task of srun. Members may share a node, "
+                + "and each sees only its own GPUs."
+            : "No srun starts several tasks, so the script is one task with the resources of its first node. "
+                + "For MPI across nodes, see job-gangs.md.";
+        if (Tasks > 1 || Nodes > 1 || Positive("ntasks-per-node") > 1)
+        {
+            var seeFirst = $"See {Shape[0].Path}.";
+            foreach (var option in Shape) ledger.Changed(option, option == Shape[0] ? message : seeFirst);
+        }
+
+        ConvertGpus();
+        ConvertCpus();
+        ConvertMemory();
+    }
+
+    private static long Share(long all, long among) => (all + among - 1) / among;
+
+    private long? Positive(string name) => options[name]?.Count is > 0 and <= 1_000_000 and var count ? count : null;
+
+    private long? NodesAsked()
+    {
+        if (options["nodes"]?.Text?.Split('-') is not [var least, var most]) return Positive("nodes");
+        if (!int.TryParse(least, CultureInfo.InvariantCulture, out var count)) return null;
+        if (count is < 1 or > 1_000_000) return null;
+        if (least == most) return count;
+        ledger.Changed(options["nodes"], $"The spec has the least number, {count}. For a range, see job-elastic.md.");
+        return count;
+    }
+
+    private void ConvertGpus()
+    {
+        var gres = options["gres"]?.Text?.Split(',') ?? [];
+        var ofGres = gres.FirstOrDefault(part => part == "gpu" || part.StartsWith("gpu:", StringComparison.Ordinal));
+        (string Name, string? Text, long Times, long Among)[] ways =
+        [
+            ("gpus-per-task", options["gpus-per-task"]?.Text, Merged, 1),
+            ("gpus-per-node", options["gpus-per-node"]?.Text, 1, Sharing),
+            ("gres", ofGres == "gpu" ? "1" : ofGres?["gpu:".Length..], 1, Sharing),
+            ("gpus", options["gpus"]?.Text, 1, IsGang ? Tasks : Nodes),
+        ];
+        Source? taken = null;
+        foreach (var (name, text, times, among) in ways)
+        {
+            if (SlurmValues.Gpus(text) is not var (model, count)) continue;
+            if (taken is not null)
+            {
+                ledger.Dropped(options[name], $"The GPUs are taken from {taken.Path}.");
+                continue;
+            }
+
+            taken = options[name];
+            Gpus = Share(count * times, among);
+            if (model is null) draft.Set("resources.gpus", Gpus, taken);
+            else draft.Set("resources.accelerators", $"{model}:{Gpus}", taken);
+            if (among > 1) ledger.Changed(taken, $"Each task gets {Gpus} of these {count} GPUs.");
+            if (name == "gres" && gres.Length > 1) ledger.Dropped(taken, "Only its first GPU entry is in the spec.");
+        }
+    }
+
+    private void ConvertCpus()
+    {
+        var perGpu = Positive("cpus-per-task") is null && Gpus > 0 ? Positive("cpus-per-gpu") : null;
+        Cpus = perGpu * Gpus ?? CpusPerTask * Merged;
+        var from = perGpu is not null ? options["cpus-per-gpu"]
+            : Positive("cpus-per-task") is not null ? options["cpus-per-task"] : null;
+        if (from is not null || Cpus > 1) draft.Set("resources.cpus", Cpus, from);
+    }
+
+    private void ConvertMemory()
+    {
+        (string Name, long Times, long Among)[] ways =
+            [("mem", 1, Sharing), ("mem-per-cpu", Cpus, 1), ("mem-per-gpu", Gpus, 1)];
+        foreach (var (name, times, among) in ways)
+        {
+            if (times == 0 || SlurmValues.Bytes(options[name]?.Text) is not { } bytes) continue;
+            new CommonFields(draft, ledger).Memory(bytes * Math.Min(times, 1_000_000) / among, options[name]);
+            if (among > 1) ledger.Changed(options[name], $"The {among} tasks of a node get equal parts of it.");
+            return;
+        }
+    }
+}

@@ -1,0 +1,96 @@
+using System.Text;
+using Lepton.Tests.Shared;
+using Lepton.Tests.Shared.Fuzzing;
+
+namespace Lepton.Specs.Tests;
+
+public sealed class ConverterTests
+{
+    [Fact]
+    public void A_task_of_skypilot_becomes_a_gang_with_its_setup()
+    {
+        var converted = new Converted(ForeignFiles.SkyPilot);
+        var spec = converted.Spec;
+        Assert.Equal((2, 64L << 30, "python:3.13"), (spec.Gang!.Size, spec.Resources!.MemoryBytes, spec.Run!.Image));
+        Assert.True(spec.Resources.Accelerators!.Ordered);
+        Assert.Equal("pip install torch\nsudo apt install git\n", spec.Setup!.Script);
+        Assert.Equal(("$${HOME}/data", "hf-token"), (converted.Variable("DATA"), spec.Run.Secrets![0].Value));
+        Assert.Equal(
+            ["10 resources.use_spot", "19 file_mounts./data", "22 sudo", "25 SKYPILOT_CLUSTER_INFO"],
+            converted.Dropped);
+    }
+
+    [Fact]
+    public void Skypilots_addresses_stand_one_in_a_line_and_its_secrets_stay_out_of_the_spec()
+    {
+        var converted = new Converted("num_nodes: 2\nsecrets: {KEY: hunter2}\nrun: echo \"$SKYPILOT_NODE_IPS\"");
+        Assert.Equal("a\nb", converted.Run(("LEPTON_GANG_ADDRESSES", "a,b")));
+        Assert.DoesNotContain("hunter2", converted.Yaml, StringComparison.Ordinal);
+    }
+
+    [Fact]
+    public void An_indexed_job_becomes_an_array_with_its_references_resolved()
+    {
+        var converted = new Converted(ForeignFiles.Job);
+        var spec = converted.Spec;
+        Assert.Equal(["render", "--to=/out/${index}", "$(TO) $${TO}"], spec.Run!.Command!);
+        Assert.Equal((24, 4, 2), (spec.Array!.Count, spec.Array.Parallelism, spec.Retry!.Max));
+        Assert.Equal((500, 1908L << 20), (spec.Resources!.MilliCpu, spec.Resources.MemoryBytes));
+        Assert.Equal([1, 8, 26, 48, 49], converted.Notes.Where(note => note.IsDropped).Select(note => note.Line));
+    }
+
+    [Fact]
+    public void A_pytorchjob_becomes_one_gang_and_names_where_its_workers_differ()
+    {
+        var converted = new Converted(ForeignFiles.PyTorchJob.Replace("- train", "- echo", StringComparison.Ordinal));
+        Assert.Equal((4, 2000), (converted.Spec.Gang!.Size, converted.Spec.Resources!.MilliCpu));
+        Assert.Equal("--rank=3", converted.Run(("RANK", "3")));
+        Assert.Equal(37, Assert.Single(converted.Notes, note => note.IsDropped).Line);
+    }
+
+    [Theory]
+    [InlineData("echo a", "no #SBATCH line")]
+    [InlineData("apiVersion: batch/v1\nkind: CronJob", "does not read the kind CronJob")]
+    [InlineData("apiVersion: lepton.dev/v1\nkind: Job", "a job spec already")]
+    [InlineData("apiVersion: batch/v1\nkind: Job\nspec: {template: {spec: {containers: [{image: a}]}}}", "entry point")]
+    [InlineData("resources: {cpus: 2}", "no commands under `run`")]
+    [InlineData("#SBATCH -N1\n#SBATCH hetjob\na", "heterogeneous")]
+    [InlineData("run: [a", "Not valid YAML")]
+    public void What_gives_no_spec_is_refused_with_its_cause(string text, string cause) => Assert.Contains(
+        cause, Assert.Single(SpecConverter.Convert(Encoding.UTF8.GetBytes(text), "a").Errors).Message,
+        StringComparison.Ordinal);
+
+    [Fact]
+    public void Files_saved_on_windows_give_the_same_spec()
+    {
+        Encoding[] encodings = [Encoding.UTF8, Encoding.Unicode];
+        foreach (var (text, encoding) in ForeignFiles.All.SelectMany(_ => encodings, (t, e) => (t, e)))
+        {
+            byte[] saved = [.. encoding.Preamble, .. encoding.GetBytes(text.ReplaceLineEndings("\r\n"))];
+            Assert.Equal(new Converted(text).Yaml, SpecConverter.Convert(saved, "file").Yaml);
+        }
+    }
+
+    [Fact]
+    public void No_value_is_dropped_in_silence()
+    {
+        var fuzz = new ConvertFuzz();
+        foreach (var lines in ForeignFiles.All.Select(text => text.Split('\n')))
+        {
+            fuzz.Check(lines, Enumerable.Range(0, lines.Length));
+        }
+
+        fuzz.Run(seed: 1, cases: 600);
+        Assert.True(fuzz.Failures.Count == 0, fuzz.Failures.FirstOrDefault());
+        Assert.True(fuzz is { Converted: > 300, Probes: > 300 }, $"{fuzz.Converted} converted, {fuzz.Probes} probes");
+    }
+
+    [Fact]
+    public void The_manual_shows_what_the_converter_writes()
+    {
+        var blocks = File.ReadAllText(RepositoryRoot.PathOf("infra", "docs", "coming-from.md")).Split("```");
+        string Block(string language) =>
+            blocks.First(b => b.StartsWith(language, StringComparison.Ordinal))[language.Length..];
+        Assert.Equal(Block("yaml\n"), new Converted(Block("text\n")).Yaml);
+    }
+}
