@@ -1,4 +1,5 @@
 using Lepton.Client;
+using Lepton.Linux;
 using Lepton.Local.Agents;
 using Lepton.Local.Regions;
 using Lepton.Regions;
@@ -23,6 +24,8 @@ public sealed class LocalFleet(LocalOptions options) : IAsyncDisposable
     private readonly List<RegionHost> _regions = [];
     private readonly List<Task> _keepers = [];
     private readonly CancellationTokenSource _leaving = new();
+    private IDisposable? _gpus;
+    private bool _areGpusTaken;
 
     public IReadOnlyList<RegionPlan> Plans { get; } = RegionPlan.For(options);
 
@@ -48,6 +51,7 @@ public sealed class LocalFleet(LocalOptions options) : IAsyncDisposable
             }
         }
 
+        var devices = ClaimDevices();
         var agents = new List<AgentProcess>();
         var hosted = RegionPlan.Hosted(options);
         foreach (var plan in hosted.SelectMany(p => p.Agents))
@@ -59,11 +63,28 @@ public sealed class LocalFleet(LocalOptions options) : IAsyncDisposable
         }
 
         var running = agents.Select(agent => (agent.Plan, agent.Pid)).ToList();
-        AnsiConsole.Write(FleetTable.Of(hosted, running, options.Devices, AnsiConsole.Profile.Width));
+        AnsiConsole.Write(FleetTable.Of(hosted, running, devices, AnsiConsole.Profile.Width));
     }
 
-    private AgentProcess Start(AgentPlan plan) => AgentProcess.Start(
-        plan, options.Cpus, devices: options.Devices, labels: NodeSettings.LabelsOf(options, plan.Node), taints: NodeSettings.TaintsOf(options, plan.Node));
+    /// <returns>What the nodes offer, for the table.</returns>
+    private string ClaimDevices()
+    {
+        if (options.Devices != NodeOffer.RealDevices) return options.Devices;
+        var node = NodeOffer.MachineNode(options);
+        var isHosted = RegionPlan.Hosted(options).Any(plan => plan.Region == node.Region);
+        if (!isHosted || !GpuClaim.HasDriver()) return NodeOffer.NoDevices;
+        _gpus = GpuClaim.TryTake(GpuClaim.OfMachine);
+        _areGpusTaken = _gpus is null;
+        return _areGpusTaken ? "none: another local fleet has the GPUs" : $"real GPUs on {node} only";
+    }
+
+    private AgentProcess Start(AgentPlan plan)
+    {
+        var offer = NodeOffer.Of(options, plan.Node, MachineMemory.Bytes());
+        return AgentProcess.Start(
+            plan, options.Cpus, offer.Memory, _areGpusTaken ? NodeOffer.NoDevices : offer.Devices,
+            NodeSettings.LabelsOf(options, plan.Node), NodeSettings.TaintsOf(options, plan.Node));
+    }
 
     /// <summary>Agents first, so that their tasks end as preempted and are recorded; then the regions. Tells what went wrong, and goes on.</summary>
     public async ValueTask DisposeAsync()
@@ -71,6 +92,7 @@ public sealed class LocalFleet(LocalOptions options) : IAsyncDisposable
         await _leaving.CancelAsync();
         foreach (var keeper in _keepers) await Quietly(keeper, "an agent");
         foreach (var region in _regions) await Quietly(region.DisposeAsync().AsTask(), $"region {region.Configuration.Region}");
+        _gpus?.Dispose();
         _leaving.Dispose();
     }
 

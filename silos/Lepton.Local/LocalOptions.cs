@@ -38,8 +38,11 @@ public sealed record LocalOptions
     /// <summary>Agents of each region, each a node.</summary>
     public required int Nodes { get; init; }
 
-    /// <summary>Which devices each agent offers, in the words of the agent's own option.</summary>
+    /// <summary>Which devices are offered, in the words of the agent's own option. Real ones go to one node.</summary>
     public string Devices { get; init; } = "none";
+
+    /// <summary>The memory that each agent offers; null: see <see cref="Agents.NodeOffer"/>.</summary>
+    public long? MemoryBytes { get; init; }
 
     /// <summary>Labels of nodes; see <see cref="Agents.NodeSettings"/>.</summary>
     public IReadOnlyList<string> Labels { get; init; } = [];
@@ -71,11 +74,17 @@ public sealed record LocalOptions
         var cpus = new Option<int>("--cpus") { Description = "Cores that each agent offers.", DefaultValueFactory = _ => Math.Max(2, Environment.ProcessorCount), HelpName = "N" };
 
         var nodes = new Option<int>("--nodes") { Description = "Agents of each region, each a node.", DefaultValueFactory = _ => 1, HelpName = "N" };
-        var devices = new Option<string>("--devices") { Description = "Devices that each agent offers: none, emulated:8xH100, or auto (the driver's) where there is one agent only.", DefaultValueFactory = _ => "none", HelpName = "WHICH" };
+        var devices = new Option<string>("--devices") { Description = "auto: the first node of the first region offers the driver's devices. Or none, or emulated:8xH100 for each agent.", DefaultValueFactory = _ => "auto", HelpName = "WHICH" };
+        var memory = new Option<long?>("--memory")
+        {
+            Description = "Memory that each agent offers. Default: all for the first node, 4GiB for the others.",
+            CustomParser = Size,
+            HelpName = "SIZE",
+        };
         var labels = new Option<string[]>("--label") { Description = "A label of every node, or of one: zone=a, n01:zone=a, us-east/n01:zone=a. May be given several times.", HelpName = "KEY=VALUE" };
         var taints = new Option<string[]>("--taint") { Description = "A taint of every node, or of one: team=x:NoSchedule, n01:team=x:NoSchedule. May be given several times.", HelpName = "KEY=VALUE:EFFECT" };
         var root = new RootCommand("Starts several regions of Lepton on this machine, each a cluster of its own, and runs the sample job.");
-        foreach (var option in new Option[] { once, noSample, verbose, home, regions, only, retain, http, silo, gateway, cpus, nodes, devices, labels, taints }) root.Options.Add(option);
+        foreach (var option in new Option[] { once, noSample, verbose, home, regions, only, retain, http, silo, gateway, cpus, nodes, devices, memory, labels, taints }) root.Options.Add(option);
         root.SetAction((parsed, cancel) =>
         {
             var options = new LocalOptions
@@ -90,6 +99,7 @@ public sealed record LocalOptions
                 Cpus = parsed.GetValue(cpus),
                 Nodes = parsed.GetValue(nodes),
                 Devices = parsed.GetValue(devices)!,
+                MemoryBytes = parsed.GetValue(memory),
                 Labels = parsed.GetValue(labels) ?? [],
                 Taints = parsed.GetValue(taints) ?? [],
                 Once = parsed.GetValue(once),
@@ -140,9 +150,6 @@ public sealed record LocalOptions
 
         if (!Devices.StartsWith("emulated:", StringComparison.Ordinal) && Devices is not ("none" or "auto"))
             yield return $"--devices '{Devices}' is not known. For example none, auto or emulated:8xH100.";
-        if (Devices == "auto" && Math.Max(1, Regions.Count) * Nodes > 1)
-            yield return $"--devices auto would let {Regions.Count * Nodes} agents of this machine offer the same "
-                + "devices. For example emulated:8xH100, or one region with one node.";
         foreach (var error in Agents.NodeSettings.Errors(this)) yield return error;
         int[] firsts = [HttpPort, SiloPort, GatewayPort];
         foreach (var port in firsts.Where(p => p is < 1024 or > 65000))
@@ -167,6 +174,23 @@ public sealed record LocalOptions
             return number * new[] { TimeSpan.FromSeconds(1), TimeSpan.FromMinutes(1), TimeSpan.FromHours(1), TimeSpan.FromDays(1) }[unit];
         given.AddError($"'{text}' is not a time. For example 7d, 6h, 90m or 120s.");
         return default;
+    }
+
+    private static long? Size(System.CommandLine.Parsing.ArgumentResult given)
+    {
+        var text = given.Tokens.Count == 1 ? given.Tokens[0].Value : "";
+        var number = text.TrimEnd('B', 'i', 'M', 'G', 'T');
+        var shift = text[number.Length..] switch
+        {
+            "M" or "MB" or "Mi" or "MiB" => 20,
+            "G" or "GB" or "Gi" or "GiB" => 30,
+            "T" or "TB" or "Ti" or "TiB" => 40,
+            _ => 0,
+        };
+        var isNumber = double.TryParse(number, NumberStyles.AllowDecimalPoint, CultureInfo.InvariantCulture, out var count);
+        if (isNumber && shift > 0 && count * (1L << shift) is >= 1 << 20 and <= 1L << 50 and var bytes) return (long)bytes;
+        given.AddError($"--memory '{text}' is not a size from 1MiB to 1024TiB. For example 16GiB.");
+        return null;
     }
 
     private static string[] Names(string text) => text.Split(',', StringSplitOptions.RemoveEmptyEntries | StringSplitOptions.TrimEntries);

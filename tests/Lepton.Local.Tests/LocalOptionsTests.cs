@@ -48,7 +48,6 @@ public sealed class LocalOptionsTests
     [InlineData("--taint", "team=x", "--taint 'team=x' has no effect behind a colon. Use gpu=h100:NoSchedule")]
     [InlineData("--taint", "n01:team=x:Never", "has the effect 'Never'")]
     [InlineData("--devices", "cuda", "For example none, auto or emulated:8xH100")]
-    [InlineData("--devices", "auto", "would let 3 agents of this machine offer the same devices")]
     public async Task Refuses_by_name_what_cannot_be(string option, string value, string error) =>
         Assert.Contains((await Parsed(option, value)).Errors(), e => e.Contains(error, StringComparison.Ordinal));
 
@@ -63,6 +62,33 @@ public sealed class LocalOptionsTests
         Assert.Equal("n01:NoSchedule pool=x:y zone=z2", Of("a", "n02"));
         Assert.Equal("n01:NoSchedule pool=x:y team=x:NoSchedule zone=z0", Of("b", "n01"));
         Assert.Equal("n01:NoSchedule pool=x:y zone=z1", Of("b", "n02"));
+    }
+
+    [Theory]
+    [InlineData("", "24576MiB auto", "4GiB none")]
+    [InlineData("--devices none --memory 1.5G", "1536MiB none", "1536MiB none")]
+    [InlineData("--devices emulated:2xH100", "24576MiB emulated:2xH100", "4GiB emulated:2xH100")]
+    public async Task One_node_offers_the_memory_and_the_gpus_of_the_machine(string more, string first, string others)
+    {
+        var options = await Parsed(["--nodes", "2", .. more.Split(' ', StringSplitOptions.RemoveEmptyEntries)]);
+        Assert.Empty(options.Errors());
+        var offers = RegionPlan.For(options).SelectMany(plan => plan.Agents)
+            .Select(agent => NodeOffer.Of(options, agent.Node, 24L << 30));
+        Assert.Equal([first, .. Enumerable.Repeat(others, 5)], offers.Select(o => $"{o.Memory} {o.Devices}"));
+    }
+
+    [Fact]
+    public void One_fleet_at_a_time_has_the_gpus()
+    {
+        var name = $"lepton-test-{Guid.NewGuid():N}";
+        using (var first = GpuClaim.TryTake(name))
+        {
+            Assert.NotNull(first);
+            Assert.Null(GpuClaim.TryTake(name));
+        }
+
+        using var next = GpuClaim.TryTake(name);
+        Assert.NotNull(next);
     }
 
     [Fact]

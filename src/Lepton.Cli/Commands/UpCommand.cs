@@ -22,16 +22,26 @@ internal static class UpCommand
         var silo = Arguments.Number("--silo-port", "First silo port. Default: 11111.", 1024, 65_000);
         var gateway = Arguments.Number("--gateway-port", "First gateway port. Default: 30001.", 1024, 65_000);
         var cpus = Arguments.Number("--cpus", "Cores that each agent offers. Default: all, 2 at least.", 1, 1024);
+        var memory = new Option<string?>("--memory")
+        {
+            Description = "Memory that each agent offers. Default: all for the first node, 4GiB for the others.",
+            HelpName = "SIZE",
+        };
+        var real = new Option<string?>("--devices")
+        {
+            Description = "auto: the first node offers this machine's GPUs. Default: auto, unless --gpus is given.",
+        }.AcceptOnlyFromAmong("auto", "none");
         var labels = new Option<string[]>("--label") { Description = "A label of every node, or of one: zone=a, n01:zone=a, us-east/n01:zone=a. May be given several times.", HelpName = "KEY=VALUE" };
         var taints = new Option<string[]>("--taint") { Description = "A taint of every node, or of one: team=x:NoSchedule, n01:team=x:NoSchedule. May be given several times.", HelpName = "KEY=VALUE:EFFECT" };
         var sample = new Option<bool>("--sample") { Description = "Run the sample job as well." };
         var once = new Option<bool>("--once") { Description = "End with the sample job: exit code 0 when it has succeeded." };
         var command = new Command("up", "Start a fleet on this machine, for development; Ctrl-C stops it.")
         {
-            regions, nodes, gpus, emulated, home, port, silo, gateway, cpus, labels, taints, sample, once,
+            regions, nodes, gpus, emulated, home, port, silo, gateway, cpus, memory, real, labels, taints, sample, once,
         };
         runner.Bind(command, async (parsed, context) =>
         {
+            LinuxOnly.Require();
             context.RefuseOutput("up writes lines for people");
             if (parsed.GetValue(runner.Globals.Timeout) is not null)
             {
@@ -56,7 +66,15 @@ internal static class UpCommand
             Pass("--silo-port", parsed.GetValue(silo));
             Pass("--gateway-port", parsed.GetValue(gateway));
             Pass("--cpus", parsed.GetValue(cpus));
-            if (EmulatedGpus.Of(parsed.GetValue(gpus), parsed.GetValue(emulated)) is { } devices) arguments.AddRange(["--devices", devices]);
+            if (parsed.GetValue(memory) is { } size) arguments.AddRange(["--memory", size]);
+            if (parsed.GetValue(real) is not null && parsed.GetValue(gpus) is not null)
+            {
+                throw new UsageException(
+                    "--devices is for real GPUs and --gpus for emulated ones, and they do not mix.", "Leave one out.");
+            }
+
+            var devices = EmulatedGpus.Of(parsed.GetValue(gpus), parsed.GetValue(emulated)) ?? parsed.GetValue(real);
+            if (devices is not null) arguments.AddRange(["--devices", devices]);
             foreach (var label in parsed.GetValue(labels) ?? []) arguments.AddRange(["--label", label]);
             foreach (var taint in parsed.GetValue(taints) ?? []) arguments.AddRange(["--taint", taint]);
             arguments.AddRange(["--home", Path.GetFullPath(parsed.GetValue(home) ?? HomeFolder.Of(context.Terminal.Environment))]);

@@ -3,7 +3,7 @@ using Lepton.Cuda.Emulated;
 
 namespace Lepton.Cli.Fleets;
 
-/// <summary>GPUs of a local fleet's agents: only emulated ones, and only when that is said.</summary>
+/// <summary>Emulated GPUs of a local fleet's agents, only when that is said.</summary>
 internal static partial class EmulatedGpus
 {
     private const string UsualModel = "H100";
@@ -41,8 +41,8 @@ internal static partial class EmulatedGpus
         if (!emulated)
         {
             throw new UsageException(
-                $"--gpus {gpus}: GPUs of a fleet that lepton up starts are emulated, and that must be asked for.",
-                "Add --emulated; an agent finds real ones by itself (Lepton.Agent --devices auto).");
+                $"--gpus {gpus}: these GPUs would be emulated, and that must be asked for.",
+                "Add --emulated, or leave --gpus out: the real GPUs of this machine are offered then.");
         }
 
         return "emulated:" + (gpus.All(char.IsAsciiDigit) ? $"{gpus}x{UsualModel}" : gpus);

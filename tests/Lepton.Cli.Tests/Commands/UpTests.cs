@@ -47,8 +47,19 @@ public sealed class UpTests
     {
         var run = await CliRun.Of("up", "--gpus", "8");
         Assert.Equal(2, run.Exit);
-        Assert.Contains("--gpus 8: GPUs of a fleet that lepton up starts are emulated", run.Err, StringComparison.Ordinal);
+        Assert.Contains("--gpus 8: these GPUs would be emulated", run.Err, StringComparison.Ordinal);
         Assert.Contains("Add --emulated", run.Err, StringComparison.Ordinal);
+    }
+
+    [Fact]
+    public async Task Passes_on_memory_and_real_devices_and_never_mixes_them_with_emulated_ones()
+    {
+        var (_, arguments) = await Up("--memory", "8GiB", "--devices", "none");
+        Assert.Contains("--memory 8GiB --devices none", string.Join(' ', arguments), StringComparison.Ordinal);
+
+        var mixed = await CliRun.Of("up", "--devices", "auto", "--gpus", "8", "--emulated");
+        Assert.Equal(2, mixed.Exit);
+        Assert.Contains("do not mix", mixed.Err, StringComparison.Ordinal);
     }
 
     [Fact]
