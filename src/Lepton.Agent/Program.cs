@@ -3,6 +3,12 @@ using Lepton.Agent;
 using Lepton.Agent.Keeping;
 using Lepton.Agent.Options;
 
+if (!OperatingSystem.IsLinux())
+{
+    await Console.Error.WriteLineAsync("error: The agent needs Linux.");
+    return AgentProcess.BadOptions;
+}
+
 if (args is [KeeperProgram.Verb, var folder, var socket]) return KeeperProgram.Run(folder, socket);
 var given = AgentCommand.Parse(args);
 if (given.Action is not (null or ParseErrorAction)) return await given.InvokeAsync();       // --help, --version

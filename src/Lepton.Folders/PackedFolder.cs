@@ -39,7 +39,7 @@ public sealed class PackedFolder : IDisposable
     /// <summary>Packs one file, as the only one of its folder.</summary>
     /// <exception cref="FolderTooLargeException">It is larger than <see cref="FolderLimits"/> allow.</exception>
     public static PackedFolder OfFile(string path, CancellationToken cancel) =>
-        Of(new FolderWalk(Path.GetDirectoryName(path)!, [Path.GetFileName(path)], onlyNamed: true), cancel);
+        Of(IDisk.OfThisSystem, Path.GetDirectoryName(path)!, [Path.GetFileName(path)], onlyNamed: true, cancel);
 
     /// <summary>Packs a folder but for what its ignore files leave out.</summary>
     /// <param name="folder">An absolute path.</param>
@@ -48,10 +48,12 @@ public sealed class PackedFolder : IDisposable
     /// <exception cref="FolderTooLargeException">It holds more than <see cref="FolderLimits"/> allow.</exception>
     /// <exception cref="IOException">There is no room for the archive.</exception>
     public static PackedFolder Of(string folder, IReadOnlyCollection<string> named, CancellationToken cancel) =>
-        Of(new FolderWalk(folder, named), cancel);
+        Of(IDisk.OfThisSystem, folder, named, onlyNamed: false, cancel);
 
-    private static PackedFolder Of(FolderWalk walk, CancellationToken cancel)
+    internal static PackedFolder Of(
+        IDisk disk, string folder, IReadOnlyCollection<string> named, bool onlyNamed, CancellationToken cancel)
     {
+        var walk = new FolderWalk(disk, folder, named, onlyNamed);
         var entries = walk.Find();
         var notes = walk.Notes.ToList();
         var archive = new FileStream(
@@ -64,7 +66,7 @@ public sealed class PackedFolder : IDisposable
                 foreach (var entry in entries)
                 {
                     cancel.ThrowIfCancellationRequested();
-                    Write(entry, writer, notes);
+                    Write(disk, entry, writer, notes);
                 }
             }
 
@@ -89,11 +91,11 @@ public sealed class PackedFolder : IDisposable
 
     public void Dispose() => _archive.Dispose();
 
-    private static void Write(FoundEntry found, TarWriter writer, List<string> notes)
+    private static void Write(IDisk disk, FoundEntry found, TarWriter writer, List<string> notes)
     {
         if (found.Kind == FileKind.File)
         {
-            WriteFile(found, writer, notes);
+            WriteFile(disk, found, writer, notes);
             return;
         }
 
@@ -102,15 +104,15 @@ public sealed class PackedFolder : IDisposable
         writer.WriteEntry(entry);
     }
 
-    private static void WriteFile(FoundEntry found, TarWriter writer, List<string> notes)
+    private static void WriteFile(IDisk disk, FoundEntry found, TarWriter writer, List<string> notes)
     {
         for (var reads = 1; ; reads++)
         {
-            using var held = FileCalls.Hold(found.Path);
-            if (held.IsInvalid || FileCalls.StateOf(held) is not { Kind: FileKind.File } before) return;      // gone
+            using var held = disk.Hold(found.Path!, follow: true);
+            if (held?.State is not { Kind: FileKind.File } before) return;      // gone
             try
             {
-                using var file = FileCalls.ReadUnlocked(FileCalls.PathOf(held));
+                using var file = held.Open();
                 var entry = Entry(TarEntryType.RegularFile, found, before.WrittenAt);
                 entry.DataStream = new OnceRead(file);
                 writer.WriteEntry(entry);
@@ -125,7 +127,7 @@ public sealed class PackedFolder : IDisposable
                 throw new IOException($"'{found.Name}': {failure.Message.Split(": '/proc/")[0].TrimEnd()}", failure);
             }
 
-            if (FileCalls.StateOf(held) == before) return;
+            if (held.State == before) return;
             if (reads < ReadAtMost) continue;      // again: of two entries with one name the later one counts
             notes.Add($"'{found.Name}' is being written to, and is uploaded as it was just now");
             return;

@@ -18,7 +18,7 @@ public sealed record SpecContext
     public string? BaseFolder
     {
         get;
-        init => field = value is null || value.StartsWith('/')
+        init => field = value is null || Path.IsPathFullyQualified(value)
             ? value
             : throw new ArgumentException($"Base folder {value} is not absolute.", nameof(value));
     }

@@ -31,6 +31,7 @@ internal static class AuthorityCommand
         var command = new Command(name, description) { file, data };
         runner.Bind(command, (parsed, context) =>
         {
+            Fleets.LinuxOnly.Require();
             context.RefuseOutput($"{name} writes a sentence");
             try
             {

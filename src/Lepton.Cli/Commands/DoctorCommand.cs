@@ -26,9 +26,14 @@ internal static class DoctorCommand
             var folder = Path.GetFullPath(parsed.GetValue(home) ?? HomeFolder.Of(context.Terminal.Environment));
             var stores = (parsed.GetValue(data) ?? []).Select(Path.GetFullPath).Concat(StoreChecks.FoldersOf(machine, folder));
             var found = ImmutableArray.CreateBuilder<Finding>();
-            found.AddRange(MachineChecks.All(machine, folder, parsed.GetValue(library)));
-            found.AddRange(PortChecks.All(machine));
-            found.AddRange(StoreChecks.All(machine, stores));
+            if (parsed.GetValue(local) || parsed.GetValue(data) is [_, ..]) Fleets.LinuxOnly.Require();
+            if (OperatingSystem.IsLinux())
+            {
+                found.AddRange(MachineChecks.All(machine, folder, parsed.GetValue(library)));
+                found.AddRange(PortChecks.All(machine));
+                found.AddRange(StoreChecks.All(machine, stores));
+            }
+
             if (!parsed.GetValue(local)) found.AddRange(await Fleet(context, parsed.GetValue(data) is [_, ..]));
             context.Print.Data(found.ToArray(), CliJson.Default.FindingArray, all => all.Select(f => f.Check), all => Show(context, all));
             return found.Any(f => f.Level == Finding.IsFailure) ? ExitCodes.Failure : ExitCodes.Done;

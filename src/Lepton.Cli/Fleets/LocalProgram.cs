@@ -11,6 +11,7 @@ internal static class LocalProgram
     /// <exception cref="UsageException">Nowhere.</exception>
     public static string Find(string folder)
     {
+        LinuxOnly.Require();
         var published = Path.Combine(folder, "local", File);
         if (System.IO.File.Exists(published)) return published;
         var built = Built(Path.TrimEndingDirectorySeparator(folder));

@@ -43,10 +43,11 @@ internal static class NamedPaths
     private static string? InFolder(string path, string folder)
     {
         // An absolute path is looked for on the node as it is.
-        if (path.Length == 0 || path[0] is '/' or '-' || path.Contains('\0', StringComparison.Ordinal)) return null;
-        var whole = Path.GetFullPath(path, folder).TrimEnd('/');
+        if (path.Length == 0 || path[0] == '-' || path.Contains('\0', StringComparison.Ordinal)) return null;
+        if (Path.IsPathRooted(path)) return null;
+        var whole = Path.TrimEndingDirectorySeparator(Path.GetFullPath(path, folder));
         if (!Path.Exists(whole)) return null;
-        var name = Path.GetRelativePath(folder, whole);
+        var name = Path.GetRelativePath(folder, whole).Replace(Path.DirectorySeparatorChar, '/');
         return name == ".." || name.StartsWith("../", StringComparison.Ordinal) ? null : name;
     }
 }

@@ -38,7 +38,7 @@ internal sealed class SentFiles(CommandContext context, IReadOnlyCollection<stri
 
     /// <summary>What was not sent is no artifact yet, and a server would miss it.</summary>
     private static JobDocument Without(JobDocument document) =>
-        With(WithoutSetup(document), files => files is null || !files.Uri.StartsWith('/') ? files : null);
+        With(WithoutSetup(document), files => files is null || !Path.IsPathRooted(files.Uri) ? files : null);
 
     /// <summary>A set-up reads the files, so it goes with them.</summary>
     private static JobDocument WithoutSetup(JobDocument document) => document with
@@ -52,7 +52,7 @@ internal sealed class SentFiles(CommandContext context, IReadOnlyCollection<stri
 
     private static IEnumerable<string> Folders(JobDocument document) =>
         (document.Tasks ?? []).Select(t => t.Files).Prepend(document.Files).OfType<InputDocument>()
-            .Select(f => f.Uri).Where(uri => uri.StartsWith('/'));
+            .Select(f => f.Uri).Where(uri => Path.IsPathRooted(uri));
 
     private static JobDocument With(JobDocument document, Func<InputDocument?, InputDocument?> change) => document with
     {

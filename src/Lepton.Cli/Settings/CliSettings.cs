@@ -28,7 +28,7 @@ internal sealed record CliSettings(string File, string Current, IReadOnlyDiction
     /// <summary><c>$XDG_CONFIG_HOME/lepton/config.yaml</c>, else under <c>~/.config</c>; null where neither is known.</summary>
     public static string? PathOf(Func<string, string?> environment) =>
         environment("XDG_CONFIG_HOME") is { Length: > 0 } folder && Path.IsPathRooted(folder) ? Path.Combine(folder, "lepton", "config.yaml")
-        : environment("HOME") is { Length: > 0 } home ? Path.Combine(home, ".config", "lepton", "config.yaml")
+        : UserFolder.Of(environment) is { } home ? Path.Combine(home, ".config", "lepton", "config.yaml")
         : null;
 
     /// <summary>The file, or nothing at all set where there is none.</summary>

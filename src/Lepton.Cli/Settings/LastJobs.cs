@@ -11,7 +11,7 @@ internal sealed class LastJobs(Func<string, string?> environment)
     /// <summary><c>$XDG_STATE_HOME/lepton/last</c>, else under <c>~/.local/state</c>; null where neither is known.</summary>
     private string? File =>
         environment("XDG_STATE_HOME") is { Length: > 0 } folder && Path.IsPathRooted(folder) ? Path.Combine(folder, "lepton", "last")
-        : environment("HOME") is { Length: > 0 } home ? Path.Combine(home, ".local", "state", "lepton", "last")
+        : UserFolder.Of(environment) is { } home ? Path.Combine(home, ".local", "state", "lepton", "last")
         : null;
 
     public string? Of(Uri server) =>

@@ -113,7 +113,7 @@ internal sealed record IgnoreFiles
 
     private static bool IsRepository(string folder) => Path.Exists(Path.Combine(folder, GitRepository.Folder));
 
-    private static string[] Steps(string path) => path == "." ? [] : path.Split('/');
+    private static string[] Steps(string path) => path == "." ? [] : path.Split(Path.DirectorySeparatorChar);
 
     private sealed record Rules(string File, int Depth, IReadOnlyList<IgnoreRule> Lines);
 }

@@ -1,9 +1,7 @@
 using System.Globalization;
-using System.Runtime.InteropServices;
 using System.Text;
 using Lepton.Folders.Ignoring;
 using Lepton.Linux;
-using Microsoft.Win32.SafeHandles;
 
 namespace Lepton.Folders.Packing;
 
@@ -11,12 +9,13 @@ namespace Lepton.Folders.Packing;
 /// Finds what of a folder travels, in an order that depends on names only. Links that stay in the folder are kept as
 /// links; of those that lead out, what they lead to is taken.
 /// </summary>
+/// <param name="disk">How files are reached on this system.</param>
 /// <param name="root">The folder.</param>
 /// <param name="named">Paths in it that travel even if an ignore file leaves them out.</param>
 /// <param name="onlyNamed">Nothing else travels.</param>
-internal sealed class FolderWalk(string root, IReadOnlyCollection<string> named, bool onlyNamed = false)
+internal sealed class FolderWalk(IDisk disk, string root, IReadOnlyCollection<string> named, bool onlyNamed = false)
 {
-    private readonly string _place = PlaceOf(root);
+    private readonly string _place = PlaceOf(disk, root);
     private readonly List<FoundEntry> _found = [];
     private readonly List<string> _notes = [];
     private readonly List<(string Name, string Target)> _inside = [];
@@ -47,19 +46,19 @@ internal sealed class FolderWalk(string root, IReadOnlyCollection<string> named,
 
     private void Folder(Place folder)
     {
-        if (FileCalls.Names(folder.Path) is not { } names)
+        if (disk.Names(folder.Path, out var why) is not { } names)
         {
-            Leave(folder.Name, $"cannot be read ({Marshal.GetPInvokeErrorMessage(Marshal.GetLastPInvokeError())})");
+            Leave(folder.Name, $"cannot be read ({why})");
             return;
         }
 
-        names.Sort(static (a, b) => a.Name.AsSpan().SequenceCompareTo(b.Name));
-        foreach (var (raw, _) in names)
+        names.Sort(static (a, b) => a.AsSpan().SequenceCompareTo(b));
+        foreach (var raw in names)
         {
             string[] steps = [.. folder.Steps, RawName.ToText(raw)];
             byte[] path = [.. folder.Path, (byte)'/', .. raw];
-            using var held = FileCalls.HoldItself(path);
-            if (held.IsInvalid || FileCalls.StateOf(held) is not { } state) continue;       // gone meanwhile
+            using var held = disk.Hold(path, follow: false);
+            if (held?.State is not { } state) continue;       // gone meanwhile
             var name = string.Join('/', steps);
             var isNamed = folder.IsNamed || named.Contains(name);
             var leadsToNamed = !isNamed && named.Any(n => n.StartsWith(name + "/", StringComparison.Ordinal));
@@ -70,7 +69,7 @@ internal sealed class FolderWalk(string root, IReadOnlyCollection<string> named,
         }
     }
 
-    private void Entry(Place place, FileState state, SafeFileHandle held)
+    private void Entry(Place place, FileState state, IHeldFile held)
     {
         switch (state.Kind)
         {
@@ -81,11 +80,11 @@ internal sealed class FolderWalk(string root, IReadOnlyCollection<string> named,
                 break;
             case FileKind.Folder:
                 Add(new FoundEntry(place.Name, FileKind.Folder, state.Mode), 0);
-                if (place.IsOut && IsEnvironment(FileCalls.PathOf(held))) NoteEnvironment(place.Name);
+                if (place.IsOut && IsEnvironment(held.Path)) NoteEnvironment(place.Name);
                 Folder(place with { Ignoring = place.Ignoring.With(PathFor(place, held), place.Steps) });
                 break;
             case FileKind.Link:
-                Link(place, RawName.ToText(FileCalls.TargetOf(held) ?? []));
+                Link(place, held.Target);
                 break;
             default:
                 Leave(place.Name, $"is a {KindOf(state.Kind)}");
@@ -94,8 +93,8 @@ internal sealed class FolderWalk(string root, IReadOnlyCollection<string> named,
     }
 
     /// <summary>Git cannot use the descriptors of this process, so it gets the name where that is text.</summary>
-    private static string PathFor(Place folder, SafeFileHandle held) =>
-        RawName.HasBytes(folder.Name) ? FileCalls.PathOf(held) : Encoding.UTF8.GetString(folder.Path);
+    private static string PathFor(Place folder, IHeldFile held) =>
+        RawName.HasBytes(folder.Name) ? held.Path : Encoding.UTF8.GetString(folder.Path);
 
     private static bool IsEnvironment(string folder) =>
         File.Exists(Path.Combine(folder, "pyvenv.cfg")) || Directory.Exists(Path.Combine(folder, "conda-meta"));
@@ -117,15 +116,15 @@ internal sealed class FolderWalk(string root, IReadOnlyCollection<string> named,
 
     private void Link(Place link, string target)
     {
-        using var held = FileCalls.Hold(link.Path);
-        var leadsTo = held.IsInvalid ? null : FileCalls.PlaceOf(held);
+        using var held = disk.Hold(link.Path, follow: true);
+        var leadsTo = held?.Place;
         if (!link.IsOutside && (leadsTo is null ? !target.StartsWith('/') : IsInside(leadsTo)))
         {
             var kept = leadsTo is null || LinkRoom.StaysInside(link.Name, target) ? target : FromInside(link, leadsTo);
             Add(new FoundEntry(link.Name, FileKind.Link, default, Target: kept), 0);
             if (leadsTo is not null && !RawName.HasBytes(target)) _inside.Add((link.Name, Below(leadsTo)));
         }
-        else if (leadsTo is null || FileCalls.StateOf(held) is not { } state)
+        else if (leadsTo is null || held?.State is not { } state)
         {
             Leave(link.Name, $"is a link to {target}, which is not there");
         }
@@ -139,7 +138,7 @@ internal sealed class FolderWalk(string root, IReadOnlyCollection<string> named,
         }
     }
 
-    private string Below(string place) => Path.GetRelativePath(_place, place);
+    private string Below(string place) => ManagedDisk.WithSlashes(Path.GetRelativePath(_place, place));
 
     private bool IsInside(string place) => place == _place || place.StartsWith(_place + "/", StringComparison.Ordinal);
 
@@ -147,7 +146,7 @@ internal sealed class FolderWalk(string root, IReadOnlyCollection<string> named,
     /// The folder has another place on the node: a way around it, or from the root, would miss it there.
     /// </summary>
     private string FromInside(Place link, string leadsTo) =>
-        string.Concat(Enumerable.Repeat("../", link.Steps.Length - 1)) + Path.GetRelativePath(_place, leadsTo);
+        string.Concat(Enumerable.Repeat("../", link.Steps.Length - 1)) + Below(leadsTo);
 
     private void Add(FoundEntry entry, long bytes)
     {
@@ -190,10 +189,10 @@ internal sealed class FolderWalk(string root, IReadOnlyCollection<string> named,
     private static string InMiB(long bytes) =>
         string.Create(CultureInfo.InvariantCulture, $"{bytes / 1048576.0:#,0.#} MiB");
 
-    private static string PlaceOf(string folder)
+    private static string PlaceOf(IDisk disk, string folder)
     {
-        using var held = FileCalls.Hold(Encoding.UTF8.GetBytes(folder));
-        return held.IsInvalid ? folder : FileCalls.PlaceOf(held);
+        using var held = disk.Hold(Encoding.UTF8.GetBytes(folder), follow: true);
+        return held?.Place ?? folder;
     }
 
     /// <param name="Path">Under which it can be read.</param>

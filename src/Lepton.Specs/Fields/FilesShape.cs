@@ -44,7 +44,6 @@ internal sealed class FilesShape : Shape<InputDocument>
     private static string Absolute(string path, Scope scope)
     {
         if (path.StartsWith(FileScheme, StringComparison.Ordinal)) path = path[FileScheme.Length..];
-        var whole = Path.GetFullPath(path, scope.Context.BaseFolder!);
-        return whole.Length > 1 ? whole.TrimEnd('/') : whole;
+        return Path.TrimEndingDirectorySeparator(Path.GetFullPath(path, scope.Context.BaseFolder!));
     }
 }

@@ -63,6 +63,12 @@ internal static class InputUris
                 $"Did you mean 'file:///{Words.Shown(given.TrimStart('.', '/'))}'?");
         }
 
+        if (given[0] != '/' && scope.Context.BaseFolder is not ['/', ..])
+        {
+            return new TextProblem(
+                "lies on a drive of Windows, which no node has.", "Send it with `files`, or give its path on the nodes.");
+        }
+
         // The folder of the spec file is checked as well: what is stored must be readable again without it.
         var path = Absolute(given, scope);
         if (path.Length + FileScheme.Length > SpecLimits.ShortChars)
