@@ -7,11 +7,15 @@ namespace Lepton.Scheduling.Sweeps;
 /// <summary>Decides which tasks of one group stop early. No task waits for the others to reach its rung.</summary>
 /// <remarks>
 /// <b>Input</b> each task's scores at the rungs that it has reached. <b>Output</b> why a task stops, or nothing. A task
-/// goes on if it is among the best 1 / reduction of those that have reached its newest rung. <b>Cost</b> O(tasks) for
-/// each score. <b>Source</b> Li et al., "A System for Massively Parallel Hyperparameter Tuning", MLSys 2020.
+/// goes on if it is among the best 1 / reduction of those that have reached its newest rung, or among their best
+/// three. <b>Cost</b> O(tasks) for each score.
+/// <b>Source</b> Li et al., "A System for Massively Parallel Hyperparameter Tuning", MLSys 2020.
 /// </remarks>
 internal sealed class SuccessiveHalving(EarlyStopping rule)
 {
+    /// <summary>Late rungs hold few tasks. Keeping only one of them often loses the best run of the sweep.</summary>
+    private const int FewestKept = 3;
+
     private readonly List<List<double>> _rungs = [];
     private readonly Dictionary<int, int> _reached = [];
 
@@ -33,13 +37,13 @@ internal sealed class SuccessiveHalving(EarlyStopping rule)
         if (scores.OrEmpty() is not [.., var score]) return null;
         var (all, step) = (_rungs[scores.Length - 1], rule.StepOf(scores.Length - 1));
         if (score == EarlyStopping.Diverged) return $"Stopped early at step {step}: {rule.Metric} is not finite.";
-        var (place, kept) = (Better(all, score) + 1, Math.Max(1, all.Count / rule.Reduction));
+        var (place, kept) = (Better(all, score) + 1, Math.Max(FewestKept, all.Count / rule.Reduction));
         return place <= kept
             ? null
             : string.Create(
                 CultureInfo.InvariantCulture,
                 $"Stopped early at step {step}: {rule.Metric} {rule.ValueOf(score):G4} ranks {place} of {all.Count}, "
-                + $"and the best {(kept == 1 ? "goes" : $"{kept} go")} on.");
+                + $"and the best {kept} go on.");
     }
 
     /// <summary>How many of the sorted scores are lower.</summary>
