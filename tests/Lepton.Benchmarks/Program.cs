@@ -28,6 +28,7 @@ var root = new RootCommand("Measures Lepton: one JSON line per figure.")
     LongRunVerb.Create(),
     FuzzVerb.Create(),
     ViewersVerb.Create(),
+    SweepVerb.Create(),
 };
 var parsed = root.Parse(args);
 if (parsed.Action is ParseErrorAction)
