@@ -62,7 +62,7 @@ internal static class LeptonCommand
                 PlanCommands.Plans(runner), PlanCommands.Plan(runner),
                 PlanCommands.Apply(runner), PlanCommands.Reject(runner), PlanCommands.RollBack(runner),
                 ExplainCommand.Create(runner), GetCommand.Create(runner), NodesCommand.Create(runner), NodeCommand.Create(runner, become ?? Programs.Become), DevicesCommand.Create(runner), RegionsCommand.Create(runner),
-                FeedbackCommand.Create(runner),
+                QueuesCommand.Create(runner), CostCommand.Create(runner), FeedbackCommand.Create(runner),
                 RegionCommand.Create(runner, become ?? Programs.Become), AuthorityCommand.Create(runner),
                 SimulateCommand.Create(runner), UpCommand.Create(runner, become ?? Programs.Become), DashboardCommand.Create(runner),
                 DoctorCommand.Create(runner, machine ?? new ThisMachine(terminal.Environment, time)), ConfigCommand.Create(runner),

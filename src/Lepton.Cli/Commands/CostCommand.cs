@@ -1,0 +1,88 @@
+using System.CommandLine;
+using System.Globalization;
+using Lepton.Cli.Output;
+using Lepton.Client;
+using Lepton.Client.Wire;
+
+namespace Lepton.Cli.Commands;
+
+/// <summary><c>lepton cost</c>: what work has cost, by team or by other keys.</summary>
+internal static class CostCommand
+{
+    private static readonly TimeSpan s_usual = TimeSpan.FromDays(1);
+
+    public static Command Create(Runner runner)
+    {
+        var by = new Option<string?>("--by")
+        {
+            Description = "Group by team (the default), queue, model, region, job, name or copy; several with commas.",
+            HelpName = "KEYS",
+        };
+        var since = new Option<TimeSpan?>("--since")
+        {
+            Description = "The period up to now, e.g. 1h or 30d; without it: a day.",
+            HelpName = "TIME",
+            CustomParser = Durations.Parse,
+        };
+        var (filter, owner) = (Arguments.Filter(), Arguments.Owner());
+        var command = new Command("cost", "Show what work has cost.") { by, since, filter, owner };
+        runner.Bind(command, async (parsed, context) =>
+        {
+            var period = parsed.GetValue(since) ?? s_usual;
+            var wanted = new CostFilter
+            {
+                From = context.Now - period, Filter = parsed.GetValue(filter), Owner = parsed.GetValue(owner),
+            };
+            if (parsed.GetValue(by) is { } keys) wanted = wanted with { By = [.. keys.Split(',')] };
+            var report = await context.Lepton.GetCostAsync(wanted, context.Cancel);
+            context.Print.Data(
+                report,
+                LeptonJson.Default.CostReport,
+                r => r.Items.Select(item => string.Join(',', r.By.Select(key => item.Key[key]))),
+                r => Show(context.Print, r, period));
+            NoteGaps(context.Print, report);
+            return ExitCodes.Done;
+        });
+        return command;
+    }
+
+    private static void Show(Printer print, CostReport report, TimeSpan period)
+    {
+        string[] keys = [.. report.By.Select(key => key.ToUpperInvariant())];
+        var grid = new Grid([.. keys, "COST", "$/H NOW", "DEVICE H", "BUSY", "IDLE COST", "CPU H", "TASKS"])
+        {
+            Spare = ["CPU H", "IDLE COST", "TASKS", "BUSY"],
+        };
+        foreach (var item in report.Items)
+        {
+            grid.Add(
+            [
+                .. report.By.Select(key => item.Key[key]),
+                Usd(item.Usd),
+                Usd(item.UsdPerHour),
+                Amount(item.DeviceHours),
+                item is { BusyHours: { } busy, MeasuredHours: > 0 and { } all }
+                    ? $"{(int)Math.Round(100 * busy / all)}%"
+                    : null,
+                item.IdleUsd is { } idle ? Usd(idle) : null,
+                Amount(item.CpuHours),
+                $"{item.Tasks}",
+            ]);
+        }
+
+        if (!report.Items.IsEmpty) print.Table(grid);
+        print.Line($"Total: {Usd(report.Usd)} in the last {Words.Span(period)}; {Usd(report.UsdPerHour)}/h now");
+    }
+
+    private static void NoteGaps(Printer print, CostReport report)
+    {
+        if (report.Items.Any(item => item.Unpriced > 0)) print.Note("Resources without a price count as free.");
+        foreach (var region in report.Missing ?? []) print.Note($"{region.Region} is missing: {region.Why}");
+        if (report is { Truncated: true, Missing: null }) print.Note("The report is incomplete. Shorten --since.");
+    }
+
+    private static string Usd(decimal usd) => usd is > 0 and < 0.005m ? "<$0.01" : $"${Amount((double)usd)}";
+
+    private static string Amount(double amount) =>
+        amount is > 0 and < 0.005 ? "<0.01" : amount.ToString("0.00", CultureInfo.InvariantCulture);
+}

@@ -1,0 +1,66 @@
+using System.CommandLine;
+using Lepton.Cli.Output;
+using Lepton.Client.Wire;
+
+namespace Lepton.Cli.Commands;
+
+/// <summary><c>lepton queues</c>: what waits in each queue, and how much of its quota it uses.</summary>
+internal static class QueuesCommand
+{
+    public static Command Create(Runner runner)
+    {
+        var region = new Option<string?>("--region") { Description = "Only this region.", HelpName = "REGION" };
+        var command = new Command("queues", "List queues with their waiting tasks and quotas.") { region };
+        runner.Bind(command, async (parsed, context) =>
+        {
+            var page = await context.Lepton.ListQueuesAsync(parsed.GetValue(region), context.Cancel);
+            context.Print.Data(
+                page,
+                LeptonJson.Default.PageQueueDetail,
+                p => p.Items.Select(queue => queue.Name).Distinct(),
+                p => context.Print.Table(Table(p.Items, context.Now, context.Print.Wide)));
+            context.Print.Rest(page, "queues");
+            return ExitCodes.Done;
+        });
+        return command;
+    }
+
+    private static Grid Table(IEnumerable<QueueDetail> queues, DateTimeOffset now, bool isWide)
+    {
+        string[] more = isWide ? ["WEIGHT", "COHORT", "TEAMS"] : [];
+        var grid = new Grid(["QUEUE", "REGION", "WAITING", "OLDEST", "DEVICES", "CPUS", "MEMORY", "BORROWED", .. more])
+        {
+            Spare = ["MEMORY", "OLDEST"],
+        };
+        foreach (var queue in queues)
+        {
+            var devices = queue.Amounts.Where(amount => amount.Kind is not ("cpu" or "memory"))
+                .Where(amount => amount.Held > 0 || amount.Quota is not null);
+            var borrowed = queue.Amounts.Where(amount => amount.Borrowed > 0);
+            string?[] wide = isWide ? [$"{queue.Weight}", queue.Parent, string.Join(',', queue.Teams ?? [])] : [];
+            grid.Add(
+            [
+                queue.Name,
+                queue.Region,
+                $"{queue.Waiting}",
+                queue.OldestWaitingSince is { } since ? Words.Span(now - since) : null,
+                string.Join(", ", devices.Select(amount => $"{Used(amount)} {NameOf(amount)}")),
+                queue.Amounts.Where(amount => amount.Kind == "cpu").Select(Used).FirstOrDefault(),
+                queue.Amounts.Where(amount => amount.Kind == "memory").Select(Used).FirstOrDefault(),
+                string.Join(", ", borrowed.Select(amount => $"{Text(amount, amount.Borrowed)} {NameOf(amount)}")),
+                .. wide,
+            ]);
+        }
+
+        return grid;
+    }
+
+    private static string NameOf(QueueAmount amount) => amount.Kind == "Gpu" ? "GPU" : amount.Kind;
+
+    private static string Used(QueueAmount amount) =>
+        Text(amount, amount.Held) + (amount.Quota is { } quota ? $"/{Text(amount, quota)}" : "");
+
+    /// <summary>Devices are counted in thousandths, as cpus are.</summary>
+    private static string Text(QueueAmount of, long amount) =>
+        of.Kind == "memory" ? Words.Bytes(amount) : Words.Cpus(amount);
+}

@@ -1,0 +1,65 @@
+using System.Collections.Immutable;
+using System.Text.Json;
+using Lepton.Client.Wire;
+using Lepton.Fakes;
+
+namespace Lepton.Cli.Tests.Commands;
+
+public sealed class CostAndQueuesTests
+{
+    [Fact]
+    public async Task Cost_shows_each_group_and_the_total()
+    {
+        await using var server = await ApiServer.Start();
+        var item = new CostItem
+        {
+            Key = ImmutableSortedDictionary<string, string>.Empty.Add("team", "nlp").Add("model", "H100"),
+            Usd = 88, UsdPerHour = 11, DeviceHours = 8, CpuHours = 0.001, BusyHours = 3, MeasuredHours = 4,
+            IdleUsd = 0.001m, Tasks = 3, Running = 1, Unpriced = 1,
+        };
+        server.Lepton.Cost = new CostReport
+        {
+            From = FakeLepton.Noon, To = FakeLepton.Noon, By = ["team", "model"], Usd = 88, UsdPerHour = 11,
+            Items = [item], Truncated = false,
+        };
+        var run = await CliRun.Of(server, "cost", "--by", "team,model", "--since", "7d", "--filter", "queue:night");
+        Assert.Equal(
+            """
+            TEAM  MODEL  COST    $/H NOW  DEVICE H  BUSY  IDLE COST  CPU H  TASKS
+            nlp   H100   $88.00  $11.00   8.00      75%   <$0.01     <0.01  3
+            Total: $88.00 in the last 7d; $11.00/h now
+
+            """.ReplaceLineEndings("\n"),
+            run.Out);
+        Assert.Equal("Resources without a price count as free.\n", run.Err);
+        Assert.Equal(["team", "model"], server.Lepton.LastCostFilter!.By);
+        Assert.Equal("queue:night", server.Lepton.LastCostFilter.Filter);
+        using var json = JsonDocument.Parse((await CliRun.Of(server, "cost", "-o", "json")).Out);
+        Assert.Equal(88, json.RootElement.GetProperty("usd").GetDecimal());
+    }
+
+    [Fact]
+    public async Task Queues_show_use_quota_and_what_is_borrowed()
+    {
+        await using var server = await ApiServer.Start();
+        var queue = new QueueDetail
+        {
+            Name = "night", Region = "us-east", Weight = 1, Share = 0.5, Waiting = 3,
+            Amounts =
+            [
+                new QueueAmount { Kind = "cpu", Held = 2500, Borrowed = 0 },
+                new QueueAmount { Kind = "memory", Held = 1L << 30, Borrowed = 0 },
+                new QueueAmount { Kind = "H100", Held = 6000, Quota = 4000, Borrowed = 2000 },
+            ],
+        };
+        server.Lepton.Queues.AddRange([queue, queue with { Region = "eu-west" }]);
+        Assert.Equal(
+            """
+            QUEUE  REGION   WAITING  OLDEST  DEVICES   CPUS  MEMORY  BORROWED
+            night  us-east  3        -       6/4 H100  2.5   1 GiB   2 H100
+
+            """.ReplaceLineEndings("\n"),
+            (await CliRun.Of(server, "queues", "--region", "us-east")).Out);
+        Assert.Equal("night\n", (await CliRun.Of(server, "queues", "-o", "name")).Out);
+    }
+}
