@@ -23,6 +23,12 @@ internal static class PlanView
             context.Print.Line($"Stayed: {why}");
         }
 
+        if (Jobs(plan) is { Rows.Count: > 0 } jobs)
+        {
+            context.Print.Line("");
+            context.Print.Table(jobs);
+        }
+
         context.Print.Line("");
         context.Print.Table(Pools(plan));
         if (Measured(plan) is not { } measured) return;
@@ -81,6 +87,22 @@ internal static class PlanView
             string[] last = hasBegun ? [$"{m.Arrived} of {m.Pieces}", $"{m.Stayed}"] : [Time(
                 m.GainSeconds), Time(m.CostSeconds)];
             grid.Add([$"{m.Pieces}", what, m.From, m.To, .. last]);
+        }
+
+        return grid;
+    }
+
+    private static Grid Jobs(PlanDetail plan)
+    {
+        var title = plan.State switch { "Proposed" => "WOULD STOP", "Running" => "STOPS", _ => "STOPPED" };
+        var grid = new Grid(title, "JOB", "NAME", "TEAM", "TO") { Spare = ["TEAM"] };
+        foreach (var move in plan.Moves)
+        {
+            foreach (var job in move.Jobs ?? [])
+            {
+                var pieces = Words.Count(job.Pieces, move.Members > 1 ? "gang" : "task");
+                grid.Add(pieces, job.Id, job.Name, job.Team, move.To);
+            }
         }
 
         return grid;

@@ -161,6 +161,25 @@ public sealed record PlanMoveDetail
     public required int Stayed { get; init; }
 
     public string? Why { get; init; }
+
+    /// <summary>
+    /// The jobs that it has stopped; before it begins, those that it would stop now. Absent: there are none, or their
+    /// region does not answer. A list of plans names no jobs.
+    /// </summary>
+    public ImmutableArray<PlanJob>? Jobs { get; init; }
+}
+
+/// <summary>A job of which a move stops tasks, so that they resume in another region.</summary>
+public sealed record PlanJob
+{
+    public required string Id { get; init; }
+
+    public required string Name { get; init; }
+
+    public required string Team { get; init; }
+
+    /// <summary>How many of its tasks or gangs are stopped.</summary>
+    public required int Pieces { get; init; }
 }
 
 /// <summary>Devices of one model in one region.</summary>

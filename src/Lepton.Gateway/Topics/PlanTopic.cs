@@ -10,6 +10,8 @@ internal sealed class PlanTopic(Caller caller, RegionDirectory directory, Machin
 {
     private const string Last = "last";
 
+    private readonly PlanJobs _jobs = new(caller, asker);
+
     public async Task<RebalancingDetail> GetRebalancingAsync(CancellationToken cancel)
     {
         var here = await asker.Ask<CoordinatorView>(Address.Coordinator(directory.Self), new AskCoordinator(), cancel);
@@ -25,32 +27,22 @@ internal sealed class PlanTopic(Caller caller, RegionDirectory directory, Machin
         var done = await asker.Ask<PassDone>(await Leader(cancel), new MakePlan(apply, caller.Name), cancel);
         return new PassResult
         {
-            Plan = done.Plan is null ? null : PlanMap.Of(done.Plan, await LeaderName(cancel)),
+            Plan = done.Plan is null ? null : await _jobs.Named(done.Plan, await LeaderName(cancel), cancel),
             Found = done.Found,
         };
     }
 
     public async Task<Page<PlanDetail>> ListPlansAsync(CancellationToken cancel)
     {
-        var answers = await Task.WhenAll(directory.RegionIds().Select(async region =>
-        {
-            var view = await asker.Try<CoordinatorView>(Address.Coordinator(region), new AskCoordinator(), cancel);
-            return (region, View: view);
-        }));
-        var plans = answers.Where(answer => answer.View is not null)
-            .SelectMany(answer => answer.View!.Plans.Select(plan => (plan, answer.region)))
-            .OrderByDescending(answer => answer.plan.Number)
-            .Select(answer => PlanMap.Of(answer.plan, answer.region))
-            .ToList();
-        var silent = answers.Where(answer => answer.View is null).ToList();
+        var (plans, silent) = await All(cancel);
         return new Page<PlanDetail>
         {
-            Items = [.. plans],
+            Items = [.. plans.Select(made => PlanMap.Of(made.Plan, made.By))],
             Total = plans.Count,
             Truncated = silent.Count > 0,
-            Missing = silent.Count == 0 ? null : [.. silent.Select(answer => new MissingRegion
+            Missing = silent.Count == 0 ? null : [.. silent.Select(region => new MissingRegion
             {
-                Region = answer.region.Value,
+                Region = region.Value,
                 Why = "Its coordinator does not answer; plans that it made are not shown.",
             })],
         };
@@ -58,24 +50,14 @@ internal sealed class PlanTopic(Caller caller, RegionDirectory directory, Machin
 
     public async Task<PlanDetail> GetPlanAsync(string? number, CancellationToken cancel)
     {
-        var plans = await ListPlansAsync(cancel);
-        if (number is null or Last)
-        {
-            return plans.Items.FirstOrDefault() ?? throw LeptonException.Of(
-                ProblemCodes.NotFound, "There is no plan yet.", "Make one: lepton rebalance --dry-run.");
-        }
-
-        var wanted = Number(number).ToString();
-        return plans.Items.FirstOrDefault(plan => plan.Number == wanted) ?? throw LeptonException.Of(
-            ProblemCodes.NotFound, $"There is no plan {wanted}.", "lepton plans lists them.");
+        var (plan, madeBy) = await Find(number, cancel);
+        return await _jobs.Named(plan, madeBy, cancel);
     }
 
     public async Task<PlanInputs> GetPlanInputsAsync(string? number, CancellationToken cancel)
     {
-        var plan = await GetPlanAsync(number, cancel);
-        var madeBy = new RegionId(plan.MadeBy);
-        var done = await asker.Ask<PassDone>(
-            Address.Coordinator(madeBy), new AskPlanInputs(Number(plan.Number)), cancel);
+        var (plan, madeBy) = await Find(number, cancel);
+        var done = await asker.Ask<PassDone>(Address.Coordinator(madeBy), new AskPlanInputs(plan.Number), cancel);
         return PlanInputsMap.Of(done.Plan!, madeBy);
     }
 
@@ -90,7 +72,35 @@ internal sealed class PlanTopic(Caller caller, RegionDirectory directory, Machin
         var plan = number is null or Last ? PlanNumber.None : Number(number);
         var done = await asker.Ask<PassDone>(
             await Leader(cancel), new DecidePlan(plan, decision, caller.Name), cancel);
-        return PlanMap.Of(done.Plan!, await LeaderName(cancel));
+        return await _jobs.Named(done.Plan!, await LeaderName(cancel), cancel);
+    }
+
+    /// <summary>The plans of all coordinators, the newest first, and the regions that do not answer.</summary>
+    private async Task<(List<Made> Plans, List<RegionId> Silent)> All(CancellationToken cancel)
+    {
+        var answers = await Task.WhenAll(directory.RegionIds().Select(async region =>
+        {
+            var view = await asker.Try<CoordinatorView>(Address.Coordinator(region), new AskCoordinator(), cancel);
+            return (region, View: view);
+        }));
+        var plans = answers.Where(answer => answer.View is not null)
+            .SelectMany(answer => answer.View!.Plans.Select(plan => new Made(plan, answer.region)))
+            .OrderByDescending(made => made.Plan.Number);
+        return ([.. plans], [.. answers.Where(answer => answer.View is null).Select(answer => answer.region)]);
+    }
+
+    private async Task<Made> Find(string? number, CancellationToken cancel)
+    {
+        var (plans, _) = await All(cancel);
+        if (number is null or Last)
+        {
+            return plans.FirstOrDefault() ?? throw LeptonException.Of(
+                ProblemCodes.NotFound, "There is no plan yet.", "Make one: lepton rebalance --dry-run.");
+        }
+
+        var wanted = Number(number);
+        return plans.Find(made => made.Plan.Number == wanted) ?? throw LeptonException.Of(
+            ProblemCodes.NotFound, $"There is no plan {wanted}.", "lepton plans lists them.");
     }
 
     private static PlanNumber Number(string text) =>
@@ -105,4 +115,6 @@ internal sealed class PlanTopic(Caller caller, RegionDirectory directory, Machin
     private async Task<RegionId> LeaderName(CancellationToken cancel) =>
         (await asker.Ask<CoordinatorView>(Address.Coordinator(directory.Self), new AskCoordinator(), cancel)).Leader
         ?? directory.Self;
+
+    private sealed record Made(WorldPlan Plan, RegionId By);
 }

@@ -36,11 +36,21 @@ public sealed record MoveOrder(
 
 /// <summary>How far have you come with the moves of this plan? Replies <see cref="MovesProgress"/>.</summary>
 [GenerateSerializer, Immutable, Alias("AskMoves")]
-public sealed record AskMoves([property: Id(0)] PlanNumber Plan) : Message;
+public sealed record AskMoves([property: Id(0)] PlanNumber Plan) : Message
+{
+    /// <summary>Moves that have not begun. If set, the reply names only the jobs that these would stop now.</summary>
+    [Id(1)] internal ImmutableArray<MoveOrder> Preview { get; init; }
+
+    /// <summary>The moves of the preview take back those of an earlier plan.</summary>
+    [Id(2)] internal bool IsRollback { get; init; }
+}
 
 /// <summary>Unset moves: the region knows nothing of them, because it has started anew.</summary>
 [GenerateSerializer, Immutable, Alias("MovesProgress")]
-public sealed record MovesProgress([property: Id(0)] ImmutableArray<MoveProgress> Moves) : Reply;
+public sealed record MovesProgress([property: Id(0)] ImmutableArray<MoveProgress> Moves) : Reply
+{
+    [Id(1)] internal ImmutableArray<MovedJob> Jobs { get; init; }
+}
 
 /// <summary>How far one move has come, in pieces.</summary>
 [GenerateSerializer, Immutable, Alias("MoveProgress")]

@@ -50,6 +50,9 @@ public sealed record PlanMove(
     /// <summary>Why some stayed; null: none did.</summary>
     [Id(10)] public string? Why { get; init; }
 
+    /// <summary>The jobs of the pieces that were told to stop.</summary>
+    [Id(11)] internal ImmutableArray<MovedJob> Jobs { get; init; }
+
     public bool IsOver => Arrived + Stayed >= Pieces;
 }
 

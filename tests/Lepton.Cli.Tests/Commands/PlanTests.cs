@@ -31,6 +31,19 @@ public sealed class PlanTests
     }
 
     [Fact]
+    public async Task A_proposal_names_the_jobs_that_it_would_stop()
+    {
+        await using var server = await ApiServer.Start();
+        var plan = FakeLepton.APlan("7.1");
+        var job = new PlanJob { Id = "us-east.01k6abc", Name = "train", Team = "nlp", Pieces = 2 };
+        server.Lepton.Plans.Add(plan with { Moves = [plan.Moves[0] with { Jobs = [job] }] });
+        Assert.Contains(
+            "WOULD STOP  JOB              NAME   TEAM  TO\n2 tasks     us-east.01k6abc  train  nlp   eu-west\n",
+            (await CliRun.Of(server, "plan", "7.1")).Out,
+            StringComparison.Ordinal);
+    }
+
+    [Fact]
     public async Task Without_dry_run_it_is_carried_out_at_once()
     {
         await using var server = await ApiServer.Start();

@@ -72,7 +72,7 @@ internal sealed class PlanRunner(RegionSettings settings, PlanShelf shelf, Elect
         }
         else
         {
-            foreach (var move in progress.Moves) plan = With(plan, move);
+            foreach (var move in progress.Moves) plan = WithJobs(With(plan, move), move.Move, progress);
         }
 
         Put(plan, now, effects);
@@ -169,6 +169,12 @@ internal sealed class PlanRunner(RegionSettings settings, PlanShelf shelf, Elect
     private static WorldPlan With(WorldPlan plan, MoveProgress told) => Change(plan, told.Move, move => move with
     {
         Begun = told.Begun, Arrived = told.Arrived, Stayed = told.Stayed, Why = told.Why ?? move.Why,
+    });
+
+    private static WorldPlan WithJobs(WorldPlan plan, int index, MovesProgress told) => Change(plan, index, move =>
+    {
+        var jobs = told.Jobs.OrEmpty().Where(job => job.Move == index).ToList();
+        return jobs.SequenceEqual(move.Jobs.OrEmpty()) ? move : move with { Jobs = [.. jobs] };
     });
 
     private static WorldPlan Stays(WorldPlan plan, int index, string why) =>

@@ -147,7 +147,7 @@ public sealed class RegionMachine : IStateMachine
             case ExplainTask ask: effects.Reply(call, _proposals.AddTo(_explanations.Explain(ask.Task, now))); return;
             case AskOutlook ask: effects.Reply(call, _outlooks.Write(ask, now)); return;
             case AskReport: effects.Reply(call, _reporter.Report(now)); return;
-            case AskMoves ask: effects.Reply(call, _planned.Progress(ask)); return;
+            case AskMoves ask: effects.Reply(call, _planned.Progress(ask, now)); return;
         }
 
         if (_tenure.Standing == Standing.Replaced)

@@ -59,9 +59,41 @@ internal sealed class PlannedMoves(RegionBooks books, WorkReporter reporter, Mov
         effects.Send(Address.Seat(_self), new AskSeat(), SendMode.Once);
     }
 
-    public MovesProgress Progress(AskMoves ask) => !_plans.TryGetValue(ask.Plan, out var carried)
-        ? new MovesProgress(default)
-        : new MovesProgress([.. carried.Select(move => move.Value.Progress(move.Key, books))]);
+    public MovesProgress Progress(AskMoves ask, Moment now)
+    {
+        if (!ask.Preview.IsDefaultOrEmpty) return Preview(ask, now);
+        if (!_plans.TryGetValue(ask.Plan, out var carried)) return new MovesProgress(default);
+        return new MovesProgress([.. carried.Select(move => move.Value.Progress(move.Key, books))])
+        {
+            Jobs = [.. carried.Values.SelectMany(move => Summed(move.Jobs))],
+        };
+    }
+
+    /// <summary>Chooses as the moves would, and changes nothing.</summary>
+    private MovesProgress Preview(AskMoves ask, Moment now)
+    {
+        var begun = _plans.GetValueOrDefault(ask.Plan);
+        var (taken, jobs) = (new HashSet<TaskId>(), new List<MovedJob>());
+        foreach (var order in ask.Preview)
+        {
+            if (begun?.GetValueOrDefault(order.Move) is { } carried)
+            {
+                jobs.AddRange(carried.Jobs);
+                continue;
+            }
+
+            var chosen = Choose(order with { Pieces = int.MaxValue }, ask.IsRollback, now).Where(taken.Add);
+            jobs.AddRange(chosen.Take(order.Pieces).Select(task => JobOf(order, task)));
+        }
+
+        return new MovesProgress([]) { Jobs = [.. Summed(jobs)] };
+    }
+
+    private MovedJob JobOf(MoveOrder order, TaskId task) =>
+        new(order.Move, task.Job, books.Queue.Find(task.Job)?.Name ?? "", books.Flights.Find(task)!.Tenant, 1);
+
+    private static IEnumerable<MovedJob> Summed(List<MovedJob> pieces) =>
+        pieces.CountBy(piece => piece).Select(job => job.Key with { Pieces = job.Value });
 
     private Ack Begin(CarryOut order, Moment now, Effects effects)
     {
@@ -82,12 +114,20 @@ internal sealed class PlannedMoves(RegionBooks books, WorkReporter reporter, Mov
     private void Begin(TaskId task, Carried carried, PlanNumber plan, Moment now, Effects effects)
     {
         var words = $"plan {plan}, {carried.Order.Why}";
+        var job = JobOf(carried.Order, task);
+        carried.Jobs.Add(job);
         moves.Begin(new MoveTask(task, carried.Order.To, true, words), Told, now, effects);
 
         void Told(Reply reply)
         {
-            if (reply is MoveBegun) carried.Tasks.Add(task);
-            else carried.Stayed.Add((reply as Refused)?.Text ?? "Its region did not answer.");
+            if (reply is MoveBegun)
+            {
+                carried.Tasks.Add(task);
+                return;
+            }
+
+            carried.Jobs.Remove(job);
+            carried.Stayed.Add((reply as Refused)?.Text ?? "Its region did not answer.");
         }
     }
 
@@ -113,6 +153,9 @@ internal sealed class PlannedMoves(RegionBooks books, WorkReporter reporter, Mov
 
         /// <summary>Pieces that were told to stop, each by its first task.</summary>
         public List<TaskId> Tasks { get; } = [];
+
+        /// <summary>The job of each piece that is stopped, or is about to be.</summary>
+        public List<MovedJob> Jobs { get; } = [];
 
         /// <summary>Why others stayed.</summary>
         public List<string> Stayed { get; } = [];

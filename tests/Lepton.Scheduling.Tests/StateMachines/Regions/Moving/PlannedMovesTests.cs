@@ -88,6 +88,28 @@ public sealed class PlannedMovesTests
         Assert.Equal([(1, 0), (2, 0)], moves.Select(move => (move.Begun, move.Stayed)));
     }
 
+    [Fact]
+    public void A_preview_names_the_jobs_and_stops_nothing()
+    {
+        var region = Running(Saving, 3);
+        var first = Order(region, 2).Moves[0];
+        var preview = (MovesProgress)region.Ask(new AskMoves(Plan) { Preview = [first, first with { Move = 1 }] })!;
+        Assert.Equal([(0, 2), (1, 1)], preview.Jobs.Select(job => (job.Move, job.Pieces)));
+        Assert.All(preview.Jobs, job => Assert.Equal(Some.Attempt(1, 0).Task.Job, job.Job));
+        Assert.All(preview.Jobs, job => Assert.NotEmpty(job.Name));
+        Assert.False(region.HasWaiting<KeepRoom>());
+    }
+
+    [Fact]
+    public void Progress_names_only_the_jobs_of_tasks_that_are_stopped()
+    {
+        var region = Running(Saving, 3);
+        AskWithSeat(region, Order(region, 2), Seat(7, Plan));
+        region.Answer<KeepRoom>(new RoomKept(region.Now.AddMinutes(1)));
+        region.Answer<KeepRoom>(new Refused(RefusalCode.DoesNotFit, "No room."));
+        Assert.Equal(1, Assert.Single(((MovesProgress)region.Ask(new AskMoves(Plan))!).Jobs).Pieces);
+    }
+
     [Theory]
     [InlineData(8, 3)]
     [InlineData(7, 4)]
