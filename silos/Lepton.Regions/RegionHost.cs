@@ -232,6 +232,9 @@ public sealed class RegionHost : IAsyncDisposable
             services.AddHostedService<FleetWatch>();
             services.AddHostedService<PeerWatch>();
             services.AddHostedService<CopyWatch>();
+            var history = configuration.Cluster is null ? "history.json" : $"history-{configuration.SiloPort}.json";
+            services.AddHostedService(provider => ActivatorUtilities.CreateInstance<HistoryRecorder>(
+                provider, Path.Combine(configuration.DataFolder, history)));
             services.AddLeptonTelemetry(configuration);
             services.AddSingleton(provider => new SecretKeys(
                 configuration, provider.GetRequiredService<IRegionGateway>(), provider.GetRequiredService<TimeProvider>()));

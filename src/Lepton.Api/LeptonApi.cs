@@ -1,6 +1,7 @@
 using Lepton.Api.Endpoints;
 using Lepton.Api.Errors;
 using Lepton.Api.Guarding;
+using Lepton.Api.History;
 using Lepton.Api.SignIn;
 using Lepton.Client.Wire;
 using Lepton.Identity;
@@ -37,6 +38,7 @@ public static class LeptonApi
         services.ConfigureHttpJsonOptions(json =>
         {
             json.SerializerOptions.TypeInfoResolverChain.Insert(0, LeptonJson.Default);
+            json.SerializerOptions.TypeInfoResolverChain.Insert(1, HistoryJson.Default);
             json.SerializerOptions.NumberHandling = System.Text.Json.Serialization.JsonNumberHandling.Strict;
         });
         services.Configure<RouteHandlerOptions>(o => o.ThrowOnBadRequest = true);
@@ -44,6 +46,7 @@ public static class LeptonApi
         services.AddTransient<IStartupFilter, FrontOfPipeline>();
         services.AddHostedService<LoopbackAddresses>();
         services.TryAddSingleton(TimeProvider.System);
+        services.AddSingleton<PastDay>();
         return services;
     }
 
@@ -68,6 +71,7 @@ public static class LeptonApi
         WatchEndpoint.Map(api);
         EventEndpoints.Map(api);
         CostEndpoints.Map(api);
+        HistoryEndpoint.Map(api);
         SecretEndpoints.Map(api);
         if (app.ServiceProvider.GetService<ICallers>() is null) return app;
         SignInEndpoints.Map(app);

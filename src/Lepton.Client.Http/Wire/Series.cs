@@ -49,6 +49,9 @@ public sealed record TaskComparison
 
     public required ImmutableArray<string> Metrics { get; init; }
 
+    /// <summary><c>minimize</c> or <c>maximize</c> for each metric whose name tells which end is good.</summary>
+    public ImmutableSortedDictionary<string, string>? Goals { get; init; }
+
     public required ImmutableArray<ComparedTask> Items { get; init; }
 
     /// <summary>How the items are ranked. Absent: they are not sorted by <c>best</c> or by a metric.</summary>

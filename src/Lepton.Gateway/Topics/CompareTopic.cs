@@ -83,10 +83,14 @@ internal sealed class CompareTopic(AttemptStores attemptStores, TaskListTopic ta
                 .ThenBy(name => name, StringComparer.Ordinal),
         ],
         Metrics = [.. Ranking.MetricsOf(items)],
+        Goals = Ranking.MetricsOf(items).Where(name => MetricNames.IsHighestBest(name) is not null)
+            .ToImmutableSortedDictionary(name => name, GoalOf, StringComparer.Ordinal),
         Items = [.. items],
         Total = items.Count,
         Truncated = false,
     };
+
+    private static string GoalOf(string metric) => MetricNames.IsHighestBest(metric) == true ? "maximize" : "minimize";
 
     private async Task<ComparedTask> Compared(TaskSummary task, CancellationToken cancel)
     {
