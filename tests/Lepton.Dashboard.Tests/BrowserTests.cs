@@ -15,6 +15,7 @@ public sealed class BrowserTests(BrowserTests.RunningFleet running) : IClassFixt
     [InlineData("text")]
     [InlineData("keys")]
     [InlineData("lists")]
+    [InlineData("compare")]
     [InlineData("submit")]
     [InlineData("away")]
     [InlineData("tabs")]
@@ -53,6 +54,29 @@ public sealed class BrowserTests(BrowserTests.RunningFleet running) : IClassFixt
         private const string Html = "<img src=x onerror=alert(1)><b>bold</b>";
         private const string Name = "<img src=x onerror=alert(1)>";
 
+        /// <summary>The tasks run in turn, so the last one is the worst of four and is stopped early.</summary>
+        private const string Curves = """
+            apiVersion: lepton.dev/v1
+            kind: Job
+            name: curves
+            parallelism: 1
+            tasks:
+              - name: train
+                parameters:
+                  - {lr: 1, losses: 0.3 0.1 0.4}
+                  - {lr: 2, losses: 0.5 0.3 0.2}
+                  - {lr: 3, losses: 0.7 0.6 0.5}
+                  - {lr: 4, losses: 0.9 0.9 0.9}
+                earlyStopping: {metric: loss, goal: minimize, maxSteps: 3}
+                resources: {cpus: 0.5, memory: 64MiB}
+                run: |
+                  for loss in $LEPTON_GRID_LOSSES; do
+                    step=$((step + 1))
+                    echo "{\"loss\": $loss, \"acc\": 0.$step, \"step\": $step}" >>"$LEPTON_METRICS_FILE"
+                  done
+                  [ "$LEPTON_GRID_LR" != 4 ] || exec sleep 3600
+            """;
+
         private static readonly string[] s_fleet =
             ["--regions", "us-east", "--nodes", "2", "--cpus", "4", "--devices", "emulated:8xH100", "--no-sample"];
 
@@ -63,7 +87,7 @@ public sealed class BrowserTests(BrowserTests.RunningFleet running) : IClassFixt
 
         public Uri Server => _fleet!.Server;
 
-        /// <summary>Ids of the job that says HTML, of the large one and of the sweep.</summary>
+        /// <summary>Ids of the job that says HTML, of the large one, of the sweep and of the curves.</summary>
         public IReadOnlyList<string> Jobs { get; private set; } = [];
 
         public Task Begin()
@@ -111,7 +135,9 @@ public sealed class BrowserTests(BrowserTests.RunningFleet running) : IClassFixt
                  "estimate": {"runtime": "1s"}, "resources": {"cpus": 0.5, "memory": "64MiB"} }]}
                 """,
                 new SubmitOptions());
-            Jobs = [says.Job, many.Job, sweep.Job];
+            var curves = await client.SubmitAsync(Curves, new SubmitOptions());
+            Jobs = [says.Job, many.Job, sweep.Job, curves.Job];
+            await _fleet.Eventually("the curves", async c => (await c.GetJobAsync(curves.Job)).State == "Succeeded");
             await _fleet.Eventually(
                 "the small jobs to succeed",
                 async c => (await c.GetJobAsync(says.Job)).State == "Succeeded" && (await c.GetJobAsync(sweep.Job)).State == "Succeeded");

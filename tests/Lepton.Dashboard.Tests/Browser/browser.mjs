@@ -10,7 +10,7 @@ const { chromium } = require("playwright-core");
 const executablePath = process.env.PATH.split(delimiter).map((folder) => join(folder, "chromium")).find(existsSync);
 
 export const axe = require.resolve("axe-core/axe.min.js");
-export const [server, saysHtml, many, sweep] = process.argv.slice(2);
+export const [server, saysHtml, many, sweep, curves] = process.argv.slice(2);
 export const at = (path) => new URL(path, server).href;
 
 /** Runs one look at the pages; whatever a page complains about fails it. */

@@ -13,7 +13,7 @@ const pages = {
   "/topology?view=devices": "Devices",
   "/events": "Events, newest first",
   "/silos": "Silos",
-  "/compare": "Choose a job with several tasks",
+  "/compare": "Choose jobs",
   [`/compare/${sweep}`]: "Curves",
   "/cost": "By team",
   "/feedback": "Duration, estimated and actual",

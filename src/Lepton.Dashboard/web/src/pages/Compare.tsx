@@ -1,208 +1,158 @@
-import { Link, useFilters } from "../frame/address";
-import { api, query } from "../live/ask";
+import { useEffect, useMemo, useState } from "react";
+import { axesOf, passes } from "../compare/axes";
+import { RankControls } from "../compare/Controls";
+import { ChooseJobs, ChosenJobs, namesOf, useJobs } from "../compare/JobChoice";
+import { CurvePanel, Scatter, Standing } from "../compare/Panels";
+import { Parallel } from "../compare/Parallel";
+import { runsOf } from "../compare/runs";
+import { RunTable } from "../compare/RunTable";
+import { type Settings, textOf, useSettings } from "../compare/settings";
+import { useCurves } from "../compare/useCurves";
+import { api, askAll, query } from "../live/ask";
 import { useLive } from "../live/useLive";
-import { useRows } from "../live/useRows";
 import { watchTasks } from "../live/watch";
-import type { ComparedRun, Comparison, Job, Page } from "../live/wire";
+import type { Comparison, Job } from "../live/wire";
 import { Panel, Title } from "../parts/Card";
 import { Command } from "../parts/Command";
-import { LongTable } from "../parts/LongTable";
-import { Empty, Missing, Notice } from "../parts/Notice";
-import { Curves, isNumber, mostCurves, numberOf, Spread } from "../parts/RunCharts";
-import { StateChip } from "../parts/StateChip";
-import { Table } from "../parts/Table";
-import { useNow } from "../parts/useNow";
-import { type Ticks, useTicks } from "../parts/useTicks";
-import { brief, clock, count, figure, many, since } from "../parts/words";
+import { Missing, Notice } from "../parts/Notice";
+import { quoted } from "../parts/quoted";
+import { count, many } from "../parts/words";
 
-/** The runs of a sweep: which parameters gave which results. */
+const mostRuns = 1000;
+
+const askRuns = <T,>(url: string, signal?: AbortSignal) => askAll(url, mostRuns, signal) as Promise<T>;
+
+/** The tasks of one or several jobs: which parameters gave which results. */
 export function Compare({ job }: { job: string }) {
-  return job ? <Runs job={job} /> : <Begin />;
+  return job ? <Chosen first={job} /> : <ChooseJobs />;
 }
 
-function Begin() {
-  const jobs = useLive<Page<Job>>(`${api}/jobs?sort=-submitted&limit=100`, 0);
-  const sweeps = jobs.data?.items.filter((job) => job.tasks > 1) ?? [];
+function Chosen({ first }: { first: string }) {
+  const [{ others }] = useSettings();
+  const jobs = useJobs([first, ...others]);
+  if (jobs.data) return <Compared jobs={jobs.data} />;
   return (
     <>
       <Title>Compare tasks</Title>
-      <Panel title="Choose a job with several tasks">
-        {!jobs.data ? (
-          <Notice live={jobs} what="jobs" />
-        ) : sweeps.length === 0 ? (
-          <Empty>
-            No job has several tasks yet. <Link href="/submit">Submit a sweep</Link>
-          </Empty>
-        ) : (
-          <Table
-            name="Sweeps"
-            columns={[{ title: "Job" }, { title: "State" }, { title: "Tasks", isNumber: true }, { title: "Submitted" }]}
-          >
-            {sweeps.slice(0, 30).map((job) => (
-              <tr key={job.id}>
-                <td>
-                  <Link href={`/compare/${job.id}`}>{job.name}</Link>
-                </td>
-                <td>
-                  <StateChip state={job.state} />
-                </td>
-                <td className="number">{count(job.tasks)}</td>
-                <td>{clock(job.submittedAt)}</td>
-              </tr>
-            ))}
-          </Table>
-        )}
-      </Panel>
+      <Notice live={jobs} what="jobs" />
     </>
   );
 }
 
-function Runs({ job }: { job: string }) {
-  const [filters, change] = useFilters();
-  const sort = filters.get("sort") || "best";
-  const list = `${api}/compare${query({ job, sort })}`;
-  const rows = useRows<ComparedRun, Comparison>(list, watchTasks);
-  const ticks = useTicks();
-  const { parameters = [], metrics: known = [], ranking } = rows.page ?? {};
-  // What most runs report comes first: a job may end with a task that reports something of its own.
-  const reporting = (name: string) => rows.items.slice(0, 100).filter((run) => run.metrics[name] !== undefined).length;
-  const decides = (name: string) => Number(name === ranking?.metric);
-  const metrics = known.toSorted((a, b) => decides(b) - decides(a) || reporting(b) - reporting(a));
-  const columns = [
-    { title: "Task" },
-    { title: "State", sort: "state" },
-    ...parameters.map((name) => ({
-      title: name,
-      sort: `param.${name}`,
-      isNumber: rows.items.every((run) => isNumber(run.parameters[name])),
-    })),
-    ...metrics.map((name) => ({
-      title: parameters.includes(name) ? `metric.${name}` : name,
-      sort: `metric.${name}`,
-      isNumber: true,
-    })),
-    { title: "Duration", sort: "run", isNumber: true },
-  ];
-  // A click on a column may put the worst first, so only the server's own choice has a best task.
-  const best = sort === "best" ? ranking?.best : undefined;
-  const by = /^-?metric\.(.*)$/.exec(sort)?.[1];
-  // A diverged curve would flatten all others, so it is drawn only when it is selected.
-  const finite = rows.items.filter((run) => run.nonFiniteMetrics?.[ranking?.metric ?? ""] === undefined);
-  const drawn = (finite.length > 0 ? finite : rows.items).slice(0, mostCurves).map((run) => run.id);
+/** Without a chosen goal, the metric's name decides, as the last answer has told. */
+function sortOf({ by, goal }: Settings, goals: Comparison["goals"]): string {
+  return by ? `${(goal ?? goals?.[by]) === "maximize" ? "-" : ""}metric.${by}` : "best";
+}
+
+function useComparison(ids: string[], settings: Settings) {
+  const tasks = ids.length > 1 ? { filter: `job:${ids.join(",")}` } : { job: ids[0] };
+  const url = (sort: string) => `${api}/compare${query({ ...tasks, sort, limit: 500 })}`;
+  const [known, setKnown] = useState<{ goals?: Comparison["goals"]; isBusy?: boolean }>({});
+  const list = url(sortOf(settings, known.goals));
+  // Metrics change without news, so running tasks are polled.
+  const live = useLive<Comparison>(list, 2000, askRuns, known.isBusy ? undefined : watchTasks);
+  const answer = live.error && !live.error.isAway ? undefined : (live.data ?? live.last);
+  useEffect(() => {
+    if (answer) setKnown({ goals: answer.goals, isBusy: answer.items.some((run) => run.state === "Running") });
+  }, [answer]);
+  const isGuess = settings.by !== "" && !settings.goal && !answer?.goals?.[settings.by];
+  const comparison = useMemo(() => {
+    if (!answer?.ranking || !isGuess) return answer;
+    const { metric, highestFirst } = answer.ranking;
+    return { ...answer, ranking: { metric, highestFirst, directionUnknown: true } };
+  }, [answer, isGuess]);
+  return { list, live, comparison };
+}
+
+function Compared({ jobs }: { jobs: Job[] }) {
+  const [settings] = useSettings();
+  const names = useMemo(() => namesOf(jobs), [jobs]);
+  const { list, live, comparison } = useComparison([...names.keys()], settings);
+  const ranking = settings.by ? comparison?.ranking : undefined;
+  const by = ranking ? ` --by ${quoted(ranking.metric)} ${ranking.highestFirst ? "--highest" : "--lowest"}` : "";
+  const extra = (
+    <>
+      <ChosenJobs names={names} />
+      <span className="gap" />
+      <a href={`${list}&format=csv`} download="runs.csv">
+        Save as CSV
+      </a>
+      {names.size === 1 && <Command line={`lepton compare ${jobs[0]!.id}${by}`} />}
+    </>
+  );
   return (
     <>
-      <Title
-        extra={
-          <>
-            <Link href={`/jobs/${job}`}>Job details</Link>
-            <span className="gap" />
-            <a href={`${list}&format=csv`} download="runs.csv">
-              Save as CSV
-            </a>
-            <Command
-              line={`lepton compare ${job}${by ? ` --by ${by} ${sort.startsWith("-") ? "--highest" : "--lowest"}` : ""}`}
-            />
-          </>
-        }
-      >
-        Compare tasks
-      </Title>
-      <Missing of={rows.missing} />
-      {rows.total === undefined ? (
-        <Notice live={{ data: undefined, error: rows.error }} what="tasks" />
+      <Title extra={extra}>Compare</Title>
+      <Missing of={comparison?.missing} />
+      {comparison ? <Runs comparison={comparison} names={names} /> : <Notice live={live} what="tasks" />}
+    </>
+  );
+}
+
+function Runs({ comparison, names }: { comparison: Comparison; names: Map<string, string> }) {
+  const [settings, change] = useSettings();
+  const { summary, brushes } = settings;
+  const { items, parameters, ranking, total } = comparison;
+  const loaded = useCurves(items);
+  const metric = ranking?.metric ?? "";
+  const all = useMemo(() => runsOf(comparison, loaded, names, summary), [comparison, loaded, names, summary]);
+  const axes = useMemo(() => axesOf(all, parameters, metric), [all, parameters, metric]);
+  const runs = useMemo(() => all.filter((run) => passes(run, axes, brushes)), [all, axes, brushes]);
+  const metrics = comparison.metrics.toSorted((a, b) => Number(b === metric) - Number(a === metric));
+  const goal = !ranking || ranking.directionUnknown ? "" : ranking.highestFirst ? "maximize" : "minimize";
+  const troubled = items.flatMap((run) => loaded.get(run.id)?.trouble ?? []);
+  const unread = items.filter((run) => !loaded.has(run.id)).length;
+  const clear = (
+    <button type="button" className="quiet" onClick={() => change({ range: null })}>
+      Clear ranges
+    </button>
+  );
+  return (
+    <>
+      {total > items.length && (
+        <div className="notice wait">
+          Showing the best {count(items.length)} of {many(total, "task")}.
+        </div>
+      )}
+      {troubled.length > 0 && (
+        <div className="notice wait">
+          The curves of {many(troubled.length, "task")} are incomplete. {troubled[0]}
+        </div>
+      )}
+      {metrics.length === 0 ? (
+        <div className="notice">
+          No task has reported a metric yet. To report metrics from a program, see infra/docs/metrics.md.
+        </div>
       ) : (
         <>
-          {metrics.length === 0 ? (
-            <div className="notice">
-              No task has reported a metric yet. To report metrics from a program, see infra/docs/metrics.md.
-            </div>
-          ) : (
-            <div className="two">
-              <Panel title="Metric by parameter">
-                <Spread rows={rows} parameters={parameters} metrics={metrics} />
-              </Panel>
+          <div className="title">
+            <RankControls metrics={metrics} metric={metric} goal={goal} settings={settings} change={change} />
+            {unread > 0 && <small role="status">Loading the curves of {many(unread, "task")} …</small>}
+          </div>
+          <Standing runs={all} metric={metric} hasGoal={goal !== ""} />
+          <CurvePanel runs={runs} metrics={metrics} settings={settings} change={change} />
+          {axes.length > 1 && (
+            <div className="two wide-left">
               <Panel
-                title="Curves"
-                extra={
-                  <small>
-                    {ticks.all.length > 0
-                      ? `Showing ${count(ticks.all.length)} selected of ${count(rows.total)}`
-                      : `Showing ${drawn.length} of ${count(rows.total)}. Select tasks below.`}
-                  </small>
-                }
+                title="Parallel coordinates"
+                extra={brushes.length > 0 ? clear : <small>Drag along an axis to filter. Blue is better.</small>}
               >
-                <Curves
-                  tasks={ticks.all.length > 0 ? ticks.all : drawn}
-                  runs={rows.items}
-                  metrics={metrics}
+                <Parallel
+                  runs={all}
+                  axes={axes}
+                  isHighestBest={goal === "maximize"}
+                  brushes={brushes}
+                  brush={(next) => change({ range: textOf(next) })}
                 />
               </Panel>
+              <Scatter runs={runs} axes={axes} chosen={settings.parameter} change={change} />
             </div>
           )}
-          <Panel title={many(rows.total, "task")} extra={ranking && <small>{rankingWords(ranking)}</small>}>
-            <LongTable
-              name="Tasks"
-              rows={rows}
-              columns={columns}
-              order={{ sort, change: (next) => change({ sort: next }) }}
-              id={(run) => run.id}
-              cells={(run) => (
-                <Cells run={run} parameters={parameters} metrics={metrics} ticks={ticks} isBest={run.id === best} />
-              )}
-            />
-          </Panel>
         </>
       )}
-    </>
-  );
-}
-
-function rankingWords({ metric, highestFirst, directionUnknown }: NonNullable<Comparison["ranking"]>) {
-  const guess = directionUnknown ? ", which is a guess" : "";
-  return `${highestFirst ? "Highest" : "Lowest"} ${metric} first${guess}. Failed and diverged tasks come last.`;
-}
-
-function Cells({
-  run,
-  parameters,
-  metrics,
-  ticks,
-  isBest,
-}: {
-  run: ComparedRun;
-  parameters: string[];
-  metrics: string[];
-  ticks: Ticks;
-  isBest: boolean;
-}) {
-  const now = useNow();
-  return (
-    <>
-      <td>
-        <input
-          type="checkbox"
-          aria-label={`Curve of ${run.id}`}
-          checked={ticks.has(run.id)}
-          disabled={ticks.all.length >= mostCurves && !ticks.has(run.id)}
-          onChange={() => ticks.turn(run.id)}
-        />{" "}
-        <Link href={`/tasks/${run.id}`}>{run.nameInJob ?? numberOf(run.id)}</Link>
-        {isBest && <strong> best</strong>}
-      </td>
-      <td>
-        <StateChip state={run.state} />
-      </td>
-      {parameters.map((name) => (
-        <td key={name} className={isNumber(run.parameters[name]) ? "number" : "narrow"} title={run.parameters[name]}>
-          {brief(run.parameters[name] ?? "")}
-        </td>
-      ))}
-      {metrics.map((name) => (
-        <td key={name} className="number">
-          {run.metrics[name] === undefined ? run.nonFiniteMetrics?.[name] : figure(run.metrics[name])}
-        </td>
-      ))}
-      <td className="number">{run.startedAt && since(run.startedAt, run.endedAt ?? now)}</td>
+      <Panel title={many(runs.length, "task")} extra={<small>Select tasks to draw only their curves.</small>}>
+        <RunTable runs={runs} comparison={comparison} metrics={metrics} settings={settings} change={change} />
+      </Panel>
     </>
   );
 }

@@ -5,7 +5,7 @@ import type { CostItem, CostReport } from "../live/wire";
 import { Card, Panel, Title } from "../parts/Card";
 import { Choices } from "../parts/Choices";
 import { Command } from "../parts/Command";
-import { curl } from "../parts/curl";
+import { quoted } from "../parts/quoted";
 import { FilterBox } from "../parts/FilterBox";
 import { Meter } from "../parts/Meter";
 import { Empty, Missing, Notice } from "../parts/Notice";
@@ -46,7 +46,9 @@ export function Cost() {
         extra={
           <>
             <span className="gap" />
-            <Command line={curl(path)} />
+            <Command
+              line={`lepton cost --by ${quoted(by)} --since ${quoted(since)}${filter && ` --filter=${quoted(filter)}`}`}
+            />
           </>
         }
       >

@@ -64,7 +64,7 @@ export function JobPage({ id }: { id: string }) {
             <JobState job={job} />
             <span className="muted">{since(job.submittedAt, job.endedAt ?? job.lastHeardAt ?? now)}</span>
             <span className="gap" />
-            {job.tasks > 1 && <Link href={`/compare/${job.id}`}>Compare tasks</Link>}
+            <Link href={`/compare/${job.id}`}>Compare tasks</Link>
             <Link href={`/submit?from=${job.id}`}>Edit and resubmit</Link>
             {isOver(job.state) ? (
               <Again job={job} />
@@ -95,7 +95,8 @@ export function JobPage({ id }: { id: string }) {
                 name={group.name}
                 unit={count}
                 pieces={[
-                  { name: "succeeded", amount: group.succeeded, look: "done" },
+                  { name: "succeeded", amount: group.succeeded - (group.stoppedEarly ?? 0), look: "done" },
+                  { name: "stopped early", amount: group.stoppedEarly ?? 0, look: "held" },
                   {
                     name: group.ready ? "running or waiting" : "waiting for other tasks",
                     amount: rest,
@@ -124,6 +125,18 @@ export function JobPage({ id }: { id: string }) {
               Priority: job.priority,
               Submitted: clock(job.submittedAt),
               Ended: job.endedAt && clock(job.endedAt),
+              "Waits for": job.waitsFor?.map((other) => (
+                <div key={other}>
+                  <Link href={`/jobs/${other}`}>{other}</Link>
+                </div>
+              )),
+              Retention: job.kept
+                ? "kept, with its outputs, checkpoints and logs"
+                : job.expiresAt && (
+                    <>
+                      deleted on {clock(job.expiresAt)}, unless you run <code>lepton keep {job.id}</code>
+                    </>
+                  ),
               "Retry of": job.retryOf && <Link href={`/jobs/${job.retryOf}`}>{job.retryOf}</Link>,
               Grain: <Link href={`/grains/job/${job.id}`}>stored state and memory</Link>,
               Labels: <Labels of={job.labels} />,

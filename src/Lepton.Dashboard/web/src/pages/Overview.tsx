@@ -1,14 +1,13 @@
 import { Link } from "../frame/address";
 import { api } from "../live/ask";
-import { remember } from "../live/history";
 import { useLive } from "../live/useLive";
 import { useFleet } from "../live/watch";
 import type { CostReport, Fleet, Region } from "../live/wire";
 import { Card, Panel, Title } from "../parts/Card";
-import { Chart } from "../parts/Chart";
 import { LastHeard } from "../parts/LastHeard";
 import { Meter } from "../parts/Meter";
 import { Notice } from "../parts/Notice";
+import { PastDay } from "../parts/PastDay";
 import { Incidents, LatestJobs, Running, Waiting } from "../parts/ShortLists";
 import { StateChip } from "../parts/StateChip";
 import { Table } from "../parts/Table";
@@ -36,7 +35,6 @@ function Whole({ fleet }: { fleet: Fleet }) {
   const now = useNow();
   const spend = useLive<CostReport>(`${api}/cost?since=1h`, 30_000);
   const { regions, queues } = fleet;
-  const moments = remember(regions);
   // What a region did that does not answer may be over by now: it is not counted.
   const heard = regions.filter((region) => region.state !== "Unreachable");
   const sum = (of: (region: Region) => number | undefined, all = heard) =>
@@ -77,22 +75,11 @@ function Whole({ fleet }: { fleet: Fleet }) {
           {regions.filter((region) => region.state === "Ready").length} / {regions.length}
         </Card>
       </div>
-      <div className="two wide-left">
-        <Panel title="Regions" extra={<Link href="/topology">Nodes and devices</Link>}>
-          {gpus > 0 && <UseBar use={use} />}
-          <Regions regions={regions} />
-        </Panel>
-        <Panel title="Tasks since this page was opened">
-          <Chart
-            name="Tasks"
-            x={moments.map((m) => m.at)}
-            lines={[
-              { name: "Running", colour: "--line-1", values: moments.map((m) => m.running) },
-              { name: "Waiting", colour: "--line-2", values: moments.map((m) => m.waiting), isDashed: true },
-            ]}
-          />
-        </Panel>
-      </div>
+      <PastDay />
+      <Panel title="Regions" extra={<Link href="/topology">Nodes and devices</Link>}>
+        {gpus > 0 && <UseBar use={use} />}
+        <Regions regions={regions} />
+      </Panel>
     </>
   );
 }

@@ -9,7 +9,7 @@ import { Meter } from "../parts/Meter";
 import { Notice } from "../parts/Notice";
 import { StateChip } from "../parts/StateChip";
 import { Table } from "../parts/Table";
-import { clock, count, duration, figure, moved } from "../parts/words";
+import { clock, count, duration, figure, many, moved, shortId } from "../parts/words";
 
 /** What one plan moves, why, and what came of it; here people say yes or no. */
 export function PlanPage({ number }: { number: string }) {
@@ -26,7 +26,8 @@ export function PlanPage({ number }: { number: string }) {
 }
 
 function Decide({ plan, done }: { plan: Plan; done: () => void }) {
-  const about = moved(plan);
+  const jobs = [...new Set(plan.moves.flatMap((move) => move.jobs?.map((job) => job.name) ?? []))];
+  const about = moved(plan) + (jobs.length > 0 ? ` of ${jobs.join(", ")}` : "");
   const confirm = (word: string, action: string, question: string, isGrave = false) => (
     <Confirm
       word={word}
@@ -94,6 +95,7 @@ function Whole({ plan }: { plan: Plan }) {
           ))}
         </Table>
       </Panel>
+      <StoppedJobs plan={plan} />
       <div className="two wide-left">
         <Panel title="Devices by region">
           <Table name="Devices by region" columns={[{ title: "Region" }, { title: "Devices" }, { title: "Busy before" }, { title: "Busy after" }, { title: "Waiting before", isNumber: true }, { title: "Waiting after", isNumber: true }]}>
@@ -123,6 +125,32 @@ function Whole({ plan }: { plan: Plan }) {
         </Panel>
       </div>
     </>
+  );
+}
+
+function StoppedJobs({ plan }: { plan: Plan }) {
+  if (!plan.moves.some((move) => move.jobs)) return null;
+  const isProposed = plan.state === "Proposed";
+  const title = `Jobs that it ${isProposed ? "would stop" : plan.state === "Running" ? "stops" : "stopped"}`;
+  const columns = ["Job", "Team", "Work", "From", "To"].map((name) => ({ title: name }));
+  return (
+    <Panel title={title} extra={isProposed && <small>As of now. The tasks are chosen when the plan is applied.</small>}>
+      <Table name="Jobs of the plan" columns={columns}>
+        {plan.moves.flatMap((move, index) =>
+          move.jobs?.map((job) => (
+            <tr key={`${index} ${job.id}`}>
+              <td>
+                <Link href={`/jobs/${job.id}`}>{job.name || job.id}</Link> <small>{shortId(job.id)}</small>
+              </td>
+              <td>{job.team}</td>
+              <td>{many(job.pieces, move.members > 1 ? "gang" : "task")}</td>
+              <td>{move.from}</td>
+              <td>{move.to}</td>
+            </tr>
+          )),
+        )}
+      </Table>
+    </Panel>
   );
 }
 

@@ -3,6 +3,7 @@ import { query } from "../live/ask";
 import { useFleet } from "../live/watch";
 import type { Queue, QueueAmount } from "../live/wire";
 import { Panel, Title } from "../parts/Card";
+import { Command } from "../parts/Command";
 import { Meter } from "../parts/Meter";
 import { Empty, Notice } from "../parts/Notice";
 import { Table } from "../parts/Table";
@@ -26,7 +27,7 @@ export function Queues() {
   const regions = [...new Set(all?.map((queue) => queue.region))];
   return (
     <>
-      <Title>Queues</Title>
+      <Title extra={<Command line="lepton queues" />}>Queues</Title>
       {!all && <Notice live={{ data: undefined, error: undefined }} what="queues" />}
       {all && regions.length === 0 && <Empty>No region reports its queues.</Empty>}
       {all && <Starving queues={all} />}

@@ -9,19 +9,20 @@ import { Command } from "../parts/Command";
 import { Confirm } from "../parts/Confirm";
 import { DeviceCurves, isOfDevice } from "../parts/DeviceCurves";
 import { Facts, Labels } from "../parts/Facts";
+import { HostCurves, isOfHost } from "../parts/HostCurves";
 import { LastHeard } from "../parts/LastHeard";
 import { LogView } from "../parts/LogView";
 import { Meter } from "../parts/Meter";
 import { Missing, Notice } from "../parts/Notice";
 import { RunMetrics } from "../parts/RunMetrics";
-import { StateChip } from "../parts/StateChip";
+import { TaskState } from "../parts/StateChip";
 import { Table } from "../parts/Table";
 import { isOver } from "../parts/TaskCells";
 import { lifeOf, Timeline } from "../parts/Timeline";
 import { useNow } from "../parts/useNow";
 import { Why } from "../parts/Why";
-import { bytes, clock, computing, demand, duration, plain, sentence, since } from "../parts/words";
-import { nonFinite, wholeName } from "../parts/taskWords";
+import { bytes, clock, computing, demand, duration, sentence, since } from "../parts/words";
+import { endOf, nonFinite, wholeName } from "../parts/taskWords";
 
 export function TaskPage({ id }: { id: string }) {
   const live = useLive<TaskDetail>(taskUrl(id), 1000, undefined, watchTasks);
@@ -69,8 +70,10 @@ export function TaskPage({ id }: { id: string }) {
 function Actions({ task, now, done }: { task: TaskDetail; now: number; done: () => void }) {
   return (
     <>
-      <StateChip state={task.state} />
-      <span className="muted">{since(task.submittedAt, task.endedAt ?? now)} since it was submitted</span>
+      <TaskState task={task} />
+      <span className="muted">
+        {since(task.submittedAt, task.endedAt ?? now)} {task.endedAt ? "from submit to end" : "since it was submitted"}
+      </span>
       <span className="gap" />
       <Link href={`/submit?from=${task.job}`}>Edit and resubmit</Link>
       {task.state === "Running" && <Move task={task} done={done} />}
@@ -129,13 +132,14 @@ function Curves({ task, now }: { task: TaskDetail; now: number }) {
     5000,
   );
   const series = metrics.data?.series ?? [];
-  const [devices, own] = [series.filter(isOfDevice), series.filter((one) => !isOfDevice(one))];
+  const [devices, own] = [series.filter(isOfDevice), series.filter((one) => !isOfDevice(one) && !isOfHost(one))];
   return (
     <>
       <div className="two wide-left">
         <Panel title="Timeline">
           <Timeline task={task} now={now} />
           <Missing of={metrics.data?.missing} />
+          <HostCurves series={series} demand={task.demand} span={lifeOf(task, now)} />
           <DeviceCurves series={devices} span={lifeOf(task, now)} events={events.data?.items ?? []} />
           {task.attempts.length > 0 && <Attempts task={task} now={now} />}
         </Panel>
@@ -183,13 +187,13 @@ function Attempts({ task, now }: { task: TaskDetail; now: number }) {
               {run.end
                 ? run.end === "ExitNonZero" && run.message
                   ? "Failed"
-                  : plain(run.end)
+                  : endOf(run.end)
                 : task.state === "Unreachable"
                   ? "unknown"
                   : run.startedAt
                     ? "running"
                     : "not started yet"}
-              {run.message
+              {run.message && run.end !== "SetUp"
                 ? `: ${run.message}`
                 : run.signal
                   ? `, signal ${run.signal}`

@@ -37,6 +37,8 @@ interface Props {
   /** Whether the values take all the height, as those of a loss do; counts begin at 0. */
   fits?: boolean;
   hasLegend?: boolean;
+  /** Whether a missing value breaks the line. */
+  hasGaps?: boolean;
 }
 
 const shortestSeconds = 60;
@@ -95,7 +97,7 @@ export function Chart(props: Props) {
               label: line.name,
               stroke: colour(colourOf(line, index)),
               width: 2,
-              spanGaps: true,
+              spanGaps: !now.current.hasGaps,
               // One value makes no line.
               points: { show: (plot: uPlot, at: number) => Array.from(plot.data[at]!).filter(isValue).length === 1 },
               dash: dashOf(line, index),

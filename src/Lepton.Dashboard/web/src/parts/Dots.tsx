@@ -25,7 +25,7 @@ export function Dots(props: Props) {
   const box = useRef<HTMLDivElement>(null);
   const now = useRef(props);
   now.current = props;
-  const shape = `${props.x.name}\n${props.y.name}\n${dots.length}\n${dots.map((d) => `${d.x} ${d.y}`).join()}`;
+  const shape = `${props.x.name}\n${props.y.name}\n${dots.length}\n${dots.map((d) => `${d.x} ${d.y} ${d.isFar}`).join()}`;
 
   useEffect(() => {
     const place = box.current!;

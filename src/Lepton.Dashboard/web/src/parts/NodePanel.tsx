@@ -13,7 +13,7 @@ import { LongTable } from "./LongTable";
 import { Meter } from "./Meter";
 import { Notice } from "./Notice";
 import { RepairNotice } from "./Repair";
-import { StateChip } from "./StateChip";
+import { StateChip, TaskState } from "./StateChip";
 import { bytes, cores, many } from "./words";
 import { wholeName } from "./taskWords";
 
@@ -126,7 +126,7 @@ function TasksOn({ node }: { node: Node }) {
       {live.data.items.map((task) => (
         <li key={task.id}>
           <Link href={`/tasks/${task.id}`}>{wholeName(task)}</Link> <small>{task.id}</small>{" "}
-          <StateChip state={task.state} />
+          <TaskState task={task} />
         </li>
       ))}
       {live.data.total > shown && (

@@ -121,9 +121,7 @@ export function Incidents() {
               <td>
                 <StateChip state={event.level} />
               </td>
-              <td className="line" title={event.text}>
-                {event.text}
-              </td>
+              <td className="long">{event.text}</td>
               <td>
                 <About event={event} />
               </td>

@@ -38,6 +38,12 @@ export function JobState({ job }: { job: Pick<Job, "state" | "lastHeardAt"> }) {
   );
 }
 
+/** A task that early stopping has ended counts as succeeded, but did not run to its end. */
+export const stateOf = (task: { state: string; stoppedEarly?: boolean }) =>
+  task.stoppedEarly ? "StoppedEarly" : task.state;
+
+export const TaskState = ({ task }: { task: Parameters<typeof stateOf>[0] }) => <StateChip state={stateOf(task)} />;
+
 /** A state in a word, a sign and a colour: never by colour alone. */
 export function StateChip({ state, note }: { state: string; note?: string }) {
   const look = looks[state] ?? "off";

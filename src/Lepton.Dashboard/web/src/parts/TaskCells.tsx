@@ -2,7 +2,7 @@ import type { ReactNode } from "react";
 import { Link } from "../frame/address";
 import type { Task } from "../live/wire";
 import { LastHeard } from "./LastHeard";
-import { StateChip } from "./StateChip";
+import { TaskState } from "./StateChip";
 import type { Column } from "./Table";
 import { useNow } from "./useNow";
 import { brief, demand, figure, plain, shortId, since } from "./words";
@@ -34,7 +34,7 @@ export function TaskCells({ task, tick, inJob }: { task: Task; tick: ReactNode; 
         {!inJob && <small title={task.id}>{shortId(task.id)}</small>}
       </td>
       <td>
-        <StateChip state={task.state} /> {task.lastHeardAt && !isOver(task.state) && <LastHeard at={task.lastHeardAt} />}
+        <TaskState task={task} /> {task.lastHeardAt && !isOver(task.state) && <LastHeard at={task.lastHeardAt} />}
       </td>
       <td>{task.node ?? task.region ?? ""}</td>
       {inJob ? (

@@ -1,5 +1,6 @@
 import type { Attempt, TaskDetail } from "../live/wire";
-import { duration, plain, since } from "./words";
+import { endOf, isSetUp } from "./taskWords";
+import { duration, since } from "./words";
 
 /** Room for names on the left; curves below with the same room lie on the same axis. */
 export const laneLeft = 152;
@@ -105,12 +106,13 @@ function laneOf(run: Attempt, leased: number, end: number): Lane {
     const took = duration(over - leased);
     return { name: `In ${run.region}`, parts, note: `${took} in its queue`, short: took };
   }
-  const hasFailed = run.end !== undefined && run.end !== "Completed";
+  const hasFailed = run.end !== undefined && !["Completed", "SetUp", "StoppedEarly"].includes(run.end);
   const prepared = started - leased > 1000 ? `${duration(started - leased)} to start, ` : "";
   const ran = `${duration(over - started)} on ${run.node?.slice(run.node.indexOf("/") + 1) ?? run.region}`;
-  const how = !hasFailed ? "" : run.end === "ExitNonZero" ? ", failed" : `, ${plain(run.end!).toLowerCase()}`;
+  const ended = run.end === "ExitNonZero" ? "failed" : endOf(run.end ?? "").toLowerCase();
+  const how = run.end === undefined || run.end === "Completed" ? "" : `, ${ended}`;
   return {
-    name: `Attempt ${run.number} ${run.region}`,
+    name: `${isSetUp(run.end) ? "Set-up" : `Attempt ${run.number}`} ${run.region}`,
     parts: [
       { from: leased, to: started, look: "prepares" },
       { from: started, to: over, look: hasFailed ? "failed" : "runs" },

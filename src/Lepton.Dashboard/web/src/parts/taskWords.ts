@@ -1,5 +1,5 @@
 import type { Task } from "../live/wire";
-import { taskName } from "./words";
+import { plain, taskName } from "./words";
 
 type Named = Pick<Task, "name" | "nameInJob">;
 
@@ -10,3 +10,10 @@ export const wholeName = ({ name, nameInJob }: Named) =>
 /** The metrics of a task that ended as NaN or Infinity, each with its value. */
 export const nonFinite = (task: Pick<Task, "nonFiniteMetrics">) =>
   Object.entries(task.nonFiniteMetrics ?? {}).map(([name, value]) => `${name} ${value}`);
+
+const setUpEnds: Record<string, string> = { SetUp: "Environment built", SetupFailed: "Set-up failed" };
+
+/** An attempt with such an end built the task's environment and did not run its command. */
+export const isSetUp = (end: string | undefined) => end !== undefined && end in setUpEnds;
+
+export const endOf = (end: string) => setUpEnds[end] ?? plain(end);
