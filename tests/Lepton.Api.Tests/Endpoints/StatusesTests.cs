@@ -38,7 +38,7 @@ public sealed class StatusesTests : IAsyncLifetime
     public async Task What_a_region_may_refuse_is_described_everywhere(string code, int status)
     {
         _server.Lepton.Failure = LeptonException.Of(code, "The test has said so.");
-        foreach (var operation in Api()) await Answers(operation, status, Fill(operation.Path));
+        foreach (var operation in OfRegion()) await Answers(operation, status, Fill(operation.Path));
     }
 
     [Theory]
@@ -73,7 +73,7 @@ public sealed class StatusesTests : IAsyncLifetime
     public async Task A_fault_of_the_server_is_described_everywhere()
     {
         _server.Lepton.Failure = new InvalidOperationException("the test has broken it");
-        foreach (var operation in Api()) await Answers(operation, 500, Fill(operation.Path));
+        foreach (var operation in OfRegion()) await Answers(operation, 500, Fill(operation.Path));
     }
 
     [Fact]
@@ -108,6 +108,10 @@ public sealed class StatusesTests : IAsyncLifetime
 
     private static HashSet<int> Described(JsonElement operation) =>
         [.. operation.GetProperty("responses").EnumerateObject().Select(r => int.Parse(r.Name, System.Globalization.CultureInfo.InvariantCulture))];
+
+    /// <summary>The history comes from the server's own memory, so no region can refuse it.</summary>
+    private IEnumerable<(HttpMethod Method, string Path, HashSet<int> Described)> OfRegion() =>
+        Api().Where(o => o.Path != "/api/v1/history");
 
     private IEnumerable<(HttpMethod Method, string Path, HashSet<int> Described)> Api() =>
         _operations.Where(o => o.Path.StartsWith("/api/", StringComparison.Ordinal));

@@ -3,6 +3,7 @@ import type { Rows } from "../live/useRows";
 import type { Comparison } from "../live/wire";
 import { LongTable } from "../parts/LongTable";
 import { TaskState } from "../parts/StateChip";
+import { nonFinite } from "../parts/taskWords";
 import { useNow } from "../parts/useNow";
 import { brief, duration, figure } from "../parts/words";
 import { hovering } from "./hover";
@@ -90,7 +91,7 @@ export function RunTable({ runs, comparison, metrics, settings: { sort, summary,
         {run.isBest && <strong> ★ best</strong>}
       </td>
       <td>
-        <TaskState task={run} />
+        <TaskState task={run} /> {run.nonFiniteMetrics && <small title={nonFinite(run).join()}>diverged</small>}
       </td>
       {parameters.map((name) => (
         <td key={name} className={isNumber(run.parameters[name]) ? "number" : "narrow"} title={run.parameters[name]}>

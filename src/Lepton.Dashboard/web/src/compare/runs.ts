@@ -40,7 +40,7 @@ export function summaryOf(comparison: Comparison, metric: string, summary: Summa
 
 /** Neighbours get hues far apart, and a task keeps its colour when its rank changes. */
 function colourOf(index: number, job: number): string {
-  return `hsl(${Math.round(210 + index * 137.5 + job * 59) % 360} 68% ${[50, 42, 58][(index + job) % 3]}%)`;
+  return `hsl(${Math.round(210 + index * 137.5 + job * 59) % 360} 68% ${[54, 46, 62][(index + job) % 3]}%)`;
 }
 
 /**
