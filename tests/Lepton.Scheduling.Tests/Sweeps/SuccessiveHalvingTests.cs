@@ -25,7 +25,18 @@ public sealed class SuccessiveHalvingTests
         for (var i = 0; i < 9; i++) Assert.Null(halving.Judge(0, [1.0]));
 
         Assert.Null(halving.Judge(1, [1.0]));
-        Assert.Contains("ranks 3 of 3", halving.Judge(2, [9.0]), StringComparison.Ordinal);
+        Assert.Null(halving.Judge(2, [1.0]));
+        Assert.Null(halving.Judge(3, [1.0]));
+        Assert.Contains("ranks 5 of 5", halving.Judge(4, [9.0]), StringComparison.Ordinal);
+    }
+
+    [Fact]
+    public void At_least_three_tasks_go_on()
+    {
+        var halving = new SuccessiveHalving(Loss);
+        for (var task = 0; task < 3; task++) Assert.Null(halving.Judge(task, [task + 1.0]));
+
+        Assert.Contains("ranks 4 of 4", halving.Judge(3, [4.0]), StringComparison.Ordinal);
     }
 
     [Fact]

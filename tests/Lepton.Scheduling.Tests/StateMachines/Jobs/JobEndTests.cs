@@ -76,12 +76,13 @@ public sealed class JobEndTests
     [Fact]
     public void Scores_of_running_tasks_count_after_a_restart()
     {
-        var group = Group("main", 0, 3);
+        var group = Group("main", 0, 4);
         var rule = new EarlyStopping("loss", false, 1, 3, null);
         var job = Submitted(Spec(group with { Template = group.Template with { EarlyStopping = rule } }));
-        job.WithRows(Row(0, TaskPhase.Leased) with { Rungs = [0.1] }).Restart();
+        job.WithRows([.. Enumerable.Range(0, 3).Select(i => Row(i, TaskPhase.Leased) with { Rungs = [0.1] })])
+            .Restart();
 
-        Assert.IsType<StopEarly>(job.Ask(new JudgeRungs(Some.Task(1), [0.5])));
+        Assert.IsType<StopEarly>(job.Ask(new JudgeRungs(Some.Task(3), [0.5])));
     }
 
     [Fact]
