@@ -16,8 +16,12 @@ public sealed partial class SchedulingFloorsTests
         ["Explaining"] = ["Devices", "Placement", "Queueing"],
         ["Coordinating"] = [],
         ["Balancing"] = ["Placement"],
+        ["Sweeps"] = [],
         ["StateMachines"] =
-            ["Shell", "Devices", "Estimation", "Placement", "Queueing", "Explaining", "Coordinating", "Balancing"],
+        [
+            "Shell", "Devices", "Estimation", "Placement", "Queueing", "Explaining", "Coordinating", "Balancing",
+            "Sweeps",
+        ],
     };
 
     private static readonly string Folder = Path.Combine(House.Root, "src", "Lepton.Scheduling");
