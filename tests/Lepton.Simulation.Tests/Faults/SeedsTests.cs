@@ -49,6 +49,13 @@ public sealed class SeedsTests
         foreach (var result in FaultSimulation.Run(options)) AssertClean(result);
     }
 
+    [Theory]
+    [InlineData(51)]        // Another region has no node left for a set-up that fails.
+    [InlineData(76)]        // A gang fits nowhere without the node on which its set-up has failed.
+    [InlineData(136)]       // A task's room is reserved for its second choice of devices.
+    public void Seeds_in_which_work_once_waited_for_ever_are_clean(int seed) =>
+        AssertClean(FaultSimulation.Run(new SimulationOptions { Seeds = [FaultRates.PlainSeeds + seed] }).Single());
+
     private static void AssertClean(SeedResult result) => Assert.True(result.Clean, FaultReport.Violations(result));
 
     // The copy beside the tests: the compiler's own idea of where sources lie is a placeholder in reproducible builds.

@@ -204,7 +204,10 @@ internal sealed class RoomKeeper
 
             var isMine = mine && room!.CountOn(node.Number) > 0;
             if (onlyMine && !isMine) continue;
-            if (!_rooms.Admits(node.Number, amounts, now.At.Ticks, end, _times, asker.Task, isMine)) continue;
+
+            // Its own room may be for another choice of devices than its first.
+            var asked = isMine ? room!.Amounts : amounts;
+            if (!_rooms.Admits(node.Number, asked, now.At.Ticks, end, _times, asker.Task, isMine)) continue;
             if (!_conflicts.MayStandOn(node, keepers)) continue;
             var choice = _picker.PickHeld(shape, node);
             if (!choice.IsNowhere) return choice;
