@@ -15,6 +15,8 @@ internal static class RegionSpeech
         [typeof(SubmitJob)] = Anybody,
         [typeof(HoldKey)] = Anybody,
         [typeof(CancelJob)] = Anybody,
+        [typeof(KeepJob)] = Anybody,
+        [typeof(AwaitJob)] = Anybody,
         [typeof(CancelOne)] = Anybody,
         [typeof(CancelSome)] = Anybody,
         [typeof(MoveTask)] = Anybody,
@@ -61,6 +63,7 @@ internal static class RegionSpeech
         [typeof(ConfirmGrant)] = (m, speaker) => ((ConfirmGrant)m).Node.Region == speaker,
         [typeof(AttemptStarted)] = (m, speaker) => ((AttemptStarted)m).Node.Region == speaker,
         [typeof(CheckpointKept)] = (m, speaker) => ((CheckpointKept)m).Node.Region == speaker,
+        [typeof(RungsReached)] = (m, speaker) => ((RungsReached)m).Node.Region == speaker,
         [typeof(AttemptEnded)] = (m, speaker) => m is AttemptEnded ended && (ended.Node is { } node ? node.Region == speaker : ended.End.Cause != AttemptEndCause.Completed),
     }.ToFrozenDictionary();
 

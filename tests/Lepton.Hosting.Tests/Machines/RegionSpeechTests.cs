@@ -18,6 +18,7 @@ public sealed class RegionSpeechTests
         typeof(TaskRuns), typeof(TaskSaved), typeof(TaskSettled), typeof(TaskWaits), typeof(Withdraw),
         typeof(DecideRepair), typeof(TakeSettings),
         typeof(AnnounceOutage), typeof(ExtendLease), typeof(AwaitAgent), typeof(PauseGuest),
+        typeof(CallWebhook), typeof(GiveUpSetup), typeof(JudgeRungs),
     ];
 
     [Fact]
