@@ -76,7 +76,16 @@ internal static class StatusCommand
         if (task.TakenFrom is { } from) context.Print.Line($"reused: it ran as {from}");
         if (task.Attempts.Length > 0) context.Print.Table(Grids.Of(task.Attempts, context.Now));
         foreach (var a in task.Attempts) ShowCheckpoints(context, a);
-        foreach (var m in task.Metrics) context.Print.Line(FormattableString.Invariant($"{m.Name} = {m.Value:0.######} (step {m.Step})"));
+        foreach (var m in task.Metrics)
+        {
+            context.Print.Line(m.Name switch
+            {
+                "host.cpu" => FormattableString.Invariant($"{m.Name} = {m.Value:0.##} cpus"),
+                "host.memory" when m.Value is >= 0 and < 1e18 => $"{m.Name} = {Words.Bytes((long)m.Value)}",
+                _ => FormattableString.Invariant($"{m.Name} = {m.Value:0.######} (step {m.Step})"),
+            });
+        }
+
         foreach (var m in task.NonFiniteMetrics ?? Enumerable.Empty<KeyValuePair<string, string>>())
         {
             context.Print.Line($"{m.Key} = {m.Value} (not finite)");

@@ -59,7 +59,11 @@ internal sealed class CheckpointTopic(
     {
         var place = IndexOf(set);
         await using var content = await Open(place, cancel);
-        using var index = await JsonDocument.ParseAsync(content, cancellationToken: cancel);
+
+        // The parser would trust the length of the stream, which is unknown in another region.
+        using var text = new MemoryStream();
+        await content.CopyToAsync(text, cancel);
+        using var index = JsonDocument.Parse(text.ToArray());
         var step = index.RootElement.TryGetProperty("step", out var said) ? said.GetInt64() : 0;
         return new SavedCheckpoint
         {
