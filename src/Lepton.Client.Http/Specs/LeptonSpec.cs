@@ -33,8 +33,23 @@ public sealed record LeptonSpec([property: JsonPropertyOrder(-1)] string Name) :
     /// <summary>Different tasks. What stands beside them is inherited by all.</summary>
     public IReadOnlyList<SpecTask>? Tasks { get; init; }
 
+    /// <summary>How many of <see cref="Tasks"/> run at a time, over all regions.</summary>
+    public int? Parallelism { get; init; }
+
+    public SpecAfter? After { get; init; }
+
+    /// <summary>Names of the webhooks that are called at the job's end.</summary>
+    public IReadOnlyList<string>? Notify { get; init; }
+
     /// <summary>The spec as it is submitted.</summary>
     public string ToJson() => JsonSerializer.Serialize(this, SpecJson.Default.LeptonSpec);
+}
+
+/// <summary>The ids of the jobs that a job waits for.</summary>
+public sealed record SpecAfter(IReadOnlyList<string> Jobs)
+{
+    /// <summary><c>succeeded</c>, the default, or <c>ended</c>.</summary>
+    public string? When { get; init; }
 }
 
 /// <summary>One of several tasks of a job.</summary>
@@ -45,6 +60,16 @@ public sealed record SpecTask([property: JsonPropertyOrder(-1)] string Name) : S
 
     /// <summary>Times every combination of these values.</summary>
     public Dictionary<string, IReadOnlyList<string>>? Grid { get; init; }
+
+    /// <summary>Times each of these sets of values.</summary>
+    public IReadOnlyList<Dictionary<string, string>>? Parameters { get; init; }
+
+    public SpecRandom? Random { get; init; }
+
+    public SpecEarlyStopping? EarlyStopping { get; init; }
+
+    /// <summary>Later steps go on if this many of its tasks succeed. Default: all.</summary>
+    public int? MinSucceeded { get; init; }
 
     /// <summary>Names of tasks that must have succeeded before.</summary>
     public IReadOnlyList<string>? DependsOn { get; init; }
@@ -59,6 +84,8 @@ public abstract record SpecWork
 
     /// <summary><c>artifact:</c> and the SHA-256 of a tar file that the region has.</summary>
     public string? Files { get; init; }
+
+    public SpecSetup? Setup { get; init; }
 
     public SpecResources? Resources { get; init; }
 

@@ -43,6 +43,12 @@ public sealed record SpecRetry
 
     /// <summary>After which ends: <c>nodeLost</c>, <c>exitNonZero</c> and others.</summary>
     public IReadOnlyList<string>? On { get; init; }
+
+    /// <summary>An attempt that ran out of memory is retried with this many times as much.</summary>
+    public double? MemoryFactor { get; init; }
+
+    /// <summary>The most memory that a retry asks for, such as <c>64GiB</c>.</summary>
+    public string? MaxMemory { get; init; }
 }
 
 /// <summary>How a task may be interrupted.</summary>

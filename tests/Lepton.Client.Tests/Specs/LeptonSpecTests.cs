@@ -56,6 +56,25 @@ public sealed class LeptonSpecTests
         Assert.Equal(("Job", 4, 1), (job.Kind, job.Groups[0].Count, job.Groups[1].Count));
     }
 
+    [Fact]
+    public void Says_a_sweep_with_its_environment()
+    {
+        var train = new SpecTask("train")
+        {
+            Run = new() { Script = "true" },
+            Parameters = [new() { ["model"] = "a" }, new() { ["model"] = "b" }],
+            Random = new(5) { Parameters = new() { ["lr"] = new() { LogUniform = [1e-5, 0.1] } } },
+            EarlyStopping = new("loss", "minimize") { MinSteps = 2 },
+            MinSucceeded = 1,
+        };
+
+        var job = Accepted(new LeptonSpec("a") { Setup = new() { Script = "true" }, Parallelism = 3, Tasks = [train] });
+
+        var group = Assert.Single(job.Groups);
+        Assert.Equal((10, 1, 3), (group.Count, group.MinSucceeded, job.Parallelism));
+        Assert.Equal(("loss", SetupKind.Script), (group.Template.EarlyStopping!.Metric, group.Template.Setup!.Kind));
+    }
+
     /// <summary>A new field of specs gets its property here: the manual says that they have the same ones.</summary>
     [Theory]
     [InlineData("Task")]

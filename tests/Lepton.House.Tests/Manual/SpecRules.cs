@@ -19,7 +19,8 @@ internal static class SpecRules
 
     private const string Task = "apiVersion: lepton.dev/v1\nkind: Task\nname: piece\n";
 
-    private static readonly string[] s_regionFields = ["times", "limits", "planning", "retention", "prices", "links", "queues", "signIn", "log"];
+    private static readonly string[] s_regionFields =
+        ["times", "limits", "planning", "retention", "prices", "links", "queues", "signIn", "log", "webhooks"];
 
     public static string? YamlFault(string text)
     {
