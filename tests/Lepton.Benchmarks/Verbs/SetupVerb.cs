@@ -42,7 +42,7 @@ internal static class SetupVerb
             fleet.Keep(
                 Path.Combine(home.FullName, "up.log"), BuiltPrograms.Cli, "up", "--home", home.FullName,
                 "--port", $"{port}", "--silo-port", $"{port + 8}", "--gateway-port", $"{port + 16}",
-                "--regions", "us-east", "--cpus", "8", "--gpus", "H100:8");
+                "--regions", "us-east", "--cpus", "8", "--emulated", "--gpus", "8xH100");
             var node = (await Until(c => lepton.ListNodesAsync(new(), c), IsReady, cancel)).Items[0];
             if (node.Abilities?.Contains("setup:uv") != true) throw new UsageException("uv is not on the PATH.");
             var files = await Upload(http, cancel);
