@@ -234,7 +234,9 @@ public sealed class RegionHost : IAsyncDisposable
             services.AddHostedService<CopyWatch>();
             var history = configuration.Cluster is null ? "history.json" : $"history-{configuration.SiloPort}.json";
             services.AddHostedService(provider => ActivatorUtilities.CreateInstance<HistoryRecorder>(
-                provider, Path.Combine(configuration.DataFolder, history)));
+                provider,
+                Path.Combine(configuration.DataFolder, history),
+                provider.GetRequiredService<ClusterLepton>()));     // With sign-in, ILepton is that of a request.
             services.AddLeptonTelemetry(configuration);
             services.AddSingleton(provider => new SecretKeys(
                 configuration, provider.GetRequiredService<IRegionGateway>(), provider.GetRequiredService<TimeProvider>()));

@@ -44,7 +44,7 @@ public sealed record WebhookEntry
             errors.Check(entries.Take(i).All(e => e.Name != entry.Name), $"{at}.name", entry.Name, "a name of its own");
             var isWeb = Uri.TryCreate(entry.Url.Reveal(), UriKind.Absolute, out var url)
                 && url is { Scheme: "http" or "https", UserInfo: "" };
-            var where = entry.Url.Named is { } name ? $" in the variable {name}" : "";
+            var where = entry.Url.Named is { } variable ? $" in the variable {variable}" : "";
             errors.Check(isWeb, $"{at}.url", entry.Url, $"an http or https address without a user{where}");
             errors.Check(
                 entry.Key() is { Length: >= ShortestSecret },

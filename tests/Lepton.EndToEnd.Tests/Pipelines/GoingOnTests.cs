@@ -79,7 +79,7 @@ public sealed class GoingOnTests(SharedFleet shared)
 
         await desk.Says("checkpoints", job, "--download", desk.In("saved"));
         Assert.Equal("weights\n", await File.ReadAllTextAsync(desk.In("saved/step/model.pt")));
-        Assert.Contains($"starts after job {job}", await desk.Says("explain", next));
+        Assert.Contains($"starts after job {job}", (await desk.Lepton("explain", next)).Output);
 
         await File.WriteAllTextAsync(desk.In("go"), "");
         await desk.Says("wait", next);
