@@ -75,7 +75,7 @@ public sealed class GoingOnTests(SharedFleet shared)
         var next = await desk.Submit("Task", $"after: {job}\nrun: ['true']");
         await desk.Fleet.Eventually("a checkpoint and a sample of its memory", async lepton =>
             !(await lepton.ListCheckpointsAsync(job)).Items.IsEmpty
-            && (await lepton.GetMetricsAsync(job, new())).Names.Contains("host.memory"));
+            && (await lepton.GetMetricsAsync(job, new() { Names = ["host.memory"] })).Series.Length > 0);
 
         await desk.Says("checkpoints", job, "--download", desk.In("saved"));
         Assert.Equal("weights\n", await File.ReadAllTextAsync(desk.In("saved/step/model.pt")));

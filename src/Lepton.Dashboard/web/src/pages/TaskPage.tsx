@@ -9,7 +9,7 @@ import { Command } from "../parts/Command";
 import { Confirm } from "../parts/Confirm";
 import { DeviceCurves, isOfDevice } from "../parts/DeviceCurves";
 import { Facts, Labels } from "../parts/Facts";
-import { HostCurves, isOfHost } from "../parts/HostCurves";
+import { HostCurves } from "../parts/HostCurves";
 import { LastHeard } from "../parts/LastHeard";
 import { LogView } from "../parts/LogView";
 import { Meter } from "../parts/Meter";
@@ -127,19 +127,25 @@ function Curves({ task, now }: { task: TaskDetail; now: number }) {
     undefined,
     isOver(task.state) ? watchTasks : undefined,
   );
+  const host = useLive<TaskSeries>(
+    task.attempt > 0 ? `${taskUrl(task.id)}/metrics?points=300&name=host.cpu&name=host.memory` : null,
+    5000,
+    undefined,
+    isOver(task.state) ? watchTasks : undefined,
+  );
   const events = useLive<Page<FleetEvent>>(
     task.node ? `${api}/events${query({ filter: `node:${task.node}`, limit: 50 })}` : null,
     5000,
   );
   const series = metrics.data?.series ?? [];
-  const [devices, own] = [series.filter(isOfDevice), series.filter((one) => !isOfDevice(one) && !isOfHost(one))];
+  const [devices, own] = [series.filter(isOfDevice), series.filter((one) => !isOfDevice(one))];
   return (
     <>
       <div className="two wide-left">
         <Panel title="Timeline">
           <Timeline task={task} now={now} />
           <Missing of={metrics.data?.missing} />
-          <HostCurves series={series} demand={task.demand} span={lifeOf(task, now)} />
+          <HostCurves series={host.data?.series ?? []} demand={task.demand} span={lifeOf(task, now)} />
           <DeviceCurves series={devices} span={lifeOf(task, now)} events={events.data?.items ?? []} />
           {task.attempts.length > 0 && <Attempts task={task} now={now} />}
         </Panel>

@@ -3,9 +3,6 @@ import { Chart, joined } from "./Chart";
 import { laneLeft, ticks } from "./Timeline";
 import { bytes, figure } from "./words";
 
-/** The agent measures these for the processes of a task. */
-export const isOfHost = (series: MetricSeries) => /^host\.(cpu|memory)$/.test(series.name);
-
 const [mebibyte, gibibyte] = [2 ** 20, 2 ** 30];
 const cores = (value: number) => `${figure(Math.round(value * 100) / 100)} ${value === 1 ? "core" : "cores"}`;
 
