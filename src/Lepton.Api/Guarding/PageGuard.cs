@@ -67,7 +67,8 @@ internal static class PageGuard
     {
         var isEmpty = request.ContentLength is null or 0 && request.ContentType is null
             && !request.Headers.ContainsKey("Transfer-Encoding");
-        return (HttpMethods.IsDelete(request.Method) && isEmpty) || request.HasJsonContentType()
+        var needsPreflight = HttpMethods.IsDelete(request.Method) || HttpMethods.IsPut(request.Method);
+        return (needsPreflight && isEmpty) || request.HasJsonContentType()
             || (BodyReader.IsYaml(request) && TakesYaml(request.Path));
     }
 
