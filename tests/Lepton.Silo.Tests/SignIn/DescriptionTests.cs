@@ -24,7 +24,7 @@ public sealed class DescriptionTests(SignedInFleet fleet) : IClassFixture<Signed
     private static readonly byte[] s_output = "model"u8.ToArray();
     private static readonly string s_hash = Convert.ToHexStringLower(SHA256.HashData(s_output));
 
-    /// <summary>This fleet has no plan, broken GPU, checkpoint, certificates or session: it shows their errors.</summary>
+    /// <summary>Without a plan, broken GPU, checkpoint, certificate or session, these only fail here.</summary>
     private static readonly string[] s_refusedHere =
     [
         "ApplyPlan", "GetPlan", "GetPlanInputs", "GetRepair", "Invite", "MoveTask", "MoveTaskById", "Rebalance",
@@ -139,7 +139,8 @@ public sealed class DescriptionTests(SignedInFleet fleet) : IClassFixture<Signed
             Admin,
             "?dryRun=true",
             JsonBody("""{"region": "us-east", "queues": [{"name": "default"}]}"""));
-        string[] plain = ["CordonNode", "DrainNode", "ResumeNode", "KeepJob", "ReleaseJob", "RetryJob", .. s_refusedHere];
+        string[] plain =
+            ["CordonNode", "DrainNode", "ResumeNode", "KeepJob", "ReleaseJob", "RetryJob", .. s_refusedHere];
         foreach (var id in plain) await api.Call(id, Admin);
     }
 
