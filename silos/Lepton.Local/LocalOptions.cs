@@ -74,7 +74,13 @@ public sealed record LocalOptions
         var cpus = new Option<int>("--cpus") { Description = "Cores that each agent offers.", DefaultValueFactory = _ => Math.Max(2, Environment.ProcessorCount), HelpName = "N" };
 
         var nodes = new Option<int>("--nodes") { Description = "Agents of each region, each a node.", DefaultValueFactory = _ => 1, HelpName = "N" };
-        var devices = new Option<string>("--devices") { Description = "auto: the first node of the first region offers the driver's devices. Or none, or emulated:8xH100 for each agent.", DefaultValueFactory = _ => "auto", HelpName = "WHICH" };
+        var devices = new Option<string>("--devices")
+        {
+            Description = "auto: the first node of the first region offers the driver's devices. "
+                + "Or none, or emulated:8xH100 for each agent.",
+            DefaultValueFactory = _ => "auto",
+            HelpName = "WHICH",
+        };
         var memory = new Option<long?>("--memory")
         {
             Description = "Memory that each agent offers. Default: all for the first node, 4GiB for the others.",
@@ -84,7 +90,12 @@ public sealed record LocalOptions
         var labels = new Option<string[]>("--label") { Description = "A label of every node, or of one: zone=a, n01:zone=a, us-east/n01:zone=a. May be given several times.", HelpName = "KEY=VALUE" };
         var taints = new Option<string[]>("--taint") { Description = "A taint of every node, or of one: team=x:NoSchedule, n01:team=x:NoSchedule. May be given several times.", HelpName = "KEY=VALUE:EFFECT" };
         var root = new RootCommand("Starts several regions of Lepton on this machine, each a cluster of its own, and runs the sample job.");
-        foreach (var option in new Option[] { once, noSample, verbose, home, regions, only, retain, http, silo, gateway, cpus, nodes, devices, memory, labels, taints }) root.Options.Add(option);
+        Option[] all =
+        [
+            once, noSample, verbose, home, regions, only, retain, http, silo, gateway, cpus, nodes, devices, memory,
+            labels, taints,
+        ];
+        foreach (var option in all) root.Options.Add(option);
         root.SetAction((parsed, cancel) =>
         {
             var options = new LocalOptions
@@ -187,8 +198,10 @@ public sealed record LocalOptions
             "T" or "TB" or "Ti" or "TiB" => 40,
             _ => 0,
         };
-        var isNumber = double.TryParse(number, NumberStyles.AllowDecimalPoint, CultureInfo.InvariantCulture, out var count);
-        if (isNumber && shift > 0 && count * (1L << shift) is >= 1 << 20 and <= 1L << 50 and var bytes) return (long)bytes;
+        var isNumber = double.TryParse(
+            number, NumberStyles.AllowDecimalPoint, CultureInfo.InvariantCulture, out var count);
+        if (isNumber && shift > 0 && count * (1L << shift) is >= 1 << 20 and <= 1L << 50 and var bytes)
+            return (long)bytes;
         given.AddError($"--memory '{text}' is not a size from 1MiB to 1024TiB. For example 16GiB.");
         return null;
     }

@@ -68,7 +68,8 @@ internal sealed class Capabilities
             [SpecPlace.Task] = [.. Header, Residency, .. Copies, .. Work],
             [SpecPlace.TaskArray] = [.. Header, Residency, "array.count", "array.first", "array.parallelism", .. Elastic, .. Copies, .. Work],
             [SpecPlace.Gang] = [.. Header, Residency, .. Gang, .. Elastic, .. Work],
-            [SpecPlace.Job] = [.. Header, Residency, "inputs.uri", "inputs.region", "parallelism", .. Inherited, "tasks"],
+            [SpecPlace.Job] =
+                [.. Header, Residency, "inputs.uri", "inputs.region", "parallelism", .. Inherited, "tasks"],
             [SpecPlace.JobTask] =
             [
                 "name", "split.by", "split.of", "split.count", "grid", "dependsOn", .. Sweep, .. Gang, .. Copies,

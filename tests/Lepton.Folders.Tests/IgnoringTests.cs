@@ -63,7 +63,8 @@ public sealed class IgnoringTests
                 "a/.gitignore", string.Join("\r\n", Enumerable.Range(0, chance.Next(0, 3)).Select(_ => Pattern())));
             var git = scratch.Run("git", "ls-files", "-o", "--exclude-standard", "-z").Split(
                 '\0', StringSplitOptions.RemoveEmptyEntries);
-            var found = new FolderWalk(IDisk.OfThisSystem, scratch.Path, []).Find().Where(e => e.Kind == FileKind.File).Select(e => e.Name);
+            var found = new FolderWalk(IDisk.OfThisSystem, scratch.Path, []).Find()
+                .Where(e => e.Kind == FileKind.File).Select(e => e.Name);
             Assert.Equal(git.Order(StringComparer.Ordinal), found.Order(StringComparer.Ordinal));
         }
     }

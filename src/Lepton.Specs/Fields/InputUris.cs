@@ -66,7 +66,8 @@ internal static class InputUris
         if (given[0] != '/' && scope.Context.BaseFolder is not ['/', ..])
         {
             return new TextProblem(
-                "lies on a drive of Windows, which no node has.", "Send it with `files`, or give its path on the nodes.");
+                "lies on a drive of Windows, which no node has.",
+                "Send it with `files`, or give its path on the nodes.");
         }
 
         // The folder of the spec file is checked as well: what is stored must be readable again without it.

@@ -93,7 +93,8 @@ internal sealed class Planner(JobDocument document, SplitScope scope)
         SweepChecks.Check(task, scope);
         CheckRegions(task);
         DeviceChecks.Check(task, document.Kind == SpecKind.Job, scope);
-        if (task.Work.Elastic is not null || task.Work.Gang?.MinAvailable is not null) ElasticChecks.Check(task, (document.Array?.Parallelism ?? document.Parallelism) is not null, scope);
+        if (task.Work.Elastic is not null || task.Work.Gang?.MinAvailable is not null)
+            ElasticChecks.Check(task, (document.Array?.Parallelism ?? document.Parallelism) is not null, scope);
         if (task.Work.Disconnect is { Then: OnDisconnect.Stop, For: not null })
         {
             var own = task.Path.Field("disconnect").Field("for");

@@ -111,7 +111,8 @@ internal sealed class Splitter(JobDocument document, SplitScope scope)
 
     private static long CharsOf(WorkDocument work) =>
         (work.Run?.Command?.Sum(a => (long)a.Length) ?? 0) + (work.Run?.Script?.Length ?? 0)
-        + (work.Setup?.Script?.Length ?? 0) + SumOf(work.Run?.Env) + SumOf(work.Labels) + (work.Outputs?.Sum(o => (long)o.Length) ?? 0);
+        + (work.Setup?.Script?.Length ?? 0) + SumOf(work.Run?.Env) + SumOf(work.Labels)
+        + (work.Outputs?.Sum(o => (long)o.Length) ?? 0);
 
     private static long SumOf(ValueList<Named<string>>? map) =>
         map?.Sum(e => (long)e.Name.Length + e.Value.Length) ?? 0;

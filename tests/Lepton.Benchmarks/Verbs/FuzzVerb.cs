@@ -7,7 +7,10 @@ using Lepton.Tests.Shared.Fuzzing;
 
 namespace Lepton.Benchmarks.Verbs;
 
-/// <summary><c>fuzz</c>: the spec reader and the converter against broken files by seed; exit code 1 and the texts where something does not hold.</summary>
+/// <summary>
+/// <c>fuzz</c>: the spec reader and the converter against broken files by seed; exit code 1 and the texts where
+/// something does not hold.
+/// </summary>
 internal static partial class FuzzVerb
 {
     private const int ShownFailures = 10;

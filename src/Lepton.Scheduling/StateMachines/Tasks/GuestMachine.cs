@@ -157,7 +157,10 @@ public sealed partial class GuestMachine(TaskId task, RegionId self, RegionSetti
         (_running, _placed, _restored, _force, _stopWhy) = (false, false, false, false, null);
         effects.Drop(static (_, message) => message is GuestWaits);
         effects.Save();
-        effects.Send(Address.Of(order.Node!.Value), new Offer(row.Attempt, run, order.RegionEpoch) { Devices = order.Devices }, SendMode.Owed);
+        effects.Send(
+            Address.Of(order.Node!.Value),
+            new Offer(row.Attempt, run, order.RegionEpoch) { Devices = order.Devices },
+            SendMode.Owed);
     }
 
     /// <summary>The owner judges the scores. Should they be lost here, the next rung brings them again.</summary>
