@@ -14,7 +14,10 @@ public sealed class JobLifeTests
         var store = new WatchedStore(new MemoryRegionStore());
         await using var region = await RegionCluster.Start(store);
         await using var agent = new InstantAgent(region.Grains);
-        var submit = SomeJob.Array("A1", 200);
+
+        // All tasks fit at once. Room that is used twice may be offered before the node has freed it, and a refused
+        // offer costs two more writes.
+        var submit = SomeJob.Array("A1", 200, milliCpu: 40);
         Assert.IsType<JobAccepted>(await region.Ask(submit.Job, submit));
 
         var job = await region.Ended(submit.Job);
