@@ -13,6 +13,7 @@ using Lepton.Regions.Settings;
 using Lepton.Regions.SignIn;
 using Lepton.Regions.Silos;
 using Lepton.Regions.Telemetry;
+using Lepton.Regions.Tunnels;
 using Microsoft.AspNetCore.Builder;
 using Microsoft.AspNetCore.Hosting;
 using Microsoft.Extensions.DependencyInjection;
@@ -103,6 +104,7 @@ public sealed class RegionHost : IAsyncDisposable
                 app.MapLeptonData();
                 app.MapLeptonMetrics();
                 app.MapSecrets();
+                app.MapTunnels();
                 app.MapLeptonDashboard();
             }
 
@@ -242,11 +244,13 @@ public sealed class RegionHost : IAsyncDisposable
                 configuration, provider.GetRequiredService<IRegionGateway>(), provider.GetRequiredService<TimeProvider>()));
             services.AddHostedService(provider => provider.GetRequiredService<SecretKeys>());
             services.AddSingleton<TaskSecrets>();
+            services.AddTunnels(configuration);
         }
 
         builder.Host.UseOrleans(silo =>
         {
             silo.UseLeptonCluster(configuration, identity, start);
+            if (configuration.Cluster is not null) OtherSilos.Announce(silo, configuration.Http.Port);
             if (configuration.SignIn is { Required: true })
             {
                 silo.GuardGrains(configuration);

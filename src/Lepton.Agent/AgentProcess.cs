@@ -14,6 +14,7 @@ using Lepton.Agent.Options;
 using Lepton.Agent.Processes;
 using Lepton.Agent.Repairs;
 using Lepton.Agent.Teams;
+using Lepton.Agent.Tunnels;
 using Lepton.Identity;
 using Lepton.Linux;
 using Lepton.Model;
@@ -156,6 +157,8 @@ internal static class AgentProcess
         _ = new KeeperWatch(keepers, loop.KeeperIsSilent, log).Run(ends.Token);
         if (disk is not null) _ = new DiskWatch(disk, options.KeepFree!.Value, log).Run(ends.Token);
         await using var metrics = await MetricsEndpoint.Start(options.MetricsPort, devices, options.Node, log);
+        var routes = new TunnelRoutes();
+        await using var tunnels = new TunnelDialer(options.Node, way.Tunnels, routes.Serve, loggers);
         AgentEvents.Begins(log, options.Node, options.Capacity, adopted);
 
         var asks = new LeaveAsks(TimeProvider.System);

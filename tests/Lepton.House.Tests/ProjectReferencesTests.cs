@@ -18,6 +18,7 @@ public sealed class ProjectReferencesTests
         ["Lepton.Hosting"] = ["Lepton.Model", "Lepton.Contracts", "Lepton.Specs", "Lepton.Linux", "Lepton.Identity", "Lepton.Links"],
         ["Lepton.Identity"] = [],
         ["Lepton.Links"] = ["Lepton.Identity"],
+        ["Lepton.Door"] = ["Lepton.Model", "Lepton.Links"],
         ["Lepton.Linux"] = [],
         ["Lepton.Folders"] = ["Lepton.Linux"],
         ["Lepton.Client"] = ["Lepton.Client.Http", "Lepton.Gateway"],
@@ -33,12 +34,21 @@ public sealed class ProjectReferencesTests
         ],
         ["Lepton.Sample"] = [],
         ["Lepton.Grains"] = ["Lepton.Model", "Lepton.Contracts", "Lepton.Scheduling"],
-        ["Lepton.Regions"] = ["Lepton.Grains", "Lepton.Hosting", "Lepton.Api", "Lepton.Dashboard", "Lepton.Gateway", "Lepton.Linux", "Lepton.Identity", "Lepton.Links"],
+        ["Lepton.Regions"] =
+        [
+            "Lepton.Grains", "Lepton.Hosting", "Lepton.Api", "Lepton.Dashboard", "Lepton.Door", "Lepton.Gateway",
+            "Lepton.Linux", "Lepton.Identity", "Lepton.Links",
+        ],
         ["Lepton.Silo"] = ["Lepton.Regions"],
         ["Lepton.Local"] = ["Lepton.Regions", "Lepton.Silo", "Lepton.Agent", "Lepton.Sample"],
     };
 
-    private static readonly string[] OrleansFree = ["Lepton.Client.Http", "Lepton.Optimising", "Lepton.Scheduling", "Lepton.Simulation", "Lepton.Specs", "Lepton.Cuda", "Lepton.Cuda.Managed", "Lepton.Linux", "Lepton.Identity", "Lepton.Links", "Lepton.Folders", "Lepton.Api", "Lepton.Dashboard", "Lepton.Cli", "Lepton.Sample"];
+    private static readonly string[] OrleansFree =
+    [
+        "Lepton.Client.Http", "Lepton.Optimising", "Lepton.Scheduling", "Lepton.Simulation", "Lepton.Specs",
+        "Lepton.Cuda", "Lepton.Cuda.Managed", "Lepton.Linux", "Lepton.Identity", "Lepton.Links", "Lepton.Door",
+        "Lepton.Folders", "Lepton.Api", "Lepton.Dashboard", "Lepton.Cli", "Lepton.Sample",
+    ];
 
     public static TheoryData<string> Projects() => [.. Allowed.Keys];
 

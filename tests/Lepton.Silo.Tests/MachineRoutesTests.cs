@@ -15,6 +15,7 @@ public sealed class MachineRoutesTests
         ["GET machines/authority"] = (200, 200, 200, 200),
         ["GET machines/fleet"] = (401, 200, 200, 200),
         ["GET machines/removed"] = (401, 204, 204, 204),
+        ["GET machines/tunnel"] = (401, 400, 400, 403),     // The request asks for no upgrade.
         ["POST machines/join"] = (200, 200, 200, 200),
         ["POST machines/messages"] = (401, 401, 200, 200),
         ["POST machines/renew"] = (401, 401, 200, 200),

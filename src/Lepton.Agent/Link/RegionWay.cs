@@ -1,5 +1,6 @@
 using Lepton.Agent.Data;
 using Lepton.Agent.Options;
+using Lepton.Agent.Tunnels;
 using Lepton.Contracts;
 using Lepton.Identity;
 using Lepton.Links;
@@ -19,6 +20,8 @@ internal sealed class RegionWay : IAsyncDisposable
 
     public INodeLink Link { get; }
 
+    public required TunnelTarget Tunnels { get; init; }
+
     /// <summary>The region had sign-in when this machine joined it.</summary>
     public bool JoinedWithSignIn { get; private init; }
 
@@ -29,7 +32,11 @@ internal sealed class RegionWay : IAsyncDisposable
         if (options.Membership is not { } membership)
         {
             var orleans = new OrleansNodeLink(options.Node, options.Gateway!, loggers);
-            return new RegionWay(orleans, orleans, ofSeries => new RegionData(options.Node.Region, options.Data!, orleans.Key, ofSeries));
+            return new RegionWay(
+                orleans, orleans, ofSeries => new RegionData(options.Node.Region, options.Data!, orleans.Key, ofSeries))
+            {
+                Tunnels = new TunnelTarget(options.Data!, plain => new KeyedHandler(orleans.Key, plain)),
+            };
         }
 
         var log = loggers.CreateLogger("agent");
@@ -45,6 +52,7 @@ internal sealed class RegionWay : IAsyncDisposable
         return new RegionWay(link, link, ofSeries => new RegionData(options.Node.Region, address, http, ofSeries), new CertificateRenewal(papers, http, address, log))
         {
             JoinedWithSignIn = first.Text.JoinedWithSignIn,
+            Tunnels = new TunnelTarget(address, http.Over, papers),
         };
     }
 

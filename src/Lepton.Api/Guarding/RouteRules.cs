@@ -115,6 +115,7 @@ internal static class RouteRules
         POST    machines/join                                       anyone
         POST    machines/renew                                      machine
         POST    machines/messages                                   machine
+        GET     machines/tunnel                                     machine
         GET     machines/fleet                                      machine
 
         HEAD    data/artifacts/{sha256}                             sender

@@ -82,6 +82,7 @@ public sealed partial class RoutesTests(SignedInFleet fleet)
     private static bool May(string role, string method, string pattern)
     {
         if (pattern is "sign-in/approve" or "metrics") return role != Nobody;
+        if (pattern == "machines/tunnel") return role == Machine;
         if (pattern == "sign-in/team") return false;        // there is no choice of teams to make
         if (s_open.Contains(pattern) || !(pattern.StartsWith("api/", StringComparison.Ordinal) || pattern.StartsWith("data/", StringComparison.Ordinal))) return true;
         if (role == Nobody) return false;
