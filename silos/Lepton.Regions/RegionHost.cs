@@ -105,6 +105,7 @@ public sealed class RegionHost : IAsyncDisposable
                 app.MapLeptonMetrics();
                 app.MapSecrets();
                 app.MapTunnels();
+                app.MapSessions();
                 app.MapLeptonDashboard();
             }
 
@@ -164,6 +165,8 @@ public sealed class RegionHost : IAsyncDisposable
         // Log lines are remarks; what a person asked for goes to stdout.
         logging.Services.Configure<ConsoleLoggerOptions>(o => o.LogToStandardErrorThreshold = LogLevel.Trace);
         logging.SetMinimumLevel(Enum.Parse<LogLevel>(level, ignoreCase: true));
+        // YARP warns of each caller who leaves. What else goes wrong there is in the answer.
+        logging.AddFilter("Yarp", LogLevel.Error);
         if (level != "error") return;
         // Orleans reports each message that a stopping silo turns away as an error; for a person at a terminal these are none.
         logging.AddFilter("Orleans", LogLevel.Critical);

@@ -20,6 +20,7 @@ internal static class ApiDescription
             WireEnums.AddTo(document);
             SpecBodies.AddTo(document);
             DataOperations.AddTo(document);
+            SessionOperations.AddTo(document);
             RouteSecurity.AddTo(document);
             AddTables(document);
             return Task.CompletedTask;

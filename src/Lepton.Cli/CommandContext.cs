@@ -23,6 +23,8 @@ internal sealed class CommandContext(Terminal terminal, Printer printer, TimePro
     /// <summary>The server; commands that need none never ask for it.</summary>
     public ILepton Lepton => _lepton ??= new HttpLepton(Http, time) { Token = Token };
 
+    public Client.Http.WebSocketOpener WebSockets => field ??= new(Http, Token, time);
+
     /// <summary>The API key that is shown to the server, and to other regions of its fleet; null: none.</summary>
     public string? Token => TokenOf();
 

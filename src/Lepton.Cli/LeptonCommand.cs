@@ -54,6 +54,7 @@ internal static class LeptonCommand
                 RunCommand.Create(runner), SubmitCommand.Create(runner), ValidateCommand.Create(runner), StatusCommand.Create(runner), TasksCommand.Create(runner),
                 ConvertCommand.Create(runner),
                 JobsCommand.Create(runner), LogsCommand.Create(runner),
+                ExecCommand.Create(runner), PortForwardCommand.Create(runner), NotebookCommand.Create(runner),
                 OutputsCommand.Create(runner), DownloadCommand.Create(runner),
                 CompareCommand.Create(runner),
                 WaitCommand.Create(runner), CancelCommand.Create(runner), RetryCommand.Create(runner),
@@ -87,6 +88,7 @@ internal static class LeptonCommand
     {
         foreach (var error in ParseErrors.Of(parsed)) await terminal.Error.WriteLineAsync(Harmless.Text($"error: {error}"));
         await terminal.Error.WriteLineAsync($"  See {ParseErrors.PathOf(parsed.CommandResult.Command)} --help.");
-        return parsed.CommandResult.Command.Name == ProgramWords.Command ? ProgramRun.OwnFailure : ExitCodes.Usage;
+        var runsProgram = parsed.CommandResult.Command.Name is ProgramWords.Command or ExecCommand.Name;
+        return runsProgram ? ProgramRun.OwnFailure : ExitCodes.Usage;
     }
 }

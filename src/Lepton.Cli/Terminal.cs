@@ -7,12 +7,12 @@ namespace Lepton.Cli;
 internal sealed class Terminal : IDisposable
 {
     private static readonly UTF8Encoding Utf8 = new(encoderShouldEmitUTF8Identifier: false);
-    private readonly Stream _out;
+    private readonly Stream _out, _error;
 
     public Terminal(Stream input, Stream output, Stream error, bool isTerminal, int width, Func<string, string?> environment)
     {
         In = input;
-        _out = output;
+        (_out, _error) = (output, error);
         // What is waited for at one time writes as it comes.
         Out = TextWriter.Synchronized(new StreamWriter(output, Utf8) { NewLine = "\n" });
         Error = TextWriter.Synchronized(new StreamWriter(error, Utf8) { NewLine = "\n", AutoFlush = true });
@@ -79,6 +79,13 @@ internal sealed class Terminal : IDisposable
         await Out.FlushAsync(cancel);
         await _out.WriteAsync(bytes, cancel);
         await _out.FlushAsync(cancel);
+    }
+
+    /// <summary>Writes bytes to stderr as they are.</summary>
+    public async Task RawError(ReadOnlyMemory<byte> bytes, CancellationToken cancel)
+    {
+        await _error.WriteAsync(bytes, cancel);
+        await _error.FlushAsync(cancel);
     }
 
     public void Dispose()

@@ -1,6 +1,7 @@
 using System.Diagnostics;
 using Lepton.Client;
 using Lepton.Client.Wire;
+using Lepton.EndToEnd.Tests.Sessions;
 using Lepton.Tests.Shared;
 
 namespace Lepton.EndToEnd.Tests;
@@ -47,6 +48,7 @@ public sealed class HttpsFailoverTests : IAsyncDisposable
         await using var app = region.App(1, admin.Token);
         await Fleet.Eventually(
             "an app to come in", app, async c => (await c.GetJobAsync(job)).Name == "runs-on", () => region.Output);
+        await SessionsComeFromAnotherRegionAndEndWithTheirKey(region, job);
 
         region.Signal(0, Programs.SigKill);
         await region.Exit(0);
@@ -61,6 +63,7 @@ public sealed class HttpsFailoverTests : IAsyncDisposable
         // The silo that is gone may have been the only one to hear that the task runs: the agent tells it anew.
         await region.Eventually(
             "the task to run on", 1, async c => (await c.GetTaskAsync($"{job}/0")).State == "Running");
+        Assert.Equal("n01", await OpenCommand.InTask(region.Server(1), job, "echo $LEPTON_NODE", admin.Token));
         await File.WriteAllTextAsync(go, "");
 
         await region.Eventually("both jobs to end", 1, async c => TaskStates.IsJobOver((await c.GetJobAsync(job)).State) && TaskStates.IsJobOver((await c.GetJobAsync(later!)).State));
@@ -76,6 +79,24 @@ public sealed class HttpsFailoverTests : IAsyncDisposable
         using var limit = new CancellationTokenSource(Fleet.Patience);
         await person.WaitForExitAsync(limit.Token);
         Assert.True(person.ExitCode == 0, await person.StandardError.ReadToEndAsync(limit.Token));
+    }
+
+    private static async Task SessionsComeFromAnotherRegionAndEndWithTheirKey(SeveralSilos region, string job)
+    {
+        var (east, west) = (region.Client(0), region.NeighbourServer!);
+        var key = await east.CreateKeyAsync(new NewApiKey { Role = AccessRoles.Submitter });
+        await Fleet.Eventually(
+            "the other region to know the key and the task",
+            new HttpLepton(west, key.Token),
+            async c => (await c.GetTaskAsync(job)).State == "Running",
+            () => region.Output);
+        using var session = new OpenCommand(west, ["exec", job, "sh", "-c", "echo in; sleep 600"], key: key.Token);
+        Assert.Equal("in", await session.Line());
+
+        await east.RevokeKeyAsync(key.Key.Id);
+
+        Assert.Equal(125, await session.Exit);
+        Assert.Contains("The connection broke", session.Errors, StringComparison.Ordinal);
     }
 
     /// <summary><c>lepton</c> at the https address, as on another machine: with a key, and the authority's certificate.</summary>

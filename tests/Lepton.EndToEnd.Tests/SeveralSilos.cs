@@ -80,6 +80,10 @@ internal sealed class SeveralSilos : IAsyncDisposable
 
     public ILepton Client(int silo, TimeSpan? timeout = null) => Client("data", Port(silo, 2), timeout);
 
+    public Uri Server(int silo) => new($"http://127.0.0.1:{Port(silo, 2)}");
+
+    public Uri? NeighbourServer { get; private set; }
+
     /// <summary>An Orleans client as in the private network. The first silo has no such address.</summary>
     public OrleansLepton App(int silo, string key) => new(Region, $"127.0.0.{silo + 1}:{Port(silo, 1)}", key)
     {
@@ -123,6 +127,7 @@ internal sealed class SeveralSilos : IAsyncDisposable
             """);
         _agents.Add(Run(Programs.Silo, file, "--join", invitation));
         await Key(name);
+        NeighbourServer = new Uri($"http://127.0.0.1:{ports + 2}");
         return Client(name, ports + 2);
     }
 

@@ -23,6 +23,13 @@ public sealed class SeveralSilosTests
         Assert.Equal("both", (await region.Client(1).GetJobAsync(job)).Name);
         await region.Eventually("tasks to run on both nodes", 1, async c =>
             (await c.ListTasksAsync(new TaskFilter { Job = job, States = ["Running"], Limit = 10 })).Items.Select(t => t.Node).Distinct().Count() == 2);
+        // Each agent was given one silo, and has dialled the other too.
+        var running = await region.Client(1).ListTasksAsync(new TaskFilter { Job = job, States = ["Running"] });
+        foreach (var task in running.Items.DistinctBy(task => task.Node))
+        {
+            var other = region.Server(task.Node == "us-east/n0" ? 1 : 0);
+            Assert.Equal(task.Id, await Sessions.OpenCommand.InTask(other, task.Id, "echo $LEPTON_TASK_ID"));
+        }
 
         region.Signal(0, Programs.SigKill);
         await region.Exit(0);

@@ -30,7 +30,7 @@ public sealed class ProjectReferencesTests
         ["Lepton.Cli"] =
         [
             "Lepton.Client.Http", "Lepton.Gateway", "Lepton.Model", "Lepton.Contracts", "Lepton.Specs", "Lepton.Simulation", "Lepton.Linux", "Lepton.Folders", "Lepton.Cuda", "Lepton.Local",
-            "Lepton.Identity",
+            "Lepton.Identity", "Lepton.Links",
         ],
         ["Lepton.Sample"] = [],
         ["Lepton.Grains"] = ["Lepton.Model", "Lepton.Contracts", "Lepton.Scheduling"],

@@ -22,6 +22,9 @@ internal static class TunnelEndpoint
     {
         services.AddSingleton(provider => new NodeTunnels(
             OtherSilos.IdOf(provider.GetRequiredService<ILocalSiloDetails>().SiloAddress)));
+        services.AddHttpForwarder();
+        services.AddSingleton<SessionRelay>();
+        services.AddSingleton<SessionRouter>();
         if (configuration.Cluster is not null) services.AddHostedService<OtherSilos>();
     }
 

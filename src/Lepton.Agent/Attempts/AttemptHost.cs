@@ -1,6 +1,7 @@
 using System.Collections.Concurrent;
 using System.Diagnostics.CodeAnalysis;
 using Lepton.Agent.Runners;
+using Lepton.Agent.Sessions;
 using Lepton.Model;
 
 namespace Lepton.Agent.Attempts;
@@ -24,6 +25,10 @@ internal sealed class AttemptHost(AttemptTools tools, IAttemptReports reports) :
            where !run.Value.IsOver
            select (run.Key, run.Value.Home),
     ];
+
+    /// <summary>Returns null if this agent does not have the attempt with this id.</summary>
+    public AttemptSessions? SessionsOf(string attempt) =>
+        _runs.FirstOrDefault(run => run.Key.ToString() == attempt).Value?.Sessions;
 
     public void Start(Assignment assignment)
     {
@@ -112,6 +117,7 @@ internal sealed class AttemptHost(AttemptTools tools, IAttemptReports reports) :
                 adopt(assignment, execution.StartedAt, null);
                 if (New(assignment, folder) is not { } run) continue;
                 run.Pauses.Follow(execution);
+                run.Sessions.Follow(execution);
                 Background(() => run.Adopt(execution));
             }
             else

@@ -26,6 +26,7 @@ internal sealed partial class AttemptRun
                 .ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
             if (execution.Exited.IsCompleted) break;
             Pauses.Look();
+            Sessions.Save();
             var rungs = _metrics.Rungs.Length;
             if (ReadMetrics()) reports.Reported(Attempt, _metrics.Values);
             if (_metrics.Rungs.Length > rungs) reports.Reached(Attempt, _metrics.Rungs);

@@ -7,6 +7,7 @@ using Lepton.Agent.Logs;
 using Lepton.Agent.Metrics;
 using Lepton.Agent.Processes;
 using Lepton.Agent.Runners;
+using Lepton.Agent.Sessions;
 using Lepton.Model;
 
 namespace Lepton.Agent.Attempts;
@@ -46,6 +47,8 @@ internal sealed partial class AttemptRun(
 
     public AttemptPauses Pauses { get; } = new(assignment.Attempt, folder, tools, reports);
 
+    public AttemptSessions Sessions { get; } = new(assignment, folder, tools);
+
     /// <summary>Its end was reported: nothing of it lives.</summary>
     public bool IsOver { get; private set; }
 
@@ -59,6 +62,7 @@ internal sealed partial class AttemptRun(
         if (_stopped.IsCancellationRequested) return Stopped(null, null);
         var execution = await start();
         Pauses.Follow(execution);
+        Sessions.Follow(execution);
         var startedAt = tools.Clock.GetUtcNow();
         reports.Started(Attempt, startedAt);
         return await Supervised(execution, startedAt);
@@ -160,6 +164,7 @@ internal sealed partial class AttemptRun(
             }
 
             var workload = await new Preparation(tools).Prepare(assignment, folder, _stopped.Token);
+            Sessions.Prepared(workload);
             return await runner.Prepare(workload, _stopped.Token);
         }
         catch (Exception) when (_stopped.IsCancellationRequested)
@@ -207,6 +212,7 @@ internal sealed partial class AttemptRun(
         _metrics.Inherit(Checkpoints.Earlier.Metrics);
         await Follow(execution);
         var endedAt = tools.Clock.GetUtcNow();
+        await Sessions.End();
         var seen = await execution.Collect();
         await ReleaseDevices(endedAt);
         var hasNoResults = folder.HasNoResults();

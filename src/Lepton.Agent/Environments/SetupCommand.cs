@@ -29,8 +29,11 @@ internal static class SetupCommand
         }
 
         if (!held.WasReady) AddBuild(run.Template, hasOwnHome, variables);
-        return ["/bin/sh", "-c", s_enter, "sh", .. run.IsSetupOnly ? [] : command];
+        return Enter(run.IsSetupOnly ? [] : command);
     }
+
+    /// <summary>The command needs the variables that <see cref="Wrap"/> has added.</summary>
+    public static List<string> Enter(IEnumerable<string> command) => ["/bin/sh", "-c", s_enter, "sh", .. command];
 
     private static void AddBuild(TaskTemplate template, bool hasOwnHome, IDictionary<string, string> variables)
     {

@@ -49,10 +49,10 @@ internal static unsafe partial class NativeProcesses
     }
 
     /// <summary>Waits for one child and reaps it; its exit code, or -1 when there is no such child.</summary>
-    public static int WaitFor(int pid)
+    public static int WaitFor(int pid, bool reap = true)
     {
         var info = stackalloc int[32];
-        while (WaitId(OneChild, pid, info, Exited) != 0)
+        while (WaitId(OneChild, pid, info, Exited | (reap ? 0 : Leave)) != 0)
         {
             if (Marshal.GetLastPInvokeError() != Interrupted) return -1;
         }

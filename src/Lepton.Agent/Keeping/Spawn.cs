@@ -10,7 +10,7 @@ namespace Lepton.Agent.Keeping;
 internal static unsafe partial class Spawn
 {
     private const int DefaultSignals = 4, SignalMask = 8, NewSession = 0x80;
-    private const int WriteCreateAppend = 1 | 0x40 | 0x400;
+    private const int ReadWrite = 2, WriteCreateAppend = 1 | 0x40 | 0x400;
     private const int ReadableForAll = 0x1b6;        // less the umask
 
     /// <summary>First descriptor behind the three that every program has.</summary>
@@ -31,6 +31,7 @@ internal static unsafe partial class Spawn
     /// <param name="handed">A descriptor that it gets as <see cref="Handed"/>; negative: none.</param>
     /// <param name="pid">The new process.</param>
     /// <param name="pipe">A descriptor that gets output and errors in the place of the log.</param>
+    /// <param name="streams">Takes the place of log and pipe, and gives the program an input.</param>
     public static int Start(
         string file,
         IReadOnlyList<string> arguments,
@@ -39,7 +40,8 @@ internal static unsafe partial class Spawn
         string log,
         int handed,
         out int pid,
-        int? pipe = null)
+        int? pipe = null,
+        Streams? streams = null)
     {
         if (!s_changesFolder)
         {
@@ -51,10 +53,20 @@ internal static unsafe partial class Spawn
         InitActions(actions);
         try
         {
-            AddOpen(actions, 0, "/dev/null", 0, 0);
-            if (pipe is { } output) AddDup2(actions, output, 1);
-            else AddOpen(actions, 1, log, WriteCreateAppend, ReadableForAll);
-            AddDup2(actions, 1, 2);
+            if (streams is not null)
+            {
+                // The first terminal that the leader of a new session opens becomes its controlling terminal.
+                if (streams.Terminal is { } terminal) AddOpen(actions, 0, terminal, ReadWrite, 0);
+                for (var i = 0; i < Handed; i++) AddDup2(actions, streams.Descriptors[i], i);
+            }
+            else
+            {
+                AddOpen(actions, 0, "/dev/null", 0, 0);
+                if (pipe is { } output) AddDup2(actions, output, 1);
+                else AddOpen(actions, 1, log, WriteCreateAppend, ReadableForAll);
+                AddDup2(actions, 1, 2);
+            }
+
             if (handed >= 0) AddDup2(actions, handed, Handed);
             if (s_changesFolder) AddChangeFolder(actions, folder);
             var texts = Texts(arguments, environment);
@@ -138,4 +150,7 @@ internal static unsafe partial class Spawn
 
     [LibraryImport("libc", EntryPoint = "posix_spawn_file_actions_addchdir_np", StringMarshalling = StringMarshalling.Utf8)]
     private static partial void AddChangeFolder(byte* actions, string path);
+
+    /// <summary>The descriptors for stdin, stdout and stderr, and the path of the terminal that they lead to.</summary>
+    internal sealed record Streams(int[] Descriptors, string? Terminal);
 }

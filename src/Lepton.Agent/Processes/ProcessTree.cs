@@ -36,6 +36,8 @@ internal readonly record struct ProcessTree(ProcessIdentity Leader, string Mark)
         }
     }
 
+    public List<int> Pids() => Members([this]);
+
     private static string? PidNamespaceOf(int pid)
     {
         try

@@ -1,14 +1,20 @@
+using Lepton.Agent.Attempts;
+using Lepton.Agent.Sessions;
+using Lepton.Links;
 using Microsoft.AspNetCore.Http;
 
 namespace Lepton.Agent.Tunnels;
 
 /// <summary>Dispatches the requests that silos send through tunnels. The silo has authorised each of them.</summary>
-internal sealed class TunnelRoutes
+internal sealed class TunnelRoutes(AttemptHost attempts)
 {
-#pragma warning disable CA1822
     public Task Serve(HttpContext context)
-#pragma warning restore CA1822
     {
+        if (context.Request.Headers[SessionSocket.AttemptHeader] is [{ } attempt])
+        {
+            return SessionRoutes.Serve(context, attempt, attempts.SessionsOf(attempt));
+        }
+
         context.Response.StatusCode = StatusCodes.Status404NotFound;
         return Task.CompletedTask;
     }

@@ -15,6 +15,19 @@ internal sealed class AuditTrail(RequestDelegate next, IAuditLog log)
     /// <summary>Says what a call was about where its address does not.</summary>
     public static void IsAbout(HttpContext context, string target) => context.Items[s_target] = target;
 
+    /// <summary>Notes a call that is still open, with the target that <see cref="IsAbout"/> has named.</summary>
+    public static void NoteNow(HttpContext context, int status) => context.RequestServices.GetService<IAuditLog>()?.Add(
+        new AuditNote(
+            context.RequestServices.GetService<CallerSlot>()?.Caller,
+            $"{context.Connection.RemoteIpAddress}",
+            CallOf(context),
+            TargetOf(context),
+            status,
+            null));
+
+    /// <summary>The call has gone as <see cref="NoteNow"/> said, and needs no second entry.</summary>
+    public static void IsNoted(HttpContext context) => context.Items.Remove(s_target);
+
     public async Task InvokeAsync(HttpContext context)
     {
         try

@@ -86,6 +86,8 @@ internal static class RouteRules
         DELETE  api/v1/tasks/{id}                                   submitter
         POST    api/v1/tasks/{job}/{index:int}:move                 submitter
         POST    api/v1/tasks/{id}:move                              submitter
+        GET     api/v1/tasks/{job}/{index:int}/exec                 submitter
+        GET     api/v1/tasks/{job}/{index:int}/ports/{port:int}     submitter
 
         POST    api/v1/nodes/{region}/{name}:cordon                 operator
         POST    api/v1/nodes/{region}/{name}:drain                  operator

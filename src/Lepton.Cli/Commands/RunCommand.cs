@@ -63,7 +63,7 @@ internal static class RunCommand
     /// <summary>
     /// What the server takes. Without files and changes it alone judges the spec: reading it here would cost time.
     /// </summary>
-    private static async Task<(string Json, bool SendsNothing)> Spec(
+    public static async Task<(string Json, bool SendsNothing)> Spec(
         CommandContext context, RunAsked asked, string[] changes)
     {
         // In a folder that the node has already, the command finds its files there.
@@ -108,7 +108,7 @@ internal static class RunCommand
     /// <summary>
     /// Whoever loses patience meanwhile still learns whether there is a job, if the answer comes soon.
     /// </summary>
-    private static async Task<SubmitAccepted> Submit(CommandContext context, string json, string? given)
+    public static async Task<SubmitAccepted> Submit(CommandContext context, string json, string? given)
     {
         var key = given ?? IdempotencyKey.NewFor((await context.Lepton.GetVersionAsync(context.Cancel)).Region);
         var (says, hint) = await Submitting.InDoubt(context, key, json);

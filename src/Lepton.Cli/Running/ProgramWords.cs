@@ -1,4 +1,5 @@
 using System.CommandLine;
+using Lepton.Cli.Commands;
 
 namespace Lepton.Cli.Running;
 
@@ -16,11 +17,12 @@ internal static class ProgramWords
     /// <summary>The same words, with <c>--</c> before the program.</summary>
     public static IReadOnlyList<string> Marked(IReadOnlyList<string> words, Command root)
     {
-        var at = root;
+        var (at, needsTask) = (root, false);
         for (var i = 0; i < words.Count; i++)
         {
             var word = words[i];
             if (word == Dashes) return words;
+            if (at.Name == ExecCommand.Name && (word is "-it" or "-ti")) continue;
             if (word.Length > 1 && word[0] == '-')
             {
                 var options = at.Options.Concat(root.Options);
@@ -31,8 +33,13 @@ internal static class ProgramWords
             }
             else if (at == root)
             {
-                if (word != Command) return words;
-                at = root.Subcommands.Single(c => c.Name == Command);
+                if (word is not (Command or ExecCommand.Name)) return words;
+                at = root.Subcommands.Single(c => c.Name == word);
+                needsTask = word == ExecCommand.Name;
+            }
+            else if (needsTask)
+            {
+                needsTask = false;
             }
             else
             {

@@ -80,7 +80,25 @@ internal sealed class RunOptions
         }
     }
 
-    public RunAsked Read(ParseResult parsed) => new(parsed.GetRequiredValue(_command))
+    /// <summary>Adds the options that describe one task, for a command that brings its own program.</summary>
+    public void AddOfOneTaskTo(Command command)
+    {
+        foreach (var option in (ReadOnlySpan<Option>)
+            [
+                _gpus, _cpus, _memory, _time, _name, _queue, _priority, _regions, _env, _labels, _image, _workdir,
+                _files, _outputs, _setup, _setupFrom,
+            ])
+        {
+            command.Options.Add(option);
+        }
+
+        _name.Description = $"Name of the job. Default: {command.Name}.";
+        _files.Description = "Folder to upload with the job. Default: none, or this one with --setup.";
+    }
+
+    public RunAsked Read(ParseResult parsed) => Read(parsed, parsed.GetRequiredValue(_command));
+
+    public RunAsked Read(ParseResult parsed, IReadOnlyList<string> program) => new(program)
     {
         Name = parsed.GetValue(_name),
         Gpus = parsed.GetValue(_gpus),

@@ -11,9 +11,10 @@ namespace Lepton.Client.Http;
 /// </summary>
 internal sealed class Retrying(HttpClient http, TimeProvider time)
 {
-    private const int Tries = 4;
     private static readonly TimeSpan LongestWait = TimeSpan.FromSeconds(5);
     private static readonly TimeSpan BrokenPause = TimeSpan.FromMilliseconds(200);
+
+    public int Tries { get; init; } = 4;
 
     /// <summary>Shown with each request; null: none.</summary>
     /// <remarks>Files that hold a key end with a new line.</remarks>
@@ -43,7 +44,8 @@ internal sealed class Retrying(HttpClient http, TimeProvider time)
                 using var message = request();
                 if (Token is { } token) message.Headers.Authorization = new AuthenticationHeaderValue("Bearer", token);
                 var response = await http.SendAsync(message, HttpCompletionOption.ResponseHeadersRead, cancel);
-                if (response.IsSuccessStatusCode) return response;
+                if (response is { IsSuccessStatusCode: true } or { StatusCode: HttpStatusCode.SwitchingProtocols })
+                    return response;
                 using (response) problem = await ProblemOf(response, cancel);
                 if (problem.Problem.Status is not (429 or 503) || problem.RetryAfter is not { } wait || wait > LongestWait || attempt >= Tries)
                 {

@@ -40,6 +40,12 @@ internal sealed class NodeTunnels(string silo)
     /// <summary>Upgrades the request and holds the tunnel until it ends. The caller has checked the node.</summary>
     public async Task Hold(HttpContext context, NodeId node, CancellationToken ends)
     {
+        if (ends.IsCancellationRequested)
+        {
+            context.Response.StatusCode = StatusCodes.Status503ServiceUnavailable;
+            return;
+        }
+
         var told = _silos;
         context.Response.Headers[TunnelProtocol.SilosHeader] = told;
         if (TunnelSilo.Read(context.Request.Headers[TunnelProtocol.ReachedHeader]).Any(reached => reached.Id == silo))

@@ -21,6 +21,8 @@ public sealed class PodmanRunnerTests : RunnerContract
         }
     });
 
+    internal static Task<(string Program, bool HasInit)> Podman => s_podman.Value;
+
     private protected override async Task<Bench> NewBench()
     {
         var (program, hasInit) = await s_podman.Value;

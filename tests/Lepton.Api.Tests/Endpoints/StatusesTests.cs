@@ -21,6 +21,7 @@ public sealed class StatusesTests : IAsyncLifetime
             .. from path in JsonDocument.Parse(body).RootElement.GetProperty("paths").EnumerateObject()
                where !path.Name.StartsWith("/data/", StringComparison.Ordinal)      // Only a region maps these.
                from method in path.Value.EnumerateObject()
+               where !method.Value.GetProperty("responses").TryGetProperty("101", out _)    // And the WebSockets.
                select (HttpMethod.Parse(method.Name), path.Name, Described(method.Value)),
         ];
         Assert.True(_operations.Count > 20);

@@ -24,12 +24,12 @@ public sealed class DescriptionTests(SignedInFleet fleet) : IClassFixture<Signed
     private static readonly byte[] s_output = "model"u8.ToArray();
     private static readonly string s_hash = Convert.ToHexStringLower(SHA256.HashData(s_output));
 
-    /// <summary>Without a plan, broken GPU, checkpoint, certificate or session, these only fail here.</summary>
+    /// <summary>Without a plan, broken GPU, checkpoint, certificate, session or WebSocket, these fail here.</summary>
     private static readonly string[] s_refusedHere =
     [
         "ApplyPlan", "GetPlan", "GetPlanInputs", "GetRepair", "Invite", "MoveTask", "MoveTaskById", "Rebalance",
         "RejectPlan", "RemoveNode", "RemoveRegion", "RepairNode", "RollBackPlan", "SignOut",
-        "ReadCheckpointFile", "ReadCheckpointFileById",
+        "ReadCheckpointFile", "ReadCheckpointFileById", "ExecInTask", "ForwardTaskPort",
     ];
 
     private string Admin => fleet.OwnerKey(SignedInFleet.East);

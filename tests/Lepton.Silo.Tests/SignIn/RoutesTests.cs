@@ -99,6 +99,8 @@ public sealed partial class RoutesTests(SignedInFleet fleet)
             || (path is "nodes/{region}/{name}" or "regions/{region}" && method is "DELETE") ? AccessRoles.Admin
             : path.EndsWith("/repair", StringComparison.Ordinal)
             || path.StartsWith("plans", StringComparison.Ordinal) || path.StartsWith("grains", StringComparison.Ordinal) ? AccessRoles.Operator
+            : path.EndsWith("/exec", StringComparison.Ordinal) || path.EndsWith("{port:int}", StringComparison.Ordinal)
+                ? AccessRoles.Submitter
             : reads ? AccessRoles.Viewer
             : path.StartsWith("nodes", StringComparison.Ordinal) || path.StartsWith("rebalancing", StringComparison.Ordinal) ? AccessRoles.Operator
             : AccessRoles.Submitter;

@@ -43,6 +43,21 @@ public sealed class CgroupTreeTests
     }
 
     [Fact]
+    public async Task The_command_of_a_session_enters_the_group_of_its_task()
+    {
+        await using var bench = new Bench(cgroups: Tree);
+        await using var desk = await Sessions.SessionDesk.Of(bench.Host);
+        var task = bench.Assignment(["sh", "-c", "echo up >up; exec sleep 600"]);
+        bench.Host.Start(task);
+        await bench.Reports.HasStarted(task.Attempt);
+        await Within.Line(bench.InTask(task.Attempt, "work/up"));
+
+        var parent = await desk.Output(task.Attempt, "echo $PPID");
+
+        Assert.Equal(parent.Trim(), Read(bench.Tools.Cgroups!.Of(task.Attempt), "cgroup.procs"));
+    }
+
+    [Fact]
     public async Task A_kill_of_the_kernel_in_the_group_is_told_as_out_of_memory()
     {
         await using var bench = new Bench(cgroups: Tree);
