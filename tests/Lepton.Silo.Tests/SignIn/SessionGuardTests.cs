@@ -19,7 +19,7 @@ public sealed class SessionGuardTests(SignedInFleet fleet) : IClassFixture<Signe
     [Fact]
     public async Task Only_submitters_of_the_team_are_let_in_and_the_audit_log_has_them()
     {
-        var ada = await fleet.Key("submitter", "vision");
+        var ada = await fleet.Key("submitter", "default");
         await using var node = new PlayedNode(fleet, new NodeId(new RegionId(SignedInFleet.West), "n01"));
         await SignedInFleet.Eventually("the node to be known", async () =>
             (await fleet.As(ada.Token).ListRegionsAsync()).Items.Any(region => region.State == "Ready"));
@@ -29,9 +29,9 @@ public sealed class SessionGuardTests(SignedInFleet fleet) : IClassFixture<Signe
         (string Token, int Status, string Why)[] refused =
         [
             ((await fleet.Key("submitter", "nlp")).Token, 404, "is not known"),
-            ((await fleet.Key("viewer", "vision")).Token, 403, "needs the role submitter"),
-            ((await fleet.Key("admin", "platform")).Token, 403, "belongs to team vision"),
-            ((await fleet.Key("submitter", "vision", "night")).Token, 403, "queue night only"),
+            ((await fleet.Key("viewer", "default")).Token, 403, "needs the role submitter"),
+            ((await fleet.Key("admin", "platform")).Token, 403, "belongs to team default"),
+            ((await fleet.Key("submitter", "default", "night")).Token, 403, "queue night only"),
             (fleet.Services(SignedInFleet.West).GetRequiredService<IMachineKey>().Token!, 403, "region us-east owns"),
         ];
 
@@ -44,8 +44,10 @@ public sealed class SessionGuardTests(SignedInFleet fleet) : IClassFixture<Signe
             }
         }
 
-        var own = await Open($"/api/v1/tasks/{job}/0/exec?command=id", ada.Token, SignedInFleet.East);
-        Says(503, "eu-west/n01 has no tunnel", own);
+        // The other region does not know the owner's key, so that one is passed on in the region's own name.
+        var admitted = ((string[])[ada.Token, fleet.OwnerKey(SignedInFleet.East)])
+            .Select(token => Open($"/api/v1/tasks/{job}/0/exec?command=id", token, SignedInFleet.East));
+        Assert.All(await Task.WhenAll(admitted), answer => Says(503, "eu-west/n01 has no tunnel", answer));
         var auditor = fleet.As(refused[2].Token);
         var filter = new AuditFilter { Who = ada.Key.Name, Call = "ExecInTask", Outcomes = ["Done"] };
         await SignedInFleet.Eventually("both regions to note the session", async () =>
