@@ -52,9 +52,11 @@ internal static class CompareCommand
         var job = await context.Lepton.GetJobAsync(asked.Id, context.Cancel);
         var tasks = new List<ComparedTask>();
         var filter = new TaskFilter { Job = job.Id, Limit = ListLimits.Longest };
+        TaskComparison? first = null;
         do
         {
             var page = await context.Lepton.CompareAsync(filter, context.Cancel);
+            first ??= page;
             tasks.AddRange(page.Items);
             filter = filter with { Cursor = page.NextCursor };
         }
@@ -62,7 +64,7 @@ internal static class CompareCommand
 
         // The only task of a job is named without its group.
         if (tasks is [var only] && job.Groups is [var group]) tasks = [only with { Name = $"{job.Name}/{group.Name}" }];
-        var comparison = new Comparison(tasks, Ranked(tasks, asked));
+        var comparison = new Comparison(tasks, Ranked(tasks, first, asked));
         var picksBest = asked.Top is not null && !asked.Csv && context.Print.Kind == OutputKind.Name;
         if (picksBest) RequireBest(context, comparison);
         Compared[] shown = [.. comparison.Tasks.Take(asked.Top ?? (asked.Csv || !context.Print.ForPeople ? int.MaxValue : UsuallyShown))];
@@ -85,7 +87,7 @@ internal static class CompareCommand
         context.Print.Warn($"no task has succeeded with a finite {comparison.Ranking?.Metric ?? "metric"}");
     }
 
-    private static Ranking? Ranked(IReadOnlyList<ComparedTask> tasks, Asked asked)
+    private static Ranking? Ranked(IReadOnlyList<ComparedTask> tasks, TaskComparison first, Asked asked)
     {
         var metrics = Ranking.MetricsOf(tasks);
         if (asked.By is { } by && !metrics.Contains(by))
@@ -94,7 +96,7 @@ internal static class CompareCommand
             throw new UsageException($"--by '{by}' is not a metric of this job.", known);
         }
 
-        return Ranking.Of(tasks, asked.By, asked.HighestFirst);
+        return Ranking.Of(tasks, first, asked.By, asked.HighestFirst);
     }
 
     private static void Show(CommandContext context, Comparison comparison, Compared[] tasks)

@@ -52,6 +52,9 @@ public sealed record TaskComparison
     /// <summary><c>minimize</c> or <c>maximize</c> for each metric whose name tells which end is good.</summary>
     public ImmutableSortedDictionary<string, string>? Goals { get; init; }
 
+    /// <summary>The metric by which the job stops tasks early, with its goal among the others. Absent: none.</summary>
+    public string? Objective { get; init; }
+
     public required ImmutableArray<ComparedTask> Items { get; init; }
 
     /// <summary>How the items are ranked. Absent: they are not sorted by <c>best</c> or by a metric.</summary>

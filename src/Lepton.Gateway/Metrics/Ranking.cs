@@ -29,6 +29,14 @@ internal sealed record Ranking(string Metric, bool HighestFirst, bool IsGuess = 
         return new Ranking(metric, direction ?? false, direction is null);
     }
 
+    /// <summary>Takes the metric and the goal that a job has named for early stopping, before any guess.</summary>
+    public static Ranking? Of(IEnumerable<ComparedTask> tasks, TaskComparison page, string? by, bool? highestFirst)
+    {
+        by ??= page.Objective;
+        if (by is not null && by == page.Objective) highestFirst ??= page.Goals?.GetValueOrDefault(by) == "maximize";
+        return Of(tasks, by, highestFirst);
+    }
+
     /// <summary>The best first. Equal tasks keep their order.</summary>
     public IReadOnlyList<ComparedTask> Order(IEnumerable<ComparedTask> tasks)
     {

@@ -1,3 +1,4 @@
+using Lepton.Client.Services;
 using Lepton.Gateway;
 using Lepton.Gateway.Environments;
 
@@ -57,7 +58,7 @@ internal sealed class CallerTopics(ServerState state, Caller caller, SignedIn? s
 
     public MetricTopic Metrics => new(state.Fleet, Served, Stores, Settings.Series);
 
-    public CompareTopic Comparisons => new(Stores, TaskLists);
+    public CompareTopic Comparisons => new(Stores, TaskLists, state.Asker);
 
     public OutputTopic Outputs => new(
         state.Directory, state.Asker, state.Outputs, Finder, Reader, Served, Settings.Contents);
@@ -69,6 +70,16 @@ internal sealed class CallerTopics(ServerState state, Caller caller, SignedIn? s
     public QueueTopic Queues => new(state.Directory, state.Asker);
 
     public SecretTopic Secrets => new(caller, state.Directory, state.Time, state.Asker);
+
+    public ServiceTopic Services => new(
+        caller,
+        state.Directory,
+        state.Time,
+        state.Asker,
+        Own,
+        Submits,
+        new ServiceRegions(state.Directory, state.Fleet, StartCheck),
+        new ServiceMap(state.Directory, Settings.ServicePages));
 
     public SettingsTopic RegionSettings => new(caller, state.Directory, state.Asker, Peers, Settings.RegionSettings);
 

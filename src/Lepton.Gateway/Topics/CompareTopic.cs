@@ -3,11 +3,12 @@ using System.Globalization;
 using Lepton.Client.Metrics;
 using Lepton.Client.Wire;
 using Lepton.Contracts;
+using Lepton.Model;
 
 namespace Lepton.Client.Cluster;
 
 /// <summary>Puts tasks side by side with their parameters and metrics, and ranks them.</summary>
-internal sealed class CompareTopic(AttemptStores attemptStores, TaskListTopic taskLists)
+internal sealed class CompareTopic(AttemptStores attemptStores, TaskListTopic taskLists, MachineAsker asker)
 {
     private const string Best = "best";
 
@@ -29,7 +30,7 @@ internal sealed class CompareTopic(AttemptStores attemptStores, TaskListTopic ta
 
         var unsorted = filter with { Sort = null, Cursor = null, Limit = ListLimits.Longest };
         var page = await Listed(unsorted, cancel);
-        var (all, missing) = (page.Items.ToList(), page.Missing);
+        var (all, missing, first) = (page.Items.ToList(), page.Missing, page);
         while (page.Total <= RankedHereAtMost && page.NextCursor is { } next)
         {
             page = await Listed(unsorted with { Cursor = next }, cancel);
@@ -37,12 +38,12 @@ internal sealed class CompareTopic(AttemptStores attemptStores, TaskListTopic ta
             missing ??= page.Missing;
         }
 
-        var ranking = Ranking.Of(all, sort.Of, sort.Of is null ? null : sort.IsDescending);
+        var ranking = Ranking.Of(all, first, sort.Of, sort.Of is null ? null : sort.IsDescending);
         if (page.NextCursor is not null) return await RankedByRegions(filter, ranking, cancel);
 
         var ranked = ranking?.Order(all) ?? all;
         var (from, end) = (Offset(filter.Cursor), Offset(filter.Cursor) + (long)filter.Limit);
-        return Of(ranked) with
+        return With(Of(ranked), first.Objective, first.Goals?.GetValueOrDefault(first.Objective ?? "")) with
         {
             Items = [.. ranked.Skip(from).Take(filter.Limit)],
             Ranking = ranking?.ToWire(ranked.Count > 0 ? ranked[0] : null),
@@ -65,7 +66,8 @@ internal sealed class CompareTopic(AttemptStores attemptStores, TaskListTopic ta
         var items = new ComparedTask[page.Items.Length];
         var options = new ParallelOptions { MaxDegreeOfParallelism = ReadAtATime, CancellationToken = cancel };
         await Parallel.ForAsync(0, items.Length, options, async (i, c) => items[i] = await Compared(page.Items[i], c));
-        return Of(items) with
+        var rule = filter.Job is null ? null : await EarlyStoppingOf(items, cancel);
+        return With(Of(items), rule?.Metric, rule?.Maximize == true ? "maximize" : "minimize") with
         {
             NextCursor = page.NextCursor,
             Total = page.Total,
@@ -73,6 +75,24 @@ internal sealed class CompareTopic(AttemptStores attemptStores, TaskListTopic ta
             Missing = page.Missing,
         };
     }
+
+    /// <summary>
+    /// Returns null unless the tasks are of one job, whose groups agree on a metric that was reported.
+    /// </summary>
+    private async Task<EarlyStopping?> EarlyStoppingOf(ComparedTask[] items, CancellationToken cancel)
+    {
+        if (items.Select(item => item.Id.Split('/')[0]).Distinct().ToList() is not [var id]) return null;
+        if (!JobId.TryParse(id, out var job)) return null;
+        var known = await asker.Try<JobDescription>(Address.Of(job), new DescribeJob(job), cancel);
+        var rules = (known?.Spec.Groups ?? []).Select(group => group.Template.EarlyStopping).OfType<EarlyStopping>();
+        return rules.DistinctBy(rule => (rule.Metric, rule.Maximize)).ToList() is [var only]
+            && Ranking.MetricsOf(items).Contains(only.Metric)
+                ? only
+                : null;
+    }
+
+    private static TaskComparison With(TaskComparison page, string? objective, string? goal) =>
+        objective is null ? page : page with { Objective = objective, Goals = page.Goals!.SetItem(objective, goal!) };
 
     private static TaskComparison Of(IReadOnlyList<ComparedTask> items) => new()
     {

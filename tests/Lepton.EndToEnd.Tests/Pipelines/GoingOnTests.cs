@@ -1,4 +1,5 @@
 using System.Text.Json;
+using Lepton.Client;
 using Lepton.EndToEnd.Tests.Answers;
 
 namespace Lepton.EndToEnd.Tests.Pipelines;
@@ -43,6 +44,10 @@ public sealed class GoingOnTests(SharedFleet shared)
         Assert.Equal(0.9, results.RootElement[3].GetProperty("metrics").GetProperty("loss").GetDouble());
         Assert.Contains("5 of 6 succeeded (1 stopped early), 1 failed", await desk.Says("status", job));
         Assert.Contains("StoppedEarly", await desk.Says("compare", job));
+        // By its name alone, acc would be taken before loss.
+        Assert.Contains("lowest loss first", (await desk.Lepton("compare", job)).Error);
+        var ranked = await desk.Fleet.Client().CompareAsync(new TaskFilter { Job = job, Sort = "best" });
+        Assert.Equal(("loss", "loss", false), (ranked.Objective, ranked.Ranking!.Metric, ranked.Ranking.HighestFirst));
     }
 
     [Fact]
