@@ -23,6 +23,28 @@ groups:
         annotations:
           summary: "{{ $value }} regions do not hear {{ $labels.peer }}."
           description: "Its jobs cannot be reached, and it gets no work. Check its silo and the network."
+      - alert: LeptonServiceLacksReplicas
+        expr: max by (region, team, service) (lepton_service_replicas_desired - lepton_service_replicas_ready) > 0
+        for: 30m
+        labels: { severity: warning }
+        annotations:
+          summary: "{{ $labels.team }}/{{ $labels.service }} lacks {{ $value }} replicas in {{ $labels.region }}."
+          description: "They find no room, or do not get ready. Run `lepton service status`."
+      - alert: LeptonServiceFailing
+        expr: max by (region, team, service) (lepton_service_failures) >= 3
+        labels: { severity: critical }
+        annotations:
+          summary: "Replicas of {{ $labels.team }}/{{ $labels.service }} keep failing in {{ $labels.region }}."
+          description: "`lepton service status` says why the last one failed."
+      - alert: LeptonServiceRequestsFail
+        expr: >-
+          sum by (team, service) (rate(lepton_service_latency_seconds_count{outcome=~"error|refused"}[5m]))
+          / sum by (team, service) (rate(lepton_service_latency_seconds_count[5m])) > 0.05
+        for: 5m
+        labels: { severity: critical }
+        annotations:
+          summary: "More than 5 % of the requests for {{ $labels.team }}/{{ $labels.service }} fail or are refused."
+          description: "Run `lepton service status`. Refusals need more replicas, and errors the replicas' logs."
       - alert: LeptonCertificateNotRenewed
         expr: min by (region) (lepton_certificate_renewal_seconds) < 0
         for: 2h

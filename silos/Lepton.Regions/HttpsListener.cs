@@ -1,6 +1,7 @@
 using System.Net;
 using Lepton.Hosting;
 using Lepton.Identity;
+using Lepton.Regions.Serving;
 using Microsoft.AspNetCore.Builder;
 using Microsoft.AspNetCore.Hosting;
 using Microsoft.AspNetCore.Server.Kestrel.Core;
@@ -17,7 +18,8 @@ internal static class HttpsListener
 
     private static readonly TimeSpan s_pingAnswerWithin = TimeSpan.FromSeconds(3);
 
-    public static void Add(WebApplicationBuilder builder, IPEndPoint at, RegionIdentity identity)
+    public static void Add(
+        WebApplicationBuilder builder, IPEndPoint at, RegionIdentity identity, ServiceCertificate? services = null)
     {
         var log = new Seldom();
         builder.WebHost.UseKestrelHttpsConfiguration();
@@ -35,7 +37,8 @@ internal static class HttpsListener
             // Asked for each connection: a renewed certificate is shown from the next one on.
             listen.UseHttps(new TlsHandshakeCallbackOptions
             {
-                OnConnection = connection => ValueTask.FromResult(MachineTls.Server(
+                OnConnection = connection => ValueTask.FromResult(
+                    services?.For(connection.ClientHelloInfo.ServerName) ?? MachineTls.Server(
                     identity.Papers.Now,
                     identity.Nodes.Certificate,
                     connection.ClientHelloInfo.ServerName,

@@ -9,6 +9,7 @@ using Lepton.Hosting.Webhooks;
 using Lepton.Identity;
 using Lepton.Links;
 using Lepton.Regions.Secrets;
+using Lepton.Regions.Serving;
 using Lepton.Regions.Settings;
 using Lepton.Regions.SignIn;
 using Lepton.Regions.Silos;
@@ -80,7 +81,12 @@ public sealed class RegionHost : IAsyncDisposable
         var builder = WebApplication.CreateSlimBuilder(new WebApplicationOptions { ContentRootPath = AppContext.BaseDirectory, Args = [] });
         AddLogging(builder.Logging, configuration.Log);
         builder.WebHost.ConfigureKestrel(k => k.Listen(System.Net.IPAddress.Loopback, configuration.Http.Port));
-        if (identity is not null) HttpsListener.Add(builder, configuration.Https.At(configuration.Public!), identity);
+        if (identity is not null)
+        {
+            var pages = configuration.Services is { Certificate: not null } own ? new ServiceCertificate(own) : null;
+            HttpsListener.Add(builder, configuration.Https.At(configuration.Public!), identity, pages);
+        }
+
         // The process decides when to stop, and in which order.
         builder.Services.AddSingleton<IHostLifetime, ProcessLifetime>();
         builder.Services.Configure<HostOptions>(o => o.ShutdownTimeout = ShutdownLimit);
@@ -101,6 +107,7 @@ public sealed class RegionHost : IAsyncDisposable
             {
                 app.MapLeptonApi();
                 if (configuration.SignIn is { Required: true, Issuer: not null }) app.MapIssuer();
+                if (configuration.SignIn is { Required: true }) app.MapDoorSignIn();
                 app.MapLeptonData();
                 app.MapLeptonMetrics();
                 app.MapSecrets();
@@ -197,6 +204,7 @@ public sealed class RegionHost : IAsyncDisposable
             services.AddHostedService(provider => provider.GetRequiredService<NewStoreWatch>());
         }
 
+        if (!configuration.IsSeatOnly) services.AddDoor(configuration);
         services.AddLeptonApi();
         services.AddSingleton(provider =>
         {
@@ -220,6 +228,7 @@ public sealed class RegionHost : IAsyncDisposable
                 Streams = provider.GetKeyedService<IStreamProvider>(IWatchGrain.Provider),
                 MemoryFile = Path.Combine(configuration.DataFolder, configuration.Cluster is null ? "peers.json" : $"peers-{configuration.SiloPort}.json"),
                 Keys = provider.GetService<KeyBook>(),
+                ServicePages = DoorServices.PagesOf(configuration),
                 TeamArtifacts = configuration.SignIn is not { Required: true }
                     ? null
                     : (endpoint, team, hashes, cancel) => endpoint.Region == configuration.Id

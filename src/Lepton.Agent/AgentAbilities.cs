@@ -17,7 +17,7 @@ internal static class AgentAbilities
         Ability.MemoryGrowth,
         Ability.Results,
         Ability.Script,
-        Ability.Secrets,
+        Ability.Secrets, Ability.Service,
         Ability.Setup,
         Ability.SetupMicromamba,
         Ability.SetupUv,

@@ -58,6 +58,8 @@ internal sealed class AgentLoop : IAttemptReports, IDeviceNews
     public void Reached(AttemptId attempt, ImmutableArray<double> rungs) =>
         Post((_, fx) => _machine.Reached(attempt, rungs, fx));
 
+    public void Ready(AttemptId attempt, bool isReady) => Post((_, fx) => _machine.Ready(attempt, isReady, fx));
+
     public void HasEnvironments(ImmutableArray<string> keys) => Post((_, fx) => _machine.HasEnvironments(keys, fx));
 
     public void Saved(AttemptId attempt, KeptCheckpoint checkpoint) =>
@@ -92,6 +94,7 @@ internal sealed class AgentLoop : IAttemptReports, IDeviceNews
             {
                 Devices = assignment.Devices,
                 Disconnect = assignment.Run.Disconnect,
+                Drain = template.Replica?.Drain ?? default,
                 Paused = paused,
                 PausedSince = pausedSince,
             };

@@ -157,7 +157,7 @@ internal static class AgentProcess
         _ = new KeeperWatch(keepers, loop.KeeperIsSilent, log).Run(ends.Token);
         if (disk is not null) _ = new DiskWatch(disk, options.KeepFree!.Value, log).Run(ends.Token);
         await using var metrics = await MetricsEndpoint.Start(options.MetricsPort, devices, options.Node, log);
-        var routes = new TunnelRoutes(host);
+        var routes = new TunnelRoutes(tools.Replicas, host.SessionsOf);
         await using var tunnels = new TunnelDialer(options.Node, way.Tunnels, routes.Serve, loggers);
         AgentEvents.Begins(log, options.Node, options.Capacity, adopted);
 

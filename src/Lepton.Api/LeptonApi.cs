@@ -73,6 +73,7 @@ public static class LeptonApi
         CostEndpoints.Map(api);
         HistoryEndpoint.Map(api);
         SecretEndpoints.Map(api);
+        ServiceEndpoints.Map(api);
         if (app.ServiceProvider.GetService<ICallers>() is null) return app;
         SignInEndpoints.Map(app);
         ApproveEndpoints.Map(app, api);

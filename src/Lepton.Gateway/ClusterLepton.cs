@@ -116,6 +116,13 @@ public sealed class ClusterLepton : ILepton
         init => _state.Settings = _state.Settings with { MemoryFile = value };
     }
 
+    /// <summary>The address below whose host each service has one of its own. If null, they have none.</summary>
+    public Uri? ServicePages
+    {
+        get => _state.Settings.ServicePages;
+        init => _state.Settings = _state.Settings with { ServicePages = value };
+    }
+
     /// <summary>Opens the connections to the APIs of other regions. If null, they are plain HTTP clients.</summary>
     public Func<RegionEndpoint, HttpClient>? PeerConnections
     {
@@ -306,6 +313,31 @@ public sealed class ClusterLepton : ILepton
 
     public Task<Page<QueueDetail>> ListQueuesAsync(string? region = null, CancellationToken cancel = default) =>
         _topics.Queues.ListQueuesAsync(region, cancel);
+
+    public Task<ServiceDetail> ApplyServiceAsync(string specJson, CancellationToken cancel = default) =>
+        _topics.Services.ApplyServiceAsync(specJson, cancel);
+
+    public Task<Page<ServiceDetail>> ListServicesAsync(string? team = null, CancellationToken cancel = default) =>
+        _topics.Services.ListServicesAsync(team, cancel);
+
+    public Task<ServiceDetail> GetServiceAsync(string name, string? team = null, CancellationToken cancel = default) =>
+        _topics.Services.GetServiceAsync(name, team, cancel);
+
+    public Task<ServiceDetail> ScaleServiceAsync(
+        string name, ServiceScale scale, string? team = null, CancellationToken cancel = default) =>
+        _topics.Services.ScaleServiceAsync(name, scale, team, cancel);
+
+    public Task<ServiceDetail> RestartServiceAsync(
+        string name, string? team = null, CancellationToken cancel = default) =>
+        _topics.Services.RestartServiceAsync(name, team, cancel);
+
+    public Task<ServiceDetail> RollBackServiceAsync(
+        string name, int? revision = null, string? team = null, CancellationToken cancel = default) =>
+        _topics.Services.RollBackServiceAsync(name, revision, team, cancel);
+
+    public Task<ServiceDetail> RemoveServiceAsync(
+        string name, string? team = null, CancellationToken cancel = default) =>
+        _topics.Services.RemoveServiceAsync(name, team, cancel);
 
     public Task<SecretDetail> SetSecretAsync(NewSecret secret, CancellationToken cancel = default) =>
         _topics.Secrets.SetSecretAsync(secret, cancel);

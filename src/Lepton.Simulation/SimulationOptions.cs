@@ -24,6 +24,9 @@ public sealed record SimulationOptions
     /// <summary>Lines of the trace that a violation shows. Default 30.</summary>
     public int TraceLines { get; init; } = 30;
 
+    /// <summary>People also create, update and remove services, whose load rises and falls.</summary>
+    public bool WithServices { get; init; }
+
     /// <summary>Makes the planted bug of a run; null = none. Only tests plant bugs.</summary>
     public Func<Sabotage>? Plant { get; init; }
 

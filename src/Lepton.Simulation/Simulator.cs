@@ -34,12 +34,20 @@ internal sealed class Simulator
     public SeedResult Run()
     {
         _world.Start();
+        var services = _options.WithServices ? _world.UseServices() : null;
+        services?.Start();
         while (_world.Queue.Steps < _options.StepsAtLeast && Clean && _world.Queue.RunNext())
         {
         }
 
         _world.Faults.Calm();
         _world.Client.SubmitNoMore();
+        if (services is not null)
+        {
+            Settle(services, services.Calm);
+            Settle(services, services.RemoveAll);
+        }
+
         var bound = _world.Queue.Now + _options.QuietBound.Ticks;
         var ending = new Ending(_world);
         while (Clean && !ending.IsReached())
@@ -82,6 +90,7 @@ internal sealed class Simulator
         new NewestCheckpoint(world),
         new StaysPut(world),
         new ElasticSizes(world),
+        new ServicesServe(world),
     ];
 
     private void RunFor(long ticks)
@@ -89,6 +98,22 @@ internal sealed class Simulator
         var until = _world.Queue.Now + ticks;
         while (_world.Queue.Now < until && Clean && _world.Queue.RunNext())
         {
+        }
+    }
+
+    private void Settle(ServiceUsers services, Action change)
+    {
+        change();
+        // A pause after failed replicas lasts up to five minutes.
+        var bound = _world.Queue.Now + (_options.QuietBound + TimeSpan.FromMinutes(5)).Ticks;
+        var settling = new ServiceSettling(_world, services);
+        while (Clean && settling.Unsettled() is { } why)
+        {
+            if (_world.Queue.Now >= bound)
+            {
+                _world.Violate(Rules.ServicesSettle, $"Long after the last fault, {why}.", "chat");
+            }
+            RunFor(Second);
         }
     }
 

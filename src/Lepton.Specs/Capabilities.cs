@@ -10,6 +10,7 @@ internal enum SpecPlace
     Gang,
     Job,
     JobTask,
+    Service,
 }
 
 /// <summary>
@@ -61,6 +62,19 @@ internal sealed class Capabilities
         "earlyStopping.minSteps", "earlyStopping.reduction", "earlyStopping.maxSteps", "minSucceeded",
     ];
 
+    /// <summary>A replica has no end of its own, and its service replaces it.</summary>
+    private static readonly ImmutableArray<string> Service =
+    [
+        "apiVersion", "kind", "name", "queue", "priority", Residency, "gang.size", "run.command", "run.script",
+        "run.interpreter", "preemption.graceSeconds", "disconnect.for",
+        .. Inherited.Where(path => path.Split('.') is ["labels" or "files" or "run" or "resources" or "setup", ..]
+            or ["placement", not ("ordered" or "spread"), ..]),
+        "replicas.min", "replicas.max", "replicas.target", "replicas.scaleDownAfter", "ready.path", "ready.within",
+        "requests.limit", "requests.wait", "requests.maxWaiting", "requests.drain", "requests.route",
+        "requests.deadline", "requests.idempotent", "requests.hedgeAfter", "requests.maxBody", "update.unavailable",
+        "update.steady", "access",
+    ];
+
     /// <summary>What this server supports.</summary>
     public static readonly Capabilities Server = new(
         new Dictionary<SpecPlace, ImmutableArray<string>>
@@ -70,6 +84,7 @@ internal sealed class Capabilities
             [SpecPlace.Gang] = [.. Header, Residency, .. Gang, .. Elastic, .. Work],
             [SpecPlace.Job] =
                 [.. Header, Residency, "inputs.uri", "inputs.region", "parallelism", .. Inherited, "tasks"],
+            [SpecPlace.Service] = Service,
             [SpecPlace.JobTask] =
             [
                 "name", "split.by", "split.of", "split.count", "grid", "dependsOn", .. Sweep, .. Gang, .. Copies,
@@ -78,7 +93,7 @@ internal sealed class Capabilities
         },
         new Dictionary<string, ImmutableArray<string>>
         {
-            ["kind"] = ["Task", "TaskArray", "Gang", "Job"],
+            ["kind"] = ["Task", "TaskArray", "Gang", "Job", "Service"],
             ["durability"] = ["region"],
             ["run.handler"] = ["noop"],
             ["resources.interconnect"] = ["any", "nvlink"],
@@ -93,6 +108,7 @@ internal sealed class Capabilities
         [SpecPlace.TaskArray] = ["apiVersion", "kind", "name", "array", "run"],
         [SpecPlace.Gang] = ["apiVersion", "kind", "name", "gang", "run"],
         [SpecPlace.Job] = ["apiVersion", "kind", "name", "tasks"],
+        [SpecPlace.Service] = ["apiVersion", "kind", "name", "run"],
         [SpecPlace.JobTask] = ["name", "run"],
     };
 
@@ -135,6 +151,8 @@ internal sealed class Capabilities
             SpecPlace.JobTask when At(SpecPlace.Job) => "Put it at the top level.",
             SpecPlace.Job when At(SpecPlace.JobTask) => "Put it into the entries of tasks.",
             SpecPlace.JobTask => null,
+            SpecPlace.Service when At(SpecPlace.Task) => "Remove it: a service has no such setting.",
+            _ when At(SpecPlace.Service) && !At(SpecPlace.Task) && !At(SpecPlace.Gang) => "Use `kind: Service`.",
             _ when At(SpecPlace.TaskArray) => "Use `kind: TaskArray`.",
             _ when At(SpecPlace.Gang) => "Use `kind: Gang`.",
             _ when At(SpecPlace.Job) => "Use `kind: Job`.",

@@ -44,6 +44,7 @@ public static class SpecReader
         // Where an item of a list is missing, or the size of the job is unknown, what spans several fields would be judged wrongly.
         if (document is null || errors.Broken) return SpecResult.Refused(errors);
         var split = new SplitScope(errors, tree);
+        if (document.Kind == SpecKind.Service) ServiceOf.Check(document, split);
         var groups = new Splitter(document, split).Split();
         var residency = ResidencyOf.Job(document, context);
         if (residency is not null) ResidencyOf.Check(document, residency, context, groups, split);
@@ -68,6 +69,7 @@ public static class SpecReader
         "TASKARRAY" => SpecPlace.TaskArray,
         "GANG" => SpecPlace.Gang,
         "JOB" => SpecPlace.Job,
+        "SERVICE" => SpecPlace.Service,
         _ => root.Find("tasks") is not null ? SpecPlace.Job
             : root.Find("array") is not null ? SpecPlace.TaskArray
             : root.Find("gang") is not null ? SpecPlace.Gang
@@ -94,6 +96,7 @@ public static class SpecReader
             Notify = document.Notify?.ToImmutableArray() ?? default,
             Source = SpecText.ToYaml(document),
         };
-        return spec with { Queue = document.Queue ?? spec.Queue, Priority = document.Priority ?? spec.Priority };
+        spec = spec with { Queue = document.Queue ?? spec.Queue, Priority = document.Priority ?? spec.Priority };
+        return document.Kind == SpecKind.Service ? ServiceOf.Spec(spec, document) : spec;
     }
 }

@@ -12,7 +12,7 @@ public static class SpecSchema
     private static readonly JsonSerializerOptions Indented = new() { WriteIndented = true };
 
     /// <summary>Kinds that have a schema.</summary>
-    public static IReadOnlyList<string> Kinds { get; } = ["Task", "TaskArray", "Gang", "Job"];
+    public static IReadOnlyList<string> Kinds { get; } = ["Task", "TaskArray", "Gang", "Job", "Service"];
 
     /// <summary>The schema of a kind (any case) as JSON text, or null where there is no such kind.</summary>
     public static string? For(string kind)
@@ -23,6 +23,7 @@ public static class SpecSchema
             "TASKARRAY" => SpecPlace.TaskArray,
             "GANG" => SpecPlace.Gang,
             "JOB" => SpecPlace.Job,
+            "SERVICE" => SpecPlace.Service,
             _ => (SpecPlace?)null,
         };
         return place is null ? null : Of(place.Value).ToJsonString(Indented);

@@ -1,3 +1,5 @@
+using System.Net;
+using System.Net.WebSockets;
 using Lepton.Links;
 using Microsoft.AspNetCore.Http;
 
@@ -106,6 +108,32 @@ public sealed class TunnelTests : IDisposable
         for (var i = 0; i < open; i++) await arrived.WaitAsync(Cancel);
 
         Assert.Equal($"{31 << 20}", await Post(tunnel, "/count", new byte[31 << 20]));
+    }
+
+    [Fact]
+    public async Task A_WebSocket_may_be_among_the_first_requests_and_its_abort_leaves_the_tunnel_open()
+    {
+        await using var silo = await TestSilo.Start();
+        for (var round = 0; round < 10; round++)
+        {
+            await using var agent = silo.Agent(async context =>
+            {
+                if (!context.WebSockets.IsWebSocketRequest) return;
+                using var accepted = await context.WebSockets.AcceptWebSocketAsync();
+                await accepted.ReceiveAsync(new byte[1], context.RequestAborted);
+            });
+            var tunnel = await silo.NextTunnel();
+            using var socket = new ClientWebSocket();
+            socket.Options.HttpVersion = HttpVersion.Version20;
+            socket.Options.HttpVersionPolicy = HttpVersionPolicy.RequestVersionExact;
+
+            await Task.WhenAll(
+                Task.Run(() => Get(tunnel, "/")),
+                Task.Run(() => socket.ConnectAsync(new Uri("ws://node/"), tunnel.Client, Cancel)));
+            socket.Abort();
+
+            Assert.Equal("", await Get(tunnel, "/"));
+        }
     }
 
     private static Task EchoPath(HttpContext context) => context.Response.WriteAsync(context.Request.Path);

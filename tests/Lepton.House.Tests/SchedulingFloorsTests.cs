@@ -17,10 +17,11 @@ public sealed partial class SchedulingFloorsTests
         ["Coordinating"] = [],
         ["Balancing"] = ["Placement"],
         ["Sweeps"] = [],
+        ["Services"] = [],
         ["StateMachines"] =
         [
             "Shell", "Devices", "Estimation", "Placement", "Queueing", "Explaining", "Coordinating", "Balancing",
-            "Sweeps",
+            "Sweeps", "Services",
         ],
     };
 

@@ -159,7 +159,7 @@ public sealed class RefusedFieldsTests
     [InlineData("apiVersion: lepton.dev/v1\nname: t\nrun: {handler: noop}", "kind is missing. Add kind. line 1:1")]
     [InlineData(
         "apiVersion: lepton.dev/v1\nkind: Tsk\nname: t\nrun: {handler: noop}",
-        "kind: \"Tsk\" is not one of Task, TaskArray, Gang, Job. Did you mean 'Task'? line 2:7")]
+        "kind: \"Tsk\" is not one of Task, TaskArray, Gang, Job, Service. Did you mean 'Task'? line 2:7")]
     [InlineData(
         "apiVersion: lepton.dev/v1\nkind: Gang\nname: t\ngang: {size: 2, minAvailable: 1}\nrun: {handler: noop}",
         "gang.minAvailable: lets the gang change its size; then it restarts, and without checkpoints it loses its "

@@ -19,7 +19,7 @@ public sealed class SpecSchemaTests
         }
 
         Assert.Null(SpecSchema.For("Fleet"));
-        Assert.Equal(["Task", "TaskArray", "Gang", "Job"], SpecSchema.Kinds);
+        Assert.Equal(["Task", "TaskArray", "Gang", "Job", "Service"], SpecSchema.Kinds);
         Assert.All(SpecSchema.Kinds, k => Assert.NotNull(SpecSchema.For(k)));
     }
 

@@ -29,6 +29,8 @@ internal sealed class RegionCallers(
         return sessions.Begin(key.Name, key.Role < highest ? key.Role : highest, key.Team, key.Queues, of, key.ExpiresAt, cancel);
     }
 
+    public static ApiKey KeyOf(ApiCaller caller) => ((RegionCaller)caller).Key;
+
     private sealed record RegionCaller(ApiKey Key, Caller Who, ILepton Lepton)
         : ApiCaller(Who.Name, Who.Team.Value, Who.Roles[0], Lepton);
 }

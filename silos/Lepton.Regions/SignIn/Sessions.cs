@@ -37,6 +37,32 @@ internal sealed class Sessions(
             ExpiresAt = until < now + s_life ? until : now + s_life,
             Of = of,
         };
+        await Add(key, cancel);
+        return new SignInBegun(token, await server.For(new SignedIn(key, token)).WhoAmIAsync(cancel));
+    }
+
+    /// <summary>Returns a key for a browser that can call one service. It ends with the one that was shown.</summary>
+    public async Task<string> BeginFor(ServiceId service, ApiKey shown, CancellationToken cancel)
+    {
+        var (now, id) = (time.GetUtcNow(), ApiToken.NewId());
+        var token = ApiToken.New(id);
+        var key = shown with
+        {
+            Id = id,
+            Hash = ApiToken.HashOf(token),
+            Kind = ApiKeyKind.Session,
+            CreatedAt = now,
+            CreatedBy = shown.Name,
+            ExpiresAt = shown.ExpiresAt < now + s_life ? shown.ExpiresAt : now + s_life,
+            LastUsedAt = null,
+            Of = OwnerKey.Is(shown) ? null : shown.Id,
+        };
+        await Add(key.OnlyFor(service), cancel);
+        return token;
+    }
+
+    private async Task Add(ApiKey key, CancellationToken cancel)
+    {
         if (await gateway.Ask(Address.Access(directory.Self), new AddKey(key), cancel) is not Ack)
         {
             throw LeptonException.Of(
@@ -44,6 +70,5 @@ internal sealed class Sessions(
         }
 
         await keys.Read(cancel);
-        return new SignInBegun(token, await server.For(new SignedIn(key, token)).WhoAmIAsync(cancel));
     }
 }

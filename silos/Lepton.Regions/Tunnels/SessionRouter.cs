@@ -24,6 +24,8 @@ internal sealed class SessionRouter(
     /// <summary>Names the region that has passed a session on. No session is passed on twice.</summary>
     private const string PassedBy = "Lepton-Passed-By";
 
+    private const int MostTunnels = 3;
+
     /// <summary>An agent that has just started, or whose silo has, dials within this time.</summary>
     private static readonly TimeSpan s_waitForTunnel = TimeSpan.FromSeconds(10);
 
@@ -32,11 +34,23 @@ internal sealed class SessionRouter(
     public async Task Pass(HttpContext http, AttemptId attempt, NodeId node, string route, CancellationToken cancel)
     {
         var failure = node.Region == directory.Self
-            ? await relay.ToNode(http, await TunnelTo(node, http.RequestAborted), attempt, route, cancel)
+            ? await ToNode(http, attempt, node, route, cancel)
             : await ToRegion(http, attempt, node.Region, cancel);
         if (failure is null) return;
         throw LeptonException.Of(
             ProblemCodes.RegionUnreachable, $"Node {node} cannot be reached: {failure.TrimEnd('.')}.", "Try again.");
+    }
+
+    /// <summary>A tunnel may turn out to have ended only when it is used. The agent then dials the next one.</summary>
+    private async Task<string?> ToNode(
+        HttpContext http, AttemptId attempt, NodeId node, string route, CancellationToken cancel)
+    {
+        for (var tries = 1; ; tries++)
+        {
+            var failure = await relay.ToNode(http, await TunnelTo(node, http.RequestAborted), attempt, route, cancel);
+            if (failure is null || tries == MostTunnels || !SessionRelay.NeverLeft(http)) return failure;
+            http.Response.Clear();
+        }
     }
 
     private async Task<NodeTunnel> TunnelTo(NodeId node, CancellationToken cancel)
@@ -44,7 +58,7 @@ internal sealed class SessionRouter(
         var since = time.GetTimestamp();
         while (true)
         {
-            if (tunnels.Find(node) is { } tunnel) return tunnel;
+            if (tunnels.Find(node) is { Ended.IsCancellationRequested: false } tunnel) return tunnel;
             if (time.GetElapsedTime(since) > s_waitForTunnel) break;
             await Task.Delay(TimeSpan.FromMilliseconds(100), time, cancel);
         }

@@ -7,6 +7,7 @@ using Lepton.Agent.Logs;
 using Lepton.Agent.Metrics;
 using Lepton.Agent.Processes;
 using Lepton.Agent.Runners;
+using Lepton.Agent.Serving;
 using Lepton.Agent.Sessions;
 using Lepton.Model;
 
@@ -37,6 +38,7 @@ internal sealed partial class AttemptRun(
     private IHeldDevices? _devices;
     private AttemptUsage? _used;
     private HostMeter? _host;
+    private AttemptServing? _serving;
     private volatile bool _tookTheDisk;
 
     public AttemptId Attempt => assignment.Attempt;
@@ -73,6 +75,7 @@ internal sealed partial class AttemptRun(
     {
         tools.Teams.Adopt(assignment);
         tools.Environments.Adopt(assignment);
+        _serving = AttemptServing.Of(assignment, folder, isAdopted: true, tools, reports);
         await Resume();
         return await Supervised(execution, execution.StartedAt);
     });
@@ -96,7 +99,15 @@ internal sealed partial class AttemptRun(
         lock (_gate)
         {
             _stop ??= new StopAsked(cause, why);
-            _execution?.Stop(grace);
+            if (_execution is { } serving && _serving is not null && grace is not null)
+            {
+                _ = _serving.Drain(cause, () => serving.Stop(grace));
+            }
+            else
+            {
+                _execution?.Stop(grace);
+            }
+
             if (_execution is null) _stop.Grace = grace;
             var isAtOnce = cause == AttemptEndCause.Cancelled && grace is null;
             if (_isKeeping || isAtOnce) _hurried.CancelAfter(s_keepInHurry);
@@ -146,6 +157,7 @@ internal sealed partial class AttemptRun(
             AttemptEvents.EndNotWritten(tools.Log, Attempt, failure);
         }
         if (end.LogBytes > 0) _log.Remove();        // what is there when the attempt is forgotten still has to be brought
+        _serving?.Dispose();
         tools.Teams.Leave(Attempt);
         tools.Environments.Leave(Attempt);
         IsOver = true;
@@ -163,7 +175,9 @@ internal sealed partial class AttemptRun(
                 folder.AddToLog(["an earlier attempt is still on this node, so CHECKPOINT_DIR has another path"]);
             }
 
-            var workload = await new Preparation(tools).Prepare(assignment, folder, _stopped.Token);
+            _serving = AttemptServing.Of(assignment, folder, isAdopted: false, tools, reports);
+            var preparation = new Preparation(tools) { Port = _serving?.Port };
+            var workload = await preparation.Prepare(assignment, folder, _stopped.Token);
             Sessions.Prepared(workload);
             return await runner.Prepare(workload, _stopped.Token);
         }
@@ -210,7 +224,9 @@ internal sealed partial class AttemptRun(
         var tree = new ProcessTree(execution.Session, Attempt.ToString());
         _host = new HostMeter(tools.Processes, tree, assignment.Run.Template.Image is not null, startedAt);
         _metrics.Inherit(Checkpoints.Earlier.Metrics);
+        _ = _serving?.Watch(tree, why => Stop(AttemptEndCause.TimedOut, assignment.Run.Template.Grace, why));
         await Follow(execution);
+        _serving?.Dispose();
         var endedAt = tools.Clock.GetUtcNow();
         await Sessions.End();
         var seen = await execution.Collect();

@@ -7,6 +7,7 @@ using Lepton.Agent.Environments;
 using Lepton.Agent.Keeping;
 using Lepton.Agent.Logs;
 using Lepton.Agent.Processes;
+using Lepton.Agent.Serving;
 using Lepton.Agent.Teams;
 using Lepton.Model;
 using Microsoft.Extensions.Logging;
@@ -62,6 +63,8 @@ internal sealed record AttemptTools(
     public EnvironmentStore Environments { get; init; } = new(StateFolder, Clock);
 
     public ProcessTable Processes { get; } = new(Clock);
+
+    public LocalReplicas Replicas { get; } = new();
 
     public LastWords LastWords { get; } = new(LogLimits, () => Deadline.Until, Clock);
 

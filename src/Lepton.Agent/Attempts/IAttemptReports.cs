@@ -22,6 +22,11 @@ internal interface IAttemptReports
     {
     }
 
+    /// <summary>It is a replica that has begun to take requests, or has ceased to.</summary>
+    void Ready(AttemptId attempt, bool isReady)
+    {
+    }
+
     /// <summary>The region has a new set of its checkpoint files.</summary>
     void Saved(AttemptId attempt, KeptCheckpoint checkpoint);
 

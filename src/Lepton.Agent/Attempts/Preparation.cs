@@ -1,3 +1,4 @@
+using System.Globalization;
 using Lepton.Agent.Checkpoints;
 using Lepton.Agent.Environments;
 using Lepton.Agent.Gangs;
@@ -11,6 +12,9 @@ namespace Lepton.Agent.Attempts;
 /// <summary>Makes an assignment ready to run: folders, staged files, placeholders filled in, environment.</summary>
 internal sealed class Preparation(AttemptTools tools)
 {
+    /// <summary>The port of a replica; null: the attempt is none.</summary>
+    public int? Port { get; init; }
+
     /// <exception cref="PreparationException">It cannot run as asked; the message is for the user.</exception>
     public async Task<Workload> Prepare(Assignment assignment, AttemptFolder folder, CancellationToken cancel)
     {
@@ -32,13 +36,17 @@ internal sealed class Preparation(AttemptTools tools)
         var secrets = await staging.Secrets(assignment, cancel);
         folder.Secrets = [.. secrets.Values];
         if (secrets.Count > 0) LogPipe.MarkSecrets(folder.Path);
-        string Expand(string text) => Placeholders.Expand(text, name => Value(name, run, folder, input));
+        var port = Port?.ToString(CultureInfo.InvariantCulture);
+        string Expand(string text) => Placeholders.Expand(
+            text, name => name == "port" && port is not null ? port : Value(name, run, folder, input));
         var command = run.Template.Command.Select(Expand).ToList();
         if (run.Template.Script is { } script) command.Add(folder.WriteScript(script));
         var asks = run.Template.Workdir is { } folderAsked ? Expand(folderAsked) : null;
         var variables = TaskVariables.Make(assignment, tools.Node, folder, restore, tools.Devices.Variables(assignment), Expand, input);
         var (cache, environment) = tools.Environments.Enter(assignment, user);
         variables["LEPTON_CACHE_DIR"] = cache;
+        if (port is not null) variables["LEPTON_PORT"] = port;
+        if (port is not null) variables.TryAdd("PORT", port);
         if (environment is not null)
         {
             var hasOwnHome = user is null && run.Template.Image is null;

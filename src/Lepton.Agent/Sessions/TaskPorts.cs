@@ -35,6 +35,14 @@ internal sealed class TaskPorts(TaskId task, ProcessTree tree)
         throw NotListening(port);
     }
 
+    /// <summary>Says whether a connection to this port of 127.0.0.1 can reach only the task.</summary>
+    public bool TakesLoopback(int port)
+    {
+        var listeners = Listeners(port);
+        return listeners[true].Intersect([IPAddress.Loopback, IPAddress.Any, IPAddress.IPv6Any])
+            .Any(bound => !listeners[false].Any(foreign => Shadows(foreign, bound, IPAddress.Loopback)));
+    }
+
     /// <exception cref="SessionRefusedException">The task does not listen on the port.</exception>
     public async Task<Socket> Connect(int port, CancellationToken cancel)
     {

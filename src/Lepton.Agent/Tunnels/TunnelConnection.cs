@@ -13,7 +13,9 @@ internal sealed class TunnelConnection : DefaultConnectionContext, IDuplexPipe
     {
         _stream = stream;
         Input = PipeReader.Create(stream, new StreamPipeReaderOptions(bufferSize: 32 << 10, leaveOpen: true));
-        Output = PipeWriter.Create(stream, new StreamPipeWriterOptions(minimumBufferSize: 32 << 10, leaveOpen: true));
+        var outgoing = new Pipe(new PipeOptions(minimumSegmentSize: 32 << 10, useSynchronizationContext: false));
+        Output = outgoing.Writer;
+        _ = Send(outgoing.Reader);
         Transport = this;
     }
 
@@ -44,7 +46,19 @@ internal sealed class TunnelConnection : DefaultConnectionContext, IDuplexPipe
     public override ValueTask DisposeAsync()
     {
         _stream.Dispose();
+        Output.Complete();
         _closed.TrySetResult();
         return base.DisposeAsync();
+    }
+
+    /// <summary>
+    /// Kestrel takes a flush that throws for a fault of its transport, so a silo's death must not reach it that way.
+    /// Frames that gather during a write leave together in the next.
+    /// </summary>
+    private async Task Send(PipeReader frames)
+    {
+        await frames.CopyToAsync(_stream).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
+        await frames.CompleteAsync();
+        await _stream.DisposeAsync();
     }
 }

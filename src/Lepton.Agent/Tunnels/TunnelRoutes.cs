@@ -1,4 +1,4 @@
-using Lepton.Agent.Attempts;
+using Lepton.Agent.Serving;
 using Lepton.Agent.Sessions;
 using Lepton.Links;
 using Microsoft.AspNetCore.Http;
@@ -6,15 +6,20 @@ using Microsoft.AspNetCore.Http;
 namespace Lepton.Agent.Tunnels;
 
 /// <summary>Dispatches the requests that silos send through tunnels. The silo has authorised each of them.</summary>
-internal sealed class TunnelRoutes(AttemptHost attempts)
+internal sealed class TunnelRoutes(LocalReplicas replicas, Func<string, AttemptSessions?> sessionsOf)
 {
+    private readonly ReplicaForwarder _forwarder = new(replicas);
+
     public Task Serve(HttpContext context)
     {
+        // A service may have any path, so its header decides first.
+        if (context.Request.Headers.ContainsKey(ReplicaProtocol.ReplicaHeader)) return _forwarder.Serve(context);
         if (context.Request.Headers[SessionSocket.AttemptHeader] is [{ } attempt])
         {
-            return SessionRoutes.Serve(context, attempt, attempts.SessionsOf(attempt));
+            return SessionRoutes.Serve(context, attempt, sessionsOf(attempt));
         }
 
+        if (context.Request.Path == ReplicaProtocol.ReadyPath) return replicas.TellReady(context);
         context.Response.StatusCode = StatusCodes.Status404NotFound;
         return Task.CompletedTask;
     }

@@ -73,7 +73,8 @@ internal static class PageGuard
     }
 
     private static bool TakesYaml(PathString path) => path.Value is (LeptonApi.Prefix + "/tasks")
-        or (LeptonApi.Prefix + "/tasks:validate") or (LeptonApi.Prefix + "/regions:apply");
+        or (LeptonApi.Prefix + "/tasks:validate") or (LeptonApi.Prefix + "/regions:apply")
+            or (LeptonApi.Prefix + "/services");
 }
 
 /// <summary>An address of the server as browsers name it.</summary>

@@ -74,6 +74,9 @@ internal static class RouteRules
         GET     api/v1/tasks/{id}/checkpoints/{checkpoint}/{**name} viewer
         POST    api/v1/tasks:validate                               viewer
         GET     api/v1/secrets                                      viewer
+        GET     api/v1/services                                     viewer
+        GET     api/v1/services/{name}                              viewer
+        GET     sign-in/service                                     viewer
 
         POST    api/v1/tasks                                        submitter
         POST    api/v1/jobs/{id}:retry                              submitter
@@ -81,6 +84,11 @@ internal static class RouteRules
         DELETE  api/v1/jobs/{id}/keep                               submitter
         POST    api/v1/secrets                                      submitter
         DELETE  api/v1/secrets/{name}                               submitter
+        POST    api/v1/services                                     submitter
+        POST    api/v1/services/{name}:scale                        submitter
+        POST    api/v1/services/{name}:restart                      submitter
+        POST    api/v1/services/{name}:rollback                     submitter
+        DELETE  api/v1/services/{name}                              submitter
         DELETE  api/v1/jobs/{id}                                    submitter
         DELETE  api/v1/tasks/{job}/{index:int}                      submitter
         DELETE  api/v1/tasks/{id}                                   submitter

@@ -15,11 +15,10 @@ internal static class KeyCommand
 
     private static Command Make(Runner runner)
     {
-        var role = new Option<string>("--role")
+        var role = new Option<string?>("--role")
         {
             Description = $"What it may do: {string.Join(", ", AccessRoles.All)}. Each may do all that those before it may.",
             HelpName = "ROLE",
-            Required = true,
         };
         var team = new Option<string?>("--team") { Description = "Owns what is submitted with it. Default: default.", HelpName = "TEAM" };
         var queue = new Option<string[]>("--queue")
@@ -34,14 +33,26 @@ internal static class KeyCommand
             CustomParser = Durations.Parse,
         };
         var name = new Option<string?>("--name") { Description = "What it is for. Default: made of team and role.", HelpName = "NAME" };
+        var service = new Option<string?>("--service")
+        {
+            Description = "In place of a role: it can call this service of the team, and nothing else.",
+            HelpName = "NAME",
+        };
         var (command, at) = Of("create", "Make a key and print it. It is shown only once.");
-        foreach (var option in (ReadOnlySpan<Option>)[role, team, queue, expires, name]) command.Options.Add(option);
+        foreach (var option in (ReadOnlySpan<Option>)[role, team, queue, expires, name, service])
+        {
+            command.Options.Add(option);
+        }
+
         runner.Bind(command, async (parsed, context) =>
         {
             var wish = new NewApiKey
             {
                 Name = parsed.GetValue(name),
-                Role = parsed.GetRequiredValue(role),
+                Role = parsed.GetValue(role) ?? (parsed.GetValue(service) is not null
+                    ? AccessRoles.Viewer
+                    : throw new UsageException("Option '--role' is required.", "Give --role, or --service.")),
+                Service = parsed.GetValue(service),
                 Team = parsed.GetValue(team),
                 Queues = parsed.GetValue(queue) is { Length: > 0 } queues ? [.. queues] : null,
                 ExpiresInSeconds = (long?)parsed.GetValue(expires)?.TotalSeconds,
@@ -49,7 +60,8 @@ internal static class KeyCommand
             var made = await At(context, parsed.GetValue(at)).Lepton.CreateKeyAsync(wish, context.Cancel);
             context.Print.Data(made, LeptonJson.Default.ApiKeyCreated, m => [m.Key.Id], m => context.Print.Line(m.Token));
             var key = made.Key;
-            context.Print.Note($"{key.Name}: {key.Role} of team {key.Team} until {key.ExpiresAt:yyyy-MM-dd}. The key is shown only now.");
+            var right = key.Service is { } only ? $"calls service {only}" : $"{key.Role} of team {key.Team}";
+            context.Print.Note($"{key.Name}: {right} until {key.ExpiresAt:yyyy-MM-dd}. The key is shown only now.");
             return ExitCodes.Done;
         });
         return command;

@@ -34,7 +34,11 @@ internal static class SimulateCommand
         var usual = new SimulationOptions().StepsAtLeast;
         var steps = Arguments.Number("--steps", $"Steps of a seed before faults end and everything must come to rest. Default: {usual}.", 1);
         var hashes = new Option<bool>("--hashes") { Description = "Print only each seed with the hash of all that happened in it, to compare two versions." };
-        var command = new Command("faults", "Crash, cut and delay everything, and check that no rule is ever broken.") { seeds, steps, hashes };
+        var services = new Option<bool>("--services") { Description = "Also create, update and remove services." };
+        var command = new Command("faults", "Crash, cut and delay everything, and check that no rule is ever broken.")
+        {
+            seeds, steps, hashes, services,
+        };
         runner.Bind(command, (parsed, context) =>
         {
             if (context.Print.Asked is { } asked && !context.Print.ForPeople)
@@ -42,7 +46,12 @@ internal static class SimulateCommand
                 throw new UsageException($"simulate writes a report; -o {asked.ToString().ToLowerInvariant()} is not offered here.", "Leave -o out; the exit code is 1 when a rule was broken.");
             }
 
-            var options = new SimulationOptions { Seeds = [.. parsed.GetValue(seeds)!], StepsAtLeast = parsed.GetValue(steps) ?? usual };
+            var options = new SimulationOptions
+            {
+                Seeds = [.. parsed.GetValue(seeds)!],
+                StepsAtLeast = parsed.GetValue(steps) ?? usual,
+                WithServices = parsed.GetValue(services),
+            };
             return Task.FromResult(parsed.GetValue(hashes) ? Hashes(context, options) : Run(context, options));
         });
         return command;

@@ -1,5 +1,7 @@
 using System.CommandLine;
+using System.Text.Json;
 using Lepton.Cli.Output;
+using Lepton.Cli.Serving;
 using Lepton.Cli.Waiting;
 using Lepton.Client;
 using Lepton.Client.Wire;
@@ -17,7 +19,7 @@ internal static class SubmitCommand
         var set = Arguments.Set();
         var wait = new Option<bool>("--wait")
         {
-            Description = "Wait until everything has finished; exit code 8 when it did not succeed.",
+            Description = "Wait until a job has finished or a service is ready; exit code 8 when it has failed.",
         };
         var follow = new Option<bool>("--follow", "-f")
         {
@@ -29,7 +31,10 @@ internal static class SubmitCommand
             Description = "Accepted once under this key, however often it is sent. Default: a new one.",
             HelpName = "KEY",
         };
-        var command = new Command("submit", "Submit a job spec.") { file, set, wait, follow, key, dryRun };
+        var command = new Command("submit", "Submit a job, or create or update a service.")
+        {
+            file, set, wait, follow, key, dryRun,
+        };
         runner.Bind(command, (parsed, context) => Run(
             context,
             new Asked(
@@ -61,6 +66,7 @@ internal static class SubmitCommand
         }
 
         var json = await SpecFile.ReadJson(context, asked.File, asked.Set, isToSubmit: true);
+        if (IsService(json)) return await Apply(context, asked, json);
         var key = asked.Key ?? IdempotencyKey.NewFor((await context.Lepton.GetVersionAsync(context.Cancel)).Region);
         context.InDoubt = await Submitting.InDoubt(context, key, json);
         var accepted = await Submitting.Judged(() => context.Lepton.SubmitAsync(json, new SubmitOptions(key), context.Cancel));
@@ -99,6 +105,25 @@ internal static class SubmitCommand
         }
 
         return JobWait.ExitOf(job.State);
+    }
+
+    private static bool IsService(string json)
+    {
+        using var spec = JsonDocument.Parse(json);
+        return spec.RootElement.TryGetProperty("kind", out var kind) && kind.ValueEquals("Service");
+    }
+
+    private static async Task<int> Apply(CommandContext context, Asked asked, string json)
+    {
+        if (asked.Follow || asked.Key is not null)
+        {
+            throw asked.Follow
+                ? new UsageException("--follow is for jobs, which end.", "Use --wait, then `lepton service logs -f`.")
+                : new UsageException("--idempotency-key is for jobs.", "A service may be submitted again without one.");
+        }
+
+        var service = await Submitting.Judged(() => context.Lepton.ApplyServiceAsync(json, context.Cancel));
+        return await ServiceWait.Report(context, service, asked.Wait);
     }
 
     private static async Task<int> DryRun(CommandContext context, Asked asked)

@@ -144,7 +144,8 @@ internal static class Grids
         {
             string?[] cells =
             [
-                k.Name, k.Role, k.Team, k.State, $"{k.ExpiresAt.UtcDateTime:yyyy-MM-dd}",
+                k.Name, k.Service is { } only ? $"calls {only}" : k.Role, k.Team, k.State,
+                $"{k.ExpiresAt.UtcDateTime:yyyy-MM-dd}",
                 k.LastUsedAt is { } used ? $"{Words.Span(now - used)} ago" : "never", k.Id,
             ];
             grid.Add(wide ? [.. cells, string.Join(' ', k.Queues ?? []), k.Kind, Time(k.CreatedAt), k.CreatedBy, k.RevokedBy] : cells);

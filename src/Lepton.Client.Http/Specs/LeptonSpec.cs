@@ -5,7 +5,8 @@ namespace Lepton.Client;
 
 /// <summary>
 /// A job spec in C#. It has the fields of a spec file, under the same names, and the server checks it as it does a file.
-/// What kind it is follows from what is set: <see cref="Tasks"/>, <see cref="SpecWork.Gang"/>, <see cref="Array"/>, or none.
+/// What kind it is follows from what is set: <see cref="Replicas"/>, <see cref="Tasks"/>,
+/// <see cref="SpecWork.Gang"/>, <see cref="Array"/>, or none.
 /// </summary>
 /// <param name="Name">Lower-case letters, digits and hyphens; need not be unique.</param>
 public sealed record LeptonSpec([property: JsonPropertyOrder(-1)] string Name) : SpecWork
@@ -14,7 +15,8 @@ public sealed record LeptonSpec([property: JsonPropertyOrder(-1)] string Name) :
     public string ApiVersion { get; } = "lepton.dev/v1";
 
     [JsonPropertyOrder(-2)]
-    public string Kind => Tasks is not null ? "Job" : Gang is not null ? "Gang" : Array is not null ? "TaskArray" : "Task";
+    public string Kind => Replicas is not null ? "Service"
+        : Tasks is not null ? "Job" : Gang is not null ? "Gang" : Array is not null ? "TaskArray" : "Task";
 
     public string? Queue { get; init; }
 
@@ -40,6 +42,18 @@ public sealed record LeptonSpec([property: JsonPropertyOrder(-1)] string Name) :
 
     /// <summary>Names of the webhooks that are called at the job's end.</summary>
     public IReadOnlyList<string>? Notify { get; init; }
+
+    /// <summary>Makes it a service, for <see cref="ILeptonServices.ApplyServiceAsync"/>.</summary>
+    public SpecReplicas? Replicas { get; init; }
+
+    public SpecReady? Ready { get; init; }
+
+    public SpecRequests? Requests { get; init; }
+
+    public SpecUpdate? Update { get; init; }
+
+    /// <summary>Who may call a service: <c>team</c>, the default, <c>owner</c> or <c>anybody</c>.</summary>
+    public string? Access { get; init; }
 
     /// <summary>The spec as it is submitted.</summary>
     public string ToJson() => JsonSerializer.Serialize(this, SpecJson.Default.LeptonSpec);

@@ -62,6 +62,9 @@ public sealed record NewApiKey
 
     /// <summary>A minute to 366 days. Absent: 90 days.</summary>
     public long? ExpiresInSeconds { get; init; }
+
+    /// <summary>The one service of the team that it may call. It can do nothing else. Needs the role viewer.</summary>
+    public string? Service { get; init; }
 }
 
 /// <summary>A key that was made.</summary>
@@ -92,6 +95,9 @@ public sealed record ApiKeyDetail
     public required string Team { get; init; }
 
     public ImmutableArray<string>? Queues { get; init; }
+
+    /// <summary>The one service that it may call, as <c>team/name</c>; absent: it is a key of the API.</summary>
+    public string? Service { get; init; }
 
     public required DateTimeOffset CreatedAt { get; init; }
 

@@ -56,6 +56,8 @@ namespace Lepton.Client.Wire;
 [JsonSerializable(typeof(Page<AuditEntry>))]
 [JsonSerializable(typeof(NewSecret))]
 [JsonSerializable(typeof(Page<SecretDetail>))]
+[JsonSerializable(typeof(Page<ServiceDetail>))]
+[JsonSerializable(typeof(ServiceScale))]
 [JsonSerializable(typeof(SignInWish))]
 [JsonSerializable(typeof(SignInAsked))]
 [JsonSerializable(typeof(SignInPoll))]

@@ -49,6 +49,9 @@ public interface IAccessGrain : IMachineGrain;
 /// <summary>Secrets of teams, encrypted, the same in all regions. Key = region id.</summary>
 public interface IVaultGrain : IMachineGrain;
 
+/// <summary>A service in this region. Key = <c>team/name</c>.</summary>
+public interface IServiceGrain : IMachineGrain;
+
 /// <summary>Push to an agent: there is work, come sooner. Only a hint: the heartbeat is the truth.</summary>
 public interface IAgentHints : IGrainObserver
 {

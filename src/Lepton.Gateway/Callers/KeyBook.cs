@@ -22,6 +22,16 @@ public sealed class KeyBook(RegionId self, IRegionGateway gateway, TimeProvider 
     /// <exception cref="LeptonException">It is none, is not known here, has expired or was revoked.</exception>
     public async ValueTask<ApiKey> Find(string token, CancellationToken cancel)
     {
+        var key = await FindAny(token, cancel);
+        return key.Service is not { } service ? key : throw LeptonException.Of(
+            ProblemCodes.NotAllowed,
+            $"The key '{key.Name}' can call service {service}, and nothing else.",
+            "Ask an admin for a key of the API.");
+    }
+
+    /// <summary>Finds also the keys that can only call one service.</summary>
+    internal async ValueTask<ApiKey> FindAny(string token, CancellationToken cancel)
+    {
         if (ApiToken.IdOf(token) is not { } id)
         {
             throw LeptonException.Of(
@@ -66,15 +76,21 @@ public sealed class KeyBook(RegionId self, IRegionGateway gateway, TimeProvider 
     {
         var now = time.GetUtcNow();
         if (_pages is not { } pages || pages.Keys.GetValueOrDefault(id) is not { } key) return null;
-        if (!key.IsGood(now) || !ApiToken.IsOf(token, key.Hash)) return null;
-        if (key.Of is { } shown && pages.Keys.GetValueOrDefault(shown)?.IsGood(now) == false) return null;
+        if (!key.IsGood(now) || !ApiToken.IsOf(token, key.BareHash)) return null;
+        if (key.Of is { } shown && pages.Keys.GetValueOrDefault(shown) is { } parent)
+        {
+            // A browser's key for a service comes from a sign-in, and that from a key.
+            var first = parent.Of is { } of ? pages.Keys.GetValueOrDefault(of) : null;
+            if (!parent.IsGood(now) || first?.IsGood(now) == false) return null;
+        }
+
         _uses[id] = now;
         return key;
     }
 
     private LeptonException Unknown(string id, string token)
     {
-        if (_pages?.Keys.GetValueOrDefault(id) is not { } key || !ApiToken.IsOf(token, key.Hash))
+        if (_pages?.Keys.GetValueOrDefault(id) is not { } key || !ApiToken.IsOf(token, key.BareHash))
         {
             return LeptonException.Of(
                 ProblemCodes.NotSignedIn,

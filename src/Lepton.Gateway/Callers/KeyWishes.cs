@@ -20,8 +20,9 @@ internal static class KeyWishes
     public static ApiKey Read(NewApiKey wish, string id, string hash, string by, DateTimeOffset now) => new()
     {
         Id = id,
-        Name = wish.Name is { } name ? Name(name) : $"{Team(wish.Team)}-{Role(wish.Role)}-{id[..4]}".ToLowerInvariant(),
-        Hash = hash,
+        Name = wish.Name is { } name ? Name(name)
+            : $"{Team(wish.Team)}-{wish.Service ?? $"{Role(wish.Role)}"}-{id[..4]}".ToLowerInvariant(),
+        Hash = wish.Service is null ? hash : $"{Service(wish)}:{hash}",
         Role = Role(wish.Role),
         Team = Team(wish.Team),
         Queues = Queues(wish.Queues),
@@ -39,6 +40,7 @@ internal static class KeyWishes
         Role = key.Role.ToString().ToLowerInvariant(),
         Team = key.Team.Value,
         Queues = key.Queues.IsDefaultOrEmpty ? null : key.Queues,
+        Service = key.Service?.ToString(),
         CreatedAt = key.CreatedAt,
         CreatedBy = key.CreatedBy,
         ExpiresAt = key.ExpiresAt,
@@ -50,6 +52,19 @@ internal static class KeyWishes
     public static TenantId Team(string? team) => team is null
         ? TenantId.Default
         : IsName(team, LongestTeam) ? new TenantId(team) : throw Bad("team", team, "lower-case letters, digits and '-', a letter first, at most 40");
+
+    private static ServiceId Service(NewApiKey wish)
+    {
+        var name = wish.Service!;
+        if (name.Length is 0 or > LongestTeam || !name.All(c => c is (>= 'a' and <= 'z') or (>= '0' and <= '9') or '-'))
+        {
+            throw Bad("service", name, "the name of a service");
+        }
+
+        if (Role(wish.Role) != AccessRole.Viewer) throw Bad("role", wish.Role, "viewer with a service");
+        if (wish.Queues is { IsDefaultOrEmpty: false }) throw Bad("queues", "given", "none with a service");
+        return new ServiceId(Team(wish.Team), name);
+    }
 
     private static string Name(string name) =>
         name.Length is > 0 and <= LongestName && name.All(c => char.IsAsciiLetterOrDigit(c) || c is '-' or '_' or '.' or '@')

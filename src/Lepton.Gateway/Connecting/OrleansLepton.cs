@@ -208,6 +208,31 @@ public sealed class OrleansLepton(string region, string gateway, string? key) : 
     public Task<Page<AuditEntry>> ListAuditAsync(AuditFilter filter, CancellationToken cancel = default) =>
         List(lepton => lepton.ListAuditAsync(filter, cancel), cancel);
 
+    public Task<ServiceDetail> ApplyServiceAsync(string specJson, CancellationToken cancel = default) =>
+        AskApi(lepton => lepton.ApplyServiceAsync(specJson, cancel), cancel);
+
+    public Task<Page<ServiceDetail>> ListServicesAsync(string? team = null, CancellationToken cancel = default) =>
+        AskApi(lepton => lepton.ListServicesAsync(team, cancel), cancel);
+
+    public Task<ServiceDetail> GetServiceAsync(string name, string? team = null, CancellationToken cancel = default) =>
+        AskApi(lepton => lepton.GetServiceAsync(name, team, cancel), cancel);
+
+    public Task<ServiceDetail> ScaleServiceAsync(
+        string name, ServiceScale scale, string? team = null, CancellationToken cancel = default) =>
+        AskApi(lepton => lepton.ScaleServiceAsync(name, scale, team, cancel), cancel);
+
+    public Task<ServiceDetail> RestartServiceAsync(
+        string name, string? team = null, CancellationToken cancel = default) =>
+        AskApi(lepton => lepton.RestartServiceAsync(name, team, cancel), cancel);
+
+    public Task<ServiceDetail> RollBackServiceAsync(
+        string name, int? revision = null, string? team = null, CancellationToken cancel = default) =>
+        AskApi(lepton => lepton.RollBackServiceAsync(name, revision, team, cancel), cancel);
+
+    public Task<ServiceDetail> RemoveServiceAsync(
+        string name, string? team = null, CancellationToken cancel = default) =>
+        AskApi(lepton => lepton.RemoveServiceAsync(name, team, cancel), cancel);
+
     public Task<SecretDetail> SetSecretAsync(NewSecret secret, CancellationToken cancel = default) =>
         Ask(lepton => lepton.SetSecretAsync(secret, cancel), cancel);
 

@@ -30,4 +30,6 @@ internal sealed record ServerSettings(
     public IRegionSettings? RegionSettings { get; init; }
 
     public string? MemoryFile { get; init; }
+
+    public Uri? ServicePages { get; init; }
 }

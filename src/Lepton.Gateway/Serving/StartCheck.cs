@@ -28,6 +28,10 @@ internal sealed class StartCheck(RegionDirectory directory, MachineAsker asker, 
     public Task<Outlooks> AskOutlooks(JobSpec spec, RegionId owner, CancellationToken cancel) =>
         Ask(new AskOutlook(spec, []), owner, cancel);
 
+    /// <summary>Asks one region about a job that may run nowhere else.</summary>
+    public Task<Outlooks> AskAlone(JobSpec spec, RegionId region, CancellationToken cancel) =>
+        asker.Ask<Outlooks>(Address.Of(region), new AskOutlook(spec, []) { WithoutPosition = true }, cancel);
+
     private async Task<Outlooks> Ask(AskOutlook question, RegionId owner, CancellationToken cancel)
     {
         var asked = directory.RegionIds().Where(r => r != owner && question.Spec.Residency?.Allows(r) != false);

@@ -28,7 +28,8 @@ internal sealed class GrainTopic(Caller caller, RegionDirectory directory, IGrai
                 $"Use one of: {string.Join(", ", Enum.GetNames<ActorKind>())}.");
         }
 
-        // Keys begin with their region: us-east, us-east/n01, us-east.01J.../0.
+        // Keys begin with their region: us-east, us-east/n01, us-east.01J.../0. A service is in every region.
+        if (known == ActorKind.Service) region ??= directory.Self.Value;
         var of = directory.RegionNamed(region ?? key.Split('/', '.')[0], region ?? key);
         if (of != directory.Self)
         {

@@ -31,6 +31,7 @@ internal sealed class RetryTopic(
     {
         var earlier = await finder.Describe(await ids.Job(id, cancel), cancel);
         caller.RequireQueue(earlier.Spec.Queue);
+        SubmitTopic.RequireJob(earlier.Spec);
         var key = options.IdempotencyKey is { } given ? SubmitKey.Parse(given).Text : null;
         if (earlier.Job.Owner != directory.Self)
         {

@@ -86,15 +86,7 @@ internal sealed class SecretTopic(Caller caller, RegionDirectory directory, Time
         }
     }
 
-    private TenantId TeamFor(string? team)
-    {
-        if (team is null || team == caller.Team.Value) return caller.Team;
-        if (caller.IsOperator) return KeyWishes.Team(team);
-        throw LeptonException.Of(
-            ProblemCodes.NotAllowed,
-            $"'{caller.Name}' belongs to team {caller.Team}; this is about team {team}.",
-            "Ask somebody of that team, or an operator.");
-    }
+    private TenantId TeamFor(string? team) => TeamChoice.Of(caller, team);
 
     private static string Checked(string name) =>
         name.Length is > 0 and <= LongestSecretName

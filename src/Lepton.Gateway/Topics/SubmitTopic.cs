@@ -24,6 +24,7 @@ internal sealed class SubmitTopic(
     public async Task<SubmitAccepted> SubmitAsync(string specJson, SubmitOptions options, CancellationToken cancel)
     {
         var (spec, notes) = intake.Read(specJson, caller);
+        RequireJob(spec);
         caller.RequireQueue(spec.Queue);
         await RequireSecrets(spec, cancel);
         var sent = options.IdempotencyKey is { } given ? await ownerChoice.KeyOf(given, spec, cancel) : null;
@@ -76,6 +77,7 @@ internal sealed class SubmitTopic(
         JobSpec stored, ImmutableArray<string> changes, bool isReleased, CancellationToken cancel)
     {
         var (spec, notes) = intake.Read(stored.Source, caller, changes);
+        RequireJob(spec);
         spec = spec with { Tenant = stored.Tenant };
         caller.RequireQueue(spec.Queue);
         await RequireSecrets(spec, cancel);
@@ -86,6 +88,32 @@ internal sealed class SubmitTopic(
         }
 
         return await Completed(spec, notes, directory.Self, cancel);
+    }
+
+    /// <summary>Reads the spec of a service, and checks it as a submit would.</summary>
+    public async Task<(JobSpec Spec, ImmutableArray<string>? Notes)> ReadService(
+        string specJson, CancellationToken cancel)
+    {
+        var (spec, notes) = intake.Read(specJson, caller);
+        if (spec.Service is null)
+        {
+            throw LeptonException.Of(
+                ProblemCodes.InvalidSpec, $"kind is {spec.Kind}, not Service.", "Submit a job to POST /api/v1/tasks.");
+        }
+
+        caller.RequireQueue(spec.Queue);
+        await RequireSecrets(spec, cancel);
+        if (await artifactCheck.LacksArtifacts(specJson, spec, cancel) is { } refusal) throw refusal;
+        return await Completed(spec, notes, directory.Self, cancel);
+    }
+
+    public static void RequireJob(JobSpec spec)
+    {
+        if (spec.Groups[0].Template.Replica is null) return;
+        throw LeptonException.Of(
+            ProblemCodes.InvalidSpec,
+            $"{spec.Name} is a service, which starts and replaces its replicas itself.",
+            "Send its spec to POST /api/v1/services, or use `lepton submit` and `lepton service`.");
     }
 
     public Task<SpecCheck> ValidateAsync(string specJson)

@@ -53,6 +53,9 @@ public sealed record RegionConfiguration
     /// <summary>The addresses that jobs may have called at their end; left out = none.</summary>
     public IReadOnlyList<WebhookEntry>? Webhooks { get; init; }
 
+    /// <summary>Null: services have hosts of their own only below <c>localhost</c>.</summary>
+    public RegionServices? Services { get; init; }
+
     /// <summary>How people and programs sign in; left out = nobody does, and the silo serves its own machine only.</summary>
     public RegionSignIn? SignIn { get; init; }
 

@@ -87,6 +87,7 @@ public static partial class RegionConfigurationFile
             Links = map.Maps("links")?.Select(Link).ToList(),
             Queues = map.Maps("queues")?.Select(QueueEntry.Read).ToList(),
             Webhooks = map.Maps("webhooks")?.Select(WebhookEntry.Read).ToList(),
+            Services = map.Map("services") is { } services ? RegionServices.Read(services) : null,
         };
         map.Done();
         return configuration;

@@ -42,6 +42,8 @@ public static class RegionConfigurationValidator
         Links(c, errors);
         QueueErrors.Find(c.Queues ?? [], errors);
         WebhookEntry.Check(c.Webhooks ?? [], errors);
+        var own = c.Fleet.FirstOrDefault(region => region.Region == c.Region)?.Https;
+        c.Services?.Check(own is null ? [] : [own, .. c.Https.PublicAddresses ?? []], errors);
         return errors.All;
     }
 

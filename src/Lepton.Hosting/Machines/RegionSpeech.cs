@@ -42,6 +42,11 @@ internal static class RegionSpeech
         [typeof(AskSecrets)] = Anybody,
         [typeof(ShareSecrets)] = Anybody,
 
+        // No region owns a service.
+        [typeof(DefineService)] = Anybody,
+        [typeof(DescribeService)] = Anybody,
+        [typeof(CompareService)] = (m, speaker) => ((CompareService)m).Status.Region == speaker,
+
         // Terms and plan numbers decide which coordinator counts.
         [typeof(AskReport)] = Anybody,
         [typeof(AskMoves)] = Anybody,
@@ -81,7 +86,9 @@ internal static class RegionSpeech
     }
 
     /// <summary>A witness votes. Whose keys count and what opens secrets is no business of its machine.</summary>
-    public static bool IsForWitness(Message message) => message is not (AskKeys or ShareKeys or AskSecrets or ShareSecrets);
+    public static bool IsForWitness(Message message) =>
+        message is not (AskKeys or ShareKeys or AskSecrets or ShareSecrets)
+            and not (DefineService or DescribeService or CompareService);
 
     private static bool Anybody(Message message, RegionId speaker) => true;
 }

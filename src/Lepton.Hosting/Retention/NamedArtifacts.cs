@@ -106,6 +106,15 @@ internal sealed class NamedArtifacts
             }
         }
 
+        // A service may scale up, or roll back, at any time.
+        await foreach (var record in scan(ServiceRow.Prefix))
+        {
+            foreach (var revision in (record.Value.Row as ServiceRow)?.Definition.Revisions ?? [])
+            {
+                if (revision.Spec.Groups[0].Template.Files is { } files) named.AddInput(files, ArtifactStanding.Live);
+            }
+        }
+
         await foreach (var record in scan("task/"))
         {
             if (record.Value.Row is not TaskRow task) continue;

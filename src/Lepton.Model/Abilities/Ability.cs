@@ -19,6 +19,8 @@ internal static class Ability
     public const string Results = "results";
     public const string Script = "script";
     public const string Secrets = "secrets";
+
+    public const string Service = "service";
     public const string Setup = "setup";
     public const string SetupMicromamba = "setup:micromamba";
     public const string SetupUv = "setup:uv";

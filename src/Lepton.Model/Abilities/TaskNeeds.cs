@@ -21,6 +21,7 @@ internal static class TaskNeeds
         new(Ability.Results, task => task.ReadsResults),
         new(Ability.Script, task => task.Script is not null),
         new(Ability.Secrets, task => task.Secrets is { Count: > 0 }),
+        new(Ability.Service, task => task.Replica is not null),
         new(Ability.Setup, task => task.Setup is not null),
         // An image brings its own tools.
         new(Ability.SetupMicromamba, task => task is { Image: null, Setup.Kind: SetupKind.Conda }),

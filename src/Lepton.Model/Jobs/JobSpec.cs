@@ -41,6 +41,12 @@ public sealed record JobSpec
     /// <summary>The names of the webhooks that are called at its end; unset: none.</summary>
     [Id(24)] public ImmutableArray<string> Notify { get; init; }
 
+    /// <summary>The rules of the service whose replicas this spec describes; null: it describes a job.</summary>
+    [Id(25)] internal ServiceRules? Service { get; init; }
+
+    /// <summary>The part of a service's <see cref="Source"/> whose change makes a new revision.</summary>
+    [Id(26)] internal string? RevisionText { get; init; }
+
     public int TaskCount => Groups.IsDefaultOrEmpty ? 0 : Groups[^1].End;
 
     /// <summary>

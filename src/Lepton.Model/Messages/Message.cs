@@ -14,10 +14,12 @@ public enum ActorKind
     Coordinator,
     Access,
     Vault,
+    Service,
 }
 
 /// <summary>
 /// A state machine anywhere in the fleet: region, kind, key. Keys: region, seat, coordinator, access and vault = region id,
+/// service = <c>team/name</c>,
 /// node = <c>region/name</c>, job = <c>owner.key</c>, task = <c>owner.key/index</c>. A task whose <see cref="Region"/>
 /// is not its owner is the guest record there.
 /// </summary>

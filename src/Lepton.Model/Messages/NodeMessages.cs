@@ -71,6 +71,9 @@ public sealed record AgentAttempt(
 
     /// <summary>Its scores at the rungs of early stopping so far.</summary>
     [Id(10)] internal ImmutableArray<double> Rungs { get; init; }
+
+    /// <summary>The attempt is a replica that takes requests.</summary>
+    [Id(11)] internal bool IsReady { get; init; }
 }
 
 /// <summary>

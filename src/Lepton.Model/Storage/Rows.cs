@@ -202,6 +202,9 @@ public sealed record Grant(
 
     /// <summary>Whether its spec allows preemption; null: it was granted by an earlier version.</summary>
     [Id(33)] public bool? IsPreemptible { get; init; }
+
+    /// <summary>The service of <see cref="Tenant"/> that the attempt is a replica of; null: it is none.</summary>
+    [Id(34)] internal string? Service { get; init; }
 }
 
 /// <summary>A node: what it has and every grant it has given and not got back.</summary>

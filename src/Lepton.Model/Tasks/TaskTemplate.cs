@@ -143,6 +143,9 @@ public sealed record TaskTemplate
 
     /// <summary>How the request grows after an attempt ran out of memory; null: it stays.</summary>
     [Id(153)] public MemoryGrowth? MemoryGrowth { get; init; }
+
+    /// <summary>The service that the task is a replica of; null: it is none.</summary>
+    [Id(160)] public ReplicaSpec? Replica { get; init; }
 }
 
 /// <summary>One input of a job: where it lies decides where tasks on it run best.</summary>

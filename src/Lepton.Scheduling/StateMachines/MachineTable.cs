@@ -8,6 +8,7 @@ using Lepton.Scheduling.StateMachines.Jobs;
 using Lepton.Scheduling.StateMachines.Nodes;
 using Lepton.Scheduling.StateMachines.Regions;
 using Lepton.Scheduling.StateMachines.Seats;
+using Lepton.Scheduling.StateMachines.Services;
 using Lepton.Scheduling.StateMachines.Tasks;
 
 namespace Lepton.Scheduling.StateMachines;
@@ -43,6 +44,10 @@ public static class MachineTable
         {
             WakeRowsAtStart = new RowScan("node/", LiveOnly: false),
         },
+        new(ActorKind.Service, ["service"], (key, settings) => new ServiceMachine(Service(key), settings))
+        {
+            WakeRowsAtStart = new RowScan(ServiceRow.Prefix, LiveOnly: true),
+        },
         new(ActorKind.Job, ["job"], (key, settings) => new JobMachine(Job(key), settings.Region, settings)),
         new(ActorKind.Task, ["task", "guest"], (key, settings) => OfTask(Task(key), settings)),
     ];
@@ -76,7 +81,8 @@ public static class MachineTable
     /// It is told when the settings of its region change (<see cref="TakeSettings"/>). The others know times only, which
     /// never change while a region runs.
     /// </summary>
-    public static bool FollowsSettings(ActorKind kind) => kind is not (ActorKind.Node or ActorKind.Job or ActorKind.Task);
+    public static bool FollowsSettings(ActorKind kind) =>
+        kind is not (ActorKind.Node or ActorKind.Job or ActorKind.Task or ActorKind.Service);
 
     /// <summary>Where the machine lives whose row has this key in the store of a region.</summary>
     /// <exception cref="ArgumentException">No machine has such rows.</exception>
@@ -113,6 +119,10 @@ public static class MachineTable
         NodeId.TryParse(key, out var node)
             ? node
             : throw new ArgumentException($"'{key}' is not a node id. Write it as '<region>/<name>'.");
+
+    private static ServiceId Service(string key) => ServiceId.TryParse(key, out var service)
+        ? service
+        : throw new ArgumentException($"'{key}' is not a service id. Write it as '<team>/<name>'.");
 
     private static JobId Job(string key) =>
         JobId.TryParse(key, out var job)

@@ -24,5 +24,7 @@ public static class Rules
     public const string StaysPut = "what must not be stopped is not moved";
     internal const string AbleAgents = "agents get only what they can run";
     internal const string LeasesHold = "leases hold through outages";
+    internal const string ServicesServe = "services keep serving";
+    internal const string ServicesSettle = "services settle everywhere";
     public const string NeverThrows = "machines never throw";
 }

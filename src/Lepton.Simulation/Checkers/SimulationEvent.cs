@@ -48,3 +48,9 @@ internal sealed record ProcessResumed(NodeId Node, AttemptId Attempt) : Simulati
 
 /// <summary>An agent has written a new deadline, given here in the time of the world.</summary>
 internal sealed record LeaseRenewed(NodeId Node, TimeSpan Until, bool IsLong) : SimulationEvent;
+
+/// <summary>A region has acknowledged a change of a service.</summary>
+internal sealed record ServiceDefined(ServiceDefinition Definition, RegionId By) : SimulationEvent;
+
+/// <summary>The program of a replica answers its probe from now on.</summary>
+internal sealed record ReplicaAnswers(AttemptId Attempt) : SimulationEvent;

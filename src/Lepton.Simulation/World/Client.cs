@@ -128,7 +128,7 @@ internal sealed partial class Client(VirtualWorld world, int index, SkewedClock 
     }
 
     /// <summary>A call through the silo of one region to a machine of any region.</summary>
-    private void Ask(RegionId through, Message message, Address to, Action<Reply> complete)
+    public void Ask(RegionId through, Message message, Address to, Action<Reply> complete)
     {
         var entry = world.SiloOf(through);
         var done = false;

@@ -129,6 +129,27 @@ internal sealed class Fleet
         return fleet;
     }
 
+    /// <summary>Makes regions of one node with GPUs, and with the product's default settings.</summary>
+    public static Fleet Plain(ImmutableArray<RegionId> regions, int gpus)
+    {
+        var chance = SeedStream.For(0, "policies");
+        var capacity = new Capacity(gpus * 8000L, gpus * (64L << 30));
+        var fleet = new Fleet(regions, [.. regions.Select(r => (new NodeId(r, "n01"), capacity))], 0, ref chance)
+        {
+            _settings = new RegionSettings { Region = regions[0], Fleet = regions },
+        };
+        foreach (var (node, _) in fleet.Nodes)
+        {
+            var devices = Enumerable.Range(0, gpus).Select(
+                i => new Device($"EMU-{node.Region}-{i}", DeviceKind.Gpu, "H100", 80L << 30, true) { Index = i });
+            fleet._devices.Add(node, [.. devices]);
+            fleet._labels.Add(node, ImmutableSortedDictionary<string, string>.Empty);
+            fleet._taints.Add(node, []);
+        }
+
+        return fleet;
+    }
+
     /// <summary>The first machine of a region never keeps anybody away.</summary>
     private static ImmutableArray<Taint> DrawTaints(ref SeedStream chance, NodeId node)
     {

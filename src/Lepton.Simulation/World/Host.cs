@@ -98,6 +98,7 @@ internal sealed class Host : SimProcess
                 PausedSince = shim.Running ? shim.PausedSince : null,
             };
             _agent.Adopt(found, now);
+            if (shim.IsReady) _world.After(this, 200_000, () => Probe(shim));
         }
 
         _agent.Inherit(_deadline);
@@ -172,6 +173,10 @@ internal sealed class Host : SimProcess
 
     public void Reached(AttemptId attempt, ImmutableArray<double> rungs) =>
         With((agent, _) => agent.Reached(attempt, rungs, _fx));
+
+    public void Probe(VirtualShim shim) => With((agent, _) => agent.Ready(shim.Attempt, shim.IsReady, _fx));
+
+    public bool Serves(AttemptId attempt) => ShimOf(attempt) is { Running: true, IsReady: true };
 
     public bool Has(string environment) => _environments.Contains(environment);
 

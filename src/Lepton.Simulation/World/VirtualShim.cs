@@ -38,6 +38,7 @@ internal sealed class VirtualShim
         // Where silos have outages, some tasks have to outlast one.
         if (world.Rates.OutageEvery is not null && seconds > 1) seconds = Math.Min(seconds * 6, Longest);
         var exit = chance.Chance(0.85) ? 0 : 1 + chance.Next(100);
+        if (world.Durations is { } given) (seconds, exit) = (given.Task.TotalSeconds, 0);
         if (run.Template.Compares) exit = exit == 0 ? Compare(run.Upstream.OrEmpty()) : exit + 1;
         if (run.Template.Setup is { Key: var key } && (run.IsSetupOnly || !host.Has(key)))
         {
@@ -59,7 +60,8 @@ internal sealed class VirtualShim
             RunsUnleased = Policy.Then == DisconnectAction.Run,
         });
         _exit = exit;
-        FinishAt(world.Queue.Now + (long)(seconds * TimeSpan.TicksPerSecond));
+        if (run.Template.Replica is null) FinishAt(world.Queue.Now + (long)(seconds * TimeSpan.TicksPerSecond));
+        else Serve(chance);
         Watch();
         var next = StepOf(run.RestoreFrom) + 1;
         if (run.Template.CheckpointEvery is { } every) _world.Queue.After(every.Ticks, () => Save(every, next));
@@ -92,6 +94,9 @@ internal sealed class VirtualShim
 
     /// <summary>The length of its past pauses, as an agent has written it down.</summary>
     public TimeSpan Paused { get; private set; }
+
+    /// <summary>It is a replica that answers its probe.</summary>
+    public bool IsReady { get; private set; }
 
     public bool Running => EndedAt is null;
 
@@ -174,6 +179,23 @@ internal sealed class VirtualShim
         }
 
         return one.Sha256[0] == other.Sha256[0] ? 0 : Comparison.Different;
+    }
+
+    /// <summary>A replica has no end of its own, unless its revision is bad.</summary>
+    private void Serve(SeedStream chance)
+    {
+        var command = Run.Template.Command[0];
+        var loading = command == ServiceUsers.Hangs
+            ? Run.Template.Replica!.ReadyWithin.TotalSeconds
+            : _world.Durations?.Loading.TotalSeconds ?? chance.NextDouble();
+        _world.Queue.After((long)((0.05 + loading) * TimeSpan.TicksPerSecond), () =>
+        {
+            if (command != ServiceUsers.Good) End(chance.Next(2), null, "it cannot serve");
+            if (!Running || Run.IndexInGroup > 0) return;
+            IsReady = true;
+            _world.Emit(new ReplicaAnswers(Attempt));
+            _host.Probe(this);
+        });
     }
 
     private void Report(ImmutableArray<double> rungs, SeedStream chance) =>

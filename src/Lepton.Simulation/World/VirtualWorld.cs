@@ -17,13 +17,18 @@ internal sealed class VirtualWorld : IWorldView
     private readonly List<Violation> _violations = [];
     private readonly Fleet _fleet;
 
-    public VirtualWorld(ulong seed, FaultRates rates, Sabotage sabotage, Func<IWorldView, ImmutableArray<IChecker>> checkers)
+    public VirtualWorld(
+        ulong seed,
+        FaultRates rates,
+        Sabotage sabotage,
+        Func<IWorldView, ImmutableArray<IChecker>> checkers,
+        Fleet? given = null)
     {
         Seed = seed;
         Rates = rates;
         Sabotage = sabotage;
         Trace = new Trace(Queue);
-        var fleet = Fleet.Draw(seed);
+        var fleet = given ?? Fleet.Draw(seed);
         Queues = fleet.Queues;
         _fleet = fleet;
         Network = new Network(this, fleet.Processes);
@@ -93,9 +98,15 @@ internal sealed class VirtualWorld : IWorldView
 
     public int TraceLines { get; init; } = 30;
 
+    /// <summary>How long each task runs, and each replica loads; null: they draw a few seconds.</summary>
+    public (TimeSpan Task, TimeSpan Loading)? Durations { get; init; }
+
     public IReadOnlyList<Violation> Violations => _violations;
 
     public IReadOnlyList<int> FaultCounts => _faultCounts;
+
+    /// <summary>Lets people use services in this run.</summary>
+    public ServiceUsers UseServices() => new(this, _fleet);
 
     public Silo SiloOf(RegionId region) => _silos[region];
 

@@ -14,6 +14,9 @@ public enum SpecKind
 
     /// <summary>Several different tasks.</summary>
     Job,
+
+    /// <summary>Replicas that answer requests.</summary>
+    Service,
 }
 
 /// <summary>How durable an accepted job is before it is acknowledged.</summary>
@@ -56,6 +59,16 @@ public sealed record JobDocument : WorkDocument
 
     /// <summary>Names of the region's webhooks.</summary>
     internal ValueList<string>? Notify { get; init; }
+
+    internal ReplicasDocument? Replicas { get; init; }
+
+    internal ReadyDocument? Ready { get; init; }
+
+    internal RequestsDocument? Requests { get; init; }
+
+    internal UpdateDocument? Update { get; init; }
+
+    internal Model.ServiceAccess? Access { get; init; }
 }
 
 /// <summary>How many tasks an array has.</summary>

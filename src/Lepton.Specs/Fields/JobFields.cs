@@ -11,7 +11,8 @@ internal static class JobFields
         $"^{ApiVersion}$");
 
     public static readonly EnumShape<SpecKind> Kind = new(
-        ("Task", SpecKind.Task), ("TaskArray", SpecKind.TaskArray), ("Gang", SpecKind.Gang), ("Job", SpecKind.Job));
+        ("Task", SpecKind.Task), ("TaskArray", SpecKind.TaskArray), ("Gang", SpecKind.Gang), ("Job", SpecKind.Job),
+        ("Service", SpecKind.Service));
 
     private static readonly EnumShape<Durability> DurabilityWords =
         new(("region", Durability.Region), ("buddy", Durability.Buddy));
@@ -61,7 +62,8 @@ internal static class JobFields
     public static readonly ObjectShape<JobDocument> Job = new ObjectShape<JobDocument>(() => new())
         .Field("apiVersion", Version, d => d.ApiVersion, (d, v) => d with { ApiVersion = v }, "Version of the format.")
         .Field("kind", Kind, d => d.Kind, (d, v) => d with { Kind = v },
-            "Task: one. TaskArray: several equal ones. Gang: equal ones that start together. Job: different ones.")
+            "Task: one. TaskArray: several equal ones. Gang: equal ones that start together. Job: different ones. "
+            + "Service: replicas that answer requests.")
         .Field("name", Rules.Name, d => d.Name, (d, v) => d with { Name = v },
             "Display name of the job; it need not be unique.")
         .Field("queue", Rules.Name, d => d.Queue, (d, v) => d with { Queue = v }, "Queue. Default: default.")
@@ -83,6 +85,7 @@ internal static class JobFields
             d => d.Inputs,
             (d, v) => d with { Inputs = v }, "Lists of inputs by name.")
         .AddWork()
+        .AddService()
         .Field("tasks", new ListShape<TaskDocument>(Task, 1, SpecLimits.Groups, "tasks"),
             d => d.Tasks, (d, v) => d with { Tasks = v },
             "The tasks of the job.");

@@ -73,6 +73,7 @@ internal sealed class PlaceholderCheck(
             else if (name.StartsWith(Outputs, StringComparison.Ordinal)) CheckOutputs(name[Outputs.Length..], shown, task, place);
             else if (name.StartsWith(Results, StringComparison.Ordinal))
                 CheckResults(name[Results.Length..], shown, task, place);
+            else if (name == "port" && document.Kind == SpecKind.Service) continue;
             else if (name is not ("index" or "checkpoint")) Unknown(name, shown, task, place, inShell);
         }
     }
@@ -135,6 +136,7 @@ internal sealed class PlaceholderCheck(
     private void Unknown(string name, string shown, PlannedTask task, Func<SpecPath> place, bool inShell)
     {
         var known = new List<string> { "input", "index", "checkpoint" };
+        if (document.Kind == SpecKind.Service) known.Add("port");
         known.AddRange(task.ParameterNames.Select(axis => Grid + axis));
         known.AddRange(task.DependsOn.Select(d => Outputs + d));
         var nearest = scope.Nearest(name, known);

@@ -11,7 +11,8 @@ internal sealed class Planner(JobDocument document, SplitScope scope)
     public IReadOnlyList<PlannedTask> Plan() => document.Kind switch
     {
         SpecKind.Job => [.. (document.Tasks ?? []).Select((task, i) => OfTask(task, SpecPath.Root.Field("tasks").Item(i)))],
-        SpecKind.Gang => [Checked(new PlannedTask(document.Name, SpecPath.Root, document) { Pieces = document.Gang?.Size ?? 1 })],
+        SpecKind.Gang or SpecKind.Service =>
+            [Checked(new PlannedTask(document.Name, SpecPath.Root, document) { Pieces = document.Gang?.Size ?? 1 })],
         SpecKind.TaskArray =>
         [
             Checked(new PlannedTask(document.Name, SpecPath.Root, document)

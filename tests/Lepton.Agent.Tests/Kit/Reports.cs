@@ -28,6 +28,10 @@ internal sealed class Reports : IAttemptReports
 
     public void Paused(AttemptId attempt, DateTimeOffset since) => Pauses.Enqueue((attempt, since));
 
+    public ConcurrentDictionary<AttemptId, bool> Readiness { get; } = [];
+
+    public void Ready(AttemptId attempt, bool isReady) => Readiness[attempt] = isReady;
+
     public void Ended(AttemptId attempt, AttemptEnd end) => End(attempt).TrySetResult(end);
 
     public Task<DateTimeOffset> HasStarted(AttemptId attempt) => Within.Limit(Start(attempt).Task, $"the start of {attempt}");

@@ -11,6 +11,16 @@ public sealed class PodmanSessionTests : SessionContract
 {
     private protected override string Tool => "busybox ";
 
+    [Fact]
+    public async Task A_container_is_a_ready_replica_once_it_listens_on_its_port()
+    {
+        var attempt = await Start(
+            $"{Tool}httpd -f -p 127.0.0.1:$LEPTON_PORT",
+            task => task with { Replica = new ReplicaSpec("web", null, TimeSpan.FromHours(1)) });
+
+        await Within.So(() => Bench.Reports.Readiness.GetValueOrDefault(attempt), "the replica to be ready");
+    }
+
     private protected override async Task<Bench> NewBench()
     {
         var (program, hasInit) = await PodmanRunnerTests.Podman;

@@ -2,6 +2,7 @@ using System.Net;
 using System.Net.WebSockets;
 using System.Text;
 using Lepton.Agent.Attempts;
+using Lepton.Agent.Serving;
 using Lepton.Agent.Tests.Kit;
 using Lepton.Agent.Tunnels;
 using Lepton.Links;
@@ -21,7 +22,7 @@ internal sealed class SessionDesk(WebApplication server) : IAsyncDisposable
         var builder = WebApplication.CreateEmptyBuilder(new WebApplicationOptions());
         builder.WebHost.UseKestrelCore().ConfigureKestrel(kestrel => kestrel.Listen(IPAddress.Loopback, 0));
         var server = builder.Build();
-        server.UseWebSockets().Run(new TunnelRoutes(host).Serve);
+        server.UseWebSockets().Run(new TunnelRoutes(new LocalReplicas(), host.SessionsOf).Serve);
         await server.StartAsync();
         return new SessionDesk(server);
     }

@@ -81,6 +81,7 @@ public sealed class LeptonSpecTests
     [InlineData("TaskArray")]
     [InlineData("Gang")]
     [InlineData("Job")]
+    [InlineData("Service")]
     public void Has_every_field_of_a_spec(string kind)
     {
         var schema = JsonNode.Parse(SpecSchema.For(kind)!)!;

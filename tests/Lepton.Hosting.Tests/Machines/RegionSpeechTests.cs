@@ -19,6 +19,7 @@ public sealed class RegionSpeechTests
         typeof(DecideRepair), typeof(TakeSettings),
         typeof(AnnounceOutage), typeof(ExtendLease), typeof(AwaitAgent), typeof(PauseGuest),
         typeof(CallWebhook), typeof(GiveUpSetup), typeof(JudgeRungs),
+        typeof(AskPeers), typeof(CutGrace), typeof(ReplicaEnded), typeof(ReplicaNews), typeof(ReportLoad),
     ];
 
     [Fact]

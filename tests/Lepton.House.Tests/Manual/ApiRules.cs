@@ -42,6 +42,8 @@ internal sealed class ApiRules
     {
         var (method, url, body, headers) = Request(curl);
         if (url is null) return ("curl has no address", []);
+        // The routes below the address of a service are its program's.
+        if (url.Split('/') is [_, "", _, "services", _, _, _, ..]) return (null, []);
         var (path, query) = url.Split('?') is [var before, var after] ? (before, after) : (url, "");
         path = "/" + string.Join('/', path.Split('/').SkipWhile(s => s is "http:" or "" || s.Contains(':', StringComparison.Ordinal) && char.IsAsciiDigit(s[0]) || s == "$LEPTON"));
         if (path == "/openapi/v1.json") return (null, []);

@@ -23,7 +23,7 @@ internal static class CommandRules
     [
         "alias", "cat", "cd", "cp", "curl", "export", "git", "install", "jq", "journalctl", "kill", "ls", "mkdir", "mv", "podman", "rm", "rsync", "source", "ssh",
         "sudo", "systemctl", "tar", "test", "for", "do", "done", "sqlite3", "useradd", "promtool", "apt-get",
-        "pg_dump", "pg_restore", "python", "python3", "pip", "echo", "printf",
+        "pg_dump", "pg_restore", "python", "python3", "pip", "echo", "printf", "node", "npm",
     ];
 
     private static readonly RootCommand s_lepton = LeptonCommand.Root(
@@ -95,6 +95,7 @@ internal static class CommandRules
         null => "",
         "endtoend" => "EndToEnd",
         "longrun" => "LongRun",
+        "follow-the-sun" => "FollowTheSun",
         { Length: > 0 } verb => char.ToUpperInvariant(verb[0]) + verb[1..],
         _ => "",
     };

@@ -30,6 +30,7 @@ internal static class SpecRules
         if (text.Contains("\nfleet:", StringComparison.Ordinal)) return RegionFault(text);
         if (first == "region") return RegionFault(text, RegionConfigurationFile.Parse(Region, "the file"));     // only what changes
         if (s_regionFields.Contains(first)) return RegionFault(Region + text);
+        if (first == "requests") return YamlFault($"{Task.Replace("Task", "Service")}run: [serve]\n{text}");
         return SpecFault(Task + (text.Contains("run:", StringComparison.Ordinal) ? "" : "run: {command: [/bin/true]}\n") + text, SpecFormat.Yaml);
     }
 

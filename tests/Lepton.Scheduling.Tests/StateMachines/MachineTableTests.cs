@@ -12,6 +12,7 @@ public sealed class MachineTableTests
         Address.Coordinator(Some.East),
         Address.Access(Some.East),
         Address.Vault(Some.East),
+        new ServiceId(TenantId.Default, "chat").In(Some.East),
         Address.Of(Some.N1),
         Address.Of(Some.Job),
         Address.Of(Some.Task(17)),

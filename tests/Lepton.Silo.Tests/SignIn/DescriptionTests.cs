@@ -63,6 +63,7 @@ public sealed class DescriptionTests(SignedInFleet fleet) : IClassFixture<Signed
         await Shows(api, "GetJob", "\"Succeeded\"");
         await ReadAll(api);
         await ChangeAll(api);
+        await UseService(api);
         await api.Call("ListAudit", Admin);
         foreach (var operation in api.Operations) await api.Call(operation.Id, token: null);
 
@@ -141,6 +142,17 @@ public sealed class DescriptionTests(SignedInFleet fleet) : IClassFixture<Signed
             JsonBody("""{"region": "us-east", "queues": [{"name": "default"}]}"""));
         string[] plain =
             ["CordonNode", "DrainNode", "ResumeNode", "KeepJob", "ReleaseJob", "RetryJob", .. s_refusedHere];
+        foreach (var id in plain) await api.Call(id, Admin);
+    }
+
+    private async Task UseService(DescribedApi api)
+    {
+        const string service = """
+            {"apiVersion": "lepton.dev/v1", "kind": "Service", "name": "n01", "run": {"command": ["true"]}}
+            """;
+        await api.Call("ApplyService", Admin, body: JsonBody(service));
+        await api.Call("ScaleService", Admin, body: JsonBody("""{"max": 2}"""));
+        string[] plain = ["RestartService", "RollBackService", "ListServices", "GetService", "RemoveService"];
         foreach (var id in plain) await api.Call(id, Admin);
     }
 

@@ -81,7 +81,7 @@ public sealed partial class RoutesTests(SignedInFleet fleet)
     /// <summary>The rules once more, in other words than the table has.</summary>
     private static bool May(string role, string method, string pattern)
     {
-        if (pattern is "sign-in/approve" or "metrics") return role != Nobody;
+        if (pattern is "sign-in/approve" or "sign-in/service" or "metrics") return role != Nobody;
         if (pattern == "machines/tunnel") return role == Machine;
         if (pattern == "sign-in/team") return false;        // there is no choice of teams to make
         if (s_open.Contains(pattern) || !(pattern.StartsWith("api/", StringComparison.Ordinal) || pattern.StartsWith("data/", StringComparison.Ordinal))) return true;

@@ -163,6 +163,22 @@ public sealed class SabotageTests
         AssertFound(() => new BeginsAnew(), Rules.GoesOnFromCheckpoint, seeds: 10);
 
     [Fact]
+    public void A_replica_that_gets_requests_before_it_answers_is_found() =>
+        AssertFound(() => new TrustsStartedReplicas(), Rules.ServicesServe, seeds: 5, services: true);
+
+    [Fact]
+    public void An_update_that_leaves_too_few_replicas_is_found() =>
+        AssertFound(() => new StopsBeforeItReplaces(), Rules.ServicesServe, seeds: 20, services: true);
+
+    [Fact]
+    public void A_replica_that_is_never_replaced_is_found() =>
+        AssertFound(() => new ForgetsEndedReplicas(), Rules.ServicesSettle, seeds: 5, services: true);
+
+    [Fact]
+    public void A_change_of_a_service_that_stays_in_one_region_is_found() =>
+        AssertFound(() => new KeepsServicesToItself(), Rules.ServicesSettle, seeds: 5, services: true);
+
+    [Fact]
     public void A_run_that_depends_on_the_run_before_is_found()
     {
         var one = new KeepsACounter();
@@ -203,7 +219,8 @@ public sealed class SabotageTests
             .Select(words => int.Parse(words[1], CultureInfo.InvariantCulture))
             .FirstOrDefault();
 
-    private static void AssertFound(Func<Sabotage> plant, string rule, int seeds, FaultRates? rates = null)
+    private static void AssertFound(
+        Func<Sabotage> plant, string rule, int seeds, FaultRates? rates = null, bool services = false)
     {
         var bug = plant().GetType().Name;
         var last = LastFoundBy(bug);
@@ -213,6 +230,7 @@ public sealed class SabotageTests
             CompareEvery = 0,
             Plant = plant,
             Rates = rates,
+            WithServices = services,
             QuietBound = TimeSpan.FromSeconds(60),
         };
         var others = new List<string>();

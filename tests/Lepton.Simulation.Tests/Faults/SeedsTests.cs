@@ -49,6 +49,13 @@ public sealed class SeedsTests
         foreach (var result in FaultSimulation.Run(options)) AssertClean(result);
     }
 
+    [Fact]
+    public void Seeds_with_services_are_clean()
+    {
+        var options = new SimulationOptions { Seeds = [.. Enumerable.Range(1, 10)], WithServices = true };
+        foreach (var result in FaultSimulation.Run(options)) AssertClean(result);
+    }
+
     [Theory]
     [InlineData(51)]        // Another region has no node left for a set-up that fails.
     [InlineData(76)]        // A gang fits nowhere without the node on which its set-up has failed.

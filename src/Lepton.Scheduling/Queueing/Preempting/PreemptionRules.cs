@@ -14,7 +14,13 @@ internal class PreemptionRules(QueueTree tree, QuotaBook quotas, TimeSpan minimu
     /// <summary>Whether one task may be thought of as a victim; what a set of victims leaves is asked of <see cref="Leaves"/>.</summary>
     public virtual bool MayPutOff(Preemptor preemptor, RunningTask victim, DateTimeOffset now)
     {
-        if (!victim.MayBePutOff || (victim.Queue == preemptor.Queue && victim.Priority >= preemptor.Priority) || !victim.IsOldEnough(now, minimumRun)) return false;
+        if (victim.Task.Job == preemptor.Replaces) return true;
+        if (!victim.MayBePutOff || (victim.Queue == preemptor.Queue && victim.Priority >= preemptor.Priority))
+        {
+            return false;
+        }
+
+        if (!preemptor.IsUrgent && !victim.IsOldEnough(now, minimumRun)) return false;
         return victim.Queue == preemptor.Queue ? tree.SettingsOf(preemptor.Queue).PreemptsLowerPriority : MayReclaim(preemptor, victim);
     }
 
@@ -34,7 +40,7 @@ internal class PreemptionRules(QueueTree tree, QuotaBook quotas, TimeSpan minimu
         Span<long> freed = stackalloc long[quotas.Kinds];
         for (var i = 0; i < victims.Count; i++)
         {
-            if (victims[i].Queue == preemptor.Queue) continue;
+            if (victims[i].Queue == preemptor.Queue || victims[i].Task.Job == preemptor.Replaces) continue;
             if (!tree.Fork(preemptor.Queue, victims[i].Queue, out var own, out var other)) return false;
             freed.Clear();
             foreach (var victim in victims)

@@ -15,6 +15,12 @@ internal sealed record Preemptor(int Queue, int Priority, long[] Amounts, int Pi
     /// <summary>Only work beyond the minimum of elastic tasks is to be ended for it.</summary>
     public bool TakesSurplusOnly { get; init; }
 
+    /// <summary>It is a replica: others are not safe from it for their minimum run time.</summary>
+    public bool IsUrgent { get; init; }
+
+    /// <summary>The older replica that it may stop, whatever the rules say.</summary>
+    public JobId? Replaces { get; init; }
+
     /// <summary>What each member needs.</summary>
     public long[] Each { get; } = Pieces == 1 ? Amounts : [.. Amounts.Select(a => a / Pieces)];
 }

@@ -17,6 +17,9 @@ public sealed record AdoptedAttempt(
 
     public DisconnectPolicy Disconnect { get; init; } = DisconnectPolicy.Default;
 
+    /// <summary>See <see cref="ReplicaSpec.Drain"/>.</summary>
+    internal TimeSpan Drain { get; init; }
+
     /// <summary>The length of its pauses that are over.</summary>
     public TimeSpan Paused { get; init; }
 

@@ -41,6 +41,14 @@ public sealed partial class AgentMachine
         Hurry(fx);
     }
 
+    /// <summary>A replica has become ready, or is so no longer: its service hears of it at once.</summary>
+    internal void Ready(AttemptId attempt, bool isReady, AgentEffects fx)
+    {
+        if (!_held.TryGetValue(attempt, out var held) || held.End is not null || held.IsReady == isReady) return;
+        held.IsReady = isReady;
+        Hurry(fx);
+    }
+
     /// <summary>The machine has other environments than before: the node hears of it at once.</summary>
     internal void HasEnvironments(ImmutableArray<string> keys, AgentEffects fx)
     {
@@ -104,6 +112,7 @@ public sealed partial class AgentMachine
             Devices = assignment.Devices.OrEmpty(),
             TimeLimit = template.TimeLimit,
             Grace = template.Grace,
+            Drain = template.Replica?.Drain ?? default,
             Disconnect = assignment.Run.Disconnect,
         });
         _waiting++;

@@ -80,6 +80,7 @@ public sealed partial class AgentMachine(NodeId node, long incarnation, NodeSpec
             StartedAt = attempt.StartedAt,
             TimeLimit = attempt.TimeLimit,
             Grace = attempt.Grace,
+            Drain = attempt.Drain,
             End = attempt.End is { } end ? end with { Paused = attempt.Paused } : null,
             Devices = attempt.Devices.OrEmpty(),
             Disconnect = attempt.Disconnect,
@@ -162,7 +163,7 @@ public sealed partial class AgentMachine(NodeId node, long incarnation, NodeSpec
         if (now ? _leavesNow : IsLeaving) return;
         _leavesNow = now;
         var longest = now ? TimeSpan.Zero
-            : _held.Values.Where(held => held.IsAlive).Select(held => held.Grace).DefaultIfEmpty(TimeSpan.Zero).Max();
+            : _held.Values.Where(held => held.IsAlive).Select(held => held.Drain + held.Grace).DefaultIfEmpty().Max();
         var leaveBy = at.At + longest + settings.KeepWhenLeaving + settings.TellWhenLeaving;
         _leaveBy = _leaveBy is { } before ? Earlier(before, leaveBy) : leaveBy;
         fx.Add(new KeepUntil(_leaveBy.Value - settings.TellWhenLeaving));

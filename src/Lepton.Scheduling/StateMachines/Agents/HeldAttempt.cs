@@ -51,6 +51,12 @@ internal sealed class HeldAttempt(AttemptId attempt, Epoch nodeEpoch, Capacity d
     /// <summary>Its scores at the rungs of early stopping.</summary>
     public ImmutableArray<double> Rungs { get; set; }
 
+    /// <summary>It is a replica that takes requests.</summary>
+    public bool IsReady { get; set; }
+
+    /// <summary>How long its open requests may go on before its grace begins.</summary>
+    public TimeSpan Drain { get; init; }
+
     /// <summary>A process may exist: its resources are in use.</summary>
     public bool IsAlive => Waiting is null && End is null;
 
@@ -67,6 +73,7 @@ internal sealed class HeldAttempt(AttemptId attempt, Epoch nodeEpoch, Capacity d
         Paused = Pauses.Total,
         Usage = End is null ? Usage : null,
         Rungs = Rungs,
+        IsReady = IsReady && End is null && StopCause is null,
     };
 
     public void Report(ImmutableArray<MetricValue> values)

@@ -313,6 +313,7 @@ public sealed partial class JobMachine(JobId job, RegionId self, RegionSettings 
         effects.Save();
         if (!_row.Awaited.IsDefaultOrEmpty) JobWaiting.End(effects);
         JobWebhooks.Call(_row, effects);
+        ReplicaEnds.Tell(_row, effects);
         if (isRepeated) return;
         effects.Send(Address.Of(self), new JobClosed(job), SendMode.Owed);
         _regionKnows = true;

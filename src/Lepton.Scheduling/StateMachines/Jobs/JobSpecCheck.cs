@@ -35,6 +35,12 @@ internal static class JobSpecCheck
                 "Its inputs may match nothing. Give it at least one task.");
         }
 
+        if (spec.Service is not null)
+        {
+            return new Refused(
+                RefusalCode.Invalid, $"{spec.Name} is a service, not a job.", "Send it to POST /api/v1/services.");
+        }
+
         var next = 0;
         var seen = new HashSet<string>(StringComparer.Ordinal);
         foreach (var group in spec.Groups)

@@ -43,6 +43,12 @@ internal sealed class LiveGrant(Grant grant, RunSpec? run, bool restored)
     /// <summary>How many rungs of early stopping its task was told of.</summary>
     public int RungsTold { get; set; }
 
+    /// <summary>What the service of a replica was last told of it; null: nothing, by this activation.</summary>
+    public (bool IsReady, bool MustLeave, bool IsOver)? ReplicaTold { get; set; }
+
+    /// <summary>When it is killed if it is being stopped, whatever its grace; null: its grace counts.</summary>
+    public DateTimeOffset? KillAt { get; set; }
+
     /// <summary>What it has used of its devices, as of the last beat.</summary>
     public AttemptUsage? Usage { get; set; }
 

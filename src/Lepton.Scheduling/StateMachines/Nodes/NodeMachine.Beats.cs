@@ -145,6 +145,8 @@ public sealed partial class NodeMachine
                 effects.Send(Address.Of(held.Attempt.Task, node.Region), rungs, SendMode.UntilAnswered);
             }
 
+            _replicas.Tell(live, held.IsReady, _row!, effects);
+            if (now.At >= live.KillAt && live.Grant.StopAsked is { } asked) AskToStop(live, asked, true, effects);
             PauseOrResume(live, held, beat, reply, now, effects);
             TimeSpan? grace = live.Grant.StopForce || live.StaysPaused ? null : live.Grant.Grace;
             if (live.Grant.StopAsked is { } cause) reply.Stop.Add(new StopOrder(held.Attempt, cause, grace));

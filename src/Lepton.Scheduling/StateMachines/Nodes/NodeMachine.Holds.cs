@@ -32,7 +32,9 @@ public sealed partial class NodeMachine
     {
         var reason = string.IsNullOrEmpty(_row!.HoldReason) ? "" : $": {_row.HoldReason.TrimEnd('.')}";
         var isBeforeDeadline = now.At < _row.DrainDeadline;
-        LetGo($"Node {node} is being drained{reason}.", now, effects, isBeforeDeadline);
+        // A service replaces its replicas first. Only a deadline that has passed ends them.
+        var sparesReplicas = isBeforeDeadline || _row.DrainDeadline is null;
+        LetGo($"Node {node} is being drained{reason}.", now, effects, isBeforeDeadline, sparesReplicas);
         if (isBeforeDeadline) effects.WakeAt(_row.DrainDeadline!.Value);
     }
 
@@ -59,11 +61,13 @@ public sealed partial class NodeMachine
     };
 
     /// <summary>Everything that runs is asked to end with its grace; what was never handed out is over at once.</summary>
-    private void LetGo(string why, Moment now, Effects effects, bool onlyPreemptible = false)
+    private void LetGo(
+        string why, Moment now, Effects effects, bool onlyPreemptible = false, bool sparesReplicas = false)
     {
         foreach (var live in _grants.Values)
         {
             if (live.End is not null) continue;
+            if (sparesReplicas && live.Grant.Service is not null && !live.NeverHandedOut) continue;
             if (onlyPreemptible && live.Grant.IsPreemptible != true && !live.NeverHandedOut) continue;
             if (live.Grant.StopAsked is null) live.StopWhy ??= why;
             AskToStop(live, AttemptEndCause.Preempted, false, effects);

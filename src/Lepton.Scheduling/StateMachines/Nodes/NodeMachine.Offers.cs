@@ -38,10 +38,12 @@ public sealed partial class NodeMachine
             Tenant = offer.Run.Tenant,
             OnDisconnect = offer.Run.Disconnect.Then,
             IsPreemptible = template.Preemptible,
+            Service = offer.Run.IsSetupOnly ? null : template.Replica?.Service,
         };
         var live = new LiveGrant(grant, offer.Run, restored: false);
         Add(live);
         _news.Added(grant);
+        _replicas.Tell(live, isReady: false, _row, effects);
         effects.Save();
         Confirm(live, effects);
         return new Granted(grant.NodeEpoch);
@@ -152,6 +154,12 @@ public sealed partial class NodeMachine
         Abilities.Lacking(Abilities.Of(_row!.Spec), TaskNeeds.OfAgent(run.Template)) is { IsEmpty: false } lacking
             ? $"The agent of {node} lacks {AbilityWording.Names(lacking)}, which task {run.Task} needs."
             : null;
+
+    private Ack OnCutGrace(CutGrace order, Moment now)
+    {
+        if (_grants.TryGetValue(order.Attempt, out var live)) live.KillAt ??= now.At + order.Grace;
+        return Ack.Done;
+    }
 
     private Reply OnStop(StopAttempt stop, Moment now, Effects effects)
     {

@@ -23,6 +23,7 @@ public sealed partial class NodeMachine(NodeId node, RegionSettings settings) : 
     private readonly AgentSilence _silence = new(settings);
     private readonly LongLease _longLease = new();
     private readonly Resumptions _resumptions = new(node, settings);
+    private readonly ReplicaReports _replicas = new(node, settings.Prices);
 
     /// <summary>Given back without having begun, but the agent still lists them: not to be granted again before it has let go.</summary>
     private readonly HashSet<AttemptId> _lettingGo = [];
@@ -77,6 +78,7 @@ public sealed partial class NodeMachine(NodeId node, RegionSettings settings) : 
             case ExtendLease order: OnExtendLease(order, call, effects); break;
             case AwaitAgent order: effects.Reply(call, OnAwaitAgent(order, now)); break;
             case PauseGuest order: effects.Reply(call, OnPauseGuest(order, effects)); break;
+            case CutGrace order: effects.Reply(call, OnCutGrace(order, now)); break;
             case DescribeNode: effects.Reply(call, Describe()); break;
             case AskPlace ask: effects.Reply(call, PlaceFor(ask.First)); break;
             default: effects.Reply(call, Replies.DoesNotTake(Self, message)); break;
@@ -134,6 +136,7 @@ public sealed partial class NodeMachine(NodeId node, RegionSettings settings) : 
         // Of a process that was lost nobody else knows when it began, and what it held has its price.
         live.End = end = WithUsage(live, end with { StartedAt = end.StartedAt ?? live.StartedAt });
         effects.Send(Address.Of(live.Grant.Attempt.Task, node.Region), new AttemptEnded(live.Grant.Attempt, end, node), SendMode.UntilAnswered);
+        _replicas.Tell(live, isReady: false, _row!, effects);
     }
 
     private void Add(LiveGrant live)

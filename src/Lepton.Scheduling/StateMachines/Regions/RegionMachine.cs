@@ -141,6 +141,7 @@ public sealed class RegionMachine : IStateMachine
         switch (message)
         {
             case AskRegion: effects.Reply(call, _summaries.View(now) with { AwaitedNodes = _silent.Awaited }); return;
+            case AskPeers: effects.Reply(call, new PeersKnown(_summaries.Peers(now))); return;
             case AskQueues: effects.Reply(call, _queues.Write()); return;
             case AskWaiting: effects.Reply(call, _waiting.Write(now)); return;
             case AskOverlay ask: effects.Reply(call, _explanations.Overlay(ask, now)); return;

@@ -48,7 +48,7 @@ internal sealed partial class SkyPilotConverter(Source task, string[] lines, Dra
         ledger.Advise(task, field => field switch
         {
             "workdir" => "`files` takes a folder, relative to the spec or absolute, without ~.",
-            "service" => "Lepton runs jobs that end, and no services.",
+            "service" => "A service needs a spec of kind: Service, which is not converted.",
             _ => null,
         });
     }

@@ -32,6 +32,33 @@ public sealed class RegionRoomsTests
         Assert.Equal(2, region.AllSent.Select(s => s.Body).OfType<StopMember>().Count());
     }
 
+    [Theory]
+    [InlineData(1, false, true)]
+    [InlineData(90, false, false)]
+    [InlineData(1, true, true)]
+    [InlineData(90, true, true)]
+    public void A_replica_passes_reservations_behind_it_and_a_successor_all(int reserver, bool replaces, bool starts)
+    {
+        // The reserver's 4 cores are free only when the task that cannot be preempted has ended.
+        var (stays, waits) = (new JobId(Some.East, "stays"), new JobId(Some.East, "waits"));
+        var limited = Some.Template(2000, timeLimit: TimeSpan.FromSeconds(100));
+        var region = Running(Alone, Ready(Low, 1, tasks: 1, template: limited with { Preemptible = !replaces }));
+        region.Ask(Ready(stays, 1, tasks: 1, template: limited with { Preemptible = false }));
+        region.AnswerDispatches();
+        var held = region.Dispatches().Select(d => new Held(new AttemptId(d.Run.Task, 1), limited.Demand.Capacity));
+        region.Ask(Specs.Says(Some.N1, 3, Some.Node() with { Abilities = TaskNeeds.AllOfAgents }, holds: [.. held]));
+        region.Ask(Ready(waits, reserver, tasks: 1, milliCpu: 4000));
+        Assert.Contains("reserved for it", region.Explain(new TaskId(waits, 0)).Evidence, StringComparison.Ordinal);
+
+        var replica = new ReplicaSpec("chat", null, TimeSpan.FromHours(1)) { Replaces = replaces ? Low : null };
+        region.Ask(Ready(High, 80, tasks: 1, template: Some.Template(2000) with { Replica = replica }));
+        region.Pass(TimeSpan.FromSeconds(2));
+
+        Assert.Equal(starts, region.AllSent.Any(sent => sent.Body is StopMember or CancelTask));
+        End(region, new AttemptId(new TaskId(Low, 0), 1), 4);
+        Assert.Equal(starts, region.Dispatches()[^1].Run.Task.Job == High);
+    }
+
     [Fact]
     public void Puts_nobody_off_before_the_minimum_run_time_or_against_its_will()
     {

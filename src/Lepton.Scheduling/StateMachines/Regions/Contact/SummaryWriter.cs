@@ -39,10 +39,12 @@ internal sealed class SummaryWriter(RegionBooks books, RunningWork work)
     public RegionView View(Moment now) => new(
         Summarise(now),
         [.. _ledger.Nodes.Where(node => !node.IsGone).Select(View)],
-        [.. _peers.Known.Select(p => View(p, now))])
+        Peers(now))
     {
         Queues = _desk.Views,
     };
+
+    public ImmutableArray<PeerView> Peers(Moment now) => [.. _peers.Known.Select(p => View(p, now))];
 
     private PeerView View(Peer peer, Moment now) => new(peer.Region, peer.Summary, peer.WasHeard ? peer.HeardAt : null)
     {

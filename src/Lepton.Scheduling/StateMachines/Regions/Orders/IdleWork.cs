@@ -48,7 +48,7 @@ internal sealed class IdleWork(RegionBooks books, IdleDevices idle, OrderDesk or
 
     private void Judge(Flight flight, Moment now, Effects effects)
     {
-        if (flight.IsPutOff || flight.Broken) return;
+        if (flight.IsPutOff || flight.Broken || flight.Template.Replica is not null) return;
         if (idle.RuleOf(flight) is not { Action: not IdleAction.Show } rule) return;
         var members = idle.Together(flight);
         if (idle.Since(members, now) is not { } since || flight.IdleTold == since) return;

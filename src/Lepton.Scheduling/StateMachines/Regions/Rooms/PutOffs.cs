@@ -15,7 +15,11 @@ namespace Lepton.Scheduling.StateMachines.Regions.Rooms;
 /// <param name="Until">When all of them should have left.</param>
 /// <param name="Smaller">Elastic gangs that begin again with fewer members.</param>
 internal sealed record MadeRoom(
-    ImmutableArray<Piece> Pieces, long[] Amounts, DateTimeOffset Until, ImmutableArray<Smaller> Smaller);
+    ImmutableArray<Piece> Pieces, long[] Amounts, DateTimeOffset Until, ImmutableArray<Smaller> Smaller)
+{
+    /// <summary>The room is a replica's, and may lie on nodes that waiting tasks have reserved.</summary>
+    public bool PassesReservations { get; init; }
+}
 
 /// <summary>What is kept of the room of an elastic gang that begins again.</summary>
 /// <param name="First">Its first member, which speaks for it.</param>
@@ -37,6 +41,7 @@ internal sealed class PutOffs(
     private const int SearchesPerPass = 4;
 
     private readonly QueueDesk _desk = books.Desk;
+    private readonly ReplicaRoom _replicas = new(books);
     private List<RunningTask>? _running;
     private DateTimeOffset _searchAt;
     private int _searches;
@@ -56,7 +61,9 @@ internal sealed class PutOffs(
         _running ??= work.Running(now);
         var leaving = books.Queue.Elastic.Count > 0 ? Leaving() : null;
         if (leaving is not null && RoomLeft(shape, asker, leaving) is { } left) return left;
-        if (_running.Count == 0) return null;
+        var replica = _replicas.Of(asker.Task);
+        var replaced = replica?.Replaces is { } older ? _replicas.AsVictim(older) : null;
+        if (_running.Count == 0 && replaced is null) return null;
         var found = HaveSurplus ? Find(shape, asker, leaving, now) : null;
         if (found is null)
         {
@@ -66,11 +73,12 @@ internal sealed class PutOffs(
                 return null;
             }
 
-            if (!_running.Exists(running => MightGiveWay(running, asker))) return null;
+            if (replaced is null && !_running.Exists(running => MightGiveWay(running, asker))) return null;
             _searches--;
             _searchAt = now.At + RoomKeeper.SearchEvery;
             books.Agenda.WakeFor(_searchAt);
             found = Find(shape, asker, null, now);
+            if (found is null && replaced is not null) found = Find(shape, asker, null, now, replaced);
             if (found is null) return null;
         }
 
@@ -80,12 +88,19 @@ internal sealed class PutOffs(
         {
             var isSurplus = found.Surplus.Contains(victim.Task);
             if (isSurplus && Shrink(victim, found, asker, effects) is { } gang) smaller.Add(gang);
-            var grace = PutOff(victim, asker, isSurplus, effects);
+            var isReplaced = ReferenceEquals(victim, replaced);
+            var grace = isReplaced
+                ? _replicas.Replace(victim.Task.Job, asker.Task, effects)
+                : PutOff(victim, asker, isSurplus, effects);
+            if (replica is not null && !isReplaced) grace = _replicas.CutGrace(victim, grace, effects);
             if (grace > longest) longest = grace;
         }
 
         _running = null;
-        return new MadeRoom(found.Pieces, found.Each, Until(longest), smaller.ToImmutable());
+        return new MadeRoom(found.Pieces, found.Each, Until(longest), smaller.ToImmutable())
+        {
+            PassesReservations = replica is not null,
+        };
     }
 
     private DateTimeOffset Until(TimeSpan grace) => _now.At + grace + (books.Settings.NodeLease * 2);
@@ -130,33 +145,54 @@ internal sealed class PutOffs(
     }
 
     /// <param name="leaving">Those that leave each node; null: not only surplus is to be ended.</param>
-    private Victims? Find(TaskShape shape, Asker asker, ILookup<int, Flight>? leaving, Moment now) => books.Admission
-        .Claims(shape, asker.Queue)
-        .Select(claim => FindFor(claim, asker, leaving, now))
-        .MinBy(found => found?.Cost);
+    /// <param name="replaced">An older replica that may go too.</param>
+    private Victims? Find(
+        TaskShape shape, Asker asker, ILookup<int, Flight>? leaving, Moment now, RunningTask? replaced = null) =>
+        books.Admission
+            .Claims(shape, asker.Queue)
+            .Select(claim => FindFor(claim, asker, leaving, now, replaced))
+            .MinBy(found => found?.Cost);
 
-    private Victims? FindFor(TaskShape shape, in Asker asker, ILookup<int, Flight>? leaving, Moment now)
+    private Victims? FindFor(
+        TaskShape shape, in Asker asker, ILookup<int, Flight>? leaving, Moment now, RunningTask? replaced)
     {
         var amounts = Amounts.Times(_desk.AmountsOf(shape), asker.Members);
         if (_desk.Quotas.NeverFits(asker.Queue, amounts) >= 0) return null;
-        if (_desk.QuotasOf(shape).LacksFirmQuota(asker.Queue, amounts)) return null;
+        // An older replica gives its firm quota back.
+        long[] firm = replaced?.Queue == asker.Queue
+            ? [.. amounts.Select((amount, kind) => amount - replaced.Amounts.ElementAtOrDefault(kind))]
+            : amounts;
+        if (_desk.QuotasOf(shape).LacksFirmQuota(asker.Queue, firm)) return null;
         var preemptor = new Preemptor(asker.Queue, asker.Priority, amounts, asker.Members)
         {
             Limits = conflicts.LimitsBeside(shape, asker.Task, now),
             TakesSurplusOnly = leaving is not null,
+            IsUrgent = _replicas.Of(asker.Task) is not null,
+            Replaces = replaced?.Task.Job,
         };
         var nodes = new List<(int, long[])>();
         foreach (var node in books.Ledger.Nodes)
         {
             if (node.Phase != NodePhase.Ready || node.IsResting || !NodeFit.CouldEverFit(shape, node)) continue;
             if (node.IsClosedTo(shape.Team)) continue;
-            if (conflicts.IsOpenTo(asker.Task, node)) nodes.Add((node.Number, times.FreeOn(node)));
+            var isOpen = conflicts.IsOpenTo(asker.Task, node)
+                || (preemptor.IsUrgent && leaving is null && ReservationsYield(node, replaced is not null));
+            if (isOpen) nodes.Add((node.Number, times.FreeOn(node)));
             else if (leaving is not null && FreeBeside(asker.Task, node, leaving) is { } free) nodes.Add((node.Number, free));
         }
 
-        var found = Search.Find(preemptor, _running!, nodes, _desk.Totals, now.At);
+        var running = replaced is null ? _running! : [.. _running!, replaced];
+        var found = Search.Find(preemptor, running, nodes, _desk.Totals, now.At);
         return found is { Tasks.Count: > 0 } ? found with { Each = preemptor.Each } : null;
     }
+
+    /// <summary>
+    /// A replica passes the reservations of tasks that stand behind it in the queue. A successor passes all, as it
+    /// takes room that its predecessor would never have left.
+    /// </summary>
+    private bool ReservationsYield(NodeEntry node, bool replaces) =>
+        rooms.HoldersOn(node.Number) is { Count: > 0 } holders && holders.All(holder =>
+            rooms.TryGet(holder, out var room) && !room.IsHeld && (replaces || !rooms.Counts(holder)));
 
     /// <summary>Those who were told to stop, by their nodes.</summary>
     private ILookup<int, Flight> Leaving() => books.Flights.Values

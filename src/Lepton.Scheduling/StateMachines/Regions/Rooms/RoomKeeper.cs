@@ -272,6 +272,7 @@ internal sealed class RoomKeeper
         if (_holds.ContainsKey(asker.Task)) return _putOffs.HaveSurplus;
         if (_putOffs.For(asked, asker, now, effects) is { } made)
         {
+            if (made.PassesReservations) DropReservations(made.Pieces);
             Hold(asker.Task, made.Pieces, made.Amounts, made.Until, now);
             foreach (var gang in made.Smaller) Expect(gang.First, gang.Pieces, gang.Amounts, made.Until, now);
             return _putOffs.HaveSurplus;
@@ -321,6 +322,15 @@ internal sealed class RoomKeeper
 
     public bool IsOn(Reservation room, NodeId node) =>
         _ledger.Find(node) is { } entry && room.CountOn(entry.Number) > 0;
+
+    /// <summary>Their tasks reserve anew in their turn, around what is held then.</summary>
+    private void DropReservations(ImmutableArray<Piece> pieces)
+    {
+        foreach (var holder in pieces.SelectMany(piece => _rooms.HoldersOn(piece.Node)).ToList())
+        {
+            if (_rooms.TryGet(holder, out var room) && !room.IsHeld) Leave(holder);
+        }
+    }
 
     /// <summary>Room on a model is of no use once the queue has no quota for that model.</summary>
     private void LeaveWhenUnfit(TaskId task, TaskShape admitted)

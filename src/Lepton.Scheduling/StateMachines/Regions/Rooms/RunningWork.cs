@@ -120,6 +120,12 @@ internal sealed class RunningWork(RegionBooks books)
             parts.Add(part);
         }
 
+        return Together(parts);
+    }
+
+    /// <summary>Joins the members of a gang to one victim.</summary>
+    public static RunningTask Together(List<RunningTask> parts)
+    {
         var sum = new long[parts.Max(p => p.Amounts.Length)];
         foreach (var part in parts)
         {

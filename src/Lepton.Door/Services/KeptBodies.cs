@@ -1,0 +1,59 @@
+using Microsoft.AspNetCore.Http;
+using Microsoft.AspNetCore.Http.Features;
+
+namespace Lepton.Door;
+
+/// <summary>Keeps small bodies of requests in memory, so that a request can be sent a second time.</summary>
+internal sealed class KeptBodies
+{
+    public const int LargestBytes = 1 << 20;
+
+    /// <summary>Bodies beyond this sum over all services are passed on as streams.</summary>
+    private const long AllBytes = 256L << 20;
+
+    private long _bytes;
+
+    /// <summary>
+    /// Reads the body and hides it from the forwarder. Returns null if it is too large or its length is unknown, and
+    /// an empty array if there is none. The result must be given back.
+    /// </summary>
+    public async ValueTask<byte[]?> Read(HttpContext context, CancellationToken cancel)
+    {
+        var request = context.Request;
+        var hasBody = context.Features.Get<IHttpRequestBodyDetectionFeature>()?.CanHaveBody == true;
+        if (!hasBody || request.ContentLength == 0 || HttpMethods.IsConnect(request.Method)) return [];
+        if (request.ContentLength is not (<= LargestBytes and { } length)) return null;
+        if (Interlocked.Add(ref _bytes, length) > AllBytes)
+        {
+            Interlocked.Add(ref _bytes, -length);
+            return null;
+        }
+
+        // The array is not pooled: a try that was given up may still be reading it.
+        var body = GC.AllocateUninitializedArray<byte>((int)length);
+        try
+        {
+            await request.Body.ReadExactlyAsync(body, cancel);
+        }
+        catch
+        {
+            GiveBack(body);
+            throw;
+        }
+
+        context.Features.Set<IHttpRequestBodyDetectionFeature>(NoBody.Instance);
+        return body;
+    }
+
+    public void GiveBack(byte[]? body)
+    {
+        if (body is { Length: > 0 }) Interlocked.Add(ref _bytes, -body.Length);
+    }
+
+    private sealed class NoBody : IHttpRequestBodyDetectionFeature
+    {
+        public static readonly NoBody Instance = new();
+
+        public bool CanHaveBody => false;
+    }
+}

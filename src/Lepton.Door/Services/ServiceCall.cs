@@ -1,0 +1,262 @@
+using System.Diagnostics.CodeAnalysis;
+using System.Globalization;
+using System.Net;
+using Lepton.Links;
+using Lepton.Model;
+using Microsoft.AspNetCore.Http;
+using Microsoft.AspNetCore.Http.Features;
+using Yarp.ReverseProxy.Forwarder;
+
+namespace Lepton.Door;
+
+/// <summary>What all requests of a silo share.</summary>
+internal sealed record CallTools(IHttpForwarder Forwarder, IDoorRegion Region, IDoorKeys? Keys, TimeProvider Time)
+{
+    public KeptBodies Bodies { get; } = new();
+}
+
+/// <summary>
+/// One request to a service: it finds a destination, and another one if the first has not started it.
+/// </summary>
+/// <param name="hop">What the region says that has passed it on; null: it comes from a caller.</param>
+[SuppressMessage("Design", "CA1001", Justification = "A sender owns no handler, so it has nothing to dispose.")]
+internal sealed class ServiceCall(ServiceAddress address, ServiceRoute route, ServiceHop? hop, CallTools tools)
+    : HttpTransformer
+{
+    private static readonly ForwarderRequestConfig s_toReplica = new()
+    {
+        Version = HttpVersion.Version20,
+        VersionPolicy = HttpVersionPolicy.RequestVersionExact,
+        ActivityTimeout = ReplicaProtocol.LongestSilence,
+    };
+
+    private static readonly ForwarderRequestConfig s_toRegion = new()
+    {
+        Version = HttpVersion.Version11,
+        ActivityTimeout = ReplicaProtocol.LongestSilence,
+    };
+
+    private static readonly TimeSpan s_restWhenFull = TimeSpan.FromMilliseconds(20);
+    private static readonly TimeSpan s_restWhenAway = TimeSpan.FromMilliseconds(250);
+    private static readonly TimeSpan s_restOfRegion = TimeSpan.FromSeconds(1);
+
+    private readonly ServiceRules _rules = route.Definition.Rules;
+    private readonly long _began = tools.Time.GetTimestamp();
+    private TimeSpan? _deadline;
+    private byte[]? _body;
+    private CallSender? _sender;
+    private bool _maySecondTry;
+
+    /// <summary>Why the last try has reached no replica; null: it has reached one, or may have.</summary>
+    private string? _notStarted;
+    private bool _triesAgain;
+
+    /// <summary>The time until the answer began; null: none did.</summary>
+    public TimeSpan? Latency { get; private set; }
+
+    private TimeSpan Elapsed => tools.Time.GetElapsedTime(_began);
+
+    /// <exception cref="DoorRefusal">The proxy answers in place of a replica.</exception>
+    public async ValueTask<CallOutcome> Run(HttpContext context)
+    {
+        var isUpgrade = context.Features.Get<IHttpUpgradeFeature>()?.IsUpgradableRequest == true
+            || HttpMethods.IsConnect(context.Request.Method);
+        _deadline = isUpgrade ? null : CallHeaders.DeadlineOf(context.Request.Headers, _rules.Deadline);
+        RequireSmallBody(context);
+        CallHeaders.Prepare(context, address);
+        using var limit = _deadline is { } time ? new CancellationTokenSource(time, tools.Time) : null;
+        using var link = limit is null ? default : context.RequestAborted.Register(limit.Cancel);
+        var cancel = limit?.Token ?? context.RequestAborted;
+        try
+        {
+            _body = await tools.Bodies.Read(context, cancel);
+            _maySecondTry = _rules.IsIdempotent && _body is not null && !isUpgrade;
+            return await Tries(context, cancel);
+        }
+        catch (Exception ended) when (ended is OperationCanceledException or IOException)
+        {
+            if (context.RequestAborted.IsCancellationRequested) return CallOutcome.Abandoned;
+            if (ended is BadHttpRequestException bad)
+            {
+                throw new DoorRefusal(bad.StatusCode, "BadParameter", bad.Message);
+            }
+            if (ended is IOException) return CallOutcome.Abandoned;
+            throw new DoorRefusal(
+                StatusCodes.Status504GatewayTimeout,
+                "DeadlineExceeded",
+                FormattableString.Invariant($"No replica answered within {_deadline?.TotalMilliseconds} ms."));
+        }
+        finally
+        {
+            tools.Bodies.GiveBack(_body);
+        }
+    }
+
+    public override async ValueTask TransformRequestAsync(
+        HttpContext httpContext, HttpRequestMessage proxyRequest, string destinationPrefix, CancellationToken cancel)
+    {
+        await base.TransformRequestAsync(httpContext, proxyRequest, destinationPrefix, cancel);
+        var target = address.TargetIn(httpContext.Features.GetRequiredFeature<IHttpRequestFeature>().RawTarget);
+        if (target is not null) proxyRequest.RequestUri = ReplicaProtocol.Join(destinationPrefix, target);
+        var headers = proxyRequest.Headers;
+        if (_deadline - Elapsed is { } left) headers.TryAddWithoutValidation(CallHeaders.Deadline, Text(left));
+        if (_sender!.Held is ReplicaDestination replica)
+        {
+            headers.TryAddWithoutValidation(ReplicaProtocol.ReplicaHeader, replica.Name);
+            headers.TryAddWithoutValidation(
+                ReplicaProtocol.LimitHeader, _rules.Limit.ToString(CultureInfo.InvariantCulture));
+            return;
+        }
+
+        headers.Host = null;
+        headers.TryAddWithoutValidation(ServiceAddress.HopHeader, address.Service.ToString());
+        if (tools.Keys?.OwnToken is { } key) headers.TryAddWithoutValidation(ServiceHop.KeyHeader, key);
+        var isAtMost = !route.Serves || route.Status.Desired >= _rules.Max;
+        new ServiceHop(MayWait: !route.Serves || _body is null, IsDemand: isAtMost).Write(proxyRequest);
+    }
+
+    public override async ValueTask<bool> TransformResponseAsync(
+        HttpContext httpContext, HttpResponseMessage? proxyResponse, CancellationToken cancel)
+    {
+        if (proxyResponse is null) return false;
+        if (proxyResponse.Headers.NonValidated.TryGetValues(ReplicaProtocol.NotStartedHeader, out var why))
+        {
+            _notStarted = why.ToString();
+            return false;
+        }
+
+        _triesAgain = (int)proxyResponse.StatusCode is 502 or 503 or 504 && MaySecondTry();
+        if (_triesAgain) return false;
+        Latency = Elapsed;
+        await base.TransformResponseAsync(httpContext, proxyResponse, cancel);
+        CallHeaders.Answer(httpContext.Response.Headers, address.Kind, _sender!.Held);
+        return true;
+    }
+
+    private async ValueTask<CallOutcome> Tries(HttpContext context, CancellationToken cancel)
+    {
+        var prompt = _rules.Route == RequestRouting.Prefix ? PromptPrefix.Of(_body) : null;
+        var wish = new RouteWish(prompt, MayHop: hop is null);
+        for (var isRepeat = false; ; isRepeat = true)
+        {
+            if ((route.TryTake(wish) ?? await Wait(wish, isRepeat, cancel)) is not { } destination)
+            {
+                context.Response.StatusCode = StatusCodes.Status503ServiceUnavailable;
+                context.Response.Headers[ReplicaProtocol.NotStartedHeader] = ReplicaProtocol.Full;
+                return CallOutcome.Refused;
+            }
+
+            var error = await Try(context, destination, cancel);
+            if (context.Response.HasStarted || (error == ForwarderError.None && _notStarted is null && !_triesAgain))
+            {
+                return OutcomeOf(context, error);
+            }
+
+            cancel.ThrowIfCancellationRequested();
+            if (error == ForwarderError.RequestBodyClient) throw context.GetForwarderErrorFeature()!.Exception!;
+            if (_notStarted is null ? !_triesAgain && !MaySecondTry() : _body is null) throw Broken();
+            if (_notStarted is null) (wish, _maySecondTry) = (wish with { Not = _sender!.Held }, false);
+            context.Response.Clear();
+        }
+    }
+
+    /// <returns>Null: the region that has passed the request on would rather wait for its own replicas.</returns>
+    private async Task<Destination?> Wait(RouteWish wish, bool isRepeat, CancellationToken cancel)
+    {
+        if (hop is { MayWait: false }) return null;
+        var left = _rules.Wait - Elapsed;
+        using var limit = new CancellationTokenSource(left > TimeSpan.Zero ? left : TimeSpan.Zero, tools.Time);
+        using var either = CancellationTokenSource.CreateLinkedTokenSource(cancel, limit.Token);
+        try
+        {
+            return await route.Wait(wish, isRepeat, either.Token) ?? throw DoorRefusal.Busy(
+                $"{_rules.MaxWaiting} requests wait for service {address.Service} already.");
+        }
+        catch (OperationCanceledException) when (!cancel.IsCancellationRequested)
+        {
+            var waited = FormattableString.Invariant($"{_rules.Wait.TotalSeconds} s");
+            var what = route.HasReady ? "free" : "ready";
+            throw DoorRefusal.Busy($"No replica of service {address.Service} was {what} within {waited}.");
+        }
+    }
+
+    private async ValueTask<ForwarderError> Try(HttpContext context, Destination to, CancellationToken cancel)
+    {
+        (_notStarted, _triesAgain, _sender) = (null, false, null);
+        var (way, prefix, config) = to is PeerDestination peer
+            ? (tools.Region.Peers, tools.Region.AddressOf(peer.Region)?.AbsoluteUri, s_toRegion)
+            : (((ReplicaDestination)to).Tunnel, NodeTunnel.Address, s_toReplica);
+        var error = ForwarderError.None;
+        try
+        {
+            if (way is null || prefix is null)
+            {
+                _notStarted = ReplicaProtocol.Away;
+                return error;
+            }
+
+            var hedges = _maySecondTry && to is ReplicaDestination && _rules.HedgeAfter is not null;
+            _sender = new CallSender(route, to, way, _body)
+            {
+                Hedge = hedges ? (_rules.HedgeAfter!.Value, tools.Time) : null,
+            };
+            error = await tools.Forwarder.SendAsync(context, prefix, _sender, config, this, cancel);
+            if (error != ForwarderError.None && NeverLeft(context)) _notStarted = ReplicaProtocol.Away;
+            return error;
+        }
+        finally
+        {
+            var rest = _notStarted is null ? TimeSpan.Zero
+                : _notStarted == ReplicaProtocol.Full && to is ReplicaDestination ? s_restWhenFull
+                : _notStarted == ReplicaProtocol.Full || to is ReplicaDestination ? s_restWhenAway
+                : s_restOfRegion;
+            route.GiveBack(_sender?.Held ?? to, rest);
+        }
+    }
+
+    private bool MaySecondTry() =>
+        _maySecondTry && !_sender!.HasHedged && route.HasOtherThan(_sender.Held, mayHop: hop is null);
+
+    private static bool NeverLeft(HttpContext context) => context.GetForwarderErrorFeature()?.Exception
+        is HttpRequestException
+        {
+            HttpRequestError: HttpRequestError.ConnectionError or HttpRequestError.SecureConnectionError
+                or HttpRequestError.NameResolutionError,
+        }
+        or OperationCanceledException { InnerException: TimeoutException };
+
+    private static CallOutcome OutcomeOf(HttpContext context, ForwarderError error) => error switch
+    {
+        ForwarderError.None when context.Response.StatusCode == 429 => CallOutcome.Refused,
+        ForwarderError.None => context.Response.StatusCode >= 500 ? CallOutcome.Error : CallOutcome.Answered,
+        ForwarderError.ResponseBodyDestination => CallOutcome.Error,
+        // A WebSocket seldom ends in order at both ends.
+        >= ForwarderError.UpgradeRequestCanceled and <= ForwarderError.UpgradeResponseDestination =>
+            CallOutcome.Answered,
+        _ => context.RequestAborted.IsCancellationRequested ? CallOutcome.Abandoned : CallOutcome.Error,
+    };
+
+    private void RequireSmallBody(HttpContext context)
+    {
+        if (context.Request.ContentLength > _rules.MaxBodyBytes)
+        {
+            throw new DoorRefusal(
+                StatusCodes.Status413PayloadTooLarge,
+                "TooLarge",
+                $"The body has {context.Request.ContentLength} bytes; the limit is {_rules.MaxBodyBytes}.",
+                "Raise requests.maxBody.");
+        }
+
+        if (context.Features.Get<IHttpMaxRequestBodySizeFeature>() is { IsReadOnly: false } limit)
+        {
+            limit.MaxRequestBodySize = _rules.MaxBodyBytes;
+        }
+    }
+
+    private DoorRefusal Broken() => _notStarted is null
+        ? new(502, "ReplicaFailed", "The connection to the replica broke. It may have worked on the request.")
+        : new(503, "Busy", "The request reached no replica, and its body was not kept.", "Send it again.");
+
+    private static string Text(TimeSpan left) =>
+        Math.Max(0, (long)left.TotalMilliseconds).ToString(CultureInfo.InvariantCulture);
+}

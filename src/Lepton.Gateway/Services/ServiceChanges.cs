@@ -1,0 +1,68 @@
+using System.Collections.Immutable;
+using Lepton.Client.Wire;
+using Lepton.Model;
+
+namespace Lepton.Client.Services;
+
+/// <summary>Works out the next definition of a service from what a person asks. Each says what it has done.</summary>
+internal static class ServiceChanges
+{
+    /// <param name="spec">Its <see cref="JobSpec.Source"/> is the text of its revision.</param>
+    /// <returns>A definition of null: nothing changes.</returns>
+    public static (ServiceDefinition? Next, string Note) Apply(
+        ServiceDefinition next, JobSpec spec, ServiceRules rules, ImmutableArray<RegionId> regions)
+    {
+        var current = next.Find(next.Current);
+        var isSame = current?.Spec.Source == spec.Source && Equals(next.Residency, spec.Residency);
+        if (isSame && rules == next.Rules && regions.SequenceEqual(next.Regions)) return (null, "nothing has changed");
+        next = next with { Rules = rules, Regions = regions };
+        if (isSame) return (next, "the settings have changed; no replica restarts");
+        if (current is null) return (next.WithRevision(spec) with { Owner = next.ChangedBy }, "the service is new");
+        next = next.WithRevision(spec);
+        return (next, RollsOut(next));
+    }
+
+    public static (ServiceDefinition? Next, string Note) Scale(ServiceDefinition next, ServiceScale scale)
+    {
+        const int most = ServiceRules.MostReplicas;
+        if (scale is { Min: null, Max: null } or { Min: < 0 or > most } or { Max: < 1 or > most }
+            || scale.Min > scale.Max)
+        {
+            throw LeptonException.Of(
+                ProblemCodes.BadParameter,
+                $"min is {scale.Min?.ToString() ?? "missing"} and max is {scale.Max?.ToString() ?? "missing"}.",
+                $"Give a min from 0 or a max from 1, up to {most}, and no min above the max.");
+        }
+
+        var min = scale.Min ?? Math.Min(next.Rules.Min, scale.Max!.Value);
+        var rules = next.Rules with { Min = min, Max = scale.Max ?? Math.Max(next.Rules.Max, min) };
+        return (next with { Rules = rules }, "the next submit of its spec sets the replicas anew");
+    }
+
+    public static (ServiceDefinition? Next, string Note) Restart(ServiceDefinition next)
+    {
+        next = next.WithRevision(next.Find(next.Current)!.Spec, isRestart: true);
+        return (next, RollsOut(next));
+    }
+
+    public static (ServiceDefinition? Next, string Note) RollBack(ServiceDefinition next, int? number)
+    {
+        var revision = number is null
+            ? ServiceMap.Previous(next)
+            : next.Revisions.FirstOrDefault(kept => kept.Number == number);
+        if (revision is null)
+        {
+            throw LeptonException.Of(
+                ProblemCodes.Conflict,
+                $"Service {next.Service} has no {(number is null ? "earlier good revision" : $"revision {number}")}.",
+                $"It has: {string.Join(", ", next.Revisions.Select(kept => kept.Number))}.");
+        }
+
+        return revision.Id == next.Current
+            ? (null, $"revision {revision.Number} is the current one")
+            : (next.BackTo(revision), $"all regions go back to revision {revision.Number}");
+    }
+
+    private static string RollsOut(ServiceDefinition next) =>
+        $"revision {next.Revisions[^1].Number} rolls out in {string.Join(", then ", next.Regions)}";
+}

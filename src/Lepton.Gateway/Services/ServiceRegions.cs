@@ -1,0 +1,83 @@
+using System.Collections.Immutable;
+using Lepton.Client.Cluster;
+using Lepton.Client.Wire;
+using Lepton.Contracts;
+using Lepton.Model;
+
+namespace Lepton.Client.Services;
+
+/// <summary>Finds the regions that know services, and those that are to run one.</summary>
+internal sealed class ServiceRegions(RegionDirectory directory, FleetPicture fleet, StartCheck startCheck)
+{
+    /// <summary>
+    /// Returns the regions that can be spoken to, this one first. An older silo could not read a message.
+    /// </summary>
+    public async Task<List<RegionId>> Able(CancellationToken cancel) =>
+    [
+        directory.Self,
+        .. from answer in await fleet.OfLately(cancel)
+           where answer.Region != directory.Self
+           where answer.Last is { } summary && Abilities.OfSilo(summary).Contains(Ability.Service)
+           select answer.Region,
+    ];
+
+    /// <summary>
+    /// Returns the regions that the spec names. If it names none, these are all that could ever run a replica, and
+    /// those that run the service already and cannot say.
+    /// </summary>
+    /// <exception cref="LeptonException">A region that is named could never run one, or none could.</exception>
+    public async Task<ImmutableArray<RegionId>> For(
+        JobSpec replica, ImmutableArray<RegionId> before, CancellationToken cancel)
+    {
+        var (template, able) = (replica.Groups[0].Template, await Able(cancel));
+        var answers = await fleet.OfLately(cancel);
+        foreach (var region in template.Regions)
+        {
+            if (replica.Residency is { } residency && !residency.Allows(region))
+            {
+                throw LeptonException.Of(
+                    ProblemCodes.InvalidSpec,
+                    $"placement.regions names {region}, and the service may be in {residency}.",
+                    "Remove the region, or widen placement.residency.");
+            }
+
+            var isOlder = !able.Contains(region) && answers.Any(a => a.Region == region && a.Last is not null);
+            if (isOlder) throw OwnerCheck.TooOld(region, Ability.Service);
+        }
+
+        var isNamed = !template.Regions.IsEmpty;
+        var asked = isNamed ? [.. template.Regions] : directory.RegionIds()
+            .Where(region => replica.Residency?.Allows(region) != false && !template.Avoid.Contains(region.Value))
+            .Where(region => able.Contains(region) || before.Contains(region))
+            .ToList();
+        var verdicts = await Task.WhenAll(asked.Select(region => Verdict(replica, region, cancel)));
+        var refusal = verdicts.Select(verdict => verdict.Never).FirstOrDefault(never => never is not null);
+        ImmutableArray<RegionId> chosen =
+        [
+            .. asked.Where((region, i) => verdicts[i] is { Never: null } verdict
+                && (isNamed || verdict.HasAnswered || before.Contains(region))),
+        ];
+        if (refusal is not null && (isNamed || chosen.IsEmpty)) throw refusal;
+        return !chosen.IsEmpty ? chosen : throw LeptonException.Of(
+            ProblemCodes.RegionUnreachable,
+            "No region that may run the service answers.",
+            "Submit again when one is back, or name the regions in placement.regions.");
+    }
+
+    private async Task<(bool HasAnswered, LeptonException? Never)> Verdict(
+        JobSpec replica, RegionId region, CancellationToken cancel)
+    {
+        var group = replica.Groups[0];
+        var bound = replica with { Groups = [group with { Template = group.Template with { Regions = [region] } }] };
+        try
+        {
+            return (true, NeverFits.Of(await startCheck.AskAlone(bound, region, cancel)) is { } never
+                ? new LeptonException(never.Problem with { Detail = $"In {region}: {never.Message}" })
+                : null);
+        }
+        catch (LeptonException)
+        {
+            return (false, null);
+        }
+    }
+}

@@ -1,0 +1,142 @@
+using System.Collections.Immutable;
+using Orleans;
+
+namespace Lepton.Model;
+
+/// <summary>
+/// To a service: take this definition. Replies <see cref="Ack"/> once durable, or <see cref="Stale"/> if the service
+/// has changed since <paramref name="BasedOn"/>.
+/// </summary>
+[GenerateSerializer, Immutable, Alias("DefineService")]
+internal sealed record DefineService(
+    [property: Id(0)] ServiceDefinition Definition,
+    [property: Id(1)] ServiceVersion BasedOn) : Message;
+
+/// <summary>To a service. Replies <see cref="ServiceDescription"/>, or <see cref="Refused"/> (NotFound).</summary>
+[GenerateSerializer, Immutable, Alias("DescribeService")]
+internal sealed record DescribeService : Message;
+
+/// <summary>What a region tells others of a service.</summary>
+/// <param name="Version">The version of its definition; default: it has none.</param>
+[GenerateSerializer, Immutable, Alias("ServiceStatus")]
+internal sealed record ServiceStatus([property: Id(0)] RegionId Region, [property: Id(1)] ServiceVersion Version)
+{
+    [Id(2)] public ServiceVersion Revision { get; init; }
+
+    /// <summary>All replicas run <see cref="Revision"/>, and one of them has been steady.</summary>
+    [Id(3)] public bool IsSettled { get; init; }
+
+    [Id(4)] public int Desired { get; init; }
+
+    [Id(5)] public int Ready { get; init; }
+
+    /// <summary>Requests that are open at its replicas, or wait for one.</summary>
+    [Id(6)] public int Open { get; init; }
+
+    /// <summary>What the region waits for, in a sentence; null: nothing.</summary>
+    [Id(7)] public string? Waits { get; init; }
+
+    /// <summary>The requests that arrived here and ended in the last <see cref="Window"/>.</summary>
+    [Id(8)] public RequestCounts Counts { get; init; } = RequestCounts.None;
+
+    [Id(9)] public TimeSpan Window { get; init; }
+
+    /// <summary>The hourly price of its placed replicas; null: one of them has no price.</summary>
+    [Id(10)] public long? UsdMicrosPerHour { get; init; }
+
+    [Id(11)] public int Failures { get; init; }
+}
+
+/// <param name="Age">How long ago the region said this.</param>
+[GenerateSerializer, Immutable, Alias("ServicePeer")]
+internal sealed record ServicePeer(
+    [property: Id(0)] ServiceStatus Status,
+    [property: Id(1)] TimeSpan Age,
+    [property: Id(2)] TimeSpan? RoundTrip);
+
+/// <param name="Definition">Null: the asker has it.</param>
+[GenerateSerializer, Immutable, Alias("ServiceDescription")]
+internal sealed record ServiceDescription(
+    [property: Id(0)] ServiceDefinition? Definition,
+    [property: Id(1)] ServiceStatus Status,
+    [property: Id(2)] ImmutableArray<Replica> Replicas,
+    [property: Id(3)] ImmutableArray<ServicePeer> Peers) : Reply
+{
+    [Id(4)] public ReplicaEnded? LastFailure { get; init; }
+
+    /// <summary>The open requests of each replica that has any.</summary>
+    [Id(5)] public ImmutableArray<ReplicaLoad> Loads { get; init; } = [];
+}
+
+/// <summary>One region's service to another's. Replies <see cref="ServiceCompared"/>.</summary>
+/// <param name="Definition">It is sent only to a region that is known to have an older one.</param>
+[GenerateSerializer, Immutable, Alias("CompareService")]
+internal sealed record CompareService(
+    [property: Id(0)] ServiceStatus Status,
+    [property: Id(1)] ServiceDefinition? Definition) : Message;
+
+/// <param name="Definition">Null: the asker's is not older.</param>
+[GenerateSerializer, Immutable, Alias("ServiceCompared")]
+internal sealed record ServiceCompared(
+    [property: Id(0)] ServiceStatus Status,
+    [property: Id(1)] ServiceDefinition? Definition) : Reply;
+
+[GenerateSerializer, Immutable, Alias("ReplicaLoad")]
+internal readonly record struct ReplicaLoad([property: Id(0)] JobId Replica, [property: Id(1)] int Open);
+
+/// <summary>The proxy of a silo to a service, each second. Replies as <see cref="DescribeService"/> does.</summary>
+/// <param name="Door">Names the process that reports.</param>
+/// <param name="Demand">The requests that this region should have replicas for.</param>
+[GenerateSerializer, Immutable, Alias("ReportLoad")]
+internal sealed record ReportLoad(
+    [property: Id(0)] string Door,
+    [property: Id(1)] long Sequence,
+    [property: Id(2)] double Demand) : Message
+{
+    [Id(3)] public int Waiting { get; init; }
+
+    [Id(4)] public ImmutableArray<ReplicaLoad> Loads { get; init; } = [];
+
+    /// <summary>The requests that have ended since the report before.</summary>
+    [Id(5)] public RequestCounts Counts { get; init; } = RequestCounts.None;
+
+    /// <summary>The version of the definition that the proxy has.</summary>
+    [Id(6)] public ServiceVersion Known { get; init; }
+}
+
+/// <summary>A node to a service, whenever this changes. Replies <see cref="Ack"/>.</summary>
+/// <param name="Order">Grows with each news of a node, also across its activations.</param>
+[GenerateSerializer, Immutable, Alias("ReplicaNews")]
+internal sealed record ReplicaNews(
+    [property: Id(0)] AttemptId Attempt,
+    [property: Id(1)] NodeId Node,
+    [property: Id(2)] long Order) : Message
+{
+    [Id(3)] public bool IsReady { get; init; }
+
+    /// <summary>The node is being drained, and waits for the service to replace the replica.</summary>
+    [Id(4)] public bool MustLeave { get; init; }
+
+    [Id(5)] public bool IsOver { get; init; }
+
+    [Id(6)] public long? UsdMicrosPerHour { get; init; }
+}
+
+/// <summary>The job of a replica to its service, at its end. Replies <see cref="Ack"/>.</summary>
+[GenerateSerializer, Immutable, Alias("ReplicaEnded")]
+internal sealed record ReplicaEnded(
+    [property: Id(0)] JobId Job,
+    [property: Id(1)] JobPhase Phase,
+    [property: Id(2)] string Why,
+    [property: Id(3)] DateTimeOffset At) : Message;
+
+/// <summary>To the own region: how are the others? Replies <see cref="PeersKnown"/>.</summary>
+[GenerateSerializer, Immutable, Alias("AskPeers")]
+internal sealed record AskPeers : Message;
+
+[GenerateSerializer, Immutable, Alias("PeersKnown")]
+internal sealed record PeersKnown([property: Id(0)] ImmutableArray<PeerView> Peers) : Reply;
+
+/// <summary>A region to a node: cut the grace of an attempt that is being stopped. Replies <see cref="Ack"/>.</summary>
+[GenerateSerializer, Immutable, Alias("CutGrace")]
+internal sealed record CutGrace([property: Id(0)] AttemptId Attempt, [property: Id(1)] TimeSpan Grace) : Message;

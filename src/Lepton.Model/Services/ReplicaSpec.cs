@@ -1,0 +1,20 @@
+using Orleans;
+
+namespace Lepton.Model;
+
+/// <summary>Makes a task a replica of a service. Of a gang, the first member serves.</summary>
+/// <param name="Service">The name of the service in the task's team.</param>
+/// <param name="ReadyPath">Answers with 2xx when the replica is ready; null: an open port is enough.</param>
+/// <param name="ReadyWithin">A replica that is not ready this long after its start has failed.</param>
+[GenerateSerializer, Immutable, Alias("ReplicaSpec")]
+public sealed record ReplicaSpec(
+    [property: Id(0)] string Service,
+    [property: Id(1)] string? ReadyPath,
+    [property: Id(2)] TimeSpan ReadyWithin)
+{
+    /// <summary>How long open requests may go on before the replica is asked to stop.</summary>
+    [Id(3)] public TimeSpan Drain { get; init; }
+
+    /// <summary>The older replica whose room this one takes if it finds no other.</summary>
+    [Id(4)] public JobId? Replaces { get; init; }
+}

@@ -1,0 +1,78 @@
+using System.Collections.Immutable;
+using Orleans;
+
+namespace Lepton.Model;
+
+/// <summary>A replica as its service knows it, from the submit of its job to the end of that.</summary>
+[GenerateSerializer, Immutable, Alias("Replica")]
+internal sealed record Replica(
+    [property: Id(0)] JobId Job,
+    [property: Id(1)] ServiceVersion Revision,
+    [property: Id(2)] DateTimeOffset CreatedAt)
+{
+    /// <summary>The job has answered its submit. A cancel is sent only then, as it could overtake the submit.</summary>
+    [Id(3)] public bool IsAccepted { get; init; }
+
+    /// <summary>Why the service stops it; null: it does not.</summary>
+    [Id(4)] public string? StopWhy { get; init; }
+
+    [Id(5)] public JobId? Replaces { get; init; }
+
+    /// <summary>The newest news of its first task; null: no node has had it yet.</summary>
+    [Id(6)] public ReplicaNews? News { get; init; }
+
+    [Id(7)] public DateTimeOffset? ReadySince { get; init; }
+
+    /// <summary>It has once been ready for <see cref="ServiceRules.Steady"/>.</summary>
+    [Id(8)] public bool IsSteady { get; init; }
+
+    /// <summary>Since when one of its nodes is being drained; null: none is.</summary>
+    [Id(9)] public DateTimeOffset? LeavesSince { get; init; }
+
+    [Id(10)] public int Members { get; init; } = 1;
+
+    public bool IsReady => ReadySince is not null;
+
+    public bool IsPlaced => News is { IsOver: false };
+
+    public bool IsStopping => StopWhy is not null;
+}
+
+/// <summary>A service in one region: its definition and the replicas here.</summary>
+[GenerateSerializer, Immutable, Alias("ServiceRow")]
+internal sealed record ServiceRow : Row
+{
+    public const string Prefix = "service/";
+
+    [Id(0)] public required ServiceDefinition Definition { get; init; }
+
+    /// <summary>The revision that new replicas run. It becomes the current one when this region has its turn.</summary>
+    [Id(1)] public ServiceVersion Revision { get; init; }
+
+    /// <summary>A replica of <see cref="Revision"/> has been steady here.</summary>
+    [Id(2)] public bool IsProven { get; init; }
+
+    /// <summary>The last revision to which all replicas here were updated.</summary>
+    [Id(3)] public ServiceVersion Settled { get; init; }
+
+    [Id(4)] public int Desired { get; init; }
+
+    [Id(5)] public ImmutableArray<Replica> Replicas { get; init; } = [];
+
+    /// <summary>Replicas of <see cref="Revision"/> that have failed since one last became steady.</summary>
+    [Id(6)] public int Failures { get; init; }
+
+    [Id(7)] public ReplicaEnded? LastFailure { get; init; }
+
+    [Id(8)] public DateTimeOffset NextStartAt { get; init; }
+
+    /// <summary>The service is removed, its replicas are gone, and all other regions know it.</summary>
+    [Id(9)] public bool IsRetired { get; init; }
+
+    public override string Key => KeyOf(Definition.Service);
+
+    public override RowIndex Index =>
+        new("", !IsRetired, Definition.Service.Team.Value, "", Definition.ChangedAt, Definition.Service.Name);
+
+    public static string KeyOf(ServiceId service) => $"{Prefix}{service}";
+}

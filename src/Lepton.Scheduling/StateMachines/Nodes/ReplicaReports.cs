@@ -1,0 +1,48 @@
+using Lepton.Model;
+using Lepton.Scheduling.Shell;
+
+namespace Lepton.Scheduling.StateMachines.Nodes;
+
+/// <summary>Tells a service where its replicas are, whether they are ready, and when they must leave.</summary>
+internal sealed class ReplicaReports(NodeId node, PriceBook prices)
+{
+    private uint _count;
+
+    /// <param name="isReady">As the last heartbeat has it.</param>
+    public void Tell(LiveGrant live, bool isReady, NodeRow row, Effects effects)
+    {
+        if (live.Grant is not { Service: { } name, Tenant: { } team } grant) return;
+        var isOver = live.End is not null;
+        var state =
+            (Ready: isReady && !isOver && grant.StopAsked is null, Leave: row.Hold == NodeHold.Draining, isOver);
+        if (live.ReplicaTold == state) return;
+        live.ReplicaTold = state;
+        var news = new ReplicaNews(grant.Attempt, node, (row.Epoch.Value << 32) | ++_count)
+        {
+            IsReady = state.Ready,
+            MustLeave = state.Leave,
+            IsOver = isOver,
+            UsdMicrosPerHour = PriceOf(grant, row.Spec),
+        };
+        effects.Drop((_, sent) => sent is ReplicaNews earlier && earlier.Attempt == grant.Attempt);
+        effects.Send(new ServiceId(team, name).In(node.Region), news, SendMode.Owed);
+        effects.Save();
+    }
+
+    private long? PriceOf(Grant grant, NodeSpec? spec)
+    {
+        var cores = prices.Of(PriceBook.Cpu) * grant.Demand.MilliCpu / 1000;
+        if (grant.Devices.IsDefaultOrEmpty) return cores;
+        long? price = cores ?? 0;
+        foreach (var held in grant.Devices)
+        {
+            var device = spec?.Devices.FirstOrDefault(device => device.Uuid == held.Uuid);
+            // The price book knows whole devices only.
+            price += device is { IsInstance: false }
+                ? prices.Of(device.Model) * held.ShareMilli / DeviceAsk.Whole
+                : null;
+        }
+
+        return price;
+    }
+}

@@ -1,0 +1,65 @@
+using Lepton.Model;
+using Lepton.Scheduling.Queueing.Preempting;
+using Lepton.Scheduling.Shell;
+using Lepton.Scheduling.StateMachines.Regions.Books;
+
+namespace Lepton.Scheduling.StateMachines.Regions.Rooms;
+
+/// <summary>What a replica may do for room beyond the rules for tasks.</summary>
+internal sealed class ReplicaRoom(RegionBooks books)
+{
+    /// <summary>A task that is preempted for a replica has at most this much grace.</summary>
+    public static readonly TimeSpan LongestGrace = TimeSpan.FromSeconds(30);
+
+    public ReplicaSpec? Of(TaskId asker) => books.Queue.Find(asker.Job)?.Spec.Groups[0].Template.Replica;
+
+    /// <summary>Returns an older replica as a victim; null: it holds no room here.</summary>
+    public RunningTask? AsVictim(JobId replaced)
+    {
+        var parts = new List<RunningTask>();
+        foreach (var flight in FlightsOf(replaced))
+        {
+            if (flight is { Attempt: 0 } or { Amounts: null } or { IsPutOff: true }) return null;
+            if (flight.EntryIn(books.Ledger) is not { } node) return null;
+            parts.Add(flight.AsVictim(node.Number));
+        }
+
+        return parts.Count == 0 ? null : parts.Count == 1 ? parts[0] : RunningWork.Together(parts);
+    }
+
+    /// <summary>
+    /// Cancels an older replica, which must not be queued again. Of a gang the first member drains, and its job then
+    /// ends the others.
+    /// </summary>
+    /// <returns>The longest time that it may take.</returns>
+    public TimeSpan Replace(JobId replaced, TaskId successor, Effects effects)
+    {
+        var flights = FlightsOf(replaced);
+        foreach (var flight in flights) flight.IsPutOff = true;
+        var (first, template) = (new TaskId(replaced, 0), flights[0].Template);
+        var cancel = new CancelTask(first, $"Its successor {successor} takes its room.", false, flights[0].Tenant);
+        effects.Send(Address.Of(first), cancel, SendMode.UntilAnswered);
+        return (template.Replica?.Drain ?? default) + (template.Grace * Math.Min(2, flights.Count));
+    }
+
+    /// <returns>The grace that is left.</returns>
+    public TimeSpan CutGrace(RunningTask victim, TimeSpan grace, Effects effects)
+    {
+        if (grace <= LongestGrace) return grace;
+        foreach (var part in victim.Members.Count > 0 ? victim.Members : [victim])
+        {
+            if (books.Flights[part.Task] is not { Node: { } node } flight) continue;
+            var cut = new CutGrace(new AttemptId(part.Task, flight.Attempt), LongestGrace);
+            effects.Send(Address.Of(node), cut, SendMode.UntilAnswered);
+        }
+
+        return LongestGrace;
+    }
+
+    private List<Flight> FlightsOf(JobId job) =>
+    [
+        .. Enumerable.Range(0, books.Queue.Find(job)?.Spec.TaskCount ?? 0)
+            .Select(index => books.Flights.Find(new TaskId(job, index)))
+            .OfType<Flight>(),
+    ];
+}

@@ -1,0 +1,117 @@
+using System.Collections.Immutable;
+using Lepton.Model;
+using Lepton.Scheduling.Services;
+using Lepton.Scheduling.Shell;
+
+namespace Lepton.Scheduling.StateMachines.Services;
+
+/// <summary>Starts and stops the jobs of replicas, and writes what is heard of them into the row.</summary>
+internal static class ReplicaSet
+{
+    private static readonly TimeSpan s_longestPause = TimeSpan.FromMinutes(5);
+
+    public static ServiceRow CarryOut(ServiceRow row, ReplicaPlan plan, RegionId self, Moment now, Effects effects)
+    {
+        foreach (var (job, why) in plan.Stops)
+        {
+            row = Change(row, job, replica => replica with { StopWhy = why });
+            if (Find(row, job) is { IsAccepted: true } stopped) Cancel(stopped, row, effects);
+        }
+
+        if (plan.Starts.Count == 0) return row;
+        var revision = row.Definition.Find(row.Revision)!;
+        // One moment may see several plans.
+        var chance = SeedStream.For(now.Seed, $"{row.Key} {row.Replicas.LastOrDefault()?.Job}");
+        foreach (var replaced in plan.Starts)
+        {
+            var replica = new Replica(ReplicaJobs.NewId(self, ref chance), revision.Id, now.At)
+            {
+                Replaces = replaced,
+                Members = revision.Spec.TaskCount,
+            };
+            row = row with { Replicas = row.Replicas.Add(replica) };
+            var submit = ReplicaJobs.Submit(replica, revision, row.Definition.Rules);
+            effects.Send(Address.Of(replica.Job), submit, SendMode.Owed);
+        }
+
+        return row;
+    }
+
+    public static ServiceRow Accepted(ServiceRow row, JobId job, Effects effects)
+    {
+        if (Find(row, job) is not { IsAccepted: false } replica) return row;
+        if (replica.IsStopping) Cancel(replica, row, effects);
+        return Change(row, job, known => known with { IsAccepted = true });
+    }
+
+    public static ServiceRow Hear(ServiceRow row, ReplicaNews news, Moment now)
+    {
+        var job = news.Attempt.Task.Job;
+        if (Find(row, job) is not { } replica) return row;
+        var isLate = replica.News is { } known
+            && (news.Attempt.Number, news.Order).CompareTo((known.Attempt.Number, known.Order)) <= 0;
+        if (news.Attempt.Task.Index == 0 && !isLate)
+        {
+            var isSame = replica.News?.Attempt == news.Attempt;
+            var since = !news.IsReady ? null : isSame ? replica.ReadySince ?? now.At : (DateTimeOffset?)now.At;
+            replica = replica with { News = news, ReadySince = since };
+        }
+        else if (news.Attempt.Task.Index == 0 || !news.MustLeave)
+        {
+            return row;
+        }
+
+        if (news.MustLeave) replica = replica with { LeavesSince = replica.LeavesSince ?? now.At };
+        return Change(row, job, _ => replica);
+    }
+
+    /// <summary>Any end that nobody asked for is a failure, also one with exit code 0.</summary>
+    public static ServiceRow Ended(ServiceRow row, ReplicaEnded ended, Moment now)
+    {
+        if (Find(row, ended.Job) is not { } replica) return row;
+        row = row with { Replicas = row.Replicas.Remove(replica) };
+        if (replica.IsStopping || ended.Phase == JobPhase.Cancelled || replica.Revision != row.Revision) return row;
+        var pause = Math.Min(Math.Pow(2, Math.Min(row.Failures, 20)), s_longestPause.TotalSeconds);
+        return row with
+        {
+            Failures = row.Failures + 1,
+            LastFailure = ended,
+            NextStartAt = now.At + TimeSpan.FromSeconds(pause),
+        };
+    }
+
+    public static ServiceRow MarkSteady(ServiceRow row, Moment now)
+    {
+        foreach (var replica in row.Replicas)
+        {
+            if (replica.IsSteady || !(now.At - replica.ReadySince >= row.Definition.Rules.Steady)) continue;
+            row = Change(row, replica.Job, known => known with { IsSteady = true });
+            if (replica.Revision == row.Revision) row = row with { IsProven = true, Failures = 0 };
+        }
+
+        return row;
+    }
+
+    public static Replica? Find(ServiceRow row, JobId job) => row.Replicas.FirstOrDefault(r => r.Job == job);
+
+    /// <summary>
+    /// Of a gang that serves, the first member goes first, so that it can drain. Its job ends the rest.
+    /// </summary>
+    private static void Cancel(Replica replica, ServiceRow row, Effects effects)
+    {
+        var first = new TaskId(replica.Job, 0);
+        if (replica is { Members: > 1, IsReady: true })
+        {
+            var cancel = new CancelTask(first, replica.StopWhy!, Force: false, row.Definition.Service.Team);
+            effects.Send(Address.Of(first), cancel, SendMode.Owed);
+        }
+        else
+        {
+            var cancel = new CancelJob(replica.Job, replica.StopWhy!, Force: false);
+            effects.Send(Address.Of(replica.Job), cancel, SendMode.Owed);
+        }
+    }
+
+    private static ServiceRow Change(ServiceRow row, JobId job, Func<Replica, Replica> change) =>
+        row with { Replicas = ImmutableArray.CreateRange(row.Replicas, r => r.Job == job ? change(r) : r) };
+}

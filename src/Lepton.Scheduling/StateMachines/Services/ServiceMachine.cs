@@ -1,0 +1,293 @@
+using System.Collections.Immutable;
+using System.Globalization;
+using Lepton.Model;
+using Lepton.Scheduling.Services;
+using Lepton.Scheduling.Shell;
+
+namespace Lepton.Scheduling.StateMachines.Services;
+
+/// <summary>
+/// A service in one region. It keeps the newest definition that any region has, and decides alone how many replicas
+/// run here and of which revision.
+/// </summary>
+internal sealed class ServiceMachine(ServiceId service, RegionSettings settings) : IStateMachine
+{
+    /// <summary>An update is rolled back when this many of its replicas have failed in a row.</summary>
+    public const int FailuresToRollBack = 3;
+
+    private static readonly TimeSpan s_tick = TimeSpan.FromSeconds(1);
+
+    private readonly RegionId _self = settings.Region;
+    private readonly ServicePeers _peers = new(service, settings.Region);
+    private readonly Autoscaler _scaler = new();
+    private LoadBook _loads = new(default);
+    private ServiceRow? _row;
+    private ServiceRow? _saved;
+
+    public Address Self { get; } = service.In(settings.Region);
+
+    public string RowKey { get; } = ServiceRow.KeyOf(service);
+
+    public Row? Row => _row;
+
+    private bool Serves => _row!.Definition.Regions.Contains(_self);
+
+    public ImmutableArray<RowScan> Scans(Row? own) => [];
+
+    public void Restore(Row? own, IReadOnlyList<Row> scanned, Moment now, Effects effects)
+    {
+        (_saved, _row, _loads) = ((ServiceRow?)own, (ServiceRow?)own, new LoadBook(now.At));
+        _peers.Begin(now);
+        Reconcile(now, effects);
+    }
+
+    public void Ask(Message message, CallId call, Moment now, Effects effects)
+    {
+        var reply = message switch
+        {
+            DefineService define => Define(define, effects),
+            CompareService compare => Hear(compare.Status, compare.Definition, now),
+            ReportLoad report => TakeLoad(report, now),
+            ReplicaNews news => TakeNews(news, now, effects),
+            ReplicaEnded ended => TakeEnd(ended, now, effects),
+            DescribeService => null,
+            _ => Replies.DoesNotTake(Self, message),
+        };
+        Reconcile(now, effects);
+        if (message is CompareService { Status: var other })
+        {
+            reply = new ServiceCompared(Status(now), _row is null ? null : _peers.NewerFor(other, _row.Definition));
+        }
+
+        effects.Reply(call, reply ?? Describe((message as ReportLoad)?.Known, now));
+    }
+
+    public void Answer(Address to, Message sent, Reply reply, Moment now, Effects effects)
+    {
+        if (_row is null) return;
+        switch (sent, reply)
+        {
+            case (SubmitJob submit, JobAccepted):
+                _row = ReplicaSet.Accepted(_row, submit.Job, effects);
+                break;
+            case (SubmitJob submit, Refused refused):
+                TakeEnd(new ReplicaEnded(submit.Job, JobPhase.Failed, refused.Text, now.At), now, effects);
+                break;
+            case (AskPeers, PeersKnown known):
+                _peers.List(known, now);
+                break;
+            case (CompareService asked, ServiceCompared compared):
+                Hear(compared.Status, compared.Definition, now);
+                var isBehind = _peers.NewerFor(compared.Status, _row.Definition) is { } newer
+                    && newer.Version != asked.Definition?.Version;
+                _peers.Answered(to.Region, isBehind);
+                break;
+            case (CompareService, _):
+                _peers.Answered(to.Region, isBehind: false);
+                break;
+            default: break;
+        }
+
+        Reconcile(now, effects);
+    }
+
+    public void Tick(Moment now, Effects effects)
+    {
+        if (_row is null) return;
+        _loads.Age(now.At);
+        _scaler.Sample(_loads.Demand, _row.Definition.Rules, now.At);
+        Reconcile(now, effects);
+    }
+
+    private Reply Define(DefineService define, Effects effects)
+    {
+        var (definition, known) = (define.Definition, _row?.Definition.Version ?? default);
+        if (definition.Service != service || !definition.Allows(_self))
+        {
+            return new Refused(RefusalCode.NotOwner, $"Service {definition.Service} cannot be changed at {Self}.");
+        }
+
+        if (known != definition.Version && (known != define.BasedOn || !definition.Version.IsNewerThan(known)))
+        {
+            return new Stale("service version", define.BasedOn.Number, known.Number);
+        }
+
+        Take(definition);
+        effects.Save();     // An outdated activation must not confirm a repeat.
+        return Ack.Done;
+    }
+
+    private Reply? Hear(ServiceStatus status, ServiceDefinition? definition, Moment now)
+    {
+        _peers.Hear(status, now);
+        if (definition?.Service == service) Take(definition.For(_self));
+        return null;
+    }
+
+    private void Take(ServiceDefinition definition)
+    {
+        if (_row is not null && !definition.Version.IsNewerThan(_row.Definition.Version)) return;
+        _row = _row is null
+            ? new ServiceRow { Definition = definition }
+            : _row with { Definition = definition, IsRetired = false };
+        _peers.Hurry();
+    }
+
+    private Reply? TakeLoad(ReportLoad report, Moment now)
+    {
+        _loads.Take(report, now.At);
+        if (_row is not { Desired: 0, Definition.Rules: var rules } || report.Demand <= 0) return null;
+        // The first request does not wait for a mean.
+        _scaler.Sample(_loads.Demand, rules, now.At);
+        return null;
+    }
+
+    private Ack TakeNews(ReplicaNews news, Moment now, Effects effects)
+    {
+        var job = news.Attempt.Task.Job;
+        if (_row is not null && ReplicaSet.Find(_row, job) is not null)
+        {
+            _row = ReplicaSet.Hear(_row, news, now);
+        }
+        else if (!news.IsOver)
+        {
+            var cancel = new CancelJob(job, $"Service {service} does not know this replica.", Force: false);
+            effects.Send(Address.Of(job), cancel, SendMode.UntilAnswered);
+        }
+
+        // What is answered from memory alone is answered with a write, which an outdated activation cannot make.
+        if (_row is not null) effects.Save();
+        return Ack.Done;
+    }
+
+    private Ack TakeEnd(ReplicaEnded ended, Moment now, Effects effects)
+    {
+        if (_row is null) return Ack.Done;
+        var failures = _row.Failures;
+        _row = ReplicaSet.Ended(_row, ended, now);
+        effects.Save();
+        if (_row.Failures > failures)
+        {
+            Tell("ReplicaFailed", $"A replica of service {service} has failed: {ended.Why}", ended.Job, now, effects);
+        }
+
+        return Ack.Done;
+    }
+
+    /// <summary>Brings the replicas one step nearer to the definition. It follows every input.</summary>
+    private void Reconcile(Moment now, Effects effects)
+    {
+        if (_row is null || _row.IsRetired) return;
+        _row = ReplicaSet.MarkSteady(_row, now);
+        RollBackIfFailing(now, effects);
+        FollowRevision(now);
+        if (Desired(now) is var desired && desired != _row.Desired) _row = _row with { Desired = desired };
+        _row = ReplicaSet.CarryOut(_row, ReplicaPlanner.Plan(_row, _loads.Loads, now.At), _self, now, effects);
+        if (_row.IsProven && _row.Settled != _row.Revision && _row.Replicas.All(r => r.Revision == _row.Revision))
+        {
+            _row = _row with { Settled = _row.Revision };
+        }
+
+        _peers.Compare(_row.Definition, () => Status(now), now, effects);
+        if (_row is { Definition.IsRemoved: true, Replicas: [] } && _peers.AllKnow(_row.Definition.Version))
+        {
+            _row = _row with { IsRetired = true };
+        }
+
+        if (!ReferenceEquals(_row, _saved)) effects.Save();
+        _saved = _row;
+        if (!_row.IsRetired) effects.WakeAt(now.At + s_tick);
+    }
+
+    private void RollBackIfFailing(Moment now, Effects effects)
+    {
+        var (row, definition) = (_row!, _row!.Definition);
+        if (row.Failures < FailuresToRollBack || definition.IsRolledBack || row.Revision != definition.Current) return;
+        if (row.Settled == row.Revision || definition.Find(row.Settled) is not { Failure: null } good) return;
+        var why = $"{row.Failures} replicas failed in {_self}, the last with: {row.LastFailure!.Why}";
+        var text = $"Service {service} is rolled back to revision {good.Number}. {why}";
+        Tell("ServiceRolledBack", text, row.LastFailure.Job, now, effects);
+        Take(definition.Failed(why, good, _self, now.At));
+    }
+
+    private void FollowRevision(Moment now)
+    {
+        var (row, definition) = (_row!, _row!.Definition);
+        var next = Serves ? definition.Current : default;
+        if (row.Revision == next || Awaited(now) is not null) return;
+        _row = row with
+        {
+            Revision = next,
+            IsProven = Serves && next == row.Settled,
+            Settled = Serves ? row.Settled : default,
+            LastFailure = Serves ? row.LastFailure : null,
+            Failures = 0,
+            NextStartAt = default,
+        };
+    }
+
+    /// <summary>A region that has nothing good to go on with waits for nobody.</summary>
+    private RegionId? Awaited(Moment now) =>
+        _row is { IsProven: true, Definition: { IsRolledBack: false } definition }
+        && Serves
+        && _row.Revision != definition.Current
+        && definition.Find(_row.Revision) is { Failure: null }
+            ? _peers.Awaited(definition, now)
+            : null;
+
+    private int Desired(Moment now)
+    {
+        if (!Serves) return 0;
+        var row = _row!;
+        // Each revision is tried once, also at zero. A start is not given up because its callers have left.
+        var isStarting = row.Failures == 0 && row.Replicas.Any(r => r is { IsStopping: false, IsPlaced: true })
+            && !row.Replicas.Any(r => r.IsReady || r.IsSteady);
+        var least = !row.IsProven || isStarting ? 1 : 0;
+        return Math.Max(least, _scaler.Decide(row.Desired, row.Definition.Rules, now.At));
+    }
+
+    private ServiceStatus Status(Moment now)
+    {
+        if (_row is not { } row) return new ServiceStatus(_self, default);
+        var prices = row.Replicas.Where(r => r.IsPlaced).Select(r => r.News!.UsdMicrosPerHour * r.Members).ToList();
+        return new ServiceStatus(_self, row.Definition.Version)
+        {
+            Revision = row.Revision,
+            IsSettled = row.Settled == row.Revision && row.Replicas.All(r => r.Revision == row.Revision),
+            Desired = row.Desired,
+            Ready = row.Replicas.Count(r => r.IsReady && !r.IsStopping),
+            Open = _loads.Open,
+            Waits = ServiceWaits.Of(row, Awaited(now), now.At),
+            Counts = _loads.Counts,
+            Window = _loads.Window(now.At),
+            UsdMicrosPerHour = prices.Contains(null) ? null : prices.Sum(),
+            Failures = row.Failures,
+        };
+    }
+
+    private Reply Describe(ServiceVersion? known, Moment now)
+    {
+        if (_row is not { Definition: var definition } row)
+        {
+            return new Refused(RefusalCode.NotFound, $"Service {service} is not known in region {_self}.");
+        }
+
+        var news = definition.Version == known ? null : definition;
+        return new ServiceDescription(news, Status(now), row.Replicas, _peers.Describe(now))
+        {
+            LastFailure = row.LastFailure,
+            Loads = _loads.Loads,
+        };
+    }
+
+    private void Tell(string kind, string text, JobId job, Moment now, Effects effects) => effects.Tell(new EventRow
+    {
+        Id = string.Create(CultureInfo.InvariantCulture, $"{job.Key[^8..]}{kind.Length}"),
+        At = now.At,
+        Kind = kind,
+        Level = EventLevel.Warning,
+        Text = text,
+        Tenant = service.Team.Value,
+        Job = job,
+    });
+}

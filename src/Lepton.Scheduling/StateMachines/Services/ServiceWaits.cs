@@ -1,0 +1,37 @@
+using Lepton.Model;
+using static System.FormattableString;
+
+namespace Lepton.Scheduling.StateMachines.Services;
+
+/// <summary>Says why a region does not yet run a service as it is defined.</summary>
+internal static class ServiceWaits
+{
+    /// <summary>A replica that has no node after this long is said to wait for room.</summary>
+    private static readonly TimeSpan s_placedWithin = TimeSpan.FromSeconds(5);
+
+    /// <param name="awaited">The region whose update comes first.</param>
+    public static string? Of(ServiceRow row, RegionId? awaited, DateTimeOffset now)
+    {
+        var live = row.Replicas.Where(replica => !replica.IsStopping).ToList();
+        if (row is { Failures: > 0, LastFailure: { } failure } && row.NextStartAt > now && live.Count < row.Desired)
+        {
+            var seconds = Math.Ceiling((row.NextStartAt - now).TotalSeconds);
+            return Invariant($"The next replica starts in {seconds} s, as the last one failed: {failure.Why}");
+        }
+
+        if (live.Find(replica => !replica.IsPlaced && now - replica.CreatedAt >= s_placedWithin) is { } waiting)
+        {
+            var isHeldUp = row.Definition.Rules.Unavailable == 0
+                && live.Exists(replica => replica.Revision != row.Revision || replica.LeavesSince is not null);
+            var rule = isHeldUp ? ", and update.unavailable is 0" : "";
+            return $"A replica waits for room{rule}. See: lepton explain {waiting.Job}/0";
+        }
+
+        if (live.Exists(replica => !replica.IsReady)) return "A replica is not ready yet.";
+        if (awaited is { } region) return $"The update waits for {region}, which comes first.";
+        var isOnTrial = !row.IsProven || live.Exists(replica => replica.Revision != row.Revision);
+        return isOnTrial && live.Count > 0
+            ? Invariant($"A new replica must stay ready for {row.Definition.Rules.Steady.TotalSeconds:0.###} s.")
+            : null;
+    }
+}

@@ -1,0 +1,10 @@
+using Lepton.Model;
+
+namespace Lepton.Simulation.Faults.Planted;
+
+/// <summary>A service that takes a replica for ready as soon as it has a node.</summary>
+internal sealed class TrustsStartedReplicas : Sabotage
+{
+    internal override Message? Arriving(Address to, Message message) =>
+        message is ReplicaNews news ? news with { IsReady = !news.IsOver } : message;
+}

@@ -1,0 +1,94 @@
+using Lepton.Model;
+
+namespace Lepton.Specs;
+
+/// <summary>The fields that only a service has.</summary>
+internal static class ServiceFields
+{
+    private const int MostRequests = 100_000;
+
+    private static readonly IntShape Requests = new(1, MostRequests);
+
+    private static readonly UnitShape<TimeSpan> Span = SpanFrom(TimeSpan.FromMilliseconds(1));
+
+    private static readonly UnitShape<TimeSpan> SpanOrZero = SpanFrom(TimeSpan.Zero);
+
+    private static readonly TextShape Path = new("a path", SpecLimits.ShortChars, CheckPath, "^/");
+
+    private static readonly UnitShape<long> Body =
+        new("a size", "100MiB", SizeText.TryParse, SizeText.Format, SizeText.Guess, 1, 1L << 40);
+
+    private static readonly ObjectShape<ReplicasDocument> Replicas = new ObjectShape<ReplicasDocument>(() => new())
+    {
+        Short = ShortForm.Of("min", "integer", "For example {min: 1, max: 8}."),
+    }
+        .Field("min", new IntShape(0, ServiceRules.MostReplicas), d => d.Min, (d, v) => d with { Min = v },
+            "The least number in each region. 0 scales to zero. Default 1.")
+        .Field("max", new IntShape(1, ServiceRules.MostReplicas), d => d.Max, (d, v) => d with { Max = v },
+            "The most in each region. Default: min, and at least 1.")
+        .Field("target", Requests, d => d.Target, (d, v) => d with { Target = v },
+            "The open requests of one replica that scaling aims at. Default 16, or requests.limit if that is less.")
+        .Field("scaleDownAfter", SpanFrom(TimeSpan.FromSeconds(1)), d => d.ScaleDownAfter,
+            (d, v) => d with { ScaleDownAfter = v },
+            "A replica goes when it was not needed for this long. Default 5m.");
+
+    private static readonly ObjectShape<ReadyDocument> Ready = new ObjectShape<ReadyDocument>(() => new())
+    {
+        Short = ShortForm.Of("path", "string", "For example {path: /health, within: 20m}."),
+    }
+        .Field("path", Path, d => d.Path, (d, v) => d with { Path = v },
+            "Answers a GET with 2xx when the replica is ready. Default: an open port is enough.")
+        .Field("within", Span, d => d.Within, (d, v) => d with { Within = v },
+            "A replica that is not ready this long after its start has failed. Default 20m.");
+
+    private static readonly EnumShape<RequestRouting> Route =
+        new(("least", RequestRouting.Least), ("prefix", RequestRouting.Prefix));
+
+    private static readonly ObjectShape<RequestsDocument> Routing = new ObjectShape<RequestsDocument>(() => new())
+        .Field("limit", Requests, d => d.Limit, (d, v) => d with { Limit = v },
+            "The most open requests of one replica. Default: twice replicas.target.")
+        .Field("wait", SpanOrZero, d => d.Wait, (d, v) => d with { Wait = v },
+            "How long a request may wait for a replica before it gets 429. Default 30s.")
+        .Field("maxWaiting", new IntShape(0, MostRequests), d => d.MaxWaiting, (d, v) => d with { MaxWaiting = v },
+            "How many requests may wait at one silo. Default 1000.")
+        .Field("drain", SpanOrZero, d => d.Drain, (d, v) => d with { Drain = v },
+            "How long open requests may go on before a replica is stopped. Default 5m.")
+        .Field("route", Route, d => d.Route, (d, v) => d with { Route = v },
+            "least: to the replica with the fewest open requests. prefix: prompts that begin alike stay together.")
+        .Field("deadline", Span, d => d.Deadline, (d, v) => d with { Deadline = v },
+            "A request without a complete answer by then is ended, with 504 if no answer has begun.")
+        .Field("idempotent", Rules.Flag, d => d.Idempotent, (d, v) => d with { Idempotent = v },
+            "Requests are safe to repeat, so one that fails gets a second try at another replica.")
+        .Field("hedgeAfter", Span, d => d.HedgeAfter, (d, v) => d with { HedgeAfter = v },
+            "An idempotent request without an answer after this long goes to a second replica too.")
+        .Field("maxBody", Body, d => d.MaxBodyBytes, (d, v) => d with { MaxBodyBytes = v },
+            "The largest body of a request. Default 100MiB.");
+
+    private static readonly ObjectShape<UpdateDocument> Update = new ObjectShape<UpdateDocument>(() => new())
+        .Field("unavailable", new IntShape(0, ServiceRules.MostReplicas), d => d.Unavailable,
+            (d, v) => d with { Unavailable = v },
+            "How many replicas may stop before their successors are ready, when there is no other room. Default 1.")
+        .Field("steady", SpanOrZero, d => d.Steady, (d, v) => d with { Steady = v },
+            "A new replica has started well when it has been ready for this long. Default 30s.");
+
+    private static readonly EnumShape<ServiceAccess> Access =
+        new(("team", ServiceAccess.Team), ("owner", ServiceAccess.Owner), ("anybody", ServiceAccess.Anybody));
+
+    public static ObjectShape<JobDocument> AddService(this ObjectShape<JobDocument> shape) => shape
+        .Field("replicas", Replicas, d => d.Replicas, (d, v) => d with { Replicas = v },
+            "How many replicas each region runs.")
+        .Field("ready", Ready, d => d.Ready, (d, v) => d with { Ready = v }, "When a replica takes requests.")
+        .Field("requests", Routing, d => d.Requests, (d, v) => d with { Requests = v }, "How requests reach replicas.")
+        .Field("update", Update, d => d.Update, (d, v) => d with { Update = v }, "How replicas are replaced.")
+        .Field("access", Access, d => d.Access, (d, v) => d with { Access = v }, "Who may call. Default team.");
+
+    private static UnitShape<TimeSpan> SpanFrom(TimeSpan least) => new(
+        "a duration", "30s", DurationText.TryParse, DurationText.Format, DurationText.Guess,
+        least, TimeSpan.FromDays(1));
+
+    private static TextProblem? CheckPath(string path, Scope scope) =>
+        path[0] != '/' ? new TextProblem("does not begin with /.", "For example /health.")
+        : path.Any(c => c is <= ' ' or > '~' or '#')
+            ? new TextProblem("is not the path of a URL.", "Percent-encode it.")
+        : null;
+}

@@ -1,0 +1,115 @@
+using System.Collections.Immutable;
+using Lepton.Model;
+
+namespace Lepton.Specs;
+
+/// <summary>Checks the document of a service, and fills in its defaults.</summary>
+internal static class ServiceOf
+{
+    /// <summary>The label by which the replicas of a service find each other, and people find them.</summary>
+    public const string Label = "lepton.dev/service";
+
+    /// <summary>It lies above the default of jobs, so that batch work gives way.</summary>
+    private const int Priority = 80;
+
+    private const int LongestName = 40;
+
+    private static readonly TimeSpan s_readyWithin = TimeSpan.FromMinutes(20);
+    private static readonly TimeSpan s_runsAlone = TimeSpan.FromHours(1);
+
+    public static void Check(JobDocument document, SplitScope scope)
+    {
+        var (name, rules) = (document.Name, RulesOf(document));
+        if (name.Length > LongestName || name.StartsWith('-') || name.EndsWith('-') || name.Contains("--"))
+        {
+            scope.Add(
+                SpecPath.Root.Field("name"),
+                "is part of the service's host name.",
+                $"Use at most {LongestName} characters, with single hyphens between them.");
+        }
+
+        if (rules.Max < rules.Min) Add("replicas", "max", $"is less than min, {rules.Min}.", "Raise it.");
+        if (rules.Target > rules.Limit)
+        {
+            Add("replicas", "target", $"is more than requests.limit, {rules.Limit}.", "Lower it, or raise the limit.");
+        }
+
+        if (rules is { HedgeAfter: not null, IsIdempotent: false })
+        {
+            Add("requests", "hedgeAfter", "sends a request twice.", "Add idempotent: true if that is safe.");
+        }
+
+        if (rules.HedgeAfter >= rules.Deadline)
+        {
+            Add("requests", "hedgeAfter", "does not lie before the deadline.", "Shorten it.");
+        }
+
+        void Add(string map, string field, string message, string hint) =>
+            scope.Add(SpecPath.Root.Field(map).Field(field), message, hint);
+    }
+
+    /// <summary>Makes the spec of one replica, with the rules of its service.</summary>
+    public static JobSpec Spec(JobSpec spec, JobDocument document)
+    {
+        var (group, template) = (spec.Groups[0], spec.Groups[0].Template);
+        var own = ImmutableSortedDictionary.Create<string, string>(StringComparer.Ordinal).Add(Label, spec.Name);
+        var hasOwnRules = template.IsGang || !template.Affinity.IsEmpty || !template.AntiAffinity.IsEmpty;
+        template = template with
+        {
+            Replica = new ReplicaSpec(spec.Name, document.Ready?.Path, document.Ready?.Within ?? s_readyWithin),
+            Preemptible = false,
+            Retry = RetryPolicy.Default with { Max = 0, On = [] },
+            Disconnect = new DisconnectPolicy(DisconnectAction.Run, document.Disconnect?.For ?? s_runsAlone),
+            Labels = template.Labels.SetItems(own),
+            AntiAffinity = hasOwnRules ? template.AntiAffinity : [new NearRule(DomainLevel.Node, own, Preferred: true)],
+        };
+        return spec with
+        {
+            Groups = [group with { Template = template }],
+            Labels = spec.Labels.SetItems(own),
+            Priority = document.Priority ?? Priority,
+            Service = RulesOf(document),
+            RevisionText = RevisionText(document),
+        };
+    }
+
+    /// <summary>Returns the canonical text of what makes a revision. Equal texts need no restart.</summary>
+    private static string RevisionText(JobDocument document)
+    {
+        var placement = document.Placement is { } given ? given with { Regions = null } : null;
+        return SpecText.ToYaml(document with
+        {
+            Replicas = null,
+            Requests = null,
+            Update = null,
+            Access = null,
+            Placement = placement == new PlacementDocument() ? null : placement,
+        });
+    }
+
+    private static ServiceRules RulesOf(JobDocument document)
+    {
+        var (usual, replicas, requests) = (new ServiceRules(), document.Replicas, document.Requests);
+        var min = replicas?.Min ?? usual.Min;
+        var target = replicas?.Target ?? Math.Min(usual.Target, requests?.Limit ?? usual.Target);
+        return new ServiceRules
+        {
+            Min = min,
+            Max = replicas?.Max ?? Math.Max(1, min),
+            Target = target,
+            ScaleDownAfter = replicas?.ScaleDownAfter ?? usual.ScaleDownAfter,
+            Limit = requests?.Limit ?? 2 * target,
+            Wait = requests?.Wait ?? usual.Wait,
+            MaxWaiting = requests?.MaxWaiting ?? usual.MaxWaiting,
+            Drain = requests?.Drain ?? usual.Drain,
+            Route = requests?.Route ?? usual.Route,
+            Deadline = requests?.Deadline,
+            IsIdempotent = requests?.Idempotent ?? false,
+            HedgeAfter = requests?.HedgeAfter,
+            MaxBodyBytes = requests?.MaxBodyBytes ?? usual.MaxBodyBytes,
+            Unavailable = document.Update?.Unavailable ?? usual.Unavailable,
+            Steady = document.Update?.Steady ?? usual.Steady,
+            Access = document.Access ?? usual.Access,
+        };
+    }
+}

@@ -1,0 +1,110 @@
+using System.Net;
+using Lepton.Client;
+using Lepton.Client.Wire;
+
+namespace Lepton.Silo.Tests.SignIn;
+
+/// <summary>
+/// Services where callers sign in. The fleet has no node, so a caller who is let in gets 429 at once, and any other is
+/// turned away before that.
+/// </summary>
+public sealed class ServiceAccessTests(SignedInFleet fleet) : IClassFixture<SignedInFleet>
+{
+    private const int LetIn = 429;
+
+    [Fact]
+    public async Task Another_team_neither_sees_nor_changes_nor_calls_a_service()
+    {
+        var (nlp, vision) =
+            ((await fleet.Key("submitter", "nlp")).Token, (await fleet.Key("submitter", "vision")).Token);
+        await using var service = await Create(nlp, "hush");
+
+        foreach (var region in new[] { SignedInFleet.East, SignedInFleet.West })
+        {
+            await SignedInFleet.Eventually(
+                "the proxy to know it", async () => await Call("hush", nlp, region) == LetIn);
+            Assert.Equal((401, 404), (await Call("hush", null, region), await Call("hush", vision, region)));
+            var other = fleet.As(vision, region);
+            Assert.Empty((await other.ListServicesAsync()).Items);
+            Assert.Equal(
+                "NotFound", (await Assert.ThrowsAsync<LeptonException>(() => other.GetServiceAsync("hush"))).Code);
+            var removal = await Assert.ThrowsAsync<LeptonException>(() => other.RemoveServiceAsync("hush", "nlp"));
+            Assert.Equal("NotAllowed", removal.Code);
+        }
+    }
+
+    [Fact]
+    public async Task A_key_for_one_service_calls_that_one_and_nothing_else_until_it_is_revoked()
+    {
+        var (nlp, admin) = ((await fleet.Key("submitter", "nlp")).Token, fleet.As(fleet.OwnerKey(SignedInFleet.East)));
+        await using var one = await Create(nlp, "one");
+        await using var two = await Create(nlp, "two");
+
+        var made = await admin.CreateKeyAsync(new NewApiKey { Role = "viewer", Team = "nlp", Service = "one" });
+
+        Assert.Equal("nlp/one", made.Key.Service);
+        Assert.Equal((LetIn, 404), (await Call("one", made.Token), await Call("two", made.Token)));
+        var (status, body) = await fleet.Ask(HttpMethod.Get, "/api/v1/jobs", made.Token);
+        Assert.Equal((403, true), (status, body.Contains("can call service nlp/one, and nothing else")));
+        await admin.RevokeKeyAsync(made.Key.Id);
+        Assert.Equal(401, await Call("one", made.Token));
+    }
+
+    [Fact]
+    public async Task A_browser_gets_a_key_for_the_host_of_a_service_that_ends_with_its_own()
+    {
+        var person = await fleet.Key("submitter", "nlp");
+        await using var service = await Create(person.Token, "pages");
+        var page = new Uri((await fleet.As(person.Token).GetServiceAsync("pages")).PageAddress!);
+        await SignedInFleet.Eventually("the proxy to know it", async () => await Call("pages", person.Token) == LetIn);
+        using var http = new HttpClient(
+            new SocketsHttpHandler { AllowAutoRedirect = false, UseProxy = false, UseCookies = false });
+
+        var toSignIn = await Visit(new Uri(page, "/lab?x=1"));
+        var toTicket = await Visit(toSignIn.Headers.Location!, ("Authorization", $"Bearer {person.Token}"));
+        var back = await Visit(toTicket.Headers.Location!);
+        var cookie = back.Headers.GetValues("Set-Cookie").Single().Split(';')[0];
+
+        Assert.Equal(("pages--nlp.localhost", "/lab?x=1"), (page.Host, back.Headers.Location!.OriginalString));
+        Assert.Equal(LetIn, (int)(await Visit(page, ("Cookie", cookie))).StatusCode);
+        Assert.Equal(403, (await fleet.Ask(HttpMethod.Get, "/api/v1/jobs", cookie.Split('=')[1])).Status);
+        var elsewhere = await fleet.Ask(
+            HttpMethod.Get, "/sign-in/service?to=https://pages--nlp.example.org/", person.Token);
+        Assert.Equal(400, elsewhere.Status);
+        await fleet.As(fleet.OwnerKey(SignedInFleet.East)).RevokeKeyAsync(person.Key.Id);
+        Assert.Equal(HttpStatusCode.Redirect, (await Visit(page, ("Cookie", cookie))).StatusCode);
+
+        Task<HttpResponseMessage> Visit(Uri address, params (string Name, string Value)[] headers)
+        {
+            var request = new HttpRequestMessage(
+                HttpMethod.Get, new Uri(fleet.Server(SignedInFleet.East), address.PathAndQuery));
+            foreach (var (name, value) in headers.Append(("Host", address.Authority)).Append(("Accept", "text/html")))
+            {
+                request.Headers.Add(name, value);
+            }
+
+            return http.SendAsync(request);
+        }
+    }
+
+    private async Task<int> Call(string name, string? key, string region = SignedInFleet.East) =>
+        (await fleet.Ask(HttpMethod.Get, $"/services/nlp/{name}/", key, region: region)).Status;
+
+    private async Task<Removal> Create(string key, string name)
+    {
+        var spec = new LeptonSpec(name)
+        {
+            Run = new() { Command = ["true"] },
+            Replicas = new(1),
+            Requests = new() { Wait = TimeSpan.Zero },
+            Placement = new() { Regions = [SignedInFleet.East, SignedInFleet.West] },
+        };
+        await fleet.As(key).ApplyServiceAsync(spec.ToJson());
+        return new Removal(fleet.As(fleet.OwnerKey(SignedInFleet.East)), name);
+    }
+
+    private sealed class Removal(ILepton admin, string name) : IAsyncDisposable
+    {
+        public async ValueTask DisposeAsync() => await admin.RemoveServiceAsync(name, "nlp");
+    }
+}
