@@ -12,6 +12,8 @@ import { PlanPage } from "./pages/PlanPage";
 import { Predictions } from "./pages/Predictions";
 import { Queues } from "./pages/Queues";
 import { Rebalancing } from "./pages/Rebalancing";
+import { ServicePage } from "./pages/ServicePage";
+import { Services } from "./pages/Services";
 import { Silos } from "./pages/Silos";
 import { TaskPage } from "./pages/TaskPage";
 import { Tasks } from "./pages/Tasks";
@@ -33,6 +35,11 @@ function pageOf(path: string) {
       return id ? { title: id, page: <JobPage key={id} id={id} /> } : { title: "Jobs", page: <Jobs /> };
     case "tasks":
       return id ? { title: id, page: <TaskPage key={id} id={id} /> } : { title: "Tasks", page: <Tasks /> };
+    case "services":
+      return { title: "Services", page: <Services /> };
+    // The paths below /services belong to the proxy.
+    case "service":
+      return { title: id, page: <ServicePage key={id} team={rest[0] ?? ""} name={rest[1] ?? ""} /> };
     case "compare":
       return { title: "Compare", page: <Compare key={id} job={id} /> };
     case "queues":

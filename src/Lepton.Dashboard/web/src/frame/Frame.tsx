@@ -38,7 +38,7 @@ export function Frame({ children }: { children: ReactNode }) {
 }
 
 function Rail() {
-  const path = usePath();
+  const path = usePath().replace(/^\/service\//, "/services/");
   const isHere = (place: string) => (place === "/" ? path === "/" : path === place || path.startsWith(`${place}/`));
   return (
     <nav aria-label="Pages">

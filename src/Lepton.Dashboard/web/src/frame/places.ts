@@ -6,6 +6,7 @@ export const places = [
   { group: "Work", title: "Submit a job", path: "/submit", key: "n" },
   { group: "Work", title: "Jobs", path: "/jobs", key: "j" },
   { group: "Work", title: "Tasks", path: "/tasks", key: "k" },
+  { group: "Work", title: "Services", path: "/services", key: "s" },
   { group: "Work", title: "Compare tasks", path: "/compare", key: "m" },
   { group: "Work", title: "Queues", path: "/queues", key: "q" },
   { group: "Efficiency", title: "Cost", path: "/cost", key: "c" },

@@ -56,8 +56,9 @@ export async function askAll<T>(url: string, most: number, signal?: AbortSignal)
 }
 
 /** A change. The server takes it from its own pages only, which this header shows. */
-export async function tell<T>(method: "POST" | "DELETE", url: string): Promise<T> {
-  return (await send(url, { method, headers: { "Content-Type": "application/json" } })).json() as Promise<T>;
+export async function tell<T>(method: "POST" | "DELETE", url: string, body?: object): Promise<T> {
+  const headers = { "Content-Type": "application/json" };
+  return (await send(url, { method, headers, body: body ? JSON.stringify(body) : null })).json() as Promise<T>;
 }
 
 /** A spec as somebody has written it: the server reads YAML as the command line does. */

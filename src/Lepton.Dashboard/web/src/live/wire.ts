@@ -52,6 +52,10 @@ export type GroupOutlook = Schemas["TasksOutlook"];
 /** What one region could offer. */
 export type Candidate = Schemas["RegionCandidate"];
 
+export type Service = Schemas["ServiceDetail"];
+export type ServiceRegion = Schemas["ServiceRegion"];
+export type ServiceTraffic = Schemas["ServiceTraffic"];
+
 export type Queue = Schemas["QueueDetail"];
 export type QueueAmount = Schemas["QueueAmount"];
 export type CostReport = Schemas["CostReport"];

@@ -11,12 +11,17 @@ import { Table } from "../parts/Table";
 import { useNow } from "../parts/useNow";
 import { clock, many, since } from "../parts/words";
 
-const kinds = { node: "us-east/n01", job: "us-east.01J…", task: "us-east.01J…/0", region: "us-east", seat: "us-east", coordinator: "us-east" };
+const kinds = {
+  node: "us-east/n01", job: "us-east.01J…", task: "us-east.01J…/0", service: "team/name",
+  region: "us-east", seat: "us-east", coordinator: "us-east",
+};
 
 /** What a grain has stored and what it has in memory. The server wakes none for this. */
 export function Grains({ kind, name }: { kind: string | undefined; name: string }) {
   const [filters] = useFilters();
-  const region = filters.get("region") ?? "";
+  const first = useFleet()?.regions[0]?.region;
+  // The key of a service names no region, and every region has a grain of it.
+  const region = filters.get("region") ?? (kind === "service" ? first : undefined) ?? "";
   return (
     <>
       <Title extra={<Search key={`${kind}/${name}/${region}`} kind={kind ?? "node"} name={name} region={region} />}>Grain inspector</Title>
@@ -51,11 +56,11 @@ function Search(start: { kind: string; name: string; region: string }) {
         Key
         <input data-filter size={36} value={name} placeholder={kinds[kind as keyof typeof kinds]} onChange={(event) => setName(event.target.value)} />
       </label>
-      {kind === "task" && (
+      {(kind === "task" || kind === "service") && (
         <label>
           Record in
           <select value={region} onChange={(event) => setRegion(event.target.value)}>
-            <option value="">its own region</option>
+            <option value="">{kind === "task" ? "its own region" : "the first region"}</option>
             {regions?.map((r) => (
               <option key={r.region}>{r.region}</option>
             ))}
@@ -74,7 +79,8 @@ function Begin() {
   return (
     <Panel title="What this shows">
       <p>
-        Each region, node, job and task is a grain with one stored row. This page shows that row, the grain's state in
+        Each region, node, job, task and service is a grain with one stored row. This page shows that row,
+        the grain's state in
         memory, and the differences. Inspecting a grain does not activate it.
       </p>
       <h3>Start with a region</h3>

@@ -1,4 +1,4 @@
-import { useState } from "react";
+import { type ReactNode, useState } from "react";
 import { Dialog } from "../frame/Dialog";
 import { AskError, tell } from "../live/ask";
 import { Command } from "./Command";
@@ -16,6 +16,9 @@ export function Confirm({
   url,
   done,
   isGrave,
+  body,
+  children,
+  isInvalid,
 }: {
   word: string;
   question: string;
@@ -25,6 +28,10 @@ export function Confirm({
   /** Hears the last answer. */
   done: (answer: unknown) => void;
   isGrave?: boolean;
+  body?: object;
+  /** The dialog shows these fields below its question. */
+  children?: ReactNode;
+  isInvalid?: boolean;
 }) {
   const [isOpen, setOpen] = useState(false);
   const [told, setTold] = useState<number>();
@@ -40,7 +47,7 @@ export function Confirm({
     const work = async () => {
       for (const one of rest) {
         try {
-          answer = await tell(method, one);
+          answer = await tell(method, one, body);
         } catch (error) {
           if (!(error instanceof AskError)) throw error;
           refused.push(error);
@@ -63,6 +70,7 @@ export function Confirm({
       {isOpen && (
         <Dialog title={word} onClose={() => setOpen(false)}>
           <p>{question}</p>
+          {children}
           <Command line={line} />
           {errors.length > 1 && <p>{many(errors.length, "change was", "changes were")} refused. The first:</p>}
           {errors[0] && <Trouble error={errors[0]} />}
@@ -78,7 +86,7 @@ export function Confirm({
             <button
               type="button"
               className={isGrave ? "grave" : "main"}
-              disabled={told !== undefined}
+              disabled={told !== undefined || isInvalid}
               onClick={() => void act()}
             >
               {word}

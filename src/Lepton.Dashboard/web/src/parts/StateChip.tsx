@@ -14,6 +14,7 @@ const looks: Record<string, Look> = {
   Info: "off", Warning: "wait", Error: "bad", Dead: "off", ShuttingDown: "wait",
   Starts: "good", Waits: "wait", Never: "bad",
   Cancelled: "off", Proposed: "wait", Done: "good", Replaced: "off",
+  Updating: "busy", Failing: "bad", NotReady: "wait", RolledBack: "bad", Current: "good",
 };
 
 const drawings: Record<Look, string> = {
