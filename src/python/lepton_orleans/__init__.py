@@ -10,6 +10,7 @@ if sys.hexversion < 0x030A0000:
     )
 
 from ._client import Client, attach
+from ._deploy import deploy, serve, service, services
 from ._errors import LeptonError, TaskFailed
 from ._files import File, Folder
 from ._job import Job
@@ -17,6 +18,8 @@ from ._pipeline import Pipeline
 from ._results import Result, Results
 from ._run import Checkpoint, Explanation, Run
 from ._runtime import cache_dir, checkpoint_dir, log, output_dir
+from ._service import Service
+from ._service_status import ServiceStatus
 from ._space import Distribution, Halving, loguniform, randint, uniform
 from ._steps import Options, Task, run, sweep, task
 from ._sweep import Sweep
@@ -28,6 +31,7 @@ job = Pipeline
 
 __all__ = [
     "Checkpoint", "Client", "Distribution", "Explanation", "File", "Folder", "Halving", "Job", "LeptonError",
-    "Options", "Pipeline", "Result", "Results", "Run", "Sweep", "Task", "TaskFailed", "attach", "cache_dir",
-    "checkpoint_dir", "job", "log", "loguniform", "output_dir", "randint", "run", "sweep", "task", "uniform",
+    "Options", "Pipeline", "Result", "Results", "Run", "Service", "ServiceStatus", "Sweep", "Task", "TaskFailed",
+    "attach", "cache_dir", "checkpoint_dir", "deploy", "job", "log", "loguniform", "output_dir", "randint", "run",
+    "serve", "service", "services", "sweep", "task", "uniform",
 ]

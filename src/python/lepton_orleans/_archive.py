@@ -68,11 +68,16 @@ def name_in(folder: Path, path: str | os.PathLike[str]) -> str | None:
 
 @contextmanager
 def pack(
-    folder: Path | None, named: Collection[str], excluded: Collection[str], added: Mapping[str, bytes]
+    folder: Path | None,
+    named: Collection[str],
+    excluded: Collection[str],
+    added: Mapping[str, bytes],
+    with_sdk: bool = True,
 ) -> Iterator[Archive]:
     """`added` holds further files for the folder of the SDK."""
     walk = Walk(folder, named, {SDK_FOLDER, *excluded}) if folder else None
-    sources = {f"lepton_orleans/{path.name}": path.read_bytes() for path in Path(__file__).parent.glob("*.py")}
+    modules = Path(__file__).parent.glob("*.py") if with_sdk else ()
+    sources = {f"lepton_orleans/{path.name}": path.read_bytes() for path in modules}
     with tempfile.TemporaryFile() as file:
         with (
             gzip.GzipFile("", "wb", compresslevel=1, fileobj=file, mtime=0) as zipped,

@@ -56,6 +56,25 @@ class Connection:
         data = b"" if body is None else json.dumps(body, ensure_ascii=False).encode()
         return self.call(method, path, _json, query, headers, data)
 
+    def post_spec(self, path: str, spec: Json | str) -> Json:
+        """A spec that is a text goes as YAML."""
+        if not isinstance(spec, str):
+            return self.send("POST", path, spec)
+        body = spec.encode(errors="surrogateescape")
+        return self.call("POST", path, _json, headers={"Content-Type": "application/yaml"}, body=body)
+
+    def open(self, method: str, path: str, headers: Mapping[str, str], body: bytes | None, timeout: float) -> Response:
+        """Sends a request only once, since it may not be safe to repeat. The caller closes the answer."""
+        request = urllib.request.Request(self.server + path, body, self._headers(headers), method=method)
+        try:
+            response: Response = self._opener.open(request, timeout=timeout)
+        except (OSError, http.client.HTTPException) as error:
+            reason = getattr(error, "reason", None) or error
+            if isinstance(reason, TimeoutError):
+                raise LeptonError(f"{path} has not answered within {timeout} s.", code="Timeout") from None
+            raise self._unreachable(reason) from None
+        return response
+
     def items(self, path: str, **query: object) -> Iterator[Json]:
         """Yields the entries of all pages of a list."""
         cursor = None
@@ -96,9 +115,7 @@ class Connection:
     ) -> T:
         given = {k: str(v).lower() if isinstance(v, bool) else v for k, v in (query or {}).items() if v is not None}
         url = self.server + path + (f"?{urlencode(given, doseq=True)}" if given else "")
-        sent = {"User-Agent": f"lepton-orleans/{VERSION}", **(headers or {})}
-        if self._token:
-            sent["Authorization"] = f"Bearer {self._token}"
+        sent = self._headers(headers or {})
         pause, first_failure = 0.1, None
         while True:
             asked_pause, patience = 0.0, self._retry_seconds
@@ -111,7 +128,7 @@ class Connection:
                     self._has_answered = True
                     if response.status < 300:
                         return read(response)
-                    failure = _refusal(response)
+                    failure = refusal(response)
                     after = response.headers.get("Retry-After", "")
                     asked_pause = float(after) if after.isdecimal() else 0.0
             except (
@@ -126,6 +143,12 @@ class Connection:
                 raise failure
             time.sleep(wait)
             pause = min(pause * 2, 5)
+
+    def _headers(self, given: Mapping[str, str]) -> dict[str, str]:
+        sent = {"User-Agent": f"lepton-orleans/{VERSION}", **given}
+        if self._token:
+            sent["Authorization"] = f"Bearer {self._token}"
+        return sent
 
     def _unreachable(self, reason: object) -> LeptonError:
         if isinstance(reason, ssl.SSLCertVerificationError):
@@ -150,7 +173,7 @@ def _json(response: Response) -> Json:
     return answer
 
 
-def _refusal(response: Response) -> LeptonError:
+def refusal(response: Response) -> LeptonError:
     status = response.status
     if status < 400:
         message = f"The server redirects to {response.headers.get('Location')}, and the SDK follows no redirect."

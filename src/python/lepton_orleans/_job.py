@@ -115,6 +115,8 @@ class Job:
 
 
 def submit(connection: Connection, spec: Json, idempotency_key: str | None) -> str:
+    if spec.get("kind") == "Service":
+        raise LeptonError("A spec of kind Service makes no job.", "Give it to lp.deploy().", "InvalidSpec")
     answer = connection.send("POST", "/api/v1/tasks", spec, idempotency_key or "")
     for note in answer.get("notes") or []:
         connection.say(f"note: {note}")

@@ -1,0 +1,110 @@
+"""Creates, updates and finds services."""
+
+import os
+from collections.abc import Iterable, Mapping, Sequence
+from contextlib import AbstractContextManager
+from pathlib import Path
+from typing import Any
+from urllib.parse import quote
+
+from . import _options, _source, _spec_file
+from ._archive import SDK_FOLDER, Archive, pack
+from ._client import Client
+from ._errors import LeptonError
+from ._files import StrPath
+from ._http import Connection, Json
+from ._project import Project
+from ._service import ROUTE, Service
+from ._spec_file import Spec
+
+
+def deploy(spec: Mapping[str, Any] | StrPath, *, client: Client | None = None) -> Service:
+    """Creates or updates the service of a spec or of its file. The folder that `files` names is uploaded first."""
+    _source.refuse_while_importing()
+    connection = (client or Client())._connection
+    given = dict(spec) if isinstance(spec, Mapping) else _spec_file.read(Path(spec))
+    base = Path() if isinstance(spec, Mapping) else Path(spec).parent
+    if (kind := _spec_file.field(given, "kind")) not in ("Service", None):
+        raise LeptonError(f"kind is {kind}, not Service.", "Give a job to lp.Client().submit().", "InvalidSpec")
+    files = _spec_file.field(given, "files")
+    if isinstance(files, (str, os.PathLike)) and not str(files).startswith("artifact:"):
+        packing = _pack((base / str(files).removeprefix("file://")).resolve())
+        given = _spec_file.with_field(given, "files", _upload(connection, given, packing))
+    return _apply(connection, given)
+
+
+def serve(
+    name: str,
+    command: str | Sequence[str],
+    *,
+    replicas: int | tuple[int, int] | None = None,
+    ready: str | None = None,
+    access: str | None = None,
+    cpus: float | str | None = None,
+    memory: str | None = None,
+    gpus: int | str | None = None,
+    gpu_memory: str | None = None,
+    env: Mapping[str, str] | None = None,
+    secrets: Mapping[str, str] | None = None,
+    image: str | None = None,
+    regions: Sequence[str] | None = None,
+    labels: Mapping[str, str] | None = None,
+    folder: StrPath | None = ".",
+    include: Iterable[StrPath] = (),
+    setup: str | Mapping[str, Any] | None = "auto",
+    spec: Mapping[str, Any] | None = None,
+    client: Client | None = None,
+) -> Service:
+    """Creates or updates a service of a command, which listens on 127.0.0.1 at `$PORT`."""
+    _source.refuse_while_importing()
+    connection = (client or Client())._connection
+    project = Project(folder, [include] if isinstance(include, str) else include, setup)
+    bounds = replicas if isinstance(replicas, int | None) else dict(zip(("min", "max"), replicas, strict=True))
+    short = {"replicas": bounds, "ready": ready and {"path": ready}, "access": access, "setup": project.setup}
+    whole: Json = {"apiVersion": "lepton.dev/v1", "kind": "Service", "name": name}
+    whole |= {key: value for key, value in short.items() if value is not None}
+    whole["run"] = {"command": command if isinstance(command, str) else [str(word) for word in command]}
+    options: Json = {"cpus": cpus, "memory": memory, "gpus": gpus, "gpu_memory": gpu_memory, "env": env}
+    options |= {"secrets": secrets, "image": image, "regions": regions, "labels": labels, "spec": spec}
+    whole = _options.merged(whole, _options.fields_of(options))
+    if project.folder:
+        own_path = whole["run"].get("env", {}).get("PYTHONPATH")
+        path = f"{SDK_FOLDER}:{own_path}" if own_path else SDK_FOLDER
+        project.announce(connection.say)
+        whole = _options.merged(whole, {"run": {"env": {"PYTHONPATH": path}}})
+        whole["files"] = _upload(connection, whole, project.pack())
+    return _apply(connection, whole)
+
+
+def service(name: str, *, team: str | None = None, client: Client | None = None) -> Service:
+    """Finds a service from any process, also one that the command line submitted."""
+    connection = (client or Client())._connection
+    return Service(connection, connection.get(f"{ROUTE}/{quote(name, safe='')}", team=team))
+
+
+def services(*, team: str | None = None, client: Client | None = None) -> list[Service]:
+    """Lists the services of a team. Without one, an operator gets those of all teams."""
+    connection = (client or Client())._connection
+    return [Service(connection, detail) for detail in connection.get(ROUTE, team=team)["items"]]
+
+
+def _pack(path: Path) -> AbstractContextManager[Archive]:
+    """The archive has no copy of the SDK, whose next version would else make a new revision."""
+    if path.is_file():
+        return pack(path.parent, {path.name}, set(os.listdir(path.parent)) - {path.name}, {}, with_sdk=False)
+    if not path.is_dir():
+        raise LeptonError(f"files: there is no folder '{path}'.")
+    return pack(path, (), (), {}, with_sdk=False)
+
+
+def _upload(connection: Connection, spec: Spec, packing: AbstractContextManager[Archive]) -> Json:
+    """The server checks the spec first, and says in which regions its files may be."""
+    bare = _spec_file.with_field(_spec_file.with_field(spec, "files", None), "setup", None)
+    checked = connection.post_spec("/api/v1/tasks:validate", bare)
+    with packing as archive:
+        return archive.upload(connection, checked.get("residency"))
+
+
+def _apply(connection: Connection, spec: Spec) -> Service:
+    changed = connection.post_spec(ROUTE, spec)
+    return Service(connection, changed)._note(changed)
