@@ -1,6 +1,7 @@
 # shellcheck shell=bash
 # Checks for the programs that tests use. As root, installs those that are missing.
 source infra/testing/python.sh
+source infra/testing/chat.sh
 
 require_dotnet() {
   command -v dotnet >/dev/null || refuse "dotnet is not on the PATH. Install the .NET 10 SDK."
@@ -50,6 +51,16 @@ install_python_tools() {
   command -v micromamba >/dev/null || say "Tests that use micromamba are skipped. Put it on the PATH to run them."
 }
 
+# Puts llama-server on the PATH, and names the node_modules with OpenAI's client in LEPTON_TEST_NODE_MODULES.
+install_chat_tools() {
+  local folder
+  if folder=$(chat_tools); then
+    export PATH=$folder/path:$PATH LEPTON_TEST_NODE_MODULES=$folder/node_modules
+  else
+    say "The test of the chat example is skipped. It needs micromamba and npm."
+  fi
+}
+
 # install_tools QUICK: nothing runs without the required programs. Without an optional one, its tests are skipped.
 install_tools() {
   local required=(setsid:util-linux sh:dash) optional=(fish:fish zsh:zsh) packages
@@ -67,4 +78,5 @@ install_tools() {
   [ -z "$packages" ] || say "Tests that use$packages are skipped."
   [ -n "$1" ] || install_azurite
   [ -n "$1" ] || install_python_tools
+  [ -n "$1" ] || install_chat_tools
 }

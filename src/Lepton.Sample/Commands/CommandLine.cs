@@ -14,6 +14,7 @@ internal static class CommandLine
           train --input <shard.csv.gz> --trees <n> --leaves <n> --rate <r> [--out model.zip] [--seed <n>]
           pick  --models <folder or model.zip> ... [--out <folder>]
           deal  --input <pod list.csv.gz> --out <folder>
+          serve --model <best.zip> --input <shard.csv.gz> --port <n>
         """;
 
     public static int Run(string[] args, TextWriter output, TextWriter error)
@@ -27,10 +28,11 @@ internal static class CommandLine
                 case "train": TrainCommand.Run(rest, task, output); return Succeeded;
                 case "pick": PickCommand.Run(rest, task, output); return Succeeded;
                 case "deal": DealCommand.Run(rest, output); return Succeeded;
+                case "serve": ServeCommand.Run(rest, output); return Succeeded;
                 case "help" or "--help" or "-h": output.WriteLine(Usage); return Succeeded;
-                case null: throw new UsageException("No command was given. Use 'train', 'pick' or 'deal'.");
+                case null: throw new UsageException("No command was given. Use 'train', 'pick', 'deal' or 'serve'.");
                 case var other:
-                    throw new UsageException($"There is no command '{other}'. Use 'train', 'pick' or 'deal'.");
+                    throw new UsageException($"There is no command '{other}'. Use 'train', 'pick', 'deal' or 'serve'.");
             }
         }
         catch (UsageException refusal)

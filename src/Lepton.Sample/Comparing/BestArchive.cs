@@ -1,6 +1,8 @@
 using System.IO.Compression;
 using System.Text.Json;
 using Lepton.Sample.Running;
+using Lepton.Sample.Training;
+using Microsoft.ML;
 
 namespace Lepton.Sample.Comparing;
 
@@ -10,6 +12,23 @@ internal static class BestArchive
     public const string FileName = "best.zip";
 
     private static readonly JsonSerializerOptions Json = new(JsonSerializerDefaults.Web) { WriteIndented = true };
+
+    /// <summary>Reads the final model of each member.</summary>
+    public static IReadOnlyList<BoostedModel> Load(string path)
+    {
+        var (folder, ml) = (Directory.CreateTempSubdirectory("lepton-best-"), new MLContext(seed: 1));
+        try
+        {
+            ZipFile.ExtractToDirectory(path, folder.FullName);
+            return folder.GetFiles("member-*.zip") is [_, ..] members
+                ? [.. members.Select(member => ModelArchive.Load(ml, member.FullName).Models.Final)]
+                : throw new InvalidDataException($"'{path}' has no members. Give the {FileName} of 'pick'.");
+        }
+        finally
+        {
+            folder.Delete(recursive: true);
+        }
+    }
 
     public static void Save(string path, PickResult result) => WholeFile.Write(path, file =>
     {
