@@ -1,6 +1,7 @@
 using System.CommandLine;
 using System.CommandLine.Invocation;
 using Lepton.Benchmarks;
+using Lepton.Benchmarks.Serving;
 using Lepton.Benchmarks.Verbs;
 
 // One verb a file in Verbs/; each prints one JSON line per figure.
@@ -29,6 +30,9 @@ var root = new RootCommand("Measures Lepton: one JSON line per figure.")
     FuzzVerb.Create(),
     ViewersVerb.Create(),
     SweepVerb.Create(),
+    ServeVerb.Create(),
+    BenchReplica.Create(),
+    FollowTheSunVerb.Create(),
 };
 var parsed = root.Parse(args);
 if (parsed.Action is ParseErrorAction)

@@ -1,0 +1,51 @@
+using System.CommandLine;
+using System.Diagnostics;
+using Microsoft.AspNetCore.Builder;
+using Microsoft.AspNetCore.Hosting;
+using Microsoft.AspNetCore.Http;
+
+namespace Lepton.Benchmarks.Serving;
+
+/// <summary>
+/// The program of replicas. It answers with its process id after 20 ms, and has no drain of its own: SIGTERM ends it
+/// at once. <c>/stream</c> sends one event, and a second when <c>/release</c> is called.
+/// </summary>
+internal static class BenchReplica
+{
+    public const string First = "data: first", Last = "data: last";
+
+    private const string Verb = "replica";
+
+    public static string[] Command => ["dotnet", typeof(BenchReplica).Assembly.Location, Verb];
+
+    public static Command Create()
+    {
+        var command = new Command(Verb) { Hidden = true };
+        command.SetAction(async (_, cancel) =>
+        {
+            var builder = WebApplication.CreateEmptyBuilder(new());
+            builder.WebHost.UseKestrelCore().UseUrls($"http://127.0.0.1:{Environment.GetEnvironmentVariable("PORT")}");
+            var (server, released) = (builder.Build(), new TaskCompletionSource());
+            server.Run(context => Answer(context, released));
+            server.Lifetime.ApplicationStopping.Register(Process.GetCurrentProcess().Kill);
+            await server.RunAsync();
+        });
+        return command;
+    }
+
+    private static async Task Answer(HttpContext context, TaskCompletionSource released)
+    {
+        if (context.Request.Path == "/release") released.TrySetResult();
+        if (context.Request.Path != "/stream")
+        {
+            await Task.Delay(20);
+            await context.Response.WriteAsync($"{Environment.ProcessId}");
+            return;
+        }
+
+        context.Response.ContentType = "text/event-stream";
+        await context.Response.WriteAsync($"{First}\n\n");
+        await released.Task;
+        await context.Response.WriteAsync($"{Last}\n\n");
+    }
+}
