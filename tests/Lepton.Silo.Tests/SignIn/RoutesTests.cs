@@ -74,7 +74,8 @@ public sealed partial class RoutesTests(SignedInFleet fleet)
             var (status, body) = await fleet.Ask(HttpMethod.Get, path, null);
             Assert.Equal(200, status);
             Assert.DoesNotContain(SignedInFleet.West, body, StringComparison.Ordinal);
-            Assert.DoesNotContain($"{Environment.ProcessId}", body, StringComparison.Ordinal);
+            // The API's description has numbers of its own, and any of them may be this process's id.
+            if (path != "/openapi/v1.json") Assert.DoesNotMatch($@"\b{Environment.ProcessId}\b", body);
         }
     }
 
