@@ -93,6 +93,7 @@ internal sealed class Ledger
         carried.Add(copy);
         foreach (var field in copy.Fields) Compare(field, original[field.Name], name);
         for (var i = 0; i < copy.Items.Count; i++) Compare(copy.Items[i], original.Items.ElementAtOrDefault(i), name);
-        if (original.Children.Count > copy.Children.Count) Changed(copy, $"All members get all of {original.Path}.");
+        var lacks = original.Items.Count > copy.Items.Count || original.Fields.Any(field => copy[field.Name] is null);
+        if (lacks) Changed(copy, $"All members get all of {original.Path}.");
     }
 }

@@ -23,6 +23,7 @@ public static partial class SpecConverter
         var text = TextChecks.Decode(content, errors)?.Replace("\r\n", "\n", StringComparison.Ordinal);
         try
         {
+            if (text is not null && string.IsNullOrWhiteSpace(text)) throw Unknown();
             if (text is not null && TextChecks.Pass(text, errors) && !ForeignText.IsFenced(text, errors)
                 && Convert(text, name, errors) is { } conversion)
             {
@@ -88,8 +89,11 @@ public static partial class SpecConverter
         manifest?["apiVersion"]?.Text?.StartsWith("lepton", StringComparison.Ordinal) == true
             ? new(manifest.Line, "This is a job spec already.", "Use `lepton submit`.")
             : manifest?["kind"] is { Text: { } kind } field
-                ? new(field.Line, $"lepton convert does not read the kind {Words.Shown(kind)}.", Known)
+                ? new(field.Line, $"lepton convert does not read the kind {Words.Shown(kind)}{Of(manifest)}.", Known)
                 : new(0, "The text has no #SBATCH line, no `run` and no `kind`.", Known);
+
+    private static string Of(Source manifest) =>
+        manifest["apiVersion"]?.Text is { } version ? $" of {Words.Shown(version)}" : " without an apiVersion";
 
     private static IReadOnlyList<Source> Bounded(IReadOnlyList<Source> roots) =>
         roots.Sum(root => root.Leaves.Count()) <= MostValues

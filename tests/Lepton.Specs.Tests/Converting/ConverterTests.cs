@@ -49,7 +49,32 @@ public sealed class ConverterTests
     }
 
     [Theory]
+    [InlineData("All members get all of")]
+    [InlineData("WORLD_SIZE counts the members")]
+    [InlineData("not in the WORKDIR of the image")]
+    public void What_a_pytorchjob_finds_changed_has_a_note(string note)
+    {
+        const string Manifest = """
+            apiVersion: kubeflow.org/v1
+            kind: PyTorchJob
+            spec:
+              nprocPerNode: "8"
+              pytorchReplicaSpecs:
+                Master: {template: {spec: {containers: [{image: a, command: [a], args: [--save]}]}}}
+                Worker: {template: {spec: {containers: [{image: a, command: [a], tty: true}]}}}
+            """;
+        Assert.Contains(note, new Converted(Manifest).Yaml, StringComparison.Ordinal);
+    }
+
+    [Fact]
+    public void Skypilots_least_amounts_are_reported_as_exact() => Assert.Equal(
+        ["name", "resources.cpus", "resources.memory"],
+        new Converted("name: A\nresources: {cpus: 8+, memory: 32+}\nrun: a").Notes.Select(note => note.Subject));
+
+    [Theory]
     [InlineData("echo a", "no #SBATCH line")]
+    [InlineData("", "no #SBATCH line")]
+    [InlineData("apiVersion: batch.volcano.sh/v1alpha1\nkind: Job", "Job of batch.volcano.sh/v1alpha1")]
     [InlineData("apiVersion: batch/v1\nkind: CronJob", "does not read the kind CronJob")]
     [InlineData("apiVersion: lepton.dev/v1\nkind: Job", "a job spec already")]
     [InlineData("apiVersion: batch/v1\nkind: Job\nspec: {template: {spec: {containers: [{image: a}]}}}", "entry point")]

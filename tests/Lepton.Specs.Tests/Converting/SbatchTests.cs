@@ -52,6 +52,7 @@ public sealed class SbatchTests
 
     [Theory]
     [InlineData("0-15:4", "0 4 8 12")]
+    [InlineData("1-3,2,3-4", "1 2 3 4")]
     [InlineData("3,7-8,20-30:10%2", "3 7 8 20 30")]
     public void Indexes_with_gaps_reach_the_script(string array, string expected)
     {
@@ -73,9 +74,23 @@ public sealed class SbatchTests
     public void What_the_reader_refuses_is_reported_at_its_line() =>
         Assert.Equal(["2 --signal"], Script("--signal=TERM@9999", "a").Dropped);
 
+    [Theory]
+    [InlineData("model=$1\nawk '{print $2}'", "3 $1")]
+    [InlineData("python a.py \\\n  --model ${1:-small}", "4 ${1:-small}")]
+    [InlineData("awk \"{print \\$1}\" | sed 's/a/b/' - $*", "3 $*")]
+    [InlineData("f() {\n  echo ${A}\n  echo $1\n}\nfunction g { echo $2; }\nf $3", "8 $3")]
+    public void Arguments_of_the_script_are_reported(string script, string dropped) =>
+        Assert.Equal([dropped], Script("-J a", script).Dropped);
+
+    [Theory]
+    [InlineData("-n4 --gres=gpu:1", "the gang needs 4")]
+    [InlineData("-w a,b", "may leave some unused")]
+    public void What_is_allocated_differently_has_a_note(string options, string note) =>
+        Assert.Contains(note, Script(options, "srun a").Yaml, StringComparison.Ordinal);
+
     [Fact]
-    public void Arguments_of_the_script_are_reported() =>
-        Assert.Equal(["3 $1"], Script("-J a", "model=$1\nawk '{print $2}'").Dropped);
+    public void A_script_with_the_gpus_of_several_tasks_still_learns_those_of_one() =>
+        Assert.Equal("8 2", Script("-n4 --gpus-per-task=2", "echo $SLURM_GPUS_ON_NODE $SLURM_GPUS_PER_TASK").Run());
 
     private static Converted Script(string options, string script) =>
         new($"#!/bin/bash\n#SBATCH {options}\n{script}\n");

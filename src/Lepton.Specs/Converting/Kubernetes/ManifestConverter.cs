@@ -90,6 +90,11 @@ internal sealed class ManifestConverter(Source manifest, Draft draft, Ledger led
         common.Queue(policy?["schedulingPolicy"]?["queue"]);
         var processes = spec?["nprocPerNode"] ?? spec?["elasticPolicy"]?["nProcPerNode"];
         if (processes?.Text is { } each) draft.SetIn("run.env", "PET_NPROC_PER_NODE", Draft.Literal(each), processes);
+        if (spec?["nprocPerNode"] is { Count: > 1 } several)
+        {
+            ledger.Changed(several, "WORLD_SIZE counts the members. Only torchrun multiplies it by this number.");
+        }
+
         return "Gang";
     }
 

@@ -6,6 +6,9 @@ namespace Lepton.Specs;
 /// <summary>Converts the template of a pod: its main container, its resources and its nodes.</summary>
 internal sealed partial class PodConverter(Source? template, Draft draft, Ledger ledger)
 {
+    private const string OwnFolder =
+        "The command starts in an empty folder, not in the WORKDIR of the image. Name that in `run.workdir`.";
+
     private readonly CommonFields common = new(draft, ledger);
     private readonly Source? pod = template?["spec"];
 
@@ -28,6 +31,7 @@ internal sealed partial class PodConverter(Source? template, Draft draft, Ledger
         draft.Copy("run.image", main["image"]);
         new ContainerProgram(main, draft, ledger).Convert(isIndexed, provided);
         if (main["workingDir"] is { Text: { } folder } given) draft.Set("run.workdir", Draft.Literal(folder), given);
+        else ledger.Note(0, isDropped: false, "working folder", OwnFolder);
         ConvertResources(main["resources"]);
         draft.CopyMap("labels", template?["metadata"]?["labels"]);
         draft.CopyMap("placement.nodeSelector", pod?["nodeSelector"]);

@@ -23,6 +23,14 @@ internal sealed partial class SkyPilotResources(Source? resources, Draft draft, 
             common.Memory(number * (1L << (10 * power)), resources!["memory"]);
         }
 
+        foreach (var name in (string[])["cpus", "memory"])
+        {
+            if (resources?[name] is { Text: [.., '+'] } least && draft.Has($"resources.{name}"))
+            {
+                ledger.Changed(least, "A task gets this much and no more, also on a larger machine.");
+            }
+        }
+
         if (resources?["image_id"] is { Text: { } image } id && image.StartsWith(Docker, StringComparison.Ordinal))
         {
             draft.Set("run.image", image[Docker.Length..], id);

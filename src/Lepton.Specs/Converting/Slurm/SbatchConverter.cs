@@ -84,11 +84,14 @@ internal sealed partial class SbatchConverter(SbatchOptions options, Draft draft
                 "Use one range without a step.");
         }
 
+        // An index that the list names twice is one task.
+        var indexes = ranges.SelectMany(r => Enumerable.Range(0, r.Count).Select(i => r.First + (i * r.Step)))
+            .Distinct();
+        if (ranges.Count > 1) count = indexes.Count();
         draft.Set("array.count", count, array);
         if (isPlain) draft.Set("array.first", ranges[0].First, array);
         else ledger.Changed(array, $"Tasks are numbered from 0, and the script derives {TaskId} from that.");
         if (parallelism is { } most) draft.Set("array.parallelism", most, array);
-        var indexes = ranges.SelectMany(r => Enumerable.Range(0, r.Count).Select(i => r.First + (i * r.Step)));
         ofArray[TaskId] = isPlain ? ForeignVariables.Index
             : ranges is [var (first, _, step)] ? $"$(({first} + {step} * LEPTON_INDEX))"
             : $"$(echo {string.Join(',', indexes)} | cut -d, -f$((LEPTON_INDEX + 1)))";
@@ -133,6 +136,7 @@ internal sealed partial class SbatchConverter(SbatchOptions options, Draft draft
         (string Name, string Value)[] fields =
             [("attribute", "node"), ("operator", comparison), ("value", nodes.Text!)];
         draft.Append("placement.constraints", Draft.Map(fields.Select(f => (f.Name, SpecNode.OfText(f.Value)))), nodes);
+        if (name == "nodelist") ledger.Changed(nodes, "Tasks run only on these nodes, and may leave some unused.");
     }
 
     private void ConvertFolder()
@@ -180,7 +184,8 @@ internal sealed partial class SbatchConverter(SbatchOptions options, Draft draft
         "LAUNCH_NODE_IPADDR" => allocation.IsGang ? "\"${LEPTON_GANG_ADDRESSES%%,*}\"" : "127.0.0.1",
         "CPUS_PER_TASK" => Text(allocation.CpusPerTask),
         "CPUS_ON_NODE" or "JOB_CPUS_PER_NODE" => Text(allocation.Cpus),
-        "GPUS_ON_NODE" or "GPUS_PER_NODE" or "GPUS_PER_TASK" => Text(allocation.Gpus),
+        "GPUS_ON_NODE" or "GPUS_PER_NODE" => Text(allocation.Gpus),
+        "GPUS_PER_TASK" => Text(allocation.GpusPerTask),
         _ => ofArray.GetValueOrDefault(variable),
     };
 

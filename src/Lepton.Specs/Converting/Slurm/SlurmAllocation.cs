@@ -41,6 +41,9 @@ internal sealed class SlurmAllocation
     /// <summary>The GPUs of one Lepton task.</summary>
     public long Gpus { get; private set; }
 
+    /// <summary>The GPUs of one of Slurm's tasks.</summary>
+    public long GpusPerTask => Share(Gpus, Merged);
+
     /// <summary>The options that say how many nodes and tasks there are.</summary>
     private List<Source> Shape { get; } = [];
 
@@ -109,7 +112,10 @@ internal sealed class SlurmAllocation
             Gpus = Share(count * times, among);
             if (model is null) draft.Set("resources.gpus", Gpus, taken);
             else draft.Set("resources.accelerators", $"{model}:{Gpus}", taken);
-            if (among > 1) ledger.Changed(taken, $"Each task gets {Gpus} of these {count} GPUs.");
+            var share = IsGang && count % among != 0
+                ? $"Members share no GPU. Each gets {Gpus}, so the gang needs {Gpus * Tasks}."
+                : $"Each task gets {Gpus} of these {count} GPUs.";
+            if (among > 1) ledger.Changed(taken, share);
             if (name == "gres" && gres.Length > 1) ledger.Dropped(taken, "Only its first GPU entry is in the spec.");
         }
     }

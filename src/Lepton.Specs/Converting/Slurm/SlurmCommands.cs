@@ -24,6 +24,10 @@ internal sealed partial class SlurmCommands(ForeignScript script, Ledger ledger)
     private const string Start =
         @"(?<=(?:^|[;&|(`{]|\b(?:then|do|else|if|time|exec|nohup)[ ]|\w=\S{0,200}[ ])[ \t]{0,80})";
 
+    /// <summary>The definition of a shell function, up to its closing brace.</summary>
+    private const string Function =
+        @"(?>[ \t]*)(?:function +[\w:-]+(?: *\(\))?|[\w:-]+ *\(\))\s*\{(?s:.*?)(?:[\n;](?>[ \t]*)\}|\z)";
+
     /// <summary>True if a call of srun starts all tasks of the job, and not one step of one task.</summary>
     public bool StartsTasks => script.Find(Call())
         .Any(call => call.Groups["srun"].Success && !OneTask().IsMatch(call.Groups["options"].Value));
@@ -45,7 +49,7 @@ internal sealed partial class SlurmCommands(ForeignScript script, Ledger ledger)
             ledger.Note(remaining.LineOf(command), isDropped: true, command.Value, advice);
         }
 
-        foreach (var argument in remaining.Find(Argument()))
+        foreach (var argument in remaining.Find(Argument()).Where(match => match.Groups[1].Success))
         {
             ledger.Note(
                 remaining.LineOf(argument), isDropped: true, argument.Groups[1].Value,
@@ -91,8 +95,13 @@ internal sealed partial class SlurmCommands(ForeignScript script, Ledger ledger)
     [GeneratedRegex($"(?:^| )(?:-w ?|--nodelist[= ])({Value})")]
     private static partial Regex OnNode();
 
-    /// <summary>Indented lines may be those of a function, and single quotes may hold a program of awk.</summary>
-    [GeneratedRegex(@"^(?![ \t])[^'\n]*?(\$[1-9@]|\$\{[1-9@][^}\n]{0,40}\})", RegexOptions.Multiline)]
+    /// <summary>
+    /// A function has arguments of its own, so it matches as a whole and without the group. Single quotes may hold a
+    /// program of awk.
+    /// </summary>
+    [GeneratedRegex(
+        $@"^(?:{Function}|(?:[^'\n]|'[^'\n]*')*?(?<!\\)(\$[1-9@*]|\$\{{[1-9@*][^}}\n]{{0,40}}\}}))",
+        RegexOptions.Multiline)]
     private static partial Regex Argument();
 
     [GeneratedRegex(Gap)]
