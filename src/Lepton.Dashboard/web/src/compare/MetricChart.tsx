@@ -1,6 +1,7 @@
 import { useEffect, useMemo, useRef, useState } from "react";
 import { createPortal } from "react-dom";
 import uPlot from "uplot";
+import { keepDrawn, themeNow } from "../parts/plots";
 import { duration, figure, many } from "../parts/words";
 import { logTicks } from "./axes";
 import { hover, useHovered } from "./hover";
@@ -16,10 +17,7 @@ const valueText = (value: number) => (Math.abs(value) >= 1e4 && value < 1e15 ? s
 
 /** uPlot draws the axes and zooms. The lines are drawn here, because each has x values of its own. */
 function plotIn(place: HTMLElement, lines: () => Line[], isLog: boolean, isTime: boolean, at: (p?: Point) => void) {
-  const style = getComputedStyle(document.documentElement);
-  const colour = (variable: string) => style.getPropertyValue(variable).trim();
-  const grid = { stroke: colour("--line"), width: 1 };
-  const axis = { stroke: colour("--muted"), grid, ticks: { show: false }, font: "11px system-ui" };
+  const { colour, axis } = themeNow();
   const point = (plot: uPlot) => {
     const { left = -1, top = -1 } = plot.cursor;
     at(left < 0 ? undefined : nearest(plot, lines(), left, top));
@@ -83,27 +81,17 @@ export function MetricChart({ metric, runs, settings }: { metric: string; runs: 
 
   useEffect(() => {
     const place = box.current!;
-    let drawn: uPlot | undefined;
     let wasPointed = false;
     const pointAt = (found?: Point) => {
       if (found || wasPointed) hover(found?.line.run.id);
       wasPointed = found !== undefined;
       setPoint(found);
     };
-    const draw = () => {
-      drawn?.destroy();
-      setPlot((drawn = plotIn(place, () => newest.current, isLog, isTime, pointAt)));
-    };
-    draw();
-    const size = new ResizeObserver(() => drawn?.setSize({ width: place.clientWidth, height }));
-    size.observe(place);
-    const theme = new MutationObserver(draw);
-    theme.observe(document.documentElement, { attributeFilter: ["data-theme"] });
-    return () => {
-      size.disconnect();
-      theme.disconnect();
-      drawn?.destroy();
-    };
+    return keepDrawn(place, height, () => {
+      const drawn = plotIn(place, () => newest.current, isLog, isTime, pointAt);
+      setPlot(drawn);
+      return drawn;
+    });
   }, [isLog, isTime]);
 
   useEffect(() => {

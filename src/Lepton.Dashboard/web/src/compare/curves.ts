@@ -21,12 +21,13 @@ export function curvesOf(series: MetricSeries[]): Curves {
     const replaced = earlier?.steps.findIndex((step) => step >= one.steps[0]!) ?? 0;
     const kept = (all: number[] | undefined) => (replaced < 0 ? all : all?.slice(0, replaced)) ?? [];
     const values = kept(earlier?.values);
+    const extremes = earlier && replaced < 0 ? [earlier.min, earlier.max] : values;
     curves.set(one.name, {
       steps: [...kept(earlier?.steps), ...one.steps],
       seconds: [...kept(earlier?.seconds), ...one.times.map((at) => at - began)],
       values: [...values, ...one.values],
-      min: Math.min(one.min, ...values),
-      max: Math.max(one.max, ...values),
+      min: Math.min(one.min, ...extremes),
+      max: Math.max(one.max, ...extremes),
     });
   }
   return curves;

@@ -51,7 +51,7 @@ function brushOf(text: string): Brush[] {
 }
 
 export const textOf = (brushes: Brush[]) =>
-  brushes.map(({ axis, from, to }) => `${axis}:${+from.toPrecision(5)}:${+to.toPrecision(5)}`).join("\n");
+  brushes.map(({ axis, from, to }) => `${axis}:${+from.toPrecision(12)}:${+to.toPrecision(12)}`).join("\n");
 
 /** All settings of the page live in its address. A value that makes no sense falls back to the default. */
 export function useSettings(): [Settings, Change] {

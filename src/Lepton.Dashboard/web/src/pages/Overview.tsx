@@ -11,9 +11,9 @@ import { PastDay } from "../parts/PastDay";
 import { Incidents, LatestJobs, Running, Waiting } from "../parts/ShortLists";
 import { StateChip } from "../parts/StateChip";
 import { Table } from "../parts/Table";
-import { UseBar, useOf } from "../parts/UseBar";
+import { percentsOf, UseBar, useOf } from "../parts/UseBar";
 import { useNow } from "../parts/useNow";
-import { cores, count, duration, percent, usd } from "../parts/words";
+import { cores, count, duration, usd } from "../parts/words";
 
 export function Overview() {
   const fleet = useFleet();
@@ -57,7 +57,7 @@ function Whole({ fleet }: { fleet: Fleet }) {
         <Card
           title="Devices allocated"
           note={
-            gpus > 0 ? (isEmulated ? "emulated" : `${percent(use.computing, gpus)} busy`) : "this fleet has none"
+            gpus > 0 ? (isEmulated ? "emulated" : `${percentsOf(use).get("computing")} % busy`) : "this fleet has none"
           }
         >
           {count(Math.round(use.computing + use.held + use.idle))} / {count(gpus)}

@@ -1,5 +1,6 @@
 import { useEffect, useRef } from "react";
 import uPlot from "uplot";
+import { keepDrawn, themeNow } from "./plots";
 import { duration } from "./words";
 
 export interface Line {
@@ -57,17 +58,9 @@ export function Chart(props: Props) {
 
   useEffect(() => {
     const place = box.current!;
-    const draw = () => {
-      plot.current?.destroy();
-      const style = getComputedStyle(document.documentElement);
-      const colour = (variable: string) => style.getPropertyValue(variable).trim();
+    const remove = keepDrawn(place, height, () => {
+      const { colour, axis } = themeNow();
       const { left = 52, unit } = now.current;
-      const axis = {
-        stroke: colour("--muted"),
-        grid: { stroke: colour("--line"), width: 1 },
-        ticks: { show: false },
-        font: "11px system-ui",
-      };
       const overTime = {
         ...axis,
         values: (_: uPlot, at: number[]) => at.map(timeOf),
@@ -108,16 +101,10 @@ export function Chart(props: Props) {
         [now.current.x, ...now.current.lines.map((line) => line.values)] as uPlot.AlignedData,
         place,
       );
-    };
-    draw();
-    const size = new ResizeObserver(() => plot.current?.setSize({ width: place.clientWidth, height }));
-    size.observe(place);
-    const theme = new MutationObserver(draw);
-    theme.observe(document.documentElement, { attributeFilter: ["data-theme"] });
+      return plot.current;
+    });
     return () => {
-      size.disconnect();
-      theme.disconnect();
-      plot.current?.destroy();
+      remove();
       plot.current = null;
     };
     // Drawn anew for other lines only; new values are handed over below.

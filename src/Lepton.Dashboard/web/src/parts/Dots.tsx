@@ -1,5 +1,6 @@
 import { useEffect, useRef } from "react";
 import uPlot from "uplot";
+import { keepDrawn, themeNow } from "./plots";
 
 export interface Dot {
   x: number;
@@ -30,21 +31,10 @@ export function Dots(props: Props) {
   useEffect(() => {
     const place = box.current!;
     const { x, y, hasDiagonal } = now.current;
-    let plot: uPlot | undefined;
-    const draw = () => {
-      plot?.destroy();
-      const style = getComputedStyle(document.documentElement);
-      const colour = (variable: string) => style.getPropertyValue(variable).trim();
+    return keepDrawn(place, height, () => {
+      const { colour, axis: plain } = themeNow();
       const sorted = now.current.dots.toSorted((a, b) => a.x - b.x);
-      const axis = {
-        stroke: colour("--muted"),
-        grid: { stroke: colour("--line"), width: 1 },
-        ticks: { show: false },
-        font: "11px system-ui",
-        labelFont: "11px system-ui",
-        labelSize: 16,
-        gap: 2,
-      };
+      const axis = { ...plain, labelFont: plain.font, labelSize: 16, gap: 2 };
       const text = (of: Props["x"] | Props["y"]) => (_: uPlot, at: (number | null)[]) =>
         at.map((value) => (value === null ? "" : of.text(value)));
       const dotted = (isFar: boolean) => ({
@@ -58,7 +48,7 @@ export function Dots(props: Props) {
           ...(isFar ? { fill: colour("--panel") } : { fill: colour("--line-1") }),
         },
       });
-      plot = new uPlot(
+      return new uPlot(
         {
           width: place.clientWidth,
           height,
@@ -107,17 +97,7 @@ export function Dots(props: Props) {
         ],
         place,
       );
-    };
-    draw();
-    const size = new ResizeObserver(() => plot?.setSize({ width: place.clientWidth, height }));
-    size.observe(place);
-    const theme = new MutationObserver(draw);
-    theme.observe(document.documentElement, { attributeFilter: ["data-theme"] });
-    return () => {
-      size.disconnect();
-      theme.disconnect();
-      plot?.destroy();
-    };
+    });
   }, [shape, height]);
 
   return (

@@ -1,6 +1,6 @@
 import { Link } from "../frame/address";
 import type { Region } from "../live/wire";
-import { count, percent } from "./words";
+import { count } from "./words";
 
 export interface Use {
   computing: number;
@@ -31,12 +31,21 @@ const kinds = [
   { use: "broken", name: "unhealthy or draining", look: "broken" },
 ] as const;
 
+/** Whole percents that add up to 100: those that lose most by rounding down are rounded up. */
+export function percentsOf(use: Use): Map<keyof Use, number> {
+  const all = kinds.reduce((sum, k) => sum + use[k.use], 0);
+  const exact = kinds.map((k) => [k.use, (100 * use[k.use]) / all] as const).sort(([, a], [, b]) => (b % 1) - (a % 1));
+  const left = 100 - exact.reduce((sum, [, share]) => sum + Math.floor(share), 0);
+  return new Map(exact.map(([name, share], at) => [name, Math.floor(share) + (at < left ? 1 : 0)]));
+}
+
 /**
  * What devices do, as one bar: what is held but idle is what to look after first. Of those that are only held, as emulated
  * ones, nobody can say more.
  */
 export function UseBar({ use }: { use: Use }) {
   const all = use.computing + use.held + use.idle + use.free + use.broken;
+  const percents = percentsOf(use);
   const text = (n: number) => count(Math.round(n * 10) / 10);
   return (
     <div className="stack">
@@ -57,7 +66,7 @@ export function UseBar({ use }: { use: Use }) {
           .map((k) => (
             <Link key={k.use} href={`/topology?view=devices&filter=use:${k.use}`}>
               <i className={k.look} aria-hidden="true" />
-              {text(use[k.use])} {k.name} <small>{percent(use[k.use], all)}</small>
+              {text(use[k.use])} {k.name} <small>{percents.get(k.use)} %</small>
             </Link>
           ))}
       </div>
