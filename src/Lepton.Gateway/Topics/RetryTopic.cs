@@ -24,8 +24,12 @@ internal sealed class RetryTopic(
     /// <summary>Retries have their own scope of idempotency keys, as a submit may have used the same key.</summary>
     private const string Retries = "retries";
 
-    private const string OldCode = "the retry runs the code that was uploaded for the earlier job. "
-        + "To run your changes: lepton retry --files .";
+    private const string OldCode = "the retry runs the code that was uploaded for the earlier job. ";
+
+    /// <summary>The Python SDK adds a copy of itself to the files of a job, in this folder.</summary>
+    private const string SdkFolder = ".lepton-sdk";
+
+    private const string RunScript = "To run your changes, run the script that submitted it again.";
 
     public async Task<SubmitAccepted> RetryJobAsync(string id, RetryOptions options, CancellationToken cancel)
     {
@@ -47,9 +51,14 @@ internal sealed class RetryTopic(
         RequireOver(earlier with { Spec = spec }, options);
         RequireSameTasks(earlier.Spec, spec, options);
         var namesFiles = options.Changes.OrEmpty().Any(change => change.Split('=')[0].Split('.').Contains("files"));
-        if (!namesFiles && spec.Groups.Any(group => group.Template.Files is not null))
+        if (namesFiles)
         {
-            notes = [.. notes ?? [], OldCode];
+            if (CheckSdk(earlier.Spec, spec) is { } note) notes = [.. notes ?? [], note];
+        }
+        else if (spec.Groups.Any(group => group.Template.Files is not null))
+        {
+            var remedy = spec.Groups.Any(RunsFunction) ? RunScript : "To run your changes: lepton retry --files .";
+            notes = [.. notes ?? [], OldCode + remedy];
         }
 
         var job = key is null
@@ -94,6 +103,27 @@ internal sealed class RetryTopic(
             throw MachineAsker.Unreachable(directory.Self, e.Message);
         }
     }
+
+    /// <summary>New files lack the SDK. A function cannot start without it, and a command may not need it.</summary>
+    private static string? CheckSdk(JobSpec before, JobSpec after)
+    {
+        var old = before.Groups.Select(group => group.Template.Files?.Uri).ToHashSet();
+        var changed = after.Groups.Where(group => !old.Contains(group.Template.Files?.Uri)).ToList();
+        if (changed.Find(RunsFunction) is { } function)
+        {
+            throw LeptonException.Of(
+                ProblemCodes.InvalidSpec,
+                $"Task {function.Name} is a function of the Python SDK, so a retry cannot replace its files.",
+                RunScript);
+        }
+
+        return changed.Any(group => group.Template.Env.GetValueOrDefault("PYTHONPATH", "").Contains(SdkFolder))
+            ? $"the Python SDK travelled in {SdkFolder} of the old files. Without it, tasks cannot import it."
+            : null;
+    }
+
+    private static bool RunsFunction(TaskGroup group) =>
+        group.Template.Command is [_, "-m", "lepton_orleans._worker" or "lepton_orleans._submitit_worker", ..];
 
     /// <summary>Results are taken over by index, so each index must mean the same task in both jobs.</summary>
     private static void RequireSameTasks(JobSpec before, JobSpec after, RetryOptions options)
