@@ -2,6 +2,8 @@
 
 import os
 import signal
+import subprocess
+import sys
 import threading
 from pathlib import Path
 
@@ -73,6 +75,18 @@ def save_and_stay() -> None:
 @lp.task
 def variable(name: str) -> str:
     return os.environ[name]
+
+
+@lp.task(cpus=0.1, spec={"gang": {"size": 2}}, retry=0)
+def lose_second_member() -> None:
+    if os.environ["LEPTON_GANG_RANK"] == "1":
+        raise ValueError("the second member is lost")
+    threading.Event().wait()
+
+
+@lp.task
+def import_elsewhere() -> int:
+    return subprocess.run([sys.executable, "-c", "import lepton_orleans"], cwd="/", check=False).returncode
 
 
 def where(power: int) -> tuple[int, str, int]:

@@ -73,6 +73,30 @@ class FunctionTests(FleetTest):
         for run in steps.double.sweep(number=range(4)):
             self.assertIsInstance(run.exception(LIMIT), lp.TaskFailed)
 
+    def test_a_program_that_a_function_starts_elsewhere_finds_the_sdk(self) -> None:
+        self.assertEqual(0, steps.import_elsewhere.submit().result(LIMIT))
+
+    def test_the_sources_of_a_uv_project_stay_on_the_path(self) -> None:
+        self.put("uv.lock")
+        self.put("src/mine/__init__.py")
+        with lp.job("uv", dry_run=True) as job:
+            lp.run("true")
+        self.assertEqual(".lepton-sdk:src", job.spec()["tasks"][0]["run"]["env"]["PYTHONPATH"])
+
+    def test_no_field_of_spec_is_dropped(self) -> None:
+        self.put("requirements.txt")
+        with lp.job("own", dry_run=True, spec={"setup": {"script": "true"}}) as job:
+            lp.run("true", name="a")
+            steps.double.options(spec={"dependsOn": ["a"], "outputs": "x"}).submit(steps.echo.submit())
+        last = job.spec()["tasks"][2]
+        self.assertEqual({"script": "true"}, job.spec()["setup"])
+        self.assertEqual((["a", "echo"], ["**", "x"]), (last["dependsOn"], last["outputs"]))
+        for field in ("files", "tasks"):
+            with self.refused(f"spec cannot hold '{field}'"):
+                lp.job("own", spec={field: []})
+        with self.refused("spec cannot hold 'name'"):
+            lp.run("true", spec={"name": "other"})
+
     def test_takes_the_first_set_up_file_or_none(self) -> None:
         for name in ("setup.sh", "environment.yml", "requirements.txt", "uv.lock"):
             self.put(name)
@@ -111,8 +135,9 @@ class FunctionTests(FleetTest):
         with self.assertRaises(KeyError), lp.job("broken"):
             steps.double.submit({}[steps.double.submit(1)])
         self.assertEqual("", self.said.getvalue())
-        with self.refused("resources.memory"):
+        with self.refused("resources.memory") as caught:
             steps.double.options(memory="much").submit(1)
+        self.assertEqual(1, str(caught.exception).count("resources.memory"))
 
 
 class OutsideTests(FolderTest):

@@ -1,8 +1,9 @@
+import subprocess
 from concurrent import futures
 from unittest import mock
 
 import steps
-from support import LIMIT, FleetTest, eventually
+from support import LEPTON, LIMIT, FleetTest, eventually
 
 import lepton_orleans as lp
 
@@ -55,6 +56,31 @@ class JobTests(FleetTest):
         with lp.job("gang") as job:
             first = steps.variable.options(spec={"gang": {"size": 2}}).submit("LEPTON_GANG_RANK")
         self.assertEqual(["0", "0", "1"], [run.result(LIMIT) for run in (first, *job["variable"])])
+
+    def test_a_gang_that_loses_a_member_has_failed(self) -> None:
+        self.assertIsInstance(steps.lose_second_member.submit().exception(LIMIT), lp.TaskFailed)
+
+    def test_tells_a_cancel_for_a_failure_from_one_that_was_asked(self) -> None:
+        for message, is_asked in (("dependency upgrade", True), ("task 0: On 2 nodes, the set-up failed: x", False)):
+            run: lp.Run[None] = lp.Run("step", 0)
+            server = mock.Mock(get=lambda _, said=message: {"state": "Cancelled", "message": said})
+            server.call.return_value = b""
+            run._link = (server, "job/0")
+            run._settle()
+            self.assertEqual(is_asked, run.cancelled(), message)
+
+    def test_a_retry_refuses_new_files_for_a_function_and_warns_for_a_command(self) -> None:
+        function, command = (run.id.split("/")[0] for run in (steps.divide.submit(0), lp.run("false")))
+        for job in (function, command):
+            lp.attach(job).wait(LIMIT)
+        refused, warned = (
+            subprocess.run([LEPTON, "retry", job, "--files", "."], capture_output=True, text=True, check=False)
+            for job in (function, command)
+        )
+        self.assertIn("divide is a function of the Python SDK", refused.stderr)
+        self.assertEqual((0, True), (warned.returncode, "tasks cannot import it" in warned.stderr))
+        lp.attach(function).retry()
+        self.assertIn("run the script that submitted it again", self.said.getvalue())
 
     def test_the_same_key_gives_the_same_job(self) -> None:
         jobs = [lp.job("once", idempotency_key=self.home.name) for _ in range(2)]

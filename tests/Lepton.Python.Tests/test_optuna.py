@@ -1,5 +1,7 @@
+import itertools
 import unittest
 from importlib.util import find_spec
+from unittest import mock
 
 import steps
 from support import LIMIT, FleetTest
@@ -36,6 +38,13 @@ class OptunaTests(FleetTest):
         self.assertEqual(["COMPLETE", "PRUNED"], [trial.state.name for trial in study.trials])
         self.assertEqual({1: 0.5, 2: 0.5}, study.trials[0].intermediate_values)
         self.assertEqual("Cancelled", lp.attach(study.trials[1].user_attrs["lepton_job"]).wait(LIMIT))
+
+    def test_a_study_outlasts_an_outage(self) -> None:
+        study = optuna.create_study()
+        answers = itertools.chain([lp.LeptonError("Away.", code="Unreachable")], itertools.repeat([]))
+        with mock.patch.object(lp.Run, "history", side_effect=answers):
+            optimize(study, steps.score, lambda _: {"x": 3}, n_trials=1, metric="x")
+        self.assertEqual(1, study.best_value)
 
     def test_an_interrupt_leaves_no_trial_running(self) -> None:
         def suggest(trial: "optuna.Trial") -> dict[str, object]:

@@ -4,6 +4,7 @@ import threading
 import unittest
 import zipfile
 from importlib.util import find_spec
+from unittest import mock
 
 import steps
 from support import FleetTest, eventually
@@ -44,6 +45,12 @@ class SubmititTests(FleetTest):
     def test_a_callable_resumes_from_its_checkpoint(self) -> None:
         self.executor.update_parameters(lepton_options={"retry": {"on": ["exitNonZero"]}})
         self.assertEqual("resumed in attempt 2", self.executor.submit(steps.Resumable()).result())
+
+    def test_a_wait_outlasts_an_outage(self) -> None:
+        job = self.executor.submit(pow, 2, 3)
+        with mock.patch.object(lp.Run, "info", side_effect=lp.LeptonError("Away.", code="Unreachable")):
+            self.assertEqual([False, False], [job.done(), job.done()])
+        self.assertEqual((8, 1), (job.result(), self.said.getvalue().count("still waiting")))
 
     def test_cancels_a_running_job(self) -> None:
         job = self.executor.submit(lambda: threading.Event().wait())

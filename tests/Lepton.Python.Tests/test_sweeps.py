@@ -69,6 +69,8 @@ class SweepTests(FleetTest):
         ):
             with self.subTest(keywords), self.refused(words):
                 steps.score.sweep(**keywords)
+        with self.assertRaisesRegex(TypeError, "cannot vary File"):
+            steps.score.sweep(x=[lp.File("steps.py")])
         with self.refused("both a setting of a sweep and a parameter"):
             lp.task(lambda samples: 1).sweep(samples=[1, 2])
         with self.refused("whole sweep"), lp.job("one"):

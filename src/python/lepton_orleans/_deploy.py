@@ -8,7 +8,7 @@ from typing import Any
 from urllib.parse import quote
 
 from . import _options, _source, _spec_file
-from ._archive import SDK_FOLDER, Archive, pack
+from ._archive import Archive, pack
 from ._client import Client
 from ._errors import LeptonError
 from ._files import StrPath
@@ -58,7 +58,7 @@ def serve(
     """Creates or updates a service of a command, which listens on 127.0.0.1 at `$PORT`."""
     _source.refuse_while_importing()
     connection = (client or Client())._connection
-    project = Project(folder, [include] if isinstance(include, str) else include, setup)
+    project = Project(folder, include, _options.setup_of(setup, spec))
     bounds = replicas if isinstance(replicas, int | None) else dict(zip(("min", "max"), replicas, strict=True))
     short = {"replicas": bounds, "ready": ready and {"path": ready}, "access": access, "setup": project.setup}
     whole: Json = {"apiVersion": "lepton.dev/v1", "kind": "Service", "name": name}
@@ -68,8 +68,8 @@ def serve(
     options |= {"secrets": secrets, "image": image, "regions": regions, "labels": labels, "spec": spec}
     whole = _options.merged(whole, _options.fields_of(options))
     if project.folder:
-        own_path = whole["run"].get("env", {}).get("PYTHONPATH")
-        path = f"{SDK_FOLDER}:{own_path}" if own_path else SDK_FOLDER
+        _options.refuse_fields(spec, files="Give folder=..., or folder=None.")
+        path = project.python_path(whole["run"].get("env", {}).get("PYTHONPATH"))
         project.announce(connection.say)
         whole = _options.merged(whole, {"run": {"env": {"PYTHONPATH": path}}})
         whole["files"] = _upload(connection, whole, project.pack())

@@ -183,6 +183,10 @@ def refusal(response: Response) -> LeptonError:
     except (ValueError, TypeError):
         problem = {}
     lines = [problem.get("detail") or problem.get("title") or f"The server answered {status} {response.reason}."]
-    for error in problem.get("errors") or []:
-        lines.append(f"  {error.get('path', '')}: {error.get('message', '')} {error.get('hint') or ''}".rstrip())
+    for number, error in enumerate(problem.get("errors") or []):
+        path, message = error.get("path") or "", error.get("message") or ""
+        # The detail tells the first error already, and most messages begin with their path.
+        if number or message not in lines[0] or path not in lines[0]:
+            place = "" if message.startswith(path) else f"{path}: "
+            lines.append(f"  {place}{message} {error.get('hint') or ''}".rstrip())
     return LeptonError("\n".join(lines), problem.get("hint") or "", problem.get("code") or "Http", status)

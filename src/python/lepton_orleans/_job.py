@@ -86,8 +86,7 @@ class Job:
         """Runs the code that was uploaded again, as a new job. With `failed`, tasks that succeeded are reused."""
         sets = [f"{path}={json.dumps(value)}" for path, value in (changes or {}).items()]
         answer = self._connection.send("POST", f"{self._route}:retry", failed=failed, set=sets or None)
-        self._connection.say(f"job {answer['job']} runs the code that was uploaded for {self.id}")
-        return Job(self._connection, answer["job"])
+        return Job(self._connection, _accepted(self._connection, answer))
 
     @property
     def _route(self) -> str:
@@ -117,7 +116,10 @@ class Job:
 def submit(connection: Connection, spec: Json, idempotency_key: str | None) -> str:
     if spec.get("kind") == "Service":
         raise LeptonError("A spec of kind Service makes no job.", "Give it to lp.deploy().", "InvalidSpec")
-    answer = connection.send("POST", "/api/v1/tasks", spec, idempotency_key or "")
+    return _accepted(connection, connection.send("POST", "/api/v1/tasks", spec, idempotency_key or ""))
+
+
+def _accepted(connection: Connection, answer: Json) -> str:
     for note in answer.get("notes") or []:
         connection.say(f"note: {note}")
     count = answer["tasks"]

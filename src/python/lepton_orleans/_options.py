@@ -4,6 +4,7 @@ import re
 from collections.abc import Container, Mapping
 from typing import Any
 
+from ._errors import LeptonError
 from ._http import Json
 
 _PLACES = {
@@ -39,6 +40,17 @@ def fields_of(options: Mapping[str, Any]) -> Json:
                 value = {key: value}
             fields = merged(fields, value)
     return merged(fields, options.get("spec") or {})
+
+
+def refuse_fields(spec: Mapping[str, Any] | None, **hints: str) -> None:
+    """Refuses the fields of `spec` that the SDK writes itself."""
+    if taken := hints.keys() & (spec or {}).keys():
+        raise LeptonError(f"spec cannot hold '{min(taken)}', which the SDK writes.", hints[min(taken)])
+
+
+def setup_of(setup: str | Mapping[str, Any] | None, spec: Mapping[str, Any] | None) -> str | Mapping[str, Any] | None:
+    """A set-up in `spec` goes before one that would be found in the folder."""
+    return None if setup == "auto" and "setup" in (spec or {}) else setup
 
 
 def merged(weak: Mapping[str, Any], strong: Mapping[str, Any]) -> Json:

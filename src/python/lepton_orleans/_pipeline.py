@@ -8,7 +8,6 @@ from contextvars import ContextVar, Token
 from typing import Any
 
 from . import _options, _source
-from ._archive import SDK_FOLDER
 from ._client import Client
 from ._errors import LeptonError
 from ._files import File, Folder, StrPath
@@ -48,7 +47,8 @@ class Pipeline(Job):
     ) -> None:
         _source.refuse_while_importing()
         super().__init__((client or Client())._connection, None)
-        self._project = Project(folder, [include] if isinstance(include, str) else include, setup)
+        _options.refuse_fields(spec, files="Give folder=...", tasks="Add steps, or use lp.Client().submit().")
+        self._project = Project(folder, include, _options.setup_of(setup, spec))
         self._python, self._key, self._is_dry = python, idempotency_key, dry_run
         jobs = [job.id if isinstance(job, Job) else job for job in _options.listed(after)]
         given = {"queue": queue, "priority": priority, "parallelism": parallel, "after": jobs or None}
@@ -132,8 +132,9 @@ class Pipeline(Job):
             raise LeptonError(message, "Save the large ones to a file, and pass lp.File(path).", "TooLarge")
         paths = [f"{step}=${{{kind}.{step}}}" for step, kind in earlier.items()]
         fields = {"run": {"command": [self._python, "-m", "lepton_orleans._worker", text, *paths]}}
-        outputs = ["**", *_options.listed(options.get("outputs"))]
-        return self._add(function.__name__, fields, {**options, "outputs": outputs}, space, parameter_text, earlier)
+        outputs = ["**", *_options.listed(_options.fields_of(options).get("outputs"))]
+        whole = {**options, "spec": {**(options.get("spec") or {}), "outputs": outputs}}
+        return self._add(function.__name__, fields, whole, space, parameter_text, earlier)
 
     def _argument(self, item: object, earlier: dict[str, str]) -> Tagged | None:
         if isinstance(item, (File, Folder)):
@@ -164,18 +165,19 @@ class Pipeline(Job):
         text: Callable[[object], str],
         earlier: Iterable[str],
     ) -> Sweep[Any]:
+        _options.refuse_fields(options.get("spec"), name="Give name=...")
         name = options.get("name") or _options.spec_name(called, self._steps)
         if name in self._steps:
             raise LeptonError(f"The job has a step '{name}' already.", "Give this one another name.")
         task = _options.merged({"name": name, **fields}, _options.fields_of(options))
-        if needs := sorted({*earlier, *map(self._own, _options.listed(options.get("after")))}):
+        after = map(self._own, _options.listed(options.get("after")))
+        if needs := sorted({*earlier, *after, *_options.listed(task.get("dependsOn"))}):
             task["dependsOn"] = needs
         if "workdir" in {**self._top.get("run", {}), **task["run"]}:
             raise LeptonError("A step runs in the folder that travels with it.", "Change the folder in your code.")
         inherited = self._top.get("run", {}).get("env", {})
         own_path = task["run"].get("env", {}).get("PYTHONPATH") or inherited.get("PYTHONPATH")
-        path = f"{SDK_FOLDER}:{own_path}" if own_path else SDK_FOLDER
-        task = _options.merged(task, {"run": {"env": {"PYTHONPATH": path}}})
+        task = _options.merged(task, {"run": {"env": {"PYTHONPATH": self._project.python_path(own_path)}}})
         if space:
             task = _options.merged(task, space.fields(text))
             if space.goal:

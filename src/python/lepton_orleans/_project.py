@@ -5,7 +5,7 @@ from contextlib import AbstractContextManager
 from pathlib import Path
 from typing import Any
 
-from ._archive import Archive, name_in, pack
+from ._archive import SDK_FOLDER, Archive, name_in, pack
 from ._errors import LeptonError
 from ._files import StrPath
 from ._http import Json
@@ -25,12 +25,13 @@ class Project:
         self.added: dict[str, bytes] = {}
         self.sent: Json | None = None
         self._named: set[str] = set()
-        for path in include:
+        for path in [include] if isinstance(include, str) else include:
             self.name(Path(self.folder or "", path))
         self._is_found = setup == "auto"
         self.setup = self._found() if self._is_found else setup
         described = {"file": self.setup} if isinstance(self.setup, str) else self.setup or {}
-        for file in [*listed(described.get("file")), *listed(described.get("key"))]:
+        self._setup_files = [Path(file) for file in listed(described.get("file"))]
+        for file in [*self._setup_files, *listed(described.get("key"))]:
             self.name(Path(self.folder or "", file))
 
     def name(self, path: StrPath) -> str:
@@ -47,6 +48,12 @@ class Project:
             self._named.add(name)
             self.sent = None
         return name
+
+    def python_path(self, own: str | None) -> str:
+        """A node adds `src` beside a uv.lock only if the spec sets no PYTHONPATH, so the SDK adds it itself."""
+        sources = [file.with_name("src") for file in self._setup_files if file.name == "uv.lock"]
+        found = [source.as_posix() for source in sources if Path(self.folder or "", source).is_dir()]
+        return ":".join([SDK_FOLDER, *([own] if own else found)])
 
     def pack(self) -> AbstractContextManager[Archive]:
         return pack(self.folder, self._named, self.excluded, self.added)

@@ -21,8 +21,12 @@ R = TypeVar("R")
 
 # The last points of a curve may reach the server after the end of their task.
 _CURVE_SECONDS = 30
-# The server cancels a task whose dependency or set-up has failed. For its future that is a failure, with the cause.
-_FOR_A_FAILURE = re.compile(r"^dependency |: the set-up |, which it waited for, ")
+# The server cancels a task whose dependency, set-up or gang has failed. For its future that is a failure.
+# No field of a task tells these from a cancel that somebody asked for, so the words of its message must.
+_FOR_A_FAILURE = re.compile(
+    r"^dependency \S+ tasks? \d|^task \d+: (On \d+ nodes, )?the set-up |, which it waited for, "
+    r"|^Task \d+ of its gang ended |^No majority of the copies "
+)
 
 
 @dataclass(frozen=True)

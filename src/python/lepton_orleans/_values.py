@@ -60,7 +60,13 @@ def parameter_text(value: object) -> str:
     is_plain = isinstance(value, str) and value.isprintable() and value == value.strip() and value != ""
     if is_plain and parameter_value(str(value)) == value:
         return str(value)
-    return json.dumps(encode(value, lambda _: None), separators=(",", ":"))
+    try:
+        return json.dumps(encode(value, lambda _: None), separators=(",", ":"))
+    except TypeError:
+        raise TypeError(
+            f"A sweep cannot vary {value!r}. Vary None, numbers, text, bytes, lists, tuples and dicts, such as the "
+            "names of files. To give all runs several files or results, write them as a tuple."
+        ) from None
 
 
 def parameter_value(text: str) -> Any:

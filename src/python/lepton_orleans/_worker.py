@@ -74,6 +74,9 @@ def _traceback(error: BaseException) -> str:
 
 def main(call: str, *earlier: str) -> int:
     outputs = output_dir().resolve()
+    # A program that the function starts in another folder must find the same packages.
+    if path := os.environ.get("PYTHONPATH"):
+        os.environ["PYTHONPATH"] = os.pathsep.join(map(os.path.abspath, path.split(os.pathsep)))
     # A run that is stopped early never returns, and must have an output all the same.
     _report(outputs, {})
     try:

@@ -1,6 +1,7 @@
 """Runs the trials of an Optuna study on the fleet. Only the driver needs Optuna."""
 
 import math
+import time
 from collections.abc import Callable, Mapping
 from concurrent import futures
 from contextlib import suppress
@@ -9,6 +10,7 @@ from typing import Any
 import optuna
 from optuna.trial import TrialState
 
+from ._client import Client
 from ._errors import LeptonError, TaskFailed
 from ._options import spec_name
 from ._pipeline import Pipeline
@@ -53,10 +55,19 @@ def optimize(
             futures.wait(running, 1 if metric else None, futures.FIRST_COMPLETED)
             for run, trial in list(running.items()):
                 is_done = run.done()
-                has_news = metric and _report(trial, run.history(metric), reported.setdefault(trial.number, set()))
+                try:
+                    history = run.history(metric) if metric else []
+                    has_news = _report(trial, history, reported.setdefault(trial.number, set()))
+                    is_pruned = not is_done and has_news and trial.should_prune() and run.cancel()
+                except LeptonError as error:
+                    # The trial goes on while the server is away, and its run says so.
+                    if not error.is_transient:
+                        raise
+                    time.sleep(1)
+                    continue
                 if is_done:
                     _tell(study, running.pop(run), run)
-                elif has_news and trial.should_prune() and run.cancel():
+                elif is_pruned:
                     study.tell(running.pop(run), state=TrialState.PRUNED)
     finally:
         # Nobody could tell the study of trials that outlive this call.
@@ -73,6 +84,8 @@ class _Jobs:
     def __init__(self, task: Task[..., Any], options: Mapping[str, Any]) -> None:
         self._task, self._options = task, dict(options)
         self._name = self._options.pop("name", task.function.__name__)
+        # A client that has had an answer waits for a server that restarts, and a new one does not.
+        self._options["client"] = self._options.get("client") or Client()
         self._project: Project | None = None
 
     def submit(self, trial: optuna.Trial, arguments: Mapping[str, object]) -> Run[Any]:

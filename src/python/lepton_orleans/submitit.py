@@ -64,11 +64,23 @@ class LeptonJob(core.Job[R_co]):
 
     watcher = _Watcher()
     _results_timeout_s = 0
+    _is_cut_off = False
 
     def done(self, force_check: bool = False) -> bool:
         """Downloads the log and the result into the executor's folder once the task has ended."""
         if self.paths.result_pickle.exists() or self.paths.stdout.exists():
             return True
+        try:
+            is_done, self._is_cut_off = self._fetch(), False
+        except LeptonError as error:
+            if not error.is_transient:
+                raise
+            if not self._is_cut_off:
+                _run_of(self.job_id)._connection.say(f"still waiting for job {self.job_id}, but {error}")
+            is_done, self._is_cut_off = False, True
+        return is_done
+
+    def _fetch(self) -> bool:
         run = _run_of(self.job_id)
         task = run.info()
         if task["state"] not in ENDED:
