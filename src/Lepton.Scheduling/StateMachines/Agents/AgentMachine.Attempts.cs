@@ -77,6 +77,9 @@ public sealed partial class AgentMachine
     {
         if (!_held.TryGetValue(attempt, out var held) || held.End is not null) return;
         End(held, held.StopCause is { } cause && end.Cause != AttemptEndCause.Completed ? end with { Cause = cause } : end);
+
+        // A silent region must not keep the agent for the minutes that a replica had for its drain.
+        if (IsLeaving && held.Drain > TimeSpan.Zero) LimitLeaving(now);
         StartWhatMay(now, fx);
         Hurry(fx);
     }

@@ -162,11 +162,7 @@ public sealed partial class AgentMachine(NodeId node, long incarnation, NodeSpec
     {
         if (now ? _leavesNow : IsLeaving) return;
         _leavesNow = now;
-        var longest = now ? TimeSpan.Zero
-            : _held.Values.Where(held => held.IsAlive).Select(held => held.Drain + held.Grace).DefaultIfEmpty().Max();
-        var leaveBy = at.At + longest + settings.KeepWhenLeaving + settings.TellWhenLeaving;
-        _leaveBy = _leaveBy is { } before ? Earlier(before, leaveBy) : leaveBy;
-        fx.Add(new KeepUntil(_leaveBy.Value - settings.TellWhenLeaving));
+        fx.Add(new KeepUntil(LimitLeaving(at) - settings.TellWhenLeaving));
         StopAll(AttemptEndCause.Preempted, kill: now, at, fx);
         Hurry(fx);
     }
@@ -184,6 +180,16 @@ public sealed partial class AgentMachine(NodeId node, long incarnation, NodeSpec
 
         if (now.At >= _leaveBy) _leaveIsOver = true;
         if (!_inFlight && now.At >= NextBeatAt && !MayLeave) Hurry(fx);
+    }
+
+    /// <summary>Leaving takes no longer than the attempts that are still alive may need.</summary>
+    private DateTimeOffset LimitLeaving(Moment now)
+    {
+        var longest = _leavesNow ? TimeSpan.Zero
+            : _held.Values.Where(held => held.IsAlive).Select(held => held.Drain + held.Grace).DefaultIfEmpty().Max();
+        var leaveBy = now.At + longest + settings.KeepWhenLeaving + settings.TellWhenLeaving;
+        _leaveBy = Earlier(_leaveBy ?? leaveBy, leaveBy);
+        return _leaveBy.Value;
     }
 
     private void Obey(LeaseReply lease, Moment now, AgentEffects fx)

@@ -249,6 +249,24 @@ public sealed partial class AgentMachineTests
     }
 
     [Fact]
+    public void A_silent_region_does_not_keep_it_for_the_drain_of_a_replica_that_has_ended()
+    {
+        var replica = new AdoptedAttempt(Some.Attempt(), default, Some.Cpus(1000), _now, null, default, null)
+        {
+            Drain = TimeSpan.FromMinutes(5),
+        };
+        _agent.Adopt(replica, Now);
+        _agent.Leave(Now, now: false, _fx);
+        PassTo(_now.AddMinutes(1));
+        Assert.False(_agent.MayLeave);
+
+        _agent.Ended(replica.Attempt, Some.End(), Now, _fx);
+        PassTo(_now + Settings.KeepWhenLeaving + Settings.TellWhenLeaving);
+
+        Assert.True(_agent.MayLeave);
+    }
+
+    [Fact]
     public void Asked_to_leave_now_it_kills_everything_and_leaves_sooner()
     {
         Running();
