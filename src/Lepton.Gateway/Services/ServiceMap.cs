@@ -27,7 +27,9 @@ internal sealed class ServiceMap(RegionDirectory directory, Uri? pages)
 
     public ServiceDetail Of(ServiceDefinition service, IReadOnlyList<RegionWord> words, bool isWhole)
     {
-        var others = directory.RegionIds().Where(service.Allows).Except(service.Regions);
+        // A region without a word is of a release that forwards no requests.
+        var others = directory.RegionIds().Where(service.Allows).Intersect(words.Select(word => word.Region))
+            .Except(service.Regions);
         var regions = service.Regions.Concat(others)
             .Select(region => Of(service, region, words.FirstOrDefault(word => word.Region == region)))
             .ToImmutableArray();

@@ -21,6 +21,15 @@ internal sealed class ServiceRegions(RegionDirectory directory, FleetPicture fle
            select answer.Region,
     ];
 
+    /// <summary>Returns the regions whose silo is known to be of a release without services.</summary>
+    public async Task<List<RegionId>> Older(CancellationToken cancel) =>
+    [
+        .. from answer in await fleet.OfLately(cancel)
+           where answer.Region != directory.Self
+           where answer.Last is { } summary && !Abilities.OfSilo(summary).Contains(Ability.Service)
+           select answer.Region,
+    ];
+
     /// <summary>
     /// Returns the regions that the spec names. If it names none, these are all that could ever run a replica, and
     /// those that run the service already and cannot say.
@@ -30,7 +39,7 @@ internal sealed class ServiceRegions(RegionDirectory directory, FleetPicture fle
         JobSpec replica, ImmutableArray<RegionId> before, CancellationToken cancel)
     {
         var (template, able) = (replica.Groups[0].Template, await Able(cancel));
-        var answers = await fleet.OfLately(cancel);
+        var older = await Older(cancel);
         foreach (var region in template.Regions)
         {
             if (replica.Residency is { } residency && !residency.Allows(region))
@@ -41,8 +50,7 @@ internal sealed class ServiceRegions(RegionDirectory directory, FleetPicture fle
                     "Remove the region, or widen placement.residency.");
             }
 
-            var isOlder = !able.Contains(region) && answers.Any(a => a.Region == region && a.Last is not null);
-            if (isOlder) throw OwnerCheck.TooOld(region, Ability.Service);
+            if (older.Contains(region)) throw OwnerCheck.TooOld(region, Ability.Service);
         }
 
         var isNamed = !template.Regions.IsEmpty;
