@@ -184,7 +184,7 @@ internal sealed class ServiceRoute(RegionId self, ServiceDefinition definition, 
     {
         var (most, best, bestWeight) = (Definition.Rules.Limit, (ReplicaDestination?)null, 0UL);
         var fair = wish.Prompt is null ? 0 : FairShare();
-        _turn = _turn >= _replicas.Length ? 0 : _turn + 1;
+        _turn = _turn + 1 >= _replicas.Length ? 0 : _turn + 1;
         for (var i = 0; i < _replicas.Length; i++)
         {
             var replica = _replicas[(_turn + i) % _replicas.Length];

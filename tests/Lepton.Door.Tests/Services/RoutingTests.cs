@@ -38,6 +38,23 @@ public sealed class RoutingTests
     }
 
     [Fact]
+    public async Task Replicas_of_equal_load_take_turns()
+    {
+        await using var door = await TestDoor.Start();
+        await door.Add(Answers("a"));
+        await door.Add(Answers("b"));
+
+        var turns = Enumerable.Range(0, 6).Select(_ =>
+        {
+            var taken = door.Route.TryTake(default)!;
+            door.Route.GiveBack(taken);
+            return taken;
+        });
+
+        Assert.Equal([3, 3], turns.CountBy(taken => taken).Select(replica => replica.Value));
+    }
+
+    [Fact]
     public async Task A_request_waits_for_the_first_replica_as_long_as_the_service_allows()
     {
         await using var door = await TestDoor.Start();
