@@ -48,7 +48,7 @@ internal sealed class SessionRouter(
         for (var tries = 1; ; tries++)
         {
             var failure = await relay.ToNode(http, await TunnelTo(node, http.RequestAborted), attempt, route, cancel);
-            if (failure is null || tries == MostTunnels || !SessionRelay.NeverLeft(http)) return failure;
+            if (failure is null || tries == MostTunnels || !Forwarding.NeverLeft(http)) return failure;
             http.Response.Clear();
         }
     }

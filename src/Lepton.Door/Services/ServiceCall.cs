@@ -201,7 +201,7 @@ internal sealed class ServiceCall(ServiceAddress address, ServiceRoute route, Se
                 Hedge = hedges ? (_rules.HedgeAfter!.Value, tools.Time) : null,
             };
             error = await tools.Forwarder.SendAsync(context, prefix, _sender, config, this, cancel);
-            if (error != ForwarderError.None && NeverLeft(context)) _notStarted = ReplicaProtocol.Away;
+            if (error != ForwarderError.None && Forwarding.NeverLeft(context)) _notStarted = ReplicaProtocol.Away;
             return error;
         }
         finally
@@ -216,14 +216,6 @@ internal sealed class ServiceCall(ServiceAddress address, ServiceRoute route, Se
 
     private bool MaySecondTry() =>
         _maySecondTry && !_sender!.HasHedged && route.HasOtherThan(_sender.Held, mayHop: hop is null);
-
-    private static bool NeverLeft(HttpContext context) => context.GetForwarderErrorFeature()?.Exception
-        is HttpRequestException
-        {
-            HttpRequestError: HttpRequestError.ConnectionError or HttpRequestError.SecureConnectionError
-                or HttpRequestError.NameResolutionError,
-        }
-        or OperationCanceledException { InnerException: TimeoutException };
 
     private static CallOutcome OutcomeOf(HttpContext context, ForwarderError error) => error switch
     {

@@ -30,10 +30,6 @@ internal sealed class SessionRelay(IHttpForwarder forwarder)
         CancellationToken cancel) =>
         Pass(context, region.AbsoluteUri, client, s_toRegion, new Rewrite(context.Request.Path, headers), cancel);
 
-    /// <summary>Says whether the last try found no connection, so that no command can have started.</summary>
-    public static bool NeverLeft(HttpContext context) => context.GetForwarderErrorFeature()?.Exception
-        is HttpRequestException { HttpRequestError: HttpRequestError.ConnectionError };
-
     private static ForwarderRequestConfig Config(Version version) => new()
     {
         Version = version,
