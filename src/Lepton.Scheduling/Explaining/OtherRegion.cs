@@ -91,7 +91,8 @@ internal static class OtherRegion
                 Wording.Shrink(shape.Demand, NodeSizes.Nearest(summary, shape.Demand.Capacity)));
         }
 
-        if (shape.PinnedTo == peer.Region && !peers.TakesPinned(peer, shape.Demand, now))
+        if ((shape.PinnedTo == peer.Region && !peers.TakesPinned(peer, shape.Demand, now))
+            || PeerBook.HasEnoughToBuildFor(peer, shape))
         {
             return new(
                 PendingReason.InsufficientCapacity,

@@ -128,11 +128,21 @@ internal sealed class PeerBook
         IsOpenTo(peer, shape, 1, refusers) && TakesPinned(peer, shape.Demand, now);
 
     private static bool IsOpenTo(Peer peer, TaskShape shape, int tasks, ImmutableArray<RegionId> refusers) =>
-        !refusers.Contains(peer.Region) && shape.Allows(peer.Region) && MaySuit(peer, shape, tasks);
+        !refusers.Contains(peer.Region) && shape.Allows(peer.Region) && MaySuit(peer, shape, tasks)
+        && !HasEnoughToBuildFor(peer, shape);
+
+    /// <summary>
+    /// Tasks that wait for a build hold no room, so a region reports it as free however many it has been sent.
+    /// </summary>
+    public static bool HasEnoughToBuildFor(Peer peer, TaskShape shape) =>
+        shape.Environment is not null && peer.DelegatedTasks > 0 && !IsWithinPinnedLimit(peer, shape.Demand);
 
     /// <summary>It is heard and could run a task that may run nowhere else; full or not, up to twice what it has in all.</summary>
     public bool TakesPinned(Peer peer, Demand demand, DateTimeOffset now) =>
-        IsReachable(peer, now) && CouldEverFit(peer, demand) && PinnedLimit(peer).Fits(peer.Delegated + demand.Capacity)
+        IsReachable(peer, now) && CouldEverFit(peer, demand) && IsWithinPinnedLimit(peer, demand);
+
+    private static bool IsWithinPinnedLimit(Peer peer, Demand demand) =>
+        PinnedLimit(peer).Fits(peer.Delegated + demand.Capacity)
         && (!demand.NeedsDevices || PinnedDeviceMilli(peer) >= peer.DelegatedDeviceMilli + Peer.DeviceMilli(demand));
 
     public static Capacity PinnedLimit(Peer peer) => peer.Summary is { } s ? s.Total + s.Total : Capacity.Zero;

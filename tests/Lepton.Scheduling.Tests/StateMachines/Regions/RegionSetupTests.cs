@@ -48,6 +48,23 @@ public sealed class RegionSetupTests
     }
 
     [Fact]
+    public void A_region_that_stays_free_while_it_builds_is_not_sent_the_whole_job()
+    {
+        var region = RegionHarness.Confirmed();
+        Submit(region, 50);
+
+        for (var beat = 1; beat <= 10; beat++)
+        {
+            var free = RegionHarness.Summary(Some.West, beat, 4000, 4000, 4000);
+            region.Ask(new RegionBeat(free with { Abilities = TaskNeeds.All, NodeAbilities = [TaskNeeds.All] }));
+            region.AnswerDispatches();
+            region.Pass(TimeSpan.FromSeconds(2));
+        }
+
+        Assert.Equal(8, region.Dispatches().Count(order => order.Region == Some.West));
+    }
+
+    [Fact]
     public void A_node_that_has_the_environment_is_preferred()
     {
         var region = Region(4, Some.N1);
