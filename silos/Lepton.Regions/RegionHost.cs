@@ -209,9 +209,7 @@ public sealed class RegionHost : IAsyncDisposable
         services.AddSingleton(provider =>
         {
             var (key, machines) = (provider.GetService<IMachineKey>(), provider.GetService<MachineHttp>());
-            var http = machines is null
-                ? RegionHttp.NewClient(_ => Task.FromResult(key?.Token), Timeout.InfiniteTimeSpan)
-                : new HttpClient(machines.Over(RegionHttp.NewHandler())) { Timeout = Timeout.InfiniteTimeSpan };
+            var http = BuddyLogServices.ToRegions(provider);
             return new ClusterLepton(
                 provider.GetRequiredService<IGrainFactory>(),
                 provider.GetRequiredService<IRegionGateway>(),
@@ -246,6 +244,7 @@ public sealed class RegionHost : IAsyncDisposable
             services.AddHostedService<FleetWatch>();
             services.AddHostedService<PeerWatch>();
             services.AddHostedService<CopyWatch>();
+            services.AddBuddyLogs();
             var history = configuration.Cluster is null ? "history.json" : $"history-{configuration.SiloPort}.json";
             services.AddHostedService(provider => ActivatorUtilities.CreateInstance<HistoryRecorder>(
                 provider,

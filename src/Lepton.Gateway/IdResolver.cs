@@ -26,6 +26,9 @@ internal sealed class IdResolver(RegionDirectory directory, Func<JobFilter, Canc
         }
 
         if (dot < 0) return await Anywhere(text, prefix, cancel);
+
+        // The owner of a buddy job may have left the fleet.
+        if (new JobId(new RegionId(text[..dot]), prefix) is var whole && whole.IsBuddy() && dot > 0) return whole;
         var region = directory.RegionNamed(text[..dot], text);
         return prefix.Length == CrockfordBase32.Length128 ? new JobId(region, prefix) : One(text, await In(region, prefix, cancel), []);
     }
@@ -102,6 +105,7 @@ internal sealed class IdResolver(RegionDirectory directory, Func<JobFilter, Canc
             throw Ambiguous($"'{text}' could be {found.Total} jobs.", $"Type more of the id: {some}{more}.", found, j => $"{j.Name} {j.State}");
         }
 
+        missing.AddRange(found.Missing?.Select(region => region.Region) ?? []);
         throw missing.Count == 0
             ? LeptonException.Of(
                 ProblemCodes.NotFound,

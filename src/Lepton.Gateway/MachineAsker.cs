@@ -1,3 +1,4 @@
+using System.Collections.Immutable;
 using Lepton.Client.Wire;
 using Lepton.Contracts;
 using Lepton.Gateway;
@@ -6,9 +7,15 @@ using Lepton.Model;
 namespace Lepton.Client.Cluster;
 
 /// <summary>Asks a machine anywhere in the fleet and turns every reply that is not the wanted one into an error a person can act on.</summary>
-internal sealed class MachineAsker(IRegionGateway gateway)
+internal sealed class MachineAsker(HolderGateway gateway)
 {
     private static readonly TimeSpan s_retryAfter = TimeSpan.FromSeconds(2);
+
+    /// <summary>Who holds the buddy jobs of each region that has any.</summary>
+    public Task<ImmutableArray<Holding>> Holdings() => gateway.Known();
+
+    /// <summary>The region that serves a job: its owner, or a stand-in.</summary>
+    public async Task<RegionId> HolderOf(JobId job) => job.IsBuddy() ? (await Holdings()).HolderOf(job) : job.Owner;
 
     /// <exception cref="LeptonException">Refused, busy, or no answer.</exception>
     public async Task<T> Ask<T>(Address to, Message message, CancellationToken cancel)
@@ -71,5 +78,5 @@ internal sealed class MachineAsker(IRegionGateway gateway)
         refused.Code.Problem(),
         refused.Text,
         refused.Hint,
-        retryAfter: refused.Code == RefusalCode.StoreUnavailable ? s_retryAfter : null);
+        retryAfter: refused.Code is RefusalCode.StoreUnavailable or RefusalCode.RegionUnreachable ? s_retryAfter : null);
 }

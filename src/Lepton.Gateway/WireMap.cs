@@ -92,6 +92,7 @@ internal static class WireMap
         RetryOf = j.Spec.Earlier?.Job.ToString(),
         Spec = j.Spec.Source,
         Kept = j.IsKept == true ? true : null,
+        Durability = j.Job.IsBuddy() ? "buddy" : null,
         ExpiresAt = j.ExpiresAt,
         WaitsFor = j.Awaited.IsDefaultOrEmpty || j.EndedAt is not null ? null : [.. j.Awaited.Select(a => $"{a}")],
         Webhooks = j.Spec.Notify.IsDefaultOrEmpty ? null : [.. j.Spec.Notify.Select(name => WebhookOf(name, j))],

@@ -84,6 +84,7 @@ public static class LeptonHostingExtensions
                 : provider.GetService<IMachineKey>() is { } key ? new ArtifactReader(directory, store) { Key = _ => Task.FromResult<string?>(key.Token) }
                 : new ArtifactReader(directory, store);
         });
+        services.AddSingleton<IBuddyFiles, BuddyFileFetcher>();
         services.AddHostedService<OpenAtStart<IArtifactStore>>();
         return services;
     }
@@ -138,7 +139,10 @@ public static class LeptonHostingExtensions
         services.AddSingleton(options);
         services.AddSingleton<RemoteRegions>();
         services.AddHostedService(provider => provider.GetRequiredService<RemoteRegions>());
-        services.AddSingleton<IRegionGateway, RegionGateway>();
+        services.AddSingleton<RegionGateway>();
+        services.AddSingleton(provider => new HolderGateway(
+            provider.GetRequiredService<RegionGateway>(), directory.Self, provider.GetRequiredService<TimeProvider>()));
+        services.AddSingleton<IRegionGateway>(provider => provider.GetRequiredService<HolderGateway>());
         return services;
     }
 

@@ -27,6 +27,12 @@ public sealed record SimulationOptions
     /// <summary>People also create, update and remove services, whose load rises and falls.</summary>
     public bool WithServices { get; init; }
 
+    /// <summary>
+    /// Regions name buddies, and are lost for good, cut off, emptied and evacuated. Such a seed takes four times the
+    /// steps. Null: half of the seeds, unless <see cref="Rates"/>, a planted bug or services are given.
+    /// </summary>
+    public bool? WithBuddies { get; init; }
+
     /// <summary>Makes the planted bug of a run; null = none. Only tests plant bugs.</summary>
     public Func<Sabotage>? Plant { get; init; }
 

@@ -23,7 +23,12 @@ internal sealed class Simulator
     {
         _seed = seed;
         _options = options;
-        _world = new VirtualWorld((ulong)seed, options.Rates ?? FaultRates.Draw((ulong)seed), options.Plant?.Invoke() ?? Sabotage.None, Checkers)
+        var withBuddies = options.WithBuddies
+            ?? (options is { Rates: null, Plant: null, WithServices: false } && BuddyPlan.IsDrawn((ulong)seed));
+        var fleet = Fleet.Draw((ulong)seed, withBuddies);
+        var drawn = FaultRates.Draw((ulong)seed);
+        var rates = options.Rates ?? fleet.Buddies?.Thinned(drawn) ?? drawn;
+        _world = new VirtualWorld((ulong)seed, rates, options.Plant?.Invoke() ?? Sabotage.None, Checkers, fleet)
         {
             TraceLines = options.TraceLines,
         };
@@ -36,7 +41,8 @@ internal sealed class Simulator
         _world.Start();
         var services = _options.WithServices ? _world.UseServices() : null;
         services?.Start();
-        while (_world.Queue.Steps < _options.StepsAtLeast && Clean && _world.Queue.RunNext())
+        var steps = _options.StepsAtLeast * (_world.Buddies is null ? 1 : 4);
+        while (_world.Queue.Steps < steps && Clean && _world.Queue.RunNext())
         {
         }
 
@@ -48,19 +54,10 @@ internal sealed class Simulator
             Settle(services, services.RemoveAll);
         }
 
-        var bound = _world.Queue.Now + _options.QuietBound.Ticks;
+        if (_world.Faults.Regions.Lost is not null) OutliveRegion();
         var ending = new Ending(_world);
-        while (Clean && !ending.IsReached())
-        {
-            if (_world.Queue.Now >= bound)
-            {
-                TellStuck(ending);
-                break;
-            }
-
-            RunFor(Second);
-        }
-
+        Await(ending);
+        if (Clean && _world.Buddies is not null) AwaitHomes(_world.Buddies);
         if (Clean) AskLastQuestions(ending);
         if (Clean) AwaitLeader();
         if (Clean) _world.End();
@@ -98,6 +95,56 @@ internal sealed class Simulator
         var until = _world.Queue.Now + ticks;
         while (_world.Queue.Now < until && Clean && _world.Queue.RunNext())
         {
+        }
+    }
+
+    private void Await(Ending ending)
+    {
+        var bound = _world.Queue.Now + _options.QuietBound.Ticks;
+        while (Clean && !ending.IsReached())
+        {
+            if (_world.Queue.Now >= bound)
+            {
+                TellStuck(ending);
+                break;
+            }
+
+            if (_world.Buddies is not null) _world.Faults.Regions.EndEvacuations();
+            RunFor(Second);
+        }
+    }
+
+    /// <summary>The buddy jobs end without the lost region. Then it is built anew.</summary>
+    private void OutliveRegion()
+    {
+        // Of three seats, one that restarts may not vote before both others have answered. So nobody may lead.
+        var lost = _world.Faults.Regions.Lost!;
+        var isDecided = _world.Buddies!.Buddies.Keys.Select(_world.Holders.Of)
+            .All(holding => holding!.Holder != lost.Region && holding.Buddy != lost.Region);
+        var promised = _world.Queue.Now + (lost.Settings.OutageLease + lost.Settings.DelegationLease).Ticks;
+        if (isDecided || _world.Silos.Length > RegionSettings.VotersForBuddies) Await(new Ending(_world, true));
+
+        // A new store knows nothing of long leases, which the manual names as a limit.
+        RunFor(promised - _world.Queue.Now);
+        _world.Faults.Regions.Rebuild();
+    }
+
+    private void AwaitHomes(BuddyPlan plan)
+    {
+        var bound = _world.Queue.Now + _options.QuietBound.Ticks;
+        foreach (var home in plan.Buddies.Keys)
+        {
+            while (Clean && !(_world.Holders.IsMirrored(home) && _world.Holders.Of(home)!.Holder == home))
+            {
+                if (_world.Queue.Now >= bound)
+                {
+                    var text = $"Long after the last fault the holding of {home} is {_world.Holders.Of(home)}.";
+                    _world.Violate(Rules.HomesReturn, text, "Mirror");
+                }
+
+                _world.Faults.Regions.EndEvacuations();
+                RunFor(Second);
+            }
         }
     }
 

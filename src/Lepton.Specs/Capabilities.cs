@@ -94,7 +94,6 @@ internal sealed class Capabilities
         new Dictionary<string, ImmutableArray<string>>
         {
             ["kind"] = ["Task", "TaskArray", "Gang", "Job", "Service"],
-            ["durability"] = ["region"],
             ["run.handler"] = ["noop"],
             ["resources.interconnect"] = ["any", "nvlink"],
         });

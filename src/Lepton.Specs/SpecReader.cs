@@ -94,6 +94,7 @@ public static class SpecReader
                 ? new AwaitedJobs([.. after.Jobs.Select(JobOf)], after.When == AfterOutcome.Ended)
                 : null,
             Notify = document.Notify?.ToImmutableArray() ?? default,
+            WantsBuddy = document.Durability is { } durability ? durability == Durability.Buddy : null,
             Source = SpecText.ToYaml(document),
         };
         spec = spec with { Queue = document.Queue ?? spec.Queue, Priority = document.Priority ?? spec.Priority };

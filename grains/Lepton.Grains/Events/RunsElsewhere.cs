@@ -34,6 +34,7 @@ public sealed class RunsElsewhere
     }
 
     private static bool HasWritten(TaskRow task) =>
-        task.Current is { Region: var region, End: { StartedAt: not null } end } && region != task.Task.Owner
+        !task.Task.IsBuddy()
+        && task.Current is { Region: var region, End: { StartedAt: not null } end } && region != task.Task.Owner
         && (end.LogBytes != 0 || !end.Metrics.IsDefaultOrEmpty || end.Usage is not null);
 }

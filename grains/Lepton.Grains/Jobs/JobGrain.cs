@@ -79,7 +79,8 @@ public sealed class JobGrain(GrainSetup setup) : MachineGrain(setup), IJobGrain
     {
         try
         {
-            await GrainFactory.GetGrain<IRegionGrain>(Setup.Settings.Region.Value).Wake();
+            var mark = BuddyRoutes.IsStandIn(this.GetPrimaryKeyString()) ? this.GetPrimaryKeyString()[..1] : "";
+            await GrainFactory.GetGrain<IRegionGrain>(mark + Setup.Settings.Region.Value).Wake();
         }
         catch (Exception away) when (away is StoreUnavailableException or TimeoutException or OrleansException)
         {

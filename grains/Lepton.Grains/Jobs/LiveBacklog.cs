@@ -32,6 +32,8 @@ internal sealed class LiveBacklog
     {
         lock (_gate)
         {
+            // Another region may have ended them meanwhile.
+            _jobs.RemoveBuddyJobs();
             foreach (var row in rows)
             {
                 if (row.EndedAt is null && _endedWhileLoading?.Contains(row.Job) != true) _jobs.Add(row.Job, row.Spec);

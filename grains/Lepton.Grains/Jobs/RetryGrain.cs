@@ -1,6 +1,7 @@
 using Lepton.Contracts;
 using Lepton.Model;
 using Lepton.Scheduling.StateMachines.Jobs;
+using Microsoft.Extensions.DependencyInjection;
 using Orleans;
 using Orleans.Concurrency;
 
@@ -14,36 +15,54 @@ public sealed class RetryGrain(IRegionStore store) : Grain, IRetryGrain
 
     public async Task<RetryStart?> Prepare(JobId of, JobId to)
     {
-        if ((await store.Read(JobRow.KeyOf(of), CancellationToken.None))?.Value.Row is not JobRow job) return null;
+        var rows = await StoreOf(of);
+        if ((await rows.Read(JobRow.KeyOf(of), CancellationToken.None))?.Value.Row is not JobRow job) return null;
         var plan = new RetryPlan(job.Spec) { Accepted = job.Accepted };
-        await foreach (var row in RowsOf(of)) plan.Meet(row);
+        await foreach (var row in RowsOf(rows, of)) plan.Meet(row);
         var earlier = plan.TakenFrom(of);
         var done = earlier.Indexes.ToHashSet();
         var batch = new List<RowWrite>(RowsPerWrite);
-        await foreach (var row in RowsOf(of))
+        await foreach (var row in RowsOf(rows, of))
         {
             if (!done.Contains(row.Task.Index)) continue;
             var taken = RetryPlan.TakeOver(row, to);
             batch.Add(new RowWrite(taken.Key, 0, new StoredMachine(taken, [])));
-            if (batch.Count == RowsPerWrite) await Write(batch);
+            if (batch.Count == RowsPerWrite) await Write(rows, batch);
         }
 
-        await Write(batch);
+        await Write(rows, batch);
         return new RetryStart(earlier, plan.Outputs());
     }
 
-    private async IAsyncEnumerable<TaskRow> RowsOf(JobId job)
+    private async Task<IRegionStore> StoreOf(JobId job)
     {
-        await foreach (var record in store.Scan(new RowScan(TaskRow.PrefixOf(job), false), CancellationToken.None))
+        if (!job.IsBuddy()) return store;
+        var setup = ServiceProvider.GetRequiredService<GrainSetup>();
+        var self = setup.Settings.Region;
+        var holding = (await HolderGateway.Over(setup.Gateway, self, setup.Clock).Known()).Of(job.Owner);
+        return new HeldRows(store, GrainFactory, self, job.Owner, holding?.Since ?? Epoch.None);
+    }
+
+    private static async IAsyncEnumerable<TaskRow> RowsOf(IRegionStore rows, JobId job)
+    {
+        await foreach (var record in rows.Scan(new RowScan(TaskRow.PrefixOf(job), false), CancellationToken.None))
         {
             if (record.Value.Row is TaskRow row) yield return row;
         }
     }
 
     /// <remarks>A try before this one has written whole batches, and the same ones.</remarks>
-    private async Task Write(List<RowWrite> batch)
+    private static async Task Write(IRegionStore rows, List<RowWrite> batch)
     {
-        if (batch.Count > 0) await store.Write(batch, CancellationToken.None);
+        try
+        {
+            if (batch.Count > 0) await rows.Write(batch, CancellationToken.None);
+        }
+        catch (RowsRefusedException refusal)
+        {
+            throw new StoreUnavailableException(refusal.Message, unknown: true);
+        }
+
         batch.Clear();
     }
 }

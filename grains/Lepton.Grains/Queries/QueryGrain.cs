@@ -13,20 +13,24 @@ public sealed class QueryGrain(IRegionStore store, RegionSettings settings, Time
     private const int LongestPage = 500;
 
     public Task<JobPage> Jobs(JobQuery query) =>
-        new JobPageReader(store, query with { Limit = Limit(query.Limit) }).Read();
+        new JobPageReader(
+            JobSource.Of(query.Apart, store, settings.Region, GrainFactory).Store,
+            query with { Limit = Limit(query.Limit) }).Read();
 
     public async Task<TaskPage> Tasks(TaskQuery query)
     {
-        var live = new LivePicture(GrainFactory, settings.Region);
-        var reader = new TaskPageReader(query with { Limit = Limit(query.Limit) }, store, settings.Region, live.Of, time.GetUtcNow());
+        var (rows, owner, live) = query.Job is { } id
+            ? JobSource.Of(id, store, settings.Region, GrainFactory)
+            : JobSource.Of(query.Apart, store, settings.Region, GrainFactory);
+        var reader = new TaskPageReader(query with { Limit = Limit(query.Limit) }, rows, owner, live.Of, time.GetUtcNow());
         if (query.Job is { } only)
         {
-            if ((await store.Read(JobRow.KeyOf(only), CancellationToken.None))?.Value.Row is JobRow job) reader.Meet(job);
+            if ((await rows.Read(JobRow.KeyOf(only), CancellationToken.None))?.Value.Row is JobRow job) reader.Meet(job);
         }
         else
         {
             // In the order of keys, which nothing changes: a job that ends meanwhile is neither missed nor met twice.
-            await foreach (var record in store.Scan(new RowScan("job/", false), CancellationToken.None))
+            await foreach (var record in rows.Scan(new RowScan("job/", false), CancellationToken.None))
             {
                 if (record.Value.Row is JobRow met) reader.Meet(met);
             }

@@ -15,15 +15,16 @@ public sealed class TaskIndexGrain(IRegionStore store, RegionSettings settings, 
     public async Task<ImmutableArray<TaskRange>> Find(TaskQuery query)
     {
         if (query.Job is not { } id || await Job(id) is not { } job) return [];
-        var live = new LivePicture(GrainFactory, settings.Region);
-        return await new TaskPageReader(query, store, settings.Region, live.Of).Indexes(job);
+        var (rows, owner, live) = SourceOf(id);
+        return await new TaskPageReader(query, rows, owner, live.Of).Indexes(job);
     }
 
     public async Task<JobCounts?> Count(JobId job)
     {
         if (await Job(job) is not { } row) return null;
         var tally = new JobTally(row, time.GetUtcNow());
-        await foreach (var record in store.Scan(new RowScan(TaskRow.PrefixOf(job), false), CancellationToken.None))
+        var rows = SourceOf(job).Store;
+        await foreach (var record in rows.Scan(new RowScan(TaskRow.PrefixOf(job), false), CancellationToken.None))
         {
             if (record.Value.Row is TaskRow task) tally.Meet(task);
         }
@@ -31,6 +32,8 @@ public sealed class TaskIndexGrain(IRegionStore store, RegionSettings settings, 
         return tally.Counts();
     }
 
+    private JobSource SourceOf(JobId job) => JobSource.Of(job, store, settings.Region, GrainFactory);
+
     private async Task<JobRow?> Job(JobId id) =>
-        (await store.Read(JobRow.KeyOf(id), CancellationToken.None))?.Value.Row as JobRow;
+        (await SourceOf(id).Store.Read(JobRow.KeyOf(id), CancellationToken.None))?.Value.Row as JobRow;
 }

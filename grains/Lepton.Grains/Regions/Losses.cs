@@ -23,6 +23,8 @@ internal static class Losses
 
     private static IEnumerable<string> NamesIn(Row row, RegionId leaving)
     {
+        // Buddy jobs are lost only if no other region holds them, which their holding says.
+        if (BuddyJobs.HomeOfRow(row.Key) is not null) yield break;
         if (row is JobRow job) yield return $"{job.Job} ({job.Spec.Name}, {job.Phase})";
         if (row is not TaskRow task) yield break;
         foreach (var output in task.Current?.End?.Artifacts.OrEmpty() ?? [])

@@ -1,4 +1,5 @@
 using Lepton.Contracts;
+using Lepton.Grains.Mirrors;
 using Lepton.Model;
 using Lepton.Scheduling.Shell;
 using Lepton.Scheduling.StateMachines;
@@ -32,12 +33,17 @@ public sealed partial class RegionKeeper(
 
     internal RestingRows Resting { get; set; } = new();
 
+    internal MirrorGates Gates { get; set; } = new();
+
+    /// <summary>Null: the host knows no holdings.</summary>
+    internal HolderGateway? Holders { get; set; }
+
     private RegionSettings Now => live?.Now ?? settings;
 
     protected override async Task ExecuteAsync(CancellationToken stoppingToken)
     {
         var nextSweep = clock.GetUtcNow();
-        var lost = 0;
+        var (lost, openings) = (0, 0);
         using var timer = new PeriodicTimer(WakeEvery, clock);
         var moved = Moved(stoppingToken);
         var tick = timer.WaitForNextTickAsync(stoppingToken).AsTask();
@@ -49,6 +55,9 @@ public sealed partial class RegionKeeper(
             {
                 foreach (var machine in MachineTable.WokenEverySecond(Now)) await grains.GetMachine(machine).Wake();
                 if (settings.Witnesses.Contains(settings.Region)) continue;
+                var known = Holders is null ? [] : await Holders.Known();
+                foreach (var mirror in MachineTable.Mirrors(Now, known)) await WakeOne(MirrorRow.KeyOf(new(mirror.Key)));
+                if (Gates.Openings != openings) (_owing, nextSweep, openings) = (new(), default, Gates.Openings);
                 if (duty is { IsMine: false })
                 {
                     // Whoever takes it over knows nothing of what was woken, and begins at once.
@@ -104,7 +113,8 @@ public sealed partial class RegionKeeper(
     {
         try
         {
-            return await grains.GetMachine(MachineTable.AddressOf(rowKey, settings.Region)).Wake();
+            var machine = MachineTable.AddressOf(rowKey, settings.Region);
+            return Gates.Shuts(machine) || await grains.GetMachine(machine).Wake();
         }
         catch (Exception error)
         {

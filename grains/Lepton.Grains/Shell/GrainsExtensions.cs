@@ -27,7 +27,8 @@ public static class GrainsExtensions
         services.AddHostedService(made =>
         {
             var keeper = ActivatorUtilities.CreateInstance<RegionKeeper>(made);
-            keeper.Resting = made.GetRequiredService<GrainSetup>().Resting;
+            var setup = made.GetRequiredService<GrainSetup>();
+            (keeper.Resting, keeper.Gates, keeper.Holders) = (setup.Resting, setup.Gates, setup.Gateway as HolderGateway);
             return keeper;
         });
         return services;

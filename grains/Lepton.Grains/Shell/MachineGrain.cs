@@ -1,6 +1,8 @@
+using System.Collections.Immutable;
 using Lepton.Contracts;
 using Lepton.Grains.Events;
 using Lepton.Grains.Jobs;
+using Lepton.Grains.Mirrors;
 using Lepton.Grains.Regions;
 using Lepton.Model;
 using Lepton.Scheduling.Shell;
@@ -24,9 +26,11 @@ public sealed record GrainSetup(
     /// <summary>The settings that count now; <see cref="Settings"/> are those of the start.</summary>
     internal RegionSettings Now => Live?.Now ?? Settings;
 
-    internal RestingRows Resting { get; } = new();
+    internal RestingRows Resting { get; init; } = new();
 
-    internal LiveBacklog Backlog { get; } = new();
+    internal LiveBacklog Backlog { get; init; } = new();
+
+    internal MirrorGates Gates { get; } = new();
 }
 
 /// <summary>
@@ -46,6 +50,8 @@ public abstract partial class MachineGrain(GrainSetup setup) : Grain, IMachineGr
 
     private readonly Dictionary<CallId, TaskCompletionSource<Reply>> _calls = [];
     private MachineShell? _shell;
+    private GrainSetup? _setup;
+    private BuddyDoor? _door;
     private RegionSettings _settings = setup.Now;
     private IGrainTimer? _timer;
     private DateTimeOffset? _armedFor;
@@ -57,30 +63,36 @@ public abstract partial class MachineGrain(GrainSetup setup) : Grain, IMachineGr
     private ulong _seed;
     private DateTimeOffset _activeSince;
 
-    protected GrainSetup Setup => setup;
+    /// <summary>The machines of buddy jobs have the store and the settings of their holding.</summary>
+    protected GrainSetup Setup => _setup ??= (_door = BuddyDoor.Of(Place, setup, GrainFactory))?.Setup ?? setup;
+
+    private Address Place => new(
+        setup.Settings.Region, Enum.Parse<ActorKind>(GetType().Name.AsSpan(..^nameof(Grain).Length)), this.GetPrimaryKeyString());
 
     /// <summary>The machine of this activation; null before it has one.</summary>
     protected IStateMachine? Machine => _shell?.Machine;
 
     /// <summary>The machine of this key, by the name of the grain: <c>RegionGrain</c> carries a <see cref="ActorKind.Region"/>. Called once for each activation.</summary>
     protected virtual IStateMachine Create(string key) =>
-        MachineTable.Create(new Address(setup.Settings.Region, Enum.Parse<ActorKind>(GetType().Name.AsSpan(..^nameof(Grain).Length)), key), _settings);
+        MachineTable.Create(BuddyRoutes.AtHome(Place with { Key = key }), _settings);
 
     public override async Task OnActivateAsync(CancellationToken cancellationToken)
     {
+        _settings = Setup.Now;
+        if (IsDeposed()) return;
         var machine = Create(this.GetPrimaryKeyString());
-        var own = await setup.Store.Read(machine.RowKey, cancellationToken);
+        var own = await Setup.Store.Read(machine.RowKey, cancellationToken);
         var scanned = new List<Row>();
         foreach (var scan in machine.Scans(own?.Value.Row))
         {
-            await foreach (var record in setup.Store.Scan(scan, cancellationToken)) scanned.Add(record.Value.Row);
+            await foreach (var record in Setup.Store.Scan(scan, cancellationToken)) scanned.Add(record.Value.Row);
         }
 
         Scanned(scanned);
         _shell = new MachineShell(machine, _settings);
         _shell.Start(own, scanned, Now());
-        if (own is { Value.Owed.IsEmpty: false } owing) _owing = (machine.RowKey, owing.ETag);
-        _activeSince = setup.Clock.GetUtcNow();
+        if (own is { Value.Owed.IsEmpty: false } owing) _owing = (_door?.Prefix + machine.RowKey, owing.ETag);
+        _activeSince = Setup.Clock.GetUtcNow();
         Kick();
     }
 
@@ -90,12 +102,16 @@ public abstract partial class MachineGrain(GrainSetup setup) : Grain, IMachineGr
         return Task.CompletedTask;
     }
 
-    public virtual Task<Reply> Ask(Message message)
+    public virtual Task<Reply> Ask(Message message) =>
+        _door is null || IsDeposed() ? Take(message) : _door.Guard(message, Take);
+
+    private Task<Reply> Take(Message message)
     {
+        if (_dead is not null && _door is not null) DeactivateOnIdle();
         if (_dead is not null || _shell is null) return Task.FromResult(_dead ?? new Unanswered("not activated"));
         _wasCalled = true;
         FollowSettings(_shell);
-        if (!_shell.Receive(message, out var call)) return Task.FromResult<Reply>(new Busy(setup.Settings.ResendFirst));
+        if (!_shell.Receive(message, out var call)) return Task.FromResult<Reply>(new Busy(Setup.Settings.ResendFirst));
         var completion = new TaskCompletionSource<Reply>(TaskCreationOptions.RunContinuationsAsynchronously);
         _calls.Add(call, completion);
         Kick();
@@ -108,9 +124,9 @@ public abstract partial class MachineGrain(GrainSetup setup) : Grain, IMachineGr
     /// <summary>Woken by what the store says. An activation that is behind the store would never do what the row says: it makes place for one that reads.</summary>
     public async Task<bool> Wake()
     {
-        if (_dead is not null || _shell is null) return false;
+        if (IsDeposed() || _dead is not null || _shell is null) return false;
         FollowSettings(_shell);
-        var stored = await setup.Store.ReadETag(_shell.Machine.RowKey, CancellationToken.None);
+        var stored = await Setup.Store.ReadETag(_shell.Machine.RowKey, CancellationToken.None);
         if (_dead is not null) return false;
         if (!_shell.IsBehind(stored))
         {
@@ -119,7 +135,7 @@ public abstract partial class MachineGrain(GrainSetup setup) : Grain, IMachineGr
             return _shell.Rests;
         }
 
-        LogConflict(setup.Log, _shell.Machine.Self, stored);
+        LogConflict(Setup.Log, _shell.Machine.Self, stored);
         Die("another activation has written the row");
         DeactivateOnIdle();
         return false;
@@ -155,19 +171,34 @@ public abstract partial class MachineGrain(GrainSetup setup) : Grain, IMachineGr
     {
     }
 
+    /// <summary>A row that the machine has carried is durable.</summary>
+    private protected virtual void Wrote(KeptRow row)
+    {
+    }
+
+    /// <summary>A cycle is durable, and its replies and messages are about to leave.</summary>
+    private protected virtual void Committed()
+    {
+    }
+
+    /// <summary>The activation decides nothing more.</summary>
+    private protected virtual void Died()
+    {
+    }
+
     /// <summary>The machine has work for its agent.</summary>
     protected virtual void Hint()
     {
     }
 
-    private Moment Now() => new(setup.Clock.GetUtcNow(), _seed = new Lepton.Scheduling.SeedStream(_seed + (ulong)setup.Clock.GetTimestamp()).NextUInt64());
+    private Moment Now() => new(Setup.Clock.GetUtcNow(), _seed = new Lepton.Scheduling.SeedStream(_seed + (ulong)Setup.Clock.GetTimestamp()).NextUInt64());
 
     /// <summary>They come before whatever is asked next.</summary>
     private void FollowSettings(MachineShell shell)
     {
-        if (ReferenceEquals(_settings, setup.Now) || !MachineTable.FollowsSettings(shell.Machine.Self.Kind)) return;
-        if (!shell.Receive(new TakeSettings(setup.Now), out _)) return;      // too much waits: with the next call
-        _settings = setup.Now;
+        if (ReferenceEquals(_settings, Setup.Now) || !MachineTable.FollowsSettings(shell.Machine.Self.Kind)) return;
+        if (!shell.Receive(new TakeSettings(Setup.Now), out _)) return;      // too much waits: with the next call
+        _settings = Setup.Now;
         Kick();
     }
 
@@ -183,18 +214,22 @@ public abstract partial class MachineGrain(GrainSetup setup) : Grain, IMachineGr
         if (Gathers) await Task.Yield();
         try
         {
-            while (_dead is null && _shell!.HasWork(setup.Clock.GetUtcNow())) await Cycle(_shell);
+            while (_dead is null && !IsDeposed() && _shell!.HasWork(Setup.Clock.GetUtcNow())) await Cycle(_shell);
+        }
+        catch (RowsRefusedException refusal)
+        {
+            Die(refusal.Message, refusal.Refused);
         }
         catch (StoreUnavailableException full)
         {
             // The region says it once for all of its machines, see its log. Callers hear whether it may have been written all the same.
-            LogNotWritten(setup.Log, full, _shell!.Machine.Self);
-            var nothing = $"Region {setup.Settings.Region} can store nothing now. {full.Message}";
+            LogNotWritten(Setup.Log, full, _shell!.Machine.Self);
+            var nothing = $"Region {Setup.Settings.Region} can store nothing now. {full.Message}";
             Die(full.Message, full.Unknown ? null : new Refused(RefusalCode.StoreUnavailable, nothing));
         }
         catch (Exception error)      // nothing above this pump could report it; the activation is thrown away
         {
-            LogCycleFailed(setup.Log, error, _shell!.Machine.Self);
+            LogCycleFailed(Setup.Log, error, _shell!.Machine.Self);
             Die(error.Message);
         }
 
@@ -212,41 +247,59 @@ public abstract partial class MachineGrain(GrainSetup setup) : Grain, IMachineGr
         if (_dead is not null) return;
         if (pending is { } write)
         {
-            var written = await setup.Store.Write([new RowWrite(write.Key, write.ExpectedETag, write.Value)], CancellationToken.None);
+            var own = new RowWrite(write.Key, write.ExpectedETag, write.Value);
+            IReadOnlyList<RowWrite> batch = write.Carried.IsEmpty ? [own] : [own, .. await Carried(write.Carried)];
+            var written = await Setup.Store.Write(batch, CancellationToken.None);
             if (_dead is not null) return;
             if (written is null)
             {
-                LogConflict(setup.Log, shell.Machine.Self, write.ExpectedETag);
+                LogConflict(Setup.Log, shell.Machine.Self, write.ExpectedETag);
                 Die("another activation has written the row");
                 return;
             }
 
             etag = written[0];
-            _owing = write.Value.Owed.IsEmpty ? null : (write.Key, written[0]);
-            setup.Events?.Written(write.Value.Row, write.ExpectedETag == 0);
+            _owing = write.Value.Owed.IsEmpty ? null : (_door?.Prefix + write.Key, written[0]);
+            Setup.Events?.Written(write.Value.Row, write.ExpectedETag == 0);
+            if (!write.Carried.IsEmpty) shell.Carried(written[1..]);
             Written(write.Value.Row);
+            foreach (var row in write.Carried) Wrote(row);
         }
 
         var release = shell.Commit(etag, Now());
+        Committed();
         foreach (var (call, reply) in release.Replies)
         {
             if (_calls.Remove(call, out var completion)) completion.SetResult(reply);
         }
 
         foreach (var send in release.Sends) _ = Deliver(shell, send);
-        foreach (var told in release.Told) setup.Events?.Written(told, true);
+        foreach (var told in release.Told) Setup.Events?.Written(told, true);
         if (release.HintAgent) Hint();
         if (release.StartOver) Die("another activation has written more than this one has read");
         if (_dead is not null || _owing is not { } owing || !shell.Rests) return;
-        setup.Resting.Note(owing.Key, owing.ETag);
+        Setup.Resting.Note(owing.Key, owing.ETag);
         _owing = null;
+    }
+
+    /// <summary>Nobody else writes these rows, and the machine's own row fences the batch.</summary>
+    private Task<RowWrite[]> Carried(ImmutableArray<KeptRow> rows) => Task.WhenAll(rows.Select(
+        async row => new RowWrite(row.Key, await Setup.Store.ReadETag(row.Key, CancellationToken.None), row.Value)));
+
+    /// <summary>A machine of a buddy job ends when its region holds the job no more, or has held it anew since.</summary>
+    private bool IsDeposed()
+    {
+        if (_door?.WhyGone() is not { } refusal) return false;
+        Die(refusal.Text, refusal);
+        if (_shell is not null) DeactivateOnIdle();
+        return true;
     }
 
     private PendingWrite? Measured(MachineShell shell, Moment now)
     {
-        var began = setup.Clock.GetTimestamp();
+        var began = Setup.Clock.GetTimestamp();
         var pending = shell.Decide(now);
-        setup.Events?.Decided(setup.Clock.GetElapsedTime(began));
+        Setup.Events?.Decided(Setup.Clock.GetElapsedTime(began));
         return pending;
     }
 
@@ -255,11 +308,11 @@ public abstract partial class MachineGrain(GrainSetup setup) : Grain, IMachineGr
         Reply reply;
         try
         {
-            reply = await setup.Gateway.Ask(send.To, send.Body, CancellationToken.None);
+            reply = await Setup.Gateway.Ask(send.To, send.Body, CancellationToken.None);
         }
         catch (Exception error)      // a gateway does not throw; were it to, the message would never be repeated
         {
-            LogDeliveryFailed(setup.Log, error, send.To);
+            LogDeliveryFailed(Setup.Log, error, send.To);
             reply = new Unanswered(error.Message);
         }
 
@@ -295,7 +348,7 @@ public abstract partial class MachineGrain(GrainSetup setup) : Grain, IMachineGr
     private void Arm(DateTimeOffset? wake)
     {
         _armedFor = wake;
-        var due = UntilLook(wake, setup.Clock.GetUtcNow());
+        var due = UntilLook(wake, Setup.Clock.GetUtcNow());
         if (_timer is { } timer) timer.Change(due, Timeout.InfiniteTimeSpan);
         else _timer = this.RegisterGrainTimer(OnTimer, new GrainTimerCreationOptions(due, Timeout.InfiniteTimeSpan) { Interleave = true });
     }
@@ -309,6 +362,7 @@ public abstract partial class MachineGrain(GrainSetup setup) : Grain, IMachineGr
     /// <param name="reply">For those who wait and those who still come; null: it is not known what became of their wish.</param>
     private void Die(string why, Reply? reply = null)
     {
+        if (_dead is null) Died();
         _dead ??= reply ?? new Unanswered($"{_shell?.Machine.Self}: {why}");
         _timer?.Change(Timeout.InfiniteTimeSpan, Timeout.InfiniteTimeSpan);
         foreach (var completion in _calls.Values) completion.TrySetResult(_dead);

@@ -98,6 +98,6 @@ internal sealed class CallGuard(IServiceProvider services, RegionConfiguration r
     private static bool IsQuestion(Message message) => message is
         AskKeys or AskSecrets or AskRegion or AskQueues or AskWaiting or AskOverlay or AskOutlook or AskSeat
         or AskCoordinator or AskPlanInputs or AskReport or AskMoves or ExplainTask
-        or DescribeJob or DescribeTask or DescribeNode or DescribeService
+        or DescribeJob or DescribeTask or DescribeNode or DescribeService or DescribeMirror
         or TakeSettings { IsTrial: true };
 }

@@ -23,7 +23,7 @@ public sealed record LeptonSpec([property: JsonPropertyOrder(-1)] string Name) :
     /// <summary>0 to 100, higher first. Default: 50.</summary>
     public int? Priority { get; init; }
 
-    /// <summary>What an acknowledgement means. <c>region</c>: the job is durable in its owner region.</summary>
+    /// <summary><c>buddy</c>: a second region keeps the job and takes it over. <c>region</c>: none does.</summary>
     public string? Durability { get; init; }
 
     /// <summary>Several equal tasks: <c>Array = 100</c>.</summary>

@@ -124,6 +124,12 @@ public sealed record JobDetail : JobSummary
 
     /// <summary>The webhooks that its spec names. Absent: none.</summary>
     public ImmutableArray<JobWebhook>? Webhooks { get; init; }
+
+    /// <summary><c>buddy</c> for a job that a second region takes over. Absent: it is lost with its owner.</summary>
+    public string? Durability { get; init; }
+
+    /// <summary>The region that stands in for its owner. Absent: the owner holds it.</summary>
+    public string? HeldBy { get; init; }
 }
 
 /// <summary>Progress of one named task of a job. What is in no count is pending or in flight.</summary>

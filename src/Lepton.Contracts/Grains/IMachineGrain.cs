@@ -52,6 +52,9 @@ public interface IVaultGrain : IMachineGrain;
 /// <summary>A service in this region. Key = <c>team/name</c>.</summary>
 public interface IServiceGrain : IMachineGrain;
 
+/// <summary>The region's part in keeping the buddy jobs of one region. Key = the id of that region.</summary>
+public interface IMirrorGrain : IMachineGrain;
+
 /// <summary>Push to an agent: there is work, come sooner. Only a hint: the heartbeat is the truth.</summary>
 public interface IAgentHints : IGrainObserver
 {

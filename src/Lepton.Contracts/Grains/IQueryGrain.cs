@@ -44,6 +44,10 @@ public sealed record TaskQuery
     /// <summary>Null: newest job first.</summary>
     [Id(10)] public ListSort? Sort { get; init; }
 
+    /// <summary>A region whose buddy jobs a stand-in holds; null: the region's own list is asked for, whole.</summary>
+    /// <remarks>At the stand-in this asks for those jobs, and at that region for all but those.</remarks>
+    [Id(11)] internal RegionId? Apart { get; init; }
+
     public static readonly IReadOnlyList<string> TermKeys =
         ["state", "job", "name", "group", "queue", "region", "node", "model", "reason", "owner", "label", "param", "allowed"];
 }
@@ -146,6 +150,10 @@ public sealed record JobQuery
 
     /// <summary>Null: what ended or was submitted last comes first.</summary>
     [Id(10)] public ListSort? Sort { get; init; }
+
+    /// <summary>A region whose buddy jobs a stand-in holds; null: the region's own list is asked for, whole.</summary>
+    /// <remarks>At the stand-in this asks for those jobs, and at that region for all but those.</remarks>
+    [Id(11)] internal RegionId? Apart { get; init; }
 
     public static readonly IReadOnlyList<string> TermKeys = ["state", "name", "queue", "owner", "label", "allowed"];
 

@@ -10,6 +10,7 @@ namespace Lepton.Client.Cluster;
 internal sealed class AttemptStores(
     RegionDirectory directory,
     TimeProvider time,
+    MachineAsker asker,
     Func<RegionEndpoint, ILogStore> logsOf,
     Func<RegionEndpoint, ILogStore>? seriesOf)
 {
@@ -68,8 +69,9 @@ internal sealed class AttemptStores(
         }
         catch (StoreUnavailableException)
         {
-            var keepers = new[] { directory.Self, run.Task.Owner }.Distinct();
-            foreach (var keeper in keepers.Where(keeper => keeper != region))
+            var holding = run.Task.IsBuddy() ? (await asker.Holdings()).Of(run.Task.Owner) : null;
+            var keepers = new[] { holding?.Holder, holding?.Buddy, directory.Self, run.Task.Owner }.OfType<RegionId>();
+            foreach (var keeper in keepers.Intersect(directory.RegionIds()).Where(keeper => keeper != region))
             {
                 var copies = stores(directory.EndpointOf(keeper));
                 if (await CopyIn(copies, keeper, run, cancel) is not { } extent) continue;

@@ -13,7 +13,7 @@ internal sealed class CallerTopics(ServerState state, Caller caller, SignedIn? s
 {
     public PeerPolling Polling => new(state.Directory, state.Time, state.Fleet, state.Memory, Peers);
 
-    public AttemptStores Stores => new(state.Directory, state.Time, Settings.Logs, Settings.Series);
+    public AttemptStores Stores => new(state.Directory, state.Time, state.Asker, Settings.Logs, Settings.Series);
 
     public AccessTopic Access => new(caller, signedIn, state.Directory, state.Time, state.Asker, Settings.Keys);
 
@@ -38,19 +38,21 @@ internal sealed class CallerTopics(ServerState state, Caller caller, SignedIn? s
     public SubmitTopic Submits => new(
         caller, state.Directory, state.Time, state.Asker, state.Intake, ArtifactCheck, Owners, StartCheck,
         new OwnerCheck(state.Directory, state.Fleet, Finder),
-        new SetupResolver(state.Directory.Self, Settings.Contents));
+        new SetupResolver(state.Directory.Self, Settings.Contents),
+        Buddies);
 
     public RetryTopic Retries => new(
-        caller, state.Directory, state.Time, state.Grains, state.Asker, Ids, Peers, Finder, StartCheck, Submits);
+        caller, state.Directory, state.Time, state.Grains, state.Asker, Ids, Peers, Finder, StartCheck, Submits,
+        Buddies);
 
     public JobTopic Jobs => new(caller, state.Directory, state.Asker, Ids, Peers, Own, Finder, LastKnown);
 
-    public JobListTopic JobLists => new(caller, state.Directory, Peers, Own, LastKnown);
+    public JobListTopic JobLists => new(caller, state.Directory, Peers, Own, LastKnown, Sources);
 
     public TaskTopic Tasks => new(caller, state.Directory, state.Asker, Finder, Reader, LastKnown, Stores);
 
     public TaskListTopic TaskLists => new(
-        caller, state.Directory, state.Time, Ids, Peers, Own, Finder, Reader, LastKnown, Settings.Artifacts);
+        caller, state.Directory, state.Time, Ids, Peers, Own, Finder, Reader, LastKnown, Sources, Settings.Artifacts);
 
     public ExplainTopic Explanations => new(caller, state.Time, state.Asker, Finder, Reader);
 
@@ -103,6 +105,10 @@ internal sealed class CallerTopics(ServerState state, Caller caller, SignedIn? s
     private OwnerChoice Owners => new(caller, state.Directory, state.Asker, state.Fleet, state.Intake);
 
     private StartCheck StartCheck => new(state.Directory, state.Asker, state.Fleet);
+
+    private ListSources Sources => new(state.Directory, state.Asker);
+
+    private BuddyChoice Buddies => new(state.Directory, state.Time, state.Asker, state.Fleet);
 
     private IdResolver Ids => new(state.Directory, JobLists.ListJobsAsync);
 

@@ -37,6 +37,11 @@ internal sealed class OwnerChoice(
         // A recent view of the fleet is enough to find an owner. Before the job is refused, the fleet is asked again.
         var heard = Answering(await fleet.OfLately(cancel));
         if (!owners.Any(heard.Contains)) heard = Answering(await fleet.Now(cancel));
+        if (!owners.Any(heard.Contains) && spec.WantsBuddy != false)
+        {
+            heard.UnionWith((await asker.Holdings()).Where(h => h.Holder != h.Home).Select(h => h.Home));
+        }
+
         foreach (var owner in owners)
         {
             if (!heard.Contains(owner)) continue;

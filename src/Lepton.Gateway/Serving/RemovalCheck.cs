@@ -14,6 +14,11 @@ internal sealed class RemovalCheck(RegionDirectory directory, MachineAsker asker
         var regions = directory.RegionIds().OrderBy(region => region != leaving).ToList();
         var views = await Task.WhenAll(regions.Select(r => asker.Try<RegionView>(Address.Of(r), question, cancel)));
         var sentences = regions.Zip(views, (region, view) => Sentence(region, leaving, view)).ToList();
+        foreach (var holding in (await asker.Holdings()).Where(holding => holding.Holder == leaving))
+        {
+            sentences.Add($"It holds the buddy jobs of {holding.Home}: `lepton region evacuate {leaving}` moves them.");
+        }
+
         if (sentences.All(sentence => sentence is null)) return;
         throw LeptonException.Of(
             ProblemCodes.Conflict,

@@ -16,7 +16,7 @@ internal sealed class ServerState
         ServerSettings settings)
     {
         (Grains, Directory, Time, Settings) = (grains, directory, time, settings);
-        Asker = new MachineAsker(gateway);
+        Asker = new MachineAsker(HolderGateway.Over(gateway, directory.Self, time));
         Fleet = new FleetPicture(Asker, directory, time);
         Intake = new JobIntake(directory, time);
         Outputs = new OutputIndex(time);

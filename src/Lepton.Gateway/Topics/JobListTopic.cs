@@ -7,31 +7,31 @@ namespace Lepton.Client.Cluster;
 
 /// <summary>Lists jobs.</summary>
 internal sealed class JobListTopic(
-    Caller caller, RegionDirectory directory, PeerAsker peers, OwnGrains ownGrains, LastKnown lastKnown)
+    Caller caller, RegionDirectory directory, PeerAsker peers, OwnGrains ownGrains, LastKnown lastKnown,
+    ListSources sources)
 {
     /// <summary>Lists the jobs of the region that the filter names, or of all regions.</summary>
-    public Task<Page<JobSummary>> ListJobsAsync(JobFilter filter, CancellationToken cancel)
+    public async Task<Page<JobSummary>> ListJobsAsync(JobFilter filter, CancellationToken cancel)
     {
-        Task<Page<JobSummary>> Of(RegionId region, int limit, string? cursor, CancellationToken c) =>
-            lastKnown.OrLast(
-                region,
-                cursor,
-                () => JobsOf(region, filter with { Limit = limit, Cursor = cursor }, c),
-                last => last.Find(filter));
-        if (filter.Owner is { } owner) return Of(directory.RegionNamed(owner), filter.Limit, filter.Cursor, cancel);
-        var list = FilterText.Sort(filter.Sort, JobQuery.SortKeys) is { } sort
-            ? new MergedList<JobSummary>(
-                Of, (one, other) => sort.Compare(WireMap.PlaceOf(one, sort), WireMap.PlaceOf(other, sort)))
-            : new MergedList<JobSummary>(Of, job => job.EndedAt ?? job.SubmittedAt);
-        return list.Read(directory.RegionIds(), filter.Limit, filter.Cursor, cancel);
+        Task<Page<JobSummary>> Of(ListSource source, int limit, string? cursor, CancellationToken c) => lastKnown.OrLast(
+            source.Owner,
+            cursor,
+            () => JobsOf(source, filter with { Limit = limit, Cursor = cursor }, c),
+            last => last.Find(filter).RemoveAll(job => !source.Lists(job.Id)));
+
+        var lists = await sources.Of(filter.Owner);
+        Comparison<JobSummary> order = FilterText.Sort(filter.Sort, JobQuery.SortKeys) is { } sort
+            ? (one, other) => sort.Compare(WireMap.PlaceOf(one, sort), WireMap.PlaceOf(other, sort))
+            : (one, other) => (other.EndedAt ?? other.SubmittedAt).CompareTo(one.EndedAt ?? one.SubmittedAt);
+        return await ListSources.Read(lists, filter.Owner is not null, order, filter.Limit, filter.Cursor, Of, cancel);
     }
 
-    private async Task<Page<JobSummary>> JobsOf(RegionId owner, JobFilter filter, CancellationToken cancel)
+    private async Task<Page<JobSummary>> JobsOf(ListSource source, JobFilter filter, CancellationToken cancel)
     {
-        if (owner != directory.Self)
+        if (source.At != directory.Self)
         {
             return await peers.Ask(
-                owner, (peer, c) => peer.ListJobsAsync(filter with { Owner = owner.Value }, c), cancel);
+                source.At, (peer, c) => peer.ListJobsAsync(filter with { Owner = source.Filter }, c), cancel);
         }
 
         var query = new JobQuery
@@ -43,6 +43,7 @@ internal sealed class JobListTopic(
             Queue = filter.Queue,
             Team = caller.ShownTeam(),
             IdPrefix = filter.IdPrefix,
+            Apart = source.Apart,
             Terms = FilterText.Terms(filter.Filter, JobQuery.TermKeys),
             Sort = FilterText.Sort(filter.Sort, JobQuery.SortKeys),
             Limit = filter.Limit,

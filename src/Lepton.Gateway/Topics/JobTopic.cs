@@ -25,7 +25,11 @@ internal sealed class JobTopic(
             var live = ElasticMap.Changes(known)
                 ? await asker.Try<Overlays>(Address.Of(job.Owner), new AskOverlay([new TaskId(job, 0)]), cancel)
                 : null;
-            return WireMap.Of(known).WithSizes(known, live?.Sizes ?? []);
+            var holder = await asker.HolderOf(job);
+            return WireMap.Of(known).WithSizes(known, live?.Sizes ?? []) with
+            {
+                HeldBy = holder == job.Owner ? null : holder.Value,
+            };
         }
         catch (LeptonException e) when (lastKnown.LastOf(job, e) is { } last)
         {
@@ -38,9 +42,9 @@ internal sealed class JobTopic(
     {
         var job = await finder.Describe(await ids.Job(id, cancel), cancel);
         var name = job.Job.ToString();
-        if (job.Job.Owner != directory.Self)
+        if (await asker.HolderOf(job.Job) is var holder && holder != directory.Self)
         {
-            return await peers.Ask(job.Job.Owner, (peer, c) => peer.GetProgressAsync(name, c), cancel);
+            return await peers.Ask(holder, (peer, c) => peer.GetProgressAsync(name, c), cancel);
         }
 
         var counts = await ownGrains.Read(g => g.GetGrain<ITaskIndexGrain>(0).Count(job.Job))
@@ -90,11 +94,11 @@ internal sealed class JobTopic(
     /// <summary>The region that owns the job finds the tasks that are in the given states now.</summary>
     private async Task<CancelAccepted> CancelTasksOf(JobId job, CancelOptions options, CancellationToken cancel)
     {
-        if (job.Owner != directory.Self)
+        if (await asker.HolderOf(job) is var holder && holder != directory.Self)
         {
             var name = job.ToString();
             return await peers.Ask(
-                job.Owner, (peer, c) => peer.CancelJobAsync(name, options, c), cancel, PeerAsker.LongTimeout);
+                holder, (peer, c) => peer.CancelJobAsync(name, options, c), cancel, PeerAsker.LongTimeout);
         }
 
         var query = new TaskQuery

@@ -19,7 +19,8 @@ internal sealed class RetryTopic(
     PeerAsker peers,
     JobFinder finder,
     StartCheck startCheck,
-    SubmitTopic submits)
+    SubmitTopic submits,
+    BuddyChoice buddies)
 {
     /// <summary>Retries have their own scope of idempotency keys, as a submit may have used the same key.</summary>
     private const string Retries = "retries";
@@ -37,12 +38,13 @@ internal sealed class RetryTopic(
         caller.RequireQueue(earlier.Spec.Queue);
         SubmitTopic.RequireJob(earlier.Spec);
         var key = options.IdempotencyKey is { } given ? SubmitKey.Parse(given).Text : null;
-        if (earlier.Job.Owner != directory.Self)
+        var (owner, holder) = (earlier.Job.Owner, await asker.HolderOf(earlier.Job));
+        if (holder != directory.Self)
         {
             var patient = options with { IdempotencyKey = key ?? SubmitKey.NewFor(earlier.Job.Owner.Value) };
             var name = earlier.Job.ToString();
             return await peers.Ask(
-                earlier.Job.Owner, (peer, c) => peer.RetryJobAsync(name, patient, c), cancel, PeerAsker.LongTimeout);
+                holder, (peer, c) => peer.RetryJobAsync(name, patient, c), cancel, PeerAsker.LongTimeout);
         }
 
         var (spec, notes) = options.Changes.IsDefaultOrEmpty
@@ -62,14 +64,22 @@ internal sealed class RetryTopic(
         }
 
         var job = key is null
-            ? JobIds.Random(directory.Self, time.GetUtcNow())
-            : JobIds.FromKey(directory.Self, earlier.Spec.Tenant, Retries, key);
+            ? JobIds.Random(owner, time.GetUtcNow())
+            : JobIds.FromKey(owner, earlier.Spec.Tenant, Retries, key);
+        RequireSameDurability(earlier.Job, spec);
+        if (earlier.Job.IsBuddy())
+        {
+            if (!options.Changes.IsDefaultOrEmpty) await buddies.Of(spec with { WantsBuddy = true }, owner, cancel);
+            (job, spec) = (job.AsBuddy(), BuddyChoice.Marked(spec));
+        }
+
         spec = spec with { Earlier = new EarlierJob(earlier.Job) };
         var changes = string.Concat(options.Changes.OrEmpty().Select(change => $" {change}"));
         var message = new SubmitJob(job, spec, $"{Retries} {earlier.Job} {options.OnlyFailed}{changes}");
         if (!await asker.KnowsJob(job, cancel))
         {
-            if (await startCheck.NeverStarts(spec, directory.Self, cancel) is { } refusal) throw refusal;
+            if (await startCheck.NeverStarts(spec, owner, cancel) is { } refusal) throw refusal;
+            if (job.IsBuddy()) notes = SubmitTopic.With(notes, await buddies.Prepare(message, cancel));
             if (options.OnlyFailed) message = await TakeOver(message, earlier.Job, cancel);
         }
 
@@ -142,6 +152,15 @@ internal sealed class RetryTopic(
             ProblemCodes.InvalidSpec,
             "The changes give the job other tasks, so the results of the earlier job cannot be taken over.",
             "Keep names, counts, grids, inputs and dependencies, or retry the whole job without --failed.");
+    }
+
+    private static void RequireSameDurability(JobId earlier, JobSpec spec)
+    {
+        if (spec.WantsBuddy is not { } wanted || wanted == earlier.IsBuddy()) return;
+        throw LeptonException.Of(
+            ProblemCodes.InvalidSpec,
+            "A retry is kept where the earlier job is, so durability cannot change.",
+            "Submit it as a new job: lepton get job ID | lepton submit - --set ...");
     }
 
     private static string TasksOf(TaskGroup group) => string.Join(

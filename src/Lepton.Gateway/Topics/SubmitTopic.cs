@@ -1,4 +1,5 @@
 using System.Collections.Immutable;
+using System.Text.RegularExpressions;
 using Lepton.Client.Wire;
 using Lepton.Contracts;
 using Lepton.Gateway;
@@ -19,7 +20,8 @@ internal sealed class SubmitTopic(
     OwnerChoice ownerChoice,
     StartCheck startCheck,
     OwnerCheck ownerCheck,
-    SetupResolver setups)
+    SetupResolver setups,
+    BuddyChoice buddies)
 {
     public async Task<SubmitAccepted> SubmitAsync(string specJson, SubmitOptions options, CancellationToken cancel)
     {
@@ -30,7 +32,20 @@ internal sealed class SubmitTopic(
         var sent = options.IdempotencyKey is { } given ? await ownerChoice.KeyOf(given, spec, cancel) : null;
         var owner = await ownerChoice.OwnerOf(spec, sent, cancel);
         var message = intake.MessageFor(spec, sent, owner);
-        var refusal = await artifactCheck.LacksArtifacts(specJson, spec, cancel);
+        var (hasBuddy, refusal) = (false, (LeptonException?)null);
+        try
+        {
+            (hasBuddy, var note) = await buddies.Of(spec, owner, cancel);
+            notes = With(notes, note);
+        }
+        catch (LeptonException e)
+        {
+            refusal = e;
+        }
+
+        message = message with { Job = await buddies.IdOf(message.Job, hasBuddy, sent is not null, cancel) };
+        if (message.Job.IsBuddy()) spec = BuddyChoice.Marked(spec);
+        refusal ??= await artifactCheck.LacksArtifacts(specJson, spec, cancel);
         try
         {
             if (refusal is null) (spec, notes) = await Completed(spec, notes, owner, cancel);
@@ -45,6 +60,7 @@ internal sealed class SubmitTopic(
         if (refusal is not null && !await asker.KnowsJob(message.Job, cancel)) throw refusal;
         try
         {
+            if (message.Job.IsBuddy()) notes = With(notes, await buddies.Prepare(message, cancel));
             var accepted = await asker.Ask<JobAccepted>(Address.Of(message.Job), message, cancel);
             return Accepted(accepted.Job, spec, notes, accepted.Replayed);
         }
@@ -133,6 +149,7 @@ internal sealed class SubmitTopic(
         caller.RequireQueue(spec.Queue);
         await RequireSecrets(spec, cancel);
         var owner = await ownerChoice.OwnerOf(spec, null, cancel);
+        notes = With(notes, (await buddies.Of(spec, owner, cancel)).Note);
         var (refusedFor, untold) = await artifactCheck.ForetellArtifacts(specJson, spec, cancel);
         if (refusedFor is null && untold.IsEmpty) (spec, notes) = await Completed(spec, notes, owner, cancel);
         var outlooks = await startCheck.AskOutlooks(spec, owner, cancel);
@@ -160,6 +177,9 @@ internal sealed class SubmitTopic(
             Residency = spec.Residency?.ToString(),
             Notes = notes,
         };
+
+    public static ImmutableArray<string>? With(ImmutableArray<string>? notes, string? note) =>
+        note is null ? notes : [.. notes ?? [], note];
 
     private async Task<(JobSpec Spec, ImmutableArray<string>? Notes)> Completed(
         JobSpec spec, ImmutableArray<string>? notes, RegionId owner, CancellationToken cancel)
@@ -190,5 +210,9 @@ internal sealed class SubmitTopic(
     /// <summary>Another version of Lepton may have stored the same spec under this key with other formatting.</summary>
     private async Task<bool> IsOfSameSpec(SubmitJob message, CancellationToken cancel) =>
         await asker.Try<JobDescription>(Address.Of(message.Job), new DescribeJob(message.Job), cancel) is { } known
-            && SpecText.IsSame(known.Spec.Source, message.Spec.Source);
+            && SpecText.IsSame(WithoutUpload(known.Spec), WithoutUpload(message.Spec));
+
+    /// <summary>A client that repeats a submit in another region uploads the same folder there.</summary>
+    private static string WithoutUpload(JobSpec spec) =>
+        Regex.Replace(spec.Source, @"(?<=uri: ""?artifact:[0-9a-f]{64}""?)\s+region: \S+", "");
 }

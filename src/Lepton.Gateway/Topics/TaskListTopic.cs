@@ -16,6 +16,7 @@ internal sealed class TaskListTopic(
     JobFinder finder,
     TaskReader reader,
     LastKnown lastKnown,
+    ListSources sources,
     Func<ArtifactRef, CancellationToken, Task<Stream>>? openArtifact)
 {
     public async Task<Page<TaskSummary>> ListTasksAsync(TaskFilter filter, CancellationToken cancel)
@@ -23,27 +24,26 @@ internal sealed class TaskListTopic(
         if (filter.Job is { } text)
         {
             var job = await ids.Job(text, cancel);
+            var holder = await sources.Of(job);
             return await lastKnown.OrLast(
                 job.Owner,
                 filter.Cursor,
-                () => TasksOf(job.Owner, job, filter, cancel),
+                () => TasksOf(holder, job, filter, cancel),
                 last => last.Find(filter, job.ToString(), time.GetUtcNow()));
         }
 
-        Task<Page<TaskSummary>> Of(RegionId region, int limit, string? cursor, CancellationToken c) => lastKnown.OrLast(
-            region,
-            cursor,
-            () => TasksOf(region, null, filter with { Limit = limit, Cursor = cursor }, c),
-            last => last.Find(filter, null, time.GetUtcNow()));
-        if (filter.Owner is { } owner)
-        {
-            return await Of(directory.RegionNamed(owner), filter.Limit, filter.Cursor, cancel);
-        }
+        Task<Page<TaskSummary>> Of(ListSource source, int limit, string? cursor, CancellationToken c) =>
+            lastKnown.OrLast(
+                source.Owner,
+                cursor,
+                () => TasksOf(source, null, filter with { Limit = limit, Cursor = cursor }, c),
+                last => last.Find(filter, null, time.GetUtcNow()).RemoveAll(task => !source.Lists(task.Id)));
 
-        var list = FilterText.Sort(filter.Sort, TaskOrder.Keys) is { } sort
-            ? new MergedList<TaskSummary>(Of, Order(sort))
-            : new MergedList<TaskSummary>(Of, task => task.SubmittedAt);
-        return await list.Read(directory.RegionIds(), filter.Limit, filter.Cursor, cancel);
+        var lists = await sources.Of(filter.Owner);
+        var order = FilterText.Sort(filter.Sort, TaskOrder.Keys) is { } sort
+            ? Order(sort)
+            : (one, other) => other.SubmittedAt.CompareTo(one.SubmittedAt);
+        return await ListSources.Read(lists, filter.Owner is not null, order, filter.Limit, filter.Cursor, Of, cancel);
     }
 
     private Comparison<TaskSummary> Order(ListSort sort)
@@ -55,19 +55,20 @@ internal sealed class TaskListTopic(
     }
 
     private async Task<Page<TaskSummary>> TasksOf(
-        RegionId owner, JobId? job, TaskFilter filter, CancellationToken cancel)
+        ListSource source, JobId? job, TaskFilter filter, CancellationToken cancel)
     {
-        if (owner != directory.Self)
+        if (source.At != directory.Self)
         {
             return await peers.Ask(
-                owner,
-                (peer, c) => peer.ListTasksAsync(filter with { Job = job?.ToString(), Owner = owner.Value }, c),
+                source.At,
+                (peer, c) => peer.ListTasksAsync(filter with { Job = job?.ToString(), Owner = source.Filter }, c),
                 cancel);
         }
 
         var query = new TaskQuery
         {
             Job = job,
+            Apart = source.Apart,
             Team = caller.ShownTeam(),
             Phases = [.. filter.States.Select(s => Enum.Parse<TaskPhase>(s, ignoreCase: true))],
             RunsIn = filter.Region is { } region ? directory.RegionNamed(region) : null,

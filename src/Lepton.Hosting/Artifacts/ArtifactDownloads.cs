@@ -28,26 +28,38 @@ internal sealed class ArtifactDownloads(RegionArtifacts artifacts, RegionDirecto
     public void Dispose() => _closing.Cancel();
 
     /// <summary>Asks the named region first, then the others. The file is missing only if all of them say so.</summary>
+    /// <remarks>A silent region is tried again only after the others, because one of them may have a copy.</remarks>
     private async Task Download(ArtifactRef artifact)
     {
         try
         {
-            StoreUnavailableException? firstFailure = null;
-            var fleet = regions.Regions.Select(member => member.Region).Prepend(artifact.Region).Distinct();
-            foreach (var region in fleet.Where(region => region != regions.Self))
+            var fleet = regions.Regions.Select(member => member.Region).Where(region => region != regions.Self);
+            List<RegionId> sources = [.. fleet.OrderByDescending(region => region == artifact.Region)];
+            StoreUnavailableException? failure = null;
+            foreach (var isPatient in sources.Count > 1 ? (bool[])[false, true] : [true])
             {
-                try
+                failure = null;
+                foreach (var region in sources.ToList())
                 {
-                    await DownloadFrom(artifact with { Region = region });
-                    return;
-                }
-                catch (Exception e) when (e is FileNotFoundException or StoreUnavailableException)
-                {
-                    firstFailure ??= e as StoreUnavailableException;
+                    try
+                    {
+                        await DownloadFrom(artifact with { Region = region }, isPatient);
+                        return;
+                    }
+                    catch (FileNotFoundException)
+                    {
+                        sources.Remove(region);
+                    }
+                    catch (StoreUnavailableException e)
+                    {
+                        failure ??= e;
+                    }
                 }
             }
 
-            if (firstFailure is not null) ExceptionDispatchInfo.Throw(firstFailure);
+            // A named region that has left the fleet is the likely cause.
+            _ = regions.Of(artifact.Region);
+            if (failure is not null) ExceptionDispatchInfo.Throw(failure);
         }
         finally
         {
@@ -55,10 +67,11 @@ internal sealed class ArtifactDownloads(RegionArtifacts artifacts, RegionDirecto
         }
     }
 
-    private async Task DownloadFrom(ArtifactRef artifact)
+    private async Task DownloadFrom(ArtifactRef artifact, bool isPatient)
     {
         await using var writer = artifacts.BeginPut();
         var source = regions.Of(artifact.Region).Http;
-        await artifacts.Commit(writer, await fetcher.Download(artifact, source, regions.Self, writer, _closing.Token));
+        var notes = await fetcher.Download(artifact, source, regions.Self, writer, _closing.Token, isPatient);
+        await artifacts.Commit(writer, notes);
     }
 }

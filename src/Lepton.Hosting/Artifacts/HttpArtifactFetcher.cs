@@ -49,7 +49,8 @@ public sealed class HttpArtifactFetcher : IDisposable
     /// <summary>Fills <paramref name="target"/> with the artifact. Returns what the other region notes of it.</summary>
     /// <exception cref="InvalidDataException">It is not what was asked for, or may not be in the region that asks.</exception>
     internal async Task<ArtifactNotes> Download(
-        ArtifactRef artifact, Uri region, RegionId self, HashingWriter target, CancellationToken cancel)
+        ArtifactRef artifact, Uri region, RegionId self, HashingWriter target, CancellationToken cancel,
+        bool isPatient = true)
     {
         ArtifactNotes notes;
         var source = new Uri(region, DataRoutes.ArtifactPath(artifact.Sha256));
@@ -65,7 +66,7 @@ public sealed class HttpArtifactFetcher : IDisposable
             catch (Exception e) when (e is BrokenTransferException || (e is OperationCanceledException && !cancel.IsCancellationRequested))
             {
                 failures = target.Length > before ? 1 : failures + 1;
-                if (failures >= _options.FetchTries)
+                if (failures >= _options.FetchTries || (!isPatient && target.Length == 0))
                 {
                     throw new StoreUnavailableException(
                         $"Artifact '{artifact.Name}' does not come from {source}: {target.Length} bytes after "

@@ -50,6 +50,9 @@ public sealed record RegionConfiguration
     /// <summary>How long what is over is kept; left out = defaults.</summary>
     public RetentionOptions Retention { get; init; } = new();
 
+    /// <summary>The regions that may keep a copy of this one's jobs and take them over, best first; left out = none.</summary>
+    public IReadOnlyList<string>? Buddies { get; init; }
+
     /// <summary>The addresses that jobs may have called at their end; left out = none.</summary>
     public IReadOnlyList<WebhookEntry>? Webhooks { get; init; }
 
@@ -160,6 +163,7 @@ public sealed record RegionConfiguration
             OutageLease = Times.OutageLease,
             InboxLimit = Limits.Inbox,
             Backlog = BacklogDefaults.Of(Limits, GC.GetGCMemoryInfo().TotalAvailableMemoryBytes),
+            Buddies = Buddies is null ? default : [.. Buddies.Select(buddy => new RegionId(buddy))],
             Webhooks = [.. (Webhooks ?? []).Select(webhook => webhook.ToSettings())],
             JobRetention = Retention.Jobs,
             AssignmentsPerPass = Limits.AssignmentsPerPass,

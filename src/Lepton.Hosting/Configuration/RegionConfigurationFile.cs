@@ -86,6 +86,7 @@ public static partial class RegionConfigurationFile
             Prices = map.Maps("prices")?.Select(Price).ToList(),
             Links = map.Maps("links")?.Select(Link).ToList(),
             Queues = map.Maps("queues")?.Select(QueueEntry.Read).ToList(),
+            Buddies = map.Texts("buddies"),
             Webhooks = map.Maps("webhooks")?.Select(WebhookEntry.Read).ToList(),
             Services = map.Map("services") is { } services ? RegionServices.Read(services) : null,
         };

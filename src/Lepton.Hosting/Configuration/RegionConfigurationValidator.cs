@@ -41,6 +41,7 @@ public static class RegionConfigurationValidator
         Prices(c, errors);
         Links(c, errors);
         QueueErrors.Find(c.Queues ?? [], errors);
+        BuddyErrors.Find(c, errors);
         WebhookEntry.Check(c.Webhooks ?? [], errors);
         var own = c.Fleet.FirstOrDefault(region => region.Region == c.Region)?.Https;
         c.Services?.Check(own is null ? [] : [own, .. c.Https.PublicAddresses ?? []], errors);

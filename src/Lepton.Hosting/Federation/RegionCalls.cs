@@ -28,5 +28,5 @@ public static class RegionCalls
     /// <summary>Changes that people ask for. The region that passes one on has noted it.</summary>
     private static bool IsWish(Message message) => message is
         SubmitJob or HoldKey or CancelJob or CancelOne or CancelSome or MoveTask or HoldNode or RepairNode
-        or MakePlan or DecidePlan or ShareKeys or ShareSecrets;
+        or MakePlan or DecidePlan or ShareKeys or ShareSecrets or Evacuate or ForceHolding;
 }

@@ -42,8 +42,10 @@ internal sealed class AttemptPlaces(IRegionStore store, IRegionGateway gateway, 
         return node;
     }
 
+    /// <summary>A region that takes its buddy jobs home is without their rows for a moment.</summary>
     private async ValueTask<NodeId?> OfOwn(AttemptId attempt, CancellationToken cancel) =>
-        In((await store.Read(TaskRow.KeyOf(attempt.Task), cancel))?.Value.Row as TaskRow, attempt);
+        In((await store.Read(TaskRow.KeyOf(attempt.Task), cancel))?.Value.Row as TaskRow, attempt)
+        ?? (attempt.Task.IsBuddy() ? await OfOwner(attempt, cancel) : null);
 
     /// <summary>The record of a guest is about its newest attempt. Of those before only the owner of the task knows.</summary>
     private async ValueTask<NodeId?> OfGuest(AttemptId attempt, CancellationToken cancel)
@@ -53,11 +55,17 @@ internal sealed class AttemptPlaces(IRegionStore store, IRegionGateway gateway, 
             return guest.Attempt == attempt ? guest.Node : null;
         }
 
+        return await OfOwner(attempt, cancel);
+    }
+
+    private async ValueTask<NodeId?> OfOwner(AttemptId attempt, CancellationToken cancel)
+    {
         return await gateway.Ask(Address.Of(attempt.Task), new DescribeTask(attempt.Task), cancel) switch
         {
             TaskDescription task => In(task.Row, attempt),
             Unanswered silent => throw new StoreUnavailableException($"Where {attempt} has run only {attempt.Task.Owner} knows, and it does not answer: {silent.Why}", false),
-            Busy or Refused { Code: RefusalCode.StoreUnavailable } => throw new StoreUnavailableException(
+            Busy or Refused { Code: RefusalCode.StoreUnavailable or RefusalCode.RegionUnreachable } =>
+                throw new StoreUnavailableException(
                 $"Where {attempt} has run only {attempt.Task.Owner} knows, and it cannot say now.", false),
             _ => null,
         };

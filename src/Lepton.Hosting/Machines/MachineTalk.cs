@@ -9,7 +9,7 @@ namespace Lepton.Hosting;
 
 /// <summary>Answers what machines say on their held connections. Who speaks is what the certificate says, whatever the message says.</summary>
 internal sealed partial class MachineTalk(
-    IGrainFactory grains, IRegionGateway gateway, RegionDirectory directory, AttemptPlaces places, NodeClaims claims,
+    IGrainFactory grains, HolderGateway holders, RegionDirectory directory, AttemptPlaces places, NodeClaims claims,
     IEldestSilo eldest, MessageCodec codec, ILogger<MachineTalk> log, MachineRefused? audit = null)
 {
     /// <summary>Serves one connection until it ends.</summary>
@@ -89,8 +89,15 @@ internal sealed partial class MachineTalk(
             : RegionSpeech.Refusal(region, directory.Self, to, message);
         if (refusal is null)
         {
+            if (RegionSpeech.NeedsHolder(to, message) is { } home && (await holders.Known()).HolderOf(home) != region)
+            {
+                // This region may only not have heard of the takeover yet.
+                var why = $"{directory.Self} does not know {region} as the holder of the buddy jobs of {home}.";
+                return codec.Encode(new Refused(RefusalCode.RegionUnreachable, why));
+            }
+
             // What came to nothing here is a failure there, and its reason is told.
-            var reply = await gateway.Ask(to, message, cancel);
+            var reply = await holders.Direct.Ask(to, message, cancel);
             return reply is Unanswered silent ? throw new IOException(silent.Why) : codec.Encode(reply);
         }
 

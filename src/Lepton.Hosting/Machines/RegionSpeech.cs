@@ -58,10 +58,23 @@ internal static class RegionSpeech
         [typeof(RegionBeat)] = (m, speaker) => ((RegionBeat)m).Summary.Region == speaker,
 
         // The owner of a task to the region that runs it.
-        [typeof(KeepRoom)] = (m, speaker) => ((KeepRoom)m).Task.Owner == speaker,
-        [typeof(GuestOffer)] = (m, speaker) => ((GuestOffer)m).Attempt.Task.Owner == speaker,
-        [typeof(GuestStop)] = (m, speaker) => ((GuestStop)m).Attempt.Task.Owner == speaker,
-        [typeof(StillHeld)] = (m, speaker) => ((StillHeld)m).Attempt.Task.Owner == speaker,
+        [typeof(KeepRoom)] = (m, speaker) => MayOwn(((KeepRoom)m).Task, speaker),
+        [typeof(GuestOffer)] = (m, speaker) => MayOwn(((GuestOffer)m).Attempt.Task, speaker),
+        [typeof(GuestStop)] = (m, speaker) => MayOwn(((GuestStop)m).Attempt.Task, speaker),
+        [typeof(StillHeld)] = (m, speaker) => MayOwn(((StillHeld)m).Attempt.Task, speaker),
+
+        // Epochs decide who holds buddy jobs. See also NeedsHolder.
+        [typeof(WishHolding)] = (m, speaker) => ((WishHolding)m).By == speaker,
+        [typeof(TellHolding)] = (m, speaker) => ((TellHolding)m).Holding.Holder == speaker,
+        [typeof(OpenMirror)] = (m, speaker) => ((OpenMirror)m).Holding.Holder == speaker,
+        [typeof(RenewBuddyLease)] = (m, speaker) => ((RenewBuddyLease)m).Region == speaker,
+        [typeof(ShipRows)] = Anybody,
+        [typeof(FetchFiles)] = Anybody,
+        [typeof(KeepFiles)] = Anybody,
+        [typeof(AskSummary)] = Anybody,
+        [typeof(DescribeMirror)] = Anybody,
+        [typeof(Evacuate)] = Anybody,
+        [typeof(ForceHolding)] = Anybody,
 
         // And back. An attempt that had no node can only have failed to begin.
         [typeof(StillWanted)] = (m, speaker) => ((StillWanted)m).Holder == speaker,
@@ -88,7 +101,23 @@ internal static class RegionSpeech
     /// <summary>A witness votes. Whose keys count and what opens secrets is no business of its machine.</summary>
     public static bool IsForWitness(Message message) =>
         message is not (AskKeys or ShareKeys or AskSecrets or ShareSecrets)
-            and not (DefineService or DescribeService or CompareService);
+            and not (DefineService or DescribeService or CompareService)
+            and not (WishHolding or TellHolding or OpenMirror or RenewBuddyLease or KeepFiles or Evacuate or ForceHolding);
+
+    /// <summary>The region whose buddy jobs the speaker must hold to say this; null: it need hold none.</summary>
+    public static RegionId? NeedsHolder(Address to, Message message) => message switch
+    {
+        ShipRows or FetchFiles => new RegionId(to.Key),
+        KeepRoom room => HomeOf(room.Task),
+        GuestOffer offer => HomeOf(offer.Attempt.Task),
+        GuestStop stop => HomeOf(stop.Attempt.Task),
+        StillHeld held => HomeOf(held.Attempt.Task),
+        _ => null,
+    };
+
+    private static RegionId? HomeOf(TaskId task) => task.IsBuddy() ? task.Owner : null;
+
+    private static bool MayOwn(TaskId task, RegionId speaker) => task.IsBuddy() || task.Owner == speaker;
 
     private static bool Anybody(Message message, RegionId speaker) => true;
 }

@@ -88,7 +88,8 @@ internal sealed class NamedArtifacts
     {
         var named = new NamedArtifacts(peek);
         var (liveJobs, withGangs) = (named._liveJobs, new HashSet<JobId>());
-        await foreach (var record in scan("job/"))
+        var mirrors = await scan(MirrorRow.Prefix).Select(record => ((MirrorRow)record.Value.Row).Home).ToListAsync(cancel);
+        await foreach (var record in WithMirrors("job/"))
         {
             if (record.Value.Row is not JobRow job) continue;
             var isLive = job.Index.Live || job.IsKept;
@@ -115,18 +116,22 @@ internal sealed class NamedArtifacts
             }
         }
 
-        await foreach (var record in scan("task/"))
+        await foreach (var record in WithMirrors("task/"))
         {
             if (record.Value.Row is not TaskRow task) continue;
             var standing = Standing(task.Index.Live || liveJobs.Contains(task.Task.Job));
             await named.Add(task.Run, standing, cancel);
             var sets = task.CheckpointsNewestFirst().Distinct().Take(KeptCheckpoint.SetsKept);
             if (withGangs.Contains(task.Task.Job)) sets = sets.Union(CheckpointStep.Of(task).Select(s => s.Reference));
+            sets = sets.Union(task.CopiedCheckpoints.OrEmpty().Select(set => set.Reference));
             foreach (var set in sets) await named.AddCheckpoint(set, standing, cancel);
             foreach (var attempt in task.Attempts.OrEmpty()) await named.Add(attempt.End, standing, cancel);
         }
 
         return named;
+
+        IAsyncEnumerable<StoredRecord> WithMirrors(string kind) => mirrors.Select(BuddyJobs.MirrorOf).Prepend("")
+            .ToAsyncEnumerable().SelectMany(prefix => scan(prefix + kind));
     }
 
     /// <summary>What one run reads: inputs, files, outputs of others, and the checkpoint that it goes on from.</summary>

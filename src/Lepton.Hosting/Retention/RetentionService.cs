@@ -1,6 +1,8 @@
 using Lepton.Contracts;
+using Lepton.Model;
 using Microsoft.Extensions.Hosting;
 using Microsoft.Extensions.Logging;
+using Orleans;
 
 namespace Lepton.Hosting;
 
@@ -14,7 +16,8 @@ internal sealed partial class RetentionService(
     RegionArtifacts? artifacts = null,
     IRegionDuty? duty = null,
     BroughtContent? brought = null,
-    PeerClaims? peers = null) : BackgroundService
+    PeerClaims? peers = null,
+    IGrainFactory? grains = null, RegionDirectory? directory = null) : BackgroundService
 {
     /// <summary>One sweep: rows first, so that nothing names the logs and artifacts that go with them.</summary>
     internal async Task<(int Rows, int Logs, int Artifacts)> Sweep(CancellationToken cancel)
@@ -22,7 +25,7 @@ internal sealed partial class RetentionService(
         using var gate = store is SqliteRegionStore file ? SweepGate.Try(file.Path) : null;
         if (gate is null && store is SqliteRegionStore) return (0, 0, 0);       // a backup takes what the rows name: the next sweep is soon enough
         var now = time.GetUtcNow();
-        var rows = await new RowSweep(store, options).Run(now, cancel);
+        var rows = await new RowSweep(store, options) { Held = await Held(cancel) }.Run(now, cancel);
         Task<FleetClaims>? claims = null;
         Task<FleetClaims> Others() => claims ??= peers?.Ask(cancel) ?? Task.FromResult(FleetClaims.None);
         var goneLogs = logs is null ? 0 : await new LogSweep(logs, store, options) { Others = Others }.Run(now, cancel);
@@ -46,7 +49,8 @@ internal sealed partial class RetentionService(
                 var (rows, goneLogs, goneArtifacts) = await Task.Run(() => Sweep(stoppingToken), stoppingToken);
                 if (rows + goneLogs + goneArtifacts > 0) LogSwept(rows, goneLogs, goneArtifacts);
             }
-            catch (Exception e) when (e is StoreUnavailableException or IOException or UnauthorizedAccessException)
+            catch (Exception e) when (e is StoreUnavailableException or IOException or UnauthorizedAccessException
+                or RowsRefusedException)
             {
                 LogFailed(e.Message, options.SweepEvery);
             }
@@ -55,6 +59,15 @@ internal sealed partial class RetentionService(
                 return;
             }
         }
+    }
+
+    private async Task<Dictionary<RegionId, IRegionStore>> Held(CancellationToken cancel)
+    {
+        if (grains is null || directory?.Self is not { } self) return [];
+        var mirrors = await store.Scan(new RowScan(MirrorRow.Prefix, false), cancel).ToListAsync(cancel);
+        return mirrors.Select(record => (MirrorRow)record.Value.Row)
+            .Where(mirror => mirror.HeldSince(self) != Epoch.None)
+            .ToDictionary(m => m.Home, IRegionStore (m) => new HeldRows(store, grains, self, m.Home, m.HeldSince(self)));
     }
 
     private static async ValueTask<bool> Next(PeriodicTimer timer, CancellationToken cancel)

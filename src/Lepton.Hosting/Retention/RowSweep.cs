@@ -13,19 +13,34 @@ internal sealed class RowSweep(IRegionStore store, RetentionOptions options)
 
     private static readonly string[] Ended = [nameof(JobPhase.Succeeded), nameof(JobPhase.Failed), nameof(JobPhase.Cancelled), HeldKeyRow.Phase];
 
+    /// <summary>By home, the stores of the buddy jobs that this region holds. A buddy deletes what its holder does.</summary>
+    public IReadOnlyDictionary<RegionId, IRegionStore> Held { get; init; } = new Dictionary<RegionId, IRegionStore>();
+
     /// <summary>How many rows went.</summary>
     public async Task<int> Run(DateTimeOffset now, CancellationToken cancel)
     {
         var removed = await PurgeAll("guest/", now - options.Guests, cancel);
         removed += await PurgeAll(AuditRow.Prefix, await Oldest(AuditRow.Prefix, now - options.Audit, options.MaxAuditEntries, cancel), cancel);
         removed += await PurgeAll(EventRow.Prefix, await Oldest(EventRow.Prefix, now - options.Jobs, options.MostEvents, cancel), cancel);
-        var before = now - options.Jobs;
+        removed += await RemoveJobs(null, now - options.Jobs, cancel);
+        foreach (var (home, rows) in Held) removed += await new RowSweep(rows, options).RemoveJobs(home, now - options.Jobs, cancel);
+        return removed;
+    }
+
+    /// <param name="home">The region whose buddy jobs go; null: the plain jobs do.</param>
+    private async Task<int> RemoveJobs(RegionId? home, DateTimeOffset before, CancellationToken cancel)
+    {
+        var removed = 0;
         string? after = null;
         do
         {
             var ended = new RowList("job/", Ended, null, false, options.RowsPerBatch, after, before) { WithoutTotal = true };
             var page = await store.List(ended, cancel);
-            foreach (var record in page.Records) removed += await RemoveJob(record, before, cancel);
+            foreach (var record in page.Records.Where(record => BuddyJobs.HomeOfRow(record.Key) == home))
+            {
+                removed += await RemoveJob(record, before, cancel);
+            }
+
             after = page.Next;
         }
         while (after is not null);

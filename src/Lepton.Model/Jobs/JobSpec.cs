@@ -47,6 +47,9 @@ public sealed record JobSpec
     /// <summary>The part of a service's <see cref="Source"/> whose change makes a new revision.</summary>
     [Id(26)] internal string? RevisionText { get; init; }
 
+    /// <summary>Whether it asks for a copy in a second region; null: as the file of its region says.</summary>
+    [Id(27)] internal bool? WantsBuddy { get; init; }
+
     public int TaskCount => Groups.IsDefaultOrEmpty ? 0 : Groups[^1].End;
 
     /// <summary>

@@ -15,6 +15,7 @@ public enum ActorKind
     Access,
     Vault,
     Service,
+    Mirror,
 }
 
 /// <summary>

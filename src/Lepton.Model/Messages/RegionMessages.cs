@@ -54,6 +54,9 @@ public sealed record TaskWaits(
 
     /// <summary>How many of its newest attempts in a row have built an environment.</summary>
     [Id(10)] internal int Setups { get; init; }
+
+    /// <summary>See <see cref="TaskRow.CopiedCheckpoints"/>.</summary>
+    [Id(11)] internal ImmutableArray<CheckpointStep> Copied { get; init; }
 }
 
 /// <summary>Task to its region: I am over.</summary>

@@ -45,7 +45,14 @@ public sealed record LeadOn(
     [property: Id(0)] Epoch Term,
     [property: Id(1)] RegionId Leader,
     [property: Id(2)] VoterList Voters,
-    [property: Id(3)] PlanNumber Target) : Message;
+    [property: Id(3)] PlanNumber Target) : Message
+{
+    /// <summary>The holdings that it proposes; null: no region has buddies.</summary>
+    [Id(4)] internal HolderTable? Holders { get; init; }
+
+    /// <summary>The holdings that count.</summary>
+    [Id(5)] internal ImmutableArray<Holding> Held { get; init; }
+}
 
 /// <summary>Who elects the coordinator. A later list differs from the one before it by at most one region.</summary>
 /// <param name="Term">The term of the leader that made it; none: every region's own configuration did.</param>
@@ -86,4 +93,11 @@ public sealed record SeatWord(
     [property: Id(3)] VoterList Voters,
     [property: Id(4)] PlanNumber Target,
     [property: Id(5)] bool HearsLeader,
-    [property: Id(6)] bool MayVote) : Reply;
+    [property: Id(6)] bool MayVote) : Reply
+{
+    /// <summary>See <see cref="SeatRow.Holders"/>.</summary>
+    [Id(7)] internal HolderTable? Holders { get; init; }
+
+    /// <summary>See <see cref="SeatRow.Held"/>.</summary>
+    [Id(8)] internal ImmutableArray<Holding> Held { get; init; }
+}

@@ -29,6 +29,9 @@ public sealed record Dispatch(
 
     /// <summary>Numbers of attempts up to this one may have been used by a newer store.</summary>
     [Id(30)] public int AttemptsBehind { get; init; }
+
+    /// <summary>Of a buddy job, the epoch since which the sender holds it.</summary>
+    [Id(31)] internal Epoch HeldSince { get; init; }
 }
 
 [GenerateSerializer, Immutable, Alias("Dispatched")]

@@ -139,6 +139,21 @@ public sealed record RegionSettings
     /// <summary>How long an ended job is kept; null: no retention runs.</summary>
     [Id(101)] internal TimeSpan? JobRetention { get; init; }
 
+    /// <summary>The regions that may keep a copy of this one's jobs, best first.</summary>
+    [Id(110)] internal ImmutableArray<RegionId> Buddies { get; init; }
+
+    /// <summary>For a stand-in, the epoch since which it holds the buddy jobs; none: this is the region itself.</summary>
+    [Id(111)] internal Epoch StandsInSince { get; init; }
+
+    /// <summary>With fewer voters the loss of any one would leave no majority, and stop the jobs.</summary>
+    internal const int VotersForBuddies = 3;
+
+    /// <summary>A buddy takes over from a holder that has been silent for this long.</summary>
+    internal TimeSpan TakeoverAfter => NodeLease > RegionBeatEvery * 9 ? NodeLease : RegionBeatEvery * 9;
+
+    /// <summary>A holder goes on alone when its buddy has been silent for this long.</summary>
+    internal TimeSpan AloneAfter => TakeoverAfter / 3;
+
     /// <summary>Everybody who votes, by name.</summary>
     public ImmutableArray<RegionId> Voters => [.. Fleet.Concat(Witnesses).Distinct().Order()];
 

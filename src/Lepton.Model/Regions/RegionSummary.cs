@@ -54,6 +54,9 @@ public sealed record RegionSummary(
     /// if the silo does not report them, or they are too many.
     /// </summary>
     [Id(32)] internal ImmutableArray<string> OpenQueues { get; init; }
+
+    /// <summary>The buddies that its region file names.</summary>
+    [Id(33)] internal ImmutableArray<RegionId> Buddies { get; init; }
 }
 
 /// <summary>All devices of a region that look the same to a task. Free: on ready nodes, healthy.</summary>

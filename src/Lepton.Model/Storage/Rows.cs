@@ -205,6 +205,9 @@ public sealed record Grant(
 
     /// <summary>The service of <see cref="Tenant"/> that the attempt is a replica of; null: it is none.</summary>
     [Id(34)] internal string? Service { get; init; }
+
+    /// <summary>How long the attempt of a buddy job may go on without a lease.</summary>
+    [Id(35)] internal TimeSpan DisconnectFor { get; init; }
 }
 
 /// <summary>A node: what it has and every grant it has given and not got back.</summary>
@@ -316,6 +319,9 @@ public sealed record RegionRow : Row
     /// <summary>The long leases that other regions hold for this region's tasks.</summary>
     [Id(8)] public ImmutableArray<LeasePromise> Promises { get; init; } = [];
 
+    /// <summary>The leases under which it runs buddy jobs. They are stored, so that a restart gains no time.</summary>
+    [Id(9)] internal ImmutableArray<BuddyLease> BuddyLeases { get; init; }
+
     /// <summary>Epochs and attempts left out when the store has gone back: nobody counts what was used since.</summary>
     public const int Skipped = 1_000;
 
@@ -371,6 +377,12 @@ public sealed record SeatRow : Row
 
     /// <summary>The newest plan that counts, as far as it was told.</summary>
     [Id(7)] public PlanNumber Target { get; init; }
+
+    /// <summary>The newest holdings that a leader has proposed; null: none.</summary>
+    [Id(8)] internal HolderTable? Holders { get; init; }
+
+    /// <summary>The holdings that are known to count.</summary>
+    [Id(9)] internal ImmutableArray<Holding> Held { get; init; }
 
     public override string Key => KeyOf(Region);
 

@@ -110,6 +110,12 @@ public sealed record TaskRow : Row
     /// <summary>It has failed because its set-up fails everywhere.</summary>
     [Id(21)] public bool HasFailedSetup { get; init; }
 
+    /// <summary>Of a buddy job, the checkpoints that are in two regions, newest first.</summary>
+    [Id(22)] internal ImmutableArray<CheckpointStep> CopiedCheckpoints { get; init; }
+
+    /// <summary>Of a buddy job, the holder that counts <see cref="RegionEpoch"/>: since when it holds.</summary>
+    [Id(23)] internal Epoch HeldSince { get; init; }
+
     /// <summary>Attempts a record keeps; older ones are dropped, the count goes on.</summary>
     public const int AttemptsKept = 20;
 

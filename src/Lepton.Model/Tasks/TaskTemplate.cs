@@ -146,6 +146,9 @@ public sealed record TaskTemplate
 
     /// <summary>The service that the task is a replica of; null: it is none.</summary>
     [Id(160)] public ReplicaSpec? Replica { get; init; }
+
+    /// <summary>The task is of a buddy job, so the region that runs it must follow the job's holder.</summary>
+    [Id(170)] internal bool HasBuddy { get; init; }
 }
 
 /// <summary>One input of a job: where it lies decides where tasks on it run best.</summary>

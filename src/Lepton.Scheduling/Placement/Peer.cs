@@ -62,7 +62,7 @@ internal sealed class Peer(RegionId region, double? roundTripMs = null)
         if (Summary is not null && (summary.RegionEpoch, summary.Sequence).CompareTo((Summary.RegionEpoch, Summary.Sequence)) <= 0) return false;
         var news = Summary is null || Summary with { Sequence = summary.Sequence, At = summary.At, NodeSizes = summary.NodeSizes, Devices = summary.Devices, Labels = summary.Labels, Prices = summary.Prices, Isolations = summary.Isolations, Yields = summary.Yields,
                 Abilities = summary.Abilities, NodeAbilities = summary.NodeAbilities,
-                OpenQueues = summary.OpenQueues } != summary
+                OpenQueues = summary.OpenQueues, Buddies = summary.Buddies } != summary
             || !Summary.OpenQueues.AsSpan().SequenceEqual(summary.OpenQueues.AsSpan())
             || !AbilitySets.AreSame(Summary, summary)
             || !Summary.Devices.AsSpan().SequenceEqual(summary.Devices.AsSpan()) || !Summary.Yields.AsSpan().SequenceEqual(summary.Yields.AsSpan())

@@ -55,6 +55,11 @@ internal sealed class Backlog
         Count(spec.Tenant, 1, size);
     }
 
+    public void RemoveBuddyJobs()
+    {
+        foreach (var job in _jobs.Keys.Where(job => job.IsBuddy()).ToList()) Remove(job);
+    }
+
     public void Remove(JobId job)
     {
         if (_jobs.Remove(job, out var known)) Count(known.Team, -1, -known.Bytes);

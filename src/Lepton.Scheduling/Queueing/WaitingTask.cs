@@ -42,10 +42,13 @@ internal sealed record WaitingTask
     /// <summary>How often it may still be stopped for others or moved; null: its spec sets no limit.</summary>
     public int? MovesLeft { get; init; }
 
-    public string? RestoreFrom { get; init; }
+    public string? RestoreFrom { get; set; }
 
     /// <summary>The checkpoints of a gang member, newest first; unset for other tasks.</summary>
-    public ImmutableArray<CheckpointStep> Steps { get; init; }
+    public ImmutableArray<CheckpointStep> Steps { get; set; }
+
+    /// <summary>Of a buddy job, the checkpoints that are in two regions, newest first.</summary>
+    public ImmutableArray<CheckpointStep> Copied { get; set; }
 
     /// <summary>Room is kept for it there: it runs there if that region is heard, else anywhere.</summary>
     public RegionId? MoveTo { get; init; }

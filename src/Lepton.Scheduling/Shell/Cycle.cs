@@ -4,7 +4,13 @@ using Lepton.Model;
 namespace Lepton.Scheduling.Shell;
 
 /// <summary>What must be written before a cycle's effects may leave: the key must still have <see cref="ExpectedETag"/>.</summary>
-public sealed record PendingWrite(string Key, long ExpectedETag, StoredMachine Value);
+public sealed record PendingWrite(string Key, long ExpectedETag, StoredMachine Value)
+{
+    /// <summary>
+    /// Rows of other machines that are written in the same batch, whatever their ETags. The machine's own row fences them.
+    /// </summary>
+    internal ImmutableArray<KeptRow> Carried { get; init; } = [];
+}
 
 /// <summary>A message to deliver now; hand its answer to <see cref="MachineShell.Answered"/> with the same number.</summary>
 public readonly record struct OutboundSend(long Number, Address To, Message Body);

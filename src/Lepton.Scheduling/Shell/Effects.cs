@@ -14,6 +14,8 @@ public sealed class Effects
 
     internal List<EventRow> Told { get; } = [];
 
+    internal OrderedDictionary<string, StoredMachine?>? Carried { get; private set; }
+
     internal bool SaveAsked { get; private set; }
 
     internal bool HintAsked { get; private set; }
@@ -63,6 +65,13 @@ public sealed class Effects
     /// <summary>Tell people what has happened, where no stored row says it. May be lost; nothing is decided by it.</summary>
     public void Tell(EventRow happened) => Told.Add(happened);
 
+    /// <summary>Writes another row in one batch with the machine's own; null deletes it.</summary>
+    internal void Carry(string key, StoredMachine? value)
+    {
+        (Carried ??= new(StringComparer.Ordinal))[key] = value;
+        Save();
+    }
+
     internal DateTimeOffset? TakeWake()
     {
         var wake = Wake;
@@ -75,6 +84,7 @@ public sealed class Effects
         Sends.Clear();
         Replies.Clear();
         Told.Clear();
+        Carried?.Clear();
         SaveAsked = false;
         HintAsked = false;
         StartsOver = false;

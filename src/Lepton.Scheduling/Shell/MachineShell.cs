@@ -140,7 +140,21 @@ public sealed class MachineShell(IStateMachine machine, RegionSettings settings)
 
         if (!_effects.SaveAsked && !owesMore) return null;
         var row = machine.Row ?? throw new InvalidOperationException($"{machine.Self} asks to save and has no row.");
-        return new PendingWrite(machine.RowKey, _etag, new StoredMachine(row, [.. _owed.Values]));
+        return new PendingWrite(machine.RowKey, _etag, new StoredMachine(row, [.. _owed.Values]))
+        {
+            Carried = _effects.Carried is { } rows ? [.. rows.Select(one => new KeptRow(one.Key, 0, one.Value))] : [],
+        };
+    }
+
+    /// <summary>Gives the new ETags of the carried rows to those who asked for them. It precedes the commit.</summary>
+    internal void Carried(IReadOnlyList<long> etags)
+    {
+        for (var i = 0; i < _effects.Replies.Count; i++)
+        {
+            if (_effects.Replies[i] is not (var call, RowsKept kept)) continue;
+            var own = kept.Keys.Select(key => etags[_effects.Carried!.IndexOf(key)]);
+            _effects.Replies[i] = (call, kept with { ETags = [.. own] });
+        }
     }
 
     /// <summary>The write is durable (or there was none): what may leave now.</summary>

@@ -5,6 +5,7 @@ using Lepton.Scheduling.Shell;
 using Lepton.Scheduling.StateMachines.Access;
 using Lepton.Scheduling.StateMachines.Coordinators;
 using Lepton.Scheduling.StateMachines.Jobs;
+using Lepton.Scheduling.StateMachines.Mirrors;
 using Lepton.Scheduling.StateMachines.Nodes;
 using Lepton.Scheduling.StateMachines.Regions;
 using Lepton.Scheduling.StateMachines.Seats;
@@ -48,6 +49,10 @@ public static class MachineTable
         {
             WakeRowsAtStart = new RowScan(ServiceRow.Prefix, LiveOnly: true),
         },
+        new(ActorKind.Mirror, ["holding"], (key, settings) => new MirrorMachine(new RegionId(key), settings))
+        {
+            WakeRowsAtStart = new RowScan(MirrorRow.Prefix, LiveOnly: false),
+        },
         new(ActorKind.Job, ["job"], (key, settings) => new JobMachine(Job(key), settings.Region, settings)),
         new(ActorKind.Task, ["task", "guest"], (key, settings) => OfTask(Task(key), settings)),
     ];
@@ -69,6 +74,14 @@ public static class MachineTable
     internal static IEnumerable<Address> WokenEverySecond(RegionSettings settings) =>
         Lines.Where(line => line.WakeEverySecond(settings)).Select(line => line.Of(settings.Region));
 
+    /// <summary>The mirrors that a host wakes every second: its own, and those of which it is holder or buddy.</summary>
+    internal static IEnumerable<Address> Mirrors(RegionSettings settings, ImmutableArray<Holding> known)
+    {
+        var self = settings.Region;
+        var homes = known.OrEmpty().Where(h => h.Home == self || h.Holder == self || h.Buddy == self).Select(h => h.Home);
+        return homes.Union(settings.Buddies.IsDefaultOrEmpty ? [] : [self]).Select(h => BuddyRoutes.Mirror(self, h));
+    }
+
     /// <summary>The machine that lives at an address of the region of these settings.</summary>
     /// <exception cref="ArgumentException">The key is none of its kind.</exception>
     public static IStateMachine Create(Address address, RegionSettings settings) =>
@@ -88,6 +101,7 @@ public static class MachineTable
     /// <exception cref="ArgumentException">No machine has such rows.</exception>
     public static Address AddressOf(string rowKey, RegionId region)
     {
+        if (BuddyJobs.Mirrored(rowKey) is var (home, atHome)) return BuddyRoutes.At(region, AddressOf(atHome, home));
         var slash = rowKey.IndexOf('/', StringComparison.Ordinal);
         if (slash < 0 || !ByRow.TryGetValue(rowKey[..slash], out var line))
         {

@@ -44,6 +44,12 @@ internal static class Replies
         effects.Reply(call, Ack.Done);
     }
 
+    /// <summary>The sender repeats its message, and finds the holder once it knows of it.</summary>
+    public static Refused NotHeld(RegionId home, RegionId here) => new(
+        RefusalCode.RegionUnreachable,
+        $"Region {here} cannot answer for the buddy jobs of {home} now: it does not hold them, or is cut off.",
+        "Ask again in a moment, or at another region. Jobs with durability: region are not affected.");
+
     /// <summary>What a person reads when this answer made an attempt end.</summary>
     public static string TextOf(Address from, Reply reply) => reply switch
     {

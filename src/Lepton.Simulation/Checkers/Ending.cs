@@ -5,15 +5,19 @@ using Lepton.Simulation.World;
 namespace Lepton.Simulation.Checkers;
 
 /// <summary>Rule 4: whether everything accepted has ended and everything taken was given back, and what has not.</summary>
-internal sealed class Ending(VirtualWorld world)
+/// <param name="ofBuddyJobs">Only buddy jobs count, because a region is lost.</param>
+internal sealed class Ending(VirtualWorld world, bool ofBuddyJobs = false)
 {
     public bool IsReached() => !Stuck().Any();
 
     /// <summary>What has not ended, one by one.</summary>
-    public IEnumerable<(string Entity, string Text)> Stuck() => Jobs().Concat(Machines()).Concat(Guests());
+    public IEnumerable<(string Entity, string Text)> Stuck() =>
+        ofBuddyJobs ? Jobs() : Jobs().Concat(Machines()).Concat(Guests());
 
     /// <summary>Tasks that have not ended and should.</summary>
-    public IEnumerable<TaskId> StuckTasks() => Open().Where(job => MustEnd(job) || Dispatched(job).Any()).SelectMany(Unended);
+    public IEnumerable<TaskId> StuckTasks() => Open()
+        .Where(job => (!ofBuddyJobs || job.Id.IsBuddy()) && (MustEnd(job) || Dispatched(job).Any()))
+        .SelectMany(Unended);
 
     /// <summary>Guests whose outcome their owner has not acknowledged.</summary>
     public IEnumerable<(TaskId Task, RegionId Region)> StuckGuests() => world.Silos.SelectMany(silo => silo.Disk.Scan("guest/")
@@ -36,7 +40,7 @@ internal sealed class Ending(VirtualWorld world)
 
     private static bool MustEnd(ClientJob job) => job.Satisfiable || job.CancelAcknowledged;
 
-    private IEnumerable<TaskRow> Dispatched(ClientJob job) => world.SiloOf(job.Id.Owner).Disk.Scan(TaskRow.PrefixOf(job.Id))
+    private IEnumerable<TaskRow> Dispatched(ClientJob job) => world.Rows(job.Id.Owner, TaskRow.PrefixOf(job.Id))
         .Select(record => (TaskRow)record.Value.Row)
         .Where(row => !row.Phase.IsTerminal());
 
@@ -44,7 +48,7 @@ internal sealed class Ending(VirtualWorld world)
     {
         foreach (var job in world.Client.Jobs)
         {
-            if (job.Refused) continue;
+            if (job.Refused || (ofBuddyJobs && !job.Id.IsBuddy())) continue;
             if (!job.Acknowledged)
             {
                 yield return (job.Id.ToString(), $"{job.Id} is neither acknowledged nor refused");

@@ -171,6 +171,10 @@ internal sealed class HardRules(IWorldView world) : IChecker
     {
         if (limit == 0) return;
         var tasks = _running.Values.Select(r => r.Attempt.Task).Where(task => task.Job == run.Attempt.Task.Job).Distinct().ToList();
+
+        // A superseded copy in a silent region is given up while it may still run.
+        tasks.RemoveAll(task => world.Read(task.Owner, TaskRow.KeyOf(task))?.Value.Row
+            is TaskRow { CancelAsked: true, Current.End.Cause: AttemptEndCause.LeaseExpired });
         if (tasks.Count > limit) Violate(run, $"{run.Attempt} runs on {run.Node} as one of {tasks.Count} of its job, which lets {limit} run at a time: {string.Join(", ", tasks)}.");
     }
 

@@ -11,8 +11,13 @@ internal sealed class NewestCheckpoint(IWorldView world) : IChecker
 {
     private readonly Dictionary<(JobId, Epoch, long), int> _gangSteps = [];
 
+    /// <summary>The lease of some region for buddy jobs has ended, so its checkpoints may have been given up.</summary>
+    private bool _hasTakenBack;
+
     public void Observe(SimulationEvent happened)
     {
+        _hasTakenBack |= happened is MessageArrived { Message: HoldingNews news } && news.OtherLeases < news.At
+            && (news.Leases.Length < world.Regions.Count() || news.Leases.Any(lease => lease.Until < news.At));
         if (happened is not RowWritten { Before.Value.Row: TaskRow before, After.Value.Row: TaskRow after }) return;
         if (after.Attempt <= before.Attempt || after.Current is not { } next || before.CheckpointsNewestFirst().FirstOrDefault() is not { } newest)
         {
@@ -31,6 +36,11 @@ internal sealed class NewestCheckpoint(IWorldView world) : IChecker
         }
 
         if (next.RestoredFrom == newest) return;
+
+        // A set that lies only in a lost region gives way to one that was copied.
+        var copied = before.CopiedCheckpoints.OrEmpty().Select(set => set.Reference).ToList();
+        var wentBack = next.RestoredFrom is { } set ? copied.Contains(set) : copied.Count <= 1 || after.Run?.Gang is not null;
+        if (after.Task.IsBuddy() && wentBack && _hasTakenBack) return;
         world.Violate(
             Rules.GoesOnFromCheckpoint,
             $"Attempt {next.Number} of {after.Task} begins with {next.RestoredFrom ?? "nothing"}, and {newest} is kept.",

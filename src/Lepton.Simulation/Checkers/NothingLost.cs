@@ -33,7 +33,7 @@ internal sealed class NothingLost(IWorldView world) : IChecker
                     _acknowledged.Remove(job);
                 }
 
-                foreach (var task in _outcomes.Keys.Where(task => task.Owner == back.Region).ToList())
+                foreach (var task in _outcomes.Keys.Where(task => task.Lessor() == back.Region).ToList())
                 {
                     _outcomes.Remove(task);
                 }

@@ -24,6 +24,9 @@ public static class Rules
     public const string StaysPut = "what must not be stopped is not moved";
     internal const string AbleAgents = "agents get only what they can run";
     internal const string LeasesHold = "leases hold through outages";
+    internal const string OneHolder = "one holder an epoch";
+    internal const string OutputsInTwoRegions = "accepted outputs lie in two regions";
+    internal const string HomesReturn = "regions take their jobs home";
     internal const string ServicesServe = "services keep serving";
     internal const string ServicesSettle = "services settle everywhere";
     public const string NeverThrows = "machines never throw";

@@ -9,6 +9,16 @@ internal abstract record SimulationEvent;
 /// <summary>A row is durable from now on.</summary>
 internal sealed record RowWritten(RegionId Region, StoredRecord? Before, StoredRecord After) : SimulationEvent;
 
+/// <summary>A mirror has written rows of buddy jobs, by their keys in its store.</summary>
+internal sealed record RowsCarried(RegionId Region, MirrorRow By, ImmutableArray<KeptRow> Rows) : SimulationEvent;
+
+/// <summary>A region begins to answer for the buddy jobs of a home, after a start or as a new holder.</summary>
+/// <param name="IsFirst">It is the first time for this activation of the mirror, which is the newest.</param>
+internal sealed record GateOpened(RegionId Region, RegionId Home, bool IsFirst) : SimulationEvent;
+
+/// <summary>A mirror has asked for a holding.</summary>
+internal sealed record HoldingWished(Holding Next) : SimulationEvent;
+
 /// <summary>A region has lost what it wrote since a copy of its store was made.</summary>
 internal sealed record StoreWentBack(RegionId Region) : SimulationEvent;
 

@@ -74,7 +74,9 @@ internal sealed class StaleOrders(IWorldView world) : IChecker
                 break;
             case (TaskRow before, TaskRow after):
                 Grows(before.Attempt, after.Attempt, "attempt", after.Task);
-                Grows(before.RegionEpoch.Value, after.RegionEpoch.Value, "region epoch", after.Task);
+                Grows(before.HeldSince.Value, after.HeldSince.Value, "holding", after.Task);
+                var counted = before.HeldSince == after.HeldSince ? before.RegionEpoch : Epoch.None;
+                Grows(counted.Value, after.RegionEpoch.Value, "region epoch", after.Task);
                 Grows(before.Retries, after.Retries, "retries", after.Task);
                 break;
             case (GuestRow before, GuestRow after):
@@ -130,7 +132,7 @@ internal sealed class StaleOrders(IWorldView world) : IChecker
     private void Started(ProcessStarted started)
     {
         var task = started.Attempt.Task;
-        if (_wentBack.TryGetValue(task.Owner, out var at) && world.Now < at + HeardWithin) return;
+        if (_wentBack.TryGetValue(task.Lessor(), out var at) && world.Now < at + HeardWithin) return;
         if (world.Read(task.Owner, TaskRow.KeyOf(task))?.Value.Row is not TaskRow row)
             world.Violate(Rules.StaleOrders, $"{started.Attempt} starts on {started.Node}; its owner has no row of the task.", task.ToString());
         else if (row.Attempt != started.Attempt.Number || row.Phase.IsTerminal())

@@ -23,6 +23,8 @@ internal sealed class FaultInjector(VirtualWorld world)
     private readonly OutageFaults _outages = new(world);
     private bool _quiet;
 
+    public RegionFaults Regions { get; } = new(world);
+
     public void Start()
     {
         var rates = world.Rates;
@@ -44,6 +46,7 @@ internal sealed class FaultInjector(VirtualWorld world)
         _devices.Start();
         _stores.Start();
         _outages.Start();
+        Regions.Start();
     }
 
     /// <summary>From now on nothing goes wrong, and what is broken is repaired within seconds.</summary>
@@ -56,6 +59,7 @@ internal sealed class FaultInjector(VirtualWorld world)
         _devices.Calm();
         _stores.Calm();
         _outages.Calm();
+        Regions.Calm();
         world.Operator.Calm();
         UpgradeAgents();
         world.Trace.Add(TraceKind.Note, "world", null, "quiet from here on");

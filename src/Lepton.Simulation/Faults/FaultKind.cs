@@ -88,4 +88,22 @@ public enum FaultKind
 
     /// <summary>A paused process goes on.</summary>
     ProcessResumed,
+
+    /// <summary>A region is gone with its store. It is built anew only when the buddy jobs have ended without it.</summary>
+    RegionLost,
+
+    /// <summary>A region reaches no other one for a while.</summary>
+    RegionCutOff,
+
+    /// <summary>A buddy loses its copy of another region's rows.</summary>
+    MirrorEmptied,
+
+    /// <summary>A person wants the buddy jobs of a region held elsewhere, for a while.</summary>
+    RegionEvacuated,
+
+    /// <summary>A stand-in begins to hold the buddy jobs of a region.</summary>
+    JobsTakenOver,
+
+    /// <summary>A region holds its buddy jobs again.</summary>
+    JobsReturned,
 }

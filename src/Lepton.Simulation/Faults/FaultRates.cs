@@ -32,6 +32,13 @@ public sealed record FaultRates
 
     internal TimeSpan? OutageEvery { get; init; }
 
+    /// <summary>This and the next two count only in seeds with buddies.</summary>
+    internal TimeSpan? CutOffEvery { get; init; }
+
+    internal TimeSpan? MirrorEmptiedEvery { get; init; }
+
+    internal TimeSpan? EvacuationEvery { get; init; }
+
     public TimeSpan? PauseEvery { get; init; }
 
     public TimeSpan? DropEvery { get; init; }
@@ -79,6 +86,7 @@ public sealed record FaultRates
     public static FaultRates Draw(ulong seed)
     {
         var chance = SeedStream.For(seed, "fault rates");
+        var regions = SeedStream.For(seed, "region fault rates");
         return new FaultRates
         {
             Loss = Probability(ref chance, 0.002, 0.08),
@@ -104,6 +112,9 @@ public sealed record FaultRates
             ClockOffset = chance.Chance(0.7) ? TimeSpan.FromSeconds(chance.NextDouble() * 20) : TimeSpan.Zero,
             ClockDriftPerMillion = chance.Chance(0.7) ? chance.Next(20_000) : 0,
             OutageEvery = DrawOutages(seed),
+            CutOffEvery = Pause(ref regions, 20, 60),
+            MirrorEmptiedEvery = Pause(ref regions, 10, 60),
+            EvacuationEvery = Pause(ref regions, 5, 40),
             HoldEvery = DrawHolds(seed),
             MoveEvery = DrawMoves(seed),
             FleetChangeEvery = DrawFleetChanges(seed),

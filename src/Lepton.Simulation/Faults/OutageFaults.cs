@@ -35,7 +35,7 @@ internal sealed class OutageFaults(VirtualWorld world)
         if (!silo.Up || silo.PausedUntil > world.Queue.Now) return;
 
         // A store that goes back forgets its promises, which the manual names as a limit.
-        if (world.Rates.StoreGoesBack || _chance.Chance(0.3))
+        if ((world.Rates.StoreGoesBack && world.Buddies?.Doomed is null) || _chance.Chance(0.3))
         {
             world.Count(FaultKind.OutageUnannounced);
             Stop(silo);

@@ -22,6 +22,9 @@ public abstract class Sabotage
     /// <summary>What a machine is handed instead of the message; null = nothing arrives.</summary>
     internal virtual Message? Arriving(Address to, Message message) => message;
 
+    /// <summary>What a sender hears instead of the reply.</summary>
+    internal virtual Reply Answering(Address by, Message sent, Reply reply) => reply;
+
     /// <summary>What is written instead of the row.</summary>
     internal virtual StoredMachine Writing(string key, StoredMachine value) => value;
 

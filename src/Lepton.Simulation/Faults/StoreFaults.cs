@@ -19,7 +19,7 @@ internal sealed class StoreFaults(VirtualWorld world)
 
     public void Start()
     {
-        if (!world.Rates.StoreGoesBack) return;
+        if (!world.Rates.StoreGoesBack || world.Buddies?.Doomed is not null) return;
         _silo = world.Silos[_chance.Next(world.Silos.Length)];
         if (_chance.Chance(0.3)) return;
         world.Queue.After(
@@ -30,25 +30,28 @@ internal sealed class StoreFaults(VirtualWorld world)
     {
         // Two at a time are beyond what seats can bear: a store that forgets, and voters that change meanwhile.
         if (_silo is null || (world.Witness is not null && !world.Operator.IsSettled)) return;
-        world.Count(_copy is null ? FaultKind.StoreEmptied : FaultKind.StoreRestored);
-        var region = _silo.Region;
-        var newest = (_silo.Disk.Read(RegionRow.KeyOf(region))?.Value.Row as RegionRow)?.Epoch ?? Epoch.None;
-        _silo.Crash();
-        _silo.Disk.GoBack(_copy);
-        var stored = _silo.Disk.Read(RegionRow.KeyOf(region))?.Value.Row as RegionRow ?? new RegionRow
-        {
-            Region = region,
-            Epoch = newest,
-        };
+        if (world.Faults.Regions.AllAreProtected) GoBack(world, _silo, _copy);
+    }
+
+    /// <param name="copy">Null: the store is empty.</param>
+    public static void GoBack(VirtualWorld world, Silo silo, DiskCopy? copy)
+    {
+        world.Count(copy is null ? FaultKind.StoreEmptied : FaultKind.StoreRestored);
+        var region = silo.Region;
+        var newest = (silo.Disk.Read(RegionRow.KeyOf(region))?.Value.Row as RegionRow)?.Epoch ?? Epoch.None;
+        silo.Crash();
+        silo.Disk.GoBack(copy);
+        var stored = silo.Disk.Read(RegionRow.KeyOf(region))?.Value.Row as RegionRow
+            ?? new RegionRow { Region = region, Epoch = newest, };
         var behind = stored.Behind(Epoch.None);
-        _silo.Disk.Put(behind);
-        foreach (var node in _silo.Disk.Scan("node/").Select(record => (NodeRow)record.Value.Row).ToList())
+        silo.Disk.Put(behind);
+        foreach (var node in silo.Disk.Scan("node/").Select(record => (NodeRow)record.Value.Row).ToList())
         {
-            _silo.Disk.Put(node.Behind(behind.Epoch));
+            silo.Disk.Put(node.Behind(behind.Epoch));
         }
 
         world.Emit(new StoreWentBack(region));
         world.Client.StoreWentBack(region);
-        world.Faults.RestartLater(_silo);
+        world.Faults.RestartLater(silo);
     }
 }

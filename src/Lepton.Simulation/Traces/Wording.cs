@@ -26,6 +26,7 @@ internal static class Wording
         RegionRow region => $"epoch {region.Epoch}",
         SeatRow seat => $"epoch {seat.Epoch} term {seat.Term} of {seat.Leader?.ToString() ?? "nobody"} voters {seat.Voters}",
         CoordinatorRow coordinator => $"leads in term {coordinator.Term}",
+        MirrorRow mirror => $"{mirror.Holding} copy {mirror.Copy} batch {mirror.Applied} nominee {mirror.Nominee}",
         _ => row.Key,
     };
 
@@ -81,6 +82,11 @@ internal static class Wording
         AskVote m => $"AskVote for {m.Candidate} in term {m.Term}, voters {m.Voters}",
         LeadOn m => $"LeadOn {m.Leader} in term {m.Term}, voters {m.Voters}",
         SeatWord m => $"SeatWord term {m.Term} of {m.Leader?.ToString() ?? "nobody"}{(m.HearsLeader ? ", heard" : "")}{(m.MayVote ? "" : ", may not vote")}, voters {m.Voters}",
+        WishHolding m => $"WishHolding {m.Next} by {m.By}",
+        OpenMirror m => $"OpenMirror {m.Holding} stream {m.Stream.Number} at {m.Applied}{(m.IsNew ? ", new" : "")}",
+        MirrorOpened m => $"MirrorOpened {m.Standing} at {m.Applied}",
+        ShipRows m => $"ShipRows {m.Stream.Number}.{m.Number} [{string.Join(", ", m.Rows.Select(row => row.Key))}]",
+        BuddyLeaseGiven m => $"BuddyLeaseGiven {m.Lease}",
         _ => Name(message),
     };
 

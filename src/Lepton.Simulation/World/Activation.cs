@@ -1,6 +1,7 @@
 using Lepton.Model;
 using Lepton.Scheduling.Shell;
 using Lepton.Scheduling.StateMachines;
+using Lepton.Scheduling.StateMachines.Mirrors;
 using Lepton.Simulation.Checkers;
 using Lepton.Simulation.Faults;
 using Lepton.Simulation.Traces;
@@ -15,6 +16,13 @@ internal sealed class Activation(Silo silo, Address address)
     private readonly List<(Message Message, Action<Reply> Reply)> _early = [];
     private readonly Dictionary<CallId, Action<Reply>> _callers = [];
     private readonly VirtualWorld _world = silo.World;
+
+    /// <summary>The region whose buddy jobs it belongs to; null: it lives whoever holds those.</summary>
+    private readonly RegionId? _home = BuddyRoutes.HomeOf(address);
+    private MirrorGate? _gate;
+    private MirrorMachine? _mirror;
+    private string _prefix = "";
+    private bool _wasOpen;
     private MachineShell? _shell;
     private bool _pumpAsked;
     private bool _writing;
@@ -29,12 +37,15 @@ internal sealed class Activation(Silo silo, Address address)
     public bool Idle => _shell is { Waiting: 0, Unanswered: 0 } && !_writing && _callers.Count == 0 && _early.Count == 0;
 
     /// <summary>At rest by the newest version of its row: nobody has to wake it until that is written again.</summary>
-    public bool Rests => !_dead && !_writing && _shell is { Rests: true } shell && silo.Disk.Read(shell.Machine.RowKey) is { } stored && !shell.IsBehind(stored.ETag);
+    public bool Rests => !_dead && !_writing && _shell is { Rests: true } shell && silo.Disk.Read(_prefix + shell.Machine.RowKey) is { } stored && !shell.IsBehind(stored.ETag);
 
     public void Load()
     {
         _world.Trace.Add(TraceKind.Activated, address);
-        var machine = _world.Sabotage.Wrap(MachineTable.Create(address, silo.Settings));
+        if (_home is { } home) (_gate, _prefix) = (silo.Buddies.GateOf(home), BuddyJobs.PrefixAt(silo.Region, home));
+        var real = MachineTable.Create(BuddyRoutes.AtHome(address), _gate?.StandIn ?? silo.Settings);
+        _mirror = real as MirrorMachine;
+        var machine = _world.Sabotage.Wrap(real);
         _world.After(silo, silo.Disk.Latency(), () =>
         {
             if (_dead) return;
@@ -44,8 +55,9 @@ internal sealed class Activation(Silo silo, Address address)
                 return;
             }
 
-            var own = silo.Disk.Read(machine.RowKey);
+            var own = silo.Disk.Read(_prefix + machine.RowKey);
             var scans = machine.Scans(own?.Value.Row);
+            scans = [.. scans.Select(scan => scan with { Prefix = BuddyJobs.At(_prefix, scan.Prefix) })];
             if (scans.IsEmpty) Start(machine, own, []);
             else _world.After(silo, silo.Disk.Latency(), () => Start(machine, own, [.. scans.SelectMany(silo.Disk.Scan)]));
         });
@@ -54,7 +66,7 @@ internal sealed class Activation(Silo silo, Address address)
     /// <summary>Woken by what the store says: an activation that is behind it makes place for one that reads.</summary>
     public void Look() => _world.After(silo, silo.Disk.Latency(), () =>
     {
-        if (_dead || _shell is null || silo.Disk.Read(_shell.Machine.RowKey) is not { } stored || !_shell.IsBehind(stored.ETag)) return;
+        if (_dead || _shell is null || silo.Disk.Read(_prefix + _shell.Machine.RowKey) is not { } stored || !_shell.IsBehind(stored.ETag)) return;
         Die("another activation has written the row");
     });
 
@@ -81,14 +93,15 @@ internal sealed class Activation(Silo silo, Address address)
     }
 
     /// <summary>Throws the activation away: its callers learn only that nothing is known.</summary>
-    public void Die(string why)
+    public void Die(string why, Refused? refusal = null)
     {
         if (_dead) return;
         _dead = true;
         _world.Trace.Add(TraceKind.Ended, address, null, why);
         silo.Remove(this);
+        if (_mirror is not null) silo.Buddies.Publish(new RegionId(address.Key), MirrorGate.Closed);
         foreach (var (_, reply) in _early) reply(new Unanswered(why));
-        foreach (var reply in _callers.Values) reply(new Unanswered(why));
+        foreach (var reply in _callers.Values) reply((Reply?)refusal ?? new Unanswered(why));
         _early.Clear();
         _callers.Clear();
     }
@@ -118,6 +131,12 @@ internal sealed class Activation(Silo silo, Address address)
     {
         _pumpAsked = false;
         if (_dead || _writing) return;
+        if (_gate?.Outlasts(silo.Buddies.GateOf(_home!.Value)) == false)
+        {
+            Die("its region has ceased to hold the job");
+            return;
+        }
+
         var now = silo.Now();
         if (!_shell!.HasWork(now.At))
         {
@@ -138,7 +157,13 @@ internal sealed class Activation(Silo silo, Address address)
         if (!ReferenceEquals(value, write.Value)) write = write with { Value = value };
         _writing = true;
         var early = _world.Sabotage.ReleasesBeforeDurable;
-        silo.Disk.Write(silo, write, (result, etag) =>
+        if (_home is { } home && address.Kind != ActorKind.Region)
+        {
+            Keep(home, write);
+            return;
+        }
+
+        silo.Disk.Write(silo, write with { Key = _prefix + write.Key }, (result, etag, carried) =>
         {
             if (_dead) return;
             _writing = false;
@@ -149,10 +174,24 @@ internal sealed class Activation(Silo silo, Address address)
             }
 
             if (silo.CrashesHere(FaultKind.CrashAfterWrite)) return;
+            if (carried.Count > 0) _shell.Carried(carried);
             if (early) AskPump();
             else Finish(etag);
         });
         if (early) Finish(write.ExpectedETag + 1);
+    }
+
+    /// <summary>The row of a buddy job is written by the mirror.</summary>
+    private void Keep(RegionId home, PendingWrite write)
+    {
+        var keep = new KeepRows(_gate!.HeldSince, [new KeptRow(write.Key, write.ExpectedETag, write.Value)]);
+        silo.Call(BuddyRoutes.Mirror(silo.Region, home), keep, reply =>
+        {
+            if (_dead) return;
+            _writing = false;
+            if (reply is not RowsKept kept) Die("the mirror has not kept the row", reply as Refused);
+            else if (!silo.CrashesHere(FaultKind.CrashAfterWrite)) Finish(kept.ETags[0]);
+        });
     }
 
     private void Finish(long? etag)
@@ -160,6 +199,13 @@ internal sealed class Activation(Silo silo, Address address)
         Release? release = null;
         if (!Guarded(() => release = _shell!.Commit(etag, silo.Now()))) return;
         release = _world.Sabotage.Leaving(address, release!);
+        if (_mirror?.Gate is { } gate)
+        {
+            var isNewest = !_shell!.IsBehind(silo.Disk.Read(_mirror.RowKey)?.ETag ?? 0);
+            silo.Buddies.Publish(new RegionId(address.Key), gate, isNewest && !_wasOpen);
+            _wasOpen |= gate.OpenUntil != default;
+        }
+
         foreach (var (call, reply) in release.Replies)
         {
             if (!_callers.Remove(call, out var caller)) continue;

@@ -21,6 +21,7 @@ internal sealed partial class Client(VirtualWorld world, int index, SkewedClock 
     {
         Pipelines = world.Seed > FaultRates.PlainSeeds ? new Pipelines(world.Seed) : null,
     };
+    private readonly BuddyWorkload? _buddyJobs = fleet.Buddies is { } plan ? new(world.Seed, fleet, plan) : null;
     private readonly List<ClientJob> _jobs = [];
     private readonly Dictionary<TaskId, Explanation> _explained = [];
     private SeedStream _chance = SeedStream.For(world.Seed, "client");
@@ -55,15 +56,15 @@ internal sealed partial class Client(VirtualWorld world, int index, SkewedClock 
         said($"{task} in {region}: {Wording.Of(reply)}"));
 
     /// <summary>The task's record where it has one; null while it was never dispatched.</summary>
-    public TaskRow? RowOf(TaskId task) => world.SiloOf(task.Owner).Disk.Read(TaskRow.KeyOf(task))?.Value.Row as TaskRow;
+    public TaskRow? RowOf(TaskId task) => world.Read(task.Owner, TaskRow.KeyOf(task))?.Value.Row as TaskRow;
 
-    public JobRow? RowOf(JobId job) => world.SiloOf(job.Owner).Disk.Read(JobRow.KeyOf(job))?.Value.Row as JobRow;
+    public JobRow? RowOf(JobId job) => world.Read(job.Owner, JobRow.KeyOf(job))?.Value.Row as JobRow;
 
     /// <summary>What was acknowledged since the copy is gone, as the person who restored it knows.</summary>
     public void StoreWentBack(RegionId region)
     {
         _wentBack = region;
-        foreach (var job in _jobs.Where(job => job.Id.Owner == region && job.Acknowledged))
+        foreach (var job in _jobs.Where(job => job.Id.Owner == region && !job.Id.IsBuddy() && job.Acknowledged))
         {
             if (RowOf(job.Id) is not { } row) (job.Acknowledged, job.Refused) = (false, true);
             else if (!row.CancelAsked) job.CancelAcknowledged = job.CancelWished = false;
@@ -78,7 +79,7 @@ internal sealed partial class Client(VirtualWorld world, int index, SkewedClock 
         world.After(this, Pause(0.1, 4), SubmitNext);
         var live = _jobs.Where(job => !job.Refused && RowOf(job.Id)?.EndedAt is null && job.Satisfiable).Sum(job => job.Spec.TaskCount);
         if (live >= Patience) return;
-        var next = _workload.Next(Clock.At(world.Queue.Now));
+        var next = _buddyJobs?.Next(Clock.At(world.Queue.Now)) ?? _workload.Next(Clock.At(world.Queue.Now));
         _jobs.Add(next);
         Submit(next);
         if (_chance.Chance(0.12)) world.After(this, Pause(0.05, 8), () => Cancel(next));
@@ -89,7 +90,7 @@ internal sealed partial class Client(VirtualWorld world, int index, SkewedClock 
     {
         switch (reply)
         {
-            case JobAccepted when _wentBack == job.Id.Owner && RowOf(job.Id) is null:
+            case JobAccepted when _wentBack == job.Id.Owner && !job.Id.IsBuddy() && RowOf(job.Id) is null:
                 Submit(job);        // accepted by the store that is gone, and told only now
                 break;
             case JobAccepted:

@@ -24,10 +24,16 @@ internal sealed class Disk(VirtualWorld world, RegionId region)
     private readonly Dictionary<string, StoredRecord> _rows = new(StringComparer.Ordinal);
     private readonly Dictionary<string, long> _written = new(StringComparer.Ordinal);
     private readonly List<InFlight> _inFlight = [];
+
+    /// <summary>The last ETags of deleted rows: a row that is written again never meets an old one.</summary>
+    private readonly Dictionary<string, long> _deleted = new(StringComparer.Ordinal);
     private SeedStream _chance = SeedStream.For(world.Seed, $"disk {region}");
     private long _writes;
 
     public long SlowUntil { get; set; }
+
+    /// <summary>The hashes of the outputs and checkpoints that the region has.</summary>
+    public HashSet<string> Files { get; } = new(StringComparer.Ordinal);
 
     public StoredRecord? Read(string key) => _rows.GetValueOrDefault(key);
 
@@ -69,7 +75,7 @@ internal sealed class Disk(VirtualWorld world, RegionId region)
     }
 
     /// <summary>Writes one row if its version is the expected one. The answer comes later, in the silo, if that still lives.</summary>
-    public void Write(Silo silo, PendingWrite write, Action<WriteResult, long> done)
+    public void Write(Silo silo, PendingWrite write, Action<WriteResult, long, IReadOnlyList<long>> done)
     {
         var flight = new InFlight(write);
         _inFlight.Add(flight);
@@ -95,7 +101,8 @@ internal sealed class Disk(VirtualWorld world, RegionId region)
             }
 
             var etag = write.ExpectedETag + 1;
-            world.After(silo, Latency(), () => done(result, etag));
+            long[] carried = [.. write.Carried.Select(row => Read(row.Key)?.ETag ?? 0)];
+            world.After(silo, Latency(), () => done(result, etag, carried));
         });
     }
 
@@ -126,7 +133,7 @@ internal sealed class Disk(VirtualWorld world, RegionId region)
     }
 
     /// <summary>All rows as they are now.</summary>
-    public DiskCopy Copy() => new([.. All()]);
+    public DiskCopy Copy() => new([.. All()], [.. Files]);
 
     /// <summary>Begins again with what a copy has; null: with nothing.</summary>
     public void GoBack(DiskCopy? copy)
@@ -134,6 +141,8 @@ internal sealed class Disk(VirtualWorld world, RegionId region)
         _rows.Clear();
         _keys.Clear();
         _written.Clear();
+        Files.Clear();
+        Files.UnionWith(copy?.Files ?? []);
         foreach (var record in copy?.Rows ?? [])
         {
             _rows[record.Key] = record;
@@ -168,8 +177,26 @@ internal sealed class Disk(VirtualWorld world, RegionId region)
         _keys.Add(write.Key);
         world.Trace.Add(TraceKind.Written, region.Value, null, after);
         world.Sabotage.Written(this, before, after);
-        world.Emit(new RowWritten(region, before, after));
+        foreach (var row in write.Carried) Carry(row);
+        if (BuddyJobs.Mirrored(write.Key) is null) world.Emit(new RowWritten(region, before, after));
+        if (!write.Carried.IsEmpty) world.Emit(new RowsCarried(region, (MirrorRow)write.Value.Row, write.Carried));
         return true;
+    }
+
+    private void Carry(KeptRow row)
+    {
+        var etag = Math.Max(Read(row.Key)?.ETag ?? 0, _deleted.GetValueOrDefault(row.Key));
+        if (row.Value is null)
+        {
+            _deleted[row.Key] = etag;
+            Forget(row.Key, null);
+            return;
+        }
+
+        _rows[row.Key] = new StoredRecord(row.Key, etag + 1, row.Value);
+        _written[row.Key] = ++_writes;
+        _keys.Add(row.Key);
+        world.Trace.Add(TraceKind.Written, region.Value, null, _rows[row.Key]);
     }
 
     private sealed class InFlight(PendingWrite write)
@@ -179,4 +206,4 @@ internal sealed class Disk(VirtualWorld world, RegionId region)
 }
 
 /// <summary>The rows of a store at one moment.</summary>
-internal sealed record DiskCopy(IReadOnlyList<StoredRecord> Rows);
+internal sealed record DiskCopy(IReadOnlyList<StoredRecord> Rows, IReadOnlyList<string> Files);

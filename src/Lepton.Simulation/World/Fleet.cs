@@ -59,9 +59,9 @@ internal sealed class Fleet
         };
     }
 
-    public ImmutableArray<RegionId> Regions { get; }
+    public ImmutableArray<RegionId> Regions { get; private set; }
 
-    public ImmutableArray<(NodeId Node, Capacity Capacity)> Nodes { get; }
+    public ImmutableArray<(NodeId Node, Capacity Capacity)> Nodes { get; private set; }
 
     public ImmutableArray<QueueSettings> Queues => _settings.Queues;
 
@@ -81,13 +81,25 @@ internal sealed class Fleet
         return percents[chance.Next(percents.Length)];
     }
 
-    public static Fleet Draw(ulong seed)
+    /// <summary>Null: no region has buddies.</summary>
+    public BuddyPlan? Buddies { get; private set; }
+
+    /// <summary>The fleet as a job sees it that must not need a region; null: all of it.</summary>
+    public Fleet Without(RegionId? region)
+    {
+        var rest = (Fleet)MemberwiseClone();
+        (rest.Regions, rest.Nodes) = (Regions.RemoveAll(r => r == region), Nodes.RemoveAll(n => n.Node.Region == region));
+        return rest;
+    }
+
+    public static Fleet Draw(ulong seed, bool withBuddies = false)
     {
         var chance = SeedStream.For(seed, "fleet");
         var nodes = ImmutableArray.CreateBuilder<(NodeId, Capacity)>();
         var regions = ImmutableArray.CreateBuilder<RegionId>();
         string[] names = ["ap-south", "eu-west", "us-east", "us-west"];
         var count = 2 + chance.Next(3);
+        if (withBuddies && count < RegionSettings.VotersForBuddies) count = names.Length;
         for (var r = 0; r < count; r++)
         {
             var region = new RegionId(names[r]);
@@ -103,6 +115,7 @@ internal sealed class Fleet
 
         var policies = SeedStream.For(seed, "policies");
         var fleet = new Fleet(regions.ToImmutable(), nodes.ToImmutable(), DrawRepairPercent(seed), ref policies);
+        if (withBuddies) fleet.Buddies = BuddyPlan.Draw(seed, fleet.Regions);
         var devices = SeedStream.For(seed, "devices");
         if (devices.Chance(0.6))
         {
@@ -222,6 +235,7 @@ internal sealed class Fleet
         return _settings with
         {
             Region = region,
+            Buddies = Buddies?.Buddies.GetValueOrDefault(region) ?? default,
             Prices = new PriceBook(
                 "simulated", [.. s_items.Select(item => new Price(item, dearer * 1_000_000L, null))]),
         };

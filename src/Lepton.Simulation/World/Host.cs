@@ -338,6 +338,14 @@ internal sealed class Host : SimProcess
         var name = shim.Run.Template.Outputs[0];
         var sha256 = new string(IsSpoilt(shim.Attempt) ? 'f' : '0', 60);
         var last = name == Inexact ? shim.Attempt.Task.Index : 0;
-        return new ArtifactRef(name, Node.Region, string.Create(CultureInfo.InvariantCulture, $"{sha256}{last % 10_000:D4}"), 1 + shim.Attempt.Task.Index);
+        sha256 = string.Create(CultureInfo.InvariantCulture, $"{sha256}{last % 10_000:D4}");
+        if (shim.Attempt.Task.IsBuddy())
+        {
+            // Each output has a place of its own. The copies of one task still make the same.
+            sha256 += $"{shim.Attempt.Task.Job}{shim.Run.Template.Group}{shim.Run.IndexInGroup}";
+            _world.SiloOf(Node.Region).Disk.Files.Add(sha256);
+        }
+
+        return new ArtifactRef(name, Node.Region, sha256, 1 + shim.Attempt.Task.Index);
     }
 }

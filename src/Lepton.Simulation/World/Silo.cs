@@ -25,6 +25,7 @@ internal sealed class Silo(VirtualWorld world, int index, RegionSettings setting
     private SeedStream _seeds = SeedStream.For(world.Seed, $"seeds {settings.Region}");
     private DateTimeOffset _nextSweep;
     private OwingRows _owing = new();
+    private BuddyHost? _buddies;
 
     public VirtualWorld World => world;
 
@@ -40,6 +41,8 @@ internal sealed class Silo(VirtualWorld world, int index, RegionSettings setting
     public RegionId Region { get; } = settings.Region;
 
     public Disk Disk => disk;
+
+    public BuddyHost Buddies => _buddies ??= new BuddyHost(this);
 
     public Moment Now() => new(Clock.At(world.Queue.Now), _seeds.NextUInt64());
 
@@ -61,7 +64,9 @@ internal sealed class Silo(VirtualWorld world, int index, RegionSettings setting
     {
         if (!Up) return;
         Settings = File;
-        var living = _directory.Values.Concat(_zombies).Where(activation => MachineTable.FollowsSettings(activation.Address.Kind));
+        var living = _directory.Values.Concat(_zombies).Where(
+            activation => MachineTable.FollowsSettings(activation.Address.Kind)
+                && !BuddyRoutes.IsStandIn(activation.Address.Key));
         foreach (var activation in living.ToList()) Tell(activation);
     }
 
@@ -74,6 +79,7 @@ internal sealed class Silo(VirtualWorld world, int index, RegionSettings setting
         foreach (var zombie in _zombies) zombie.Vanish();
         _directory.Clear();
         _zombies.Clear();
+        Buddies.Reset();
         disk.SiloDied();
         world.Sabotage.SiloDied(disk);
     }
@@ -95,25 +101,39 @@ internal sealed class Silo(VirtualWorld world, int index, RegionSettings setting
         world.Trace.Add(replay ? TraceKind.Replayed : TraceKind.Asked, to, null, message);
         world.Emit(new MessageArrived(to, message, replay));
         if (!replay) world.Faults.Remember(to, message);
-        Find(to).Take(handed, answer =>
+        if (Buddies.Serves(handed, Answer)) return;
+        if (BuddyRoutes.HomeOf(to) is { } home) Buddies.Guard(home, to, handed, then => Find(to).Take(handed, then), Answer);
+        else Find(to).Take(handed, Answer);
+
+        void Answer(Reply answer)
         {
             world.Trace.Add(TraceKind.Answered, to, null, answer);
             world.Emit(new MessageAnswered(to, message, answer));
             reply(answer);
-        });
+        }
     }
 
     /// <summary>A machine of this region tells another one, here or elsewhere.</summary>
     public void Send(Address from, Address to, Message message, Action<Reply> complete)
     {
-        if (to.Region == Region) SendLocal(to, message, complete);
-        else if (!Settings.Voters.Contains(to.Region)) world.After(this, Hop(), () => complete(new Unanswered($"{to.Region} is not configured")));
-        else world.Ask(this, world.SiloOf(to.Region), to, message, RemoteTimeout, complete);
+        if (message is WishHolding wish) world.Emit(new HoldingWished(wish.Next));
+        var route = Buddies.Route(from, to, message);
+        if (route is not { } at) world.After(this, Hop(), () => Answer(Replies.NotHeld(to.Region, Region)));
+        else if (at.Region == Region) SendLocal(at, message, Answer);
+        else if (Settings.Voters.Contains(at.Region)) world.Ask(this, world.SiloOf(at.Region), at, message, RemoteTimeout, Answer);
+        else world.After(this, Hop(), () => Answer(new Unanswered($"{at.Region} is not configured")));
+
+        void Answer(Reply reply) => complete(world.Sabotage.Answering(route ?? to, message, reply));
     }
+
+    /// <summary>A grain calls another one of its silo, and waits for as long as that takes.</summary>
+    public void Call(Address to, Message message, Action<Reply> complete) =>
+        world.After(this, Hop(), () => Find(to).Take(message, reply => world.After(this, Hop(), () => complete(reply))));
 
     /// <summary>True when the machine is at rest.</summary>
     public bool Wake(Address address)
     {
+        if (BuddyRoutes.HomeOf(address) is { } home && Buddies.GateOf(home).OpenUntil == default) return true;
         var activation = Find(address, mayBeZombie: false);
         var rests = activation.Rests;
         activation.Look();
@@ -225,6 +245,9 @@ internal sealed class Silo(VirtualWorld world, int index, RegionSettings setting
 
     private void KeepRegion()
     {
+        Buddies.AskSeat();
+        foreach (var mirror in MachineTable.Mirrors(Settings, Buddies.Known)) Wake(mirror);
+        if (Buddies.HasOpened) (_owing, _nextSweep, Buddies.HasOpened) = (new(), default, false);
         var local = Clock.At(world.Queue.Now);
         if (local >= _nextSweep)
         {

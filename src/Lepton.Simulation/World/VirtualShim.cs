@@ -255,8 +255,9 @@ internal sealed class VirtualShim
         }
 
         var reference = string.Create(
-            System.Globalization.CultureInfo.InvariantCulture, $"{_host.Node.Region}/{Attempt}:{step}");
+            System.Globalization.CultureInfo.InvariantCulture, $"{_host.Node.Region}/{Attempt.ToString().Replace('/', '-')}:{step}");
         var kept = new KeptCheckpoint(reference, _host.Clock.At(_world.Queue.Now), step, 1, 1 << 20);
+        if (Attempt.Task.IsBuddy()) _world.SiloOf(_host.Node.Region).Disk.Files.Add(BuddyFiles.Set(reference).Sha256);
         if (PausedSince is null) _host.Saved(Attempt, kept);
         _world.Queue.After(every.Ticks, () => Save(every, step + 1));
     }

@@ -16,6 +16,7 @@ internal sealed class VirtualWorld : IWorldView
     private readonly int[] _faultCounts = new int[Enum.GetValues<FaultKind>().Length];
     private readonly List<Violation> _violations = [];
     private readonly Fleet _fleet;
+    private readonly AcceptedRows _accepted;
 
     public VirtualWorld(
         ulong seed,
@@ -58,7 +59,9 @@ internal sealed class VirtualWorld : IWorldView
 
         AllSilos = [.. _silos.Values];
         Operator = new Operator(this, fleet);
-        _checkers = checkers(this);
+        Holders = new OneHolder(this);
+        _accepted = new AcceptedRows(this, Holders);
+        _checkers = Buddies is null ? checkers(this) : [Holders, _accepted, .. checkers(this)];
     }
 
     public ulong Seed { get; }
@@ -75,6 +78,11 @@ internal sealed class VirtualWorld : IWorldView
     public ImmutableArray<QueueSettings> Queues { get; }
 
     public double RepairPercent => _fleet.RepairPercent;
+
+    /// <summary>Null: no region has buddies.</summary>
+    public BuddyPlan? Buddies => _fleet.Buddies;
+
+    public OneHolder Holders { get; }
 
     public FaultInjector Faults { get; }
 
@@ -116,6 +124,7 @@ internal sealed class VirtualWorld : IWorldView
     {
         foreach (var silo in Silos) silo.Start();
         foreach (var host in Hosts) host.Start();
+        if (Buddies is { BeginsCalm: true }) AwaitBuddies();
         Client.Start();
         Faults.Start();
     }
@@ -173,9 +182,12 @@ internal sealed class VirtualWorld : IWorldView
 
     TimeSpan IWorldView.Now => TimeSpan.FromTicks(Queue.Now);
 
-    StoredRecord? IWorldView.Read(RegionId region, string key) => _silos[region].Disk.Read(key);
+    /// <summary>The rows of buddy jobs are those that were accepted, whoever holds them.</summary>
+    public StoredRecord? Read(RegionId region, string key) =>
+        BuddyJobs.HomeOfRow(key) is null ? _silos[region].Disk.Read(key) : _accepted.Read(key);
 
-    IEnumerable<StoredRecord> IWorldView.Rows(RegionId region, string prefix) => _silos[region].Disk.Scan(prefix);
+    public IEnumerable<StoredRecord> Rows(RegionId region, string prefix) =>
+        BuddyJobs.HomeOfRow(prefix) is null ? _silos[region].Disk.Scan(prefix) : _accepted.Rows(prefix);
 
     IEnumerable<RegionId> IWorldView.Regions => _fleet.Regions;
 
@@ -186,6 +198,14 @@ internal sealed class VirtualWorld : IWorldView
     ImmutableSortedDictionary<string, string> IWorldView.LabelsOf(NodeId node) => _fleet.LabelsOf(node);
 
     ImmutableArray<Taint> IWorldView.TaintsOf(NodeId node) => _fleet.TaintsOf(node);
+
+    private void AwaitBuddies()
+    {
+        var (rates, bound) = (Rates, Queue.Now + TimeSpan.TicksPerMinute);
+        Rates = FaultRates.None;
+        while (!Faults.Regions.AllAreProtected && Queue.Now < bound) Queue.RunNext();
+        Rates = rates;
+    }
 
     private void Run(SimProcess owner, int life, Action what)
     {

@@ -70,7 +70,7 @@ internal static class JobFields
         .Field("priority", new IntShape(0, 100), d => d.Priority, (d, v) => d with { Priority = v },
             "0 to 100, higher first. Default 50.")
         .Field("durability", DurabilityWords, d => d.Durability, (d, v) => d with { Durability = v },
-            "What an acknowledgement means. region: the job is durable in its owner region.")
+            "buddy: a second region keeps the job and takes it over. Default: buddy if the region names buddies.")
         .Field("after", AfterFields.Shape, d => d.After, (d, v) => d with { After = v }, "Jobs that must end first.")
         .Field(
             "notify",

@@ -11,6 +11,7 @@ internal sealed class Election(RegionId self, RegionSettings settings)
 {
     private readonly Dictionary<RegionId, SeatWord> _words = [];
     private readonly Dictionary<RegionId, DateTimeOffset> _mayVote = [];
+    private readonly HolderDesk _holders = new(settings);
     private Role _role;
     private Epoch _term;
     private DateTimeOffset _next;
@@ -55,6 +56,14 @@ internal sealed class Election(RegionId self, RegionSettings settings)
         (Target, IsTargetKept) = (target, false);
         _words.Clear();
         Lead(now, effects);
+    }
+
+    /// <summary>Proposes another holding to the seats.</summary>
+    public Reply Take(WishHolding wish, Moment now, Effects effects)
+    {
+        if (_holders.Take(wish, now) is { } refusal) return refusal;
+        Lead(now, effects);
+        return Ack.Done;
     }
 
     public void Tick(Moment now, Effects effects)
@@ -157,13 +166,14 @@ internal sealed class Election(RegionId self, RegionSettings settings)
         _words[from] = word;
         if (_words.Keys.Count(Voters.Regions.Contains) < Voters.Majority) return;
         (_role, _lists, _majorityAt) = (Role.Leads, 0, now.At);
+        _holders.Begin(_term, _words.Values);
         Point(_words.Values.Max(vote => vote.Target), now, effects);
     }
 
     private void Lead(Moment now, Effects effects)
     {
         _next = now.At + settings.RegionBeatEvery;
-        Send(new LeadOn(_term, self, Voters, Target), effects);
+        Send(new LeadOn(_term, self, Voters, Target) { Holders = _holders.Proposed, Held = _holders.Held }, effects);
     }
 
     private void HearFollower(RegionId from, SeatWord word, Moment now, Effects effects)
@@ -177,6 +187,13 @@ internal sealed class Election(RegionId self, RegionSettings settings)
         }
 
         if (word.Leader != self) return;        // its file does not name this region
+        if (_holders.Hear(from, word, Voters, now)) Lead(now, effects);
+        if (_holders.TermNeeded(Voters) is { } needed)
+        {
+            Prepare(needed, Voters, now, effects);
+            return;
+        }
+
         _words[from] = word;
         if (word.MayVote && Voters.Regions.Contains(from)) _mayVote[from] = now.At;
         var following = _words.Count(f => Voters.Regions.Contains(f.Key) && f.Value.Voters.Equals(Voters));

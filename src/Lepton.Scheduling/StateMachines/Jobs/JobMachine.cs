@@ -184,7 +184,8 @@ public sealed partial class JobMachine(JobId job, RegionId self, RegionSettings 
 
     private Refused TakenElsewhere() => new(
         RefusalCode.Conflict,
-        $"The idempotency key was used at {_heldKey!.HeldAt:u} for job {_heldKey.HeldFor}, whose residency keeps it out of {self}.",
+        $"The idempotency key was used at {_heldKey!.HeldAt:u} for job {_heldKey.HeldFor}, "
+            + (_heldKey.HeldFor.Owner == self ? "which has a buddy." : $"whose residency keeps it out of {self}."),
         "The spec may have changed between the two requests. Use a new key for a new job.");
 
     private void TakeEnd(TaskEnded ended, CallId call, Moment now, Effects effects)
@@ -232,8 +233,11 @@ public sealed partial class JobMachine(JobId job, RegionId self, RegionSettings 
         if (_row is null || _progress is null) return Unknown();
         foreach (var group in _row.Spec.Groups.Where(g => ended.Groups.Contains(g.Name)))
         {
-            // Most comparisons never run: those that should are asked.
-            var due = group.Compares is null ? Enumerable.Range(group.First, group.Count) : _progress.Wanted().Where(group.Contains);
+            // Most comparisons never run: those that should are asked, and those that may have been cancelled.
+            var due = group.Compares is null
+                ? Enumerable.Range(group.First, group.Count)
+                : _progress.Wanted().Union(_progress.Needless())
+                    .Union(_progress.Accepted.SelectMany(i => _progress.OpenBeside(i))).Where(group.Contains);
             foreach (var index in due)
             {
                 if (_progress.MarkOf(index) != TaskMark.Open) continue;

@@ -26,7 +26,7 @@ internal sealed class LongLease
 
     /// <summary>Whether the attempt may compute until the lease ends.</summary>
     public bool Covers(Grant grant) =>
-        grant.OnDisconnect == DisconnectAction.Run || _order!.Owners.Contains(grant.Attempt.Task.Owner);
+        grant.OnDisconnect == DisconnectAction.Run || _order!.Owners.Contains(grant.Attempt.Task.Lessor());
 
     /// <summary>Notes that the heartbeat is answered with the long lease, and returns its length.</summary>
     public TimeSpan Give(AgentBeat beat, Moment now)

@@ -95,6 +95,30 @@ public sealed partial class NodeMachine
         return Ack.Done;
     }
 
+    /// <summary>The tasks of the region's own buddy jobs have no guest record that could say this.</summary>
+    private Ack OnHomeLease(HomeLease lease, Effects effects)
+    {
+        foreach (var live in _grants.Values)
+        {
+            var (grant, task) = (live.Grant, live.Grant.Attempt.Task);
+            if (live.End is not null || task.Owner != node.Region || !task.IsBuddy()) continue;
+            if (lease.Overdue is not { } overdue)
+            {
+                effects.Send(Address.Of(task), new StillWanted(grant.Attempt, node.Region), SendMode.UntilAnswered);
+            }
+            else if (grant.OnDisconnect == DisconnectAction.Pause && grant.StopAsked is null)
+            {
+                AskToPause(live, effects);
+            }
+            else if (grant.OnDisconnect != DisconnectAction.Run || overdue >= grant.DisconnectFor)
+            {
+                AskToStop(live, AttemptEndCause.LeaseExpired, grant.Grace > settings.NodeLease, effects);
+            }
+        }
+
+        return Ack.Done;
+    }
+
     private static void AskToPause(LiveGrant live, Effects effects)
     {
         if (live.End is not null || live.Grant.PauseAsked) return;

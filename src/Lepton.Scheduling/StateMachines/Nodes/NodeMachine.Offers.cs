@@ -37,6 +37,7 @@ public sealed partial class NodeMachine
             GangPort = PortFor(offer.Run),
             Tenant = offer.Run.Tenant,
             OnDisconnect = offer.Run.Disconnect.Then,
+            DisconnectFor = offer.Attempt.Task.IsBuddy() ? offer.Run.Disconnect.For : default,
             IsPreemptible = template.Preemptible,
             Service = offer.Run.IsSetupOnly ? null : template.Replica?.Service,
         };

@@ -78,6 +78,7 @@ public sealed partial class NodeMachine(NodeId node, RegionSettings settings) : 
             case ExtendLease order: OnExtendLease(order, call, effects); break;
             case AwaitAgent order: effects.Reply(call, OnAwaitAgent(order, now)); break;
             case PauseGuest order: effects.Reply(call, OnPauseGuest(order, effects)); break;
+            case HomeLease lease: effects.Reply(call, OnHomeLease(lease, effects)); break;
             case CutGrace order: effects.Reply(call, OnCutGrace(order, now)); break;
             case DescribeNode: effects.Reply(call, Describe()); break;
             case AskPlace ask: effects.Reply(call, PlaceFor(ask.First)); break;
@@ -104,7 +105,7 @@ public sealed partial class NodeMachine(NodeId node, RegionSettings settings) : 
                 AskToStop(live, AttemptEndCause.Superseded, true, effects);
                 break;
             case StillWanted asked when _grants.TryGetValue(asked.Attempt, out var live) && live.End is null:
-                _resumptions.TakeAnswer(live, reply, effects);
+                if (asked.Resumes) _resumptions.TakeAnswer(live, reply, effects);
                 if (reply is Stale) AskToStop(live, AttemptEndCause.Superseded, true, effects);
                 break;
             case NodeChanged:

@@ -16,7 +16,7 @@ internal sealed class Resumptions(NodeId node, RegionSettings settings)
         // A store that has gone back knows nothing of replacements, which have all stopped after this time.
         if (live.Grant.MayBeOver && now.At < regionBackAt + settings.DelegationTakeBack) return false;
         var attempt = live.Grant.Attempt;
-        if (attempt.Task.Owner == node.Region) return true;
+        if (attempt.Task.Lessor() == node.Region) return true;
         if (live.Grant.StopAsked is not null) return false;
         if (now.At < live.OwnerAgreesUntil) return true;
         if (live.OwnerAskedAt is not null) return false;

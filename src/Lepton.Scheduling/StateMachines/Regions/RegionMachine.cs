@@ -43,6 +43,8 @@ public sealed class RegionMachine : IStateMachine
     private readonly RepairDrains _repairs;
     private readonly PeerContact _contact;
     private readonly PeerLeases _leases;
+    private readonly BuddyLeases _buddyLeases;
+    private readonly HeldJobs _held;
     private readonly Announcement _announcement;
     private readonly OutageEnd _outageEnd;
     private readonly SilentNodes _silent;
@@ -78,6 +80,8 @@ public sealed class RegionMachine : IStateMachine
         _fences = new NodeFences(_books, _gate, _restarts);
         _repairs = new RepairDrains(_books);
         _leases = new PeerLeases(_books);
+        _buddyLeases = new BuddyLeases(_books);
+        _held = new HeldJobs(_books, _buddyLeases);
         _contact = new PeerContact(_books, _summaries, _restarts, _leases);
         _announcement = new Announcement(_books, _leases);
         _outageEnd = new OutageEnd(_books);
@@ -117,6 +121,7 @@ public sealed class RegionMachine : IStateMachine
 
     public ImmutableArray<RowScan> Scans(Row? own) =>
     [
+        new RowScan(MirrorRow.KeyOf(_self), false),
         new RowScan("job/", true),
         new RowScan("task/", false),
         new RowScan("guest/", true),
@@ -128,18 +133,31 @@ public sealed class RegionMachine : IStateMachine
         _tenure.StartedAt = now.At;
         _tenure.Row = _restarts.Begin((RegionRow?)own, scanned.OfType<NodeRow>().Any(), now);
         effects.Save();
-        effects.Send(Address.Seat(_self), new ClaimOwnership(_self, _tenure.Epoch), SendMode.UntilAnswered);
+        var isStandIn = _books.Buddies.IsStandIn;
+        if (!isStandIn) effects.Send(Address.Seat(_self), new ClaimOwnership(_self, _tenure.Epoch), SendMode.UntilAnswered);
         _books.Peers.Restart(now.At);
         _leases.Restore(now);
-        new Restorer(_books, _recounting).Read(scanned, now);
+        new Restorer(_books, _recounting).Read(_held.Restore(scanned), now);
+        _buddyLeases.Restore();
+        _held.RecallLeft(scanned, now);
         _gate.BreakWhatWasCut(effects);
-        _fences.Fence(now, effects);
+
+        // A stand-in has neither seat nor nodes. Its holding is its right to plan.
+        if (isStandIn) Confirm(now, effects);
+        else _fences.Fence(now, effects);
     }
 
     public void Ask(Message message, CallId call, Moment now, Effects effects)
     {
+        if (BuddyRoutes.JobIn(message) is { } job && _books.Buddies.IsAway(job) && message is not AskOverlay)
+        {
+            effects.Reply(call, Replies.NotHeld(_self, _self));
+            return;
+        }
+
         switch (message)
         {
+            case AskSummary: effects.Reply(call, _contact.Summary(now)); return;
             case AskRegion: effects.Reply(call, _summaries.View(now) with { AwaitedNodes = _silent.Awaited }); return;
             case AskPeers: effects.Reply(call, new PeersKnown(_summaries.Peers(now))); return;
             case AskQueues: effects.Reply(call, _queues.Write()); return;
@@ -175,7 +193,12 @@ public sealed class RegionMachine : IStateMachine
             case TaskRuns runs: effects.Reply(call, _tasks.TakeRuns(runs)); break;
             case TaskSaved saved: effects.Reply(call, _tasks.TakeSaved(saved)); break;
             case GangReady ready: _gate.TakeGangReady(ready, call, effects); break;
-            case GuestWaits waits: effects.Reply(call, _tasks.TakeGuest(waits, now, effects)); break;
+            case GuestWaits waits:
+                if (waits.Attempt.Task.IsBuddy()) _buddyLeases.Need(waits.Attempt.Task.Owner, now, effects);
+                effects.Reply(call, _tasks.TakeGuest(waits, now, effects));
+                break;
+            case HoldingNews news: effects.Reply(call, _held.Take(news, now, effects)); break;
+            case TaskCopied copied: effects.Reply(call, _held.Take(copied, now, effects)); break;
             case NodeChanged change: effects.Reply(call, TakeNode(change, now, effects)); break;
             case StoreBehind behind: effects.Reply(call, _restarts.TakeBehind(behind, now, effects)); break;
             case MoveTask move: _moves.Take(move, call, now, effects); break;
@@ -199,6 +222,8 @@ public sealed class RegionMachine : IStateMachine
             case ClaimOwnership claim: TakeSeatAnswer(claim, reply, now, effects); break;
             case Dispatch dispatch: _orders.TakeDispatchAnswer(dispatch, reply, now, effects); break;
             case RegionBeat beat: _contact.TakeBeatAnswer(to.Region, beat, reply, now, effects); break;
+            case AskSummary: _contact.TakeSummary(to.Region, reply, now, effects); break;
+            case RenewBuddyLease renew: _buddyLeases.TakeAnswer(to.Region, renew, reply, now, effects); break;
             case KeepRoom room: _moves.TakeAnswer(room, reply, now, effects); break;
             case AskSeat: _planned.TakeSeatWord(reply, now, effects); break;
             case FenceNode fence: _fences.TakeFence(fence, reply, now, effects); break;
@@ -213,7 +238,12 @@ public sealed class RegionMachine : IStateMachine
     public void Tick(Moment now, Effects effects)
     {
         if (_tenure.Standing != Standing.Confirmed) return;
-        if (_contact.NextBeat <= now.At) _contact.Beat(now, effects);
+        if (_contact.NextBeat <= now.At)
+        {
+            _contact.Beat(now, effects);
+            _buddyLeases.Beat(now, effects);
+        }
+
         if (_recounting.Next <= now.At) _recounting.Recount(now, effects);
         if (_idle.IsDue(now)) _idle.Judge(now, effects);
         if (_announcement.Next <= now.At) _announcement.Look(now, effects);
@@ -246,8 +276,13 @@ public sealed class RegionMachine : IStateMachine
             return;
         }
 
+        Confirm(now, effects);
+    }
+
+    private void Confirm(Moment now, Effects effects)
+    {
         _tenure.Standing = Standing.Confirmed;
-        if (_books.Peers.Known.Any()) _contact.NextBeat = now.At;
+        if (_books.Peers.Known.Any() || _books.Buddies.Leases.Count > 0) _contact.NextBeat = now.At;
         _recounting.Begin(now);
         _agenda.PlanSoon(now, effects);
     }

@@ -1,3 +1,4 @@
+using System.Collections.Immutable;
 using Lepton.Model;
 using Lepton.Scheduling.Shell;
 
@@ -36,6 +37,7 @@ internal sealed class Ballot(RegionId self, RegionSettings settings)
         if (_mayVote) return row;
         _heard.Add(from);
         row = Known(row, word.Term, null, word.Voters, word.Target);     // others voted so, not this one
+        row = WithHolders(row, word.Holders, word.Held);
         if (_heard.Count(row.Voters!.Regions.Contains) >= Needed(row))
         {
             _mayVote = true;
@@ -71,7 +73,7 @@ internal sealed class Ballot(RegionId self, RegionSettings settings)
     {
         if (lead.Term < row.Term) return row;
         _leaderAt = now.At;
-        var next = Known(row, lead.Term, lead.Leader, lead.Voters, lead.Target);
+        var next = WithHolders(Known(row, lead.Term, lead.Leader, lead.Voters, lead.Target), lead.Holders, lead.Held);
         // Region files may have differed before the first election: then the leader's counts.
         if (!next.Voters!.IsNewerThan(lead.Voters) && !next.Voters.Equals(lead.Voters)) next = next with { Voters = lead.Voters };
         if (next.Term == lead.Term) next = next with { Leader = lead.Leader };
@@ -81,7 +83,17 @@ internal sealed class Ballot(RegionId self, RegionSettings settings)
     }
 
     public SeatWord Word(SeatRow row, Moment now) => new(
-        row.Term, row.Leader, row.VotesFrom, row.Voters ?? VoterList.None, row.Target, HearsLeader(now), _mayVote);
+        row.Term, row.Leader, row.VotesFrom, row.Voters ?? VoterList.None, row.Target, HearsLeader(now), _mayVote)
+    {
+        Holders = row.Holders,
+        Held = row.Held,
+    };
+
+    public static SeatRow WithHolders(SeatRow row, HolderTable? proposed, ImmutableArray<Holding> held) => row with
+    {
+        Holders = proposed?.IsNewerThan(row.Holders) == true ? proposed : row.Holders,
+        Held = row.Held.With(held),
+    };
 
     private static SeatRow Known(SeatRow row, Epoch term, RegionId? leader, VoterList voters, PlanNumber target)
     {

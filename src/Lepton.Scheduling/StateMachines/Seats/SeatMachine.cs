@@ -38,6 +38,10 @@ public sealed class SeatMachine(RegionId region, RegionSettings settings) : ISta
                 Replies.BeginAnewIf(take.Settings.IsOtherFleet(settings), take, call, effects);
                 return;
             case AskSeat: break;
+            case TellHolding told:
+                _row = Ballot.WithHolders(_row, null, [told.Holding]);
+                effects.Save();
+                break;
             case PrepareTerm { Candidate: var stranger } when !settings.Fleet.Contains(stranger):
             case AskVote { Candidate: var another } when !settings.Fleet.Contains(another):
             case LeadOn { Leader: var leader } when !settings.Fleet.Contains(leader):

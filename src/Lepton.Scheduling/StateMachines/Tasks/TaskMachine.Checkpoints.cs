@@ -21,5 +21,6 @@ public sealed partial class TaskMachine
         effects.Reply(call, Ack.Done);
         var news = new TaskSaved(kept.Attempt, kept.Checkpoint.SavedAt) { SizeBytes = kept.Checkpoint.SizeBytes };
         effects.Send(Address.Of(self), news, SendMode.Once);
+        _copies.Follow(_row, effects);
     }
 }

@@ -76,6 +76,7 @@ public sealed partial class TaskMachine
             RaisedMemory = outcome.RaisedMemory ?? row.RaisedMemory,
         };
         effects.Save();
+        _copies.Follow(_row, effects);
         if (over)
         {
             Tell(tell, effects);
@@ -95,6 +96,7 @@ public sealed partial class TaskMachine
             RaisedMemory = _row.RaisedMemory,
             Node = node ?? current.Node,
             Setups = ended.SetupsInARow(),
+            Copied = CheckpointCopies.Usable(ended),
         };
         effects.Send(Address.Of(self), waits, SendMode.Owed);
     }

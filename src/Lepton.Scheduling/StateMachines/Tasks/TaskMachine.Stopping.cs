@@ -109,7 +109,7 @@ public sealed partial class TaskMachine
         }
 
         effects.Reply(call, Ack.Done);
-        if (!IsLive || lost.Silent == self || _row!.Current!.Region != lost.Silent) return;
+        if (!IsLive || (lost.Silent == self && !task.IsBuddy()) || _row!.Current!.Region != lost.Silent) return;
         if (lost.Superseded)
         {
             GiveUp(lost.Silent, now, effects);
@@ -132,7 +132,7 @@ public sealed partial class TaskMachine
         var stop = new GuestStop(new AttemptId(task, _row!.Attempt), AttemptEndCause.Cancelled, _force);
         var why = $"Region {silent} does not answer; it stops attempt {_row.Attempt} when it does.";
         EndAttempt(AttemptEnd.Bare(AttemptEndCause.LeaseExpired, why, now.At), null, null, SendMode.Owed, now, effects);
-        effects.Send(Address.Of(task, silent), stop, SendMode.UntilAnswered);
+        if (silent != self) effects.Send(Address.Of(task, silent), stop, SendMode.UntilAnswered);
     }
 
     /// <summary>It waited past its deadline: over before it started, or started again.</summary>

@@ -29,6 +29,7 @@ public sealed partial class TaskMachine(TaskId task, RegionId self, RegionSettin
     private bool _force;
 
     private readonly GangGate _gate = new();
+    private CheckpointCopies _copies;
 
     /// <summary>A stop that must wait until the offer was answered; null: none. A broken gang, never a wish of people.</summary>
     /// <summary>Why it was put off, or its gang stopped; null: it was not.</summary>
@@ -51,6 +52,7 @@ public sealed partial class TaskMachine(TaskId task, RegionId self, RegionSettin
         _restored = IsLive;
         _beganOver = _row is { Phase: var phase } && phase.IsTerminal();
         if (_row is { CancelAsked: true } or { StoppedEarly: not null }) _live = TaskPhase.Stopping;
+        _copies.Follow(_row, effects);
     }
 
     public void Ask(Message message, CallId call, Moment now, Effects effects)
@@ -85,6 +87,7 @@ public sealed partial class TaskMachine(TaskId task, RegionId self, RegionSettin
             case TaskSettled: OnTold(ref _regionTold, effects); break;
             case StillHeld held: OnHeldAnswered(held, to, reply, now, effects); break;
             case JudgeRungs when reply is StopEarly stop: OnStopEarly(stop, effects); break;
+            case KeepFiles: _row = _copies.Take(_row!, reply, effects); break;
             case DescribeJob: OnJobDescribed(reply, effects); break;
             case GangReady ready: _gate.Opened(ready, reply, _row?.Attempt ?? 0, effects); break;
             default: break;         // stops and news: that they arrived is all there is to know
@@ -111,7 +114,8 @@ public sealed partial class TaskMachine(TaskId task, RegionId self, RegionSettin
             return;
         }
 
-        if (_row is { } known && known.RegionEpoch == order.RegionEpoch && known.Order == order.Order)
+        if (_row is { } known
+            && (known.HeldSince, known.RegionEpoch, known.Order) == (order.HeldSince, order.RegionEpoch, order.Order))
         {
             effects.Reply(call, new Dispatched(new AttemptId(task, known.Attempt)));
             return;
@@ -137,6 +141,8 @@ public sealed partial class TaskMachine(TaskId task, RegionId self, RegionSettin
             Run = order.Run,
             RegionEpoch = order.RegionEpoch,
             Order = order.Order,
+            HeldSince = order.HeldSince,
+            CopiedCheckpoints = CheckpointCopies.Before(order.Run, row.CopiedCheckpoints),
         };
         (_live, _placed, _restored, _force, _stopWhy) = (TaskPhase.Leased, false, false, false, null);
         _gate.Close(effects);
@@ -161,9 +167,12 @@ public sealed partial class TaskMachine(TaskId task, RegionId self, RegionSettin
         }
 
         if (_row is not { } row) return null;
-        if (order.RegionEpoch < row.RegionEpoch) return Stale.RegionEpoch(order.RegionEpoch, row.RegionEpoch);
+
+        // Each holder of a buddy job counts the epochs of its region by itself.
+        var sameHolder = order.HeldSince == row.HeldSince;
+        if (sameHolder && order.RegionEpoch < row.RegionEpoch) return Stale.RegionEpoch(order.RegionEpoch, row.RegionEpoch);
         if (row.Phase.IsTerminal()) return new Refused(RefusalCode.AlreadyEnded, $"Task {task} has ended as {row.Phase}.");
-        var sameEpoch = order.RegionEpoch == row.RegionEpoch;
+        var sameEpoch = sameHolder && order.RegionEpoch == row.RegionEpoch;
         if (sameEpoch && order.Order == row.Order) return null;
         if (sameEpoch && order.Order < row.Order) return new Stale("order", order.Order, row.Order);
         if (row.CancelAsked) return new Refused(RefusalCode.AlreadyEnded, $"Task {task} is being cancelled.");

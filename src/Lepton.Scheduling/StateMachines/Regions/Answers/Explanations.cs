@@ -297,12 +297,12 @@ internal sealed class Explanations(
     /// <summary>It was started in a region that is silent: whether it still runs nobody here knows.</summary>
     private Verdict? Unseen(Flight flight, Moment now)
     {
-        if (flight.Region == _self || IsUnstartedElsewhere(flight)) return null;
-        if (_peers.Find(flight.Region) is not { } peer || !_peers.IsSilent(peer, now.At)) return null;
-        var takenBack = _peers.TakeBackAt(peer);
+        if (IsUnstartedElsewhere(flight) || _books.Buddies.SilentSince(flight.Region, now) is not { } heard) return null;
+        var takenBack = _peers.Find(flight.Region) is { } peer ? _peers.TakeBackAt(peer) : now.At;
+        if (flight.Task.IsBuddy() && _books.Buddies.TakeBackAt(flight.Region) is { } at && at > takenBack) takenBack = at;
         return new(
             PendingReason.RegionUnreachable,
-            $"region {flight.Region}, where it was started, is silent for {Wording.Seconds(now.At - peer.HeardAt)}",
+            $"region {flight.Region}, where it was started, is silent for {Wording.Seconds(now.At - heard)}",
             $"wait: if it stays silent, the task is placed again after {Wording.Time(takenBack)}");
     }
 

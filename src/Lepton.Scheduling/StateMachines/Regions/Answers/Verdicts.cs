@@ -71,15 +71,16 @@ internal sealed class Verdicts(
                 $"wait until {Wording.Time(waiting.NotBefore)}");
         }
 
-        var checkpoint = waiting?.Run?.RestoreFrom ?? job?.CheckpointOf(task.Index, waiting);
-        if (_books.SilentHolderOf(checkpoint, now) is { } holder)
+        if (_books.SilentHolderOf(task, waiting, now) is { } holder)
         {
+            var silence = Wording.Seconds(now.At - _books.Buddies.SilentSince(holder, now)!.Value);
             return new(
                 PendingReason.DataNotReady,
-                $"its checkpoint is in region {holder.Region}, which has been silent for "
-                + $"{Wording.Seconds(now.At - holder.HeardAt)}",
-                $"wait until {holder.Region} is back",
-                $"if it is lost for good, give up its checkpoints: lepton region remove {holder.Region} --force");
+                $"its checkpoint is in region {holder}, which has been silent for {silence}",
+                $"wait until {holder} is back",
+                task.IsBuddy() && _books.Buddies.TakeBackAt(holder) is { } at
+                    ? $"if it stays silent, the task resumes from its last copied checkpoint after {Wording.Time(at)}"
+                    : $"if it is lost for good, give up its checkpoints: lepton region remove {holder} --force");
         }
 
         if (job?.IsFull == true)
@@ -92,12 +93,13 @@ internal sealed class Verdicts(
         }
 
         if (elastic.Held(task, now) is { } size) return size;
-        if (waiting?.Run is not null && !_peers.MayStartFor(task.Owner, now.At))
+        if (waiting?.Run is not null && !_books.Buddies.MayStart(task, now))
         {
             var owner = _peers.Find(task.Owner);
             return new(
                 PendingReason.RegionUnreachable,
-                owner is { WasAcked: true }
+                task.IsBuddy() ? $"the holder of the buddy jobs of {task.Owner} has given this region no lease"
+                : owner is { WasAcked: true }
                     ? $"its owner {task.Owner} answered last {Wording.Seconds(now.At - owner.AckedAt)} ago; "
                         + $"limit {Wording.Seconds(_settings.DelegationLease)}"
                     : $"its owner {task.Owner} has not answered since this region started "

@@ -20,6 +20,7 @@ internal sealed class RegionBooks
         Self = self;
         Settings = settings;
         Peers = new PeerBook(settings);
+        Buddies = new BuddyBook(self, settings, Peers);
         Queue = new TaskQueue(settings.Fleet);
         Desk = new QueueDesk(settings.Queues);
         Admission = new Admission(Desk, Ledger);
@@ -51,6 +52,8 @@ internal sealed class RegionBooks
 
     /// <summary>Other regions, by their own word.</summary>
     public PeerBook Peers { get; }
+
+    public BuddyBook Buddies { get; }
 
     /// <summary>What waits.</summary>
     public TaskQueue Queue { get; }
@@ -140,20 +143,28 @@ internal sealed class RegionBooks
         return admitted;
     }
 
-    /// <summary>The silent region that holds this checkpoint, so that no attempt could fetch it; else null.</summary>
-    public Peer? SilentHolderOf(string? checkpoint, Moment now)
+    /// <summary>The silent region that holds a task's checkpoint, so that no attempt could fetch it; else null.</summary>
+    /// <param name="waiting">Null: the task has not run yet.</param>
+    public RegionId? SilentHolderOf(TaskId task, WaitingTask? waiting, Moment now)
     {
+        if (task.IsBuddy()) return Buddies.AwaitedBy(waiting, now);
+        var checkpoint = waiting?.Run?.RestoreFrom ?? Queue.Find(task.Job)?.CheckpointOf(task.Index, waiting);
         if (checkpoint?.LastIndexOf('/') is not (> 0 and var slash)) return null;
         foreach (var peer in Peers.Fleet)
         {
             if (checkpoint.AsSpan(0, slash).SequenceEqual(peer.Region.Value) && Peers.IsSilent(peer, now.At))
             {
-                return peer;
+                return peer.Region;
             }
         }
 
         return null;
     }
+
+    /// <summary>The same for a task whose job is at hand. Most have no checkpoint, and cost no lookup.</summary>
+    public bool AwaitsCheckpoint(QueuedJob job, int index, WaitingTask? waiting, Moment now) =>
+        job.CheckpointOf(index, waiting) is not null
+        && SilentHolderOf(new TaskId(job.Job, index), waiting, now) is not null;
 
     /// <summary>Some node here could hold it if it were empty.</summary>
     public bool CouldEverFitHere(TaskShape shape) => Hopeless.CouldEverFitHere(shape);

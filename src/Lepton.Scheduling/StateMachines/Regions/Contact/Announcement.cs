@@ -27,7 +27,7 @@ internal sealed class Announcement(RegionBooks books, PeerLeases leases)
     /// <summary>Returns true if an announcement has begun, and the other regions are to get a heartbeat now.</summary>
     public bool Take(AnnounceOutage ask, CallId call, Moment now, Effects effects)
     {
-        if (Next is null && books.Flights.Values.Count == 0 && books.Guests.Count == 0)
+        if (Next is null && books.Flights.Values.Count == 0 && books.Guests.Count == 0 && !RunsOwnBuddyJobs())
         {
             effects.Reply(call, new OutageAnnounced(null, [], []));
             return false;
@@ -72,13 +72,24 @@ internal sealed class Announcement(RegionBooks books, PeerLeases leases)
 
     private static DateTimeOffset Later(DateTimeOffset one, DateTimeOffset other) => one > other ? one : other;
 
-    private IEnumerable<RegionId> OwnersOfGuests() => books.Guests.Keys.Select(task => task.Owner).Distinct();
+    /// <summary>The holder of the own buddy jobs must promise to wait, like the owner of a guest.</summary>
+    private IEnumerable<RegionId> OwnersOfGuests() => books.Guests.Keys.Select(task => task.Lessor())
+        .Union(RunsOwnBuddyJobs() ? [BuddyJobs.LessorOf(books.Self)] : []);
 
-    private bool IsUnleased(RegionId owner) => !(books.Peers.Find(owner)?.LongLeaseUntil >= _outage!.Until);
+    private bool RunsOwnBuddyJobs() => books.Buddies.Leases.ContainsKey(books.Self)
+        && books.Ledger.Nodes.Any(node => node.HeldAttempts.Any(attempt => books.Buddies.IsOwn(attempt.Task.Job)));
+
+    private bool IsUnleased(RegionId owner) => !Leased().Contains(owner);
+
+    private IEnumerable<RegionId> Leased() =>
+    [
+        .. books.Peers.Known.Where(peer => peer.LongLeaseUntil >= _outage!.Until).Select(peer => peer.Region),
+        .. books.Buddies.Leases.Where(lease => lease.Value >= _outage!.Until).Select(l => BuddyJobs.LessorOf(l.Key)),
+    ];
 
     private void AskNodes(Effects effects)
     {
-        _owners = [books.Self, .. books.Peers.Known.Select(peer => peer.Region).Where(owner => !IsUnleased(owner))];
+        _owners = [books.Self, .. Leased()];
         _waitingFor.Clear();
         _unleased.Clear();
         foreach (var node in books.Ledger.Nodes.Where(node => node.Phase != NodePhase.Lost))

@@ -30,6 +30,13 @@ internal sealed class PeerContact(RegionBooks books, SummaryWriter summaries, Re
         foreach (var peer in _peers.Fleet)
         {
             var to = peer.Region;
+            if (books.Buddies.IsStandIn)
+            {
+                // A heartbeat would pass for one of the home.
+                effects.Send(Address.Of(to), new AskSummary(), SendMode.Once);
+                continue;
+            }
+
             var told = beat with
             {
                 Remembered = _restarts.RememberedOf(to),
@@ -38,6 +45,7 @@ internal sealed class PeerContact(RegionBooks books, SummaryWriter summaries, Re
             effects.Send(Address.Of(to), leases.AddTo(told, peer, now), SendMode.Once);
         }
 
+        if (books.Buddies.SilentSince(_self, now) is not null) GiveUpCopiesIn(_self, effects);
         _restarts.CompareDelegations(now, effects);
         foreach (var peer in _peers.Known)
         {
@@ -60,18 +68,26 @@ internal sealed class PeerContact(RegionBooks books, SummaryWriter summaries, Re
 
         if (_peers.Hear(beat.Summary, now.At)) _agenda.PlanSoon(now, effects);
         _restarts.Meet(beat.Summary, beat.Remembered, beat.RememberedBefore, now, effects);
-        if (_summaries.Last is null || now.At - _summaries.Last.At > _settings.RegionBeatEvery / 2)
-        {
-            _summaries.Summarise(now);
-        }
-
         var from = beat.Summary.Region;
-        return new RegionBeatReply(_summaries.Last!)
+        return Summary(now) with
         {
             Remembered = _restarts.RememberedOf(from),
             RememberedBefore = _restarts.RememberedBefore(from),
             LongLease = leases.Give(beat, now, effects),
         };
+    }
+
+    public RegionBeatReply Summary(Moment now) => new(
+        _summaries.Last is { } last && now.At - last.At <= _settings.RegionBeatEvery / 2
+            ? last
+            : _summaries.Summarise(now));
+
+    /// <summary>Another region has answered a stand-in.</summary>
+    public void TakeSummary(RegionId region, Reply reply, Moment now, Effects effects)
+    {
+        if (reply is not RegionBeatReply answer || answer.Summary.Region != region) return;
+        if (_peers.Hear(answer.Summary, now.At)) _agenda.PlanSoon(now, effects);
+        _restarts.Meet(answer.Summary, Epoch.None, Epoch.None, now, effects);
     }
 
     public void TakeBeatAnswer(RegionId region, RegionBeat sent, Reply reply, Moment now, Effects effects)
@@ -105,7 +121,7 @@ internal sealed class PeerContact(RegionBooks books, SummaryWriter summaries, Re
         _lostOwners.Add(owner.Region);
         foreach (var (task, guest) in _guests)
         {
-            if (task.Owner != owner.Region || now.At - guest.ToldOwnerLostAt < _settings.NodeLease / 2) continue;
+            if (task.Lessor() != owner.Region || now.At - guest.ToldOwnerLostAt < _settings.NodeLease / 2) continue;
             if (guest is { ToldOwnerLostAt: not null, Run.Disconnect.Then: DisconnectAction.Stop }) continue;
             guest.ToldOwnerLostAt = now.At;
             var lost = new OwnerLost(task) { Overdue = now.At - _peers.LeaseEnd(owner) };
@@ -116,7 +132,7 @@ internal sealed class PeerContact(RegionBooks books, SummaryWriter summaries, Re
     /// <summary>The owner answers again. A guest that ran on may have been replaced meanwhile.</summary>
     private void FindOwner(RegionId owner, Effects effects)
     {
-        foreach (var (task, guest) in _guests.Where(guest => guest.Key.Owner == owner))
+        foreach (var (task, guest) in _guests.Where(guest => guest.Key.Lessor() == owner))
         {
             guest.ToldOwnerLostAt = null;
             if (guest.Run.Disconnect.Then != DisconnectAction.Run) continue;
@@ -144,7 +160,7 @@ internal sealed class PeerContact(RegionBooks books, SummaryWriter summaries, Re
     private void TakeBackFrom(RegionId silent, Moment now, Effects effects)
     {
         var flights = _flights.Values
-            .Where(f => f.Region == silent && !f.TakenBack && f.Attempt > 0)
+            .Where(f => f.Region == silent && !f.TakenBack && f.Attempt > 0 && !f.Task.IsBuddy())
             .OrderBy(f => f.Task);
         foreach (var flight in flights)
         {

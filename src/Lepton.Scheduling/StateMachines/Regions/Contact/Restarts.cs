@@ -79,7 +79,7 @@ internal sealed class Restarts(RegionBooks books, OrderDesk orders)
         if (_met.TryGetValue(other.Region, out var before) && other.RegionEpoch <= before.Epoch) return;
         _met[other.Region] = new Meeting(
             other.RegionEpoch, before?.Epoch ?? _remembered.GetValueOrDefault(other.Region), now.At);
-        if (other.RegionEpoch > _remembered.GetValueOrDefault(other.Region))
+        if (other.RegionEpoch > _remembered.GetValueOrDefault(other.Region) && !books.Buddies.IsStandIn)
         {
             _remembered[other.Region] = other.RegionEpoch;
             effects.Send(

@@ -111,6 +111,7 @@ internal sealed class SummaryWriter(RegionBooks books, RunningWork work)
             Abilities = JobNeeds.All,
             NodeAbilities = _abilities,
             OpenQueues = _desk.OpenQueues,
+            Buddies = _books.Settings.Buddies,
         };
     }
 

@@ -5,6 +5,7 @@ using Lepton.Scheduling.Queueing;
 using Lepton.Scheduling.Shell;
 using Lepton.Scheduling.StateMachines.Jobs;
 using Lepton.Scheduling.StateMachines.Regions.Books;
+using Lepton.Scheduling.StateMachines.Tasks;
 
 namespace Lepton.Scheduling.StateMachines.Regions.Intake;
 
@@ -176,6 +177,7 @@ internal sealed class Restorer(RegionBooks books, Recounting recounting)
                 Retries = row.Retries,
                 Setups = row.SetupsInARow(),
                 RestoreFrom = row.NewestCheckpoint(),
+                Copied = CheckpointCopies.Usable(row),
                 Steps = job.GroupOf(index).Group.Template.IsGang ? CheckpointStep.Of(row) : default,
                 TimesPutOff = row.Attempts.Count(a => a.End?.Cause == AttemptEndCause.Preempted),
                 MovesLeft = MovesLeft(job.GroupOf(index).Group.Template, row),

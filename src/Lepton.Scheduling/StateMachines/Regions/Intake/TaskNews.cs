@@ -96,6 +96,7 @@ internal sealed class TaskNews(RegionBooks books, OrderDesk orders, JobIntake jo
             Retries = waits.Retries,
             RestoreFrom = waits.RestoreFrom,
             Steps = waits.Steps,
+            Copied = waits.Copied,
             Refusals = refusals,
             TimesPutOff = putOff,
             Setups = waits.Setups,

@@ -305,6 +305,7 @@ internal sealed class OrderDesk(RegionBooks books, GangGate gate)
         var order = new Dispatch(run, flight.Region, flight.Node, _tenure.Epoch, flight.Order, after)
         {
             AttemptsBehind = _tenure.Row.AttemptsBehind,
+            HeldSince = !isGuest && task.IsBuddy() ? books.Buddies.HeldSince : Epoch.None,
             Devices = choice.Devices.OrEmpty(),
             ExpectedRun = isSetup ? null : estimate?.Median ?? run.Template.ExpectedRun,
             Foretold = isSetup ? null : books.Foretold.Take(task),
@@ -322,6 +323,11 @@ internal sealed class OrderDesk(RegionBooks books, GangGate gate)
         if (WaitingShape(task) is not { } shape)
         {
             return new Refused(RefusalCode.NotFound, $"Task {task} does not wait in {_self}.");
+        }
+
+        if (!books.Buddies.HasAllOrders && books.Buddies.IsOwn(task.Job))
+        {
+            return new Refused(RefusalCode.NotReady, $"Region {_self} has not heard from the copy of its buddy jobs yet.");
         }
 
         if (_queue.Find(task.Job) is { IsFull: true } job)

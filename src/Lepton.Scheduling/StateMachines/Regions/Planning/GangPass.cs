@@ -184,8 +184,13 @@ internal sealed class GangPass(
     {
         var name = new TaskId(job.Job, first);
         var group = job.GroupOf(first);
-        var (index, before) = _members[0];
-        if (books.SilentHolderOf(job.CheckpointOf(index, before), now) is not null) return false;
+        var before = _members[0].Before;
+        var savers = job.Job.IsBuddy() ? _members.Count : 1;
+        if (_members.Take(savers).Any(member => books.AwaitsCheckpoint(job, member.Index, member.Before, now)))
+        {
+            return false;
+        }
+
         _closed = _refusals.ClosedTo(job.Spec.Queue, job.Spec.Tenant);
 
         // It begins at the end of the pass: who is placed before that sees it only where neighbours are counted.
@@ -273,8 +278,8 @@ internal sealed class GangPass(
 
         // The last member in order speaks for all: by then every other one was seen.
         var gang = guest.Run!.Gang!;
-        var speaks = guest.Task.Index == gang.Members[^1] && _peers.MayStartFor(guest.Task.Owner, now.At);
-        if (!speaks || books.SilentHolderOf(guest.Run.RestoreFrom, now) is not null || !CollectGuests(line, gang, now))
+        var speaks = guest.Task.Index == gang.Members[^1] && books.Buddies.MayStart(guest.Task, now);
+        if (!speaks || books.SilentHolderOf(guest.Task, guest, now) is not null || !CollectGuests(line, gang, now))
         {
             _returns.MaySendBack(guest, queue, now, effects);
             return false;

@@ -185,7 +185,7 @@ internal sealed class QueuePass
             return false;
         }
 
-        if (task.Run is not null && !_peers.MayStartFor(task.Task.Owner, now.At)) return false;
+        if (task.Run is not null && !_books.Buddies.MayStart(task.Task, now)) return false;
         if (task.Run is not null && _returns.SendsBackStranger(task, queue, effects)) return false;
         var job = task.Run is null ? _queue.Find(task.Task.Job)! : null;
         var template = task.Run?.Template ?? job!.GroupOf(task.Task.Index).Group.Template;
@@ -197,7 +197,7 @@ internal sealed class QueuePass
         }
 
         if (job is not null && !MayStart(job, job.GroupOf(task.Task.Index), task.Shape)) return false;
-        if (_books.SilentHolderOf(task.Run?.RestoreFrom ?? job?.CheckpointOf(task.Task.Index, task), now) is not null)
+        if (_books.SilentHolderOf(task.Task, task, now) is not null)
         {
             if (job is null) _returns.MaySendBack(task, queue, now, effects);
             return false;
@@ -238,7 +238,7 @@ internal sealed class QueuePass
             return false;
         }
 
-        if (_books.SilentHolderOf(job.CheckpointOf(index, null), now) is not null) return false;
+        if (_books.AwaitsCheckpoint(job, index, null, now)) return false;
         var beside = group.HasManyCopied ? _near.PlacesBeside(job.Spec.Tenant, job.Job, group.TemplateOf(index)) : "";
         if (beside.Length > 0 && _keptApart.Contains((group.ShapeOf(index), beside))) return false;
         var shape = _neighbours.Among(group.ShapeOf(index), job.Spec.Tenant, job.Job, group.TemplateOf(index));
@@ -256,7 +256,8 @@ internal sealed class QueuePass
     }
 
     private bool MayStart(QueuedJob job, FreshGroup group, TaskShape shape) =>
-        job.MayStart(group, group.Elastic is null || _books.IsAtHome(shape, job.Spec.Queue));
+        (_books.Buddies.HasAllOrders || !job.Job.IsBuddy())
+        && job.MayStart(group, group.Elastic is null || _books.IsAtHome(shape, job.Spec.Queue));
 
     /// <summary>Gives back what is counted for other environments, and finds the task's reservation.</summary>
     private Reservation? RoomOf(TaskShape shape, in Asker asker)

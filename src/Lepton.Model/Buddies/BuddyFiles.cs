@@ -1,0 +1,54 @@
+using System.Collections.Immutable;
+
+namespace Lepton.Model;
+
+/// <summary>Finds the files that the rows and messages of buddy jobs name.</summary>
+internal static class BuddyFiles
+{
+    private const string SetName = "checkpoint";
+
+    /// <summary>The files that must be in two regions before a machine hears the message.</summary>
+    public static ImmutableArray<ArtifactRef> Of(Message message) => message switch
+    {
+        SubmitJob submit => [.. Of(submit.Spec, submit.Job.Owner)],
+        AttemptEnded ended => ended.End.Artifacts.OrEmpty(),
+        _ => [],
+    };
+
+    /// <summary>The files that a write names for the first time.</summary>
+    public static IEnumerable<ArtifactRef> NewIn(KeptRow write) => write.Value?.Row switch
+    {
+        JobRow job when write.ExpectedETag == 0 => Of(job),
+        TaskRow task => (task.Current?.End?.Artifacts.OrEmpty() ?? []).Concat(Copied(task)),
+        _ => [],
+    };
+
+    /// <summary>The files that a new buddy needs with a row.</summary>
+    public static IEnumerable<ArtifactRef> Of(Row? row) => row switch
+    {
+        JobRow job => Of(job.Spec, job.Job.Owner).Concat(job.Spec.Earlier?.Checkpoints.Values.Select(Set) ?? []),
+        TaskRow task => task.Attempts.OrEmpty().SelectMany(a => a.End?.Artifacts.OrEmpty() ?? []).Concat(Copied(task)),
+        _ => [],
+    };
+
+    /// <summary>The index of a checkpoint, from its reference <c>region/sha256</c>. It lists the other files.</summary>
+    public static ArtifactRef Set(string reference)
+    {
+        var slash = reference.LastIndexOf('/');
+        return new(SetName, new RegionId(reference[..Math.Max(0, slash)]), reference[(slash + 1)..], 0)
+        {
+            Listed = 1,
+        };
+    }
+
+    public static bool IsSet(ArtifactRef file) => file is { Name: SetName, Listed: 1 };
+
+    private static IEnumerable<ArtifactRef> Copied(TaskRow task) =>
+        task.CopiedCheckpoints.OrEmpty().Select(set => Set(set.Reference));
+
+    private static IEnumerable<ArtifactRef> Of(JobSpec spec, RegionId owner) =>
+        from input in spec.Groups.SelectMany(g => g.Inputs.OrEmpty().Append(g.Template.Files)).OfType<InputRef>()
+        let sha256 = DataUri.Parse(input.Uri).Sha256
+        where sha256 is not null
+        select new ArtifactRef(input.Uri, input.Region ?? owner, sha256, input.SizeBytes);
+}
