@@ -141,7 +141,7 @@ public sealed partial class HttpLepton
 
     public async Task<string> GetSchemaAsync(string kind, CancellationToken cancel = default)
     {
-        using var response = await _wire.Send(
+        using var response = await Send(
             () => new HttpRequestMessage(HttpMethod.Get, $"api/v1/schema/{Uri.EscapeDataString(kind)}"),
             cancel);
         return await response.Content.ReadAsStringAsync(cancel);

@@ -101,6 +101,8 @@ public sealed partial class HttpLepton
         return request;
     }
 
-    private async Task<string> ServerRegion(CancellationToken cancel) =>
-        _serverRegion ??= (await GetVersionAsync(cancel)).Region;
+    /// <summary>The region for a new key. Where there is a choice, it is one that has just answered.</summary>
+    private async Task<string> ServerRegion(CancellationToken cancel) => Failover is { Others.IsEmpty: false }
+        ? Failover.RecentRegion ?? (await GetVersionAsync(cancel)).Region
+        : _serverRegion ??= (await GetVersionAsync(cancel)).Region;
 }

@@ -63,7 +63,7 @@ public sealed partial class HttpLepton
             .With("offset", read.Offset)
             .With("limit", read.Limit)
             .ToString();
-        using var response = await _wire.Send(() => new HttpRequestMessage(HttpMethod.Get, query), cancel);
+        using var response = await Send(() => new HttpRequestMessage(HttpMethod.Get, query), cancel);
         byte[] bytes;
         try
         {
@@ -106,7 +106,7 @@ public sealed partial class HttpLepton
     private async Task<OutputContent> OpenFile(
         string path, string id, string name, long offset, CancellationToken cancel)
     {
-        var response = await _wire.Send(
+        var response = await Open(
             () =>
             {
                 var request = new HttpRequestMessage(HttpMethod.Get, path);

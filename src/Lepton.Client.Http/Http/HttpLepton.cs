@@ -16,13 +16,12 @@ public sealed partial class HttpLepton(HttpClient http, TimeProvider? time = nul
     private static readonly TimeSpan ConnectTimeout = TimeSpan.FromSeconds(5);
 
     private readonly Retrying _wire = new(http, time ?? TimeProvider.System);
+    private readonly TimeProvider _time = time ?? TimeProvider.System;
 
     /// <summary>With connections of its own.</summary>
     /// <param name="server">For example <c>http://127.0.0.1:8080</c>.</param>
     public HttpLepton(Uri server)
-        : this(NewHttpClient(server))
-    {
-    }
+        : this(NewHttpClient(server)) => FailsOver = true;
 
     /// <summary>With connections of its own, signed in.</summary>
     /// <param name="server">For example <c>https://lepton.example</c>.</param>
@@ -35,6 +34,30 @@ public sealed partial class HttpLepton(HttpClient http, TimeProvider? time = nul
     {
         init => _wire.Token = value;
     }
+
+    /// <summary>
+    /// Whether calls that are safe to repeat go to another region of the fleet while the server does not answer. The
+    /// key goes with them. It is on unless you bring your own <see cref="HttpClient"/>.
+    /// </summary>
+    public bool FailsOver
+    {
+        get => Failover is not null;
+        init => Failover = value ? new Failover(_wire.Http, _time) { Say = line => OnFailover?.Invoke(line) } : null;
+    }
+
+    /// <summary>Gets one line when the client goes to another region. By default it is written to stderr.</summary>
+    public Action<string>? OnFailover { get; init; } = static line => Console.Error.WriteLine($"lepton: {line}");
+
+    internal Failover? Failover { get; init; }
+
+    private AnyRegion? AnyRegion => Failover is null ? null : field ??= new AnyRegion(_wire, Failover, _time);
+
+    /// <remarks>
+    /// A link that breaks is an error. Go on with the id of the last message. With <see cref="FailsOver"/>, a watch
+    /// whose region is lost goes on at another region, and begins there with a snapshot.
+    /// </remarks>
+    public IAsyncEnumerable<WatchMessage> WatchAsync(WatchFilter filter, CancellationToken cancel = default) =>
+        new WatchStream(Open, _wire, Failover).Read(filter, cancel);
 
     /// <summary>An HTTP client for a server: a loopback address is never asked through a proxy.</summary>
     public static HttpClient NewHttpClient(Uri server, TimeSpan? timeout = null) =>
@@ -52,12 +75,19 @@ public sealed partial class HttpLepton(HttpClient http, TimeProvider? time = nul
             Timeout = timeout ?? DefaultTimeout,
         };
 
+    private Task<HttpResponseMessage> Send(Func<HttpRequestMessage> request, CancellationToken cancel) =>
+        AnyRegion?.Send(request, isStream: false, cancel) ?? _wire.Send(request, cancel);
+
+    /// <summary>For an answer whose body may take any time.</summary>
+    private Task<HttpResponseMessage> Open(Func<HttpRequestMessage> request, CancellationToken cancel) =>
+        AnyRegion?.Send(request, isStream: true, cancel) ?? _wire.Send(request, cancel);
+
     private Task<T> Get<T>(string path, JsonTypeInfo<T> type, CancellationToken cancel) =>
         Read(() => new HttpRequestMessage(HttpMethod.Get, path), type, cancel);
 
     private async Task<T> Read<T>(Func<HttpRequestMessage> request, JsonTypeInfo<T> type, CancellationToken cancel)
     {
-        using var response = await _wire.Send(request, cancel);
+        using var response = await Send(request, cancel);
         return await Body(response, type, cancel);
     }
 

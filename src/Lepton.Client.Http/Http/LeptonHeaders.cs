@@ -8,6 +8,12 @@ public static class LeptonHeaders
     /// <summary><c>true</c>: the key had been accepted before; this is the first answer again.</summary>
     public const string IdempotentReplayed = "Idempotent-Replayed";
 
+    /// <summary>The region that answers. Where callers sign in, only they are told.</summary>
+    public const string Region = "Lepton-Region";
+
+    /// <summary>Beside <see cref="Region"/>, the other regions that serve the caller: <c>name=URL, ...</c></summary>
+    public const string OtherRegions = "Lepton-Other-Regions";
+
     public const string LogTask = "Lepton-Task";
     public const string LogTaskState = "Lepton-Task-State";
     public const string LogAttempt = "Lepton-Log-Attempt";

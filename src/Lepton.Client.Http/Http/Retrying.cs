@@ -24,9 +24,23 @@ internal sealed class Retrying(HttpClient http, TimeProvider time)
         set => field = value?.Trim();
     }
 
+    public HttpClient Http => http;
+
     /// <summary>The answer, with a status that means success.</summary>
     /// <exception cref="LeptonException">Refused, unreachable, or not an answer of this API.</exception>
-    public async Task<HttpResponseMessage> Send(Func<HttpRequestMessage> request, CancellationToken cancel)
+    public Task<HttpResponseMessage> Send(Func<HttpRequestMessage> request, CancellationToken cancel) =>
+        SendTo(
+            http.BaseAddress,
+            request,
+            message => http.SendAsync(message, HttpCompletionOption.ResponseHeadersRead, cancel),
+            cancel);
+
+    /// <summary>The same for any server; <paramref name="send"/> takes each try there.</summary>
+    public async Task<HttpResponseMessage> SendTo(
+        Uri? server,
+        Func<HttpRequestMessage> request,
+        Func<HttpRequestMessage, Task<HttpResponseMessage>> send,
+        CancellationToken cancel)
     {
         if (Token?.Any(c => c is < ' ' or > '~') == true)
         {
@@ -43,7 +57,7 @@ internal sealed class Retrying(HttpClient http, TimeProvider time)
             {
                 using var message = request();
                 if (Token is { } token) message.Headers.Authorization = new AuthenticationHeaderValue("Bearer", token);
-                var response = await http.SendAsync(message, HttpCompletionOption.ResponseHeadersRead, cancel);
+                var response = await send(message);
                 if (response is { IsSuccessStatusCode: true } or { StatusCode: HttpStatusCode.SwitchingProtocols })
                     return response;
                 using (response) problem = await ProblemOf(response, cancel);
@@ -56,22 +70,23 @@ internal sealed class Retrying(HttpClient http, TimeProvider time)
             }
             catch (HttpRequestException e)
             {
-                if (attempt >= Tries || e.HttpRequestError is not (HttpRequestError.ResponseEnded or HttpRequestError.Unknown)) throw Unreachable(e);
+                var hasBroken = e.HttpRequestError is HttpRequestError.ResponseEnded or HttpRequestError.Unknown;
+                if (attempt >= Tries || !hasBroken) throw Unreachable(e, server);
                 await Task.Delay(BrokenPause, time, cancel);
             }
             catch (TaskCanceledException e) when (!cancel.IsCancellationRequested)
             {
                 throw LeptonException.Of(
                     ProblemCodes.ServerUnreachable,
-                    $"{http.BaseAddress} did not answer within {http.Timeout.TotalSeconds:0} s.",
+                    $"{server} did not answer within {http.Timeout.TotalSeconds:0} s.",
                     "It may be overloaded. Try again, or ask another region with --server.",
                     inner: e);
             }
         }
     }
 
-    public LeptonException Unreachable(Exception e) =>
-        NoConnection.To(http.BaseAddress, e, Environment.GetEnvironmentVariable(NoConnection.Authorities));
+    public LeptonException Unreachable(Exception e, Uri? server = null) =>
+        NoConnection.To(server ?? http.BaseAddress, e, Environment.GetEnvironmentVariable(NoConnection.Authorities));
 
     private static async Task<LeptonException> ProblemOf(HttpResponseMessage response, CancellationToken cancel)
     {

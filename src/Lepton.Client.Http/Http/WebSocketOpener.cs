@@ -11,10 +11,18 @@ internal sealed class WebSocketOpener(HttpClient http, string? token, TimeProvid
     /// <summary>A session may have begun when its connection breaks, so nothing is repeated.</summary>
     private readonly Retrying _wire = new(http, time) { Token = token, Tries = 1 };
 
+    /// <summary>Sessions open at the region that other calls have found; null: at the given server.</summary>
+    public Failover? Failover { get; init; }
+
     /// <exception cref="LeptonException">The server has refused, or cannot be reached.</exception>
     public async Task<WebSocket> Open(string path, TimeSpan keepAlive, CancellationToken cancel)
     {
-        var answer = await _wire.Send(() => Handshake(path), cancel);
+        var server = Failover?.Current ?? http.BaseAddress!;
+        var answer = await _wire.SendTo(
+            server,
+            () => Handshake(new Uri(server, path)),
+            message => http.SendAsync(message, HttpCompletionOption.ResponseHeadersRead, cancel),
+            cancel);
         if (answer.StatusCode == HttpStatusCode.SwitchingProtocols)
         {
             var options = new WebSocketCreationOptions { KeepAliveInterval = keepAlive };
@@ -24,11 +32,11 @@ internal sealed class WebSocketOpener(HttpClient http, string? token, TimeProvid
         answer.Dispose();
         throw LeptonException.Of(
             ProblemCodes.UnexpectedAnswer,
-            $"{http.BaseAddress} answered {(int)answer.StatusCode} and opened no WebSocket.",
+            $"{server} answered {(int)answer.StatusCode} and opened no WebSocket.",
             "A proxy in between may not pass WebSockets on.");
     }
 
-    private static HttpRequestMessage Handshake(string path) => new(HttpMethod.Get, path)
+    private static HttpRequestMessage Handshake(Uri address) => new(HttpMethod.Get, address)
     {
         Headers =
         {
