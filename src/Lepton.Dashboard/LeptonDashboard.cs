@@ -24,10 +24,17 @@ public static class LeptonDashboard
     /// Serves the pages at <c>/</c>, beside the API. They are open to anyone: what they show of a fleet they ask the API
     /// for.
     /// </summary>
-    public static IEndpointRouteBuilder MapLeptonDashboard(this IEndpointRouteBuilder app)
+    public static IEndpointRouteBuilder MapLeptonDashboard(this IEndpointRouteBuilder app) =>
+        app.MapLeptonDashboard(static _ => []);
+
+    /// <summary>The same in a fleet: while this server is silent, a page may ask which other region lives.</summary>
+    /// <param name="app">The server.</param>
+    /// <param name="otherRegions">Gives the addresses that the sender of a request may know.</param>
+    public static IEndpointRouteBuilder MapLeptonDashboard(
+        this IEndpointRouteBuilder app, Func<HttpContext, IEnumerable<Uri>> otherRegions)
     {
         var files = WebFiles.Embedded;
-        foreach (var page in Pages) Map(page, files.Index);
+        foreach (var page in Pages) Map(page, http => files.Index(http, otherRegions(http)));
         Map("/icon.svg", http => files.Send(http, "icon.svg"));
         Map("/assets/{name}", http => files.Send(http, $"assets/{http.Request.RouteValues["name"]}"));
         return app;

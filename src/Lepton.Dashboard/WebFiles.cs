@@ -20,8 +20,8 @@ internal sealed class WebFiles
     /// it.
     /// </summary>
     private const string Policy =
-        "default-src 'none'; script-src 'self'; style-src 'self'; img-src 'self' data:; connect-src 'self'; "
-        + "base-uri 'none'; form-action 'none'; frame-ancestors 'none'";
+        "default-src 'none'; script-src 'self'; style-src 'self'; img-src 'self' data:; "
+        + "base-uri 'none'; form-action 'none'; frame-ancestors 'none'; connect-src 'self'";
 
     private readonly FrozenDictionary<string, WebFile> _files;
     private readonly byte[] _notBuilt;
@@ -36,9 +36,16 @@ internal sealed class WebFiles
 
     public static WebFiles Embedded { get; } = Read(typeof(WebFiles).Assembly);
 
-    public Task Index(HttpContext http)
+    public Task Index(HttpContext http) => Index(http, []);
+
+    /// <summary>The page may also ask these regions whether they live.</summary>
+    public Task Index(HttpContext http, IEnumerable<Uri> otherRegions)
     {
-        http.Response.Headers.ContentSecurityPolicy = Policy;
+        // Regions on one machine are reached under the name that the browser uses for it.
+        var probes = otherRegions.Select(region => region.Scheme == Uri.UriSchemeHttp
+            ? $" http://{http.Request.Host.Host}:{region.Port}/healthz"
+            : $" https://{region.IdnHost}:{region.Port}/healthz");
+        http.Response.Headers.ContentSecurityPolicy = Policy + string.Concat(probes);
         http.Response.Headers["Referrer-Policy"] = "no-referrer";
         if (_files.ContainsKey("index.html")) return Send(http, "index.html");
         http.Response.ContentType = "text/html; charset=utf-8";

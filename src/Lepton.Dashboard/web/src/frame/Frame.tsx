@@ -4,6 +4,7 @@ import { useFleet } from "../live/watch";
 import { useNow } from "../parts/useNow";
 import { duration } from "../parts/words";
 import { Link, usePath } from "./address";
+import { Elsewhere } from "./Elsewhere";
 import { Help } from "./Help";
 import { Jump } from "./Jump";
 import { Me } from "./Me";
@@ -116,6 +117,7 @@ function Bar({ openJump, openHelp }: { openJump: () => void; openHelp: () => voi
       {isStale && (
         <div className="notice bad stale" role="alert">
           <strong>The server does not answer.</strong> This page is {duration(age)} old. Retrying.
+          <Elsewhere />
         </div>
       )}
     </header>

@@ -1,3 +1,4 @@
+import { learnRegions } from "./regions";
 import type { Page, Problem } from "./wire";
 
 /** An answer that is not the wanted one, in the server's words. */
@@ -24,6 +25,7 @@ export async function send(url: string, init?: RequestInit): Promise<Response> {
     if (error instanceof DOMException && error.name === "AbortError") throw error;
     throw away(error);
   }
+  learnRegions(response.headers);
   if (response.ok) return response;
   if (response.status === 401) {
     location.assign(`/sign-in?to=${encodeURIComponent(location.pathname + location.search)}`);
