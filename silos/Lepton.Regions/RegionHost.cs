@@ -105,6 +105,7 @@ public sealed class RegionHost : IAsyncDisposable
             }
             else
             {
+                var others = RegionsForCallers.Use(app);
                 app.MapLeptonApi();
                 if (configuration.SignIn is { Required: true, Issuer: not null }) app.MapIssuer();
                 if (configuration.SignIn is { Required: true }) app.MapDoorSignIn();
@@ -113,7 +114,7 @@ public sealed class RegionHost : IAsyncDisposable
                 app.MapSecrets();
                 app.MapTunnels();
                 app.MapSessions();
-                app.MapLeptonDashboard();
+                app.MapLeptonDashboard(others.Addresses);
             }
 
             await app.StartAsync(cancel);

@@ -37,6 +37,16 @@ public sealed class BrowserTests(BrowserTests.RunningFleet running) : IClassFixt
         await BrowserScript.Run("devices", fleet.Server, []);
     }
 
+    [Fact]
+    public async Task Leads_to_the_same_page_in_another_region()
+    {
+        BrowserScript.SkipWithoutBrowser();
+        await using var fleet = new Fleet();
+        fleet.Start("--regions", "us-east,eu-west", "--no-sample");
+        await fleet.Eventually("eu-west", async c => (await c.GetRegionAsync("eu-west")).ReadyNodes > 0);
+        await BrowserScript.Run("elsewhere", fleet.Server, []);
+    }
+
     /// <summary>What a script may ask for.</summary>
     private async Task<bool> Does(string line)
     {
