@@ -1,5 +1,7 @@
 using Lepton.Cli.Output;
+using Lepton.Cli.Settings;
 using Lepton.Client;
+using Lepton.Client.Http;
 
 namespace Lepton.Cli;
 
@@ -8,6 +10,7 @@ internal sealed class CommandContext(Terminal terminal, Printer printer, TimePro
 {
     private HttpLepton? _lepton;
     private HttpClient? _http;
+    private Failover? _failover;
 
     public Terminal Terminal => terminal;
 
@@ -21,9 +24,18 @@ internal sealed class CommandContext(Terminal terminal, Printer printer, TimePro
     public CancellationToken Interrupted { get; init; }
 
     /// <summary>The server; commands that need none never ask for it.</summary>
-    public ILepton Lepton => _lepton ??= new HttpLepton(Http, time) { Token = Token };
+    public ILepton Lepton => _lepton ??= WithKey(Token);
 
-    public Client.Http.WebSocketOpener WebSockets => field ??= new(Http, Token, time);
+    /// <summary>The given server itself, never another region in its place.</summary>
+    public ILepton GivenServer => new HttpLepton(Http, time) { Token = Token };
+
+    public WebSocketOpener WebSockets => field ??= new(Http, Token, time) { Failover = Failover };
+
+    /// <summary>Knows which region answers, also from earlier commands.</summary>
+    public Failover Failover => _failover ??= NewFailover();
+
+    /// <summary>The region that answered when the files of a spec were uploaded; null: none were.</summary>
+    public string? UploadRegion { get; set; }
 
     /// <summary>The API key that is shown to the server, and to other regions of its fleet; null: none.</summary>
     public string? Token => TokenOf();
@@ -31,7 +43,7 @@ internal sealed class CommandContext(Terminal terminal, Printer printer, TimePro
     /// <summary>Finds it when it is first needed.</summary>
     public Func<string?> TokenOf { get; init; } = static () => null;
 
-    /// <summary>Address of the server.</summary>
+    /// <summary>Address of the server, as it was given.</summary>
     public Uri Server => Http.BaseAddress!;
 
     private HttpClient Http => _http ??= connect();
@@ -51,15 +63,41 @@ internal sealed class CommandContext(Terminal terminal, Printer printer, TimePro
     public DateTimeOffset Now => time.GetUtcNow();
 
     /// <summary>The same after <see cref="Cancel"/>: for what is still to be done then.</summary>
-    public CommandContext Until(CancellationToken later) => new(terminal, printer, time, () => Http, later) { Interrupted = later, TokenOf = TokenOf };
+    public CommandContext Until(CancellationToken later) => new(terminal, printer, time, () => Http, later)
+    {
+        Interrupted = later,
+        TokenOf = TokenOf,
+        _failover = _failover,
+    };
 
-    /// <summary>The same at another server, with another key.</summary>
-    public CommandContext At(Uri server, string token) =>
-        new(terminal, printer, time, () => HttpLepton.NewHttpClient(server), cancel) { Interrupted = Interrupted, TokenOf = () => token };
+    /// <summary>The same at one region, with a key that counts there only.</summary>
+    public CommandContext At(Uri server, string token)
+    {
+        var there = new CommandContext(terminal, printer, time, () => HttpLepton.NewHttpClient(server), cancel)
+        {
+            Interrupted = Interrupted,
+            TokenOf = () => token,
+        };
+        there._lepton = new HttpLepton(there.Http, time) { Token = token };
+        return there;
+    }
+
+    /// <summary>The server, asked with another key or with none.</summary>
+    public HttpLepton WithKey(string? token) => new(Http, time) { Token = token, Failover = Failover };
 
     /// <exception cref="UsageException"><c>-o</c> was given to a command that writes no data.</exception>
     public void RefuseOutput(string because)
     {
         if (Print.Asked is { } asked) throw new UsageException($"{because}; -o {asked.ToString().ToLowerInvariant()} means nothing here.", "Leave -o out.");
+    }
+
+    private Failover NewFailover()
+    {
+        var known = new KnownRegions(terminal.Environment);
+        return new Failover(Http, time, known.Of(Server))
+        {
+            Say = printer.Warn,
+            Remember = regions => known.Keep(Server, regions),
+        };
     }
 }

@@ -8,6 +8,10 @@ namespace Lepton.Cli;
 /// <summary>What commands that submit a spec have in common: words for a refusal, and for an answer that never came.</summary>
 internal static class Submitting
 {
+    /// <summary>A key of the region that has the files of the spec, or else of the one that answers.</summary>
+    public static async Task<string> NewKey(CommandContext context) =>
+        IdempotencyKey.NewFor(context.UploadRegion ?? (await context.Lepton.GetVersionAsync(context.Cancel)).Region);
+
     /// <summary>The key and the team say which job it would be, unless a residency chooses the owner.</summary>
     public static async Task<(string, string)> InDoubt(CommandContext context, string key, string json)
     {

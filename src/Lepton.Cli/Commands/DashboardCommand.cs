@@ -15,8 +15,8 @@ internal static class DashboardCommand
         {
             context.RefuseOutput("dashboard writes an address");
             _ = await context.Lepton.GetVersionAsync(context.Cancel);        // a browser would only say that nobody answers
-            context.Print.Line(context.Server.ToString());
-            if (!parsed.GetValue(print)) Browser.Open(context.Server, context.Terminal.Environment);
+            context.Print.Line(context.Failover.Current.ToString());
+            if (!parsed.GetValue(print)) Browser.Open(context.Failover.Current, context.Terminal.Environment);
             return ExitCodes.Done;
         });
         return command;

@@ -47,7 +47,7 @@ internal static class DoctorCommand
         var peers = new List<HttpClient>();
         try
         {
-            var checks = new FleetChecks(context.Lepton, context.Server, Peer, context.Time, version)
+            var checks = new FleetChecks(context.GivenServer, context.Server, Peer, context.Time, version)
             {
                 HowToStart = isOfSilo ? "start the silo: lepton region start FILE." : FleetChecks.StartFleet,
             };

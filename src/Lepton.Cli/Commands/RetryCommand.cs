@@ -62,7 +62,7 @@ internal static class RetryCommand
     {
         context.InDoubt = ("it is unknown whether a new job was accepted.", "Look for it first: `lepton jobs`.");
         using var http = HttpLepton.NewHttpClient(context.Server, s_patience);
-        var lepton = new HttpLepton(http, context.Time) { Token = context.Token };
+        var lepton = new HttpLepton(http, context.Time) { Token = context.Token, Failover = context.Failover };
         return await lepton.RetryJobAsync(id, options, context.Cancel);
     }
 

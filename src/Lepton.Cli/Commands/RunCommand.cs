@@ -110,7 +110,7 @@ internal static class RunCommand
     /// </summary>
     public static async Task<SubmitAccepted> Submit(CommandContext context, string json, string? given)
     {
-        var key = given ?? IdempotencyKey.NewFor((await context.Lepton.GetVersionAsync(context.Cancel)).Region);
+        var key = given ?? await Submitting.NewKey(context);
         var (says, hint) = await Submitting.InDoubt(context, key, json);
         context.InDoubt = (says, hint);
         using var patience = new CancellationTokenSource();

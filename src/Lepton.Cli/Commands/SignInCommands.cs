@@ -22,7 +22,7 @@ internal static class SignInCommands
                 ? null
                 : await Approved(context, parsed.GetValue(browser));
             var token = approved ?? KeyInput.Read(context);
-            var me = await context.At(context.Server, token).Lepton.WhoAmIAsync(context.Cancel);
+            var me = await context.WithKey(token).WhoAmIAsync(context.Cancel);
             if (me.Key is null) throw NobodySignsIn(context);
             Keep(runner, parsed, context, token);
             context.Print.Line($"signed in to {context.Server} as {Words(me)}");
@@ -51,7 +51,7 @@ internal static class SignInCommands
             context.Print.Line($"the key of context {name} is forgotten");
             try
             {
-                var ended = await context.At(context.Server, token).Lepton.SignOutAsync(context.Cancel);
+                var ended = await context.WithKey(token).SignOutAsync(context.Cancel);
                 context.Print.Note($"the sign-in {ended.Id} has ended");
             }
             catch (LeptonException e) when (e.Problem.Status is 401 or 409)
@@ -83,12 +83,11 @@ internal static class SignInCommands
     /// <summary>A person says yes in any browser; this program only waits. Null: a key is less work here.</summary>
     private static async Task<string?> Approved(CommandContext context, bool always)
     {
-        using var http = HttpLepton.NewHttpClient(context.Server);
-        var lepton = new HttpLepton(http, context.Time);
+        var wish = new SignInWish { Name = $"{Environment.UserName}@{Environment.MachineName}" };
         SignInAsked asked;
         try
         {
-            asked = await lepton.AskSignInAsync(new SignInWish { Name = $"{Environment.UserName}@{Environment.MachineName}" }, context.Cancel);
+            asked = await context.WithKey(null).AskSignInAsync(wish, context.Cancel);
         }
         catch (LeptonException e) when (e.Code is ProblemCodes.NotFound or ProblemCodes.MethodNotAllowed)
         {
@@ -96,7 +95,10 @@ internal static class SignInCommands
         }
 
         if (!asked.HasIssuer && !always) return null;
-        var page = new Uri(context.Server, asked.Page);
+        // Only the region that took the request knows it.
+        using var http = HttpLepton.NewHttpClient(context.Failover.Current);
+        var lepton = new HttpLepton(http, context.Time);
+        var page = new Uri(context.Failover.Current, asked.Page);
         var isOpen = Browser.Open(page, context.Terminal.Environment);
         context.Print.Note(isOpen ? "A page has opened in your browser. If not, open it there or on any machine:" : "Open this page in a browser, on any machine:");
         context.Print.Note($"  {page}");

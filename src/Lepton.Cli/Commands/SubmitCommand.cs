@@ -67,7 +67,7 @@ internal static class SubmitCommand
 
         var json = await SpecFile.ReadJson(context, asked.File, asked.Set, isToSubmit: true);
         if (IsService(json)) return await Apply(context, asked, json);
-        var key = asked.Key ?? IdempotencyKey.NewFor((await context.Lepton.GetVersionAsync(context.Cancel)).Region);
+        var key = asked.Key ?? await Submitting.NewKey(context);
         context.InDoubt = await Submitting.InDoubt(context, key, json);
         var accepted = await Submitting.Judged(() => context.Lepton.SubmitAsync(json, new SubmitOptions(key), context.Cancel));
         context.Submitted(accepted.Job);

@@ -1,6 +1,7 @@
 using System.Collections.Immutable;
 using Lepton.Cli.Output;
 using Lepton.Client;
+using Lepton.Client.Http;
 using Lepton.Client.Wire;
 using Lepton.Contracts;
 using Lepton.Folders;
@@ -24,6 +25,7 @@ internal sealed class SentFiles(CommandContext context, IReadOnlyCollection<stri
     private const long Noticeable = 16 << 20;
 
     private readonly Dictionary<string, InputDocument> _sent = new(StringComparer.Ordinal);
+    private readonly HashSet<string> _keepers = new(StringComparer.Ordinal);
 
     /// <summary>The spec as a server takes it; without the folders where nothing is submitted.</summary>
     /// <exception cref="UsageException">There is no such folder, or it holds too much.</exception>
@@ -31,9 +33,49 @@ internal sealed class SentFiles(CommandContext context, IReadOnlyCollection<stri
     public async Task<JobDocument> Of(JobDocument document)
     {
         if (!Folders(document).Any()) return document;
-        var home = isToSubmit ? await Home(document) : null;
-        foreach (var folder in Folders(document).Distinct()) await Send(folder, home);
-        return isToSubmit ? With(document, Artifact) : Without(document);
+        for (var moves = 0; ; moves++)
+        {
+            var home = isToSubmit ? await Home(document) : null;
+            try
+            {
+                foreach (var folder in Folders(document).Distinct()) await Send(folder, home);
+            }
+            catch (LeptonException) when (home is not null && home.Region == context.UploadRegion)
+            {
+                var others = context.Failover.Others.Length;
+                if (moves < others && await context.Failover.Leave(home.Server, context.Cancel)) continue;
+                throw;
+            }
+
+            if (home is null) return Without(document);
+            _keepers.Add(home.Region);
+            context.Failover.BeforeSpec = (region, _) => Bring(new Keeper(region.Region, region.Server, home.Within));
+            return With(document, Artifact);
+        }
+    }
+
+    /// <summary>
+    /// Sends the files to a region that takes the spec in place of a lost one. The spec stays as it is, as the lost
+    /// region may have accepted it.
+    /// </summary>
+    private async Task Bring(Keeper next)
+    {
+        if (!next.Within.IsDefault && !next.Within.Contains(new RegionId(next.Region))) return;
+        if (_keepers.Contains(next.Region)) return;
+        foreach (var (path, sent) in _sent)
+        {
+            using var packed = Pack(path);
+            if (sent.Uri != $"artifact:{packed.Sha256}")
+            {
+                throw LeptonException.Of(
+                    ProblemCodes.UnknownWhetherAccepted,
+                    $"{sent.Region} was lost, and {path} has changed since its upload.");
+            }
+
+            await Store(packed, next);
+        }
+
+        _keepers.Add(next.Region);
     }
 
     /// <summary>What was not sent is no artifact yet, and a server would miss it.</summary>
@@ -103,26 +145,34 @@ internal sealed class SentFiles(CommandContext context, IReadOnlyCollection<stri
         var region = new RegionDataClient(http, home.Server);
         try
         {
-            if (await region.HasArtifact(packed.Sha256, home.Within, context.Cancel)) return;
-            await region.PutArtifact(packed.Sha256, packed.Open(), home.Within, isPacked: true, context.Cancel);
+            await context.Failover.Guard(home.Server, Failover.Slow, Put, context.Cancel);
         }
         catch (Exception e) when (e is StoreUnavailableException or InvalidDataException or InvalidOperationException)
         {
             throw LeptonException.Of(
                 ProblemCodes.StoreUnavailable, $"The files could not be sent to {home.Region}: {e.Message}",
-                "Nothing was submitted.", inner: e);
+                _keepers.Count == 0 ? "Nothing was submitted." : "The job may have been accepted: see `lepton jobs`.",
+                inner: e);
+        }
+
+        async Task<bool> Put(CancellationToken cancel)
+        {
+            if (await region.HasArtifact(packed.Sha256, home.Within, cancel)) return false;
+            await region.PutArtifact(packed.Sha256, packed.Open(), home.Within, isPacked: true, cancel);
+            return true;
         }
     }
 
     /// <summary>The region that is asked keeps the files, unless the job may not be there.</summary>
     private async Task<Keeper> Home(JobDocument document)
     {
-        var here = (await context.Lepton.GetVersionAsync(context.Cancel)).Region;
-        if (document.Placement?.Residency is null) return new Keeper(here, context.Server, default);
+        var here = context.UploadRegion = (await context.Lepton.GetVersionAsync(context.Cancel)).Region;
+        var answering = context.Failover.Current;
+        if (document.Placement?.Residency is null) return new Keeper(here, answering, default);
         var check = await Submitting.Judged(
             () => context.Lepton.ValidateAsync(SpecText.ToJson(Without(document)), context.Cancel));
         ImmutableArray<RegionId> within = [.. (check.Residency ?? []).Select(r => new RegionId(r))];
-        if (within.Contains(new RegionId(here))) return new Keeper(here, context.Server, within);
+        if (within.Contains(new RegionId(here))) return new Keeper(here, answering, within);
         var regions = await context.Lepton.ListRegionsAsync(context.Cancel);
         var reachable = regions.Items.Where(r => r is { Server: not null, State: not RegionDetail.Unreachable });
         if (reachable.FirstOrDefault(r => within.Contains(new RegionId(r.Region))) is { Server: { } server } inside)

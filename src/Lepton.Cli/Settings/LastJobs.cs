@@ -8,11 +8,7 @@ internal sealed class LastJobs(Func<string, string?> environment)
 {
     private const int MostServers = 20;
 
-    /// <summary><c>$XDG_STATE_HOME/lepton/last</c>, else under <c>~/.local/state</c>; null where neither is known.</summary>
-    private string? File =>
-        environment("XDG_STATE_HOME") is { Length: > 0 } folder && Path.IsPathRooted(folder) ? Path.Combine(folder, "lepton", "last")
-        : UserFolder.Of(environment) is { } home ? Path.Combine(home, ".local", "state", "lepton", "last")
-        : null;
+    private string? File => UserFolder.State(environment) is { } folder ? Path.Combine(folder, "last") : null;
 
     public string? Of(Uri server) =>
         Read().Select(line => line.Split(' ')).FirstOrDefault(l => l.Length == 2 && l[0] == server.AbsoluteUri)?[1];

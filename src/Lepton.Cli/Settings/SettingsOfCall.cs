@@ -25,7 +25,10 @@ internal sealed class SettingsOfCall(GlobalOptions globals, ParseResult parsed, 
         }
     }
 
-    /// <summary>The API key to show; null: none is set. One out of the file goes to the server that gave it only.</summary>
+    /// <summary>
+    /// The API key to show; null: none is set. One out of the file goes only to the server that gave it, and to the
+    /// regions that this server has named.
+    /// </summary>
     /// <exception cref="UsageException">It would travel where others can read it.</exception>
     public Effective? Token
     {
@@ -45,8 +48,11 @@ internal sealed class SettingsOfCall(GlobalOptions globals, ParseResult parsed, 
         try
         {
             var (file, context) = Read;
-            var isOfServer = new Uri(context.Server ?? ServerAddress.Default).Authority == Server.Authority;
-            return context.Token is { } kept && isOfServer ? new Effective("token", kept, file.File) : null;
+            if (context.Token is not { } kept) return null;
+            var giver = new Uri(context.Server ?? ServerAddress.Default);
+            var isOfFleet = giver.Authority == Server.Authority
+                || new KnownRegions(environment).HasNamed(giver, Server);
+            return isOfFleet ? new Effective("token", kept, file.File) : null;
         }
         catch (UsageException) when (parsed.GetValue(globals.Server) is not null || environment("LEPTON_SERVER") is { Length: > 0 })
         {

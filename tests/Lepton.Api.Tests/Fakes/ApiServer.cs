@@ -38,6 +38,30 @@ public sealed class ApiServer : IAsyncDisposable
     /// <summary>What was stored under its hash; unpacked.</summary>
     public ConcurrentDictionary<string, byte[]> Artifacts { get; } = [];
 
+    /// <summary>What each answer names as the other regions of the fleet; null: it has no such headers.</summary>
+    public string? OtherRegions { get; set; }
+
+    /// <summary>Says for each request whether its connection breaks.</summary>
+    public Func<HttpRequest, bool>? IsLost { get; set; }
+
+    /// <summary>The <c>Authorization</c> header of each request.</summary>
+    public ConcurrentQueue<string> Tokens { get; } = [];
+
+    private Task AsRegion(HttpContext http, RequestDelegate next)
+    {
+        if (IsLost?.Invoke(http.Request) == true)
+        {
+            http.Abort();
+            return Task.CompletedTask;
+        }
+
+        Tokens.Enqueue(http.Request.Headers.Authorization.ToString());
+        if (OtherRegions is null) return next(http);
+        http.Response.Headers[LeptonHeaders.Region] = Lepton.Version.Region;
+        http.Response.Headers[LeptonHeaders.OtherRegions] = OtherRegions;
+        return next(http);
+    }
+
     private async Task<IResult> Artifact(string sha256, HttpRequest request)
     {
         if (HttpMethods.IsHead(request.Method)) return Artifacts.ContainsKey(sha256) ? Results.Ok() : Results.NotFound();
@@ -58,6 +82,7 @@ public sealed class ApiServer : IAsyncDisposable
         var app = builder.Build();
         app.MapLeptonApi();
         ApiServer? server = null;
+        app.Use((http, next) => server!.AsRegion(http, next));
         app.MapMethods("/data/artifacts/{sha256}", ["HEAD", "PUT"], (string sha256, HttpRequest request) => server!.Artifact(sha256, request))
             .ExcludeFromDescription();
         await app.StartAsync();
