@@ -30,25 +30,34 @@ class Archive:
 
     def upload(self, connection: Connection, residency: list[str] | None) -> Json:
         """Returns the value of `files` in a spec."""
-        region = connection.get("/api/v1/version")["region"]
-        if residency and region not in residency:
-            message = f"The files may be in {', '.join(residency)} only, and {connection.server} is in {region}."
-            raise LeptonError(message, "Use a server of one of these regions.", "ResidencyForbids")
         for note in self.notes:
             connection.say(f"note: {note}")
+        while True:
+            region, server = connection.region(), connection.server
+            if residency and region not in residency:
+                message = f"The files may be in {', '.join(residency)} only, and {server} is in {region}."
+                raise LeptonError(message, "Use a server of one of these regions.", "ResidencyForbids")
+            try:
+                self.put(connection, server, residency)
+            except LeptonError as error:
+                if not error.is_transient or connection.server == server:
+                    raise
+            else:
+                return {"uri": f"artifact:{self.sha256}", "region": region}
+
+    def put(self, connection: Connection, server: str, residency: list[str] | None) -> None:
         path = f"/data/artifacts/{self.sha256}"
-        if not _is_there(connection, path, residency):
+        if not _is_there(connection, server, path, residency):
             connection.say(f"uploading {self.summary}")
             headers = {"Content-Type": "application/octet-stream"}
             if residency:
                 headers["Lepton-Within"] = ",".join(residency)
-            connection.call("PUT", path, lambda response: response.read(), headers=headers, body=self.file)
-        return {"uri": f"artifact:{self.sha256}", "region": region}
+            connection.call("PUT", path, lambda response: response.read(), headers=headers, body=self.file, at=server)
 
 
-def _is_there(connection: Connection, path: str, residency: list[str] | None) -> bool:
+def _is_there(connection: Connection, server: str, path: str, residency: list[str] | None) -> bool:
     try:
-        within = connection.call("HEAD", path, lambda response: response.headers.get("Lepton-Within"))
+        within = connection.call("HEAD", path, lambda response: response.headers.get("Lepton-Within"), at=server)
     except LeptonError as error:
         # An answer to HEAD has no body, so the upload is left to say what is refused.
         if 400 <= error.status < 500:

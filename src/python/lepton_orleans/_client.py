@@ -26,7 +26,7 @@ class Client:
 
     @property
     def server(self) -> str:
-        return self._connection.server
+        return self._connection.failover.given
 
     def attach(self, job: str) -> Job:
         """Takes the id of a job, a unique prefix of it, or the name of an active job."""

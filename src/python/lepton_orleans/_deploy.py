@@ -106,5 +106,8 @@ def _upload(connection: Connection, spec: Spec, packing: AbstractContextManager[
 
 
 def _apply(connection: Connection, spec: Spec) -> Service:
-    changed = connection.post_spec(ROUTE, spec)
+    if connection.failover.others:
+        connection.region()
+    # The region that has just answered has the files, so the spec goes to no other.
+    changed = connection.post_spec(ROUTE, spec, at=connection.server)
     return Service(connection, changed)._note(changed)

@@ -1,5 +1,6 @@
 """Calls to the REST API. Each can be repeated safely, so transient failures are retried."""
 
+import contextlib
 import hashlib
 import http.client
 import json
@@ -9,7 +10,6 @@ import ssl
 import sys
 import time
 import urllib.error
-import urllib.request
 import uuid
 from collections.abc import Callable, Iterator, Mapping
 from pathlib import Path
@@ -17,7 +17,9 @@ from typing import IO, Any, TypeVar
 from urllib.parse import urlencode
 
 from ._errors import LeptonError
-from ._settings import Settings, is_loopback
+from ._failover import Failover, may_go_elsewhere
+from ._settings import Settings
+from ._transport import Request, Transport
 from ._version import VERSION
 
 T = TypeVar("T")
@@ -29,18 +31,21 @@ _SILENCE_SECONDS = 120
 
 class Connection:
     def __init__(self, settings: Settings, retry_seconds: float, quiet: bool) -> None:
-        self.server = settings.server
         self._token = settings.token
-        self._retry_seconds = retry_seconds
+        self.retry_seconds = retry_seconds
         self._quiet = quiet
         self._has_answered = False
-        # The opener has no handler for redirects, so the key reaches no other address.
-        self._opener = urllib.request.OpenerDirector()
-        self._opener.add_handler(urllib.request.HTTPHandler())
-        if not is_loopback(self.server):
-            self._opener.add_handler(urllib.request.ProxyHandler())
-        if self.server.lower().startswith("https:"):
-            self._opener.add_handler(urllib.request.HTTPSHandler(context=_trust(settings.authority)))
+        self._transport = Transport(settings.server, settings.authority)
+        self.failover = Failover(settings.server, self._transport, self.say)
+
+    @property
+    def server(self) -> str:
+        """The given server, or the region that is called in its place."""
+        return self.failover.current
+
+    def region(self) -> str:
+        """The region of a server that has just answered."""
+        return self.failover.recent_region or str(self.get("/api/v1/version")["region"])
 
     def say(self, line: str) -> None:
         if not self._quiet:
@@ -49,31 +54,34 @@ class Connection:
     def get(self, path: str, **query: object) -> Json:
         return self.call("GET", path, _json, query)
 
-    def send(self, method: str, path: str, body: Json | None = None, key: str = "", **query: object) -> Json:
+    def send(self, method: str, path: str, body: Json | None = None, **query: object) -> Json:
         headers = {"Content-Type": "application/json"}
         if method == "POST":
-            headers["Idempotency-Key"] = key or uuid.uuid4().hex
+            headers["Idempotency-Key"] = uuid.uuid4().hex
         data = b"" if body is None else json.dumps(body, ensure_ascii=False).encode()
         return self.call(method, path, _json, query, headers, data)
 
-    def post_spec(self, path: str, spec: Json | str) -> Json:
+    def post_spec(
+        self, path: str, spec: Json | str, key: str = "", at: str = "", bring: Callable[[str], None] | None = None
+    ) -> Json:
         """A spec that is a text goes as YAML."""
-        if not isinstance(spec, str):
-            return self.send("POST", path, spec)
-        body = spec.encode(errors="surrogateescape")
-        return self.call("POST", path, _json, headers={"Content-Type": "application/yaml"}, body=body)
+        if isinstance(spec, str):
+            headers, body = {"Content-Type": "application/yaml"}, spec.encode(errors="surrogateescape")
+        else:
+            headers = {"Content-Type": "application/json", "Idempotency-Key": key or uuid.uuid4().hex}
+            body = json.dumps(spec, ensure_ascii=False).encode()
+        return self.call("POST", path, _json, headers=headers, body=body, at=at, bring=bring)
 
     def open(self, method: str, path: str, headers: Mapping[str, str], body: bytes | None, timeout: float) -> Response:
         """Sends a request only once, since it may not be safe to repeat. The caller closes the answer."""
-        request = urllib.request.Request(self.server + path, body, self._headers(headers), method=method)
+        request = Request(self.server + path, body, self._headers(headers), method=method)
         try:
-            response: Response = self._opener.open(request, timeout=timeout)
+            return self._transport.open(request, timeout)
         except (OSError, http.client.HTTPException) as error:
             reason = getattr(error, "reason", None) or error
             if isinstance(reason, TimeoutError):
                 raise LeptonError(f"{path} has not answered within {timeout} s.", code="Timeout") from None
-            raise self._unreachable(reason) from None
-        return response
+            raise _unreachable(self.server, reason) from None
 
     def items(self, path: str, **query: object) -> Iterator[Json]:
         """Yields the entries of all pages of a list."""
@@ -112,20 +120,29 @@ class Connection:
         query: Mapping[str, object] | None = None,
         headers: Mapping[str, str] | None = None,
         body: bytes | IO[bytes] | None = None,
+        at: str = "",
+        bring: Callable[[str], None] | None = None,
     ) -> T:
+        """`at` binds the call to one server. `bring` takes the files of a spec to a server before it is called."""
         given = {k: str(v).lower() if isinstance(v, bool) else v for k, v in (query or {}).items() if v is not None}
-        url = self.server + path + (f"?{urlencode(given, doseq=True)}" if given else "")
+        target = path + (f"?{urlencode(given, doseq=True)}" if given else "")
         sent = self._headers(headers or {})
-        pause, first_failure = 0.1, None
+        may_move = not at and may_go_elsewhere(method, path, sent.get("Idempotency-Key", ""))
+        pause, first_failure, moves = 0.1, None, 0
         while True:
-            asked_pause, patience = 0.0, self._retry_seconds
+            server = self.server if may_move else at or self.failover.given
+            if bring:
+                bring(server)
+            asked_pause, patience = 0.0, self.retry_seconds
             if body is not None and not isinstance(body, bytes):
                 sent["Content-Length"] = str(body.seek(0, os.SEEK_END))
                 body.seek(0)
+            request = Request(server + target, body, sent, method=method)
+            guard = self.failover.guard(server, request) if may_move or at else contextlib.nullcontext()
             try:
-                request = urllib.request.Request(url, body, sent, method=method)
-                with self._opener.open(request, timeout=_SILENCE_SECONDS) as response:
+                with guard, self._transport.open(request, _SILENCE_SECONDS) as response:
                     self._has_answered = True
+                    self.failover.learn(server, response)
                     if response.status < 300:
                         return read(response)
                     failure = refusal(response)
@@ -134,9 +151,17 @@ class Connection:
             except (
                 urllib.error.URLError, http.client.HTTPException, ConnectionError, TimeoutError, ssl.SSLError
             ) as error:
-                failure = self._unreachable(getattr(error, "reason", None) or error)
+                failure = _unreachable(server, getattr(error, "reason", None) or error)
                 # A server that has never answered is more likely not started than restarting.
                 patience = patience if self._has_answered else min(patience, 2)
+            # A proxy in front of a lost region answers without a code of Lepton.
+            is_of_proxy = failure.code == "Http" and failure.status > 500
+            is_silent = is_of_proxy or failure.code in ("Unreachable", "Untrusted")
+            if is_silent and (may_move or at) and moves <= len(self.failover.others) and self.failover.leave(server):
+                if at:
+                    raise failure
+                moves += 1
+                continue
             first_failure = first_failure or time.monotonic()
             wait = max(asked_pause, pause * random.uniform(0.5, 1))
             if not failure.is_transient or time.monotonic() + wait - first_failure > patience:
@@ -150,19 +175,13 @@ class Connection:
             sent["Authorization"] = f"Bearer {self._token}"
         return sent
 
-    def _unreachable(self, reason: object) -> LeptonError:
-        if isinstance(reason, ssl.SSLCertVerificationError):
-            hint = "Set SSL_CERT_FILE to the authority.pem of the fleet."
-            return LeptonError(f"{self.server} is not trusted: {reason.verify_message}.", hint, "Untrusted")
-        hint = "Start a fleet with `lepton up`, or set LEPTON_SERVER."
-        return LeptonError(f"{self.server} does not answer: {reason}.", hint, "Unreachable")
 
-
-def _trust(authority: str | None) -> ssl.SSLContext:
-    try:
-        return ssl.create_default_context(cafile=authority)
-    except OSError as error:
-        raise LeptonError(f"The certificate authority '{authority}' cannot be read: {error}.") from None
+def _unreachable(server: str, reason: object) -> LeptonError:
+    if isinstance(reason, ssl.SSLCertVerificationError):
+        hint = "Set SSL_CERT_FILE to the authority.pem of the fleet."
+        return LeptonError(f"{server} is not trusted: {reason.verify_message}.", hint, "Untrusted")
+    hint = "Start a fleet with `lepton up`, or set LEPTON_SERVER."
+    return LeptonError(f"{server} does not answer: {reason}.", hint, "Unreachable")
 
 
 def _json(response: Response) -> Json:

@@ -4,7 +4,9 @@ from __future__ import annotations
 
 import json
 import threading
-from collections.abc import Mapping
+import time
+import uuid
+from collections.abc import Callable, Mapping
 from concurrent import futures
 from typing import Any
 
@@ -102,8 +104,7 @@ class Job:
 
     def _bind(self) -> None:
         ids: dict[str, list[str]] = {}
-        tasks = self._connection.items("/api/v1/tasks", job=self.id)
-        for task in sorted(tasks, key=lambda task: int(task["id"].rpartition("/")[2])):
+        for task in sorted(self._all_tasks(), key=lambda task: int(task["id"].rpartition("/")[2])):
             ids.setdefault(task.get("group") or task["name"], []).append(task["id"])
         for name, found in ids.items():
             step = self._steps.setdefault(name, Sweep(name, []))
@@ -112,11 +113,28 @@ class Job:
             for run, task_id in zip(step, found, strict=True):
                 run._link = (self._connection, task_id)
 
+    def _all_tasks(self) -> list[Json]:
+        """Until a lost region is taken over, the others list only those of its tasks that they remember."""
+        end = time.monotonic() + self._connection.retry_seconds
+        while True:
+            tasks = list(self._connection.items("/api/v1/tasks", job=self.id))
+            is_whole = (tasks and "lastHeardAt" not in tasks[0]) or len(tasks) >= self.info()["tasks"]
+            if is_whole or time.monotonic() > end:
+                return tasks
+            time.sleep(1)
 
-def submit(connection: Connection, spec: Json, idempotency_key: str | None) -> str:
+
+def new_key(region: str) -> str:
+    """Such a key means the same job in every region."""
+    return f"{region}/{uuid.uuid4()}"
+
+
+def submit(connection: Connection, spec: Json, key: str | None, bring: Callable[[str], None] | None = None) -> str:
     if spec.get("kind") == "Service":
         raise LeptonError("A spec of kind Service makes no job.", "Give it to lp.deploy().", "InvalidSpec")
-    return _accepted(connection, connection.send("POST", "/api/v1/tasks", spec, idempotency_key or ""))
+    if not key and connection.failover.others:
+        key = new_key(connection.region())
+    return _accepted(connection, connection.post_spec("/api/v1/tasks", spec, key or "", bring=bring))
 
 
 def _accepted(connection: Connection, answer: Json) -> str:

@@ -12,7 +12,7 @@ from ._client import Client
 from ._errors import LeptonError
 from ._files import File, Folder, StrPath
 from ._http import Json
-from ._job import Job, submit
+from ._job import Job, new_key, submit
 from ._project import Project
 from ._run import Run
 from ._space import Space
@@ -85,13 +85,33 @@ class Pipeline(Job):
     def _submit(self) -> None:
         if not self._tasks:
             raise LeptonError("The job has no steps.", "Inside the block, call f.submit(), f.sweep() or lp.run().")
-        if not self._project.sent:
+        failover = self._connection.failover
+        if not self._project.sent or (failover.others and self._project.sent["region"] != self._connection.region()):
             self._project.announce(self._connection.say)
             residency = self._residency()
             with self._project.pack() as archive:
                 self._project.sent = archive.upload(self._connection, residency)
-        self._id = submit(self._connection, self.spec(), self._key)
+        files = self._project.sent
+        keepers = {None, files["region"]}
+
+        def bring(server: str) -> None:
+            if (region := failover.region_of(server)) not in keepers:
+                self._bring(files, server, region)
+                keepers.add(region)
+
+        self._id = submit(self._connection, self.spec(), self._key or new_key(files["region"]), bring)
         self._watched()
+
+    def _bring(self, files: Json, server: str, region: str | None) -> None:
+        """The spec stays as it is, as the lost region may have accepted it."""
+        residency = self._residency()
+        if residency and region not in residency:
+            return
+        with self._project.pack() as archive:
+            if files["uri"] != f"artifact:{archive.sha256}":
+                message = f"{files['region']} was lost, and the folder has changed since its upload."
+                raise LeptonError(message, "The job may have been accepted.", "UnknownWhetherAccepted")
+            archive.put(self._connection, server, residency)
 
     def _residency(self) -> list[str] | None:
         if "residency" not in self._top.get("placement", {}):

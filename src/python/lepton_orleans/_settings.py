@@ -1,17 +1,15 @@
 """The server and key of the command line: an argument goes before the environment, and that before the file."""
 
-import ipaddress
 import os
 from dataclasses import dataclass, field
 from pathlib import Path
 from typing import Any
-from urllib.parse import urlsplit
 
+from ._address import DEFAULT_SERVER, is_https, is_loopback, place
 from ._errors import LeptonError
+from ._regions import has_named
 from ._text import read_text
 from ._yaml import read_maps
-
-DEFAULT_SERVER = "http://127.0.0.1:8080"
 
 
 @dataclass(frozen=True)
@@ -33,34 +31,16 @@ def load(server: str | None, token: str | None, context: str | None, authority: 
         kept = {}
     kept_server = kept.get("server") or DEFAULT_SERVER
     server = (server or kept_server).rstrip("/")
-    place = _place(server)
-    # The key in the file goes only to the server that gave it.
-    if not token and kept.get("token") and _place(kept_server) == place:
+    called = place(server)
+    # The key in the file goes only to the server that gave it, and to the regions that this server has named.
+    if not token and kept.get("token") and (place(kept_server) == called or has_named(kept_server, server)):
         token = kept["token"]
     token = token.strip() if token else None
     if token and not (token.isascii() and token.isprintable()):
         raise LeptonError("The key has characters that no key has.", "Copy it again.")
-    if token and urlsplit(server).scheme != "https" and not is_loopback(server):
+    if token and not is_https(server) and not is_loopback(server):
         raise LeptonError(f"The key would go to {server} unencrypted.", "Use an https address, or a tunnel.")
     return Settings(server, token, authority or os.environ.get("SSL_CERT_FILE") or None)
-
-
-def is_loopback(server: str) -> bool:
-    host = _place(server)[0]
-    try:
-        return ipaddress.ip_address(host).is_loopback
-    except ValueError:
-        return host == "localhost"
-
-
-def _place(server: str) -> tuple[str, int]:
-    try:
-        parts = urlsplit(server)
-        if parts.scheme in ("http", "https") and parts.hostname:
-            return parts.hostname, parts.port or (443 if parts.scheme == "https" else 80)
-    except ValueError:
-        pass
-    raise LeptonError(f"'{server}' is not a server address.", f"For example {DEFAULT_SERVER}.")
 
 
 def _path() -> Path:
