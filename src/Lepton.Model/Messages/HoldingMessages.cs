@@ -69,7 +69,7 @@ internal sealed record HoldingNews(
 
 /// <param name="AttemptsAtHome">The attempts that a stand-in takes for running on the nodes of its home.</param>
 [GenerateSerializer, Immutable, Alias("HoldingHeard")]
-internal sealed record HoldingHeard([property: Id(0)] int AttemptsAtHome) : Reply;
+internal sealed record HoldingHeard([property: Id(0)] int AttemptsAtHome, [property: Id(1)] Epoch RegionEpoch) : Reply;
 
 /// <summary>A stand-in to another region: what do you have? Replies <see cref="RegionBeatReply"/>.</summary>
 [GenerateSerializer, Immutable, Alias("AskSummary")]

@@ -25,6 +25,14 @@ internal sealed class BuddyWorkload(ulong seed, Fleet fleet, BuddyPlan plan)
         return new ClientJob(new JobId(home, key), spec, $"buddy-{job.BodyHash}", job.Satisfiable);
     }
 
+    /// <summary>The plain tasks of a region that is lost would hold their room, paused, for a day.</summary>
+    public static ClientJob Stopping(ClientJob job)
+    {
+        var stop = new DisconnectPolicy(DisconnectAction.Stop, DisconnectPolicy.Shortest);
+        var groups = job.Spec.Groups.Select(g => g with { Template = g.Template with { Disconnect = stop } });
+        return new ClientJob(job.Id, job.Spec with { Groups = [.. groups] }, job.BodyHash, job.Satisfiable);
+    }
+
     /// <summary>It may exclude the later buddies, as if these had been added to the region file since.</summary>
     private static Residency With(Residency own, RegionId home, RegionId buddy)
     {

@@ -43,6 +43,8 @@ internal sealed class BuddyLink(MirrorBook book, Shipper shipper, FileCopies fil
 
     private Address Target => BuddyRoutes.Mirror(_target!.Value, book.Home);
 
+    private string Silence => $"{_target} does not answer.";
+
     /// <summary>Begins anew, after an activation or under a new holding.</summary>
     public void Restart(Moment now, Effects effects)
     {
@@ -69,7 +71,7 @@ internal sealed class BuddyLink(MirrorBook book, Shipper shipper, FileCopies fil
     {
         if (book.HeldSince == Epoch.None) return;
         if (_phase is Phase.Judging or Phase.None) _heardAt = now.At;
-        if (now.At - _heardAt > book.Settings.AloneAfter) book.Failure ??= $"{_target} does not answer.";
+        if (now.At - _heardAt > book.Settings.AloneAfter) book.Failure ??= Silence;
         if (now.At - shipper.OldestSince > book.Settings.TakeoverAfter * 2) book.Failure ??= $"{_target} takes no rows.";
         if (book.Failure is not null) GiveUp(now, effects);
         if (_phase == Phase.None)
@@ -96,12 +98,13 @@ internal sealed class BuddyLink(MirrorBook book, Shipper shipper, FileCopies fil
     /// <summary>Refuses a job whose residency excludes the buddy, and gives up a candidate that it excludes.</summary>
     public Refused? Admit(Residency residency, Moment now, Effects effects)
     {
-        if (_target is not { } target || residency.Allows(target) || _phase == Phase.Probing) return null;
-        if (book.Partner is not null)
+        var keeper = residency.Allows(book.Self) ? book.Partner : book.Self;
+        if (keeper is { } outside && !residency.Allows(outside))
         {
-            return new Refused(RefusalCode.NotAllowed, $"The job may be in {residency}, and its copy would be in {target}.");
+            return new Refused(RefusalCode.NotAllowed, $"The job may be in {residency}, and would be kept in {outside}.");
         }
 
+        if (_target is not { } target || residency.Allows(target) || _phase == Phase.Probing) return null;
         book.Failure = $"A job may be in {residency}, which excludes {target}.";
         GiveUp(now, effects);
         return null;
@@ -161,10 +164,12 @@ internal sealed class BuddyLink(MirrorBook book, Shipper shipper, FileCopies fil
         if (_phase < Phase.Listing || sent.Stream != _open!.Stream || reply is not (Ack or MirrorView)) return;
         if (reply is not Ack)
         {
-            book.Failure ??= $"{_target} has lost its copy.";
+            // The receiver follows another stream. Opening a new one tells whether it still has the copy.
+            Restart(now, effects);
             return;
         }
 
+        if (book.Failure == Silence) book.Failure = null;
         (_heardAt, _confirmed) = (now.At, Math.Max(_confirmed, sent.Number));
         if (!(book.ConfirmedAt > sent.SentAt)) book.ConfirmedAt = sent.SentAt;
         shipper.TakeConfirmed(sent.Number, effects);

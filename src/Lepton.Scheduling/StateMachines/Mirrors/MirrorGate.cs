@@ -10,6 +10,9 @@ internal sealed record MirrorGate(Epoch HeldSince, RegionSettings? StandIn, Date
 {
     public static readonly MirrorGate Closed = new(Epoch.None, null, default);
 
+    /// <summary>The newest epoch of the region machine that is known. The orders of earlier ones come too late.</summary>
+    public Epoch RegionEpoch { get; init; }
+
     /// <summary>Whether a machine that began under this gate has read rows that still count under the other.</summary>
     public bool Outlasts(MirrorGate now) =>
         HeldSince != Epoch.None && HeldSince == now.HeldSince && ReferenceEquals(StandIn, now.StandIn);
@@ -20,7 +23,7 @@ internal sealed record MirrorGate(Epoch HeldSince, RegionSettings? StandIn, Date
     /// <summary>Whether a machine may hear the message.</summary>
     public bool Admits(Address to, Message message, DateTimeOffset now) => HeldSince != Epoch.None
         && (to.Kind == ActorKind.Region || now < OpenUntil)
-        && (message is not Dispatch order || order.HeldSince == HeldSince);
+        && (message is not Dispatch order || (order.HeldSince == HeldSince && order.RegionEpoch >= RegionEpoch));
 
     /// <summary>
     /// Whether a reply may leave only after the buddy has confirmed the holder. A deposed holder knows too little to say

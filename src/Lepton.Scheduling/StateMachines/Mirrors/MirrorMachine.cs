@@ -26,7 +26,9 @@ internal sealed class MirrorMachine : IStateMachine
     private DateTimeOffset _nextLook;
     private bool _knowsStore;
     private bool _isRepaired;
-    private bool _isRegionReady;
+
+    /// <summary>None: the region machine has not said yet that it has read the rows of this holding.</summary>
+    private Epoch _regionEpoch;
 
     public MirrorMachine(RegionId home, RegionSettings settings)
     {
@@ -50,9 +52,12 @@ internal sealed class MirrorMachine : IStateMachine
     public MirrorGate Gate => !_knowsStore || _book.HeldSince == Epoch.None ? MirrorGate.Closed : new(
         _book.HeldSince,
         _standIn,
-        !_isRepaired || !_isRegionReady ? default
+        !_isRepaired || _regionEpoch == Epoch.None ? default
         : _book.Partner is null ? DateTimeOffset.MaxValue
-        : _book.ConfirmedAt + (_book.Settings.AloneAfter * 2) ?? default);
+        : _book.ConfirmedAt + (_book.Settings.AloneAfter * 2) ?? default)
+    {
+        RegionEpoch = _regionEpoch,
+    };
 
     public ImmutableArray<RowScan> Scans(Row? own) => [new RowScan(RegionRow.KeyOf(_book.Self), false)];
 
@@ -131,8 +136,8 @@ internal sealed class MirrorMachine : IStateMachine
             case AskSeat when reply is SeatWord word: TakeSeat(word, now, effects); break;
             case WishHolding when reply is Ack: Hurry(now); break;
             case HoldingNews news when news.HeldSince == _book.HeldSince && news.HeldSince != Epoch.None:
-                _isRegionReady |= reply is HoldingHeard;
-                if (!_isRegionReady) Hurry(now);
+                if (reply is not HoldingHeard heard) Hurry(now);
+                else if (heard.RegionEpoch > _regionEpoch) _regionEpoch = heard.RegionEpoch;
                 if (reply is HoldingHeard { AttemptsAtHome: 0 }) _lessor.AdoptHomeStore(effects);
                 break;
         }
@@ -232,7 +237,7 @@ internal sealed class MirrorMachine : IStateMachine
     /// <param name="leasesFrom">See <see cref="Lessor.Begin"/>.</param>
     private void Begin(DateTimeOffset leasesFrom, Moment now, Effects effects)
     {
-        (_isRepaired, _isRegionReady, _standIn, _nextBeat) = (false, false, null, now.At);
+        (_isRepaired, _regionEpoch, _standIn, _nextBeat) = (false, Epoch.None, null, now.At);
         _lessor.Begin(leasesFrom);
         _link.Restart(now, effects);
         effects.Drop(static (_, message) => message is TellHolding);

@@ -149,7 +149,9 @@ public sealed class RegionMachine : IStateMachine
 
     public void Ask(Message message, CallId call, Moment now, Effects effects)
     {
-        if (BuddyRoutes.JobIn(message) is { } job && _books.Buddies.IsAway(job) && message is not AskOverlay)
+        // A withdrawal says that no other task of the job has been dispatched.
+        if (BuddyRoutes.JobIn(message) is { } job && _books.Buddies.IsOwn(job) && message is not AskOverlay
+            && (_books.Buddies.IsAway(job) || (message is Withdraw && !_books.Buddies.HasAllOrders)))
         {
             effects.Reply(call, Replies.NotHeld(_self, _self));
             return;

@@ -127,7 +127,7 @@ internal sealed class LayoutReader(RegionBooks books, RoomKeeper keeper, Movable
         var attempt = new AttemptId(flight.Task, flight.Attempt);
         if (flight.EntryIn(_ledger) is not { } node || !IsPlain(node) || !node.Held.ContainsKey(attempt)) return null;
         var grants = node.DevicesOf(attempt);
-        if (grants.IsEmpty != !flight.Shape.NeedsDevices) return null;
+        if (grants.IsEmpty != !flight.Shape.NeedsDevices || (!grants.IsEmpty && node.Devices.IsEmpty)) return null;
         byte devices = 0;
         foreach (var grant in grants)
         {

@@ -74,17 +74,17 @@ internal sealed class HeldJobs(RegionBooks books, BuddyLeases leases)
 
         ForgetLeft(now, effects);
         leases.Need(books.Self, now, effects);
-        if (news.HeldSince == Epoch.None) return new HoldingHeard(0);
+        if (news.HeldSince == Epoch.None) return new HoldingHeard(0, books.Tenure.Epoch);
         var lost = books.Peers.Known.Select(peer => peer.Region).Append(books.Self)
             .Where(region => _buddies.IsLost(region, now)).ToHashSet();
         if (lost.Count > 0) TakeBack(lost, news.At, now, effects);
         if (!_buddies.IsStandIn)
         {
             var isLeased = _buddies.Leases[books.Self] > now.At;
-            return isLeased ? new HoldingHeard(0) : new Busy(books.Settings.ResendFirst);
+            return isLeased ? new HoldingHeard(0, books.Tenure.Epoch) : new Busy(books.Settings.ResendFirst);
         }
 
-        return new HoldingHeard(books.Flights.Values.Count(flight => flight.Region == books.Self));
+        return new HoldingHeard(books.Flights.Values.Count(flight => flight.Region == books.Self), books.Tenure.Epoch);
     }
 
     public Ack Take(TaskCopied copied, Moment now, Effects effects)
