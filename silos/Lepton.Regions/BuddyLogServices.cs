@@ -13,10 +13,12 @@ internal static class BuddyLogServices
         services.AddSingleton(provider =>
         {
             var (self, http) = (provider.GetRequiredService<RegionDirectory>().Self, ToRegions(provider));
-            ILogStore[] own = [provider.GetRequiredService<ILogStore>(), provider.GetRequiredService<SeriesStore>().Files];
+            ILogStore[] own =
+                [provider.GetRequiredService<ILogStore>(), provider.GetRequiredService<SeriesStore>().Files];
             Func<RegionEndpoint, ILogStore[]> stores = endpoint => endpoint.Region == self
                 ? own
-                : [new RegionDataClient(http, endpoint.Http), new RegionDataClient(http, endpoint.Http) { IsOfSeries = true }];
+                : [new RegionDataClient(http, endpoint.Http),
+                    new RegionDataClient(http, endpoint.Http) { IsOfSeries = true }];
             return ActivatorUtilities.CreateInstance<BuddyLogs>(provider, stores);
         });
         services.AddSingleton<IBuddyLogs>(provider => provider.GetRequiredService<BuddyLogs>());

@@ -136,7 +136,8 @@ internal sealed partial class BuddyLogs(
                 await Copy(run, from[1], to[1], limit.Token);
                 break;
             }
-            catch (Exception e) when (e is StoreUnavailableException or InvalidDataException or InvalidOperationException
+            catch (Exception e) when (
+                e is StoreUnavailableException or InvalidDataException or InvalidOperationException
                 || (e is OperationCanceledException && !cancel.IsCancellationRequested))
             {
                 (isWhole, silent[region]) = (false, true);

@@ -78,5 +78,7 @@ internal sealed class MachineAsker(HolderGateway gateway)
         refused.Code.Problem(),
         refused.Text,
         refused.Hint,
-        retryAfter: refused.Code is RefusalCode.StoreUnavailable or RefusalCode.RegionUnreachable ? s_retryAfter : null);
+        retryAfter: refused.Code is RefusalCode.StoreUnavailable or RefusalCode.RegionUnreachable
+            ? s_retryAfter
+            : null);
 }

@@ -120,7 +120,8 @@ internal sealed class Simulator
         // Of three seats, one that restarts may not vote before both others have answered. So nobody may lead.
         var lost = _world.Faults.Regions.Lost!;
         var isDecided = _world.Buddies!.Buddies.Keys.Select(_world.Holders.Of)
-            .All(h => h!.Holder != lost.Region && h.Buddy != lost.Region && (h.Holder == h.Home || h.Home == lost.Region));
+            .All(h => h!.Holder != lost.Region && h.Buddy != lost.Region
+                && (h.Holder == h.Home || h.Home == lost.Region));
         var promised = _world.Queue.Now + (lost.Settings.OutageLease + lost.Settings.DelegationLease).Ticks;
         if (isDecided || _world.Silos.Length > RegionSettings.VotersForBuddies) Await(new Ending(_world, true));
 

@@ -79,8 +79,8 @@ public sealed class JobGrain(GrainSetup setup) : MachineGrain(setup), IJobGrain
     {
         try
         {
-            var mark = BuddyRoutes.IsStandIn(this.GetPrimaryKeyString()) ? this.GetPrimaryKeyString()[..1] : "";
-            await GrainFactory.GetGrain<IRegionGrain>(mark + Setup.Settings.Region.Value).Wake();
+            var key = BuddyRoutes.Beside(this.GetPrimaryKeyString(), Setup.Settings.Region.Value);
+            await GrainFactory.GetGrain<IRegionGrain>(key).Wake();
         }
         catch (Exception away) when (away is StoreUnavailableException or TimeoutException or OrleansException)
         {

@@ -24,7 +24,8 @@ internal sealed class BuddyDoor
         Setup = host with { Store = new HeldRows(host.Store, grains, at.Region, home, _began.HeldSince) };
         if (_began.StandIn is not { } settings) return;
         var gateway = new StandInGateway(host.Gateway, at.Region, home);
-        Setup = Setup with { Gateway = gateway, Settings = settings, Live = null, Backlog = host.Gates.BacklogOf(home) };
+        Setup =
+            Setup with { Gateway = gateway, Settings = settings, Live = null, Backlog = host.Gates.BacklogOf(home) };
     }
 
     public GrainSetup Setup { get; }

@@ -15,7 +15,9 @@ public sealed class MirrorGrain(GrainSetup setup) : MachineGrain(setup), IMirror
 {
     private static readonly Refused s_keepsNoFiles = new(RefusalCode.NotAllowed, "This host keeps no files.");
 
-    /// <summary>A long listing outlasts the call that asks for it, so a repeat of that message waits for the same.</summary>
+    /// <summary>
+    /// A long listing outlasts the call that asks for it, so a repeat of that message waits for the same.
+    /// </summary>
     private readonly ConditionalWeakTable<ListRows, Task<Reply>> _listings = [];
 
     private RegionId Home => new(this.GetPrimaryKeyString());
@@ -37,7 +39,10 @@ public sealed class MirrorGrain(GrainSetup setup) : MachineGrain(setup), IMirror
 
     private protected override void Wrote(KeptRow row)
     {
-        if (row.Value?.Row is TaskRow task) ServiceProvider.GetService<IBuddyLogs>()?.Note((MirrorRow)Machine!.Row!, task);
+        if (row.Value?.Row is TaskRow task)
+        {
+            ServiceProvider.GetService<IBuddyLogs>()?.Note((MirrorRow)Machine!.Row!, task);
+        }
     }
 
     private async Task<Reply> Read(ReadRows read) =>

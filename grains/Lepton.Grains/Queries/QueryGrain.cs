@@ -22,10 +22,14 @@ public sealed class QueryGrain(IRegionStore store, RegionSettings settings, Time
         var (rows, owner, live) = query.Job is { } id
             ? JobSource.Of(id, store, settings.Region, GrainFactory)
             : JobSource.Of(query.Apart, store, settings.Region, GrainFactory);
-        var reader = new TaskPageReader(query with { Limit = Limit(query.Limit) }, rows, owner, live.Of, time.GetUtcNow());
+        var reader = new TaskPageReader(
+            query with { Limit = Limit(query.Limit) }, rows, owner, live.Of, time.GetUtcNow());
         if (query.Job is { } only)
         {
-            if ((await rows.Read(JobRow.KeyOf(only), CancellationToken.None))?.Value.Row is JobRow job) reader.Meet(job);
+            if ((await rows.Read(JobRow.KeyOf(only), CancellationToken.None))?.Value.Row is JobRow job)
+            {
+                reader.Meet(job);
+            }
         }
         else
         {

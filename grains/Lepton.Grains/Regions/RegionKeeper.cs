@@ -56,7 +56,10 @@ public sealed partial class RegionKeeper(
                 foreach (var machine in MachineTable.WokenEverySecond(Now)) await grains.GetMachine(machine).Wake();
                 if (settings.Witnesses.Contains(settings.Region)) continue;
                 var known = Holders is null ? [] : await Holders.Known();
-                foreach (var mirror in MachineTable.Mirrors(Now, known)) await WakeOne(MirrorRow.KeyOf(new(mirror.Key)));
+                foreach (var mirror in MachineTable.Mirrors(Now, known))
+                {
+                    await WakeOne(MirrorRow.KeyOf(new(mirror.Key)));
+                }
                 if (Gates.Openings != openings) (_owing, nextSweep, openings) = (new(), default, Gates.Openings);
                 if (duty is { IsMine: false })
                 {

@@ -28,7 +28,8 @@ public static class GrainsExtensions
         {
             var keeper = ActivatorUtilities.CreateInstance<RegionKeeper>(made);
             var setup = made.GetRequiredService<GrainSetup>();
-            (keeper.Resting, keeper.Gates, keeper.Holders) = (setup.Resting, setup.Gates, setup.Gateway as HolderGateway);
+            (keeper.Resting, keeper.Gates, keeper.Holders) =
+                (setup.Resting, setup.Gates, setup.Gateway as HolderGateway);
             return keeper;
         });
         return services;

@@ -67,7 +67,8 @@ public abstract partial class MachineGrain(GrainSetup setup) : Grain, IMachineGr
     protected GrainSetup Setup => _setup ??= (_door = BuddyDoor.Of(Place, setup, GrainFactory))?.Setup ?? setup;
 
     private Address Place => new(
-        setup.Settings.Region, Enum.Parse<ActorKind>(GetType().Name.AsSpan(..^nameof(Grain).Length)), this.GetPrimaryKeyString());
+        setup.Settings.Region,
+        Enum.Parse<ActorKind>(GetType().Name.AsSpan(..^nameof(Grain).Length)), this.GetPrimaryKeyString());
 
     /// <summary>The machine of this activation; null before it has one.</summary>
     protected IStateMachine? Machine => _shell?.Machine;
@@ -191,7 +192,8 @@ public abstract partial class MachineGrain(GrainSetup setup) : Grain, IMachineGr
     {
     }
 
-    private Moment Now() => new(Setup.Clock.GetUtcNow(), _seed = new Lepton.Scheduling.SeedStream(_seed + (ulong)Setup.Clock.GetTimestamp()).NextUInt64());
+    private Moment Now() => new(Setup.Clock.GetUtcNow(),
+        _seed = new Lepton.Scheduling.SeedStream(_seed + (ulong)Setup.Clock.GetTimestamp()).NextUInt64());
 
     /// <summary>They come before whatever is asked next.</summary>
     private void FollowSettings(MachineShell shell)
@@ -286,7 +288,9 @@ public abstract partial class MachineGrain(GrainSetup setup) : Grain, IMachineGr
     private Task<RowWrite[]> Carried(ImmutableArray<KeptRow> rows) => Task.WhenAll(rows.Select(
         async row => new RowWrite(row.Key, await Setup.Store.ReadETag(row.Key, CancellationToken.None), row.Value)));
 
-    /// <summary>A machine of a buddy job ends when its region holds the job no more, or has held it anew since.</summary>
+    /// <summary>
+    /// A machine of a buddy job ends when its region holds the job no more, or has held it anew since.
+    /// </summary>
     private bool IsDeposed()
     {
         if (_door?.WhyGone() is not { } refusal) return false;

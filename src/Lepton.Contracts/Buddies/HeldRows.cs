@@ -65,7 +65,10 @@ internal sealed class HeldRows(IRegionStore store, IGrainFactory grains, RegionI
     {
         await foreach (var row in store.ScanOwing(after, cancel))
         {
-            if (row.Key.StartsWith(_prefix, StringComparison.Ordinal)) yield return row with { Key = row.Key[_prefix.Length..] };
+            if (row.Key.StartsWith(_prefix, StringComparison.Ordinal))
+            {
+                yield return row with { Key = row.Key[_prefix.Length..] };
+            }
         }
     }
 
@@ -82,7 +85,9 @@ internal sealed class HeldRows(IRegionStore store, IGrainFactory grains, RegionI
     }
 
     private StoredRecord AtHome(StoredRecord record) =>
-        _prefix.Length == 0 || record.Value.Row is MirrorRow ? record : record with { Key = record.Key[_prefix.Length..] };
+        _prefix.Length == 0 || record.Value.Row is MirrorRow
+            ? record
+            : record with { Key = record.Key[_prefix.Length..] };
 }
 
 /// <summary>A mirror has refused rows for a reason that their writer's callers should hear.</summary>

@@ -6,7 +6,9 @@ namespace Lepton.Contracts;
 /// <summary>Brings what buddy jobs have written into this region, for its mirrors.</summary>
 internal interface IBuddyFiles
 {
-    /// <summary>Answers <see cref="FetchFiles"/> within seconds. A longer transfer goes on until it is asked for again.</summary>
+    /// <summary>
+    /// Answers <see cref="FetchFiles"/> within seconds. A longer transfer goes on until it is asked for again.
+    /// </summary>
     Task<Reply> Fetch(ImmutableArray<ArtifactRef> files);
 }
 

@@ -8,12 +8,16 @@ namespace Lepton.Client.Cluster;
 /// <summary>Decides whether a job gets a copy in a second region, and brings there what its rows will name.</summary>
 internal sealed class BuddyChoice(RegionDirectory directory, TimeProvider time, MachineAsker asker, FleetPicture fleet)
 {
-    /// <summary>A fleet that has just started elects its coordinator, and names its first buddies, within this time.</summary>
+    /// <summary>
+    /// A fleet that has just started elects its coordinator, and names its first buddies, within this time.
+    /// </summary>
     private static readonly TimeSpan s_firstBuddy = TimeSpan.FromSeconds(15);
     private static readonly TimeSpan s_longestCopy = TimeSpan.FromMinutes(30);
     private static readonly TimeSpan s_pause = TimeSpan.FromMilliseconds(250);
 
-    /// <summary>The spec as its regions must know it: one that cannot follow the holder gets none of its tasks.</summary>
+    /// <summary>
+    /// The spec as its regions must know it: one that cannot follow the holder gets none of its tasks.
+    /// </summary>
     public static JobSpec Marked(JobSpec spec) =>
         spec with { Groups = [.. spec.Groups.Select(g => g with { Template = g.Template with { HasBuddy = true } })] };
 
@@ -30,7 +34,8 @@ internal sealed class BuddyChoice(RegionDirectory directory, TimeProvider time, 
         return spec.WantsBuddy is null
             ? (false, $"the job is kept in {owner} only, because {why}.")
             : throw LeptonException.Of(
-                ProblemCodes.InvalidSpec, $"durability: buddy cannot be kept, because {why}.", $"{hint}, or say durability: region.");
+                ProblemCodes.InvalidSpec,
+                $"durability: buddy cannot be kept, because {why}.", $"{hint}, or say durability: region.");
     }
 
     /// <summary>
@@ -53,13 +58,16 @@ internal sealed class BuddyChoice(RegionDirectory directory, TimeProvider time, 
         {
             return plain;
         }
-        catch (LeptonException e) when (ProblemCodes.IsTransient(e.Code) && holding?.Holder != plain.Owner && holding is not null)
+        catch (LeptonException e) when (ProblemCodes.IsTransient(e.Code)
+            && holding?.Holder != plain.Owner && holding is not null)
         {
             return buddy;
         }
     }
 
-    /// <summary>Has the files and secrets of a buddy job at its buddy. The result is a note for the submitter.</summary>
+    /// <summary>
+    /// Has the files and secrets of a buddy job at its buddy. The result is a note for the submitter.
+    /// </summary>
     /// <exception cref="LeptonException">A file may not be there, or the holder does not answer.</exception>
     public async Task<string?> Prepare(SubmitJob submit, CancellationToken cancel)
     {

@@ -31,7 +31,8 @@ internal sealed class ListSources(RegionDirectory directory, MachineAsker asker)
         var holdings = await asker.Holdings();
         if (owner is null)
         {
-            return [.. directory.RegionIds().Union(holdings.Select(h => h.Home)).SelectMany(home => Of(home, holdings))];
+            return [.. directory.RegionIds().Union(holdings.Select(h => h.Home))
+                .SelectMany(home => Of(home, holdings))];
         }
 
         if (owner.Split('+') is [var name, _] && (owner == name + Plain || owner == name + Buddy))

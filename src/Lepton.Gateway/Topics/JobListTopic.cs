@@ -13,7 +13,8 @@ internal sealed class JobListTopic(
     /// <summary>Lists the jobs of the region that the filter names, or of all regions.</summary>
     public async Task<Page<JobSummary>> ListJobsAsync(JobFilter filter, CancellationToken cancel)
     {
-        Task<Page<JobSummary>> Of(ListSource source, int limit, string? cursor, CancellationToken c) => lastKnown.OrLast(
+        Task<Page<JobSummary>> Of(ListSource source, int limit, string? cursor, CancellationToken c) =>
+            lastKnown.OrLast(
             source.Owner,
             cursor,
             () => JobsOf(source, filter with { Limit = limit, Cursor = cursor }, c),

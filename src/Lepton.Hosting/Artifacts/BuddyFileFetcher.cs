@@ -29,7 +29,8 @@ internal sealed class BuddyFileFetcher(FileArtifactStore artifacts, TimeProvider
         var shared = _running.GetOrAdd(name, own);
         try
         {
-            await ((Task)shared.Value.WaitAsync(s_patience, time)).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
+            await ((Task)shared.Value.WaitAsync(s_patience, time))
+                .ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
             return shared.Value.IsCompleted ? await shared.Value : new Busy(TimeSpan.Zero);
         }
         finally

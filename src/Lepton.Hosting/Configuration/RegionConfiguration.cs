@@ -50,7 +50,9 @@ public sealed record RegionConfiguration
     /// <summary>How long what is over is kept; left out = defaults.</summary>
     public RetentionOptions Retention { get; init; } = new();
 
-    /// <summary>The regions that may keep a copy of this one's jobs and take them over, best first; left out = none.</summary>
+    /// <summary>
+    /// The regions that may keep a copy of this one's jobs and take them over, best first; left out = none.
+    /// </summary>
     public IReadOnlyList<string>? Buddies { get; init; }
 
     /// <summary>The addresses that jobs may have called at their end; left out = none.</summary>

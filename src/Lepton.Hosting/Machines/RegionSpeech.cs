@@ -102,7 +102,8 @@ internal static class RegionSpeech
     public static bool IsForWitness(Message message) =>
         message is not (AskKeys or ShareKeys or AskSecrets or ShareSecrets)
             and not (DefineService or DescribeService or CompareService)
-            and not (WishHolding or TellHolding or OpenMirror or RenewBuddyLease or KeepFiles or Evacuate or ForceHolding);
+            and not (WishHolding or TellHolding or OpenMirror or RenewBuddyLease or KeepFiles)
+            and not (Evacuate or ForceHolding);
 
     /// <summary>The region whose buddy jobs the speaker must hold to say this; null: it need hold none.</summary>
     public static RegionId? NeedsHolder(Address to, Message message) => message switch

@@ -36,7 +36,9 @@ internal sealed class LogSweep(FileLogStore logs, IRegionStore store, RetentionO
     {
         var name = Path.GetFileName(Path.GetDirectoryName(Path.GetDirectoryName(path)))!;
         if (!JobId.TryParse(name, out var job)) return false;
-        var mirrored = job.IsBuddy() ? await store.Read(BuddyJobs.MirrorOf(job.Owner) + JobRow.KeyOf(job), cancel) : null;
+        var mirrored = job.IsBuddy()
+            ? await store.Read(BuddyJobs.MirrorOf(job.Owner) + JobRow.KeyOf(job), cancel)
+            : null;
         if ((mirrored ?? await store.Read(JobRow.KeyOf(job), cancel)) is { } own)
         {
             return own.Value.Row is { Index.Live: true } or JobRow { IsKept: true };

@@ -88,7 +88,8 @@ internal sealed class NamedArtifacts
     {
         var named = new NamedArtifacts(peek);
         var (liveJobs, withGangs) = (named._liveJobs, new HashSet<JobId>());
-        var mirrors = await scan(MirrorRow.Prefix).Select(record => ((MirrorRow)record.Value.Row).Home).ToListAsync(cancel);
+        var mirrors = await scan(MirrorRow.Prefix)
+            .Select(record => ((MirrorRow)record.Value.Row).Home).ToListAsync(cancel);
         await foreach (var record in WithMirrors("job/"))
         {
             if (record.Value.Row is not JobRow job) continue;

@@ -17,7 +17,8 @@ internal sealed partial class RetentionService(
     IRegionDuty? duty = null,
     BroughtContent? brought = null,
     PeerClaims? peers = null,
-    IGrainFactory? grains = null, RegionDirectory? directory = null) : BackgroundService
+    IGrainFactory? grains = null,
+    RegionDirectory? directory = null) : BackgroundService
 {
     /// <summary>One sweep: rows first, so that nothing names the logs and artifacts that go with them.</summary>
     internal async Task<(int Rows, int Logs, int Artifacts)> Sweep(CancellationToken cancel)
@@ -67,7 +68,8 @@ internal sealed partial class RetentionService(
         var mirrors = await store.Scan(new RowScan(MirrorRow.Prefix, false), cancel).ToListAsync(cancel);
         return mirrors.Select(record => (MirrorRow)record.Value.Row)
             .Where(mirror => mirror.HeldSince(self) != Epoch.None)
-            .ToDictionary(m => m.Home, IRegionStore (m) => new HeldRows(store, grains, self, m.Home, m.HeldSince(self)));
+            .ToDictionary(
+                m => m.Home, IRegionStore (m) => new HeldRows(store, grains, self, m.Home, m.HeldSince(self)));
     }
 
     private static async ValueTask<bool> Next(PeriodicTimer timer, CancellationToken cancel)

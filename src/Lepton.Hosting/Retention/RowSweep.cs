@@ -13,7 +13,9 @@ internal sealed class RowSweep(IRegionStore store, RetentionOptions options)
 
     private static readonly string[] Ended = [nameof(JobPhase.Succeeded), nameof(JobPhase.Failed), nameof(JobPhase.Cancelled), HeldKeyRow.Phase];
 
-    /// <summary>By home, the stores of the buddy jobs that this region holds. A buddy deletes what its holder does.</summary>
+    /// <summary>
+    /// By home, the stores of the buddy jobs that this region holds. A buddy deletes what its holder does.
+    /// </summary>
     public IReadOnlyDictionary<RegionId, IRegionStore> Held { get; init; } = new Dictionary<RegionId, IRegionStore>();
 
     /// <summary>How many rows went.</summary>
@@ -23,7 +25,11 @@ internal sealed class RowSweep(IRegionStore store, RetentionOptions options)
         removed += await PurgeAll(AuditRow.Prefix, await Oldest(AuditRow.Prefix, now - options.Audit, options.MaxAuditEntries, cancel), cancel);
         removed += await PurgeAll(EventRow.Prefix, await Oldest(EventRow.Prefix, now - options.Jobs, options.MostEvents, cancel), cancel);
         removed += await RemoveJobs(null, now - options.Jobs, cancel);
-        foreach (var (home, rows) in Held) removed += await new RowSweep(rows, options).RemoveJobs(home, now - options.Jobs, cancel);
+        foreach (var (home, rows) in Held)
+        {
+            removed += await new RowSweep(rows, options).RemoveJobs(home, now - options.Jobs, cancel);
+        }
+
         return removed;
     }
 

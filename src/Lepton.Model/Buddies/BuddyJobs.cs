@@ -42,7 +42,9 @@ internal static class BuddyJobs
     /// <summary>What the keys of a region's rows begin with in the store of <paramref name="host"/>.</summary>
     public static string PrefixAt(RegionId host, RegionId home) => host == home ? "" : MirrorOf(home);
 
-    /// <summary>A key or prefix of a home in the store of its holder. The mirror's own row lies outside the copy.</summary>
+    /// <summary>
+    /// A key or prefix of a home in the store of its holder. The mirror's own row lies outside the copy.
+    /// </summary>
     public static string At(string prefix, string key) =>
         key.StartsWith(MirrorRow.Prefix, StringComparison.Ordinal) ? key : prefix + key;
 

@@ -17,6 +17,9 @@ internal static class BuddyRoutes
 
     public static bool IsStandIn(string key) => key is [Mark, ..];
 
+    /// <summary>The key of another machine, in the stand-in if <paramref name="own"/> is there.</summary>
+    public static string Beside(string own, string other) => IsStandIn(own) ? Mark + other : other;
+
     /// <summary>The address that a machine takes for its own.</summary>
     public static Address AtHome(Address at)
     {

@@ -19,8 +19,8 @@ internal sealed record WishHolding([property: Id(0)] RegionId By, [property: Id(
 internal sealed record TellHolding([property: Id(0)] Holding Holding) : Message;
 
 /// <summary>
-/// A region to the holder of buddy jobs: let me run their tasks for another lease. Replies <see cref="BuddyLeaseGiven"/>
-/// or <see cref="Refused"/>.
+/// A region to the holder of buddy jobs: let me run their tasks for another lease. Replies
+/// <see cref="BuddyLeaseGiven"/> or <see cref="Refused"/>.
 /// </summary>
 /// <param name="Store">The <see cref="RegionRow.First"/> of the sender.</param>
 /// <param name="Wanted">The length of an outage that it has announced; zero: it relies on no long lease.</param>

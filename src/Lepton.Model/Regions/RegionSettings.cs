@@ -142,7 +142,9 @@ public sealed record RegionSettings
     /// <summary>The regions that may keep a copy of this one's jobs, best first.</summary>
     [Id(110)] internal ImmutableArray<RegionId> Buddies { get; init; }
 
-    /// <summary>For a stand-in, the epoch since which it holds the buddy jobs; none: this is the region itself.</summary>
+    /// <summary>
+    /// For a stand-in, the epoch since which it holds the buddy jobs; none: this is the region itself.
+    /// </summary>
     [Id(111)] internal Epoch StandsInSince { get; init; }
 
     /// <summary>With fewer voters the loss of any one would leave no majority, and stop the jobs.</summary>

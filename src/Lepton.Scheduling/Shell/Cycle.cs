@@ -7,7 +7,8 @@ namespace Lepton.Scheduling.Shell;
 public sealed record PendingWrite(string Key, long ExpectedETag, StoredMachine Value)
 {
     /// <summary>
-    /// Rows of other machines that are written in the same batch, whatever their ETags. The machine's own row fences them.
+    /// Rows of other machines that are written in the same batch, whatever their ETags. The machine's own row
+    /// fences them.
     /// </summary>
     internal ImmutableArray<KeptRow> Carried { get; init; } = [];
 }

@@ -74,11 +74,15 @@ public static class MachineTable
     internal static IEnumerable<Address> WokenEverySecond(RegionSettings settings) =>
         Lines.Where(line => line.WakeEverySecond(settings)).Select(line => line.Of(settings.Region));
 
-    /// <summary>The mirrors that a host wakes every second: its own, and those of which it is holder or buddy.</summary>
+    /// <summary>
+    /// The mirrors that a host wakes every second: its own, and those of which it is holder or buddy.
+    /// </summary>
     internal static IEnumerable<Address> Mirrors(RegionSettings settings, ImmutableArray<Holding> known)
     {
         var self = settings.Region;
-        var homes = known.OrEmpty().Where(h => h.Home == self || h.Holder == self || h.Buddy == self).Select(h => h.Home);
+        var homes = known.OrEmpty()
+            .Where(h => h.Home == self || h.Holder == self || h.Buddy == self)
+            .Select(h => h.Home);
         return homes.Union(settings.Buddies.IsDefaultOrEmpty ? [] : [self]).Select(h => BuddyRoutes.Mirror(self, h));
     }
 

@@ -59,7 +59,8 @@ internal sealed class AcceptedRows(VirtualWorld world, OneHolder holders) : IChe
             var of = value.Row is JobRow own ? own.Job : ((TaskRow)value.Row).Task.Job;
             if (_residencies.GetValueOrDefault(of)?.Allows(carried.Region) == false)
             {
-                world.Violate(Rules.HardRules, $"{value.Row.Key} is copied to {carried.Region}, beyond its residency.", $"{of}");
+                world.Violate(
+                    Rules.HardRules, $"{value.Row.Key} is copied to {carried.Region}, beyond its residency.", $"{of}");
             }
 
             if (since == Epoch.None) continue;
@@ -139,7 +140,10 @@ internal sealed class AcceptedRows(VirtualWorld world, OneHolder holders) : IChe
         var (disk, key) = (world.SiloOf(region).Disk, value.Row.Key);
         var there = disk.Read(BuddyJobs.PrefixAt(region, home) + key)?.Value;
         while (there is not null && !ReferenceEquals(there, value)) there = _follows.GetValueOrDefault(there);
-        if (there is null) world.Violate(rule, $"{key} was answered for, and {region} would take over without it.", key, "holding/");
+        if (there is null)
+        {
+            world.Violate(rule, $"{key} was answered for, and {region} would take over without it.", key, "holding/");
+        }
         foreach (var file in BuddyFiles.Of(value.Row).Where(file => !disk.Files.Contains(file.Sha256)))
         {
             if (!world.Silos.Any(silo => silo.Disk.Files.Contains(file.Sha256))) continue;

@@ -39,7 +39,9 @@ internal sealed class NewestCheckpoint(IWorldView world) : IChecker
 
         // A set that lies only in a lost region gives way to one that was copied.
         var copied = before.CopiedCheckpoints.OrEmpty().Select(set => set.Reference).ToList();
-        var wentBack = next.RestoredFrom is { } set ? copied.Contains(set) : copied.Count <= 1 || after.Run?.Gang is not null;
+        var wentBack = next.RestoredFrom is { } set
+            ? copied.Contains(set)
+            : copied.Count <= 1 || after.Run?.Gang is not null;
         if (after.Task.IsBuddy() && wentBack && _hasTakenBack) return;
         world.Violate(
             Rules.GoesOnFromCheckpoint,

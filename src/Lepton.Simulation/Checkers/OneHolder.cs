@@ -7,7 +7,9 @@ namespace Lepton.Simulation.Checkers;
 /// <summary>A holding is known to count somewhere, for the first time.</summary>
 internal sealed record HoldingCounts(Holding Holding) : SimulationEvent;
 
-/// <summary>Each epoch of a home has one holding. It was wished from the one before, whose holder or buddy it names.</summary>
+/// <summary>
+/// Each epoch of a home has one holding. It was wished from the one before, whose holder or buddy it names.
+/// </summary>
 internal sealed class OneHolder(VirtualWorld world) : IChecker
 {
     private readonly Dictionary<(RegionId Home, Epoch Epoch), Holding> _counted = [];

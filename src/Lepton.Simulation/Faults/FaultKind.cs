@@ -89,7 +89,9 @@ public enum FaultKind
     /// <summary>A paused process goes on.</summary>
     ProcessResumed,
 
-    /// <summary>A region is gone with its store. It is built anew only when the buddy jobs have ended without it.</summary>
+    /// <summary>
+    /// A region is gone with its store. It is built anew only when the buddy jobs have ended without it.
+    /// </summary>
     RegionLost,
 
     /// <summary>A region reaches no other one for a while.</summary>

@@ -37,7 +37,8 @@ internal sealed class Activation(Silo silo, Address address)
     public bool Idle => _shell is { Waiting: 0, Unanswered: 0 } && !_writing && _callers.Count == 0 && _early.Count == 0;
 
     /// <summary>At rest by the newest version of its row: nobody has to wake it until that is written again.</summary>
-    public bool Rests => !_dead && !_writing && _shell is { Rests: true } shell && silo.Disk.Read(_prefix + shell.Machine.RowKey) is { } stored && !shell.IsBehind(stored.ETag);
+    public bool Rests => !_dead && !_writing && _shell is { Rests: true } shell
+        && silo.Disk.Read(_prefix + shell.Machine.RowKey) is { } stored && !shell.IsBehind(stored.ETag);
 
     public void Load()
     {
@@ -66,7 +67,11 @@ internal sealed class Activation(Silo silo, Address address)
     /// <summary>Woken by what the store says: an activation that is behind it makes place for one that reads.</summary>
     public void Look() => _world.After(silo, silo.Disk.Latency(), () =>
     {
-        if (_dead || _shell is null || silo.Disk.Read(_prefix + _shell.Machine.RowKey) is not { } stored || !_shell.IsBehind(stored.ETag)) return;
+        if (_dead || _shell is null
+            || silo.Disk.Read(_prefix + _shell.Machine.RowKey) is not { } stored || !_shell.IsBehind(stored.ETag))
+        {
+            return;
+        }
         Die("another activation has written the row");
     });
 

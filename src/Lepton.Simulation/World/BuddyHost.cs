@@ -38,7 +38,9 @@ internal sealed class BuddyHost(Silo silo)
             ? BuddyRoutes.FromStandIn(silo.Region, to)
             : BuddyRoutes.Route(to, message, Known);
 
-    /// <summary>Lets a message to a machine of a buddy job in after its files, and its refusal out after a proof.</summary>
+    /// <summary>
+    /// Lets a message to a machine of a buddy job in after its files, and its refusal out after a proof.
+    /// </summary>
     public void Guard(RegionId home, Address to, Message message, Action<Action<Reply>> hand, Action<Reply> reply)
     {
         var (mirror, gate) = (BuddyRoutes.Mirror(silo.Region, home), GateOf(home));
@@ -99,7 +101,8 @@ internal sealed class BuddyHost(Silo silo)
         var network = silo.World.Network;
         var others = silo.World.Silos.ToLookup(
             other => other == silo || (other.Up && !network.IsCut(silo, other) && !network.IsCut(other, silo)));
-        var found = files.Select(file => file.Sha256).ToLookup(hash => others[true].Any(s => s.Disk.Files.Contains(hash)));
+        var found = files.Select(file => file.Sha256)
+            .ToLookup(hash => others[true].Any(s => s.Disk.Files.Contains(hash)));
         silo.Disk.Files.UnionWith(found[true]);
         return new([.. found[false]], others[false].FirstOrDefault() is { } away ? $"{away.Name} is silent." : null);
     }

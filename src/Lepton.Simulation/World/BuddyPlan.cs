@@ -8,7 +8,8 @@ namespace Lepton.Simulation.World;
 /// <summary>Which regions of a seed name buddies, and which one is lost for good.</summary>
 /// <param name="Buddies">By home, the buddies of its file.</param>
 /// <param name="Doomed">Null: no region is lost for good.</param>
-internal sealed record BuddyPlan(ImmutableSortedDictionary<RegionId, ImmutableArray<RegionId>> Buddies, RegionId? Doomed)
+internal sealed record BuddyPlan(
+    ImmutableSortedDictionary<RegionId, ImmutableArray<RegionId>> Buddies, RegionId? Doomed)
 {
     /// <summary>The faults begin when the first buddies are named. Under all of them that takes long.</summary>
     public bool BeginsCalm { get; init; }

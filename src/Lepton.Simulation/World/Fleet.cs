@@ -88,7 +88,8 @@ internal sealed class Fleet
     public Fleet Without(RegionId? region)
     {
         var rest = (Fleet)MemberwiseClone();
-        (rest.Regions, rest.Nodes) = (Regions.RemoveAll(r => r == region), Nodes.RemoveAll(n => n.Node.Region == region));
+        (rest.Regions, rest.Nodes) =
+            (Regions.RemoveAll(r => r == region), Nodes.RemoveAll(n => n.Node.Region == region));
         return rest;
     }
 

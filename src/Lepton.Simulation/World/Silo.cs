@@ -102,7 +102,10 @@ internal sealed class Silo(VirtualWorld world, int index, RegionSettings setting
         world.Emit(new MessageArrived(to, message, replay));
         if (!replay) world.Faults.Remember(to, message);
         if (Buddies.Serves(handed, Answer)) return;
-        if (BuddyRoutes.HomeOf(to) is { } home) Buddies.Guard(home, to, handed, then => Find(to).Take(handed, then), Answer);
+        if (BuddyRoutes.HomeOf(to) is { } home)
+        {
+            Buddies.Guard(home, to, handed, then => Find(to).Take(handed, then), Answer);
+        }
         else Find(to).Take(handed, Answer);
 
         void Answer(Reply answer)
@@ -120,15 +123,18 @@ internal sealed class Silo(VirtualWorld world, int index, RegionSettings setting
         var route = Buddies.Route(from, to, message);
         if (route is not { } at) world.After(this, Hop(), () => Answer(Replies.NotHeld(to.Region, Region)));
         else if (at.Region == Region) SendLocal(at, message, Answer);
-        else if (Settings.Voters.Contains(at.Region)) world.Ask(this, world.SiloOf(at.Region), at, message, RemoteTimeout, Answer);
-        else world.After(this, Hop(), () => Answer(new Unanswered($"{at.Region} is not configured")));
+        else if (!Settings.Voters.Contains(at.Region)) world.After(this, Hop(), NotConfigured);
+        else world.Ask(this, world.SiloOf(at.Region), at, message, RemoteTimeout, Answer);
+
+        void NotConfigured() => Answer(new Unanswered($"{route.Value.Region} is not configured"));
 
         void Answer(Reply reply) => complete(world.Sabotage.Answering(route ?? to, message, reply));
     }
 
     /// <summary>A grain calls another one of its silo, and waits for as long as that takes.</summary>
     public void Call(Address to, Message message, Action<Reply> complete) =>
-        world.After(this, Hop(), () => Find(to).Take(message, reply => world.After(this, Hop(), () => complete(reply))));
+        world.After(
+            this, Hop(), () => Find(to).Take(message, reply => world.After(this, Hop(), () => complete(reply))));
 
     /// <summary>True when the machine is at rest.</summary>
     public bool Wake(Address address)

@@ -20,6 +20,8 @@ public sealed class RegionSpeechTests
         typeof(AnnounceOutage), typeof(ExtendLease), typeof(AwaitAgent), typeof(PauseGuest),
         typeof(CallWebhook), typeof(GiveUpSetup), typeof(JudgeRungs),
         typeof(AskPeers), typeof(CutGrace), typeof(ReplicaEnded), typeof(ReplicaNews), typeof(ReportLoad),
+        typeof(KeepRows), typeof(ReadRows), typeof(ListRows), typeof(HomeLease), typeof(HoldingNews),
+        typeof(TaskCopied),
     ];
 
     [Fact]

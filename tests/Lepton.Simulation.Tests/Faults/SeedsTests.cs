@@ -15,7 +15,7 @@ public sealed class SeedsTests
         var seeds = Found();
         Assert.True(seeds.Count > 10);
 
-        var options = new SimulationOptions { CompareEvery = 0 };
+        var options = new SimulationOptions { CompareEvery = 0, WithBuddies = false };
         foreach (var seed in seeds.Distinct())
         {
             AssertClean(FaultSimulation.RunSeed(seed, options));
@@ -61,7 +61,7 @@ public sealed class SeedsTests
     [InlineData(76)]        // A gang fits nowhere without the node on which its set-up has failed.
     [InlineData(136)]       // A task's room is reserved for its second choice of devices.
     public void Seeds_in_which_work_once_waited_for_ever_are_clean(int seed) =>
-        AssertClean(FaultSimulation.Run(new SimulationOptions { Seeds = [FaultRates.PlainSeeds + seed] }).Single());
+        AssertClean(FaultSimulation.RunSeed(FaultRates.PlainSeeds + seed, new() { WithBuddies = false }));
 
     private static void AssertClean(SeedResult result) => Assert.True(result.Clean, FaultReport.Violations(result));
 

@@ -51,7 +51,9 @@ public sealed class CoordinatorMachine : IStateMachine
             case TakeSettings take: Replies.BeginAnewIf(IsOther(take.Settings), take, call, effects); break;
             case AskCoordinator: effects.Reply(call, View(now)); break;
             case AskPlanInputs ask: effects.Reply(call, Inputs(ask.Plan)); break;
-            case MakePlan or DecidePlan or WishHolding when !_election.IsLeader: effects.Reply(call, NotLeading()); break;
+            case MakePlan or DecidePlan or WishHolding when !_election.IsLeader:
+                effects.Reply(call, NotLeading());
+                break;
             case WishHolding wish:
                 effects.Reply(call, _election.Take(wish, now, effects));
                 break;

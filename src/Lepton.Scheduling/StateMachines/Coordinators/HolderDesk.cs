@@ -63,7 +63,10 @@ internal sealed class HolderDesk(RegionSettings settings)
         _heardAt[from] = now.At;
         Held = Held.With(word.Held);
         if (Proposed is null) return Held != before;
-        if (word.MayVote && word.Holders is { } stored && !Proposed.IsNewerThan(stored)) _storedBy[from] = word.VotesFrom;
+        if (word.MayVote && word.Holders is { } stored && !Proposed.IsNewerThan(stored))
+        {
+            _storedBy[from] = word.VotesFrom;
+        }
         if (StoredBy(voters).Count(first => first <= _term) >= voters.Majority) Held = Held.With(Proposed.Entries);
         return Held != before;
     }

@@ -72,7 +72,10 @@ internal sealed class BuddyLink(MirrorBook book, Shipper shipper, FileCopies fil
         if (book.HeldSince == Epoch.None) return;
         if (_phase is Phase.Judging or Phase.None) _heardAt = now.At;
         if (now.At - _heardAt > book.Settings.AloneAfter) book.Failure ??= Silence;
-        if (now.At - shipper.OldestSince > book.Settings.TakeoverAfter * 2) book.Failure ??= $"{_target} takes no rows.";
+        if (now.At - shipper.OldestSince > book.Settings.TakeoverAfter * 2)
+        {
+            book.Failure ??= $"{_target} takes no rows.";
+        }
         if (book.Failure is not null) GiveUp(now, effects);
         if (_phase == Phase.None)
         {
@@ -101,7 +104,8 @@ internal sealed class BuddyLink(MirrorBook book, Shipper shipper, FileCopies fil
         var keeper = residency.Allows(book.Self) ? book.Partner : book.Self;
         if (keeper is { } outside && !residency.Allows(outside))
         {
-            return new Refused(RefusalCode.NotAllowed, $"The job may be in {residency}, and would be kept in {outside}.");
+            return new Refused(
+                RefusalCode.NotAllowed, $"The job may be in {residency}, and would be kept in {outside}.");
         }
 
         if (_target is not { } target || residency.Allows(target) || _phase == Phase.Probing) return null;
@@ -154,7 +158,9 @@ internal sealed class BuddyLink(MirrorBook book, Shipper shipper, FileCopies fil
                 (_heardAt, _confirmed) = (now.At, 0);
                 files.Retarget(_target, effects);
                 shipper.Start(_target!.Value, sent.Stream, opened, now, effects);
-                (_phase, _listing) = sent.IsNew ? (Phase.Listing, book.List(effects, "job", "task")) : (Phase.Shipping, null);
+                (_phase, _listing) = sent.IsNew
+                    ? (Phase.Listing, book.List(effects, "job", "task"))
+                    : (Phase.Shipping, null);
                 break;
         }
     }

@@ -57,13 +57,17 @@ internal sealed class Lessor(MirrorBook book, Shipper shipper, BuddyLink link)
         var until = now.At + AnnouncedOutage.WithDrift(ask.Wanted);
         var promise = isNewer ? new LeasePromise(ask.Region, until, ask.RegionEpoch, ask.Sequence) : known!;
         Store(ask.Region, promise with { Until = known?.Until > until ? known.Until : until }, effects);
-        shipper.Take([], call, new BuddyLeaseGiven(ask.Wanted > left ? ask.Wanted : left, book.HeldSince), now, effects);
+        shipper.Take(
+            [], call, new BuddyLeaseGiven(ask.Wanted > left ? ask.Wanted : left, book.HeldSince), now, effects);
     }
 
     /// <summary>No attempt is left on the home's nodes, so it may begin again with any store.</summary>
     public void AdoptHomeStore(Effects effects)
     {
-        if (_homeStore != Epoch.None && !KnowsHomeStore) book.Store(book.Row.Terms with { HomeStore = _homeStore }, effects);
+        if (_homeStore != Epoch.None && !KnowsHomeStore)
+        {
+            book.Store(book.Row.Terms with { HomeStore = _homeStore }, effects);
+        }
     }
 
     public HoldingNews News(Moment now)

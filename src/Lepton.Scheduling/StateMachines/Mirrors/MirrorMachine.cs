@@ -89,8 +89,12 @@ internal sealed class MirrorMachine : IStateMachine
                 effects.Reply(call, Replies.NotHeld(_book.Home, _book.Self));
                 break;
             case KeepRows keep:
-                var refusals = Shipper.ResidenciesOf(keep.Rows).Select(residency => _link.Admit(residency, now, effects));
-                if (refusals.FirstOrDefault(refusal => refusal is not null) is { } refused) effects.Reply(call, refused);
+                var refusals = Shipper.ResidenciesOf(keep.Rows)
+                    .Select(residency => _link.Admit(residency, now, effects));
+                if (refusals.FirstOrDefault(refusal => refusal is not null) is { } refused)
+                {
+                    effects.Reply(call, refused);
+                }
                 else _shipper.Take(keep.Rows, call, null, now, effects);
                 break;
             case KeepFiles keep: _files.Take(keep, call, now, effects); break;

@@ -70,7 +70,10 @@ internal sealed class Receiver(MirrorBook book)
         if (batch.Rows.Any(kept => BuddyJobs.HomeOfRow(kept.Key) != book.Home)) return false;
         if (batch.Number > row.Applied + 1)
         {
-            if (_early.Remove(batch.Number, out var first)) effects.Reply(first.Call, new Busy(book.Settings.ResendFirst));
+            if (_early.Remove(batch.Number, out var first))
+            {
+                effects.Reply(first.Call, new Busy(book.Settings.ResendFirst));
+            }
             _early.Add(batch.Number, (batch, call));
             return true;
         }

@@ -143,7 +143,8 @@ internal sealed class Shipper(MirrorBook book, FileCopies files)
         if (batch.IsResent)
         {
             var weight = 0;
-            ImmutableArray<KeptRow> page = [.. stored.TakeWhile(row => (weight += Weight(row)) - Weight(row) < MirrorBook.RowsPerBatch)];
+            ImmutableArray<KeptRow> page =
+                [.. stored.TakeWhile(row => (weight += Weight(row)) - Weight(row) < MirrorBook.RowsPerBatch)];
             Resend(batch.Keys.Skip(page.Length));
             var named = page.SelectMany(row => BuddyFiles.Of(row.Value?.Row));
             if (!IsRepairing && files.Need(named, now, effects) is { } copy) _filesOfPages.Add(copy);
@@ -177,7 +178,8 @@ internal sealed class Shipper(MirrorBook book, FileCopies files)
     private static int Weight(KeptRow row) => 1 + (row.Value?.Row switch
     {
         JobRow job => (int)(Backlog.SizeOf(job.Spec) / CharactersPerRow),
-        TaskRow { Run: { } run } => ((run.Template.Script?.Length ?? 0) / CharactersPerRow) + (run.Upstream.OrEmpty().Length / 32),
+        TaskRow { Run: { } run } =>
+            ((run.Template.Script?.Length ?? 0) / CharactersPerRow) + (run.Upstream.OrEmpty().Length / 32),
         _ => 0,
     });
 
@@ -246,7 +248,8 @@ internal sealed class Shipper(MirrorBook book, FileCopies files)
         foreach (var write in batch.Writes)
         {
             foreach (var row in write.Rows) effects.Carry(book.Prefix + row.Key, row.Value);
-            effects.Reply(write.Call, write.Reply ?? new RowsKept([.. write.Rows.Select(row => book.Prefix + row.Key)]));
+            effects.Reply(
+                write.Call, write.Reply ?? new RowsKept([.. write.Rows.Select(row => book.Prefix + row.Key)]));
         }
     }
 

@@ -70,7 +70,9 @@ internal sealed class Succession(MirrorBook book, Shipper shipper, FileCopies fi
         return handsOver && link.IsOpen && HasPaused(now) ? holding.HeldBy(buddy, book.Self) : null;
     }
 
-    /// <summary>A handover is safe at any time. The pause only leaves both with the same rows, which spares a copy.</summary>
+    /// <summary>
+    /// A handover is safe at any time. The pause only leaves both with the same rows, which spares a copy.
+    /// </summary>
     private bool HasPaused(Moment now)
     {
         if (now.At >= _nextHandover)

@@ -134,7 +134,10 @@ public sealed class RegionMachine : IStateMachine
         _tenure.Row = _restarts.Begin((RegionRow?)own, scanned.OfType<NodeRow>().Any(), now);
         effects.Save();
         var isStandIn = _books.Buddies.IsStandIn;
-        if (!isStandIn) effects.Send(Address.Seat(_self), new ClaimOwnership(_self, _tenure.Epoch), SendMode.UntilAnswered);
+        if (!isStandIn)
+        {
+            effects.Send(Address.Seat(_self), new ClaimOwnership(_self, _tenure.Epoch), SendMode.UntilAnswered);
+        }
         _books.Peers.Restart(now.At);
         _leases.Restore(now);
         new Restorer(_books, _recounting).Read(_held.Restore(scanned), now);

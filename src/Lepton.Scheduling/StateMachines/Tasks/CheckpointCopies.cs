@@ -58,7 +58,10 @@ internal struct CheckpointCopies
             var sets = row.CopiedCheckpoints.OrEmpty().Prepend(set).Take(CheckpointStep.SetsKept);
             row = row with { CopiedCheckpoints = [.. sets] };
             var copied = new TaskCopied(new AttemptId(row.Task, row.Attempt), Usable(row));
-            if (row.Phase == TaskPhase.Pending) effects.Send(Address.Of(row.Task.Owner), copied, SendMode.UntilAnswered);
+            if (row.Phase == TaskPhase.Pending)
+            {
+                effects.Send(Address.Of(row.Task.Owner), copied, SendMode.UntilAnswered);
+            }
         }
         else
         {

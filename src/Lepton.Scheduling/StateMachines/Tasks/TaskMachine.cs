@@ -170,7 +170,10 @@ public sealed partial class TaskMachine(TaskId task, RegionId self, RegionSettin
 
         // Each holder of a buddy job counts the epochs of its region by itself.
         var sameHolder = order.HeldSince == row.HeldSince;
-        if (sameHolder && order.RegionEpoch < row.RegionEpoch) return Stale.RegionEpoch(order.RegionEpoch, row.RegionEpoch);
+        if (sameHolder && order.RegionEpoch < row.RegionEpoch)
+        {
+            return Stale.RegionEpoch(order.RegionEpoch, row.RegionEpoch);
+        }
         if (row.Phase.IsTerminal()) return new Refused(RefusalCode.AlreadyEnded, $"Task {task} has ended as {row.Phase}.");
         var sameEpoch = sameHolder && order.RegionEpoch == row.RegionEpoch;
         if (sameEpoch && order.Order == row.Order) return null;

@@ -297,9 +297,15 @@ internal sealed class Explanations(
     /// <summary>It was started in a region that is silent: whether it still runs nobody here knows.</summary>
     private Verdict? Unseen(Flight flight, Moment now)
     {
-        if (IsUnstartedElsewhere(flight) || _books.Buddies.SilentSince(flight.Region, now) is not { } heard) return null;
+        if (IsUnstartedElsewhere(flight) || _books.Buddies.SilentSince(flight.Region, now) is not { } heard)
+        {
+            return null;
+        }
         var takenBack = _peers.Find(flight.Region) is { } peer ? _peers.TakeBackAt(peer) : now.At;
-        if (flight.Task.IsBuddy() && _books.Buddies.TakeBackAt(flight.Region) is { } at && at > takenBack) takenBack = at;
+        if (flight.Task.IsBuddy() && _books.Buddies.TakeBackAt(flight.Region) is { } at && at > takenBack)
+        {
+            takenBack = at;
+        }
         return new(
             PendingReason.RegionUnreachable,
             $"region {flight.Region}, where it was started, is silent for {Wording.Seconds(now.At - heard)}",

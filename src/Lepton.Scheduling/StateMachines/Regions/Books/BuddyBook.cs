@@ -15,7 +15,9 @@ internal sealed class BuddyBook(RegionId self, RegionSettings settings, PeerBook
     /// <summary>This machine plans the buddy jobs of another region, under its name and without nodes.</summary>
     public bool IsStandIn => settings.StandsInSince != Epoch.None;
 
-    /// <summary>No order of an earlier activation is on its way that the books lack. Only then do own tasks start.</summary>
+    /// <summary>
+    /// No order of an earlier activation is on its way that the books lack. Only then do own tasks start.
+    /// </summary>
     public bool HasAllOrders { get; set; }
 
     /// <summary>What the mirror said last; null: nothing yet.</summary>

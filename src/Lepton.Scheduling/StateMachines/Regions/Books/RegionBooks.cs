@@ -143,7 +143,9 @@ internal sealed class RegionBooks
         return admitted;
     }
 
-    /// <summary>The silent region that holds a task's checkpoint, so that no attempt could fetch it; else null.</summary>
+    /// <summary>
+    /// The silent region that holds a task's checkpoint, so that no attempt could fetch it; else null.
+    /// </summary>
     /// <param name="waiting">Null: the task has not run yet.</param>
     public RegionId? SilentHolderOf(TaskId task, WaitingTask? waiting, Moment now)
     {

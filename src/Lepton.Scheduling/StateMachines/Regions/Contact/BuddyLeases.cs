@@ -7,7 +7,9 @@ namespace Lepton.Scheduling.StateMachines.Regions.Contact;
 /// <summary>
 /// Renews the leases under which this region runs buddy jobs, its own among them, and halts their tasks without one.
 /// </summary>
-/// <remarks>The lease comes from whoever holds the jobs, so a takeover changes nothing for a region that runs them.</remarks>
+/// <remarks>
+/// The lease comes from whoever holds the jobs, so a takeover changes nothing for a region that runs them.
+/// </remarks>
 internal sealed class BuddyLeases(RegionBooks books)
 {
     private readonly SortedDictionary<RegionId, DateTimeOffset> _leases = books.Buddies.Leases;

@@ -28,12 +28,18 @@ internal sealed class HeldJobs(RegionBooks books, BuddyLeases leases)
         return _buddies.HeldSince != Epoch.None ? scanned : [.. scanned.Where(row => !IsOfOwnBuddyJob(row))];
     }
 
-    /// <summary>Counts what still runs here for another holder against quotas and neighbours, until its node lets go.</summary>
+    /// <summary>
+    /// Counts what still runs here for another holder against quotas and neighbours, until its node lets go.
+    /// </summary>
     public void RecallLeft(IReadOnlyList<Row> scanned, Moment now)
     {
         foreach (var row in scanned.OfType<TaskRow>().Where(row => _buddies.IsAway(row.Task.Job)))
         {
-            if (row is not { Run: { } run, Current: { End: null, Node: { } node } current } || node.Region != books.Self) continue;
+            if (row is not { Run: { } run, Current: { End: null, Node: { } node } current }
+                || node.Region != books.Self)
+            {
+                continue;
+            }
             run = run with { Template = run.Template with { Preemptible = false } };
             _left.Add(new Flight
             {

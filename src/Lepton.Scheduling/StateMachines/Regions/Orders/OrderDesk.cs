@@ -327,7 +327,8 @@ internal sealed class OrderDesk(RegionBooks books, GangGate gate)
 
         if (!books.Buddies.HasAllOrders && books.Buddies.IsOwn(task.Job))
         {
-            return new Refused(RefusalCode.NotReady, $"Region {_self} has not heard from the copy of its buddy jobs yet.");
+            return new Refused(
+                RefusalCode.NotReady, $"Region {_self} has not heard from the copy of its buddy jobs yet.");
         }
 
         if (_queue.Find(task.Job) is { IsFull: true } job)
