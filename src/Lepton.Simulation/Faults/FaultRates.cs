@@ -39,6 +39,9 @@ public sealed record FaultRates
 
     internal TimeSpan? EvacuationEvery { get; init; }
 
+    /// <summary>The share of buddy jobs' attempts that outlast a takeover and the leases that follow it.</summary>
+    internal double LongAttempts { get; init; } = 0.04;
+
     public TimeSpan? PauseEvery { get; init; }
 
     public TimeSpan? DropEvery { get; init; }
