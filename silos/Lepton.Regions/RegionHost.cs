@@ -235,7 +235,9 @@ public sealed class RegionHost : IAsyncDisposable
                         : new RegionDataClient(http, endpoint.Http).ArtifactsOf(team, hashes, cancel),
                 OwnToken = _ => Task.FromResult(key?.Token),
                 Settings = provider.GetService<LiveRegion>(),
-                Members = provider.GetService<Registrar>() is { } registrar ? new RegionMembers(registrar) : null,
+                Members = provider.GetService<Registrar>() is { } registrar
+                    ? new RegionMembers(registrar, provider.GetRequiredService<JobHolders>())
+                    : null,
             };
         });
         services.AddSingleton<ILepton>(provider => provider.GetRequiredService<ClusterLepton>());

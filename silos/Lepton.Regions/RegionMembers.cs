@@ -1,12 +1,13 @@
 using Lepton.Client;
 using Lepton.Client.Cluster;
 using Lepton.Client.Wire;
+using Lepton.Hosting;
 using Lepton.Identity;
 
 namespace Lepton.Regions;
 
 /// <summary>The registrar as the API asks it.</summary>
-internal sealed class RegionMembers(Registrar registrar) : IRegionMembers
+internal sealed class RegionMembers(Registrar registrar, JobHolders holders) : IRegionMembers
 {
     public InvitationDetail Invite(string kind, string? name, TimeSpan life)
     {
@@ -32,6 +33,8 @@ internal sealed class RegionMembers(Registrar registrar) : IRegionMembers
         registrar.RequireRemovable(region);
         return true;
     });
+
+    public Task PrepareFleetChange(CancellationToken cancel) => holders.TellRegistrar(cancel);
 
     private static bool Asked(Func<bool> ask)
     {

@@ -18,8 +18,8 @@ public sealed class SiloCommand(TextWriter output, TextWriter error, Cancellatio
         var anew = new Option<bool>("--begin-anew")
         {
             Description =
-                "Start although the store began empty and others remember the region: what it held is given up. "
-                + "Needed for one start only.",
+                "Start although the store began empty and others remember the region: what it held is given up, "
+                + "except for jobs that a buddy holds. Needed for one start only.",
         };
         var seat = new Option<bool>("--seat-only")
         {
@@ -179,7 +179,8 @@ public sealed class SiloCommand(TextWriter output, TextWriter error, Cancellatio
                 + $"{configuration.Region}.");
             await error.WriteLineAsync(
                 "  Its disk may not be mounted. Mount it, or restore a backup (lepton region restore). "
-                + "To give up what the region held, start it once with --begin-anew.");
+                + "If its data is lost, start it once with --begin-anew: jobs that a buddy holds come home, and "
+                + "the rest is given up.");
             return SiloExit.Wrong;
         }
 

@@ -212,7 +212,7 @@ public sealed class ClusterLepton : ILepton
         _topics.Nodes.GetRepairAsync(id, cancel);
 
     public Task<InvitationDetail> InviteAsync(InvitationRequest request, CancellationToken cancel = default) =>
-        _topics.Members.InviteAsync(request);
+        _topics.Members.InviteAsync(request, cancel);
 
     public Task<NodeRemoved> RemoveNodeAsync(string id, CancellationToken cancel = default) =>
         _topics.Members.RemoveNodeAsync(id, cancel);

@@ -25,4 +25,7 @@ public interface IRegionMembers
     void RequireRemovable(string region)
     {
     }
+
+    /// <summary>Finds out whether this region may invite and remove regions now. It is called before either.</summary>
+    Task PrepareFleetChange(CancellationToken cancel) => Task.CompletedTask;
 }

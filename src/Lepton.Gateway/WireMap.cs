@@ -225,7 +225,13 @@ internal static class WireMap
             Message = answer.Why ?? answer.View?.StoreTrouble,
             RepairNotice = answer.View is { } shown ? RepairMap.Notice(shown) : null,
             Certificate = answer.View?.Certificate is { } own
-                ? new() { ExpiresAt = own.ExpiresAt, RenewsAt = own.RenewsAt, HoldsAuthority = own.HoldsAuthority }
+                ? new()
+                {
+                    ExpiresAt = own.ExpiresAt,
+                    RenewsAt = own.RenewsAt,
+                    HoldsAuthority = own.HoldsAuthority,
+                    LentBy = own.LentBy,
+                }
                 : null,
         };
     }

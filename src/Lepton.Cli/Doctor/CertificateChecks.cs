@@ -12,12 +12,20 @@ internal static class CertificateChecks
     {
         var known = regions.Where(region => region.Certificate is not null).ToList();
         if (known.Count == 0) yield break;
-        var holders = known.Where(region => region.Certificate!.HoldsAuthority).Select(r => r.Region).ToList();
+        var holders = known.Where(region => region.Certificate!.HoldsAuthority).ToList();
         var first = known.MinBy(region => region.Certificate!.ExpiresAt)!;
         var ends = $"the first certificate to expire is that of {first.Region}, {When(first.Certificate!, now)}";
-        if (holders.Count > 0)
+        if (holders is [{ Certificate.LentBy: { } lender } last])
         {
-            yield return Finding.Ok("authority", $"held by {string.Join(", ", holders)}; {ends}");
+            yield return Finding.Warn(
+                "authority",
+                $"held only by {Holder(last)}; {ends}",
+                $"Bring {lender} back, or name `buddies` in the file of {last.Region}, or keep a copy: "
+                + "lepton authority export.");
+        }
+        else if (holders.Count > 0)
+        {
+            yield return Finding.Ok("authority", $"held by {string.Join(", ", holders.Select(Holder))}; {ends}");
         }
         else if (regions.All(region => region.Certificate is not null || region.State == RegionDetail.Unreachable))
         {
@@ -42,6 +50,9 @@ internal static class CertificateChecks
             }
         }
     }
+
+    private static string Holder(RegionDetail region) =>
+        region.Certificate!.LentBy is { } lender ? $"{region.Region} (as a buddy of {lender})" : region.Region;
 
     private static string When(CertificateDetail certificate, DateTimeOffset now) => certificate.ExpiresAt > now
         ? $"in {Words.Span(certificate.ExpiresAt - now)}"

@@ -78,6 +78,9 @@ public sealed record CertificateDetail
 
     /// <summary>The region holds the organisation's authority: it can renew, invite and remove regions.</summary>
     public required bool HoldsAuthority { get; init; }
+
+    /// <summary>The region as whose buddy it holds the authority; null: it made or imported it, or has none.</summary>
+    public string? LentBy { get; init; }
 }
 
 /// <summary>The way from one region to another, as the first one sees it. They exchange a beat each second.</summary>

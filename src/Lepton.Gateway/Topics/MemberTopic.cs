@@ -14,7 +14,7 @@ internal sealed class MemberTopic(
     private static readonly TimeSpan s_shortestInvitation = TimeSpan.FromMinutes(1);
     private static readonly TimeSpan s_longestInvitation = TimeSpan.FromDays(7);
 
-    public Task<InvitationDetail> InviteAsync(InvitationRequest request)
+    public async Task<InvitationDetail> InviteAsync(InvitationRequest request, CancellationToken cancel)
     {
         if (!s_kinds.Contains(request.Kind))
         {
@@ -31,8 +31,9 @@ internal sealed class MemberTopic(
                 "Choose a time from 1 minute to 7 days.");
         }
 
-        return Task.FromResult(
-            MembersOf(request.Region ?? directory.Self.Value, "invites").Invite(request.Kind, request.Name, life));
+        var registrar = MembersOf(request.Region ?? directory.Self.Value, "invites");
+        if (request.Kind != "node") await registrar.PrepareFleetChange(cancel);
+        return registrar.Invite(request.Kind, request.Name, life);
     }
 
     public async Task<NodeRemoved> RemoveNodeAsync(string id, CancellationToken cancel)
@@ -61,6 +62,7 @@ internal sealed class MemberTopic(
         var isWitness = directory.Witnesses.Any(witness => witness.Region.Value == region);
         var id = isWitness ? new RegionId(region) : directory.RegionNamed(region);
         var registrar = MembersOf(directory.Self.Value, "removes");
+        await registrar.PrepareFleetChange(cancel);
         registrar.RequireRemovable(id.Value);
         if (!isForced && !isWitness) await new RemovalCheck(directory, asker).Require(id, cancel);
         return registrar.RemoveRegion(id.Value)

@@ -5,7 +5,7 @@ using Microsoft.Extensions.Logging;
 
 namespace Lepton.Hosting;
 
-/// <summary>Takes up the organisation's authority when an operator imports it into a running region.</summary>
+/// <summary>Takes up the organisation's authority when an operator imports it, or another silo has borrowed it.</summary>
 internal sealed partial class ImportWatch(
     RegionIdentity identity, TimeProvider time, ILogger<ImportWatch> log, IRegionDuty? duty = null) : BackgroundService
 {
@@ -14,15 +14,18 @@ internal sealed partial class ImportWatch(
     protected override async Task ExecuteAsync(CancellationToken stoppingToken)
     {
         string? said = null;
-        while (identity.Organisation is null && !stoppingToken.IsCancellationRequested)
+        var had = identity.Organisation is not null;
+        while (!(had && identity.OwnsAuthority) && !stoppingToken.IsCancellationRequested)
         {
             await Task.Delay(s_every, time, stoppingToken).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
             try
             {
                 identity.FindImported();
+                var isNew = !had && identity.Organisation is not null;
+                had = identity.Organisation is not null;
 
                 // The certificate may have expired already, and its own loop looks only once an hour.
-                if (duty is not { IsMine: false } && identity.IsDue()) identity.TryRenewSelf();
+                if (isNew && duty is not { IsMine: false } && identity.IsDue()) identity.TryRenewSelf();
             }
             catch (Exception wrong) when (wrong is IOException or UnauthorizedAccessException or InvalidDataException)
             {
@@ -31,6 +34,6 @@ internal sealed partial class ImportWatch(
         }
     }
 
-    [LoggerMessage(1, LogLevel.Error, "The imported authority cannot be used: {Why}")]
+    [LoggerMessage(1, LogLevel.Error, "The authority cannot be used: {Why}")]
     private partial void LogUnusable(string why);
 }

@@ -27,6 +27,8 @@ public static class LeptonMachines
         services.AddSingleton<MachineTalk>();
         services.AddHostedService<CertificateRenewal>();
         services.AddHostedService<ImportWatch>();
+        services.AddSingleton<JobHolders>();
+        if (identity.Options.Name.Role == MachineRole.Region) services.AddHostedService<LoanWatch>();
         services.AddSingleton<Func<RegionCertificate>>(() => CertificateOf(identity));
         if (identity.Options.IsShared) services.AddHostedService<SharedIdentity>();
         services.AddHostedService<RemovalWatch>();
@@ -48,7 +50,10 @@ public static class LeptonMachines
         return new RegionCertificate(
             papers.Certificate.NotAfter.ToUniversalTime(),
             papers.RenewAt.ToUniversalTime(),
-            HoldsAuthority: identity.Organisation is not null);
+            HoldsAuthority: identity.Organisation is not null)
+        {
+            LentBy = identity.Loans is [var loan, ..] ? loan.Home : null,
+        };
     }
 
     private static MachineHttp HttpOf(RegionIdentity identity, RegionDirectory directory)

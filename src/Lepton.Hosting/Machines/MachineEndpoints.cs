@@ -1,4 +1,5 @@
 using System.Text.Json;
+using System.Text.Json.Serialization.Metadata;
 using Lepton.Identity;
 using Lepton.Links;
 using Microsoft.AspNetCore.Builder;
@@ -26,11 +27,10 @@ public static class MachineEndpoints
         group.MapGet(JoinRoutes.Removed, (RegionIdentity region, long after) => region.Removals is { Signed: { } list, Number: var number } && number > after
             ? Results.Json(list, RemovalJson.Default.SignedRemovals)
             : Results.NoContent());
-        group.MapPost(JoinRoutes.Join, async (HttpContext context, Registrar registrar) =>
-            await Signed(context, JoinJson.Default.JoinRequest, registrar.Join));
+        group.MapPost(JoinRoutes.Join, Join);
         var known = group.MapGroup("").AddEndpointFilter(OnlyMachines);
-        known.MapPost(JoinRoutes.Renew, async (HttpContext context, Registrar registrar) =>
-            await Signed(context, JoinJson.Default.RenewRequest, asked => registrar.Renew(context.Connection.ClientCertificate!, asked.Request)));
+        known.MapPost(JoinRoutes.Renew, Renew);
+        known.MapPost(LoanRequest.Route, Lend);
         known.MapPost(RegionLink.Route, Talk);
         FleetNews.Map(group);
     }
@@ -45,7 +45,24 @@ public static class MachineEndpoints
                 "Ask at the https address of the region.",
                 StatusCodes.Status401Unauthorized);
 
-    private static async Task<IResult> Signed<T>(HttpContext context, System.Text.Json.Serialization.Metadata.JsonTypeInfo<T> type, Func<T, SignedAnswer> sign)
+    private static Task<IResult> Join(HttpContext context, Registrar registrar, JobHolders holders) =>
+        Answer(context, JoinJson.Default.JoinRequest, async asked =>
+        {
+            if (asked.Role != MachineRole.Node) await holders.TellRegistrar(context.RequestAborted);
+            return Results.Json(registrar.Join(asked), JoinJson.Default.SignedAnswer);
+        });
+
+    private static Task<IResult> Renew(HttpContext context, Registrar registrar) =>
+        Answer(context, JoinJson.Default.RenewRequest, asked => Task.FromResult(Results.Json(
+            registrar.Renew(context.Connection.ClientCertificate!, asked.Request), JoinJson.Default.SignedAnswer)));
+
+    private static Task<IResult> Lend(HttpContext context, RegionIdentity region, JobHolders holders) =>
+        Answer(context, LoanJson.Default.LoanRequest, async asked => Results.Json(
+            Lender.Offer(region, context.Features.Get<MachineName>()!, asked, await holders.Known()),
+            LoanJson.Default.LoanOffer));
+
+    private static async Task<IResult> Answer<T>(
+        HttpContext context, JsonTypeInfo<T> type, Func<T, Task<IResult>> answer)
     {
         if (context.Features.Get<IHttpMaxRequestBodySizeFeature>() is { IsReadOnly: false } limit) limit.MaxRequestBodySize = MostRequestBytes;
         if (!context.Request.HasJsonContentType())
@@ -59,7 +76,7 @@ public static class MachineEndpoints
             // As a stream: ReadFromJsonAsync hides "too large" behind a fault of its own when no length was told.
             var asked = await JsonSerializer.DeserializeAsync(context.Request.Body, type, context.RequestAborted)
                 ?? throw new InvalidDataException("Nothing was asked.");
-            return Results.Json(sign(asked), JoinJson.Default.SignedAnswer);
+            return await answer(asked);
         }
         catch (IdentityRefusedException refused)
         {

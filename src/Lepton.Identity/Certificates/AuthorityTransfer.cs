@@ -19,6 +19,7 @@ internal static class AuthorityTransfer
     {
         var region = PapersIn(folder).Name;
         using var authority = AuthorityFiles.Read(folder, AuthorityFiles.Organisation)
+            ?? new LentAuthority(folder).Authority
             ?? throw new InvalidDataException(
                 $"{region} does not hold the organisation's authority. `lepton doctor` names the regions that do.");
         var secret = passphrase();

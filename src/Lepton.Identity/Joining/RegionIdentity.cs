@@ -40,8 +40,16 @@ public sealed class RegionIdentity : IDisposable
     private readonly TimeProvider _time;
     private Authority? _organisation;
 
-    private RegionIdentity(RegionIdentityOptions options, TimeProvider time, Authority nodes, Authority? organisation, PapersFile papers)
+    private RegionIdentity(
+        RegionIdentityOptions options,
+        TimeProvider time,
+        Authority nodes,
+        Authority? organisation,
+        LentAuthority lent,
+        PapersFile papers)
     {
+        Lent = lent;
+        if (organisation is not null) lent.Drop();
         (_options, _time, Nodes, _organisation, Papers) = (options, time, nodes, organisation, papers);
         Removals = new Removals(Path.Combine(options.Folder, "removed.json"), papers.Now.Roots);
         Fleet = new FleetBook(Path.Combine(options.Folder, "fleet.json"), () => papers.Now.Roots);
@@ -57,7 +65,15 @@ public sealed class RegionIdentity : IDisposable
     public Authority Nodes { get; }
 
     /// <summary>Signs regions and witnesses; null: another region has it.</summary>
-    public Authority? Organisation => Volatile.Read(ref _organisation);
+    public Authority? Organisation => Volatile.Read(ref _organisation) ?? Lent.Authority;
+
+    /// <summary>The region made the authority or imported it, so it may always change the fleet.</summary>
+    internal bool OwnsAuthority => Volatile.Read(ref _organisation) is not null;
+
+    internal LentAuthority Lent { get; }
+
+    /// <summary>Why the region has a copy of the authority. It is empty if the region owns it, or has none.</summary>
+    internal IReadOnlyList<Loan> Loans => OwnsAuthority ? [] : Lent.Loans;
 
     public PapersFile Papers { get; }
 
@@ -107,9 +123,11 @@ public sealed class RegionIdentity : IDisposable
         }
 
         if (invitation is not null) papers = await Joining.PapersBy(invitation, options.Name, papers, time, log, cancel, options.InFile.FirstOrDefault(entry => entry.Region == options.Name.Region));
-        if (organisation is not null && (papers is null || IsDue(papers, options, time)))
+        var lent = new LentAuthority(options.Folder);
+        var signer = papers is null ? organisation : organisation ?? lent.Authority;
+        if (signer is not null && (papers is null || IsDue(papers, options, time)))
         {
-            papers = SignSelf(organisation, papers, options, time);
+            papers = SignSelf(signer, papers, options, time);
         }
 
         if (papers is null)
@@ -122,7 +140,7 @@ public sealed class RegionIdentity : IDisposable
 
         var nodes = AuthorityFiles.Read(options.Folder, AuthorityFiles.Nodes)
             ?? Make(options.Folder, AuthorityFiles.Nodes, $"nodes of {options.Name}", time.GetUtcNow());
-        return new RegionIdentity(options, time, nodes, organisation, new PapersFile(file, papers));
+        return new RegionIdentity(options, time, nodes, organisation, lent, new PapersFile(file, papers));
     }
 
     /// <summary>True: another certificate should take the place of this one now.</summary>
@@ -131,18 +149,20 @@ public sealed class RegionIdentity : IDisposable
     /// <summary>With the organisation's authority at hand nobody else is needed. False: another region has it.</summary>
     public bool TryRenewSelf()
     {
-        if (Organisation is null) return false;
-        Papers.Replace(SignSelf(Organisation, Papers.Now, _options, _time));
+        if (Organisation is not { } organisation) return false;
+        Papers.Replace(SignSelf(organisation, Papers.Now, _options, _time));
         return true;
     }
 
-    /// <summary>Takes up the organisation's authority if it was imported while the region ran.</summary>
+    /// <summary>Takes up the organisation's authority if it was imported, or lent, while the region ran.</summary>
     /// <exception cref="InvalidDataException">Its files are damaged, or others can read the key.</exception>
     internal void FindImported()
     {
-        if (Organisation is not null) return;
+        if (OwnsAuthority) return;
         var found = AuthorityFiles.Read(_options.Folder, AuthorityFiles.Organisation);
         if (Interlocked.CompareExchange(ref _organisation, found, null) is not null) found?.Dispose();
+        if (OwnsAuthority) Lent.Drop();
+        else Lent.Refresh();
     }
 
     public void Dispose()

@@ -14,6 +14,7 @@ public sealed class Registrar
     private readonly RegionIdentity _region;
     private readonly TimeProvider _time;
     private readonly Register _register;
+    private volatile IReadOnlyList<JobHolder> _holders = [];
 
     /// <exception cref="InvalidDataException">The register is damaged, or others can read it.</exception>
     public Registrar(RegionIdentity region, TimeProvider time)
@@ -25,6 +26,9 @@ public sealed class Registrar
 
     /// <summary>After a machine was removed, or another one has taken its place.</summary>
     public event Action<MachineName>? Ended;
+
+    /// <summary>Says who holds whose buddy jobs, which decides whether a lent authority changes the fleet.</summary>
+    internal void TakeHolders(IReadOnlyList<JobHolder> holders) => _holders = holders;
 
     /// <summary>Takes in what other silos of the region have decided.</summary>
     public void Refresh()
@@ -50,7 +54,7 @@ public sealed class Registrar
         if (role != MachineRole.Node)
         {
             if (name is null) throw new IdentityRefusedException("A region is invited by its name.", "For example lepton region invite eu-west.");
-            _ = Organisation();
+            RequireMayChangeFleet();
             if (name == _region.Options.Name.Region)
             {
                 throw new IdentityRefusedException(
@@ -77,6 +81,7 @@ public sealed class Registrar
         var name = request.Role == MachineRole.Node
             ? new MachineName(MachineRole.Node, _region.Options.Name.Region, request.Name)
             : new MachineName(request.Role, request.Name);
+        if (name.Role != MachineRole.Node) RequireMayChangeFleet();
         if (request.Entry is { } entry) CheckEntry(name, entry);
         using var tried = Sign(name, request.Request, request.Entry);
         var (key, before) = (Fingerprints.OfKey(tried), _register.State.Members.FirstOrDefault(m => m.HostName == name.HostName));
@@ -150,7 +155,7 @@ public sealed class Registrar
     /// <exception cref="IdentityRefusedException">It is not for this region to remove it.</exception>
     internal void RequireRemovable(string region)
     {
-        _ = Organisation();
+        RequireMayChangeFleet();
         if (region != _region.Options.Name.Region) return;
         throw new IdentityRefusedException(
             $"{region} cannot remove itself.",
@@ -209,7 +214,20 @@ public sealed class Registrar
         _region.FindImported();
         return _region.Organisation ?? throw new IdentityRefusedException(
             $"{_region.Options.Name} does not hold the organisation's authority.",
-            "Ask a region that does, such as the first region (--server), or import it: lepton authority import.");
+            "Ask a region that does (--server): `lepton doctor` names them. Or import it: lepton authority import.");
+    }
+
+    private void RequireMayChangeFleet()
+    {
+        _ = Organisation();
+        var (self, loans, holders) = (_region.Options.Name.Region, _region.Loans, _holders);
+        string HolderOf(string home) => holders.FirstOrDefault(jobs => jobs.Home == home)?.Holder ?? home;
+        if (loans.Count == 0 || loans.Any(loan => HolderOf(loan.Home) == self)) return;
+        var (home, holder) = (loans[0].Home, HolderOf(loans[0].Home));
+        throw new IdentityRefusedException(
+            $"{self} has the authority as a buddy of {home}, so it changes the fleet only while it holds the buddy "
+            + $"jobs of {home}. Now {holder} holds them.",
+            $"Ask {holder} (--server). If it is lost, ask again after the takeover.");
     }
 
     /// <summary>A region says itself where it is reached. Its invitation vouches for that, but for nothing of others.</summary>

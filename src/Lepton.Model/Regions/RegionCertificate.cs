@@ -9,4 +9,8 @@ namespace Lepton.Model;
 internal sealed record RegionCertificate(
     [property: Id(0)] DateTimeOffset ExpiresAt,
     [property: Id(1)] DateTimeOffset RenewsAt,
-    [property: Id(2)] bool HoldsAuthority);
+    [property: Id(2)] bool HoldsAuthority)
+{
+    /// <summary>The region as whose buddy it has the key; null: it made or imported it, or has none.</summary>
+    [Id(3)] public string? LentBy { get; init; }
+}
