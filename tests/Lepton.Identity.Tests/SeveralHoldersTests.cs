@@ -1,27 +1,12 @@
 using System.Formats.Asn1;
 using System.Security.Cryptography;
 using System.Security.Cryptography.X509Certificates;
-using Microsoft.Extensions.Time.Testing;
 
 namespace Lepton.Identity.Tests;
 
 /// <summary>The organisation's authority in other regions than the first, in virtual time.</summary>
-public sealed class SeveralHoldersTests : IDisposable
+public sealed class SeveralHoldersTests : RegionsInVirtualTime
 {
-    private const string Passphrase = "twelve letters and more";
-
-    private static readonly TimeSpan Life = TimeSpan.FromDays(30);
-
-    private readonly string _folder = Directory.CreateTempSubdirectory("lepton-holders-").FullName;
-    private readonly FakeTimeProvider _time = new(DateTimeOffset.UtcNow);
-    private readonly List<RegionIdentity> _regions = [];
-
-    public void Dispose()
-    {
-        foreach (var region in _regions) region.Dispose();
-        Directory.Delete(_folder, recursive: true);
-    }
-
     [Fact]
     public async Task A_fleet_outlives_three_lives_of_its_certificates_without_the_first_region()
     {
@@ -29,17 +14,17 @@ public sealed class SeveralHoldersTests : IDisposable
         var (west, south) = (await Join(east, "eu-west"), await Join(east, "ap-south"));
         west.Fleet.Take(east.Fleet.Signed!);
         Import(west, Export(east));
-        var holder = new Registrar(west, _time);
+        var holder = new Registrar(west, Time);
         Assert.True(holder.RemoveRegion("us-east"));
 
         var papers = south.Papers.Now;
         for (var day = 0; day < 100; day++)
         {
-            _time.Advance(TimeSpan.FromDays(1));
+            Time.Advance(TimeSpan.FromDays(1));
             if (west.IsDue()) Assert.True(west.TryRenewSelf());
-            if (_time.GetUtcNow() >= papers.RenewAt) papers = Renew(holder, papers);
+            if (Time.GetUtcNow() >= papers.RenewAt) papers = Renew(holder, papers);
             Assert.Equal("ap-south", holder.Judge(papers.Certificate, toRenew: false).Region);
-            Assert.True(west.Papers.Now.Certificate.NotAfter > _time.GetUtcNow());
+            Assert.True(west.Papers.Now.Certificate.NotAfter > Time.GetUtcNow());
         }
 
         await Join(west, "eu-north");
@@ -57,14 +42,14 @@ public sealed class SeveralHoldersTests : IDisposable
         Import(west, Export(east));
 
         // Only eu-west knows the key of this certificate.
-        var renewed = Renew(new Registrar(west, _time), south.Papers.Now);
-        new Registrar(east, _time).RemoveRegion("ap-south");
-        new Registrar(west, _time).RemoveRegion("spare");
+        var renewed = Renew(new Registrar(west, Time), south.Papers.Now);
+        new Registrar(east, Time).RemoveRegion("ap-south");
+        new Registrar(west, Time).RemoveRegion("spare");
         await Join(west, "eu-north");
         foreach (var (own, other) in new[] { (east, west), (west, east), (east, west) })
         {
             Assert.True(own.Fleet.Merge(other.Fleet.Signed!, own.Organisation!));
-            Assert.True(own.Removals.Merge(other.Removals.Signed!, own.Organisation!, _time.GetUtcNow()));
+            Assert.True(own.Removals.Merge(other.Removals.Signed!, own.Organisation!, Time.GetUtcNow()));
         }
 
         Assert.Equal((east.Fleet.Now.Number, east.Removals.Number), (west.Fleet.Now.Number, west.Removals.Number));
@@ -108,9 +93,9 @@ public sealed class SeveralHoldersTests : IDisposable
         request.CertificateExtensions.Add(new X509KeyUsageExtension(X509KeyUsageFlags.KeyCertSign, true));
         request.CertificateExtensions.Add(new X509SubjectKeyIdentifierExtension(request.PublicKey, false));
         request.CertificateExtensions.Add(new X509Extension("2.5.29.30", constraints.Encode(), true));
-        using var root = request.CreateSelfSigned(_time.GetUtcNow().AddDays(-1), _time.GetUtcNow().AddYears(1));
-        PrivateFile.Write(Path.Combine(_folder, "us-east", "authority.pem"), root.ExportCertificatePem());
-        PrivateFile.Write(Path.Combine(_folder, "us-east", "authority.key"), key.ExportPkcs8PrivateKeyPem());
+        using var root = request.CreateSelfSigned(Time.GetUtcNow().AddDays(-1), Time.GetUtcNow().AddYears(1));
+        PrivateFile.Write(Path.Combine(Folder, "us-east", "authority.pem"), root.ExportCertificatePem());
+        PrivateFile.Write(Path.Combine(Folder, "us-east", "authority.key"), key.ExportPkcs8PrivateKeyPem());
 
         var refused = await Assert.ThrowsAsync<InvalidDataException>(() => Open("us-east"));
 
@@ -119,47 +104,4 @@ public sealed class SeveralHoldersTests : IDisposable
 
     private static void Refused(string why, Action act) =>
         Assert.Contains(why, Assert.Throws<InvalidDataException>(act).Message, StringComparison.Ordinal);
-
-    private static string Export(RegionIdentity region) =>
-        AuthorityTransfer.Export(region.Options.Folder, () => Passphrase);
-
-    private static void Import(RegionIdentity region, string exported)
-    {
-        AuthorityTransfer.Import(region.Options.Folder, exported, () => Passphrase);
-        region.FindImported();
-    }
-
-    private static Papers Renew(Registrar holder, Papers old)
-    {
-        using var key = new OwnKey();
-        var signed = holder.Renew(old.Certificate, key.Request());
-        return Papers.Of(new PapersText(signed.Certificate, key.Export(), signed.Roots));
-    }
-
-    private static FleetEntry EntryOf(string region) => new(region, new Uri($"https://{region}.example/"));
-
-    private Task<RegionIdentity> Join(RegionIdentity holder, string name)
-    {
-        var registrar = new Registrar(holder, _time);
-        var (invitation, _) = registrar.Invite(MachineRole.Region, name, TimeSpan.FromHours(1));
-        using var key = new OwnKey();
-        var request = new JoinRequest(invitation.Secret, invitation.Role, name, key.Request());
-        var signed = registrar.Join(request with { Entry = EntryOf(name) });
-        var text = new PapersText(signed.Certificate, key.Export(), signed.Roots, invitation.Address, "invitation");
-        Papers.Of(text with { Fleet = signed.Fleet }).Save(Path.Combine(_folder, name, "papers.json"));
-        return Open(name);
-    }
-
-    private async Task<RegionIdentity> Open(string name)
-    {
-        var entry = EntryOf(name);
-        var options = new RegionIdentityOptions(
-            Path.Combine(_folder, name), new MachineName(MachineRole.Region, name), entry.Address, Life)
-        {
-            IsFirst = true,
-            InFile = [entry],
-        };
-        _regions.Add(await RegionIdentity.Open(options, _time, _ => { }, CancellationToken.None));
-        return _regions[^1];
-    }
 }

@@ -1,7 +1,9 @@
 using Lepton.Client;
 using Lepton.Client.Wire;
+using Lepton.Contracts;
 using Lepton.Hosting;
 using Lepton.Identity;
+using Lepton.Model;
 using Lepton.Regions;
 using Lepton.Silo.Tests.SignIn;
 using Lepton.Tests.Shared;
@@ -23,6 +25,7 @@ public sealed class FleetGrowsTests : IDisposable
 
     private readonly string _folder = Directory.CreateTempSubdirectory("lepton-grows-").FullName;
     private readonly int _ports = ReservedPorts.Block(PortsOfEach * s_regions.Length);
+    private Func<RegionConfiguration, RegionConfiguration> _configure = file => file;
 
     private static CancellationToken Cancel => TestContext.Current.CancellationToken;
 
@@ -81,10 +84,66 @@ public sealed class FleetGrowsTests : IDisposable
             (await lepton.ListRegionsAsync(Cancel)).Items is [{ State: "NoNodes" }, { State: "NoNodes" }]);
     }
 
+    [Fact]
+    public async Task A_stand_in_removes_the_first_region_and_gives_its_successor_the_jobs_and_the_authority()
+    {
+        var times = new RegionTimes { RegionBeatEvery = TimeSpan.FromMilliseconds(250) };
+        _configure = file => file with { Times = times, Buddies = file.Region == "us-east" ? ["eu-west"] : null };
+        var east = await Start(0, null, "us-east");
+        await using var west = await Start(1, Invite(east, "eu-west"), "eu-west");
+        await using var north = await Start(2, Invite(east, "eu-north"), "eu-north");
+        var buddy = new HttpLepton(west.Configuration.Http);
+        var again = new InvitationRequest("region", null, "us-east", null);
+        var job = "";
+        await using (east)
+        {
+            await Shows(west, "lepton_authority_held", "1");
+            var spec = Spec.Replace("ap-south", "us-east", StringComparison.Ordinal);
+            var options = new SubmitOptions { IdempotencyKey = "us-east/one" };
+            await Succeeds("a buddy job", async () => job = (await buddy.SubmitAsync(spec, options, Cancel)).Job);
+            await RefusesToInvite(buddy, "as a buddy of us-east");
+        }
+
+        Directory.Delete(east.Configuration.DataFolder, recursive: true);
+        await Force(west, "us-east");
+        await buddy.ForceRemoveRegionAsync("us-east", Cancel);
+        var invitation = Invitation.Parse((await buddy.InviteAsync(again, Cancel)).Invitation);
+        var before = _configure;
+        _configure = file => before(file) with { BeginAnew = true };
+        await using var anew = await Start(0, invitation, "us-east");
+
+        await Shows(anew, "lepton_authority_held", "1");
+        await RefusesToInvite(buddy, "Now us-east holds them");
+        var home = new HttpLepton(anew.Configuration.Http);
+        await Succeeds("the job at home", () => home.GetJobAsync(job, Cancel));
+        await home.InviteAsync(again with { Name = "ap-south" }, Cancel);
+        Assert.Null(north.Services.GetRequiredService<RegionIdentity>().Organisation);
+    }
+
     public void Dispose() => Directory.Delete(_folder, recursive: true);
 
     private static async Task<string> Refusal(HttpLepton lepton, string region) =>
         (await Assert.ThrowsAsync<LeptonException>(() => lepton.RemoveRegionAsync(region, Cancel))).Message;
+
+    private static Task Force(RegionHost buddy, string home) => SignedInFleet.Eventually("the takeover", async () =>
+    {
+        var gateway = buddy.Services.GetRequiredService<IRegionGateway>();
+        var mirror = BuddyRoutes.Mirror(buddy.Configuration.Id, new RegionId(home));
+        return await gateway.Ask(mirror, new DescribeMirror(), Cancel) is MirrorView { Holding: { } holding }
+            && await gateway.Ask(mirror, new ForceHolding(holding.Epoch), Cancel) is MirrorView;
+    });
+
+    private static Task RefusesToInvite(HttpLepton lepton, string why) => SignedInFleet.Eventually(why, async () =>
+        await Record.ExceptionAsync(() => lepton.InviteAsync(new("region", null, "ap-south", null), Cancel))
+            is LeptonException refused && refused.Message.Contains(why, StringComparison.Ordinal));
+
+    private static Task Succeeds(string what, Func<Task> call) => SignedInFleet.Eventually(what, async () =>
+        await Record.ExceptionAsync(call) switch
+        {
+            null => true,
+            LeptonException => false,
+            var other => throw other,
+        });
 
     private static async Task Shows(RegionHost region, string metric, string? value)
     {
@@ -116,7 +175,7 @@ public sealed class FleetGrowsTests : IDisposable
     {
         var port = _ports + (number * PortsOfEach);
         return RegionHost.Start(
-            new RegionConfiguration
+            _configure(new RegionConfiguration
             {
                 Region = s_regions[number],
                 SiloPort = port + 1,
@@ -132,7 +191,7 @@ public sealed class FleetGrowsTests : IDisposable
                 Https = new RegionHttps { Listen = $"127.0.0.1:{port}" },
                 IsFirst = invitation is null,
                 Invitation = invitation,
-            },
+            }),
             Cancel);
     }
 }

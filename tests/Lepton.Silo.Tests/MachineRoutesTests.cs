@@ -17,6 +17,7 @@ public sealed class MachineRoutesTests
         ["GET machines/removed"] = (401, 204, 204, 204),
         ["GET machines/tunnel"] = (401, 400, 400, 403),     // The request asks for no upgrade.
         ["POST machines/join"] = (200, 200, 200, 200),
+        ["POST machines/loan"] = (401, 401, 403, 200),
         ["POST machines/messages"] = (401, 401, 200, 200),
         ["POST machines/renew"] = (401, 401, 200, 200),
     };
@@ -110,6 +111,7 @@ public sealed class MachineRoutesTests
                 new JoinRequest(door.Invite(MachineRole.Node, "n02").Secret, MachineRole.Node, "n02", key.Request()),
                 JoinJson.Default.JoinRequest),
             JoinRoutes.Renew => JsonContent.Create(new RenewRequest(key.Request()), JoinJson.Default.RenewRequest),
+            "machines/loan" => JsonContent.Create(new { reader = "", has = Array.Empty<string>() }),
             _ => null,
         };
         using var answer = await http.SendAsync(request, HttpCompletionOption.ResponseHeadersRead, Cancel);

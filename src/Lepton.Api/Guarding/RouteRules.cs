@@ -124,6 +124,7 @@ internal static class RouteRules
         GET     machines/removed                                    machine
         POST    machines/join                                       anyone
         POST    machines/renew                                      machine
+        POST    machines/loan                                       machine
         POST    machines/messages                                   machine
         GET     machines/tunnel                                     machine
         GET     machines/fleet                                      machine

@@ -150,6 +150,21 @@ public sealed class DoctorCommandTests
     }
 
     [Fact]
+    public async Task Warns_when_a_buddy_is_the_last_to_hold_the_authority()
+    {
+        await using var server = await Fleet("us-east");
+        var ends = _time.GetUtcNow().AddDays(20);
+        server.Lepton.Regions[0] = server.Lepton.Regions[0] with
+        {
+            Certificate = new() { ExpiresAt = ends, RenewsAt = ends, HoldsAuthority = true, LentBy = "eu-west" },
+        };
+
+        var said = (await Doctor(server)).Out;
+
+        Assert.Contains("held only by us-east (as a buddy of eu-west)", said, StringComparison.Ordinal);
+    }
+
+    [Fact]
     public async Task Names_nodes_that_do_not_keep_teams_apart_where_callers_sign_in()
     {
         await using var server = await Fleet("us-east");
