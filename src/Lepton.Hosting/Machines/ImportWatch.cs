@@ -5,7 +5,7 @@ using Microsoft.Extensions.Logging;
 
 namespace Lepton.Hosting;
 
-/// <summary>Takes up the organisation's authority when an operator imports it, or another silo has borrowed it.</summary>
+/// <summary>Takes up the organisation's authority when it is imported, or another silo has borrowed it.</summary>
 internal sealed partial class ImportWatch(
     RegionIdentity identity, TimeProvider time, ILogger<ImportWatch> log, IRegionDuty? duty = null) : BackgroundService
 {

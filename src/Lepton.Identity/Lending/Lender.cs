@@ -2,8 +2,8 @@ namespace Lepton.Identity;
 
 /// <summary>Decides which regions get the organisation's authority from this one.</summary>
 /// <remarks>
-/// All buddies of the region file get it. Any of them may become the buddy in an outage, and a key cannot be taken back,
-/// so lending it to one at a time would protect nothing and leave a gap after each change.
+/// All buddies of the region file get it. Any of them may become the buddy in an outage, and a key cannot be taken
+/// back, so lending it to one at a time would protect nothing and leave a gap after each change.
 /// </remarks>
 internal static class Lender
 {
