@@ -213,6 +213,8 @@ internal sealed class MirrorMachine : IStateMachine
         var copy = holding.Holder == _book.Self && holding.Copy == row.NextCopy ? holding.Copy : row.Copy;
         _book.Store(row with { Holding = holding, Copy = copy, Nominee = null, NextCopy = 0 }, effects);
         _receiver.End(effects);
+        var news = _book.HeldSince == Epoch.None ? null : HoldingEvent.Of(row.Holding, holding, now.At);
+        if (news is not null) effects.Tell(news);
         if (_succession.Evacuates == holding.IsEvacuated) _succession.Evacuates = null;
         if (_book.HeldSince == before)
         {
