@@ -20,7 +20,7 @@ internal sealed class MachineAsker(HolderGateway gateway)
     /// <exception cref="LeptonException">Refused, busy, or no answer.</exception>
     public async Task<T> Ask<T>(Address to, Message message, CancellationToken cancel)
         where T : Reply =>
-        await gateway.Ask(to, message, cancel) switch
+        await AskHolder(to, message, cancel) switch
         {
             T wanted => wanted,
             Refused refused => throw Of(refused),
@@ -64,6 +64,15 @@ internal sealed class MachineAsker(HolderGateway gateway)
         Silence(region, why),
         $"Wait until {region} is back, or look at `lepton regions`; other regions go on.",
         retryAfter: s_retryAfter);
+
+    /// <summary>An activation from an earlier holding refuses one message, and leaves. The next one answers.</summary>
+    private async Task<Reply> AskHolder(Address to, Message message, CancellationToken cancel)
+    {
+        var reply = await gateway.Ask(to, message, cancel);
+        return reply is Refused { Code: RefusalCode.RegionUnreachable } && BuddyRoutes.FollowsHolder(to, message)
+            ? await gateway.Ask(to, message, cancel)
+            : reply;
+    }
 
     /// <summary>Some reasons say themselves who is silent: once is enough.</summary>
     private static string Silence(RegionId region, string why)

@@ -50,6 +50,7 @@ internal sealed class LastKnown(Caller caller, RegionDirectory directory, Lazy<P
             Kind = "Job",
             Owner = last.Region,
             Queue = "",
+            Durability = job.IsBuddy() ? "buddy" : null,
             Labels = ImmutableSortedDictionary<string, string>.Empty,
             Groups = [],
             Message = why.Message,
