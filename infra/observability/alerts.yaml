@@ -22,7 +22,35 @@ groups:
         labels: { severity: critical }
         annotations:
           summary: "{{ $value }} regions do not hear {{ $labels.peer }}."
-          description: "Its jobs cannot be reached, and it gets no work. Check its silo and the network."
+          description: "Its plain jobs cannot be reached, and it gets no work. Check its silo and the network."
+      - alert: LeptonBuddyJobsNotServed
+        expr: max by (home) (lepton_buddy_serving) == 0
+        for: 2m
+        labels: { severity: critical }
+        annotations:
+          summary: "No region serves the buddy jobs of {{ $labels.home }}."
+          description: "No takeover has come. `lepton region takeover` says why, and what forcing one would lose."
+      - alert: LeptonBuddyJobsInOneRegion
+        expr: max by (home, region) (lepton_buddy_alone) == 1
+        for: 10m
+        labels: { severity: warning }
+        annotations:
+          summary: "Only {{ $labels.region }} has the buddy jobs of {{ $labels.home }}."
+          description: "They are lost if that region is. `lepton regions` says why they have no buddy."
+      - alert: LeptonBuddyCopyBehind
+        expr: max by (home) (lepton_buddy_lag_seconds) > 600
+        for: 5m
+        labels: { severity: warning }
+        annotations:
+          summary: "The copy of the buddy jobs of {{ $labels.home }} is {{ $value }} s behind."
+          description: "A takeover would go on from older checkpoints. Check the link to the buddy, and its disk."
+      - alert: LeptonStandInHoldsJobs
+        expr: max by (home, region) (lepton_buddy_awaiting_home) == 1
+        for: 30m
+        labels: { severity: warning }
+        annotations:
+          summary: "{{ $labels.region }} has taken the buddy jobs of {{ $labels.home }} over."
+          description: "They go home when that region is back. If it is lost for good, build it anew or remove it."
       - alert: LeptonServiceLacksReplicas
         expr: max by (region, team, service) (lepton_service_replicas_desired - lepton_service_replicas_ready) > 0
         for: 30m

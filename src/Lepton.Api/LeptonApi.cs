@@ -65,6 +65,7 @@ public static class LeptonApi
         MetricEndpoints.Map(api);
         JobEndpoints.Map(api);
         FleetEndpoints.Map(api);
+        HoldingEndpoints.Map(api);
         PlanEndpoints.Map(api);
         KeyEndpoints.Map(api);
         AuditEndpoints.Map(api);

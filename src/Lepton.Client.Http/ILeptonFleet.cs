@@ -86,6 +86,32 @@ public interface ILeptonFleet
     Task<RegionRemoved> ForceRemoveRegionAsync(string region, CancellationToken cancel = default) =>
         throw new NotSupportedException($"{GetType().Name} removes nobody.");
 
+    /// <summary>Who holds the buddy jobs of each region that has any, and how far their copy is behind.</summary>
+    Task<Page<HoldingDetail>> ListHoldingsAsync(CancellationToken cancel = default) =>
+        throw new NotSupportedException($"{GetType().Name} does not report holdings.");
+
+    /// <summary>
+    /// Takes the next step in emptying a region: drains its nodes and, once they are empty, has its buddy hold its
+    /// buddy jobs. Repeat it until <see cref="Evacuation.IsDone"/>.
+    /// </summary>
+    /// <param name="deadline">Tasks that are not preemptible may finish within this time.</param>
+    /// <param name="dryRun">Only say how far it is.</param>
+    Task<Evacuation> EvacuateRegionAsync(
+        string region, TimeSpan? deadline = null, bool dryRun = false, CancellationToken cancel = default) =>
+        throw new NotSupportedException($"{GetType().Name} evacuates no region.");
+
+    /// <summary>Takes the next step in undoing an evacuation: nodes take work again, and jobs come home.</summary>
+    Task<Evacuation> ResumeRegionAsync(
+        string region, bool dryRun = false, CancellationToken cancel = default) =>
+        throw new NotSupportedException($"{GetType().Name} evacuates no region.");
+
+    /// <summary>Says what a takeover of a region's buddy jobs without a majority would lose, or forces it.</summary>
+    /// <param name="force">Remove the lost holder from the fleet, and take its jobs over.</param>
+    /// <param name="target">The region that gets the jobs; null: the one with the best copy.</param>
+    Task<Takeover> TakeOverRegionAsync(
+        string region, bool force = false, string? target = null, CancellationToken cancel = default) =>
+        throw new NotSupportedException($"{GetType().Name} takes no region over.");
+
     /// <summary>
     /// Changes queues, prices, planning and rebalancing of a region while it runs. What else differs in the file is refused.
     /// </summary>

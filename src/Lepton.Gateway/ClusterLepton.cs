@@ -217,6 +217,21 @@ public sealed class ClusterLepton : ILepton
     public Task<NodeRemoved> RemoveNodeAsync(string id, CancellationToken cancel = default) =>
         _topics.Members.RemoveNodeAsync(id, cancel);
 
+    public Task<Page<HoldingDetail>> ListHoldingsAsync(CancellationToken cancel = default) =>
+        _topics.Regions.ListHoldingsAsync(cancel);
+
+    public Task<Evacuation> EvacuateRegionAsync(
+        string region, TimeSpan? deadline = null, bool dryRun = false, CancellationToken cancel = default) =>
+        _topics.Evacuations.EvacuateAsync(region, deadline, dryRun, cancel);
+
+    public Task<Evacuation> ResumeRegionAsync(
+        string region, bool dryRun = false, CancellationToken cancel = default) =>
+        _topics.Evacuations.ResumeAsync(region, dryRun, cancel);
+
+    public Task<Takeover> TakeOverRegionAsync(
+        string region, bool force = false, string? target = null, CancellationToken cancel = default) =>
+        _topics.Takeovers.TakeOverAsync(region, force, target, cancel);
+
     public Task<RegionRemoved> RemoveRegionAsync(string region, CancellationToken cancel = default) =>
         _topics.Members.RemoveRegionAsync(region, isForced: false, cancel);
 

@@ -224,6 +224,9 @@ internal static class WireMap
             Links = answer.View is { Peers.IsDefaultOrEmpty: false } seen ? [.. seen.Peers.Select(p => Of(p, seen.Summary.At))] : null,
             Message = answer.Why ?? answer.View?.StoreTrouble,
             RepairNotice = answer.View is { } shown ? RepairMap.Notice(shown) : null,
+            Buddies = summary is { Buddies.IsDefaultOrEmpty: false } ? [.. summary.Buddies.Select(b => b.Value)] : null,
+            SupportsBuddies = summary is null ? null : Abilities.OfSilo(summary).Contains(Ability.Buddy),
+            PlainJobs = (answer.View ?? answer.Remembered?.View)?.PlainJobs,
             Certificate = answer.View?.Certificate is { } own
                 ? new() { ExpiresAt = own.ExpiresAt, RenewsAt = own.RenewsAt, HoldsAuthority = own.HoldsAuthority }
                 : null,

@@ -74,6 +74,7 @@ public sealed class SeenTests
             shown.Remove("lepton_devices");        // the nodes of this test have none
             shown.ExceptWith(["lepton_certificate_renewal_seconds", "lepton_authority_held"]);      // nor has it https
             shown.RemoveWhere(name => name.StartsWith("lepton_service_", StringComparison.Ordinal));
+            shown.RemoveWhere(name => name.StartsWith("lepton_buddy_", StringComparison.Ordinal));
             Assert.True(shown.Count > 5);
             Assert.All(shown, name => Assert.Contains($"\n{name}{{", figures, StringComparison.Ordinal));
         }

@@ -1,5 +1,6 @@
 using System.Collections.Immutable;
 using Lepton.Contracts;
+using Lepton.Grains.Queries;
 using Lepton.Model;
 using Microsoft.Extensions.DependencyInjection;
 using Orleans.Concurrency;
@@ -20,16 +21,17 @@ public sealed class LedgerGrain(IRegionStore store, RegionSettings settings) : G
     public async Task<SpentBook> Spent(SpentQuery query)
     {
         var tally = await Tally(query);
-        tally.Running = await Running();
+        tally.Running = await Running(query);
         var isWhole = await ForEach(query, tally.Meet);
         return new SpentBook(tally.Lines, isWhole);
     }
 
     /// <summary>Asks this region, and those that run its tasks, what running attempts have used so far.</summary>
-    private async Task<Dictionary<AttemptId, AttemptUsage>> Running()
+    private async Task<Dictionary<AttemptId, AttemptUsage>> Running(SpentQuery query)
     {
         var own = await GrainFactory.GetGrain<IRegionGrain>(settings.Region.Value).Ask(AskRegion.AtWork) as RegionView;
-        var hosts = (own?.Peers.OrEmpty() ?? []).Where(peer => peer is { IsSilent: false, TasksSent: > 0 });
+        var hosts = (own?.Peers.OrEmpty() ?? [])
+            .Where(peer => !peer.IsSilent && (peer.TasksSent > 0 || IsOfStandIn(query)));
         var gateway = ServiceProvider.GetRequiredService<IRegionGateway>();
         var others = await Task.WhenAll(
             hosts.Select(peer => gateway.Ask(Address.Of(peer.Region), AskRegion.AtWork, CancellationToken.None)));
@@ -45,6 +47,16 @@ public sealed class LedgerGrain(IRegionStore store, RegionSettings settings) : G
         var view = await GrainFactory.GetGrain<IRegionGrain>(settings.Region.Value).Ask(AskRegion.Now) as RegionView;
         var prices = (view?.Peers.OrEmpty() ?? []).Where(p => p.Summary?.Prices is not null).ToDictionary(p => p.Region, p => p.Summary!.Prices!);
         prices[settings.Region] = view?.Summary.Prices ?? settings.Prices;
+        if (IsOfStandIn(query))
+        {
+            // A stand-in has the prices of its home, also when that has left the fleet.
+            var standIn = GrainFactory.GetMachine(BuddyRoutes.At(settings.Region, Address.Of(query.Apart!.Value)));
+            if (await standIn.Ask(AskRegion.Now) is RegionView { Summary.Prices: { } own })
+            {
+                prices.TryAdd(query.Apart.Value, own);
+            }
+        }
+
         var models = (view?.Nodes.OrEmpty() ?? []).SelectMany(n => n.Devices.OrEmpty())
             .DistinctBy(d => d.Device.Uuid).ToDictionary(d => d.Device.Uuid, d => d.Device.Model, StringComparer.Ordinal);
         var pools = (view?.Peers.OrEmpty() ?? []).Where(p => p.Summary is not null)
@@ -84,6 +96,8 @@ public sealed class LedgerGrain(IRegionStore store, RegionSettings settings) : G
         return [.. starts.OrderByDescending(s => s.StartedAt).Take(most)];
     }
 
+    private bool IsOfStandIn(SpentQuery query) => query.Apart is { } home && home != settings.Region;
+
     private static string NameOf(TaskRow task, JobRow job) => job.Spec.Groups.Length == 1
         ? job.Spec.Name
         : $"{job.Spec.Name}/{job.Spec.GroupOf(task.Task.Index).Name}";
@@ -94,11 +108,16 @@ public sealed class LedgerGrain(IRegionStore store, RegionSettings settings) : G
     {
         _jobs.Clear();
         var met = 0;
-        await foreach (var record in store.Scan(new RowScan("task/", LiveOnly: true), CancellationToken.None)) await Meet(record);
+        var rows = JobSource.Of(query.Apart, store, settings.Region, GrainFactory).Store;
+        await foreach (var record in rows.Scan(new RowScan("task/", LiveOnly: true), CancellationToken.None))
+        {
+            await Meet(record);
+        }
+
         for (string? after = null; ;)
         {
             var over = new RowList("task/", s_over, null, false, RowsAtATime, after) { WithoutTotal = true };
-            var page = await store.List(over, CancellationToken.None);
+            var page = await rows.List(over, CancellationToken.None);
             foreach (var record in page.Records)
             {
                 if (record.Value.Row.Index.Time < query.From) return true;
@@ -112,15 +131,15 @@ public sealed class LedgerGrain(IRegionStore store, RegionSettings settings) : G
         async Task Meet(StoredRecord record)
         {
             if (record.Value.Row is not TaskRow task || (query.Team is { } team && task.Tenant != team)) return;
-            if (await Job(task.Task.Job) is { } job) take(task, job);
+            if (await Job(task.Task.Job, rows) is { } job) take(task, job);
         }
     }
 
     private static readonly string[] s_over = [.. Enum.GetValues<TaskPhase>().Where(p => p.IsTerminal()).Select(p => p.ToString())];
 
-    private async Task<JobRow?> Job(JobId id)
+    private async Task<JobRow?> Job(JobId id, IRegionStore rows)
     {
         if (_jobs.TryGetValue(id, out var known)) return known;
-        return _jobs[id] = (await store.Read(JobRow.KeyOf(id), CancellationToken.None))?.Value.Row as JobRow;
+        return _jobs[id] = (await rows.Read(JobRow.KeyOf(id), CancellationToken.None))?.Value.Row as JobRow;
     }
 }

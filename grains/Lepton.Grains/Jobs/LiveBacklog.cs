@@ -18,6 +18,8 @@ internal sealed class LiveBacklog
 
     public bool IsLoaded { get; private set; }
 
+    public int? PlainJobs => IsLoaded ? _jobs.PlainJobs : null;
+
     public void CountActivation(int change) => Interlocked.Add(ref _activations, change);
 
     /// <summary>More job grains are active than the memory behind these limits is meant to hold.</summary>

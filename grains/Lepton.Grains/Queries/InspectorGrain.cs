@@ -17,14 +17,16 @@ public sealed class InspectorGrain(IRegionStore store, RegionSettings settings, 
     public async Task<Inspection> Inspect(ActorKind kind, string key)
     {
         // A machine that is made for its keys only: it decides nothing and is forgotten at once.
-        var machine = MachineTable.Create(new Address(settings.Region, kind, key), settings);
-        var at = machine.Self;
+        var atHome = BuddyRoutes.AtHome(new Address(settings.Region, kind, key));
+        var machine = MachineTable.Create(atHome, settings with { Region = atHome.Region });
+        var at = atHome.Region == settings.Region ? machine.Self : BuddyRoutes.At(settings.Region, machine.Self);
         if (kind is ActorKind.Region or ActorKind.Seat or ActorKind.Coordinator or ActorKind.Access or ActorKind.Vault && at.Key != key)
         {
             throw new ArgumentException($"'{key}' is not this region. Did you mean '{at.Key}'?", nameof(key));
         }
 
-        var stored = await store.Read(machine.RowKey, CancellationToken.None);
+        var prefix = BuddyJobs.PrefixAt(settings.Region, atHome.Region);
+        var stored = await store.Read(prefix + machine.RowKey, CancellationToken.None);
         var grain = GrainFactory.GetMachine(at);
         var isActive = services.GetRequiredService<HomeDirectory>().IsHere(grain.GetGrainId());
         var memory = isActive ? await grain.AsReference<IOpenGrain>().Peek() : null;

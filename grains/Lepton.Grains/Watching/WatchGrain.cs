@@ -1,6 +1,7 @@
 using System.Collections.Immutable;
 using Lepton.Contracts;
 using Lepton.Grains.Placement;
+using Lepton.Grains.Queries;
 using Lepton.Model;
 using Orleans.Runtime;
 using Orleans.Streams;
@@ -65,15 +66,23 @@ public sealed class WatchGrain(RegionSettings settings, IRegionStore store, Time
             var touched = await region.AsReference<ITaskNews>().Touched(MostTasks);
             // Both at once: a region that decides answers all that has come meanwhile together.
             var (asksQueues, asksRegion) = (region.Ask(AskQueues.Now), region.Ask(AskRegion.AtWork));
-            var queues = await asksQueues as QueueStates;
+            var held = (await GrainFactory.GetMachine(Address.Seat(settings.Region)).Ask(new AskSeat()) as SeatWord)
+                ?.Held.OrEmpty() ?? [];
+            var standIns = await Task.WhenAll(StandIns.At(settings.Region, held).Select(LookAt));
+            var queues = standIns.Aggregate(
+                (await asksQueues as QueueStates)?.Queues ?? [], (all, standIn) => all.With(standIn.Queues));
+
+            // While a stand-in holds a job, it alone tells of its tasks. The rows of their home are outdated.
+            ImmutableArray<TaskId> own = [.. touched.Tasks.Where(task => held.HolderOf(task.Job) == task.Owner)];
             return await asksRegion switch
             {
-                RegionView view => _picture.Take(head, view, queues?.Queues ?? []) with
+                RegionView view => _picture.Take(head, view, queues) with
                 {
-                    Summary = view.Summary,
+                    Summary = view.Summary with { Pending = view.Summary.Pending + standIns.Sum(s => s.Pending) },
+                    PlainJobs = view.PlainJobs,
                     Trouble = view.StoreTrouble,
-                    Tasks = await Of(region, touched.Tasks),
-                    MoreTasks = touched.HasMore,
+                    Tasks = [.. await Of(region, store, own), .. standIns.SelectMany(s => s.Tasks)],
+                    MoreTasks = touched.HasMore || standIns.Any(s => s.HasMore),
                 },
                 Unanswered silent => head with { Trouble = silent.Why },
                 Refused refused => head with
@@ -90,8 +99,22 @@ public sealed class WatchGrain(RegionSettings settings, IRegionStore store, Time
         }
     }
 
+    private async Task<StandInPulse> LookAt(Address at)
+    {
+        var standIn = GrainFactory.GetGrain<IRegionGrain>(at.Key);
+        var rows = JobSource.Of(BuddyRoutes.HomeOf(at), store, settings.Region, GrainFactory).Store;
+        var touched = await standIn.AsReference<ITaskNews>().Touched(MostTasks);
+        var (asksQueues, asksRegion) = (standIn.Ask(AskQueues.Now), standIn.Ask(AskRegion.Now));
+        return new StandInPulse(
+            (await asksRegion as RegionView)?.Summary.Pending ?? 0,
+            await asksQueues as QueueStates,
+            await Of(standIn, rows, touched.Tasks),
+            touched.HasMore);
+    }
+
     /// <summary>What is under way is told by the region, what is over by its record.</summary>
-    private async Task<ImmutableArray<TaskPulse>> Of(IRegionGrain region, ImmutableArray<TaskId> tasks)
+    private static async Task<ImmutableArray<TaskPulse>> Of(
+        IRegionGrain region, IRegionStore rows, ImmutableArray<TaskId> tasks)
     {
         if (tasks.IsEmpty) return [];
         var live = (await region.Ask(new AskOverlay(tasks)) as Overlays)?.Items.ToDictionary(o => o.Task) ?? [];
@@ -99,16 +122,17 @@ public sealed class WatchGrain(RegionSettings settings, IRegionStore store, Time
         foreach (var task in tasks)
         {
             if (live.TryGetValue(task, out var overlay)) told.Add(new TaskPulse(overlay, null));
-            else if ((await store.Read(TaskRow.KeyOf(task), CancellationToken.None))?.Value.Row is TaskRow row) told.Add(Of(row, await PhaseOf(row)));
+            else if ((await rows.Read(TaskRow.KeyOf(task), CancellationToken.None))?.Value.Row is TaskRow row)
+                told.Add(Of(row, await PhaseOf(row, rows)));
         }
 
         return told.ToImmutable();
     }
 
     /// <summary>Of several copies its job has chosen one.</summary>
-    private async Task<TaskPhase> PhaseOf(TaskRow row)
+    private static async Task<TaskPhase> PhaseOf(TaskRow row, IRegionStore rows)
     {
-        var job = (await store.Read(JobRow.KeyOf(row.Task.Job), CancellationToken.None))?.Value.Row as JobRow;
+        var job = (await rows.Read(JobRow.KeyOf(row.Task.Job), CancellationToken.None))?.Value.Row as JobRow;
         return job?.Spec.GroupOf(row.Task.Index).Seen(row.Task.Index, row.Phase, job.Accepted, job.EndedAt is not null) ?? row.Phase;
     }
 
@@ -118,4 +142,6 @@ public sealed class WatchGrain(RegionSettings settings, IRegionStore store, Time
         var now = new Overlay(row.Task, phase, row.Attempt, current?.Region, current?.Node, null, null, current?.End?.StartedAt);
         return new TaskPulse(now, row.EndedAt);
     }
+
+    private sealed record StandInPulse(int Pending, QueueStates? Queues, ImmutableArray<TaskPulse> Tasks, bool HasMore);
 }

@@ -18,6 +18,7 @@ internal sealed class RegionFigures : IDisposable
     private RegionView? _view;
     private WaitingTasks? _waiting;
     private CoordinatorView? _coordinator;
+    private (Holding Holding, MirrorView? Own)[] _holdings = [];
 
     public RegionFigures(IGrainFactory grains, RegionSettings settings, TimeProvider time, IRegionDuty? duty = null)
     {
@@ -50,6 +51,16 @@ internal sealed class RegionFigures : IDisposable
             One(SecondsUntil(_view?.Certificate?.ExpiresAt)));
         Gauge("lepton.certificate.renewal", "s", "Time until its renewal is due; negative: it is overdue.", () =>
             One(SecondsUntil(_view?.Certificate?.RenewsAt)));
+        Gauge("lepton.jobs.plain", "{job}", "Live jobs that no other region has.", () => One(_view?.PlainJobs));
+        Gauge("lepton.buddy.serving", null, "1: this region serves the buddy jobs of that home.", () =>
+            _holdings.Select(h => Of(h.Own?.IsServing == true ? 1 : 0, ("home", h.Holding.Home.Value))));
+        OfHeld("lepton.buddy.alone", null, "1: the jobs are in this region only.", (h, _) => h.Buddy is null ? 1 : 0);
+        OfHeld("lepton.buddy.awaiting_home", null, "1: the jobs are held here until their home is back.", (h, _) =>
+            !h.IsEvacuated && _view?.Peers.Any(peer => peer.Region == h.Home) == true ? 1 : 0);
+        OfHeld("lepton.buddy.rows_behind", "{row}", "Rows that the copy lacks.", (_, own) => own.RowsBehind);
+        OfHeld("lepton.buddy.files_behind", "{file}", "Files that are being copied.", (_, own) => own.FilesBehind);
+        OfHeld("lepton.buddy.lag", "s", "How long the oldest of those has waited.", (_, own) =>
+            (int)own.Lag.TotalSeconds);
     }
 
     /// <summary>Looks at the region now. What does not answer has no figures.</summary>
@@ -58,7 +69,7 @@ internal sealed class RegionFigures : IDisposable
         if (_duty is { IsMine: false })
         {
             // Only the eldest of several silos reports the region, or sums would count it once for each.
-            (_view, _waiting, _coordinator) = (null, null, null);
+            (_view, _waiting, _coordinator, _holdings) = (null, null, null, []);
             return;
         }
 
@@ -66,9 +77,15 @@ internal sealed class RegionFigures : IDisposable
         _view = await Ask<RegionView>(region, AskRegion.Now);
         _waiting = await Ask<WaitingTasks>(region, AskWaiting.Now);
         _coordinator = await Ask<CoordinatorView>(_grains.GetGrain<ICoordinatorGrain>(_region.Value), new AskCoordinator());
+        var seat = await Ask<SeatWord>(_grains.GetMachine(Address.Seat(_region)), new AskSeat());
+        _holdings = await Task.WhenAll((seat?.Held.OrEmpty() ?? []).Select(async h => (h, await Own(h))));
     }
 
     public void Dispose() => _meter.Dispose();
+
+    private async Task<MirrorView?> Own(Holding holding) => holding.Holder == _region
+        ? await Ask<MirrorView>(_grains.GetGrain<IMirrorGrain>(holding.Home.Value), new DescribeMirror())
+        : null;
 
     private static async Task<T?> Ask<T>(IMachineGrain machine, Message message)
         where T : Reply
@@ -88,6 +105,13 @@ internal sealed class RegionFigures : IDisposable
     /// <param name="unit">Null for a flag: collectors add <c>_ratio</c> to the name of a gauge whose unit is 1.</param>
     private void Gauge(string name, string? unit, string what, Func<IEnumerable<Measurement<long>>> read) =>
         _meter.CreateObservableGauge(name, read, unit, what);
+
+    /// <summary>Makes a gauge with one value for each home whose buddy jobs this region holds.</summary>
+    private void OfHeld(string name, string? unit, string what, Func<Holding, MirrorView, int> read) =>
+        Gauge(name, unit, what, () =>
+            from held in _holdings
+            where held.Own is not null
+            select Of(read(held.Holding, held.Own!), ("home", held.Holding.Home.Value)));
 
     private Measurement<long>[] One(int? value) => value is { } known ? [Of(known)] : [];
 

@@ -32,6 +32,7 @@ internal static class WireEnums
             "SubmitOutlook.outcome TasksOutlook.outcome RegionCandidate.outcome"),
         ("CancelKind", ["Job", "Task"], "CancelAccepted.kind"),
         ("RegionState", Constants(typeof(RegionDetail)), "RegionDetail.state"),
+        ("HoldingState", Constants(typeof(HoldingDetail)), "HoldingDetail.state"),
         ("NodeState", Names<NodePhase>(), "NodeDetail.state NodeHeld.state"),
         ("NodeHold", Names<NodeHold>(), "NodeHeld.hold"),
         ("Isolation", Names(IsolationAbilities.None), "NodeDetail.isolation DevicePoolDetail.isolation"),

@@ -134,12 +134,17 @@ internal static class FleetEndpoints
         string? deadline = null)
     {
         var id = $"{region}/{name}";
-        var held = deadline is null ? lepton.HoldNodeAsync(id, NodeAction.Drain, reason, cancel)
-            : SettingsText.TryParse(deadline, out TimeSpan time) ? lepton.DrainNodeAsync(id, time, reason, cancel)
-            : throw LeptonException.Of(
-                ProblemCodes.BadParameter, $"deadline '{deadline}' is not a time.", "Write it as 90s, 30m or 2h.");
+        var held = Deadline(deadline) is { } time
+            ? lepton.DrainNodeAsync(id, time, reason, cancel)
+            : lepton.HoldNodeAsync(id, NodeAction.Drain, reason, cancel);
         return Results.Json(await held, LeptonJson.Default.NodeHeld);
     }
+
+    /// <summary>Reads the deadline of a drain.</summary>
+    public static TimeSpan? Deadline(string? text) => text is null ? null
+        : SettingsText.TryParse(text, out TimeSpan time) ? time
+        : throw LeptonException.Of(
+            ProblemCodes.BadParameter, $"deadline '{text}' is not a time.", "Write it as 90s, 30m or 2h.");
 
     private static void MapHold(IEndpointRouteBuilder api, string word, NodeAction action, string summary) =>
         api.MapPost($"/nodes/{{region}}/{{name}}:{word}", async (string region, string name, ILepton l, CancellationToken c, string? reason = null) =>

@@ -39,6 +39,7 @@ internal static class RouteRules
         GET     api/v1/schema/{kind}                                viewer
         GET     api/v1/regions                                      viewer
         GET     api/v1/regions/{region}                             viewer
+        GET     api/v1/holdings                                     viewer
         GET     api/v1/nodes                                        viewer
         GET     api/v1/devices                                      viewer
         GET     api/v1/silos                                        viewer
@@ -118,6 +119,9 @@ internal static class RouteRules
 
         POST    api/v1/invitations                                  admin
         POST    api/v1/regions:apply                                admin
+        POST    api/v1/regions/{region}:evacuate                    admin
+        POST    api/v1/regions/{region}:resume                      admin
+        POST    api/v1/regions/{region}:takeover                    admin
         DELETE  api/v1/nodes/{region}/{name}                        admin
         DELETE  api/v1/regions/{region}                             admin
         GET     machines/authority                                  anyone

@@ -7,17 +7,19 @@ using Lepton.Linux;
 namespace Lepton.Cli.Commands;
 
 /// <summary>
-/// <c>lepton region start|invite|remove|apply|backup|restore</c>. To start a region or to read its data, this process becomes the one
-/// that can.
+/// <c>lepton region</c> and its subcommands. To start a region or to read its data, this process becomes the one that
+/// can.
 /// </summary>
 internal static class RegionCommand
 {
     public static Command Create(Runner runner, Action<string, IReadOnlyList<string>> become) =>
-        new("region", "Start a region, add one to the fleet, change its settings, back up or restore its data.")
+        new("region", "Start, add, evacuate or take over a region, change its settings, back up or restore it.")
     {
         Start(runner, become),
         MachineCommands.InviteRegion(runner),
         MachineCommands.RemoveRegion(runner),
+        EvacuateCommand.Create(runner),
+        TakeoverCommand.Create(runner),
         ApplyRegionCommand.Create(runner),
         Backup(runner, become),
         Restore(runner, become),

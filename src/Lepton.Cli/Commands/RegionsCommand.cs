@@ -20,6 +20,7 @@ internal static class RegionsCommand
                 {
                     context.Print.Table(Grids.Of([r], context.Print.Wide));
                     if (!r.Devices.IsEmpty) context.Print.Table(Grids.Of(r.Devices));
+                    if (r.Holding is { } holding) HoldingWords.Show(context.Print, [r], [holding]);
                 });
                 Tell(context, [one]);
                 return ExitCodes.Done;
@@ -27,6 +28,11 @@ internal static class RegionsCommand
 
             var page = await context.Lepton.ListRegionsAsync(context.Cancel);
             context.Print.Data(page, LeptonJson.Default.PageRegionDetail, p => p.Items.Select(r => r.Region), p => context.Print.Table(Grids.Of(p.Items, context.Print.Wide)));
+            if (context.Print.ForPeople)
+            {
+                HoldingWords.Show(context.Print, page.Items, await context.Lepton.Holdings(context.Cancel));
+            }
+
             Tell(context, page.Items);
             return ExitCodes.Done;
         });

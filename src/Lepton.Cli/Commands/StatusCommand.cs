@@ -59,8 +59,25 @@ internal static class StatusCommand
             await Show(context, job);
         }
 
-        if (context.Print.ForPeople) JobEndView.Show(context, job);
+        if (!context.Print.ForPeople) return ExitCodes.Done;
+        await ShowDurability(context, job);
+        JobEndView.Show(context, job);
         return ExitCodes.Done;
+    }
+
+    /// <summary>In a fleet without buddies every job is plain, which is not worth a line.</summary>
+    private static async Task ShowDurability(CommandContext context, JobDetail job)
+    {
+        var (home, holdings) = (job.Id.Split('.')[0], await context.Lepton.Holdings(context.Cancel));
+        if (job.Durability != "buddy")
+        {
+            if (holdings.Count > 0) context.Print.Line($"durability: region; in one region only ({home})");
+        }
+        else if (holdings.FirstOrDefault(holding => holding.Home == home) is { } held)
+        {
+            var behind = HoldingWords.Behind(held) is { } words ? $" (behind: {words})" : "";
+            context.Print.Line($"durability: buddy; {HoldingWords.Place(held)}{behind}");
+        }
     }
 
     private static void Show(CommandContext context, TaskDetail task)
@@ -161,6 +178,7 @@ internal static class StatusCommand
         }
 
         context.Print.Table(Grids.Of(regions.Items, context.Print.Wide));
+        HoldingWords.Show(context.Print, regions.Items, await context.Lepton.Holdings(context.Cancel));
         var jobs = await context.Lepton.ListJobsAsync(new JobFilter { LiveOnly = true, Limit = LiveJobsShown }, context.Cancel);
         context.Print.Line("");
         if (jobs.Items.IsEmpty) context.Print.Line("No job is alive. Submit one: lepton submit FILE");

@@ -44,7 +44,9 @@ internal sealed class FleetChecks(ILepton lepton, Uri server, Func<Uri, ILepton>
             var regions = (await lepton.ListRegionsAsync(cancel)).Items;
             foreach (var region in regions) found.AddRange(await Region(region, version, cancel));
             found.AddRange(CertificateChecks.All(regions, time.GetUtcNow()));
-            found.AddRange(await Coordinator(regions, cancel));
+            var (voters, elections) = await Coordinator(regions, cancel);
+            found.AddRange(elections);
+            found.AddRange(BuddyChecks.All(regions, await lepton.Holdings(cancel), voters));
             if (regions.Length > 1) found.AddRange(QueueChecks.All((await lepton.ListQueuesAsync(null, cancel)).Items));
             found.AddRange(Nodes(await lepton.ListNodesAsync(new NodeFilter { Limit = MostNodes }, cancel), version));
         }
@@ -66,7 +68,8 @@ internal sealed class FleetChecks(ILepton lepton, Uri server, Func<Uri, ILepton>
 
     /// <param name="regions">Regions with work.</param>
     /// <param name="voters">The same and witnesses.</param>
-    public static Finding Voters(int regions, int voters) => (regions, voters) switch
+    /// <param name="able">The voters that can vote now; null: all.</param>
+    public static Finding Voters(int regions, int voters, int? able = null) => (regions, voters) switch
     {
         (1, _) => Finding.Warn(
             "regions",
@@ -77,13 +80,20 @@ internal sealed class FleetChecks(ILepton lepton, Uri server, Func<Uri, ILepton>
             "2 regions and no witness: when one is lost the other is no majority, so there is no election and no "
             + "takeover",
             "Add a third region, or a witness (seatOnly in the fleet of the region files)."),
+        _ when able <= (voters / 2) + 1 => Finding.Warn(
+            "regions",
+            able > voters / 2
+                ? $"{able} of {voters} voters can vote now: no majority is left when one more is lost"
+                : $"no majority of the {voters} voters is known to vote now, so there is no election and no takeover",
+            "Bring the others back. A seat that has restarted votes only after it has heard from half of all voters."),
         _ when voters > regions => Finding.Ok(
             "regions", $"{regions} regions and {voters - regions} witness: a majority is left when one is lost"),
         _ => Finding.Ok("regions", $"{regions} regions: a majority is left when one is lost"),
     };
 
     /// <summary>Servers of the first release know no voters but their regions.</summary>
-    private async Task<List<Finding>> Coordinator(ImmutableArray<RegionDetail> all, CancellationToken cancel)
+    private async Task<(int Voters, List<Finding> Found)> Coordinator(
+        ImmutableArray<RegionDetail> all, CancellationToken cancel)
     {
         var regions = all.Length;
         RebalancingDetail told;
@@ -93,18 +103,21 @@ internal sealed class FleetChecks(ILepton lepton, Uri server, Func<Uri, ILepton>
         }
         catch (LeptonException old) when (old.Code == ProblemCodes.NotFound)
         {
-            return [Voters(regions, regions)];
+            return (regions, [Voters(regions, regions)]);
         }
         catch (LeptonException unanswered)
         {
-            return
+            return (regions,
             [
-                Voters(regions, regions),
+                Voters(regions, regions, able: 0),
                 Finding.Warn("coordinator", $"Nobody knows who leads: {unanswered.Message}", unanswered.Problem.Hint ?? "Ask again."),
-            ];
+            ]);
         }
 
-        var found = new List<Finding> { Voters(regions, Math.Max(regions, told.Voters.Length)) };
+        var voters = Math.Max(regions, told.Voters.Length);
+        var away = all.Where(region => region.State == RegionDetail.Unreachable).Select(r => r.Region).ToList();
+        var able = told.Leader is null ? 0 : told.Ready.IsEmpty ? voters - away.Count : told.Ready.Except(away).Count();
+        var found = new List<Finding> { Voters(regions, voters, able) };
         var silent = told.Voters.Except(told.Ready).ToList();
         if (told.Leader is not null && silent.Count > 0 && !told.Ready.IsEmpty)
         {
@@ -114,7 +127,6 @@ internal sealed class FleetChecks(ILepton lepton, Uri server, Func<Uri, ILepton>
                 "It is starting, or does not answer: see the regions."));
         }
 
-        var away = all.Where(region => region.State == RegionDetail.Unreachable).Select(r => r.Region).ToList();
         if (told.Leader is null && away.Count > 0)
         {
             found.Add(Finding.Warn(
@@ -124,7 +136,7 @@ internal sealed class FleetChecks(ILepton lepton, Uri server, Func<Uri, ILepton>
                 $"Bring back {Some(away)}. Remove one that is lost for good: lepton region remove NAME --force."));
         }
 
-        return found;
+        return (voters, found);
     }
 
     public IEnumerable<Finding> Nodes(Page<NodeDetail> nodes, ServerVersion version)
@@ -186,7 +198,7 @@ internal sealed class FleetChecks(ILepton lepton, Uri server, Func<Uri, ILepton>
             $"{region.Region} does not answer"
             + $"{(region.AgeSeconds is { } age ? $", last seen {Words.Span(TimeSpan.FromSeconds(age))} ago" : "")}: "
             + $"{WhySilent(region)}",
-            "Start its silo, or repair the connection to its gateway. Its jobs wait, other regions continue."),
+            "Start its silo, or repair the connection to its gateway. Its plain jobs wait, other regions continue."),
     };
 
     /// <summary>The message without what the finding says already.</summary>

@@ -80,8 +80,7 @@ public sealed partial class HttpLepton
     public Task<NodeHeld> DrainNodeAsync(
         string id, TimeSpan deadline, string? reason = null, CancellationToken cancel = default)
     {
-        var seconds = FormattableString.Invariant($"{Math.Ceiling(deadline.TotalSeconds)}s");
-        var query = new Query($"api/v1/nodes/{Query.Segments(id)}:drain").With("deadline", seconds);
+        var query = new Query($"api/v1/nodes/{Query.Segments(id)}:drain").With("deadline", Seconds(deadline));
         return Hold(query.With("reason", reason).ToString(), cancel);
     }
 
@@ -129,6 +128,35 @@ public sealed partial class HttpLepton
         () => new HttpRequestMessage(HttpMethod.Delete, $"api/v1/regions/{Uri.EscapeDataString(region)}?force=true"),
         LeptonJson.Default.RegionRemoved,
         cancel);
+
+    public Task<Page<HoldingDetail>> ListHoldingsAsync(CancellationToken cancel = default) =>
+        Get("api/v1/holdings", LeptonJson.Default.PageHoldingDetail, cancel);
+
+    public Task<Evacuation> EvacuateRegionAsync(
+        string region, TimeSpan? deadline = null, bool dryRun = false, CancellationToken cancel = default) =>
+        Step(OnRegion(region, "evacuate", dryRun).With("deadline", deadline is { } d ? Seconds(d) : null), cancel);
+
+    public Task<Evacuation> ResumeRegionAsync(
+        string region, bool dryRun = false, CancellationToken cancel = default) =>
+        Step(OnRegion(region, "resume", dryRun), cancel);
+
+    public Task<Takeover> TakeOverRegionAsync(
+        string region, bool force = false, string? target = null, CancellationToken cancel = default) =>
+        Read(
+            () => Post(
+                OnRegion(region, "takeover", !force).With("force", force ? "true" : null).With("to", target).ToString(),
+                "{}",
+                null),
+            LeptonJson.Default.Takeover,
+            cancel);
+
+    private Task<Evacuation> Step(Query query, CancellationToken cancel) =>
+        Read(() => Post(query.ToString(), "{}", null), LeptonJson.Default.Evacuation, cancel);
+
+    private static Query OnRegion(string region, string verb, bool dryRun) =>
+        new Query($"api/v1/regions/{Uri.EscapeDataString(region)}:{verb}").With("dryRun", dryRun ? "true" : null);
+
+    private static string Seconds(TimeSpan time) => FormattableString.Invariant($"{Math.Ceiling(time.TotalSeconds)}s");
 
     public Task<GrainDetail> GetGrainAsync(string kind, string key, string? region = null, CancellationToken cancel = default) =>
         Get(

@@ -62,6 +62,18 @@ public sealed record RegionDetail
     /// <summary>Absent: it has no https address, does not answer, or is of version 0.1.0.</summary>
     public CertificateDetail? Certificate { get; init; }
 
+    /// <summary>The buddies that its region file names. Absent: none.</summary>
+    public ImmutableArray<string>? Buddies { get; init; }
+
+    /// <summary>False: its silo is of a version without buddy jobs. Absent: it was never heard of.</summary>
+    public bool? SupportsBuddies { get; init; }
+
+    /// <summary>Who holds its buddy jobs. Absent: it has none, or the region is watched.</summary>
+    public HoldingDetail? Holding { get; init; }
+
+    /// <summary>Its live jobs with <c>durability: region</c>, which no other region has. Absent: not known.</summary>
+    public int? PlainJobs { get; init; }
+
     public const string Ready = nameof(Ready);
     public const string NoNodes = nameof(NoNodes);
     public const string StoreFailing = nameof(StoreFailing);

@@ -36,6 +36,9 @@ public sealed record SpentQuery
     /// <summary>Only this team's work; null = all.</summary>
     [Id(4)] public TenantId? Team { get; init; }
 
+    /// <summary>See <see cref="JobQuery.Apart"/>.</summary>
+    [Id(5)] internal RegionId? Apart { get; init; }
+
     public static readonly IReadOnlyList<string> ByKeys = ["team", "queue", "model", "region", "job", "name", "copy"];
 
     public static readonly IReadOnlyList<string> TermKeys = [.. ByKeys, "label"];

@@ -72,6 +72,9 @@ public sealed record RegionPulse
 
     /// <summary>There is no summary because the store takes nothing, not because the region is silent.</summary>
     [Id(12)] public bool CannotStore { get; init; }
+
+    /// <summary>See <see cref="RegionView.PlainJobs"/>.</summary>
+    [Id(13)] internal int? PlainJobs { get; init; }
 }
 
 /// <param name="Now">As its region sees it.</param>

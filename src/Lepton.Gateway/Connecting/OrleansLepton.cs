@@ -248,6 +248,21 @@ public sealed class OrleansLepton(string region, string gateway, string? key) : 
     public Task<NodeRemoved> RemoveNodeAsync(string id, CancellationToken cancel = default) =>
         AskApi(lepton => lepton.RemoveNodeAsync(id, cancel), cancel);
 
+    public Task<Page<HoldingDetail>> ListHoldingsAsync(CancellationToken cancel = default) =>
+        AskApi(lepton => lepton.ListHoldingsAsync(cancel), cancel);
+
+    public Task<Evacuation> EvacuateRegionAsync(
+        string region, TimeSpan? deadline = null, bool dryRun = false, CancellationToken cancel = default) =>
+        AskApi(lepton => lepton.EvacuateRegionAsync(region, deadline, dryRun, cancel), cancel);
+
+    public Task<Evacuation> ResumeRegionAsync(
+        string region, bool dryRun = false, CancellationToken cancel = default) =>
+        AskApi(lepton => lepton.ResumeRegionAsync(region, dryRun, cancel), cancel);
+
+    public Task<Takeover> TakeOverRegionAsync(
+        string region, bool force = false, string? target = null, CancellationToken cancel = default) =>
+        AskApi(lepton => lepton.TakeOverRegionAsync(region, force, target, cancel), cancel);
+
     public Task<RegionRemoved> RemoveRegionAsync(string region, CancellationToken cancel = default) =>
         AskApi(lepton => lepton.RemoveRegionAsync(region, cancel), cancel);
 

@@ -19,13 +19,20 @@ internal sealed class CallerTopics(ServerState state, Caller caller, SignedIn? s
 
     public AuditTopic Audit => new(state.Directory, Peers, Own, Settings.Keys);
 
-    public CostTopic Costs => new(caller, state.Directory, state.Time, state.Fleet, Peers, Own);
+    public CostTopic Costs => new(caller, state.Directory, state.Time, state.Fleet, Peers, Own, Sources);
 
     public EventTopic Events => new(caller, state.Directory, Peers, Own);
 
     public SiloTopic Silos => new(state.Directory, state.Grains, Peers);
 
-    public RegionTopic Regions => new(state.Directory, state.Time, state.Fleet, state.Disagreements, Settings.Keys);
+    public RegionTopic Regions => new(
+        state.Directory, state.Time, state.Fleet, state.Disagreements, Settings.Keys, Holdings);
+
+    public EvacuationTopic Evacuations => new(
+        caller, state.Directory, state.Asker, Holdings, new RegionDrain(state.Asker, state.Time, Nodes), JobLists);
+
+    public TakeoverTopic Takeovers => new(
+        caller, state.Directory, state.Time, state.Asker, state.Fleet, Holdings, Settings.Members);
 
     public NodeListTopic NodeLists => new(caller, state.Directory, state.Time, state.Fleet);
 
@@ -33,7 +40,7 @@ internal sealed class CallerTopics(ServerState state, Caller caller, SignedIn? s
 
     public MemberTopic Members => new(caller, state.Directory, state.Asker, Nodes, Settings.Members);
 
-    public GrainTopic Grains => new(caller, state.Directory, state.Grains, Peers);
+    public GrainTopic Grains => new(caller, state.Directory, state.Grains, Peers, state.Asker);
 
     public SubmitTopic Submits => new(
         caller, state.Directory, state.Time, state.Asker, state.Intake, ArtifactCheck, Owners, StartCheck,
@@ -105,6 +112,8 @@ internal sealed class CallerTopics(ServerState state, Caller caller, SignedIn? s
     private OwnerChoice Owners => new(caller, state.Directory, state.Asker, state.Fleet, state.Intake);
 
     private StartCheck StartCheck => new(state.Directory, state.Asker, state.Fleet);
+
+    private HoldingPicture Holdings => new(state.Directory, state.Asker);
 
     private ListSources Sources => new(state.Directory, state.Asker);
 

@@ -24,6 +24,9 @@ internal sealed class ListSources(RegionDirectory directory, MachineAsker asker)
     private const string Plain = "+region";
     private const string Buddy = "+buddy";
 
+    /// <summary>The owner that lists only the plain jobs of a region.</summary>
+    public static string PlainOf(RegionId home) => home + Plain;
+
     /// <param name="owner">Null: all. A region that asks another one may name a part.</param>
     /// <exception cref="LeptonException">There is no such region.</exception>
     public async Task<IReadOnlyList<ListSource>> Of(string? owner)

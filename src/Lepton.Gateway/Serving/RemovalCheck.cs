@@ -16,7 +16,10 @@ internal sealed class RemovalCheck(RegionDirectory directory, MachineAsker asker
         var sentences = regions.Zip(views, (region, view) => Sentence(region, leaving, view)).ToList();
         foreach (var holding in (await asker.Holdings()).Where(holding => holding.Holder == leaving))
         {
-            sentences.Add($"It holds the buddy jobs of {holding.Home}: `lepton region evacuate {leaving}` moves them.");
+            var remedy = holding.Home == leaving ? $"`lepton region evacuate {leaving}` moves them"
+                : holding.Buddy is { } buddy ? $"stop its silo, and {buddy} takes them over"
+                : "no other region has them until it finds a buddy";
+            sentences.Add($"It holds the buddy jobs of {holding.Home}: {remedy}.");
         }
 
         if (sentences.All(sentence => sentence is null)) return;

@@ -7,14 +7,15 @@ using Lepton.Model;
 
 namespace Lepton.Client.Cluster;
 
-/// <summary>Reports the cost of work and the accuracy of its estimates. Each region reports its own jobs.</summary>
+/// <summary>Reports the cost of work and the accuracy of its estimates. Each holder reports its own jobs.</summary>
 internal sealed class CostTopic(
     Caller caller,
     RegionDirectory directory,
     TimeProvider time,
     FleetPicture fleet,
     PeerAsker peers,
-    OwnGrains ownGrains)
+    OwnGrains ownGrains,
+    ListSources sources)
 {
     /// <summary>One region reports at most this many attempts.</summary>
     private const int RunsOfRegion = 5000;
@@ -37,8 +38,9 @@ internal sealed class CostTopic(
 
         ImmutableArray<string> by = [.. filter.By.Select(Key)];
         var whole = filter with { By = by, To = to };
-        if (filter.Owner is { } owner) return await CostOf(directory.RegionNamed(owner), whole, cancel);
-        var (parts, missing) = await OfAll(region => CostOf(region, whole, cancel));
+        var all = await sources.Of(filter.Owner);
+        if (filter.Owner is not null && all is [var only]) return await CostOf(only, whole, cancel);
+        var (parts, missing) = await OfAll(all, source => CostOf(source, whole, cancel));
         var items = parts.SelectMany(p => p.Items).GroupBy(i => string.Join('\n', i.Key.Values)).Select(CostMap.Sum);
         return CostMap.Report(filter.From, to, by, items, parts.Any(p => p.Truncated), missing);
     }
@@ -46,8 +48,9 @@ internal sealed class CostTopic(
     public async Task<Feedback> GetFeedbackAsync(
         DateTimeOffset from, string? filter, string? owner, CancellationToken cancel)
     {
-        if (owner is not null) return await FeedbackOf(directory.RegionNamed(owner), from, filter, cancel);
-        var (parts, missing) = await OfAll(region => FeedbackOf(region, from, filter, cancel));
+        var all = await sources.Of(owner);
+        if (owner is not null && all is [var only]) return await FeedbackOf(only, from, filter, cancel);
+        var (parts, missing) = await OfAll(all, source => FeedbackOf(source, from, filter, cancel));
         var runs = parts.SelectMany(p => p.Points).OrderByDescending(p => p.EndedAt);
         var told = parts.Select(p => p.Starts).OfType<StartFeedback>().ToList();
         var starts = told.SelectMany(s => s.Points).OrderByDescending(s => s.StartedAt);
@@ -61,30 +64,31 @@ internal sealed class CostTopic(
             $"Cost cannot be grouped by '{given}'.",
             $"Use one of: {string.Join(", ", SpentQuery.ByKeys)}.");
 
-    private async Task<CostReport> CostOf(RegionId region, CostFilter filter, CancellationToken cancel)
+    private async Task<CostReport> CostOf(ListSource source, CostFilter filter, CancellationToken cancel)
     {
-        if (region != directory.Self)
+        if (source.At != directory.Self)
         {
-            var own = filter with { Owner = region.Value };
-            return await peers.Ask(region, (peer, c) => peer.GetCostAsync(own, c), cancel, s_ledgerPatience);
+            var own = filter with { Owner = source.Filter };
+            return await peers.Ask(source.At, (peer, c) => peer.GetCostAsync(own, c), cancel, s_ledgerPatience);
         }
 
-        var query = Spent(filter.From, filter.To!.Value, filter.Filter) with { By = filter.By };
+        var query = Spent(filter.From, filter.To!.Value, filter.Filter) with { By = filter.By, Apart = source.Apart };
         var book = await ownGrains.Read(g => g.GetGrain<ILedgerGrain>(0).Spent(query));
         var items = book.Lines.Select(line => CostMap.Of(line, filter.By));
         return CostMap.Report(filter.From, query.To, filter.By, items, !book.IsWhole, null);
     }
 
     private async Task<Feedback> FeedbackOf(
-        RegionId region, DateTimeOffset from, string? filter, CancellationToken cancel)
+        ListSource source, DateTimeOffset from, string? filter, CancellationToken cancel)
     {
-        if (region != directory.Self)
+        if (source.At != directory.Self)
         {
             return await peers.Ask(
-                region, (peer, c) => peer.GetFeedbackAsync(from, filter, region.Value, c), cancel, s_ledgerPatience);
+                source.At, (peer, c) => peer.GetFeedbackAsync(from, filter, source.Filter, c), cancel,
+                s_ledgerPatience);
         }
 
-        var query = Spent(from, time.GetUtcNow(), filter);
+        var query = Spent(from, time.GetUtcNow(), filter) with { Apart = source.Apart };
         var runs = await ownGrains.Read(g => g.GetGrain<ILedgerGrain>(0).Runs(query, RunsOfRegion));
         var starts = await ownGrains.Read(g => g.GetGrain<ILedgerGrain>(0).Starts(query, RunsOfRegion));
         return FeedbackMap.Of([.. runs.Select(CostMap.Of)], [.. starts.Select(CostMap.Of)], from, RunsOfRegion, null);
@@ -99,19 +103,20 @@ internal sealed class CostTopic(
     };
 
     /// <summary>Asks all regions, and fails only if none answers.</summary>
-    private async Task<(List<T> Parts, ImmutableArray<MissingRegion>? Missing)> OfAll<T>(Func<RegionId, Task<T>> ask)
+    private async Task<(List<T> Parts, ImmutableArray<MissingRegion>? Missing)> OfAll<T>(
+        IReadOnlyList<ListSource> all, Func<ListSource, Task<T>> ask)
         where T : class
     {
         var failures = new List<(RegionId Region, LeptonException Why)>();
-        var answers = await Task.WhenAll(directory.RegionIds().Select(async region =>
+        var answers = await Task.WhenAll(all.Select(async source =>
         {
             try
             {
-                return await ask(region);
+                return await ask(source);
             }
             catch (LeptonException e) when (ProblemCodes.IsTransient(e.Code))
             {
-                lock (failures) failures.Add((region, e));
+                lock (failures) failures.Add((source.Name, e));
                 return null;
             }
         }));

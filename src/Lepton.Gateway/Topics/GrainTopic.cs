@@ -7,7 +7,8 @@ using Orleans.Runtime;
 namespace Lepton.Client.Cluster;
 
 /// <summary>Shows the state of a grain to operators.</summary>
-internal sealed class GrainTopic(Caller caller, RegionDirectory directory, IGrainFactory grainFactory, PeerAsker peers)
+internal sealed class GrainTopic(
+    Caller caller, RegionDirectory directory, IGrainFactory grainFactory, PeerAsker peers, MachineAsker asker)
 {
     public async Task<GrainDetail> GetGrainAsync(string kind, string key, string? region, CancellationToken cancel)
     {
@@ -30,6 +31,7 @@ internal sealed class GrainTopic(Caller caller, RegionDirectory directory, IGrai
 
         // Keys begin with their region: us-east, us-east/n01, us-east.01J.../0. A service is in every region.
         if (known == ActorKind.Service) region ??= directory.Self.Value;
+        if (region is null && await AtHolder(known, key) is { } held) (region, key) = (held.Region.Value, held.Key);
         var of = directory.RegionNamed(region ?? key.Split('/', '.')[0], region ?? key);
         if (of != directory.Self)
         {
@@ -56,5 +58,19 @@ internal sealed class GrainTopic(Caller caller, RegionDirectory directory, IGrai
         {
             throw MachineAsker.Unreachable(directory.Self, e.Message);
         }
+    }
+
+    /// <summary>The mirror of a home and the machines of its buddy jobs are found at their holder.</summary>
+    private async Task<Address?> AtHolder(ActorKind kind, string key)
+    {
+        if (kind == ActorKind.Mirror)
+        {
+            var of = new RegionId(key);
+            return BuddyRoutes.Mirror((await asker.Holdings()).HolderOf(of), of);
+        }
+
+        return kind is ActorKind.Job or ActorKind.Task && BuddyJobs.HomeIn(key) is { } home
+            ? BuddyRoutes.At((await asker.Holdings()).HolderOf(home), new Address(home, kind, key))
+            : null;
     }
 }

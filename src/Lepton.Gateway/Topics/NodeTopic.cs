@@ -18,6 +18,13 @@ internal sealed class NodeTopic(RegionDirectory directory, MachineAsker asker, I
 
     public async Task<NodeHeld> DrainNodeAsync(string id, TimeSpan deadline, string? reason, CancellationToken cancel)
     {
+        RequireDeadline(deadline);
+        return await Apply(id, NodeAction.Drain, reason, deadline, cancel);
+    }
+
+    /// <exception cref="LeptonException">A drain cannot have this deadline.</exception>
+    public static void RequireDeadline(TimeSpan? deadline)
+    {
         if (deadline <= TimeSpan.Zero || deadline > s_longestDeadline)
         {
             throw LeptonException.Of(
@@ -25,8 +32,6 @@ internal sealed class NodeTopic(RegionDirectory directory, MachineAsker asker, I
                 $"The deadline of a drain must be above 0 and at most {s_longestDeadline.Days} days.",
                 "Leave it out to stop all tasks now.");
         }
-
-        return await Apply(id, NodeAction.Drain, reason, deadline, cancel);
     }
 
     private async Task<NodeHeld> Apply(

@@ -29,7 +29,13 @@ internal sealed class QueueTopic(RegionDirectory directory, MachineAsker asker)
         try
         {
             var states = await asker.Ask<QueueStates>(Address.Of(region), AskQueues.Now, cancel);
-            return (states.Queues.Select(queue => QueueMap.Of(region, queue)), null);
+            var queues = states.Queues;
+            foreach (var standIn in StandIns.At(region, await asker.Holdings()))
+            {
+                queues = queues.With(await asker.Try<QueueStates>(standIn, AskQueues.Now, cancel));
+            }
+
+            return (queues.Select(queue => QueueMap.Of(region, queue)), null);
         }
         catch (LeptonException e)
         {

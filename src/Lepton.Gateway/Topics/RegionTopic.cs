@@ -13,7 +13,8 @@ internal sealed class RegionTopic(
     TimeProvider time,
     FleetPicture fleet,
     IReadOnlyDictionary<string, string> disagreements,
-    KeyBook? keys)
+    KeyBook? keys,
+    HoldingPicture holdings)
 {
     public Task<ServerVersion> GetVersionAsync() => Task.FromResult(new ServerVersion
     {
@@ -28,20 +29,39 @@ internal sealed class RegionTopic(
 
     public async Task<Page<RegionDetail>> ListRegionsAsync(CancellationToken cancel)
     {
-        var answers = await fleet.Now(cancel, atWork: true);
-        var now = time.GetUtcNow();
-        return new Page<RegionDetail>
-        {
-            Items = [.. answers.Select(answer => DetailOf(answer, now))],
-            Total = answers.Count,
-            Truncated = false,
-        };
+        var details = await DetailsOf(fleet.Now(cancel, atWork: true), null, cancel);
+        return new Page<RegionDetail> { Items = [.. details], Total = details.Length, Truncated = false };
     }
 
     public async Task<RegionDetail> GetRegionAsync(string region, CancellationToken cancel)
     {
-        var answers = await fleet.Ask([directory.RegionNamed(region)], cancel, atWork: true);
-        return DetailOf(answers[0], time.GetUtcNow());
+        var id = directory.RegionNamed(region);
+        return (await DetailsOf(fleet.Ask([id], cancel, atWork: true), id, cancel))[0];
+    }
+
+    public async Task<Page<HoldingDetail>> ListHoldingsAsync(CancellationToken cancel)
+    {
+        var all = await holdings.All(null, cancel);
+        return new Page<HoldingDetail> { Items = [.. all], Total = all.Length, Truncated = false };
+    }
+
+    /// <summary>Regions and holders are asked at once, so a silent one is waited for only once.</summary>
+    private async Task<RegionDetail[]> DetailsOf(
+        Task<IReadOnlyList<FleetPicture.RegionAnswer>> asked, RegionId? only, CancellationToken cancel)
+    {
+        var held = await holdings.All(only, cancel);
+        var answers = await asked;
+        var now = time.GetUtcNow();
+        return await Task.WhenAll(answers.Select(async answer =>
+        {
+            var detail = DetailOf(answer, now);
+            var waiting = answer.View is null ? 0 : await holdings.WaitingAtStandIns(answer.Region, cancel);
+            return detail with
+            {
+                Holding = held.FirstOrDefault(holding => holding.Home == detail.Region),
+                Pending = detail.Pending + waiting,
+            };
+        }));
     }
 
     private RegionDetail DetailOf(FleetPicture.RegionAnswer answer, DateTimeOffset now) =>

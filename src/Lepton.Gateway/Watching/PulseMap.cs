@@ -65,7 +65,10 @@ internal sealed class PulseMap(RegionId region, RegionId self, Uri server)
         if (pulse.Summary is not { } summary) return null;
         ImmutableArray<NodeView> nodes = [.. _nodes.Values.Select(n => n.View!)];
         ImmutableArray<NodeActivity> activity = [.. _nodes.Values.Select(n => n.Activity).OfType<NodeActivity>()];
-        var view = new RegionView(summary, nodes, []) { StoreTrouble = pulse.Trouble, Activity = activity };
+        var view = new RegionView(summary, nodes, [])
+        {
+            StoreTrouble = pulse.Trouble, Activity = activity, PlainJobs = pulse.PlainJobs,
+        };
         var answer = new FleetPicture.RegionAnswer(region, view, null, summary, pulse.At);
         var detail = WireMap.Of(answer, self, pulse.At) with { Server = server.ToString() };
         var told = JsonSerializer.SerializeToUtf8Bytes(detail with { AsOf = null }, LeptonJson.Default.RegionDetail);

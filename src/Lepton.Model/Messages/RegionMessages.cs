@@ -314,6 +314,9 @@ public sealed record RegionView(
 
     /// <summary>The answer to <see cref="AskRegion.Leaving"/>; null: not asked, or the region is of 0.1.0.</summary>
     [Id(22)] internal RegionLosses? Losses { get; init; }
+
+    /// <summary>Its live jobs that have no copy in another region; null: it does not count them.</summary>
+    [Id(40)] internal int? PlainJobs { get; init; }
 }
 
 /// <summary>A queue of a region.</summary>

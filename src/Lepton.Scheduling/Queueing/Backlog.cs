@@ -25,6 +25,9 @@ internal sealed class Backlog
     private readonly Dictionary<TenantId, (long Jobs, long Bytes)> _teams = [];
     private long _bytes;
 
+    /// <summary>How many of the jobs have no copy in another region.</summary>
+    public int PlainJobs { get; private set; }
+
     /// <summary>
     /// The length of the spec, a byte for each task, its expanded lists, and the copies of large templates that running
     /// tasks hold. Cost: O(groups, arguments and variables).
@@ -53,6 +56,7 @@ internal sealed class Backlog
         var size = SizeOf(spec);
         _jobs.Add(job, (spec.Tenant, size));
         Count(spec.Tenant, 1, size);
+        if (!job.IsBuddy()) PlainJobs++;
     }
 
     public void RemoveBuddyJobs()
@@ -62,7 +66,9 @@ internal sealed class Backlog
 
     public void Remove(JobId job)
     {
-        if (_jobs.Remove(job, out var known)) Count(known.Team, -1, -known.Bytes);
+        if (!_jobs.Remove(job, out var known)) return;
+        Count(known.Team, -1, -known.Bytes);
+        if (!job.IsBuddy()) PlainJobs--;
     }
 
     /// <summary>Returns null if the job fits, or is counted already.</summary>

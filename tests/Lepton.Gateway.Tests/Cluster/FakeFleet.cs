@@ -1,6 +1,7 @@
 using System.Collections.Immutable;
 using System.Reflection;
 using System.Text;
+using Lepton.Client.Cluster;
 using Lepton.Contracts;
 using Lepton.Model;
 using Microsoft.Extensions.Time.Testing;
@@ -83,11 +84,15 @@ internal sealed class FakeFleet : IRegionGateway, IQueryGrain, IRetryGrain, ITas
     /// <summary>Which team has which artifact, and where; null: nobody signs in.</summary>
     public HashSet<(RegionId Region, string Team, string Sha256)>? TeamArtifacts { get; set; }
 
-    public ClusterLepton Client(Func<ArtifactRef, CancellationToken, Task<Stream>>? contents = null, string? memory = null) => new(
+    public ClusterLepton Client(
+        Func<ArtifactRef, CancellationToken, Task<Stream>>? contents = null,
+        string? memory = null,
+        IRegionMembers? members = null) => new(
         GrainsOf(this), this, Directory, Time, endpoint => new Log(this, endpoint.Region), endpoint => Peers.GetValueOrDefault(endpoint.Region) ?? new Peer())
     {
         Contents = contents,
         MemoryFile = memory,
+        Members = members,
         Series = endpoint => new Log(this, endpoint.Region) { IsOfSeries = true },
         TeamArtifacts = TeamArtifacts is not { } had ? null : (endpoint, team, hashes, _) => Silent.Contains(endpoint.Region)
             ? throw new StoreUnavailableException("no answer", true)
@@ -98,7 +103,7 @@ internal sealed class FakeFleet : IRegionGateway, IQueryGrain, IRetryGrain, ITas
 
     public Task<Reply> Ask(Address to, Message message, CancellationToken cancel)
     {
-        Asked.Add((to, message));
+        lock (Asked) Asked.Add((to, message));
         if (Silent.Contains(to.Region)) return Task.FromResult<Reply>(new Unanswered("no answer within 2 s"));
         var reply = _machines.TryGetValue(to, out var machine) ? machine(message) : null;
         return Task.FromResult(reply ?? new Refused(RefusalCode.NotFound, $"{to} is not known."));

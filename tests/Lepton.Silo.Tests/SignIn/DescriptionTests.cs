@@ -24,12 +24,12 @@ public sealed class DescriptionTests(SignedInFleet fleet) : IClassFixture<Signed
     private static readonly byte[] s_output = "model"u8.ToArray();
     private static readonly string s_hash = Convert.ToHexStringLower(SHA256.HashData(s_output));
 
-    /// <summary>Without a plan, broken GPU, checkpoint, certificate, session or WebSocket, these fail here.</summary>
+    /// <summary>Without a plan, broken GPU, checkpoint, certificate, buddy or session, these fail here.</summary>
     private static readonly string[] s_refusedHere =
     [
         "ApplyPlan", "GetPlan", "GetPlanInputs", "GetRepair", "Invite", "MoveTask", "MoveTaskById", "Rebalance",
         "RejectPlan", "RemoveNode", "RemoveRegion", "RepairNode", "RollBackPlan", "SignOut",
-        "ReadCheckpointFile", "ReadCheckpointFileById", "ExecInTask", "ForwardTaskPort",
+        "ReadCheckpointFile", "ReadCheckpointFileById", "ExecInTask", "ForwardTaskPort", "TakeOverRegion",
     ];
 
     private string Admin => fleet.OwnerKey(SignedInFleet.East);
@@ -140,6 +140,7 @@ public sealed class DescriptionTests(SignedInFleet fleet) : IClassFixture<Signed
             Admin,
             "?dryRun=true",
             JsonBody("""{"region": "us-east", "queues": [{"name": "default"}]}"""));
+        foreach (var id in (string[])["EvacuateRegion", "ResumeRegion"]) await api.Call(id, Admin, "?dryRun=true");
         string[] plain =
             ["CordonNode", "DrainNode", "ResumeNode", "KeepJob", "ReleaseJob", "RetryJob", .. s_refusedHere];
         foreach (var id in plain) await api.Call(id, Admin);

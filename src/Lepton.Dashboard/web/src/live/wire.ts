@@ -27,6 +27,8 @@ export type Demand = Schemas["TaskDemand"];
 export type Region = Sure<Schemas["RegionDetail"], "devices">;
 /** How one region stands with another. */
 export type RegionLink = Schemas["RegionLink"];
+/** Who holds the buddy jobs of a region. */
+export type Holding = Schemas["HoldingDetail"];
 export type Device = Schemas["DeviceDetail"];
 export type Node = Sure<Schemas["NodeDetail"], "isolation" | "labels" | "taints"> & { devices: Device[] };
 /** A device in a list, with its place and those who hold it. */

@@ -7,6 +7,7 @@ import { Panel, Title } from "../parts/Card";
 import { Command } from "../parts/Command";
 import { Confirm } from "../parts/Confirm";
 import { Facts, Labels } from "../parts/Facts";
+import { Durability } from "../parts/Holdings";
 import { Stack } from "../parts/Meter";
 import { Notice } from "../parts/Notice";
 import { JobState } from "../parts/StateChip";
@@ -123,6 +124,7 @@ export function JobPage({ id }: { id: string }) {
               Id: <code>{job.id}</code>,
               Queue: <Link href="/queues">{job.queue}</Link>,
               Priority: job.priority,
+              Durability: <Durability job={job} />,
               Submitted: clock(job.submittedAt),
               Ended: job.endedAt && clock(job.endedAt),
               "Waits for": job.waitsFor?.map((other) => (

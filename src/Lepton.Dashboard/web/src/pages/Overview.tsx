@@ -4,6 +4,7 @@ import { useLive } from "../live/useLive";
 import { useFleet } from "../live/watch";
 import type { CostReport, Fleet, Region } from "../live/wire";
 import { Card, Panel, Title } from "../parts/Card";
+import { Holdings } from "../parts/Holdings";
 import { LastHeard } from "../parts/LastHeard";
 import { Meter } from "../parts/Meter";
 import { Notice } from "../parts/Notice";
@@ -42,6 +43,7 @@ function Whole({ fleet }: { fleet: Fleet }) {
   const use = useOf(heard);
   const gpus = use.computing + use.held + use.idle + use.free + use.broken;
   const oldest = queues
+    .filter((q) => heard.some((region) => region.region === q.region))
     .map((q) => q.oldestWaitingSince)
     .filter((at) => at !== undefined)
     .sort()[0];
@@ -80,6 +82,7 @@ function Whole({ fleet }: { fleet: Fleet }) {
         {gpus > 0 && <UseBar use={use} />}
         <Regions regions={regions} />
       </Panel>
+      <Holdings regions={regions} />
     </>
   );
 }

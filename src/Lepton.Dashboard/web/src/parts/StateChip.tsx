@@ -15,6 +15,7 @@ const looks: Record<string, Look> = {
   Starts: "good", Waits: "wait", Never: "bad",
   Cancelled: "off", Proposed: "wait", Done: "good", Replaced: "off",
   Updating: "busy", Failing: "bad", NotReady: "wait", RolledBack: "bad", Current: "good",
+  Copied: "good", Alone: "wait", Unavailable: "bad",
 };
 
 const drawings: Record<Look, string> = {
@@ -26,7 +27,9 @@ const drawings: Record<Look, string> = {
 };
 
 /** These states have a label that differs from their name in the API. */
-const labels: Record<string, string> = { Pending: "Waiting", Computing: "Busy", Held: "Allocated" };
+const labels: Record<string, string> = {
+  Pending: "Waiting", Computing: "Busy", Held: "Allocated", Copied: "In two regions", Alone: "In one region only",
+};
 
 /** The state of a job. One of a region that is lost may be over by now: it is not shown as if it went on. */
 export function JobState({ job }: { job: Pick<Job, "state" | "lastHeardAt"> }) {
