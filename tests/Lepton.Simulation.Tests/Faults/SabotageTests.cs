@@ -212,7 +212,7 @@ public sealed class SabotageTests
     };
 
     /// <summary>The seed to try first; 0: none is noted.</summary>
-    private static int LastFoundBy(string bug) =>
+    internal static int LastFoundBy(string bug) =>
         File.ReadLines(Path.Combine(AppContext.BaseDirectory, "seeds", "planted.txt"))
             .Select(line => line.Split(' '))
             .Where(words => words[0] == bug)

@@ -14,7 +14,7 @@ namespace Lepton.Scheduling.StateMachines.Tasks;
 public sealed partial class GuestMachine(TaskId task, RegionId self, RegionSettings settings) : IStateMachine
 {
     private GuestRow? _row;
-    private bool _running;
+    private AttemptStarted? _started;
     private bool _placed;
     private bool _restored;
     private bool _force;
@@ -154,7 +154,7 @@ public sealed partial class GuestMachine(TaskId task, RegionId self, RegionSetti
         _row = row with { Phase = GuestPhase.Leased, Node = order.Node, Devices = order.Devices, RegionEpoch = order.RegionEpoch, Order = order.Order };
         _row = _row with { ForSetup = order.Run.IsSetupOnly ? order.Run.Template.Demand.Capacity : null };
         var run = order.Run.IsSetupOnly ? order.Run : row.Run!;
-        (_running, _placed, _restored, _force, _stopWhy) = (false, false, false, false, null);
+        (_started, _placed, _restored, _force, _stopWhy) = (null, false, false, false, null);
         effects.Drop(static (_, message) => message is GuestWaits);
         effects.Save();
         effects.Send(
@@ -230,7 +230,7 @@ public sealed partial class GuestMachine(TaskId task, RegionId self, RegionSetti
         }
 
         OnPlaced(row, effects);
-        _running = true;
+        _started = started;
         effects.Reply(call, Ack.Done);
         effects.Send(Address.Of(self), new TaskRuns(started.Attempt, started.Node, started.StartedAt), SendMode.Once);
         effects.Send(Address.Of(task), started, SendMode.UntilAnswered);
@@ -242,7 +242,9 @@ public sealed partial class GuestMachine(TaskId task, RegionId self, RegionSetti
         var phase = row.Phase switch
         {
             GuestPhase.Waiting => TaskPhase.Pending,
-            GuestPhase.Leased => row.StopAsked is not null ? TaskPhase.Stopping : _running ? TaskPhase.Running : TaskPhase.Leased,
+            GuestPhase.Leased => row.StopAsked is not null ? TaskPhase.Stopping
+                : _started is not null ? TaskPhase.Running
+                : TaskPhase.Leased,
             _ => row.End?.Cause == AttemptEndCause.Completed ? TaskPhase.Succeeded : TaskPhase.Stopping,
         };
         return new TaskDescription(new TaskRow

@@ -301,6 +301,7 @@ internal sealed class Explanations(
         {
             return null;
         }
+
         var takenBack = _peers.Find(flight.Region) is { } peer ? _peers.TakeBackAt(peer) : now.At;
         if (flight.Task.IsBuddy() && _books.Buddies.TakeBackAt(flight.Region) is { } at && at > takenBack)
         {

@@ -30,7 +30,11 @@ internal sealed class BuddyLeases(RegionBooks books)
     /// <summary>This region has a task of the home's buddy jobs, or may get one.</summary>
     public void Need(RegionId home, Moment now, Effects effects)
     {
-        if (!books.Buddies.IsStandIn && _leases.TryAdd(home, default)) Renew(home, now, effects);
+        if (books.Buddies.IsStandIn || !_leases.TryAdd(home, default)) return;
+
+        // Nothing runs before the first lease, so a beat that comes before its answer must end no waiting guest.
+        if (home != books.Self) _haltedAt[home] = now.At;
+        Renew(home, now, effects);
     }
 
     public void Beat(Moment now, Effects effects)

@@ -40,6 +40,7 @@ internal sealed class HeldJobs(RegionBooks books, BuddyLeases leases)
             {
                 continue;
             }
+
             run = run with { Template = run.Template with { Preemptible = false } };
             _left.Add(new Flight
             {
