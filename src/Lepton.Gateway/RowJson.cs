@@ -17,7 +17,7 @@ internal static class RowJson
         PropertyNamingPolicy = JsonNamingPolicy.CamelCase,
         DefaultIgnoreCondition = JsonIgnoreCondition.WhenWritingNull,
         IgnoreReadOnlyProperties = true,
-        TypeInfoResolver = new DefaultJsonTypeInfoResolver { Modifiers = { LeaveOut } },
+        TypeInfoResolver = new DefaultJsonTypeInfoResolver { Modifiers = { LeaveOut, ShowCopies } },
         Converters =
         {
             new JsonStringEnumConverter(),
@@ -50,6 +50,16 @@ internal static class RowJson
             var isDefault = property.PropertyType.GetProperty(nameof(ImmutableArray<int>.IsDefault))!;
             property.ShouldSerialize = (_, value) => value is not null && isDefault.GetValue(value) is false;
         }
+    }
+
+    /// <summary>Adds the checkpoints that a second region has. The serializer sees public members only.</summary>
+    private static void ShowCopies(JsonTypeInfo type)
+    {
+        if (type.Type != typeof(TaskRow)) return;
+        var copies = type.CreateJsonPropertyInfo(typeof(CheckpointStep[]), "copiedCheckpoints");
+        copies.Get = row =>
+            ((TaskRow)row).CopiedCheckpoints is { IsDefaultOrEmpty: false } sets ? sets.ToArray() : null;
+        type.Properties.Add(copies);
     }
 
     private sealed class AsText<T> : JsonConverter<T>
