@@ -67,6 +67,7 @@ internal static class LeptonCommand
                 QueuesCommand.Create(runner), CostCommand.Create(runner), FeedbackCommand.Create(runner),
                 RegionCommand.Create(runner, become ?? Programs.Become), AuthorityCommand.Create(runner),
                 SimulateCommand.Create(runner), UpCommand.Create(runner, become ?? Programs.Become), DashboardCommand.Create(runner),
+                DrillCommand.Create(runner),
                 DoctorCommand.Create(runner, machine ?? new ThisMachine(terminal.Environment, time)), ConfigCommand.Create(runner),
                 SignInCommands.Login(runner), SignInCommands.Logout(runner), SignInCommands.WhoAmI(runner), KeyCommand.Create(runner),
                 AuditCommand.Create(runner), SecretCommand.Create(runner),

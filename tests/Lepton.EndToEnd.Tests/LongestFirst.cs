@@ -10,7 +10,10 @@ namespace Lepton.EndToEnd.Tests;
 public sealed class LongestFirst : ITestCollectionOrderer
 {
     private static readonly Type[] s_longest =
-        [typeof(LabTests), typeof(SeveralSilosTests), typeof(KillTests), typeof(PackagesTests), typeof(BadInputTests)];
+    [
+        typeof(LabTests), typeof(SeveralSilosTests), typeof(KillTests), typeof(PackagesTests), typeof(DrillTests),
+        typeof(BadInputTests),
+    ];
 
     public IReadOnlyCollection<T> OrderTestCollections<T>(IReadOnlyCollection<T> testCollections)
         where T : ITestCollection =>
