@@ -10,7 +10,7 @@ internal static class Measures
     private static readonly TimeSpan LookEvery = TimeSpan.FromMilliseconds(20);
 
     /// <summary>An array runs for seconds: to ask more often costs more of the machine than it tells.</summary>
-    private static readonly TimeSpan ArrayLookEvery = TimeSpan.FromMilliseconds(50);
+    public static readonly TimeSpan ArrayLookEvery = TimeSpan.FromMilliseconds(50);
 
     /// <summary>One array, from the submit to the durable outcome of all its tasks.</summary>
     public static async Task Array(BenchFleet fleet, int tasks, params string[] command)
@@ -46,7 +46,7 @@ internal static class Measures
         return (task.Attempts[^1].StartedAt!.Value - before).TotalMilliseconds;
     }
 
-    private static async Task Succeeded(
+    public static async Task Succeeded(
         HttpLepton lepton, string job, TimeSpan lookEvery, CancellationToken cancel)
     {
         while (true)
