@@ -39,7 +39,8 @@ internal static class DrillCommand
             {
                 return await Run(context, sites, parsed.GetValue(usual) ? null : DrillTimes.Short);
             }
-            catch (OperationCanceledException) when (!context.Interrupted.IsCancellationRequested)
+            catch (OperationCanceledException) when (
+                context.Cancel.IsCancellationRequested && !context.Interrupted.IsCancellationRequested)
             {
                 errors.Print("--timeout has passed; the drill was stopped.", null);
                 return ExitCodes.TimedOut;

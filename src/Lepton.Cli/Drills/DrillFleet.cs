@@ -44,7 +44,7 @@ internal sealed class DrillFleet : IAsyncDisposable
 
             await fleet.StartSilos(times, cancel);
             await fleet.StartAgents(slots, cancel);
-            await fleet.Until("a buddy", async () => (await fleet.Holding(cancel)).Buddy is not null, cancel);
+            await fleet.Buddy(cancel);
             return fleet;
         }
         catch
@@ -61,6 +61,14 @@ internal sealed class DrillFleet : IAsyncDisposable
         if (mirror.Stored is not { } row || !row.TryGetProperty("holding", out var holding)) return default;
         var buddy = holding.TryGetProperty("buddy", out var name) ? name.GetString() : null;
         return (buddy, holding.GetProperty("epoch").GetString());
+    }
+
+    /// <summary>Waits until the home has a buddy. On a busy machine it may go on alone for a while.</summary>
+    public async Task<string> Buddy(CancellationToken cancel)
+    {
+        string? buddy = null;
+        await Until("a buddy", async () => (buddy = (await Holding(cancel)).Buddy) is not null, cancel);
+        return buddy!;
     }
 
     /// <summary>Starts <c>lepton</c> as a user of the home would. Its output goes to <c>COMMAND.log</c>.</summary>

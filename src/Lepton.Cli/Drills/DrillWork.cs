@@ -48,12 +48,17 @@ internal sealed class DrillWork
         Directory.CreateDirectory(folder.PathOf("code"));
         await File.WriteAllTextAsync(folder.PathOf("code/task.sh"), Script, cancel);
         await File.WriteAllTextAsync(folder.PathOf("code/job.json"), Spec(folder.Path, quick, quick + live), cancel);
-        var submit = fleet.StartLepton("submit", folder.PathOf("code/job.json"));
-        await submit.WaitForExitAsync(cancel);
-        if (submit.ExitCode != ExitCodes.Done)
+
+        // A busy machine may answer too late. The key makes it safe to submit again.
+        await fleet.Until("an answer to the submit", async () =>
         {
-            throw new DrillFailedException($"The job was not accepted.{folder.EndOf("submit.log")}");
-        }
+            var key = $"{fleet.Home.Name}/drill";
+            var submit = fleet.StartLepton("submit", folder.PathOf("code/job.json"), "--idempotency-key", key);
+            await submit.WaitForExitAsync(cancel);
+            return submit.ExitCode is ExitCodes.Done or ExitCodes.Unreachable
+                ? submit.ExitCode == ExitCodes.Done
+                : throw new DrillFailedException($"The job was not accepted.{folder.EndOf("submit.log")}");
+        }, cancel);
 
         var jobs = await fleet.Home.Lepton.ListJobsAsync(new JobFilter { Name = "drill" }, cancel);
         return new DrillWork(fleet, jobs.Items.Single().Id, quick + live);

@@ -33,7 +33,7 @@ internal sealed class RegionLoss(DrillFleet fleet, Action<TimeSpan?, string> say
         var lost = held.Where(start => start.Region == Home).ToList();
         var waiting = work.Tasks - done.Count - held.Count;
         Say($"{done.Count} have succeeded, {held.Count} run ({lost.Count} of them in {Home}), {waiting} wait.");
-        Say($"{(await fleet.Holding(cancel)).Buddy} has a copy of the job, its outputs and its checkpoints.");
+        Say($"{await fleet.Buddy(cancel)} has a copy of the job, its outputs and its checkpoints.");
 
         _sinceKill.Start();
         await fleet.Home.DisposeAsync();

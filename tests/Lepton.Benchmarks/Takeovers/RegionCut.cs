@@ -21,6 +21,7 @@ internal sealed class RegionCut(Lab lab, DrillFleet fleet)
         var held = await work.Fill(room, cancel);
         var done = await work.Accepted(fleet.Home, cancel);
 
+        await fleet.Buddy(cancel);
         await lab.Do("cut", fleet.Home.Name);
         var (leases, cut) = (Task.Delay(s_allLeases, cancel), Task.Delay(length, cancel));
 
