@@ -14,7 +14,8 @@ public sealed class RefusedFieldsTests
     [InlineData("priority:", "priority has no value. Leave it out, or give a whole number from 0 to 100. line 5:10")]
     [InlineData(
         "queue: Train", "queue: \"Train\" is not a name: 1 to 63 of a-z, 0-9 and -. Did you mean 'train'? line 5:8")]
-    [InlineData("durability: regoin", "durability: \"regoin\" is not region. Did you mean 'region'? line 5:13")]
+    [InlineData(
+        "durability: regoin", "durability: \"regoin\" is not one of region, buddy. Did you mean 'region'? line 5:13")]
     [InlineData("labels: [a]", "labels: a list is not a map of labels. For example {name: value}. line 5:9")]
     [InlineData("labels: {a b: c}", "labels.a b: \"a b\" is not a label name: 1 to 63 letters, digits and . _ / - in between. line 5:10")]
     [InlineData("labels: {a: [x]}", "labels.a: a list is not a label value. line 5:13")]

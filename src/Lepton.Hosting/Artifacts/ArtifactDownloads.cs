@@ -58,7 +58,7 @@ internal sealed class ArtifactDownloads(RegionArtifacts artifacts, RegionDirecto
             }
 
             // A named region that has left the fleet is the likely cause.
-            _ = regions.Of(artifact.Region);
+            if (artifact.Region != regions.Self) _ = regions.Of(artifact.Region);
             if (failure is not null) ExceptionDispatchInfo.Throw(failure);
         }
         finally

@@ -35,7 +35,7 @@ public sealed record AttemptRecord(
     /// <summary>The length of its pauses, as far as its node reported them while it ran.</summary>
     [Id(21)] public TimeSpan Paused { get; init; }
 
-    /// <summary>When another region was last allowed to resume it; null: never.</summary>
+    /// <summary>When another region was last allowed to resume it, or to start it late; null: never.</summary>
     [Id(22)] public DateTimeOffset? ResumedAt { get; init; }
 
     /// <summary>The attempt only built the environment, or tried to.</summary>

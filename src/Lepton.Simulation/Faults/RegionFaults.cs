@@ -15,6 +15,9 @@ internal sealed class RegionFaults(VirtualWorld world)
     /// <summary>The silo that is lost for good; null: none is.</summary>
     public Silo? Lost { get; private set; }
 
+    /// <summary>The share of long attempts. The quiet phase has none, so that its bound holds.</summary>
+    public double LongAttempts => _isQuiet ? 0 : world.Rates.LongAttempts;
+
     /// <summary>The loss of any one store would lose no buddy job.</summary>
     public bool AllAreProtected => world.Buddies?.Buddies.Keys.All(world.Holders.IsProtected) != false;
 

@@ -37,7 +37,7 @@ internal sealed class VirtualShim
         var seconds = Shortest * Math.Pow((chance.Chance(0.15) ? Longest : Usual) / Shortest, chance.NextDouble());
         // Where silos have outages, some tasks have to outlast one.
         if (world.Rates.OutageEvery is not null && seconds > 1) seconds = Math.Min(seconds * 6, Longest);
-        var isLong = attempt.Task.IsBuddy() && chance.Chance(world.Rates.LongAttempts);
+        var isLong = attempt.Task.IsBuddy() && chance.Chance(world.Faults.Regions.LongAttempts);
         if (isLong) seconds = Longest * (1 + chance.NextDouble());
         var exit = chance.Chance(0.85) ? 0 : 1 + chance.Next(100);
         if (world.Durations is { } given) (seconds, exit) = (given.Task.TotalSeconds, 0);

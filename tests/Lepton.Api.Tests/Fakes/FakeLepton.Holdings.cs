@@ -24,7 +24,7 @@ public sealed partial class FakeLepton
     };
 
     public Task<Page<HoldingDetail>> ListHoldingsAsync(CancellationToken cancel = default) =>
-        Task.FromResult(new Page<HoldingDetail> { Items = [.. Holdings], Total = Holdings.Count, Truncated = false });
+        Told(new Page<HoldingDetail> { Items = [.. Holdings], Total = Holdings.Count, Truncated = false });
 
     public Task<Evacuation> EvacuateRegionAsync(
         string region, TimeSpan? deadline = null, bool dryRun = false, CancellationToken cancel = default) =>
@@ -35,10 +35,11 @@ public sealed partial class FakeLepton
 
     public Task<Takeover> TakeOverRegionAsync(
         string region, bool force = false, string? target = null, CancellationToken cancel = default) =>
-        Task.FromResult(Takeover!(force, target));
+        Failure is null ? Task.FromResult(Takeover!(force, target)) : throw Failure;
 
     private Task<Evacuation> Step(string call)
     {
+        Fail();
         EvacuationCalls.Add(call.TrimEnd());
         return Task.FromResult(Evacuations.Dequeue());
     }

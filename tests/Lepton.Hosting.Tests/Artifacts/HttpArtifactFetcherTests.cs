@@ -121,11 +121,11 @@ public sealed class HttpArtifactFetcherTests : IDisposable
         using var http = RegionHttp.NewClient(Timeout.InfiniteTimeSpan);
         var client = new RegionDataClient(http, own.Address);
 
-        Assert.IsType<WrongContentException>((await Refusal(Some.Region)).InnerException);
-        Assert.Null((await Refusal(new RegionId("nowhere"))).InnerException);
+        Assert.IsType<WrongContentException>((await Refusal(hash, Some.Region)).InnerException);
+        Assert.Null((await Refusal(new string('0', 64), new RegionId("nowhere"))).InnerException);
 
-        Task<InvalidDataException> Refusal(RegionId from) =>
-            Assert.ThrowsAsync<InvalidDataException>(() => client.OpenArtifact(hash, from, Cancel));
+        Task<InvalidDataException> Refusal(string sha256, RegionId from) =>
+            Assert.ThrowsAsync<InvalidDataException>(() => client.OpenArtifact(sha256, from, Cancel));
     }
 
     [Fact]

@@ -12,14 +12,14 @@ public sealed class BuddySabotageTests
         [nameof(AnswersBeforeMirror)] = (() => new AnswersBeforeMirror(), Rules.NothingLost, Cuts),
         [nameof(TrustsOwnRows)] = (() => new TrustsOwnRows(), Rules.NothingLost, StoresGoBack),
         [nameof(NamesBuddyEarly)] = (() => new NamesBuddyEarly(), Rules.NothingLost, Cuts),
-        [nameof(StopsWaiting)] = (() => new StopsWaiting(), Rules.NothingLost, Crashes),
+        [nameof(StopsWaiting)] = (() => new StopsWaiting(), Rules.NothingLost, ManyCrashes),
         [nameof(TakesOldRows)] = (() => new TakesOldRows(), Rules.OneHolder, Cuts),
         [nameof(KeepsUnsentRows)] = (() => new KeepsUnsentRows(), Rules.NothingLost, Crashes),
         [nameof(GoesAloneAtWill)] = (() => new GoesAloneAtWill(), Rules.OneHolder, Cuts),
         [nameof(IgnoresEpochOfWish)] = (() => new IgnoresEpochOfWish(), Rules.OneHolder, Cuts),
-        [nameof(RefusesOldOffers)] = (() => new RefusesOldOffers(), Rules.OneResult, Crashes),
+        [nameof(RefusesOldOffers)] = (() => new RefusesOldOffers(), Rules.LeasesHold, Crashes),
         [nameof(RenewsWithoutBuddy)] = (() => new RenewsWithoutBuddy(), Rules.OneResult, Cuts),
-        [nameof(StartGivesTime)] = (() => new StartGivesTime(), Rules.OneResult, Crashes),
+        [nameof(StartGivesTime)] = (() => new StartGivesTime(), Rules.OneResult, Cuts),
         [nameof(AcceptsBeforeCopy)] = (() => new AcceptsBeforeCopy(), Rules.OutputsInTwoRegions, Losses),
         [nameof(MirrorsBeyondResidency)] = (() => new MirrorsBeyondResidency(), Rules.HardRules, Cuts),
         [nameof(WaitsForLostCheckpoint)] = (() => new WaitsForLostCheckpoint(), Rules.EverythingEnds, Losses),
@@ -35,6 +35,8 @@ public sealed class BuddySabotageTests
 
     private static FaultRates Crashes => Cuts with { SiloCrashEvery = TimeSpan.FromSeconds(20) };
 
+    private static FaultRates ManyCrashes => Cuts with { SiloCrashEvery = TimeSpan.FromSeconds(3) };
+
     private static FaultRates StoresGoBack => FaultRates.None with { StoreGoesBack = true };
 
     [Theory]
@@ -42,7 +44,7 @@ public sealed class BuddySabotageTests
     public void A_planted_bug_is_found_in_a_world_that_is_clean_without_it(string bug)
     {
         var (plant, rule, rates) = s_bugs[bug];
-        var options = new SimulationOptions { WithBuddies = true, Rates = rates, QuietBound = TimeSpan.FromMinutes(15) };
+        var options = new SimulationOptions { WithBuddies = true, Rates = rates };
         var last = SabotageTests.LastFoundBy(bug);
 
         var found = Enumerable.Range(1, 200).OrderBy(seed => seed != last).FirstOrDefault(seed =>

@@ -63,6 +63,11 @@ public sealed class SeedsTests
     public void Seeds_in_which_work_once_waited_for_ever_are_clean(int seed) =>
         AssertClean(FaultSimulation.RunSeed(FaultRates.PlainSeeds + seed, new() { WithBuddies = false }));
 
+    [Theory]
+    [InlineData(863)]       // A guest starts under a new lease while the order to take it back is on its way.
+    public void Seeds_with_buddies_that_once_found_something_are_clean(int seed) =>
+        AssertClean(FaultSimulation.RunSeed(seed, new() { WithBuddies = true }));
+
     private static void AssertClean(SeedResult result) => Assert.True(result.Clean, FaultReport.Violations(result));
 
     // The copy beside the tests: the compiler's own idea of where sources lie is a placeholder in reproducible builds.

@@ -60,7 +60,7 @@ public sealed partial class TaskMachine(TaskId task, RegionId self, RegionSettin
         switch (message)
         {
             case Dispatch dispatch: OnDispatch(dispatch, call, now, effects); break;
-            case ConfirmGrant confirm: OnConfirm(confirm, call, effects); break;
+            case ConfirmGrant confirm: OnConfirm(confirm, call, now, effects); break;
             case AttemptStarted started: OnStarted(started, call, effects); break;
             case CheckpointKept kept: OnCheckpointKept(kept, call, effects); break;
             case RungsReached rungs: OnRungs(rungs, call, effects); break;
@@ -212,12 +212,19 @@ public sealed partial class TaskMachine(TaskId task, RegionId self, RegionSettin
     /// <summary>
     /// A node, here or in the region of the guest, holds a grant for the attempt. From here on a refusal of another copy of its offer means nothing.
     /// </summary>
-    private void OnConfirm(ConfirmGrant confirm, CallId call, Effects effects)
+    private void OnConfirm(ConfirmGrant confirm, CallId call, Moment now, Effects effects)
     {
         if (!IsLive || confirm.Attempt.Number != _row!.Attempt || _row.Current!.Region != confirm.Node.Region || IsElsewhere(confirm.Node))
         {
             NotLive(call, confirm.Attempt.Number, confirm.Node.Region, effects);
             return;
+        }
+
+        // The order to take it back may be on its way, from before the lease under which it starts this late.
+        var waited = now.At - (_row.Current.ResumedAt ?? _row.Current.LeasedAt);
+        if (task.IsBuddy() && waited > settings.DelegationLease / 2)
+        {
+            Store(_row.Current with { ResumedAt = now.At }, effects);
         }
 
         // In another region its own guest record stands at the gate.

@@ -4,6 +4,7 @@ using Lepton.Scheduling.Shell;
 namespace Lepton.Simulation.Faults.Planted;
 
 /// <summary>Each start of a region gives it a new lease for buddy jobs.</summary>
+/// <remarks>Few regions restart by chance while they are cut off, so this one restarts every 5 s.</remarks>
 internal sealed class StartGivesTime : Sabotage
 {
     internal override IStateMachine Wrap(IStateMachine machine) =>
@@ -11,6 +12,14 @@ internal sealed class StartGivesTime : Sabotage
 
     private sealed class Generous(IStateMachine inner) : MachineDecorator(inner)
     {
+        private DateTimeOffset _restartAt;
+
+        public override void Tick(Moment now, Effects effects)
+        {
+            if (now.At > _restartAt && Row is RegionRow { BuddyLeases.IsDefaultOrEmpty: false }) effects.StartOver();
+            else base.Tick(now, effects);
+        }
+
         public override void Restore(Row? own, IReadOnlyList<Row> scanned, Moment now, Effects effects)
         {
             if (own is RegionRow row)
@@ -19,6 +28,7 @@ internal sealed class StartGivesTime : Sabotage
                 own = row with { BuddyLeases = [.. leases] };
             }
 
+            _restartAt = now.At.AddSeconds(5);
             base.Restore(own, scanned, now, effects);
         }
     }
