@@ -64,18 +64,21 @@ public abstract partial class MachineGrain(GrainSetup setup) : Grain, IMachineGr
     private DateTimeOffset _activeSince;
 
     /// <summary>The machines of buddy jobs have the store and the settings of their holding.</summary>
-    protected GrainSetup Setup => _setup ??= (_door = BuddyDoor.Of(Place, setup, GrainFactory))?.Setup ?? setup;
+    protected GrainSetup Setup => _setup ??= (_door = OpenDoor())?.Setup ?? setup;
 
-    private Address Place => new(
-        setup.Settings.Region,
-        Enum.Parse<ActorKind>(GetType().Name.AsSpan(..^nameof(Grain).Length)), this.GetPrimaryKeyString());
+    /// <summary>Null for a grain of another name, which creates its machine itself.</summary>
+    private Address? Place =>
+        GetType().Name is var name && name.EndsWith(nameof(Grain), StringComparison.Ordinal)
+        && Enum.TryParse<ActorKind>(name.AsSpan(..^nameof(Grain).Length), out var kind)
+            ? new(setup.Settings.Region, kind, this.GetPrimaryKeyString())
+            : null;
 
     /// <summary>The machine of this activation; null before it has one.</summary>
     protected IStateMachine? Machine => _shell?.Machine;
 
     /// <summary>The machine of this key, by the name of the grain: <c>RegionGrain</c> carries a <see cref="ActorKind.Region"/>. Called once for each activation.</summary>
     protected virtual IStateMachine Create(string key) =>
-        MachineTable.Create(BuddyRoutes.AtHome(Place with { Key = key }), _settings);
+        MachineTable.Create(BuddyRoutes.AtHome(Place!.Value with { Key = key }), _settings);
 
     public override async Task OnActivateAsync(CancellationToken cancellationToken)
     {
@@ -191,6 +194,8 @@ public abstract partial class MachineGrain(GrainSetup setup) : Grain, IMachineGr
     protected virtual void Hint()
     {
     }
+
+    private BuddyDoor? OpenDoor() => Place is { } place ? BuddyDoor.Of(place, setup, GrainFactory) : null;
 
     private Moment Now() => new(Setup.Clock.GetUtcNow(),
         _seed = new Lepton.Scheduling.SeedStream(_seed + (ulong)Setup.Clock.GetTimestamp()).NextUInt64());

@@ -13,6 +13,7 @@ public sealed class MachineTableTests
         Address.Access(Some.East),
         Address.Vault(Some.East),
         new ServiceId(TenantId.Default, "chat").In(Some.East),
+        BuddyRoutes.Mirror(Some.East, Some.West),
         Address.Of(Some.N1),
         Address.Of(Some.Job),
         Address.Of(Some.Task(17)),
@@ -34,7 +35,8 @@ public sealed class MachineTableTests
     public void Wakes_every_machine_that_starts_with_a_timer()
     {
         var settings = Some.Settings();
-        var woken = MachineTable.WokenEverySecond(settings).Concat(MachineTable.WokenAtStart(settings));
+        var woken = MachineTable.WokenEverySecond(settings).Concat(MachineTable.WokenAtStart(settings))
+            .Concat(MachineTable.Mirrors(settings, [new Holding(Some.West, Epoch.None, Some.West, Some.East, 0)]));
 
         var timed = Addresses.Where(address =>
             new MachineHarness(() => MachineTable.Create(address, settings)).Activate().Shell.NextWake is not null);

@@ -65,6 +65,7 @@ public sealed class SeedsTests
 
     [Theory]
     [InlineData(863)]       // A guest starts under a new lease while the order to take it back is on its way.
+    [InlineData(1527)]      // A store goes back, and the jobs come home from a holder whose clock is ahead.
     public void Seeds_with_buddies_that_once_found_something_are_clean(int seed) =>
         AssertClean(FaultSimulation.RunSeed(seed, new() { WithBuddies = true }));
 

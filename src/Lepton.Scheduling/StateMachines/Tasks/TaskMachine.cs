@@ -221,8 +221,9 @@ public sealed partial class TaskMachine(TaskId task, RegionId self, RegionSettin
         }
 
         // The order to take it back may be on its way, from before the lease under which it starts this late.
+        // The times of a restored row may be by the clock of another holder.
         var waited = now.At - (_row.Current.ResumedAt ?? _row.Current.LeasedAt);
-        if (task.IsBuddy() && waited > settings.DelegationLease / 2)
+        if (task.IsBuddy() && (waited > settings.DelegationLease / 2 || (_restored && !_placed)))
         {
             Store(_row.Current with { ResumedAt = now.At }, effects);
         }

@@ -99,7 +99,10 @@ internal sealed class Restarts(RegionBooks books, OrderDesk orders)
         {
             if (met.IsCompared || now.At < met.At + LeasesEnd) continue;
             met.IsCompared = true;
-            var there = _flights.Values.Where(f => f.Region == region && f.Attempt > 0 && f.Since <= met.At);
+
+            // The time of a flight that was read from the store may be by the clock of another holder.
+            var there = _flights.Values
+                .Where(f => f.Region == region && f.Attempt > 0 && (f.Order == 0 || f.Since <= met.At));
             foreach (var flight in there.OrderBy(f => f.Task))
             {
                 effects.Send(Address.Of(flight.Task), new CheckDelegation(flight.Task, region), SendMode.UntilAnswered);
