@@ -14,13 +14,14 @@ internal static class SpecRules
         fleet:
           - {region: us-east, gateway: "127.0.0.1:30001", http: "http://127.0.0.1:8080/"}
           - {region: eu-west, gateway: "127.0.0.1:30002", http: "http://127.0.0.1:8081/"}
+          - {region: ap-south, gateway: "127.0.0.1:30003", http: "http://127.0.0.1:8082/"}
 
         """;
 
     private const string Task = "apiVersion: lepton.dev/v1\nkind: Task\nname: piece\n";
 
     private static readonly string[] s_regionFields =
-        ["times", "limits", "planning", "retention", "prices", "links", "queues", "signIn", "log", "webhooks"];
+        ["times", "limits", "planning", "retention", "prices", "links", "queues", "signIn", "log", "webhooks", "buddies"];
 
     public static string? YamlFault(string text)
     {

@@ -82,7 +82,7 @@ public sealed class SecretsTests(SignedInFleet fleet)
     private async Task<AttemptId> Running(string region, string team)
     {
         var id = new RegionId(region);
-        var task = new TaskId(new JobId(id, ApiToken.NewId().ToUpperInvariant().PadRight(26, '0')), 0);
+        var task = new TaskId(new JobId(id, ApiToken.NewId().ToUpperInvariant().PadLeft(26, '0')), 0);
         var template = new TaskTemplate
         {
             Group = "main",

@@ -144,7 +144,7 @@ public sealed class TeamsTests(SignedInFleet fleet)
 
     private async Task<(JobId Job, Reply Reply)> Submit(string owner, string team, string queue)
     {
-        var job = new JobId(new RegionId(owner), ApiToken.NewId().ToUpperInvariant().PadRight(26, '0'));
+        var job = new JobId(new RegionId(owner), ApiToken.NewId().ToUpperInvariant().PadLeft(26, '0'));
         var template = new TaskTemplate { Group = "main", Command = ["true"], Demand = new Demand(new Capacity(1000, 1 << 30)) };
         var spec = new JobSpec
         {
