@@ -30,6 +30,8 @@ internal sealed class AgentLoop : IAttemptReports, IDeviceNews
     private readonly ILogger _log;
     private ulong _inputs;
     private bool? _reachable;
+    private bool _isHandingOver;
+    private int _unanswered;
 
     public AgentLoop(AgentMachine machine, INodeLink link, Action<DateTimeOffset> renewDeadline, TimeProvider time, ILogger log)
     {
@@ -107,8 +109,11 @@ internal sealed class AgentLoop : IAttemptReports, IDeviceNews
     /// <summary>Asks the agent to leave in order; now = without grace for anything. Safe to repeat.</summary>
     public void Leave(bool now) => Post((at, fx) => _machine.Leave(at, now, fx));
 
-    /// <summary>Asks <see cref="EndAnyway"/> again now.</summary>
-    public void Look() => Post(static (_, _) => { });
+    /// <summary>No answer is under way that could assign an attempt, which the next agent would not know.</summary>
+    public bool HasHandedOver => _isHandingOver && _unanswered == 0;
+
+    /// <summary>Sends no further heartbeat.</summary>
+    public void HandOver() => Post((_, _) => _isHandingOver = true);
 
     /// <summary>Runs until the machine may leave.</summary>
     public async Task<AgentExit> Run(IAttemptHost host)
@@ -221,6 +226,8 @@ internal sealed class AgentLoop : IAttemptReports, IDeviceNews
     private void SendBeat()
     {
         var beat = _machine.NextBeat(Now());
+        if (_isHandingOver) return;
+        _unanswered++;
         _ = Task.Run(async () =>
         {
             try
@@ -243,6 +250,8 @@ internal sealed class AgentLoop : IAttemptReports, IDeviceNews
                 Post((now, fx) => _machine.BeatFailed(beat.Sequence, now, fx));
                 Reachable(false, failure.Message);
             }
+
+            Post((_, _) => _unanswered--);
         });
     }
 

@@ -11,11 +11,13 @@ using Lepton.Agent.Keeping;
 using Lepton.Agent.Link;
 using Lepton.Agent.Logs;
 using Lepton.Agent.Options;
+using Lepton.Agent.Pods;
 using Lepton.Agent.Processes;
 using Lepton.Agent.Repairs;
 using Lepton.Agent.Teams;
 using Lepton.Agent.Tunnels;
 using Lepton.Identity;
+using Lepton.Kubernetes;
 using Lepton.Linux;
 using Lepton.Model;
 using Lepton.Scheduling.StateMachines.Agents;
@@ -34,6 +36,7 @@ internal static class AgentProcess
     private static readonly TimeSpan s_waitForFolder = TimeSpan.FromSeconds(3);
     private static readonly TimeSpan s_waitForOrphan = TimeSpan.FromMinutes(1);
     private static readonly TimeSpan s_waitForCleaning = TimeSpan.FromSeconds(5);
+    private static readonly TimeSpan s_waitForAnswer = TimeSpan.FromSeconds(1);
     private static readonly AgentSettings s_settings = new(BeatEvery: TimeSpan.FromSeconds(1), BeatTimeout: TimeSpan.FromSeconds(5));
 
     /// <summary>Programs the guard cannot do without.</summary>
@@ -89,10 +92,12 @@ internal static class AgentProcess
         using var data = way.OpenData();
         using var series = way.OpenData(ofSeries: true);
         var limits = new LogLimits();
-        var (cgroups, whyNot) = CgroupTree.Open();
-        if (cgroups is null) DeviceEvents.NoCgroups(log, whyNot);
+        var (cgroups, whyNot) = options.Pods is null ? CgroupTree.Open() : (null, null);
+        if (cgroups is null && whyNot is not null) DeviceEvents.NoCgroups(log, whyNot);
         var teams = await TeamGate.Open(options.Teams, options.StateFolder, way.JoinedWithSignIn, log);
-        var keeper = keepers.Begin();       // while the rest is made ready, and in the agent's own control group
+        // The keeper starts while the rest is made ready, and in the agent's own control group. Pods need none.
+        var keeper = options.Pods is null ? keepers.Begin() : Task.CompletedTask;
+        using var pods = options.Pods is null ? null : Pods(options, deadline, clock, log);
         var engine = options.Containers is { } kind ? await Containers(kind, options.StateFolder, log) : null;
         await using var devices = new DeviceSession(options.Devices, clock, log);
         await devices.Open();
@@ -114,18 +119,20 @@ internal static class AgentProcess
             Cgroups = cgroups,
             Teams = teams,
             Containers = engine,
+            Pods = pods,
             LeftSeries = new LeftLogs(options.StateFolder, series, limits, log, "series"),
         };
 
         var bare = new NodeSpec(options.Capacity, [], options.Labels, Version())
         {
-            Isolation = (cgroups is null ? IsolationAbilities.None : IsolationAbilities.Cgroup) | (engine is null ? IsolationAbilities.None : IsolationAbilities.Container),
+            Isolation = (cgroups is null && pods is null ? IsolationAbilities.None : IsolationAbilities.Cgroup)
+                | (engine is null && pods is null ? IsolationAbilities.None : IsolationAbilities.Container),
             Taints = options.Taints,
             Address = options.Address,
             FirstPort = ports.First,
             Ports = ports.Count,
             Repairs = options.Repairs.Kinds,
-            Abilities = AgentAbilities.With(IsInPath),
+            Abilities = pods is null ? AgentAbilities.With(IsInPath) : AgentAbilities.All,
             Environments = tools.Environments.Keys(),
             Teams = teams.Only,
             TeamIsolation = teams.Isolation,
@@ -135,12 +142,14 @@ internal static class AgentProcess
         var parent = new ParentWatch(options.UntilParentExits, exits);
         using var handsOver = new CancellationTokenSource();
         AttemptHost? host = null;
-        var loop = new AgentLoop(machine, way.Link, deadline.Renew, clock, log)
+        AgentLoop loop = null!;
+        loop = new AgentLoop(machine, way.Link, deadline.Renew, clock, log)
         {
             RenewLong = deadline.RenewLong,
             Troubled = devices.Troubled,
             Repairs = new RepairRunner(options.Repairs, devices, clock, log).Run,
-            EndAnyway = () => handsOver.IsCancellationRequested ? AgentExit.HandedOver
+            EndAnyway = () => handsOver.IsCancellationRequested || (loop.HasHandedOver && host!.IsRecorded)
+                ? AgentExit.HandedOver
                 : !parent.IsGone ? null
                 : StateLock.IsWanted(options.StateFolder) ? AgentExit.HandedOver
                 : host!.IsIdle && !(deadline.Until > clock.GetUtcNow()) ? AgentExit.Orphaned
@@ -175,8 +184,8 @@ internal static class AgentProcess
             signal.Cancel = true;       // the process ends when its tasks have ended, or have been left to the next agent
             if (options.OnStop == OnStop.Keep)
             {
-                handsOver.Cancel();
-                loop.Look();
+                handsOver.CancelAfter(s_waitForAnswer);
+                loop.HandOver();
             }
             else
             {
@@ -199,6 +208,9 @@ internal static class AgentProcess
         if (engine is null) AttemptEvents.NoContainers(log, why);
         return engine;
     }
+
+    private static PodSite Pods(AgentOptions options, DeadlineFile deadline, BootClock clock, ILogger log) =>
+        new(options.Pods!, ClusterClient.Open(), options.Node, deadline, clock, log);
 
     /// <summary>Specs may hold secrets in their environment: nobody else reads the state folder.</summary>
     private static void CreatePrivate(string folder)

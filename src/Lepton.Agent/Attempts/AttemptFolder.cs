@@ -13,7 +13,7 @@ namespace Lepton.Agent.Attempts;
 /// </summary>
 internal sealed class AttemptFolder(string path)
 {
-    public const string LogName = "log", AssignmentName = "assignment.json";
+    public const string LogName = LogPipe.LogName, AssignmentName = "assignment.json";
 
     private const string WorkName = "work", OutName = "out", CheckpointName = "checkpoint", EndName = "end.json", PidName = "pid";
 

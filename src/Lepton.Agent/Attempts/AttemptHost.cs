@@ -18,6 +18,9 @@ internal sealed class AttemptHost(AttemptTools tools, IAttemptReports reports) :
     /// <summary>Does no attempt run that is not over?</summary>
     public bool IsIdle => _runs.Values.All(run => run.IsOver);
 
+    /// <summary>Whether the next agent would find every attempt on the disk.</summary>
+    public bool IsRecorded => _runs.Values.All(run => run.IsRecorded || run.IsOver);
+
     /// <summary>Attempts that may write, and where.</summary>
     public IReadOnlyList<(AttemptId Attempt, string Folder)> Living =>
     [
@@ -32,6 +35,7 @@ internal sealed class AttemptHost(AttemptTools tools, IAttemptReports reports) :
 
     public void Start(Assignment assignment)
     {
+        assignment = tools.Pods?.WithImage(assignment) ?? assignment;
         if (New(assignment, AttemptFolder.Of(tools.StateFolder, assignment.Attempt)) is { } run) Background(run.Begin);
     }
 
@@ -122,11 +126,22 @@ internal sealed class AttemptHost(AttemptTools tools, IAttemptReports reports) :
             }
             else
             {
-                await _runners.For(assignment).Remove(assignment.Attempt, folder);
-                await Delete(folder);
+                var runner = _runners.For(assignment);
+                await runner.Remove(assignment.Attempt, folder);
+                if (runner.KnowsUnstarted) adopt(assignment, null, Unstarted(assignment, folder));
+                else await Delete(folder);
             }
         }
         await _runners.RemoveStrays(_folders.Keys);
+    }
+
+    /// <summary>The region would count an attempt that the agent does not mention as lost, and use a retry.</summary>
+    private AttemptEnd Unstarted(Assignment assignment, AttemptFolder folder)
+    {
+        folder.ReleaseTaskPath();
+        _folders[assignment.Attempt] = folder;
+        const string Why = "The node's agent was restarted before the command started.";
+        return AttemptEnd.Bare(AttemptEndCause.NotStarted, Why, tools.Clock.GetUtcNow());
     }
 
     /// <summary>Waits for work under way: ends that are being reported, folders that are being removed.</summary>

@@ -54,14 +54,17 @@ internal sealed partial class AttemptRun(
     /// <summary>Its end was reported: nothing of it lives.</summary>
     public bool IsOver { get; private set; }
 
+    /// <summary>Its folder holds its assignment.</summary>
+    public bool IsRecorded { get; private set; }
+
     /// <summary>Prepares and starts the command, and sees it to its end.</summary>
     public Task Begin() => ToTheEnd(async () =>
     {
         var start = await Prepared();
-        if (start is null) return Stopped(null, null);
+        if (start is null) return await Unstarted(Stopped(null, null));
         if (assignment.Run.RestoreFrom is not null) Checkpoints.BeginRestored();
-        if (await DeviceRefusal() is { } refusal) return EndWith(AttemptEndCause.NotStarted, null, refusal);
-        if (_stopped.IsCancellationRequested) return Stopped(null, null);
+        if (await DeviceRefusal() is { } why) return await Unstarted(EndWith(AttemptEndCause.NotStarted, null, why));
+        if (_stopped.IsCancellationRequested) return await Unstarted(Stopped(null, null));
         var execution = await start();
         Pauses.Follow(execution);
         Sessions.Follow(execution);
@@ -73,6 +76,7 @@ internal sealed partial class AttemptRun(
     /// <summary>Takes over an execution that an earlier agent started; it may have ended meanwhile.</summary>
     public Task Adopt(IExecution execution) => ToTheEnd(async () =>
     {
+        IsRecorded = true;
         tools.Teams.Adopt(assignment);
         tools.Environments.Adopt(assignment);
         _serving = AttemptServing.Of(assignment, folder, isAdopted: true, tools, reports);
@@ -164,12 +168,20 @@ internal sealed partial class AttemptRun(
         reports.Ended(Attempt, end);
     }
 
+    /// <summary>The runner may have prepared something, such as a pod that waits for its command.</summary>
+    private async Task<AttemptEnd> Unstarted(AttemptEnd end)
+    {
+        await runner.Remove(Attempt, folder);
+        return end;
+    }
+
     /// <summary>Null when it was stopped meanwhile.</summary>
     private async Task<StartExecution?> Prepared()
     {
         try
         {
             folder.Create(assignment, tools.Spares);
+            IsRecorded = true;
             if (TaskPaths.AreNeeded(assignment.Run.Template) && !folder.TakeTaskPath() && Attempt.Number > 1)
             {
                 folder.AddToLog(["an earlier attempt is still on this node, so CHECKPOINT_DIR has another path"]);

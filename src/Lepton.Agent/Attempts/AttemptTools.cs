@@ -45,6 +45,9 @@ internal sealed record AttemptTools(
     /// <summary>Runs images; null: this agent runs none.</summary>
     public ContainerEngine? Containers { get; init; }
 
+    /// <summary>Runs every task as a pod; null: this agent is in no cluster.</summary>
+    public Pods.PodSite? Pods { get; init; }
+
     /// <summary>The disk of the state folder, where the region lives on it too; null: it does not, or nobody said so.</summary>
     public SharedDisk? SharedDisk { get; set; }
 

@@ -111,13 +111,7 @@ internal sealed class ContainerEngine(EngineKind kind, string program, string st
 
     private static List<(string, bool)> Mounts(AttemptFolder folder, string? input, IReadOnlyList<string> shared)
     {
-        File.AppendAllText(folder.Metrics, "");        // a file is mounted as it is: it must be there
-        var mounts = new List<(string Path, bool ReadOnly)> { (folder.Work, false), (folder.Out, false), (folder.Checkpoint, false), (folder.Metrics, false) };
-        mounts.AddRange(shared.Select(path => (path, false)));
-        if (Directory.Exists(folder.Inputs)) mounts.Add((folder.Inputs, true));
-        if (Directory.Exists(folder.Restore)) mounts.Add((folder.Restore, true));
-        if (input is not null && !input.StartsWith(folder.Home + Path.DirectorySeparatorChar, StringComparison.Ordinal))
-            mounts.Add((input, true));
+        var mounts = Runners.TaskMounts.Of(folder, input, shared);
         if (mounts.Find(m => m.Path.Contains(',', StringComparison.Ordinal)).Path is { } comma)
             throw new PreparationException(
                 $"'{comma}' cannot be mounted into a container: its name holds a comma. Move it.");

@@ -26,7 +26,12 @@ internal static class Command
         [NativeProcesses.NoAccess, NativeProcesses.TooLong, NativeProcesses.NotExecutable, 21 /* a folder */, 22 /* broken */, 26 /* being written */, 36 /* name too long */, 40 /* links in a ring */, 80 /* broken library */];
 
     public static CommandStart Start(
-        IReadOnlyList<string> command, IReadOnlyList<string> environment, string folder, string log, int? pipe = null)
+        IReadOnlyList<string> command,
+        IReadOnlyList<string> environment,
+        string folder,
+        string log,
+        int? pipe = null,
+        Spawn.Streams? streams = null)
     {
         var name = command[0];
         if (name.Length == 0) return new CommandStart(0, 127, "'': not found");
@@ -48,7 +53,7 @@ internal static class Command
         return refused ?? new CommandStart(0, 127, $"{name}: not found");
 
         (int, int) Run(string file, IReadOnlyList<string> arguments) =>
-            (Spawn.Start(file, arguments, environment, folder, log, -1, out var pid, pipe), pid);
+            (Spawn.Start(file, arguments, environment, folder, log, -1, out var pid, pipe, streams), pid);
     }
 
     private static string PathOf(IReadOnlyList<string> environment)

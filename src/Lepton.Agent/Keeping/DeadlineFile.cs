@@ -15,6 +15,9 @@ internal sealed class DeadlineFile(string stateFolder, BootClock clock, UptimeCl
 
     public string Path { get; } = System.IO.Path.Combine(stateFolder, Name);
 
+    /// <summary>A second file with the same deadline, for pods, which must not see the state folder.</summary>
+    public DeadlineFile? Copy { get; set; }
+
     /// <summary>When the tasks end unless renewed; null before the first lease.</summary>
     public DateTimeOffset? Until { get; private set; }
 
@@ -42,6 +45,7 @@ internal sealed class DeadlineFile(string stateFolder, BootClock clock, UptimeCl
         var seconds = Math.Max(1, Math.Floor((clock.SinceBoot(until) - _uptime.Behind()).TotalSeconds * 100) / 100);
         Write(string.Create(CultureInfo.InvariantCulture, $"{seconds:F2}\n"));
         Until = until;
+        Copy?.RenewLong(until);
     }
 
     /// <summary>

@@ -1,7 +1,6 @@
 using System.Buffers;
 using System.Runtime.InteropServices;
 using System.Text;
-using Lepton.Agent.Attempts;
 
 namespace Lepton.Agent.Keeping;
 
@@ -17,6 +16,8 @@ internal sealed unsafe partial class LogPipe
 {
     /// <summary>In the folder of the attempt. The guard knows these names too.</summary>
     public const string Name = "pipe", TakenName = "pipe.taken", SecretsName = "pipe.secrets";
+
+    public const string LogName = "log";
 
     public const string LeftOut = "\n[lepton: the rest of this log is left out, as secrets cannot be hidden in it]\n";
 
@@ -67,7 +68,7 @@ internal sealed unsafe partial class LogPipe
     public static LogPipe? Make(string folder, SecretMask? mask = null)
     {
         var path = System.IO.Path.Combine(folder, Name);
-        var log = System.IO.Path.Combine(folder, AttemptFolder.LogName);
+        var log = System.IO.Path.Combine(folder, LogName);
         return Open(path, log, mask) ?? (MakeCall(path, ForOwner) == 0 ? Open(path, log, mask) : null);
     }
 
@@ -76,7 +77,7 @@ internal sealed unsafe partial class LogPipe
     {
         var taken = System.IO.Path.Combine(folder, TakenName);
         if (RenameCall(System.IO.Path.Combine(folder, Name), taken) != 0) return null;
-        var log = System.IO.Path.Combine(folder, AttemptFolder.LogName);
+        var log = System.IO.Path.Combine(folder, LogName);
         var hasSecrets = File.Exists(System.IO.Path.Combine(folder, SecretsName));
         if (hasSecrets) Native.Append(log, LeftOut);
         return Open(taken, hasSecrets ? Nowhere : log, null);

@@ -19,6 +19,8 @@ internal static unsafe partial class Spawn
     // Larger than the structs of any C library; they are read only once made.
     private static readonly byte* s_attributes = Attributes();
     private static readonly bool s_changesFolder =
+        // The pod guard is compiled ahead of time, and has the call linked in.
+        !System.Runtime.CompilerServices.RuntimeFeature.IsDynamicCodeSupported ||
         NativeLibrary.TryGetExport(NativeLibrary.GetMainProgramHandle(), "posix_spawn_file_actions_addchdir_np", out _)
         || (NativeLibrary.TryLoad("libc.so.6", out var libc) && NativeLibrary.TryGetExport(libc, "posix_spawn_file_actions_addchdir_np", out _));
 

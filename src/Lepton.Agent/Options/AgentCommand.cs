@@ -45,7 +45,16 @@ internal static class AgentCommand
             Of("--nvml-library", "FILE", "libnvidia-ml.so.1 to use. Default: $LEPTON_NVML_LIBRARY, else as the loader finds it."),
             Of("--cuda-library", "FILE", "libcuda.so.1 for context checks. Default: $LEPTON_CUDA_LIBRARY, else as the loader finds it."),
             Of("--mps", "TENANT=FOLDER", "Parts of devices of that tenant go through the MPS daemons that run with FOLDER/GPU-UUID as pipe folder. May be given several times."),
-            Of("--containers", "ENGINE", "Run tasks that name an image with docker or podman, as found in the PATH. Default: none are taken."),
+            Of(
+                "--containers", "ENGINE",
+                "Run tasks that name an image with docker or podman, as found in the PATH. Default: none are taken. "
+                + "With kubernetes, every task runs as a pod."),
+            Of("--kubernetes-node", "NAME", "For pods: the name of this node in its cluster."),
+            Of("--kubernetes-namespace", "NAME", "For pods: their namespace."),
+            Of("--pod-template", "NAME", "For pods: the PodTemplate in that namespace that they begin with."),
+            Of("--default-image", "IMAGE", "For pods: the image of tasks that name none."),
+            Of("--pod-pending-seconds", "N", "For pods: how long one may be refused or stay pending. Default: 60."),
+            Of("--pod-start-seconds", "N", "For pods: how long the image may take to be pulled. Default: 1800."),
             Of("--repair", "FILE", "Commands that `lepton node repair` runs on this machine to reset GPUs or to restart it. Default: none."),
             Of("--address", "ADDRESS", "Where tasks on other machines reach this one, as in 10.0.0.5. Default: the address of the network that leads out, else 127.0.0.1."),
             Of("--metrics-port", "PORT", "Device metrics for Prometheus on 127.0.0.1, as in 9400. Default: none."),

@@ -41,6 +41,9 @@ internal sealed record AgentOptions
     /// <summary>What runs the images that tasks name; null: none are taken.</summary>
     public EngineKind? Containers { get; init; }
 
+    /// <summary>How all tasks run as pods; null: the machine is no node of a cluster.</summary>
+    public Pods.PodOptions? Pods { get; init; }
+
     /// <summary>Commands that repair devices of this machine.</summary>
     public RepairCommands Repairs { get; init; } = RepairCommands.None;
 

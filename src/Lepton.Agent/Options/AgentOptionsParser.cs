@@ -8,6 +8,7 @@ using Lepton.Agent.Devices;
 using Lepton.Agent.Devices.Sources;
 using Lepton.Agent.Gangs;
 using Lepton.Agent.Link;
+using Lepton.Agent.Pods;
 using Lepton.Agent.Repairs;
 using Lepton.Agent.Teams;
 using Lepton.Identity;
@@ -29,6 +30,7 @@ internal static class AgentOptionsParser
         // What is wrong with its papers is told alone.
         var isElsewhere = membership is not null || reading.Has("join") || !IsHere(reading);
         var node = membership is not null ? Member(membership, reading) : isElsewhere ? default : new NodeId(new RegionId(reading.Name("region")), reading.Name("name"));
+        var pods = PodsOf(reading);
         var options = new AgentOptions
         {
             Node = node,
@@ -50,7 +52,8 @@ internal static class AgentOptionsParser
                 MpsFolders = reading.Pairs("mps"),
             },
             Repairs = reading.OptionalText("repair", "a file") is { } repairs ? RepairCommands.Read(repairs, reading.Errors) : RepairCommands.None,
-            Containers = reading.Optional("containers", Engine, "docker or podman"),
+            Containers = pods is null ? reading.Optional("containers", Engine, "docker, podman or kubernetes") : null,
+            Pods = pods,
             Address = reading.Has("address") ? reading.Required("address", Host, "an address or a name, as in 10.0.0.5") : OwnAddress.Find(),
             MetricsPort = reading.Optional("metrics-port", Port, "a port from 1024 to 65535"),
             UntilParentExits = reading.Optional("until-parent-exits", Pid, "the id of a process"),
@@ -90,6 +93,31 @@ internal static class AgentOptionsParser
             reading.Errors.Add(unreadable.Message);
             return null;
         }
+    }
+
+    private static PodOptions? PodsOf(Reading reading)
+    {
+        string[] own =
+        [
+            "kubernetes-node", "kubernetes-namespace", "pod-template", "default-image", "pod-pending-seconds",
+            "pod-start-seconds",
+        ];
+        if (!reading.Is("containers", PodOptions.Engine))
+        {
+            reading.Errors.AddRange(own.Where(reading.Has).Select(o => $"--{o} goes with --containers kubernetes."));
+            return null;
+        }
+
+        return new PodOptions(Name(own[0]), Name(own[1]), Name(own[2]), Name(own[3]))
+        {
+            PendingLimit = Seconds(own[4], PodOptions.PendingSeconds),
+            StartLimit = Seconds(own[5], PodOptions.StartSeconds),
+        };
+
+        string Name(string option) => reading.Required(option, text => text.Length > 0 ? text : null, "a name");
+
+        TimeSpan Seconds(string option, int usual) =>
+            TimeSpan.FromSeconds(reading.Optional(option, Pid, "a whole number above 0") ?? usual);
     }
 
     private static TeamOptions TeamsOf(Reading reading)
@@ -184,6 +212,8 @@ internal static class AgentOptionsParser
         public bool Verbose { get; }
 
         public bool Has(string option) => _values.ContainsKey(option);
+
+        public bool Is(string option, string value) => Has(option) && _values[option][0] == value;
 
         /// <summary>A name as ids are made of: no slash, dot or '#', which separate their parts.</summary>
         public string Name(string option) => Required(

@@ -1,3 +1,4 @@
+using System.Net.Sockets;
 using Lepton.Agent.Processes;
 
 namespace Lepton.Agent.Runners;
@@ -28,6 +29,10 @@ internal interface IExecution
     /// end. A paused execution is killed without being thawed, and is asked only after it was resumed.
     /// </summary>
     void Stop(TimeSpan? grace);
+
+    /// <summary>Makes a TCP socket in the network of the command.</summary>
+    /// <exception cref="IOException">The command has ended.</exception>
+    Socket NewSocket(AddressFamily family) => new(family, SocketType.Stream, ProtocolType.Tcp);
 
     /// <summary>After <see cref="Exited"/>: removes whatever is left, and says how the command ended.</summary>
     Task<ExecutionEnd> Collect();

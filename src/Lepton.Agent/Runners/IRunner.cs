@@ -17,6 +17,9 @@ internal delegate Task<IExecution> StartExecution();
 /// </remarks>
 internal interface IRunner
 {
+    /// <summary>Whether a null from <see cref="Find"/> proves that the command has not even begun.</summary>
+    bool KnowsUnstarted => false;
+
     /// <summary>Whether tasks of this template belong to this runner. Exactly one runner says yes.</summary>
     bool Runs(TaskTemplate template);
 

@@ -37,7 +37,7 @@ internal sealed class KeptSessions(AttemptTools tools)
     /// The time between SIGTERM and SIGKILL when the lease runs out. It is a third of the lease at most, or the task
     /// would be asked to stop between two heartbeats.
     /// </summary>
-    private TimeSpan LeaseGrace(TaskTemplate template)
+    public TimeSpan LeaseGrace(TaskTemplate template)
     {
         var now = tools.Clock.GetUtcNow();
         var left = (tools.Deadline.Until ?? now) - now;

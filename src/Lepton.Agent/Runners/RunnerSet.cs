@@ -6,7 +6,9 @@ namespace Lepton.Agent.Runners;
 /// <summary>All runners of an agent.</summary>
 internal sealed class RunnerSet(AttemptTools tools)
 {
-    private readonly IRunner[] _runners = [new ProcessRunner(tools), new ContainerRunner(tools)];
+    private readonly IRunner[] _runners = tools.Pods is { } site
+        ? [new PodRunner(tools, site)]
+        : [new ProcessRunner(tools), new ContainerRunner(tools)];
 
     public IRunner For(Assignment assignment) => _runners.First(runner => runner.Runs(assignment.Run.Template));
 

@@ -62,8 +62,13 @@ internal sealed class AttemptSessions(Assignment assignment, AttemptFolder folde
     /// <exception cref="SessionRefusedException">The attempt does not run now.</exception>
     public TaskPorts Ports()
     {
-        var tree = new ProcessTree(Running().Session, assignment.Attempt.ToString());
-        return _ports ??= new TaskPorts(assignment.Attempt.Task, tree);
+        var execution = Running();
+        var tree = new ProcessTree(execution.Session, assignment.Attempt.ToString());
+        return _ports ??= new TaskPorts(assignment.Attempt.Task, tree)
+        {
+            Network = tools.Pods is null ? TaskPorts.OwnNetwork : $"/proc/{execution.Session.Pid}/net",
+            NewSocket = execution.NewSocket,
+        };
     }
 
     /// <summary>Kills all commands, once the attempt's own has ended.</summary>

@@ -2,6 +2,8 @@ using System.Security.Cryptography;
 using Lepton.Agent.Attempts;
 using Lepton.Agent.Containers;
 using Lepton.Agent.Environments;
+using Lepton.Agent.Pods;
+using Lepton.Agent.Pods.Wire;
 using Lepton.Agent.Runners;
 using Lepton.Agent.Teams;
 using Lepton.Links;
@@ -45,6 +47,7 @@ internal sealed class SessionPlanner(Assignment assignment, AttemptFolder folder
         if (assignment.Run.Template.Setup is not null) command = SetupCommand.Enter(command);
         var own = new Dictionary<string, string> { [Marker] = _id };
         if (asked.Terminal is not null) own["TERM"] = asked.Term ?? "xterm";
+        if (tools.Pods is { } pods) return InPod(pods, command, own, asked);
         if (assignment.Run.Template.Image is null) return await OfProcess(command, own, workload, cancel);
 
         var container = AttemptContainer.Of(folder) ?? throw new SessionRefusedException("The task has no container.");
@@ -84,6 +87,16 @@ internal sealed class SessionPlanner(Assignment assignment, AttemptFolder folder
 
         if (tools.Cgroups?.Of(assignment.Attempt) is { Exists: true } group) command = group.Wrap(command);
         return new SessionLaunch(command, variables, start, $"{Marker}={_id}", setting.User);
+    }
+
+    /// <summary>The pod's guard starts the command as it has started the task's own.</summary>
+    private SessionLaunch InPod(
+        PodSite pods, IReadOnlyList<string> command, Dictionary<string, string> own, ExecRequest asked)
+    {
+        var streams = asked.Terminal is null ? GuardWords.Pipes : GuardWords.Terminal;
+        string[] client = [pods.Guard, GuardWords.Enter, streams, .. own.Select(v => $"{v.Key}={v.Value}"), "--"];
+        return new SessionLaunch(
+            [.. client, .. command], own, AttemptPod.ControlOf(folder), $"{Marker}={_id}", null);
     }
 
     /// <summary>The engine gives the command the variables, folder, user and devices of the container.</summary>

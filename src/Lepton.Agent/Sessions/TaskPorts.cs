@@ -13,10 +13,18 @@ namespace Lepton.Agent.Sessions;
 /// </summary>
 internal sealed class TaskPorts(TaskId task, ProcessTree tree)
 {
-    private static readonly string[] s_tables = ["/proc/net/tcp", "/proc/net/tcp6"];
+    public const string OwnNetwork = "/proc/net";
+
+    private static readonly string[] s_tables = ["tcp", "tcp6"];
 
     /// <summary>Holds the inodes of the sockets that a process of the task was seen with.</summary>
     private readonly ConcurrentDictionary<long, bool> _own = [];
+
+    /// <summary>The folder in which the kernel describes the task's network. A pod may have its own.</summary>
+    public string Network { get; init; } = OwnNetwork;
+
+    public Func<AddressFamily, Socket> NewSocket { get; init; } =
+        family => new Socket(family, SocketType.Stream, ProtocolType.Tcp);
 
     /// <summary>Finds an address at which only the task can get a connection to this port.</summary>
     /// <exception cref="SessionRefusedException">The task does not listen on the port.</exception>
@@ -47,9 +55,11 @@ internal sealed class TaskPorts(TaskId task, ProcessTree tree)
     public async Task<Socket> Connect(int port, CancellationToken cancel)
     {
         var (bound, target) = Find(port);
-        var socket = new Socket(target.AddressFamily, SocketType.Stream, ProtocolType.Tcp) { NoDelay = true };
+        Socket? socket = null;
         try
         {
+            socket = NewSocket(target.AddressFamily);
+            socket.NoDelay = true;
             await socket.ConnectAsync(target, port, cancel);
             // The port may have changed hands. It may also be closed, as debuggers take one connection only.
             var now = Listeners(port);
@@ -58,12 +68,12 @@ internal sealed class TaskPorts(TaskId task, ProcessTree tree)
                 : !now[false].Any();
             if (isStillOwn) return socket;
         }
-        catch (Exception failure) when (failure is SocketException or OperationCanceledException)
+        catch (Exception failure) when (failure is SocketException or IOException or OperationCanceledException)
         {
             // The task has closed the port meanwhile, or the caller has left.
         }
 
-        socket.Dispose();
+        socket?.Dispose();
         throw NotListening(port);
     }
 
@@ -88,7 +98,8 @@ internal sealed class TaskPorts(TaskId task, ProcessTree tree)
     /// <summary>Returns the addresses that are listened on, keyed by whether they are the task's.</summary>
     private ILookup<bool, IPAddress> Listeners(int port)
     {
-        var listeners = s_tables.Where(File.Exists).SelectMany(table => Read(File.ReadLines(table), port)).ToList();
+        var listeners = s_tables.Select(table => Path.Combine(Network, table)).Where(File.Exists)
+            .SelectMany(table => Read(File.ReadLines(table), port)).ToList();
         if (listeners.Exists(listener => !_own.ContainsKey(listener.Inode))) FindOwn(listeners.Select(l => l.Inode));
         return listeners.ToLookup(listener => _own.ContainsKey(listener.Inode), listener => listener.Address);
     }
@@ -99,8 +110,8 @@ internal sealed class TaskPorts(TaskId task, ProcessTree tree)
         || (target.AddressFamily != bound.AddressFamily && foreign.Equals(IPAddress.Any));
 
     /// <summary>Where IPv6 is switched off, a program can still listen on <c>::</c>, and is reached by IPv4.</summary>
-    private static bool HasIPv6Loopback() => File.Exists("/proc/net/if_inet6")
-        && File.ReadLines("/proc/net/if_inet6").Any(line => line.StartsWith($"{1:x32}", StringComparison.Ordinal));
+    private bool HasIPv6Loopback() => Path.Combine(Network, "if_inet6") is var table && File.Exists(table)
+        && File.ReadLines(table).Any(line => line.StartsWith($"{1:x32}", StringComparison.Ordinal));
 
     private void FindOwn(IEnumerable<long> inodes)
     {

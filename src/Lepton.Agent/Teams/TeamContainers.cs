@@ -31,6 +31,12 @@ internal static class TeamContainers
                 + "itself. Choose another name.");
         }
 
+        await CheckInput(workload, user);
+    }
+
+    /// <exception cref="PreparationException">The team's user may not read the input that would be mounted.</exception>
+    public static async Task CheckInput(Workload workload, TeamUser user)
+    {
         if (workload.Input is { } input && !(await TeamUsers.Run(user, "test", "-r", input)).Ok)
         {
             throw new PreparationException($"The input '{input}' cannot be read by {user.Name}, the user of the team.");

@@ -1,0 +1,17 @@
+using Lepton.Agent.Attempts;
+
+namespace Lepton.Agent.Runners;
+
+/// <summary>The folders and files of the node that a container or pod sees, each under its own path.</summary>
+internal static class TaskMounts
+{
+    public static List<(string Path, bool ReadOnly)> Of(AttemptFolder folder, string? input, IEnumerable<string> shared)
+    {
+        // A file must exist to be mounted.
+        File.AppendAllText(folder.Metrics, "");
+        string[] written = [folder.Work, folder.Out, folder.Checkpoint, folder.Metrics, .. shared];
+        var read = new[] { folder.Inputs, folder.Restore }.Where(Directory.Exists).ToList();
+        if (input?.StartsWith(folder.Home + '/', StringComparison.Ordinal) == false) read.Add(input);
+        return [.. written.Select(path => (path, false)), .. read.Select(path => (path, true))];
+    }
+}
