@@ -3,7 +3,7 @@
 source infra/testing/machine.sh
 
 # Long projects start first, so that none of them runs alone at the end.
-longest=(Dashboard Agent Python Silo Hosting Grains Simulation Scheduling Cli Specs)
+longest=(Kubernetes Dashboard Agent Python Silo Hosting Grains Simulation Scheduling Cli Specs)
 end_to_end=Lepton.EndToEnd.Tests
 
 # A project in Python has a run.py in place of a project file. Its tests start a fleet.
@@ -26,7 +26,7 @@ projects_named() {
 # A reference with the attribute Started="false" does not count.
 needs_servers() {
   is_python "$1" || grep -vF 'Started="false"' "tests/$1/$1.csproj" |
-    grep -qE '/silos/|Orleans\.TestingHost|Shared/(\*|Servers|PodmanImage)'
+    grep -qE '/silos/|Orleans\.TestingHost|Shared/(\*|Servers|Kubernetes|PodmanImage)'
 }
 
 # without_clock NAME...: prints those that test the pure core. They pass however little CPU time they get.

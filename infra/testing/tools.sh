@@ -2,6 +2,7 @@
 # Checks for the programs that tests use. As root, installs those that are missing.
 source infra/testing/python.sh
 source infra/testing/chat.sh
+source infra/testing/kubernetes.sh
 
 require_dotnet() {
   command -v dotnet >/dev/null || refuse "dotnet is not on the PATH. Install the .NET 10 SDK."
@@ -61,6 +62,12 @@ install_chat_tools() {
   fi
 }
 
+# Puts the programs of Kubernetes on the PATH. Its tests say themselves why they are skipped.
+install_kubernetes_tools() {
+  local folder
+  if [ "$(id -u)" = 0 ] && folder=$(kubernetes_tools); then export PATH=$folder/path:$PATH; fi
+}
+
 # install_tools QUICK: nothing runs without the required programs. Without an optional one, its tests are skipped.
 install_tools() {
   local required=(setsid:util-linux sh:dash) optional=(fish:fish zsh:zsh) packages
@@ -70,6 +77,8 @@ install_tools() {
     nginx:nginx-light pgbouncer:pgbouncer
     ip:iproute2 nft:nftables wirefilter:vde-wirefilter ping:iputils-ping
     "python3:python3 python3-venv" git:git
+    containerd:containerd /usr/lib/cni/bridge:containernetworking-plugins dnsmasq:dnsmasq-base iptables:iptables
+    openssl:openssl curl:curl "gcc:gcc libc6-dev"
   )
   packages=$(missing "${required[@]}" "${optional[@]}")
   [ -z "$packages" ] || install_packages "$packages"
@@ -79,4 +88,5 @@ install_tools() {
   [ -n "$1" ] || install_azurite
   [ -n "$1" ] || install_python_tools
   [ -n "$1" ] || install_chat_tools
+  [ -n "$1" ] || install_kubernetes_tools
 }
