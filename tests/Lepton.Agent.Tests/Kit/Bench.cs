@@ -22,7 +22,8 @@ internal sealed class Bench : IAsyncDisposable
     private int? _heldGuard;
 
     public Bench(LogLimits? logs = null, IAttemptDevices? devices = null, Func<string, CgroupTree>? cgroups = null, string? below = null, Func<string, ContainerEngine>? containers = null, TimeSpan? gangNews = null,
-        Func<string, TeamGate>? teams = null)
+        Func<string, TeamGate>? teams = null,
+        Func<AttemptTools, Lepton.Agent.Pods.PodSite>? pods = null)
     {
         Folder = below is null ? Directory.CreateTempSubdirectory("lepton-agent-").FullName : Directory.CreateDirectory(Path.Combine(below, $"lepton-agent-{Guid.NewGuid().ToString("N")[..6]}")).FullName;
         Deadline = new DeadlineFile(Folder, Clock);
@@ -39,6 +40,7 @@ internal sealed class Bench : IAsyncDisposable
             GangNewsWithin = gangNews,
         };
         if (teams is not null) Tools = Tools with { Teams = teams(Folder) };
+        if (pods is not null) Tools = Tools with { Pods = pods(Tools) };
         Host = new AttemptHost(Tools, Reports);
     }
 

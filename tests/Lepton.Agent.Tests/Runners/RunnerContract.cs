@@ -242,7 +242,7 @@ public abstract class RunnerContract : IAsyncLifetime
     private Task Go() => File.WriteAllTextAsync(InWork("go"), "");
 
     /// <summary>Lets the agent die, and the keeper too if asked, and ends the lease.</summary>
-    private async Task LoseLease(bool keeperToo)
+    private protected virtual async Task LoseLease(bool keeperToo)
     {
         var keeper = (await Bench.Keepers.Begin()).Pid;
         var guardFile = Path.Combine(Bench.Folder, "keeper", "guard");

@@ -33,6 +33,7 @@ public abstract class SessionContract : IAsyncLifetime
         foreach (var (attempt, _) in Bench.Host.Living) Bench.Host.Stop(attempt, AttemptEndCause.Cancelled, null);
         await Within.Limit(Bench.Host.Drained(), "the tasks to end");
         await Desk.DisposeAsync();
+        await Cleaned();
         await Bench.DisposeAsync();
     }
 
@@ -124,7 +125,7 @@ public abstract class SessionContract : IAsyncLifetime
     {
         var port = ReservedPorts.Next();
         var (owner, other) = (await Start(Counter(port)), await Start(Waits));
-        await Within.So(() => Linux.Ports.HolderOf(port) is not null, "the task to listen");
+        await Within.So(() => Listens(owner, port), "the task to listen");
 
         var refusal = await Desk.Refusal(other, $"ports/{port}");
         Assert.Contains($"listens on port {port}", refusal, StringComparison.Ordinal);
@@ -140,7 +141,12 @@ public abstract class SessionContract : IAsyncLifetime
 
     private protected abstract Task<Bench> NewBench();
 
+    /// <summary>Completes when the runner has left nothing outside of the bench.</summary>
+    private protected virtual Task Cleaned() => Task.CompletedTask;
+
     private protected virtual TaskTemplate OfRunner(TaskTemplate template) => template;
+
+    private protected virtual bool Listens(AttemptId attempt, int port) => Linux.Ports.HolderOf(port) is not null;
 
     /// <summary>Returns a script that takes one connection, and answers with the count of its bytes.</summary>
     private protected abstract string Counter(int port);
