@@ -236,7 +236,8 @@ public sealed class RegionHost : IAsyncDisposable
                 OwnToken = _ => Task.FromResult(key?.Token),
                 Settings = provider.GetService<LiveRegion>(),
                 Members = provider.GetService<Registrar>() is { } registrar
-                    ? new RegionMembers(registrar, provider.GetRequiredService<JobHolders>())
+                    ? new RegionMembers(
+                        registrar, provider.GetRequiredService<JobHolders>(), provider.GetRequiredService<ClusterDesk>())
                     : null,
             };
         });

@@ -3,11 +3,12 @@ using Lepton.Client.Cluster;
 using Lepton.Client.Wire;
 using Lepton.Hosting;
 using Lepton.Identity;
+using Orleans.Runtime;
 
 namespace Lepton.Regions;
 
 /// <summary>The registrar as the API asks it.</summary>
-internal sealed class RegionMembers(Registrar registrar, JobHolders holders) : IRegionMembers
+internal sealed class RegionMembers(Registrar registrar, JobHolders holders, ClusterDesk clusters) : IRegionMembers
 {
     public InvitationDetail Invite(string kind, string? name, TimeSpan life)
     {
@@ -25,6 +26,25 @@ internal sealed class RegionMembers(Registrar registrar, JobHolders holders) : I
     public bool Remove(string node) => registrar.Remove(node);
 
     public bool Has(string node) => registrar.Has(node);
+
+    public string? ClusterOf(string node) =>
+        ClusterNames.ClusterOf(node) is { } cluster && registrar.Clusters.Joined.Contains(cluster) ? cluster : null;
+
+    public async Task<bool> RemoveCluster(string cluster)
+    {
+        try
+        {
+            return await clusters.Remove(cluster);
+        }
+        catch (IdentityRefusedException refused)
+        {
+            throw LeptonException.Of(ProblemCodes.Conflict, refused.Message, refused.Hint);
+        }
+        catch (Exception failure) when (failure is IOException or TimeoutException or OrleansException)
+        {
+            throw LeptonException.Of(ProblemCodes.RegionUnreachable, failure.Message, "Try again.", inner: failure);
+        }
+    }
 
     public bool RemoveRegion(string region) => Asked(() => registrar.RemoveRegion(region));
 

@@ -35,16 +35,27 @@ public sealed class SiloCommand(TextWriter output, TextWriter error, Cancellatio
         {
             Description = "It is the organisation's first region and makes the authority for all others. Needed for one start only, and not for a region that is alone.",
         };
+        var tokens = new Option<string[]>("--cluster-token")
+        {
+            Description = "Lets the bridge of a Kubernetes cluster join that has the token in FILE too, without an "
+                + "invitation. May be given several times.",
+            HelpName = "CLUSTER=FILE",
+        };
         var root = new RootCommand(
             "Runs one region of Lepton: its silo, store, REST API and data endpoints in one process. SIGTERM "
-            + "stops it in order.") { file, check, anew, seat, join, first };
+            + "stops it in order.") { file, check, anew, seat, join, first, tokens };
         root.SetAction(
             (parsed, _) => Run(
                 parsed.GetRequiredValue(file),
                 parsed.GetValue(check),
                 parsed.GetValue(seat),
                 parsed.GetValue(join),
-                read => read with { BeginAnew = parsed.GetValue(anew), IsFirst = parsed.GetValue(first) }));
+                read => read with
+                {
+                    BeginAnew = parsed.GetValue(anew),
+                    IsFirst = parsed.GetValue(first),
+                    ClusterTokens = Tokens(parsed.GetValue(tokens) ?? [], read),
+                }));
         var parsed = root.Parse(arguments);
         foreach (var wrong in parsed.Errors) await error.WriteLineAsync($"error: {wrong.Message}");
         if (parsed.Errors.Count > 0)
@@ -188,6 +199,26 @@ public sealed class SiloCommand(TextWriter output, TextWriter error, Cancellatio
             $"error: region {configuration.Region} stopped by itself. See its log above for the cause; set `log: "
             + "information` in its file for more.");
         return SiloExit.Failed;
+    }
+
+    /// <exception cref="InvalidDataException">One of them cannot be used.</exception>
+    private static Dictionary<string, string> Tokens(string[] given, RegionConfiguration region)
+    {
+        var tokens = new Dictionary<string, string>();
+        foreach (var text in given)
+        {
+            if (text.Split('=', 2) is not [var cluster, var file] || !ClusterNames.IsCluster(cluster))
+            {
+                throw new InvalidDataException(
+                    $"--cluster-token '{text}' is wrong; it takes CLUSTER=FILE, with a name of {ClusterNames.Rule}.");
+            }
+
+            tokens[cluster] = region.Public is not null && !region.IsSeatOnly
+                ? ClusterToken.Read(file)
+                : throw new InvalidDataException("--cluster-token needs a region with work and an https address.");
+        }
+
+        return tokens;
     }
 
     private static string Places(RegionConfiguration configuration) =>

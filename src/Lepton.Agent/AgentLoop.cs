@@ -1,6 +1,7 @@
 using System.Collections.Immutable;
 using System.Threading.Channels;
 using Lepton.Agent.Attempts;
+using Lepton.Agent.Cluster;
 using Lepton.Agent.Devices;
 using Lepton.Agent.Link;
 using Lepton.Model;
@@ -77,6 +78,12 @@ internal sealed class AgentLoop : IAttemptReports, IDeviceNews
     public void Sampled(ImmutableArray<DeviceLoad> loads) => Post((_, _) => _machine.Swept(loads));
 
     public void Respecified(NodeSpec spec) => Post((_, fx) => _machine.Respecify(spec, fx));
+
+    public void FollowCluster(ClusterOffer offer) =>
+        Post((_, fx) => _machine.FollowCluster(offer.Capacity, offer.Labels, offer.Taints, offer.Load, fx));
+
+    /// <summary>The last heartbeat got no answer.</summary>
+    public bool IsCutOff => _reachable == false;
 
     /// <summary>The keeper of tasks does not answer, or does again.</summary>
     public void KeeperIsSilent(bool isSilent) => Post((_, fx) => _machine.StartsNothing(isSilent, fx));

@@ -1,6 +1,8 @@
 using System.Reflection;
 using System.Runtime.InteropServices;
+using k8s.Models;
 using Lepton.Agent.Attempts;
+using Lepton.Agent.Cluster;
 using Lepton.Agent.Containers;
 using Lepton.Agent.Devices;
 using Lepton.Agent.Devices.Isolation;
@@ -46,16 +48,7 @@ internal static class AgentProcess
     public static async Task<int> Run(AgentOptions options)
     {
         using var memory = LibcMemory.KeepSmall();
-        using var loggers = LoggerFactory.Create(logging => logging
-            .AddSimpleConsole(console =>
-            {
-                console.SingleLine = true;
-                console.TimestampFormat = "HH:mm:ss.fff ";
-            })
-            .SetMinimumLevel(options.Verbose ? LogLevel.Debug : LogLevel.Information)
-            .AddFilter("Orleans", LogLevel.Error)
-            .AddFilter("Microsoft", LogLevel.Warning)
-            .AddFilter("Microsoft.Extensions.Hosting", LogLevel.None));
+        using var loggers = ConsoleLogs.Open(options.Verbose);
         var log = loggers.CreateLogger("agent");
         try
         {
@@ -66,7 +59,10 @@ internal static class AgentProcess
             using var held = await StateLock.Take(options.StateFolder, s_waitForFolder, s_waitForOrphan);
             StateLock.SayParent(options.StateFolder, options.UntilParentExits);
             Native.KeepDescriptorsFromChildren();
-            return await RunHolding(options, loggers, log);
+            await using var health = await HealthEndpoint.Start(options.HealthPort);
+            await using var cluster = options.Cluster is null ? null : new ClusterMember(options, log);
+            if (cluster is not null) options = await cluster.Open();
+            return await RunHolding(options, cluster, health, loggers, log);
         }
         catch (IdentityRefusedException refused)
         {
@@ -80,7 +76,8 @@ internal static class AgentProcess
         }
     }
 
-    private static async Task<int> RunHolding(AgentOptions options, ILoggerFactory loggers, ILogger log)
+    private static async Task<int> RunHolding(
+        AgentOptions options, ClusterMember? cluster, HealthEndpoint health, ILoggerFactory loggers, ILogger log)
     {
         var clock = new BootClock();
         var deadline = new DeadlineFile(options.StateFolder, clock);
@@ -162,6 +159,16 @@ internal static class AgentProcess
         var adopted = await loop.Adopt(host);
         await keeper;       // an agent that could start nothing is given nothing
         devices.Begin(loop, bare);
+        cluster?.Begin(
+            (facts, offer) =>
+            {
+                pods!.NodeTaints =
+                    [.. facts.ClusterTaints.Select(t => new V1Taint { Key = t.Key, Value = t.Value, Effect = t.Effect })];
+                loop.FollowCluster(offer);
+                devices.DeclareOfCluster(offer.Devices, offer.DevicesFault);
+            },
+            () => loop.IsCutOff,
+            HandOver);
         using var ends = new CancellationTokenSource();
         _ = new KeeperWatch(keepers, loop.KeeperIsSilent, log).Run(ends.Token);
         if (disk is not null) _ = new DiskWatch(disk, options.KeepFree!.Value, log).Run(ends.Token);
@@ -173,6 +180,7 @@ internal static class AgentProcess
         var asks = new LeaveAsks(TimeProvider.System);
         using var term = PosixSignalRegistration.Create(PosixSignal.SIGTERM, Leave);
         using var interrupt = PosixSignalRegistration.Create(PosixSignal.SIGINT, Leave);
+        health.BecomeReady();
         var exit = await loop.Run(host);
         await ends.CancelAsync();
         if (exit != AgentExit.HandedOver) await Task.WhenAny(Cleaned(host, tools), Task.Delay(s_waitForCleaning));
@@ -182,15 +190,14 @@ internal static class AgentProcess
         void Leave(PosixSignalContext signal)
         {
             signal.Cancel = true;       // the process ends when its tasks have ended, or have been left to the next agent
-            if (options.OnStop == OnStop.Keep)
-            {
-                handsOver.CancelAfter(s_waitForAnswer);
-                loop.HandOver();
-            }
-            else
-            {
-                loop.Leave(asks.MeansNow());
-            }
+            if (options.OnStop == OnStop.Keep) HandOver();
+            else loop.Leave(asks.MeansNow());
+        }
+
+        void HandOver()
+        {
+            handsOver.CancelAfter(s_waitForAnswer);
+            loop.HandOver();
         }
     }
 
@@ -222,6 +229,6 @@ internal static class AgentProcess
     private static bool IsInPath(string program) =>
         (Environment.GetEnvironmentVariable("PATH") ?? "").Split(':').Concat(["/usr/bin", "/bin"]).Any(folder => File.Exists(Path.Combine(folder, program)));
 
-    private static string Version() =>
+    public static string Version() =>
         typeof(AgentProcess).Assembly.GetCustomAttribute<AssemblyInformationalVersionAttribute>()?.InformationalVersion ?? "unknown";
 }

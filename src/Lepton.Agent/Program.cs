@@ -1,5 +1,6 @@
 using System.CommandLine.Invocation;
 using Lepton.Agent;
+using Lepton.Agent.Bridge;
 using Lepton.Agent.Keeping;
 using Lepton.Agent.Options;
 
@@ -10,6 +11,7 @@ if (!OperatingSystem.IsLinux())
 }
 
 if (args is [KeeperProgram.Verb, var folder, var socket]) return KeeperProgram.Run(folder, socket);
+if (args is [BridgeCommand.Verb, ..]) return await BridgeCommand.Run(args, BridgeProcess.Run, Console.Error);
 var given = AgentCommand.Parse(args);
 if (given.Action is not (null or ParseErrorAction)) return await given.InvokeAsync();       // --help, --version
 var (options, errors) = AgentOptionsParser.Read(given);

@@ -75,6 +75,10 @@ public interface ILeptonFleet
     Task<NodeRemoved> RemoveNodeAsync(string id, CancellationToken cancel = default) =>
         throw new NotSupportedException($"{GetType().Name} removes nobody.");
 
+    /// <summary>Revokes the certificates of a Kubernetes cluster's bridge and nodes, in the server's region.</summary>
+    Task<ClusterRemoved> RemoveClusterAsync(string name, CancellationToken cancel = default) =>
+        throw new NotSupportedException($"{GetType().Name} removes nobody.");
+
     /// <summary>
     /// Revokes the certificates of a region: the others stop talking to it. Only a region that holds the organisation's
     /// authority can. It is refused while jobs or files exist only there, or if that cannot be checked.

@@ -232,6 +232,9 @@ public sealed class ClusterLepton : ILepton
         string region, bool force = false, string? target = null, CancellationToken cancel = default) =>
         _topics.Takeovers.TakeOverAsync(region, force, target, cancel);
 
+    public Task<ClusterRemoved> RemoveClusterAsync(string name, CancellationToken cancel = default) =>
+        _topics.Members.RemoveClusterAsync(name);
+
     public Task<RegionRemoved> RemoveRegionAsync(string region, CancellationToken cancel = default) =>
         _topics.Members.RemoveRegionAsync(region, isForced: false, cancel);
 

@@ -5,7 +5,7 @@ namespace Lepton.Client.Cluster;
 /// <summary>Lets machines into the region that answers, and ends them.</summary>
 public interface IRegionMembers
 {
-    /// <param name="kind">node, region or witness.</param>
+    /// <param name="kind">node, region, witness or bridge.</param>
     /// <param name="name">Only this machine, in the place of one that had the name before; null: any new one.</param>
     /// <param name="life">How long the invitation is open.</param>
     /// <exception cref="LeptonException">It is not for this region to invite it.</exception>
@@ -16,6 +16,13 @@ public interface IRegionMembers
 
     /// <summary>Whether such a node has joined.</summary>
     bool Has(string node) => true;
+
+    /// <summary>The Kubernetes cluster whose bridge admits a node of this name; null: none does.</summary>
+    string? ClusterOf(string node) => null;
+
+    /// <summary>Removes the bridge of a cluster and all its nodes. False: no such cluster has joined.</summary>
+    /// <exception cref="LeptonException">It cannot be removed now.</exception>
+    Task<bool> RemoveCluster(string cluster) => Task.FromResult(false);
 
     /// <summary>Takes the certificates of a region back. False: no such region has joined.</summary>
     /// <exception cref="LeptonException">It is not for this region to remove it.</exception>

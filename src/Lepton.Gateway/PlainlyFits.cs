@@ -84,7 +84,7 @@ internal static class PlainlyFits
     }
 
     private static bool Looks(DeviceAsk ask, Device d) =>
-        d.Kind == ask.Kind && !d.MigMode && d.MemoryBytes >= ask.MemoryBytes
+        d.Kind == ask.Kind && !d.MigMode && !(ask.IsShare && d.IsWholeOnly) && d.MemoryBytes >= ask.MemoryBytes
         && (ask.Models.IsDefaultOrEmpty || ask.Models.Contains(d.Model, StringComparer.OrdinalIgnoreCase))
         && string.Equals(d.IsInstance ? d.MigProfile ?? "" : null, ask.MigProfile, StringComparison.OrdinalIgnoreCase)
         && (ask.MinComputeCapability is not { } least || d.ComputeCapability >= least);

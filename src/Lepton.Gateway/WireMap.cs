@@ -227,6 +227,7 @@ internal static class WireMap
             Buddies = summary is { Buddies.IsDefaultOrEmpty: false } ? [.. summary.Buddies.Select(b => b.Value)] : null,
             SupportsBuddies = summary is null ? null : Abilities.OfSilo(summary).Contains(Ability.Buddy),
             PlainJobs = (answer.View ?? answer.Remembered?.View)?.PlainJobs,
+            Clusters = KubernetesMap.ClustersOf(answer.View),
             Certificate = answer.View?.Certificate is { } own
                 ? new()
                 {
@@ -254,7 +255,8 @@ internal static class WireMap
     {
         Id = n.Node.ToString(),
         Region = n.Node.Region.Value,
-        State = n.Phase.ToString(),
+        State = KubernetesMap.StateOf(n),
+        Cluster = KubernetesMap.Of(n),
         Total = Of(n.Total),
         Allocated = Of(n.Allocated),
         Attempts = n.Attempts,

@@ -12,12 +12,14 @@ namespace Lepton.Grains.Regions;
 /// <param name="health">Of the region's store; null: nobody looks after it.</param>
 [KeepAlive]
 [AtHome]
-public sealed class RegionGrain(GrainSetup setup, IStoreHealth? health = null) : MachineGrain(setup), IRegionGrain, ITaskNews
+public sealed class RegionGrain(GrainSetup setup, IStoreHealth? health = null)
+    : MachineGrain(setup), IRegionGrain, ITaskNews, IClusterNews
 {
     /// <summary>However many look, the nodes are asked once in this time.</summary>
     private static readonly TimeSpan s_fresh = TimeSpan.FromSeconds(0.5);
 
     private readonly TaskNotes _notes = new(setup.Clock);
+    private readonly ClusterBook _clusters = new(setup.Settings.Region, setup.Clock);
     private Task<ImmutableArray<NodeActivity>>? _activity;
     private long _askedAt;
 
@@ -30,6 +32,11 @@ public sealed class RegionGrain(GrainSetup setup, IStoreHealth? health = null) :
         if (health is not null) view = view with { StoreTrouble = await health.Trouble(CancellationToken.None) };
         view = view with { Certificate = ServiceProvider.GetService<Func<RegionCertificate>>()?.Invoke() };
         view = view with { PlainJobs = Setup.Backlog.PlainJobs };
+        if (ServiceProvider.GetService<JoinedClusters>() is { } joined)
+        {
+            view = _clusters.AddTo(view, joined(), withNodes: message is AskRegion { WithActivity: true });
+        }
+
         if (message is AskRegion { Leaving: { } leaving })
         {
             var losses = await Task.Run(() => Losses.With(leaving, Setup.Settings.Region, Setup.Store));
@@ -46,6 +53,9 @@ public sealed class RegionGrain(GrainSetup setup, IStoreHealth? health = null) :
     }
 
     public Task<TouchedTasks> Touched(int most) => Task.FromResult(_notes.Take(most));
+
+    Task<bool> IClusterNews.Take(string cluster, ClusterReport report) =>
+        Task.FromResult(_clusters.Take(cluster, report));
 
     /// <remarks>
     /// A pass over long queues takes milliseconds, an explanation tries many changes. Both work on the region's picture of its nodes, which is theirs alone

@@ -14,7 +14,8 @@ internal sealed class PictureDifference
     /// <summary>Takes in a new picture. Returns what is not as it was.</summary>
     public RegionPulse Take(RegionPulse head, RegionView view, ImmutableArray<QueueState> queues)
     {
-        var seen = view.Nodes.Select(n => n.Node).ToHashSet();
+        var nodes = view.Nodes.AddRange(view.WithoutAgent.OrEmpty());
+        var seen = nodes.Select(n => n.Node).ToHashSet();
         ImmutableArray<NodeId> gone = [.. _nodes.Keys.Where(node => !seen.Contains(node))];
         foreach (var node in gone)
         {
@@ -24,7 +25,7 @@ internal sealed class PictureDifference
 
         return head with
         {
-            Nodes = Changed(_nodes, view.Nodes, n => n.Node, IsSame),
+            Nodes = Changed(_nodes, nodes, n => n.Node, IsSame),
             Gone = gone,
             Activity = Changed(_activity, view.Activity.OrEmpty(), a => a.Node, IsSame),
             Queues = Changed(_queues, queues, q => q.Name, IsSame),

@@ -24,6 +24,7 @@ internal sealed partial class DeviceSession
     private bool _blind;
     private readonly HashSet<string> _listed = new(StringComparer.Ordinal);
     private long? _silentToldAt;
+    private (DeviceInventory? Inventory, ProbeError? Error, ClusterDevices? OfCluster) _painted;
 
     /// <summary>Last XID of each device, for telemetry.</summary>
     public ConcurrentDictionary<string, long> LastXids { get; } = [];
@@ -88,6 +89,11 @@ internal sealed partial class DeviceSession
         if (!_driver.IsOpen && _driver.IsWanted && _clock.GetUtcNow() >= _openAgainAt) OpenAgain();
         if (_driver.IsOpen && (_list | _troubled.WantsList())) ListAgain();
         if (_driver is { IsOpen: true, Emulation: null } && _troubled.WantsOpening(IsKnown)) OpenAnew();
+        if (!ReferenceEquals(_painted.OfCluster, _ofCluster))
+        {
+            Paint(_painted.Inventory, _painted.Error).GetAwaiter().GetResult();
+        }
+
         if (Sweep() is not { } sweep) return;
         Volatile.Write(ref _latest, sweep);
         Holds.Look(uuid => sweep.Sample(uuid)?.MemoryUsedBytes.Value);
@@ -182,7 +188,9 @@ internal sealed partial class DeviceSession
     private async Task Paint(DeviceInventory? inventory, ProbeError? error)
     {
         if (error is not null && _picture.Fault != error.ToString()) DeviceEvents.CannotTell(_log, error.ToString());
-        var declared = _settings.Devices.Declared;
+        var ofCluster = _ofCluster;
+        _painted = (inventory, error, ofCluster);
+        var declared = _settings.Devices.Declared.AddRange(ofCluster.All);
         var listed = inventory is null ? [] : DeviceList.Of(inventory);
         var driven = _picture.Devices.Where(d => !_picture.Declared.ContainsKey(d.Uuid)).ToImmutableArray();
         _listed.UnionWith(listed.Select(d => d.Uuid));
@@ -199,7 +207,7 @@ internal sealed partial class DeviceSession
             inventory?.DriverVersion,
             inventory?.CudaVersion?.ToString(),
             isolation,
-            error?.ToString() ?? Unreadable(inventory));
+            error?.ToString() ?? Unreadable(inventory) ?? ofCluster.Fault);
         _picture = picture;
         _news?.Respecified(picture.In(_bare!));
     }

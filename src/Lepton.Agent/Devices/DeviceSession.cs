@@ -28,6 +28,7 @@ internal sealed partial class DeviceSession : IAttemptDevices, IAsyncDisposable
     private readonly TroubledDevices _troubled;
     private volatile DevicePicture _picture = DevicePicture.Empty;
     private IDeviceNews? _news;
+    private volatile ClusterDevices _ofCluster;
     private NodeSpec? _bare;
     private Thread? _thread;
     private Task _events = Task.CompletedTask;
@@ -35,6 +36,7 @@ internal sealed partial class DeviceSession : IAttemptDevices, IAsyncDisposable
     public DeviceSession(DeviceSettings settings, BootClock clock, ILogger log)
     {
         (_settings, _clock, _log) = (settings, clock, log);
+        _ofCluster = new ClusterDevices(settings.OfCluster, null);
         _driver = new DriverSource(settings, clock, log);
         _mps = new MpsDaemons(settings.MpsFolders);
         _troubled = new TroubledDevices(settings, clock, log);
@@ -73,6 +75,17 @@ internal sealed partial class DeviceSession : IAttemptDevices, IAsyncDisposable
         if (_picture.Devices.IsEmpty && !_driver.IsWanted) return;     // nothing will be seen here, unless the node knows better
         Listen();
         Watch();
+    }
+
+    /// <summary>Replaces the devices that a Kubernetes cluster offers. Call it after <see cref="Begin"/>.</summary>
+    /// <param name="fault">Why it offers none although the node has some.</param>
+    public void DeclareOfCluster(ImmutableArray<DeclaredDevice> devices, string? fault)
+    {
+        var known = _ofCluster;
+        if (fault == known.Fault && devices.Select(DeviceList.Of).SequenceEqual(known.All.Select(DeviceList.Of))) return;
+        _ofCluster = new ClusterDevices(devices, fault);
+        Watch();
+        _poke.Set();
     }
 
     /// <summary>Which devices are not healthy, as the node sees them.</summary>
@@ -176,6 +189,8 @@ internal sealed partial class DeviceSession : IAttemptDevices, IAsyncDisposable
             picture.Declared.TryGetValue(grant.Uuid, out var declared) ? declared.Variables : ImmutableSortedDictionary<string, string>.Empty,
             grant.IsWhole ? null : _mps.PipeFolder(assignment.Run.Tenant.Value, grant.Uuid)))];
     }
+
+    private sealed record ClusterDevices(ImmutableArray<DeclaredDevice> All, string? Fault);
 
     private sealed class Held(DeviceSession session, DeviceHold hold) : IHeldDevices
     {

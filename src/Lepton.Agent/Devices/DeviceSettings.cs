@@ -8,6 +8,9 @@ internal sealed record DeviceSettings
 {
     public DevicesOption Devices { get; init; } = DevicesOption.None;
 
+    /// <summary>What the device plugin of a Kubernetes cluster offers at the agent's start.</summary>
+    public ImmutableArray<DeclaredDevice> OfCluster { get; init; } = [];
+
     /// <summary>Path of libnvidia-ml.so.1; null: as the loader finds it.</summary>
     public string? NvmlLibrary { get; init; }
 

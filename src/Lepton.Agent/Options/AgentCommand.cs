@@ -20,7 +20,9 @@ internal static class AgentCommand
 
     private static RootCommand Root()
     {
-        var root = new RootCommand("Runs the tasks of one machine of a region. SIGTERM stops it in order.")
+        var root = new RootCommand(
+            "Runs the tasks of one machine of a region. SIGTERM stops it in order. "
+            + "For the bridge of a Kubernetes cluster, see `Lepton.Agent bridge --help`.")
         {
             Of("--join", "INVITATION", "Joins a region on another machine: the line that `lepton node invite` has printed. Needed once; later it changes nothing."),
             Of("--region", "NAME", "Region of the machine, as in us-east. A machine that has joined knows it."),
@@ -55,6 +57,13 @@ internal static class AgentCommand
             Of("--default-image", "IMAGE", "For pods: the image of tasks that name none."),
             Of("--pod-pending-seconds", "N", "For pods: how long one may be refused or stay pending. Default: 60."),
             Of("--pod-start-seconds", "N", "For pods: how long the image may take to be pulled. Default: 1800."),
+            Of("--bridge", "CONFIGMAP", "For pods, instead of --join: the ConfigMap of the bridge that admits this node."),
+            Of("--bridge-token", "FILE", "With --bridge: a service account token for the audience lepton-bridge."),
+            Of(
+                "--gpus", "HOW",
+                "With --bridge: shared (tasks get whole GPUs from the device plugin; the default), "
+                + "or whole (all GPUs are Lepton's, with fractions and MIG)."),
+            Of("--health-port", "PORT", "/healthz and /readyz on 127.0.0.1, as in 9401. Default: none."),
             Of("--repair", "FILE", "Commands that `lepton node repair` runs on this machine to reset GPUs or to restart it. Default: none."),
             Of("--address", "ADDRESS", "Where tasks on other machines reach this one, as in 10.0.0.5. Default: the address of the network that leads out, else 127.0.0.1."),
             Of("--metrics-port", "PORT", "Device metrics for Prometheus on 127.0.0.1, as in 9400. Default: none."),

@@ -44,6 +44,12 @@ internal sealed record AgentOptions
     /// <summary>How all tasks run as pods; null: the machine is no node of a cluster.</summary>
     public Pods.PodOptions? Pods { get; init; }
 
+    /// <summary>How a bridge admits it; null: none does. Until it has, node and membership are unknown.</summary>
+    public Cluster.ClusterOptions? Cluster { get; init; }
+
+    /// <summary>Port on 127.0.0.1 for probes; null: none is opened.</summary>
+    public int? HealthPort { get; init; }
+
     /// <summary>Commands that repair devices of this machine.</summary>
     public RepairCommands Repairs { get; init; } = RepairCommands.None;
 

@@ -3,6 +3,7 @@ using System.CommandLine;
 using System.CommandLine.Parsing;
 using System.Globalization;
 using System.Net;
+using Lepton.Agent.Cluster;
 using Lepton.Agent.Containers;
 using Lepton.Agent.Devices;
 using Lepton.Agent.Devices.Sources;
@@ -26,11 +27,15 @@ internal static class AgentOptionsParser
     {
         var reading = new Reading(given);
         var state = reading.Required("state", t => t.Length > 0 ? Path.GetFullPath(t) : null, "a folder");
-        var membership = MembershipOf(reading, state);
+        var hasBridge = reading.Has("bridge");
+        var membership = hasBridge ? null : MembershipOf(reading, state);
         // What is wrong with its papers is told alone.
         var isElsewhere = membership is not null || reading.Has("join") || !IsHere(reading);
         var node = membership is not null ? Member(membership, reading) : isElsewhere ? default : new NodeId(new RegionId(reading.Name("region")), reading.Name("name"));
         var pods = PodsOf(reading);
+        var cpus = reading.Optional("cpus", MilliCpu, "a number of cores above 0, as in 2 or 0.5");
+        var memory = reading.Optional("memory", Sizes.Bytes, "a size, as in 512MiB or 4GiB");
+        var cluster = ClusterOf(reading, pods, cpus, memory);
         var options = new AgentOptions
         {
             Node = node,
@@ -38,15 +43,15 @@ internal static class AgentOptionsParser
             Gateway = isElsewhere ? null : reading.Required("gateway", EndPoint, "HOST:PORT with an IP address or localhost, as in 127.0.0.1:30001"),
             Data = isElsewhere ? null : reading.Required("data", Address, "an http:// or https:// address, as in http://127.0.0.1:8081"),
             StateFolder = state,
-            Capacity = new Capacity(
-                reading.Optional("cpus", MilliCpu, "a number of cores above 0, as in 2 or 0.5") ?? Environment.ProcessorCount * 1000L,
-                reading.Optional("memory", Sizes.Bytes, "a size, as in 512MiB or 4GiB") ?? MachineMemory.Bytes()),
+            Capacity = new Capacity(cpus ?? Environment.ProcessorCount * 1000L, memory ?? MachineMemory.Bytes()),
             Labels = reading.Pairs("label"),
             Taints = reading.Taints(),
             Teams = TeamsOf(reading),
             Devices = new DeviceSettings
             {
-                Devices = reading.Devices($"{node.Region}-{node.Name}"),
+                Devices = cluster is { HasWholeGpus: false }
+                    ? DevicesOption.None
+                    : reading.Devices(hasBridge ? pods?.Node ?? "" : $"{node.Region}-{node.Name}"),
                 NvmlLibrary = reading.OptionalText("nvml-library", "a path") ?? Named("LEPTON_NVML_LIBRARY"),
                 CudaLibrary = reading.OptionalText("cuda-library", "a path") ?? Named("LEPTON_CUDA_LIBRARY"),
                 MpsFolders = reading.Pairs("mps"),
@@ -54,6 +59,8 @@ internal static class AgentOptionsParser
             Repairs = reading.OptionalText("repair", "a file") is { } repairs ? RepairCommands.Read(repairs, reading.Errors) : RepairCommands.None,
             Containers = pods is null ? reading.Optional("containers", Engine, "docker, podman or kubernetes") : null,
             Pods = pods,
+            Cluster = cluster,
+            HealthPort = reading.Optional("health-port", Port, "a port from 1024 to 65535"),
             Address = reading.Has("address") ? reading.Required("address", Host, "an address or a name, as in 10.0.0.5") : OwnAddress.Find(),
             MetricsPort = reading.Optional("metrics-port", Port, "a port from 1024 to 65535"),
             UntilParentExits = reading.Optional("until-parent-exits", Pid, "the id of a process"),
@@ -118,6 +125,33 @@ internal static class AgentOptionsParser
 
         TimeSpan Seconds(string option, int usual) =>
             TimeSpan.FromSeconds(reading.Optional(option, Pid, "a whole number above 0") ?? usual);
+    }
+
+    private static ClusterOptions? ClusterOf(Reading reading, PodOptions? pods, long? cpus, long? memory)
+    {
+        if (!reading.Has("bridge"))
+        {
+            string[] own = ["bridge-token", "gpus"];
+            reading.Errors.AddRange(own.Where(reading.Has).Select(option => $"--{option} goes with --bridge."));
+            return null;
+        }
+
+        if (pods is null) reading.Errors.Add("--bridge goes with --containers kubernetes.");
+        string[] told = ["join", "region", "name", "gateway", "data"];
+        reading.Errors.AddRange(
+            told.Where(reading.Has).Select(option => $"The bridge says who this node is; leave --{option} out."));
+        var isWhole = reading.Optional("gpus", IsWhole, "shared or whole") ?? false;
+        if (!isWhole && reading.Has("devices")) reading.Errors.Add("--devices goes with --gpus whole.");
+        return new ClusterOptions(
+            reading.Required("bridge", text => text.Length > 0 ? text : null, "the name of a ConfigMap"),
+            reading.Required("bridge-token", text => text.Length > 0 ? text : null, "a file"))
+        {
+            HasWholeGpus = isWhole,
+            MostMilliCpu = cpus,
+            MostMemory = memory,
+        };
+
+        static bool? IsWhole(string text) => text switch { "whole" => true, "shared" => false, _ => null };
     }
 
     private static TeamOptions TeamsOf(Reading reading)

@@ -73,6 +73,12 @@ internal static class FleetEndpoints
                 + "within seconds. It is refused while jobs or files exist only there; force=true gives them up.")
             .Takes("force")
             .Produces<RegionRemoved>().Fails(404, 409, 415);
+        api.MapDelete("/clusters/{name}", async (string name, ILepton l, CancellationToken c) =>
+                Results.Json(await l.RemoveClusterAsync(name, c), LeptonJson.Default.ClusterRemoved))
+            .WithName("RemoveCluster").WithTags("fleet")
+            .WithSummary("Revoke the certificates of a Kubernetes cluster's bridge and nodes")
+            .WithDescription("The region that it has joined does it. What runs there goes on elsewhere.").Takes()
+            .Produces<ClusterRemoved>().Fails(404, 409, 415);
         api.MapPost("/invitations", async (ILepton l, CancellationToken c, string kind = "node", string? region = null, string? name = null, int? seconds = null) =>
                 Results.Json(
                     await l.InviteAsync(new InvitationRequest(kind, region, name, seconds is { } s ? TimeSpan.FromSeconds(s) : null), c),

@@ -57,8 +57,12 @@ internal sealed class HttpsGuard(RequestDelegate next)
         }
     }
 
+    private static bool May(MachineName name, HttpRequest request) => name.Role == MachineRole.Bridge
+        ? request.Path.StartsWithSegments($"/{ClusterRoutes.All}") || request.Path.Equals($"/{JoinRoutes.Renew}")
+        : MayWork(name, request);
+
     /// <summary>Nodes bring and fetch files. Regions do too, and read each other's lists for people.</summary>
-    private static bool May(MachineName name, HttpRequest request) =>
+    private static bool MayWork(MachineName name, HttpRequest request) =>
         request.Path.StartsWithSegments("/machines")
         || (request.Path.StartsWithSegments("/data") && name.Role != MachineRole.Witness)
         || (request.Path.StartsWithSegments("/api") && name.Role == MachineRole.Region && HttpMethods.IsGet(request.Method))

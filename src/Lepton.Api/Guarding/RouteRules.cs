@@ -124,6 +124,7 @@ internal static class RouteRules
         POST    api/v1/regions/{region}:takeover                    admin
         DELETE  api/v1/nodes/{region}/{name}                        admin
         DELETE  api/v1/regions/{region}                             admin
+        DELETE  api/v1/clusters/{name}                              admin
         GET     machines/authority                                  anyone
         GET     machines/removed                                    machine
         POST    machines/join                                       anyone
@@ -132,6 +133,8 @@ internal static class RouteRules
         POST    machines/messages                                   machine
         GET     machines/tunnel                                     machine
         GET     machines/fleet                                      machine
+        POST    machines/cluster/admit                              machine
+        POST    machines/cluster/report                             machine
 
         HEAD    data/artifacts/{sha256}                             sender
         PUT     data/artifacts/{sha256}                             sender

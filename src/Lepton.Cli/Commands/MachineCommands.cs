@@ -127,7 +127,7 @@ internal static class MachineCommands
         return command;
     }
 
-    private static Option<TimeSpan?> Life() => new("--for")
+    public static Option<TimeSpan?> Life() => new("--for")
     {
         Description = "How long it may be used, up to 7d. Default: 1h.",
         HelpName = "TIME",

@@ -44,6 +44,7 @@ internal sealed class FleetChecks(ILepton lepton, Uri server, Func<Uri, ILepton>
             var regions = (await lepton.ListRegionsAsync(cancel)).Items;
             foreach (var region in regions) found.AddRange(await Region(region, version, cancel));
             found.AddRange(CertificateChecks.All(regions, time.GetUtcNow()));
+            found.AddRange(ClusterChecks.All(regions, bridge => Same(bridge, version.Version)));
             var (voters, elections) = await Coordinator(regions, cancel);
             found.AddRange(elections);
             found.AddRange(BuddyChecks.All(regions, await lepton.Holdings(cancel), voters));
@@ -142,7 +143,7 @@ internal sealed class FleetChecks(ILepton lepton, Uri server, Func<Uri, ILepton>
     public IEnumerable<Finding> Nodes(Page<NodeDetail> nodes, ServerVersion version)
     {
         // Of the nodes of a region that does not answer nothing is known; the region has a finding of its own.
-        nodes = nodes with { Items = [.. nodes.Items.Where(n => n.LastHeardAt is null)] };
+        nodes = nodes with { Items = [.. nodes.Items.Where(n => n.LastHeardAt is null && n.State != NodeDetail.NoAgent)] };
         if (version.SignIn == true && TeamWords.NotApart(nodes.Items) is { } open)
         {
             yield return Finding.Warn("teams", open, TeamWords.Advice);
@@ -151,7 +152,8 @@ internal sealed class FleetChecks(ILepton lepton, Uri server, Func<Uri, ILepton>
         var silent = nodes.Items.Where(n => n.State is "Lost" or "Suspect").ToList();
         foreach (var node in silent)
         {
-            var heard = $"{node.Id} is {node.State}, last seen {Words.Span(time.GetUtcNow() - node.LastBeat)} ago";
+            var heard = $"{node.Id} is {node.State}, last seen {Words.Span(time.GetUtcNow() - node.LastBeat)} ago"
+                + (node.Cluster?.Reason is { } reason ? $": {reason}" : "");
             yield return node.State == "Lost"
                 ? Finding.Warn("nodes", heard, "Its lease has run out. Start its agent again, or leave it: its tasks run elsewhere.")
                 : Finding.Warn("nodes", heard, "Its lease still runs: look at its machine and its agent's log.");

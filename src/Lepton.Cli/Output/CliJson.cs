@@ -1,6 +1,7 @@
 using System.Text.Json.Serialization;
 using Lepton.Cli.Comparing;
 using Lepton.Cli.Doctor;
+using Lepton.Client.Wire;
 
 namespace Lepton.Cli.Output;
 
@@ -24,4 +25,5 @@ internal sealed record OutputLine(
 [JsonSerializable(typeof(Finding[]))]
 [JsonSerializable(typeof(OutputLine[]))]
 [JsonSerializable(typeof(Compared[]))]
+[JsonSerializable(typeof(ClusterDetail[]))]
 internal sealed partial class CliJson : JsonSerializerContext;

@@ -73,19 +73,23 @@ internal static class Grids
 
     public static Grid Of(IEnumerable<NodeDetail> nodes, bool wide, DateTimeOffset now)
     {
-        var grid = wide
-            ? new Grid(
-                "ID", "STATE", "CPUS", "ALLOC", "MEMORY", "ALLOC", "DEVICES", "TASKS", "SEEN", "AGENT", "LABELS",
-                "TAINTS", "TEAMS")
-            : new Grid("ID", "STATE", "CPUS", "ALLOC", "MEMORY", "ALLOC", "DEVICES", "TASKS", "SEEN");
-        foreach (var n in nodes)
+        var all = nodes.ToList();
+        var hasReasons = all.Exists(n => n.Cluster?.Reason is not null);
+        List<string> heads = ["ID", "STATE", "CPUS", "ALLOC", "MEMORY", "ALLOC", "DEVICES", "TASKS", "SEEN"];
+        if (wide) heads.AddRange("AGENT", "LABELS", "TAINTS", "TEAMS");
+        if (hasReasons) heads.Add("REASON");
+        var grid = new Grid([.. heads]);
+        foreach (var n in all)
         {
+            var seen = n.State == NodeDetail.NoAgent ? null : $"{Words.Span(now - n.LastBeat)} ago";
             string?[] cells =
             [
                 n.Id, n.State, Words.Cpus(n.Total), Words.Share(n.Allocated.MilliCpu, n.Total.MilliCpu), Words.Memory(n.Total),
-                Words.Share(n.Allocated.MemoryBytes, n.Total.MemoryBytes), Words.Devices(n), $"{n.Attempts}", $"{Words.Span(now - n.LastBeat)} ago",
+                Words.Share(n.Allocated.MemoryBytes, n.Total.MemoryBytes), Words.Devices(n), $"{n.Attempts}", seen,
             ];
-            grid.Add(wide ? [.. cells, n.AgentVersion, string.Join(' ', n.Labels.Select(l => $"{l.Key}={l.Value}")), string.Join(' ', n.Taints), TeamWords.Of(n)] : cells);
+            var labels = string.Join(' ', n.Labels.Select(l => $"{l.Key}={l.Value}"));
+            if (wide) cells = [.. cells, n.AgentVersion, labels, string.Join(' ', n.Taints), TeamWords.Of(n)];
+            grid.Add(hasReasons ? [.. cells, n.Cluster?.Reason] : cells);
         }
 
         return grid;

@@ -88,7 +88,7 @@ internal sealed class ScreenTable
     {
         ("STATE", "Succeeded" or "Ready") => Green,
         ("STATE", "Failed" or "TimedOut" or "Rejected" or "Lost" or "StoreFailing" or "Unreachable") => Red,
-        ("STATE", "Pending" or "Suspect" or "Stopping" or "Cancelling" or "NoNodes") => Yellow,
+        ("STATE", "Pending" or "Suspect" or "Stopping" or "Cancelling" or "NoNodes" or "NoAgent") => Yellow,
         ("STATE", "Running" or "Starting" or "Active") => Blue,
         ("REASON", not "-") => Yellow,
         _ => null,

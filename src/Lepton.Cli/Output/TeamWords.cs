@@ -28,7 +28,7 @@ internal static class TeamWords
     public static string? NotApart(IEnumerable<NodeDetail> nodes)
     {
         var open = nodes.Where(node => node is { TeamIsolation: nameof(TeamIsolation.None), Teams: null })
-            .Where(node => node.State != nameof(NodePhase.Lost))
+            .Where(node => node.State is not (nameof(NodePhase.Lost) or NodeDetail.NoAgent))
             .Select(node => node.Id)
             .ToList();
         var more = open.Count > Named ? $" and {open.Count - Named} more" : "";

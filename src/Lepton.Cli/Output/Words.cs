@@ -63,6 +63,7 @@ internal static class Words
     /// <summary>By model and state: <c>7 H100, 1 H100 lost</c>; what is emulated says so. Parts of a split GPU stand for it.</summary>
     public static string Devices(NodeDetail node)
     {
+        if (node.Cluster?.Devices is { } reported) return reported;
         if (node.DevicesFault is not null && node.Devices.IsEmpty) return "fault";
         var split = node.Devices.Select(d => d.Parent).ToHashSet();
         var kinds = node.Devices.Where(d => !split.Contains(d.Uuid))

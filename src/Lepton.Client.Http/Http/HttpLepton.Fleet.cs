@@ -121,6 +121,11 @@ public sealed partial class HttpLepton
     public Task<NodeRemoved> RemoveNodeAsync(string id, CancellationToken cancel = default) =>
         Read(() => new HttpRequestMessage(HttpMethod.Delete, $"api/v1/nodes/{Query.Segments(id)}"), LeptonJson.Default.NodeRemoved, cancel);
 
+    public Task<ClusterRemoved> RemoveClusterAsync(string name, CancellationToken cancel = default) => Read(
+        () => new HttpRequestMessage(HttpMethod.Delete, $"api/v1/clusters/{Uri.EscapeDataString(name)}"),
+        LeptonJson.Default.ClusterRemoved,
+        cancel);
+
     public Task<RegionRemoved> RemoveRegionAsync(string region, CancellationToken cancel = default) =>
         Read(() => new HttpRequestMessage(HttpMethod.Delete, $"api/v1/regions/{Uri.EscapeDataString(region)}"), LeptonJson.Default.RegionRemoved, cancel);
 

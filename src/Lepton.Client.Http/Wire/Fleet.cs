@@ -74,6 +74,9 @@ public sealed record RegionDetail
     /// <summary>Its live jobs with <c>durability: region</c>, which no other region has. Absent: not known.</summary>
     public int? PlainJobs { get; init; }
 
+    /// <summary>The Kubernetes clusters that have joined it. Absent: none, or the region is watched.</summary>
+    public ImmutableArray<ClusterDetail>? Clusters { get; init; }
+
     public const string Ready = nameof(Ready);
     public const string NoNodes = nameof(NoNodes);
     public const string StoreFailing = nameof(StoreFailing);
@@ -122,7 +125,7 @@ public sealed record NodeDetail
 
     public required string Region { get; init; }
 
-    /// <summary>Joining, Ready, Suspect, Cordoned, Draining, Lost.</summary>
+    /// <summary>Joining, Ready, Suspect, Cordoned, Draining, Lost, or NoAgent for a node of a cluster.</summary>
     public required string State { get; init; }
 
     public required ResourceAmount Total { get; init; }
@@ -171,6 +174,12 @@ public sealed record NodeDetail
     /// server is of version 0.1.0.
     /// </summary>
     public string? TeamIsolation { get; init; }
+
+    /// <summary>Absent: it is no node of a Kubernetes cluster.</summary>
+    public NodeClusterDetail? Cluster { get; init; }
+
+    /// <summary>The state of a cluster's node whose agent has never reported.</summary>
+    public const string NoAgent = nameof(NoAgent);
 }
 
 /// <summary>A repair for which a node has to be empty.</summary>

@@ -6,7 +6,7 @@ public sealed record InvitationDetail
     /// <summary>What the machine is given. It holds a secret and is not shown again.</summary>
     public required string Invitation { get; init; }
 
-    /// <summary>node, region or witness.</summary>
+    /// <summary>node, region, witness or bridge.</summary>
     public required string Kind { get; init; }
 
     /// <summary>The region that has invited.</summary>

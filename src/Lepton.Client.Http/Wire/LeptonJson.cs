@@ -24,6 +24,7 @@ namespace Lepton.Client.Wire;
 [JsonSerializable(typeof(NodeRepairRun))]
 [JsonSerializable(typeof(NodeRemoved))]
 [JsonSerializable(typeof(RegionRemoved))]
+[JsonSerializable(typeof(ClusterRemoved))]
 [JsonSerializable(typeof(Page<HoldingDetail>))]
 [JsonSerializable(typeof(Evacuation))]
 [JsonSerializable(typeof(Takeover))]

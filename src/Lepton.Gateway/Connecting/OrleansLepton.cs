@@ -263,6 +263,9 @@ public sealed class OrleansLepton(string region, string gateway, string? key) : 
         string region, bool force = false, string? target = null, CancellationToken cancel = default) =>
         AskApi(lepton => lepton.TakeOverRegionAsync(region, force, target, cancel), cancel);
 
+    public Task<ClusterRemoved> RemoveClusterAsync(string name, CancellationToken cancel = default) =>
+        AskApi(lepton => lepton.RemoveClusterAsync(name, cancel), cancel);
+
     public Task<RegionRemoved> RemoveRegionAsync(string region, CancellationToken cancel = default) =>
         AskApi(lepton => lepton.RemoveRegionAsync(region, cancel), cancel);
 

@@ -14,7 +14,7 @@ internal static class NodeTerms
     public static bool Holds(ListTerm term, NodeView node) => term.Key switch
     {
         ListTerm.Anywhere => term.Allows(node.Node.ToString()),
-        "state" => term.Allows(node.Phase.ToString()),
+        "state" => term.Allows(KubernetesMap.StateOf(node)),
         "region" => term.Allows(node.Node.Region.Value),
         "name" => term.Allows(node.Node.Name, node.Node.ToString()),
         "model" => term.Allows([.. node.Devices.OrEmpty().Select(d => d.Device.Model).Distinct()]),
@@ -28,7 +28,7 @@ internal static class NodeTerms
         sort.Key switch
         {
             "id" => new SortValue(node.Node.ToString()),
-            "state" => new SortValue(node.Phase.ToString()),
+            "state" => new SortValue(KubernetesMap.StateOf(node)),
             "devices" => new SortValue((double)node.Devices.OrEmpty().Length),
             "held" => new SortValue((double)node.Devices.OrEmpty().Sum(d => d.TakenMilli)),
             "attempts" => new SortValue((double)node.Attempts),

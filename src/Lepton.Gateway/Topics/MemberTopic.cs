@@ -9,7 +9,7 @@ namespace Lepton.Client.Cluster;
 internal sealed class MemberTopic(
     Caller caller, RegionDirectory directory, MachineAsker asker, NodeTopic nodeTopic, IRegionMembers? members)
 {
-    private static readonly string[] s_kinds = ["node", "region", "witness"];
+    private static readonly string[] s_kinds = ["node", "region", "witness", "bridge"];
 
     private static readonly TimeSpan s_shortestInvitation = TimeSpan.FromMinutes(1);
     private static readonly TimeSpan s_longestInvitation = TimeSpan.FromDays(7);
@@ -32,7 +32,7 @@ internal sealed class MemberTopic(
         }
 
         var registrar = MembersOf(request.Region ?? directory.Self.Value, "invites");
-        if (request.Kind != "node") await registrar.PrepareFleetChange(cancel);
+        if (request.Kind is "region" or "witness") await registrar.PrepareFleetChange(cancel);
         return registrar.Invite(request.Kind, request.Name, life);
     }
 
@@ -42,6 +42,14 @@ internal sealed class MemberTopic(
         RequireOwn(node.Region.Value, "removes");
         var hasJoined = members?.Has(node.Name) == true;
         var row = await RowOf(node, cancel);
+        if (members?.ClusterOf(node.Name) is { } cluster && row?.Phase is not NodePhase.Lost)
+        {
+            throw LeptonException.Of(
+                ProblemCodes.Conflict,
+                $"{node} belongs to the cluster {cluster}, whose bridge would admit it again.",
+                $"Remove it from the cluster, or keep work off it: lepton node drain {node}.");
+        }
+
         if (!hasJoined && row?.Phase is not NodePhase.Lost && row?.Hold is not NodeHold.Removed)
         {
             throw row is null
@@ -56,6 +64,14 @@ internal sealed class MemberTopic(
         if (hasJoined) members!.Remove(node.Name);
         return new NodeRemoved { Id = node.ToString() };
     }
+
+    public async Task<ClusterRemoved> RemoveClusterAsync(string name) =>
+        await MembersOf(directory.Self.Value, "removes").RemoveCluster(name)
+            ? new ClusterRemoved { Name = name }
+            : throw LeptonException.Of(
+                ProblemCodes.NotFound,
+                $"No cluster has joined {directory.Self} as '{name}'.",
+                "`lepton clusters` shows all. Ask the region that it has joined (--server).");
 
     public async Task<RegionRemoved> RemoveRegionAsync(string region, bool isForced, CancellationToken cancel)
     {

@@ -21,7 +21,7 @@ internal sealed class NodeListTopic(Caller caller, RegionDirectory directory, Ti
             where view is not null
             let lastHeardAt = answer.View is null ? answer.Remembered?.HeardAt : null
             let activity = view.Activity.OrEmpty().ToDictionary(a => a.Node)
-            from node in view.Nodes
+            from node in view.Nodes.Concat(view.WithoutAgent.OrEmpty())
             let seen = lastHeardAt is null || node.Phase != NodePhase.Ready
                 ? node
                 : node with { Phase = NodePhase.Suspect }

@@ -87,6 +87,10 @@ public sealed record RegionConfiguration
     /// <summary>It is the organisation's first region and makes its authority. Said for one start, never in a file.</summary>
     public bool IsFirst { get; init; }
 
+    /// <summary>The tokens by which bridges join, by the names of their clusters. They are never in a file.</summary>
+    internal IReadOnlyDictionary<string, string> ClusterTokens { get; init; } =
+        System.Collections.Immutable.ImmutableDictionary<string, string>.Empty;
+
     public RegionId Id => new(Region);
 
     /// <summary>The region's rows.</summary>
@@ -203,6 +207,7 @@ public sealed record RegionConfiguration
         : new RegionIdentityOptions(Folder.Identity, new MachineName(IsSeatOnly ? MachineRole.Witness : MachineRole.Region, Region), address, Https.CertificateLife)
         {
             Invitation = Invitation,
+            ClusterTokens = ClusterTokens,
             IsFirst = IsFirst || Fleet.Count == 1,
             IsShared = Cluster is not null,
             InFile = this.Entries(),

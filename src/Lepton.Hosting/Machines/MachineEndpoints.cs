@@ -1,7 +1,9 @@
 using System.Text.Json;
 using System.Text.Json.Serialization.Metadata;
+using Lepton.Contracts;
 using Lepton.Identity;
 using Lepton.Links;
+using Lepton.Model;
 using Microsoft.AspNetCore.Builder;
 using Microsoft.AspNetCore.Http;
 using Microsoft.AspNetCore.Http.Features;
@@ -19,11 +21,14 @@ public static class MachineEndpoints
 {
     private const int MostRequestBytes = 16 << 10;
 
+    /// <summary>Enough for the 5,000 nodes that Kubernetes supports, each with many labels.</summary>
+    private const int MostReportBytes = 64 << 20;
+
     /// <summary>Maps <c>/machines/...</c>; needs what <c>AddLeptonMachines</c> adds.</summary>
     public static void MapLeptonMachines(this IEndpointRouteBuilder routes)
     {
         var group = routes.MapGroup("/").ExcludeFromDescription();
-        group.MapGet(JoinRoutes.Authority, (RegionIdentity region) => Results.Text(region.Papers.Now.Text.Roots[0], "application/x-pem-file"));
+        group.MapGet(JoinRoutes.Authority, Authority);
         group.MapGet(JoinRoutes.Removed, (RegionIdentity region, long after) => region.Removals is { Signed: { } list, Number: var number } && number > after
             ? Results.Json(list, RemovalJson.Default.SignedRemovals)
             : Results.NoContent());
@@ -32,7 +37,58 @@ public static class MachineEndpoints
         known.MapPost(JoinRoutes.Renew, Renew);
         known.MapPost(LoanRequest.Route, Lend);
         known.MapPost(RegionLink.Route, Talk);
+        var bridges = known.MapGroup("").AddEndpointFilter(OnlyBridges);
+        bridges.MapPost(ClusterRoutes.Admit, Admit);
+        bridges.MapPost(ClusterRoutes.Report, Report);
         FleetNews.Map(group);
+    }
+
+    private static IResult Authority(HttpContext context, RegionIdentity region, Registrar registrar, string? cluster)
+    {
+        if (cluster is not null && registrar.Clusters.ProofFor(cluster) is { } proof)
+        {
+            context.Response.Headers[ClusterToken.Header] = proof;
+        }
+
+        return Results.Text(region.Papers.Now.Text.Roots[0], "application/x-pem-file");
+    }
+
+    private static async ValueTask<object?> OnlyBridges(
+        EndpointFilterInvocationContext call, EndpointFilterDelegate next) =>
+        call.HttpContext.Features.Get<MachineName>() is { Role: MachineRole.Bridge }
+            ? await next(call)
+            : Problem("This is for the bridges of clusters.", null, StatusCodes.Status403Forbidden);
+
+    private static Task<IResult> Admit(HttpContext context, Registrar registrar) =>
+        Answer(context, ClusterJson.Default.AdmitRequest, asked =>
+        {
+            var invitation = registrar.Clusters.Admit(context.Features.Get<MachineName>()!.Node!, asked.Node, asked.Key);
+            return Task.FromResult(Results.Json(new Admission(invitation?.ToString()), ClusterJson.Default.Admission));
+        });
+
+    private static async Task<IResult> Report(HttpContext context, ClusterDesk desk, MessageCodec codec)
+    {
+        context.Features.Get<IHttpMaxRequestBodySizeFeature>()!.MaxRequestBodySize = MostReportBytes;
+        using var body = new MemoryStream();
+        await context.Request.Body.CopyToAsync(body, context.RequestAborted);
+        try
+        {
+            var report = codec.Decode<ClusterReport>(body.ToArray());
+            return Results.Bytes(codec.Encode(await desk.Take(context.Features.Get<MachineName>()!.Node!, report)));
+        }
+        catch (IdentityRefusedException refused)
+        {
+            return Problem(refused.Message, refused.Hint, StatusCodes.Status403Forbidden);
+        }
+        catch (InvalidDataException wrong)
+        {
+            return Problem(wrong.Message, null, StatusCodes.Status400BadRequest);
+        }
+        catch (Exception failure) when (failure is IOException or TimeoutException or OrleansException
+            or StoreUnavailableException)
+        {
+            return Problem(failure.Message, null, StatusCodes.Status503ServiceUnavailable);
+        }
     }
 
     /// <summary>The routes are at the region's address without TLS too, where nobody has a certificate.</summary>
@@ -48,7 +104,11 @@ public static class MachineEndpoints
     private static Task<IResult> Join(HttpContext context, Registrar registrar, JobHolders holders) =>
         Answer(context, JoinJson.Default.JoinRequest, async asked =>
         {
-            if (asked.Role != MachineRole.Node) await holders.TellRegistrar(context.RequestAborted);
+            if (asked.Role is MachineRole.Region or MachineRole.Witness)
+            {
+                await holders.TellRegistrar(context.RequestAborted);
+            }
+
             return Results.Json(registrar.Join(asked), JoinJson.Default.SignedAnswer);
         });
 

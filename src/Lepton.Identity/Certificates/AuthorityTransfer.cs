@@ -75,7 +75,7 @@ internal static class AuthorityTransfer
     }
 
     private static Papers PapersIn(string folder) =>
-        Papers.Load(Path.Combine(folder, "papers.json")) is { Name.Role: not MachineRole.Node } papers
+        Papers.Load(Path.Combine(folder, "papers.json")) is { Name.IsLocal: false } papers
             ? papers
             : throw new InvalidDataException(
                 $"'{folder}' has no certificate of a region. Name the dataFolder of a region that has an https "

@@ -13,10 +13,13 @@ public enum MachineRole
 
     /// <summary>A machine that runs tasks.</summary>
     Node,
+
+    /// <summary>Admits, describes and removes the nodes of one Kubernetes cluster.</summary>
+    Bridge,
 }
 
 /// <summary>Who a machine is, as its certificate says: <c>us-east</c>, or <c>us-east/n01</c>.</summary>
-/// <param name="Node">Name of the node in its region; null: it is no node.</param>
+/// <param name="Node">Name of the node in its region, or of the cluster of a bridge; null: it is neither.</param>
 public sealed record MachineName(MachineRole Role, string Region, string? Node = null)
 {
     /// <summary>Longest name of a region or a node.</summary>
@@ -31,9 +34,13 @@ public sealed record MachineName(MachineRole Role, string Region, string? Node =
     public string HostName => Role switch
     {
         MachineRole.Node => $"{Node}.{Region}.node{Ending}",
+        MachineRole.Bridge => $"{Node}.{Region}.bridge{Ending}",
         MachineRole.Witness => $"{Region}.witness{Ending}",
         _ => $"{Region}.region{Ending}",
     };
+
+    /// <summary>Its own region signs it and keeps it in the register, not the organisation.</summary>
+    internal bool IsLocal => Role is MachineRole.Node or MachineRole.Bridge;
 
     /// <summary>Null: it is the host name of no machine.</summary>
     public static MachineName? Parse(string host)
@@ -45,6 +52,7 @@ public sealed record MachineName(MachineRole Role, string Region, string? Node =
             [var region, "region", _] => new MachineName(MachineRole.Region, region),
             [var region, "witness", _] => new MachineName(MachineRole.Witness, region),
             [var node, var region, "node", _] => new MachineName(MachineRole.Node, region, node),
+            [var cluster, var region, "bridge", _] => new MachineName(MachineRole.Bridge, region, cluster),
             _ => null,
         };
     }

@@ -26,7 +26,14 @@ public sealed record Invitation(Uri Address, string Region, MachineRole Role, st
     {
         if (!Uri.TryCreate(text.Trim(), UriKind.Absolute, out var whole) || whole.Scheme != Uri.UriSchemeHttps) return null;
         if (whole.Fragment.TrimStart('#').Split('.') is not [var role, var region, var name, var secret, var fingerprint]) return null;
-        var known = role switch { "node" => MachineRole.Node, "region" => MachineRole.Region, "witness" => MachineRole.Witness, _ => (MachineRole?)null };
+        var known = role switch
+        {
+            "node" => MachineRole.Node,
+            "region" => MachineRole.Region,
+            "witness" => MachineRole.Witness,
+            "bridge" when name.Length > 0 => MachineRole.Bridge,
+            _ => (MachineRole?)null,
+        };
         return known is { } r && MachineName.IsPart(region) && (name.Length == 0 || MachineName.IsPart(name)) && IsWhole(secret, SecretBytes) && IsWhole(fingerprint, SHA256.HashSizeInBytes)
             ? new Invitation(new Uri(whole.GetLeftPart(UriPartial.Authority) + "/"), region, r, name.Length == 0 ? null : name, secret, fingerprint)
             : null;

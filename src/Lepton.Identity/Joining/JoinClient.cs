@@ -50,10 +50,45 @@ public static class JoinClient
         return Papers.Of(old.Text with { Certificate = signed.Certificate, Key = key.Export(), Roots = signed.Roots, Fleet = signed.Fleet ?? old.Text.Fleet });
     }
 
+    /// <summary>The invitation that a cluster's token stands for, once the region has proved that it has the token.</summary>
+    /// <exception cref="IdentityRefusedException">Whoever answers has no such token, or another one.</exception>
+    /// <exception cref="IOException">No answer came.</exception>
+    internal static async Task<Invitation> InvitationBy(Uri address, string cluster, string token, CancellationToken cancel)
+    {
+        using var anybody = Anybody(address);
+        using var answer = await Heard(
+            async () => (await anybody.GetAsync($"{JoinRoutes.Authority}?cluster={cluster}", cancel))
+                .EnsureSuccessStatusCode(),
+            address,
+            cancel);
+        var proof = answer.Headers.TryGetValues(ClusterToken.Header, out var values) ? values.First() : "";
+        try
+        {
+            using var root = X509Certificate2.CreateFromPem(await answer.Content.ReadAsStringAsync(cancel));
+            var (region, fingerprint) = (proof.Split('.')[0], Fingerprints.Of(root));
+            if (ClusterToken.AreEqual(proof, ClusterToken.Proof(token, region, fingerprint)))
+            {
+                return new Invitation(address, region, MachineRole.Bridge, cluster, token, fingerprint);
+            }
+        }
+        catch (CryptographicException)
+        {
+            // It is no region, and is refused below.
+        }
+
+        throw new IdentityRefusedException(
+            $"What answers at {address} does not have this token for the cluster {cluster}. Nothing secret was sent.",
+            $"Start the region with --cluster-token {cluster}=FILE and the same token.");
+    }
+
+    private static HttpClient Anybody(Uri address) => Client(
+        address,
+        new SslClientAuthenticationOptions { RemoteCertificateValidationCallback = static (_, shown, _, _) => shown is not null });
+
     /// <summary>Read from whoever answers there, and believed only by its fingerprint.</summary>
     private static async Task<X509Certificate2> AuthorityOf(Invitation invitation, CancellationToken cancel)
     {
-        using var anybody = Client(invitation.Address, new SslClientAuthenticationOptions { RemoteCertificateValidationCallback = static (_, shown, _, _) => shown is not null });
+        using var anybody = Anybody(invitation.Address);
         var pem = await Heard(() => anybody.GetStringAsync(JoinRoutes.Authority, cancel), invitation.Address, cancel);
         try
         {

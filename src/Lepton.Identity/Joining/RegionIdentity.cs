@@ -25,6 +25,9 @@ public sealed record RegionIdentityOptions(string Folder, MachineName Name, Uri 
     /// <summary>Further addresses under which people reach the region, through a proxy or a balancer.</summary>
     public IReadOnlyList<Uri> PublicAddresses { get; init; } = [];
 
+    /// <summary>The tokens by which bridges join without an invitation, by the names of their clusters.</summary>
+    internal IReadOnlyDictionary<string, string> ClusterTokens { get; init; } = new Dictionary<string, string>();
+
     /// <summary>People sign in to the region, so nodes that join it keep their teams apart.</summary>
     public bool HasSignIn { get; init; }
 }

@@ -6,10 +6,26 @@ namespace Lepton.Identity;
 /// <param name="Name">Only this machine; null: any.</param>
 public sealed record Invited(string SecretHash, MachineRole Role, string? Name, DateTimeOffset Until)
 {
+    private const string OfBridge = ".bridge";
+
     /// <summary>Who has joined by it. It is kept until its time is over, so that a machine that missed the answer may ask again.</summary>
     public string? UsedBy { get; init; }
 
     public string? UsedKey { get; init; }
+
+    /// <summary>
+    /// That of a bridge is kept as one for a node whose name no node can have. A silo of an earlier release could not
+    /// read the register with another role in it.
+    /// </summary>
+    internal static Invited Of(string secretHash, MachineRole role, string? name, DateTimeOffset until) =>
+        role == MachineRole.Bridge
+            ? new(secretHash, MachineRole.Node, name + OfBridge, until)
+            : new(secretHash, role, name, until);
+
+    /// <summary>Whom it lets in.</summary>
+    internal (MachineRole Role, string? Name) Meant() => Name?.EndsWith(OfBridge, StringComparison.Ordinal) == true
+        ? (MachineRole.Bridge, Name[..^OfBridge.Length])
+        : (Role, Name);
 }
 
 /// <summary>A machine that has joined.</summary>
@@ -72,9 +88,10 @@ public sealed record RegisterState
                 : throw new IdentityRefusedException("This invitation was used; each lets one machine join.", $"Get a new one: `{InviteCommand(name)}`.");
         }
 
-        if (at.Role != name.Role) throw new IdentityRefusedException($"This invitation is for a {Word(at.Role)}, not for a {Word(name.Role)}.", $"Get one: `{InviteCommand(name)}`.");
+        var (role, invited) = at.Meant();
+        if (role != name.Role) throw new IdentityRefusedException($"This invitation is for a {Word(role)}, not for a {Word(name.Role)}.", $"Get one: `{InviteCommand(name)}`.");
         var own = name.Node ?? name.Region;
-        if (at.Name is not null && at.Name != own) throw new IdentityRefusedException($"This invitation is for '{at.Name}', not for '{own}'.", $"Join under that name, or get another one: `{InviteCommand(name)}`.");
+        if (invited is not null && invited != own) throw new IdentityRefusedException($"This invitation is for '{invited}', not for '{own}'.", $"Join under that name, or get another one: `{InviteCommand(name)}`.");
 
         var member = Members.FirstOrDefault(m => m.HostName == name.HostName);
         if (member is not null && at.Name is null)
@@ -85,6 +102,7 @@ public sealed record RegisterState
                 + "If that is another machine, join under another name.");
         }
 
+        if (member is null) RequireFreePrefix(name, isNamed: invited is not null);
         var others = member is null ? Members : Members.Remove(member);
         if (others.Length >= MostMembers) throw new IdentityRefusedException($"{others.Length} machines have joined; that is the limit.", "Remove those that are gone: `lepton node remove`.");
         return this with
@@ -137,6 +155,30 @@ public sealed record RegisterState
     /// <summary>Why a machine does not belong to the region; null: it does.</summary>
     public IdentityRefusedException? Judge(MachineName name, string keyShown) => Judge(Members.FirstOrDefault(m => m.HostName == name.HostName), name, keyShown);
 
+    internal IEnumerable<MachineName> Names() => Members.Select(m => MachineName.Parse(m.HostName)).OfType<MachineName>();
+
+    internal IEnumerable<string> NodesOf(string cluster) => Names()
+        .Where(name => name.Role == MachineRole.Node && ClusterNames.ClusterOf(name.Node!) == cluster)
+        .Select(name => name.Node!);
+
+    /// <summary>A bridge removes whatever stands under its prefix and is not in its cluster.</summary>
+    private void RequireFreePrefix(MachineName name, bool isNamed)
+    {
+        if (name.Role == MachineRole.Bridge && NodesOf(name.Node!).FirstOrDefault() is { } taken)
+        {
+            throw new IdentityRefusedException(
+                $"The node {taken} has joined, and its name would belong to the cluster {name.Node}.",
+                "Give the cluster another name.");
+        }
+
+        if (name.Role == MachineRole.Node && !isNamed && ClusterNames.ClusterOf(name.Node!) is { } cluster
+            && Names().Contains(new MachineName(MachineRole.Bridge, name.Region, cluster)))
+        {
+            throw new IdentityRefusedException(
+                $"Names that begin with '{cluster}--' belong to the cluster {cluster}.", "Join under another name.");
+        }
+    }
+
     internal static IdentityRefusedException? Judge(Member? member, MachineName name, string keyShown) => member switch
     {
         null => Removed(name),
@@ -151,12 +193,13 @@ public sealed record RegisterState
     private static string InviteCommand(MachineName name) => name.Role switch
     {
         MachineRole.Node => $"lepton node invite --region {name.Region}",
+        MachineRole.Bridge => $"lepton cluster invite {name.Node}",
         MachineRole.Witness => $"lepton region invite {name.Region} --witness",
         _ => $"lepton region invite {name.Region}",
     };
 
     /// <summary>The command that lets this very machine in, in the place of another one of its name.</summary>
-    private static string NamedInviteCommand(MachineName name) => name.Node is null ? InviteCommand(name) : $"{InviteCommand(name)} --name {name.Node}";
+    private static string NamedInviteCommand(MachineName name) => name.Role != MachineRole.Node ? InviteCommand(name) : $"{InviteCommand(name)} --name {name.Node}";
 
     private static string Word(MachineRole role) => role.ToString().ToLowerInvariant();
 }

@@ -22,10 +22,13 @@ public sealed class Registrar
         (_region, _time) = (region, time);
         _register = new Register(Path.Combine(region.Options.Folder, "machines.json"), region.Options.IsShared);
         region.Removals.Removed += name => Ended?.Invoke(name);
+        Clusters = new ClusterRegistrar(region, _register, time, name => Ended?.Invoke(name));
     }
 
     /// <summary>After a machine was removed, or another one has taken its place.</summary>
     public event Action<MachineName>? Ended;
+
+    internal ClusterRegistrar Clusters { get; }
 
     /// <summary>Says who holds whose buddy jobs, which decides whether a lent authority changes the fleet.</summary>
     internal void TakeHolders(IReadOnlyList<JobHolder> holders) => _holders = holders;
@@ -51,7 +54,12 @@ public sealed class Registrar
             throw new IdentityRefusedException(
                 $"'{name}' is not a valid machine name.",
                 "Use lower-case letters, digits and '-' between them, at most 63.");
-        if (role != MachineRole.Node)
+        if (role == MachineRole.Bridge && !ClusterNames.IsCluster(name))
+        {
+            throw new IdentityRefusedException($"'{name}' is not a valid cluster name.", $"Use {ClusterNames.Rule}.");
+        }
+
+        if (role is MachineRole.Region or MachineRole.Witness)
         {
             if (name is null) throw new IdentityRefusedException("A region is invited by its name.", "For example lepton region invite eu-west.");
             RequireMayChangeFleet();
@@ -65,7 +73,7 @@ public sealed class Registrar
 
         var (now, secret) = (_time.GetUtcNow(), Invitation.NewSecret());
         var until = now + life;
-        _register.Change(state => state.Invite(new Invited(Invitation.HashOf(secret), role, name, until), now));
+        _register.Change(state => state.Invite(Invited.Of(Invitation.HashOf(secret), role, name, until), now));
         var root = _region.Papers.Now.Roots[0];
         return (new Invitation(_region.Options.Address, _region.Options.Name.Region, role, name, secret, Fingerprints.Of(root)), until);
     }
@@ -78,15 +86,19 @@ public sealed class Registrar
             throw new IdentityRefusedException(
                 $"'{request.Name}' is not a valid machine name.",
                 "Use lower-case letters, digits and '-' between them, at most 63.");
-        var name = request.Role == MachineRole.Node
-            ? new MachineName(MachineRole.Node, _region.Options.Name.Region, request.Name)
+        var name = request.Role is MachineRole.Node or MachineRole.Bridge
+            ? new MachineName(request.Role, _region.Options.Name.Region, request.Name)
             : new MachineName(request.Role, request.Name);
-        if (name.Role != MachineRole.Node) RequireMayChangeFleet();
+        if (!name.IsLocal) RequireMayChangeFleet();
         if (request.Entry is { } entry) CheckEntry(name, entry);
         using var tried = Sign(name, request.Request, request.Entry);
         var (key, before) = (Fingerprints.OfKey(tried), _register.State.Members.FirstOrDefault(m => m.HostName == name.HostName));
-        _register.Change(state => Noted(state.Join(Invitation.HashOf(request.Secret), name, key, _time.GetUtcNow()), name, tried));
-        if (name.Role == MachineRole.Node)
+        _register.Change(state => Noted(
+            Clusters.WithToken(state, name, request.Secret)
+                .Join(Invitation.HashOf(request.Secret), name, key, _time.GetUtcNow()),
+            name,
+            tried));
+        if (name.IsLocal)
         {
             if (before is not null && before.Key != key) Ended?.Invoke(name);
             return Answer(tried);
@@ -108,13 +120,13 @@ public sealed class Registrar
     {
         var name = MachineName.Of(shown) ?? throw new InvalidDataException("The certificate names no machine.");
         using var signed = Sign(name, request, generation: Generation.Of(shown));
-        if (name.Role != MachineRole.Node && (_region.Removals.Holds(shown) || !Belongs(name)))
+        if (!name.IsLocal && (_region.Removals.Holds(shown) || !Belongs(name)))
         {
             throw RegisterState.Removed(name);
         }
 
         var (old, key) = (Fingerprints.OfKey(shown), Fingerprints.OfKey(signed));
-        _register.Change(state => name.Role == MachineRole.Node
+        _register.Change(state => name.IsLocal
             ? state.Renew(name, old, key)
             : Noted(state.RenewRegion(name, old, shown.NotBefore.ToUniversalTime(), key), name, signed));
         return Answer(signed);
@@ -142,7 +154,7 @@ public sealed class Registrar
     public bool RemoveRegion(string region)
     {
         RequireRemovable(region);
-        var members = _register.State.Members.Where(m => MachineName.Parse(m.HostName) is { Role: not MachineRole.Node } name && name.Region == region).ToList();
+        var members = _register.State.Members.Where(m => MachineName.Parse(m.HostName) is { IsLocal: false } name && name.Region == region).ToList();
         if (members.Count == 0 && _region.Fleet.Now.Find(region) is null) return false;
 
         // The certificates first: after a crash in between, the same command does the rest.
@@ -170,7 +182,7 @@ public sealed class Registrar
     {
         var name = MachineName.Of(shown)
             ?? throw new IdentityRefusedException("The certificate names no machine.", "Join the machine again.");
-        if (name.Role == MachineRole.Node)
+        if (name.IsLocal)
         {
             if (name.Region != _region.Options.Name.Region) throw new IdentityRefusedException($"{name} is a node of another region.", "Ask its own region.");
             if (_register.Judge(name, Fingerprints.OfKey(shown)) is not null) Refresh();      // it may have joined at another silo
@@ -202,7 +214,7 @@ public sealed class Registrar
         _region.Removals.Revoke(Organisation(), region, keys, now);
     }
 
-    private RegisterState Noted(RegisterState state, MachineName name, X509Certificate2 signed) => name.Role == MachineRole.Node
+    private RegisterState Noted(RegisterState state, MachineName name, X509Certificate2 signed) => name.IsLocal
         ? state
         : state.Note(new RemovedKey(name.HostName, Fingerprints.OfKey(signed), signed.NotAfter.ToUniversalTime()), _time.GetUtcNow());
 
@@ -233,7 +245,7 @@ public sealed class Registrar
     /// <summary>A region says itself where it is reached. Its invitation vouches for that, but for nothing of others.</summary>
     private void CheckEntry(MachineName name, FleetEntry entry)
     {
-        if (name.Role == MachineRole.Node || entry.Region != name.Region || entry.SeatOnly != (name.Role == MachineRole.Witness) || entry.Address.Scheme != Uri.UriSchemeHttps)
+        if (name.IsLocal || entry.Region != name.Region || entry.SeatOnly != (name.Role == MachineRole.Witness) || entry.Address.Scheme != Uri.UriSchemeHttps)
         {
             throw new InvalidDataException($"{name} may not enter the fleet as '{entry.Region}' at {entry.Address}.");
         }
@@ -254,7 +266,7 @@ public sealed class Registrar
     private X509Certificate2 Sign(MachineName name, byte[] request, FleetEntry? entry = null, int generation = 0)
     {
         var (now, life) = (_time.GetUtcNow(), _region.Options.Life);
-        if (name.Role == MachineRole.Node) return _region.Nodes.Sign(request, name, [], now, life);
+        if (name.IsLocal) return _region.Nodes.Sign(request, name, [], now, life);
         return Organisation().Sign(request, name, [entry?.Address.Host ?? HostOf(name.Region)], now, life, generation);
     }
 

@@ -38,7 +38,7 @@ public sealed class Removals
     /// <summary>Asked for every connection and request of a region.</summary>
     public bool Holds(X509Certificate2 certificate) => _known is { Signed: not null } known
         && (known.Keys.Contains(Fingerprints.OfKey(certificate))
-            || (MachineName.Of(certificate) is { Role: not MachineRole.Node } name
+            || (MachineName.Of(certificate) is { IsLocal: false } name
                 && Generation.Of(certificate) < known.List.GenerationOf(name.Region)));
 
     /// <summary>The generation of the certificate that a region gets when it joins now.</summary>

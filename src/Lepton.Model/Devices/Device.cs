@@ -40,6 +40,9 @@ public sealed record Device(
 
     [Id(14)] public string? BusId { get; init; }
 
+    /// <summary>A device plugin of Kubernetes hands it out, so no task gets a fraction of it.</summary>
+    [Id(15)] internal bool IsWholeOnly { get; init; }
+
     /// <summary>Where it stands in the hardware, so that an event finds whom it concerns.</summary>
     public DeviceSlice Slice => new(Uuid, ParentUuid, GpuInstance, ComputeInstance);
 

@@ -103,7 +103,9 @@ public sealed record AgentBeat(
     /// </summary>
     [Id(30)] public Epoch Remembered { get; init; }
 
-    /// <summary>What runs goes on, and nothing new can begin at the moment: the keeper of tasks does not answer.</summary>
+    /// <summary>
+    /// What runs goes on, and nothing new can begin: the keeper of tasks does not answer, or the cluster forbids it.
+    /// </summary>
     [Id(31)] public bool StartsNothing { get; init; }
 
     /// <summary>When the machine was started, by its own clock; null: an agent of an earlier version.</summary>
@@ -114,6 +116,9 @@ public sealed record AgentBeat(
 
     /// <summary>What is left of the agent's lease; null: an agent of 0.1.0, which cannot pause tasks.</summary>
     [Id(80)] public TimeSpan? LeaseLeft { get; init; }
+
+    /// <summary>Null: the machine is no node of a Kubernetes cluster.</summary>
+    [Id(110)] internal ClusterLoad? Cluster { get; init; }
 }
 
 /// <summary>Work for the agent: start this attempt.</summary>

@@ -141,6 +141,9 @@ public sealed record NodeChanged(
     /// <summary>The agent has been silent for a whole lease, and is not given up yet.</summary>
     [Id(80)] public bool IsSilent { get; init; }
 
+    /// <summary>What its Kubernetes cluster does with it; null: it is in none.</summary>
+    [Id(110)] internal ClusterLoad? Cluster { get; init; }
+
     /// <summary>A repair for which the node has to be empty; null: none.</summary>
     [Id(70)] public NodeRepair? Repair { get; init; }
 }
@@ -266,6 +269,15 @@ public sealed record NodeView(
     [Id(90)] public ImmutableArray<TenantId> Teams { get; init; } = [];
 
     [Id(91)] public TeamIsolation TeamIsolation { get; init; }
+
+    /// <summary>What its Kubernetes cluster does with it; null: it is in none.</summary>
+    [Id(110)] internal ClusterLoad? Cluster { get; init; }
+
+    /// <summary>What its bridge reports of it, while its agent is not heard.</summary>
+    [Id(111)] internal ClusterNode? Reported { get; init; }
+
+    /// <summary>It is known from its bridge alone.</summary>
+    [Id(112)] internal bool HasNoAgent { get; init; }
 }
 
 /// <summary>A device in a region's picture.</summary>
@@ -317,6 +329,12 @@ public sealed record RegionView(
 
     /// <summary>Its live jobs that have no copy in another region; null: it does not count them.</summary>
     [Id(40)] internal int? PlainJobs { get; init; }
+
+    /// <summary>The Kubernetes clusters that have joined it; unset: none.</summary>
+    [Id(110)] internal ImmutableArray<ClusterView> Clusters { get; init; }
+
+    /// <summary>Nodes of these that have no agent, where <see cref="Activity"/> was asked for.</summary>
+    [Id(111)] internal ImmutableArray<NodeView> WithoutAgent { get; init; }
 }
 
 /// <summary>A queue of a region.</summary>

@@ -24,6 +24,9 @@ public sealed record Taint([property: Id(0)] string Key, [property: Id(1)] strin
     /// <summary>Taints a node may have.</summary>
     public const int Limit = 32;
 
+    /// <summary>Clusters keep their GPU and TPU nodes free by these, so a task with devices tolerates them.</summary>
+    internal bool IsOfDevices => Key is "nvidia.com/gpu" or "google.com/tpu";
+
     public int CompareTo(Taint? other)
     {
         if (other is null) return 1;

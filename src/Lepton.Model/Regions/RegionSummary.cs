@@ -92,6 +92,9 @@ public sealed record DevicePool(
 {
     /// <summary>Of the total, those that get no new work now because they are not healthy, or not yet known to be.</summary>
     [Id(16)] public int Unhealthy { get; init; }
+
+    /// <summary>No task gets a fraction of any of them.</summary>
+    [Id(17)] internal bool IsWholeOnly { get; init; }
 }
 
 /// <summary>Taints with <see cref="TaintEffect.NoSchedule"/> that some node of a region has together, sorted.</summary>

@@ -75,6 +75,7 @@ public static class DeviceMatch
         {
             if (Find(spec, grant.Uuid) is not { } device || OfDevice(ask, device) != DeviceMisfit.None) return false;
             if (grant.ShareMilli != ask.ShareMilli || grant.MemoryBytes != ask.MemoryOn(device)) return false;
+            if (ask.IsShare && device.IsWholeOnly) return false;
             first ??= device;
             if (device.Model != first.Model || device.Emulated != first.Emulated) return false;
             if (ask.OneIsland && grants.Length > 1 && (device.Island is null || device.Island != first.Island)) return false;

@@ -18,11 +18,15 @@ internal static class DeviceWording
         DeviceMiss.ComputeCapability => $"the nearest, {t.Node.Id}, has compute capability {Capability(t)}",
         DeviceMiss.Driver => $"the nearest, {t.Node.Id}, runs driver {t.Node.Spec?.DriverVersion ?? "none"}",
         DeviceMiss.Isolation => $"the nearest, {t.Node.Id}, enforces {IsolationText.Of(t.Node.Spec?.Isolation ?? IsolationAbilities.None)}",
+        DeviceMiss.WholeDevices =>
+            $"the nearest, {t.Node.Id}, shares its devices with other pods and gives whole ones only",
         DeviceMiss.DeviceCount => $"the nearest, {t.Node.Id}, has {t.Total} in all",
         DeviceMiss.Interconnect => $"the nearest, {t.Node.Id}, has {t.Total}, at most {t.Island} on one island",
         DeviceMiss.DeviceHealth => $"the nearest, {t.Node.Id}, has {t.Total}, {t.Healthy} of them healthy{Trouble(t.Node)}",
-        DeviceMiss.FreeDevices when t.Ask.IsShare => string.Create(CultureInfo.InvariantCulture, $"the nearest, {t.Node.Id}, has {t.MostFreeMilli / 1000.0:0.###} free on one device"),
-        DeviceMiss.FreeDevices => $"the nearest, {t.Node.Id}, has {t.Free} free of {t.Total}{(t.Healthy < t.Total ? $" ({t.Total - t.Healthy} not healthy)" : "")}",
+        DeviceMiss.FreeDevices when t.Ask.IsShare => string.Create(CultureInfo.InvariantCulture, $"the nearest, {t.Node.Id}, has {t.MostFreeMilli / 1000.0:0.###} free on one device")
+            + ClusterWording.Devices(t.Node),
+        DeviceMiss.FreeDevices => $"the nearest, {t.Node.Id}, has {t.Free} free of {t.Total}{(t.Healthy < t.Total ? $" ({t.Total - t.Healthy} not healthy)" : "")}"
+            + ClusterWording.Devices(t.Node),
         DeviceMiss.FreeIsland => $"the nearest, {t.Node.Id}, has {t.Free} free, at most {t.FreeIsland} on one island",
         _ => $"{t.Node.Id} has {t.Free} free",
     };
@@ -36,6 +40,7 @@ internal static class DeviceWording
         DeviceMiss.ComputeCapability => $"ask for compute capability {Capability(t)} or lower",
         DeviceMiss.Driver => $"ask for driver {t.Node.Spec?.DriverVersion ?? "none"} or older, or update the node",
         DeviceMiss.Isolation => "ask for less isolation, or use a node that enforces it",
+        DeviceMiss.WholeDevices => "ask for a whole device, or give Lepton all GPUs of a node (--gpus whole)",
         DeviceMiss.DeviceCount => $"ask for at most {t.Total}, or split the task",
         DeviceMiss.Interconnect => t.Island > 0 ? $"ask for at most {t.Island} on one island, or for any interconnect" : "ask for any interconnect",
         DeviceMiss.DeviceHealth => t.Healthy > 0 ? $"wait for the devices, or ask for at most {t.Healthy}" : "wait for the devices, or ask for another model",

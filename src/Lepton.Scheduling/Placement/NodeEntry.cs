@@ -46,6 +46,19 @@ internal sealed class NodeEntry(NodeId id)
 
     public Capacity Free => Total - Taken;
 
+    /// <summary>What its Kubernetes cluster does with it. What other pods have counts as taken.</summary>
+    public ClusterLoad? Cluster
+    {
+        get;
+        set
+        {
+            if (value == field) return;
+            Taken += (value?.Taken ?? Capacity.Zero) - (field?.Taken ?? Capacity.Zero);
+            Devices.LeaveToOthers(value?.TakenDevices ?? 0);
+            field = value;
+        }
+    }
+
     public DateTimeOffset LastBeat { get; set; }
 
     /// <summary>A repair for which it has to be empty; null: none.</summary>

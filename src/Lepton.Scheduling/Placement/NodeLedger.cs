@@ -160,6 +160,7 @@ internal sealed class NodeLedger
 
         entry ??= Entry(change.Node);
         var before = (entry.Epoch, entry.Version, entry.Phase, entry.Free, entry.RestsUntil, entry.Repair);
+        var cluster = entry.Cluster;
         if (change.Full)
         {
             var holds = change.Added.Select(h => h.Attempt).ToHashSet();
@@ -188,12 +189,15 @@ internal sealed class NodeLedger
         entry.Devices.Apply(change.Quiet, change.Mute);
         if (change.LastBeat > entry.LastBeat) entry.LastBeat = change.LastBeat;
         entry.Repair = change.Repair;
+        entry.Cluster = change.Cluster;
         entry.RestsUntil = default;
         // A sign of life that says nothing new must not make the region plan again: what fitted nowhere still fits nowhere.
         var opens = before.Epoch != entry.Epoch || before.Version is null || before.Phase != entry.Phase || before.RestsUntil != default
             || change.Full || change.Spec is not null || !change.Devices.IsDefaultOrEmpty || !change.Freed.IsDefaultOrEmpty
+            || entry.Cluster?.TakenDevices < cluster?.TakenDevices || (entry.Cluster is null && cluster is not null)
             || entry.Free.MilliCpu > before.Free.MilliCpu || entry.Free.MemoryBytes > before.Free.MemoryBytes;
-        if (opens || !change.Added.IsDefaultOrEmpty || before.Repair != entry.Repair) Changed(entry, opens);
+        var differs = before.Repair != entry.Repair || cluster != entry.Cluster;
+        if (opens || !change.Added.IsDefaultOrEmpty || differs) Changed(entry, opens);
         return Ack.Done;
     }
 

@@ -30,6 +30,7 @@ public sealed class DescriptionTests(SignedInFleet fleet) : IClassFixture<Signed
         "ApplyPlan", "GetPlan", "GetPlanInputs", "GetRepair", "Invite", "MoveTask", "MoveTaskById", "Rebalance",
         "RejectPlan", "RemoveNode", "RemoveRegion", "RepairNode", "RollBackPlan", "SignOut",
         "ReadCheckpointFile", "ReadCheckpointFileById", "ExecInTask", "ForwardTaskPort", "TakeOverRegion",
+        "RemoveCluster",
     ];
 
     private string Admin => fleet.OwnerKey(SignedInFleet.East);

@@ -12,4 +12,10 @@ internal sealed record DeclaredDevice(
     string Model,
     long MemoryBytes,
     string? Path,
-    ImmutableSortedDictionary<string, string> Variables);
+    ImmutableSortedDictionary<string, string> Variables)
+{
+    /// <summary>A device plugin of Kubernetes hands it out, so no task gets a fraction of it.</summary>
+    public bool IsWholeOnly { get; init; }
+
+    public ComputeCapability? Capability { get; init; }
+}

@@ -14,7 +14,13 @@ internal static class DeviceList
     }
 
     public static Device Of(DeclaredDevice declared, int index) =>
-        new(declared.Id, declared.Kind, declared.Model, declared.MemoryBytes, Emulated: false) { FullName = declared.Model, Index = index };
+        new(declared.Id, declared.Kind, declared.Model, declared.MemoryBytes, Emulated: false)
+        {
+            FullName = declared.Model,
+            Index = index,
+            ComputeCapability = declared.Capability,
+            IsWholeOnly = declared.IsWholeOnly,
+        };
 
     /// <summary>What an enumeration no longer lists because the driver cannot reach it stays declared: its node holds what is known of it.</summary>
     public static ImmutableArray<Device> WithUnreachable(ImmutableArray<Device> known, ImmutableArray<Device> found, bool someUnreadable)

@@ -59,6 +59,7 @@ internal sealed class DeviceChooser(DeviceMix mix)
 
     private static bool Fits(DeviceAsk ask, NodeEntry node, DeviceGroup group) =>
         DeviceMatch.OfLooks(ask, group.Looks.Kind, group.Looks.Model, group.MigProfile, group.Looks.MemoryBytes, group.Looks.ComputeCapability) == DeviceMisfit.None
+        && group.Divides(ask)
         && DeviceMatch.OfNode(ask, node.Spec?.DriverVersion, node.Spec?.Isolation ?? IsolationAbilities.None) == DeviceMisfit.None;
 
     private double Share(NodeEntry node, DeviceGroup group, DeviceAsk ask, long milliCpu, Span<int> chosen, out int taken)

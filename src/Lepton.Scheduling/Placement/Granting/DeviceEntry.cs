@@ -19,6 +19,9 @@ internal sealed class DeviceEntry(string uuid)
     /// <summary>It cannot say whether it computes.</summary>
     public bool IsMute { get; set; }
 
+    /// <summary>It stands for one of the devices that other pods of a cluster have.</summary>
+    public bool IsOfOthers { get; set; }
+
     public int TakenMilli { get; private set; }
 
     public long TakenMemory { get; private set; }
@@ -45,7 +48,9 @@ internal sealed class DeviceEntry(string uuid)
     }
 
     /// <summary>Thousandths that a task could be given now.</summary>
-    public int FreeMilli => !IsHealthy || Device is not { MigMode: false } || IsOverlapped ? 0 : Math.Max(0, DeviceAsk.Whole - TakenMilli);
+    public int FreeMilli => !IsHealthy || IsOfOthers || Device is not { MigMode: false } || IsOverlapped
+        ? 0
+        : Math.Max(0, DeviceAsk.Whole - TakenMilli);
 
     public long FreeMemory => Device is null ? 0 : Math.Max(0, Device.MemoryBytes - TakenMemory);
 
@@ -56,7 +61,7 @@ internal sealed class DeviceEntry(string uuid)
         Device!,
         State
             ?? new DeviceState(uuid, DevicePhase.Suspect, Epoch.None, default, "Its node has not reported its health."),
-        TakenMilli, TakenMemory);
+        IsOfOthers ? DeviceAsk.Whole : TakenMilli, TakenMemory);
 
     public void Take(DeviceGrant grant) => (TakenMilli, TakenMemory, Holders) = (TakenMilli + grant.ShareMilli, TakenMemory + grant.MemoryBytes, Holders + 1);
 

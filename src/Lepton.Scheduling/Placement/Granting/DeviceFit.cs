@@ -52,6 +52,7 @@ internal static class DeviceFit
 
     private static bool Looks(DeviceAsk ask, DevicePool pool) =>
         DeviceMatch.OfLooks(ask, pool.Kind, pool.Model, pool.MigProfile, pool.MemoryBytes, pool.ComputeCapability) == DeviceMisfit.None
+        && !(ask.IsShare && pool.IsWholeOnly)
         && DeviceMatch.OfNode(ask, pool.Driver, pool.Isolation) == DeviceMisfit.None;
 
     private static DeviceMiss Judge(DeviceAsk ask, NodeEntry node, DeviceGroup group)
@@ -59,6 +60,7 @@ internal static class DeviceFit
         var looks = DeviceMatch.OfLooks(ask, group.Looks.Kind, group.Looks.Model, group.MigProfile, group.Looks.MemoryBytes, group.Looks.ComputeCapability);
         if (looks == DeviceMisfit.None) looks = DeviceMatch.OfNode(ask, node.Spec?.DriverVersion, node.Spec?.Isolation ?? IsolationAbilities.None);
         if (looks != DeviceMisfit.None) return (DeviceMiss)(looks - 1);
+        if (!group.Divides(ask)) return DeviceMiss.WholeDevices;
         if (group.Devices.Length < ask.Count) return DeviceMiss.DeviceCount;
         var island = ask.OneIsland && ask.Count > 1;
         if (island && MostOnOneIsland(group, freeOnly: false) < ask.Count) return DeviceMiss.Interconnect;
@@ -94,6 +96,7 @@ internal static class DeviceFit
 
     private static bool Looks(DeviceAsk ask, NodeEntry node, DeviceGroup group) =>
         DeviceMatch.OfLooks(ask, group.Looks.Kind, group.Looks.Model, group.MigProfile, group.Looks.MemoryBytes, group.Looks.ComputeCapability) == DeviceMisfit.None
+        && group.Divides(ask)
         && DeviceMatch.OfNode(ask, node.Spec?.DriverVersion, node.Spec?.Isolation ?? IsolationAbilities.None) == DeviceMisfit.None;
 
     private static int Shares(DeviceAsk ask, DeviceGroup group)

@@ -13,6 +13,9 @@ internal sealed class DeviceGroup(Device first, DeviceEntry[] devices)
     /// <summary>Null: whole devices; else instances of this profile.</summary>
     public string? MigProfile => first.IsInstance ? first.MigProfile ?? "" : null;
 
+    /// <summary>False for a fraction of devices that are given whole only.</summary>
+    public bool Divides(DeviceAsk ask) => !(ask.IsShare && first.IsWholeOnly);
+
     /// <summary>A grant may mix only devices for which this is equal.</summary>
     public static (DeviceKind, string, string?, long, ComputeCapability?, bool) KeyOf(Device d) =>
         (d.Kind, d.Model, d.IsInstance ? d.MigProfile ?? "" : null, d.MemoryBytes, d.ComputeCapability, d.Emulated);

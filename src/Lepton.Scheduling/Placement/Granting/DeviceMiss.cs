@@ -11,6 +11,9 @@ internal enum DeviceMiss
     Driver,
     Isolation,
 
+    /// <summary>A fraction is asked, and the node gives whole devices only.</summary>
+    WholeDevices,
+
     /// <summary>Not so many on the node, free or not.</summary>
     DeviceCount,
 

@@ -45,6 +45,7 @@ internal static class DevicePools
         pool = pool with
         {
             Unhealthy = pool.Unhealthy + unhealthy,
+            IsWholeOnly = group.Looks.IsWholeOnly && (pool.Total == 0 || pool.IsWholeOnly),
             Total = pool.Total + group.Devices.Length,
             MostOnNode = Math.Max(pool.MostOnNode, group.Devices.Length),
             LargestIsland = Math.Max(pool.LargestIsland, DeviceFit.MostOnOneIsland(group, freeOnly: false)),
@@ -57,7 +58,7 @@ internal static class DevicePools
         {
             if (device.IsFreeWhole) whole++;
             milli += device.FreeMilli;
-            share = Math.Max(share, device.FreeMilli);
+            if (!group.Looks.IsWholeOnly) share = Math.Max(share, device.FreeMilli);
         }
 
         return pool with

@@ -8,6 +8,7 @@ internal sealed class NodeDevices
 {
     private readonly Dictionary<string, DeviceEntry> _byUuid = new(StringComparer.Ordinal);
     private DeviceEntry[] _told = [];
+    private int _ofOthers;
 
     /// <summary>Those that tasks can be given, by what they look like: a GPU in MIG mode is in none, its instances are.</summary>
     public DeviceGroup[] Groups { get; private set; } = [];
@@ -34,6 +35,14 @@ internal sealed class NodeDevices
         [
             .. _told.Where(e => !e.Device!.MigMode).GroupBy(e => DeviceGroup.KeyOf(e.Device!)).Select(g => new DeviceGroup(g.First().Device!, [.. g])),
         ];
+        if (_ofOthers > 0) MarkOthers();
+    }
+
+    /// <summary>Counts so many devices as taken by other pods of a cluster.</summary>
+    public void LeaveToOthers(int count)
+    {
+        _ofOthers = count;
+        MarkOthers();
     }
 
     public void Apply(ImmutableArray<DeviceState> states)
@@ -62,11 +71,13 @@ internal sealed class NodeDevices
     public void Take(ImmutableArray<DeviceGrant> grants)
     {
         foreach (var grant in grants.OrEmpty()) Entry(grant.Uuid, null).Take(grant);
+        if (_ofOthers > 0) MarkOthers();
     }
 
     public void GiveBack(ImmutableArray<DeviceGrant> grants)
     {
         foreach (var grant in grants.OrEmpty()) Entry(grant.Uuid, null).GiveBack(grant);
+        if (_ofOthers > 0) MarkOthers();
     }
 
     /// <summary>Nobody has taken what these grants name.</summary>
@@ -79,6 +90,24 @@ internal sealed class NodeDevices
         }
 
         return true;
+    }
+
+    /// <summary>Any devices that no attempt holds will do. Marks move only when they must, so plans stay valid.</summary>
+    private void MarkOthers()
+    {
+        var left = _ofOthers;
+        foreach (var entry in _told)
+        {
+            entry.IsOfOthers &= entry.Holders == 0 && left > 0;
+            if (entry.IsOfOthers) left--;
+        }
+
+        for (var i = _told.Length - 1; i >= 0 && left > 0; i--)
+        {
+            if (_told[i] is not { IsOfOthers: false, Holders: 0 } free) continue;
+            free.IsOfOthers = true;
+            left--;
+        }
     }
 
     private DeviceEntry Entry(string uuid, Device? device)

@@ -9,6 +9,8 @@ internal sealed class NodeRules
 {
     public static readonly NodeRules None = new([], [], []);
 
+    private static readonly NodeRules s_noneWithDevices = new([], [], []) { AsksForDevices = true };
+
     private NodeRules(ImmutableArray<LabelWish> labels, ImmutableArray<NodeRequirement> constraints, ImmutableArray<Toleration> tolerations, IsolationAbilities isolation = IsolationAbilities.None)
     {
         (Labels, Constraints, Tolerations, Isolation) = (labels, constraints, tolerations, isolation);
@@ -30,6 +32,8 @@ internal sealed class NodeRules
     /// <summary>It asks nothing of labels, attributes and isolation. Taints and needs still count.</summary>
     public bool IsEmpty { get; }
 
+    private bool AsksForDevices { get; init; }
+
     public static NodeRules Of(TaskTemplate template)
     {
         var labels = template.NodeSelector is { Count: > 0 } selector ? selector.Select(l => new LabelWish(l.Key, l.Value)).ToImmutableArray() : [];
@@ -39,7 +43,9 @@ internal sealed class NodeRules
         var needs = AbilityNeeds.Of(template);
         var asksNothing = labels.IsEmpty && constraints.IsEmpty && tolerations.IsEmpty && needs.IsEmpty
             && isolation == IsolationAbilities.None;
-        return asksNothing ? None : new NodeRules(labels, constraints, tolerations, isolation) { Needs = needs };
+        var devices = template.Demand.NeedsDevices;
+        if (asksNothing) return devices ? s_noneWithDevices : None;
+        return new NodeRules(labels, constraints, tolerations, isolation) { Needs = needs, AsksForDevices = devices };
     }
 
     public bool HoldOn(NodeEntry node) => HoldButForNeeds(node) && Needs.AreMetBy(node);
@@ -163,6 +169,7 @@ internal sealed class NodeRules
 
     private bool Tolerates(Taint taint)
     {
+        if (AsksForDevices && taint.IsOfDevices) return true;
         foreach (var toleration in Tolerations)
         {
             if (toleration.Tolerates(taint)) return true;

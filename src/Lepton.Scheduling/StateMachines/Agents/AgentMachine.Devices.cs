@@ -27,6 +27,11 @@ public sealed partial class AgentMachine
     public void Respecify(NodeSpec changed, AgentEffects fx)
     {
         changed = changed with { Environments = _spec.Environments };
+        if (_cluster is not null)
+        {
+            changed = changed with { Capacity = _spec.Capacity, Labels = _spec.Labels, Taints = _spec.Taints };
+        }
+
         if (_spec.Equals(changed)) return;
         _spec = changed;
         Hurry(fx);

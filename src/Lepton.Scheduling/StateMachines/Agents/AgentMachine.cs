@@ -34,6 +34,7 @@ public sealed partial class AgentMachine(NodeId node, long incarnation, NodeSpec
     private bool _saidFarewell;
     private bool _leaveIsOver;
     private bool _startsNothing;
+    private ClusterLoad? _cluster;
 
     /// <summary>True once a newer agent process of this machine was seen by the node: everything is killed, no beat is sent any more.</summary>
     public bool IsReplaced { get; private set; }
@@ -104,7 +105,8 @@ public sealed partial class AgentMachine(NodeId node, long incarnation, NodeSpec
             Signals = _signals.Waiting,
             Loads = _loads,
             Remembered = NewestEpoch(),
-            StartsNothing = _startsNothing,
+            StartsNothing = _startsNothing || _cluster?.Closed is not null,
+            Cluster = _cluster,
             BootedAt = settings.BootedAt,
             Repaired = _repaired,
             LeaseLeft = (_deadline ?? _inheritedDeadline) is { } until && until > now.At
@@ -151,6 +153,20 @@ public sealed partial class AgentMachine(NodeId node, long incarnation, NodeSpec
     {
         if (_startsNothing == isSo) return;
         _startsNothing = isSo;
+        Hurry(fx);
+    }
+
+    /// <summary>Takes in what a Kubernetes cluster says of the machine: the node hears of a change at once.</summary>
+    internal void FollowCluster(
+        Capacity capacity,
+        ImmutableSortedDictionary<string, string> labels,
+        ImmutableArray<Taint> taints,
+        ClusterLoad load,
+        AgentEffects fx)
+    {
+        var changed = _spec with { Capacity = capacity, Labels = labels, Taints = taints };
+        if (load == _cluster && _spec.Equals(changed)) return;
+        (_spec, _cluster) = (changed, load);
         Hurry(fx);
     }
 

@@ -56,6 +56,7 @@ public sealed partial class NodeMachine
         (_lastBeat, _sequence, _beats, _loads) = (now.At, beat.Sequence, _beats + 1, beat.Loads.OrEmpty());
         _silence.Hear(now);
         _news.SetSilent(false);
+        _news.SetCluster(beat.Cluster);
         if (_lettingGo.Count > 0) _lettingGo.IntersectWith(beat.Attempts.Select(held => held.Attempt));
         TakeDevices(beat, respecified, now, effects);
         WatchKernels(now);

@@ -57,6 +57,7 @@ public sealed partial class NodeMachine
         NodeHold.Draining => NodePhase.Draining,
         _ when _row.Repair is { Step: RepairStep.Draining } || _row.RepairRun is { Outcome: null } => NodePhase.Draining,
         NodeHold.Cordoned => NodePhase.Cordoned,
+        _ when _news.Cluster is { Closed: not null } => NodePhase.Cordoned,
         _ => _startsNothing ? NodePhase.Suspect : NodePhase.Ready,
     };
 

@@ -120,6 +120,11 @@ public sealed partial class NodeMachine
 
         if (row.Phase != NodePhase.Ready || row.Spec is null)
         {
+            if (_news.Cluster?.Closed is { } why)
+            {
+                return new Refused(RefusalCode.NotReady, $"Node {node} is {row.Phase}: {why}.");
+            }
+
             if (_startsNothing) return new Refused(RefusalCode.NotReady, $"Node {node} is {row.Phase}: its agent can start nothing, because its keeper of tasks does not answer.");
             var silence = (now.At - _lastBeat).TotalSeconds;
             return new Refused(RefusalCode.NotReady, string.Create(
@@ -143,11 +148,21 @@ public sealed partial class NodeMachine
         }
 
         if (TeamRule.WhyNot(row.Spec, offer.Run.Tenant, _grants.Values, node) is { } closed) return closed;
-        var free = row.Spec.Capacity - _taken;
-        if (free.Fits(demand.Capacity)) return _devices.WhyNot(offer, row.Spec, node);
+        var free = row.Spec.Capacity - _taken - (_news.Cluster?.Taken ?? Capacity.Zero);
+        if (free.Fits(demand.Capacity)) return _devices.WhyNot(offer, row.Spec, node) ?? TakenByOthers(offer, row.Spec);
         return row.Spec.Capacity.Fits(demand.Capacity)
             ? new Refused(RefusalCode.DoesNotFit, $"Task {offer.Attempt.Task} asks {demand.Capacity}; node {node} has {free} free of {row.Spec.Capacity}.")
             : new Refused(RefusalCode.NeverFits, $"Task {offer.Attempt.Task} asks {demand.Capacity}; node {node} has {row.Spec.Capacity} in all.");
+    }
+
+    /// <summary>A cluster says only how many devices its other pods have, so that many must stay without a grant.</summary>
+    private Refused? TakenByOthers(Offer offer, NodeSpec spec)
+    {
+        if (offer.Devices.IsDefaultOrEmpty || _news.Cluster is not { TakenDevices: > 0 and var others }) return null;
+        var granted = _grants.Values.SelectMany(live => live.Grant.Devices.OrEmpty()).Concat(offer.Devices);
+        var all = spec.Devices.OrEmpty().Length;
+        return granted.DistinctBy(grant => grant.Uuid).Count() <= all - others ? null : new Refused(
+            RefusalCode.DoesNotFit, $"The cluster of {node} has taken {Math.Min(others, all)} of its {all} devices.");
     }
 
     /// <summary>Why the present agent would run only a part of the task, or null if it can run all of it.</summary>

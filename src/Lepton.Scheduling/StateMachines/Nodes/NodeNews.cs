@@ -25,6 +25,11 @@ internal sealed class NodeNews
 
     public void SetSilent(bool isSilent) => (_any, IsSilent) = (_any || isSilent != IsSilent, isSilent);
 
+    /// <summary>What the agent last said of the node's Kubernetes cluster.</summary>
+    public ClusterLoad? Cluster { get; private set; }
+
+    public void SetCluster(ClusterLoad? load) => (_any, Cluster) = (_any || load != Cluster, load);
+
     /// <summary>The phase changed, or it is time for a sign of life.</summary>
     public void Touch() => _any = true;
 
@@ -88,6 +93,7 @@ internal sealed class NodeNews
             IsRemoved = row.Hold == NodeHold.Removed,
             Repair = row.Repair,
             IsSilent = IsSilent,
+            Cluster = Cluster,
         };
         (_onItsWay, _any, _full, _spec, _devices, _kernels) = (true, false, false, false, false, false);
         _added.Clear();

@@ -26,6 +26,7 @@ const holds = {
 /** One machine: its devices and who holds them, and what can be done with it. */
 export function NodePanel({ node }: { node: Node }) {
   const isHeld = node.state === "Cordoned" || node.state === "Draining";
+  const actions = node.state === "NoAgent" ? [] : isHeld ? (["resume"] as const) : (["cordon", "drain"] as const);
   const isSilent = ["Unreachable", "Lost", "Suspect"].includes(node.state);
   return (
     <>
@@ -34,7 +35,7 @@ export function NodePanel({ node }: { node: Node }) {
         extra={
           <span className="answers">
             <StateChip state={node.state} />
-            {(isHeld ? (["resume"] as const) : (["cordon", "drain"] as const)).map((word) => (
+            {actions.map((word) => (
               <Confirm
                 key={word}
                 word={word[0]!.toUpperCase() + word.slice(1)}
@@ -55,12 +56,13 @@ export function NodePanel({ node }: { node: Node }) {
             <LastHeard at={node.lastHeardAt ?? node.lastBeat} />. This is its last reported state.
           </div>
         )}
+        {node.cluster?.reason && <div className="notice wait">This node starts nothing: {node.cluster.reason}.</div>}
         <RepairNotice of={node} />
         {node.devicesFault && <div className="notice bad">{node.devicesFault}</div>}
         {node.devices.length > 0 ? (
           <Devices node={node} />
         ) : (
-          <p className="muted">This node has no GPUs or other accelerators.</p>
+          <p className="muted">This node has {node.cluster?.devices ?? "no GPUs or other accelerators"}.</p>
         )}
       </Panel>
       <div className="two">
@@ -84,6 +86,10 @@ export function NodePanel({ node }: { node: Node }) {
                   text={`${bytes(node.allocated.memoryBytes)} of ${bytes(node.total.memoryBytes)}`}
                 />
               ),
+              "Other pods":
+                node.cluster &&
+                `${cores(node.cluster.taken)} cores, ${bytes(node.cluster.taken.memoryBytes)}, ` +
+                  many(node.cluster.takenDevices, "device"),
               Driver:
                 node.driverVersion && `${node.driverVersion}${node.cudaVersion ? `, CUDA ${node.cudaVersion}` : ""}`,
               Isolation: node.isolation.join(", "),

@@ -8,7 +8,7 @@ const looks: Record<string, Look> = {
   Succeeded: "good", Ready: "good", Healthy: "good",
   Running: "busy", Active: "busy", Leased: "busy", Starting: "busy", Migrating: "busy", Joining: "busy", Recovering: "busy",
   Pending: "wait", Stopping: "wait", Cancelling: "wait", Suspended: "wait", Preempted: "wait", Suspect: "wait",
-  Cordoned: "wait", Draining: "wait", NoNodes: "wait",
+  Cordoned: "wait", Draining: "wait", NoNodes: "wait", NoAgent: "off",
   Failed: "bad", TimedOut: "bad", Rejected: "bad", Unreachable: "bad", Lost: "bad", StoreFailing: "bad",
   Computing: "busy", Held: "busy", Idle: "wait", Free: "off", Broken: "bad",
   Info: "off", Warning: "wait", Error: "bad", Dead: "off", ShuttingDown: "wait",

@@ -65,6 +65,7 @@ internal sealed class SummaryWriter(RegionBooks books, RunningWork work)
             DevicesFault = node.Spec?.DevicesFault,
             Labels = node.Spec?.Labels ?? ImmutableSortedDictionary<string, string>.Empty,
             Repair = node.Repair,
+            Cluster = node.Cluster,
             Abilities = Abilities.Of(node.Spec),
             Teams = node.Spec?.Teams.OrEmpty() ?? [],
             TeamIsolation = node.Spec?.TeamIsolation ?? TeamIsolation.None,

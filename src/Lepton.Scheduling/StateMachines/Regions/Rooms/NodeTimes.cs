@@ -58,6 +58,7 @@ internal sealed class NodeTimes(
         {
             foreach (var attempt in entry.HeldAttempts) TakeDevices(attempt.Task);
             foreach (var task in entry.Offered) TakeDevices(task);
+            if (entry.Cluster is { TakenDevices: > 0 }) TakeDevicesOfOthers(entry, spec);
         }
 
         (_free[ResourceKinds.Cpu], _free[ResourceKinds.Memory]) = (entry.Free.MilliCpu, entry.Free.MemoryBytes);
@@ -72,6 +73,15 @@ internal sealed class NodeTimes(
         Amounts.AddAll(spec, desk.Kinds, all);
         known = (spec, [.. all]);
         return known.All;
+    }
+
+    /// <summary>Nobody knows when other pods of a cluster end, so their devices are never counted on.</summary>
+    private void TakeDevicesOfOthers(NodeEntry entry, NodeSpec spec)
+    {
+        var devices = entry.Devices.Told.ToArray().Where(device => device.IsOfOthers).Select(device => device.Device!);
+        var amounts = new List<long>();
+        Amounts.AddAll(spec with { Devices = [.. devices] }, desk.Kinds, amounts);
+        for (var kind = ResourceKinds.Memory + 1; kind < amounts.Count; kind++) _free[kind] -= amounts[kind];
     }
 
     private void TakeDevices(TaskId task)

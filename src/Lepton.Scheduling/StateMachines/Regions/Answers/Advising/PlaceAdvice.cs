@@ -67,6 +67,7 @@ internal sealed class PlaceAdvice(RegionBooks books, ChangeTrial trial)
         var taints = books.Ledger.Nodes
             .SelectMany(n => n.Spec?.Taints.OrEmpty() ?? [])
             .Where(t => t.Effect == TaintEffect.NoSchedule && !template.Tolerations.OrEmpty().Any(o => o.Tolerates(t)))
+            .Where(t => !(t.IsOfDevices && template.Demand.NeedsDevices))
             .Distinct()
             .Order();
         foreach (var taint in taints)

@@ -1,4 +1,4 @@
-namespace Lepton.Agent.Devices.Sources;
+namespace Lepton.Model;
 
 /// <summary>From a driver's full name to the short one that jobs ask for: <c>NVIDIA H100 80GB HBM3</c> is an <c>H100</c>.</summary>
 /// <remarks>A name may only grow at its end: what it began with before goes on meaning it (<c>ModelName</c>).</remarks>
