@@ -52,6 +52,7 @@ internal sealed class Reflector<T, TKept>(
             }
             catch (Exception failure) when (ApiFailure.Is(failure))
             {
+                if (cancel.IsCancellationRequested) return;
                 if (Trouble is null) pause = s_firstPause;
 
                 // That a version has expired is usual, and the next list mends it.
