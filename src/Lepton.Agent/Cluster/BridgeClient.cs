@@ -1,5 +1,6 @@
 using System.Net;
 using System.Net.Http.Headers;
+using System.Security.Authentication;
 using System.Security.Cryptography.X509Certificates;
 using System.Text.Json;
 using k8s;
@@ -46,7 +47,9 @@ internal sealed class BridgeClient(IKubernetes api, PodOptions pods, ClusterOpti
         SslOptions =
         {
             RemoteCertificateValidationCallback = (_, shown, _, _) =>
-                shown is X509Certificate2 certificate && Fingerprints.Of(certificate) == bridge.Fingerprint,
+                shown is X509Certificate2 certificate && Fingerprints.Of(certificate) == bridge.Fingerprint
+                    ? true
+                    : throw new AuthenticationException("it does not have the key that the ConfigMap names"),
         },
     })
     { BaseAddress = bridge.Address, Timeout = Timeout.InfiniteTimeSpan };
@@ -79,9 +82,9 @@ internal sealed class BridgeClient(IKubernetes api, PodOptions pods, ClusterOpti
         catch (Exception failure) when (failure is HttpRequestException or OperationCanceledException or JsonException)
         {
             cancel.ThrowIfCancellationRequested();
-            var why = failure is HttpRequestException { HttpRequestError: HttpRequestError.SecureConnectionError }
-                ? "it does not have the key that the ConfigMap names"
-                : failure is OperationCanceledException ? "it is silent" : failure.Message.TrimEnd('.');
+            var why = failure is OperationCanceledException
+                ? "it is silent"
+                : failure.GetBaseException().Message.TrimEnd('.');
             throw new IOException($"The bridge at {bridge.Address} gives no answer: {why}.", failure);
         }
         catch (Exception failure) when (failure is UnauthorizedAccessException or FormatException)

@@ -98,12 +98,20 @@ internal sealed class Reflector<T, TKept>(
 
         // Without onError the library swallows an error of the server, and ends as if all were well.
         Exception? error = null;
-        await foreach (var (type, item) in watch(version, (int)WatchFor.TotalSeconds, e => error ??= e, limit.Token))
+        try
         {
-            if (error is not null) break;
-            version = item.Metadata.ResourceVersion;
-            if (type == WatchEventType.Bookmark) continue;
-            Changed(KeyOf(item), type == WatchEventType.Deleted ? null : reduce(item));
+            var changes = watch(version, (int)WatchFor.TotalSeconds, failure => error ??= failure, limit.Token);
+            await foreach (var (type, item) in changes)
+            {
+                if (error is not null) break;
+                version = item.Metadata.ResourceVersion;
+                if (type == WatchEventType.Bookmark) continue;
+                Changed(KeyOf(item), type == WatchEventType.Deleted ? null : reduce(item));
+            }
+        }
+        catch (HttpRequestException quiet) when (quiet.InnerException is EndOfStreamException)
+        {
+            // The library takes a watch that ends without any event for a broken one.
         }
 
         if (error is not null) throw ApiFailure.Is(error) ? error : new IOException(error.Message, error);

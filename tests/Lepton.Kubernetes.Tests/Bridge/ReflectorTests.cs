@@ -57,6 +57,25 @@ public sealed class ReflectorTests
     }
 
     [Fact]
+    public async Task A_watch_without_any_event_is_no_failure()
+    {
+        var api = (await TestLab.OrSkip()).Client;
+        var watches = 0;
+
+        await RunUntil(Of(ClusterWatch.ListNodes(api), OfNothing), () => watches >= 2);
+
+        Assert.Single(_lists);
+
+        IAsyncEnumerable<(WatchEventType, V1Node)> OfNothing(
+            string version, int seconds, Action<Exception> onError, CancellationToken cancel)
+        {
+            watches++;
+            return api.CoreV1.WatchListNodeAsync(
+                labelSelector: "no=node", timeoutSeconds: 1, onError: onError, cancellationToken: cancel);
+        }
+    }
+
+    [Fact]
     public async Task A_watch_that_hangs_is_given_up_and_every_page_is_listed_anew()
     {
         var reflector = Of(
