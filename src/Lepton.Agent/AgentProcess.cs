@@ -163,7 +163,8 @@ internal static class AgentProcess
             (facts, offer) =>
             {
                 pods!.NodeTaints =
-                    [.. facts.ClusterTaints.Select(t => new V1Taint { Key = t.Key, Value = t.Value, Effect = t.Effect })];
+                    [.. facts.ClusterTaints.Select(
+                        t => new V1Taint { Key = t.Key, Value = t.Value, Effect = t.Effect })];
                 loop.FollowCluster(offer);
                 devices.DeclareOfCluster(offer.Devices, offer.DevicesFault);
             },

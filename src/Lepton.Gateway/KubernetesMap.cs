@@ -13,7 +13,9 @@ internal static class KubernetesMap
     public static string StateOf(NodeView node) => node.HasNoAgent ? NodeDetail.NoAgent : node.Phase.ToString();
 
     public static ImmutableArray<ClusterDetail>? ClustersOf(RegionView? view) =>
-        view is { Clusters.IsDefaultOrEmpty: false } ? [.. view.Clusters.Select(c => Of(c, view.Summary.Region))] : null;
+        view is { Clusters.IsDefaultOrEmpty: false }
+            ? [.. view.Clusters.Select(c => Of(c, view.Summary.Region))]
+            : null;
 
     public static NodeClusterDetail? Of(NodeView node)
     {
@@ -23,7 +25,9 @@ internal static class KubernetesMap
         return new NodeClusterDetail
         {
             Taken = WireMap.Of(load.Taken),
-            TakenDevices = node.HasNoAgent ? load.TakenDevices : Math.Min(load.TakenDevices, node.Devices.OrEmpty().Length),
+            TakenDevices = node.HasNoAgent
+                ? load.TakenDevices
+                : Math.Min(load.TakenDevices, node.Devices.OrEmpty().Length),
             Devices = node.HasNoAgent ? node.Reported?.Devices : null,
             Reason = reasons.Count == 0 ? null : string.Join("; ", reasons),
         };

@@ -43,7 +43,8 @@ public sealed class ClusterBookTests
         Assert.Equal(("lab--c", 2), (view.WithoutAgent.Single().Node.Name, view.Clusters.Single().WithoutAgent));
     }
 
-    private static NodeView Agent(string name, NodePhase phase) => new(new(s_east, name), phase, default, default, 0, default, "");
+    private static NodeView Agent(string name, NodePhase phase) =>
+        new(new(s_east, name), phase, default, default, 0, default, "");
 
     private static ClusterReport Report(long number, bool isFull, params string[] names) =>
         new(number, isFull, [.. names.Select(Node)], [], "");
@@ -51,5 +52,6 @@ public sealed class ClusterBookTests
     private static ClusterNode Node(string name) =>
         new(name, default, new(null, default, 0), ImmutableSortedDictionary<string, string>.Empty, [], null, "why");
 
-    private RegionView View(params NodeView[] nodes) => _book.AddTo(new(null!, [.. nodes], []), ["lab"], withNodes: true);
+    private RegionView View(params NodeView[] nodes) =>
+        _book.AddTo(new(null!, [.. nodes], []), ["lab"], withNodes: true);
 }

@@ -68,7 +68,8 @@ public sealed class ClusterRegistrarTests : RegionsInVirtualTime
         Assert.Throws<IdentityRefusedException>(
             () => Join(registrar, registrar.Invite(MachineRole.Bridge, "old", s_hour).Invitation));
 
-        Invitation AnyNode(string name) => registrar.Invite(MachineRole.Node, null, s_hour).Invitation with { Name = name };
+        Invitation AnyNode(string name) =>
+            registrar.Invite(MachineRole.Node, null, s_hour).Invitation with { Name = name };
     }
 
     [Fact]
@@ -79,13 +80,15 @@ public sealed class ClusterRegistrarTests : RegionsInVirtualTime
         var second = registrar.Clusters.Admit("lab", "lab--n1", "an unknown key")!;
 
         Assert.Throws<IdentityRefusedException>(() => Join(registrar, first));
-        Assert.Null(registrar.Clusters.Admit("lab", "lab--n1", Fingerprints.OfKey(Join(registrar, second).Certificate)));
+        Assert.Null(
+            registrar.Clusters.Admit("lab", "lab--n1", Fingerprints.OfKey(Join(registrar, second).Certificate)));
     }
 
     [Fact]
     public async Task A_token_lets_in_the_bridge_of_its_cluster_again_and_again_and_nobody_else()
     {
-        var options = (await Open("us-east")).Options with { ClusterTokens = new Dictionary<string, string> { ["lab"] = "t" } };
+        var options =
+            (await Open("us-east")).Options with { ClusterTokens = new Dictionary<string, string> { ["lab"] = "t" } };
         using var region = await RegionIdentity.Open(options, Time, _ => { }, CancellationToken.None);
         var registrar = new Registrar(region, Time);
         var token = new Invitation(options.Address, "us-east", MachineRole.Bridge, "lab", "t", "");
@@ -102,7 +105,8 @@ public sealed class ClusterRegistrarTests : RegionsInVirtualTime
     private static Papers Join(Registrar registrar, Invitation invitation)
     {
         using var key = new OwnKey();
-        var signed = registrar.Join(new JoinRequest(invitation.Secret, invitation.Role, invitation.Name!, key.Request()));
+        var signed =
+            registrar.Join(new JoinRequest(invitation.Secret, invitation.Role, invitation.Name!, key.Request()));
         return Papers.Of(new PapersText(signed.Certificate, key.Export(), signed.Roots));
     }
 }

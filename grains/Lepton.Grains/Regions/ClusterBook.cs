@@ -45,7 +45,8 @@ internal sealed class ClusterBook(RegionId region, TimeProvider time)
             : new ClusterView(name, time.GetElapsedTime(cluster.HeardAt))
             {
                 Nodes = cluster.Nodes.Count,
-                WithoutAgent = cluster.Nodes.Keys.Count(n => phases.GetValueOrDefault(n, NodePhase.Lost) == NodePhase.Lost),
+                WithoutAgent =
+                    cluster.Nodes.Keys.Count(n => phases.GetValueOrDefault(n, NodePhase.Lost) == NodePhase.Lost),
                 BridgeVersion = cluster.Version,
                 Trouble = cluster.Trouble,
             };

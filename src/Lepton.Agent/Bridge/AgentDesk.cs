@@ -13,7 +13,9 @@ internal sealed partial class AgentDesk(
 {
     private const string Bearer = "Bearer ";
 
-    /// <summary>Anybody in the cluster can ask, and must not be able to flood the API server through the bridge.</summary>
+    /// <summary>
+    /// Anybody in the cluster can ask, and must not be able to flood the API server through the bridge.
+    /// </summary>
     private readonly SemaphoreSlim _reviews = new(8);
 
     public async Task Answer(HttpContext context, CancellationToken stopping)
@@ -78,7 +80,8 @@ internal sealed partial class AgentDesk(
             await response.WriteAsync(facts.ToJson() + "\n", cancel);
             while (true)
             {
-                await changes.WaitAsync(BridgeProtocol.SignOfLife, cancel).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
+                await changes.WaitAsync(BridgeProtocol.SignOfLife, cancel)
+                    .ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
                 cancel.ThrowIfCancellationRequested();
                 if (changes.IsCompleted) break;
                 await response.WriteAsync("\n", cancel);

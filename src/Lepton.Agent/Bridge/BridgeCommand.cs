@@ -10,7 +10,8 @@ internal static class BridgeCommand
 
     private const int UsualPort = 8444;
 
-    public static async Task<int> Run(IReadOnlyList<string> arguments, Func<BridgeOptions, Task<int>> run, TextWriter error)
+    public static async Task<int> Run(
+        IReadOnlyList<string> arguments, Func<BridgeOptions, Task<int>> run, TextWriter error)
     {
         var space = Text("--namespace", "NAME", "The namespace of the agents, the Secret and the ConfigMap.", true);
         var secret = Text("--secret", "NAME", "The Secret in which it keeps its certificate.", true);

@@ -83,7 +83,10 @@ internal sealed class BridgeIdentity(BridgeOptions options, BridgeSecret secret,
         try
         {
             var invitation = await JoinClient.InvitationBy(token.Region, token.Cluster, token.Secret, cancel);
-            if (isRefused || invitation.Fingerprint != Fingerprints.Of(Now.Roots[0])) _papers = await Join(invitation, cancel);
+            if (isRefused || invitation.Fingerprint != Fingerprints.Of(Now.Roots[0]))
+            {
+                _papers = await Join(invitation, cancel);
+            }
         }
         catch (Exception failure) when (failure is IOException or IdentityRefusedException)
         {
@@ -116,7 +119,8 @@ internal sealed class BridgeIdentity(BridgeOptions options, BridgeSecret secret,
         if (options.Invitation is { } invitation)
         {
             var name = new MachineName(MachineRole.Bridge, invitation.Region, invitation.Name);
-            return await Joining.PapersBy(invitation, name, kept, TimeProvider.System, why => LinkEvents.Waits(log, why), cancel);
+            return await Joining.PapersBy(
+                invitation, name, kept, TimeProvider.System, why => LinkEvents.Waits(log, why), cancel);
         }
 
         if (options.Token is { } token && (kept?.Name.Node != token.Cluster || kept.Address != token.Region))

@@ -61,7 +61,9 @@ internal sealed class BridgeLink(Func<Papers> papers) : IDisposable
             using var answer = await http.PostAsync(route, content, cancel);
             var body = await answer.Content.ReadAsByteArrayAsync(cancel);
             if (answer.IsSuccessStatusCode) return body;
-            var problem = body is [(byte)'{', ..] ? JsonSerializer.Deserialize(body, JoinJson.Default.JoinProblem) : null;
+            var problem = body is [(byte)'{', ..]
+                ? JsonSerializer.Deserialize(body, JoinJson.Default.JoinProblem)
+                : null;
             var why = problem?.Detail ?? $"{http.BaseAddress} answers {(int)answer.StatusCode}.";
             throw answer.StatusCode == HttpStatusCode.Forbidden
                 ? new IdentityRefusedException(why, problem?.Hint ?? "")

@@ -6,7 +6,8 @@ namespace Lepton.Agent.Bridge;
 /// <param name="Namespace">That of the agents, of the Secret and of the ConfigMap.</param>
 /// <param name="AgentAccount">The service account whose pods are admitted as nodes.</param>
 /// <param name="Address">Where agents reach the bridge.</param>
-internal sealed record BridgeOptions(string Namespace, string Secret, string ConfigMap, string AgentAccount, Uri Address)
+internal sealed record BridgeOptions(
+    string Namespace, string Secret, string ConfigMap, string AgentAccount, Uri Address)
 {
     public Invitation? Invitation { get; init; }
 

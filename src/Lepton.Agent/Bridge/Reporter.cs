@@ -21,7 +21,9 @@ internal sealed class Reporter(ClusterWatch watch, BridgeIdentity identity, Brid
     private long _number;
     private long? _fullAt;
 
-    /// <summary>Whether the region knows a node, so that no report on its way can remove it for being unknown.</summary>
+    /// <summary>
+    /// Whether the region knows a node, so that no report on its way can remove it for being unknown.
+    /// </summary>
     public bool HasTold(string node) => _told.Contains(node);
 
     public async Task Run(CancellationToken cancel)
@@ -36,7 +38,8 @@ internal sealed class Reporter(ClusterWatch watch, BridgeIdentity identity, Brid
                 await Task.Delay(s_gather, cancel);
                 if (_fullAt is not null || _number == 0)
                 {
-                    await watch.Picture.AnyChange.WaitAsync(s_every, cancel).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
+                    await watch.Picture.AnyChange.WaitAsync(s_every, cancel)
+                        .ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
                 }
             }
             catch (Exception failure) when (failure is IOException or IdentityRefusedException or InvalidDataException)
@@ -58,7 +61,8 @@ internal sealed class Reporter(ClusterWatch watch, BridgeIdentity identity, Brid
         if (!watch.Picture.IsListed)
         {
             trouble ??= "It has not read the nodes and pods yet.";
-            await link.Report(new ClusterReport(0, false, [], [], AgentProcess.Version()) { Trouble = trouble }, cancel);
+            await link.Report(
+                new ClusterReport(0, false, [], [], AgentProcess.Version()) { Trouble = trouble }, cancel);
             return;
         }
 

@@ -11,7 +11,9 @@ using Lepton.Kubernetes.Nodes;
 
 namespace Lepton.Agent.Cluster;
 
-/// <summary>An agent's requests to its bridge. The token goes only to a server with the key that the ConfigMap names.</summary>
+/// <summary>
+/// An agent's requests to its bridge. The token goes only to a server with the key that the ConfigMap names.
+/// </summary>
 internal sealed class BridgeClient(IKubernetes api, PodOptions pods, ClusterOptions cluster)
 {
     private static readonly TimeSpan s_patience = BridgeProtocol.SignOfLife * 4;
@@ -69,7 +71,8 @@ internal sealed class BridgeClient(IKubernetes api, PodOptions pods, ClusterOpti
             if (!answer.IsSuccessStatusCode)
             {
                 var verb = answer.StatusCode == HttpStatusCode.Forbidden ? "refuses" : "says";
-                throw new IOException($"The bridge {verb}: {(await answer.Content.ReadAsStringAsync(limit.Token)).Trim()}");
+                throw new IOException(
+                    $"The bridge {verb}: {(await answer.Content.ReadAsStringAsync(limit.Token)).Trim()}");
             }
 
             using var lines = new StreamReader(await answer.Content.ReadAsStreamAsync(limit.Token));

@@ -6,7 +6,9 @@ internal static class BridgeProtocol
     /// <summary>GET: the facts of the node as a line of JSON, and another line at each change.</summary>
     public const string Facts = "/v1/facts";
 
-    /// <summary>POST, with <c>key=FINGERPRINT</c> if the agent has one: an invitation, or 204 if the key counts.</summary>
+    /// <summary>
+    /// POST, with <c>key=FINGERPRINT</c> if the agent has one: an invitation, or 204 if the key counts.
+    /// </summary>
     public const string Admission = "/v1/admission";
 
     /// <summary>While nothing changes, an empty line comes this often.</summary>

@@ -16,7 +16,8 @@ namespace Lepton.Agent.Cluster;
 /// </summary>
 internal sealed class ClusterMember : IAsyncDisposable
 {
-    private static readonly TimeSpan s_firstPause = TimeSpan.FromSeconds(0.25), s_longestPause = TimeSpan.FromSeconds(5);
+    private static readonly TimeSpan s_firstPause = TimeSpan.FromSeconds(0.25), s_longestPause =
+        TimeSpan.FromSeconds(5);
 
     private readonly AgentOptions _options;
     private readonly IKubernetes _api = ClusterClient.Open();

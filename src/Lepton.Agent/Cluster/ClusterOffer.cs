@@ -39,7 +39,9 @@ internal sealed record ClusterOffer(
             facts.Labels.WithComparers(StringComparer.Ordinal).SetItems(options.Labels),
             [.. facts.Taints.Union(options.Taints).Order()],
             new ClusterLoad(facts.Closed, taken, devices),
-            shared is { DividedBy: null } ? [.. Enumerable.Range(0, shared.Count).Select(i => Device(facts, shared, i))] : [],
+            shared is { DividedBy: null }
+                ? [.. Enumerable.Range(0, shared.Count).Select(i => Device(facts, shared, i))]
+                : [],
             shared?.DividedBy is { } how
                 ? $"The device plugin divides the GPUs by {how}, so it gives no whole ones. Use --gpus whole."
                 : null);

@@ -82,7 +82,11 @@ internal sealed partial class DeviceSession : IAttemptDevices, IAsyncDisposable
     public void DeclareOfCluster(ImmutableArray<DeclaredDevice> devices, string? fault)
     {
         var known = _ofCluster;
-        if (fault == known.Fault && devices.Select(DeviceList.Of).SequenceEqual(known.All.Select(DeviceList.Of))) return;
+        if (fault == known.Fault && devices.Select(DeviceList.Of).SequenceEqual(known.All.Select(DeviceList.Of)))
+        {
+            return;
+        }
+
         _ofCluster = new ClusterDevices(devices, fault);
         Watch();
         _poke.Set();

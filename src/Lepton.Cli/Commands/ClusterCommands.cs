@@ -69,7 +69,8 @@ internal static class ClusterCommands
         {
             var removed = await context.Lepton.RemoveClusterAsync(parsed.GetRequiredValue(name), context.Cancel);
             context.Print.Data(
-                removed, LeptonJson.Default.ClusterRemoved, r => [r.Name], r => context.Print.Line($"{r.Name} removed"));
+                removed, LeptonJson.Default.ClusterRemoved, r => [r.Name], r =>
+                    context.Print.Line($"{r.Name} removed"));
             return ExitCodes.Done;
         });
         return command;

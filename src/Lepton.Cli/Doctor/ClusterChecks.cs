@@ -42,7 +42,8 @@ internal static class ClusterChecks
 
         if (cluster.BridgeVersion is { } version && !isCurrent(version))
         {
-            yield return Finding.Warn(Check, $"{bridge} is of version {version}, unlike the server", "Upgrade the chart.");
+            yield return Finding.Warn(
+                Check, $"{bridge} is of version {version}, unlike the server", "Upgrade the chart.");
         }
     }
 }

@@ -143,7 +143,8 @@ internal sealed class FleetChecks(ILepton lepton, Uri server, Func<Uri, ILepton>
     public IEnumerable<Finding> Nodes(Page<NodeDetail> nodes, ServerVersion version)
     {
         // Of the nodes of a region that does not answer nothing is known; the region has a finding of its own.
-        nodes = nodes with { Items = [.. nodes.Items.Where(n => n.LastHeardAt is null && n.State != NodeDetail.NoAgent)] };
+        nodes =
+            nodes with { Items = [.. nodes.Items.Where(n => n.LastHeardAt is null && n.State != NodeDetail.NoAgent)] };
         if (version.SignIn == true && TeamWords.NotApart(nodes.Items) is { } open)
         {
             yield return Finding.Warn("teams", open, TeamWords.Advice);

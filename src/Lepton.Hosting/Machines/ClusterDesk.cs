@@ -43,7 +43,9 @@ internal sealed class ClusterDesk(Registrar registrar, IGrainFactory grains, Reg
         return true;
     }
 
-    /// <summary>The rows come first: after a crash in between, the next full report finds the rest in the register.</summary>
+    /// <summary>
+    /// The rows come first: after a crash in between, the next full report finds the rest in the register.
+    /// </summary>
     private async Task RemoveNodes(string[] nodes)
     {
         foreach (var some in nodes.Chunk(AtATime))

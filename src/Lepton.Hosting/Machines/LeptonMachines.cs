@@ -26,7 +26,8 @@ public static class LeptonMachines
         services.AddSingleton<NodeClaims>();
         services.AddSingleton<MachineTalk>();
         services.AddSingleton<ClusterDesk>();
-        services.AddSingleton<JoinedClusters>(provider => () => provider.GetRequiredService<Registrar>().Clusters.Joined);
+        services.AddSingleton<JoinedClusters>(
+            provider => () => provider.GetRequiredService<Registrar>().Clusters.Joined);
         services.AddHostedService<CertificateRenewal>();
         services.AddHostedService<ImportWatch>();
         services.AddSingleton<JobHolders>();

@@ -62,7 +62,8 @@ public static class MachineEndpoints
     private static Task<IResult> Admit(HttpContext context, Registrar registrar) =>
         Answer(context, ClusterJson.Default.AdmitRequest, asked =>
         {
-            var invitation = registrar.Clusters.Admit(context.Features.Get<MachineName>()!.Node!, asked.Node, asked.Key);
+            var invitation =
+                registrar.Clusters.Admit(context.Features.Get<MachineName>()!.Node!, asked.Node, asked.Key);
             return Task.FromResult(Results.Json(new Admission(invitation?.ToString()), ClusterJson.Default.Admission));
         });
 

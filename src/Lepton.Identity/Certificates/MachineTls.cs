@@ -74,6 +74,8 @@ public static class MachineTls
 
         if (MachineName.Of(shown) is not { } name) return "it names no machine";
         var ofNodes = chain.ChainElements[^1].Certificate.RawDataMemory.Span.SequenceEqual(nodes.RawDataMemory.Span);
-        return ofNodes == name.IsLocal ? null : $"its authority may not sign a {name.Role.ToString().ToLowerInvariant()}";
+        return ofNodes == name.IsLocal
+            ? null
+            : $"its authority may not sign a {name.Role.ToString().ToLowerInvariant()}";
     }
 }

@@ -20,7 +20,9 @@ internal static class ClusterNames
 
     /// <summary>The cluster under whose prefix a node's name stands; null: none.</summary>
     public static string? ClusterOf(string node) =>
-        MachineName.IsPart(node) && node.IndexOf(Between, StringComparison.Ordinal) is > 0 and var at ? node[..at] : null;
+        MachineName.IsPart(node) && node.IndexOf(Between, StringComparison.Ordinal) is > 0 and var at
+            ? node[..at]
+            : null;
 
     /// <summary>A name that has dots or is too long is changed, and a hash keeps it apart from all others.</summary>
     public static string NodeOf(string cluster, string kubernetesName)

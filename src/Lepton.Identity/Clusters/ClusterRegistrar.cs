@@ -43,7 +43,9 @@ internal sealed class ClusterRegistrar(
         ? ClusterToken.Proof(token, Self, Fingerprint)
         : null;
 
-    /// <summary>Invites one node of a cluster in the place of whoever had its name, unless its key still counts.</summary>
+    /// <summary>
+    /// Invites one node of a cluster in the place of whoever had its name, unless its key still counts.
+    /// </summary>
     /// <exception cref="IdentityRefusedException">The node is not under the prefix of this cluster.</exception>
     public Invitation? Admit(string cluster, string node, string? key)
     {
@@ -97,7 +99,8 @@ internal sealed class ClusterRegistrar(
         var hosts = machines.Select(machine => machine.HostName).ToHashSet();
         var names = machines.Select(machine => Invited.Of("", machine.Role, machine.Node, default).Name).ToHashSet();
         register.Change(state =>
-            Without(state, name => names.Contains(name) || (cluster is not null && ClusterNames.ClusterOf(name) == cluster))
+            Without(
+                state, name => names.Contains(name) || (cluster is not null && ClusterNames.ClusterOf(name) == cluster))
                 with { Members = state.Members.RemoveAll(member => hosts.Contains(member.HostName)) });
         machines.ForEach(ended);
     }

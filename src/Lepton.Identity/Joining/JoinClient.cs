@@ -50,10 +50,13 @@ public static class JoinClient
         return Papers.Of(old.Text with { Certificate = signed.Certificate, Key = key.Export(), Roots = signed.Roots, Fleet = signed.Fleet ?? old.Text.Fleet });
     }
 
-    /// <summary>The invitation that a cluster's token stands for, once the region has proved that it has the token.</summary>
+    /// <summary>
+    /// The invitation that a cluster's token stands for, once the region has proved that it has the token.
+    /// </summary>
     /// <exception cref="IdentityRefusedException">Whoever answers has no such token, or another one.</exception>
     /// <exception cref="IOException">No answer came.</exception>
-    internal static async Task<Invitation> InvitationBy(Uri address, string cluster, string token, CancellationToken cancel)
+    internal static async Task<Invitation> InvitationBy(
+        Uri address, string cluster, string token, CancellationToken cancel)
     {
         using var anybody = Anybody(address);
         using var answer = await Heard(

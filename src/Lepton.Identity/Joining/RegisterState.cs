@@ -155,7 +155,8 @@ public sealed record RegisterState
     /// <summary>Why a machine does not belong to the region; null: it does.</summary>
     public IdentityRefusedException? Judge(MachineName name, string keyShown) => Judge(Members.FirstOrDefault(m => m.HostName == name.HostName), name, keyShown);
 
-    internal IEnumerable<MachineName> Names() => Members.Select(m => MachineName.Parse(m.HostName)).OfType<MachineName>();
+    internal IEnumerable<MachineName> Names() =>
+        Members.Select(m => MachineName.Parse(m.HostName)).OfType<MachineName>();
 
     internal IEnumerable<string> NodesOf(string cluster) => Names()
         .Where(name => name.Role == MachineRole.Node && ClusterNames.ClusterOf(name.Node!) == cluster)

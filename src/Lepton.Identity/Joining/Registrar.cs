@@ -154,7 +154,8 @@ public sealed class Registrar
     public bool RemoveRegion(string region)
     {
         RequireRemovable(region);
-        var members = _register.State.Members.Where(m => MachineName.Parse(m.HostName) is { IsLocal: false } name && name.Region == region).ToList();
+        var members = _register.State.Members.Where(
+            m => MachineName.Parse(m.HostName) is { IsLocal: false } name && name.Region == region).ToList();
         if (members.Count == 0 && _region.Fleet.Now.Find(region) is null) return false;
 
         // The certificates first: after a crash in between, the same command does the rest.

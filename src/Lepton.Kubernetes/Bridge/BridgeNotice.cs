@@ -15,7 +15,8 @@ internal sealed record BridgeNotice(Uri Address, string Fingerprint)
             $"read the ConfigMap {name}",
             limit => api.CoreV1.ReadNamespacedConfigMapAsync(name, space, cancellationToken: limit),
             cancel);
-        return In(map.Data) ?? throw new IOException($"No bridge has written its address into the ConfigMap {name} yet.");
+        return In(map.Data)
+            ?? throw new IOException($"No bridge has written its address into the ConfigMap {name} yet.");
     }
 
     /// <summary>Writes it, unless it stands there already.</summary>

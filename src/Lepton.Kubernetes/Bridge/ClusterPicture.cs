@@ -33,7 +33,9 @@ internal sealed class ClusterPicture
         lock (_gate) return _shown.TryGetValue(name, out var shown) ? (shown.Facts, shown.Changes.Task) : null;
     }
 
-    /// <summary>The nodes that have changed since the last call, or all; and the names of those that are gone.</summary>
+    /// <summary>
+    /// The nodes that have changed since the last call, or all; and the names of those that are gone.
+    /// </summary>
     public (List<NodeFacts> Changed, List<string> Gone) TakeChanges(bool all)
     {
         lock (_gate)
@@ -102,7 +104,8 @@ internal sealed class ClusterPicture
     private void Show(string name)
     {
         if (_nodes is null || _pods is null) return;
-        var facts = _nodes.GetValueOrDefault(name)?.With([.. _podsByNode.GetValueOrDefault(name)?.Values.AsEnumerable() ?? []]);
+        var facts =
+            _nodes.GetValueOrDefault(name)?.With([.. _podsByNode.GetValueOrDefault(name)?.Values.AsEnumerable() ?? []]);
         var (before, json) = (_shown.GetValueOrDefault(name), facts?.ToJson());
         if (before?.Json == json) return;
         if (facts is null) _shown.Remove(name);

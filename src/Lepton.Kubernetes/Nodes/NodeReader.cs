@@ -37,7 +37,8 @@ internal static class NodeReader
         var taints = all.Where(taint => !s_passing.Contains(taint.Key) && !RepeatsCondition(taint)).Select(TaintOf)
             .Distinct().OrderBy(taint => taint.Effect).ThenBy(taint => taint).ToList();
         var usable = node.Status?.Allocatable;
-        var capacity = Quantities.Capacity(Quantities.Of(usable, Quantities.Cpu), Quantities.Of(usable, Quantities.Memory));
+        var capacity =
+            Quantities.Capacity(Quantities.Of(usable, Quantities.Cpu), Quantities.Of(usable, Quantities.Memory));
         return new NodeFacts(node.Metadata.Name, node.Metadata.Uid, capacity)
         {
             Labels = LabelsOf(node.Metadata.Labels ?? new Dictionary<string, string>(), cluster),
@@ -54,8 +55,13 @@ internal static class NodeReader
         var ready = conditions.FirstOrDefault(condition => condition.Type == "Ready");
         List<string> why = [];
         if (node.Spec?.Unschedulable == true) why.Add("cordoned");
-        if (ready?.Status != "True") why.Add(ready?.Reason is { Length: > 0 } reason ? $"not ready ({reason})" : "not ready");
-        why.AddRange(s_troubles.Where(t => conditions.Any(c => c.Type == t.Type && c.Status == "True")).Select(t => t.Words));
+        if (ready?.Status != "True")
+        {
+            why.Add(ready?.Reason is { Length: > 0 } reason ? $"not ready ({reason})" : "not ready");
+        }
+
+        why.AddRange(
+            s_troubles.Where(t => conditions.Any(c => c.Type == t.Type && c.Status == "True")).Select(t => t.Words));
         why.AddRange((node.Spec?.Taints ?? []).Select(t => t.Key).Intersect(s_passing).Select(key => $"tainted {key}"));
         if (hardTaints > Taint.Limit) why.Add($"tainted {hardTaints} times (the limit is {Taint.Limit})");
         return why.Count == 0 ? null : $"{string.Join(", ", why)} in Kubernetes";
@@ -64,9 +70,13 @@ internal static class NodeReader
     private static bool RepeatsCondition(V1Taint taint) =>
         taint.Key.StartsWith("node.kubernetes.io/", StringComparison.Ordinal);
 
-    /// <summary>A key that is too long loses its prefix. Lepton has no NoExecute: the cluster evicts by itself.</summary>
+    /// <summary>
+    /// A key that is too long loses its prefix. Lepton has no NoExecute: the cluster evicts by itself.
+    /// </summary>
     private static Taint TaintOf(V1Taint taint) => new(
-        taint.Key.Length > Taint.KeyChars ? taint.Key[(taint.Key.IndexOf('/', StringComparison.Ordinal) + 1)..] : taint.Key,
+        taint.Key.Length > Taint.KeyChars
+            ? taint.Key[(taint.Key.IndexOf('/', StringComparison.Ordinal) + 1)..]
+            : taint.Key,
         taint.Value ?? "",
         taint.Effect == nameof(TaintEffect.PreferNoSchedule) ? TaintEffect.PreferNoSchedule : TaintEffect.NoSchedule);
 

@@ -26,7 +26,8 @@ internal static class Quantities
         }
     }
 
-    public static int Units(IDictionary<string, ResourceQuantity>? resources, string name) => Units(Of(resources, name));
+    public static int Units(IDictionary<string, ResourceQuantity>? resources, string name) =>
+        Units(Of(resources, name));
 
     public static int Units(decimal amount) => (int)Math.Min(amount, MostUnits);
 

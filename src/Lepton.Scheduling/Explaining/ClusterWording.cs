@@ -8,7 +8,8 @@ internal static class ClusterWording
 {
     private const int Named = 3;
 
-    public static string Devices(NodeEntry node) => node.Devices.Told.ToArray().Count(d => d.IsOfOthers) is > 0 and var n
+    public static string Devices(NodeEntry node) =>
+        node.Devices.Told.ToArray().Count(d => d.IsOfOthers) is > 0 and var n
         ? $"; its cluster has taken {n}"
         : "";
 

@@ -14,7 +14,8 @@ public sealed class BridgeCommandTests
     [InlineData(Own + "127.0.0.1 --cluster lab", "go together")]
     [InlineData(Own + "127.0.0.1 --cluster a--b --region-address https://127.0.0.1 --token-file t", "single '-'")]
     [InlineData(Own + "127.0.0.1 --cluster a --region-address http://127.0.0.1 --token-file t", "https://")]
-    [InlineData(Own + "127.0.0.1 --cluster a --region-address https://127.0.0.1 --token-file /dev/null", "fewer than 32")]
+    [InlineData(
+        Own + "127.0.0.1 --cluster a --region-address https://127.0.0.1 --token-file /dev/null", "fewer than 32")]
     public async Task Wrong_options_are_refused_before_anything_starts(string line, string error)
     {
         using var said = new StringWriter();
@@ -29,7 +30,8 @@ public sealed class BridgeCommandTests
     {
         Uri? address = null;
 
-        await BridgeCommand.Run((Own + "::1").Split(' '), o => Task.FromResult((address = o.Address).Port), TextWriter.Null);
+        await BridgeCommand.Run(
+            (Own + "::1").Split(' '), o => Task.FromResult((address = o.Address).Port), TextWriter.Null);
 
         Assert.Equal(("https://[::1]:8444/", "::1"), ($"{address}", address!.IdnHost));
     }

@@ -52,7 +52,8 @@ public sealed class BridgeTests(BridgeTests.Joined joined) : IClassFixture<Bridg
         await Api.CoreV1.PatchNamespacedPodStatusAsync(ended, foreign.Name(), _region.Namespace);
         await _region.AddPod(Real, "cpu: 100m", role: "agent");
         await _region.Shows(
-            Own, node => node!.Allocated.MilliCpu == 100 && node.Cluster!.Reason!.Contains("the agent's pod is pending"));
+            Own, node =>
+                node!.Allocated.MilliCpu == 100 && node.Cluster!.Reason!.Contains("the agent's pod is pending"));
 
         await Api.CoreV1.DeleteNodeAsync(Real);
         await _region.Shows(Own, node => node is null);
@@ -83,14 +84,16 @@ public sealed class BridgeTests(BridgeTests.Joined joined) : IClassFixture<Bridg
 
         var invitation = await Invited(Agent("mine", await _region.TokenFile("mine")));
         using var key = new OwnKey();
-        await Assert.ThrowsAsync<IdentityRefusedException>(() => JoinClient.Join(invitation, "lab--yours", key, Cancel));
+        await Assert.ThrowsAsync<IdentityRefusedException>(
+            () => JoinClient.Join(invitation, "lab--yours", key, Cancel));
     }
 
     [Fact]
     public async Task An_agent_sends_its_token_to_no_server_with_another_key()
     {
         var real = await BridgeNotice.Read(Api, _region.Namespace, BridgedRegion.Name, Cancel);
-        await Api.CoreV1.CreateNamespacedConfigMapAsync(new() { Metadata = new() { Name = "other" } }, _region.Namespace);
+        await Api.CoreV1.CreateNamespacedConfigMapAsync(
+            new() { Metadata = new() { Name = "other" } }, _region.Namespace);
         await (real with { Fingerprint = "another" }).Publish(Api, _region.Namespace, "other", Cancel);
         var agent = Agent(KubernetesLab.Node, await _region.TokenFile(null), "other");
 
@@ -115,7 +118,8 @@ public sealed class BridgeTests(BridgeTests.Joined joined) : IClassFixture<Bridg
 
         await _region.AddNode(Node("again"));
         await _region.Shows("lab--again", node => node is not null);
-        Assert.Contains("refuses", (await Assert.ThrowsAsync<IOException>(() => agent.Admission(null, Cancel))).Message);
+        Assert.Contains(
+            "refuses", (await Assert.ThrowsAsync<IOException>(() => agent.Admission(null, Cancel))).Message);
         Assert.True(await Counts(await Join(Agent("again", await _region.TokenFile("again")))));
     }
 
@@ -133,7 +137,8 @@ public sealed class BridgeTests(BridgeTests.Joined joined) : IClassFixture<Bridg
         {
             var described = new NodeFacts(name, "", default).ToReport(name);
             await Assert.ThrowsAsync<IdentityRefusedException>(() => bridge.Admit(name, null, Cancel));
-            await Assert.ThrowsAsync<IdentityRefusedException>(() => bridge.Report(new(0, false, [], [name], ""), Cancel));
+            await Assert.ThrowsAsync<IdentityRefusedException>(
+                () => bridge.Report(new(0, false, [], [name], ""), Cancel));
             await Assert.ThrowsAsync<IdentityRefusedException>(
                 () => bridge.Report(new ClusterReport(0, false, [described], [], ""), Cancel));
         }
@@ -188,7 +193,10 @@ public sealed class BridgeTests(BridgeTests.Joined joined) : IClassFixture<Bridg
 
         public async ValueTask DisposeAsync()
         {
-            if (Region is { IsValueCreated: true, Value.IsCompletedSuccessfully: true }) await (await Region.Value).DisposeAsync();
+            if (Region is { IsValueCreated: true, Value.IsCompletedSuccessfully: true })
+            {
+                await (await Region.Value).DisposeAsync();
+            }
         }
     }
 }

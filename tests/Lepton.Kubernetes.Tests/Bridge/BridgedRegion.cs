@@ -108,7 +108,9 @@ internal sealed class BridgedRegion : IAsyncDisposable
         return _programs[^1];
     }
 
-    /// <summary>A node without a kubelet. The cluster calls it not ready after a minute, so tests ignore that.</summary>
+    /// <summary>
+    /// A node without a kubelet. The cluster calls it not ready after a minute, so tests ignore that.
+    /// </summary>
     public async Task<V1Node> AddNode(V1Node node)
     {
         _nodes.Add(node.Name());
@@ -150,7 +152,8 @@ internal sealed class BridgedRegion : IAsyncDisposable
         await KubernetesLab.Until($"{name} is shown as expected", async () =>
         {
             var page = await Lepton.ListNodesAsync(new NodeFilter { Limit = ListLimits.Longest });
-            return holds(seen = page.Items.SingleOrDefault(node => node.Id.StartsWith($"east/{name}", StringComparison.Ordinal)));
+            return holds(seen = page.Items.SingleOrDefault(
+                node => node.Id.StartsWith($"east/{name}", StringComparison.Ordinal)));
         });
         return seen!;
     }
@@ -179,6 +182,7 @@ internal sealed class BridgedRegion : IAsyncDisposable
                 BoundObjectRef = pod is null ? null : new() { Kind = "Pod", ApiVersion = "v1", Name = pod.Name() },
             },
         };
-        return (await Lab.Client.CoreV1.CreateNamespacedServiceAccountTokenAsync(request, account, Namespace)).Status.Token;
+        return (await Lab.Client.CoreV1.CreateNamespacedServiceAccountTokenAsync(request, account, Namespace))
+            .Status.Token;
     }
 }

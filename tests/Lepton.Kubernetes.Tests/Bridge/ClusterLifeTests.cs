@@ -47,7 +47,8 @@ public sealed class ClusterLifeTests
 
             // The next agent reaches neither bridge nor API server.
             await agent.DisposeAsync();
-            agent = await StartAgent(region, KubernetesLab.Node, token, state, lab.WriteKubeconfig(null, bridgesApi.Port));
+            agent =
+                await StartAgent(region, KubernetesLab.Node, token, state, lab.WriteKubeconfig(null, bridgesApi.Port));
             await agent.Says("region answers");
             await region.Shows(N1, node => node is { State: "Ready", Devices.Length: 2 });
             foreach (var work in Directory.GetDirectories(state, "work", SearchOption.AllDirectories))

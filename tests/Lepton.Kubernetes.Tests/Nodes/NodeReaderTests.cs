@@ -37,7 +37,8 @@ public sealed class NodeReaderTests
     [Fact]
     public void What_passes_closes_the_node_and_is_no_taint_that_would_refuse_jobs()
     {
-        var node = Node(taints: "node.kubernetes.io/unschedulable:NoSchedule ToBeDeletedByClusterAutoscaler=1:NoSchedule");
+        var node =
+            Node(taints: "node.kubernetes.io/unschedulable:NoSchedule ToBeDeletedByClusterAutoscaler=1:NoSchedule");
         node.Spec.Unschedulable = true;
 
         var facts = Read(node);
@@ -53,7 +54,8 @@ public sealed class NodeReaderTests
 
         var facts = Read(Node(taints: $"x=1:NoExecute x=1:NoSchedule {key}=b:NoSchedule spot:PreferNoSchedule"));
 
-        Assert.Equal(["pool=b:NoSchedule", "spot:PreferNoSchedule", "x=1:NoSchedule"], facts.Taints.Select(t => $"{t}"));
+        Assert.Equal(
+            ["pool=b:NoSchedule", "spot:PreferNoSchedule", "x=1:NoSchedule"], facts.Taints.Select(t => $"{t}"));
         Assert.All(facts.Taints, taint => Assert.Equal(taint, Taint.Parse($"{taint}", out _)));
         Assert.Contains(new ClusterTaint(key, "b", "NoSchedule"), facts.ClusterTaints);
         Assert.Contains(new ClusterTaint("x", "1", "NoExecute"), facts.ClusterTaints);
@@ -62,7 +64,8 @@ public sealed class NodeReaderTests
     [Fact]
     public void No_taint_that_keeps_tasks_off_is_lost_at_the_limit()
     {
-        string Many(string effect, int count) => string.Join(' ', Enumerable.Range(0, count).Select(i => $"t{i}:{effect}"));
+        string Many(string effect, int count) =>
+            string.Join(' ', Enumerable.Range(0, count).Select(i => $"t{i}:{effect}"));
 
         var mixed = Read(Node(taints: $"{Many("PreferNoSchedule", 40)} z:NoSchedule"));
 
@@ -78,9 +81,11 @@ public sealed class NodeReaderTests
         var labels = Read(Node(labels: $"{many} pool= topology.kubernetes.io/zone=eu-1a cluster=other "
             + "cloud.google.com/gke-tpu-topology=4x4 cloud.google.com/gke-nodepool=slice-1")).Labels;
 
-        Assert.Equal(("eu-1a", "lab", "slice-1", ""), (labels["zone"], labels["cluster"], labels["rack"], labels["pool"]));
+        Assert.Equal(
+            ("eu-1a", "lab", "slice-1", ""), (labels["zone"], labels["cluster"], labels["rack"], labels["pool"]));
         Assert.Equal(66, labels.Count);
-        Assert.Equal(["cluster"], Read(Node(labels: "nvidia.com/gfd.timestamp=1 feature.node.kubernetes.io/a=b")).Labels.Keys);
+        Assert.Equal(
+            ["cluster"], Read(Node(labels: "nvidia.com/gfd.timestamp=1 feature.node.kubernetes.io/a=b")).Labels.Keys);
     }
 
     [Theory]
@@ -109,7 +114,8 @@ public sealed class NodeReaderTests
     [InlineData("cloud.google.com/gke-tpu-accelerator=tpu-v5-lite-podslice", "google.com/tpu=4", "4 TPU-v5e")]
     [InlineData("cloud.google.com/gke-tpu-accelerator=tpu-v6e-slice", "google.com/tpu=8", "8 TPU-v6e")]
     [InlineData("", "nvidia.com/gpu=1000000", "256 GPU")]
-    public void Cards_are_counted_by_the_resource_and_replicas_are_none(string labels, string resources, string? words) =>
+    public void Cards_are_counted_by_the_resource_and_replicas_are_none(
+        string labels, string resources, string? words) =>
         Assert.Equal(words, Read(Node(labels: labels, resources: resources)).Accelerators?.Words());
 
     [Fact]

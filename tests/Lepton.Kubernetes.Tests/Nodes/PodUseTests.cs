@@ -69,12 +69,15 @@ public sealed class PodUseTests
 
         var pending = Facts([Use(Pod(unbound, "agent", Full))!]);
 
-        Assert.Equal(("the agent's pod cannot be scheduled: Insufficient cpu", default), (pending.AgentPod, pending.Taken));
-        Assert.Equal("the agent's pod waits (ImagePullBackOff)", Facts([Use(Pod(s_gpuPod, "agent", NoImage))!]).AgentPod);
+        Assert.Equal(
+            ("the agent's pod cannot be scheduled: Insufficient cpu", default), (pending.AgentPod, pending.Taken));
+        Assert.Equal(
+            "the agent's pod waits (ImagePullBackOff)", Facts([Use(Pod(s_gpuPod, "agent", NoImage))!]).AgentPod);
         Assert.Null(Use(Pod(unbound)));
     }
 
     private static PodUse? Use(V1Pod pod) => PodUse.Of(pod, "lepton");
 
-    private static NodeFacts Facts(PodUse[] pods) => NodeReader.Read(Node(resources: "nvidia.com/gpu=8"), "lab").With(pods);
+    private static NodeFacts Facts(PodUse[] pods) =>
+        NodeReader.Read(Node(resources: "nvidia.com/gpu=8"), "lab").With(pods);
 }

@@ -8,7 +8,9 @@ using Lepton.Scheduling.StateMachines.Nodes;
 
 namespace Lepton.Scheduling.Tests.Placement;
 
-/// <summary>What a Kubernetes cluster does with a node, from the agent through the node to the region's ledger.</summary>
+/// <summary>
+/// What a Kubernetes cluster does with a node, from the agent through the node to the region's ledger.
+/// </summary>
 public sealed class ClusterNodeTests
 {
     private static readonly ClusterLoad s_idle = new(null, Capacity.Zero, 0);
@@ -17,7 +19,8 @@ public sealed class ClusterNodeTests
         Gpus.Node([.. Enumerable.Range(0, 3).Select(i => Gpus.H100(i) with { IsWholeOnly = true })]);
 
     private readonly NodeLedger _ledger = new();
-    private readonly AgentMachine _agent = new(Some.N1, 1, s_shared, new(TimeSpan.FromSeconds(1), TimeSpan.FromSeconds(5)));
+    private readonly AgentMachine _agent =
+        new(Some.N1, 1, s_shared, new(TimeSpan.FromSeconds(1), TimeSpan.FromSeconds(5)));
     private readonly MachineHarness _node;
     private int _tasks;
 

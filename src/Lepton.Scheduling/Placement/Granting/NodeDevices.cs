@@ -92,7 +92,9 @@ internal sealed class NodeDevices
         return true;
     }
 
-    /// <summary>Any devices that no attempt holds will do. Marks move only when they must, so plans stay valid.</summary>
+    /// <summary>
+    /// Any devices that no attempt holds will do. Marks move only when they must, so plans stay valid.
+    /// </summary>
     private void MarkOthers()
     {
         var left = _ofOthers;

@@ -155,7 +155,9 @@ public sealed partial class NodeMachine
             : new Refused(RefusalCode.NeverFits, $"Task {offer.Attempt.Task} asks {demand.Capacity}; node {node} has {row.Spec.Capacity} in all.");
     }
 
-    /// <summary>A cluster says only how many devices its other pods have, so that many must stay without a grant.</summary>
+    /// <summary>
+    /// A cluster says only how many devices its other pods have, so that many must stay without a grant.
+    /// </summary>
     private Refused? TakenByOthers(Offer offer, NodeSpec spec)
     {
         if (offer.Devices.IsDefaultOrEmpty || _news.Cluster is not { TakenDevices: > 0 and var others }) return null;
