@@ -1,0 +1,80 @@
+{{- /* Refuses what values.schema.json cannot judge, or cannot explain. It makes no object. */}}
+{{- $region := .Values.region }}
+{{- if not .Values.image }}
+  {{- fail "Set image to what infra/image.sh has built, as in --set image=registry.example/lepton:0.2.0." }}
+{{- end }}
+
+{{- if and .Values.invitation .Values.invitationSecret }}
+  {{- fail "Set invitation or invitationSecret, not both." }}
+{{- end }}
+{{- if and .Values.invitation (not (regexMatch `^https://\S+#\S+$` .Values.invitation)) }}
+  {{- fail "invitation is not an invitation. Use what `lepton cluster invite NAME -q` prints." }}
+{{- end }}
+{{- if not (include "lepton.hasRegion" .) }}
+  {{- if .Values.cluster }}
+    {{- fail "The invitation names the cluster. Leave cluster out." }}
+  {{- end }}
+  {{- range list "name" "address" "residency" "invitation" "settings" "secret" }}
+    {{- if get $region . }}
+      {{- fail (printf "With an invitation no region is installed, so region.%s has no effect. Leave it out." .) }}
+    {{- end }}
+  {{- end }}
+{{- end }}
+
+{{- $cluster := include "lepton.cluster" . }}
+{{- if or (gt (len $cluster) 20) (not (regexMatch "^[a-z0-9]+(-[a-z0-9]+)*$" $cluster)) }}
+  {{- fail "cluster takes up to 20 lower-case letters, digits and single dashes." }}
+{{- end }}
+{{- if not (regexMatch "^[a-z0-9]([a-z0-9-]{0,61}[a-z0-9])?$" (include "lepton.region" .)) }}
+  {{- fail "region.name takes up to 63 lower-case letters, digits and dashes." }}
+{{- end }}
+{{- if not (regexMatch `^https://[^/\s]+/$` (include "lepton.address" .)) }}
+  {{- fail "region.address must be an https address without a path, as in https://lepton.example:8443/." }}
+{{- end }}
+{{- if and $region.service.nodePort (eq $region.service.type "ClusterIP") }}
+  {{- fail "region.service.nodePort needs region.service.type NodePort or LoadBalancer." }}
+{{- end }}
+
+{{- range list "store" "cluster" "privateAddress" }}
+  {{- if hasKey $region.settings . }}
+    {{- fail (printf "region.settings.%s is not supported: the chart runs one silo with SQLite, behind https. Run such a region yourself, and add this cluster by an invitation." .) }}
+  {{- end }}
+{{- end }}
+{{- range list "region" "dataFolder" "fleet" }}
+  {{- if hasKey $region.settings . }}
+    {{- fail (printf "The chart writes %s itself. Use region.name, region.address, region.residency and region.storage." .) }}
+  {{- end }}
+{{- end }}
+{{- if dig "https" "listen" "" $region.settings }}
+  {{- fail "The chart writes https.listen itself. Use region.service.port." }}
+{{- end }}
+{{- if not (dig "signIn" "required" true $region.settings) }}
+  {{- fail "Sign-in cannot be switched off: without it, the region serves no person outside of its own pod." }}
+{{- end }}
+
+{{- if not (regexMatch "^(/[^/]+){2,}$" (include "lepton.stateFolder" .)) }}
+  {{- fail "agent.stateFolder must be the absolute path of a folder for Lepton alone, as in /mnt/disk/lepton." }}
+{{- end }}
+{{- if and (eq .Values.gpus.mode "whole") (not .Values.gpus.pools) }}
+  {{- fail "gpus.mode whole needs gpus.pools, so that no other pod gets these GPUs, as in [{count: 8, nodeSelector: {pool: h100}}]." }}
+{{- end }}
+{{- if and (eq .Values.gpus.mode "shared") .Values.gpus.pools }}
+  {{- fail "gpus.pools goes with gpus.mode whole." }}
+{{- end }}
+
+{{- $kinds := list "configMap" "emptyDir" "hostPath" "nfs" "persistentVolumeClaim" "secret" }}
+{{- range .Values.tasks.volumes }}
+  {{- range without (keys .) "name" }}
+    {{- if not (has . $kinds) }}
+      {{- fail (printf "tasks.volumes does not support %s. Use one of: %s." . (join ", " $kinds)) }}
+    {{- end }}
+  {{- end }}
+{{- end }}
+
+{{- with lookup "apps/v1" "Deployment" .Release.Namespace "lepton-bridge" }}
+  {{- $now := include "lepton.membership" $ }}
+  {{- $before := dig "metadata" "annotations" "lepton.dev/membership" $now . }}
+  {{- if ne $before $now }}
+    {{- fail (printf "This namespace was installed with %s, and cannot change to %s. Pass the earlier values again, or use --reset-then-reuse-values." $before $now) }}
+  {{- end }}
+{{- end }}

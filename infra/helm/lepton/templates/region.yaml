@@ -1,0 +1,96 @@
+{{- if include "lepton.hasRegion" . }}
+{{- $role := list . "region" }}
+{{- $region := .Values.region }}
+apiVersion: v1
+kind: ConfigMap
+metadata: {{- include "lepton.metadata" $role | nindent 2 }}
+data:
+  region.yaml: | {{- include "lepton.regionFile" . | nindent 4 }}
+---
+# It passes TCP on. A proxy that ends TLS would hide the certificates of machines.
+apiVersion: v1
+kind: Service
+metadata: {{- include "lepton.metadata" $role | nindent 2 }}
+  annotations: {{ toJson $region.service.annotations }}
+spec:
+  type: {{ $region.service.type }}
+  selector: {{- include "lepton.labels" $role | nindent 4 }}
+  # There is no other silo to turn to, and one that stops still has to tell its agents.
+  publishNotReadyAddresses: true
+  ports:
+    - name: tcp
+      port: {{ $region.service.port }}
+      targetPort: https
+      {{- with $region.service.nodePort }}
+      nodePort: {{ . }}
+      {{- end }}
+---
+apiVersion: apps/v1
+kind: StatefulSet
+metadata: {{- include "lepton.metadata" $role | nindent 2 }}
+spec:
+  replicas: 1
+  serviceName: lepton-region
+  # With the default policy, a pod that a wrong setting keeps from starting would not be replaced by the next upgrade.
+  podManagementPolicy: Parallel
+  selector:
+    matchLabels: {{- include "lepton.labels" $role | nindent 6 }}
+  template:
+    metadata:
+      labels: {{- include "lepton.labels" $role | nindent 8 }}
+      annotations:
+        lepton.dev/region-file: {{ include "lepton.regionFile" . | sha256sum | quote }}
+    spec:
+      {{- include "lepton.placement" $region | nindent 6 }}
+      {{- include "lepton.pullSecrets" . | nindent 6 }}
+      automountServiceAccountToken: false
+      enableServiceLinks: false
+      terminationGracePeriodSeconds: 60
+      # By default each mount would open all files to the group, and a silo refuses such key files.
+      securityContext: {fsGroup: 1654, fsGroupChangePolicy: OnRootMismatch}
+      containers:
+        - name: silo
+          {{- include "lepton.image" . | nindent 10 }}
+          command: [dotnet, /app/local/silo/Lepton.Silo.dll]
+          args:
+            - /etc/lepton/file/region.yaml
+            - --cluster-token={{ include "lepton.cluster" . }}=/etc/lepton/join/token
+            {{- if $region.invitation }}
+            - --join=$(INVITATION)
+            {{- end }}
+          env:
+            - {name: HOME, value: /tmp}
+            # With it, `lepton` in this container acts as the region's owner.
+            - {name: LEPTON_DATA, value: /data/region}
+            {{- if $region.invitation }}
+            - {name: INVITATION, valueFrom: {secretKeyRef: {name: lepton-join, key: region-invitation}}}
+            {{- end }}
+          ports: [{name: https, containerPort: 8443}]
+          {{- include "lepton.probes" "port: https, scheme: HTTPS" | nindent 10 }}
+          {{- include "lepton.restricted" . | nindent 10 }}
+          resources: {{ toJson $region.resources }}
+          terminationMessagePolicy: FallbackToLogsOnError
+          volumeMounts:
+            - {name: data, mountPath: /data}
+            - {name: tmp, mountPath: /tmp}
+            - {name: file, mountPath: /etc/lepton/file}
+            - {name: join, mountPath: /etc/lepton/join}
+            {{- if $region.secret }}
+            - {name: secret, mountPath: /etc/lepton/secret}
+            {{- end }}
+      volumes:
+        - {name: tmp, emptyDir: {}}
+        - {name: file, configMap: {name: lepton-region}}
+        - {name: join, secret: {secretName: lepton-join}}
+        {{- with $region.secret }}
+        - {name: secret, secret: {secretName: {{ quote . }}}}
+        {{- end }}
+  volumeClaimTemplates:
+    - metadata: {name: data}
+      spec:
+        accessModes: [ReadWriteOnce]
+        resources: {requests: {storage: {{ $region.storage.size }}}}
+        {{- with $region.storage.className }}
+        storageClassName: {{ quote . }}
+        {{- end }}
+{{- end }}
