@@ -40,8 +40,11 @@ work=$(mktemp -d)
 trap 'rm -rf "$work"' EXIT
 quiet=(-c Release -v q --disable-build-servers)
 dotnet publish "$root/src/Lepton.Cli" "${quiet[@]}" "${build[@]}" -o "$work/app"
-dotnet publish "$root/src/Lepton.PodGuard" "${quiet[@]}" --artifacts-path "$root/infra/image/obj/guard" -o "$work/guard"
-cp "$work/guard/lepton-pod-guard" "$work/app/local/agent"
+# The native build has a folder of its own, which the tests share.
+guard=$root/artifacts/pod-guard
+mkdir -p "$guard"
+flock "$guard" dotnet publish "$root/src/Lepton.PodGuard" "${quiet[@]}" --artifacts-path "$guard" -o "$guard/out"
+cp "$guard/out/lepton-pod-guard" "$work/app/local/agent"
 
 # A cluster has no use for the sample job, which is large.
 rm -r "$work/app/local/sample"

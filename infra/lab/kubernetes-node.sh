@@ -49,6 +49,7 @@ mount_file_systems() {
 
 # The node's address is that of the bridge to which its pods are connected.
 make_network() {
+  local resolver
   hostname n1
   ip link set lo up
   ip link add pods address 02:00:00:00:00:01 type bridge
@@ -56,6 +57,10 @@ make_network() {
   ip link set pods up
   ip route add "$services" dev pods
   mkdir cni /run/names
+  # Programs on the node find Services too. The file may be a link into /run, which is empty here.
+  resolver=$(realpath -m /etc/resolv.conf)
+  [[ $resolver != /run/* ]] || install -D /dev/null "$resolver"
+  cover "$resolver" "nameserver $address"$'\nsearch cluster.local'
   cat >cni/pods.conflist <<END
 {"cniVersion": "1.0.0", "name": "pods", "plugins": [{
   "type": "bridge", "bridge": "pods", "isDefaultGateway": true, "hairpinMode": true,

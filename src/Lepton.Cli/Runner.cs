@@ -33,6 +33,7 @@ internal sealed class Runner(Terminal terminal, GlobalOptions globals, TimeProvi
                 Interrupted = interrupted,
                 TokenOf = () => (key = settings.Token)?.Value,
             };
+            if (settings.Owner is { } owner) context = context.At(owner.Server, owner.Key);
             try
             {
                 return await body(parsed, context);

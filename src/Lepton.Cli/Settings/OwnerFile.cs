@@ -8,7 +8,7 @@ internal sealed record OwnerFile(Uri Server, string Key)
     private const string Name = "owner-key.json";
 
     /// <exception cref="UsageException">There is none, or this user may not read it.</exception>
-    public static OwnerFile Read(string folder)
+    public static OwnerFile Read(string folder, string namedBy = "--data")
     {
         var path = Path.Combine(Path.GetFullPath(folder), Name);
         try
@@ -22,7 +22,7 @@ internal sealed record OwnerFile(Uri Server, string Key)
         {
             throw new UsageException(
                 $"There is no '{path}'.",
-                "Check that --data is the dataFolder of a region that has run and whose region file has signIn.");
+                $"Check that {namedBy} is the dataFolder of a region that has run and whose region file has signIn.");
         }
         catch (UnauthorizedAccessException)
         {

@@ -6,6 +6,8 @@ namespace Lepton.Cli.Settings;
 /// <summary>The settings of one call: flag before environment before file before default.</summary>
 internal sealed class SettingsOfCall(GlobalOptions globals, ParseResult parsed, Func<string, string?> environment)
 {
+    private static readonly string[] s_beforeOwner = ["LEPTON_SERVER", "LEPTON_CONTEXT", "LEPTON_TOKEN"];
+
     private (CliSettings File, ContextSettings Context)? _read;
 
     /// <summary>How data is written when the command line does not say.</summary>
@@ -41,6 +43,14 @@ internal sealed class SettingsOfCall(GlobalOptions globals, ParseResult parsed, 
                 "Use an https address, or a tunnel to this machine.");
         }
     }
+
+    /// <summary>The key of the region in <c>LEPTON_DATA</c>; null: that is not set, or a server or key is.</summary>
+    /// <exception cref="UsageException">It cannot be read.</exception>
+    public OwnerFile? Owner => environment("LEPTON_DATA") is { Length: > 0 } folder
+        && parsed.GetValue(globals.Server) is null && parsed.GetValue(globals.Context) is null
+        && s_beforeOwner.All(name => string.IsNullOrEmpty(environment(name)))
+            ? OwnerFile.Read(folder, "LEPTON_DATA")
+            : null;
 
     private Effective? Found()
     {

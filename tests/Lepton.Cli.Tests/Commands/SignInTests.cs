@@ -93,6 +93,22 @@ public sealed class SignInTests : IDisposable
     }
 
     [Fact]
+    public async Task Acts_as_the_owner_of_a_folder_and_shows_that_key_to_no_other_server()
+    {
+        await using var server = await Server.Start();
+        await using var other = await Server.Start();
+        var (file, data) = (Path.Combine(_folder, "owner-key.json"), ("LEPTON_DATA", _folder));
+        Assert.Contains("Check that LEPTON_DATA is", (await Run(["whoami"], "", data)).Err, StringComparison.Ordinal);
+        await File.WriteAllTextAsync(file, $$"""{"server": "{{server.Address}}", "key": "{{Kept}}"}""");
+        if (!OperatingSystem.IsWindows()) File.SetUnixFileMode(file, UnixFileMode.UserRead);
+        await Run(["whoami"], "", data);
+        await Run(["whoami", "--server", other.Address], "", data);
+        await Run(["whoami"], "", data, ("LEPTON_SERVER", other.Address));
+        Assert.Equal([$"Bearer {Kept}"], server.Shown);
+        Assert.Equal(["", ""], other.Shown);
+    }
+
+    [Fact]
     public async Task Takes_no_secret_that_would_arrive_as_something_else()
     {
         var file = Path.Combine(_folder, "key.bin");

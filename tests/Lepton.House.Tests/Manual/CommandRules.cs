@@ -23,7 +23,7 @@ internal static class CommandRules
     [
         "alias", "cat", "cd", "cp", "curl", "export", "git", "install", "jq", "journalctl", "kill", "ls", "mkdir", "mv", "podman", "rm", "rsync", "source", "ssh",
         "sudo", "systemctl", "tar", "test", "for", "do", "done", "sqlite3", "useradd", "promtool", "apt-get",
-        "pg_dump", "pg_restore", "python", "python3", "pip", "echo", "printf", "node", "npm",
+        "pg_dump", "pg_restore", "python", "python3", "pip", "echo", "printf", "node", "npm", "helm", "kubectl",
     ];
 
     private static readonly RootCommand s_lepton = LeptonCommand.Root(
@@ -36,6 +36,8 @@ internal static class CommandRules
         if (program == "lepton") return LeptonFault([.. words.Skip(1)]);
         if (program == "dotnet") return DotnetFault([.. words.Skip(1)]);
         if (program == "bash") return ScriptFault([.. words.Skip(1)]);
+        if (program == "kubectl" && words.SkipWhile(w => w != "--").Skip(1).ToList() is [_, ..] inPod)
+            return Fault(inPod);
         if (program == "sudo") return words.Count > 1 ? Fault([.. words.Skip(words[1] == "-u" ? 3 : 1)]) : null;
         if (s_programs.TryGetValue(Path.GetFileName(program), out var folder)) return OptionsFault(folder, words.Skip(1));
         return s_others.Contains(program) ? null : $"'{program}' is no program that the manual may name";

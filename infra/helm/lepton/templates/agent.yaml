@@ -82,7 +82,7 @@ spec:
         - {name: tmp, emptyDir: {}}
         - name: bridge
           projected:
-            sources: [{serviceAccountToken: {audience: lepton-bridge, expirationSeconds: 3600, path: token}}]
+            sources: [{serviceAccountToken: {audience: lepton-bridge, expirationSeconds: 600, path: token}}]
         {{- range $agent.volumes }}
         - {{ toJson . }}
         {{- end }}

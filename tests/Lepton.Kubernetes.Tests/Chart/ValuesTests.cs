@@ -1,0 +1,74 @@
+using System.Xml.Linq;
+using Lepton.Tests.Shared;
+
+namespace Lepton.Kubernetes.Tests.Chart;
+
+/// <summary>What the chart makes of values, without an installation.</summary>
+public sealed class ValuesTests
+{
+    private const string Image = "--set=image=localhost/lepton:1";
+    private const string Invitation = "invitation: 'https://127.0.0.1:8443/#line'";
+
+    public static TheoryData<string> Accepted() => ["{}", Invitation, "invitationSecret: own", .. InstallPage.Blocks("yaml")];
+
+    [Theory]
+    [MemberData(nameof(Accepted))]
+    public async Task Pass_the_linter_and_the_api_server(string values)
+    {
+        var lab = await TestLab.OrSkip();
+        (await lab.Try(["helm", "lint", "--strict", ChartRelease.Chart, Image, "--values=-"], values)).OrThrow();
+        var space = await lab.NewNamespace();
+        var objects = (await Render(values, $"--namespace={space}")).OrThrow();
+        (await lab.Try(["kubectl", "create", "--dry-run=server", "--filename=-"], objects)).OrThrow();
+        var isInvited = values.Split('\n').Any(line => line.StartsWith("invitation", StringComparison.Ordinal));
+        Assert.Equal(!isInvited, objects.Contains("kind: StatefulSet", StringComparison.Ordinal));
+    }
+
+    [Theory]
+    [InlineData("{}", "Set image to", "--set=image=")]
+    [InlineData("agents: {}", "'agents' not allowed")]
+    [InlineData("gpus: {mode: half}", "must be one of 'shared', 'whole'")]
+    [InlineData("gpus: {mode: whole}", "needs gpus.pools")]
+    [InlineData("gpus: {pools: [{count: 8}]}", "goes with gpus.mode whole")]
+    [InlineData("invitation: lepton cluster invite", "is not an invitation")]
+    [InlineData($"{{{Invitation}, invitationSecret: own}}", "not both")]
+    [InlineData($"{{{Invitation}, cluster: far}}", "names the cluster")]
+    [InlineData($"{{{Invitation}, region: {{name: far}}}}", "region.name has no effect")]
+    [InlineData("cluster: a--b", "single dashes")]
+    [InlineData("region: {name: US}", "lower-case")]
+    [InlineData("region: {address: 'http://lepton.example'}", "must be an https address")]
+    [InlineData("region: {service: {nodePort: 30443}}", "needs region.service.type")]
+    [InlineData("region: {settings: {store: {postgres: x}}}", "one silo with SQLite")]
+    [InlineData("region: {settings: {fleet: []}}", "writes fleet itself")]
+    [InlineData("region: {settings: {https: {listen: '0.0.0.0:1'}}}", "writes https.listen itself")]
+    [InlineData("region: {settings: {signIn: {required: false}}}", "cannot be switched off")]
+    [InlineData("agent: {stateFolder: /var}", "a folder for Lepton alone")]
+    [InlineData("tasks: {volumes: [{name: a, projected: {}}]}", "does not support projected")]
+    public async Task That_are_wrong_are_refused(string values, string words, string option = Image)
+    {
+        var refused = await Render(values, option);
+        Assert.Contains(words, refused.Error, StringComparison.Ordinal);
+        Assert.NotEqual(0, refused.Exit);
+    }
+
+    [Theory]
+    [InlineData("{}", "nodeLease: 2m")]
+    [InlineData("region: {settings: {times: {outageLease: 2h}}}", "nodeLease: 2m\n      outageLease: 2h")]
+    [InlineData("region: {settings: {times: {nodeLease: 5m}}}", "nodeLease: 5m")]
+    [InlineData("region: {settings: {limits: {jobs: 2000000}}}", "jobs: 2000000")]
+    [InlineData("tasks: {volumes: [{name: a, persistentVolumeClaim: {claimName: sets}}]}", """claimName in ["sets"]""")]
+    public async Task Reach_the_region_file_and_the_policy(string values, string text) =>
+        Assert.Contains(text, (await Render(values, Image)).OrThrow(), StringComparison.Ordinal);
+
+    [Fact]
+    public void The_chart_has_the_version_of_the_programs()
+    {
+        var version = XDocument.Load(RepositoryRoot.PathOf("infra/build/Common.props")).Descendants("Version").Single();
+        var chart = File.ReadAllLines(RepositoryRoot.PathOf(ChartRelease.Chart, "Chart.yaml"));
+        Assert.Contains($"version: {version.Value}", chart);
+        Assert.Contains($"appVersion: {version.Value}", chart);
+    }
+
+    private static async Task<CommandResult> Render(string values, string option) => await (await TestLab.OrSkip())
+        .Try(["helm", "template", "lepton", ChartRelease.Chart, Image, option, "--values=-"], values);
+}

@@ -1,0 +1,64 @@
+using System.IO.Compression;
+using System.Runtime.InteropServices;
+
+namespace Lepton.Tests.Shared;
+
+/// <summary>Stands in for Microsoft's image of ASP.NET Core, with the runtime and programs of this machine.</summary>
+internal static class BaseImage
+{
+    /// <summary>Takes the folder of the runtime, the root to fill and the archive to write.</summary>
+    private const string Collect = """
+        runtime=${1%/} root=$2
+        version=${runtime##*/} dotnet=${runtime%/shared/*}
+        mkdir -p "$root"/{etc,tmp,usr/bin,usr/share/dotnet}
+        chmod 1777 "$root/tmp"
+        ln -s usr/bin "$root/bin"
+        ln -s ../share/dotnet/dotnet "$root/usr/bin"
+        printf '%s\n' root:x:0:0::/root:/bin/sh app:x:1654:1654::/home/app:/bin/sh >"$root/etc/passwd"
+        printf '%s\n' root:x:0: app:x:1654: >"$root/etc/group"
+        (cd "$dotnet" && cp -RL --parents dotnet host shared/Microsoft.{NETCore,AspNetCore}.App/"$version" \
+          "$root/usr/share/dotnet")
+        programs=$(type -P sh sleep grep rm setpriv cat echo env id ls mkdir touch true)
+        cp -L $programs "$root/usr/bin"
+        ldd $programs "$dotnet/dotnet" "$runtime"/*.so "$(type -P openssl)" |
+          grep -oP '(^\s|=> )\K/\S+' | grep -v "^$dotnet" | sort -u | xargs cp -L --parents -t "$root"
+        tar -cf "$3" -C "$root" .
+        rm -r "$root"
+        """;
+
+    /// <summary>Puts it into the registry, and returns its name.</summary>
+    public static async Task<string> Make(TinyRegistry registry)
+    {
+        var (tar, packed) = (registry.NewFile(), registry.NewFile());
+        var runtime = RuntimeEnvironment.GetRuntimeDirectory();
+        (await CommandResult.Of(["bash", "-ec", Collect, "bash", runtime, registry.NewFile(), tar])).OrThrow();
+        await using var content = File.OpenRead(tar);
+        await using (var gzip = new GZipStream(File.Create(packed), CompressionLevel.NoCompression))
+        {
+            await content.CopyToAsync(gzip);
+        }
+
+        content.Position = 0;
+        string[] variables = ["PATH=/usr/bin", "ASPNETCORE_HTTP_PORTS=8080", "DOTNET_RUNNING_IN_CONTAINER=true"];
+        var config = registry.AddJson(new
+        {
+            os = "linux",
+            architecture = RuntimeInformation.OSArchitecture == Architecture.Arm64 ? "arm64" : "amd64",
+            config = new { Env = variables },
+            rootfs = new { type = "layers", diff_ids = new[] { TinyRegistry.DigestOf(content) } },
+            history = new[] { new { comment = "Local files" } },
+        });
+        var manifest = registry.AddJson(new
+        {
+            schemaVersion = 2,
+            mediaType = TinyRegistry.ManifestType,
+            config = Descriptor("container.image.v1+json", config),
+            layers = new[] { Descriptor("image.rootfs.diff.tar.gzip", registry.Add(packed)) },
+        });
+        registry.Tag("base", "1", manifest.Digest);
+        return $"{registry.Host}/base:1";
+    }
+
+    private static object Descriptor(string type, (string Digest, long Size) blob) =>
+        new { mediaType = $"application/vnd.docker.{type}", digest = blob.Digest, size = blob.Size };
+}
