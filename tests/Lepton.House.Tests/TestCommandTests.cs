@@ -55,6 +55,7 @@ public sealed class TestCommandTests : IDisposable
         [
             "fish", "zsh", "podman", "busybox-static", "chromium", "redis-server", "postgresql",
             "iproute2", "nftables", "vde-wirefilter", "nginx-light", "pgbouncer", "python3", "python3-venv",
+            "containerd", "dnsmasq-base", "gcc",
         ];
         foreach (var name in packages)
         {
@@ -145,6 +146,7 @@ public sealed class TestCommandTests : IDisposable
     public async Task Quick_installs_builds_and_runs_nothing_for_servers_and_fleets()
     {
         Put("bin/id", "echo 0");
+        Project("Kubernetes", "../Shared/Kubernetes/*.cs");
         var (output, _, exit) = await Run("--quick");
         Assert.Equal(("4 passed, 0 failed, 0 skipped", 0), (output[^1], exit));
         Assert.EndsWith("recommends fish zsh", File.ReadAllLines(At("installed"))[1], StringComparison.Ordinal);

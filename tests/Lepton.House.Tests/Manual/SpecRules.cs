@@ -26,7 +26,7 @@ internal static class SpecRules
     public static string? YamlFault(string text)
     {
         var first = text.Split('\n').First(l => l.Length > 0 && !l.StartsWith('#')).Split(':')[0];
-        if (text.StartsWith("# values.yaml", StringComparison.Ordinal)) return null;        // the chart's tests read it
+        if (text.StartsWith("# values.yaml", StringComparison.Ordinal)) return null;        // the chart's tests
         if (first is "devices" or "reset" or "range") return null;        // files of an agent: read by its tests
         if (text.Contains("apiVersion:", StringComparison.Ordinal)) return SpecFault(text, SpecFormat.Yaml);
         if (text.Contains("\nfleet:", StringComparison.Ordinal)) return RegionFault(text);

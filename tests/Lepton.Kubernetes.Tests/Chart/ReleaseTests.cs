@@ -74,12 +74,12 @@ public sealed class ReleaseTests(FirstRelease first)
             lab,
             $"--set-literal=invitation={await admin.Run("cluster", "invite", "far", "-q")}",
             "--set=gpus.mode=whole,gpus.pools[0].count=2",
-            "--set=agent.args={--devices=emulated:2xH100,--taint=far=yes:NoSchedule}");
+            "--set=agent.args={--devices=emulated:2xH100,--taint=far=away:NoSchedule}");
         await using (second)
         {
             Assert.Empty(await second.Pods("region"));
             Assert.Equal("Running", Assert.Single(await second.Pods("gpu-holder")).Status.Phase);
-            await Start(home, second, "--gpus=0.5", """--set=placement.tolerations=[{key: far, operator: Exists}]""");
+            await Start(home, second, "--gpus=0.5", "--set=placement.tolerations=[{key: far, value: away}]");
             var variables = Assert.Single(await second.Pods("task")).Spec.Containers[0].Env;
             Assert.NotEqual("void", variables.Single(variable => variable.Name == "NVIDIA_VISIBLE_DEVICES").Value);
         }
@@ -100,8 +100,8 @@ public sealed class ReleaseTests(FirstRelease first)
         using var api = admin.NewHttpClient();
         await KubernetesLab.Until($"{job} runs in {where.Namespace}", async () =>
         {
-            var tasks = JsonNode.Parse(await api.GetStringAsync($"api/v1/jobs/{job}/tasks"))!["items"]!.AsArray();
-            return tasks is [{ } task] && (string?)task["state"] == "Running"
+            var task = JsonNode.Parse(await api.GetStringAsync($"api/v1/tasks/{job}/0"))!;
+            return (string?)task["state"] == "Running"
                 && (await where.Pods("task")).Any(pod => pod.Status.Phase == "Running");
         });
         return job;
@@ -111,8 +111,8 @@ public sealed class ReleaseTests(FirstRelease first)
     {
         var admin = await release.Admin();
         // The agent dials its tunnel anew after a restart of either side.
-        await KubernetesLab.Until(
-            "a session reaches the task", async () => (await admin.Try(["exec", job, "--", "touch", "/tmp/end"])).Exit == 0);
+        string[] end = ["exec", job, "--", "touch", "/tmp/end"];
+        await KubernetesLab.Until("a session reaches the task", async () => (await admin.Try(end)).Exit == 0);
         await admin.Run("wait", job);
         Assert.Matches(@"^attempt 1 as 7\d{4}$", await admin.Run("logs", job));
     }

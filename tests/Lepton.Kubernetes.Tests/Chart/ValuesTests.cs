@@ -9,7 +9,8 @@ public sealed class ValuesTests
     private const string Image = "--set=image=localhost/lepton:1";
     private const string Invitation = "invitation: 'https://127.0.0.1:8443/#line'";
 
-    public static TheoryData<string> Accepted() => ["{}", Invitation, "invitationSecret: own", .. InstallPage.Blocks("yaml")];
+    public static TheoryData<string> Accepted() =>
+        ["{}", Invitation, "invitationSecret: own", .. InstallPage.Blocks("yaml")];
 
     [Theory]
     [MemberData(nameof(Accepted))]

@@ -18,7 +18,7 @@ internal static class BaseImage
         printf '%s\n' root:x:0: app:x:1654: >"$root/etc/group"
         (cd "$dotnet" && cp -RL --parents dotnet host shared/Microsoft.{NETCore,AspNetCore}.App/"$version" \
           "$root/usr/share/dotnet")
-        programs=$(type -P sh sleep grep rm setpriv cat echo env id ls mkdir touch true)
+        programs=$(type -P sh sleep grep rm setpriv test true cat echo env id ls mkdir touch)
         cp -L $programs "$root/usr/bin"
         ldd $programs "$dotnet/dotnet" "$runtime"/*.so "$(type -P openssl)" |
           grep -oP '(^\s|=> )\K/\S+' | grep -v "^$dotnet" | sort -u | xargs cp -L --parents -t "$root"
