@@ -22,6 +22,8 @@ region:
   residency: []
   # What `lepton region invite NAME` prints between quotes. With it, the region joins a fleet.
   invitation: ""
+  # For one start: go on although the volume is empty and nodes remember an earlier region of this name.
+  beginAnew: false
   # More of the region file, such as queues or signIn.issuer.
   settings: {}
   # A Secret whose keys appear as files in /etc/lepton/secret.

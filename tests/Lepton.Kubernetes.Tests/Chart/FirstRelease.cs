@@ -15,6 +15,8 @@ public sealed class FirstRelease : IAsyncDisposable
         if (_release is not { IsCompletedSuccessfully: true }) return;
         var release = await _release;
         await release.DisposeAsync();
+        // A lab that is kept can then take the next run.
+        await release.Lab.Run("rm", "-r", $"/var/lib/lepton/{release.Namespace}");
         await release.Kubectl("delete", "namespace", release.Namespace, "--wait=false");
     }
 

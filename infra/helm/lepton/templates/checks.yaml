@@ -14,7 +14,7 @@
   {{- if .Values.cluster }}
     {{- fail "The invitation names the cluster. Leave cluster out." }}
   {{- end }}
-  {{- range list "name" "address" "residency" "invitation" "settings" "secret" }}
+  {{- range list "name" "address" "residency" "invitation" "beginAnew" "settings" "secret" }}
     {{- if get $region . }}
       {{- fail (printf "With an invitation no region is installed, so region.%s has no effect. Leave it out." .) }}
     {{- end }}

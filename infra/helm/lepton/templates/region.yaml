@@ -58,6 +58,9 @@ spec:
             {{- if $region.invitation }}
             - --join=$(INVITATION)
             {{- end }}
+            {{- if $region.beginAnew }}
+            - --begin-anew
+            {{- end }}
           env:
             - {name: HOME, value: /tmp}
             # With it, `lepton` in this container acts as the region's owner.
