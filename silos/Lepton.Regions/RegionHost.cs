@@ -237,7 +237,9 @@ public sealed class RegionHost : IAsyncDisposable
                 Settings = provider.GetService<LiveRegion>(),
                 Members = provider.GetService<Registrar>() is { } registrar
                     ? new RegionMembers(
-                        registrar, provider.GetRequiredService<JobHolders>(), provider.GetRequiredService<ClusterDesk>())
+                        registrar,
+                        provider.GetRequiredService<JobHolders>(),
+                        provider.GetRequiredService<ClusterDesk>())
                     : null,
             };
         });

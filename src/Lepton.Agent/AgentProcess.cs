@@ -1,6 +1,5 @@
 using System.Reflection;
 using System.Runtime.InteropServices;
-using k8s.Models;
 using Lepton.Agent.Attempts;
 using Lepton.Agent.Cluster;
 using Lepton.Agent.Containers;
@@ -162,9 +161,7 @@ internal static class AgentProcess
         cluster?.Begin(
             (facts, offer) =>
             {
-                pods!.NodeTaints =
-                    [.. facts.ClusterTaints.Select(
-                        t => new V1Taint { Key = t.Key, Value = t.Value, Effect = t.Effect })];
+                pods!.NodeTaints = [.. facts.ClusterTaints.Select(taint => taint.ToApi())];
                 loop.FollowCluster(offer);
                 devices.DeclareOfCluster(offer.Devices, offer.DevicesFault);
             },

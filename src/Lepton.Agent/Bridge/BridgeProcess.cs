@@ -19,8 +19,8 @@ internal static partial class BridgeProcess
 {
     private const int CannotRun = 1;
 
-    private static readonly TimeSpan s_publishEvery = TimeSpan.FromSeconds(30), s_publishAgain =
-        TimeSpan.FromSeconds(1);
+    private static readonly TimeSpan s_publishEvery = TimeSpan.FromSeconds(30);
+    private static readonly TimeSpan s_publishAgain = TimeSpan.FromSeconds(1);
 
     /// <summary>Runs the bridge until a signal stops it; returns the exit code of the process.</summary>
     public static async Task<int> Run(BridgeOptions options)

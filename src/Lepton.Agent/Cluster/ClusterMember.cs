@@ -16,8 +16,11 @@ namespace Lepton.Agent.Cluster;
 /// </summary>
 internal sealed class ClusterMember : IAsyncDisposable
 {
-    private static readonly TimeSpan s_firstPause = TimeSpan.FromSeconds(0.25), s_longestPause =
-        TimeSpan.FromSeconds(5);
+    private static readonly TimeSpan s_firstPause = TimeSpan.FromSeconds(0.25);
+    private static readonly TimeSpan s_longestPause = TimeSpan.FromSeconds(5);
+
+    /// <summary>While a region is away all its agents ask, and each question reaches the API server.</summary>
+    private static readonly TimeSpan s_longestWhenCutOff = TimeSpan.FromSeconds(30);
 
     private readonly AgentOptions _options;
     private readonly IKubernetes _api = ClusterClient.Open();
@@ -47,7 +50,7 @@ internal sealed class ClusterMember : IAsyncDisposable
     public async Task<AgentOptions> Open()
     {
         if ((_facts = KeptFacts()) is not null) _known.SetResult();
-        var papers = KeptPapers() ?? await Admitted(static () => true);
+        var papers = KeptPapers() ?? await Admitted(static () => true, s_longestPause);
         _running.Add(Task.Run(Follow));
         await await Task.WhenAny(_known.Task, _running[0]);
         var offer = ClusterOffer.Of(_facts!, _options);
@@ -73,7 +76,7 @@ internal sealed class ClusterMember : IAsyncDisposable
 
         _running.Add(Task.Run(async () =>
         {
-            await Admitted(isCutOff);
+            await Admitted(isCutOff, s_longestWhenCutOff);
             restart();
         }));
     }
@@ -87,11 +90,16 @@ internal sealed class ClusterMember : IAsyncDisposable
     }
 
     /// <summary>Asks the bridge, whenever there is a reason to, until it has led to a new certificate.</summary>
-    private async Task<Papers> Admitted(Func<bool> hasReason)
+    private async Task<Papers> Admitted(Func<bool> hasReason, TimeSpan longest)
     {
-        for (var pause = s_firstPause; ; pause = await Rest(pause))
+        for (var pause = s_firstPause; ; pause = await Rest(pause, longest))
         {
-            if (!hasReason()) continue;
+            if (!hasReason())
+            {
+                pause = TimeSpan.FromSeconds(1);
+                continue;
+            }
+
             try
             {
                 var own = KeptPapers() is { } kept ? Fingerprints.OfKey(kept.Certificate) : null;
@@ -112,7 +120,7 @@ internal sealed class ClusterMember : IAsyncDisposable
 
     private async Task Follow()
     {
-        for (var pause = s_firstPause; ; pause = await Rest(pause))
+        for (var pause = s_firstPause; ; pause = await Rest(pause, s_longestPause))
         {
             try
             {
@@ -154,10 +162,10 @@ internal sealed class ClusterMember : IAsyncDisposable
     }
 
     /// <summary>Pauses differ by chance, so that the agents of a large cluster do not all come at once.</summary>
-    private async Task<TimeSpan> Rest(TimeSpan pause)
+    private async Task<TimeSpan> Rest(TimeSpan pause, TimeSpan longest)
     {
         await Task.Delay(pause * (0.5 + Random.Shared.NextDouble()), _stop.Token);
-        return pause * 2 < s_longestPause ? pause * 2 : s_longestPause;
+        return pause * 2 < longest ? pause * 2 : longest;
     }
 
     /// <summary>A damaged file is as good as none, since the bridge admits the node again.</summary>

@@ -57,7 +57,7 @@ internal static class AgentCommand
             Of("--default-image", "IMAGE", "For pods: the image of tasks that name none."),
             Of("--pod-pending-seconds", "N", "For pods: how long one may be refused or stay pending. Default: 60."),
             Of("--pod-start-seconds", "N", "For pods: how long the image may take to be pulled. Default: 1800."),
-            Of("--bridge", "CONFIGMAP", "For pods, instead of --join: the ConfigMap of the bridge that admits this node."),
+            Of("--bridge", "CONFIGMAP", "For pods, instead of --join: the ConfigMap of the cluster's bridge."),
             Of("--bridge-token", "FILE", "With --bridge: a service account token for the audience lepton-bridge."),
             Of(
                 "--gpus", "HOW",

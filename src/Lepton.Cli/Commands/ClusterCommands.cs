@@ -64,13 +64,16 @@ internal static class ClusterCommands
     {
         var name = Name();
         var command = new Command(
-            "remove", "Revoke the certificates of a cluster's bridge and nodes: their tasks continue elsewhere.") { name };
+            "remove",
+            "Revoke the certificates of a cluster's bridge and nodes: their tasks continue elsewhere.") { name };
         runner.Bind(command, async (parsed, context) =>
         {
             var removed = await context.Lepton.RemoveClusterAsync(parsed.GetRequiredValue(name), context.Cancel);
             context.Print.Data(
-                removed, LeptonJson.Default.ClusterRemoved, r => [r.Name], r =>
-                    context.Print.Line($"{r.Name} removed"));
+                removed,
+                LeptonJson.Default.ClusterRemoved,
+                r => [r.Name],
+                r => context.Print.Line($"{r.Name} removed"));
             return ExitCodes.Done;
         });
         return command;

@@ -30,13 +30,16 @@ internal static class ClusterChecks
 
         yield return cluster.State == ClusterDetail.Stale
             ? Finding.Fail(
-                Check, $"{bridge} reports: {cluster.Message}", $"{Meanwhile} Check the API server and the bridge's role.")
+                Check,
+                $"{bridge} reports: {cluster.Message}",
+                $"{Meanwhile} Check the API server and the bridge's role.")
             : Finding.Ok(Check, $"{bridge} follows {Words.Count(cluster.Nodes, "node")}");
         if (cluster.NodesWithoutAgent > 0)
         {
             yield return Finding.Warn(
                 Check,
-                $"{cluster.Name} has no agent on {cluster.NodesWithoutAgent:N0} of {Words.Count(cluster.Nodes, "node")}",
+                $"{cluster.Name} has no agent on {cluster.NodesWithoutAgent:N0} of "
+                + Words.Count(cluster.Nodes, "node"),
                 "`lepton nodes` says why for each.");
         }
 

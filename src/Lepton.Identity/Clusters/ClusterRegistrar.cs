@@ -32,7 +32,8 @@ internal sealed class ClusterRegistrar(
     {
         if (node is not null && ClusterNames.ClusterOf(node) == cluster) return;
         throw new IdentityRefusedException(
-            $"The bridge of {cluster} may not speak for '{node}'.", $"The names of its nodes begin with '{cluster}--'.");
+            $"The bridge of {cluster} may not speak for '{node}'.",
+            $"The names of its nodes begin with '{cluster}--'.");
     }
 
     /// <summary>The nodes of a cluster that have joined.</summary>
@@ -98,10 +99,13 @@ internal sealed class ClusterRegistrar(
         if (machines.Count == 0) return;
         var hosts = machines.Select(machine => machine.HostName).ToHashSet();
         var names = machines.Select(machine => Invited.Of("", machine.Role, machine.Node, default).Name).ToHashSet();
-        register.Change(state =>
-            Without(
-                state, name => names.Contains(name) || (cluster is not null && ClusterNames.ClusterOf(name) == cluster))
-                with { Members = state.Members.RemoveAll(member => hosts.Contains(member.HostName)) });
+        register.Change(state => Without(state, IsMeant) with
+        {
+            Members = state.Members.RemoveAll(member => hosts.Contains(member.HostName)),
+        });
         machines.ForEach(ended);
+
+        bool IsMeant(string name) =>
+            names.Contains(name) || (cluster is not null && ClusterNames.ClusterOf(name) == cluster);
     }
 }

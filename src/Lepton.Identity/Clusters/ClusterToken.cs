@@ -21,9 +21,8 @@ internal static class ClusterToken
     {
         try
         {
-            return File.ReadAllText(file).Trim() is { Length: >= Shortest } token
-                ? token
-                : throw new InvalidDataException(
+            if (File.ReadAllText(file).Trim() is { Length: >= Shortest } token) return token;
+            throw new InvalidDataException(
                 $"The token in '{file}' has fewer than {Shortest} characters. Make one: openssl rand -hex 24.");
         }
         catch (Exception failure) when (failure is IOException or UnauthorizedAccessException or ArgumentException)
@@ -34,7 +33,7 @@ internal static class ClusterToken
 
     public static string Proof(string token, string region, string fingerprint) =>
         $"{region}." + Base64Url.EncodeToString(
-        HMACSHA256.HashData(Encoding.UTF8.GetBytes(token), Encoding.UTF8.GetBytes($"{region}.{fingerprint}")));
+            HMACSHA256.HashData(Encoding.UTF8.GetBytes(token), Encoding.UTF8.GetBytes($"{region}.{fingerprint}")));
 
     public static bool AreEqual(string one, string other) =>
         CryptographicOperations.FixedTimeEquals(Encoding.UTF8.GetBytes(one), Encoding.UTF8.GetBytes(other));

@@ -86,7 +86,7 @@ public static class JoinClient
 
     private static HttpClient Anybody(Uri address) => Client(
         address,
-        new SslClientAuthenticationOptions { RemoteCertificateValidationCallback = static (_, shown, _, _) => shown is not null });
+        new() { RemoteCertificateValidationCallback = static (_, shown, _, _) => shown is not null });
 
     /// <summary>Read from whoever answers there, and believed only by its fingerprint.</summary>
     private static async Task<X509Certificate2> AuthorityOf(Invitation invitation, CancellationToken cancel)

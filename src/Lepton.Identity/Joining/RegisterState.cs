@@ -89,9 +89,20 @@ public sealed record RegisterState
         }
 
         var (role, invited) = at.Meant();
-        if (role != name.Role) throw new IdentityRefusedException($"This invitation is for a {Word(role)}, not for a {Word(name.Role)}.", $"Get one: `{InviteCommand(name)}`.");
+        if (role != name.Role)
+        {
+            throw new IdentityRefusedException(
+                $"This invitation is for a {Word(role)}, not for a {Word(name.Role)}.",
+                $"Get one: `{InviteCommand(name)}`.");
+        }
+
         var own = name.Node ?? name.Region;
-        if (invited is not null && invited != own) throw new IdentityRefusedException($"This invitation is for '{invited}', not for '{own}'.", $"Join under that name, or get another one: `{InviteCommand(name)}`.");
+        if (invited is not null && invited != own)
+        {
+            throw new IdentityRefusedException(
+                $"This invitation is for '{invited}', not for '{own}'.",
+                $"Join under that name, or get another one: `{InviteCommand(name)}`.");
+        }
 
         var member = Members.FirstOrDefault(m => m.HostName == name.HostName);
         if (member is not null && at.Name is null)
@@ -200,7 +211,8 @@ public sealed record RegisterState
     };
 
     /// <summary>The command that lets this very machine in, in the place of another one of its name.</summary>
-    private static string NamedInviteCommand(MachineName name) => name.Role != MachineRole.Node ? InviteCommand(name) : $"{InviteCommand(name)} --name {name.Node}";
+    private static string NamedInviteCommand(MachineName name) =>
+        name.Role != MachineRole.Node ? InviteCommand(name) : $"{InviteCommand(name)} --name {name.Node}";
 
     private static string Word(MachineRole role) => role.ToString().ToLowerInvariant();
 }

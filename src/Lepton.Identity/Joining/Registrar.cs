@@ -154,8 +154,8 @@ public sealed class Registrar
     public bool RemoveRegion(string region)
     {
         RequireRemovable(region);
-        var members = _register.State.Members.Where(
-            m => MachineName.Parse(m.HostName) is { IsLocal: false } name && name.Region == region).ToList();
+        var members = _register.State.Members
+            .Where(m => MachineName.Parse(m.HostName) is { IsLocal: false } name && name.Region == region).ToList();
         if (members.Count == 0 && _region.Fleet.Now.Find(region) is null) return false;
 
         // The certificates first: after a crash in between, the same command does the rest.
@@ -246,7 +246,8 @@ public sealed class Registrar
     /// <summary>A region says itself where it is reached. Its invitation vouches for that, but for nothing of others.</summary>
     private void CheckEntry(MachineName name, FleetEntry entry)
     {
-        if (name.IsLocal || entry.Region != name.Region || entry.SeatOnly != (name.Role == MachineRole.Witness) || entry.Address.Scheme != Uri.UriSchemeHttps)
+        if (name.IsLocal || entry.Region != name.Region || entry.SeatOnly != (name.Role == MachineRole.Witness)
+            || entry.Address.Scheme != Uri.UriSchemeHttps)
         {
             throw new InvalidDataException($"{name} may not enter the fleet as '{entry.Region}' at {entry.Address}.");
         }

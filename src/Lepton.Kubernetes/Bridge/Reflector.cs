@@ -22,8 +22,8 @@ internal sealed class Reflector<T, TKept>(
 {
     private const int Gone = 410;
 
-    private static readonly TimeSpan s_firstPause = TimeSpan.FromSeconds(0.25), s_longestPause =
-        TimeSpan.FromSeconds(5);
+    private static readonly TimeSpan s_firstPause = TimeSpan.FromSeconds(0.25);
+    private static readonly TimeSpan s_longestPause = TimeSpan.FromSeconds(5);
 
     private string? _failure;
     private volatile Task? _lasted;

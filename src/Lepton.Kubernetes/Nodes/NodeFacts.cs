@@ -1,5 +1,6 @@
 using System.Collections.Immutable;
 using System.Text.Json;
+using k8s.Models;
 using Lepton.Model;
 
 namespace Lepton.Kubernetes.Nodes;
@@ -70,4 +71,7 @@ internal sealed record NodeFacts(string Name, string Uid, Capacity Capacity)
         AgentPod);
 }
 
-internal sealed record ClusterTaint(string Key, string? Value, string Effect);
+internal sealed record ClusterTaint(string Key, string? Value, string Effect)
+{
+    public V1Taint ToApi() => new() { Key = Key, Value = Value, Effect = Effect };
+}

@@ -72,11 +72,11 @@ internal sealed record PodUse(string Node, Capacity Requested, ImmutableDictiona
     }
 
     /// <summary>A container that is being made smaller has its old size until the kubelet has done so.</summary>
-    private static decimal Request(V1Container container, IList<V1ContainerStatus>? statuses, string resource) =>
-        Math.Max(
-        Quantities.Of(container.Resources?.Requests, resource),
-        Quantities.Of(
-            statuses?.FirstOrDefault(status => status.Name == container.Name)?.Resources?.Requests, resource));
+    private static decimal Request(V1Container container, IList<V1ContainerStatus>? statuses, string resource)
+    {
+        var has = statuses?.FirstOrDefault(status => status.Name == container.Name)?.Resources?.Requests;
+        return Math.Max(Quantities.Of(container.Resources?.Requests, resource), Quantities.Of(has, resource));
+    }
 
     /// <summary>A DaemonSet names the node of a pod by an affinity.</summary>
     private static string? MeantFor(V1Pod pod) =>

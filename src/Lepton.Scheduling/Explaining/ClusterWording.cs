@@ -9,9 +9,7 @@ internal static class ClusterWording
     private const int Named = 3;
 
     public static string Devices(NodeEntry node) =>
-        node.Devices.Told.ToArray().Count(d => d.IsOfOthers) is > 0 and var n
-        ? $"; its cluster has taken {n}"
-        : "";
+        node.Devices.Told.ToArray().Count(d => d.IsOfOthers) is > 0 and var n ? $"; its cluster has taken {n}" : "";
 
     /// <summary>What other pods have requested on the ready nodes that could run the task.</summary>
     public static string Taken(TaskShape shape, NodeLedger ledger)

@@ -23,9 +23,12 @@ internal static class DeviceWording
         DeviceMiss.DeviceCount => $"the nearest, {t.Node.Id}, has {t.Total} in all",
         DeviceMiss.Interconnect => $"the nearest, {t.Node.Id}, has {t.Total}, at most {t.Island} on one island",
         DeviceMiss.DeviceHealth => $"the nearest, {t.Node.Id}, has {t.Total}, {t.Healthy} of them healthy{Trouble(t.Node)}",
-        DeviceMiss.FreeDevices when t.Ask.IsShare => string.Create(CultureInfo.InvariantCulture, $"the nearest, {t.Node.Id}, has {t.MostFreeMilli / 1000.0:0.###} free on one device")
+        DeviceMiss.FreeDevices when t.Ask.IsShare => string.Create(
+            CultureInfo.InvariantCulture,
+            $"the nearest, {t.Node.Id}, has {t.MostFreeMilli / 1000.0:0.###} free on one device")
             + ClusterWording.Devices(t.Node),
-        DeviceMiss.FreeDevices => $"the nearest, {t.Node.Id}, has {t.Free} free of {t.Total}{(t.Healthy < t.Total ? $" ({t.Total - t.Healthy} not healthy)" : "")}"
+        DeviceMiss.FreeDevices => $"the nearest, {t.Node.Id}, has {t.Free} free of {t.Total}"
+            + (t.Healthy < t.Total ? $" ({t.Total - t.Healthy} not healthy)" : "")
             + ClusterWording.Devices(t.Node),
         DeviceMiss.FreeIsland => $"the nearest, {t.Node.Id}, has {t.Free} free, at most {t.FreeIsland} on one island",
         _ => $"{t.Node.Id} has {t.Free} free",

@@ -91,10 +91,12 @@ internal static class OwnRegion
             var closed = ClusterWording.Closed(shape, ledger);
             return new(
                 PendingReason.NoEligibleNode,
-                $"asked {asked}; {Wording.Count(c.Possible, "node")} of {self} could run it: {string.Join(", ", c.Phases.Select(p => $"{p.Value} {p.Key}"))}"
-                + closed,
+                $"asked {asked}; {Wording.Count(c.Possible, "node")} of {self} could run it: "
+                + string.Join(", ", c.Phases.Select(p => $"{p.Value} {p.Key}")) + closed,
                 closed.Length > 0 ? "wait for the nodes, or look at them in their cluster (kubectl describe node)"
-                : c.Phases.Keys.Any(p => p is NodePhase.Cordoned or NodePhase.Draining) ? "resume the nodes that are held (lepton node resume NAME), or wait for the others" : "wait for the nodes, or start their agents");
+                : c.Phases.Keys.Any(p => p is NodePhase.Cordoned or NodePhase.Draining)
+                    ? "resume the nodes that are held (lepton node resume NAME), or wait for the others"
+                    : "wait for the nodes, or start their agents");
         }
 
         if (c.Fitting > 0) return new(PendingReason.BehindInQueue, $"asked {asked}; fits on {Wording.Count(c.Fitting, "node")} of {self} now", "nothing: it is placed in the order of the queue");
@@ -114,15 +116,15 @@ internal static class OwnRegion
         {
             return new(
                 PendingReason.Fragmented,
-                $"asked {asked}; {Wording.Count(c.Ready, "node")} of {self} have {c.Sum} free together, none alone more than {c.Most}"
-                + ClusterWording.Taken(shape, ledger),
+                $"asked {asked}; {Wording.Count(c.Ready, "node")} of {self} have {c.Sum} free together, "
+                + $"none alone more than {c.Most}" + ClusterWording.Taken(shape, ledger),
                 "wait until a node empties, or ask for smaller tasks");
         }
 
         return new(
             PendingReason.InsufficientCapacity,
-            $"asked {asked}; the freest of {Wording.Count(c.Ready, "node")} of {self} that could run it has {c.Most} free"
-            + ClusterWording.Taken(shape, ledger),
+            $"asked {asked}; the freest of {Wording.Count(c.Ready, "node")} of {self} that could run it "
+            + $"has {c.Most} free" + ClusterWording.Taken(shape, ledger),
             "wait until a task ends, ask for less, or allow more regions");
     }
 

@@ -52,8 +52,8 @@ public sealed class BridgeTests(BridgeTests.Joined joined) : IClassFixture<Bridg
         await Api.CoreV1.PatchNamespacedPodStatusAsync(ended, foreign.Name(), _region.Namespace);
         await _region.AddPod(Real, "cpu: 100m", role: "agent");
         await _region.Shows(
-            Own, node =>
-                node!.Allocated.MilliCpu == 100 && node.Cluster!.Reason!.Contains("the agent's pod is pending"));
+            Own,
+            node => node!.Allocated.MilliCpu == 100 && node.Cluster!.Reason!.Contains("the agent's pod is pending"));
 
         await Api.CoreV1.DeleteNodeAsync(Real);
         await _region.Shows(Own, node => node is null);

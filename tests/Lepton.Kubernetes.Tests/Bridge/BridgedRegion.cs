@@ -66,7 +66,8 @@ internal sealed class BridgedRegion : IAsyncDisposable
             - apiVersion: rbac.authorization.k8s.io/v1
               kind: Role
               metadata: {name: bridge}
-              rules: [{apiGroups: [""], resources: [secrets, configmaps], resourceNames: [bridge], verbs: [get, update]}]
+              rules:
+              - {apiGroups: [""], resources: [secrets, configmaps], resourceNames: [bridge], verbs: [get, update]}
             - apiVersion: rbac.authorization.k8s.io/v1
               kind: RoleBinding
               metadata: {name: bridge}
@@ -121,8 +122,8 @@ internal sealed class BridgedRegion : IAsyncDisposable
     {
         var container = Objects.Container(requests);
         var pod = Objects.Pod(
-            $"nodeName: {node}, serviceAccountName: {account}, terminationGracePeriodSeconds: 0, containers: [{container}], "
-            + "tolerations: [{operator: Exists}]",
+            $"nodeName: {node}, serviceAccountName: {account}, terminationGracePeriodSeconds: 0, "
+            + $"containers: [{container}], tolerations: [{{operator: Exists}}]",
             role,
             space: Namespace);
         (pod.Metadata.Name, pod.Metadata.GenerateName) = (null, "pod-");

@@ -114,8 +114,9 @@ public sealed class ClusterLifeTests
             kubeconfig,
             [
                 "--containers", "kubernetes", "--state", state, "--kubernetes-node", node, "--kubernetes-namespace",
-                region.Namespace, "--pod-template", "tasks", "--default-image", KubernetesLab.Busybox, "--on-stop", "keep",
-                "--address", "127.0.0.1", "--bridge", BridgedRegion.Name, "--bridge-token", token, .. more,
+                region.Namespace, "--pod-template", "tasks", "--default-image", KubernetesLab.Busybox,
+                "--on-stop", "keep", "--address", "127.0.0.1", "--bridge", BridgedRegion.Name, "--bridge-token", token,
+                .. more,
             ]);
     }
 

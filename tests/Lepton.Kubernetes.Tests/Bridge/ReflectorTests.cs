@@ -52,8 +52,10 @@ public sealed class ReflectorTests
             string version, int seconds, Action<Exception> onError, [EnumeratorCancellation] CancellationToken cancel)
         {
             goesOnFromBookmark |= last.Type == WatchEventType.Bookmark && version == last.Item.ResourceVersion();
-            await foreach (var seen in ClusterWatch.WatchNodes(api)(version, 3, onError, cancel)) yield return last =
-                seen;
+            await foreach (var seen in ClusterWatch.WatchNodes(api)(version, 3, onError, cancel))
+            {
+                yield return last = seen;
+            }
         }
     }
 

@@ -22,7 +22,8 @@ public sealed class ClusterOfferTests
 
         Assert.Equal((4, 1), (offer.Devices.DistinctBy(device => device.Id).Count(), offer.Load.TakenDevices));
         Assert.All(offer.Devices, device => Assert.Equal(
-            ("L4", true, "nvidia.com/gpu"), (device.Model, device.IsWholeOnly, device.Variables["LEPTON_DEVICE_RESOURCE"])));
+            ("L4", true, "nvidia.com/gpu"),
+            (device.Model, device.IsWholeOnly, device.Variables["LEPTON_DEVICE_RESOURCE"])));
         Assert.False(Options(WithBridge).Devices.Devices.Nvml);
     }
 

@@ -37,7 +37,8 @@ internal static class Objects
 
     /// <summary>A container in YAML, with requests as in <c>cpu: 1</c>.</summary>
     public static string Container(string requests, string more = "") =>
-        $"{{name: c, image: localhost/busybox:1, resources: {{requests: {{{requests}}}, limits: {{{requests}}}}}, {more}}}";
+        $"{{name: c, image: localhost/busybox:1, "
+        + $"resources: {{requests: {{{requests}}}, limits: {{{requests}}}}}, {more}}}";
 
     private static Dictionary<string, string> Pairs(string text) => text
         .Split(' ', StringSplitOptions.RemoveEmptyEntries).Select(pair => pair.Split('='))

@@ -17,7 +17,8 @@ public sealed class PodUseTests
         const string Sidecar = "restartPolicy: Always";
         var pod = Pod($"""
             nodeName: n1, overhead: {"{cpu: 10m}"}, containers: [{Container("cpu: 600m")}, {Container("cpu: 400m")}],
-            initContainers: [{Container("cpu: 250m", Sidecar)}, {Container($"cpu: {init}")}, {Container("cpu: 500m", Sidecar)}]
+            initContainers: [{Container("cpu: 250m", Sidecar)}, {Container($"cpu: {init}")},
+                {Container("cpu: 500m", Sidecar)}]
             """);
 
         Assert.Equal(new Capacity(milliCpu, 0), Use(pod)!.Requested);
