@@ -70,6 +70,7 @@ public sealed class FleetTests
         Assert.Equal("us-east/n-01", (await server.Client.RemoveNodeAsync("us-east/n-01")).Id);
         Assert.Equal(ProblemCodes.NotFound, (await Assert.ThrowsAsync<LeptonException>(() => server.Client.RemoveNodeAsync("us-east/n02"))).Code);
         Assert.Equal("eu-west", (await server.Client.RemoveRegionAsync("eu-west")).Region);
+        Assert.Equal("lab", (await server.Client.RemoveClusterAsync("lab")).Name);
         Assert.Equal(ProblemCodes.NotFound, (await Assert.ThrowsAsync<LeptonException>(() => server.Client.RemoveRegionAsync("mars"))).Code);
     }
 

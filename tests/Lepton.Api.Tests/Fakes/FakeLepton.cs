@@ -316,6 +316,12 @@ public sealed partial class FakeLepton : ILepton
         return Nodes.Exists(n => n.Id == id) ? Task.FromResult(new NodeRemoved { Id = id }) : throw Missing404("node", id);
     }
 
+    public Task<ClusterRemoved> RemoveClusterAsync(string name, CancellationToken cancel = default)
+    {
+        Fail();
+        return name == "lab" ? Task.FromResult(new ClusterRemoved { Name = name }) : throw Missing404("cluster", name);
+    }
+
     public Task<RegionRemoved> RemoveRegionAsync(string region, CancellationToken cancel = default)
     {
         Fail();

@@ -40,12 +40,12 @@ public sealed class ClusterNodeTests
 
         Follow(s_idle with { Taken = Some.Cpus(60_000) });
 
+        Assert.Same(stored, _node.Stored);
         Says(task, PendingReason.InsufficientCapacity, "other pods have taken 60 cpus");
         Assert.Equal(RefusalCode.DoesNotFit, Assert.IsType<Refused>(Offer(task, [])).Code);
         var openings = _ledger.Openings;
         Follow(s_idle);
         Assert.True(_ledger.Openings > openings);
-        Assert.Same(stored, _node.Stored);
         Assert.IsType<Granted>(Offer(task, []));
     }
 
