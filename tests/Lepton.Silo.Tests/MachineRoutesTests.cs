@@ -16,6 +16,8 @@ public sealed class MachineRoutesTests
         ["GET machines/fleet"] = (401, 200, 200, 200),
         ["GET machines/removed"] = (401, 204, 204, 204),
         ["GET machines/tunnel"] = (401, 400, 400, 403),     // The request asks for no upgrade.
+        ["POST machines/cluster/admit"] = (401, 401, 403, 403),
+        ["POST machines/cluster/report"] = (401, 401, 403, 403),
         ["POST machines/join"] = (200, 200, 200, 200),
         ["POST machines/loan"] = (401, 401, 403, 200),
         ["POST machines/messages"] = (401, 401, 200, 200),

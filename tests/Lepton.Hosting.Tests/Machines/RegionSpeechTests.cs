@@ -21,7 +21,7 @@ public sealed class RegionSpeechTests
         typeof(CallWebhook), typeof(GiveUpSetup), typeof(JudgeRungs),
         typeof(AskPeers), typeof(CutGrace), typeof(ReplicaEnded), typeof(ReplicaNews), typeof(ReportLoad),
         typeof(KeepRows), typeof(ReadRows), typeof(ListRows), typeof(HomeLease), typeof(HoldingNews),
-        typeof(TaskCopied),
+        typeof(TaskCopied), typeof(ClusterReport),
     ];
 
     [Fact]

@@ -85,6 +85,7 @@ internal sealed class BridgedRegion : IAsyncDisposable
             region: east
             dataFolder: {{data}}
             siloPort: {{_ports + 1}}
+            times: {nodeLease: 5m}
             https: {listen: "127.0.0.1:{{_ports}}"}
             fleet:
             - {region: east, https: "{{Address}}", gateway: "127.0.0.1:{{_ports + 2}}", http: "{{_http.BaseAddress}}"}

@@ -37,45 +37,41 @@ public sealed class ReflectorTests
     }
 
     [Fact]
-    public async Task The_server_ends_a_watch_and_the_next_goes_on_from_a_bookmark_which_is_no_node()
-    {
-        var api = (await TestLab.OrSkip()).Client;
-        var (last, goesOnFromBookmark) = (default((WatchEventType Type, V1Node Item)), false);
-
-        await RunUntil(Of(ClusterWatch.ListNodes(api), Short), () => goesOnFromBookmark);
-
-        Assert.Single(_lists);
-        Assert.All(_changes, Assert.NotNull);
-
-        // The server sends a bookmark two seconds before it ends a watch.
-        async IAsyncEnumerable<(WatchEventType, V1Node)> Short(
-            string version, int seconds, Action<Exception> onError, [EnumeratorCancellation] CancellationToken cancel)
-        {
-            goesOnFromBookmark |= last.Type == WatchEventType.Bookmark && version == last.Item.ResourceVersion();
-            await foreach (var seen in ClusterWatch.WatchNodes(api)(version, 3, onError, cancel))
-            {
-                yield return last = seen;
-            }
-        }
-    }
-
-    [Fact]
-    public async Task A_watch_without_any_event_is_no_failure()
+    public async Task The_server_ends_a_watch_in_time_and_one_without_any_event_is_no_failure()
     {
         var api = (await TestLab.OrSkip()).Client;
         var watches = 0;
 
-        await RunUntil(Of(ClusterWatch.ListNodes(api), OfNothing), () => watches >= 2);
+        await RunUntil(Of(ClusterWatch.ListNodes(api), Short), () => watches >= 2);
 
         Assert.Single(_lists);
 
-        IAsyncEnumerable<(WatchEventType, V1Node)> OfNothing(
+        IAsyncEnumerable<(WatchEventType, V1Node)> Short(
             string version, int seconds, Action<Exception> onError, CancellationToken cancel)
         {
             watches++;
-            return api.CoreV1.WatchListNodeAsync(
-                labelSelector: "no=node", timeoutSeconds: 1, onError: onError, cancellationToken: cancel);
+            return ClusterWatch.WatchNodes(api)(version, 1, onError, cancel);
         }
+    }
+
+    /// <summary>The bookmark is made up here, as a server sends one only now and then.</summary>
+    [Fact]
+    public async Task A_bookmark_is_no_node_and_the_next_watch_goes_on_from_it()
+    {
+        var from = new ConcurrentQueue<string>();
+        var reflector = Of(
+            (_, _) => Task.FromResult<(IList<V1Node>, V1ListMeta)>(([], new() { ResourceVersion = "5" })),
+            (version, _, _, _) =>
+            {
+                from.Enqueue(version);
+                var bookmark = new V1Node { Metadata = new() { ResourceVersion = "9" } };
+                return new[] { (WatchEventType.Bookmark, bookmark) }.ToAsyncEnumerable();
+            });
+
+        await RunUntil(reflector, () => from.Count >= 2);
+
+        Assert.Equal(["5", "9"], from.Take(2));
+        Assert.Empty(_changes);
     }
 
     [Fact]
