@@ -50,15 +50,15 @@ public sealed class Registrar
     /// <exception cref="IdentityRefusedException">It is not for this region to invite it.</exception>
     public (Invitation Invitation, DateTimeOffset Until) Invite(MachineRole role, string? name, TimeSpan life)
     {
-        if (name is not null && !MachineName.IsPart(name))
-            throw new IdentityRefusedException(
-                $"'{name}' is not a valid machine name.",
-                "Use lower-case letters, digits and '-' between them, at most 63.");
         if (role == MachineRole.Bridge && !ClusterNames.IsCluster(name))
         {
             throw new IdentityRefusedException($"'{name}' is not a valid cluster name.", $"Use {ClusterNames.Rule}.");
         }
 
+        if (name is not null && !MachineName.IsPart(name))
+            throw new IdentityRefusedException(
+                $"'{name}' is not a valid machine name.",
+                "Use lower-case letters, digits and '-' between them, at most 63.");
         if (role is MachineRole.Region or MachineRole.Witness)
         {
             if (name is null) throw new IdentityRefusedException("A region is invited by its name.", "For example lepton region invite eu-west.");
