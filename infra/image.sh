@@ -2,7 +2,7 @@
 # Builds the one image that the Helm chart needs, for this machine's architecture. It needs Linux and gcc, no Docker.
 #   bash infra/image.sh REGISTRY/NAME:TAG [--archive FILE] [--base IMAGE] [--no-build]
 #   --archive FILE   writes the image to this file, and pushes nothing
-#   --base IMAGE     in place of Microsoft's image of ASP.NET Core 10; it also needs sh, coreutils, grep and setpriv
+#   --base IMAGE     another image of ASP.NET Core 10 than Microsoft's, with sh, coreutils, grep, getent and setpriv
 #   --no-build       takes the programs of the last build in Release
 set -eu
 export DOTNET_CLI_TELEMETRY_OPTOUT=1 DOTNET_NOLOGO=1

@@ -18,13 +18,17 @@ internal static class BaseImage
         printf '%s\n' root:x:0: app:x:1654: >"$root/etc/group"
         (cd "$dotnet" && cp -RL --parents dotnet host shared/Microsoft.{NETCore,AspNetCore}.App/"$version" \
           "$root/usr/share/dotnet")
-        programs=$(type -P sh sleep grep rm setpriv test true cat echo env id ls mkdir touch)
+        programs=$(type -P sh sleep grep rm setpriv getent test true cat echo env id ls mkdir touch)
         cp -L $programs "$root/usr/bin"
         ldd $programs "$dotnet/dotnet" "$runtime"/*.so "$(type -P openssl)" |
           grep -oP '(^\s|=> )\K/\S+' | grep -v "^$dotnet" | sort -u | xargs cp -L --parents -t "$root"
         tar -cf "$3" -C "$root" .
         rm -r "$root"
         """;
+
+    /// <summary>With these the test command makes programs start sooner. Benchmarks do not set them.</summary>
+    private static readonly string[] s_tuning =
+        ["DOTNET_TC_QuickJit", "DOTNET_TC_CallCountThreshold", "DOTNET_gcServer", "DOTNET_gcConcurrent"];
 
     /// <summary>Puts it into the registry, and returns its name.</summary>
     public static async Task<string> Make(TinyRegistry registry)
@@ -39,7 +43,14 @@ internal static class BaseImage
         }
 
         content.Position = 0;
-        string[] variables = ["PATH=/usr/bin", "ASPNETCORE_HTTP_PORTS=8080", "DOTNET_RUNNING_IN_CONTAINER=true"];
+        string[] variables =
+        [
+            "PATH=/usr/bin", "ASPNETCORE_HTTP_PORTS=8080", "DOTNET_RUNNING_IN_CONTAINER=true",
+            .. from name in s_tuning
+               let value = Environment.GetEnvironmentVariable(name)
+               where value is not null
+               select $"{name}={value}",
+        ];
         var config = registry.AddJson(new
         {
             os = "linux",
