@@ -66,7 +66,8 @@ internal sealed class BridgedRegion : IAsyncDisposable
             - apiVersion: rbac.authorization.k8s.io/v1
               kind: Role
               metadata: {name: bridge}
-              rules: [{apiGroups: [""], resources: [secrets, configmaps], resourceNames: [bridge], verbs: [get, update]}]
+              rules:
+              - {apiGroups: [""], resources: [secrets, configmaps], resourceNames: [bridge], verbs: [get, update]}
             - apiVersion: rbac.authorization.k8s.io/v1
               kind: RoleBinding
               metadata: {name: bridge}
@@ -108,7 +109,9 @@ internal sealed class BridgedRegion : IAsyncDisposable
         return _programs[^1];
     }
 
-    /// <summary>A node without a kubelet. The cluster calls it not ready after a minute, so tests ignore that.</summary>
+    /// <summary>
+    /// A node without a kubelet. The cluster calls it not ready after a minute, so tests ignore that.
+    /// </summary>
     public async Task<V1Node> AddNode(V1Node node)
     {
         _nodes.Add(node.Name());
@@ -119,8 +122,8 @@ internal sealed class BridgedRegion : IAsyncDisposable
     {
         var container = Objects.Container(requests);
         var pod = Objects.Pod(
-            $"nodeName: {node}, serviceAccountName: {account}, terminationGracePeriodSeconds: 0, containers: [{container}], "
-            + "tolerations: [{operator: Exists}]",
+            $"nodeName: {node}, serviceAccountName: {account}, terminationGracePeriodSeconds: 0, "
+            + $"containers: [{container}], tolerations: [{{operator: Exists}}]",
             role,
             space: Namespace);
         (pod.Metadata.Name, pod.Metadata.GenerateName) = (null, "pod-");
@@ -150,7 +153,8 @@ internal sealed class BridgedRegion : IAsyncDisposable
         await KubernetesLab.Until($"{name} is shown as expected", async () =>
         {
             var page = await Lepton.ListNodesAsync(new NodeFilter { Limit = ListLimits.Longest });
-            return holds(seen = page.Items.SingleOrDefault(node => node.Id.StartsWith($"east/{name}", StringComparison.Ordinal)));
+            return holds(seen = page.Items.SingleOrDefault(
+                node => node.Id.StartsWith($"east/{name}", StringComparison.Ordinal)));
         });
         return seen!;
     }
@@ -179,6 +183,7 @@ internal sealed class BridgedRegion : IAsyncDisposable
                 BoundObjectRef = pod is null ? null : new() { Kind = "Pod", ApiVersion = "v1", Name = pod.Name() },
             },
         };
-        return (await Lab.Client.CoreV1.CreateNamespacedServiceAccountTokenAsync(request, account, Namespace)).Status.Token;
+        return (await Lab.Client.CoreV1.CreateNamespacedServiceAccountTokenAsync(request, account, Namespace))
+            .Status.Token;
     }
 }

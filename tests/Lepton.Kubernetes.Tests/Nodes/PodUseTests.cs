@@ -17,7 +17,8 @@ public sealed class PodUseTests
         const string Sidecar = "restartPolicy: Always";
         var pod = Pod($"""
             nodeName: n1, overhead: {"{cpu: 10m}"}, containers: [{Container("cpu: 600m")}, {Container("cpu: 400m")}],
-            initContainers: [{Container("cpu: 250m", Sidecar)}, {Container($"cpu: {init}")}, {Container("cpu: 500m", Sidecar)}]
+            initContainers: [{Container("cpu: 250m", Sidecar)}, {Container($"cpu: {init}")},
+                {Container("cpu: 500m", Sidecar)}]
             """);
 
         Assert.Equal(new Capacity(milliCpu, 0), Use(pod)!.Requested);
@@ -69,12 +70,15 @@ public sealed class PodUseTests
 
         var pending = Facts([Use(Pod(unbound, "agent", Full))!]);
 
-        Assert.Equal(("the agent's pod cannot be scheduled: Insufficient cpu", default), (pending.AgentPod, pending.Taken));
-        Assert.Equal("the agent's pod waits (ImagePullBackOff)", Facts([Use(Pod(s_gpuPod, "agent", NoImage))!]).AgentPod);
+        Assert.Equal(
+            ("the agent's pod cannot be scheduled: Insufficient cpu", default), (pending.AgentPod, pending.Taken));
+        Assert.Equal(
+            "the agent's pod waits (ImagePullBackOff)", Facts([Use(Pod(s_gpuPod, "agent", NoImage))!]).AgentPod);
         Assert.Null(Use(Pod(unbound)));
     }
 
     private static PodUse? Use(V1Pod pod) => PodUse.Of(pod, "lepton");
 
-    private static NodeFacts Facts(PodUse[] pods) => NodeReader.Read(Node(resources: "nvidia.com/gpu=8"), "lab").With(pods);
+    private static NodeFacts Facts(PodUse[] pods) =>
+        NodeReader.Read(Node(resources: "nvidia.com/gpu=8"), "lab").With(pods);
 }
