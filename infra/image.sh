@@ -46,10 +46,10 @@ mkdir -p "$guard"
 flock "$guard" dotnet publish "$root/src/Lepton.PodGuard" "${quiet[@]}" --artifacts-path "$guard" -o "$guard/out"
 cp "$guard/out/lepton-pod-guard" "$work/app/local/agent"
 
-# A cluster has no use for the sample job, nor for the libraries of other architectures.
+# A cluster has no use for the sample job, nor for the libraries of other systems.
 rm -r "$work/app/local/sample"
-own=linux-$(uname -m | sed 's/x86_64/x64/; s/aarch64/arm64/')
-find "$work/app" -type d -path '*/runtimes/linux-*' -prune ! -name "$own" -exec rm -r {} +
+own=$(uname -m | sed 's/x86_64/x64/; s/aarch64/arm64/')
+find "$work/app" -type d -regex '.*/runtimes/[^/]*-[^/]*' -prune ! -name "linux*-$own" -exec rm -r {} +
 
 # The SDK leaves the layers in the temporary folder.
 TMPDIR=$work dotnet msbuild "$root/infra/image/Image.proj" -t:PublishContainer -v:q -nodeReuse:false \

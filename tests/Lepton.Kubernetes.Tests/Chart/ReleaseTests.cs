@@ -81,8 +81,8 @@ public sealed class ReleaseTests(FirstRelease first)
             Assert.Equal("Running", Assert.Single(await second.Pods("gpu-holder")).Status.Phase);
             string[] half = ["--gpus=1", "--set=resources.fraction=0.5"];
             await Start(home, second, [.. half, "--set=placement.tolerations=[{key: far, value: away}]"]);
-            var variables = Assert.Single(await second.Pods("task")).Spec.Containers[0].Env;
-            Assert.NotEqual("void", variables.Single(variable => variable.Name == "NVIDIA_VISIBLE_DEVICES").Value);
+            var limits = Assert.Single(await second.Pods("task")).Spec.Containers[0].Resources.Limits;
+            Assert.DoesNotContain("nvidia.com/gpu", limits.Keys);
         }
 
         Assert.Empty(await second.Pods());
