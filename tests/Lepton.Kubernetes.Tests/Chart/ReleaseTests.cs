@@ -21,6 +21,7 @@ public sealed class ReleaseTests(FirstRelease first)
         var release = await first.OrSkip();
         Assert.Equal(3, first.Outputs.Count);
         Assert.Contains("exec lepton-region-0 -- lepton nodes", first.Outputs[1], StringComparison.Ordinal);
+        Assert.DoesNotContain("kubectl label", first.Outputs[1], StringComparison.Ordinal);
         Assert.Equal("hello", first.Outputs[2]);
 
         using var stranger = (await release.Admin()).NewHttpClient();
