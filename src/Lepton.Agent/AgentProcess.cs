@@ -183,6 +183,7 @@ internal static class AgentProcess
         using var interrupt = PosixSignalRegistration.Create(PosixSignal.SIGINT, Leave);
         health.BecomeReady();
         var exit = await loop.Run(host);
+        if (exit == AgentExit.HandedOver) host.HandOver();
         await ends.CancelAsync();
         if (exit != AgentExit.HandedOver) await Task.WhenAny(Cleaned(host, tools), Task.Delay(s_waitForCleaning));
         AgentEvents.Ends(log, options.Node, exit);

@@ -66,6 +66,12 @@ internal sealed class AttemptHost(AttemptTools tools, IAttemptReports reports) :
         if (_runs.TryGetValue(attempt, out var run)) run.EndForDisk(why);
     }
 
+    /// <summary>Leaves all attempts to the next agent as they are.</summary>
+    public void HandOver()
+    {
+        foreach (var run in _runs.Values) run.HandOver();
+    }
+
     public void KeepUntil(DateTimeOffset until)
     {
         var left = until - tools.Clock.GetUtcNow();

@@ -40,6 +40,7 @@ internal sealed partial class AttemptRun(
     private HostMeter? _host;
     private AttemptServing? _serving;
     private volatile bool _tookTheDisk;
+    private volatile bool _isHandedOver;
 
     public AttemptId Attempt => assignment.Attempt;
 
@@ -87,6 +88,11 @@ internal sealed partial class AttemptRun(
     /// <summary>Asks the attempt to end with this cause; null grace = at once. Safe to repeat; the first cause stands.</summary>
     public void Stop(AttemptEndCause cause, TimeSpan? grace) => Stop(cause, grace, null);
 
+    /// <summary>
+    /// The attempt is the next agent's. This one now closes its connections, and what fails by that is no end.
+    /// </summary>
+    public void HandOver() => _isHandedOver = true;
+
     /// <summary>Ends it at once and removes what it has written: the room is needed.</summary>
     public void EndForDisk(string why)
     {
@@ -132,6 +138,10 @@ internal sealed partial class AttemptRun(
         {
             end = await run();
         }
+        catch (Exception) when (_isHandedOver)
+        {
+            return;
+        }
         catch (Exception failure)
         {
             var isDamaged = failure is PreparationException { CheckpointIsDamaged: true };
@@ -150,6 +160,8 @@ internal sealed partial class AttemptRun(
             await runner.Remove(Attempt, folder);
             await ReleaseDevices(end.EndedAt);
         }
+
+        if (_isHandedOver) return;
         end = WithPeak(end with { Usage = _used, Message = folder.Masked(end.Message), Rungs = _metrics.Rungs });
         try
         {
