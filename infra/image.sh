@@ -2,7 +2,7 @@
 # Builds the one image that the Helm chart needs, for this machine's architecture. It needs Linux and gcc, no Docker.
 #   bash infra/image.sh REGISTRY/NAME:TAG [--archive FILE] [--base IMAGE] [--no-build]
 #   --archive FILE   writes the image to this file, and pushes nothing
-#   --base IMAGE     in place of Microsoft's image of ASP.NET Core 10; it also needs sh, coreutils, grep and setpriv
+#   --base IMAGE     another image of ASP.NET Core 10 than Microsoft's, with sh, coreutils, grep, getent and setpriv
 #   --no-build       takes the programs of the last build in Release
 set -eu
 export DOTNET_CLI_TELEMETRY_OPTOUT=1 DOTNET_NOLOGO=1
@@ -46,8 +46,10 @@ mkdir -p "$guard"
 flock "$guard" dotnet publish "$root/src/Lepton.PodGuard" "${quiet[@]}" --artifacts-path "$guard" -o "$guard/out"
 cp "$guard/out/lepton-pod-guard" "$work/app/local/agent"
 
-# A cluster has no use for the sample job, which is large.
+# A cluster has no use for the sample job, nor for the libraries of other systems.
 rm -r "$work/app/local/sample"
+own=$(uname -m | sed 's/x86_64/x64/; s/aarch64/arm64/')
+find "$work/app" -type d -regex '.*/runtimes/[^/]*-[^/]*' -prune ! -name "linux*-$own" -exec rm -r {} +
 
 # The SDK leaves the layers in the temporary folder.
 TMPDIR=$work dotnet msbuild "$root/infra/image/Image.proj" -t:PublishContainer -v:q -nodeReuse:false \

@@ -21,6 +21,7 @@ public sealed class ReleaseTests(FirstRelease first)
         var release = await first.OrSkip();
         Assert.Equal(3, first.Outputs.Count);
         Assert.Contains("exec lepton-region-0 -- lepton nodes", first.Outputs[1], StringComparison.Ordinal);
+        Assert.DoesNotContain("kubectl label", first.Outputs[1], StringComparison.Ordinal);
         Assert.Equal("hello", first.Outputs[2]);
 
         using var stranger = (await release.Admin()).NewHttpClient();
@@ -79,9 +80,10 @@ public sealed class ReleaseTests(FirstRelease first)
         {
             Assert.Empty(await second.Pods("region"));
             Assert.Equal("Running", Assert.Single(await second.Pods("gpu-holder")).Status.Phase);
-            await Start(home, second, "--gpus=0.5", "--set=placement.tolerations=[{key: far, value: away}]");
-            var variables = Assert.Single(await second.Pods("task")).Spec.Containers[0].Env;
-            Assert.NotEqual("void", variables.Single(variable => variable.Name == "NVIDIA_VISIBLE_DEVICES").Value);
+            string[] half = ["--gpus=1", "--set=resources.fraction=0.5"];
+            await Start(home, second, [.. half, "--set=placement.tolerations=[{key: far, value: away}]"]);
+            var limits = Assert.Single(await second.Pods("task")).Spec.Containers[0].Resources.Limits;
+            Assert.DoesNotContain("nvidia.com/gpu", limits.Keys);
         }
 
         Assert.Empty(await second.Pods());
