@@ -33,7 +33,7 @@ internal sealed class PodRunner(AttemptTools tools, PodSite site) : IRunner
         if (line.Peer == 0) throw new PreparationException("The agent cannot see its pods. Its own needs hostPID.");
         var stat = ProcStat.Read(line.Peer) ?? throw Vanished();
         var pod = new AttemptPod(start.Name, new ProcessIdentity(ProcessIdentity.ThisBoot, stat.Pid, stat.StartTicks));
-        return () => Task.Factory.StartNew(
+        return () => Task.Factory.StartNew<IExecution>(
             () => Start(workload, pod, parts),
             CancellationToken.None,
             TaskCreationOptions.LongRunning,
@@ -68,7 +68,7 @@ internal sealed class PodRunner(AttemptTools tools, PodSite site) : IRunner
     }
 
     /// <summary>The record is written first, so that no command runs that a later agent would not find.</summary>
-    private IExecution Start(Workload workload, AttemptPod pod, PodWorkload parts)
+    private PodExecution Start(Workload workload, AttemptPod pod, PodWorkload parts)
     {
         (pod = pod with { StartedAt = Native.BootTime() }).Save(workload.Folder);
         _waiting.TryRemove(workload.Attempt, out var line);
