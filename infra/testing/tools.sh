@@ -1,6 +1,7 @@
 # shellcheck shell=bash
 # Checks for the programs that tests use. As root, installs those that are missing.
 source infra/testing/python.sh
+source infra/testing/buckets.sh
 source infra/testing/chat.sh
 source infra/testing/kubernetes.sh
 
@@ -86,6 +87,7 @@ install_tools() {
   packages=$(missing "${optional[@]}")
   [ -z "$packages" ] || say "Tests that use$packages are skipped."
   [ -n "$1" ] || install_azurite
+  [ -n "$1" ] || install_bucket_tools
   [ -n "$1" ] || install_python_tools
   [ -n "$1" ] || install_chat_tools
   [ -n "$1" ] || install_kubernetes_tools

@@ -5,6 +5,7 @@ using Lepton.Dashboard;
 using Lepton.Gateway;
 using Lepton.Grains;
 using Lepton.Hosting;
+using Lepton.Hosting.ObjectStores;
 using Lepton.Hosting.Webhooks;
 using Lepton.Identity;
 using Lepton.Links;
@@ -199,6 +200,7 @@ public sealed class RegionHost : IAsyncDisposable
         services.AddLeptonLogs(configuration.ToLogs());
         services.AddLeptonRetention(configuration.Retention);
         services.AddLeptonWebhooks(configuration.Webhooks ?? []);
+        services.AddSingleton(_ => new StoreSet(configuration.Stores ?? [], configuration.Region, TimeProvider.System));
         services.AddSingleton<NewStoreWatch>();
         if (!configuration.IsSeatOnly)
         {

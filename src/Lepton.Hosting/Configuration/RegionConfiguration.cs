@@ -58,6 +58,9 @@ public sealed record RegionConfiguration
     /// <summary>The addresses that jobs may have called at their end; left out = none.</summary>
     public IReadOnlyList<WebhookEntry>? Webhooks { get; init; }
 
+    /// <summary>The buckets and web servers that jobs may name; left out = none.</summary>
+    public IReadOnlyList<StoreEntry>? Stores { get; init; }
+
     /// <summary>Null: services have hosts of their own only below <c>localhost</c>.</summary>
     public RegionServices? Services { get; init; }
 
@@ -167,6 +170,7 @@ public sealed record RegionConfiguration
             Backlog = BacklogDefaults.Of(Limits, GC.GetGCMemoryInfo().TotalAvailableMemoryBytes),
             Buddies = Buddies is null ? default : [.. Buddies.Select(buddy => new RegionId(buddy))],
             Webhooks = [.. (Webhooks ?? []).Select(webhook => webhook.ToSettings())],
+            Stores = [.. (Stores ?? []).Select(store => store.ToSettings(Region))],
             JobRetention = Retention.Jobs,
             AssignmentsPerPass = Limits.AssignmentsPerPass,
             StandbyNodes = Planning.StandbyNodes,

@@ -25,7 +25,8 @@ public static partial class RegionConfigurationFile
         var folder = Path.GetDirectoryName(Path.GetFullPath(path))!;
         var configuration = From(file, folder);
         SecretText.RequirePrivate(path, configuration.Store.Postgres, configuration.Cluster?.Redis, configuration.Cluster?.AzureTables);
-        if (configuration.Webhooks?.Any(webhook => webhook.Secret.Named is null) == true)
+        if (configuration.Webhooks?.Any(webhook => webhook.Secret.Named is null) == true
+            || configuration.Stores?.Any(store => store.SecretKey is { Named: null }) == true)
         {
             SecretText.RequireUnreadable(path);
         }
@@ -88,6 +89,7 @@ public static partial class RegionConfigurationFile
             Queues = map.Maps("queues")?.Select(QueueEntry.Read).ToList(),
             Buddies = map.Texts("buddies"),
             Webhooks = map.Maps("webhooks")?.Select(WebhookEntry.Read).ToList(),
+            Stores = map.Maps("stores")?.Select(StoreEntry.Read).ToList(),
             Services = map.Map("services") is { } services ? RegionServices.Read(services) : null,
         };
         map.Done();

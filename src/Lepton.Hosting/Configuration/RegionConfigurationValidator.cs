@@ -43,6 +43,7 @@ public static class RegionConfigurationValidator
         QueueErrors.Find(c.Queues ?? [], errors);
         BuddyErrors.Find(c, errors);
         WebhookEntry.Check(c.Webhooks ?? [], errors);
+        StoreEntry.Check(c.Stores ?? [], errors);
         var own = c.Fleet.FirstOrDefault(region => region.Region == c.Region)?.Https;
         c.Services?.Check(own is null ? [] : [own, .. c.Https.PublicAddresses ?? []], errors);
         return errors.All;

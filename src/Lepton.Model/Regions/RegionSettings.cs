@@ -136,6 +136,9 @@ public sealed record RegionSettings
     /// <summary>The webhooks that jobs of this region may name.</summary>
     [Id(100)] internal ImmutableArray<WebhookName> Webhooks { get; init; }
 
+    /// <summary>The stores that this region can sign for.</summary>
+    [Id(120)] internal ImmutableArray<StoreName> Stores { get; init; }
+
     /// <summary>How long an ended job is kept; null: no retention runs.</summary>
     [Id(101)] internal TimeSpan? JobRetention { get; init; }
 

@@ -1,0 +1,95 @@
+using Lepton.Model;
+using Lepton.Specs;
+
+namespace Lepton.Hosting;
+
+/// <summary>A prefix in an object store or on a web server that jobs may name.</summary>
+public sealed record StoreEntry
+{
+    /// <summary><c>s3://BUCKET/PATH/</c>, <c>az://CONTAINER/PATH/</c> or <c>https://HOST/PATH/</c>.</summary>
+    public required string Prefix { get; init; }
+
+    /// <summary>The region of the fleet in or near which the data lies; null: this one.</summary>
+    public string? Region { get; init; }
+
+    /// <summary>The only teams that may use it; empty: all.</summary>
+    public IReadOnlyList<string> Teams { get; init; } = [];
+
+    /// <summary>Jobs may put their outputs there.</summary>
+    public bool Writable { get; init; }
+
+    /// <summary>The address of the service, as silos and nodes reach it; null: Amazon's.</summary>
+    public string? Endpoint { get; init; }
+
+    /// <summary>The bucket's region in the words of S3; null: as the SDK finds it, or us-east-1.</summary>
+    public string? S3Region { get; init; }
+
+    /// <summary>The id of an access key, or the name of an Azure account; null: the SDK's usual chain.</summary>
+    public SecretText? AccessKey { get; init; }
+
+    public SecretText? SecretKey { get; init; }
+
+    internal ObjectUri Root => ObjectUri.Parse(Prefix)!.Value;
+
+    internal static StoreEntry Read(SettingsMap map)
+    {
+        map.Require("prefix", "s3://corpus/");
+        var entry = new StoreEntry
+        {
+            Prefix = map.Text("prefix") ?? "",
+            Region = map.Text("region"),
+            Teams = map.Texts("teams") ?? [],
+            Writable = map.Flag("writable") ?? false,
+            Endpoint = map.Text("endpoint"),
+            S3Region = map.Text("s3Region"),
+            AccessKey = SecretText.Read(map, "accessKey"),
+            SecretKey = SecretText.Read(map, "secretKey"),
+        };
+        map.Done();
+        return entry;
+    }
+
+    internal static void Check(IReadOnlyList<StoreEntry> entries, RegionConfigurationValidator.Found errors)
+    {
+        foreach (var (index, entry) in entries.Index())
+        {
+            var at = $"stores[{index}]";
+            entry.Check(at, errors);
+            var root = ObjectUri.Parse(entry.Prefix);
+            var isNew = root is null || entries.Take(index).All(other => ObjectUri.Parse(other.Prefix) != root);
+            errors.Check(isNew, $"{at}.prefix", entry.Prefix, "a prefix of its own");
+        }
+    }
+
+    internal void Check(string at, RegionConfigurationValidator.Found errors)
+    {
+        var root = ObjectUri.Parse(Prefix);
+        const string Wanted = "s3://, az:// or https://, a bucket or host, and a path that ends with a slash";
+        errors.Check(root is { IsPrefix: true, IsPlain: true }, $"{at}.prefix", Prefix, Wanted);
+        if (root?.Kind == StoreKind.Https)
+        {
+            var isBare = this is { Writable: false, Endpoint: null, S3Region: null, AccessKey: null, SecretKey: null };
+            errors.Check(isBare, $"{at}.prefix", Prefix, "no writable, endpoint, s3Region or keys beside https://");
+            return;
+        }
+
+        var isWeb = Uri.TryCreate(Endpoint, UriKind.Absolute, out var url)
+            && url is { Scheme: "http" or "https", UserInfo: "", Query: "" };
+        var isAzure = root?.Kind == StoreKind.Azure;
+        errors.Check(isWeb || (Endpoint is null && !isAzure), $"{at}.endpoint", Endpoint, "an http or https address");
+        errors.Check(!isAzure || S3Region is null, $"{at}.s3Region", S3Region, "none beside az://");
+        if (AccessKey is null && SecretKey is null) return;
+        foreach (var (name, key) in new[] { ("accessKey", AccessKey), ("secretKey", SecretKey) })
+        {
+            var isThere = key?.Reveal() is { Length: > 0 };
+            errors.Check(isThere, $"{at}.{name}", key, "both keys, as text or as env:NAME of a variable that is set");
+        }
+
+        var secret = SecretKey?.Reveal() ?? "";
+        var isKey = !isAzure || Convert.TryFromBase64String(secret, new byte[secret.Length], out _);
+        errors.Check(isKey, $"{at}.secretKey", SecretKey, "the account's key in base64");
+    }
+
+    internal StoreName ToSettings(string ownRegion) => new(
+        $"{Root}", new RegionId(Region ?? ownRegion), [.. Teams.Select(team => new TenantId(team))], Writable);
+}

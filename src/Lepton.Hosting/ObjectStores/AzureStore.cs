@@ -1,0 +1,102 @@
+using System.Runtime.CompilerServices;
+using Azure;
+using Azure.Identity;
+using Azure.Storage;
+using Azure.Storage.Blobs;
+using Azure.Storage.Blobs.Models;
+using Azure.Storage.Sas;
+using Lepton.Model;
+
+namespace Lepton.Hosting.ObjectStores;
+
+/// <summary>A container of Azure Blob Storage.</summary>
+internal sealed class AzureStore(StoreEntry entry, TimeProvider time) : IObjectStore
+{
+    private static readonly TimeSpan s_delegationLife = TimeSpan.FromDays(1);
+
+    private readonly BlobServiceClient _service = Connect(entry);
+    private volatile UserDelegationKey? _delegation;
+
+    public BlobContainerClient Container => _service.GetBlobContainerClient(entry.Root.Bucket);
+
+    public Task<StoredObject?> Find(ObjectUri uri, CancellationToken cancel) => Call(
+        async () =>
+        {
+            try
+            {
+                var found = (await Container.GetBlobClient(uri.Key).GetPropertiesAsync(null, cancel)).Value;
+                return new StoredObject($"{uri}", found.ContentLength, ETags.Quoted($"{found.ETag}"));
+            }
+            catch (RequestFailedException missing) when (missing.Status == 404)
+            {
+                return null;
+            }
+        },
+        cancel);
+
+    public async IAsyncEnumerable<StoredObject> List(
+        ObjectUri prefix, [EnumeratorCancellation] CancellationToken cancel)
+    {
+        var blobs = Container.GetBlobsAsync(BlobTraits.Metadata, BlobStates.None, prefix.Key, cancel);
+        await using var pages = blobs.AsPages().GetAsyncEnumerator(cancel);
+        while (await Call(() => pages.MoveNextAsync().AsTask(), cancel))
+        {
+            // An account with a hierarchical namespace lists its folders as blobs.
+            foreach (var blob in pages.Current.Values.Where(blob => blob.Metadata?.ContainsKey("hdi_isfolder") != true))
+            {
+                var (size, tag) = (blob.Properties.ContentLength ?? 0, ETags.Quoted($"{blob.Properties.ETag}"));
+                yield return new StoredObject($"{prefix with { Key = blob.Name }}", size, tag);
+            }
+        }
+    }
+
+    public Task<string> SignRead(ObjectUri uri, TimeSpan life, CancellationToken cancel) =>
+        Sign(uri, BlobSasPermissions.Read, life, cancel);
+
+    /// <summary>Without the account's key, the signature is made with a key that the service lends.</summary>
+    public Task<string> Sign(ObjectUri uri, BlobSasPermissions rights, TimeSpan life, CancellationToken cancel) => Call(
+        async () =>
+        {
+            var (blob, until) = (Container.GetBlobClient(uri.Key), time.GetUtcNow() + life);
+            if (blob.CanGenerateSasUri) return blob.GenerateSasUri(rights, until).AbsoluteUri;
+            var key = _delegation;
+            if (!(key?.SignedExpiresOn >= until))
+            {
+                _delegation = key = await _service.GetUserDelegationKeyAsync(null, until + s_delegationLife, cancel);
+            }
+
+            return blob.GenerateUserDelegationSasUri(rights, until, key).AbsoluteUri;
+        },
+        cancel);
+
+    /// <summary>Makes a call of the SDK, and turns its failures into those of <see cref="IObjectStore"/>.</summary>
+    public async Task<T> Call<T>(Func<Task<T>> call, CancellationToken cancel)
+    {
+        try
+        {
+            return await call();
+        }
+        catch (RequestFailedException refused) when (StoreFailures.IsFinal(refused.Status))
+        {
+            throw StoreFailures.Refused(entry, refused.Status, refused.ErrorCode, refused);
+        }
+        catch (Exception silent) when (!cancel.IsCancellationRequested && (StoreFailures.IsOfNetwork(silent)
+            || silent is RequestFailedException or AggregateException or AuthenticationFailedException))
+        {
+            throw StoreFailures.Silent(entry, silent);
+        }
+    }
+
+    public void Dispose()
+    {
+    }
+
+    private static BlobServiceClient Connect(StoreEntry entry)
+    {
+        var options = new BlobClientOptions { Retry = { MaxRetries = 1, NetworkTimeout = StoreFailures.CallLimit } };
+        var endpoint = new Uri(entry.Endpoint!);
+        return entry is { AccessKey: { } account, SecretKey: { } key }
+            ? new BlobServiceClient(endpoint, new StorageSharedKeyCredential(account.Reveal(), key.Reveal()), options)
+            : new BlobServiceClient(endpoint, new DefaultAzureCredential(), options);
+    }
+}

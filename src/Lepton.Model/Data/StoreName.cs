@@ -1,0 +1,22 @@
+using System.Collections.Immutable;
+using Orleans;
+
+namespace Lepton.Model;
+
+/// <summary>What machines know of a store in the region file. Its credentials stay with the silo.</summary>
+/// <param name="Prefix">An <see cref="ObjectUri"/> that ends with a slash.</param>
+/// <param name="Region">The region in or near which its data lies.</param>
+/// <param name="Teams">The only teams that may use it; empty: all.</param>
+[GenerateSerializer, Immutable, Alias("StoreName")]
+internal sealed record StoreName(
+    [property: Id(0)] string Prefix,
+    [property: Id(1)] RegionId Region,
+    [property: Id(2)] ImmutableArray<TenantId> Teams,
+    [property: Id(3)] bool IsWritable)
+{
+    public bool Takes(TenantId team) => Teams.IsDefaultOrEmpty || Teams.Contains(team);
+
+    /// <summary>The store with the longest prefix decides, so a part of a bucket may be kept for fewer teams.</summary>
+    public static StoreName? Of(IEnumerable<StoreName> stores, ObjectUri uri) =>
+        stores.Where(store => ObjectUri.Parse(store.Prefix)?.Holds(uri) == true).MaxBy(store => store.Prefix.Length);
+}

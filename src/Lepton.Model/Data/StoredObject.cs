@@ -1,0 +1,10 @@
+using Orleans;
+
+namespace Lepton.Model;
+
+/// <summary>One version of an object. A read that meets another version fails.</summary>
+/// <param name="Uri">An <see cref="ObjectUri"/>.</param>
+/// <param name="Version">Its ETag in quotes, or the Last-Modified of a server without a strong one.</param>
+[GenerateSerializer, Immutable, Alias("StoredObject")]
+internal sealed record StoredObject(
+    [property: Id(0)] string Uri, [property: Id(1)] long SizeBytes, [property: Id(2)] string Version);
