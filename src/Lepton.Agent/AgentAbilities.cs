@@ -21,6 +21,7 @@ internal static class AgentAbilities
         Ability.Setup,
         Ability.SetupMicromamba,
         Ability.SetupUv,
+        Ability.Volumes,
     ];
 
     /// <summary>Without those whose program the machine lacks.</summary>

@@ -118,6 +118,7 @@ internal static class AgentProcess
             Devices = devices,
             Cgroups = cgroups,
             Teams = teams,
+            Volumes = options.Volumes,
             Containers = engine,
             Pods = pods,
             LeftSeries = new LeftLogs(options.StateFolder, series, limits, log, "series"),
@@ -137,6 +138,7 @@ internal static class AgentProcess
             Teams = teams.Only,
             TeamIsolation = teams.Isolation,
         };
+        bare = bare with { Abilities = [.. bare.Abilities, .. options.Volumes.SelectMany(volume => volume.Abilities)] };
         var machine = new AgentMachine(options.Node, Incarnation.Next(options.StateFolder), devices.Picture.In(bare), s_settings);
         machine.Inherit(deadline.Stored());
         var parent = new ParentWatch(options.UntilParentExits, exits);

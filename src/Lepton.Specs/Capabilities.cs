@@ -34,12 +34,15 @@ internal sealed class Capabilities
         "placement.spread.by", "placement.spread.count", "placement.spread.maxPerDomain", "placement.spread.maxSkew",
         "timeLimit", "startAfter", "deadline", "estimate.runtime", "retry.max", "retry.backoff", "retry.on", "preemption.graceSeconds",
         "preemption.preemptible", "preemption.maxMoves", "disconnect.then", "disconnect.for",
-        "retry.memoryFactor", "retry.maxMemory",
+        "retry.memoryFactor", "retry.maxMemory", "volumes",
         "setup.file", "setup.script", "setup.python", "setup.key", "setup.timeLimit",
     ];
 
     private static readonly ImmutableArray<string> Work =
-        [.. Inherited, "run.handler", "run.command", "run.script", "run.interpreter", "checkpoint.every", "outputs"];
+    [
+        .. Inherited, "run.handler", "run.command", "run.script", "run.interpreter", "checkpoint.every",
+        "checkpoint.path", "outputs",
+    ];
 
     private static readonly ImmutableArray<string> Copies =
     [
@@ -66,7 +69,7 @@ internal sealed class Capabilities
     private static readonly ImmutableArray<string> Service =
     [
         "apiVersion", "kind", "name", "queue", "priority", Residency, "gang.size", "run.command", "run.script",
-        "run.interpreter", "preemption.graceSeconds", "disconnect.for",
+        "run.interpreter", "preemption.graceSeconds", "disconnect.for", "volumes",
         .. Inherited.Where(path => path.Split('.') is ["labels" or "files" or "run" or "resources" or "setup", ..]
             or ["placement", not ("ordered" or "spread"), ..]),
         "replicas.min", "replicas.max", "replicas.target", "replicas.scaleDownAfter", "ready.path", "ready.within",

@@ -7,12 +7,11 @@ public sealed class CapabilitiesTests
     [InlineData("estimate:\n  gpuUtil: 0.9", "estimate.gpuUtil", 6, 3)]
     [InlineData("budget: {maxUsd: 120, maxHourlyUsd: 25, onExceed: hold}", "budget")]
     [InlineData("spot: never", "spot")]
-    [InlineData("checkpoint:\n  path: s3://ckpt/x", "checkpoint.path", 6, 3)]
     public void An_unsupported_field_is_refused_by_name(string field, string name, int line = 5, int column = 1)
     {
         Texts.RefusedWith(Texts.Task(field), $"{name} is not supported by this server. line {line}:{column}");
         var atTop = Texts.Refused(Texts.Job("- {name: a, run: {handler: noop}}", field))[0];
-        Assert.StartsWith(name == "checkpoint.path" ? "checkpoint is not supported at this place. " : $"{name} is not supported by this server. ", atTop, StringComparison.Ordinal);
+        Assert.StartsWith($"{name} is not supported by this server. ", atTop, StringComparison.Ordinal);
         var inTask = Texts.Job("- name: a\n  run: {handler: noop}\n  " + field.Replace("\n", "\n  ", StringComparison.Ordinal));
         Assert.StartsWith($"tasks[0].{name} is not supported by this server. ", Assert.Single(Texts.Refused(inTask)), StringComparison.Ordinal);
     }

@@ -42,6 +42,9 @@ internal sealed record AttemptTools(
     /// <summary>Keeps teams apart; by default all run side by side as the agent's user.</summary>
     public TeamGate Teams { get; init; } = new([], TeamIsolation.None, null);
 
+    /// <summary>The shared file systems of the machine.</summary>
+    public IReadOnlyList<Volumes.Volume> Volumes { get; init; } = [];
+
     /// <summary>Runs images; null: this agent runs none.</summary>
     public ContainerEngine? Containers { get; init; }
 

@@ -5,6 +5,7 @@ using Lepton.Agent.Gangs;
 using Lepton.Agent.Keeping;
 using Lepton.Agent.Runners;
 using Lepton.Agent.Teams;
+using Lepton.Agent.Volumes;
 using Lepton.Model;
 
 namespace Lepton.Agent.Attempts;
@@ -23,6 +24,7 @@ internal sealed class Preparation(AttemptTools tools)
         if (GangVariables.Of(assignment) is { IsFirst: true, Port: > 0 } gang && !GangPorts.IsFree(gang.Port))
             throw new PreparationException($"Somebody else listens on port {gang.Port}, where the gang was to meet.") { MayWorkLater = true };
         var user = await tools.Teams.Enter(assignment);
+        var volumes = await TaskVolumes.Open(tools.Volumes, run, user, cancel);
         var staging = new Staging(tools.Data, tools.Node.Region) { Home = assignment.Attempt.Task.Owner };
         if (run.Template.Files is { } files) await staging.Files(files, folder, tools.BroughtFiles, cancel);
         await staging.Upstream(run, folder, cancel);
@@ -38,11 +40,15 @@ internal sealed class Preparation(AttemptTools tools)
         if (secrets.Count > 0) LogPipe.MarkSecrets(folder.Path);
         var port = Port?.ToString(CultureInfo.InvariantCulture);
         string Expand(string text) => Placeholders.Expand(
-            text, name => name == "port" && port is not null ? port : Value(name, run, folder, input));
+            text,
+            name => name == "port" && port is not null ? port
+                : name == "checkpoint" && volumes.Checkpoint is { } onVolume ? onVolume
+                : volumes.PathOf(name) ?? Value(name, run, folder, input));
         var command = run.Template.Command.Select(Expand).ToList();
         if (run.Template.Script is { } script) command.Add(folder.WriteScript(script));
         var asks = run.Template.Workdir is { } folderAsked ? Expand(folderAsked) : null;
         var variables = TaskVariables.Make(assignment, tools.Node, folder, restore, tools.Devices.Variables(assignment), Expand, input);
+        volumes.AddTo(variables, run.Template);
         var (cache, environment) = tools.Environments.Enter(assignment, user);
         variables["LEPTON_CACHE_DIR"] = cache;
         if (port is not null) variables["LEPTON_PORT"] = port;
@@ -54,10 +60,12 @@ internal sealed class Preparation(AttemptTools tools)
         }
 
         if (user is not null) GiveTo(user, run.Template, folder, variables);
+        string[] kept = environment is null ? [cache] : [cache, environment.Home];
         return new Workload(assignment, folder, command, asks, variables, secrets, input)
         {
             User = user,
-            SharedFolders = environment is null ? [cache] : [cache, environment.Home],
+            SharedFolders = [.. kept, .. volumes.Paths(areWritable: true)],
+            ReadOnlyFolders = [.. volumes.Paths(areWritable: false)],
         };
     }
 

@@ -64,7 +64,8 @@ internal sealed class ContainerEngine(EngineKind kind, string program, string st
     public IReadOnlyList<string> Wrap(
         Assignment assignment, AttemptFolder folder, IReadOnlyList<string> command, string workFolder, IReadOnlyDictionary<string, string> variables, string? input, ContainerDevices devices, IEnumerable<string>? secrets = null,
         TeamUser? team = null,
-        IReadOnlyList<string>? shared = null)
+        IReadOnlyList<string>? shared = null,
+        IReadOnlyList<string>? readOnly = null)
     {
         var (ofLine, ofArgument) = (new List<string>(), new Dictionary<string, string>());
         foreach (var (name, value) in variables)
@@ -89,7 +90,7 @@ internal sealed class ContainerEngine(EngineKind kind, string program, string st
             EnvironmentFile = environmentFile,
             LongValues = ofArgument,
             Handed = [.. secrets ?? []],
-            Mounts = Mounts(folder, input, shared ?? []),
+            Mounts = Mounts(Runners.TaskMounts.Of(folder, input, shared ?? [], readOnly ?? [])),
             Devices = devices,
             Team = team,
             InfiniBand = InfiniBand.OfThisMachine(kind),
@@ -109,9 +110,8 @@ internal sealed class ContainerEngine(EngineKind kind, string program, string st
         }
     }
 
-    private static List<(string, bool)> Mounts(AttemptFolder folder, string? input, IReadOnlyList<string> shared)
+    private static List<(string, bool)> Mounts(List<(string Path, bool ReadOnly)> mounts)
     {
-        var mounts = Runners.TaskMounts.Of(folder, input, shared);
         if (mounts.Find(m => m.Path.Contains(',', StringComparison.Ordinal)).Path is { } comma)
             throw new PreparationException(
                 $"'{comma}' cannot be mounted into a container: its name holds a comma. Move it.");

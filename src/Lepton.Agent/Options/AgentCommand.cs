@@ -9,7 +9,7 @@ internal static class AgentCommand
     public const string Verbose = "--verbose";
 
     /// <summary>Options that may be given several times.</summary>
-    public static readonly string[] Several = ["--label", "--taint", "--devices", "--mps"];
+    public static readonly string[] Several = ["--label", "--taint", "--devices", "--mps", "--volume"];
 
     /// <summary>Values are taken as they are: none names a file with further options.</summary>
     private static readonly ParserConfiguration s_plain = new() { ResponseFileTokenReplacer = null, EnablePosixBundling = false };
@@ -32,6 +32,10 @@ internal static class AgentCommand
             Of("--memory", "SIZE", "Memory offered (KiB, MiB, GiB, TiB), as in 4GiB. Default: all."),
             Of("--label", "KEY=VALUE", "A label of the machine, as in zone=a. May be given several times; zone and rack say in which failure domains it stands."),
             Of("--taint", "KEY=VALUE:EFFECT", "Keeps tasks away that do not tolerate it, as in gpu=h100:NoSchedule (PreferNoSchedule: while others have room). May be given several times."),
+            Of(
+                "--volume", "NAME=PATH",
+                "A shared file system that specs may name, as in data=/mnt/data or data=/mnt/data,ro,teams=vision+nlp. "
+                + "May be given several times."),
             Of("--teams", "TEAMS", "Takes tasks of these teams only, as in vision,nlp. Default: of all."),
             Of(
                 "--team-isolation", "HOW",

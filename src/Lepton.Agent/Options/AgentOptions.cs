@@ -33,6 +33,8 @@ internal sealed record AgentOptions
 
     public ImmutableArray<Taint> Taints { get; init; } = [];
 
+    public ImmutableArray<Volumes.Volume> Volumes { get; init; } = [];
+
     public TeamOptions Teams { get; init; } = new();
 
     /// <summary>Which devices it offers, and how they are reached.</summary>

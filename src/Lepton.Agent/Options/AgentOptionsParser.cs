@@ -44,6 +44,7 @@ internal static class AgentOptionsParser
             Labels = reading.Pairs("label"),
             Taints = reading.Taints(),
             Teams = TeamsOf(reading),
+            Volumes = Volumes.Volume.Parse(reading.All("volume"), state, reading.Errors),
             Devices = new DeviceSettings
             {
                 Devices = reading.Devices($"{node.Region}-{node.Name}"),
@@ -210,6 +211,8 @@ internal static class AgentOptionsParser
         public List<string> Errors { get; } = [];
 
         public bool Verbose { get; }
+
+        public List<string> All(string option) => _values.GetValueOrDefault(option, []);
 
         public bool Has(string option) => _values.ContainsKey(option);
 

@@ -33,7 +33,8 @@ internal sealed class ContainerRunner(AttemptTools tools) : IRunner
             tools.Devices.ForContainer(assignment),
             workload.Secrets.Keys,
             workload.User,
-            workload.SharedFolders);
+            workload.SharedFolders,
+            workload.ReadOnlyFolders);
         var container = engine.ContainerOf(workload.Attempt);
         var launch = _sessions.LaunchOf(workload, folder.Work, command, OfClient(workload)) with { IsClient = true };
         return async () =>

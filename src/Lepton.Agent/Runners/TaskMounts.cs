@@ -5,13 +5,14 @@ namespace Lepton.Agent.Runners;
 /// <summary>The folders and files of the node that a container or pod sees, each under its own path.</summary>
 internal static class TaskMounts
 {
-    public static List<(string Path, bool ReadOnly)> Of(AttemptFolder folder, string? input, IEnumerable<string> shared)
+    public static List<(string Path, bool ReadOnly)> Of(
+        AttemptFolder folder, string? input, IEnumerable<string> shared, IEnumerable<string> readOnly)
     {
         // A file must exist to be mounted.
         File.AppendAllText(folder.Metrics, "");
         string[] written = [folder.Work, folder.Out, folder.Checkpoint, folder.Metrics, .. shared];
-        var read = new[] { folder.Inputs, folder.Restore }.Where(Directory.Exists).ToList();
+        var read = new[] { folder.Inputs, folder.Restore }.Where(Directory.Exists).Concat(readOnly).ToList();
         if (input?.StartsWith(folder.Home + '/', StringComparison.Ordinal) == false) read.Add(input);
-        return [.. written.Select(path => (path, false)), .. read.Select(path => (path, true))];
+        return [.. written.Union(read).Select(path => (path, !written.Contains(path)))];
     }
 }

@@ -23,6 +23,9 @@ internal sealed record Workload(
     /// <summary>Folders of the node that outlive the task, and that it may write to.</summary>
     public IReadOnlyList<string> SharedFolders { get; init; } = [];
 
+    /// <summary>Folders of the node that the task reads, and that a container cannot write to.</summary>
+    public IReadOnlyList<string> ReadOnlyFolders { get; init; } = [];
+
     public AttemptId Attempt => Assignment.Attempt;
 
     public TaskTemplate Template => Assignment.Run.Template;

@@ -27,19 +27,22 @@ internal static class Abilities
         : UnnamedSilo;
 
     /// <summary>Whether every need is among the abilities. Allocates nothing.</summary>
-    public static bool Cover(ImmutableArray<string> abilities, ImmutableArray<string> needs)
+    /// <param name="team">The task's team, for volumes that only some teams have.</param>
+    public static bool Cover(ImmutableArray<string> abilities, ImmutableArray<string> needs, TenantId? team = null)
     {
         foreach (var need in needs)
         {
-            if (!abilities.AsSpan().Contains(need)) return false;
+            if (abilities.AsSpan().Contains(need)) continue;
+            if (team is not { } own || !VolumeAbilities.HaveFor(abilities, need, own)) return false;
         }
 
         return true;
     }
 
     /// <summary>The needs that are not among the abilities.</summary>
-    public static ImmutableArray<string> Lacking(ImmutableArray<string> abilities, ImmutableArray<string> needs) =>
-        Cover(abilities, needs) ? [] : [.. needs.Except(abilities)];
+    public static ImmutableArray<string> Lacking(
+        ImmutableArray<string> abilities, ImmutableArray<string> needs, TenantId? team = null) =>
+        Cover(abilities, needs, team) ? [] : [.. needs.Distinct().Where(need => !Cover(abilities, [need], team))];
 
     /// <summary>Release ec9f4c8 reports no address, and every later agent does.</summary>
     private static bool IsOfFirstRelease(NodeSpec node) =>

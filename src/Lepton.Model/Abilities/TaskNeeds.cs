@@ -24,6 +24,7 @@ internal static class TaskNeeds
         new(Ability.Secrets, task => task.Secrets is { Count: > 0 }),
         new(Ability.Service, task => task.Replica is not null),
         new(Ability.Setup, task => task.Setup is not null),
+        new(Ability.Volumes, task => task.Volumes is not null),
         // An image brings its own tools.
         new(Ability.SetupMicromamba, task => task is { Image: null, Setup.Kind: SetupKind.Conda }),
         new(Ability.SetupUv, task => task is { Image: null, Setup.Kind: SetupKind.UvLock or SetupKind.Requirements }),
@@ -37,9 +38,10 @@ internal static class TaskNeeds
         [.. Needs.Where(need => need.OfAgent).Select(need => need.Name)];
 
     /// <summary>What the agent that runs the task must be able to do.</summary>
-    public static ImmutableArray<string> OfAgent(TaskTemplate task) => Of(task, agentOnly: true);
+    public static ImmutableArray<string> OfAgent(TaskTemplate task) =>
+        Of(task, agentOnly: true).AddRange(VolumeAbilities.Needed(task));
 
-    /// <summary>What the silo of a region must know to take the task. This includes the needs of the agent.</summary>
+    /// <summary>What the silo of a region must know to take the task. It knows any volume by one name.</summary>
     public static ImmutableArray<string> OfSilo(TaskTemplate task) => Of(task, agentOnly: false);
 
     private static ImmutableArray<string> Of(TaskTemplate task, bool agentOnly)

@@ -74,6 +74,12 @@ public sealed record TaskTemplate
     /// <summary>The only regions in which the task's job may be, with all it writes; null = anywhere.</summary>
     [Id(50)] public Residency? Residency { get; init; }
 
+    /// <summary>The names of the shared file systems that the task uses; null: none.</summary>
+    [Id(230)] public ImmutableArray<string>? Volumes { get; init; }
+
+    /// <summary>A volume's name and a folder on it, where checkpoints stay; null: they go to the region.</summary>
+    [Id(231)] public string? CheckpointPath { get; init; }
+
     /// <summary>Image of the container that the command runs in; null: it is a process of the machine.</summary>
     [Id(60)] public string? Image { get; init; }
 

@@ -8,19 +8,25 @@ namespace Lepton.Scheduling.Explaining;
 /// <summary>Names the abilities that a node or a region lacks, and the remedy.</summary>
 internal static class AbilityWording
 {
-    /// <summary>For example <c>the abilities files, secrets</c>.</summary>
-    public static string Names(ImmutableArray<string> abilities) =>
-        $"the {(abilities.Length == 1 ? "ability" : "abilities")} {string.Join(", ", abilities)}";
+    /// <summary>For example <c>the abilities files, secrets</c>, or <c>the volume data</c>.</summary>
+    public static string Names(ImmutableArray<string> abilities) => AreVolumes(abilities)
+        ? $"{string.Join(" and ", abilities.Select(VolumeAbilities.Described))} for the task's team"
+        : $"the {(abilities.Length == 1 ? "ability" : "abilities")} {string.Join(", ", abilities)}";
 
     public static string Miss(AbilityNeeds needs, NodeEntry node) => node.Spec is null
         ? "the agent has not reported its abilities"
-        : $"the agent lacks {Names(Abilities.Lacking(Abilities.Of(node.Spec), needs.OfAgent))}";
+        : $"the agent lacks {Names(needs.LackingIn(Abilities.Of(node.Spec)))}";
 
     /// <summary>The remedy for a node that lacks nothing but abilities.</summary>
     public static string Help(AbilityNeeds needs, NodeEntry node) =>
-        ToolOf(Abilities.Lacking(Abilities.Of(node.Spec), needs.OfAgent)) is { } tool
+        needs.LackingIn(Abilities.Of(node.Spec)) is var lacking && AreVolumes(lacking)
+            ? $"check the name, or ask an operator to start an agent with --volume for {Names(lacking)}"
+            : ToolOf(lacking) is { } tool
             ? $"install {tool} on {node.Id}, on the PATH of its agent, and restart the agent"
             : $"upgrade the agent of {node.Id}, or start an agent with {Names(needs.OfAgent)}";
+
+    private static bool AreVolumes(ImmutableArray<string> lacking) =>
+        !lacking.IsEmpty && lacking.All(need => VolumeAbilities.Described(need) is not null);
 
     /// <summary>The program that an agent lacks, if that is all that it lacks.</summary>
     private static string? ToolOf(ImmutableArray<string> lacking) => lacking switch
@@ -42,11 +48,12 @@ internal static class AbilityWording
                 $"upgrade the silo of {region.Region}, then its agents");
         }
 
-        var fewest = region.NodeAbilities.Select(set => Abilities.Lacking(set, needs.OfAgent)).MinBy(set => set.Length);
+        var fewest = region.NodeAbilities.Select(needs.LackingIn).MinBy(set => set.Length);
         return new(
             PendingReason.Unsatisfiable,
             $"no agent of {region.Region} can run the task; the nearest lacks {Names(fewest)}",
-            ToolOf(fewest) is { } tool
+            AreVolumes(fewest) ? $"start an agent in {region.Region} with --volume for {Names(fewest)}"
+            : ToolOf(fewest) is { } tool
                 ? $"install {tool} on the nodes of {region.Region}, and restart their agents"
                 : $"upgrade the agents of {region.Region}, or start one there with {Names(needs.OfAgent)}");
     }

@@ -78,7 +78,7 @@ internal sealed class TaskShape : IEquatable<TaskShape>
     public ImmutableArray<NodeId> AvoidedNodes { get; }
 
     /// <summary>What it asks of the attributes of a node.</summary>
-    public NodeRules Rules { get; }
+    public NodeRules Rules { get; private init; }
 
     /// <summary>What its neighbours mean to it; null: nothing. Only shapes that are about to be placed, or explained, have them.</summary>
     public NeighbourRules? Neighbours { get; }
@@ -116,7 +116,8 @@ internal sealed class TaskShape : IEquatable<TaskShape>
     public bool IsKeptOff(NodeEntry node) => node.IsClosedTo(Team) || Neighbours?.TurnsDown(this, node) == true;
 
     /// <summary>The same task of a team.</summary>
-    public TaskShape OfTeam(TenantId team) => team == Team ? this : new(this, $"team {team}") { Team = team };
+    public TaskShape OfTeam(TenantId team) =>
+        team == Team ? this : new(this, $"team {team}") { Team = team, Rules = Rules.OfTeam(team) };
 
     /// <summary>The same task, which is firm once it has used up <c>maxMoves</c>.</summary>
     public TaskShape WithMovesLeft(int? moves) =>

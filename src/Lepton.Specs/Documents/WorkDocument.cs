@@ -13,6 +13,9 @@ public abstract record WorkDocument
 
     public SetupDocument? Setup { get; init; }
 
+    /// <summary>The names of shared file systems.</summary>
+    public ValueList<string>? Volumes { get; init; }
+
     public ResourcesDocument? Resources { get; init; }
 
     public PlacementDocument? Placement { get; init; }

@@ -54,7 +54,8 @@ internal static class PolicyFields
     }
         .Field("every", Rules.Duration, d => d.Every, (d, v) => d with { Every = v },
             "Interval at which the task is expected to write checkpoints.")
-        .Field("path", Rules.Short, d => d.Path, (d, v) => d with { Path = v }, "Where checkpoints are kept.");
+        .Field("path", Rules.Short, d => d.Path, (d, v) => d with { Path = v },
+            "A volume's name and a folder on it. Checkpoints stay there, and are not copied.");
 
     public static readonly ObjectShape<EstimateDocument> Estimate = new ObjectShape<EstimateDocument>(() => new())
         .Field("runtime", Rules.Duration, d => d.Runtime, (d, v) => d with { Runtime = v }, "Estimated duration.")

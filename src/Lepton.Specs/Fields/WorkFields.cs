@@ -15,6 +15,8 @@ internal static class WorkFields
             "Files that the task finds in its working folder: artifact: and the SHA-256 of a tar file. The command line also takes a folder, and sends it.")
         .Field("setup", SetupFields.Shape, d => d.Setup, (d, v) => (T)(d with { Setup = v }),
             "The environment that the command runs in. Each node builds it once.")
+        .Field("volumes", VolumeFields.Names, d => d.Volumes, (d, v) => (T)(d with { Volumes = v }),
+            "Shared file systems that the task uses, by name. It runs only on nodes that have them.")
         .Field("resources", ResourceFields.Shape,
             d => d.Resources, (d, v) => (T)(d with { Resources = v }), "Resources that the task requests.")
         .Field("placement", PlacementFields.Shape,

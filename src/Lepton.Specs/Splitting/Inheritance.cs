@@ -12,6 +12,7 @@ internal static class Inheritance
         Run = Run(job.Run, task.Run),
         Files = task.Files ?? job.Files,
         Setup = task.Setup ?? job.Setup,
+        Volumes = task.Volumes ?? job.Volumes,
         Resources = Resources(
             task.Resources is { HasNoGpus: true } ? WithoutDevices(job.Resources) : job.Resources, task.Resources),
         Placement = Placement(job.Placement, task.Placement),

@@ -73,6 +73,8 @@ internal sealed class PlaceholderCheck(
             else if (name.StartsWith(Outputs, StringComparison.Ordinal)) CheckOutputs(name[Outputs.Length..], shown, task, place);
             else if (name.StartsWith(Results, StringComparison.Ordinal))
                 CheckResults(name[Results.Length..], shown, task, place);
+            else if (name.StartsWith(VolumesOf.Placeholder, StringComparison.Ordinal))
+                CheckVolume(name[VolumesOf.Placeholder.Length..], shown, task, place);
             else if (name == "port" && document.Kind == SpecKind.Service) continue;
             else if (name is not ("index" or "checkpoint")) Unknown(name, shown, task, place, inShell);
         }
@@ -113,6 +115,13 @@ internal sealed class PlaceholderCheck(
             scope.AddAlso(place(), $"{shown} stands for {Words.Number(upstream.Count * kept)} artifacts; the limit is {Words.Number(SpecLimits.OutputsReferenced)}.",
                 "Join them in an intermediate task.");
         }
+    }
+
+    private void CheckVolume(string name, string shown, PlannedTask task, Func<SpecPath> place)
+    {
+        if (VolumesOf.Names(task.Work)?.Contains(name) == true) return;
+        var text = $"{shown}: task {Words.Shown(task.Name)} does not use that volume.";
+        scope.AddAlso(place(), text, $"Use `volumes: [{Words.Shown(name)}]`.");
     }
 
     private void CheckResults(string name, string shown, PlannedTask task, Func<SpecPath> place)

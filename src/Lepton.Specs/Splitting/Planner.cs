@@ -90,6 +90,7 @@ internal sealed class Planner(JobDocument document, SplitScope scope)
         if (task.Work.Redundancy?.Compare is { } compare) CheckRun(compare.Run, task.Path.Field("redundancy").Field("compare"));
         if (string.Equals(task.Work.Run?.Handler, "noop", StringComparison.OrdinalIgnoreCase)) CheckNoop(task);
         SetupOf.Check(task, scope);
+        VolumesOf.Check(task, scope);
         MemoryGrowthOf.Check(task, scope);
         SweepChecks.Check(task, scope);
         CheckRegions(task);
@@ -150,6 +151,7 @@ internal sealed class Planner(JobDocument document, SplitScope scope)
         if (work.Run?.Env is { Count: > 0 }) RefuseWithNoop(task, p => p.Field("run").Field("env"));
         if (work.Run?.Secrets is { Count: > 0 }) RefuseWithNoop(task, p => p.Field("run").Field("secrets"));
         if (work.Files is not null) RefuseWithNoop(task, p => p.Field("files"));
+        if (work.Volumes is { Count: > 0 }) RefuseWithNoop(task, p => p.Field("volumes"));
         if (work.TimeLimit is not null) RefuseWithNoop(task, p => p.Field("timeLimit"));
         if (work.Checkpoint is not null) RefuseWithNoop(task, p => p.Field("checkpoint"));
         if (work.Outputs is { Count: > 0 }) RefuseWithNoop(task, p => p.Field("outputs"));

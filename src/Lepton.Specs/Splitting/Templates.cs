@@ -32,6 +32,8 @@ internal static class Templates
             TimeLimit = work.TimeLimit,
             Retry = RetryOf(work.Retry),
             CheckpointEvery = work.Checkpoint?.Every,
+            CheckpointPath = work.Checkpoint?.Path,
+            Volumes = VolumesOf.Names(work),
             StartAfter = work.StartAfter,
             Deadline = work.Deadline,
             ExpectedRun = work.Estimate?.Runtime,

@@ -58,6 +58,31 @@ public sealed class AbilitiesTests
         Assert.False(needs.AreMetIn(RegionHarness.Summary(Some.West) with { Yields = [] }));
     }
 
+    [Theory]
+    [InlineData("vision", "data", null, true)]
+    [InlineData("nlp", "data", null, true)]
+    [InlineData("vision", "data", "data/run", false)]
+    [InlineData("vision", "scratch", "scratch/run", true)]
+    [InlineData("nlp", "scratch", null, false)]
+    [InlineData("vis", "scratch", null, false)]
+    [InlineData("default", "scratch", null, false)]
+    [InlineData("vision", "dat", null, false)]
+    public void A_task_runs_where_its_team_has_its_volume(string team, string volume, string? checkpoints, bool runs)
+    {
+        var node = With(
+        [
+            Ability.Volumes, .. VolumeAbilities.Offered("data", isWritable: false, []),
+            .. VolumeAbilities.Offered("scratch", isWritable: true, [new TenantId("vision")]),
+        ]);
+        var region = RegionHarness.Summary(Some.West) with { Abilities = TaskNeeds.All };
+        var task = Some.Template() with { Volumes = [volume], CheckpointPath = checkpoints };
+        var shape = Shape(task).OfTeam(new TenantId(team));
+
+        Assert.Equal(runs, Placer.Takes(shape, Ledger(node).Nodes[0]));
+        Assert.Equal(runs, shape.Rules.Needs.AreMetIn(region with { NodeAbilities = [node.Abilities] }));
+        Assert.NotEqual(Shape(task with { Volumes = ["other"] }), Shape(task));
+    }
+
     [Fact]
     public void A_limit_on_moves_needs_the_silo_and_no_agent()
     {

@@ -10,7 +10,10 @@ internal readonly struct AbilityNeeds(ImmutableArray<string> ofAgent, ImmutableA
 
     public ImmutableArray<string> OfAgent => ofAgent;
 
-    /// <summary>Includes <see cref="OfAgent"/>.</summary>
+    /// <summary>The task's team, which decides about volumes; null: the default one.</summary>
+    public TenantId? Team { get => field ?? TenantId.Default; init; }
+
+    /// <summary>Includes <see cref="OfAgent"/>, but for the names of volumes.</summary>
     public ImmutableArray<string> OfSilo => ofSilo;
 
     public bool IsEmpty => ofSilo.IsEmpty;
@@ -18,7 +21,10 @@ internal readonly struct AbilityNeeds(ImmutableArray<string> ofAgent, ImmutableA
     public static AbilityNeeds Of(TaskTemplate template) =>
         new(TaskNeeds.OfAgent(template), TaskNeeds.OfSilo(template));
 
-    public bool AreMetBy(NodeEntry node) => ofAgent.IsEmpty || Abilities.Cover(Abilities.Of(node.Spec), ofAgent);
+    public bool AreMetBy(NodeEntry node) => ofAgent.IsEmpty || Abilities.Cover(Abilities.Of(node.Spec), ofAgent, Team);
+
+    public ImmutableArray<string> LackingIn(ImmutableArray<string> abilities) =>
+        Abilities.Lacking(abilities, ofAgent, Team);
 
     /// <summary>Whether the silo of a region and at least one of its nodes can run the task.</summary>
     public bool AreMetIn(RegionSummary region)
@@ -28,7 +34,7 @@ internal readonly struct AbilityNeeds(ImmutableArray<string> ofAgent, ImmutableA
         if (region.NodeAbilities.IsDefaultOrEmpty) return true;
         foreach (var abilities in region.NodeAbilities)
         {
-            if (Abilities.Cover(abilities, ofAgent)) return true;
+            if (Abilities.Cover(abilities, ofAgent, Team)) return true;
         }
 
         return false;

@@ -42,6 +42,13 @@ internal sealed class NodeRules
         return asksNothing ? None : new NodeRules(labels, constraints, tolerations, isolation) { Needs = needs };
     }
 
+    /// <summary>The same rules for a task of this team.</summary>
+    public NodeRules OfTeam(TenantId team)
+    {
+        if (!Needs.OfAgent.Contains(Ability.Volumes)) return this;
+        return new(Labels, Constraints, Tolerations, Isolation) { Needs = Needs with { Team = team } };
+    }
+
     public bool HoldOn(NodeEntry node) => HoldButForNeeds(node) && Needs.AreMetBy(node);
 
     public bool HoldButForNeeds(NodeEntry node) =>
@@ -135,7 +142,8 @@ internal sealed class NodeRules
         }
 
         if (Isolation != IsolationAbilities.None) key.Append('#').Append((int)Isolation);
-        foreach (var need in Needs.OfSilo) key.Append('^').Append(need.Length).Append(':').Append(need);
+        foreach (var need in Needs.OfSilo.Union(Needs.OfAgent))
+            key.Append('^').Append(need.Length).Append(':').Append(need);
         return key.ToString();
     }
 

@@ -152,7 +152,8 @@ public sealed partial class NodeMachine
 
     /// <summary>Why the present agent would run only a part of the task, or null if it can run all of it.</summary>
     private string? WhyUnable(RunSpec run) =>
-        Abilities.Lacking(Abilities.Of(_row!.Spec), TaskNeeds.OfAgent(run.Template)) is { IsEmpty: false } lacking
+        Abilities.Lacking(Abilities.Of(_row!.Spec), TaskNeeds.OfAgent(run.Template), run.Tenant)
+            is { IsEmpty: false } lacking
             ? $"The agent of {node} lacks {AbilityWording.Names(lacking)}, which task {run.Task} needs."
             : null;
 

@@ -47,7 +47,7 @@ internal sealed partial class PodConverter(Source? template, Draft draft, Ledger
     private static string? AdviceOn(string field) => field switch
     {
         "volumes" or "volumeMounts" =>
-            "Nothing is mounted. Use `files`, `inputs` and `outputs`. /dev/shm is as large as the task's memory.",
+            "Use `files`, `inputs`, `outputs` or `volumes`. /dev/shm is as large as the task's memory.",
         "initContainers" => "Use `setup`, or an earlier task of a `kind: Job`.",
         "envFrom" => "Name each variable in `run.env` or `run.secrets`.",
         "imagePullPolicy" or "imagePullSecrets" => "The node pulls an image that it lacks, with its own login.",

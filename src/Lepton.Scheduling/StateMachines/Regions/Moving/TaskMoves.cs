@@ -117,7 +117,8 @@ internal sealed class TaskMoves(RegionBooks books, OrderDesk orders, RoomOffers 
                 "Name another region.");
         }
 
-        var keeps = flight.CheckpointEvery is not null || flight.SavedAt is not null;
+        var keeps = flight.CheckpointEvery is not null || flight.SavedAt is not null
+            || flight.Template.CheckpointPath is not null;
         return keeps || move.Restart ? null : new Refused(
             RefusalCode.Conflict,
             $"Task {task} has no checkpoint.every and may restart from the beginning there.",

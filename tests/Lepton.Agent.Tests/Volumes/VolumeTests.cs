@@ -1,0 +1,94 @@
+using Lepton.Agent.Attempts;
+using Lepton.Agent.Containers;
+using Lepton.Agent.Tests.Kit;
+using Lepton.Agent.Tests.Runners;
+using Lepton.Agent.Volumes;
+using Lepton.Model;
+using Lepton.Tests.Shared;
+
+namespace Lepton.Agent.Tests.Volumes;
+
+public sealed class VolumeTests : IDisposable
+{
+    private readonly string _root = Directory.CreateTempSubdirectory("lepton-volumes-").FullName;
+
+    public void Dispose() => Directory.Delete(_root, recursive: true);
+
+    [Theory]
+    [InlineData(false)]
+    [InlineData(true)]
+    public async Task A_later_attempt_finds_its_checkpoint_on_the_volume_and_none_is_copied(bool inContainer)
+    {
+        var (program, hasInit) = inContainer ? await PodmanRunnerTests.Podman : ("", false);
+        await using var bench = new Bench(containers: state => new(EngineKind.Podman, program, state, hasInit));
+        var host = Host(bench, Mounted("data", ",ro"), Mounted("scratch", ",teams=default"), Mounted("other"));
+        var script = $"""
+            [ "$1" = "$LEPTON_VOLUME_DATA" -a "$2" = "$CHECKPOINT_DIR" ] || exit 1
+            read -r word <"$1/words"; echo "$word" >>"$CHECKPOINT_DIR/seen"
+            (: >"$1/new") 2>/dev/null && echo writes; [ -e {_root}/other ] && echo sees; exit 3
+            """;
+
+        for (var i = 0; i < 2; i++)
+        {
+            var assignment = bench.Assignment(
+                ["/bin/sh", "-c", script, "sh", "${volumes.data}", "${checkpoint}"],
+                task => task with
+                {
+                    Volumes = ["data", "scratch"],
+                    CheckpointPath = "scratch/run/${index}",
+                    Image = inContainer ? PodmanImage.Name : null,
+                    Demand = new Demand(new Capacity(500, 64 << 20)),
+                },
+                run => run with { IndexInGroup = 7 });
+            host.Start(assignment);
+            var end = await bench.Reports.HasEnded(assignment.Attempt);
+            Assert.Equal((3, null), (end.ExitCode, end.CheckpointRef));
+            Assert.Equal(inContainer ? "" : "writes\nsees\n", bench.Data.Log(assignment.Attempt));
+        }
+
+        Assert.Equal("word\nword\n", File.ReadAllText($"{_root}/scratch/run/7/seen"));
+        await host.Drained();
+    }
+
+    [Theory]
+    [InlineData("gone", "does not seem to be mounted")]
+    [InlineData("closed", "no volume closed for team default")]
+    public async Task A_task_waits_for_another_node_if_this_one_cannot_give_its_volume(string volume, string words)
+    {
+        await using var bench = new Bench();
+        var host = Host(bench, $"gone={_root}/gone", Mounted("closed", ",teams=vision+nlp"));
+        var assignment = bench.Assignment(["true"], task => task with { Volumes = [volume] });
+
+        host.Start(assignment);
+
+        var end = await bench.Reports.HasEnded(assignment.Attempt);
+        Assert.Equal(AttemptEndCause.NotStarted, end.Cause);
+        Assert.Contains(words, end.Message, StringComparison.Ordinal);
+    }
+
+    [Theory]
+    [InlineData("data", "is wrong")]
+    [InlineData("data=mnt", "is wrong")]
+    [InlineData("Data=/mnt", "is wrong")]
+    [InlineData("data=/mnt,rw", "is wrong")]
+    [InlineData("data=/mnt,teams=", "is wrong")]
+    [InlineData("data=/var/", "holds the agent's --state")]
+    [InlineData("data=/", "holds the agent's --state")]
+    public void A_wrong_option_is_refused(string text, string words)
+    {
+        var errors = new List<string>();
+
+        Assert.Empty(Volume.Parse([text], "/var/lib/lepton", errors));
+
+        Assert.Contains(words, Assert.Single(errors), StringComparison.Ordinal);
+    }
+
+    private static AttemptHost Host(Bench bench, params string[] volumes) =>
+        new(bench.Tools with { Volumes = Volume.Parse(volumes, bench.Folder, []) }, bench.Reports);
+
+    private string Mounted(string name, string more = "")
+    {
+        File.WriteAllText($"{Directory.CreateDirectory($"{_root}/{name}").FullName}/words", "word\n");
+        return $"{name}={_root}/{name}{more}";
+    }
+}
