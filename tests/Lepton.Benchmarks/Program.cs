@@ -33,6 +33,7 @@ var root = new RootCommand("Measures Lepton: one JSON line per figure.")
     ViewersVerb.Create(),
     SweepVerb.Create(),
     ServeVerb.Create(),
+    DataVerb.Create(),
     BenchReplica.Create(),
     FollowTheSunVerb.Create(),
 };
