@@ -43,6 +43,16 @@ internal static partial class Native
     public static bool PunchHole(Microsoft.Win32.SafeHandles.SafeFileHandle file, long offset, long length) =>
         FAllocate(file, KeepSizeAndPunchHole, offset, length) == 0;
 
+    /// <summary>Takes the room for a file now, where the file system can.</summary>
+    /// <exception cref="IOException">The disk has too little.</exception>
+    public static void Allocate(Microsoft.Win32.SafeHandles.SafeFileHandle file, long length)
+    {
+        if (FAllocate(file, 0, 0, length) == 0) return;
+        var error = Marshal.GetLastPInvokeError();
+        var failure = new IOException(Marshal.GetPInvokeErrorMessage(error), error);
+        if (DiskTrouble.IsFull(failure)) throw failure;
+    }
+
     /// <summary>Lets two files change names in one step; needs no room on the disk. False where the file system cannot.</summary>
     public static bool Exchange(string one, string other) => RenameAt(AtWorkingFolder, one, AtWorkingFolder, other, RenameOnto.Exchange) == 0;
 
@@ -102,7 +112,7 @@ internal static partial class Native
     [LibraryImport("libc", EntryPoint = "syscall")]
     private static partial long SysCall(long number, long a, long b, long c, long d);
 
-    [LibraryImport("libc", EntryPoint = "fallocate")]
+    [LibraryImport("libc", EntryPoint = "fallocate", SetLastError = true)]
     private static partial int FAllocate(Microsoft.Win32.SafeHandles.SafeFileHandle file, int mode, long offset, long length);
 
     private enum RenameOnto : uint

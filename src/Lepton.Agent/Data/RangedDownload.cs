@@ -1,0 +1,97 @@
+using System.Security.Cryptography;
+using Lepton.Agent.Processes;
+using Lepton.Contracts;
+
+namespace Lepton.Agent.Data;
+
+/// <summary>
+/// Fetches an object of known size from a signed URL into a file, several ranges at a time. A later call goes on where
+/// an earlier one has stopped, also in another process.
+/// </summary>
+/// <param name="http">It must follow no redirect; null: a shared one that trusts the machine's authorities.</param>
+internal sealed class RangedDownload(HttpMessageInvoker? http = null)
+{
+    private static readonly HttpMessageInvoker s_http = new(new SocketsHttpHandler
+    {
+        AllowAutoRedirect = false,
+        UseCookies = false,
+        PooledConnectionLifetime = TimeSpan.FromMinutes(5),
+
+        // Traces would hold the signed URL.
+        ActivityHeadersPropagator = null,
+    });
+
+    public long RangeBytes { get; init; } = 32L << 20;
+
+    public int RangesAtOnce { get; init; } = 4;
+
+    /// <summary>A connection that brings nothing for this long is given up.</summary>
+    public TimeSpan StallLimit { get; init; } = TimeSpan.FromSeconds(30);
+
+    /// <summary>How long tries that bring nothing are repeated.</summary>
+    public TimeSpan RetryLimit { get; init; } = TimeSpan.FromMinutes(2);
+
+    public string Boot { get; init; } = ProcessIdentity.ThisBoot;
+
+    /// <summary>The file gets its name when it is whole and checked. Only one call may work on it at a time.</summary>
+    /// <exception cref="DownloadRefusedException">The object has changed, redirects or may not be read.</exception>
+    /// <exception cref="FileNotFoundException">The store has no such object.</exception>
+    /// <exception cref="WrongContentException">It has another hash.</exception>
+    /// <exception cref="StoreUnavailableException">The store does not answer. What has come is kept.</exception>
+    /// <exception cref="IOException">The disk does not take it.</exception>
+    public async Task Fetch(Download download, string path, CancellationToken cancel)
+    {
+        var identity = $"{Boot} {download.Name} {download.Version} {download.Sha256}";
+        using var file = new PartFile(download.PartPath ?? path + ".part", download.SizeBytes, RangeBytes, identity);
+        download.Progress?.Invoke(file.FilledBytes);
+        using var hash = download.Sha256 is null ? null : IncrementalHash.CreateHash(HashAlgorithmName.SHA256);
+        try
+        {
+            using var reader = new RangeReader(http ?? s_http, download, file, StallLimit, RetryLimit);
+            await Fill(file, reader, hash, cancel);
+            if (hash is not null && Convert.ToHexStringLower(hash.GetHashAndReset()) is var got
+                && !got.Equals(download.Sha256, StringComparison.OrdinalIgnoreCase))
+            {
+                throw new WrongContentException($"What came as {download.Name} has the hash {got}.");
+            }
+
+            file.MoveTo(path);
+        }
+        catch (Exception failure) when (failure is not (StoreUnavailableException or OperationCanceledException))
+        {
+            file.Delete();
+            throw;
+        }
+    }
+
+    /// <summary>Ranges are hashed in their order while later ones arrive.</summary>
+    private async Task Fill(PartFile file, RangeReader reader, IncrementalHash? hash, CancellationToken cancel)
+    {
+        using var over = CancellationTokenSource.CreateLinkedTokenSource(cancel);
+        var underWay = new Queue<Task>();
+        try
+        {
+            for (var (whole, next) = (0, 0); whole < file.Ranges; whole++)
+            {
+                if (next == whole) underWay.Enqueue(reader.Read(next++, over.Token));
+
+                // A server that ignores ranges sends the whole object to each request.
+                var first = underWay.Peek();
+                if (next < file.Ranges) await Task.WhenAny(first, reader.HonoursRanges);
+                while (reader.HonoursRanges.IsCompleted && next < Math.Min(file.Ranges, whole + RangesAtOnce))
+                {
+                    underWay.Enqueue(reader.Read(next++, over.Token));
+                }
+
+                await underWay.Dequeue();
+                cancel.ThrowIfCancellationRequested();
+                if (hash is not null) file.Hash(whole, hash);
+            }
+        }
+        finally
+        {
+            if (underWay.Count > 0) await over.CancelAsync();
+            await Task.WhenAll(underWay).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
+        }
+    }
+}
