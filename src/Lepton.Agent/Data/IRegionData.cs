@@ -42,6 +42,20 @@ internal interface IRegionData
     Task<SortedDictionary<string, string>> Secrets(AttemptId attempt, CancellationToken cancel) =>
         Task.FromResult(new SortedDictionary<string, string>(StringComparer.Ordinal));
 
+    /// <summary>
+    /// Signs up to <see cref="SignedInput.BatchAtMost"/> objects that the attempt has pinned, and answers in their order.
+    /// </summary>
+    /// <exception cref="InvalidDataException">The region refuses for good. The message names the object.</exception>
+    Task<IReadOnlyList<SignedInput>> SignInputs(
+        AttemptId attempt, IReadOnlyList<StoredObject> objects, CancellationToken cancel) =>
+        throw new InvalidDataException("This region signs no inputs.");
+
+    /// <summary>
+    /// Uploads a fetched object as the region's copy, after <see cref="SignedInput.MakesCopy"/>. A failure only gives
+    /// the claim back, and is not thrown.
+    /// </summary>
+    Task CopyInput(AttemptId attempt, StoredObject stored, string path, CancellationToken cancel) => Task.CompletedTask;
+
     /// <summary>No more will come: followers end.</summary>
     Task CompleteLog(AttemptId attempt, CancellationToken cancel);
 }

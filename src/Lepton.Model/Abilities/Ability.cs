@@ -13,6 +13,7 @@ internal static class Ability
     public const string Files = "files";
     public const string FirstIndex = "firstIndex";
     public const string GangAddress = "gang:address";
+    public const string Inputs = "inputs";
     public const string MaxMoves = "maxMoves";
     public const string MemoryGrowth = "retry:memory";
     public const string MinSucceeded = "minSucceeded";

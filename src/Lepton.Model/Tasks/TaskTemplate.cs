@@ -144,6 +144,9 @@ public sealed record TaskTemplate
     /// <summary>How the request grows after an attempt ran out of memory; null: it stays.</summary>
     [Id(153)] public MemoryGrowth? MemoryGrowth { get; init; }
 
+    /// <summary>Objects and prefixes that each task finds as files and folders, by name.</summary>
+    [Id(200)] internal ImmutableArray<PinnedInput> Inputs { get; init; } = [];
+
     /// <summary>The service that the task is a replica of; null: it is none.</summary>
     [Id(160)] public ReplicaSpec? Replica { get; init; }
 
@@ -153,7 +156,11 @@ public sealed record TaskTemplate
 
 /// <summary>One input of a job: where it lies decides where tasks on it run best.</summary>
 [GenerateSerializer, Immutable, Alias("InputRef")]
-public sealed record InputRef([property: Id(0)] string Uri, [property: Id(1)] RegionId? Region, [property: Id(2)] long SizeBytes);
+public sealed record InputRef([property: Id(0)] string Uri, [property: Id(1)] RegionId? Region, [property: Id(2)] long SizeBytes)
+{
+    /// <summary>The version to which an object of a store was pinned; null: it is a file or an artifact.</summary>
+    [Id(200)] internal string? Version { get; init; }
+}
 
 /// <summary>Outputs of one finished task of a group that another group depends on.</summary>
 [GenerateSerializer, Immutable, Alias("UpstreamOutput")]

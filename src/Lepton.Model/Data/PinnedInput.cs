@@ -1,0 +1,63 @@
+using System.Collections.Immutable;
+using System.Security.Cryptography;
+using System.Text;
+using Orleans;
+
+namespace Lepton.Model;
+
+/// <summary>An object or a prefix that a task reads, as it was when the job was submitted.</summary>
+/// <param name="Name">As in <c>${inputs.NAME}</c>; empty: the object of a split, which is <c>${input}</c>.</param>
+/// <param name="Uri">An <see cref="ObjectUri"/>.</param>
+/// <remarks>A spec that was only read has neither an object nor a manifest. The submit adds one of them.</remarks>
+[GenerateSerializer, Immutable, Alias("PinnedInput")]
+internal sealed record PinnedInput([property: Id(0)] string Name, [property: Id(1)] string Uri)
+{
+    /// <summary>The object that becomes a file; null: it is a prefix, which becomes a folder.</summary>
+    [Id(2)] public StoredObject? Object { get; init; }
+
+    /// <summary>The artifact that lists the objects of a prefix.</summary>
+    [Id(3)] public ArtifactRef? Manifest { get; init; }
+
+    [Id(4)] public int Count { get; init; }
+
+    [Id(5)] public long SizeBytes { get; init; }
+
+    /// <summary>The region in or near which the data lies.</summary>
+    [Id(6)] public RegionId? Region { get; init; }
+
+    /// <summary>
+    /// The file or folder, relative to the attempt's <c>in</c> folder. A file keeps its name, as many programs go by
+    /// the extension. No group has a dot at the start of its name.
+    /// </summary>
+    public string Place => (Name == "" ? ".input" : $".inputs/{Name}") + (Object is null ? "" : $"/{FileName}");
+
+    /// <summary>The variable that holds its path.</summary>
+    public string Variable => VariableOf(Name);
+
+    /// <summary>64 hex digits that are equal for equal content at the same URI, in whichever job.</summary>
+    public string ContentKey => Manifest?.Sha256 ?? KeyOf(Object!);
+
+    private string FileName
+    {
+        get
+        {
+            var last = Uri[(Uri.LastIndexOf('/') + 1)..];
+            var isEscaped = Uri.StartsWith("https:", StringComparison.Ordinal);
+            return isEscaped ? System.Uri.UnescapeDataString(last).Replace('/', '_') : last;
+        }
+    }
+
+    public static string VariableOf(string name) =>
+        name == "" ? "LEPTON_INPUT" : $"LEPTON_INPUT_{name.ToUpperInvariant().Replace('-', '_').Replace('.', '_')}";
+
+    public static string KeyOf(StoredObject stored) => Convert.ToHexStringLower(SHA256.HashData(
+        Encoding.UTF8.GetBytes(FormattableString.Invariant($"{stored.Uri}\n{stored.SizeBytes}\n{stored.Version}"))));
+
+    public static PinnedInput Of(string name, StoredObject stored, RegionId? region) =>
+        new(name, stored.Uri) { Object = stored, Count = 1, SizeBytes = stored.SizeBytes, Region = region };
+
+    /// <summary>All that an attempt reads from stores: the named inputs, and the object of its split.</summary>
+    public static ImmutableArray<PinnedInput> AllOf(RunSpec run) => run.Input is { Version: { } version } piece
+        ? run.Template.Inputs.OrEmpty().Add(Of("", new(piece.Uri, piece.SizeBytes, version), piece.Region))
+        : run.Template.Inputs.OrEmpty();
+}

@@ -1,0 +1,13 @@
+namespace Lepton.Model;
+
+/// <summary>Where a node reads one pinned object.</summary>
+/// <param name="Url">A secret. Null: another node is making the region's copy, so ask again in a second.</param>
+/// <param name="Version">What the URL must answer with. The region's copy has a version of its own.</param>
+/// <param name="MakesCopy">Other nodes wait until this one has uploaded what it fetched, as the region's copy.</param>
+internal sealed record SignedInput(string? Url, string Version, bool MakesCopy = false)
+{
+    /// <summary>How many objects one request may name.</summary>
+    public const int BatchAtMost = 256;
+
+    public override string ToString() => nameof(SignedInput);
+}
