@@ -14,6 +14,7 @@ internal static class AgentAbilities
         Ability.Files,
         Ability.FirstIndex,
         Ability.GangAddress,
+        Ability.Inputs,
         Ability.MemoryGrowth,
         Ability.Results,
         Ability.Script,

@@ -62,6 +62,11 @@ internal sealed class AgentLoop : IAttemptReports, IDeviceNews
 
     public void Ready(AttemptId attempt, bool isReady) => Post((_, fx) => _machine.Ready(attempt, isReady, fx));
 
+    public void Fetches(AttemptId attempt, FetchProgress? progress) =>
+        Post((_, _) => _machine.Fetches(attempt, progress));
+
+    public void HasInputs(ImmutableArray<string> keys) => Post((_, fx) => _machine.HasInputs(keys, fx));
+
     public void HasEnvironments(ImmutableArray<string> keys) => Post((_, fx) => _machine.HasEnvironments(keys, fx));
 
     public void Saved(AttemptId attempt, KeptCheckpoint checkpoint) =>

@@ -103,6 +103,7 @@ internal static class AgentProcess
         await devices.Open();
         if (engine?.Kind == EngineKind.Podman && CdiNames.Missing(devices.Picture.CudaUuids, CdiNames.Folders) is { Count: > 0 } unnamed)
             DeviceEvents.NotInCdi(log, string.Join(", ", unnamed));
+        var cacheLimits = Caching.CacheLimits.Of(options.StateFolder, options.CacheSize, options.KeepFree);
         var tools = new AttemptTools(
             options.Node,
             options.StateFolder,
@@ -120,6 +121,7 @@ internal static class AgentProcess
             Teams = teams,
             Containers = engine,
             Pods = pods,
+            Cache = new(options.StateFolder, cacheLimits, clock, log),
             LeftSeries = new LeftLogs(options.StateFolder, series, limits, log, "series"),
         };
 
@@ -134,6 +136,7 @@ internal static class AgentProcess
             Repairs = options.Repairs.Kinds,
             Abilities = pods is null ? AgentAbilities.With(IsInPath) : AgentAbilities.All,
             Environments = tools.Environments.Keys(),
+            CachedInputs = tools.Cache.Keys,
             Teams = teams.Only,
             TeamIsolation = teams.Isolation,
         };
@@ -156,6 +159,7 @@ internal static class AgentProcess
                 : null,
         };
         tools.Environments.Changed = loop.HasEnvironments;
+        tools.Cache.Changed = loop.HasInputs;
         host = new AttemptHost(tools, loop);
         var disk = options.KeepFree is null ? null : new AttemptDisk(host, options.StateFolder);
         if (disk is not null) tools.SharedDisk = new SharedDisk(disk);
@@ -165,7 +169,9 @@ internal static class AgentProcess
         using var ends = new CancellationTokenSource();
         _ = new KeeperWatch(keepers, loop.KeeperIsSilent, log).Run(ends.Token);
         if (disk is not null) _ = new DiskWatch(disk, options.KeepFree!.Value, log).Run(ends.Token);
+        _ = tools.Cache.Watch(ends.Token);
         await using var metrics = await MetricsEndpoint.Start(options.MetricsPort, devices, options.Node, log);
+        metrics.Show(tools.Cache, options.Node);
         var routes = new TunnelRoutes(tools.Replicas, host.SessionsOf);
         await using var tunnels = new TunnelDialer(options.Node, way.Tunnels, routes.Serve, loggers);
         AgentEvents.Begins(log, options.Node, options.Capacity, adopted);

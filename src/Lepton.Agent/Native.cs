@@ -53,6 +53,17 @@ internal static partial class Native
         if (DiskTrouble.IsFull(failure)) throw failure;
     }
 
+    /// <summary>Waits until a file is on the disk; for a folder, its whole file system. False: it is not.</summary>
+    public static bool Sync(string path)
+    {
+        const int ReadAndCloseInChildren = 0x80000;
+        var fd = OpenCall(path, ReadAndCloseInChildren, 0);
+        if (fd < 0) return false;
+        var result = Directory.Exists(path) ? SyncAllCall(fd) : SyncCall(fd);
+        Close(fd);
+        return result == 0;
+    }
+
     /// <summary>Lets two files change names in one step; needs no room on the disk. False where the file system cannot.</summary>
     public static bool Exchange(string one, string other) => RenameAt(AtWorkingFolder, one, AtWorkingFolder, other, RenameOnto.Exchange) == 0;
 
@@ -99,6 +110,12 @@ internal static partial class Native
 
     [LibraryImport("libc", EntryPoint = "renameat2", StringMarshalling = StringMarshalling.Utf8)]
     private static partial int RenameAt(int fromFolder, string from, int toFolder, string to, RenameOnto flags);
+
+    [LibraryImport("libc", EntryPoint = "fsync")]
+    private static partial int SyncCall(int fd);
+
+    [LibraryImport("libc", EntryPoint = "syncfs")]
+    private static partial int SyncAllCall(int fd);
 
     [LibraryImport("libc", EntryPoint = "close")]
     private static partial int CloseCall(int fd);

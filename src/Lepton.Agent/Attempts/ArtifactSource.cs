@@ -5,19 +5,11 @@ using Lepton.Model;
 namespace Lepton.Agent.Attempts;
 
 /// <summary>Downloads artifacts through the agent's region.</summary>
-/// <param name="home">The region that is asked first where the spec names none.</param>
 /// <param name="limit">How long a region may fail to answer.</param>
-internal sealed class ArtifactSource(IRegionData data, RegionId home, TimeSpan limit) : IInputSource
+internal sealed class ArtifactSource(IRegionData data, TimeSpan limit)
 {
     /// <summary>An artifact that arrives with a wrong hash this often is damaged at its source.</summary>
     private const int WrongContents = 3;
-
-    public async Task<string> Stage(DataUri uri, RegionId? region, AttemptFolder folder, CancellationToken cancel)
-    {
-        var path = Path.Combine(folder.Inputs, "input", uri.Sha256!);
-        await Fetch(uri.Sha256!, region ?? home, path, $"input '{uri}'", cancel);
-        return path;
-    }
 
     /// <param name="what">Names the file in the message of a failure.</param>
     public async Task Fetch(string sha256, RegionId from, string path, string what, CancellationToken cancel)

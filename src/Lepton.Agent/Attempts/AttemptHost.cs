@@ -128,7 +128,8 @@ internal sealed class AttemptHost(AttemptTools tools, IAttemptReports reports) :
             {
                 var runner = _runners.For(assignment);
                 await runner.Remove(assignment.Attempt, folder);
-                if (runner.KnowsUnstarted) adopt(assignment, null, Unstarted(assignment, folder));
+                var isUnstarted = runner.KnowsUnstarted || AttemptInputs.WereBeingFetched(folder);
+                if (isUnstarted) adopt(assignment, null, Unstarted(assignment, folder));
                 else await Delete(folder);
             }
         }

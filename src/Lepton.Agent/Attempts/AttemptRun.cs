@@ -31,6 +31,8 @@ internal sealed partial class AttemptRun(
     private readonly LogShipper? _series = tools.LeftSeries?.ShipperOf(assignment.Attempt, folder.Series);
     private readonly LogShipper _log =
         new(assignment.Attempt, folder.Log, tools.Data, tools.LeftLogs.Budget, tools.LogLimits);
+    private readonly AttemptInputs _inputs =
+        new(tools, assignment, folder) { Progress = progress => reports.Fetches(assignment.Attempt, progress) };
     private StopAsked? _stop;
     private bool _isKeeping;
     private bool _isMpiAlone;
@@ -60,6 +62,7 @@ internal sealed partial class AttemptRun(
     /// <summary>Prepares and starts the command, and sees it to its end.</summary>
     public Task Begin() => ToTheEnd(async () =>
     {
+        if (assignment.Run is { IsSetupOnly: true, Template.Setup: null }) return await Fetched();
         var start = await Prepared();
         if (start is null) return await Unstarted(Stopped(null, null));
         if (assignment.Run.RestoreFrom is not null) Checkpoints.BeginRestored();
@@ -79,6 +82,7 @@ internal sealed partial class AttemptRun(
         IsRecorded = true;
         tools.Teams.Adopt(assignment);
         tools.Environments.Adopt(assignment);
+        _inputs.Adopt();
         _serving = AttemptServing.Of(assignment, folder, isAdopted: true, tools, reports);
         await Resume();
         return await Supervised(execution, execution.StartedAt);
@@ -123,6 +127,7 @@ internal sealed partial class AttemptRun(
     {
         _stopped.Dispose();
         _hurried.Dispose();
+        _inputs.Dispose();
     }
 
     private async Task ToTheEnd(Func<Task<AttemptEnd>> run)
@@ -164,6 +169,7 @@ internal sealed partial class AttemptRun(
         _serving?.Dispose();
         tools.Teams.Leave(Attempt);
         tools.Environments.Leave(Attempt);
+        _inputs.Dispose();
         IsOver = true;
         reports.Ended(Attempt, end);
     }
@@ -173,6 +179,24 @@ internal sealed partial class AttemptRun(
     {
         await runner.Remove(Attempt, folder);
         return end;
+    }
+
+    /// <summary>A set-up attempt that only fetches inputs needs no process.</summary>
+    private async Task<AttemptEnd> Fetched()
+    {
+        try
+        {
+            folder.Create(assignment, tools.Spares);
+            IsRecorded = true;
+            await new Preparation(tools, _inputs).FetchOnly(assignment, _stopped.Token);
+            folder.AddToLog(["the inputs were fetched"]);
+            var end = EndWith(AttemptEndCause.SetUp, null, "The inputs were fetched.");
+            return end with { LogBytes = await tools.LastWords.Arrive(_log, tools.KeepingIsOver.Token) };
+        }
+        catch (Exception) when (_stopped.IsCancellationRequested)
+        {
+            return Stopped(null, null);
+        }
     }
 
     /// <summary>Null when it was stopped meanwhile.</summary>
@@ -188,7 +212,7 @@ internal sealed partial class AttemptRun(
             }
 
             _serving = AttemptServing.Of(assignment, folder, isAdopted: false, tools, reports);
-            var preparation = new Preparation(tools) { Port = _serving?.Port };
+            var preparation = new Preparation(tools, _inputs) { Port = _serving?.Port };
             var workload = await preparation.Prepare(assignment, folder, _stopped.Token);
             Sessions.Prepared(workload);
             return await runner.Prepare(workload, _stopped.Token);

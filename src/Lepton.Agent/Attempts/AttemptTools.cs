@@ -1,3 +1,4 @@
+using Lepton.Agent.Caching;
 using Lepton.Agent.Containers;
 using Lepton.Agent.Data;
 using Lepton.Agent.Devices;
@@ -60,8 +61,10 @@ internal sealed record AttemptTools(
     /// <summary>Folders for the next attempts.</summary>
     public SpareFolders Spares { get; init; } = new(StateFolder);
 
-    /// <summary>Archives that tasks bring along.</summary>
-    public BroughtFiles BroughtFiles { get; } = new(StateFolder, Data);
+    /// <summary>What tasks have read.</summary>
+    public required DataCache Cache { get; init; }
+
+    public RangedDownload Downloads { get; init; } = new();
 
     public EnvironmentStore Environments { get; init; } = new(StateFolder, Clock);
 

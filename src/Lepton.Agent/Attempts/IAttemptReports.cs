@@ -17,6 +17,11 @@ internal interface IAttemptReports
     {
     }
 
+    /// <summary>So much of its inputs has come; null: it does not fetch any more.</summary>
+    void Fetches(AttemptId attempt, FetchProgress? progress)
+    {
+    }
+
     /// <summary>It has reached a further rung of early stopping; these are all its scores.</summary>
     void Reached(AttemptId attempt, ImmutableArray<double> rungs)
     {

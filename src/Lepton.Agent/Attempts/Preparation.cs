@@ -10,7 +10,7 @@ using Lepton.Model;
 namespace Lepton.Agent.Attempts;
 
 /// <summary>Makes an assignment ready to run: folders, staged files, placeholders filled in, environment.</summary>
-internal sealed class Preparation(AttemptTools tools)
+internal sealed class Preparation(AttemptTools tools, AttemptInputs inputs)
 {
     /// <summary>The port of a replica; null: the attempt is none.</summary>
     public int? Port { get; init; }
@@ -23,11 +23,14 @@ internal sealed class Preparation(AttemptTools tools)
         if (GangVariables.Of(assignment) is { IsFirst: true, Port: > 0 } gang && !GangPorts.IsFree(gang.Port))
             throw new PreparationException($"Somebody else listens on port {gang.Port}, where the gang was to meet.") { MayWorkLater = true };
         var user = await tools.Teams.Enter(assignment);
-        var staging = new Staging(tools.Data, tools.Node.Region) { Home = assignment.Attempt.Task.Owner };
-        if (run.Template.Files is { } files) await staging.Files(files, folder, tools.BroughtFiles, cancel);
+        var staging = StagingOf(assignment);
+        await inputs.Stage(staging, isReadOnly: staging.IsMounted || user is not null, cancel);
+        if (run.Template.Files is { } files) await staging.Files(files, folder, cancel);
         await staging.Upstream(run, folder, cancel);
         SingleOutputs.Link(run, folder);
-        var input = run.Input is { } asked ? await staging.Input(asked, folder, cancel) : null;
+        var input = run.Input is { Version: null } asked
+            ? await staging.Input(asked, folder, cancel)
+            : inputs.PathOf("");
         var restore = run.RestoreFrom is { } reference ? await staging.Checkpoint(reference, folder, cancel) : null;
 
         var earlier = EarlierResults.Read(assignment, folder, tools.Node.Region);
@@ -45,6 +48,7 @@ internal sealed class Preparation(AttemptTools tools)
         var variables = TaskVariables.Make(assignment, tools.Node, folder, restore, tools.Devices.Variables(assignment), Expand, input);
         var (cache, environment) = tools.Environments.Enter(assignment, user);
         variables["LEPTON_CACHE_DIR"] = cache;
+        if (!run.IsSetupOnly) inputs.AddVariables(variables);
         if (port is not null) variables["LEPTON_PORT"] = port;
         if (port is not null) variables.TryAdd("PORT", port);
         if (environment is not null)
@@ -61,6 +65,19 @@ internal sealed class Preparation(AttemptTools tools)
         };
     }
 
+    /// <summary>Does all the work of a set-up attempt whose task has no environment.</summary>
+    public async Task FetchOnly(Assignment assignment, CancellationToken cancel)
+    {
+        var (user, staging) = (await tools.Teams.Enter(assignment), StagingOf(assignment));
+        await inputs.Stage(staging, isReadOnly: staging.IsMounted || user is not null, cancel);
+    }
+
+    private Staging StagingOf(Assignment assignment) => new(tools, assignment.Run.Tenant)
+    {
+        Home = assignment.Attempt.Task.Owner,
+        IsMounted = assignment.Run.Template.Image is not null,
+    };
+
     private static void GiveTo(
         TeamUser user, TaskTemplate template, AttemptFolder folder, SortedDictionary<string, string> variables)
     {
@@ -73,7 +90,7 @@ internal sealed class Preparation(AttemptTools tools)
         }
     }
 
-    private static string? Value(string name, RunSpec run, AttemptFolder folder, string? input)
+    private string? Value(string name, RunSpec run, AttemptFolder folder, string? input)
     {
         // A build belongs to no single task, and runs no command that could read these.
         if (run.IsSetupOnly) return "";
@@ -83,6 +100,7 @@ internal sealed class Preparation(AttemptTools tools)
         }
 
         if (name == "input") return input ?? throw new PreparationException("'${input}' is used, but the task has no input.");
+        if (name.StartsWith("inputs.", StringComparison.Ordinal)) return inputs.PathOf(name["inputs.".Length..]);
         if (name == "index") return TaskVariables.IndexOf(run);
         if (name == "checkpoint") return folder.Checkpoint;
         if (name.StartsWith("grid.", StringComparison.Ordinal)) return run.Grid?.GetValueOrDefault(name["grid.".Length..]);

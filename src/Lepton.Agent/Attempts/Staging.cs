@@ -9,7 +9,7 @@ using Lepton.Model;
 namespace Lepton.Agent.Attempts;
 
 /// <summary>Brings what a task reads onto the machine: its input, outputs of other tasks, the checkpoint it goes on from.</summary>
-internal sealed class Staging(IRegionData data, RegionId region)
+internal sealed class Staging(AttemptTools tools, TenantId team)
 {
     /// <summary>How long a region may fail to answer before the attempt ends, and its task waits again.</summary>
     public TimeSpan Limit { get; init; } = TimeSpan.FromMinutes(2);
@@ -17,21 +17,29 @@ internal sealed class Staging(IRegionData data, RegionId region)
     /// <summary>Where an artifact is looked for first whose spec names no region: where the job was given.</summary>
     public required RegionId Home { get; init; }
 
-    private ArtifactSource Artifacts => new(data, Home, Limit);
+    /// <summary>The task sees its inputs on a read-only mount, so they may be the cache's own files.</summary>
+    public bool IsMounted { get; init; }
+
+    public ArtifactSource Artifacts => new(tools.Data, Limit);
+
+    private CachedArtifacts Cached => new(tools.Cache, team, Artifacts);
 
     /// <summary>Path of the input on this machine.</summary>
     public async Task<string> Input(InputRef input, AttemptFolder folder, CancellationToken cancel)
     {
         var uri = DataUri.Parse(input.Uri);
-        IInputSource source = uri.Scheme switch
+        if (uri.Scheme is DataScheme.File or DataScheme.None) return FileSource.PathOf(uri);
+        if (uri.Scheme != DataScheme.Artifact)
         {
-            DataScheme.Artifact => Artifacts,
-            DataScheme.File or DataScheme.None => new FileSource(),
-            _ => throw new PreparationException(
+            throw new PreparationException(
                 $"The input '{uri}' is neither a file:// path nor an artifact:. "
-                + "Put the file on the machine and name it as file:///path."),
-        };
-        return await source.Stage(uri, input.Region, folder, cancel);
+                + "Put the file on the machine and name it as file:///path.");
+        }
+
+        var path = Path.Combine(folder.Inputs, "input", uri.Sha256!);
+        var artifact = new ArtifactRef("", input.Region ?? Home, uri.Sha256!, input.SizeBytes);
+        await Cached.Put(artifact, path, IsMounted, $"input '{uri}'", cancel);
+        return path;
     }
 
     /// <summary>Secrets of the task, by the variable that each becomes.</summary>
@@ -40,7 +48,7 @@ internal sealed class Staging(IRegionData data, RegionId region)
         if (assignment.Run.Template.Secrets is not { Count: > 0 }) return new Dictionary<string, string>();
         try
         {
-            return await Patience.Try(Limit, c => data.Secrets(assignment.Attempt, c), cancel);
+            return await Patience.Try(Limit, c => tools.Data.Secrets(assignment.Attempt, c), cancel);
         }
         catch (StoreUnavailableException away)
         {
@@ -53,26 +61,22 @@ internal sealed class Staging(IRegionData data, RegionId region)
     }
 
     /// <summary>Lays out in the working folder what the task brings along.</summary>
-    public async Task Files(InputRef files, AttemptFolder folder, BroughtFiles brought, CancellationToken cancel)
+    public async Task Files(InputRef files, AttemptFolder folder, CancellationToken cancel)
     {
-        var from = files.Region ?? Home;
         var sha256 = DataUri.Parse(files.Uri).Sha256
             ?? throw new PreparationException($"The files of the task, '{files.Uri}', are not an artifact.");
+        var artifact = new ArtifactRef("", files.Region ?? Home, sha256, files.SizeBytes);
         try
         {
-            await using var archive = await Patience.Try(Limit, c => brought.Open(sha256, from, c), cancel);
+            var spare = Path.Combine(folder.Path, "files");
+            await using var archive = await Cached.Open(artifact, spare, "files of the task", cancel);
             await FolderUnpacker.Unpack(archive, folder.Work, cancel);
         }
-        catch (StoreUnavailableException away)
+        catch (Exception failure) when (
+            failure is InvalidDataException or PreparationException { InnerException: FileNotFoundException })
         {
-            throw new PreparationException($"The files of the task could not be fetched from region '{from}': {away.Message}", away)
-            {
-                MayWorkLater = true,
-            };
-        }
-        catch (Exception failure) when (failure is FileNotFoundException or InvalidDataException)
-        {
-            throw new PreparationException($"The files of the task cannot be fetched: {failure.Message}", failure);
+            var why = (failure is PreparationException ? failure.InnerException! : failure).Message;
+            throw new PreparationException($"The files of the task cannot be fetched: {why}", failure);
         }
     }
 
@@ -88,7 +92,8 @@ internal sealed class Staging(IRegionData data, RegionId region)
             foreach (var artifact in await All(output, folder, cancel))
             {
                 var path = Inside(target, artifact.Name);
-                await Fetch(artifact.Sha256, artifact.Region, path, $"output '{artifact.Name}' of {output.Group}/{output.IndexInGroup}", cancel);
+                var what = $"output '{artifact.Name}' of {output.Group}/{output.IndexInGroup}";
+                await Cached.Put(artifact, path, IsMounted && !artifact.IsExecutable, what, cancel);
                 if (artifact.IsExecutable) FileRights.MakeExecutable(path);
                 FileCalls.Name(target, artifact.Name);
             }
@@ -102,8 +107,7 @@ internal sealed class Staging(IRegionData data, RegionId region)
         if (OutputList.In(output.Artifacts) is not { } list) return output.Artifacts;
         var path = Path.Combine(folder.Path, $"{list.Sha256}.json");
         var what = $"list of the outputs of {output.Group}/{output.IndexInGroup}";
-        await Fetch(list.Sha256, list.Region, path, what, cancel);
-        await using var content = File.OpenRead(path);
+        await using var content = await Cached.Open(list, path, what, cancel);
         return await OutputList.Read(content, cancel);
     }
 
@@ -118,11 +122,11 @@ internal sealed class Staging(IRegionData data, RegionId region)
     /// </summary>
     public async Task<string> Checkpoint(string reference, AttemptFolder folder, CancellationToken cancel)
     {
-        var (from, sha256) = CheckpointIndex.ParseReference(reference, region);
+        var (from, sha256) = CheckpointIndex.ParseReference(reference, tools.Node.Region);
         var indexFile = folder.RestoreIndex;
         try
         {
-            await Fetch(sha256, from, indexFile, $"checkpoint '{reference}'", cancel);
+            await Artifacts.Fetch(sha256, from, indexFile, $"checkpoint '{reference}'", cancel);
             var index = AgentJson.Read<CheckpointIndex>(await File.ReadAllTextAsync(indexFile, cancel))
                 ?? throw new PreparationException(
                     $"The checkpoint '{reference}' cannot be read. It may not have been written by an agent.")
@@ -135,7 +139,8 @@ internal sealed class Staging(IRegionData data, RegionId region)
             {
                 if (CheckpointLinks.Above(file.Name).Any(linked.Contains)) continue;
                 var path = Inside(folder.Restore, file.Name);
-                await Fetch(file.Sha256, from, path, $"file '{file.Name}' of checkpoint '{reference}'", cancel);
+                var what = $"file '{file.Name}' of checkpoint '{reference}'";
+                await Cached.Put(new(file.Name, from, file.Sha256, file.SizeBytes), path, false, what, cancel);
                 if (file.IsExecutable) FileRights.MakeExecutable(path);
                 if (file.WrittenAt is { } at) File.SetLastWriteTimeUtc(path, DateTime.UnixEpoch.AddTicks(at / 100));
                 var writable = Inside(folder.Checkpoint, file.Name);
@@ -167,11 +172,8 @@ internal sealed class Staging(IRegionData data, RegionId region)
         }
     }
 
-    private Task Fetch(string sha256, RegionId from, string path, string what, CancellationToken cancel) =>
-        Artifacts.Fetch(sha256, from, path, what, cancel);
-
     /// <summary>A name from elsewhere never leads out of the folder.</summary>
-    private static string Inside(string folder, string name)
+    public static string Inside(string folder, string name)
     {
         var path = Path.GetFullPath(Path.Combine(folder, name));
         return path.StartsWith(folder + Path.DirectorySeparatorChar, StringComparison.Ordinal)

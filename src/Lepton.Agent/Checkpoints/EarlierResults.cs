@@ -29,7 +29,7 @@ internal sealed record EarlierResults(ImmutableArray<ArtifactRef> Outputs, IRead
         var (from, _) = CheckpointIndex.ParseReference(assignment.Run.RestoreFrom!, tools.Node.Region);
         if (from == tools.Node.Region) return;
         var limit = TimeSpan.FromMinutes(2);
-        var (source, copies) = (new ArtifactSource(tools.Data, from, limit), new RegionCopies(tools, assignment));
+        var (source, copies) = (new ArtifactSource(tools.Data, limit), new RegionCopies(tools, assignment));
         var path = Path.Combine(folder.Path, "earlier-output");
         foreach (var output in Outputs.DistinctBy(output => output.Sha256))
         {

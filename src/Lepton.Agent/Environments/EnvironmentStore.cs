@@ -101,7 +101,8 @@ internal sealed class EnvironmentStore(string stateFolder, TimeProvider time)
         Path.Combine(CachesIn(stateFolder), Name(run.Tenant.Value)),
         run.Template.Setup is { } setup ? Path.Combine(EnvironmentsIn(stateFolder), Name(setup.Key)) : null);
 
-    private static string Name(string text) =>
+    /// <summary>A name for a folder that is safe whatever the text holds.</summary>
+    public static string Name(string text) =>
         text.Length > 0 && text.All(c => char.IsAsciiLetterOrDigit(c) || c == '-')
             ? text
             : "_" + Convert.ToHexStringLower(Encoding.UTF8.GetBytes(text));

@@ -59,6 +59,7 @@ internal static class AgentCommand
             Of("--address", "ADDRESS", "Where tasks on other machines reach this one, as in 10.0.0.5. Default: the address of the network that leads out, else 127.0.0.1."),
             Of("--metrics-port", "PORT", "Device metrics for Prometheus on 127.0.0.1, as in 9400. Default: none."),
             Of("--until-parent-exits", "PID", "End after that process is gone, the lease has lapsed and nothing runs."),
+            Of("--cache-size", "SIZE", "The most that cached inputs take of the disk of --state. Default: half."),
             Of("--keep-free", "SIZE", "Where the region lives on the disk of --state too: ends the task that leaves less free there, as in 1GiB. Default: nobody looks."),
             Of(
                 "--on-stop", "WHAT",

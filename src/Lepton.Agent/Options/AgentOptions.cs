@@ -62,6 +62,9 @@ internal sealed record AgentOptions
     /// </summary>
     public long? KeepFree { get; init; }
 
+    /// <summary>Bytes that the cache of inputs may take; null: half of the disk.</summary>
+    public long? CacheSize { get; init; }
+
     /// <summary>What becomes of running tasks when the agent is asked to end.</summary>
     public OnStop OnStop { get; init; }
 

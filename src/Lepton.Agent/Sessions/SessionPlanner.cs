@@ -117,7 +117,7 @@ internal sealed class SessionPlanner(Assignment assignment, AttemptFolder folder
     {
         try
         {
-            var staging = new Staging(tools.Data, tools.Node.Region) { Home = assignment.Attempt.Task.Owner };
+            var staging = new Staging(tools, assignment.Run.Tenant) { Home = assignment.Attempt.Task.Owner };
             return await staging.Secrets(assignment, cancel);
         }
         catch (PreparationException missing)

@@ -1,6 +1,7 @@
 using System.Diagnostics;
 using System.Text;
 using Lepton.Agent.Attempts;
+using Lepton.Agent.Caching;
 using Lepton.Agent.Environments;
 using Lepton.Agent.Keeping;
 using Lepton.Linux;
@@ -57,7 +58,8 @@ internal static class TeamFolders
         var pipe = LogPipe.MakeNode(folder.Path);
         foreach (var path in folder.OfTask.Append(folder.Metrics).Append(pipe))
         {
-            if (FileCalls.StateOf(path) is { } state) Give(Encoding.UTF8.GetBytes(path), state.Kind, user);
+            if (FileCalls.StateOf(path) is not { } state) continue;
+            Give(Encoding.UTF8.GetBytes(path), state.Kind, user, hasCached: path == folder.Inputs);
         }
 
         FileRights.Give(Encoding.UTF8.GetBytes(folder.Home), 0, user.Group);
@@ -81,12 +83,23 @@ internal static class TeamFolders
         if (rm.ExitCode != 0) throw new IOException(said.Split('\n')[0]);
     }
 
-    private static void Give(byte[] path, FileKind kind, TeamUser user)
+    /// <param name="hasCached">Files of the cache may lie below it. They stay root's, so nobody can change them.</param>
+    private static void Give(byte[] path, FileKind kind, TeamUser user, bool hasCached)
     {
+        if (hasCached && kind != FileKind.Folder && IsCached(path)) return;
         FileRights.Give(path, user.Id, user.Group);
         if (kind == FileKind.Unknown) kind = FileCalls.StateOf(Encoding.UTF8.GetString(path))?.Kind ?? kind;
         if (kind != FileKind.Folder) return;
-        foreach (var (name, inner) in FileCalls.Names(path) ?? []) Give([.. path, (byte)'/', .. name], inner, user);
+        foreach (var (name, inner) in FileCalls.Names(path) ?? [])
+        {
+            Give([.. path, (byte)'/', .. name], inner, user, hasCached);
+        }
+    }
+
+    private static bool IsCached(byte[] path)
+    {
+        using var held = FileCalls.HoldItself(path);
+        return FileCalls.StateOf(held) is { Kind: FileKind.File } state && HandOut.IsSealed(state.Mode);
     }
 
     private static void SetMode(string path, UnixFileMode mode)

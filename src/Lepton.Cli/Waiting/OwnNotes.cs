@@ -17,7 +17,7 @@ internal sealed class OwnNotes(Printer print, string prefix = "")
 
     private static ReadOnlySpan<byte> Begin => "[lepton: "u8;
 
-    /// <summary>The log of the next attempt begins. True: the one before was the build of an environment.</summary>
+    /// <summary>The log of the next attempt begins. True: the one before only set the node up.</summary>
     public bool BeginAttempt()
     {
         var hasBuilt = _hasBuilt;
@@ -46,6 +46,7 @@ internal sealed class OwnNotes(Printer print, string prefix = "")
             Pass(rest[..(hasOwnBreak ? at - 1 : at)], own);
             if (line.StartsWith("building the environment", StringComparison.Ordinal)) _isBuilding = _hasBuilt = true;
             if (line.StartsWith("the environment is ready", StringComparison.Ordinal)) _isBuilding = false;
+            if (line.StartsWith("the inputs were fetched", StringComparison.Ordinal)) _hasBuilt = true;
             rest = rest[(at + length + 1)..];
             if (isGap) print.Warn(prefix + line.TrimEnd(' ')[..^1]);
             else print.Note($"note: {prefix}{line.TrimEnd(' ')[..^1]}");

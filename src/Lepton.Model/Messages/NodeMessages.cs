@@ -69,6 +69,9 @@ public sealed record AgentAttempt(
     /// <summary>What it has used of its devices so far; null: it holds none, or has ended.</summary>
     [Id(9)] internal AttemptUsage? Usage { get; init; }
 
+    /// <summary>How much of its inputs has come; null: it fetches none now.</summary>
+    [Id(210)] internal FetchProgress? Fetch { get; init; }
+
     /// <summary>Its scores at the rungs of early stopping so far.</summary>
     [Id(10)] internal ImmutableArray<double> Rungs { get; init; }
 

@@ -48,6 +48,9 @@ public sealed record NodeSpec(
     /// <summary>The keys of the environments that it has built, sorted.</summary>
     [Id(100)] public ImmutableArray<string> Environments { get; init; } = [];
 
+    /// <summary>The keys of the large inputs in its cache that were used last, sorted.</summary>
+    [Id(210)] internal ImmutableArray<string> CachedInputs { get; init; } = [];
+
     internal bool Takes(TenantId team) => Teams.IsDefaultOrEmpty || Teams.Contains(team);
 
     /// <summary>Equal by what they say: a spec that came over the wire shares no arrays with the one before.</summary>
@@ -59,6 +62,7 @@ public sealed record NodeSpec(
         && Repairs.AsSpan().SequenceEqual(other.Repairs.AsSpan())
         && Abilities.AsSpan().SequenceEqual(other.Abilities.AsSpan())
         && Environments.AsSpan().SequenceEqual(other.Environments.AsSpan())
+        && CachedInputs.AsSpan().SequenceEqual(other.CachedInputs.AsSpan())
         && TeamIsolation == other.TeamIsolation && Teams.AsSpan().SequenceEqual(other.Teams.AsSpan())
         && Taints.AsSpan().SequenceEqual(other.Taints.AsSpan())
         && (Labels?.Count ?? 0) == (other.Labels?.Count ?? 0)

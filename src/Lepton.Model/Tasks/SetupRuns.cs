@@ -1,6 +1,6 @@
 namespace Lepton.Model;
 
-/// <summary>Turns a task into the attempt that only builds its environment.</summary>
+/// <summary>Turns a task into the attempt that only builds its environment and fetches its named inputs.</summary>
 internal static class SetupRuns
 {
     private const IsolationAbilities WithoutDevices = IsolationAbilities.Cgroup | IsolationAbilities.Container;

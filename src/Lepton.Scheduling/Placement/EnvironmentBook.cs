@@ -1,8 +1,9 @@
+using System.Collections.Immutable;
 using Lepton.Model;
 
 namespace Lepton.Scheduling.Placement;
 
-/// <summary>Which nodes of a region have which environments, and which tasks are building them.</summary>
+/// <summary>Which nodes of a region have which environments and inputs, and which tasks bring them.</summary>
 internal sealed class EnvironmentBook
 {
     private static readonly SortedDictionary<TaskId, NodeEntry> None = [];
@@ -17,12 +18,12 @@ internal sealed class EnvironmentBook
 
     public void Respecify(NodeSpec? before, NodeSpec after)
     {
-        foreach (var key in before?.Environments.OrEmpty() ?? [])
+        foreach (var key in KeysOf(before))
         {
             if (--_ready[key] == 0) _ready.Remove(key);
         }
 
-        foreach (var key in after.Environments.OrEmpty()) _ready[key] = _ready.GetValueOrDefault(key) + 1;
+        foreach (var key in KeysOf(after)) _ready[key] = _ready.GetValueOrDefault(key) + 1;
     }
 
     public void Begin(string key, TaskId task, NodeEntry node)
@@ -39,4 +40,7 @@ internal sealed class EnvironmentBook
         node.Building = node.Building.Remove(key);
         return node;
     }
+
+    private static ImmutableArray<string> KeysOf(NodeSpec? spec) =>
+        spec is null ? [] : spec.Environments.OrEmpty().AddRange(spec.CachedInputs.OrEmpty());
 }

@@ -72,10 +72,16 @@ internal sealed class NodeEntry(NodeId id)
     /// <summary>Another team has the node now, or is the next to get it.</summary>
     public bool IsClosedTo(TenantId team) => IsOfOneTeam && (Team != team || AwaitedBy is not null);
 
-    /// <summary>The keys of the environments that attempts are building on it.</summary>
+    /// <summary>The keys of the environments and inputs that set-up attempts are bringing to it.</summary>
     public ImmutableArray<string> Building { get; set; } = [];
 
-    public bool HasEnvironment(string key) => Spec is not null && Spec.Environments.AsSpan().Contains(key);
+    /// <summary>Whether it has the environment or the input of this key.</summary>
+    public bool Has(string key) =>
+        Spec is not null && (Spec.Environments.AsSpan().Contains(key) || Spec.CachedInputs.AsSpan().Contains(key));
+
+    /// <summary>Whether a set-up attempt is bringing something that it lacks for such a task.</summary>
+    public bool IsBeingSetUpFor(TaskShape shape) =>
+        !Building.IsEmpty && shape.Needs.Any(key => Building.Contains(key) && !Has(key));
 
     /// <summary>Tasks on their way to it.</summary>
     public Dictionary<TaskId, (int After, Capacity Demand)>.KeyCollection Offered => _offered.Keys;

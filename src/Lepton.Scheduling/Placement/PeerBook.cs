@@ -135,7 +135,7 @@ internal sealed class PeerBook
     /// Tasks that wait for a build hold no room, so a region reports it as free however many it has been sent.
     /// </summary>
     public static bool HasEnoughToBuildFor(Peer peer, TaskShape shape) =>
-        shape.Environment is not null && peer.DelegatedTasks > 0 && !IsWithinPinnedLimit(peer, shape.Demand);
+        !shape.Needs.IsEmpty && peer.DelegatedTasks > 0 && !IsWithinPinnedLimit(peer, shape.Demand);
 
     /// <summary>It is heard and could run a task that may run nowhere else; full or not, up to twice what it has in all.</summary>
     public bool TakesPinned(Peer peer, Demand demand, DateTimeOffset now) =>

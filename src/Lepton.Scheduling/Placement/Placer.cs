@@ -110,7 +110,22 @@ internal sealed class Placer
     {
         var wish = 0.0;
         foreach (var scorer in PlacementPolicies.Wishes) wish += scorer.Score(shape, node);
-        if (shape.Environment is not { } key || node.HasEnvironment(key)) return wish;
-        return wish - (node.Building.Contains(key) ? PlacementPolicies.Building : PlacementPolicies.Unbuilt);
+        if (shape.Environment is { } key) wish -= Lack(node, key);
+        return shape.Inputs.IsEmpty ? wish : wish - LackOfInputs(shape, node);
+    }
+
+    private static double Lack(NodeEntry node, string key) =>
+        node.Has(key) ? 0 : node.Building.Contains(key) ? PlacementPolicies.Building : PlacementPolicies.Unbuilt;
+
+    /// <summary>Each input counts by its share of the bytes.</summary>
+    private static double LackOfInputs(TaskShape shape, NodeEntry node)
+    {
+        var (lack, all) = (0.0, 0.0);
+        foreach (var (key, bytes) in shape.Inputs)
+        {
+            (lack, all) = (lack + (Lack(node, key) * (bytes + 1)), all + bytes + 1);
+        }
+
+        return lack / all;
     }
 }

@@ -38,6 +38,7 @@ internal sealed class TaskShape : IEquatable<TaskShape>
         (Allowed, AvoidedNodes, Rules, IsOrdered) = (other.Allowed, other.AvoidedNodes, other.Rules, other.IsOrdered);
         (PinnedTo, Data, Residency, IsBoundToData) = (other.PinnedTo, other.Data, other.Residency, other.IsBoundToData);
         (Team, IsFirm, Environment) = (other.Team, other.IsFirm, other.Environment);
+        Pinned = other.Pinned;
         _key = $"{other._key}|{key}";
     }
 
@@ -57,6 +58,21 @@ internal sealed class TaskShape : IEquatable<TaskShape>
 
     /// <summary>The key of the environment that it runs in; null: it needs none.</summary>
     public string? Environment { get; private init; }
+
+    /// <summary>Its large inputs, which draw it to the nodes that have them.</summary>
+    public ImmutableArray<CachedInput> Inputs => field.IsDefault ? field = CachedInput.AllOf(Pinned, Team) : field;
+
+    /// <summary>
+    /// The keys of what its node should have before it starts. A task without devices fetches its inputs itself, as it
+    /// holds no more than a set-up attempt would.
+    /// </summary>
+    public ImmutableArray<string> Needs => !field.IsDefault ? field : field =
+    [
+        .. Environment is null ? [] : new[] { Environment },
+        .. NeedsDevices ? Inputs.Select(input => input.Key) : [],
+    ];
+
+    private ImmutableArray<PinnedInput> Pinned { get; init; }
 
     /// <summary>Ways to fill its need for devices in this region, best first; empty: it needs none.</summary>
     public ImmutableArray<DeviceWay> Ways { get; }
@@ -147,7 +163,7 @@ internal sealed class TaskShape : IEquatable<TaskShape>
             .Where(r => pinned is null || r == pinned)
             .Where(r => !bound || template.Data.All(d => d.Region == r));
         return new TaskShape(template.Demand, [.. allowed], Avoided(template), NodeRules.Of(template), pinned, data, ordered, template.Residency) { IsBoundToData = bound }
-            .In(template.Setup).WithMovesLeft(MovesOf(template));
+            .In(template.Setup).Reading(template.Inputs).WithMovesLeft(MovesOf(template));
     }
 
     /// <summary>The shape of another region's task: it was sent here and goes nowhere else.</summary>
@@ -155,7 +171,7 @@ internal sealed class TaskShape : IEquatable<TaskShape>
 
     public static TaskShape OfGuest(TaskTemplate template, RegionId here) => new TaskShape(
         template.Demand, template.Residency is { } residency && !residency.Allows(here) ? [] : [here], Avoided(template), NodeRules.Of(template), null, DataShares.None, residency: template.Residency)
-        .In(template.Setup).WithMovesLeft(MovesOf(template));
+        .In(template.Setup).Reading(template.Inputs).WithMovesLeft(MovesOf(template));
 
     public bool Equals(TaskShape? other) => other is not null && _key == other._key;
 
@@ -167,6 +183,11 @@ internal sealed class TaskShape : IEquatable<TaskShape>
 
     private TaskShape In(TaskSetup? setup) =>
         setup is null ? this : new(this, $"environment {setup.Key}") { Environment = setup.Key };
+
+    private TaskShape Reading(ImmutableArray<PinnedInput> inputs) =>
+        CachedInput.AllOf(inputs, Team) is [_, ..] large
+            ? new(this, $"inputs {string.Join(',', large.Select(input => input.Key))}") { Pinned = inputs }
+            : this;
 
     private bool IsBarredFrom(NodeEntry node)
     {

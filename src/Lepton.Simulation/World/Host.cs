@@ -28,6 +28,7 @@ internal sealed class Host : SimProcess
     private readonly List<VirtualShim> _kept = [];
     private readonly HashSet<AttemptId> _starting = [];
     private readonly AgentEffects _fx = new();
+    private readonly SortedSet<string> _inputs = new(StringComparer.Ordinal);
     private readonly SortedSet<string> _environments = new(StringComparer.Ordinal);
     private SeedStream _chance;
     private SeedStream _releases;
@@ -58,7 +59,7 @@ internal sealed class Host : SimProcess
 
     private NodeSpec Spec =>
         _spec with { Devices = Devices.Listed, AgentVersion = Release.Version, Abilities = Release.Abilities }
-        with { Environments = [.. _environments] };
+        with { Environments = [.. _environments], CachedInputs = [.. _inputs] };
 
     public bool Powered { get; private set; }
 
@@ -179,6 +180,16 @@ internal sealed class Host : SimProcess
     public bool Serves(AttemptId attempt) => ShimOf(attempt) is { Running: true, IsReady: true };
 
     public bool Has(string environment) => _environments.Contains(environment);
+
+    /// <summary>Its cache is small, so inputs push each other out.</summary>
+    public void Fetched(RunSpec run)
+    {
+        var keys = CachedInput.AllOf(run.Template.Inputs, run.Tenant).Select(input => input.Key).ToList();
+        if (keys.TrueForAll(_inputs.Contains)) return;
+        if (_inputs.Count >= 3) _inputs.Clear();
+        _inputs.UnionWith(keys);
+        With((agent, _) => agent.HasInputs([.. _inputs], _fx));
+    }
 
     public void Built(string environment)
     {
@@ -324,6 +335,7 @@ internal sealed class Host : SimProcess
         {
             { Vanished: true } => (AttemptEndCause.NodeLost, $"{Node} lost power."),
             { EndedByDeadline: true } => (AttemptEndCause.LeaseExpired, $"The lease of {Node} ran out."),
+            { ExitCode: > 0, FailsFetch: true } => (AttemptEndCause.Internal, "an input has changed"),
             { ExitCode: 0, Run.IsSetupOnly: true } => (AttemptEndCause.SetUp, ""),
             { ExitCode: > 0, FailsSetup: true } => (AttemptEndCause.SetupFailed, "the set-up failed"),
             { ExitCode: 0 } => (AttemptEndCause.Completed, ""),

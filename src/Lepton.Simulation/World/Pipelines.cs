@@ -3,13 +3,16 @@ using Lepton.Scheduling;
 
 namespace Lepton.Simulation.World;
 
-/// <summary>Gives drawn jobs environments, early stopping and tolerated failures.</summary>
+/// <summary>Gives drawn jobs environments, inputs, early stopping and tolerated failures.</summary>
 internal sealed class Pipelines(ulong seed)
 {
     /// <summary>The keys of an environment that no node can build, and of one that some nodes cannot.</summary>
     private const string Broken = "broken", Fragile = "fragile";
 
     private SeedStream _chance = SeedStream.For(seed, "pipelines");
+    private SeedStream _inputs = SeedStream.For(seed, "inputs");
+
+    public static bool HasChanged(TaskTemplate template) => template.Inputs is [{ Object.Version: "0" }];
 
     public static bool Fails(string key, NodeId node) =>
         key == Broken || (key == Fragile && node.ToString().Sum(c => c) % 3 == 0);
@@ -28,6 +31,12 @@ internal sealed class Pipelines(ulong seed)
                 : isAnywhere && _chance.Chance(0.3) ? Fragile
                 : $"key{_chance.Next(6)}";
             template = template with { Setup = new TaskSetup(SetupKind.Script, null) { Key = key } };
+        }
+
+        if (_inputs.Chance(0.5))
+        {
+            var stored = new StoredObject("s3://corpus/model", 1L << 30, $"{_inputs.Next(8)}");
+            template = template with { Inputs = [PinnedInput.Of("model", stored, null)] };
         }
 
         if (!isPlain || group.Count == 1) return group with { Template = template };

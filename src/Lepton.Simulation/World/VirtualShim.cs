@@ -42,14 +42,12 @@ internal sealed class VirtualShim
         var exit = chance.Chance(0.85) ? 0 : 1 + chance.Next(100);
         if (world.Durations is { } given) (seconds, exit) = (given.Task.TotalSeconds, 0);
         if (run.Template.Compares) exit = exit == 0 ? Compare(run.Upstream.OrEmpty()) : exit + 1;
-        if (run.Template.Setup is { Key: var key } && (run.IsSetupOnly || !host.Has(key)))
+        FailsFetch = Pipelines.HasChanged(run.Template);
+        FailsSetup = run.Template.Setup is { Key: var key } && !host.Has(key) && Pipelines.Fails(key, host.Node);
+        exit = FailsSetup || FailsFetch ? 1 : run.IsSetupOnly ? 0 : exit;
+        if (run.IsSetupOnly && !devices.IsDefaultOrEmpty)
         {
-            FailsSetup = Pipelines.Fails(key, host.Node);
-            exit = FailsSetup ? 1 : run.IsSetupOnly ? 0 : exit;
-            if (run.IsSetupOnly && !devices.IsDefaultOrEmpty)
-            {
-                world.Violate(Rules.HardRules, $"{attempt} holds devices while it only builds.", $"{attempt.Task}");
-            }
+            world.Violate(Rules.HardRules, $"{attempt} holds devices while it only builds.", $"{attempt.Task}");
         }
 
         if (run.Template.EarlyStopping is not null && !FailsSetup) Report([], chance);
@@ -75,6 +73,9 @@ internal sealed class VirtualShim
 
     /// <summary>It builds its environment first, and cannot.</summary>
     public bool FailsSetup { get; }
+
+    /// <summary>One of its inputs has changed since the submit.</summary>
+    public bool FailsFetch { get; }
 
     public AttemptId Attempt { get; }
 
@@ -272,6 +273,7 @@ internal sealed class VirtualShim
         _world.Trace.Add(TraceKind.ProcessEnded, _host.Name, Attempt.ToString(), exit is { } code ? $"exit {code}" : why);
         _world.Emit(new ProcessEnded(_host.Node, Attempt, exit));
         if (exit == 0 && Run.Template.Setup is { } setup) _host.Built(setup.Key);
+        if (exit == 0) _host.Fetched(Run);
         if (!Vanished) _host.ProcessEnded(this);
     }
 }

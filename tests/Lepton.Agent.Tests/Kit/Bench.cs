@@ -1,5 +1,6 @@
 using System.Collections.Immutable;
 using Lepton.Agent.Attempts;
+using Lepton.Agent.Caching;
 using Lepton.Agent.Containers;
 using Lepton.Agent.Devices;
 using Lepton.Agent.Devices.Isolation;
@@ -23,7 +24,8 @@ internal sealed class Bench : IAsyncDisposable
 
     public Bench(LogLimits? logs = null, IAttemptDevices? devices = null, Func<string, CgroupTree>? cgroups = null, string? below = null, Func<string, ContainerEngine>? containers = null, TimeSpan? gangNews = null,
         Func<string, TeamGate>? teams = null,
-        Func<AttemptTools, Lepton.Agent.Pods.PodSite>? pods = null)
+        Func<AttemptTools, Lepton.Agent.Pods.PodSite>? pods = null,
+        long? cacheSize = null)
     {
         Folder = below is null ? Directory.CreateTempSubdirectory("lepton-agent-").FullName : Directory.CreateDirectory(Path.Combine(below, $"lepton-agent-{Guid.NewGuid().ToString("N")[..6]}")).FullName;
         Deadline = new DeadlineFile(Folder, Clock);
@@ -38,6 +40,7 @@ internal sealed class Bench : IAsyncDisposable
             Cgroups = cgroups?.Invoke(Folder),
             Containers = containers?.Invoke(Folder),
             GangNewsWithin = gangNews,
+            Cache = new(Folder, CacheLimits.Of(Folder, cacheSize) with { SpareBytes = 0 }, Clock, NullLogger.Instance),
         };
         if (teams is not null) Tools = Tools with { Teams = teams(Folder) };
         if (pods is not null) Tools = Tools with { Pods = pods(Tools) };

@@ -127,6 +127,18 @@ internal sealed class FakeRegionData : IRegionData
         return new ArtifactRef(name, Region, sha256, bytes.Length);
     }
 
+    /// <summary>Signs one object of a store.</summary>
+    public Func<StoredObject, Task<SignedInput>>? Sign { get; set; }
+
+    public ConcurrentBag<string> Copied { get; } = [];
+
+    public async Task<IReadOnlyList<SignedInput>> SignInputs(
+        AttemptId attempt, IReadOnlyList<StoredObject> objects, CancellationToken cancel) =>
+        await Task.WhenAll(objects.Select(Sign!)).WaitAsync(cancel);
+
+    public async Task CopyInput(AttemptId attempt, StoredObject stored, string path, CancellationToken cancel) =>
+        Copied.Add(await File.ReadAllTextAsync(path, cancel));
+
     public Exception? FetchFails { get; set; }
 
     public async Task Fetch(string sha256, RegionId from, string path, CancellationToken cancel)

@@ -24,6 +24,11 @@ internal sealed class MetricsEndpoint(WebApplication? app, DeviceMeters? meters)
         return new MetricsEndpoint(app, meters);
     }
 
+    public void Show(Caching.DataCache cache, NodeId node)
+    {
+        if (meters is not null) Caching.CacheMeters.AddTo(meters.Meter, cache, node);
+    }
+
     public async ValueTask DisposeAsync()
     {
         if (app is not null) await app.DisposeAsync();

@@ -49,6 +49,19 @@ public sealed partial class AgentMachine
         Hurry(fx);
     }
 
+    /// <summary>So much of the attempt's inputs has come; it travels with the next beat.</summary>
+    internal void Fetches(AttemptId attempt, FetchProgress? progress)
+    {
+        if (_held.TryGetValue(attempt, out var held)) held.Fetch = progress;
+    }
+
+    /// <summary>The cache has other large inputs than before: the node hears of it at once.</summary>
+    internal void HasInputs(ImmutableArray<string> keys, AgentEffects fx)
+    {
+        _spec = _spec with { CachedInputs = keys };
+        Hurry(fx);
+    }
+
     /// <summary>The machine has other environments than before: the node hears of it at once.</summary>
     internal void HasEnvironments(ImmutableArray<string> keys, AgentEffects fx)
     {

@@ -26,7 +26,7 @@ public sealed partial class AgentMachine
     /// <summary>The machine has changed: a device came, went or was split up.</summary>
     public void Respecify(NodeSpec changed, AgentEffects fx)
     {
-        changed = changed with { Environments = _spec.Environments };
+        changed = changed with { Environments = _spec.Environments, CachedInputs = _spec.CachedInputs };
         if (_spec.Equals(changed)) return;
         _spec = changed;
         Hurry(fx);

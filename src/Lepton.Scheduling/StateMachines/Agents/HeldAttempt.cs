@@ -48,6 +48,9 @@ internal sealed class HeldAttempt(AttemptId attempt, Epoch nodeEpoch, Capacity d
     /// <summary>What it has used of its devices so far.</summary>
     public AttemptUsage? Usage { get; set; }
 
+    /// <summary>How much of its inputs has come.</summary>
+    public FetchProgress? Fetch { get; set; }
+
     /// <summary>Its scores at the rungs of early stopping.</summary>
     public ImmutableArray<double> Rungs { get; set; }
 
@@ -72,6 +75,7 @@ internal sealed class HeldAttempt(AttemptId attempt, Epoch nodeEpoch, Capacity d
         IsPaused = Pauses.Since is not null,
         Paused = Pauses.Total,
         Usage = End is null ? Usage : null,
+        Fetch = Fetch,
         Rungs = Rungs,
         IsReady = IsReady && End is null && StopCause is null,
     };

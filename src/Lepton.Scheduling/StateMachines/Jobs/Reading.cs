@@ -30,8 +30,9 @@ internal static class Reading
 
     public static bool WasStoppedEarly(this TaskRow row) => row is { Phase: TaskPhase.Succeeded, StoppedEarly: { } };
 
-    /// <summary>How many of the newest attempts in a row have built an environment.</summary>
-    public static int SetupsInARow(this TaskRow row) => row.Run?.Template.Setup is null
+    /// <summary>How many of the newest attempts in a row have set a node up.</summary>
+    public static int SetupsInARow(this TaskRow row) =>
+        row.Run is null or { Template: { Setup: null, Inputs.IsDefaultOrEmpty: true } }
         ? 0
         : row.Attempts.Reverse().Where(a => a.End?.Cause != AttemptEndCause.NotStarted).TakeWhile(a => a.WasSetup)
             .Count(a => a.End!.Cause == AttemptEndCause.SetUp);

@@ -52,6 +52,9 @@ internal sealed class LiveGrant(Grant grant, RunSpec? run, bool restored)
     /// <summary>What it has used of its devices, as of the last beat.</summary>
     public AttemptUsage? Usage { get; set; }
 
+    /// <summary>What the region was last told of the fetch of its inputs.</summary>
+    public FetchProgress? FetchTold { get; set; }
+
     /// <summary>The length of its pauses, as its task was told.</summary>
     public TimeSpan PausedTold { get; set; }
 

@@ -131,6 +131,12 @@ public sealed partial class NodeMachine
             }
 
             live.Usage = held.Usage;
+            if (held.Fetch != live.FetchTold)
+            {
+                live.FetchTold = held.Fetch;
+                effects.Send(Address.Of(node.Region), new TaskFetches(held.Attempt, held.Fetch), SendMode.Once);
+            }
+
             if (held.Checkpoint is { } saved && saved.Reference != live.CheckpointTold)
             {
                 live.CheckpointTold = saved.Reference;

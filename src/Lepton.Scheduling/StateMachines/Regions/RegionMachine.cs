@@ -195,6 +195,7 @@ public sealed class RegionMachine : IStateMachine
             case JobClosed closed: effects.Reply(call, _jobs.Forget(closed.Job, now, effects)); break;
             case TaskWaits waits: effects.Reply(call, _tasks.TakeWaits(waits, now, effects)); break;
             case TaskSettled settled: effects.Reply(call, _tasks.TakeSettled(settled, now, effects)); break;
+            case TaskFetches fetches: effects.Reply(call, _tasks.TakeFetches(fetches)); break;
             case TaskRuns runs: effects.Reply(call, _tasks.TakeRuns(runs)); break;
             case TaskSaved saved: effects.Reply(call, _tasks.TakeSaved(saved)); break;
             case GangReady ready: _gate.TakeGangReady(ready, call, effects); break;

@@ -61,6 +61,7 @@ const parameters = (task: Task, text = (value: string) => value) =>
 
 /** The one thing worth knowing: why it waits, why it failed, or how well it did. */
 function words(task: Task): string {
+  if (task.reason === "DataNotReady" && task.state !== "Pending" && task.evidence) return task.evidence;
   if (task.state === "Pending") return [task.reason && plain(task.reason), task.evidence].filter(Boolean).join(": ");
   if (task.message) return task.message;
   return [...nonFinite(task), ...task.metrics.map((m) => `${m.name} ${figure(m.value)}`)].slice(0, 3).join("   ");

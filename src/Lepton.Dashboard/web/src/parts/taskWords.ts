@@ -11,9 +11,9 @@ export const wholeName = ({ name, nameInJob }: Named) =>
 export const nonFinite = (task: Pick<Task, "nonFiniteMetrics">) =>
   Object.entries(task.nonFiniteMetrics ?? {}).map(([name, value]) => `${name} ${value}`);
 
-const setUpEnds: Record<string, string> = { SetUp: "Environment built", SetupFailed: "Set-up failed" };
+const setUpEnds: Record<string, string> = { SetUp: "Set-up done", SetupFailed: "Set-up failed" };
 
-/** An attempt with such an end built the task's environment and did not run its command. */
+/** An attempt with such an end built an environment or fetched inputs, and did not run its command. */
 export const isSetUp = (end: string | undefined) => end !== undefined && end in setUpEnds;
 
 export const endOf = (end: string) => setUpEnds[end] ?? plain(end);

@@ -58,6 +58,7 @@ internal sealed class Explanations(
             if (_flights.TryGetValue(task, out var flight))
             {
                 var (phase, wait) = (PhaseOf(flight, now), Elsewhere(flight, now) ?? Unseen(flight, now));
+                wait ??= FetchWords.OfFlight(flight);
                 overlays.Add(
                     new Overlay(
                         task,
@@ -269,7 +270,7 @@ internal sealed class Explanations(
                 ? $"{attempt} was placed on {where} {since} ago"
                 : $"{attempt} was delegated to {where} {since} ago";
         words += elastic.Beside(flight.Task, now) + _gangWords.AfterFailure(flight);
-        if (flight.IsSetup) words += "; it builds the environment and holds no devices";
+        words += FetchWords.Beside(flight);
         if (idle.Explain(flight, now) is not { } said)
         {
             return new Explanation(flight.Task, flight.Phase, null, words, [], [], null, now.At);

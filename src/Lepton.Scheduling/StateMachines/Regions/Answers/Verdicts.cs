@@ -59,6 +59,7 @@ internal sealed class Verdicts(
 
         if (_fences.WaitsForFences(now) is { } fences) return fences;
         if (WaitsForSetup(task, waiting) is { } setup) return setup;
+        if (FetchWords.OfWaiting(_books, task, waiting) is { } fetch) return fetch;
         if (waiting is not null && waiting.NotBefore > now.At)
         {
             return new(
@@ -160,7 +161,7 @@ internal sealed class Verdicts(
         var template = waiting?.Run?.Template ?? _queue.Find(task.Job)?.GroupOf(task.Index).Group.Template;
         if (template?.Setup is not { } setup) return null;
         var builds = _books.Ledger.Environments.BuildsOf(setup.Key);
-        if (builds.Count == 0) return null;
+        if (builds.Values.All(on => on.Has(setup.Key))) return null;
         var (builder, node) = builds.First();
         return new(
             PendingReason.DataNotReady,

@@ -20,6 +20,16 @@ internal sealed class Flight
     /// <summary>Its attempt only builds the environment.</summary>
     public bool IsSetup { get; init; }
 
+    /// <summary>Its node had all its large inputs when it was placed.</summary>
+    public bool FoundInputs { get; init; }
+
+    /// <summary>How much of its inputs has come; null: it is not known to fetch any.</summary>
+    public FetchProgress? Fetch { get; set; }
+
+    /// <summary>The keys of what a set-up attempt brings to its node.</summary>
+    public IEnumerable<string> SetupKeys => Shape.Inputs.Select(input => input.Key).Concat(
+        Shape.Environment is { } key ? [key] : []);
+
     public required TenantId Tenant { get; init; }
 
     /// <summary>What its neighbours see of it.</summary>

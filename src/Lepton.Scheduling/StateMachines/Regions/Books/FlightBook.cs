@@ -78,7 +78,7 @@ internal sealed class FlightBook(
         ledger.Unoffer(task);
         if (!flights.Remove(task, out var flight)) return null;
         neighbours.Near.Leave(task);
-        if (flight.IsSetup) ledger.EndSetup(flight.Template.Setup!.Key, task);
+        if (flight.IsSetup) EndSetup(flight);
         if (flight.Amounts is { } amounts) desk.Release(flight.Queue, flight.Shape, amounts);
         if (flight.Region == self) return flight;
         peers.Find(flight.Region)?.TakeBack(flight.Shape.Demand);
@@ -105,7 +105,12 @@ internal sealed class FlightBook(
     private void BeginSetup(Flight flight)
     {
         if (flight is not { IsSetup: true, Node: { } node }) return;
-        ledger.BeginSetup(flight.Template.Setup!.Key, flight.Task, node);
+        foreach (var key in flight.SetupKeys) ledger.BeginSetup(key, flight.Task, node);
+    }
+
+    private void EndSetup(Flight flight)
+    {
+        foreach (var key in flight.SetupKeys) ledger.EndSetup(key, flight.Task);
     }
 
     private bool IsHeld(Flight flight, NodeId node) =>

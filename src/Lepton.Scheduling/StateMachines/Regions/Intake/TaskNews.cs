@@ -29,6 +29,16 @@ internal sealed class TaskNews(RegionBooks books, OrderDesk orders, JobIntake jo
     private readonly JobIntake _jobs = jobs;
     private readonly Recounting _recounting = recounting;
 
+    public Ack TakeFetches(TaskFetches fetches)
+    {
+        if (_flights.Find(fetches.Attempt.Task) is { } flight && fetches.Attempt.Number > flight.After)
+        {
+            flight.Fetch = fetches.Progress;
+        }
+
+        return Ack.Done;
+    }
+
     public Reply TakeWaits(TaskWaits waits, Moment now, Effects effects)
     {
         var task = waits.LastAttempt.Task;

@@ -30,7 +30,7 @@ internal sealed class OrderDesk(RegionBooks books, GangGate gate)
     private readonly SetupGate _setups = new(books);
     private long _order;
 
-    private static readonly Refused Unbuilt = new(RefusalCode.NotReady, "Its environment is not built yet.");
+    private static readonly Refused Unbuilt = new(RefusalCode.NotReady, "Its node is not set up for it yet.");
 
     /// <summary>Number that the next order will have.</summary>
     public long NextOrder => _order + 1;
@@ -225,7 +225,7 @@ internal sealed class OrderDesk(RegionBooks books, GangGate gate)
     private bool BuildsFirst(ReadOnlySpan<StartProposal> members, Moment now, Effects effects)
     {
         if (members is not [{ Gang: not null } first, ..]) return false;
-        if (WaitingShape(first.By.Task) is not { Environment: not null } shape) return false;
+        if (WaitingShape(first.By.Task) is not { Needs.IsEmpty: false } shape) return false;
         if (members.ToArray().All(member => _setups.StepOf(member, shape) == SetupStep.Start)) return false;
         foreach (var member in members)
         {
@@ -284,6 +284,7 @@ internal sealed class OrderDesk(RegionBooks books, GangGate gate)
             Task = task,
             Shape = shape,
             IsSetup = isSetup,
+            FoundInputs = !shape.Inputs.IsEmpty && choice.Node is { } on && shape.Inputs.All(one => on.Has(one.Key)),
             Tenant = run.Tenant,
             Template = template,
             Region = choice.Region?.Region ?? _self,
@@ -295,7 +296,7 @@ internal sealed class OrderDesk(RegionBooks books, GangGate gate)
             Before = before,
             Gang = run.Gang,
             Priority = run.Priority,
-            Bound = isSetup ? template.Setup!.TimeLimit
+            Bound = isSetup ? (shape.Inputs.IsEmpty ? template.Setup?.TimeLimit : null)
                 : learns == asker.Learns ? asker.Bound
                 : RunTimes.BoundOf(run.Template, estimate),
             Learns = learns,

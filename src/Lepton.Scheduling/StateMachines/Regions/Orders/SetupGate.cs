@@ -1,22 +1,23 @@
 using Lepton.Model;
 using Lepton.Scheduling.Placement;
+using Lepton.Scheduling.Queueing;
 using Lepton.Scheduling.StateMachines.Regions.Books;
 
 namespace Lepton.Scheduling.StateMachines.Regions.Orders;
 
-/// <summary>What becomes of a start on a node that may lack the task's environment.</summary>
+/// <summary>What becomes of a start on a node that may lack the task's environment or inputs.</summary>
 internal enum SetupStep
 {
-    /// <summary>The task starts. If the environment is missing, its attempt builds it first.</summary>
+    /// <summary>The task starts. Its attempt first builds or fetches what is missing.</summary>
     Start,
 
-    /// <summary>An attempt of the task builds the environment, without devices.</summary>
+    /// <summary>An attempt of the task builds the environment and fetches the inputs, without devices.</summary>
     Build,
 
     Wait,
 }
 
-/// <summary>Keeps tasks from holding devices while their environment is built.</summary>
+/// <summary>Keeps tasks from holding devices while their environment is built or their inputs come.</summary>
 internal sealed class SetupGate(RegionBooks books)
 {
     /// <summary>After this many builds whose node was taken meanwhile, a task builds where it starts.</summary>
@@ -27,15 +28,15 @@ internal sealed class SetupGate(RegionBooks books)
 
     public SetupStep StepOf(in StartProposal start, TaskShape shape)
     {
-        if (shape.Environment is not { } key) return SetupStep.Start;
+        if (shape.Needs.IsEmpty) return SetupStep.Start;
         var (task, node) = (start.By.Task, start.Place.Node);
-        if (node?.HasEnvironment(key) == true) return SetupStep.Start;
+        if (node is not null && shape.Needs.All(node.Has)) return SetupStep.Start;
 
         // The owner of a guest counts its failures.
-        var tries = books.Queue.Find(task.Job) is { } job ? books.Setups.TriesLeft(job.GroupOf(task.Index)) : 1;
+        var tries = books.Queue.Find(task.Job) is { } job ? TriesLeft(job, task, shape) : 1;
         var waiting = books.Queue.Find(task);
         var builds = waiting?.Run?.SetupsBefore ?? waiting?.Setups ?? 0;
-        if (node?.Building.Contains(key) == true) return start.HasRoomThere ? SetupStep.Start : SetupStep.Wait;
+        if (node?.IsBeingSetUpFor(shape) == true) return start.HasRoomThere ? SetupStep.Start : SetupStep.Wait;
         if (tries <= 0) return SetupStep.Wait;
         return node is null || start.HasRoomThere || builds >= BuildsInARow ? SetupStep.Start : SetupStep.Build;
     }
@@ -44,25 +45,24 @@ internal sealed class SetupGate(RegionBooks books)
     public static Capacity DemandOn(NodeEntry node, TaskShape shape)
     {
         var (asked, free) = (shape.Demand.Capacity, node.Free);
-        return new Capacity(
-            Math.Min(asked.MilliCpu, free.MilliCpu),
-            Math.Min(Math.Max(asked.MemoryBytes, BuildMemoryBytes), free.MemoryBytes));
+        var memory = Math.Max(asked.MemoryBytes, shape.Environment is null ? 0 : BuildMemoryBytes);
+        return new Capacity(Math.Min(asked.MilliCpu, free.MilliCpu), Math.Min(memory, free.MemoryBytes));
     }
 
     /// <summary>A node on which a task that has no room yet can build what no node has; null: there is none.</summary>
     public NodeEntry? Ahead(TaskId task, TaskShape shape)
     {
-        if (shape.Environment is not { } key || !shape.Allows(books.Self)) return null;
-        if (books.Ledger.Environments.IsReadySomewhere(key) || books.Queue.Find(task)?.Setups > 0) return null;
-        if (books.Queue.Find(task.Job) is not { } job || books.Setups.TriesLeft(job.GroupOf(task.Index)) <= 0)
-        {
-            return null;
-        }
-
+        if (!shape.Allows(books.Self) || shape.Needs.All(books.Ledger.Environments.IsReadySomewhere)) return null;
+        if (books.Queue.Find(task)?.Setups > 0) return null;
+        if (books.Queue.Find(task.Job) is not { } job || TriesLeft(job, task, shape) <= 0) return null;
         return books.Ledger.Nodes
             .Where(node => node is { Phase: NodePhase.Ready, IsResting: false, HeldFor: null })
             .Where(node => node.Free.Fits(shape.Demand.Capacity) && !node.IsClosedTo(shape.Team))
             .Where(node => NodeFit.CouldEverFit(shape, node))
             .MinBy(node => node.Attempts);
     }
+
+    /// <summary>A fetch that fails ends its task, so only builds have tries.</summary>
+    private int TriesLeft(QueuedJob job, TaskId task, TaskShape shape) =>
+        shape.Environment is null ? int.MaxValue : books.Setups.TriesLeft(job.GroupOf(task.Index));
 }

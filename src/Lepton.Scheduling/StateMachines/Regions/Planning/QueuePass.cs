@@ -247,7 +247,7 @@ internal sealed class QueuePass
         var closed = _refusals.ClosedTo(job.Spec.Queue, job.Spec.Tenant);
         var choice = ChooseBesideBuilds(shape, asker, closed, now, effects);
         if (!choice.IsNowhere && Start(shape, asker, choice, room, now, effects)) return true;
-        if (!choice.IsNowhere && shape.Environment is null) return false;
+        if (!choice.IsNowhere && shape.Needs.IsEmpty) return false;
 
         // Within a pass nothing becomes free. Copies of another task may still stand where these must not.
         if (beside.Length > 0) _keptApart.Add((shape.Plain, beside));
@@ -259,10 +259,10 @@ internal sealed class QueuePass
         (_books.Buddies.HasAllOrders || !job.Job.IsBuddy())
         && job.MayStart(group, group.Elastic is null || _books.IsAtHome(shape, job.Spec.Queue));
 
-    /// <summary>Gives back what is counted for other environments, and finds the task's reservation.</summary>
+    /// <summary>Gives back what is counted for other set-ups, and finds the task's reservation.</summary>
     private Reservation? RoomOf(TaskShape shape, in Asker asker)
     {
-        var room = shape.Environment is not null && _keeper.Rooms.TryGet(asker.Task, out var own) ? own : null;
+        var room = !shape.Needs.IsEmpty && _keeper.Rooms.TryGet(asker.Task, out var own) ? own : null;
         _setups.Release(room is null ? shape : null);
         return room;
     }
@@ -311,7 +311,7 @@ internal sealed class QueuePass
 
         if (choice.IsNowhere && hasQuota) choice = _keeper.ChooseHeld(shape, asker, now);
         if (choice.IsNowhere) _chances.MissAmong(shape);
-        if (choice.IsNowhere && hasQuota && shape.Environment is not null && !_keeper.Rooms.TryGet(asker.Task, out _)
+        if (choice.IsNowhere && hasQuota && !shape.Needs.IsEmpty && !_keeper.Rooms.TryGet(asker.Task, out _)
             && (_setups.IsBuilding(shape) || _orders.BuildAhead(asker, shape, now, effects)))
         {
             // Nothing is reserved or preempted for a task that could not use it yet.

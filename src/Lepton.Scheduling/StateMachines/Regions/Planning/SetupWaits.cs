@@ -36,8 +36,9 @@ internal sealed class SetupWaits(RegionBooks books, OrderDesk orders)
         books.Setups.Unjudged.Clear();
     }
 
-    public bool IsBuilding(TaskShape shape) =>
-        shape.Environment is { } key && books.Ledger.Environments.BuildsOf(key).Count > 0;
+    /// <summary>An input may take hours, so its fetch counts only while no node has it.</summary>
+    public bool IsBuilding(TaskShape shape) => shape.Needs.Any(key => books.Ledger.Environments.BuildsOf(key).Count > 0
+        && (key == shape.Environment || !books.Ledger.Environments.IsReadySomewhere(key)));
 
     /// <summary>Counts the task that builds on the chosen node, once. True: the choice has to be made again.</summary>
     public bool CountBuilder(TaskShape shape, in Asker asker, in Choice choice)
@@ -57,10 +58,10 @@ internal sealed class SetupWaits(RegionBooks books, OrderDesk orders)
             || job.UnderWay + waiting < most;
     }
 
-    /// <summary>Gives the room back, unless the next task waits for the same environment.</summary>
+    /// <summary>Gives the room back, unless the next task waits for the same set-up.</summary>
     public void Release(TaskShape? next = null)
     {
-        if (_counted.Count == 0 || _counted[0].Shape.Environment == next?.Environment) return;
+        if (_counted.Count == 0 || (next is not null && _counted[0].Shape.Needs.SequenceEqual(next.Needs))) return;
         foreach (var (standIn, shape, queue, amounts) in _counted)
         {
             books.Ledger.Retract(standIn);
@@ -72,9 +73,7 @@ internal sealed class SetupWaits(RegionBooks books, OrderDesk orders)
         _ofJob.Clear();
     }
 
-    private static bool Awaits(TaskShape shape, in Choice choice) =>
-        shape.Environment is { } key && choice.Node is { } node
-        && node.Building.Contains(key) && !node.HasEnvironment(key);
+    private static bool Awaits(TaskShape shape, in Choice choice) => choice.Node?.IsBeingSetUpFor(shape) == true;
 
     private void Count(TaskShape shape, int queue, in Choice choice)
     {

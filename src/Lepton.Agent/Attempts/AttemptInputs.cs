@@ -1,0 +1,146 @@
+using System.Runtime.CompilerServices;
+using Lepton.Agent.Caching;
+using Lepton.Agent.Data;
+using Lepton.Contracts;
+using Lepton.Model;
+
+namespace Lepton.Agent.Attempts;
+
+/// <summary>Brings the objects and prefixes of one attempt into the cache, and keeps them there to its end.</summary>
+internal sealed class AttemptInputs(AttemptTools tools, Assignment assignment, AttemptFolder folder) : IDisposable
+{
+    private static readonly TimeSpan s_tellEvery = TimeSpan.FromMilliseconds(500);
+
+    private readonly IReadOnlyList<PinnedInput> _inputs = PinnedInput.AllOf(assignment.Run);
+    private CacheLease? _lease;
+
+    /// <summary>Hears how far the fetch is, and null when it is over.</summary>
+    public Action<FetchProgress?> Progress { get; init; } = static _ => { };
+
+    private string HeldFile => Path.Combine(folder.Path, "inputs");
+
+    /// <summary>Whether an earlier agent ended while it fetched for this attempt, which so cannot have started.</summary>
+    public static bool WereBeingFetched(AttemptFolder folder) => File.Exists(FetchingFile(folder));
+
+    /// <summary>The path under which the task finds an input; null: it has none of that name.</summary>
+    public string? PathOf(string name) =>
+        _inputs.FirstOrDefault(input => input.Name == name) is { } found ? PathOf(found) : null;
+
+    public void AddVariables(IDictionary<string, string> variables)
+    {
+        foreach (var input in _inputs) variables[input.Variable] = PathOf(input);
+    }
+
+    /// <summary>Keeps the entries of an attempt that an earlier agent has started.</summary>
+    public void Adopt()
+    {
+        if (File.Exists(HeldFile)) _lease = tools.Cache.Adopt(File.ReadAllLines(HeldFile));
+    }
+
+    /// <summary>Fetches what the cache lacks, and lays all out for the task. A set-up attempt only fetches.</summary>
+    /// <param name="isReadOnly">The task can write to no file of the agent's user.</param>
+    /// <exception cref="PreparationException">An input cannot be had.</exception>
+    public async Task Stage(Staging staging, bool isReadOnly, CancellationToken cancel)
+    {
+        if (_inputs.Count == 0) return;
+        var keys = _inputs.Select(input => CacheKey.Of(assignment.Run.Tenant, input)).ToList();
+        await File.WriteAllLinesAsync(FetchingFile(folder), keys.Select(key => key.Name), cancel);
+        var entries = (_lease = Take(keys, isReadOnly)).Entries;
+        try
+        {
+            var fetching = FetchAll(entries, staging, cancel);
+            while (await Task.WhenAny(fetching, Task.Delay(s_tellEvery, CancellationToken.None)) != fetching)
+            {
+                Progress(ProgressOf(entries));
+            }
+
+            await fetching;
+        }
+        finally
+        {
+            Progress(null);
+        }
+
+        foreach (var (input, entry) in assignment.Run.IsSetupOnly ? [] : _inputs.Zip(entries))
+        {
+            HandOut.Give(entry.Path, PathOf(input), isReadOnly, cancel);
+        }
+
+        File.Move(FetchingFile(folder), HeldFile, overwrite: true);
+    }
+
+    public void Dispose() => _lease?.Dispose();
+
+    private static string FetchingFile(AttemptFolder folder) => Path.Combine(folder.Path, "inputs.fetching");
+
+    private static string Named(PinnedInput input) =>
+        input.Name == "" ? $"input {input.Uri}" : $"input '{input.Name}' ({input.Uri})";
+
+    private string PathOf(PinnedInput input) => Staging.Inside(folder.Inputs, input.Place);
+
+    private FetchProgress ProgressOf(IReadOnlyList<CacheEntry> entries) => new(
+        _inputs.Zip(entries, (input, entry) => entry.IsWhole ? input.SizeBytes : entry.FilledBytes).Sum(),
+        _inputs.Sum(input => input.SizeBytes));
+
+    private CacheLease Take(List<CacheKey> keys, bool isReadOnly)
+    {
+        try
+        {
+            return tools.Cache.Take(keys, isReadOnly ? 0 : keys.Sum(key => key.Bytes));
+        }
+        catch (NoRoomException full)
+        {
+            var names = string.Join(", ", _inputs.Select(input => input.Uri));
+            throw new PreparationException($"The inputs {names} do not fit on {tools.Node}: {full.Message}", full)
+            {
+                MayWorkLater = full.MayWorkLater,
+            };
+        }
+    }
+
+    private async Task FetchAll(IReadOnlyList<CacheEntry> entries, Staging staging, CancellationToken cancel)
+    {
+        foreach (var (input, entry) in _inputs.Zip(entries))
+        {
+            try
+            {
+                await tools.Cache.Fill(entry, Named(input), path => Fetch(input, entry, path, staging, cancel), cancel);
+            }
+            catch (Exception failure) when (failure is DownloadRefusedException or InvalidDataException
+                or StoreUnavailableException or IOException)
+            {
+                var why = DiskTrouble.Explained(failure, tools.StateFolder);
+                throw new PreparationException($"The {Named(input)} cannot be fetched: {why}", failure)
+                {
+                    MayWorkLater = failure is StoreUnavailableException,
+                };
+            }
+        }
+    }
+
+    private Task Fetch(PinnedInput input, CacheEntry entry, string path, Staging staging, CancellationToken cancel)
+    {
+        var data = tools.Data.For(assignment.Run.Tenant);
+        var fetch = new ObjectFetch(data, assignment.Attempt, tools.Downloads, entry.Work, entry.Grow);
+        return fetch.Fetch(FilesOf(input, path, staging, cancel), cancel);
+    }
+
+    private async IAsyncEnumerable<(string, StoredObject)> FilesOf(
+        PinnedInput input, string path, Staging staging, [EnumeratorCancellation] CancellationToken cancel)
+    {
+        if (input.Manifest is not { } list)
+        {
+            yield return (path, input.Object!);
+            yield break;
+        }
+
+        Directory.CreateDirectory(path);
+        var file = Path.Combine(folder.Path, $"{list.Sha256}.tsv");
+        await staging.Artifacts.Fetch(list.Sha256, list.Region, file, $"list of the {Named(input)}", cancel);
+        await using var manifest = File.OpenRead(file);
+        await foreach (var (name, stored) in InputManifest.Read(manifest, cancel))
+        {
+            yield return (Staging.Inside(path, name), stored);
+        }
+    }
+}

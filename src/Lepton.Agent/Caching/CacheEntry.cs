@@ -1,0 +1,45 @@
+using Lepton.Contracts;
+
+namespace Lepton.Agent.Caching;
+
+/// <summary>One file or folder of the cache, whole or not. <see cref="DataCache"/> guards its state.</summary>
+internal sealed class CacheEntry
+{
+    public const string WorkSuffix = ".part", SyncedSuffix = ".synced";
+
+    private long _filledBytes;
+
+    public CacheEntry(string path, long bytes) => (Path, Bytes, Place) = (path, bytes, new(this));
+
+    /// <summary>Where it lies once it is whole.</summary>
+    public string Path { get; }
+
+    /// <summary>The folder in which it is filled.</summary>
+    public string Work => Path + WorkSuffix;
+
+    /// <summary>A file that says that it is on the disk, and can be trusted after a reboot.</summary>
+    public string SyncedMark => Path + SyncedSuffix;
+
+    /// <summary>The room that it is counted with.</summary>
+    public long Bytes { get; set; }
+
+    public bool IsWhole { get; set; }
+
+    public int Users { get; set; }
+
+    public DateTime UsedAt { get; set; }
+
+    /// <summary>Its place in the order of use.</summary>
+    public LinkedListNode<CacheEntry> Place { get; }
+
+    /// <summary>Whoever has the turn fills it, and all others wait.</summary>
+    public SemaphoreSlim Turn { get; } = new(1);
+
+    /// <summary>Why the last try has failed. Those who waited for that try do not wait as long again.</summary>
+    public StoreUnavailableException? Silence { get; set; }
+
+    /// <summary>How much of it has come.</summary>
+    public long FilledBytes { get => Interlocked.Read(ref _filledBytes); set => _filledBytes = value; }
+
+    public void Grow(long bytes) => Interlocked.Add(ref _filledBytes, bytes);
+}

@@ -1,0 +1,304 @@
+using System.Collections.Immutable;
+using Lepton.Agent.Disks;
+using Lepton.Agent.Processes;
+using Lepton.Contracts;
+using Lepton.Model;
+using Microsoft.Extensions.Logging;
+
+namespace Lepton.Agent.Caching;
+
+/// <summary>
+/// What tasks of this node have read. Each entry is fetched once for all who wait for it. Entries that nobody uses are
+/// removed, the least recently used first.
+/// </summary>
+internal sealed class DataCache
+{
+    private readonly Lock _gate = new();
+    private readonly Dictionary<string, CacheEntry> _entries = new(StringComparer.Ordinal);
+    private readonly LinkedList<CacheEntry> _byUse = [];
+
+    /// <summary>The whole entries of the kind that the node reports, with their keys.</summary>
+    private readonly Dictionary<CacheEntry, string> _reportable = [];
+    private readonly CacheFolder _folder;
+    private readonly CacheLimits _limits;
+    private readonly TimeProvider _time;
+    private readonly ILogger _log;
+    private long _bytes;
+    private long _usedBytes;
+
+    /// <param name="boot">Names this boot of the machine; null: the kernel is asked.</param>
+    public DataCache(string stateFolder, CacheLimits limits, TimeProvider time, ILogger log, string? boot = null)
+    {
+        (_folder, _limits, _time, _log) = (new(stateFolder, boot ?? ProcessIdentity.ThisBoot), limits, time, log);
+        foreach (var entry in _folder.Recover()) Add(entry);
+        Report();
+    }
+
+    public CacheCounts Counts { get; } = new();
+
+    public long Bytes => Interlocked.Read(ref _bytes);
+
+    /// <summary>The sorted keys of the large inputs that were used last.</summary>
+    public ImmutableArray<string> Keys { get; private set; } = [];
+
+    /// <summary>Hears <see cref="Keys"/> whenever they change.</summary>
+    public Action<ImmutableArray<string>> Changed { get; set; } = static _ => { };
+
+    /// <summary>Completes when all that was fetched so far would outlast a reboot.</summary>
+    public Task Synced { get; private set; } = Task.CompletedTask;
+
+    /// <summary>Makes room for all these entries, or for none, and keeps them.</summary>
+    /// <param name="besideBytes">What the caller will copy out of them. It counts only if that is required.</param>
+    /// <exception cref="NoRoomException">They do not fit.</exception>
+    public CacheLease Take(IReadOnlyList<CacheKey> keys, long besideBytes = 0, bool requiresBeside = false)
+    {
+        List<string> discarded;
+        CacheLease lease;
+        lock (_gate)
+        {
+            var wanted = keys.DistinctBy(key => key.Name).Select(key => (key.Bytes, Known: Find(key.Name))).ToList();
+            var (all, fresh) = (wanted.Sum(one => one.Bytes), wanted.Sum(one => one.Known is null ? one.Bytes : 0));
+            var ofOthers = _usedBytes - wanted.Sum(one => one.Known is { Users: > 0 } ? one.Known.Bytes : 0);
+            var unused = _bytes - ofOthers - wanted.Sum(one => one.Known?.Bytes ?? 0);
+            var free = _limits.FreeBytes();
+            if (wanted.Exists(one => one.Known is null))
+            {
+                Admit(all, fresh + (requiresBeside ? besideBytes : 0), ofOthers, free + unused);
+            }
+
+            lease = Hold(keys.Select(key => Find(key.Name) ?? Add(new(PathOf(key.Name), key.Bytes))));
+            discarded = Evict(free - fresh - besideBytes);
+        }
+
+        discarded.ForEach(CacheFolder.Delete);
+        return lease;
+    }
+
+    /// <summary>Keeps what an attempt of an earlier agent uses.</summary>
+    public CacheLease Adopt(IEnumerable<string> names)
+    {
+        lock (_gate) return Hold(names.Select(Find).OfType<CacheEntry>());
+    }
+
+    /// <summary>Returns when a held entry is whole. If its filler is cancelled, the next who waits goes on.</summary>
+    /// <param name="fill">Makes the file or folder at the path, beside which it may keep work of its own.</param>
+    public async Task Fill(CacheEntry entry, string what, Func<string, Task> fill, CancellationToken cancel)
+    {
+        var earlier = entry.Silence;
+        await entry.Turn.WaitAsync(cancel);
+        try
+        {
+            if (entry.IsWhole && Path.Exists(entry.Path))
+            {
+                Counts.Hit();
+                File.SetLastAccessTimeUtc(entry.Path, _time.GetUtcNow().UtcDateTime);
+                return;
+            }
+
+            if (entry.Silence is { } silence && silence != earlier)
+            {
+                throw new StoreUnavailableException(silence.Message, unknown: false);
+            }
+
+            await Download(entry, what, fill);
+        }
+        finally
+        {
+            entry.Turn.Release();
+        }
+    }
+
+    /// <summary>Gives room back as tasks fill the disk, until it is cancelled.</summary>
+    public async Task Watch(CancellationToken stop)
+    {
+        using var timer = new PeriodicTimer(TimeSpan.FromSeconds(1));
+        using var ends = stop.Register(timer.Dispose);
+        while (await timer.WaitForNextTickAsync(CancellationToken.None))
+        {
+            try
+            {
+                Trim();
+            }
+            catch (Exception failure) when (failure is IOException or UnauthorizedAccessException)
+            {
+                CacheEvents.NotTrimmed(_log, failure.Message);
+            }
+        }
+    }
+
+    public void Trim()
+    {
+        List<string> discarded;
+        lock (_gate) discarded = _entries.Count == 0 ? [] : Evict(_limits.FreeBytes());
+        discarded.ForEach(CacheFolder.Delete);
+    }
+
+    public void Release(IReadOnlyList<CacheEntry> entries)
+    {
+        lock (_gate)
+        {
+            foreach (var entry in entries)
+            {
+                Use(entry);
+                if (--entry.Users > 0) continue;
+                _usedBytes -= entry.Bytes;
+                if (!entry.IsWhole && !Path.Exists(entry.Work)) Remove(entry);
+            }
+        }
+    }
+
+    private async Task Download(CacheEntry entry, string what, Func<string, Task> fill)
+    {
+        var (began, content) = (_time.GetTimestamp(), Path.Combine(entry.Work, "content"));
+        try
+        {
+            lock (_gate)
+            {
+                (entry.IsWhole, entry.FilledBytes) = (false, 0);
+                _folder.Begin(entry);
+            }
+
+            await fill(content);
+        }
+        catch (Exception failure)
+        {
+            entry.Silence = failure as StoreUnavailableException;
+            var isEmpty = !Directory.Exists(entry.Work) || !Directory.EnumerateFileSystemEntries(entry.Work).Any();
+            if (isEmpty || failure is WrongContentException || DiskTrouble.IsFull(failure))
+            {
+                CacheFolder.Delete(entry.Work);
+            }
+
+            throw;
+        }
+
+        lock (_gate)
+        {
+            var counted = entry.Bytes;
+            CacheFolder.Finish(entry, content);
+            (_bytes, _usedBytes) = (_bytes + entry.Bytes - counted, _usedBytes + entry.Bytes - counted);
+            entry.IsWhole = true;
+            if (CacheKey.ReportOf(entry.Path) is { } key) _reportable[entry] = key;
+            if (_reportable.ContainsKey(entry)) Report();
+            if (CacheFolder.IsLarge(entry)) Synced = Synced.ContinueWith(_ => Sync(entry), TaskScheduler.Default);
+        }
+
+        Counts.Downloaded(entry.Bytes);
+        var level = CacheFolder.IsLarge(entry) ? LogLevel.Information : LogLevel.Debug;
+        CacheEvents.Downloaded(_log, level, what, entry.Bytes, _time.GetElapsedTime(began).TotalSeconds);
+    }
+
+    private void Sync(CacheEntry entry)
+    {
+        if (!Native.Sync(entry.Path)) return;
+        lock (_gate)
+        {
+            if (entry is { IsWhole: true, Place.List: not null }) File.WriteAllBytes(entry.SyncedMark, []);
+        }
+    }
+
+    /// <param name="ofOthers">What other attempts hold.</param>
+    /// <param name="room">What is free on the disk, or could be made free.</param>
+    private void Admit(long all, long toWrite, long ofOthers, long room)
+    {
+        var (size, limit) = (DiskWatch.Size(all), DiskWatch.Size(_limits.SizeBytes));
+        if (all > _limits.SizeBytes)
+        {
+            throw new NoRoomException(
+                $"they take {size}, and the cache of this node may hold {limit}. "
+                + "Start its agent with a larger --cache-size.", mayWorkLater: false);
+        }
+
+        var lacking = toWrite + _limits.FloorBytes - room;
+        if (toWrite > 0 && lacking > ofOthers)
+        {
+            throw new NoRoomException(
+                $"they take {size}, and the disk of this node is too full: {DiskWatch.Size(lacking)} are missing. "
+                + $"Free space below {Path.GetDirectoryName(_folder.Root)}.", mayWorkLater: false);
+        }
+
+        if ((toWrite > 0 && lacking > 0) || all + ofOthers > _limits.SizeBytes)
+        {
+            throw new NoRoomException(
+                $"they take {size}, and other tasks use {DiskWatch.Size(ofOthers)} of this node's cache.",
+                mayWorkLater: true);
+        }
+    }
+
+    private List<string> Evict(long freeBytes)
+    {
+        var (discarded, before) = (new List<string>(), _reportable.Count);
+        var oldest = _time.GetUtcNow().UtcDateTime - _limits.Age;
+        for (var place = _byUse.First; place is not null;)
+        {
+            (var entry, place) = (place.Value, place.Next);
+            if (entry.Users > 0) continue;
+            var isOver = _bytes > _limits.SizeBytes || _entries.Count > _limits.Entries;
+            if (!isOver && freeBytes >= _limits.SpareBytes && entry.UsedAt >= oldest) break;
+
+            // A set-up attempt has just fetched this for its task, which is about to start.
+            if (!isOver && freeBytes >= _limits.FloorBytes && IsAwaited(entry)) continue;
+            discarded.AddRange(_folder.Discard(entry));
+            Remove(entry);
+            Counts.Evicted();
+            freeBytes += entry.Bytes;
+        }
+
+        if (_reportable.Count < before) Report();
+        return discarded;
+    }
+
+    private bool IsAwaited(CacheEntry entry) =>
+        CacheKey.BytesOf(entry.Path) is not null && _time.GetUtcNow() - entry.UsedAt < TimeSpan.FromMinutes(5);
+
+    private CacheLease Hold(IEnumerable<CacheEntry> wanted)
+    {
+        var entries = wanted.ToList();
+        foreach (var entry in entries)
+        {
+            if (entry.Users++ == 0) _usedBytes += entry.Bytes;
+            Use(entry);
+        }
+
+        if (_reportable.Count > CachedInput.ReportedAtMost && entries.Exists(_reportable.ContainsKey)) Report();
+        return new CacheLease(this, entries);
+    }
+
+    private void Use(CacheEntry entry)
+    {
+        entry.UsedAt = _time.GetUtcNow().UtcDateTime;
+        _byUse.Remove(entry.Place);
+        _byUse.AddLast(entry.Place);
+    }
+
+    private void Report()
+    {
+        ImmutableArray<string> keys =
+        [
+            .. _reportable.OrderByDescending(one => one.Key.UsedAt).Take(CachedInput.ReportedAtMost)
+                .Select(one => one.Value).Order(StringComparer.Ordinal),
+        ];
+        if (!keys.SequenceEqual(Keys)) Changed(Keys = keys);
+    }
+
+    private CacheEntry Add(CacheEntry entry)
+    {
+        _entries.Add(entry.Path, entry);
+        _byUse.AddLast(entry.Place);
+        _bytes += entry.Bytes;
+        if (entry.IsWhole && CacheKey.ReportOf(entry.Path) is { } key) _reportable.Add(entry, key);
+        return entry;
+    }
+
+    private void Remove(CacheEntry entry)
+    {
+        _entries.Remove(entry.Path);
+        _byUse.Remove(entry.Place);
+        _reportable.Remove(entry);
+        _bytes -= entry.Bytes;
+    }
+
+    private CacheEntry? Find(string name) => _entries.GetValueOrDefault(PathOf(name));
+
+    private string PathOf(string name) => Path.Combine(_folder.Root, name);
+}

@@ -1,0 +1,110 @@
+using System.Collections.Concurrent;
+using Lepton.Agent.Data;
+using Lepton.Model;
+
+namespace Lepton.Agent.Caching;
+
+/// <summary>Fetches pinned objects by the URLs that the region signs for one attempt.</summary>
+/// <param name="progress">Hears by how many bytes the files have grown.</param>
+internal sealed class ObjectFetch(
+    IRegionData data, AttemptId attempt, RangedDownload downloads, string workFolder, Action<long> progress)
+{
+    private const int SmallAtOnce = 16, LargeAtOnce = 2;
+
+    /// <summary>Between two asks for objects that another node is copying for the region.</summary>
+    private static readonly TimeSpan s_askAgain = TimeSpan.FromSeconds(1);
+
+    /// <summary>Files that exist are whole, and are left out.</summary>
+    public async Task Fetch(IAsyncEnumerable<(string Path, StoredObject Object)> files, CancellationToken cancel)
+    {
+        var batch = new List<Wanted>();
+        string? folder = null;
+        await foreach (var (path, stored) in files.WithCancellation(cancel))
+        {
+            if (File.Exists(path))
+            {
+                HandOut.Seal(path);
+                progress(stored.SizeBytes);
+                continue;
+            }
+
+            var parent = Path.GetDirectoryName(path)!;
+            if (parent != folder) Directory.CreateDirectory(folder = parent);
+            batch.Add(new Wanted(path, stored));
+            if (batch.Count < SignedInput.BatchAtMost) continue;
+            await FetchBatch(batch, cancel);
+            batch = [];
+        }
+
+        await FetchBatch(batch, cancel);
+    }
+
+    private async Task FetchBatch(List<Wanted> batch, CancellationToken cancel)
+    {
+        while (batch.Count > 0)
+        {
+            var signed = await Sign([.. batch.Select(wanted => wanted.Object)], cancel);
+            var later = new ConcurrentQueue<Wanted>();
+            foreach (var alike in batch.Zip(signed).GroupBy(one => one.First.Object.SizeBytes > downloads.RangeBytes))
+            {
+                var atOnce = alike.Key ? LargeAtOnce : SmallAtOnce;
+                var options = new ParallelOptions { MaxDegreeOfParallelism = atOnce, CancellationToken = cancel };
+                await Parallel.ForEachAsync(alike, options, async (one, token) =>
+                {
+                    if (!await FetchOne(one.First, one.Second, token)) later.Enqueue(one.First);
+                });
+            }
+
+            batch = [.. later];
+            if (batch.Count > 0) await Task.Delay(s_askAgain, cancel);
+        }
+    }
+
+    /// <summary>Returns false if the object has to be signed again later.</summary>
+    private async Task<bool> FetchOne(Wanted wanted, SignedInput signed, CancellationToken cancel)
+    {
+        if (signed.Url is null) return false;
+        var (stored, counted) = (wanted.Object, 0L);
+        var download = new Download(stored.Uri, stored.SizeBytes, Url)
+        {
+            Version = signed.Version,
+
+            // Beside the file, its name could be that of another object.
+            PartPath = Path.Combine(workFolder, PinnedInput.KeyOf(stored)),
+            Progress = bytes =>
+            {
+                Interlocked.Add(ref counted, bytes);
+                progress(bytes);
+            },
+        };
+        try
+        {
+            await downloads.Fetch(download, wanted.Path, cancel);
+        }
+        catch (OperationCanceledException) when (!cancel.IsCancellationRequested)
+        {
+            progress(-counted);
+            return false;
+        }
+
+        HandOut.Seal(wanted.Path);
+        if (signed.MakesCopy) await data.CopyInput(attempt, stored, wanted.Path, cancel);
+        return true;
+
+        async Task<string> Url(bool isRenewal, CancellationToken token)
+        {
+            if (!isRenewal) return signed.Url!;
+            var anew = (await Sign([stored], token))[0];
+
+            // The region now names its copy instead of the origin, or the other way round.
+            if (anew.Url is null || anew.Version != signed.Version) throw new OperationCanceledException();
+            signed = anew with { MakesCopy = anew.MakesCopy || signed.MakesCopy };
+            return anew.Url;
+        }
+    }
+
+    private Task<IReadOnlyList<SignedInput>> Sign(IReadOnlyList<StoredObject> objects, CancellationToken cancel) =>
+        Patience.Try(downloads.RetryLimit, token => data.SignInputs(attempt, objects, token), cancel);
+
+    private sealed record Wanted(string Path, StoredObject Object);
+}

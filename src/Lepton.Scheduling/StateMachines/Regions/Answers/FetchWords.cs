@@ -1,0 +1,52 @@
+using Lepton.Model;
+using Lepton.Scheduling.Explaining;
+using Lepton.Scheduling.Queueing;
+using Lepton.Scheduling.StateMachines.Regions.Books;
+
+namespace Lepton.Scheduling.StateMachines.Regions.Answers;
+
+/// <summary>Says what a task's inputs have to do with where it is.</summary>
+internal static class FetchWords
+{
+    /// <summary>Null: the attempt is not known to fetch.</summary>
+    public static Verdict? OfFlight(Flight flight) => flight is { Fetch: { } progress, StartedAt: null }
+        ? new(PendingReason.DataNotReady, $"fetching its inputs: {progress}", "wait for the download")
+        : null;
+
+    /// <summary>Null: no set-up attempt fetches what the task needs.</summary>
+    public static Verdict? OfWaiting(RegionBooks books, TaskId task, WaitingTask? waiting)
+    {
+        var shape = waiting?.Shape ?? books.Queue.Find(task.Job)?.ShapeOf(task.Index);
+        if (shape is not { NeedsDevices: true }) return null;
+        foreach (var (key, _) in shape.Inputs)
+        {
+            foreach (var (fetcher, node) in books.Ledger.Environments.BuildsOf(key))
+            {
+                if (node.Has(key)) continue;
+                var progress = books.Flights.Find(fetcher)?.Fetch is { } told ? $": {told}" : "";
+                var evidence = $"its inputs are being fetched to {node.Id}{progress}";
+                return new(PendingReason.DataNotReady, evidence, "wait for the download");
+            }
+        }
+
+        return null;
+    }
+
+    /// <summary>What is added to the words on an attempt.</summary>
+    public static string Beside(Flight flight)
+    {
+        var progress = flight is { Fetch: { } told, StartedAt: null } ? $" ({told})" : "";
+        var fetches = $"fetches its inputs{progress}";
+        if (!flight.IsSetup)
+        {
+            return progress != "" ? $"; it {fetches}"
+                : flight.FoundInputs ? "; the node was preferred, as it had the inputs in its cache"
+                : "";
+        }
+
+        var work = flight.Shape.Environment is null ? fetches
+            : flight.Shape.Inputs.IsEmpty || flight.FoundInputs ? "builds the environment"
+            : $"{fetches}, builds the environment";
+        return $"; it {work} and holds no devices";
+    }
+}
