@@ -93,6 +93,12 @@ public sealed class ClusterLepton : ILepton
         init => _state.Settings = _state.Settings with { TeamArtifacts = value };
     }
 
+    /// <summary>Looks up inputs in the stores of a region. If null, no job may name a store.</summary>
+    internal PinInRegion? Pins
+    {
+        init => _state.Settings = _state.Settings with { Pins = value };
+    }
+
     /// <summary>Manages the machines of this region. It is null if other machines cannot reach the region.</summary>
     public IRegionMembers? Members
     {

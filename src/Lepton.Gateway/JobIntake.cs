@@ -25,6 +25,16 @@ internal sealed class JobIntake(RegionDirectory directory, TimeProvider time)
         throw Invalid(result.Errors);
     }
 
+    /// <summary>Reads a spec again, with the objects that were found for its splits.</summary>
+    /// <exception cref="LeptonException">Their number breaks a rule of the spec.</exception>
+    public JobSpec Expand(JobSpec spec, IReadOnlyDictionary<string, ImmutableArray<InputRef>> objects)
+    {
+        var result = SpecReader.Read(spec.Source, SpecFormat.Detect, Context with { Pinned = objects });
+
+        // The lines are those of the canonical text, which the submitter has never seen.
+        return result.Spec ?? throw Invalid([.. result.Errors.Select(error => error with { Line = 0, Column = 0 })]);
+    }
+
     /// <summary>Says at which places a spec names artifacts that the team of the caller does not have.</summary>
     /// <param name="text">It is right but for that.</param>
     /// <param name="missing">Their hashes.</param>

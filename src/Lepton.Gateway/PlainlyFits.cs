@@ -51,6 +51,7 @@ internal static class PlainlyFits
         {
             if (!(template.Regions.IsDefaultOrEmpty || template.Regions.Contains(region.Region)) || Avoids(template, region.Region.Value)
                 || template.Residency?.Allows(region.Region) == false) continue;
+            if (!DataRoute.IsOpen(template.Routes, region.Region)) continue;
             foreach (var node in region.View?.Nodes ?? [])
             {
                 if (!IsAmong(team, node.Teams)) continue;

@@ -35,6 +35,7 @@ internal sealed class Capabilities
         "timeLimit", "startAfter", "deadline", "estimate.runtime", "retry.max", "retry.backoff", "retry.on", "preemption.graceSeconds",
         "preemption.preemptible", "preemption.maxMoves", "disconnect.then", "disconnect.for",
         "retry.memoryFactor", "retry.maxMemory",
+        "inputs.uri", "placement.dataLocality.maxEgressUsd",
         "setup.file", "setup.script", "setup.python", "setup.key", "setup.timeLimit",
     ];
 
@@ -68,7 +69,7 @@ internal sealed class Capabilities
         "apiVersion", "kind", "name", "queue", "priority", Residency, "gang.size", "run.command", "run.script",
         "run.interpreter", "preemption.graceSeconds", "disconnect.for",
         .. Inherited.Where(path => path.Split('.') is ["labels" or "files" or "run" or "resources" or "setup", ..]
-            or ["placement", not ("ordered" or "spread"), ..]),
+            or ["inputs", ..] or ["placement", not ("ordered" or "spread"), ..]),
         "replicas.min", "replicas.max", "replicas.target", "replicas.scaleDownAfter", "ready.path", "ready.within",
         "requests.limit", "requests.wait", "requests.maxWaiting", "requests.drain", "requests.route",
         "requests.deadline", "requests.idempotent", "requests.hedgeAfter", "requests.maxBody", "update.unavailable",
@@ -83,12 +84,12 @@ internal sealed class Capabilities
             [SpecPlace.TaskArray] = [.. Header, Residency, "array.count", "array.first", "array.parallelism", .. Elastic, .. Copies, .. Work],
             [SpecPlace.Gang] = [.. Header, Residency, .. Gang, .. Elastic, .. Work],
             [SpecPlace.Job] =
-                [.. Header, Residency, "inputs.uri", "inputs.region", "parallelism", .. Inherited, "tasks"],
+                [.. Header, Residency, "inputs.region", "parallelism", .. Inherited, "tasks"],
             [SpecPlace.Service] = Service,
             [SpecPlace.JobTask] =
             [
                 "name", "split.by", "split.of", "split.count", "grid", "dependsOn", .. Sweep, .. Gang, .. Copies,
-                .. Elastic, .. Work,
+                "inputs.region", .. Elastic, .. Work,
             ],
         },
         new Dictionary<string, ImmutableArray<string>>

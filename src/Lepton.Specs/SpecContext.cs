@@ -37,6 +37,10 @@ public sealed record SpecContext
     /// </summary>
     public IReadOnlySet<string> MissingArtifacts { get; init; } = ImmutableHashSet<string>.Empty;
 
+    /// <summary>The objects that the submit has found for each URI that tasks are split by.</summary>
+    internal IReadOnlyDictionary<string, ImmutableArray<InputRef>> Pinned { get; init; } =
+        ImmutableDictionary<string, ImmutableArray<InputRef>>.Empty;
+
     /// <summary>Changes in the form of <c>--set</c>, applied in order before the spec is read.</summary>
     public ImmutableArray<string> Overrides { get; init; } = [];
 }

@@ -45,7 +45,7 @@ public static class SpecReader
         if (document is null || errors.Broken) return SpecResult.Refused(errors);
         var split = new SplitScope(errors, tree);
         if (document.Kind == SpecKind.Service) ServiceOf.Check(document, split);
-        var groups = new Splitter(document, split).Split();
+        var groups = new Splitter(document, split, context).Split();
         var residency = ResidencyOf.Job(document, context);
         if (residency is not null) ResidencyOf.Check(document, residency, context, groups, split);
         if (errors.Any) return SpecResult.Refused(errors);

@@ -1,6 +1,7 @@
 using Lepton.Client;
 using Lepton.Client.Wire;
 using Lepton.Contracts;
+using Lepton.Hosting;
 using Lepton.Identity;
 using Lepton.Model;
 using Microsoft.AspNetCore.Builder;
@@ -25,9 +26,10 @@ internal static class SecretEndpoint
         CancellationToken cancel)
     {
         if (!JobId.TryParse(job, out var id)) return Problem($"'{job}' is not a job id.", StatusCodes.Status400BadRequest);
-        var (run, node) = await RunOf(new AttemptId(new TaskId(id, index), attempt), store, settings.Region, cancel);
-        if (run is null) return Problem($"{job}/{index}#{attempt} does not run in region {settings.Region}.", StatusCodes.Status404NotFound);
-        if (http.Features.Get<MachineName>() is { } machine && (machine.Role != MachineRole.Node || machine.ToString() != node?.ToString()))
+        var running = await RunningAttempt.Find(
+            new AttemptId(new TaskId(id, index), attempt), store, settings.Region, cancel);
+        if (running?.Run is not { } run) return Problem($"{job}/{index}#{attempt} does not run in region {settings.Region}.", StatusCodes.Status404NotFound);
+        if (http.Features.Get<MachineName>() is { } machine && !running.IsOn(machine))
         {
             throw LeptonException.Of(
                 ProblemCodes.NotFound,
@@ -47,19 +49,6 @@ internal static class SecretEndpoint
         foreach (var (variable, secret) in asked.Keys.Zip(found)) given[variable] = secret.Value!;
         http.Response.Headers.CacheControl = "no-store";
         return Results.Json(given, DataJson.Default.SortedDictionaryStringString);
-    }
-
-    /// <summary>What the attempt was started with, and where; null: it is none of this region, or is over.</summary>
-    private static async Task<(RunSpec? Run, NodeId? Node)> RunOf(AttemptId attempt, IRegionStore store, RegionId self, CancellationToken cancel)
-    {
-        var key = attempt.Task.Owner == self ? TaskRow.KeyOf(attempt.Task) : GuestRow.KeyOf(attempt.Task);
-        return (await store.Read(key, cancel))?.Value.Row switch
-        {
-            TaskRow row when row.Attempt == attempt.Number && row.EndedAt is null && row.Current is { End: null } current && current.Region == self =>
-                (row.Run, current.Node),
-            GuestRow row when row.Attempt == attempt && row.End is null => (row.Run, row.Node),
-            _ => (null, null),
-        };
     }
 
     private static IResult Problem(string detail, int status) => Results.Problem(detail, statusCode: status);

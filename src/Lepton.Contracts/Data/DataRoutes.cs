@@ -70,7 +70,7 @@ public static class DataRoutes
 
     public static string SecretsPath(AttemptId attempt) => $"data/secrets/{PathOf(attempt)}";
 
-    private static string PathOf(AttemptId attempt) => string.Create(
+    internal static string PathOf(AttemptId attempt) => string.Create(
         CultureInfo.InvariantCulture, $"{Uri.EscapeDataString(attempt.Task.Job.ToString())}/{attempt.Task.Index}/{attempt.Number}");
 }
 

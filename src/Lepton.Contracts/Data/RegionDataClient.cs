@@ -4,6 +4,7 @@ using System.Net;
 using System.Net.Http.Headers;
 using System.Net.Http.Json;
 using System.Text.Json;
+using System.Text.Json.Serialization.Metadata;
 using Lepton.Model;
 
 namespace Lepton.Contracts;
@@ -70,6 +71,15 @@ public sealed class RegionDataClient(HttpClient http, Uri region) : ILogStore
     {
         using var answer = await Send(HttpMethod.Get, DataRoutes.SecretsPath(attempt), null, cancel);
         return await Body(answer, DataJson.Default.SortedDictionaryStringString, cancel);
+    }
+
+    /// <summary>Sends JSON and reads the JSON of the answer.</summary>
+    internal async Task<TAnswer> Post<TAsk, TAnswer>(
+        string path, TAsk ask, JsonTypeInfo<TAsk> askType, JsonTypeInfo<TAnswer> answerType, CancellationToken cancel)
+    {
+        var body = new ByteArrayContent(JsonSerializer.SerializeToUtf8Bytes(ask, askType));
+        using var answer = await Send(HttpMethod.Post, path, body, cancel);
+        return await Body(answer, answerType, cancel);
     }
 
     /// <summary>Whether the region has it.</summary>
@@ -199,7 +209,7 @@ public sealed class RegionDataClient(HttpClient http, Uri region) : ILogStore
         }
     }
 
-    private static async Task<T> Body<T>(HttpResponseMessage answer, System.Text.Json.Serialization.Metadata.JsonTypeInfo<T> type, CancellationToken cancel) =>
+    private static async Task<T> Body<T>(HttpResponseMessage answer, JsonTypeInfo<T> type, CancellationToken cancel) =>
         await Guarded(answer.RequestMessage!.RequestUri!, () => answer.Content.ReadFromJsonAsync(type, cancel), cancel)
         ?? throw new InvalidDataException($"{answer.RequestMessage!.RequestUri} answers with nothing.");
 

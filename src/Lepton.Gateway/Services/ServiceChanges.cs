@@ -13,7 +13,8 @@ internal static class ServiceChanges
         ServiceDefinition next, JobSpec spec, ServiceRules rules, ImmutableArray<RegionId> regions)
     {
         var current = next.Find(next.Current);
-        var isSame = current?.Spec.Source == spec.Source && Equals(next.Residency, spec.Residency);
+        var isSame = current?.Spec.Source == spec.Source && Equals(next.Residency, spec.Residency)
+            && ReadsSame(current.Spec.Groups[0].Template, spec.Groups[0].Template, regions);
         if (isSame && rules == next.Rules && regions.SequenceEqual(next.Regions)) return (null, "nothing has changed");
         next = next with { Rules = rules, Regions = regions };
         if (isSame) return (next, "the settings have changed; no replica restarts");
@@ -62,6 +63,11 @@ internal static class ServiceChanges
             ? (null, $"revision {revision.Number} is the current one")
             : (next.BackTo(revision), $"all regions go back to revision {revision.Number}");
     }
+
+    /// <summary>An object that has changed makes a new revision, as does a region that the old one cannot run in.</summary>
+    private static bool ReadsSame(TaskTemplate old, TaskTemplate now, ImmutableArray<RegionId> regions) =>
+        old.Inputs.OrEmpty().Select(i => i.ContentKey).SequenceEqual(now.Inputs.OrEmpty().Select(i => i.ContentKey))
+        && regions.All(region => DataRoute.IsOpen(old.Routes, region));
 
     private static string RollsOut(ServiceDefinition next) =>
         $"revision {next.Revisions[^1].Number} rolls out in {string.Join(", then ", next.Regions)}";

@@ -76,6 +76,13 @@ internal sealed class ServiceRegions(RegionDirectory directory, FleetPicture fle
         JobSpec replica, RegionId region, CancellationToken cancel)
     {
         var group = replica.Groups[0];
+        if (DataRoute.To(group.Template.Routes, region) is { Bar: not RouteBar.None } route)
+        {
+            var (why, help) = route.Words();
+            var hint = $"{char.ToUpperInvariant(help[0])}{help[1..]}.";
+            return (true, LeptonException.Of(ProblemCodes.NeverFits, $"In {region}: {why}.", hint));
+        }
+
         var bound = replica with { Groups = [group with { Template = group.Template with { Regions = [region] } }] };
         try
         {

@@ -136,7 +136,8 @@ internal sealed class BuddyChoice(RegionDirectory directory, TimeProvider time, 
         }
 
         var inputs = spec.Groups.SelectMany(group => group.Inputs.OrEmpty().Append(group.Template.Files));
-        if (inputs.FirstOrDefault(input => input is not null && DataUri.Parse(input.Uri).Sha256 is null) is { } file)
+        var unstored = inputs.OfType<InputRef>().Where(input => ObjectUri.Parse(input.Uri) is null);
+        if (unstored.FirstOrDefault(input => DataUri.Parse(input.Uri).Sha256 is null) is { } file)
         {
             return ($"{file.Uri} lies on the machines of one region", "Upload it as an artifact");
         }

@@ -46,7 +46,8 @@ internal sealed class CallerTopics(ServerState state, Caller caller, SignedIn? s
         caller, state.Directory, state.Time, state.Asker, state.Intake, ArtifactCheck, Owners, StartCheck,
         new OwnerCheck(state.Directory, state.Fleet, Finder),
         new SetupResolver(state.Directory.Self, Settings.Contents),
-        Buddies);
+        Buddies,
+        new InputPinning(caller, state.Directory, state.Fleet, state.Intake, Settings.Pins));
 
     public RetryTopic Retries => new(
         caller, state.Directory, state.Time, state.Grains, state.Asker, Ids, Peers, Finder, StartCheck, Submits,

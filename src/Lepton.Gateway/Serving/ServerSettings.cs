@@ -25,6 +25,8 @@ internal sealed record ServerSettings(
 
     public ArtifactsOfTeam? TeamArtifacts { get; init; }
 
+    public PinInRegion? Pins { get; init; }
+
     public IRegionMembers? Members { get; init; }
 
     public IRegionSettings? RegionSettings { get; init; }

@@ -47,9 +47,10 @@ internal sealed class RetryTopic(
                 holder, (peer, c) => peer.RetryJobAsync(name, patient, c), cancel, PeerAsker.LongTimeout);
         }
 
-        var (spec, notes) = options.Changes.IsDefaultOrEmpty
+        var (spec, notes) = options.Changes.IsDefaultOrEmpty && !InputPinning.IsNeeded(earlier.Spec)
             ? (earlier.Awaited.IsDefaultOrEmpty ? earlier.Spec with { After = null } : earlier.Spec, null)
-            : await submits.Changed(earlier.Spec, options.Changes, earlier.Awaited.IsDefaultOrEmpty, cancel);
+            : await submits.Changed(
+                earlier.Spec, options.Changes, earlier.Awaited.IsDefaultOrEmpty, options.OnlyFailed, cancel);
         RequireOver(earlier with { Spec = spec }, options);
         RequireSameTasks(earlier.Spec, spec, options);
         var namesFiles = options.Changes.OrEmpty().Any(change => change.Split('=')[0].Split('.').Contains("files"));

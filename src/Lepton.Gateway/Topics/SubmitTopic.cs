@@ -21,7 +21,8 @@ internal sealed class SubmitTopic(
     StartCheck startCheck,
     OwnerCheck ownerCheck,
     SetupResolver setups,
-    BuddyChoice buddies)
+    BuddyChoice buddies,
+    InputPinning inputs)
 {
     public async Task<SubmitAccepted> SubmitAsync(string specJson, SubmitOptions options, CancellationToken cancel)
     {
@@ -44,6 +45,17 @@ internal sealed class SubmitTopic(
         }
 
         message = message with { Job = await buddies.IdOf(message.Job, hasBuddy, sent is not null, cancel) };
+        try
+        {
+            // A repeated submit meets the pins of the first, whatever the stores hold now.
+            var isKnown = sent is not null && InputPinning.IsNeeded(spec) && await asker.KnowsJob(message.Job, cancel);
+            if (refusal is null && !isKnown) (spec, notes) = await Pinned(spec, notes, owner, null, cancel);
+        }
+        catch (LeptonException e)
+        {
+            refusal = e;
+        }
+
         if (message.Job.IsBuddy()) spec = BuddyChoice.Marked(spec);
         refusal ??= await artifactCheck.LacksArtifacts(specJson, spec, cancel);
         try
@@ -62,7 +74,7 @@ internal sealed class SubmitTopic(
         {
             if (message.Job.IsBuddy()) notes = With(notes, await buddies.Prepare(message, cancel));
             var accepted = await asker.Ask<JobAccepted>(Address.Of(message.Job), message, cancel);
-            return Accepted(accepted.Job, spec, notes, accepted.Replayed);
+            return Accepted(accepted.Job, spec, notes, accepted.Replayed) with { Tasks = accepted.Tasks };
         }
         catch (LeptonException e) when (e.Code == ProblemCodes.RegionUnreachable)
         {
@@ -89,8 +101,9 @@ internal sealed class SubmitTopic(
 
     /// <summary>Reads a stored spec again with changes, and checks it as a submit would.</summary>
     /// <param name="isReleased">The jobs that the stored one waited for were over, so they count no more.</param>
+    /// <param name="keepsPins">It reads the versions that the stored one read, not what the stores hold now.</param>
     public async Task<(JobSpec Spec, ImmutableArray<string>? Notes)> Changed(
-        JobSpec stored, ImmutableArray<string> changes, bool isReleased, CancellationToken cancel)
+        JobSpec stored, ImmutableArray<string> changes, bool isReleased, bool keepsPins, CancellationToken cancel)
     {
         var (spec, notes) = intake.Read(stored.Source, caller, changes);
         RequireJob(spec);
@@ -103,6 +116,7 @@ internal sealed class SubmitTopic(
             spec = spec with { After = null };
         }
 
+        (spec, notes) = await Pinned(spec, notes, directory.Self, keepsPins ? stored : null, cancel);
         return await Completed(spec, notes, directory.Self, cancel);
     }
 
@@ -120,6 +134,7 @@ internal sealed class SubmitTopic(
         caller.RequireQueue(spec.Queue);
         await RequireSecrets(spec, cancel);
         if (await artifactCheck.LacksArtifacts(specJson, spec, cancel) is { } refusal) throw refusal;
+        (spec, notes) = await Pinned(spec, notes, directory.Self, null, cancel);
         return await Completed(spec, notes, directory.Self, cancel);
     }
 
@@ -150,6 +165,8 @@ internal sealed class SubmitTopic(
         await RequireSecrets(spec, cancel);
         var owner = await ownerChoice.OwnerOf(spec, null, cancel);
         notes = With(notes, (await buddies.Of(spec, owner, cancel)).Note);
+        (spec, var found) = await inputs.Pin(spec, owner, isDryRun: true, null, cancel);
+        if (!found.IsEmpty) notes = [.. notes ?? [], .. found];
         var (refusedFor, untold) = await artifactCheck.ForetellArtifacts(specJson, spec, cancel);
         if (refusedFor is null && untold.IsEmpty) (spec, notes) = await Completed(spec, notes, owner, cancel);
         var outlooks = await startCheck.AskOutlooks(spec, owner, cancel);
@@ -180,6 +197,13 @@ internal sealed class SubmitTopic(
 
     public static ImmutableArray<string>? With(ImmutableArray<string>? notes, string? note) =>
         note is null ? notes : [.. notes ?? [], note];
+
+    private async Task<(JobSpec Spec, ImmutableArray<string>? Notes)> Pinned(
+        JobSpec spec, ImmutableArray<string>? notes, RegionId owner, JobSpec? earlier, CancellationToken cancel)
+    {
+        (spec, var found) = await inputs.Pin(spec, owner, isDryRun: false, earlier, cancel);
+        return (spec, found.IsEmpty ? notes : [.. notes ?? [], .. found]);
+    }
 
     private async Task<(JobSpec Spec, ImmutableArray<string>? Notes)> Completed(
         JobSpec spec, ImmutableArray<string>? notes, RegionId owner, CancellationToken cancel)

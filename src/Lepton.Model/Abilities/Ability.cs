@@ -14,6 +14,7 @@ internal static class Ability
     public const string FirstIndex = "firstIndex";
     public const string GangAddress = "gang:address";
     public const string Inputs = "inputs";
+    public const string MaxEgress = "maxEgressUsd";
     public const string MaxMoves = "maxMoves";
     public const string MemoryGrowth = "retry:memory";
     public const string MinSucceeded = "minSucceeded";

@@ -17,6 +17,8 @@ internal static class TaskNeeds
         new(Ability.Files, task => task.Files is not null),
         new(Ability.FirstIndex, task => task.FirstIndex != 0),
         new(Ability.GangAddress, task => task.IsGang && !task.InAgentNoOp),
+        new(Ability.Inputs, task => task.ReadsStores),
+        new(Ability.MaxEgress, task => task.MaxEgressUsdMicros is not null, OfAgent: false),
         new(Ability.MaxMoves, task => task.MaxMoves is not null, OfAgent: false),
         new(Ability.MemoryGrowth, task => task.MemoryGrowth is not null),
         new(Ability.Results, task => task.ReadsResults),

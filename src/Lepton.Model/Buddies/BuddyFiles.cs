@@ -47,6 +47,9 @@ internal static class BuddyFiles
         task.CopiedCheckpoints.OrEmpty().Select(set => Set(set.Reference));
 
     private static IEnumerable<ArtifactRef> Of(JobSpec spec, RegionId owner) =>
+        Named(spec, owner).Concat(spec.Groups.SelectMany(group => group.Template.Manifests()));
+
+    private static IEnumerable<ArtifactRef> Named(JobSpec spec, RegionId owner) =>
         from input in spec.Groups.SelectMany(g => g.Inputs.OrEmpty().Append(g.Template.Files)).OfType<InputRef>()
         let sha256 = DataUri.Parse(input.Uri).Sha256
         where sha256 is not null

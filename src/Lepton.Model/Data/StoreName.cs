@@ -14,7 +14,18 @@ internal sealed record StoreName(
     [property: Id(2)] ImmutableArray<TenantId> Teams,
     [property: Id(3)] bool IsWritable)
 {
-    public bool Takes(TenantId team) => Teams.IsDefaultOrEmpty || Teams.Contains(team);
+    /// <summary>It holds the region's copies of other regions' data. Those are of all teams, so no job may name it.</summary>
+    [Id(200)] public bool IsCache { get; init; }
+
+    public bool Takes(TenantId team) => !IsCache && (Teams.IsDefaultOrEmpty || Teams.Contains(team));
+
+    /// <summary>The store of an input, if the team may read all of it and it lies in one region.</summary>
+    public static StoreName? Covering(IEnumerable<StoreName> stores, TenantId team, ObjectUri input) =>
+        Of(stores, input) is { } whole && whole.Takes(team)
+        && stores.Where(part => input.Holds(ObjectUri.Parse(part.Prefix)!.Value))
+            .All(part => part.Takes(team) && part.Region == whole.Region)
+            ? whole
+            : null;
 
     /// <summary>The store with the longest prefix decides, so a part of a bucket may be kept for fewer teams.</summary>
     public static StoreName? Of(IEnumerable<StoreName> stores, ObjectUri uri) =>

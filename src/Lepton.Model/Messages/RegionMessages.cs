@@ -315,6 +315,12 @@ public sealed record RegionView(
     /// <summary>The answer to <see cref="AskRegion.Leaving"/>; null: not asked, or the region is of 0.1.0.</summary>
     [Id(22)] internal RegionLosses? Losses { get; init; }
 
+    /// <summary>The stores that it can sign for; unset: it is of an earlier version.</summary>
+    [Id(200)] internal ImmutableArray<StoreName> Stores { get; init; }
+
+    /// <summary>Its links to other regions.</summary>
+    [Id(201)] internal ImmutableArray<Link> Links { get; init; }
+
     /// <summary>Its live jobs that have no copy in another region; null: it does not count them.</summary>
     [Id(40)] internal int? PlainJobs { get; init; }
 }

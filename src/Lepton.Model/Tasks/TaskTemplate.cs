@@ -147,11 +147,31 @@ public sealed record TaskTemplate
     /// <summary>Objects and prefixes that each task finds as files and folders, by name.</summary>
     [Id(200)] internal ImmutableArray<PinnedInput> Inputs { get; init; } = [];
 
+    /// <summary>Its group is split over objects of a store.</summary>
+    [Id(201)] internal bool SplitsObjects { get; init; }
+
+    /// <summary>The most that bringing all data of its group to a region may cost; null: no limit.</summary>
+    [Id(202)] internal long? MaxEgressUsdMicros { get; init; }
+
+    /// <summary>The way of its data to each region, as the submit found it; empty: all are open.</summary>
+    [Id(203)] internal ImmutableArray<DataRoute> Routes { get; init; } = [];
+
+    internal bool ReadsStores => SplitsObjects || !Inputs.IsDefaultOrEmpty;
+
+    internal bool NeedsRoutes => ReadsStores || MaxEgressUsdMicros is not null;
+
     /// <summary>The service that the task is a replica of; null: it is none.</summary>
     [Id(160)] public ReplicaSpec? Replica { get; init; }
 
     /// <summary>The task is of a buddy job, so the region that runs it must follow the job's holder.</summary>
     [Id(170)] internal bool HasBuddy { get; init; }
+
+    /// <summary>Where the data lies that each of its tasks reads: what was declared, and what was pinned.</summary>
+    internal ImmutableArray<DataPlace> Places() => Inputs.IsDefaultOrEmpty ? Data.OrEmpty() : Data.OrEmpty().AddRange(
+        Inputs.Where(input => input.Region is not null).Select(i => new DataPlace(i.Region!.Value, i.SizeBytes)));
+
+    /// <summary>The artifacts that list the objects of its inputs.</summary>
+    internal IEnumerable<ArtifactRef> Manifests() => Inputs.OrEmpty().Select(i => i.Manifest).OfType<ArtifactRef>();
 }
 
 /// <summary>One input of a job: where it lies decides where tasks on it run best.</summary>

@@ -97,6 +97,13 @@ internal static class Explainer
             return new(PendingReason.ResidencyForbids, $"its job may be in {residency}; the fleet is {fleet}", "submit it again with a residency that the fleet has");
         }
 
+        var barred = shape.Routes.OrEmpty().Where(r => r.Bar != RouteBar.None).Select(r => r.Words()).Take(3).ToList();
+        if (barred.Count > 0)
+        {
+            var why = $"no region is left: {string.Join("; ", barred.Select(words => words.Why))}";
+            return new(PendingReason.RegionNotAllowed, why, [.. barred.Select(words => words.Help).Distinct()]);
+        }
+
         return new(
             PendingReason.RegionNotAllowed,
             shape.PinnedTo is { } pin

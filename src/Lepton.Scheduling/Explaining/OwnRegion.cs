@@ -49,7 +49,12 @@ internal static class OwnRegion
         new(PendingReason.ResidencyForbids, $"its job may be in {residency}", $"submit it with a placement.residency that allows {region}");
 
     /// <summary>Why it must not run away from its data; null: that is not what keeps it from the region.</summary>
-    public static Verdict? NotWithData(TaskShape shape, RegionId region) => !shape.IsBoundToData || shape.Data.In(region) >= 1 ? null : new(
+    public static Verdict? NotWithData(TaskShape shape, RegionId region) =>
+        DataRoute.To(shape.Routes, region) is { Bar: not RouteBar.None } route && route.Words() is var (why, help)
+            ? new(PendingReason.RegionNotAllowed, why, help)
+            : AwayFromData(shape, region);
+
+    private static Verdict? AwayFromData(TaskShape shape, RegionId region) => !shape.IsBoundToData || shape.Data.In(region) >= 1 ? null : new(
         PendingReason.RegionNotAllowed,
         $"must run where all of its data is, and {(shape.Data.In(region) > 0 ? "only a part is" : "none is")} in "
         + $"{region}",
@@ -168,6 +173,9 @@ internal static class OwnRegion
             nameof(Placement.Filters.NotAvoided) => $"the task avoids {string.Join(", ", shape.AvoidedNodes)}",
             nameof(Placement.Filters.NodeSelector) => RuleWording.Details(shape.Rules, ledger.Nodes.Where(n => !shape.Rules.HasLabels(n))),
             nameof(Placement.Filters.Constraints) => RuleWording.Details(shape.Rules, ledger.Nodes.Where(n => shape.Rules.HasLabels(n) && !shape.Rules.MeetsConstraints(n))),
+            nameof(Placement.Filters.AllowedRegion)
+                when DataRoute.To(shape.Routes, ledger.Nodes[0].Id.Region) is { Bar: not RouteBar.None } route =>
+                route.Words().Why,
             nameof(Placement.Filters.AllowedRegion) when shape.Residency is { } residency => $"its job may be in {residency}",
             nameof(Placement.Filters.Tolerated) => RuleWording.Details(shape.Rules, ledger.Nodes.Where(n => shape.Rules.HasLabels(n) && shape.Rules.MeetsConstraints(n) && !shape.Rules.Tolerates(n))),
             nameof(Placement.Filters.Affinity) or nameof(Placement.Filters.AntiAffinity) or nameof(Placement.Filters.Spread) => NearWording.Detail(filter, shape, ledger),

@@ -75,7 +75,8 @@ internal static class PlacementPolicies
     public static readonly ImmutableArray<IScorer> Scorers = [new BestFit(), new SparesDevices()];
 
     /// <summary>Summed up by the weights of the region (<see cref="WeightOf"/>): where the data is outweighs everything else.</summary>
-    public static readonly ImmutableArray<IRegionScorer> RegionScorers = [new DataLocality(), new FreeShare(), new LowPrice(), new LowLatency()];
+    public static readonly ImmutableArray<IRegionScorer> RegionScorers =
+        [new DataLocality(), new LowEgress(), new FreeShare(), new LowPrice(), new LowLatency()];
 
     /// <summary>More than all other weights together.</summary>
     private const double DataWeight = 1_000;
@@ -84,6 +85,7 @@ internal static class PlacementPolicies
     public static double WeightOf(IRegionScorer scorer, RegionSettings settings) => scorer switch
     {
         DataLocality => DataWeight,
+        LowEgress => 1,
         FreeShare => settings.LoadWeight,
         LowPrice => settings.PriceWeight,
         LowLatency => settings.LatencyWeight,

@@ -38,6 +38,7 @@ internal sealed class TaskShape : IEquatable<TaskShape>
         (Allowed, AvoidedNodes, Rules, IsOrdered) = (other.Allowed, other.AvoidedNodes, other.Rules, other.IsOrdered);
         (PinnedTo, Data, Residency, IsBoundToData) = (other.PinnedTo, other.Data, other.Residency, other.IsBoundToData);
         (Team, IsFirm, Environment) = (other.Team, other.IsFirm, other.Environment);
+        Routes = other.Routes;
         _key = $"{other._key}|{key}";
     }
 
@@ -92,6 +93,9 @@ internal sealed class TaskShape : IEquatable<TaskShape>
     /// <summary>The regions where what it reads lies, when that can be read from elsewhere too.</summary>
     public DataShares Data { get; }
 
+    /// <summary>What bringing its data to each region costs, and where that is not possible.</summary>
+    public ImmutableArray<DataRoute> Routes { get; private init; }
+
     /// <summary>It may run only where all of what it reads lies: <see cref="Allowed"/> says where.</summary>
     public bool IsBoundToData { get; private init; }
 
@@ -137,16 +141,18 @@ internal sealed class TaskShape : IEquatable<TaskShape>
     public static TaskShape Of(TaskTemplate template, InputRef? input, ImmutableArray<RegionId> fleet, RegionId? outputs = null)
     {
         var pinned = input?.Region is { } lies && input.IsFile() ? lies : (RegionId?)null;
-        var data = DataShares.Of(template.Data, pinned is null ? input?.Region ?? outputs : null, input?.SizeBytes ?? 0);
+        var data = DataShares.Of(template.Places(), pinned is null ? input?.Region ?? outputs : null, input?.SizeBytes ?? 0);
         var bound = template.DataRequired && !template.Data.IsDefaultOrEmpty;
         var ordered = template.RegionsOrdered && !template.Regions.IsDefaultOrEmpty;
         var allowed = (ordered ? template.Regions.Where(r => fleet.Contains(r)).Distinct() : fleet.Order())
             .Where(r => template.Regions.IsDefaultOrEmpty || template.Regions.Contains(r))
             .Where(r => template.Avoid.IsDefaultOrEmpty || !template.Avoid.Contains(r.Value))
             .Where(r => template.Residency is not { } residency || residency.Allows(r))
+            .Where(r => DataRoute.IsOpen(template.Routes, r))
             .Where(r => pinned is null || r == pinned)
             .Where(r => !bound || template.Data.All(d => d.Region == r));
         return new TaskShape(template.Demand, [.. allowed], Avoided(template), NodeRules.Of(template), pinned, data, ordered, template.Residency) { IsBoundToData = bound }
+            .Over(template.Routes)
             .In(template.Setup).WithMovesLeft(MovesOf(template));
     }
 
@@ -164,6 +170,10 @@ internal sealed class TaskShape : IEquatable<TaskShape>
     public override int GetHashCode() => _key.GetHashCode(StringComparison.Ordinal);
 
     private static int? MovesOf(TaskTemplate template) => template.Preemptible ? template.MaxMoves : 0;
+
+    private TaskShape Over(ImmutableArray<DataRoute> routes) => routes.IsDefaultOrEmpty
+        ? this
+        : new(this, string.Join(',', routes.Select(r => $"{r.Region} {r.UsdMicros} {r.Bar}"))) { Routes = routes };
 
     private TaskShape In(TaskSetup? setup) =>
         setup is null ? this : new(this, $"environment {setup.Key}") { Environment = setup.Key };

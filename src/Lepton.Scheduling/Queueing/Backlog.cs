@@ -40,6 +40,7 @@ internal sealed class Backlog
         {
             var values = group.GridRows.IsDefaultOrEmpty ? 0L : (long)group.GridRows.Length * group.GridRows[0].Count;
             beyond += (values + group.Inputs.OrEmpty().Length) * EntryBytes;
+            if (group.Template.SplitsObjects) beyond += group.Inputs.Sum(i => (long)i.Uri.Length);
             var length = LengthOf(group.Template);
             expanded += length;
             if (length >= LargeBytes) beyond += length * (Math.Min(group.Count, running) - 1) / CopiesPerSpec;

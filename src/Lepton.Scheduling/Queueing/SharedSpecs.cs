@@ -83,6 +83,8 @@ internal sealed class SharedSpecs
         Env = Map(template.Env),
         Regions = template.Regions.IsDefaultOrEmpty ? [] : template.Regions,
         Avoid = List(template.Avoid),
+        Inputs = template.Inputs.IsDefaultOrEmpty ? [] : template.Inputs,
+        Routes = template.Routes.IsDefaultOrEmpty ? [] : template.Routes,
         Outputs = List(template.Outputs),
         Labels = Map(template.Labels),
         NodeSelector = Map(template.NodeSelector),

@@ -87,11 +87,14 @@ public sealed record ArrayDocument
 public sealed record InputDocument
 {
     /// <summary>
-    /// <c>file:///absolute/path</c> or <c>artifact:</c> + SHA-256; relative files are resolved already.
+    /// A URI of a store, <c>file:///absolute/path</c> or <c>artifact:</c> + SHA-256; relative files are resolved already.
     /// </summary>
     public string Uri { get; init; } = "";
 
     public string? Region { get; init; }
 
     public long? SizeBytes { get; init; }
+
+    /// <summary>The version to which the submit has pinned an object. No text gives it.</summary>
+    internal string? Version { get; init; }
 }

@@ -10,6 +10,9 @@ public sealed record TaskDocument : WorkDocument
     /// <summary>Axes in the given order; the last one varies fastest.</summary>
     public ValueList<Named<ValueList<string>>>? Grid { get; init; }
 
+    /// <summary>Its own inputs by name, beside those of the job.</summary>
+    internal ValueList<Named<ValueList<InputDocument>>>? Inputs { get; init; }
+
     /// <summary>Chosen sets of parameters, each sorted by name.</summary>
     internal ValueList<ValueList<Named<string>>>? Parameters { get; init; }
 

@@ -9,9 +9,11 @@ internal sealed class InputShape : Shape<InputDocument>
     private const decimal BytesPerGiB = 1L << 30;
 
     private static readonly ObjectShape<InputDocument> Full =
-        new ObjectShape<InputDocument>(() => new(), "uri") { Check = OneSize }
+        new ObjectShape<InputDocument>(() => new(), "uri") { Check = Check }
         .Field("uri", InputUris.Shape, d => d.Uri, (d, v) => d with { Uri = v },
-            "file:// and an absolute path (file://./path: beside the spec file, when submitted by the CLI), or artifact: and a SHA-256.")
+            "An object of s3://, az:// or https://, or a prefix that ends with a slash. For a split also file:// and "
+            + "an absolute path (file://./path: beside the spec file, when submitted by the CLI), or artifact: and a "
+            + "SHA-256.")
         .Field("region", Rules.Region, d => d.Region, (d, v) => d with { Region = v },
             "Where it is stored. A file with a region is read only there: its tasks run in that region.")
         .Field("size", Rules.InputSize, d => d.SizeBytes, (d, v) => d with { SizeBytes = v },
@@ -30,6 +32,14 @@ internal sealed class InputShape : Shape<InputDocument>
 
     public override JsonObject Schema(SchemaScope scope) =>
         new() { ["anyOf"] = new JsonArray(Full.Schema(scope), InputUris.Shape.Schema(scope)) };
+
+    private static void Check(SpecNode node, Scope scope)
+    {
+        OneSize(node, scope);
+        var isStored = Model.ObjectUri.Parse(node.Find("uri")?.Value.Text ?? "") is not null;
+        if (isStored && node.Find("region") is { } region)
+            scope.Add(region.Mark, "the region file says where a store lies.", "Remove region.");
+    }
 
     internal static void OneSize(SpecNode node, Scope scope)
     {

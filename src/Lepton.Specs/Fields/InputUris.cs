@@ -2,7 +2,7 @@ using Lepton.Model;
 
 namespace Lepton.Specs;
 
-/// <summary>What an input may point to: a file of a region's machines, or an artifact by its SHA-256.</summary>
+/// <summary>What an input may point to: a file of a region's machines, an artifact, or a place in a store.</summary>
 internal static class InputUris
 {
     private const string FileScheme = DataUri.FilePrefix;
@@ -24,15 +24,26 @@ internal static class InputUris
     private static TextProblem? Check(string uri, Scope scope)
     {
         var parsed = DataUri.Parse(uri);
+        if (ObjectUri.Parse(uri) is { } stored) return CheckStored(stored);
         if (parsed.Path is { } path) return CheckFile(path, scope);
         if (parsed.Scheme == DataScheme.Artifact) return CheckArtifact(parsed, scope);
+        if (parsed.SchemeText.ToLowerInvariant() is "s3:" or "az:" or "https:")
+            return new("names no bucket or host.", "For example s3://corpus/books/.");
         return parsed.Scheme == DataScheme.Unknown
             ? new TextProblem(
                 $"uses {Words.Shown(parsed.SchemeText)}, which is not supported by this server.",
-                "Use `file://` or `artifact:`.")
+                "Use `s3://`, `az://`, `https://`, `file://` or `artifact:`.")
             : new TextProblem(
                 "is not a URI.", $"Did you mean 'file://{(uri.StartsWith('/') ? "" : "./")}{Words.Shown(uri)}'?");
     }
+
+    private static TextProblem? CheckStored(ObjectUri uri) => uri switch
+    {
+        { Kind: StoreKind.Https, IsPrefix: true } => new("is a prefix, which no web server lists.", "Name each file."),
+        { IsPlain: false } => new(
+            "has an empty, . or .. part, a backslash or a query.", "Write the path as the store has it."),
+        _ => null,
+    };
 
     private static TextProblem? CheckArtifact(DataUri uri, Scope scope)
     {
@@ -92,6 +103,7 @@ internal static class InputUris
     /// <summary>Absolute path without empty and <c>.</c> segments; lower-case digits.</summary>
     private static string Resolve(string uri, Scope scope)
     {
+        if (ObjectUri.Parse(uri) is { } stored) return $"{stored}";
         if (DataUri.Parse(uri).Path is not { } path) return uri.ToLowerInvariant();
         var segments = Absolute(path, scope).Split('/').Where(s => s is not ("" or "."));
         return $"{FileScheme}/{string.Join('/', segments)}";

@@ -31,7 +31,7 @@ internal static class JobFields
     private static readonly ObjectShape<SplitDocument> Split = new ObjectShape<SplitDocument>(() => new(), "by")
         .Field("by", new EnumShape<SplitBy>(("count", SplitBy.Count), ("inputs", SplitBy.Inputs)),
             d => d.By, (d, v) => d with { By = v },
-            "count: a number of equal tasks. inputs: one task per input of a list.")
+            "count: a number of equal tasks. inputs: one task per input of a list, or per object of a prefix.")
         .Field("of", Rules.Short, d => d.Of, (d, v) => d with { Of = v }, "Name of the list of inputs, for by: inputs.")
         .Field("count", new IntShape(1, SpecLimits.Tasks), d => d.Count, (d, v) => d with { Count = v },
             "Number of tasks, for by: count.");
@@ -39,9 +39,19 @@ internal static class JobFields
     private static readonly ListShape<string> GridValues =
         new(Rules.GridValue, 1, SpecLimits.Combinations, "values") { Unique = true };
 
+    private static readonly ListShape<InputDocument> InputList = new(new InputShape(), 1, SpecLimits.Inputs, "inputs")
+    {
+        Single = uri => uri.Kind == NodeKind.Text ? new(NodeKind.List, uri.Mark) { Items = [uri] } : null,
+    };
+
+    private static readonly MapShape<ValueList<InputDocument>> Inputs =
+        new(Rules.Name, InputList, 100, "inputs", sorted: false);
+
     public static readonly ObjectShape<TaskDocument> Task =
         new ObjectShape<TaskDocument>(() => new()) { Place = SpecPlace.JobTask }
         .Field("name", Rules.Name, d => d.Name, (d, v) => d with { Name = v }, "Name of the task within the job.")
+        .Field("inputs", Inputs, d => d.Inputs, (d, v) => d with { Inputs = v },
+            "Inputs of this task, beside those of the job.")
         .Field("split", Split, d => d.Split, (d, v) => d with { Split = v },
             "What the task is split by; absent: one task.")
         .Field("grid", new MapShape<ValueList<string>>(Rules.Axis, GridValues, 16, "axes", sorted: false),
@@ -56,8 +66,6 @@ internal static class JobFields
         .Field("minSucceeded", new IntShape(1, SpecLimits.Tasks), d => d.MinSucceeded,
             (d, v) => d with { MinSucceeded = v }, "Later steps go on if this many of the tasks succeed. Default: all.")
         .AddWork();
-
-    private static readonly ListShape<InputDocument> InputList = new(new InputShape(), 1, SpecLimits.Inputs, "inputs");
 
     public static readonly ObjectShape<JobDocument> Job = new ObjectShape<JobDocument>(() => new())
         .Field("apiVersion", Version, d => d.ApiVersion, (d, v) => d with { ApiVersion = v }, "Version of the format.")
@@ -81,9 +89,8 @@ internal static class JobFields
         .Field("parallelism", new IntShape(1, SpecLimits.Tasks), d => d.Parallelism,
             (d, v) => d with { Parallelism = v }, "How many tasks of a Job run at a time, over all regions.")
         .Field("array", Array, d => d.Array, (d, v) => d with { Array = v }, "Size of a TaskArray.")
-        .Field("inputs", new MapShape<ValueList<InputDocument>>(Rules.Name, InputList, 100, "lists", sorted: false),
-            d => d.Inputs,
-            (d, v) => d with { Inputs = v }, "Lists of inputs by name.")
+        .Field("inputs", Inputs, d => d.Inputs, (d, v) => d with { Inputs = v },
+            "Objects and prefixes by name, which tasks find as ${inputs.NAME}. In a Job also lists to split by.")
         .AddWork()
         .AddService()
         .Field("tasks", new ListShape<TaskDocument>(Task, 1, SpecLimits.Groups, "tasks"),

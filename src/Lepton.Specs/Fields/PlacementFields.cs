@@ -58,7 +58,7 @@ internal static class PlacementFields
             (d, v) => d with { SizeBytes = (long)(v * BytesPerGiB) }, "Size as a number of GiB; another way to write size.");
 
     private static readonly ObjectShape<DataLocalityDocument> DataLocality =
-        new ObjectShape<DataLocalityDocument>(() => new(), "inputs")
+        new ObjectShape<DataLocalityDocument>(() => new())
         .Field("inputs", new ListShape<DataDocument>(Data, 1, SpecLimits.DataPlaces, "inputs"),
             d => d.Inputs, (d, v) => d with { Inputs = v }, "Data that the task reads itself, and where it is stored.")
         .Field("mode", Mode,
@@ -66,7 +66,7 @@ internal static class PlacementFields
             (d, v) => d with { Mode = v },
             "prefer: where most of it is, while there is room. require: only where all of it is. Default: prefer.")
         .Field("maxEgressUsd", Rules.Usd, d => d.MaxEgressUsd, (d, v) => d with { MaxEgressUsd = v },
-            "What moving the data may cost.");
+            "Leaves out each region to which bringing all data of the task, or of its array or split, costs more.");
 
     public static readonly ObjectShape<PlacementDocument> Shape = new ObjectShape<PlacementDocument>(() => new())
         .Field("regions", Regions(Rules.Region, "regions"), d => d.Regions, (d, v) => d with { Regions = v },

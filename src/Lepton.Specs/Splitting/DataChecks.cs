@@ -3,6 +3,15 @@ namespace Lepton.Specs;
 /// <summary>Data that a task must be beside lie in one region, and the task may run there.</summary>
 internal static class DataChecks
 {
+    /// <summary>A rule about data would do nothing for a task that names none.</summary>
+    public static void RequireData(PlannedTask task, bool inherits, SplitScope scope)
+    {
+        var own = task.Path.Field("placement").Field("dataLocality");
+        if (task.Work.Placement?.DataLocality is not { Inputs: null } || (inherits && !scope.Holds(own))) return;
+        if (task.Named.IsEmpty && !task.SplitsObjects)
+            scope.Add(own.Field("inputs"), "is missing, and the task has no inputs in a store.", "Add inputs.");
+    }
+
     public static void Check(PlannedTask task, bool inherits, SplitScope scope)
     {
         if (task.Work.Placement is not { DataLocality: { Mode: LocalityMode.Require, Inputs: { Count: > 0 } inputs } } placement) return;

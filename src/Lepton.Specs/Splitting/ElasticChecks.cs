@@ -24,13 +24,15 @@ internal static class ElasticChecks
             scope.Add(
                 path, "says how many tasks run at a time, and so does array.parallelism.",
                 "Leave that out: elastic.max is the same.");
-        if (task.Count == 1) scope.Add(path, "is for many tasks, and this is one.", "Remove it, or split the task.");
-        else if (asked.Max > task.Count)
+        if (task.CountAtMost == 1)
+            scope.Add(path, "is for many tasks, and this is one.", "Remove it, or split the task.");
+        else if (asked.Max > task.CountAtMost)
             scope.Add(
                 path.Field("max"),
                 $"is {Words.Number(asked.Max.Value)}, and there are {Words.Number(task.Count)} tasks.",
                 "Leave it out.");
-        if (asked.Min > (asked.Max ?? task.Count)) TooMany(path.Field("min"), asked.Min, asked.Max ?? task.Count, "tasks run at a time", scope);
+        if (asked.Min > (asked.Max ?? task.CountAtMost))
+            TooMany(path.Field("min"), asked.Min, asked.Max ?? task.Count, "tasks run at a time", scope);
     }
 
     /// <summary>The least members have two names, and the most have two.</summary>

@@ -64,7 +64,12 @@ internal static class Inheritance
         AntiAffinity = task.AntiAffinity ?? job.AntiAffinity,
         Spread = task.Spread ?? job.Spread,
         DataLocality = task.DataLocality is { } own
-            ? own with { Mode = own.Mode ?? job.DataLocality?.Mode }
+            ? own with
+            {
+                Inputs = own.Inputs ?? job.DataLocality?.Inputs,
+                Mode = own.Mode ?? job.DataLocality?.Mode,
+                MaxEgressUsd = own.MaxEgressUsd ?? job.DataLocality?.MaxEgressUsd,
+            }
             : job.DataLocality,
     };
 

@@ -37,7 +37,7 @@ internal static class NearChecks
             Add(p => p.Field("antiAffinity"), "keeps the members of a gang in different regions; they run in one.",
                 "For example by: zone.");
         if (placement.Spread is not { } spread) return;
-        if (spread.Count > task.Count)
+        if (spread.Count > task.CountAtMost)
             Add(
                 p => p.Field("spread").Field("count"),
                 $"asks for {Words.Number(spread.Count.Value)} domains for {Words.Number(task.Count)} "

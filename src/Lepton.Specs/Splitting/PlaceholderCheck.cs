@@ -5,6 +5,7 @@ internal sealed class PlaceholderCheck(
     JobDocument document, IReadOnlyList<PlannedTask> tasks, Dictionary<string, int> byName, SplitScope scope)
 {
     private const string Grid = "grid.";
+    private const string Inputs = "inputs.";
     private const string Outputs = "outputs.";
     private const string Results = "results.";
     private const string ForShell = "Put the program under run.script, where braces are the shell's.";
@@ -22,7 +23,8 @@ internal sealed class PlaceholderCheck(
             Check(run, task, task.Path.Field("run"));
             if (task.Work.Redundancy?.Compare is not { } compare) continue;
             // It is given two results, and nothing else that the task reads.
-            Check(compare.Run, task with { Inputs = null, Work = task.Work with { DependsOn = null } }, task.Path.Field("redundancy").Field("compare"));
+            var alone = task with { Inputs = null, Named = [], Work = task.Work with { DependsOn = null } };
+            Check(compare.Run, alone, task.Path.Field("redundancy").Field("compare"));
         }
     }
 
@@ -65,10 +67,14 @@ internal sealed class PlaceholderCheck(
                 scope.AddAlso(place(), $"{shown} would be filled in before the shell runs, and {Words.Shown(name)} is a variable of the shell here.", ForShell);
             else if (name == "input")
             {
-                if (task.Inputs is null)
+                if (task.Inputs is null && task.Named is [var first, ..])
+                    scope.Add(place(), $"{shown} is the input of a split.", $"Did you mean '${{inputs.{first.Name}}}'?");
+                else if (task.Inputs is null)
                     scope.Add(place(), $"{shown}: task {Words.Shown(task.Name)} has no inputs.",
                         "Use `split: {by: inputs, of: NAME}`.");
             }
+            else if (name.StartsWith(Inputs, StringComparison.Ordinal))
+                CheckInput(name[Inputs.Length..], shown, task, place);
             else if (name.StartsWith(Grid, StringComparison.Ordinal)) CheckGrid(name[Grid.Length..], shown, task, place);
             else if (name.StartsWith(Outputs, StringComparison.Ordinal)) CheckOutputs(name[Outputs.Length..], shown, task, place);
             else if (name.StartsWith(Results, StringComparison.Ordinal))
@@ -76,6 +82,16 @@ internal sealed class PlaceholderCheck(
             else if (name == "port" && document.Kind == SpecKind.Service) continue;
             else if (name is not ("index" or "checkpoint")) Unknown(name, shown, task, place, inShell);
         }
+    }
+
+    private void CheckInput(string name, string shown, PlannedTask task, Func<SpecPath> place)
+    {
+        if (task.Named.Any(input => input.Name == name)) return;
+        var hint = task.Sweep?.Split?.Of == name ? "It is split by that: use ${input}."
+            : scope.Nearest(name, task.Named.Select(input => input.Name)) is { } nearest
+                ? $"Did you mean '${{inputs.{nearest}}}'?"
+                : "Declare it under inputs.";
+        scope.AddAlso(place(), $"{shown}: task {Words.Shown(task.Name)} has no input of that name.", hint);
     }
 
     private void CheckGrid(string axis, string shown, PlannedTask task, Func<SpecPath> place)
@@ -137,6 +153,7 @@ internal sealed class PlaceholderCheck(
     {
         var known = new List<string> { "input", "index", "checkpoint" };
         if (document.Kind == SpecKind.Service) known.Add("port");
+        known.AddRange(task.Named.Select(input => Inputs + input.Name));
         known.AddRange(task.ParameterNames.Select(axis => Grid + axis));
         known.AddRange(task.DependsOn.Select(d => Outputs + d));
         var nearest = scope.Nearest(name, known);

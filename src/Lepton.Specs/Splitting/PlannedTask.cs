@@ -1,3 +1,4 @@
+using System.Collections.Immutable;
 using Lepton.Model;
 
 namespace Lepton.Specs;
@@ -6,6 +7,14 @@ namespace Lepton.Specs;
 internal sealed record PlannedTask(string Name, SpecPath Path, WorkDocument Work)
 {
     public ValueList<InputDocument>? Inputs { get; init; }
+
+    /// <summary>The objects and prefixes that each of its tasks is given.</summary>
+    public ImmutableArray<PinnedInput> Named { get; init; } = [];
+
+    public bool SplitsObjects => Inputs?.Any(input => ObjectUri.Parse(input.Uri) is not null) == true;
+
+    /// <summary>The most tasks that it may come to. A prefix is counted only at the submit.</summary>
+    public long CountAtMost => Inputs?.Any(StoreInputs.IsPrefix) == true ? SpecLimits.Tasks : Count;
 
     public ValueList<Named<ValueList<string>>> Grid { get; init; } = [];
 

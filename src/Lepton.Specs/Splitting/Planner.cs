@@ -1,7 +1,7 @@
 namespace Lepton.Specs;
 
 /// <summary>Document to planned tasks: inheritance, splits, and the checks that one task can pass alone.</summary>
-internal sealed class Planner(JobDocument document, SplitScope scope)
+internal sealed class Planner(JobDocument document, SplitScope scope, StoreInputs stores)
 {
     private readonly Dictionary<string, ValueList<InputDocument>> inputs =
         (document.Inputs ?? []).ToDictionary(l => l.Name, l => l.Value, StringComparer.Ordinal);
@@ -29,7 +29,7 @@ internal sealed class Planner(JobDocument document, SplitScope scope)
         var planned = new PlannedTask(task.Name, path, Inheritance.Apply(document, task)) { Grid = task.Grid ?? [] };
         planned = task.Split switch
         {
-            { By: SplitBy.Inputs } => planned with { Inputs = InputsOf(task.Split, path.Field("split")) },
+            { By: SplitBy.Inputs } => planned with { Inputs = InputsOf(task, task.Split, path.Field("split")) },
             { By: SplitBy.Count } => planned with { Pieces = CountOf(task.Split, path.Field("split")) },
             _ => planned,
         };
@@ -56,7 +56,7 @@ internal sealed class Planner(JobDocument document, SplitScope scope)
             path.Field(field), "a gang is so many equal members; it is not split further.",
             "Let the members divide the work by LEPTON_GANG_RANK.");
 
-    private ValueList<InputDocument>? InputsOf(SplitDocument split, SpecPath path)
+    private ValueList<InputDocument>? InputsOf(TaskDocument task, SplitDocument split, SpecPath path)
     {
         if (split.Count is not null)
             scope.Add(path.Field("count"), "counts nothing where the split is by inputs.", "Remove it.");
@@ -65,7 +65,8 @@ internal sealed class Planner(JobDocument document, SplitScope scope)
             var first = inputs.Count > 0 ? $"Add `of: {inputs.Keys.First()}`." : "Declare inputs at the top level.";
             scope.Add(path, "by: inputs needs the name of a list of inputs.", first);
         }
-        else if (inputs.TryGetValue(split.Of, out var list)) return list;
+        else if (task.Inputs?.Where(l => l.Name == split.Of).ToList() is [var own]) return stores.Expanded(own.Value);
+        else if (inputs.TryGetValue(split.Of, out var list)) return stores.Expanded(list);
         else
         {
             var nearest = scope.Nearest(split.Of, inputs.Keys);
@@ -86,6 +87,8 @@ internal sealed class Planner(JobDocument document, SplitScope scope)
 
     private PlannedTask Checked(PlannedTask task)
     {
+        task = task with { Named = stores.Named(task.Sweep, task.Path) };
+        DataChecks.RequireData(task, document.Kind == SpecKind.Job, scope);
         CheckRun(task.Work.Run, task.Path.Field("run"));
         if (task.Work.Redundancy?.Compare is { } compare) CheckRun(compare.Run, task.Path.Field("redundancy").Field("compare"));
         if (string.Equals(task.Work.Run?.Handler, "noop", StringComparison.OrdinalIgnoreCase)) CheckNoop(task);
@@ -150,6 +153,7 @@ internal sealed class Planner(JobDocument document, SplitScope scope)
         if (work.Run?.Env is { Count: > 0 }) RefuseWithNoop(task, p => p.Field("run").Field("env"));
         if (work.Run?.Secrets is { Count: > 0 }) RefuseWithNoop(task, p => p.Field("run").Field("secrets"));
         if (work.Files is not null) RefuseWithNoop(task, p => p.Field("files"));
+        if (!task.Named.IsEmpty || task.SplitsObjects) RefuseWithNoop(task, p => p.Field("inputs"));
         if (work.TimeLimit is not null) RefuseWithNoop(task, p => p.Field("timeLimit"));
         if (work.Checkpoint is not null) RefuseWithNoop(task, p => p.Field("checkpoint"));
         if (work.Outputs is { Count: > 0 }) RefuseWithNoop(task, p => p.Field("outputs"));

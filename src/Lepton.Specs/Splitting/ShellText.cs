@@ -46,7 +46,7 @@ internal static partial class ShellText
         {
             var name = found.Groups["name"].Value;
             var isOurs = name is "index" or "input" or "checkpoint" ? !own.Contains(name)
-                : name.StartsWith("grid.", StringComparison.Ordinal) || name.StartsWith("outputs.", StringComparison.Ordinal);
+                : name.Split('.') is ["grid" or "outputs" or "inputs", _, ..];
             return isOurs || found.Value.StartsWith("$$", StringComparison.Ordinal) ? found.Value : "$" + found.Value;
         });
     }

@@ -11,7 +11,7 @@ namespace Lepton.Specs;
 /// Cost: O(inputs + combinations + dependencies), never O(tasks): a million equal tasks are one group.
 /// Limits: <see cref="SpecLimits"/>.
 /// </remarks>
-internal sealed class Splitter(JobDocument document, SplitScope scope)
+internal sealed class Splitter(JobDocument document, SplitScope scope, SpecContext context)
 {
     /// <summary>As many as the largest grids have: 16 axes in each of their rows.</summary>
     private const int ParameterValues = 16 * SpecLimits.SplitRows;
@@ -20,7 +20,7 @@ internal sealed class Splitter(JobDocument document, SplitScope scope)
 
     public ImmutableArray<TaskGroup> Split()
     {
-        var tasks = new Planner(document, scope).Plan();
+        var tasks = new Planner(document, scope, new StoreInputs(document, scope, context)).Plan();
         var byName = IndexNames(tasks);
         var order = Order(tasks, byName);
         // What is over a limit is not looked into: an environment that a thousand tasks inherit would be read a thousand times.
@@ -91,7 +91,8 @@ internal sealed class Splitter(JobDocument document, SplitScope scope)
         within &= Limit(
             Tasks, "tasks that run in copies",
             (long)Math.Min(copied, 1L << 50), SpecLimits.CopiedTasks, "Submit several jobs.");
-        var rows = tasks.Sum(t => (t.Inputs?.Count ?? 0L) + (t.ParameterNames.Any() ? t.Combinations : 0));
+        var rows = tasks.Sum(
+            t => (t.Inputs?.Count(i => i.Version is null) ?? 0L) + (t.ParameterNames.Any() ? t.Combinations : 0));
         within &= Limit(
             Tasks, "inputs and combinations over all tasks", rows, SpecLimits.SplitRows, "Submit several jobs.");
         var values = tasks.Sum(t => (decimal)t.Combinations * t.ParameterNames.Count());
@@ -119,7 +120,8 @@ internal sealed class Splitter(JobDocument document, SplitScope scope)
 
     private ImmutableArray<TaskGroup> Groups(IReadOnlyList<PlannedTask> tasks, IReadOnlyList<int> order)
     {
-        var refs = (document.Inputs ?? []).ToDictionary(l => (object)l.Value, l => RefsOf(l.Value), ReferenceEqualityComparer.Instance);
+        var refs = tasks.Select(task => task.Inputs).OfType<object>().Distinct(ReferenceEqualityComparer.Instance)
+            .ToDictionary(l => l!, l => RefsOf((ValueList<InputDocument>)l!), ReferenceEqualityComparer.Instance);
         var groups = ImmutableArray.CreateBuilder<TaskGroup>(tasks.Count);
         var first = 0;
         foreach (var i in order)
@@ -167,5 +169,10 @@ internal sealed class Splitter(JobDocument document, SplitScope scope)
     }
 
     private static ImmutableArray<InputRef> RefsOf(ValueList<InputDocument> inputs) =>
-        [.. inputs.Select(i => new InputRef(i.Uri, i.Region is null ? null : new RegionId(i.Region), i.SizeBytes ?? 0))];
+    [
+        .. inputs.Select(i => new InputRef(i.Uri, i.Region is null ? null : new RegionId(i.Region), i.SizeBytes ?? 0)
+        {
+            Version = i.Version,
+        }),
+    ];
 }

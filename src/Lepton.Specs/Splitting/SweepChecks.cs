@@ -22,7 +22,7 @@ internal static class SweepChecks
         if (sweep.MinSucceeded is not { } least) return;
         var at = task.Path.Field("minSucceeded");
         if (together is not null) scope.Add(at, $"is not supported with {together}.", "Remove it.");
-        else if (least > task.Count) scope.Add(at, $"is more than the {task.Count} tasks there are.", "Lower it.");
+        else if (least > task.CountAtMost) scope.Add(at, $"is more than the {task.Count} tasks there are.", "Lower it.");
     }
 
     private static void CheckEarlyStopping(
@@ -33,7 +33,7 @@ internal static class SweepChecks
         {
             scope.Add(at, $"is not supported with {together}.", "Remove it.");
         }
-        else if (task.Count < 2)
+        else if (task.CountAtMost < 2)
         {
             scope.Add(at, "compares tasks, and there is only one.", "Add a grid, parameters or random.");
         }

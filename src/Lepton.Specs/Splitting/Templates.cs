@@ -51,6 +51,9 @@ internal static class Templates
             NodeSelector = MapOf(work.Placement?.NodeSelector),
             Constraints = NodeRulesOf.Constraints(work.Placement),
             Data = DataOf(work.Placement?.DataLocality),
+            Inputs = task.Named,
+            SplitsObjects = task.SplitsObjects,
+            MaxEgressUsdMicros = (long?)(work.Placement?.DataLocality?.MaxEgressUsd * 1_000_000),
             DataRequired = work.Placement?.DataLocality?.Mode == LocalityMode.Require,
             Tolerations = NodeRulesOf.Tolerations(work.Placement),
             Affinity = NearRulesOf.Rules(work.Placement?.Affinity),
@@ -94,6 +97,8 @@ internal static class Templates
         var template = Of(task with
         {
             Name = PlannedTask.ComparerOf(task.Name),
+            Inputs = null,
+            Named = [],
             Work = work with
             {
                 Run = run,
@@ -124,7 +129,8 @@ internal static class Templates
 
     private static bool ReadsInputs(string text) =>
         text.Contains("${input}", StringComparison.Ordinal) || text.Contains("${outputs.", StringComparison.Ordinal)
-        || text.Contains("${results.", StringComparison.Ordinal);
+        || text.Contains("${results.", StringComparison.Ordinal)
+        || text.Contains("${inputs.", StringComparison.Ordinal);
 
     private static ImmutableArray<string> CommandOf(RunDocument? run)
     {

@@ -75,6 +75,14 @@ internal static class JobSpecCheck
                     "Submit the job through the API, which reads its files.");
             }
 
+            if (group.Template is { NeedsRoutes: true, Routes.IsDefaultOrEmpty: true })
+            {
+                return new Refused(
+                    RefusalCode.Invalid,
+                    $"The inputs of group {group.Name} of job {spec.Name} are not pinned.",
+                    "Submit the job through the API, which looks them up.");
+            }
+
             var size = group.Template.GangSize;
             if (size < 0 || (size > 0 && group.Count % size != 0))
             {

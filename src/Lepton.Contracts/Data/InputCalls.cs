@@ -1,0 +1,54 @@
+using System.Collections.Immutable;
+using System.Text.Json.Serialization;
+using Lepton.Model;
+
+namespace Lepton.Contracts;
+
+/// <summary>The routes and limits of inputs in stores.</summary>
+internal static class InputCalls
+{
+    /// <summary>A region that takes a job asks one that lists its stores.</summary>
+    public const string Pin = "data/teams/{team}/inputs";
+
+    public const string Sign = "data/inputs/{job}/{index:int}/{attempt:int}";
+
+    /// <summary>How many objects one prefix may hold, and all splits of a job together.</summary>
+    public const int ObjectsAtMost = 200_000;
+
+    /// <summary>The length of their URIs and versions. A job's row holds those of its splits.</summary>
+    public const int NameBytesAtMost = 32 << 20;
+
+    public static string PinPath(TenantId team) => $"data/teams/{Uri.EscapeDataString(team.Value)}/inputs";
+
+    public static string SignPath(AttemptId attempt) => $"data/inputs/{DataRoutes.PathOf(attempt)}";
+
+    /// <summary>About what an object takes in a row.</summary>
+    public static int NameBytes(string uri, string version) =>
+        System.Text.Encoding.UTF8.GetByteCount(uri) + version.Length;
+}
+
+/// <param name="Within">The regions of the job's residency; null: all.</param>
+/// <param name="IsDryRun">No manifest is stored.</param>
+internal sealed record PinRequest(ImmutableArray<WantedInput> Inputs, string[]? Within, bool IsDryRun);
+
+/// <param name="IsSplit">Each object is wanted by itself, not as a file of a folder.</param>
+internal sealed record WantedInput(string Uri, bool IsSplit);
+
+/// <param name="Refusal">Why the inputs cannot be used; null: each was found, in the order of the request.</param>
+internal sealed record PinAnswer(ImmutableArray<FoundInput> Inputs, string? Refusal = null);
+
+/// <param name="Region">Where the data lies.</param>
+/// <param name="Objects">Empty if a manifest lists them.</param>
+/// <param name="Manifest">The artifact, in the region that answers.</param>
+internal sealed record FoundInput(
+    string Region, int Count, long SizeBytes, ImmutableArray<StoredObject> Objects, StoredArtifact? Manifest);
+
+[JsonSourceGenerationOptions(
+    PropertyNamingPolicy = JsonKnownNamingPolicy.CamelCase,
+    RespectNullableAnnotations = true,
+    RespectRequiredConstructorParameters = true)]
+[JsonSerializable(typeof(PinRequest))]
+[JsonSerializable(typeof(PinAnswer))]
+[JsonSerializable(typeof(StoredObject[]))]
+[JsonSerializable(typeof(SignedInput[]))]
+internal sealed partial class InputJson : JsonSerializerContext;

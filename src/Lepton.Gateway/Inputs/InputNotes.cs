@@ -1,0 +1,42 @@
+using System.Collections.Immutable;
+using Lepton.Model;
+using Lepton.Specs;
+using static System.FormattableString;
+
+namespace Lepton.Client.Cluster;
+
+/// <summary>Tells the submitter what was pinned, and what it costs to read it in other regions.</summary>
+internal static class InputNotes
+{
+    public static ImmutableArray<string> Of(JobSpec spec, bool withPrices) =>
+        [.. spec.Groups.SelectMany(group => Of(group, withPrices)).Distinct().Take(SpecLimits.Notes)];
+
+    private static IEnumerable<string> Of(TaskGroup group, bool withPrices)
+    {
+        foreach (var input in group.Template.Inputs)
+        {
+            yield return $"input {input.Name} is {Amount(input.Count, input.SizeBytes)} in {input.Region}.";
+        }
+
+        foreach (var there in group.Inputs.Where(input => input.Version is not null).GroupBy(input => input.Region))
+        {
+            var amount = Amount(there.Count(), there.Sum(input => input.SizeBytes));
+            yield return $"{group.Name} is split over {amount} in {there.Key}.";
+        }
+
+        var priced = group.Template.Routes.Where(route => route is { Bar: RouteBar.None, UsdMicros: > 0 })
+            .Select(route => $"{route.Price()} to {route.Region}").ToList();
+        if (withPrices && priced.Count > 0)
+        {
+            yield return $"bringing the data of {group.Name} once costs {string.Join(", ", priced)}.";
+        }
+    }
+
+    private static string Amount(int count, long bytes)
+    {
+        string[] units = ["B", "KiB", "MiB", "GiB", "TiB", "PiB", "EiB"];
+        var unit = (int)(long.Log2(bytes) / 10);
+        var size = bytes / Math.Pow(1024, unit);
+        return Invariant($"{count:N0} {(count == 1 ? "object" : "objects")} of {size:0.#} {units[unit]}");
+    }
+}

@@ -1,0 +1,59 @@
+using System.Collections.Immutable;
+using Lepton.Contracts;
+using Lepton.Model;
+
+namespace Lepton.Client.Cluster;
+
+/// <summary>What was found for each URI of a spec.</summary>
+internal sealed class InputPins
+{
+    public Dictionary<string, PinnedInput> Named { get; } = new(StringComparer.Ordinal);
+
+    public Dictionary<string, ImmutableArray<InputRef>> Splits { get; } = new(StringComparer.Ordinal);
+
+    /// <summary>The pins of a stored job.</summary>
+    /// <param name="read">The same spec before it was pinned, in which a split still names its prefixes.</param>
+    public static InputPins Of(JobSpec job, JobSpec read)
+    {
+        var pins = new InputPins();
+        foreach (var (group, unpinned) in job.Groups.Zip(read.Groups))
+        {
+            foreach (var input in group.Template.Inputs.OrEmpty()) pins.Named[input.Uri] = input;
+            var objects = group.Inputs.OrEmpty().Where(input => input.Version is not null).DistinctBy(i => i.Uri)
+                .OrderBy(input => input.Uri, StringComparer.Ordinal).ToArray();
+            var uris = Array.ConvertAll(objects, input => input.Uri);
+            foreach (var (uri, _) in InputPinning.WantedBy(unpinned).Where(input => input.IsSplit))
+            {
+                var at = Array.BinarySearch(uris, uri, StringComparer.Ordinal);
+                pins.Splits[uri] = at >= 0
+                    ? [objects[at]]
+                    : [.. objects.Skip(~at).TakeWhile(input => input.Uri.StartsWith(uri, StringComparison.Ordinal))];
+            }
+        }
+
+        return pins;
+    }
+
+    public bool Has(WantedInput input) => input.IsSplit ? Splits.ContainsKey(input.Uri) : Named.ContainsKey(input.Uri);
+
+    /// <param name="lister">The region that has answered, and keeps the manifest.</param>
+    public void Add(WantedInput input, FoundInput found, RegionId lister)
+    {
+        var region = new RegionId(found.Region);
+        if (input.IsSplit)
+        {
+            Splits[input.Uri] =
+                [.. found.Objects.Select(one => new InputRef(one.Uri, region, one.SizeBytes) { Version = one.Version })];
+        }
+        else
+        {
+            Named[input.Uri] = found.Manifest is not { } list ? PinnedInput.Of("", found.Objects[0], region) : new("", input.Uri)
+            {
+                Manifest = new ArtifactRef(InputManifest.Name, lister, list.Sha256, list.SizeBytes),
+                Count = found.Count,
+                SizeBytes = found.SizeBytes,
+                Region = region,
+            };
+        }
+    }
+}
