@@ -116,6 +116,38 @@ public sealed class TeamUsersTests
         }
     }
 
+    [Theory]
+    [InlineData(null)]
+    [InlineData(PodmanImage.Name)]
+    public async Task A_team_reads_the_file_of_the_cache_itself_and_cannot_change_it(string? image)
+    {
+        var folder = Directory.CreateTempSubdirectory("lepton-podman-").FullName;
+        try
+        {
+            var (podman, hasInit) = image is null ? ("", false) : await PodmanImage.MadeOrSkip(folder);
+            await using var web = await Data.WebObject.Start("weights"u8.ToArray());
+            await using var bench = new Bench(
+                containers: image is null ? null : state => new(EngineKind.Podman, podman, state, hasInit),
+                teams: Gate);
+            bench.Data.Sign = web.Sign;
+            var tool = image is null ? "" : "busybox";
+            var script = $"f=$LEPTON_INPUT_MODEL; ({tool} chmod u+w $f; echo x >$f) 2>/dev/null; "
+                + $"{tool} cat $f; {tool} stat -c ' %h %u' $f";
+            var task = Of(bench, "vision", script, template => template with
+            {
+                Image = image,
+                Inputs = [PinnedInput.Of("model", web.Stored, null)],
+                Demand = new Demand(new Capacity(500, 64 << 20)),
+            });
+
+            Assert.Equal("weights 2 0\n", await Log(bench, task));
+        }
+        finally
+        {
+            Directory.Delete(folder, recursive: true);
+        }
+    }
+
     /// <summary>This gate leaves the umask alone, because all tests of the process share it.</summary>
     private static TeamGate Gate(string state)
     {
