@@ -75,6 +75,16 @@ internal sealed class SiloFleet : IAsyncDisposable
         _silos.Remove(region);
     }
 
+    /// <summary>The agent that was started last is gone at once. Its keeper and tasks stay.</summary>
+    public async Task KillAgent(string region)
+    {
+        using var agent = _agentsOf[region][^1];
+        Programs.Signal(agent.Id, Programs.SigKill);
+        await Exit(agent);
+        _agents.Remove(agent);
+        _agentsOf[region].Remove(agent);
+    }
+
     public async Task Stop()
     {
         foreach (var agent in _agents) Programs.Signal(agent.Id, Programs.SigTerm);

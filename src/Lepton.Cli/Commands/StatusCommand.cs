@@ -159,6 +159,7 @@ internal static class StatusCommand
         if (job.RetryOf is { } earlier) context.Print.Line($"runs {earlier} again");
         context.Print.Table(Grids.Of(job.Groups));
         foreach (var group in job.Groups) ShowSize(context, group.Name, group.Elastic);
+        if (counts is not null && job.EndedAt is null) await ShowFetches(context, job);
         string[] wanted = TaskStates.IsJobOver(job.State) ? ["Failed", "TimedOut", "Preempted", "Rejected"] : ["Pending", "Unreachable", "Failed", "TimedOut"];
         if (job.State == "Succeeded" && job.Groups.All(group => group.Failed == 0)) return;
         var page = await context.Lepton.ListTasksAsync(new TaskFilter { Job = job.Id, States = [.. wanted], Limit = WaitingShown }, context.Cancel);
@@ -166,6 +167,16 @@ internal static class StatusCommand
         context.Print.Line("");
         context.Print.Table(Grids.Of(page.Items, context.Print.Wide, context.Now));
         if (page.Truncated) context.Print.Note(FormattableString.Invariant($"{page.Items.Length} of {page.Total:N0} that wait or failed; all: lepton tasks --job {job.Id}"));
+    }
+
+    private static async Task ShowFetches(CommandContext context, JobDetail job)
+    {
+        var starting = new TaskFilter { Job = job.Id, States = ["Leased", "Starting"], Limit = WaitingShown };
+        var tasks = (await context.Lepton.ListTasksAsync(starting, context.Cancel)).Items;
+        foreach (var task in tasks.Where(t => t is { Reason: "DataNotReady", Node: not null }).DistinctBy(t => t.Node))
+        {
+            context.Print.Line($"{task.Id} on {task.Node} is {task.Evidence}");
+        }
     }
 
     private static async Task<int> Fleet(CommandContext context)

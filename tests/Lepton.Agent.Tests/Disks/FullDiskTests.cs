@@ -55,6 +55,32 @@ public sealed class FullDiskTests
     }
 
     [Fact]
+    public async Task An_input_for_which_the_disk_has_no_room_is_named_and_leaves_nothing_behind()
+    {
+        var root = Environment.GetEnvironmentVariable("LEPTON_SMALL_DISK");
+        Assert.SkipWhen(root is null, "LEPTON_SMALL_DISK names no file system. Run infra/test.sh as root.");
+        await using var web = await Data.WebObject.Start(new byte[3 << 20]);
+        await using var bench = new Bench(below: root);
+        var (filler, input) = (Path.Combine(bench.Folder, "filler"), PinnedInput.Of("model", web.Stored, null));
+        Task<AttemptEnd> Run() => bench.Run(bench.Assignment(["true"], task => task with { Inputs = [input] }));
+        Task Fill() => File.WriteAllBytesAsync(filler, new byte[6 << 20], TestContext.Current.CancellationToken);
+        bench.Data.Sign = async stored =>
+        {
+            await Fill();
+            return await web.Sign(stored);
+        };
+
+        var (meanwhile, before) = (await Run(), await Run());
+
+        Assert.Contains("fetched: The disk of this machine is full", meanwhile.Message, StringComparison.Ordinal);
+        Assert.Contains("the disk of this node is too full", before.Message, StringComparison.Ordinal);
+        Assert.Equal(0, bench.Tools.Cache.Bytes);
+        File.Delete(filler);
+        bench.Data.Sign = web.Sign;
+        Assert.Equal(AttemptEndCause.Completed, (await Run()).Cause);
+    }
+
+    [Fact]
     public async Task Rubbish_in_the_state_folder_stops_no_agent()
     {
         await using var bench = new Bench();

@@ -1,0 +1,54 @@
+using System.Security.Cryptography;
+using Lepton.Client;
+using Lepton.Tests.Shared;
+
+namespace Lepton.EndToEnd.Tests;
+
+/// <summary>A real silo and agent read from MinIO.</summary>
+public sealed class DataCacheTests
+{
+    private const string Region = "us-east";
+    private const int MiB = 1 << 20;
+
+    [Fact]
+    public async Task A_hundred_tasks_cause_one_download_that_holds_no_gpu_and_outlives_the_agent()
+    {
+        if (TestBucket.Missing(BucketServer.Minio) is { } reason) Assert.Skip(reason);
+        var (model, cancel) = (RandomNumberGenerator.GetBytes(16 * MiB), TestContext.Current.CancellationToken);
+        await using var bucket = await TestBucket.Start(BucketServer.Minio);
+        await bucket.Put("model.bin", new MemoryStream(model));
+        using var relay = new MeteredRelay(bucket.Port, limit: 10 * MiB);
+        await using var fleet = new SiloFleet(Region);
+        var (file, original) = (fleet.FileOf(Region), Path.Combine(fleet.Home, "original"));
+        var store = bucket.Yaml().Replace($":{bucket.Port}/", $":{relay.Port}/", StringComparison.Ordinal);
+        await File.WriteAllBytesAsync(original, model, cancel);
+        await File.AppendAllTextAsync(file, $"stores: [{store}]\n", cancel);
+        if (OperatingSystem.IsLinux()) File.SetUnixFileMode(file, UnixFileMode.UserRead | UnixFileMode.UserWrite);
+        void StartAgent() => fleet.StartAgent(Region, "n01", ["--devices", "emulated:4xH100"]);
+        fleet.StartSilo(Region);
+        StartAgent();
+        await fleet.Eventually("the node", Region, async c => (await c.ListNodesAsync(new())).Items is [{ State: "Ready" }]);
+        var client = fleet.Client(Region);
+
+        var job = (await client.SubmitAsync(Spec(original), new SubmitOptions(), cancel)).Job;
+
+        await fleet.Eventually("the progress", Region, async _ =>
+            (await CommandLine.RunHere(fleet.Server(Region), "status", job)).Output
+                .Contains("is fetching its inputs: 10.0 of 16.0 MiB", StringComparison.Ordinal));
+        Assert.Null((await client.GetTaskAsync($"{job}/0", cancel)).Devices);
+        await fleet.KillAgent(Region);
+        relay.Open();
+        StartAgent();
+        await fleet.Eventually("the end", Region, async c => TaskStates.IsJobOver((await c.GetJobAsync(job)).State));
+        Assert.Equal("Succeeded", (await client.GetJobAsync(job, cancel)).State);
+        Assert.InRange(relay.Bytes, model.Length, model.Length + (2 * MiB));
+        Assert.Equal("Completed", Assert.Single((await client.GetTaskAsync($"{job}/99", cancel)).Attempts).End);
+        Assert.DoesNotContain("X-Amz-Signature", fleet.Output, StringComparison.Ordinal);
+    }
+
+    private static string Spec(string original) => $$$"""
+        {"apiVersion": "lepton/v1", "kind": "TaskArray", "name": "read", "split": {"by": "count", "count": 100},
+         "inputs": {"model": "s3://corpus/model.bin"}, "resources": {"cpu": 0.5, "memory": "64MiB", "gpus": 1},
+         "retry": {"max": 0}, "run": {"command": ["cmp", "${inputs.model}", "{{{original}}}"]}}
+        """;
+}
