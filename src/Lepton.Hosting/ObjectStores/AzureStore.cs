@@ -4,13 +4,14 @@ using Azure.Identity;
 using Azure.Storage;
 using Azure.Storage.Blobs;
 using Azure.Storage.Blobs.Models;
+using Azure.Storage.Blobs.Specialized;
 using Azure.Storage.Sas;
 using Lepton.Model;
 
 namespace Lepton.Hosting.ObjectStores;
 
 /// <summary>A container of Azure Blob Storage.</summary>
-internal sealed class AzureStore(StoreEntry entry, TimeProvider time) : IObjectStore
+internal sealed class AzureStore(StoreEntry entry, TimeProvider time) : IWritableStore
 {
     private static readonly TimeSpan s_delegationLife = TimeSpan.FromDays(1);
 
@@ -53,6 +54,51 @@ internal sealed class AzureStore(StoreEntry entry, TimeProvider time) : IObjectS
     public Task<string> SignRead(ObjectUri uri, TimeSpan life, CancellationToken cancel) =>
         Sign(uri, BlobSasPermissions.Read, life, cancel);
 
+    /// <summary>Azure knows no uploads, only blocks. Their ids keep those of two uploads apart.</summary>
+    public Task<string> BeginUpload(ObjectUri uri, CancellationToken cancel) => Task.FromResult($"{Guid.NewGuid():N}");
+
+    public async Task<string> SignPart(
+        ObjectUri uri, string upload, int number, string md5, TimeSpan life, CancellationToken cancel) =>
+        $"{await Sign(uri, BlobSasPermissions.Write, life, cancel)}&comp=block"
+        + $"&blockid={Uri.EscapeDataString(BlockId(upload, number))}";
+
+    public Task CompleteUpload(ObjectUri uri, string upload, IReadOnlyList<string> tags, CancellationToken cancel)
+    {
+        var blocks = Enumerable.Range(1, tags.Count).Select(number => BlockId(upload, number));
+        return Call(() => Container.GetBlockBlobClient(uri.Key).CommitBlockListAsync(blocks, new(), cancel), cancel);
+    }
+
+    /// <summary>Blocks go only with their blob, so an empty one is made where there is none.</summary>
+    public async Task AbortUpload(ObjectUri uri, string upload, CancellationToken cancel)
+    {
+        if (await Find(uri, cancel) is not null) return;
+        var blob = Container.GetBlockBlobClient(uri.Key);
+        var ifNew = new CommitBlockListOptions { Conditions = new() { IfNoneMatch = ETag.All } };
+        var empty = (await Call(() => blob.CommitBlockListAsync([], ifNew, cancel), cancel)).Value;
+        await Call(() => blob.DeleteIfExistsAsync(default, new() { IfMatch = empty.ETag }, cancel), cancel);
+    }
+
+    public async Task Copy(StoredObject source, ObjectUri target, CancellationToken cancel)
+    {
+        var from = new Uri(await SignRead(ObjectUri.Parse(source.Uri)!.Value, TimeSpan.FromHours(12), cancel));
+        var blob = Container.GetBlobClient(target.Key);
+        await Call(() => blob.StartCopyFromUriAsync(from, new BlobCopyFromUriOptions(), cancel), cancel);
+        while (true)
+        {
+            var status = (await Call(() => blob.GetPropertiesAsync(null, cancel), cancel)).Value.BlobCopyStatus;
+            if (status is null or CopyStatus.Success) return;
+            if (status != CopyStatus.Pending)
+            {
+                throw StoreFailures.Silent(entry, new IOException($"its copy to {target} has ended as {status}"));
+            }
+
+            await Task.Delay(TimeSpan.FromSeconds(1), time, cancel);
+        }
+    }
+
+    public Task Delete(ObjectUri uri, CancellationToken cancel) =>
+        Call(() => Container.GetBlobClient(uri.Key).DeleteIfExistsAsync(cancellationToken: cancel), cancel);
+
     /// <summary>Without the account's key, the signature is made with a key that the service lends.</summary>
     public Task<string> Sign(ObjectUri uri, BlobSasPermissions rights, TimeSpan life, CancellationToken cancel) => Call(
         async () =>
@@ -90,6 +136,10 @@ internal sealed class AzureStore(StoreEntry entry, TimeProvider time) : IObjectS
     public void Dispose()
     {
     }
+
+    /// <summary>All ids of a blob must be equally long.</summary>
+    private static string BlockId(string upload, int number) =>
+        Convert.ToBase64String(System.Text.Encoding.ASCII.GetBytes($"{upload}{number:D7}"));
 
     private static BlobServiceClient Connect(StoreEntry entry)
     {

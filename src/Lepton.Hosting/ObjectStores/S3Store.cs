@@ -9,10 +9,20 @@ using Lepton.Model;
 namespace Lepton.Hosting.ObjectStores;
 
 /// <summary>A bucket of S3, or of a server that speaks its protocol.</summary>
-internal sealed class S3Store(StoreEntry entry, TimeProvider time) : IObjectStore
+internal sealed class S3Store(StoreEntry entry, TimeProvider time) : IWritableStore
 {
+    /// <summary>S3 copies no more in one call.</summary>
+    public const long CopyAtOnce = 5L << 30;
+
+    /// <summary>Copying and joining parts take as long as the object is large.</summary>
+    private static readonly TimeSpan s_slowCallLimit = TimeSpan.FromMinutes(30);
+
     /// <summary>The SDK's chain may ask a metadata service, so it is asked only at the first use.</summary>
-    private readonly Lazy<AmazonS3Client> _client = new(() => Connect(entry), LazyThreadSafetyMode.PublicationOnly);
+    private readonly Lazy<AmazonS3Client> _client =
+        new(() => Connect(entry, StoreFailures.CallLimit), LazyThreadSafetyMode.PublicationOnly);
+
+    private readonly Lazy<AmazonS3Client> _patient =
+        new(() => Connect(entry, s_slowCallLimit), LazyThreadSafetyMode.PublicationOnly);
 
     public Task<StoredObject?> Find(ObjectUri uri, CancellationToken cancel) => Call(
         async client =>
@@ -49,6 +59,75 @@ internal sealed class S3Store(StoreEntry entry, TimeProvider time) : IObjectStor
     public Task<string> SignRead(ObjectUri uri, TimeSpan life, CancellationToken cancel) =>
         Call(client => client.GetPreSignedURLAsync(Signing(uri, HttpVerb.GET, life)), cancel);
 
+    public async Task<string> BeginUpload(ObjectUri uri, CancellationToken cancel) =>
+        (await Call(client => client.InitiateMultipartUploadAsync(uri.Bucket, uri.Key, cancel), cancel)).UploadId;
+
+    public Task<string> SignPart(
+        ObjectUri uri, string upload, int number, string md5, TimeSpan life, CancellationToken cancel)
+    {
+        var request = Signing(uri, HttpVerb.PUT, life);
+        (request.UploadId, request.PartNumber, request.Headers.ContentMD5) = (upload, number, md5);
+        return Call(client => client.GetPreSignedURLAsync(request), cancel);
+    }
+
+    public Task CompleteUpload(ObjectUri uri, string upload, IReadOnlyList<string> tags, CancellationToken cancel)
+    {
+        var request = new CompleteMultipartUploadRequest
+        {
+            BucketName = uri.Bucket,
+            Key = uri.Key,
+            UploadId = upload,
+            PartETags = [.. tags.Select((tag, index) => new PartETag(index + 1, tag))],
+        };
+        return Call(_ => _patient.Value.CompleteMultipartUploadAsync(request, cancel), cancel);
+    }
+
+    public Task AbortUpload(ObjectUri uri, string upload, CancellationToken cancel) =>
+        UnlessMissing(client => client.AbortMultipartUploadAsync(uri.Bucket, uri.Key, upload, cancel), cancel);
+
+    public Task Copy(StoredObject source, ObjectUri target, CancellationToken cancel)
+    {
+        if (source.SizeBytes > CopyAtOnce) return CopyInParts(source, target, cancel);
+        var from = ObjectUri.Parse(source.Uri)!.Value;
+        return Call(
+            _ => _patient.Value.CopyObjectAsync(from.Bucket, from.Key, target.Bucket, target.Key, cancel), cancel);
+    }
+
+    public async Task CopyInParts(StoredObject source, ObjectUri target, CancellationToken cancel)
+    {
+        const long PartBytes = 1L << 30;
+        var (from, upload) = (ObjectUri.Parse(source.Uri)!.Value, await BeginUpload(target, cancel));
+        var tags = new string[(source.SizeBytes + PartBytes - 1) / PartBytes];
+        try
+        {
+            var options = new ParallelOptions { MaxDegreeOfParallelism = 4, CancellationToken = cancel };
+            await Parallel.ForAsync(0, tags.Length, options, async (index, stop) =>
+            {
+                var part = new CopyPartRequest
+                {
+                    SourceBucket = from.Bucket,
+                    SourceKey = from.Key,
+                    DestinationBucket = target.Bucket,
+                    DestinationKey = target.Key,
+                    UploadId = upload,
+                    PartNumber = index + 1,
+                    FirstByte = index * PartBytes,
+                    LastByte = Math.Min((index + 1) * PartBytes, source.SizeBytes) - 1,
+                };
+                tags[index] = (await Call(_ => _patient.Value.CopyPartAsync(part, stop), stop)).ETag;
+            });
+            await CompleteUpload(target, upload, tags, cancel);
+        }
+        catch
+        {
+            await AbortUpload(target, upload, CancellationToken.None);
+            throw;
+        }
+    }
+
+    public Task Delete(ObjectUri uri, CancellationToken cancel) =>
+        UnlessMissing(client => client.DeleteObjectAsync(uri.Bucket, uri.Key, cancel), cancel);
+
     /// <summary>A signed URL says https unless it is told otherwise.</summary>
     public GetPreSignedUrlRequest Signing(ObjectUri uri, HttpVerb verb, TimeSpan life) => new()
     {
@@ -80,9 +159,23 @@ internal sealed class S3Store(StoreEntry entry, TimeProvider time) : IObjectStor
     public void Dispose()
     {
         if (_client.IsValueCreated) _client.Value.Dispose();
+        if (_patient.IsValueCreated) _patient.Value.Dispose();
     }
 
-    private static AmazonS3Client Connect(StoreEntry entry)
+    private async Task UnlessMissing<T>(Func<IAmazonS3, Task<T>> call, CancellationToken cancel)
+    {
+        try
+        {
+            await Call(call, cancel);
+        }
+        catch (StoreRefusedException refused)
+            when (refused.InnerException is AmazonS3Exception { StatusCode: HttpStatusCode.NotFound })
+        {
+            // It is gone already.
+        }
+    }
+
+    private static AmazonS3Client Connect(StoreEntry entry, TimeSpan limit)
     {
         var settings = new AmazonS3Config
         {
@@ -91,7 +184,7 @@ internal sealed class S3Store(StoreEntry entry, TimeProvider time) : IObjectStor
             ResponseChecksumValidation = ResponseChecksumValidation.WHEN_REQUIRED,
             AllowAutoRedirect = false,
             MaxErrorRetry = 1,
-            Timeout = StoreFailures.CallLimit,
+            Timeout = limit,
         };
         if (entry.Endpoint is { } endpoint)
         {
