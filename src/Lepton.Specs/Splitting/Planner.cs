@@ -93,6 +93,7 @@ internal sealed class Planner(JobDocument document, SplitScope scope, StoreInput
         if (task.Work.Redundancy?.Compare is { } compare) CheckRun(compare.Run, task.Path.Field("redundancy").Field("compare"));
         if (string.Equals(task.Work.Run?.Handler, "noop", StringComparison.OrdinalIgnoreCase)) CheckNoop(task);
         SetupOf.Check(task, scope);
+        VolumesOf.Check(task, scope);
         MemoryGrowthOf.Check(task, scope);
         SweepChecks.Check(task, scope);
         CheckRegions(task);
@@ -154,6 +155,7 @@ internal sealed class Planner(JobDocument document, SplitScope scope, StoreInput
         if (work.Run?.Secrets is { Count: > 0 }) RefuseWithNoop(task, p => p.Field("run").Field("secrets"));
         if (work.Files is not null) RefuseWithNoop(task, p => p.Field("files"));
         if (!task.Named.IsEmpty || task.SplitsObjects) RefuseWithNoop(task, p => p.Field("inputs"));
+        if (work.Volumes is { Count: > 0 }) RefuseWithNoop(task, p => p.Field("volumes"));
         if (work.TimeLimit is not null) RefuseWithNoop(task, p => p.Field("timeLimit"));
         if (work.Checkpoint is not null) RefuseWithNoop(task, p => p.Field("checkpoint"));
         if (work.Outputs is { Count: > 0 }) RefuseWithNoop(task, p => p.Field("outputs"));
