@@ -27,7 +27,8 @@ public sealed class DataCacheTests
         void StartAgent() => fleet.StartAgent(Region, "n01", ["--devices", "emulated:4xH100"]);
         fleet.StartSilo(Region);
         StartAgent();
-        await fleet.Eventually("the node", Region, async c => (await c.ListNodesAsync(new())).Items is [{ State: "Ready" }]);
+        await fleet.Eventually("the node", Region, async c =>
+            (await c.ListNodesAsync(new NodeFilter())).Items is [{ State: "Ready" }]);
         var client = fleet.Client(Region);
 
         var job = (await client.SubmitAsync(Spec(original), new SubmitOptions(), cancel)).Job;
@@ -47,8 +48,8 @@ public sealed class DataCacheTests
     }
 
     private static string Spec(string original) => $$$"""
-        {"apiVersion": "lepton/v1", "kind": "TaskArray", "name": "read", "split": {"by": "count", "count": 100},
-         "inputs": {"model": "s3://corpus/model.bin"}, "resources": {"cpu": 0.5, "memory": "64MiB", "gpus": 1},
+        {"apiVersion": "lepton.dev/v1", "kind": "TaskArray", "name": "read", "split": {"by": "count", "count": 100},
+         "inputs": {"model": "s3://corpus/model.bin"}, "resources": {"cpus": 0.5, "memory": "64MiB", "gpus": 1},
          "retry": {"max": 0}, "run": {"command": ["cmp", "${inputs.model}", "{{{original}}}"]}}
         """;
 }
