@@ -26,13 +26,15 @@ internal sealed class ArtifactSource(IRegionData data, TimeSpan limit)
                     return true;
                 },
                 cancel,
-                failure => failure is WrongContentException ? ++wrong < WrongContents : Patience.IsPassing(failure));
+                failure => failure is WrongContentException ? ++wrong < WrongContents : IsPassing(failure));
         }
         catch (Exception failure) when (failure is FileNotFoundException or InvalidDataException
-            || (Patience.IsPassing(failure) && !cancel.IsCancellationRequested))
+            || (IsPassing(failure) && !cancel.IsCancellationRequested))
         {
             var why = $"The {what} could not be fetched from region '{from}': {failure.Message}";
             throw new PreparationException(why, failure) { MayWorkLater = failure is StoreUnavailableException };
         }
     }
+
+    private static bool IsPassing(Exception failure) => Patience.IsPassing(failure) && !DiskTrouble.IsFull(failure);
 }

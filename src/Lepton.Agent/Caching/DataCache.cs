@@ -13,6 +13,8 @@ namespace Lepton.Agent.Caching;
 /// </summary>
 internal sealed class DataCache
 {
+    private static readonly TimeSpan s_recent = TimeSpan.FromMinutes(5);
+
     private readonly Lock _gate = new();
     private readonly Dictionary<string, CacheEntry> _entries = new(StringComparer.Ordinal);
     private readonly LinkedList<CacheEntry> _byUse = [];
@@ -228,16 +230,16 @@ internal sealed class DataCache
     private List<string> Evict(long freeBytes)
     {
         var (discarded, before) = (new List<string>(), _reportable.Count);
-        var oldest = _time.GetUtcNow().UtcDateTime - _limits.Age;
+        var now = _time.GetUtcNow().UtcDateTime;
         for (var place = _byUse.First; place is not null;)
         {
             (var entry, place) = (place.Value, place.Next);
             if (entry.Users > 0) continue;
             var isOver = _bytes > _limits.SizeBytes || _entries.Count > _limits.Entries;
-            if (!isOver && freeBytes >= _limits.SpareBytes && entry.UsedAt >= oldest) break;
+            if (!isOver && freeBytes >= _limits.SpareBytes && now - entry.UsedAt < _limits.Age) break;
 
-            // A set-up attempt has just fetched this for its task, which is about to start.
-            if (!isOver && freeBytes >= _limits.FloorBytes && IsAwaited(entry)) continue;
+            // The next task of the same job is about to ask for this.
+            if (!isOver && freeBytes >= 2 * _limits.FloorBytes && now - entry.UsedAt < s_recent) break;
             discarded.AddRange(_folder.Discard(entry));
             Remove(entry);
             Counts.Evicted();
@@ -247,9 +249,6 @@ internal sealed class DataCache
         if (_reportable.Count < before) Report();
         return discarded;
     }
-
-    private bool IsAwaited(CacheEntry entry) =>
-        CacheKey.BytesOf(entry.Path) is not null && _time.GetUtcNow() - entry.UsedAt < TimeSpan.FromMinutes(5);
 
     private CacheLease Hold(IEnumerable<CacheEntry> wanted)
     {

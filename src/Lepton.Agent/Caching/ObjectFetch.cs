@@ -1,5 +1,6 @@
 using System.Collections.Concurrent;
 using Lepton.Agent.Data;
+using Lepton.Contracts;
 using Lepton.Model;
 
 namespace Lepton.Agent.Caching;
@@ -103,8 +104,17 @@ internal sealed class ObjectFetch(
         }
     }
 
-    private Task<IReadOnlyList<SignedInput>> Sign(IReadOnlyList<StoredObject> objects, CancellationToken cancel) =>
-        Patience.Try(downloads.RetryLimit, token => data.SignInputs(attempt, objects, token), cancel);
+    private async Task<IReadOnlyList<SignedInput>> Sign(IReadOnlyList<StoredObject> objects, CancellationToken cancel)
+    {
+        try
+        {
+            return await Patience.Try(downloads.RetryLimit, token => data.SignInputs(attempt, objects, token), cancel);
+        }
+        catch (IOException cut)
+        {
+            throw new StoreUnavailableException($"The region does not sign it: {cut.Message}", unknown: false, cut);
+        }
+    }
 
     private sealed record Wanted(string Path, StoredObject Object);
 }

@@ -11,15 +11,7 @@ namespace Lepton.Agent.Data;
 /// <param name="http">It must follow no redirect; null: a shared one that trusts the machine's authorities.</param>
 internal sealed class RangedDownload(HttpMessageInvoker? http = null)
 {
-    private static readonly HttpMessageInvoker s_http = new(new SocketsHttpHandler
-    {
-        AllowAutoRedirect = false,
-        UseCookies = false,
-        PooledConnectionLifetime = TimeSpan.FromMinutes(5),
-
-        // Traces would hold the signed URL.
-        ActivityHeadersPropagator = null,
-    });
+    private static readonly HttpMessageInvoker s_http = new(NewHandler());
 
     public long RangeBytes { get; init; } = 32L << 20;
 
@@ -57,11 +49,22 @@ internal sealed class RangedDownload(HttpMessageInvoker? http = null)
 
             file.MoveTo(path);
         }
-        catch (Exception failure) when (failure is not (StoreUnavailableException or OperationCanceledException))
+        catch (Exception failure) when (failure is DownloadRefusedException or IOException)
         {
             file.Delete();
             throw;
         }
+    }
+
+    private static SocketsHttpHandler NewHandler()
+    {
+        var handler = RegionHttp.NewHandler();
+        (handler.AllowAutoRedirect, handler.UseCookies) = (false, false);
+        handler.PooledConnectionLifetime = TimeSpan.FromMinutes(5);
+
+        // Traces would hold the signed URL.
+        handler.ActivityHeadersPropagator = null;
+        return handler;
     }
 
     /// <summary>Ranges are hashed in their order while later ones arrive.</summary>

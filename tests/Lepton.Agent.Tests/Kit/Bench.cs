@@ -152,6 +152,7 @@ internal sealed class Bench : IAsyncDisposable
         if (_heldGuard is { } guard) Native.Kill(guard, Native.SigCont);
         await Within.Limit(Task.WhenAll(_attempts.Select(a => Sweeper.Gone(a, null))), "the last process of the test to end");
         await Within.Limit(Host.Drained(), "the host to finish what it has begun");
+        await Tools.Cache.Synced.ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
         Keepers.Dispose();
         await Within.So(() => Keepers.Processes.All(pid => ProcStat.Read(pid) is not { IsLiving: true }), "the keeper to end, having nothing to do");
         await Sweeper.DisposeAsync();

@@ -222,7 +222,8 @@ public abstract class RunnerContract : IAsyncLifetime
             ["/bin/sh", "-c", script], template => change(OfRunner(template) with { Grace = TimeSpan.Zero }));
         Folder.Create(_assignment);
         var cancel = TestContext.Current.CancellationToken;
-        var workload = await new Preparation(Bench.Tools).Prepare(_assignment, Folder, cancel);
+        using var inputs = new AttemptInputs(Bench.Tools, _assignment, Folder);
+        var workload = await new Preparation(Bench.Tools, inputs).Prepare(_assignment, Folder, cancel);
         var start = await new RunnerSet(Bench.Tools).For(_assignment).Prepare(workload, cancel);
         _execution = await start();
         await Within.Line(InWork("up"));
