@@ -5,6 +5,7 @@ using Lepton.Dashboard;
 using Lepton.Gateway;
 using Lepton.Grains;
 using Lepton.Hosting;
+using Lepton.Hosting.Inputs;
 using Lepton.Hosting.ObjectStores;
 using Lepton.Hosting.Webhooks;
 using Lepton.Identity;
@@ -110,7 +111,7 @@ public sealed class RegionHost : IAsyncDisposable
                 app.MapLeptonApi();
                 if (configuration.SignIn is { Required: true, Issuer: not null }) app.MapIssuer();
                 if (configuration.SignIn is { Required: true }) app.MapDoorSignIn();
-                app.MapLeptonData();
+                app.MapLeptonData().MapInputs();
                 app.MapLeptonMetrics();
                 app.MapSecrets();
                 app.MapTunnels();
@@ -201,6 +202,7 @@ public sealed class RegionHost : IAsyncDisposable
         services.AddLeptonRetention(configuration.Retention);
         services.AddLeptonWebhooks(configuration.Webhooks ?? []);
         services.AddSingleton(_ => new StoreSet(configuration.Stores ?? [], configuration.Region, TimeProvider.System));
+        services.AddLeptonInputs(configuration.Folder);
         services.AddSingleton<NewStoreWatch>();
         if (!configuration.IsSeatOnly)
         {
@@ -235,6 +237,14 @@ public sealed class RegionHost : IAsyncDisposable
                     : (endpoint, team, hashes, cancel) => endpoint.Region == configuration.Id
                         ? Task.FromResult(provider.GetRequiredService<FileArtifactStore>().Of(team, hashes))
                         : new RegionDataClient(http, endpoint.Http).ArtifactsOf(team, hashes, cancel),
+                Pins = (endpoint, team, request, cancel) => endpoint.Region == configuration.Id
+                    ? provider.GetRequiredService<InputLister>().Pin(team, request, cancel)
+                    : new RegionDataClient(http, endpoint.Http).Post(
+                        InputCalls.PinPath(team),
+                        request,
+                        InputJson.Default.PinRequest,
+                        InputJson.Default.PinAnswer,
+                        cancel),
                 OwnToken = _ => Task.FromResult(key?.Token),
                 Settings = provider.GetService<LiveRegion>(),
                 Members = provider.GetService<Registrar>() is { } registrar

@@ -102,6 +102,16 @@ internal sealed class RegionData : IRegionData, IDisposable
 
     public Task<SortedDictionary<string, string>> Secrets(AttemptId attempt, CancellationToken cancel) => _logs.Secrets(attempt, cancel);
 
+    public async Task<IReadOnlyList<SignedInput>> SignInputs(
+        AttemptId attempt, IReadOnlyList<StoredObject> objects, CancellationToken cancel)
+    {
+        var (path, json) = (InputCalls.SignPath(attempt), InputJson.Default);
+        return await _artifacts.Post(path, [.. objects], json.StoredObjectArray, json.SignedInputArray, cancel);
+    }
+
+    public Task CopyInput(AttemptId attempt, StoredObject stored, string path, CancellationToken cancel) =>
+        new CopySender(_artifacts, attempt, stored).Send(path, cancel);
+
     public Task CompleteLog(AttemptId attempt, CancellationToken cancel) => _logs.Complete(attempt, cancel);
 
     public void Dispose()

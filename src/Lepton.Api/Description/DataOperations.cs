@@ -28,6 +28,7 @@ internal sealed partial class DataOperations(OpenApiDocument document)
         (document.Tags ??= new HashSet<OpenApiTag>()).Add(new OpenApiTag { Name = Tag });
         var data = new DataOperations(document);
         data.AddArtifacts();
+        data.AddInputs();
         data.AddAppendable("logs", "Log", "log");
         data.AddAppendable("series", "Series", "metric series");
         var claims = data.Add(HttpMethod.Get, "/data/claims", "ReadClaims", "Ask which files the region's jobs need");
@@ -77,6 +78,34 @@ internal sealed partial class DataOperations(OpenApiDocument document)
             HttpMethod.Post, "/data/teams/{team}/artifacts", "FindTeamArtifacts", "Ask which artifacts a team has");
         ofTeam.RequestBody = Body(Json, ListOf(Text));
         Answer(ofTeam, 200, "Those of the given hashes that the team has in this region.", Json, ListOf(Text));
+    }
+
+    private void AddInputs()
+    {
+        var flag = new OpenApiSchema { Type = JsonSchemaType.Boolean };
+        var stored = document.Named(
+            "StoredObject", ObjectOf(("uri", Text), ("sizeBytes", LongInteger), ("version", Text)));
+        var pin = Add(HttpMethod.Post, "/data/teams/{team}/inputs", "PinInputs", "Look up inputs in the region's stores");
+        var wanted = ListOf(ObjectOf(("uri", Text), ("isSplit", flag)));
+        pin.RequestBody = Body(Json, ObjectOf(("inputs", wanted), ("isDryRun", flag), ("within?", ListOf(Text))));
+        var found = ObjectOf(
+            ("region", Text), ("count", Integer), ("sizeBytes", LongInteger), ("objects", ListOf(stored)),
+            ("manifest?", new OpenApiSchemaReference("StoredArtifact", document)));
+        var pins = ObjectOf(("inputs", ListOf(found)), ("refusal?", Text));
+        Answer(pin, 200, "What was found for each input, or why they cannot be used.", Json, pins);
+
+        var sign = Add(HttpMethod.Post, $"/data/inputs/{Attempt}", "SignInputs", "Get URLs for an attempt's inputs");
+        sign.RequestBody = Body(Json, ListOf(stored));
+        var signed = ListOf(ObjectOf(("url?", Text), ("version", Text), ("makesCopy", flag)));
+        Answer(sign, 200, "A URL for each object. It is absent while another node makes the copy.", Json, signed);
+
+        var copy = Add(HttpMethod.Post, $"/data/inputs/{Attempt}/copy", "CopyInput", "Upload the region's copy");
+        copy.Description = "The kinds of step are Begin, Part, Complete and GiveUp.";
+        var step = ObjectOf(
+            ("kind", Text), ("object", stored), ("upload?", Text), ("part?", Integer), ("md5?", Text),
+            ("tags?", ListOf(Text)));
+        copy.RequestBody = Body(Json, step);
+        Answer(copy, 200, "The name of the upload, the URL of a part, or an empty text.", Json, Text);
     }
 
     /// <summary>Logs and metric series have the same four operations.</summary>

@@ -137,6 +137,9 @@ internal static class RouteRules
         PUT     data/artifacts/{sha256}                             sender
         GET     data/artifacts/{sha256}                             machine
         POST    data/teams/{team}/artifacts                         machine
+        POST    data/teams/{team}/inputs                            machine
+        POST    data/inputs/{job}/{index:int}/{attempt:int}         machine
+        POST    data/inputs/{job}/{index:int}/{attempt:int}/copy    machine
         GET     data/claims                                         machine
         GET     data/secrets/{job}/{index:int}/{attempt:int}        machine
         GET     data/logs/{job}/{index:int}/{attempt:int}           machine

@@ -30,6 +30,9 @@ internal sealed record RunAsked(IReadOnlyList<string> Command)
 
     public IReadOnlyList<string> Env { get; init; } = [];
 
+    /// <summary>Objects and prefixes as <c>NAME=URI</c>.</summary>
+    public IReadOnlyList<string> Inputs { get; init; } = [];
+
     public IReadOnlyList<string> Outputs { get; init; } = [];
 
     /// <summary>A folder that travels along.</summary>

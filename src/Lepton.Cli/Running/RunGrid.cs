@@ -49,11 +49,11 @@ internal static class RunGrid
     }
 
     /// <summary>Braces behind a dollar are the program's own.</summary>
-    private static JsonNode Filled(JsonNode text, IReadOnlyList<string> names, Func<string, string> placeholder) =>
+    public static JsonNode Filled(JsonNode text, IReadOnlyList<string> names, Func<string, string> placeholder) =>
         Regex.Replace(
             text.GetValue<string>(),
             @"(?<!\$)\{([\w.-]+)\}",
             found => names.Contains(found.Groups[1].Value) ? placeholder(found.Groups[1].Value) : found.Value);
 
-    private static string Variable(string name) => name.Replace('.', '_').Replace('-', '_').ToUpperInvariant();
+    public static string Variable(string name) => name.Replace('.', '_').Replace('-', '_').ToUpperInvariant();
 }

@@ -38,6 +38,9 @@ internal sealed class RunOptions
     private readonly Option<string[]> _outputs =
         Several("--outputs", "Files below LEPTON_OUTPUT_DIR to keep: a name or a pattern.", "PATTERN");
 
+    private readonly Option<string[]> _inputs =
+        Several("--input", "An object or prefix to fetch; {NAME} in the command is its path.", "NAME=URI");
+
     private readonly Option<string?> _files =
         Text("--files", "Folder to upload with the job. Default: this one, if the command names a file of it.", "DIR");
 
@@ -73,7 +76,7 @@ internal sealed class RunOptions
         foreach (var option in (ReadOnlySpan<Option>)
             [
                 _gpus, _cpus, _memory, _time, _name, _queue, _priority, _regions, _env, _labels, _image, _workdir,
-                _files, _noFiles, _outputs, _array, _gang, _setup, _setupFrom, _grid, _after,
+                _files, _noFiles, _inputs, _outputs, _array, _gang, _setup, _setupFrom, _grid, _after,
             ])
         {
             command.Options.Add(option);
@@ -86,7 +89,7 @@ internal sealed class RunOptions
         foreach (var option in (ReadOnlySpan<Option>)
             [
                 _gpus, _cpus, _memory, _time, _name, _queue, _priority, _regions, _env, _labels, _image, _workdir,
-                _files, _outputs, _setup, _setupFrom,
+                _files, _inputs, _outputs, _setup, _setupFrom,
             ])
         {
             command.Options.Add(option);
@@ -112,6 +115,7 @@ internal sealed class RunOptions
         Regions = parsed.GetValue(_regions) ?? [],
         Labels = parsed.GetValue(_labels) ?? [],
         Env = parsed.GetValue(_env) ?? [],
+        Inputs = parsed.GetValue(_inputs) ?? [],
         Outputs = parsed.GetValue(_outputs) ?? [],
         Files = parsed.GetValue(_files),
         NoFiles = parsed.GetValue(_noFiles),

@@ -18,7 +18,7 @@ internal static class RunSpec
         ("run.image", "--image"), ("run.workdir", "--workdir"), ("run.env", "--env"), ("array.count", "--array"),
         ("gang.size", "--gang"), ("run.command", "COMMAND"), ("run.script", "COMMAND"),
         ("setup", "--setup"), ("after", "--after"), ("tasks[0].grid", "--grid"), ("tasks[0].run", "COMMAND"),
-        ("tasks[0].outputs", "--outputs"),
+        ("tasks[0].outputs", "--outputs"), ("inputs", "--input"),
     ];
 
     /// <exception cref="UsageException">A variable or label lacks its value, or two options exclude each
@@ -61,6 +61,7 @@ internal static class RunSpec
         if (asked.Regions.Count > 0) spec["placement"] = new JsonObject { ["regions"] = List(asked.Regions) };
         Set(spec, "setup", asked.Setup is null ? new JsonObject() : new JsonObject { ["file"] = asked.Setup });
         Set(spec, "after", List(asked.After));
+        if (asked.Inputs.Count > 0) RunInputs.Add(spec, asked);
         if (asked.Grid.Count > 0) RunGrid.Add(spec, asked);
         return spec;
     }

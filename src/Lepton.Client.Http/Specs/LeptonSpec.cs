@@ -29,7 +29,7 @@ public sealed record LeptonSpec([property: JsonPropertyOrder(-1)] string Name) :
     /// <summary>Several equal tasks: <c>Array = 100</c>.</summary>
     public SpecArray? Array { get; init; }
 
-    /// <summary>Lists of inputs by name, that tasks are split by.</summary>
+    /// <summary>One object or prefix for each name, which all tasks are given, or a list to split by.</summary>
     public Dictionary<string, IReadOnlyList<SpecInput>>? Inputs { get; init; }
 
     /// <summary>Different tasks. What stands beside them is inherited by all.</summary>
@@ -69,6 +69,9 @@ public sealed record SpecAfter(IReadOnlyList<string> Jobs)
 /// <summary>One of several tasks of a job.</summary>
 public sealed record SpecTask([property: JsonPropertyOrder(-1)] string Name) : SpecWork
 {
+    /// <summary>Its own inputs, beside those of the job.</summary>
+    public Dictionary<string, IReadOnlyList<SpecInput>>? Inputs { get; init; }
+
     /// <summary>What it is split by; null: it is one task.</summary>
     public SpecSplit? Split { get; init; }
 

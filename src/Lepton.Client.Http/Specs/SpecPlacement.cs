@@ -75,6 +75,15 @@ public sealed record SpecSpread(string By)
 /// <summary>Data that the task reads by itself and should be near to.</summary>
 public sealed record SpecDataLocality(IReadOnlyList<SpecData> Inputs)
 {
+    /// <summary>For tasks whose data is all in their <c>inputs</c>.</summary>
+    public SpecDataLocality()
+        : this((IReadOnlyList<SpecData>)[])
+    {
+    }
+
+    /// <summary>Leaves out each region to which bringing the data costs more.</summary>
+    public decimal? MaxEgressUsd { get; init; }
+
     /// <summary><c>prefer</c> or <c>require</c>. Default: prefer.</summary>
     public string? Mode { get; init; }
 }

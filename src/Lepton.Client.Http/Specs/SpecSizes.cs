@@ -62,7 +62,7 @@ public sealed record SpecSplit
     public static SpecSplit ByInputs(string list) => new() { By = "inputs", Of = list };
 }
 
-/// <summary>A file that one task reads.</summary>
-/// <param name="Uri"><c>file://</c> and an absolute path, or <c>artifact:</c> and a SHA-256.</param>
+/// <summary>A file, an object or a prefix that tasks read.</summary>
+/// <param name="Uri">A URI of a store, <c>file://</c> and an absolute path, or <c>artifact:</c> and a SHA-256.</param>
 /// <param name="Region">Where it lies.</param>
 public sealed record SpecInput(string Uri, string? Region = null);

@@ -11,11 +11,11 @@ internal sealed class DataRouting(IReadOnlyList<FleetPicture.RegionAnswer> fleet
     /// <summary>The bytes that a group reads, by the region in which they lie. Files of machines never move.</summary>
     public static ImmutableArray<DataPlace> PlacesOf(TaskGroup group) =>
     [
-        .. from place in group.Template.Places().Concat(
-               group.Inputs.OrEmpty().Where(input => input.Version is not null)
-                   .Select(input => new DataPlace(input.Region!.Value, input.SizeBytes)))
-           group place by place.Region into alike
-           select new DataPlace(alike.Key, (long)Math.Min(alike.Sum(place => (double)place.Bytes), 1L << 62)),
+        .. group.Inputs.OrEmpty().Where(input => input.Version is not null)
+            .Select(input => new DataPlace(input.Region!.Value, input.SizeBytes))
+            .Concat(group.Template.Places())
+            .GroupBy(place => place.Region, place => (double)place.Bytes)
+            .Select(alike => new DataPlace(alike.Key, (long)Math.Min(alike.Sum(), 1L << 62))),
     ];
 
     /// <summary>Chooses the region that looks an input up. It sees the names, so it is within the residency.</summary>

@@ -33,7 +33,7 @@ internal sealed class InputPinning(
         foreach (var inRegion in open.GroupBy(input => routing.Lister(spec, input.Uri, owner, directory.Self)).ToList())
         {
             var within = spec.Residency?.Regions.Select(region => region.Value).ToArray();
-            var found = await Ask(inRegion.Key, spec.Tenant, new([.. inRegion], within, isDryRun), cancel);
+            var found = await Ask(inRegion.Key, spec.Tenant, new([.. inRegion], isDryRun, within), cancel);
             foreach (var (input, answer) in inRegion.Zip(found)) pins.Add(input, answer, inRegion.Key);
         }
 

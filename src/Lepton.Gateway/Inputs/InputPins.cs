@@ -45,9 +45,13 @@ internal sealed class InputPins
             Splits[input.Uri] =
                 [.. found.Objects.Select(one => new InputRef(one.Uri, region, one.SizeBytes) { Version = one.Version })];
         }
+        else if (found.Manifest is not { } list)
+        {
+            Named[input.Uri] = PinnedInput.Of("", found.Objects[0], region);
+        }
         else
         {
-            Named[input.Uri] = found.Manifest is not { } list ? PinnedInput.Of("", found.Objects[0], region) : new("", input.Uri)
+            Named[input.Uri] = new("", input.Uri)
             {
                 Manifest = new ArtifactRef(InputManifest.Name, lister, list.Sha256, list.SizeBytes),
                 Count = found.Count,

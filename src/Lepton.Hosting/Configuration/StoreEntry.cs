@@ -18,6 +18,9 @@ public sealed record StoreEntry
     /// <summary>Jobs may put their outputs there.</summary>
     public bool Writable { get; init; }
 
+    /// <summary>The region keeps its copies of other regions' data there. No job may name it.</summary>
+    public bool Cache { get; init; }
+
     /// <summary>The address of the service, as silos and nodes reach it; null: Amazon's.</summary>
     public string? Endpoint { get; init; }
 
@@ -40,6 +43,7 @@ public sealed record StoreEntry
             Region = map.Text("region"),
             Teams = map.Texts("teams") ?? [],
             Writable = map.Flag("writable") ?? false,
+            Cache = map.Flag("cache") ?? false,
             Endpoint = map.Text("endpoint"),
             S3Region = map.Text("s3Region"),
             AccessKey = SecretText.Read(map, "accessKey"),
@@ -58,6 +62,12 @@ public sealed record StoreEntry
             var root = ObjectUri.Parse(entry.Prefix);
             var isNew = root is null || entries.Take(index).All(other => ObjectUri.Parse(other.Prefix) != root);
             errors.Check(isNew, $"{at}.prefix", entry.Prefix, "a prefix of its own");
+            if (!entry.Cache) continue;
+            var isOwn = entry is { Region: null, Teams: [], Writable: false } && root?.Kind != StoreKind.Https;
+            errors.Check(isOwn, $"{at}.cache", true, "a bucket without region, teams and writable");
+            var overlaps = entries.Where((_, i) => i != index).Any(other =>
+                other.Cache || (ObjectUri.Parse(other.Prefix) is { } part && root?.Holds(part) == true));
+            errors.Check(!overlaps, $"{at}.cache", true, "one cache, with no other store within it");
         }
     }
 
@@ -91,5 +101,8 @@ public sealed record StoreEntry
     }
 
     internal StoreName ToSettings(string ownRegion) => new(
-        $"{Root}", new RegionId(Region ?? ownRegion), [.. Teams.Select(team => new TenantId(team))], Writable);
+        $"{Root}", new RegionId(Region ?? ownRegion), [.. Teams.Select(team => new TenantId(team))], Writable)
+    {
+        IsCache = Cache,
+    };
 }

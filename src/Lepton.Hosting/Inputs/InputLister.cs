@@ -51,7 +51,7 @@ internal sealed class InputLister(StoreSet stores, RegionArtifacts artifacts)
         var all = await Objects(stores.All[name], uri, tally, cancel);
         var files = ObjectNames.Files(uri, all, isFolder: uri.IsPrefix && !wanted.IsSplit);
         var size = files.Sum(file => file.SizeBytes);
-        if (!uri.IsPrefix || wanted.IsSplit) return new(region, files.Length, size, files, null);
+        if (!uri.IsPrefix || wanted.IsSplit) return new(region, files.Length, size, files);
         var manifest = InputManifest.Write($"{uri}", files);
         var sha256 = Convert.ToHexStringLower(SHA256.HashData(manifest));
         if (!request.IsDryRun)

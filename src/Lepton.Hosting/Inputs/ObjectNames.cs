@@ -10,13 +10,18 @@ internal static class ObjectNames
 {
     private const int NameBytesAtMost = 255;
 
+    /// <summary>Attempts keep their outputs there until one of them is accepted.</summary>
+    private const string Staged = "/.lepton/";
+
     /// <summary>Returns the objects in the order of their URIs, without those that only mark a folder.</summary>
     /// <param name="isFolder">They are laid out side by side.</param>
     /// <exception cref="StoreRefusedException">One cannot be a file, or none is left.</exception>
     public static ImmutableArray<StoredObject> Files(ObjectUri input, IEnumerable<StoredObject> listed, bool isFolder)
     {
         var root = $"{input}";
-        var files = listed.Where(each => each.SizeBytes > 0 || !each.Uri.EndsWith('/')).ToList();
+        var files = listed.Where(each => each.SizeBytes > 0 || !each.Uri.EndsWith('/'))
+            .Where(each => !each.Uri.Contains(Staged, StringComparison.Ordinal) || !input.IsPrefix)
+            .ToList();
         var folders = new HashSet<string>(StringComparer.Ordinal);
         foreach (var file in files)
         {

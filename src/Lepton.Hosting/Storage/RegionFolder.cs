@@ -27,5 +27,8 @@ public sealed record RegionFolder(string Path)
     /// <summary>Logs by job, task and attempt.</summary>
     internal string Logs => System.IO.Path.Combine(LogRoot, "logs");
 
+    /// <summary>When each copy in the cache store was last used.</summary>
+    internal string CopyNotes => System.IO.Path.Combine(Data, "copies");
+
     internal string Data => System.IO.Path.Combine(Path, "data");
 }

@@ -4,7 +4,7 @@ namespace Lepton.Model;
 /// <param name="Url">A secret. Null: another node is making the region's copy, so ask again in a second.</param>
 /// <param name="Version">What the URL must answer with. The region's copy has a version of its own.</param>
 /// <param name="MakesCopy">Other nodes wait until this one has uploaded what it fetched, as the region's copy.</param>
-internal sealed record SignedInput(string? Url, string Version, bool MakesCopy = false)
+internal sealed record SignedInput(string? Url = null, string Version = "", bool MakesCopy = false)
 {
     /// <summary>How many objects one request may name.</summary>
     public const int BatchAtMost = 256;

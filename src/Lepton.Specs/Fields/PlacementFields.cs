@@ -59,7 +59,7 @@ internal static class PlacementFields
 
     private static readonly ObjectShape<DataLocalityDocument> DataLocality =
         new ObjectShape<DataLocalityDocument>(() => new())
-        .Field("inputs", new ListShape<DataDocument>(Data, 1, SpecLimits.DataPlaces, "inputs"),
+        .Field("inputs", new ListShape<DataDocument>(Data, 0, SpecLimits.DataPlaces, "inputs"),
             d => d.Inputs, (d, v) => d with { Inputs = v }, "Data that the task reads itself, and where it is stored.")
         .Field("mode", Mode,
             d => d.Mode,

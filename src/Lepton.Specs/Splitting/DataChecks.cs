@@ -7,7 +7,8 @@ internal static class DataChecks
     public static void RequireData(PlannedTask task, bool inherits, SplitScope scope)
     {
         var own = task.Path.Field("placement").Field("dataLocality");
-        if (task.Work.Placement?.DataLocality is not { Inputs: null } || (inherits && !scope.Holds(own))) return;
+        if (task.Work.Placement?.DataLocality is not { Inputs: null or [] }) return;
+        if (inherits && !scope.Holds(own)) return;
         if (task.Named.IsEmpty && !task.SplitsObjects)
             scope.Add(own.Field("inputs"), "is missing, and the task has no inputs in a store.", "Add inputs.");
     }

@@ -67,7 +67,7 @@ internal static class Inheritance
         DataLocality = task.DataLocality is { } own
             ? own with
             {
-                Inputs = own.Inputs ?? job.DataLocality?.Inputs,
+                Inputs = own.Inputs is [_, ..] ? own.Inputs : job.DataLocality?.Inputs,
                 Mode = own.Mode ?? job.DataLocality?.Mode,
                 MaxEgressUsd = own.MaxEgressUsd ?? job.DataLocality?.MaxEgressUsd,
             }

@@ -49,6 +49,7 @@ def serve(
     image: str | None = None,
     regions: Sequence[str] | None = None,
     labels: Mapping[str, str] | None = None,
+    inputs: Mapping[str, str] | None = None,
     folder: StrPath | None = ".",
     include: Iterable[StrPath] = (),
     setup: str | Mapping[str, Any] | None = "auto",
@@ -65,7 +66,7 @@ def serve(
     whole |= {key: value for key, value in short.items() if value is not None}
     whole["run"] = {"command": command if isinstance(command, str) else [str(word) for word in command]}
     options: Json = {"cpus": cpus, "memory": memory, "gpus": gpus, "gpu_memory": gpu_memory, "env": env}
-    options |= {"secrets": secrets, "image": image, "regions": regions, "labels": labels, "spec": spec}
+    options |= {"secrets": secrets, "image": image, "regions": regions, "labels": labels, "inputs": inputs, "spec": spec}
     whole = _options.merged(whole, _options.fields_of(options))
     if project.folder:
         _options.refuse_fields(spec, files="Give folder=..., or folder=None.")

@@ -20,6 +20,7 @@ _PLACES = {
     "image": "run.image",
     "regions": "placement.regions",
     "labels": "labels",
+    "inputs": "inputs",
     "outputs": "outputs",
 }
 _OTHERS = ("name", "after", "spec")

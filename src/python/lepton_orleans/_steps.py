@@ -39,6 +39,7 @@ class Options(TypedDict, total=False):
     image: str
     regions: Sequence[str]
     labels: Mapping[str, str]
+    inputs: Mapping[str, str]
     outputs: str | Sequence[str]
     after: Run[Any] | Sweep[Any] | Sequence[Run[Any] | Sweep[Any]]
     spec: Mapping[str, Any]

@@ -24,12 +24,13 @@ public sealed class DescriptionTests(SignedInFleet fleet) : IClassFixture<Signed
     private static readonly byte[] s_output = "model"u8.ToArray();
     private static readonly string s_hash = Convert.ToHexStringLower(SHA256.HashData(s_output));
 
-    /// <summary>Without a plan, broken GPU, checkpoint, certificate, buddy or session, these fail here.</summary>
+    /// <summary>Without a plan, broken GPU, checkpoint, certificate, buddy, session or store, these fail here.</summary>
     private static readonly string[] s_refusedHere =
     [
         "ApplyPlan", "GetPlan", "GetPlanInputs", "GetRepair", "Invite", "MoveTask", "MoveTaskById", "Rebalance",
         "RejectPlan", "RemoveNode", "RemoveRegion", "RepairNode", "RollBackPlan", "SignOut",
         "ReadCheckpointFile", "ReadCheckpointFileById", "ExecInTask", "ForwardTaskPort", "TakeOverRegion",
+        "PinInputs", "SignInputs", "CopyInput",
     ];
 
     private string Admin => fleet.OwnerKey(SignedInFleet.East);

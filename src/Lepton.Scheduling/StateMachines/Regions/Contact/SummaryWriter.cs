@@ -42,6 +42,8 @@ internal sealed class SummaryWriter(RegionBooks books, RunningWork work)
         Peers(now))
     {
         Queues = _desk.Views,
+        Stores = _books.Settings.Stores,
+        Links = _books.Settings.Links.Links,
     };
 
     public ImmutableArray<PeerView> Peers(Moment now) => [.. _peers.Known.Select(p => View(p, now))];
