@@ -32,6 +32,10 @@ internal sealed class Reports : IAttemptReports
 
     public void Ready(AttemptId attempt, bool isReady) => Readiness[attempt] = isReady;
 
+    public ConcurrentDictionary<AttemptId, FetchProgress?> Progress { get; } = [];
+
+    public void Fetches(AttemptId attempt, FetchProgress? progress) => Progress[attempt] = progress;
+
     public void Ended(AttemptId attempt, AttemptEnd end) => End(attempt).TrySetResult(end);
 
     public Task<DateTimeOffset> HasStarted(AttemptId attempt) => Within.Limit(Start(attempt).Task, $"the start of {attempt}");
