@@ -49,6 +49,9 @@ internal sealed class SiloFleet : IAsyncDisposable
     public void StartSilo(string region, params string[] options) =>
         _silos[region] = Run(Programs.Silo, [FileOf(region), .. options]);
 
+    public void StartSilo(string region, (string Name, string Value) variable) =>
+        _silos[region] = Run(Programs.Silo, [FileOf(region)], [variable]);
+
     public void StartAgent(string region) => StartAgent(region, "n01", []);
 
     /// <summary>An agent with options and variables of its own.</summary>

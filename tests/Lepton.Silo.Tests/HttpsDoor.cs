@@ -19,7 +19,7 @@ internal sealed class HttpsDoor(RegionHost region) : IAsyncDisposable
     private static CancellationToken Cancel => TestContext.Current.CancellationToken;
 
     /// <summary>The region us-east. Its fleet has eu-west too, which does not run.</summary>
-    public static async Task<HttpsDoor> Start(bool hasSignIn)
+    public static async Task<HttpsDoor> Start(bool hasSignIn, params StoreEntry[] stores)
     {
         var ports = ReservedPorts.Block(5);
         var east = new FleetMember("us-east", $"127.0.0.1:{ports + 2}", $"http://127.0.0.1:{ports + 3}/");
@@ -35,6 +35,7 @@ internal sealed class HttpsDoor(RegionHost region) : IAsyncDisposable
             ],
             Https = new RegionHttps { Listen = $"127.0.0.1:{ports}" },
             SignIn = hasSignIn ? new RegionSignIn() : null,
+            Stores = stores,
             IsFirst = true,
         };
         return new HttpsDoor(await RegionHost.Start(configuration, Cancel));
