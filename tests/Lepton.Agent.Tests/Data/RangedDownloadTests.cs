@@ -55,7 +55,7 @@ public sealed class RangedDownloadTests : IDisposable
         await bucket.Put(uri.Key, new MemoryStream(new byte[s_content.Length]));
         await Fails<DownloadRefusedException>(download, $"{uri} has changed");
         uri = uri.Below(".none");
-        await Fails<FileNotFoundException>(download, "is gone");
+        await Fails<FileNotFoundException>(download with { Version = null }, "is gone");
     }
 
     [Fact]

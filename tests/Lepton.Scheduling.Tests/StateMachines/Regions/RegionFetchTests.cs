@@ -80,6 +80,9 @@ public sealed class RegionFetchTests
             Abilities = TaskNeeds.AllOfAgents,
             CachedInputs = cachedFor is null ? [] : [CachedInput.KeyOf(cachedFor, Model.ContentKey)],
         };
-        _region.Ask(new NodeChanged(node, Some.Epoch1, ++_version, NodePhase.Ready, spec, true, [], [], _region.Now));
+        var states = spec.Devices.Select(
+            device => new DeviceState(device.Uuid, DevicePhase.Healthy, Some.Epoch1, MachineHarness.Start, null));
+        var news = new NodeChanged(node, Some.Epoch1, ++_version, NodePhase.Ready, spec, true, [], [], _region.Now);
+        _region.Ask(news with { Devices = [.. states] });
     }
 }
