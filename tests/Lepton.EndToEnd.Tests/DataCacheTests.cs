@@ -1,5 +1,6 @@
 using System.Security.Cryptography;
 using Lepton.Client;
+using Lepton.Client.Wire;
 using Lepton.Tests.Shared;
 
 namespace Lepton.EndToEnd.Tests;
