@@ -49,7 +49,7 @@ public sealed class DataCacheTests
     }
 
     private static string Spec(string original) => $$$"""
-        {"apiVersion": "lepton.dev/v1", "kind": "TaskArray", "name": "read", "split": {"by": "count", "count": 100},
+        {"apiVersion": "lepton.dev/v1", "kind": "TaskArray", "name": "read", "array": {"count": 100},
          "inputs": {"model": "s3://corpus/model.bin"}, "resources": {"cpus": 0.5, "memory": "64MiB", "gpus": 1},
          "retry": {"max": 0}, "run": {"command": ["cmp", "${inputs.model}", "{{{original}}}"]}}
         """;
