@@ -31,6 +31,7 @@ public sealed class DescriptionTests(SignedInFleet fleet) : IClassFixture<Signed
         "RejectPlan", "RemoveNode", "RemoveRegion", "RepairNode", "RollBackPlan", "SignOut",
         "ReadCheckpointFile", "ReadCheckpointFileById", "ExecInTask", "ForwardTaskPort", "TakeOverRegion",
         "PinInputs", "SignInputs", "CopyInput",
+        "RemoveCluster",
     ];
 
     private string Admin => fleet.OwnerKey(SignedInFleet.East);
