@@ -43,6 +43,27 @@ internal static partial class Native
     public static bool PunchHole(Microsoft.Win32.SafeHandles.SafeFileHandle file, long offset, long length) =>
         FAllocate(file, KeepSizeAndPunchHole, offset, length) == 0;
 
+    /// <summary>Takes the room for a file now, where the file system can.</summary>
+    /// <exception cref="IOException">The disk has too little.</exception>
+    public static void Allocate(Microsoft.Win32.SafeHandles.SafeFileHandle file, long length)
+    {
+        if (FAllocate(file, 0, 0, length) == 0) return;
+        var error = Marshal.GetLastPInvokeError();
+        var failure = new IOException(Marshal.GetPInvokeErrorMessage(error), error);
+        if (DiskTrouble.IsFull(failure)) throw failure;
+    }
+
+    /// <summary>Waits until a file is on the disk; for a folder, its whole file system. False: it is not.</summary>
+    public static bool Sync(string path)
+    {
+        const int ReadAndCloseInChildren = 0x80000;
+        var fd = OpenCall(path, ReadAndCloseInChildren, 0);
+        if (fd < 0) return false;
+        var result = Directory.Exists(path) ? SyncAllCall(fd) : SyncCall(fd);
+        Close(fd);
+        return result == 0;
+    }
+
     /// <summary>Lets two files change names in one step; needs no room on the disk. False where the file system cannot.</summary>
     public static bool Exchange(string one, string other) => RenameAt(AtWorkingFolder, one, AtWorkingFolder, other, RenameOnto.Exchange) == 0;
 
@@ -90,6 +111,12 @@ internal static partial class Native
     [LibraryImport("libc", EntryPoint = "renameat2", StringMarshalling = StringMarshalling.Utf8)]
     private static partial int RenameAt(int fromFolder, string from, int toFolder, string to, RenameOnto flags);
 
+    [LibraryImport("libc", EntryPoint = "fsync")]
+    private static partial int SyncCall(int fd);
+
+    [LibraryImport("libc", EntryPoint = "syncfs")]
+    private static partial int SyncAllCall(int fd);
+
     [LibraryImport("libc", EntryPoint = "close")]
     private static partial int CloseCall(int fd);
 
@@ -102,7 +129,7 @@ internal static partial class Native
     [LibraryImport("libc", EntryPoint = "syscall")]
     private static partial long SysCall(long number, long a, long b, long c, long d);
 
-    [LibraryImport("libc", EntryPoint = "fallocate")]
+    [LibraryImport("libc", EntryPoint = "fallocate", SetLastError = true)]
     private static partial int FAllocate(Microsoft.Win32.SafeHandles.SafeFileHandle file, int mode, long offset, long length);
 
     private enum RenameOnto : uint

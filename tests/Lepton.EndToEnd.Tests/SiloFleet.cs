@@ -49,6 +49,9 @@ internal sealed class SiloFleet : IAsyncDisposable
     public void StartSilo(string region, params string[] options) =>
         _silos[region] = Run(Programs.Silo, [FileOf(region), .. options]);
 
+    public void StartSilo(string region, (string Name, string Value) variable) =>
+        _silos[region] = Run(Programs.Silo, [FileOf(region)], [variable]);
+
     public void StartAgent(string region) => StartAgent(region, "n01", []);
 
     /// <summary>An agent with options and variables of its own.</summary>
@@ -73,6 +76,16 @@ internal sealed class SiloFleet : IAsyncDisposable
         _agents.RemoveAll(_agentsOf[region].Contains);
         _agentsOf[region].Clear();
         _silos.Remove(region);
+    }
+
+    /// <summary>The agent that was started last is gone at once. Its keeper and tasks stay.</summary>
+    public async Task KillAgent(string region)
+    {
+        using var agent = _agentsOf[region][^1];
+        Programs.Signal(agent.Id, Programs.SigKill);
+        await Exit(agent);
+        _agents.Remove(agent);
+        _agentsOf[region].Remove(agent);
     }
 
     public async Task Stop()

@@ -68,14 +68,15 @@ internal static class PlacementPolicies
     /// <summary>The same as a cost of devices; more than any other cost can differ by, and little enough for those to count behind it.</summary>
     public const float WishCost = 65_536;
 
-    /// <summary>The part of a wish that a node loses if it lacks the task's environment, or still builds it.</summary>
+    /// <summary>The part of a wish that a node loses if it lacks an environment or inputs, or is getting them.</summary>
     public const double Unbuilt = 0.25, Building = 0.125;
 
     /// <summary>Summed up.</summary>
     public static readonly ImmutableArray<IScorer> Scorers = [new BestFit(), new SparesDevices()];
 
     /// <summary>Summed up by the weights of the region (<see cref="WeightOf"/>): where the data is outweighs everything else.</summary>
-    public static readonly ImmutableArray<IRegionScorer> RegionScorers = [new DataLocality(), new FreeShare(), new LowPrice(), new LowLatency()];
+    public static readonly ImmutableArray<IRegionScorer> RegionScorers =
+        [new DataLocality(), new LowEgress(), new FreeShare(), new LowPrice(), new LowLatency()];
 
     /// <summary>More than all other weights together.</summary>
     private const double DataWeight = 1_000;
@@ -84,6 +85,7 @@ internal static class PlacementPolicies
     public static double WeightOf(IRegionScorer scorer, RegionSettings settings) => scorer switch
     {
         DataLocality => DataWeight,
+        LowEgress => 1,
         FreeShare => settings.LoadWeight,
         LowPrice => settings.PriceWeight,
         LowLatency => settings.LatencyWeight,

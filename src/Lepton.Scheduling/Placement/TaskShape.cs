@@ -38,6 +38,8 @@ internal sealed class TaskShape : IEquatable<TaskShape>
         (Allowed, AvoidedNodes, Rules, IsOrdered) = (other.Allowed, other.AvoidedNodes, other.Rules, other.IsOrdered);
         (PinnedTo, Data, Residency, IsBoundToData) = (other.PinnedTo, other.Data, other.Residency, other.IsBoundToData);
         (Team, IsFirm, Environment) = (other.Team, other.IsFirm, other.Environment);
+        Pinned = other.Pinned;
+        Routes = other.Routes;
         _key = $"{other._key}|{key}";
     }
 
@@ -57,6 +59,21 @@ internal sealed class TaskShape : IEquatable<TaskShape>
 
     /// <summary>The key of the environment that it runs in; null: it needs none.</summary>
     public string? Environment { get; private init; }
+
+    /// <summary>Its large inputs, which draw it to the nodes that have them.</summary>
+    public ImmutableArray<CachedInput> Inputs => field.IsDefault ? field = CachedInput.AllOf(Pinned, Team) : field;
+
+    /// <summary>
+    /// The keys of what its node should have before it starts. A task without devices fetches its inputs itself, as it
+    /// holds no more than a set-up attempt would.
+    /// </summary>
+    public ImmutableArray<string> Needs => !field.IsDefault ? field : field =
+    [
+        .. Environment is null ? [] : new[] { Environment },
+        .. NeedsDevices ? Inputs.Select(input => input.Key) : [],
+    ];
+
+    private ImmutableArray<PinnedInput> Pinned { get; init; }
 
     /// <summary>Ways to fill its need for devices in this region, best first; empty: it needs none.</summary>
     public ImmutableArray<DeviceWay> Ways { get; }
@@ -91,6 +108,9 @@ internal sealed class TaskShape : IEquatable<TaskShape>
 
     /// <summary>The regions where what it reads lies, when that can be read from elsewhere too.</summary>
     public DataShares Data { get; }
+
+    /// <summary>What bringing its data to each region costs, and where that is not possible.</summary>
+    public ImmutableArray<DataRoute> Routes { get; private init; }
 
     /// <summary>It may run only where all of what it reads lies: <see cref="Allowed"/> says where.</summary>
     public bool IsBoundToData { get; private init; }
@@ -138,17 +158,19 @@ internal sealed class TaskShape : IEquatable<TaskShape>
     public static TaskShape Of(TaskTemplate template, InputRef? input, ImmutableArray<RegionId> fleet, RegionId? outputs = null)
     {
         var pinned = input?.Region is { } lies && input.IsFile() ? lies : (RegionId?)null;
-        var data = DataShares.Of(template.Data, pinned is null ? input?.Region ?? outputs : null, input?.SizeBytes ?? 0);
+        var data = DataShares.Of(template.Places(), pinned is null ? input?.Region ?? outputs : null, input?.SizeBytes ?? 0);
         var bound = template.DataRequired && !template.Data.IsDefaultOrEmpty;
         var ordered = template.RegionsOrdered && !template.Regions.IsDefaultOrEmpty;
         var allowed = (ordered ? template.Regions.Where(r => fleet.Contains(r)).Distinct() : fleet.Order())
             .Where(r => template.Regions.IsDefaultOrEmpty || template.Regions.Contains(r))
             .Where(r => template.Avoid.IsDefaultOrEmpty || !template.Avoid.Contains(r.Value))
             .Where(r => template.Residency is not { } residency || residency.Allows(r))
+            .Where(r => DataRoute.IsOpen(template.Routes, r))
             .Where(r => pinned is null || r == pinned)
             .Where(r => !bound || template.Data.All(d => d.Region == r));
         return new TaskShape(template.Demand, [.. allowed], Avoided(template), NodeRules.Of(template), pinned, data, ordered, template.Residency) { IsBoundToData = bound }
-            .In(template.Setup).WithMovesLeft(MovesOf(template));
+            .Over(template.Routes)
+            .In(template.Setup).Reading(template.Inputs).WithMovesLeft(MovesOf(template));
     }
 
     /// <summary>The shape of another region's task: it was sent here and goes nowhere else.</summary>
@@ -156,7 +178,7 @@ internal sealed class TaskShape : IEquatable<TaskShape>
 
     public static TaskShape OfGuest(TaskTemplate template, RegionId here) => new TaskShape(
         template.Demand, template.Residency is { } residency && !residency.Allows(here) ? [] : [here], Avoided(template), NodeRules.Of(template), null, DataShares.None, residency: template.Residency)
-        .In(template.Setup).WithMovesLeft(MovesOf(template));
+        .In(template.Setup).Reading(template.Inputs).WithMovesLeft(MovesOf(template));
 
     public bool Equals(TaskShape? other) => other is not null && _key == other._key;
 
@@ -166,8 +188,17 @@ internal sealed class TaskShape : IEquatable<TaskShape>
 
     private static int? MovesOf(TaskTemplate template) => template.Preemptible ? template.MaxMoves : 0;
 
+    private TaskShape Over(ImmutableArray<DataRoute> routes) => routes.IsDefaultOrEmpty
+        ? this
+        : new(this, string.Join(',', routes.Select(r => $"{r.Region} {r.UsdMicros} {r.Bar}"))) { Routes = routes };
+
     private TaskShape In(TaskSetup? setup) =>
         setup is null ? this : new(this, $"environment {setup.Key}") { Environment = setup.Key };
+
+    private TaskShape Reading(ImmutableArray<PinnedInput> inputs) =>
+        CachedInput.AllOf(inputs, Team) is [_, ..] large
+            ? new(this, $"inputs {string.Join(',', large.Select(input => input.Key))}") { Pinned = inputs }
+            : this;
 
     private bool IsBarredFrom(NodeEntry node)
     {

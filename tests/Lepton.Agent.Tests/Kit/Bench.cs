@@ -1,5 +1,6 @@
 using System.Collections.Immutable;
 using Lepton.Agent.Attempts;
+using Lepton.Agent.Caching;
 using Lepton.Agent.Containers;
 using Lepton.Agent.Devices;
 using Lepton.Agent.Devices.Isolation;
@@ -23,7 +24,8 @@ internal sealed class Bench : IAsyncDisposable
 
     public Bench(LogLimits? logs = null, IAttemptDevices? devices = null, Func<string, CgroupTree>? cgroups = null, string? below = null, Func<string, ContainerEngine>? containers = null, TimeSpan? gangNews = null,
         Func<string, TeamGate>? teams = null,
-        Func<AttemptTools, Lepton.Agent.Pods.PodSite>? pods = null)
+        Func<AttemptTools, Lepton.Agent.Pods.PodSite>? pods = null,
+        long? cacheSize = null)
     {
         Folder = below is null ? Directory.CreateTempSubdirectory("lepton-agent-").FullName : Directory.CreateDirectory(Path.Combine(below, $"lepton-agent-{Guid.NewGuid().ToString("N")[..6]}")).FullName;
         Deadline = new DeadlineFile(Folder, Clock);
@@ -38,6 +40,7 @@ internal sealed class Bench : IAsyncDisposable
             Cgroups = cgroups?.Invoke(Folder),
             Containers = containers?.Invoke(Folder),
             GangNewsWithin = gangNews,
+            Cache = new(Folder, CacheLimits.Of(Folder, cacheSize) with { SpareBytes = 0 }, Clock, NullLogger.Instance),
         };
         if (teams is not null) Tools = Tools with { Teams = teams(Folder) };
         if (pods is not null) Tools = Tools with { Pods = pods(Tools) };
@@ -149,6 +152,7 @@ internal sealed class Bench : IAsyncDisposable
         if (_heldGuard is { } guard) Native.Kill(guard, Native.SigCont);
         await Within.Limit(Task.WhenAll(_attempts.Select(a => Sweeper.Gone(a, null))), "the last process of the test to end");
         await Within.Limit(Host.Drained(), "the host to finish what it has begun");
+        await Tools.Cache.Synced.ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
         Keepers.Dispose();
         await Within.So(() => Keepers.Processes.All(pid => ProcStat.Read(pid) is not { IsLiving: true }), "the keeper to end, having nothing to do");
         await Sweeper.DisposeAsync();
