@@ -23,7 +23,7 @@ public sealed class CapabilitiesTests
 
     [Theory]
     [InlineData("array: {count: 2}", "array is not supported at this place. Use `kind: TaskArray`. line 5:1")]
-    [InlineData("inputs: {x: [file:///a]}", "inputs is not supported at this place. Use `kind: Job`. line 5:1")]
+    [InlineData("parallelism: 2", "parallelism is not supported at this place. Use `kind: Job`. line 5:1")]
     [InlineData("tasks: []", "tasks is not supported at this place. Use `kind: Job`. line 5:1")]
     [InlineData(
         "dependsOn: [afterok:t-001]",

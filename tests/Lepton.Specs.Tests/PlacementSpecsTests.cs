@@ -73,12 +73,11 @@ public sealed class PlacementSpecsTests
 
     [Theory]
     [InlineData("dataLocality: {inputs: [], mode: prefer}", "placement.dataLocality.inputs")]
-    [InlineData("dataLocality: {mode: prefer}", "inputs is missing.")]
+    [InlineData("dataLocality: {mode: prefer}", "inputs: is missing")]
     [InlineData("dataLocality: {inputs: [{uri: a}]}", "region is missing.")]
     [InlineData(
         "dataLocality: {inputs: [{uri: a, region: us-east, size: 1GiB, sizeGiB: 1}]}",
         "size and sizeGiB say the same thing. Keep size.")]
-    [InlineData("dataLocality: {inputs: [{uri: a, region: us-east}], maxEgressUsd: 3}", "placement.dataLocality.maxEgressUsd is not supported by this server.")]
     [InlineData(
         "dataLocality: {mode: require, inputs: [{uri: a, region: us-east}, {uri: b, region: us-west}]}",
         "placement.dataLocality.inputs[1].region: is us-west, and other data is in us-east: no region has all of it")]

@@ -9,10 +9,12 @@ public sealed class StoreInputsTests
 
     private const string Steps = """
         inputs: {model: s3://b/model, shards: s3://b/shards/, unused: ["file:///x"]}
+        placement: {dataLocality: {maxEgressUsd: 1.5}}
         tasks:
           - name: each
             split: {by: inputs, of: shards}
             minSucceeded: 2
+            placement: {dataLocality: {mode: require}}
             run: {command: [a, "${input}", "${inputs.model}"]}
           - {name: last, inputs: {model: az://c/other, all: s3://b/shards/}, run: {command: "a ${inputs.all}"}}
         """;
@@ -37,6 +39,7 @@ public sealed class StoreInputsTests
 
         Assert.Equal(["s3://b/model"], groups[0].Template.Inputs.Select(input => input.Uri));
         Assert.Equal(["s3://b/shards/", "az://c/other"], groups[1].Template.Inputs.Select(input => input.Uri));
+        Assert.All(groups, group => Assert.Equal(1_500_000, group.Template.MaxEgressUsdMicros));
         Assert.Equal("a ${inputs.all}", groups[1].Template.Command[^1]);
     }
 

@@ -72,8 +72,8 @@ public sealed class SplitterTests
     [InlineData("- {name: a, run: {handler: noop}, grid: {1x: [1]}}", "tasks[0].grid.1x: \"1x\" is not a grid name: a letter, then letters, digits, ., _ and -. line 6:42")]
     [InlineData(
         "- {name: a, run: {handler: noop}, priority: 3}",
-        "priority: there is no such field here. Use one of name, split, grid, parameters, random, earlyStopping, "
-        + "minSucceeded, labels, dependsOn, run, files, setup, "
+        "priority: there is no such field here. Use one of name, inputs, split, grid, parameters, random, "
+        + "earlyStopping, minSucceeded, labels, dependsOn, run, files, setup, "
         + "resources, placement, redundancy, gang, elastic, timeLimit, deadline, startAfter, retry, preemption, "
         + "disconnect, checkpoint, estimate, outputs. line 6:35")]
     [InlineData("- a", "tasks[0]: \"a\" is not a map of fields. line 6:3")]
@@ -108,8 +108,9 @@ public sealed class SplitterTests
     [InlineData(
         "inputs: {x: [us.csv]}", "inputs.x[0]: \"us.csv\" is not a URI. Did you mean 'file://./us.csv'? line 4:14")]
     [InlineData(
-        "inputs: {x: ['s3://d/x']}",
-        "inputs.x[0]: \"s3://d/x\" uses s3:, which is not supported by this server. Use `file://` or `artifact:`. "
+        "inputs: {x: ['gs://d/x']}",
+        "inputs.x[0]: \"gs://d/x\" uses gs:, which is not supported by this server. "
+        + "Use `s3://`, `az://`, `https://`, `file://` or `artifact:`. "
         + "line 4:14")]
     [InlineData(
         "inputs: {x: ['artifact:12']}",
@@ -127,7 +128,7 @@ public sealed class SplitterTests
     [InlineData(
         "inputs: {X Y: ['file:///a']}",
         "inputs.X Y: \"X Y\" is not a name: 1 to 63 of a-z, 0-9 and -. Did you mean 'x-y'? line 4:10")]
-    [InlineData("inputs: ['file:///a']", "inputs: a list is not a map of lists. For example {name: value}. line 4:9")]
+    [InlineData("inputs: ['file:///a']", "inputs: a list is not a map of inputs. For example {name: value}. line 4:9")]
     public void Bad_inputs_are_refused(string inputs, string expected) =>
         Texts.RefusedWith(Texts.Job("- {name: a, run: {handler: noop}}", inputs), expected);
 
