@@ -28,7 +28,12 @@ internal static class SecretEndpoint
         if (!JobId.TryParse(job, out var id)) return Problem($"'{job}' is not a job id.", StatusCodes.Status400BadRequest);
         var running = await RunningAttempt.Find(
             new AttemptId(new TaskId(id, index), attempt), store, settings.Region, cancel);
-        if (running?.Run is not { } run) return Problem($"{job}/{index}#{attempt} does not run in region {settings.Region}.", StatusCodes.Status404NotFound);
+        if (running?.Run is not { } run)
+        {
+            return Problem(
+                $"{job}/{index}#{attempt} does not run in region {settings.Region}.", StatusCodes.Status404NotFound);
+        }
+
         if (http.Features.Get<MachineName>() is { } machine && !running.IsOn(machine))
         {
             throw LeptonException.Of(

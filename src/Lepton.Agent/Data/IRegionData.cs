@@ -43,7 +43,7 @@ internal interface IRegionData
         Task.FromResult(new SortedDictionary<string, string>(StringComparer.Ordinal));
 
     /// <summary>
-    /// Signs up to <see cref="SignedInput.BatchAtMost"/> objects that the attempt has pinned, and answers in their order.
+    /// Signs up to <see cref="SignedInput.BatchAtMost"/> pinned objects of the attempt, and answers in their order.
     /// </summary>
     /// <exception cref="InvalidDataException">The region refuses for good. The message names the object.</exception>
     Task<IReadOnlyList<SignedInput>> SignInputs(

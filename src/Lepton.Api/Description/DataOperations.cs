@@ -85,7 +85,7 @@ internal sealed partial class DataOperations(OpenApiDocument document)
         var flag = new OpenApiSchema { Type = JsonSchemaType.Boolean };
         var stored = document.Named(
             "StoredObject", ObjectOf(("uri", Text), ("sizeBytes", LongInteger), ("version", Text)));
-        var pin = Add(HttpMethod.Post, "/data/teams/{team}/inputs", "PinInputs", "Look up inputs in the region's stores");
+        var pin = Add(HttpMethod.Post, "/data/teams/{team}/inputs", "PinInputs", "Look up inputs in stores");
         var wanted = ListOf(ObjectOf(("uri", Text), ("isSplit", flag)));
         pin.RequestBody = Body(Json, ObjectOf(("inputs", wanted), ("isDryRun", flag), ("within?", ListOf(Text))));
         var found = ObjectOf(

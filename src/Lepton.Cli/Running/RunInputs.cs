@@ -15,7 +15,8 @@ internal static class RunInputs
                 || asked.Grid.Any(axis => axis.Split('=')[0] == name))
             {
                 throw new UsageException(
-                    $"--input '{input}' is not a new name with a URI.", "For example --input books=s3://corpus/books/.");
+                    $"--input '{input}' is not a new name with a URI.",
+                    "For example --input books=s3://corpus/books/.");
             }
 
             inputs[name] = uri;

@@ -31,7 +31,8 @@ internal sealed class DataRouting(IReadOnlyList<FleetPicture.RegionAnswer> fleet
             $"{uri} is not within a store that team {spec.Tenant} may use"
             + $"{(spec.Residency is { } residency ? $" in {residency}" : "")}"
             + $"{(silent is null ? "" : $", unless {silent.Region} lists it, which does not answer")}.",
-            "An operator lists prefixes under stores in the region file. A prefix may hold none of another team or region.");
+            "An operator lists prefixes under stores in the region file. "
+            + "A prefix may hold none of another team or region.");
     }
 
     /// <param name="uris">The objects and prefixes that the group names.</param>

@@ -43,7 +43,7 @@ internal sealed class InputPins
         if (input.IsSplit)
         {
             Splits[input.Uri] =
-                [.. found.Objects.Select(one => new InputRef(one.Uri, region, one.SizeBytes) { Version = one.Version })];
+                [.. found.Objects.Select(o => new InputRef(o.Uri, region, o.SizeBytes) { Version = o.Version })];
         }
         else if (found.Manifest is not { } list)
         {

@@ -64,7 +64,7 @@ internal static class ServiceChanges
             : (next.BackTo(revision), $"all regions go back to revision {revision.Number}");
     }
 
-    /// <summary>An object that has changed makes a new revision, as does a region that the old one cannot run in.</summary>
+    /// <summary>A changed object makes a new revision, as does a region in which the old one cannot run.</summary>
     private static bool ReadsSame(TaskTemplate old, TaskTemplate now, ImmutableArray<RegionId> regions) =>
         old.Inputs.OrEmpty().Select(i => i.ContentKey).SequenceEqual(now.Inputs.OrEmpty().Select(i => i.ContentKey))
         && regions.All(region => DataRoute.IsOpen(old.Routes, region));

@@ -14,7 +14,7 @@ internal sealed class CopyClaims(IRegionStore store, RegionDirectory directory, 
     private readonly Dictionary<string, (AttemptId Holder, DateTimeOffset Until)> _claims = [];
     private int _tidyAt = 1024;
 
-    /// <summary>Returns whether the attempt has the claim now. A claim ends with its time, or with its attempt.</summary>
+    /// <summary>Returns whether the attempt has the claim now. A claim expires, and ends with its attempt.</summary>
     public async Task<bool> Claim(string copy, AttemptId attempt, long bytes, CancellationToken cancel)
     {
         var holder = Holder(copy, attempt, bytes, over: null);

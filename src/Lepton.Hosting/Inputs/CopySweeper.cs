@@ -5,7 +5,7 @@ using Microsoft.Extensions.Logging;
 
 namespace Lepton.Hosting.Inputs;
 
-/// <summary>Removes the region's copies of inputs when they have been unused for as long as artifacts are kept.</summary>
+/// <summary>Removes the copies of inputs that have been unused for as long as artifacts are kept.</summary>
 internal sealed partial class CopySweeper(
     InputCopies copies, RetentionOptions options, TimeProvider time, ILogger<CopySweeper> log, IRegionDuty? duty = null)
     : BackgroundService

@@ -57,7 +57,7 @@ internal static class InputEndpoints
             Results.Json(await signer.Copy(running, step, http.RequestAborted), InputJson.Default.String));
     }
 
-    /// <summary>Answers for an attempt that runs here now. Of callers with a certificate, only its node is served.</summary>
+    /// <summary>Answers for an attempt that runs here now. A certificate must be that of its node.</summary>
     private static async Task<IResult> For(
         string job, int index, int attempt, HttpContext http, Func<RunningAttempt, Task<IResult>> answer)
     {

@@ -36,7 +36,8 @@ internal sealed class InputLister(StoreSet stores, RegionArtifacts artifacts)
     private async Task<FoundInput> Pin(
         TenantId team, WantedInput wanted, PinRequest request, Tally tally, CancellationToken cancel)
     {
-        if (ObjectUri.Parse(wanted.Uri) is not { } uri || StoreName.Covering(stores.All.Keys, team, uri) is not { } name)
+        if (ObjectUri.Parse(wanted.Uri) is not { } uri
+            || StoreName.Covering(stores.All.Keys, team, uri) is not { } name)
         {
             throw new StoreRefusedException($"{wanted.Uri} is not within a store that team {team} may use.");
         }

@@ -13,7 +13,8 @@ internal sealed class PinnedObjects(IArtifactStore artifacts) : IDisposable
     private readonly MemoryCache _manifests = new(new MemoryCacheOptions { SizeLimit = 10 * InputCalls.ObjectsAtMost });
 
     /// <summary>Returns the first of the objects that the attempt has not pinned in this version, or null.</summary>
-    public async Task<StoredObject?> FirstForeign(RunSpec run, IEnumerable<StoredObject> asked, CancellationToken cancel)
+    public async Task<StoredObject?> FirstForeign(
+        RunSpec run, IEnumerable<StoredObject> asked, CancellationToken cancel)
     {
         var inputs = PinnedInput.AllOf(run);
         var open = asked.Where(each => !inputs.Any(input => input.Object == each)).ToList();

@@ -33,7 +33,8 @@ internal static class InputManifest
     {
         using var reader = new StreamReader(manifest, Encoding.UTF8, false, 64 << 10, leaveOpen: true);
         var first = await reader.ReadLineAsync(cancel) ?? "";
-        var prefix = (first.StartsWith(Format, StringComparison.Ordinal) ? ObjectUri.Parse(first[Format.Length..]) : null)
+        var isKnown = first.StartsWith(Format, StringComparison.Ordinal);
+        var prefix = (isKnown ? ObjectUri.Parse(first[Format.Length..]) : null)
             ?? throw new InvalidDataException("The list of an input's objects has an unknown format.");
         while (await reader.ReadLineAsync(cancel) is { } line)
         {

@@ -14,7 +14,7 @@ internal sealed record StoreName(
     [property: Id(2)] ImmutableArray<TenantId> Teams,
     [property: Id(3)] bool IsWritable)
 {
-    /// <summary>It holds the region's copies of other regions' data. Those are of all teams, so no job may name it.</summary>
+    /// <summary>It holds all teams' copies of other regions' data, so no job may name it.</summary>
     [Id(200)] public bool IsCache { get; init; }
 
     public bool Takes(TenantId team) => !IsCache && (Teams.IsDefaultOrEmpty || Teams.Contains(team));

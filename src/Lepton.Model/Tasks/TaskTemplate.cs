@@ -182,7 +182,8 @@ public sealed record TaskTemplate
 
 /// <summary>One input of a job: where it lies decides where tasks on it run best.</summary>
 [GenerateSerializer, Immutable, Alias("InputRef")]
-public sealed record InputRef([property: Id(0)] string Uri, [property: Id(1)] RegionId? Region, [property: Id(2)] long SizeBytes)
+public sealed record InputRef(
+    [property: Id(0)] string Uri, [property: Id(1)] RegionId? Region, [property: Id(2)] long SizeBytes)
 {
     /// <summary>The version to which an object of a store was pinned; null: it is a file or an artifact.</summary>
     [Id(200)] internal string? Version { get; init; }

@@ -54,7 +54,8 @@ internal static class OwnRegion
             ? new(PendingReason.RegionNotAllowed, why, help)
             : AwayFromData(shape, region);
 
-    private static Verdict? AwayFromData(TaskShape shape, RegionId region) => !shape.IsBoundToData || shape.Data.In(region) >= 1 ? null : new(
+    private static Verdict? AwayFromData(TaskShape shape, RegionId region) =>
+        !shape.IsBoundToData || shape.Data.In(region) >= 1 ? null : new(
         PendingReason.RegionNotAllowed,
         $"must run where all of its data is, and {(shape.Data.In(region) > 0 ? "only a part is" : "none is")} in "
         + $"{region}",

@@ -158,7 +158,8 @@ internal sealed class TaskShape : IEquatable<TaskShape>
     public static TaskShape Of(TaskTemplate template, InputRef? input, ImmutableArray<RegionId> fleet, RegionId? outputs = null)
     {
         var pinned = input?.Region is { } lies && input.IsFile() ? lies : (RegionId?)null;
-        var data = DataShares.Of(template.Places(), pinned is null ? input?.Region ?? outputs : null, input?.SizeBytes ?? 0);
+        var data = DataShares.Of(
+            template.Places(), pinned is null ? input?.Region ?? outputs : null, input?.SizeBytes ?? 0);
         var bound = template.DataRequired && !template.Data.IsDefaultOrEmpty;
         var ordered = template.RegionsOrdered && !template.Regions.IsDefaultOrEmpty;
         var allowed = (ordered ? template.Regions.Where(r => fleet.Contains(r)).Distinct() : fleet.Order())

@@ -87,7 +87,7 @@ public sealed record ArrayDocument
 public sealed record InputDocument
 {
     /// <summary>
-    /// A URI of a store, <c>file:///absolute/path</c> or <c>artifact:</c> + SHA-256; relative files are resolved already.
+    /// A URI of a store, <c>file:///absolute/path</c> or <c>artifact:</c> + SHA-256. Relative files are resolved.
     /// </summary>
     public string Uri { get; init; } = "";
 

@@ -68,7 +68,8 @@ internal sealed class PlaceholderCheck(
             else if (name == "input")
             {
                 if (task.Inputs is null && task.Named is [var first, ..])
-                    scope.Add(place(), $"{shown} is the input of a split.", $"Did you mean '${{inputs.{first.Name}}}'?");
+                    scope.Add(place(), $"{shown} is the input of a split.",
+                        $"Did you mean '${{inputs.{first.Name}}}'?");
                 else if (task.Inputs is null)
                     scope.Add(place(), $"{shown}: task {Words.Shown(task.Name)} has no inputs.",
                         "Use `split: {by: inputs, of: NAME}`.");

@@ -3,7 +3,7 @@ using Lepton.Model;
 
 namespace Lepton.Specs;
 
-/// <summary>Sorts the <c>inputs</c> of a spec into lists that tasks are split by, and what each task is given.</summary>
+/// <summary>Sorts the <c>inputs</c> of a spec into lists to split by, and what each task is given.</summary>
 internal sealed class StoreInputs(JobDocument document, SplitScope scope, SpecContext context)
 {
     private readonly Dictionary<object, ValueList<InputDocument>> _expanded = new(ReferenceEqualityComparer.Instance);

@@ -22,7 +22,8 @@ internal static class SweepChecks
         if (sweep.MinSucceeded is not { } least) return;
         var at = task.Path.Field("minSucceeded");
         if (together is not null) scope.Add(at, $"is not supported with {together}.", "Remove it.");
-        else if (least > task.CountAtMost) scope.Add(at, $"is more than the {task.Count} tasks there are.", "Lower it.");
+        else if (least > task.CountAtMost)
+            scope.Add(at, $"is more than the {task.Count} tasks there are.", "Lower it.");
     }
 
     private static void CheckEarlyStopping(

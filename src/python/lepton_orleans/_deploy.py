@@ -66,7 +66,8 @@ def serve(
     whole |= {key: value for key, value in short.items() if value is not None}
     whole["run"] = {"command": command if isinstance(command, str) else [str(word) for word in command]}
     options: Json = {"cpus": cpus, "memory": memory, "gpus": gpus, "gpu_memory": gpu_memory, "env": env}
-    options |= {"secrets": secrets, "image": image, "regions": regions, "labels": labels, "inputs": inputs, "spec": spec}
+    options |= {"secrets": secrets, "image": image, "regions": regions, "labels": labels}
+    options |= {"inputs": inputs, "spec": spec}
     whole = _options.merged(whole, _options.fields_of(options))
     if project.folder:
         _options.refuse_fields(spec, files="Give folder=..., or folder=None.")

@@ -60,7 +60,7 @@ public sealed class StoreInputTests(StoreRegion region) : IClassFixture<StoreReg
     }
 
     [Fact]
-    public async Task A_repeated_submit_meets_its_pins_and_retention_keeps_their_list()
+    public async Task A_repeated_submit_meets_its_pins_whose_list_is_kept_and_goes_to_a_buddy()
     {
         const string Inputs = "inputs: {a: s3://corpus/again/}";
         await region.Minio.Put("again/marker/", "");
@@ -69,11 +69,13 @@ public sealed class StoreInputTests(StoreRegion region) : IClassFixture<StoreReg
         var first = (await region.Submit(Inputs, "key")).Groups[0].Template.Inputs[0];
         await region.Minio.S3.DeleteObjectAsync("corpus", "again/one", Cancel);
 
-        var second = (await region.Submit(Inputs, "key")).Groups[0].Template.Inputs[0];
+        var job = await region.Submit(Inputs, "key");
+        var second = job.Groups[0].Template.Inputs[0];
         var named = await NamedArtifacts.Read(region.Get<IRegionStore>(), region.Get<RegionArtifacts>(), Cancel);
 
         Assert.Equal((1, 5, first), (first.Count, first.SizeBytes, second));
         Assert.Equal(ArtifactStanding.Live, named.StandingOf(first.Manifest!.Sha256));
+        Assert.Equal([first.Manifest], BuddyFiles.Of(new SubmitJob(new(new("us-east"), "j"), job, "")).ToArray());
     }
 
     [Fact]

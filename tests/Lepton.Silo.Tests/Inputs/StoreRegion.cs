@@ -26,7 +26,8 @@ public sealed class StoreRegion : IAsyncLifetime
 
     internal HttpsDoor Door => _door ?? throw Xunit.Sdk.SkipException.ForSkip(Missing!);
 
-    private static string? Missing => TestBucket.Missing(BucketServer.Minio) ?? TestBucket.Missing(BucketServer.Azurite);
+    private static string? Missing =>
+        TestBucket.Missing(BucketServer.Minio) ?? TestBucket.Missing(BucketServer.Azurite);
 
     public async ValueTask InitializeAsync()
     {
@@ -39,7 +40,8 @@ public sealed class StoreRegion : IAsyncLifetime
             Azure.Entry("far/") with { Region = "eu-west" },
             Minio.Entry(),
             Minio.Entry("cache/") with { Cache = true });
-        foreach (var node in (string[])["n01", "n02"]) _machines[node] = Door.As(await Door.Join(MachineRole.Node, node));
+        _machines["n01"] = Door.As(await Door.Join(MachineRole.Node, "n01"));
+        _machines["n02"] = Door.As(await Door.Join(MachineRole.Node, "n02"));
         _machines["eu-west"] = Door.As(await Door.Join(MachineRole.Region, "eu-west"));
     }
 

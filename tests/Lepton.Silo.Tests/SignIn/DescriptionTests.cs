@@ -24,7 +24,7 @@ public sealed class DescriptionTests(SignedInFleet fleet) : IClassFixture<Signed
     private static readonly byte[] s_output = "model"u8.ToArray();
     private static readonly string s_hash = Convert.ToHexStringLower(SHA256.HashData(s_output));
 
-    /// <summary>Without a plan, broken GPU, checkpoint, certificate, buddy, session or store, these fail here.</summary>
+    /// <summary>Without a plan, broken GPU, checkpoint, certificate, buddy, session or store, these fail.</summary>
     private static readonly string[] s_refusedHere =
     [
         "ApplyPlan", "GetPlan", "GetPlanInputs", "GetRepair", "Invite", "MoveTask", "MoveTaskById", "Rebalance",
