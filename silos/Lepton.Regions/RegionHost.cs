@@ -132,6 +132,14 @@ public sealed class RegionHost : IAsyncDisposable
         return new RegionHost(app, configuration);
     }
 
+    /// <summary>Tries the buckets of a region file, and tells what is wrong with them or worked around.</summary>
+    public static async Task<IReadOnlyList<(bool IsError, string Message)>> CheckStores(RegionConfiguration region) =>
+    [
+        .. from report in await RegionBuckets.Check(region, TimeProvider.System)
+           where report.State != Model.StoreReport.Ok
+           select (report.State == Model.StoreReport.Unusable, report.Message),
+    ];
+
     /// <summary>
     /// Lets running work outlast the stop that follows, for <c>times.outageLease</c>. Returns what an operator should
     /// know of that.
@@ -201,6 +209,7 @@ public sealed class RegionHost : IAsyncDisposable
         services.AddLeptonRetention(configuration.Retention);
         services.AddLeptonWebhooks(configuration.Webhooks ?? []);
         services.AddSingleton(_ => new StoreSet(configuration.Stores ?? [], configuration.Region, TimeProvider.System));
+        services.AddLeptonBuckets(configuration.Artifacts);
         services.AddSingleton<NewStoreWatch>();
         if (!configuration.IsSeatOnly)
         {

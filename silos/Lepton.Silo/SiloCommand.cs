@@ -14,7 +14,7 @@ public sealed class SiloCommand(TextWriter output, TextWriter error, Cancellatio
     public async Task<int> Run(IReadOnlyList<string> arguments)
     {
         var file = new Argument<string>("file") { Description = "The region's file, YAML or JSON.", HelpName = "FILE" };
-        var check = new Option<bool>("--check") { Description = "Only read the file: exit code 0 when nothing is wrong with it, 2 when something is." };
+        var check = new Option<bool>("--check") { Description = "Only check the file and its buckets: exit code 0 when nothing is wrong with it, 2 when something is." };
         var anew = new Option<bool>("--begin-anew")
         {
             Description =
@@ -95,6 +95,13 @@ public sealed class SiloCommand(TextWriter output, TextWriter error, Cancellatio
         foreach (var warning in RegionWarnings.Of(configuration)) await error.WriteLineAsync($"warning: {path}: {warning}");
         if (check)
         {
+            var found = await RegionHost.CheckStores(configuration);
+            foreach (var (isError, message) in found)
+            {
+                await error.WriteLineAsync($"{(isError ? "error" : "warning")}: {path}: {message}");
+            }
+
+            if (found.Any(finding => finding.IsError)) return SiloExit.Wrong;
             await output.WriteLineAsync($"{path}: region {configuration.Region} of {configuration.Fleet.Count}; nothing is wrong. {Places(configuration)}");
             return SiloExit.Stopped;
         }

@@ -96,6 +96,9 @@ internal static class WireMap
         ExpiresAt = j.ExpiresAt,
         WaitsFor = j.Awaited.IsDefaultOrEmpty || j.EndedAt is not null ? null : [.. j.Awaited.Select(a => $"{a}")],
         Webhooks = j.Spec.Notify.IsDefaultOrEmpty ? null : [.. j.Spec.Notify.Select(name => WebhookOf(name, j))],
+        OutputsTo = j.Spec.Groups.Any(g => g.Template.OutputsTo is not null)
+            ? [.. j.Spec.Groups.Select(g => OutputPlaces.OfGroup(j.Job, g.Template)).OfType<string>()]
+            : null,
     };
 
     public static TaskSummary Of(TaskItem t) => new()
@@ -164,6 +167,8 @@ internal static class WireMap
             NonFiniteMetrics = MetricMap.NonFinite(row?.Metrics ?? []),
             Artifacts = Of(group.Publishes(task.Index, job.Accepted) ? end?.Artifacts ?? [] : []),
             TakenFrom = row?.TakenFrom?.ToString(),
+            PublishedTo = row?.Publication is { Failure: null } published ? published.Prefix : null,
+            PublishFailure = row?.Publication?.Failure,
             Index = task.Index,
             Owner = task.Owner.Value,
             Queue = job.Spec.Queue,
@@ -223,6 +228,9 @@ internal static class WireMap
             Use = answer.View is { Activity.IsDefault: false } view ? DeviceMap.UseOf(view, now) : null,
             Links = answer.View is { Peers.IsDefaultOrEmpty: false } seen ? [.. seen.Peers.Select(p => Of(p, seen.Summary.At))] : null,
             Message = answer.Why ?? answer.View?.StoreTrouble,
+            Stores = answer.View is { Buckets: { IsDefaultOrEmpty: false } buckets }
+                ? [.. buckets.Select(b => new RegionBucket { Prefix = b.Prefix, State = b.State, Message = b.Message })]
+                : null,
             RepairNotice = answer.View is { } shown ? RepairMap.Notice(shown) : null,
             Buddies = summary is { Buddies.IsDefaultOrEmpty: false } ? [.. summary.Buddies.Select(b => b.Value)] : null,
             SupportsBuddies = summary is null ? null : Abilities.OfSilo(summary).Contains(Ability.Buddy),

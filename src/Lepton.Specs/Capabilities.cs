@@ -41,7 +41,7 @@ internal sealed class Capabilities
     private static readonly ImmutableArray<string> Work =
     [
         .. Inherited, "run.handler", "run.command", "run.script", "run.interpreter", "checkpoint.every",
-        "checkpoint.path", "outputs",
+        "checkpoint.path", "outputs", "outputsTo",
     ];
 
     private static readonly ImmutableArray<string> Copies =

@@ -29,6 +29,7 @@ public sealed class RegionGrain(GrainSetup setup, IStoreHealth? health = null) :
         if (reply is not RegionView view) return reply;
         if (health is not null) view = view with { StoreTrouble = await health.Trouble(CancellationToken.None) };
         view = view with { Certificate = ServiceProvider.GetService<Func<RegionCertificate>>()?.Invoke() };
+        view = view with { Buckets = ServiceProvider.GetService<Func<ImmutableArray<StoreReport>>>()?.Invoke() ?? [] };
         view = view with { PlainJobs = Setup.Backlog.PlainJobs };
         if (message is AskRegion { Leaving: { } leaving })
         {

@@ -1,5 +1,7 @@
 using Lepton.Contracts;
 using Lepton.Grains.Placement;
+using Lepton.Model;
+using Microsoft.Extensions.DependencyInjection;
 using Orleans;
 
 namespace Lepton.Grains.Tasks;
@@ -11,4 +13,25 @@ public sealed class TaskGrain(GrainSetup setup) : MachineGrain(setup), ITaskGrai
 {
     /// <summary>A task hears one thing at a time.</summary>
     protected override bool Gathers => false;
+
+    public override Task<Reply> Ask(Message message) =>
+        message is PublishOutputs order && ServiceProvider.GetService<IOutputPublisher>() is { } publisher
+            ? Publish(order, publisher)
+            : base.Ask(message);
+
+    /// <summary>The host does the work, and the machine stores its outcome.</summary>
+    private async Task<Reply> Publish(PublishOutputs order, IOutputPublisher publisher)
+    {
+        var known = await base.Ask(new DescribeTask(order.Task));
+        if (known is Busy) return known;
+        if (known is not TaskDescription { Row: { Phase: TaskPhase.Succeeded, Publication: null } task })
+        {
+            return await base.Ask(order);
+        }
+
+        var reply = await publisher.Publish(task, order.Prefix);
+        if (reply is Publication outcome) reply = await base.Ask(order with { Outcome = outcome });
+        if (reply is Publication { Failure: null }) await publisher.Clear(task, order.Prefix);
+        return reply;
+    }
 }

@@ -29,6 +29,7 @@ internal sealed class Outputs(AttemptTools tools, Assignment assignment, Attempt
     private IReadOnlyList<string> _unsent = [];
     private IReadOnlyList<ArtifactRef> _inherited = [];
     private IReadOnlyList<string> _shrunk = [];
+    private bool _isResult;
 
     /// <summary>What earlier attempts have written. It counts unless a later file has the same name.</summary>
     public EarlierResults Earlier { get; init; } = EarlierResults.None;
@@ -58,6 +59,7 @@ internal sealed class Outputs(AttemptTools tools, Assignment assignment, Attempt
     /// <param name="cancel">The time for keeping is over.</param>
     public async Task<AttemptEnd> Keep(AttemptEnd end, CancellationToken cancel)
     {
+        _isResult = end.Cause is AttemptEndCause.Completed or AttemptEndCause.StoppedEarly;
         var (kept, lost) = _files.Names.Count == 0 ? ([], []) : await Send(new Sending(_files.Names.Count), cancel);
         if (_inherited.Count > 0) kept = [.. kept.Concat(_inherited).OrderBy(a => a.Name, StringComparer.Ordinal)];
         if (kept.Length > OutputList.InRecordAtMost) kept = await WithList(kept, lost, cancel);
@@ -173,7 +175,7 @@ internal sealed class Outputs(AttemptTools tools, Assignment assignment, Attempt
 
     private Task<ArtifactRef> Put(string name, string path, CancellationToken cancel) => Patience.Try(
         s_patience,
-        c => _copies.Put(name, path, c),
+        c => _isResult ? _copies.PutResult(name, path, c) : _copies.Put(name, path, c),
         cancel,
         static failure => failure is StoreUnavailableException,
         () => tools.IsInOutage(assignment));

@@ -21,6 +21,12 @@ internal sealed class RegionCopies(AttemptTools tools, Assignment assignment)
         return await _data.Put(name, path, Residency, cancel);
     }
 
+    /// <summary>Brings an output of an attempt that has done its work, so that it may be published.</summary>
+    public Task<ArtifactRef> PutResult(string name, string path, CancellationToken cancel) =>
+        assignment.Run.Template.OutputsTo is null
+            ? Put(name, path, cancel)
+            : _data.PutOutput(assignment.Attempt, name, path, Residency, cancel);
+
     private async Task RequireRoom(Disks.SharedDisk disk, string path, CancellationToken cancel)
     {
         await using var file = new FileStream(FileCalls.OpenToRead(path), FileAccess.Read, bufferSize: 0);

@@ -16,6 +16,14 @@ internal sealed class FileSender(RegionDataClient region)
     /// </summary>
     private const int Large = 64 << 10;
 
+    /// <summary>From this size on it is sent to the silo while it is hashed.</summary>
+    private const int Huge = 64 << 20;
+
+    public string Name { get; init; } = "";
+
+    /// <summary>The attempt, if the file is an output that is to be published.</summary>
+    public AttemptId? OutputOf { get; init; }
+
     /// <exception cref="IOException">The file cannot be read, or is written to all the time.</exception>
     /// <exception cref="InvalidDataException">The region does not take it.</exception>
     public async Task<StoredArtifact> Send(string path, Residency? residency, CancellationToken cancel)
@@ -26,6 +34,23 @@ internal sealed class FileSender(RegionDataClient region)
             await using var file = new FileStream(FileCalls.OpenToRead(path), FileAccess.Read, bufferSize: 0);
             var before = FileCalls.StateOf(file.SafeFileHandle);
             await using var content = new FirstBytes(file, file.Length);
+            var size = content.Length;
+
+            // The silo reads the list of outputs itself, so that stays in its folder.
+            var plan = size < UploadParts.DirectFrom || Name == OutputList.Name
+                ? null
+                : await new UploadClient(region, within).Begin(new UploadAsk(size, Name, OutputOf?.ToString()), cancel);
+            if (plan is not null && (plan.Id is not null || size >= Huge))
+            {
+                var large = new LargeFileSender(region, within);
+                var sent = plan.Id is null
+                    ? await large.ToSilo(file, size, await Shrinks(content, cancel), cancel)
+                    : await large.ToBucket(plan, file, size, cancel);
+                if (sent is not null) return sent;
+                if (left > 1 || FileCalls.StateOf(file.SafeFileHandle) != before) continue;
+                throw new InvalidDataException($"what arrived was not the file, {Tries} times");
+            }
+
             var sha256 = Convert.ToHexStringLower(await SHA256.HashDataAsync(content, cancel));
             var isLarge = content.Length >= Large;
             if (isLarge && await region.HasArtifact(sha256, within, cancel))

@@ -14,6 +14,11 @@ internal interface IRegionData
     /// <summary>Stores a file under its SHA-256, for a job of this residency; null: it may be anywhere.</summary>
     Task<ArtifactRef> Put(string name, string path, Residency? residency, CancellationToken cancel);
 
+    /// <summary>Stores an output that is to be published. A large one goes straight to the task's store.</summary>
+    Task<ArtifactRef> PutOutput(
+        AttemptId attempt, string name, string path, Residency? residency, CancellationToken cancel) =>
+        Put(name, path, residency, cancel);
+
     /// <summary>Stores the index of a checkpoint, after all files that it lists.</summary>
     Task<ArtifactRef> PutCheckpoint(byte[] index, Residency? residency, CancellationToken cancel);
 

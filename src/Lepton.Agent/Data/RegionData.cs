@@ -57,11 +57,12 @@ internal sealed class RegionData : IRegionData, IDisposable
 
     public IRegionData For(TenantId team) => new RegionData(this, team);
 
-    public async Task<ArtifactRef> Put(string name, string path, Residency? residency, CancellationToken cancel)
-    {
-        var stored = await new FileSender(_artifacts).Send(path, residency, cancel);
-        return new ArtifactRef(name, _region, stored.Sha256, stored.SizeBytes);
-    }
+    public Task<ArtifactRef> Put(string name, string path, Residency? residency, CancellationToken cancel) =>
+        Send(null, name, path, residency, cancel);
+
+    public Task<ArtifactRef> PutOutput(
+        AttemptId attempt, string name, string path, Residency? residency, CancellationToken cancel) =>
+        Send(attempt, name, path, residency, cancel);
 
     public async Task<ArtifactRef> PutCheckpoint(byte[] index, Residency? residency, CancellationToken cancel)
     {
@@ -77,9 +78,15 @@ internal sealed class RegionData : IRegionData, IDisposable
     public async Task Fetch(string sha256, RegionId from, string path, CancellationToken cancel)
     {
         if (File.Exists(path)) return;       // whole, or it would not have this name
+        if (await new BucketReader(new UploadClient(_artifacts), sha256, from).Fetch(path, cancel) is not { } content)
+        {
+            if (File.Exists(path)) return;
+            throw new FileNotFoundException(
+                $"Neither region '{_region}' nor region '{from}' has the artifact {sha256}.");
+        }
+
         var part = path + ".part";
-        await using (var content = await _artifacts.OpenArtifact(sha256, from, cancel)
-            ?? throw new FileNotFoundException($"Neither region '{_region}' nor region '{from}' has the artifact {sha256}."))
+        await using (content)
         await using (var file = new FileStream(part, FileMode.Create, FileAccess.ReadWrite, FileShare.Read | FileShare.Delete, 0, FileOptions.Asynchronous))
         {
             await Receive(content, file, cancel);
@@ -108,6 +115,13 @@ internal sealed class RegionData : IRegionData, IDisposable
     {
         _logHttp.Dispose();
         _artifactHttp.Dispose();
+    }
+
+    private async Task<ArtifactRef> Send(
+        AttemptId? outputOf, string name, string path, Residency? residency, CancellationToken cancel)
+    {
+        var stored = await new FileSender(_artifacts) { Name = name, OutputOf = outputOf }.Send(path, residency, cancel);
+        return new ArtifactRef(name, _region, stored.Sha256, stored.SizeBytes);
     }
 
     /// <summary>A connection that breaks is the region's silence, and no failure of this disk.</summary>

@@ -28,6 +28,7 @@ internal sealed partial class DataOperations(OpenApiDocument document)
         (document.Tags ??= new HashSet<OpenApiTag>()).Add(new OpenApiTag { Name = Tag });
         var data = new DataOperations(document);
         data.AddArtifacts();
+        data.AddUploads();
         data.AddAppendable("logs", "Log", "log");
         data.AddAppendable("series", "Series", "metric series");
         var claims = data.Add(HttpMethod.Get, "/data/claims", "ReadClaims", "Ask which files the region's jobs need");
@@ -48,6 +49,7 @@ internal sealed partial class DataOperations(OpenApiDocument document)
         var get = Add(HttpMethod.Get, Artifact, "ReadArtifact", "Download an artifact");
         Header(get, "Range", "The bytes to send, to resume a download.");
         Header(get, "Lepton-Region", "The region that asks for a copy of its own.");
+        Header(get, "Lepton-Direct", "An artifact in a bucket is answered with its url and sizeBytes, and this header.");
         Answer(get, 200, "The content, compressed if the caller accepts br or gzip and that pays.", Binary, Bytes);
         Answer(get, 206, "The requested range, not compressed.", Binary, Bytes);
         get.Responses!["416"] = Error("Range Not Satisfiable", hasBody: true);
@@ -77,6 +79,30 @@ internal sealed partial class DataOperations(OpenApiDocument document)
             HttpMethod.Post, "/data/teams/{team}/artifacts", "FindTeamArtifacts", "Ask which artifacts a team has");
         ofTeam.RequestBody = Body(Json, ListOf(Text));
         Answer(ofTeam, 200, "Those of the given hashes that the team has in this region.", Json, ListOf(Text));
+    }
+
+    private void AddUploads()
+    {
+        const string Upload = "/data/uploads/{id}";
+        var stored = new OpenApiSchemaReference("StoredArtifact", document);
+        var unnamed = Add(HttpMethod.Post, "/data/artifacts", "AddArtifact", "Upload an artifact of unknown hash");
+        unnamed.RequestBody = Body(Binary, Bytes);
+        Answer(unnamed, 200, "The artifact is stored.", Json, stored);
+
+        var begin = Add(HttpMethod.Post, "/data/uploads", "BeginUpload", "Begin a node's upload to a bucket");
+        begin.RequestBody = Body(Json, ObjectOf(("sizeBytes", LongInteger), ("name", Text), ("attempt?", Text)));
+        var plan = ObjectOf(("id?", Text), ("isOutput", Flag));
+        Answer(begin, 200, "The upload. Without an id, the file goes through the silo.", Json, plan);
+
+        var part = Add(HttpMethod.Post, $"{Upload}/parts", "SignUploadPart", "Sign a part of an upload");
+        part.RequestBody = Body(Json, ObjectOf(("number", Integer), ("md5", Text)));
+        Answer(part, 200, "Where to PUT the part.", Json, ObjectOf(("url", Text), ("sizeBytes", LongInteger)));
+
+        var complete = Add(HttpMethod.Post, Upload, "CompleteUpload", "Complete an upload");
+        var proof = ObjectOf(("state", ListOf(LongInteger)), ("tail", Text));
+        complete.RequestBody = Body(Json, ObjectOf(("proof", proof), ("tags", ListOf(Text))));
+        Answer(complete, 200, "The artifact is stored.", Json, stored);
+        Answer(Add(HttpMethod.Delete, Upload, "AbortUpload", "Give an upload up"), 204, "Its parts are dropped.");
     }
 
     /// <summary>Logs and metric series have the same four operations.</summary>

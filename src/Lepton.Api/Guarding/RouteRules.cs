@@ -136,6 +136,11 @@ internal static class RouteRules
         HEAD    data/artifacts/{sha256}                             sender
         PUT     data/artifacts/{sha256}                             sender
         GET     data/artifacts/{sha256}                             machine
+        POST    data/artifacts                                      machine
+        POST    data/uploads                                        machine
+        POST    data/uploads/{id}                                   machine
+        DELETE  data/uploads/{id}                                   machine
+        POST    data/uploads/{id}/parts                             machine
         POST    data/teams/{team}/artifacts                         machine
         GET     data/claims                                         machine
         GET     data/secrets/{job}/{index:int}/{attempt:int}        machine

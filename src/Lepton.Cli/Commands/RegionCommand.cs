@@ -30,7 +30,7 @@ internal static class RegionCommand
         var file = new Argument<string>("file") { Description = "The region's file, YAML or JSON.", HelpName = "FILE" };
         var join = new Option<string?>("--join") { Description = "What `lepton region invite` has printed. Needed once.", HelpName = "INVITATION" };
         var first = new Option<bool>("--first") { Description = "It is the first region of several and makes the authority for all. Needed once." };
-        var check = new Option<bool>("--check") { Description = "Only read the file, and say what is wrong with it." };
+        var check = new Option<bool>("--check") { Description = "Only check the file and its buckets." };
         var anew = new Option<bool>("--begin-anew")
         {
             Description = "Start although the store is empty and others remember the region. Needed once.",

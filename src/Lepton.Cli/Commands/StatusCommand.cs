@@ -109,6 +109,8 @@ internal static class StatusCommand
         }
 
         foreach (var a in task.Artifacts) context.Print.Line($"{a.Name}  {Words.Bytes(a.SizeBytes)}  {a.Region}  sha256:{a.Sha256}");
+        if (task.PublishedTo is { } prefix) context.Print.Line($"outputs are in {prefix}");
+        if (task.PublishFailure is { } failure) context.Print.Line($"outputs were not published: {failure}");
         if (task.State == "Pending") context.Print.Note($"why: lepton explain {task.Id}");
     }
 

@@ -44,6 +44,7 @@ internal sealed class FleetChecks(ILepton lepton, Uri server, Func<Uri, ILepton>
             var regions = (await lepton.ListRegionsAsync(cancel)).Items;
             foreach (var region in regions) found.AddRange(await Region(region, version, cancel));
             found.AddRange(CertificateChecks.All(regions, time.GetUtcNow()));
+            found.AddRange(BucketChecks.All(regions));
             var (voters, elections) = await Coordinator(regions, cancel);
             found.AddRange(elections);
             found.AddRange(BuddyChecks.All(regions, await lepton.Holdings(cancel), voters));

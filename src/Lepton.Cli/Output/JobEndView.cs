@@ -8,6 +8,7 @@ internal static class JobEndView
     public static void Show(CommandContext context, JobDetail job)
     {
         if (job.WaitsFor is { } awaited) context.Print.Line($"starts after {string.Join(", ", awaited)}");
+        foreach (var prefix in job.OutputsTo ?? []) context.Print.Line($"outputs to {prefix}");
         if (job.EndedAt is not null)
         {
             ShowUsage(context, job);

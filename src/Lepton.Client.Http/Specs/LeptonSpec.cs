@@ -133,4 +133,7 @@ public abstract record SpecWork
 
     /// <summary>Names or globs of the files that are kept.</summary>
     public IReadOnlyList<string>? Outputs { get; init; }
+
+    /// <summary>The prefix in a store under which they are published.</summary>
+    public string? OutputsTo { get; init; }
 }

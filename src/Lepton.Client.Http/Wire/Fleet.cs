@@ -68,6 +68,9 @@ public sealed record RegionDetail
     /// <summary>False: its silo is of a version without buddy jobs. Absent: it was never heard of.</summary>
     public bool? SupportsBuddies { get; init; }
 
+    /// <summary>Its buckets, as their last checks have found them. Absent: it has none, or has not said.</summary>
+    public ImmutableArray<RegionBucket>? Stores { get; init; }
+
     /// <summary>Who holds its buddy jobs. Absent: it has none, or the region is watched.</summary>
     public HoldingDetail? Holding { get; init; }
 

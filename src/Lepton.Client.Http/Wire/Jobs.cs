@@ -125,6 +125,9 @@ public sealed record JobDetail : JobSummary
     /// <summary>The webhooks that its spec names. Absent: none.</summary>
     public ImmutableArray<JobWebhook>? Webhooks { get; init; }
 
+    /// <summary>The prefixes under which its tasks publish outputs, with <c>${index}</c>. Absent: none.</summary>
+    public ImmutableArray<string>? OutputsTo { get; init; }
+
     /// <summary><c>buddy</c> for a job that a second region takes over. Absent: it is lost with its owner.</summary>
     public string? Durability { get; init; }
 

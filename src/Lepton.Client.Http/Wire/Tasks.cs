@@ -112,6 +112,14 @@ public sealed record TaskDetail : TaskSummary
     [JsonPropertyOrder(1)]
     public string? TakenFrom { get; init; }
 
+    /// <summary>The prefix in a store under which its outputs lie. Absent: they are not published.</summary>
+    [JsonPropertyOrder(1)]
+    public string? PublishedTo { get; init; }
+
+    /// <summary>Why its outputs could not be published. Absent: nothing has failed.</summary>
+    [JsonPropertyOrder(1)]
+    public string? PublishFailure { get; init; }
+
     /// <summary>How many of the tasks beside it run at a time. Absent: its job sets no size.</summary>
     [JsonPropertyOrder(1)]
     public ElasticState? Elastic { get; init; }

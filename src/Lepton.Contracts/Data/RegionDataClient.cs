@@ -156,10 +156,17 @@ public sealed class RegionDataClient(HttpClient http, Uri region) : ILogStore
         return null;
     }
 
-    private async Task<HttpResponseMessage> Send(HttpMethod method, string path, HttpContent? content, CancellationToken cancel, bool allowMissing = false)
+    internal async Task<HttpResponseMessage> Send(
+        HttpMethod method,
+        string path,
+        HttpContent? content,
+        CancellationToken cancel,
+        bool allowMissing = false,
+        (string Name, string Value)? header = null)
     {
         var target = new Uri(_region, path);
         using var request = new HttpRequestMessage(method, target) { Content = content };
+        if (header is var (name, value)) request.Headers.Add(name, value);
         // What it reads was given to the job, whosever it is.
         var isOfTeam = method == HttpMethod.Head || method == HttpMethod.Put;
         if (isOfTeam && Team is { } team) request.Headers.Add(DataRoutes.TeamHeader, team.Value);
@@ -199,7 +206,8 @@ public sealed class RegionDataClient(HttpClient http, Uri region) : ILogStore
         }
     }
 
-    private static async Task<T> Body<T>(HttpResponseMessage answer, System.Text.Json.Serialization.Metadata.JsonTypeInfo<T> type, CancellationToken cancel) =>
+    internal static async Task<T> Body<T>(
+        HttpResponseMessage answer, System.Text.Json.Serialization.Metadata.JsonTypeInfo<T> type, CancellationToken cancel) =>
         await Guarded(answer.RequestMessage!.RequestUri!, () => answer.Content.ReadFromJsonAsync(type, cancel), cancel)
         ?? throw new InvalidDataException($"{answer.RequestMessage!.RequestUri} answers with nothing.");
 

@@ -4,7 +4,8 @@ namespace Lepton.Hosting;
 
 /// <summary>An artifact being written: hashed on its way, bounded, and dropped unless it is committed.</summary>
 /// <param name="limit">Bytes it may have at most.</param>
-internal sealed class HashingWriter(IBlobStore blobs, long limit) : IAsyncDisposable
+/// <param name="count">Hears of each write.</param>
+internal sealed class HashingWriter(IBlobStore blobs, long limit, Action<int>? count = null) : IAsyncDisposable
 {
     private readonly IncrementalHash _hash = IncrementalHash.CreateHash(HashAlgorithmName.SHA256);
     private IBlobUpload _upload = blobs.BeginPut();
@@ -23,6 +24,7 @@ internal sealed class HashingWriter(IBlobStore blobs, long limit) : IAsyncDispos
         await _upload.Write(bytes, cancel);
         _hash.AppendData(bytes.Span);
         Length += bytes.Length;
+        count?.Invoke(bytes.Length);
     }
 
     /// <summary>Begins again with nothing.</summary>

@@ -23,15 +23,19 @@ internal sealed class RegionArtifacts : IDisposable
     /// <summary>Callers that store or remove the same content take turns, so that they agree on its notes.</summary>
     private readonly SemaphoreSlim[] _turns = [.. Enumerable.Range(0, 32).Select(_ => new SemaphoreSlim(1))];
 
-    private long _totalBytes;
+    private long _totalBytes, _movedBytes;
 
     public RegionArtifacts(IBlobStore blobs, ArtifactOptions options, RegionDirectory regions, TimeProvider time)
     {
         (_blobs, _maxBytes, _self, _time) = (blobs, options.MaxArtifactBytes, regions.Self, time);
-        _totalBytes = blobs.List(CancellationToken.None).ToBlockingEnumerable().Sum(blob => blob.SizeBytes);
+        _totalBytes = blobs.List(CancellationToken.None).ToBlockingEnumerable().Sum(blob => blob.KeptBytes);
         _meter.CreateObservableGauge(
             "lepton.artifacts.bytes", () => TotalBytes, "By", "Size of all artifacts of the region.");
+        _meter.CreateObservableCounter(
+            "lepton.artifacts.moved.bytes", () => MovedBytes, "By", "Bytes of artifacts that have passed this silo.");
     }
+
+    public long MovedBytes => Interlocked.Read(ref _movedBytes);
 
     public long TotalBytes => Interlocked.Read(ref _totalBytes);
 
@@ -66,25 +70,36 @@ internal sealed class RegionArtifacts : IDisposable
         return (hash, writer.Length);
     }
 
-    public HashingWriter BeginPut() => new(_blobs, _maxBytes);
+    public HashingWriter BeginPut() => new(_blobs, _maxBytes, Count);
+
+    public Stream Counted(Stream content) => new CountedStream(content, Count);
 
     /// <summary>Stores what was written. Content that is here already gets the new owner's regions and teams.</summary>
-    public async Task Commit(HashingWriter writer, ArtifactNotes notes)
+    public Task Commit(HashingWriter writer, ArtifactNotes notes) =>
+        Commit(writer.Hash(), notes, () => writer.Commit(_time.GetUtcNow()));
+
+    /// <param name="store">Is not called if the silo has hashed the same content before.</param>
+    public async Task Commit(string hash, ArtifactNotes notes, Func<ValueTask> store)
     {
-        var (hash, never) = (writer.Hash(), CancellationToken.None);
+        var never = CancellationToken.None;
         await TurnOf(hash).WaitAsync(never);
         try
         {
-            if (await _blobs.Touch(hash, _time.GetUtcNow(), never))
+            var before = await _blobs.Touch(hash, _time.GetUtcNow(), never) ? await _blobs.Find(hash, never) : null;
+            if (before is not null)
             {
                 await Widen(hash, notes, never);
-                return;
+                if (!before.Value.IsInBucket) return;
+            }
+            else
+            {
+                await _blobs.Notes.SetRegions(hash, notes.Within, never);
+                if (!notes.Teams.IsDefault) await _blobs.Notes.AddTeams(hash, notes.Teams, never);
             }
 
-            await _blobs.Notes.SetRegions(hash, notes.Within, never);
-            if (!notes.Teams.IsDefault) await _blobs.Notes.AddTeams(hash, notes.Teams, never);
-            await writer.Commit(_time.GetUtcNow());
-            Interlocked.Add(ref _totalBytes, writer.Length);
+            await store();
+            var after = await _blobs.Find(hash, never);
+            Interlocked.Add(ref _totalBytes, (after?.KeptBytes ?? 0) - (before?.KeptBytes ?? 0));
         }
         finally
         {
@@ -99,15 +114,19 @@ internal sealed class RegionArtifacts : IDisposable
         cancel.ThrowIfCancellationRequested();
         if (!await _blobs.Touch(sha256, _time.GetUtcNow(), cancel)) return null;
         if (await _blobs.Find(sha256, cancel) is not { } blob) return null;
-        var content = await _blobs.Open(sha256, 0, cancel);
-        return content is { CanSeek: false } ? new SeekingBlobStream(_blobs, blob, content) : content;
+        if (await _blobs.Open(sha256, 0, cancel) is not { } content) return null;
+        return Counted(content.CanSeek ? content : new SeekingBlobStream(_blobs, blob, content));
     }
 
+    public ValueTask<BlobInfo?> Find(string sha256, CancellationToken cancel) => _blobs.Find(sha256, cancel);
+
     /// <summary>Reads an artifact without counting a use; null if it is not here or larger than the limit.</summary>
+    /// <remarks>It is for indexes, which always pass the silo. So it reads nothing from a bucket.</remarks>
     public async Task<byte[]?> Peek(string sha256, int bytesAtMost, CancellationToken cancel)
     {
         Sha256Hex.Require(sha256);
-        if (await _blobs.Find(sha256, cancel) is not { } blob || blob.SizeBytes > bytesAtMost) return null;
+        if (await _blobs.Find(sha256, cancel) is not { IsInBucket: false } blob) return null;
+        if (blob.SizeBytes > bytesAtMost) return null;
         await using var content = await _blobs.Open(sha256, 0, cancel);
         if (content is null) return null;
         var bytes = new byte[blob.SizeBytes];
@@ -132,7 +151,7 @@ internal sealed class RegionArtifacts : IDisposable
         {
             if (await _blobs.Find(sha256, cancel) is not { } blob) return false;
             if (!await _blobs.Remove(sha256, usedAt, cancel)) return false;
-            Interlocked.Add(ref _totalBytes, -blob.SizeBytes);
+            Interlocked.Add(ref _totalBytes, -blob.KeptBytes);
             return true;
         }
         finally
@@ -204,6 +223,8 @@ internal sealed class RegionArtifacts : IDisposable
             await _blobs.Notes.AddTeams(sha256, notes.Teams, cancel);
         }
     }
+
+    private void Count(int bytes) => Interlocked.Add(ref _movedBytes, bytes);
 
     private SemaphoreSlim TurnOf(string sha256) => _turns[Convert.ToByte(sha256[..2], 16) % _turns.Length];
 }

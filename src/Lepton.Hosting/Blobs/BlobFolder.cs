@@ -7,6 +7,9 @@ internal sealed class BlobFolder(string root)
 {
     public string Root => root;
 
+    /// <summary>Files lie here until they are whole.</summary>
+    public string Unfinished { get; } = Path.Combine(root, "unfinished");
+
     public string PathOf(string sha256)
     {
         Sha256Hex.Require(sha256);

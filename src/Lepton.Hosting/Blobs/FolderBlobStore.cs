@@ -9,7 +9,6 @@ internal sealed class FolderBlobStore : IBlobStore
     private static readonly TimeSpan s_abandonedAfter = TimeSpan.FromHours(6);
 
     private readonly BlobFolder _folder;
-    private readonly string _unfinished;
 
     /// <summary>Keeps a use from falling between a removal's look at the file time and its delete.</summary>
     private readonly Lock _gate = new();
@@ -24,12 +23,11 @@ internal sealed class FolderBlobStore : IBlobStore
         }
 
         _folder = new BlobFolder(Path.Combine(Path.GetFullPath(options.Root), "artifacts"));
-        _unfinished = Path.Combine(_folder.Root, "unfinished");
         Notes = new FolderNotes(_folder);
         var abandoned = options.IsShared ? time.GetUtcNow().UtcDateTime - s_abandonedAfter : DateTime.MaxValue;
         _folder.Guard(() =>
         {
-            foreach (var upload in Directory.CreateDirectory(_unfinished).EnumerateFiles())
+            foreach (var upload in Directory.CreateDirectory(_folder.Unfinished).EnumerateFiles())
             {
                 if (upload.LastWriteTimeUtc < abandoned) upload.Delete();
             }
@@ -40,8 +38,10 @@ internal sealed class FolderBlobStore : IBlobStore
 
     public IBlobNotes Notes { get; }
 
+    public BlobFolder Folder => _folder;
+
     public IBlobUpload BeginPut() =>
-        _folder.Guard(() => new Upload(_folder, Path.Combine(_unfinished, Guid.NewGuid().ToString("N"))));
+        _folder.Guard(() => new Upload(_folder, Path.Combine(_folder.Unfinished, Guid.NewGuid().ToString("N"))));
 
     public ValueTask<Stream?> Open(string sha256, long offset, CancellationToken cancel) => _folder.Run<Stream?>(() =>
     {

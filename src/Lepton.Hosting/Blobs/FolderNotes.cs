@@ -64,7 +64,8 @@ internal sealed class FolderNotes(BlobFolder folder) : IBlobNotes
         if (!Directory.Exists(_uploaders)) return;
         foreach (var note in new DirectoryInfo(_uploaders).EnumerateDirectories().SelectMany(n => n.EnumerateFiles()))
         {
-            if (!Sha256Hex.IsValid(note.Name) || !File.Exists(folder.PathOf(note.Name))) note.Delete();
+            var blob = Sha256Hex.IsValid(note.Name) ? folder.PathOf(note.Name) : null;
+            if (blob is null || !(File.Exists(blob) || Directory.Exists(blob + BucketCopies.Ending))) note.Delete();
         }
     });
 

@@ -38,4 +38,14 @@ internal interface IBlobUpload : IAsyncDisposable
     ValueTask Commit(string sha256, DateTimeOffset usedAt);
 }
 
-internal readonly record struct BlobInfo(string Sha256, long SizeBytes, DateTimeOffset UsedAt);
+internal readonly record struct BlobInfo(string Sha256, long SizeBytes, DateTimeOffset UsedAt)
+{
+    /// <summary>A node has put it into a bucket, so the silo has not hashed it.</summary>
+    public bool IsInBucket { get; init; }
+
+    /// <summary>It lies only among a team's own objects, which anybody may change or remove.</summary>
+    public bool IsBorrowed { get; init; }
+
+    /// <summary>What it takes of the region's room.</summary>
+    public long KeptBytes => IsBorrowed ? 0 : SizeBytes;
+}

@@ -61,6 +61,9 @@ public sealed record RegionConfiguration
     /// <summary>The buckets and web servers that jobs may name; left out = none.</summary>
     public IReadOnlyList<StoreEntry>? Stores { get; init; }
 
+    /// <summary>The bucket for large artifacts and checkpoints; left out = <see cref="DataFolder"/>.</summary>
+    public StoreEntry? Artifacts { get; init; }
+
     /// <summary>Null: services have hosts of their own only below <c>localhost</c>.</summary>
     public RegionServices? Services { get; init; }
 

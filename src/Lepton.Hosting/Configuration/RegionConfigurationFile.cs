@@ -26,6 +26,7 @@ public static partial class RegionConfigurationFile
         var configuration = From(file, folder);
         SecretText.RequirePrivate(path, configuration.Store.Postgres, configuration.Cluster?.Redis, configuration.Cluster?.AzureTables);
         if (configuration.Webhooks?.Any(webhook => webhook.Secret.Named is null) == true
+            || configuration.Artifacts?.SecretKey is { Named: null }
             || configuration.Stores?.Any(store => store.SecretKey is { Named: null }) == true)
         {
             SecretText.RequireUnreadable(path);
@@ -90,6 +91,7 @@ public static partial class RegionConfigurationFile
             Buddies = map.Texts("buddies"),
             Webhooks = map.Maps("webhooks")?.Select(WebhookEntry.Read).ToList(),
             Stores = map.Maps("stores")?.Select(StoreEntry.Read).ToList(),
+            Artifacts = map.Map("artifacts") is { } artifacts ? StoreEntry.Read(artifacts) : null,
             Services = map.Map("services") is { } services ? RegionServices.Read(services) : null,
         };
         map.Done();

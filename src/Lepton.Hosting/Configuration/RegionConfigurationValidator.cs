@@ -44,6 +44,7 @@ public static class RegionConfigurationValidator
         BuddyErrors.Find(c, errors);
         WebhookEntry.Check(c.Webhooks ?? [], errors);
         StoreEntry.Check(c.Stores ?? [], errors);
+        c.Artifacts?.CheckForArtifacts(c.Stores ?? [], errors);
         var own = c.Fleet.FirstOrDefault(region => region.Region == c.Region)?.Https;
         c.Services?.Check(own is null ? [] : [own, .. c.Https.PublicAddresses ?? []], errors);
         return errors.All;

@@ -90,6 +90,18 @@ public sealed record StoreEntry
         errors.Check(isKey, $"{at}.secretKey", SecretKey, "the account's key in base64");
     }
 
+    /// <summary>No job may name the region's own prefix, or any part of it.</summary>
+    internal void CheckForArtifacts(IReadOnlyList<StoreEntry> listed, RegionConfigurationValidator.Found errors)
+    {
+        Check("artifacts", errors);
+        if (ObjectUri.Parse(Prefix) is not { } root) return;
+        var isBare = root.Kind != StoreKind.Https && this is { Region: null, Teams: [], Writable: false };
+        errors.Check(isBare, "artifacts.prefix", Prefix, "s3:// or az://, without region, teams or writable");
+        var isApart = !listed.Any(
+            store => ObjectUri.Parse(store.Prefix) is { } other && (other.Holds(root) || root.Holds(other)));
+        errors.Check(isApart, "artifacts.prefix", Prefix, "a prefix that overlaps none under stores");
+    }
+
     internal StoreName ToSettings(string ownRegion) => new(
         $"{Root}", new RegionId(Region ?? ownRegion), [.. Teams.Select(team => new TenantId(team))], Writable);
 }

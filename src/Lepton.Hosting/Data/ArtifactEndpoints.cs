@@ -6,6 +6,7 @@ using Lepton.Identity;
 using Lepton.Model;
 using Microsoft.AspNetCore.Http;
 using Microsoft.AspNetCore.Http.Features;
+using Microsoft.Extensions.DependencyInjection;
 using Microsoft.Net.Http.Headers;
 
 namespace Lepton.Hosting;
@@ -22,6 +23,10 @@ internal static class ArtifactEndpoints
         var caller = FileCaller.Of(context);
         // What a team does not have is not there for it, nor brought from elsewhere.
         if (caller?.Only is { } team && !await Noted(artifacts).Has(team, sha256, cancel)) return Missing(sha256);
+        if (await IsNoSubstitute(sha256, context, artifacts, cancel)) return Missing(sha256);
+        var direct = context.Request.Headers[UploadRoutes.DirectHeader].FirstOrDefault();
+        var reads = direct is null ? null : context.RequestServices.GetService<DirectReads>();
+        if (reads is not null && direct == UploadRoutes.Doubted) await reads.Judge(sha256, cancel);
         var content = await artifacts.Open(sha256, cancel) ?? (from is null ? null : await FetchFrom(from, sha256, artifacts, cancel));
         if (content is null) return Missing(sha256);
         // A region that shows a certificate is the one that it says, whatever it writes.
@@ -47,6 +52,14 @@ internal static class ArtifactEndpoints
             context.Response.Headers[DataRoutes.TeamHeader] = TeamNotes.Header(teams);
         }
 
+        if (reads is not null && HttpMethods.IsGet(context.Request.Method) && await reads.Sign(sha256, cancel) is { } at)
+        {
+            await content.DisposeAsync();
+            context.Response.Headers.CacheControl = "no-store";
+            context.Response.Headers[UploadRoutes.DirectHeader] = "yes";
+            return Results.Json(at, UploadJson.Default.SignedObject);
+        }
+
         var isForAll = caller?.Only is null;
         context.Response.Headers.CacheControl = isForAll ? "public, max-age=31536000, immutable" : "no-store";
         context.Response.Headers.Vary = HeaderNames.AcceptEncoding;
@@ -61,7 +74,25 @@ internal static class ArtifactEndpoints
         return Results.Stream(content, "application/octet-stream", entityTag: new EntityTagHeaderValue($"\"{sha256}\""), enableRangeProcessing: true);
     }
 
-    public static async Task<IResult> Put(string sha256, HttpContext context, IArtifactStore artifacts, CancellationToken cancel)
+    public static async Task<IResult> Put(
+        string sha256, HttpContext context, IArtifactStore artifacts, CancellationToken cancel) =>
+        Results.Json(await Store(sha256, context, artifacts, cancel), DataJson.Default.StoredArtifact);
+
+    /// <summary>Lets a node hash a large file while it sends it.</summary>
+    public static async Task<IResult> PutUnnamed(HttpContext context, IArtifactStore artifacts, CancellationToken cancel)
+    {
+        var stored = await Store(null, context, artifacts, cancel);
+        if (context.Features.Get<MachineName>() is { Node: { } node } name
+            && context.RequestServices.GetService<BroughtContent>() is { } brought)
+        {
+            await brought.Note(new NodeId(new RegionId(name.Region), node), stored.Sha256);
+        }
+
+        return Results.Json(stored, DataJson.Default.StoredArtifact);
+    }
+
+    private static async Task<StoredArtifact> Store(
+        string? sha256, HttpContext context, IArtifactStore artifacts, CancellationToken cancel)
     {
         // The store has the limit that counts.
         if (context.Features.Get<IHttpMaxRequestBodySizeFeature>() is { IsReadOnly: false } limit) limit.MaxRequestBodySize = null;
@@ -76,7 +107,7 @@ internal static class ArtifactEndpoints
             else artifacts.NoteCheckpoint(hash);
         }
 
-        return Results.Json(new StoredArtifact(hash, size), DataJson.Default.StoredArtifact);
+        return new StoredArtifact(hash, size);
     }
 
     /// <summary>Those of some artifacts that a team has here. Regions ask each other before they take a job.</summary>
@@ -87,6 +118,15 @@ internal static class ArtifactEndpoints
         var found = await Noted(artifacts).Of(TeamNotes.Named(team), asked ?? [], cancel);
         return Results.Json([.. found], DataJson.Default.StringArray);
     }
+
+    /// <summary>A sender asks before an upload. It must not rely on a published output, which may be removed.</summary>
+    private static async Task<bool> IsNoSubstitute(
+        string sha256, HttpContext context, IArtifactStore artifacts, CancellationToken cancel) =>
+        HttpMethods.IsHead(context.Request.Method)
+        && (context.Request.Headers.ContainsKey(DataRoutes.TeamHeader)
+            || FileCaller.Of(context) is { Role: not AccessRole.Machine })
+        && artifacts is IHasRegionArtifacts ours
+        && await ours.Local.Find(sha256, cancel) is { IsBorrowed: true };
 
     /// <summary>Only Lepton's own store knows teams. A server where callers sign in has no other.</summary>
     private static RegionArtifacts Noted(IArtifactStore artifacts) => ((IHasRegionArtifacts)artifacts).Local;

@@ -22,6 +22,8 @@ public static class DataEndpoints
         if (routes.ServiceProvider.GetService<NodeReach>() is { } reach) group.AddEndpointFilter(reach.Guard);
         group.MapMethods(DataRoutes.Artifact, [HttpMethods.Get, HttpMethods.Head], ArtifactEndpoints.Get);
         group.MapPut(DataRoutes.Artifact, ArtifactEndpoints.Put);
+        group.MapPost(UploadRoutes.Unnamed, ArtifactEndpoints.PutUnnamed);
+        if (routes.ServiceProvider.GetService<DirectReads>() is not null) UploadEndpoints.Map(group);
         group.MapPost(DataRoutes.TeamArtifacts, ArtifactEndpoints.OfTeam);
         group.MapGet(Claims.Route, async ([FromServices] IRegionStore store, CancellationToken cancel) =>
             Results.Json(await NamedArtifacts.ClaimsOf(store, cancel), ClaimsJson.Default.Claims));

@@ -23,7 +23,8 @@ internal static class DataProblems
 
     private static int? StatusOf(Exception e) => e switch
     {
-        StoreUnavailableException => StatusCodes.Status503ServiceUnavailable,
+        StoreUnavailableException or ObjectStores.StoreRefusedException => StatusCodes.Status503ServiceUnavailable,
+        WrongContentException => StatusCodes.Status503ServiceUnavailable,
         InvalidDataException => StatusCodes.Status422UnprocessableEntity,
         InvalidOperationException => StatusCodes.Status409Conflict,
         ArgumentException or JsonException => StatusCodes.Status400BadRequest,

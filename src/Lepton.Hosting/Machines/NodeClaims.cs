@@ -95,6 +95,9 @@ internal sealed partial class NodeClaims(
     {
         if (!await Has(sha256)) return false;
         if (!isList) return true;
+
+        // What an index in a bucket lists cannot be checked.
+        if (await artifacts.Find(sha256, cancel) is { IsInBucket: true }) return false;
         foreach (var file in ListedFiles.Read(await artifacts.Peek(sha256, ListedFiles.IndexBytesAtMost, cancel)))
         {
             if (!await Has(file)) return false;

@@ -60,12 +60,16 @@ internal sealed class NodeReach(
             return await places.Of(attempt, cancel) == node ? null : $"{attempt} does not run on {node}, so it may not reach its log.";
         }
 
-        if (route["sha256"] is not string sha256) return $"{node} may not ask which files a team has.";
+        var sha256 = route["sha256"] as string;
+        if (sha256 is null && !IsUpload(http.Request)) return $"{node} may not ask which files a team has.";
         var held = (await store.Read(NodeRow.KeyOf(node), cancel))?.Value.Row is NodeRow row ? row.Grants.OrEmpty() : [];
         if (held.IsEmpty) return $"Nothing runs on {node}, so it has no files to bring or to fetch.";
-        if (HttpMethods.IsPut(http.Request.Method) || IsQuestion(http.Request)) return null;
+        if (sha256 is null || HttpMethods.IsPut(http.Request.Method) || IsQuestion(http.Request)) return null;
         return await IsGiven(held, sha256, cancel) ? null : $"Nothing that runs on {node} was given artifact {sha256} to read.";
     }
+
+    private static bool IsUpload(HttpRequest request) =>
+        request.Path.StartsWithSegments($"/{UploadRoutes.Uploads}") || request.Path == $"/{UploadRoutes.Unnamed}";
 
     /// <summary>Whether content is here already is asked before it is brought; it is not brought from elsewhere for that.</summary>
     private static bool IsQuestion(HttpRequest request) => HttpMethods.IsHead(request.Method) && !request.Query.ContainsKey("from");

@@ -54,6 +54,16 @@ internal sealed class AzureStore(StoreEntry entry, TimeProvider time) : IWritabl
     public Task<string> SignRead(ObjectUri uri, TimeSpan life, CancellationToken cancel) =>
         Sign(uri, BlobSasPermissions.Read, life, cancel);
 
+    public Task Put(ObjectUri uri, byte[] content, CancellationToken cancel)
+    {
+        var options = new BlobUploadOptions
+        {
+            TransferValidation = new() { ChecksumAlgorithm = StorageChecksumAlgorithm.MD5 },
+        };
+        var blob = Container.GetBlobClient(uri.Key);
+        return Call(() => blob.UploadAsync(new BinaryData(content), options, cancel), cancel);
+    }
+
     /// <summary>Azure knows no uploads, only blocks. Their ids keep those of two uploads apart.</summary>
     public Task<string> BeginUpload(ObjectUri uri, CancellationToken cancel) => Task.FromResult($"{Guid.NewGuid():N}");
 

@@ -5,6 +5,9 @@ namespace Lepton.Hosting.ObjectStores;
 /// <summary>A store that takes objects. Nodes send the parts of an upload; only the silo makes an object of them.</summary>
 internal interface IWritableStore : IObjectStore
 {
+    /// <summary>Writes a small object in one call, with its checksum.</summary>
+    Task Put(ObjectUri uri, byte[] content, CancellationToken cancel);
+
     /// <summary>Returns the store's name for the upload. Nothing is visible before it is completed.</summary>
     Task<string> BeginUpload(ObjectUri uri, CancellationToken cancel);
 

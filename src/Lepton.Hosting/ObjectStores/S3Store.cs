@@ -59,6 +59,20 @@ internal sealed class S3Store(StoreEntry entry, TimeProvider time) : IWritableSt
     public Task<string> SignRead(ObjectUri uri, TimeSpan life, CancellationToken cancel) =>
         Call(client => client.GetPreSignedURLAsync(Signing(uri, HttpVerb.GET, life)), cancel);
 
+    public Task Put(ObjectUri uri, byte[] content, CancellationToken cancel)
+    {
+        var request = new PutObjectRequest
+        {
+            BucketName = uri.Bucket,
+            Key = uri.Key,
+            InputStream = new MemoryStream(content),
+            MD5Digest = Convert.ToBase64String(StoreWrites.ChecksumOf(content)),
+            UseChunkEncoding = false,
+        };
+        var client = content.Length < UploadParts.DirectFrom ? _client : _patient;
+        return Call(_ => client.Value.PutObjectAsync(request, cancel), cancel);
+    }
+
     public async Task<string> BeginUpload(ObjectUri uri, CancellationToken cancel) =>
         (await Call(client => client.InitiateMultipartUploadAsync(uri.Bucket, uri.Key, cancel), cancel)).UploadId;
 

@@ -16,7 +16,7 @@ internal sealed class ArtifactSweep(RegionArtifacts artifacts, IRegionStore stor
     public async Task<(int Removed, long? HeldBytes)> Run(DateTimeOffset now, CancellationToken cancel)
     {
         var all = await artifacts.All(cancel).OrderBy(a => a.UsedAt).ToListAsync(cancel);
-        var total = all.Sum(a => a.SizeBytes);
+        var total = all.Sum(a => a.KeptBytes);
         var oldest = all.Count > 0 ? all[0].UsedAt : now;
         var noted = await artifacts.Checkpoints(cancel).ToHashSetAsync(StringComparer.Ordinal, cancel);
         var checkpoints = all.Where(a => a.UsedAt < now - options.FreshArtifacts && noted.Contains(a.Sha256)).ToList();
@@ -30,8 +30,9 @@ internal sealed class ArtifactSweep(RegionArtifacts artifacts, IRegionStore stor
         var replaced = await Replaced(checkpoints.Select(a => a.Sha256), named, cancel);
         var removed = 0;
         long held = 0;
-        foreach (var (hash, size, usedAt) in all.OrderBy(a => named.StandingOf(a.Sha256)).ThenBy(a => a.UsedAt))
+        foreach (var blob in all.OrderBy(a => named.StandingOf(a.Sha256)).ThenBy(a => a.UsedAt))
         {
+            var (hash, size, usedAt) = (blob.Sha256, blob.KeptBytes, blob.UsedAt);
             var standing = named.StandingOf(hash);
             if (standing == ArtifactStanding.Live)
             {
@@ -43,7 +44,7 @@ internal sealed class ArtifactSweep(RegionArtifacts artifacts, IRegionStore stor
             var isOld = usedAt < now - keep && standing == ArtifactStanding.Unnamed;
             isOld &= others.Silent.Count == 0 || replaced.Contains(hash);
             var isTooMuch = total > options.MaxArtifactBytes && usedAt < now - options.FreshArtifacts;
-            if (!isOld && !isTooMuch) continue;
+            if (!isOld && (!isTooMuch || blob.IsBorrowed)) continue;
             if (!await artifacts.Remove(hash, usedAt, cancel)) continue;       // used since it was looked at
             total -= size;
             removed++;

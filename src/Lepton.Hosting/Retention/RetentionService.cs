@@ -18,7 +18,8 @@ internal sealed partial class RetentionService(
     BroughtContent? brought = null,
     PeerClaims? peers = null,
     IGrainFactory? grains = null,
-    RegionDirectory? directory = null) : BackgroundService
+    RegionDirectory? directory = null,
+    UploadSweep? uploads = null) : BackgroundService
 {
     /// <summary>One sweep: rows first, so that nothing names the logs and artifacts that go with them.</summary>
     internal async Task<(int Rows, int Logs, int Artifacts)> Sweep(CancellationToken cancel)
@@ -36,6 +37,7 @@ internal sealed partial class RetentionService(
         if (claims is not null && (await claims).Silent is { Count: > 0 } silent) LogSilent(string.Join(", ", silent));
         if (goneArtifacts > 0 && brought is not null) await brought.Sweep(cancel);
         if (heldBytes is { } held) LogHeld(options.MaxArtifactBytes, held);
+        if (uploads is not null) await uploads.Run(now, cancel);
         return (rows, goneLogs, goneArtifacts);
     }
 

@@ -303,6 +303,9 @@ public sealed record RegionView(
     /// <summary>Why its store takes no writes; null: it does, or nobody looked.</summary>
     [Id(4)] public string? StoreTrouble { get; init; }
 
+    /// <summary>What the checks of its buckets have found; unset = not told.</summary>
+    [Id(220)] internal ImmutableArray<StoreReport> Buckets { get; init; }
+
     /// <summary>What the devices of its nodes do, where that was asked; unset = not told.</summary>
     [Id(5)] public ImmutableArray<NodeActivity> Activity { get; init; }
 

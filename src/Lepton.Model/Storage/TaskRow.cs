@@ -116,6 +116,9 @@ public sealed record TaskRow : Row
     /// <summary>Of a buddy job, the holder that counts <see cref="RegionEpoch"/>: since when it holds.</summary>
     [Id(23)] internal Epoch HeldSince { get; init; }
 
+    /// <summary>What became of the order to publish its outputs; null: there was none yet.</summary>
+    [Id(220)] internal Publication? Publication { get; init; }
+
     /// <summary>Attempts a record keeps; older ones are dropped, the count goes on.</summary>
     public const int AttemptsKept = 20;
 

@@ -30,6 +30,9 @@ public sealed record TaskTemplate
     /// <summary>Names or globs of files under the output folder that are kept as artifacts.</summary>
     [Id(7)] public ImmutableArray<string> Outputs { get; init; } = [];
 
+    /// <summary>The prefix in a store under which the outputs are published, with placeholders; null: none.</summary>
+    [Id(220)] public string? OutputsTo { get; init; }
+
     [Id(8)] public TimeSpan? TimeLimit { get; init; }
 
     /// <summary>Time between the ask to stop (SIGTERM, checkpoint) and the kill.</summary>

@@ -51,4 +51,7 @@ public abstract record WorkDocument
 
     /// <summary>Names or globs below the output folder.</summary>
     public ValueList<string>? Outputs { get; init; }
+
+    /// <summary>The prefix in a store under which the outputs are published.</summary>
+    public string? OutputsTo { get; init; }
 }

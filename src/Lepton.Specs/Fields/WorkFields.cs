@@ -46,6 +46,9 @@ internal static class WorkFields
             d => d.Budget, (d, v) => (T)(d with { Budget = v }), "What the task may cost.")
         .Field("spot", PolicyFields.Spot,
             d => d.Spot, (d, v) => (T)(d with { Spot = v }), "Whether interruptible capacity is used.")
+        .Field("outputsTo", new TextShape("a prefix in a store", SpecLimits.ShortChars),
+            d => d.OutputsTo, (d, v) => (T)(d with { OutputsTo = v }),
+            "Where the outputs are published when the task has succeeded: s3://results/${job}/${index}/.")
         .Field("outputs", new ListShape<string>(Rules.Output, 0, SpecLimits.Outputs, "outputs") { Unique = true, Single = ListShape<string>.One },
             d => d.Outputs,
             (d, v) => (T)(d with { Outputs = v }), "Names or globs below the output folder that are kept as artifacts.");

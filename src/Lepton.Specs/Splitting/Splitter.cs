@@ -23,6 +23,7 @@ internal sealed class Splitter(JobDocument document, SplitScope scope)
         var tasks = new Planner(document, scope).Plan();
         var byName = IndexNames(tasks);
         var order = Order(tasks, byName);
+        OutputsToCheck.Run(tasks, scope);
         // What is over a limit is not looked into: an environment that a thousand tasks inherit would be read a thousand times.
         if (CheckLimits(tasks)) new PlaceholderCheck(document, tasks, byName, scope).Run();
         return scope.AnyErrors || order is null ? [] : Groups(tasks, order);

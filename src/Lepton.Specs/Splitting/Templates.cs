@@ -29,6 +29,7 @@ internal static class Templates
             Regions = [.. ListOf(work.Placement?.Regions).Select(r => new RegionId(r))],
             Avoid = ListOf(work.Placement?.Avoid),
             Outputs = OutputsOf(work),
+            OutputsTo = OutputsToCheck.PrefixOf(work),
             TimeLimit = work.TimeLimit,
             Retry = RetryOf(work.Retry),
             CheckpointEvery = work.Checkpoint?.Every,
@@ -106,6 +107,7 @@ internal static class Templates
                 StartAfter = null,
                 Checkpoint = null,
                 Outputs = null,
+                OutputsTo = null,
             },
         });
         var folder = $"${{outputs.{task.Name}}}";

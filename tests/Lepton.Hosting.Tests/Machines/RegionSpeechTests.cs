@@ -18,7 +18,7 @@ public sealed class RegionSpeechTests
         typeof(TaskRuns), typeof(TaskSaved), typeof(TaskSettled), typeof(TaskWaits), typeof(Withdraw),
         typeof(DecideRepair), typeof(TakeSettings),
         typeof(AnnounceOutage), typeof(ExtendLease), typeof(AwaitAgent), typeof(PauseGuest),
-        typeof(CallWebhook), typeof(GiveUpSetup), typeof(JudgeRungs),
+        typeof(CallWebhook), typeof(GiveUpSetup), typeof(JudgeRungs), typeof(PublishOutputs),
         typeof(AskPeers), typeof(CutGrace), typeof(ReplicaEnded), typeof(ReplicaNews), typeof(ReportLoad),
         typeof(KeepRows), typeof(ReadRows), typeof(ListRows), typeof(HomeLease), typeof(HoldingNews),
         typeof(TaskCopied),

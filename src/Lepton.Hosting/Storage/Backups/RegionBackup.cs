@@ -71,7 +71,9 @@ public sealed class RegionBackup(StoredMachineCodec codec, TimeProvider time)
 
             var home = Path.Combine(target, owner);
             var pool = new ArtifactCopies(source.Artifacts, Path.Combine(home, BackupFolder.Artifacts));
-            var artifacts = await pool.Take(await Named(store, source, cancel), files, cancel);
+            var named = await Named(store, source, cancel);
+            var artifacts = await pool.Take(named, files, cancel);
+            await BucketNotes.Take(named, source.Artifacts, unfinished, files, cancel);
             var texts = new LogCopies(source.Logs, Path.Combine(unfinished, LogFolder));
             var logs = await texts.Take(BackupFolder.Of(home) is [.., var last] ? last : null, files, cancel);
             var info = new BackupInfo(

@@ -174,6 +174,7 @@ public sealed class RegionRestore(StoredMachineCodec codec, TimeProvider time)
                 File.SetLastWriteTimeUtc(copy, File.GetLastWriteTimeUtc(source));
                 if (File.Exists(source + ".within")) File.Copy(source + ".within", copy + ".within");
                 FolderNotes.CopyTeams(source, copy);
+                if (path.StartsWith(BucketNotes.Folder, StringComparison.Ordinal)) BucketNotes.CopyRules(source, copy);
                 continue;
             }
 
@@ -207,6 +208,11 @@ public sealed class RegionRestore(StoredMachineCodec codec, TimeProvider time)
         if (path.StartsWith(artifacts, StringComparison.Ordinal))
         {
             return Path.Combine(staged.Artifacts, path[artifacts.Length..]);
+        }
+
+        if (path.StartsWith(BucketNotes.Folder, StringComparison.Ordinal))
+        {
+            return Path.Combine(staged.Artifacts, path[BucketNotes.Folder.Length..]);
         }
 
         return path.StartsWith(logs, StringComparison.Ordinal)

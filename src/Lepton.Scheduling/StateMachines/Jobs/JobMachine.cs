@@ -18,6 +18,7 @@ public sealed partial class JobMachine(JobId job, RegionId self, RegionSettings 
     private JobRow? _row;
     private HeldKeyRow? _heldKey;
     private JobProgress? _progress;
+    private JobOutputs? _outputs;
 
     public Address Self => new(self, ActorKind.Job, job.ToString());
 
@@ -38,6 +39,8 @@ public sealed partial class JobMachine(JobId job, RegionId self, RegionSettings 
         var rows = scanned.OfType<TaskRow>().Where(r => r.Task.Job == job).ToList();
         _progress = JobProgress.Of(_row.Spec, rows, _row.Accepted, !_row.Awaited.IsDefaultOrEmpty);
         if (_row.EndedAt is not null) return;
+        _outputs = JobOutputs.Of(job, _row.Spec);
+        _outputs?.Restore(rows, effects);
         _progress.Choose();
         KeepChoice(effects);
         var withRow = rows.Select(r => r.Task.Index).ToHashSet();
@@ -101,6 +104,10 @@ public sealed partial class JobMachine(JobId job, RegionId self, RegionSettings 
                 break;
             case AwaitJob awaited: TakeAwaited(awaited.Job, reply, effects); break;
             case CallWebhook webhook: _row = JobWebhooks.Answered(_row!, webhook, reply); break;
+            case PublishOutputs publish when _row!.EndedAt is null:
+                _outputs!.Answered(publish.Task.Index, reply);
+                CloseWhenOver(now, effects);
+                break;
             case Withdraw withdraw when reply is Withdrawn withdrawn: TakeWithdrawn(withdraw, withdrawn, now, effects); break;
         }
 
@@ -140,7 +147,8 @@ public sealed partial class JobMachine(JobId job, RegionId self, RegionSettings 
                 RefusalCode.Invalid, $"Job {job} may be in {residency}; this is {self}, and nothing of it was kept.", "Submit it under a key of a region of its residency."));
         }
         else if ((JobSpecCheck.Fault(submit.Spec) ?? JobSpecCheck.Closed(submit.Spec, settings)
-            ?? JobWebhooks.Unlisted(submit.Spec, settings)) is { } fault)
+            ?? JobWebhooks.Unlisted(submit.Spec, settings)
+            ?? JobOutputs.Unlisted(job, submit.Spec, settings)) is { } fault)
         {
             effects.Reply(call, fault);
         }
@@ -150,6 +158,7 @@ public sealed partial class JobMachine(JobId job, RegionId self, RegionSettings 
             if (submit.Spec.After is { } after) _row = _row with { Awaited = after.Jobs };
             JobWaiting.Begin(_row, effects);
             _progress = JobProgress.After(submit.Spec, submit.Outputs);
+            _outputs = JobOutputs.Of(job, submit.Spec);
             if (!_progress.Accepted.IsEmpty) _row = _row with { Accepted = _progress.Accepted };
             effects.Save();
             effects.Reply(call, new JobAccepted(job, submit.Spec.TaskCount, Replayed: false));
@@ -218,6 +227,7 @@ public sealed partial class JobMachine(JobId job, RegionId self, RegionSettings 
         if (_row!.EndedAt is not null) return;
         var index = ended.Task.Index;
         var became = _progress!.End(ended);
+        if (ended.Phase == TaskPhase.Succeeded) _outputs?.Succeeded(index);
         if (ended.HasFailedSetup) StopForSetup(ended, effects);
         KeepChoice(effects);
         if (!_row.CancelAsked) Announce(became, [], SendMode.UntilAnswered, effects);
@@ -295,11 +305,16 @@ public sealed partial class JobMachine(JobId job, RegionId self, RegionSettings 
     /// <param name="isRepeated">What ended the job is told again until it is answered: then nothing is owed for the end.</param>
     private void CloseWhenOver(Moment now, Effects effects, bool isRepeated = false)
     {
-        if (!_progress!.IsOver) return;
+        _outputs?.Go(_progress!, effects);
+        var isPublishing = _outputs?.Open > 0;
+        if (!_progress!.IsOver || (isPublishing && !_row!.CancelForce)) return;
+        _outputs?.GiveUp(effects);
         var phase = _progress switch
         {
             _ when _row!.HasFailedSetup => JobPhase.Failed,
             { Cancelled: > 0 } when _row.CancelAsked => JobPhase.Cancelled,
+            _ when isPublishing => JobPhase.Cancelled,
+            _ when _outputs?.Failure is not null => JobPhase.Failed,
             { HasFailed: true } => JobPhase.Failed,
             { HasCancelled: true } => JobPhase.Cancelled,
             _ => JobPhase.Succeeded,
@@ -308,7 +323,9 @@ public sealed partial class JobMachine(JobId job, RegionId self, RegionSettings 
         {
             Phase = phase,
             EndedAt = now.At,
-            Message = phase == JobPhase.Succeeded ? _progress.Dissent : _row.CancelAsked ? _row.Message : _progress.FirstFailure,
+            Message = phase == JobPhase.Succeeded ? _progress.Dissent
+                : _row.CancelAsked ? _row.Message
+                : _progress.FirstFailure ?? _outputs?.Failure,
             Succeeded = _progress.Succeeded,
             Failed = _progress.Failed,
             CancelledCount = _progress.Cancelled,
@@ -352,7 +369,8 @@ public sealed partial class JobMachine(JobId job, RegionId self, RegionSettings 
     }
 
     private JobDescription Describe() => new(
-        job, _row!.Spec, _row.Phase, _row.SubmittedAt, _row.EndedAt, _progress!.Describe(), _row.Message ?? _progress.FirstFailure)
+        job, _row!.Spec, _row.Phase, _row.SubmittedAt, _row.EndedAt, _progress!.Describe(),
+        _row.Message ?? _progress.FirstFailure ?? _outputs?.Failure ?? _outputs?.Progress)
     {
         CancelledIndexes = _row.CancelledIndexes.OrEmpty(),
         DoomedGroups = _row.DoomedGroups.OrEmpty(),

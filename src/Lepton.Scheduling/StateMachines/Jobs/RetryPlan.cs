@@ -43,6 +43,7 @@ public sealed class RetryPlan
 
         var group = _spec.GroupOf(index);
         if (!group.Publishes(index, Accepted)) return;
+        if (group.Template.OutputsTo is not null && row.Publication is not { Failure: null }) return;
         _isDone[index] = true;
         var isRead = _feeding.Contains(group.Name);
         if (isRead && row.Attempts.ArtifactsOfLast() is { IsEmpty: false } outputs) _outputs[index] = outputs;

@@ -72,6 +72,7 @@ public sealed partial class TaskMachine(TaskId task, RegionId self, RegionSettin
             case StopMember stop: OnStopMember(stop, call, effects); break;
             case CheckDelegation check: OnCheckDelegation(check, call, effects); break;
             case StillWanted wanted: OnStillWanted(wanted, call, now, effects); break;
+            case PublishOutputs publish: OnPublish(publish, call, effects); break;
             case DescribeTask: effects.Reply(call, Describe()); break;
             default: effects.Reply(call, Replies.DoesNotTake(Self, message)); break;
         }
@@ -274,6 +275,21 @@ public sealed partial class TaskMachine(TaskId task, RegionId self, RegionSettin
         effects.Save();
         effects.Drop(static (_, sent) => sent is JudgeRungs);
         effects.Send(Address.Of(task.Job), new JudgeRungs(task, _row.Rungs), SendMode.Owed);
+    }
+
+    private void OnPublish(PublishOutputs order, CallId call, Effects effects)
+    {
+        if (_row is not { Phase: TaskPhase.Succeeded })
+        {
+            effects.Reply(call, new Busy(settings.ResendFirst));        // The job knows more than this activation.
+            effects.StartOver();
+            return;
+        }
+
+        var outcome = _row.Publication ?? order.Outcome ?? new Publication(order.Prefix, "This host has no stores.");
+        _row = _row with { Publication = outcome };
+        effects.Save();
+        effects.Reply(call, outcome);
     }
 
     private void Store(AttemptRecord current, Effects effects)

@@ -1,0 +1,141 @@
+using System.Net;
+using System.Security.Cryptography;
+using Lepton.Contracts;
+using Lepton.Model;
+
+namespace Lepton.Hosting.ObjectStores;
+
+/// <summary>Tries what Lepton relies on. In a writable store it writes a few small objects, and removes them.</summary>
+internal sealed class ConductCheck(StoreName name, IWritableStore store, CancellationToken cancel)
+{
+    private const int SampleBytes = 4096;
+    private const int ListedAtMost = 100;
+
+    private readonly ObjectUri _root = ObjectUri.Parse(name.Prefix)!.Value;
+    private readonly byte[] _sample = RandomNumberGenerator.GetBytes(SampleBytes);
+
+    public async Task<StoreConduct> Run()
+    {
+        try
+        {
+            return name.IsWritable ? await Writing() : await Reading();
+        }
+        catch (StoreUnavailableException away)
+        {
+            return new StoreConduct { Silence = away.Message };
+        }
+        catch (StoreRefusedException refused)
+        {
+            return new StoreConduct { Failure = refused.Message };
+        }
+        catch (Exception refused) when (refused is InvalidDataException or WrongPartException)
+        {
+            return new StoreConduct { Failure = $"The store {name.Prefix} takes no upload. {refused.Message}" };
+        }
+    }
+
+    private async Task<StoreConduct> Reading()
+    {
+        try
+        {
+            var some = await store.List(_root, cancel).Take(ListedAtMost).ToListAsync(cancel);
+            var uris = some.Where(found => found.SizeBytes > 1).Select(found => ObjectUri.Parse(found.Uri)!.Value);
+            return uris.Where(_root.Holds).ToList() is [var uri, ..] ? await Reads(uri) : new StoreConduct();
+        }
+        catch (StoreRefusedException refused) when (refused.InnerException is
+            Amazon.Runtime.AmazonServiceException { ErrorCode: "AccessDenied" })
+        {
+            return new StoreConduct { Lists = false };
+        }
+    }
+
+    private async Task<StoreConduct> Reads(ObjectUri uri)
+    {
+        using var range = await store.Get(uri, 1, null, cancel);
+        RequireSuccess(range);
+        using var other = await store.Get(uri, 0, "\"0123456789abcdef\"", cancel);
+        return new StoreConduct
+        {
+            KeepsRanges = range.Content.Headers.ContentRange?.From == 1,
+            KeepsConditions = other.StatusCode == HttpStatusCode.PreconditionFailed,
+        };
+    }
+
+    private async Task<StoreConduct> Writing()
+    {
+        var probe = _root.Below($"{OutputPlaces.Hidden}check-{Guid.NewGuid():N}-");
+        ObjectUri[] all = [probe.Below("parts"), probe.Below("put"), probe.Below("copy"), probe.Below("joined")];
+        await store.Put(all[1], _sample, cancel);
+        try
+        {
+            var checksParts = !await Works(() => Upload(all[0], new byte[MD5.HashSizeInBytes]));
+            await Upload(all[0], StoreWrites.ChecksumOf(_sample));
+            if (!await HoldsSample(all[0]) || !await HoldsSample(all[1]))
+            {
+                var why = $"The store {name.Prefix} gives back other bytes than it took, so nothing is written to it.";
+                return new StoreConduct { Failure = why };
+            }
+
+            var source = new StoredObject($"{all[0]}", SampleBytes, "");
+            return await Reads(all[0]) with
+            {
+                ChecksParts = checksParts,
+                Copies = await Works(() => store.Copy(source, all[2], cancel)) && await HoldsSample(all[2]),
+                CopiesParts = store is not S3Store s3
+                    || (await Works(() => s3.CopyInParts(source, all[3], cancel)) && await HoldsSample(all[3])),
+            };
+        }
+        finally
+        {
+            foreach (var uri in all) await store.Delete(uri, cancel);
+        }
+    }
+
+    private async Task Upload(ObjectUri uri, byte[] md5)
+    {
+        var upload = await store.BeginUpload(uri, cancel);
+        try
+        {
+            await store.CompleteUpload(uri, upload, [await store.SendPart(uri, upload, 1, _sample, md5, cancel)], cancel);
+        }
+        catch
+        {
+            await store.AbortUpload(uri, upload, cancel);
+            throw;
+        }
+    }
+
+    /// <summary>Silence is no answer: it would make a store that checks nothing look good.</summary>
+    private static async Task<bool> Works(Func<Task> call)
+    {
+        try
+        {
+            await call();
+            return true;
+        }
+        catch (Exception refused) when (refused is StoreRefusedException or WrongPartException or InvalidDataException
+            || refused.InnerException is Amazon.Runtime.AmazonServiceException { StatusCode: > 0 }
+                or Amazon.Runtime.AmazonUnmarshallingException)
+        {
+            return false;
+        }
+    }
+
+    private async Task<bool> HoldsSample(ObjectUri uri)
+    {
+        if ((await store.Find(uri, cancel))?.SizeBytes != SampleBytes) return false;
+        using var answer = await store.Get(uri, 0, null, cancel);
+        RequireSuccess(answer);
+        var back = await SignedReads.Bounded<byte[]>(uri, stop => new(answer.Content.ReadAsByteArrayAsync(stop)), cancel);
+        return back.SequenceEqual(_sample);
+    }
+
+    private void RequireSuccess(HttpResponseMessage answer)
+    {
+        if (answer.IsSuccessStatusCode) return;
+        var said = $"The store {name.Prefix} answers {(int)answer.StatusCode} to a signed URL.";
+        throw StoreFailures.IsFinal((int)answer.StatusCode)
+            ? new StoreRefusedException($"{said} Check the rights of its keys, and the clock of this machine.")
+            : new StoreUnavailableException(said, unknown: false);
+    }
+}
