@@ -19,7 +19,7 @@ internal static class OutlookMap
             Outcome = refusedFor is not null || groups.Exists(g => g.Outcome == SubmitOutlook.Never) ? SubmitOutlook.Never
                 : groups.TrueForAll(g => g.Outcome == SubmitOutlook.Starts || !g.DependsOn.IsEmpty) ? SubmitOutlook.Starts
                 : SubmitOutlook.Waits,
-            RefusedFor = refusedFor,
+            RefusedFor = outlooks.RefusedFor ?? refusedFor,
             Groups = [.. groups],
             EvaluatedAt = now,
         };

@@ -49,6 +49,13 @@ internal sealed class SiloFleet : IAsyncDisposable
     public void StartSilo(string region, params string[] options) =>
         _silos[region] = Run(Programs.Silo, [FileOf(region), .. options]);
 
+    /// <summary>Runs a command of the silo's program, such as <c>backup</c>, to its end.</summary>
+    public async Task RunSilo(params string[] arguments)
+    {
+        using var process = Run(Programs.Silo, arguments);
+        await ExitsInOrder(process);
+    }
+
     public void StartAgent(string region) => StartAgent(region, "n01", []);
 
     /// <summary>An agent with options and variables of its own.</summary>

@@ -22,6 +22,13 @@ internal static partial class DurableFile
         SyncFolder(folder);
     }
 
+    /// <summary>Lets the disk begin with what was written from an offset on, so that the last sync is short.</summary>
+    public static void StartWriting(FileStream file, long from)
+    {
+        const uint Write = 2;
+        if (OperatingSystem.IsLinux()) _ = SyncFileRange((int)file.SafeFileHandle.DangerousGetHandle(), from, 0, Write);
+    }
+
     /// <summary>A folder, with those above it.</summary>
     public static void MakeFolder(string path)
     {
@@ -76,6 +83,9 @@ internal static partial class DurableFile
 
     [LibraryImport("libc", EntryPoint = "fsync", SetLastError = true)]
     private static partial int Fsync(int handle);
+
+    [LibraryImport("libc", EntryPoint = "sync_file_range")]
+    private static partial int SyncFileRange(int handle, long from, long count, uint flags);
 
     [LibraryImport("libc", EntryPoint = "syncfs", SetLastError = true)]
     private static partial int SyncFs(int handle);

@@ -21,8 +21,9 @@ internal sealed class HashingWriter(IBlobStore blobs, long limit, Action<int>? c
                 $"The content is larger than {limit} bytes. Split it, or raise Artifacts.MaxArtifactBytes.");
         }
 
-        await _upload.Write(bytes, cancel);
+        var writing = _upload.Write(bytes, cancel);
         _hash.AppendData(bytes.Span);
+        await writing;
         Length += bytes.Length;
         count?.Invoke(bytes.Length);
     }

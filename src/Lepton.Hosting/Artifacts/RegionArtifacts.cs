@@ -1,3 +1,4 @@
+using System.Buffers;
 using System.Collections.Immutable;
 using System.Diagnostics.Metrics;
 using Lepton.Contracts;
@@ -12,7 +13,7 @@ namespace Lepton.Hosting;
 /// <remarks>Notes are written before the content and removed after it, so a crash never lifts a restriction.</remarks>
 internal sealed class RegionArtifacts : IDisposable
 {
-    private const int BufferBytes = 128 << 10;
+    private const int BufferBytes = 1 << 20;
 
     private readonly IBlobStore _blobs;
     private readonly long _maxBytes;
@@ -52,10 +53,12 @@ internal sealed class RegionArtifacts : IDisposable
         }
 
         await using var writer = BeginPut();
-        var buffer = new byte[BufferBytes];
-        while (await ReadSource(content, buffer, cancel) is var count and > 0)
+        using (var buffer = MemoryPool<byte>.Shared.Rent(BufferBytes))
         {
-            await writer.Write(buffer.AsMemory(0, count), cancel);
+            while (await ReadSource(content, buffer.Memory, cancel) is var count and > 0)
+            {
+                await writer.Write(buffer.Memory[..count], cancel);
+            }
         }
 
         var hash = writer.Hash();
@@ -201,7 +204,7 @@ internal sealed class RegionArtifacts : IDisposable
     {
         try
         {
-            return await content.ReadAsync(buffer, cancel);
+            return await content.ReadAtLeastAsync(buffer, buffer.Length, throwOnEndOfStream: false, cancel);
         }
         catch (Exception e) when (e is IOException or InvalidOperationException)       // The latter: bad compression.
         {

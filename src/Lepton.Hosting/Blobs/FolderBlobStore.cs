@@ -4,6 +4,7 @@ namespace Lepton.Hosting;
 internal sealed class FolderBlobStore : IBlobStore
 {
     private const int BufferBytes = 128 << 10;
+    private const int WriteBehindBytes = 16 << 20;
 
     /// <summary>In a shared folder, an upload that nobody has written to for this long is abandoned.</summary>
     private static readonly TimeSpan s_abandonedAfter = TimeSpan.FromHours(6);
@@ -104,8 +105,15 @@ internal sealed class FolderBlobStore : IBlobStore
         private readonly FileStream _file =
             new(path, FileMode.CreateNew, FileAccess.Write, FileShare.None, 0, FileOptions.Asynchronous);
 
-        public ValueTask Write(ReadOnlyMemory<byte> bytes, CancellationToken cancel) =>
-            folder.Await(() => _file.WriteAsync(bytes, cancel));
+        private long _started;
+
+        public ValueTask Write(ReadOnlyMemory<byte> bytes, CancellationToken cancel) => folder.Await(async () =>
+        {
+            await _file.WriteAsync(bytes, cancel);
+            if (_file.Position - _started < WriteBehindBytes) return;
+            DurableFile.StartWriting(_file, _started);
+            _started = _file.Position;
+        });
 
         public ValueTask Commit(string sha256, DateTimeOffset usedAt) => folder.Await(async () =>
         {

@@ -70,7 +70,10 @@ internal sealed class OutlookWriter(
             outlooks.Add(Merge(ask, kind, i, own.Own, own.Outlook, now));
         }
 
-        return new Outlooks(_self, outlooks.MoveToImmutable());
+        return new Outlooks(_self, outlooks.MoveToImmutable())
+        {
+            RefusedFor = Jobs.JobOutputs.Unlisted(new JobId(_self, "job"), ask.Spec, _books.Settings)?.Text,
+        };
     }
 
     /// <summary>An estimate that no start time of the spec makes earlier than that.</summary>

@@ -1,0 +1,83 @@
+using System.Text.RegularExpressions;
+using Lepton.Client;
+using Lepton.Tests.Shared;
+
+namespace Lepton.EndToEnd.Tests.Data;
+
+public sealed class BucketOutputTests
+{
+    private const string Region = "us-east";
+
+    private static CancellationToken Cancel => TestContext.Current.CancellationToken;
+
+    [Fact]
+    public async Task The_examples_pass_no_silo_and_a_publication_outlives_an_outage_and_a_restore()
+    {
+        if (TestBucket.Missing(BucketServer.Minio) is { } reason) Assert.Skip(reason);
+        await using var bucket = await TestBucket.Start(BucketServer.Minio);
+        await using var fleet = new SiloFleet(Region);
+        var page = await File.ReadAllTextAsync(RepositoryRoot.PathOf("infra", "docs", "data-outputs.md"), Cancel);
+        var examples = page.Split("```yaml\n")[1..].Select(block => block.Split("```")[0]).ToList();
+        var stores = examples[0].Replace(":9000", $":{bucket.Port}").Replace("env:S3_ID", TestBucket.AccessKey);
+        var file = fleet.FileOf(Region);
+        await File.AppendAllTextAsync(file, stores.Replace("env:S3_SECRET", TestBucket.SecretKey), Cancel);
+        if (!OperatingSystem.IsWindows()) File.SetUnixFileMode(file, UnixFileMode.UserRead);
+        fleet.StartSilo(Region);
+        fleet.StartAgent(Region);
+        await fleet.Eventually("a node", Region, async l => (await l.ListRegionsAsync()).Items[0].ReadyNodes > 0);
+        var lepton = fleet.Client(Region);
+
+        var job = (await lepton.SubmitAsync(examples[1], new SubmitOptions(), Cancel)).Job;
+        await Succeeds(fleet, job);
+
+        using var http = new HttpClient(new SocketsHttpHandler { UseProxy = false });
+        var metrics = await http.GetStringAsync(new Uri(fleet.Server(Region), "metrics"), Cancel);
+        Assert.Matches(new Regex(@"\nlepton_artifacts_moved_bytes_total\S* 0\s"), metrics);
+        byte[] shards =
+        [
+            .. await Bytes(await bucket.Open($"results/{job}/0/shard.bin")),
+            .. await Bytes(await bucket.Open($"results/{job}/1/shard.bin")),
+        ];
+        var status = await CommandLine.RunHere(fleet.Server(Region), "status", $"{job}/1");
+        Assert.Contains($"outputs are in s3://corpus/results/{job}/1/", status.Output);
+        Assert.Equal(["ok", "ok"], (await lepton.ListRegionsAsync()).Items[0].Stores!.Value.Select(s => s.State));
+        var foreign = examples[1].Replace("corpus/results", "corpus/lepton");
+        Assert.Contains("may not write", (await lepton.DryRunAsync(foreign, Cancel)).RefusedFor);
+
+        await bucket.Stop();
+        const string Small = """
+            {apiVersion: lepton.dev/v1, kind: Task, name: small, outputs: [note], outputsTo: "s3://corpus/results/b",
+             run: {script: 'printf words >"$LEPTON_OUTPUT_DIR/note"'}}
+            """;
+        var waiting = (await lepton.SubmitAsync($"---\n{Small}", new SubmitOptions(), Cancel)).Job;
+        await fleet.Eventually("the job to wait for the store", Region, async l =>
+            (await l.GetJobAsync(waiting)).Message == "publishing the outputs of 1 task");
+        await fleet.Kill(Region);
+        var backups = Path.Combine(fleet.Home, "backups");
+        await fleet.RunSilo("backup", file, backups);
+        await fleet.RunSilo("restore", backups, file, "--replace");
+        fleet.StartSilo(Region);
+        await bucket.Resume();
+        await Succeeds(fleet, waiting);
+
+        Assert.Equal("words"u8.ToArray(), await Bytes(await bucket.Open("results/b/note")));
+        Assert.Equal(shards, await Bytes((await lepton.OpenOutputAsync($"{job}/2", "all.bin", 0, Cancel)).Content));
+        var first = await lepton.OpenOutputAsync($"{job}/0", "shard.bin", 0, Cancel);
+        Assert.Equal(shards[..3_000_000], await Bytes(first.Content));
+        Assert.DoesNotContain("X-Amz-Signature", fleet.Output);
+    }
+
+    private static async Task Succeeds(SiloFleet fleet, string job)
+    {
+        await fleet.Eventually($"{job} to end", Region, async l => (await l.GetJobAsync(job)).EndedAt is not null);
+        var ended = await fleet.Client(Region).GetJobAsync(job, Cancel);
+        Assert.True(ended.State == "Succeeded", ended.Message);
+    }
+
+    private static async Task<byte[]> Bytes(Stream content)
+    {
+        using var bytes = new MemoryStream();
+        await using (content) await content.CopyToAsync(bytes, Cancel);
+        return bytes.ToArray();
+    }
+}
