@@ -14,7 +14,10 @@ public sealed class SiloCommand(TextWriter output, TextWriter error, Cancellatio
     public async Task<int> Run(IReadOnlyList<string> arguments)
     {
         var file = new Argument<string>("file") { Description = "The region's file, YAML or JSON.", HelpName = "FILE" };
-        var check = new Option<bool>("--check") { Description = "Only check the file and its buckets: exit code 0 when nothing is wrong with it, 2 when something is." };
+        var check = new Option<bool>("--check")
+        {
+            Description = "Only check the file and its buckets: the exit code is 2 when something is wrong.",
+        };
         var anew = new Option<bool>("--begin-anew")
         {
             Description =

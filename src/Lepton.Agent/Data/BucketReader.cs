@@ -9,7 +9,7 @@ internal sealed class BucketReader(UploadClient region, string sha256, RegionId 
     /// <summary>An output may move to its final name, and a wrong copy may have a good one behind it.</summary>
     private const int Tries = 4;
 
-    /// <summary>Returns the content if it comes through the silo. Otherwise the file is there, or no region has it.</summary>
+    /// <summary>Returns the content if it comes through the silo; null if the file is there, or nowhere.</summary>
     public async Task<Stream?> Fetch(string path, CancellationToken cancel)
     {
         for (var (left, isDoubted) = (Tries - 1, false); ; left--)

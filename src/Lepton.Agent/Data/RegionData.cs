@@ -120,7 +120,8 @@ internal sealed class RegionData : IRegionData, IDisposable
     private async Task<ArtifactRef> Send(
         AttemptId? outputOf, string name, string path, Residency? residency, CancellationToken cancel)
     {
-        var stored = await new FileSender(_artifacts) { Name = name, OutputOf = outputOf }.Send(path, residency, cancel);
+        var sender = new FileSender(_artifacts) { Name = name, OutputOf = outputOf };
+        var stored = await sender.Send(path, residency, cancel);
         return new ArtifactRef(name, _region, stored.Sha256, stored.SizeBytes);
     }
 

@@ -49,7 +49,7 @@ internal sealed partial class DataOperations(OpenApiDocument document)
         var get = Add(HttpMethod.Get, Artifact, "ReadArtifact", "Download an artifact");
         Header(get, "Range", "The bytes to send, to resume a download.");
         Header(get, "Lepton-Region", "The region that asks for a copy of its own.");
-        Header(get, "Lepton-Direct", "An artifact in a bucket is answered with its url and sizeBytes, and this header.");
+        Header(get, "Lepton-Direct", "An artifact in a bucket is answered with this header, a url and sizeBytes.");
         Answer(get, 200, "The content, compressed if the caller accepts br or gzip and that pays.", Binary, Bytes);
         Answer(get, 206, "The requested range, not compressed.", Binary, Bytes);
         get.Responses!["416"] = Error("Range Not Satisfiable", hasBody: true);

@@ -4,6 +4,7 @@ using System.Net;
 using System.Net.Http.Headers;
 using System.Net.Http.Json;
 using System.Text.Json;
+using System.Text.Json.Serialization.Metadata;
 using Lepton.Model;
 
 namespace Lepton.Contracts;
@@ -207,7 +208,7 @@ public sealed class RegionDataClient(HttpClient http, Uri region) : ILogStore
     }
 
     internal static async Task<T> Body<T>(
-        HttpResponseMessage answer, System.Text.Json.Serialization.Metadata.JsonTypeInfo<T> type, CancellationToken cancel) =>
+        HttpResponseMessage answer, JsonTypeInfo<T> type, CancellationToken cancel) =>
         await Guarded(answer.RequestMessage!.RequestUri!, () => answer.Content.ReadFromJsonAsync(type, cancel), cancel)
         ?? throw new InvalidDataException($"{answer.RequestMessage!.RequestUri} answers with nothing.");
 

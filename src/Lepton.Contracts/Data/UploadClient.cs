@@ -32,7 +32,10 @@ internal sealed class UploadClient(RegionDataClient region, ImmutableArray<Regio
 
     /// <exception cref="InvalidOperationException">The upload is void. Another one may work.</exception>
     public Task<StoredArtifact> Complete(string id, UploadEnd end, CancellationToken cancel) => Post(
-        $"{UploadRoutes.Uploads}/{id}", Json(end, UploadJson.Default.UploadEnd), DataJson.Default.StoredArtifact, cancel);
+        $"{UploadRoutes.Uploads}/{id}",
+        Json(end, UploadJson.Default.UploadEnd),
+        DataJson.Default.StoredArtifact,
+        cancel);
 
     public async Task Abort(string id, CancellationToken cancel)
     {
@@ -60,7 +63,8 @@ internal sealed class UploadClient(RegionDataClient region, ImmutableArray<Regio
 
         using (answer)
         {
-            return (null, isPlace ? await RegionDataClient.Body(answer, UploadJson.Default.SignedObject, cancel) : null);
+            if (!isPlace) return default;
+            return (null, await RegionDataClient.Body(answer, UploadJson.Default.SignedObject, cancel));
         }
     }
 

@@ -55,7 +55,7 @@ internal sealed class BucketBlobStore(FolderBlobStore local, RegionBuckets bucke
         }
     }
 
-    /// <remarks>The objects go with the next <see cref="UploadSweep"/>, so a store that is away holds nothing up.</remarks>
+    /// <remarks>The objects go with the next <see cref="UploadSweep"/>, so no store is waited for.</remarks>
     public async ValueTask<bool> Remove(string sha256, DateTimeOffset usedAt, CancellationToken cancel)
     {
         await _gate.WaitAsync(cancel);
@@ -71,8 +71,8 @@ internal sealed class BucketBlobStore(FolderBlobStore local, RegionBuckets bucke
         }
     }
 
-    /// <summary>Finds the first copy whose object is there. An output is looked for before and after its move.</summary>
-    /// <exception cref="StoreUnavailableException">None is found, and a store that may have one does not say.</exception>
+    /// <summary>Finds the first copy whose object is there. An output may have moved to its final name.</summary>
+    /// <exception cref="StoreUnavailableException">None is found, and a store does not answer.</exception>
     public async Task<FoundCopy?> Locate(string sha256, CancellationToken cancel)
     {
         Exception? failure = null;

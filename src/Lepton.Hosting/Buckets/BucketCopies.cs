@@ -4,8 +4,8 @@ using System.Text.Json.Serialization.Metadata;
 
 namespace Lepton.Hosting;
 
-/// <summary>An object that a node has uploaded as the content of a hash. Only its readers find out whether it is.</summary>
-/// <param name="PublishedAs">Where a task's output moves to. Such an object is the team's, and not the region's.</param>
+/// <summary>An object that a node has uploaded as the content of a hash. Its readers check that.</summary>
+/// <param name="PublishedAs">Where a task's output moves to. Such an object is the team's, not the region's.</param>
 internal sealed record BucketCopy(string Id, string Uri, long SizeBytes, string Version, string? PublishedAs);
 
 /// <summary>
@@ -29,8 +29,8 @@ internal sealed class BucketCopies(BlobFolder folder)
         .OrderBy(copy => copy.PublishedAs is not null).ThenByDescending(copy => copy.Id, StringComparer.Ordinal)
         .ToList());
 
-    public DateTimeOffset UsedAt(string sha256) =>
-        folder.Guard(() => FilesOf(sha256).Select(file => new DateTimeOffset(file.LastWriteTimeUtc)).DefaultIfEmpty().Max());
+    public DateTimeOffset UsedAt(string sha256) => folder.Guard(
+        () => FilesOf(sha256).Select(file => new DateTimeOffset(file.LastWriteTimeUtc)).DefaultIfEmpty().Max());
 
     public ValueTask Add(string sha256, BucketCopy copy) => folder.Await(() =>
         new(NoteFiles.Write(folder, Path.Combine(PathOf(sha256), copy.Id), copy, BucketJson.Default.BucketCopy)));
@@ -84,7 +84,8 @@ internal static class NoteFiles
 }
 
 [JsonSourceGenerationOptions(
-    PropertyNamingPolicy = JsonKnownNamingPolicy.CamelCase, DefaultIgnoreCondition = JsonIgnoreCondition.WhenWritingNull)]
+    PropertyNamingPolicy = JsonKnownNamingPolicy.CamelCase,
+    DefaultIgnoreCondition = JsonIgnoreCondition.WhenWritingNull)]
 [JsonSerializable(typeof(BucketCopy))]
 [JsonSerializable(typeof(OpenUpload))]
 internal sealed partial class BucketJson : JsonSerializerContext;

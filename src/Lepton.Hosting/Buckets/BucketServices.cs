@@ -11,7 +11,8 @@ internal static class BucketServices
 {
     /// <summary>Needs a <see cref="StoreSet"/> and the region's artifacts.</summary>
     /// <param name="artifacts">The bucket for large artifacts; null: they stay in the folder.</param>
-    public static IServiceCollection AddLeptonBuckets(this IServiceCollection services, StoreEntry? artifacts) => services
+    public static IServiceCollection AddLeptonBuckets(
+        this IServiceCollection services, StoreEntry? artifacts) => services
         .AddSingleton(provider => new RegionBuckets(
             provider.GetRequiredService<StoreSet>(),
             artifacts,

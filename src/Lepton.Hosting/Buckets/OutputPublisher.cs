@@ -17,7 +17,8 @@ internal sealed partial class OutputPublisher(
     private const int FilesAtATime = 8;
 
     private static readonly TimeSpan s_giveUpAfter = TimeSpan.FromHours(24);
-    private static readonly TimeSpan s_answerWithin = TimeSpan.FromSeconds(1), s_longestPause = TimeSpan.FromSeconds(30);
+    private static readonly TimeSpan s_answerWithin = TimeSpan.FromSeconds(1);
+    private static readonly TimeSpan s_longestPause = TimeSpan.FromSeconds(30);
 
     private readonly ConcurrentDictionary<TaskId, Lazy<Task<(string? Why, bool MayPass)>>> _running = [];
     private readonly CancellationTokenSource _closing = new();
@@ -72,8 +73,8 @@ internal sealed partial class OutputPublisher(
             // All names are checked before the first is written.
             var stores = outputs.Select(output => (Output: output, Store: StoreOf(task, root, output.Name))).ToList();
             var staging = OutputPlaces.Staging(root, new AttemptId(task.Task, task.Current.Number));
-            await Parallel.ForEachAsync(stores, Options, async (one, cancel) =>
-                await Publish(one.Output, one.Store, staging.Below(one.Output.Name), root.Below(one.Output.Name), cancel));
+            await Parallel.ForEachAsync(stores, Options, async (one, cancel) => await Publish(
+                one.Output, one.Store, staging.Below(one.Output.Name), root.Below(one.Output.Name), cancel));
             return (null, false);
         }
         catch (Exception passing) when (passing is StoreUnavailableException or WrongContentException
@@ -122,7 +123,7 @@ internal sealed partial class OutputPublisher(
         try
         {
             await using var content = await artifacts.Fetch(output, cancel);
-            if (content.Length != output.SizeBytes) throw new InvalidDataException($"'{output.Name}' has another size.");
+            if (content.Length != output.SizeBytes) throw new InvalidDataException($"{target} has another size.");
             await store.Upload(target, content, output.SizeBytes, cancel);
         }
         finally

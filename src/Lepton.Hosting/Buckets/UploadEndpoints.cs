@@ -78,7 +78,7 @@ internal sealed class UploadEndpoints(DirectUploads uploads, IRegionStore store,
         var key = id.Task.Owner == directory.Self ? TaskRow.KeyOf(id.Task) : GuestRow.KeyOf(id.Task);
         var (run, at) = (await store.Read(key, cancel))?.Value.Row switch
         {
-            TaskRow { Current: { End: null } current } task when current.Number == id.Number => (task.Run, current.Node),
+            TaskRow { Current: { End: null } now } task when now.Number == id.Number => (task.Run, now.Node),
             GuestRow { End: null } guest when guest.Attempt == id => (guest.Run, guest.Node),
             _ => (null, null),
         };

@@ -4,7 +4,7 @@ using Lepton.Model;
 
 namespace Lepton.Hosting;
 
-/// <summary>Removes what the journal lists and nobody needs: abandoned uploads, dropped copies, leftover outputs.</summary>
+/// <summary>Removes from buckets what nobody needs: abandoned uploads, dropped copies, leftover outputs.</summary>
 internal sealed class UploadSweep(BucketBlobStore blobs, RegionBuckets buckets, IRegionGateway gateway)
 {
     /// <summary>An upload of which no part was signed for this long is abandoned.</summary>
@@ -38,7 +38,7 @@ internal sealed class UploadSweep(BucketBlobStore blobs, RegionBuckets buckets, 
             }
         }
 
-        if (failed.Values.FirstOrDefault() is { } first) throw new StoreUnavailableException(first.Message, false, first);
+        if (failed.Values.FirstOrDefault() is { } one) throw new StoreUnavailableException(one.Message, false, one);
     }
 
     private async Task Close(OpenUpload upload, IWritableStore store, CancellationToken cancel)
@@ -58,7 +58,8 @@ internal sealed class UploadSweep(BucketBlobStore blobs, RegionBuckets buckets, 
         if (reply is not TaskDescription { Row: var task }) return reply is Refused { Code: RefusalCode.NotFound };
         if (task.Attempt != attempt.Number || task.Publication is { Failure: null }) return true;
         if (task.Phase != TaskPhase.Succeeded) return task.Current?.End is not null;
-        return await gateway.Ask(Address.Of(job), new DescribeJob(job), cancel) is JobDescription { EndedAt: not null } over
+        var described = await gateway.Ask(Address.Of(job), new DescribeJob(job), cancel);
+        return described is JobDescription { EndedAt: not null } over
             && !over.Spec.GroupOf(id.Index).Publishes(id.Index, over.Accepted);
     }
 }

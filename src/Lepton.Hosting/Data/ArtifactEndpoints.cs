@@ -52,7 +52,8 @@ internal static class ArtifactEndpoints
             context.Response.Headers[DataRoutes.TeamHeader] = TeamNotes.Header(teams);
         }
 
-        if (reads is not null && HttpMethods.IsGet(context.Request.Method) && await reads.Sign(sha256, cancel) is { } at)
+        if (reads is not null && HttpMethods.IsGet(context.Request.Method)
+            && await reads.Sign(sha256, cancel) is { } at)
         {
             await content.DisposeAsync();
             context.Response.Headers.CacheControl = "no-store";
@@ -79,7 +80,8 @@ internal static class ArtifactEndpoints
         Results.Json(await Store(sha256, context, artifacts, cancel), DataJson.Default.StoredArtifact);
 
     /// <summary>Lets a node hash a large file while it sends it.</summary>
-    public static async Task<IResult> PutUnnamed(HttpContext context, IArtifactStore artifacts, CancellationToken cancel)
+    public static async Task<IResult> PutUnnamed(
+        HttpContext context, IArtifactStore artifacts, CancellationToken cancel)
     {
         var stored = await Store(null, context, artifacts, cancel);
         if (context.Features.Get<MachineName>() is { Node: { } node } name

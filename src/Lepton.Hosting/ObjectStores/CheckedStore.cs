@@ -3,7 +3,7 @@ using Lepton.Model;
 
 namespace Lepton.Hosting.ObjectStores;
 
-/// <summary>A bucket and what is known of its conduct. A check that has not passed is repeated when it is needed.</summary>
+/// <summary>A bucket and what is known of its conduct. A check that has not passed is repeated.</summary>
 internal sealed class CheckedStore(StoreName name, IWritableStore store, TimeProvider time)
 {
     private static readonly TimeSpan s_limit = TimeSpan.FromSeconds(20), s_afterFailure = TimeSpan.FromSeconds(30);

@@ -96,7 +96,8 @@ internal sealed class ConductCheck(StoreName name, IWritableStore store, Cancell
         var upload = await store.BeginUpload(uri, cancel);
         try
         {
-            await store.CompleteUpload(uri, upload, [await store.SendPart(uri, upload, 1, _sample, md5, cancel)], cancel);
+            var tag = await store.SendPart(uri, upload, 1, _sample, md5, cancel);
+            await store.CompleteUpload(uri, upload, [tag], cancel);
         }
         catch
         {
@@ -126,7 +127,8 @@ internal sealed class ConductCheck(StoreName name, IWritableStore store, Cancell
         if ((await store.Find(uri, cancel))?.SizeBytes != SampleBytes) return false;
         using var answer = await store.Get(uri, 0, null, cancel);
         RequireSuccess(answer);
-        var back = await SignedReads.Bounded<byte[]>(uri, stop => new(answer.Content.ReadAsByteArrayAsync(stop)), cancel);
+        var back = await SignedReads.Bounded<byte[]>(
+            uri, stop => new(answer.Content.ReadAsByteArrayAsync(stop)), cancel);
         return back.SequenceEqual(_sample);
     }
 

@@ -25,7 +25,8 @@ internal sealed partial class ConductWatch(RegionBuckets buckets, TimeProvider t
             {
                 told = report.State;
                 var isUsable = told is StoreReport.Ok or StoreReport.Flawed;
-                var level = told == StoreReport.Ok ? LogLevel.Information : isUsable ? LogLevel.Warning : LogLevel.Error;
+                var level = told == StoreReport.Ok ? LogLevel.Information
+                    : isUsable ? LogLevel.Warning : LogLevel.Error;
                 LogFound(level, report.Message);
                 if (isUsable) return;
             }

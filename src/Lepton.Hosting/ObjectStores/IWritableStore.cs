@@ -2,7 +2,7 @@ using Lepton.Model;
 
 namespace Lepton.Hosting.ObjectStores;
 
-/// <summary>A store that takes objects. Nodes send the parts of an upload; only the silo makes an object of them.</summary>
+/// <summary>A store that takes objects. Nodes send parts, and only the silo makes an object of them.</summary>
 internal interface IWritableStore : IObjectStore
 {
     /// <summary>Writes a small object in one call, with its checksum.</summary>

@@ -12,7 +12,9 @@ internal sealed class RegionBuckets : IDisposable
     {
         _stores = stores;
         Own = artifacts is null ? null : new CheckedStore(
-            artifacts.ToSettings(region) with { IsWritable = true }, (IWritableStore)StoreSet.Open(artifacts, time), time);
+            artifacts.ToSettings(region) with { IsWritable = true },
+            (IWritableStore)StoreSet.Open(artifacts, time),
+            time);
         All =
         [
             .. stores.All.Where(listed => listed.Value is IWritableStore)

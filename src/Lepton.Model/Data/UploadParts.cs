@@ -3,7 +3,7 @@ namespace Lepton.Model;
 /// <summary>How a file is cut for an upload. Equal files are cut alike, so S3 gives them equal ETags.</summary>
 internal static class UploadParts
 {
-    /// <summary>A smaller file goes through the silo, as its upload would cost more calls than it saves bytes.</summary>
+    /// <summary>A smaller file goes through the silo, as a direct upload takes several calls.</summary>
     public const long DirectFrom = 1 << 20;
 
     private const long Usual = 32 << 20;

@@ -45,7 +45,8 @@ public sealed record TaskOutlook(
 
 /// <summary>One region's answer: its own verdict on each kind of task first, then those on the other regions.</summary>
 [GenerateSerializer, Immutable, Alias("Outlooks")]
-public sealed record Outlooks([property: Id(0)] RegionId Region, [property: Id(1)] ImmutableArray<TaskOutlook> Tasks) : Reply
+public sealed record Outlooks(
+    [property: Id(0)] RegionId Region, [property: Id(1)] ImmutableArray<TaskOutlook> Tasks) : Reply
 {
     /// <summary>Why the region would not own the job, whatever room there is; null: nothing is known.</summary>
     [Id(220)] internal string? RefusedFor { get; init; }

@@ -45,7 +45,7 @@ internal static class OutputsToCheck
 
         if (task.Work.Outputs is not { Count: > 0 }) return ("has no outputs to take.", "List them under outputs.");
         return task.Count > 1 && !prefix.Contains(OutputPlaces.Index, StringComparison.Ordinal)
-            ? ($"is one prefix for {Words.Number(task.Count)} tasks, which would overwrite each other.", "Add ${index}/.")
+            ? ($"is one prefix for {Words.Number(task.Count)} tasks, whose files would collide.", "Add ${index}/.")
             : null;
     }
 }

@@ -12,7 +12,8 @@ namespace Lepton.Agent.Data;
 /// </summary>
 internal sealed class LargeFileSender(RegionDataClient region, ImmutableArray<RegionId> within)
 {
-    private static readonly TimeSpan s_abortWithin = TimeSpan.FromSeconds(5), s_completeWithin = TimeSpan.FromMinutes(1);
+    private static readonly TimeSpan s_abortWithin = TimeSpan.FromSeconds(5);
+    private static readonly TimeSpan s_completeWithin = TimeSpan.FromMinutes(1);
 
     private readonly UploadClient _uploads = new(region, within);
 

@@ -11,7 +11,7 @@ namespace Lepton.Agent.Data;
 /// <summary>Gives a fresh URL for a part, by its number from 1 and its MD5 in base64.</summary>
 internal delegate Task<string> PartSigner(int number, string md5, CancellationToken cancel);
 
-/// <summary>Sends the first bytes of a file to a store, several parts at a time, while it hashes the next ones.</summary>
+/// <summary>Sends a file to a store, several parts at a time, while it hashes the next ones.</summary>
 /// <remarks>
 /// One reading gives the SHA-256 and the MD5 of each part. So a store that checks the parts holds what was hashed, even
 /// if the file changes.

@@ -155,7 +155,8 @@ internal sealed class BucketRegion : IAsyncDisposable
     {
         var (prefix, now) = (Row.Run!.Template.OutputsTo!, DateTimeOffset.UtcNow);
         var end = AttemptEnd.Bare(AttemptEndCause.Completed, "", now) with { Artifacts = [.. outputs] };
-        await Write(Row with { Phase = TaskPhase.Succeeded, EndedAt = now, Attempts = [Row.Current! with { End = end }] });
+        var last = Row.Current! with { End = end };
+        await Write(Row with { Phase = TaskPhase.Succeeded, EndedAt = now, Attempts = [last] });
         for (var left = 60; ; left--)
         {
             var reply = await Get<IOutputPublisher>().Publish(Row, prefix);
