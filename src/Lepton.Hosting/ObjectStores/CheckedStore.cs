@@ -6,7 +6,7 @@ namespace Lepton.Hosting.ObjectStores;
 /// <summary>A bucket and what is known of its conduct. A check that has not passed is repeated.</summary>
 internal sealed class CheckedStore(StoreName name, IWritableStore store, TimeProvider time)
 {
-    private static readonly TimeSpan s_limit = TimeSpan.FromSeconds(20), s_afterFailure = TimeSpan.FromSeconds(30);
+    private static readonly TimeSpan s_limit = TimeSpan.FromSeconds(60), s_afterFailure = TimeSpan.FromSeconds(30);
 
     private readonly Lock _gate = new();
     private Task<StoreConduct>? _check;

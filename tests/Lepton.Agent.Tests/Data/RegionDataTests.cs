@@ -45,6 +45,23 @@ public sealed class RegionDataTests : IAsyncLifetime
     }
 
     [Fact]
+    public async Task A_file_that_is_sent_while_it_is_hashed_keeps_its_team_and_residency()
+    {
+        _isSignedIn = true;
+        var (path, cancel) = (Path.Combine(_folder, "huge"), TestContext.Current.CancellationToken);
+        await File.WriteAllBytesAsync(path, [1, 2, 3], cancel);
+        await using var file = File.OpenRead(path);
+        using var http = RegionHttp.NewClient(TimeSpan.FromMinutes(1));
+        var region = new RegionDataClient(http, _regions.Of(s_east).Http) { Team = new TenantId("nlp") };
+
+        var kept = await new LargeFileSender(region, [s_east]).ToSilo(file, 3, isPacked: false, cancel);
+
+        Assert.True(await region.HasArtifact(kept!.Sha256, [s_east], cancel));
+        Assert.False(await region.HasArtifact(kept.Sha256, [s_west], cancel));
+        Assert.Empty(await region.ArtifactsOf(new TenantId("vision"), [kept.Sha256], cancel));
+    }
+
+    [Fact]
     public async Task A_file_is_found_though_it_lies_in_another_region_than_was_said()
     {
         var (file, copy) = (Path.Combine(_folder, "sent"), Path.Combine(_folder, "fetched"));

@@ -36,7 +36,7 @@ internal sealed class BucketRegion : IAsyncDisposable
 {
     public static readonly RegionId East = new("us-east");
     public static readonly TenantId Nlp = new("nlp"), Vision = new("vision");
-    public static readonly TaskId TaskId = new(new JobId(East, "job"), 0);
+    public static readonly TaskId Main = new(new JobId(East, "job"), 0);
 
     private readonly string _folder = Directory.CreateTempSubdirectory("lepton-uploads-").FullName;
     private readonly string _path = $"{Guid.NewGuid():N}/";
@@ -138,16 +138,16 @@ internal sealed class BucketRegion : IAsyncDisposable
         };
         await Write(new TaskRow
         {
-            Task = TaskId,
+            Task = Main,
             Tenant = Nlp,
             Name = "main-0",
             Phase = TaskPhase.Leased,
             Attempt = attempt,
             Attempts = [new AttemptRecord(attempt, East, null, default, null)],
             SubmittedAt = default,
-            Run = new RunSpec(TaskId, "job", Nlp, template, 0, null, template.Env, [], 0, default),
+            Run = new RunSpec(Main, "job", Nlp, template, 0, null, template.Env, [], 0, default),
         });
-        return new AttemptId(TaskId, attempt);
+        return new AttemptId(Main, attempt);
     }
 
     /// <summary>Ends the task, and does what its grain does when the job asks for its outputs.</summary>

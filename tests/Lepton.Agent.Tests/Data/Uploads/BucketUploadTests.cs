@@ -46,7 +46,7 @@ public sealed class BucketUploadTests(BucketServers servers) : IClassFixture<Buc
         var kept = await region.Agent().Put("model", file, null, Cancel);
         await region.Sweep(TimeSpan.FromDays(1));
 
-        Assert.True(bytes.SequenceEqual(await region.Fetch(kept.Sha256)));
+        Assert.True((await region.Fetch(kept.Sha256)).SequenceEqual(bytes));
         var checksParts = (await region.Get<RegionBuckets>().Own!.Check()).ChecksParts;
         Assert.Equal(checksParts ? 0 : bytes.Length, region.Artifacts.MovedBytes);
         Assert.Equal(bytes.Length, region.Artifacts.TotalBytes);
@@ -81,7 +81,7 @@ public sealed class BucketUploadTests(BucketServers servers) : IClassFixture<Buc
 
         await Assert.ThrowsAsync<InvalidOperationException>(() => region.Uploads().Complete(late.Id, late.End, Cancel));
         await region.Sweep();
-        Assert.Equal([$".lepton/{TaskId.Job}/0/3/{name}"], await region.Keys("results/run/"));
+        Assert.Equal([$".lepton/{Main.Job}/0/3/{name}"], await region.Keys("results/run/"));
         Assert.Null((await region.Publish(large, empty)).Failure);
         await region.Sweep();
 
@@ -116,7 +116,8 @@ public sealed class BucketUploadTests(BucketServers servers) : IClassFixture<Buc
 
         Assert.Null((await region.Publish(await region.Agent().Put("old", file, null, Cancel))).Failure);
 
-        Assert.True((await File.ReadAllBytesAsync(file, Cancel)).SequenceEqual(await region.Read("results/run/old")));
+        var bytes = await File.ReadAllBytesAsync(file, Cancel);
+        Assert.True((await region.Read("results/run/old")).SequenceEqual(bytes));
     }
 
     [Fact]
