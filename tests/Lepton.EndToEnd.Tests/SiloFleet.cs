@@ -49,10 +49,10 @@ internal sealed class SiloFleet : IAsyncDisposable
     public void StartSilo(string region, params string[] options) =>
         _silos[region] = Run(Programs.Silo, [FileOf(region), .. options]);
 
-    /// <summary>Runs a command of the silo's program, such as <c>backup</c>, to its end.</summary>
-    public async Task RunSilo(params string[] arguments)
+    /// <summary>Runs what <c>lepton region</c> runs for <c>backup</c> or <c>restore</c>, to its end.</summary>
+    public async Task RunRegionCommand(params string[] arguments)
     {
-        using var process = Run(Programs.Silo, arguments);
+        using var process = Run(Programs.Local, ["region", .. arguments]);
         await ExitsInOrder(process);
     }
 

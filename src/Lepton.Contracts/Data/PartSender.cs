@@ -49,7 +49,8 @@ internal static partial class PartSender
                 >= 300 and < 400 => new InvalidDataException($"{said}, and redirects are not followed."),
                 _ when code is "BadDigest" or "Md5Mismatch" or "InvalidOperation" => new WrongPartException($"{said}."),
                 403 or 404 or 408 or 429 or >= 500 => new StoreUnavailableException($"{said}.", unknown: false),
-                _ when code is "RequestTimeout" or "ExpiredToken" => new StoreUnavailableException($"{said}.", false),
+                _ when code is "RequestTimeout" or "ExpiredToken" or "AuthorizationQueryParametersError" =>
+                    new StoreUnavailableException($"{said}.", unknown: false),
                 _ => new InvalidDataException($"{said}."),
             };
         }

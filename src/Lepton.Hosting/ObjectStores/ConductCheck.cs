@@ -68,7 +68,7 @@ internal sealed class ConductCheck(StoreName name, IWritableStore store, Cancell
         await store.Put(all[1], _sample, cancel);
         try
         {
-            var checksParts = !await Works(() => Upload(all[0], new byte[MD5.HashSizeInBytes]));
+            var checksParts = await RefusesWrongPart(all[0]);
             await Upload(all[0], StoreWrites.ChecksumOf(_sample));
             if (!await HoldsSample(all[0]) || !await HoldsSample(all[1]))
             {
@@ -77,12 +77,13 @@ internal sealed class ConductCheck(StoreName name, IWritableStore store, Cancell
             }
 
             var source = new StoredObject($"{all[0]}", SampleBytes, "");
+            var copies = await IsCopied(store.Copy(source, all[2], cancel), all[2]);
             return await Reads(all[0]) with
             {
                 ChecksParts = checksParts,
-                Copies = await Works(() => store.Copy(source, all[2], cancel)) && await HoldsSample(all[2]),
+                Copies = copies,
                 CopiesParts = store is not S3Store s3
-                    || (await Works(() => s3.CopyInParts(source, all[3], cancel)) && await HoldsSample(all[3])),
+                    || (copies && await IsCopied(s3.CopyInParts(source, all[3], cancel), all[3])),
             };
         }
         finally
@@ -106,20 +107,33 @@ internal sealed class ConductCheck(StoreName name, IWritableStore store, Cancell
         }
     }
 
-    /// <summary>Silence is no answer: it would make a store that checks nothing look good.</summary>
-    private static async Task<bool> Works(Func<Task> call)
+    /// <summary>Silence is no refusal here: it would make a store that checks nothing look good.</summary>
+    private async Task<bool> RefusesWrongPart(ObjectUri uri)
     {
         try
         {
-            await call();
+            await Upload(uri, new byte[MD5.HashSizeInBytes]);
+            return false;
+        }
+        catch (Exception refused) when (refused is StoreRefusedException or WrongPartException or InvalidDataException)
+        {
             return true;
         }
-        catch (Exception refused) when (refused is StoreRefusedException or WrongPartException or InvalidDataException
-            || refused.InnerException is Amazon.Runtime.AmazonServiceException { StatusCode: > 0 }
-                or Amazon.Runtime.AmazonUnmarshallingException)
+    }
+
+    /// <summary>Some servers drop the connection when they are asked to copy.</summary>
+    private async Task<bool> IsCopied(Task copy, ObjectUri target)
+    {
+        try
+        {
+            await copy;
+        }
+        catch (Exception failure) when (failure is StoreRefusedException or StoreUnavailableException)
         {
             return false;
         }
+
+        return await HoldsSample(target);
     }
 
     private async Task<bool> HoldsSample(ObjectUri uri)

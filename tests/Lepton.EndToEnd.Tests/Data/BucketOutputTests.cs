@@ -54,8 +54,8 @@ public sealed class BucketOutputTests
             (await l.GetJobAsync(waiting)).Message == "publishing the outputs of 1 task");
         await fleet.Kill(Region);
         var backups = Path.Combine(fleet.Home, "backups");
-        await fleet.RunSilo("backup", file, backups);
-        await fleet.RunSilo("restore", backups, file, "--replace");
+        await fleet.RunRegionCommand("backup", file, backups);
+        await fleet.RunRegionCommand("restore", backups, file, "--replace");
         fleet.StartSilo(Region);
         await bucket.Resume();
         await Succeeds(fleet, waiting);

@@ -24,6 +24,7 @@ internal sealed class TestBucket : IAsyncDisposable
 
     private readonly string _folder = Directory.CreateTempSubdirectory("lepton-bucket-").FullName;
     private ServerProcess? _server;
+    private bool _cachesFolders;
 
     private TestBucket(BucketServer kind, int port) => (Kind, Port) = (kind, port);
 
@@ -55,10 +56,11 @@ internal sealed class TestBucket : IAsyncDisposable
         ? $"{ProgramOf(kind)} is not on the PATH. With micromamba and npm, 'bash infra/test.sh' installs it."
         : null;
 
-    public static async Task<TestBucket> Start(BucketServer kind)
+    /// <param name="cachesFolders">Without its cache, rclone can deadlock when objects are deleted at once.</param>
+    public static async Task<TestBucket> Start(BucketServer kind, bool cachesFolders = false)
     {
         Environment.SetEnvironmentVariable("AWS_EC2_METADATA_DISABLED", "true");
-        var bucket = new TestBucket(kind, ReservedPorts.Next());
+        var bucket = new TestBucket(kind, ReservedPorts.Next()) { _cachesFolders = cachesFolders };
         Directory.CreateDirectory(bucket.Files);
         await bucket.Resume();
         if (kind == BucketServer.Azurite) await bucket.Container.CreateAsync();
@@ -116,7 +118,7 @@ internal sealed class TestBucket : IAsyncDisposable
             BucketServer.Rclone =>
             [
                 program, "serve", "s3", "--config", "/dev/null", "--auth-key", $"{AccessKey},{SecretKey}", "--addr",
-                $"127.0.0.1:{Port}", "--dir-cache-time", "0s", data,
+                $"127.0.0.1:{Port}", "--dir-cache-time", _cachesFolders ? "5m" : "0s", data,
             ],
             _ =>
             [

@@ -26,7 +26,7 @@ public sealed class BucketServers : IAsyncDisposable
     internal async Task<BucketRegion> Region(BucketServer kind = BucketServer.Minio)
     {
         if (TestBucket.Missing(kind) is { } reason) Assert.Skip(reason);
-        if (!_started.ContainsKey(kind)) _started[kind] = await TestBucket.Start(kind);
+        if (!_started.ContainsKey(kind)) _started[kind] = await TestBucket.Start(kind, cachesFolders: true);
         return await BucketRegion.Start(_started[kind]);
     }
 }

@@ -6,7 +6,6 @@ using Lepton.Hosting;
 using Lepton.Hosting.ObjectStores;
 using Lepton.Model;
 using Lepton.Tests.Shared;
-using Microsoft.Extensions.Time.Testing;
 using static Lepton.Agent.Tests.Data.Uploads.BucketRegion;
 
 namespace Lepton.Agent.Tests.Data.Uploads;
@@ -174,8 +173,6 @@ public sealed class BucketUploadTests(BucketServers servers) : IClassFixture<Buc
     public async Task An_expired_address_is_signed_anew_and_a_changed_part_is_refused(BucketServer kind)
     {
         await using var region = await servers.Region(kind);
-        var yesterday = new FakeTimeProvider(DateTimeOffset.UtcNow.AddDays(-1));
-        using var stale = (IWritableStore)StoreSet.Open(region.Bucket.Entry(), yesterday);
         var (uri, path, signed) = (region.Get<RegionBuckets>().Own!.Root.Below("file"), region.NewFile(), 0);
         var upload = await region.Store.BeginUpload(uri, Cancel);
         using var file = File.OpenHandle(path, access: FileAccess.ReadWrite);
@@ -184,11 +181,23 @@ public sealed class BucketUploadTests(BucketServers servers) : IClassFixture<Buc
         Assert.Equal(2, signed);
         await Assert.ThrowsAsync<WrongPartException>(() => new PartUpload(file, 1000, Sign).Send(Cancel));
 
-        Task<string> Sign(int number, string md5, CancellationToken cancel)
+        async Task<string> Sign(int number, string md5, CancellationToken cancel)
         {
             if (++signed == 3) RandomAccess.Write(file, "another beginning"u8, 0);
-            return (signed == 1 ? stale : region.Store).SignPart(uri, upload, number, md5, SignedReads.Life, cancel);
+            var life = signed == 1 ? TimeSpan.FromSeconds(2) : SignedReads.Life;
+            var url = await region.Store.SignPart(uri, upload, number, md5, life, cancel);
+
+            // Only the server's clock says when an address has expired.
+            while (signed == 1 && await Record.ExceptionAsync(() => Put(url, md5)) is null)
+            {
+                await Task.Delay(100, cancel);
+            }
+
+            return url;
         }
+
+        Task Put(string url, string md5) => PartSender.Put(
+            url, (buffer, at) => RandomAccess.Read(file, buffer, at), 1000, Convert.FromBase64String(md5), Cancel);
     }
 
     [Fact]
