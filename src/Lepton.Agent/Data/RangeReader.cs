@@ -82,9 +82,12 @@ internal sealed class RangeReader(
 
         // Some servers ignore the condition.
         if (download.Version is { Length: > 0 } && version != download.Version) throw Changed();
-        var size = status == 200 ? content.ContentLength : content.ContentRange?.Length;
+
+        // Some servers send a range with status 200.
+        var isWhole = status == 200 && content.ContentRange is null;
+        var size = isWhole ? content.ContentLength : content.ContentRange?.Length;
         if (size is not null && size != file.SizeBytes) throw Changed();
-        if (status == 200) return (0, file.SizeBytes);
+        if (isWhole) return (0, file.SizeBytes);
         if (content.ContentRange is not { From: { } first, To: { } last } || first != from || last >= to)
         {
             throw new DownloadRefusedException($"The server of {download.Name} sends other bytes than it is asked.");

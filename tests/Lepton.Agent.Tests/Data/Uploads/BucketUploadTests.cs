@@ -84,7 +84,7 @@ public sealed class BucketUploadTests(BucketServers servers) : IClassFixture<Buc
         Assert.Null((await region.Publish(large, empty)).Failure);
         await region.Sweep();
 
-        Assert.Equal([name, "empty"], await region.Keys("results/run/"));
+        Assert.Equal([name, "empty"], (await region.Keys("results/run/")).Order(StringComparer.Ordinal));
         Assert.Equal(await File.ReadAllBytesAsync(good, Cancel), await region.Read($"results/run/{name}"));
         Assert.Equal(await File.ReadAllBytesAsync(good, Cancel), await region.Fetch(large.Sha256));
         Assert.False(await agent.Has(large.Sha256, null, Cancel));
