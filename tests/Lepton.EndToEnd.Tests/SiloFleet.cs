@@ -52,6 +52,13 @@ internal sealed class SiloFleet : IAsyncDisposable
     public void StartSilo(string region, (string Name, string Value) variable) =>
         _silos[region] = Run(Programs.Silo, [FileOf(region)], [variable]);
 
+    /// <summary>Runs what <c>lepton region</c> runs for <c>backup</c> or <c>restore</c>, to its end.</summary>
+    public async Task RunRegionCommand(params string[] arguments)
+    {
+        using var process = Run(Programs.Local, ["region", .. arguments]);
+        await ExitsInOrder(process);
+    }
+
     public void StartAgent(string region) => StartAgent(region, "n01", []);
 
     /// <summary>An agent with options and variables of its own.</summary>

@@ -45,6 +45,7 @@ internal sealed class FleetChecks(ILepton lepton, Uri server, Func<Uri, ILepton>
             foreach (var region in regions) found.AddRange(await Region(region, version, cancel));
             found.AddRange(CertificateChecks.All(regions, time.GetUtcNow()));
             found.AddRange(ClusterChecks.All(regions, bridge => Same(bridge, version.Version)));
+            found.AddRange(BucketChecks.All(regions));
             var (voters, elections) = await Coordinator(regions, cancel);
             found.AddRange(elections);
             found.AddRange(BuddyChecks.All(regions, await lepton.Holdings(cancel), voters));

@@ -4,12 +4,12 @@ namespace Lepton.Hosting;
 internal sealed class FolderBlobStore : IBlobStore
 {
     private const int BufferBytes = 128 << 10;
+    private const int WriteBehindBytes = 16 << 20;
 
     /// <summary>In a shared folder, an upload that nobody has written to for this long is abandoned.</summary>
     private static readonly TimeSpan s_abandonedAfter = TimeSpan.FromHours(6);
 
     private readonly BlobFolder _folder;
-    private readonly string _unfinished;
 
     /// <summary>Keeps a use from falling between a removal's look at the file time and its delete.</summary>
     private readonly Lock _gate = new();
@@ -24,12 +24,11 @@ internal sealed class FolderBlobStore : IBlobStore
         }
 
         _folder = new BlobFolder(Path.Combine(Path.GetFullPath(options.Root), "artifacts"));
-        _unfinished = Path.Combine(_folder.Root, "unfinished");
         Notes = new FolderNotes(_folder);
         var abandoned = options.IsShared ? time.GetUtcNow().UtcDateTime - s_abandonedAfter : DateTime.MaxValue;
         _folder.Guard(() =>
         {
-            foreach (var upload in Directory.CreateDirectory(_unfinished).EnumerateFiles())
+            foreach (var upload in Directory.CreateDirectory(_folder.Unfinished).EnumerateFiles())
             {
                 if (upload.LastWriteTimeUtc < abandoned) upload.Delete();
             }
@@ -40,8 +39,10 @@ internal sealed class FolderBlobStore : IBlobStore
 
     public IBlobNotes Notes { get; }
 
+    public BlobFolder Folder => _folder;
+
     public IBlobUpload BeginPut() =>
-        _folder.Guard(() => new Upload(_folder, Path.Combine(_unfinished, Guid.NewGuid().ToString("N"))));
+        _folder.Guard(() => new Upload(_folder, Path.Combine(_folder.Unfinished, Guid.NewGuid().ToString("N"))));
 
     public ValueTask<Stream?> Open(string sha256, long offset, CancellationToken cancel) => _folder.Run<Stream?>(() =>
     {
@@ -104,8 +105,15 @@ internal sealed class FolderBlobStore : IBlobStore
         private readonly FileStream _file =
             new(path, FileMode.CreateNew, FileAccess.Write, FileShare.None, 0, FileOptions.Asynchronous);
 
-        public ValueTask Write(ReadOnlyMemory<byte> bytes, CancellationToken cancel) =>
-            folder.Await(() => _file.WriteAsync(bytes, cancel));
+        private long _started;
+
+        public ValueTask Write(ReadOnlyMemory<byte> bytes, CancellationToken cancel) => folder.Await(async () =>
+        {
+            await _file.WriteAsync(bytes, cancel);
+            if (_file.Position - _started < WriteBehindBytes) return;
+            DurableFile.StartWriting(_file, _started);
+            _started = _file.Position;
+        });
 
         public ValueTask Commit(string sha256, DateTimeOffset usedAt) => folder.Await(async () =>
         {
