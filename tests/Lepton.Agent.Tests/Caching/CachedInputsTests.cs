@@ -1,6 +1,7 @@
 using Lepton.Agent.Attempts;
 using Lepton.Agent.Tests.Data;
 using Lepton.Agent.Tests.Kit;
+using Lepton.Contracts;
 using Lepton.Model;
 
 namespace Lepton.Agent.Tests.Caching;

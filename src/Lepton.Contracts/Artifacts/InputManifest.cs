@@ -1,8 +1,9 @@
 using System.Globalization;
 using System.Runtime.CompilerServices;
 using System.Text;
+using Lepton.Model;
 
-namespace Lepton.Model;
+namespace Lepton.Contracts;
 
 /// <summary>
 /// The objects of a pinned prefix, as text: a line with the format and the prefix, then size, version and name of each
