@@ -18,6 +18,7 @@ var root = new RootCommand("Measures Lepton: one JSON line per figure.")
     SilosVerb.Create(),
     OutageVerb.Create(),
     TakeoverVerb.Create(),
+    KubernetesVerb.Create(),
     RebalanceVerb.Create(),
     BalanceVerb.Create(),
     PlanningVerb.Create(),
@@ -32,6 +33,7 @@ var root = new RootCommand("Measures Lepton: one JSON line per figure.")
     ViewersVerb.Create(),
     SweepVerb.Create(),
     ServeVerb.Create(),
+    DataVerb.Create(),
     BenchReplica.Create(),
     FollowTheSunVerb.Create(),
 };
