@@ -24,7 +24,13 @@ public sealed class ProjectReferencesTests
         ["Lepton.Client"] = ["Lepton.Client.Http", "Lepton.Gateway"],
         ["Lepton.Client.Http"] = [],
         ["Lepton.Gateway"] = ["Lepton.Client.Http", "Lepton.Model", "Lepton.Contracts", "Lepton.Specs"],
-        ["Lepton.Agent"] = ["Lepton.Model", "Lepton.Contracts", "Lepton.Cuda", "Lepton.Linux", "Lepton.Folders", "Lepton.Scheduling", "Lepton.Identity", "Lepton.Links"],
+        ["Lepton.Agent"] =
+        [
+            "Lepton.Model", "Lepton.Contracts", "Lepton.Cuda", "Lepton.Linux", "Lepton.Folders", "Lepton.Scheduling",
+            "Lepton.Identity", "Lepton.Links", "Lepton.Kubernetes",
+        ],
+        ["Lepton.Kubernetes"] = ["Lepton.Model"],
+        ["Lepton.PodGuard"] = [],
         ["Lepton.Api"] = ["Lepton.Client.Http", "Lepton.Identity", "Lepton.Specs"],
         ["Lepton.Dashboard"] = [],
         ["Lepton.Cli"] =

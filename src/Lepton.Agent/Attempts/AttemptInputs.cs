@@ -19,7 +19,7 @@ internal sealed class AttemptInputs(AttemptTools tools, Assignment assignment, A
 
     private string HeldFile => Path.Combine(folder.Path, "inputs");
 
-    /// <summary>Whether an earlier agent ended while it fetched for this attempt, which so cannot have started.</summary>
+    /// <summary>Whether an earlier agent ended while it fetched, so that the attempt cannot have started.</summary>
     public static bool WereBeingFetched(AttemptFolder folder) => File.Exists(FetchingFile(folder));
 
     /// <summary>The path under which the task finds an input; null: it has none of that name.</summary>

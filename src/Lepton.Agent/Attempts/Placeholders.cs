@@ -26,7 +26,9 @@ internal static class Placeholders
                     $"'{text}' opens a placeholder and does not close it. Write '$${{' for a literal '${{'.");
             var name = text[(start + 2)..end];
             result.Append(text, from, start - from).Append(value(name)
-                ?? throw new PreparationException($"'{text}' holds the unknown placeholder '${{{name}}}'. Known: input, inputs.NAME, index, checkpoint, grid.NAME and outputs.GROUP of this task."));
+                ?? throw new PreparationException(
+                    $"'{text}' holds the unknown placeholder '${{{name}}}'. Known: input, inputs.NAME, index, "
+                    + "checkpoint, grid.NAME and outputs.GROUP of this task."));
             from = end + 1;
         }
         return result.Append(text, from, text.Length - from).ToString();

@@ -187,7 +187,8 @@ internal sealed class DataCache
 
         Counts.Downloaded(entry.Bytes);
         var level = CacheFolder.IsLarge(entry) ? LogLevel.Information : LogLevel.Debug;
-        CacheEvents.Downloaded(_log, level, what, entry.Bytes, _time.GetElapsedTime(began).TotalSeconds);
+        var seconds = _time.GetElapsedTime(began).TotalSeconds;
+        CacheEvents.Downloaded(_log, level, what, entry.Bytes, seconds);
     }
 
     private void Sync(CacheEntry entry)

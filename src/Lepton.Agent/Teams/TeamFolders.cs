@@ -83,7 +83,7 @@ internal static class TeamFolders
         if (rm.ExitCode != 0) throw new IOException(said.Split('\n')[0]);
     }
 
-    /// <param name="hasCached">Files of the cache may lie below it. They stay root's, so nobody can change them.</param>
+    /// <param name="hasCached">Files of the cache may lie below it. They stay root's, and so unchanged.</param>
     private static void Give(byte[] path, FileKind kind, TeamUser user, bool hasCached)
     {
         if (hasCached && kind != FileKind.Folder && IsCached(path)) return;

@@ -104,6 +104,9 @@ public abstract record SpecWork
 
     public SpecSetup? Setup { get; init; }
 
+    /// <summary>The names of the shared file systems that the task uses.</summary>
+    public IReadOnlyList<string>? Volumes { get; init; }
+
     public SpecResources? Resources { get; init; }
 
     public SpecPlacement? Placement { get; init; }

@@ -78,6 +78,9 @@ public sealed record SpecDisconnect
 public sealed record SpecCheckpoint
 {
     public TimeSpan? Every { get; init; }
+
+    /// <summary>A volume's name and a folder on it, where checkpoints stay.</summary>
+    public string? Path { get; init; }
 }
 
 /// <summary>What is expected of a task.</summary>

@@ -12,7 +12,7 @@ internal sealed record FoundCopy(BucketCopy Copy, IWritableStore Store, ObjectUr
 /// The blobs of a folder, and those that nodes have put into buckets. The folder's content comes first, because the
 /// silo has hashed it. An upload never replaces another one, so a wrong copy spoils no good one.
 /// </summary>
-internal sealed class BucketBlobStore(FolderBlobStore local, RegionBuckets buckets) : IBlobStore
+internal sealed class BucketBlobStore(FolderBlobStore local, RegionBuckets buckets) : IBlobStore, IDisposable
 {
     /// <summary>Keeps a use from falling between a removal's look at the time and its delete.</summary>
     private readonly SemaphoreSlim _gate = new(1);
@@ -22,6 +22,8 @@ internal sealed class BucketBlobStore(FolderBlobStore local, RegionBuckets bucke
     public UploadJournal Journal { get; } = new(local.Folder);
 
     public IBlobNotes Notes => local.Notes;
+
+    public void Dispose() => _gate.Dispose();
 
     public IBlobUpload BeginPut() => local.BeginPut();
 

@@ -30,7 +30,7 @@ public enum AttemptEndCause
     /// </summary>
     Resized,
 
-    /// <summary>It built the task's environment or fetched its inputs, without devices. Counted against nothing.</summary>
+    /// <summary>It built the environment or fetched the inputs, without devices. Counted against nothing.</summary>
     SetUp,
 
     /// <summary>The environment could not be built. The task is tried on another node, without using a retry.</summary>

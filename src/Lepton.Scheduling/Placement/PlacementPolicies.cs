@@ -68,7 +68,7 @@ internal static class PlacementPolicies
     /// <summary>The same as a cost of devices; more than any other cost can differ by, and little enough for those to count behind it.</summary>
     public const float WishCost = 65_536;
 
-    /// <summary>The part of a wish that a node loses if it lacks an environment or inputs, or is getting them.</summary>
+    /// <summary>The part of a wish that a node loses while it lacks an environment or inputs.</summary>
     public const double Unbuilt = 0.25, Building = 0.125;
 
     /// <summary>Summed up.</summary>

@@ -119,7 +119,7 @@ internal sealed class Splitter(JobDocument document, SplitScope scope, SpecConte
     private static long SumOf(ValueList<Named<string>>? map) =>
         map?.Sum(e => (long)e.Name.Length + e.Value.Length) ?? 0;
 
-    private ImmutableArray<TaskGroup> Groups(IReadOnlyList<PlannedTask> tasks, IReadOnlyList<int> order)
+    private static ImmutableArray<TaskGroup> Groups(IReadOnlyList<PlannedTask> tasks, IReadOnlyList<int> order)
     {
         var refs = tasks.Select(task => task.Inputs).OfType<object>().Distinct(ReferenceEqualityComparer.Instance)
             .ToDictionary(l => l!, l => RefsOf((ValueList<InputDocument>)l!), ReferenceEqualityComparer.Instance);

@@ -21,6 +21,7 @@ _PLACES = {
     "regions": "placement.regions",
     "labels": "labels",
     "inputs": "inputs",
+    "volumes": "volumes",
     "outputs": "outputs",
 }
 _OTHERS = ("name", "after", "spec")

@@ -40,6 +40,7 @@ class Options(TypedDict, total=False):
     regions: Sequence[str]
     labels: Mapping[str, str]
     inputs: Mapping[str, str]
+    volumes: Sequence[str]
     outputs: str | Sequence[str]
     after: Run[Any] | Sweep[Any] | Sequence[Run[Any] | Sweep[Any]]
     spec: Mapping[str, Any]

@@ -97,7 +97,8 @@ public sealed class RangedDownloadTests : IDisposable
     [Theory]
     [InlineData("same", 2500)]
     [InlineData("next", 0)]
-    public async Task A_later_download_goes_on_where_the_first_stopped_unless_the_machine_rebooted(string boot, int from)
+    public async Task A_later_download_goes_on_where_the_first_stopped_unless_the_machine_rebooted(
+        string boot, int from)
     {
         await using var web = await WebObject.Start(s_content);
         using var killed = new CancellationTokenSource();

@@ -62,6 +62,9 @@ internal sealed class DataRegion : IAsyncDisposable
         "lepton_artifacts_moved_bytes_total",
         1);
 
+    public async Task<int> SizeOf(string sha256, CancellationToken cancel) =>
+        (await _http.GetByteArrayAsync(new Uri($"data/artifacts/{sha256}", UriKind.Relative), cancel)).Length;
+
     public async Task KillAgent()
     {
         _agent.Kill();

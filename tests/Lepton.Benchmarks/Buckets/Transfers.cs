@@ -33,12 +33,15 @@ internal sealed class Transfers(DataRegion region, TestBucket bucket, LargeFile 
     }
 
     /// <summary>The first attempt saves the file and fails, and the second one succeeds only if it finds it.</summary>
-    public async Task ResumeFromCheckpoint(CancellationToken cancel)
+    /// <returns>The hash of the checkpoint's index.</returns>
+    public async Task<string> ResumeFromCheckpoint(CancellationToken cancel)
     {
         var script = $"[ $LEPTON_ATTEMPT = 1 ] || exec cmp -n {file.Bytes} {file.Path} $RESTORE_FROM/large; "
             + $"{file.CopyTo("$CHECKPOINT_DIR/large")}; sleep 5; exit 1";
         var fields = $"run: {{script: '{script}'}}\nretry: {{max: 1, backoff: 1s, on: [exitNonZero]}}";
-        await region.Succeeded(await region.Submit("Task", fields, cancel), cancel);
+        var job = await region.Submit("Task", fields, cancel);
+        await region.Succeeded(job, cancel);
+        return (await region.Lepton.GetTaskAsync($"{job}/0", cancel)).Attempts[^1].RestoredFrom!.Reference[^64..];
     }
 
     private async Task<double> AgentCpu(Func<Task> work)

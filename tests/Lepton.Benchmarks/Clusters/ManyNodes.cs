@@ -14,7 +14,8 @@ internal sealed class ManyNodes(BenchCluster cluster)
     {
         var options = new ParallelOptions { MaxDegreeOfParallelism = 8, CancellationToken = cancel };
         await BenchCluster.Time(
-            () => Parallel.ForAsync(0, count, options, async (i, _) => await cluster.Api.CreateNodeAsync(Node(i))),
+            () => Parallel.ForAsync(
+                0, count, options, async (i, c) => await cluster.Api.CreateNodeAsync(Node(i), cancellationToken: c)),
             async () => (await cluster.Lepton.ListNodesAsync(new NodeFilter { Limit = 1 }, cancel)).Total > count,
             cancel);
         return new ManyNodes(cluster);

@@ -87,9 +87,12 @@ internal static class DataVerb
         Ratio("cpu_ratio_up", rounds.ConvertAll(round => (round.Up, round.RcloneUp)), "rclone_ms");
         Ratio("cpu_ratio_down", rounds.ConvertAll(round => (round.Down, round.RcloneDown)), "rclone_ms");
         Print("agent_peak_mib", region.AgentPeakMib, "MiB", ("after_a_tenth", memory));
-        await transfers.ResumeFromCheckpoint(cancel);
-        var passed = await region.MovedBytes(cancel);
-        Print("silo_bytes", passed, "B", ("of", "inputs, outputs and checkpoints"));
+        var index = await transfers.ResumeFromCheckpoint(cancel);
+
+        // The list of a checkpoint's files is the silo's own. It is written once and read once.
+        var (moved, listed) = (await region.MovedBytes(cancel), 2 * await region.SizeOf(index, cancel));
+        var passed = moved - listed;
+        Print("silo_bytes", passed, "B", ("of", "inputs, outputs and checkpoints"), ("beside_index_bytes", listed));
         return passed == 0;
     }
 

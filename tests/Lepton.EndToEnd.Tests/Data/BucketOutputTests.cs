@@ -16,8 +16,7 @@ public sealed class BucketOutputTests
         if (TestBucket.Missing(BucketServer.Minio) is { } reason) Assert.Skip(reason);
         await using var bucket = await TestBucket.Start(BucketServer.Minio);
         await using var fleet = new SiloFleet(Region);
-        var page = await File.ReadAllTextAsync(RepositoryRoot.PathOf("infra", "docs", "data-outputs.md"), Cancel);
-        var examples = page.Split("```yaml\n")[1..].Select(block => block.Split("```")[0]).ToList();
+        var examples = Examples("data-outputs.md");
         var stores = examples[0].Replace(":9000", $":{bucket.Port}").Replace("env:S3_ID", TestBucket.AccessKey);
         var file = fleet.FileOf(Region);
         await File.AppendAllTextAsync(file, stores.Replace("env:S3_SECRET", TestBucket.SecretKey), Cancel);
@@ -66,6 +65,42 @@ public sealed class BucketOutputTests
         Assert.Equal(shards[..3_000_000], await Bytes(first.Content));
         Assert.DoesNotContain("X-Amz-Signature", fleet.Output);
     }
+
+    [Fact]
+    public async Task The_examples_of_buckets_and_volumes_give_their_results()
+    {
+        if (TestBucket.Missing(BucketServer.Minio) is { } reason) Assert.Skip(reason);
+        await using var bucket = await TestBucket.Start(BucketServer.Minio);
+        await using var fleet = new SiloFleet(Region);
+        await bucket.Put("books/a", "one two");
+        await bucket.Put("books/b", "one two three");
+        var (file, mounts) = (fleet.FileOf(Region), Path.Combine(fleet.Home, "mounts"));
+        var stores = Examples("data.md")[0].Replace("accessKey", $"endpoint: '{bucket.Endpoint}', accessKey")
+            .Replace("env:S3_ID", TestBucket.AccessKey).Replace("env:S3_SECRET", TestBucket.SecretKey);
+        await File.AppendAllTextAsync(file, stores, Cancel);
+        if (!OperatingSystem.IsWindows()) File.SetUnixFileMode(file, UnixFileMode.UserRead);
+        Directory.CreateDirectory($"{mounts}/scratch/counting");
+        File.WriteAllText($"{Directory.CreateDirectory($"{mounts}/datasets").FullName}/words", "word\n");
+        fleet.StartSilo(Region);
+        fleet.StartAgent(
+            Region, "n01", ["--volume", $"datasets={mounts}/datasets,ro", "--volume", $"scratch={mounts}/scratch"]);
+        await fleet.Eventually("a node", Region, async l => (await l.ListRegionsAsync()).Items[0].ReadyNodes > 0);
+        var (lepton, onVolumes) = (fleet.Client(Region), Examples("data-volumes.md")[0]);
+
+        foreach (var spec in new[] { Examples("data.md")[1], onVolumes, onVolumes })
+        {
+            await Succeeds(fleet, (await lepton.SubmitAsync(spec, new SubmitOptions(), Cancel)).Job);
+        }
+
+        Assert.Equal("3\n"u8.ToArray(), await Bytes(await bucket.Open("results/words/1/words")));
+        Assert.Equal("word\nword\n", File.ReadAllText($"{mounts}/scratch/counting/1/seen"));
+        var elsewhere = await lepton.DryRunAsync(onVolumes.Replace("scratch/", "datasets/"), Cancel);
+        Assert.Contains("the writable volume datasets", System.Text.Json.JsonSerializer.Serialize(elsewhere));
+    }
+
+    private static List<string> Examples(string page) =>
+        [.. File.ReadAllText(RepositoryRoot.PathOf("infra", "docs", page)).Split("```yaml\n")[1..]
+            .Select(block => block.Split("```")[0])];
 
     private static async Task Succeeds(SiloFleet fleet, string job)
     {

@@ -21,7 +21,10 @@ internal static class SpecRules
     private const string Task = "apiVersion: lepton.dev/v1\nkind: Task\nname: piece\n";
 
     private static readonly string[] s_regionFields =
-        ["times", "limits", "planning", "retention", "prices", "links", "queues", "signIn", "log", "webhooks", "buddies"];
+    [
+        "times", "limits", "planning", "retention", "prices", "links", "queues", "signIn", "log", "webhooks", "buddies",
+        "stores",
+    ];
 
     public static string? YamlFault(string text)
     {
@@ -31,7 +34,7 @@ internal static class SpecRules
         if (text.Contains("apiVersion:", StringComparison.Ordinal)) return SpecFault(text, SpecFormat.Yaml);
         if (text.Contains("\nfleet:", StringComparison.Ordinal)) return RegionFault(text);
         if (first == "region") return RegionFault(text, RegionConfigurationFile.Parse(Region, "the file"));     // only what changes
-        if (s_regionFields.Contains(first)) return RegionFault(Region + text);
+        if (s_regionFields.Contains(first)) return RegionFault(Region + text.Replace("env:S3_", "S3_"));
         if (first == "requests") return YamlFault($"{Task.Replace("Task", "Service")}run: [serve]\n{text}");
         return SpecFault(Task + (text.Contains("run:", StringComparison.Ordinal) ? "" : "run: {command: [/bin/true]}\n") + text, SpecFormat.Yaml);
     }

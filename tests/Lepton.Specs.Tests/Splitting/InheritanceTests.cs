@@ -15,6 +15,7 @@ public sealed class InheritanceTests
         """run: {"env": {"A": "b"}}""",
         """run: {"secrets": {"A": "b"}}""",
         """run: {"image": "debian"}""",
+        """volumes: ["data"]""",
         """resources: {"cpus": 3}""",
         """resources: {"memory": "3GiB"}""",
         """resources: {"gpus": 2}""",
