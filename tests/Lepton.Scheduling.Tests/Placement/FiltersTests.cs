@@ -31,6 +31,7 @@ public sealed class FiltersTests
             RunsScripts = size.Item5 != 0,
             IsForOthers = teams == 0,
             RunsAnotherTeamAlone = teams == 1,
+            GivesWholeDevices = teams is 2 or 3,
         });
 
     private static readonly Gen<TaskTemplate> Templates = Gen.Select(
@@ -79,6 +80,7 @@ public sealed class FiltersTests
         if (task.Demand.Isolation != IsolationAbilities.None && !machine.HasCgroup) return false;
         if (task.Demand.Capacity.MilliCpu > machine.Cores * 1000 || task.Demand.Capacity.MemoryBytes > (long)machine.Gib << 30) return false;
         if (task.Demand.DeviceAsks() is not [var ask]) return true;
+        if (ask.ShareMilli < 1000 && machine.GivesWholeDevices) return false;
         if (ask.MinDriver == "575" && !machine.IsNewDriver) return false;
         if ((ask.Isolation & IsolationAbilities.Cgroup) != 0 && !machine.HasCgroup) return false;
         foreach (var alike in machine.Devices.Where(d => Suits(ask, d.Device)).GroupBy(d => (d.Device.Kind, d.Device.Model, d.Device.MigProfile)))
@@ -143,7 +145,7 @@ public sealed class FiltersTests
         {
             Labels = ImmutableSortedDictionary<string, string>.Empty.Add("zone", machine.Zone),
             Taints = machine.Tainted ? [new Taint("team", "x", TaintEffect.NoSchedule)] : [],
-            Devices = [.. machine.Devices.Select(d => d.Device)],
+            Devices = [.. machine.Devices.Select(d => d.Device with { IsWholeOnly = machine.GivesWholeDevices })],
             Abilities = machine.RunsScripts ? ["files", "script"] : ["files"],
             Teams = machine.IsForOthers ? [new TenantId("other")] : [],
             TeamIsolation = machine.RunsAnotherTeamAlone ? TeamIsolation.Exclusive : TeamIsolation.None,
@@ -170,6 +172,8 @@ public sealed class FiltersTests
         public bool RunsScripts { get; init; }
 
         public bool IsForOthers { get; init; }
+
+        public bool GivesWholeDevices { get; init; }
 
         public bool RunsAnotherTeamAlone { get; init; }
     }
