@@ -39,8 +39,9 @@ internal sealed class ConductCheck(StoreName name, IWritableStore store, Cancell
         try
         {
             var some = await store.List(_root, cancel).Take(ListedAtMost).ToListAsync(cancel);
-            var uris = some.Where(found => found.SizeBytes > 1).Select(found => ObjectUri.Parse(found.Uri)!.Value);
-            return uris.Where(_root.Holds).ToList() is [var uri, ..] ? await Reads(uri) : new StoreConduct();
+            return some.Find(found => found.SizeBytes > 1 && _root.Holds(ObjectUri.Parse(found.Uri)!.Value)) is { } one
+                ? await Reads(ObjectUri.Parse(one.Uri)!.Value, one.SizeBytes)
+                : new StoreConduct();
         }
         catch (StoreRefusedException refused) when (refused.InnerException is
             Amazon.Runtime.AmazonServiceException { ErrorCode: "AccessDenied" })
@@ -49,14 +50,15 @@ internal sealed class ConductCheck(StoreName name, IWritableStore store, Cancell
         }
     }
 
-    private async Task<StoreConduct> Reads(ObjectUri uri)
+    /// <summary>Asks for the last byte alone, because the object may be large and its egress costs money.</summary>
+    private async Task<StoreConduct> Reads(ObjectUri uri, long size)
     {
-        using var range = await store.Get(uri, 1, null, cancel);
+        using var range = await store.Get(uri, size - 1, null, cancel);
         RequireSuccess(range);
-        using var other = await store.Get(uri, 0, "\"0123456789abcdef\"", cancel);
+        using var other = await store.Get(uri, size - 1, "\"0123456789abcdef\"", cancel);
         return new StoreConduct
         {
-            KeepsRanges = range.Content.Headers.ContentRange?.From == 1,
+            KeepsRanges = range.Content.Headers.ContentRange?.From == size - 1,
             KeepsConditions = other.StatusCode == HttpStatusCode.PreconditionFailed,
         };
     }
@@ -78,7 +80,7 @@ internal sealed class ConductCheck(StoreName name, IWritableStore store, Cancell
 
             var source = new StoredObject($"{all[0]}", SampleBytes, "");
             var copies = await IsCopied(store.Copy(source, all[2], cancel), all[2]);
-            return await Reads(all[0]) with
+            return await Reads(all[0], _sample.Length) with
             {
                 ChecksParts = checksParts,
                 Copies = copies,

@@ -24,7 +24,7 @@ public sealed class KindsOfWorkTests(FirstRelease first)
             run: {image: "{{KubernetesLab.Busybox}}", command: [sh, member.sh]}
             """);
 
-        var job = await admin.Run("submit", $"{folder}/gang.yaml", "--quiet");
+        var job = await admin.Run("submit", $"{folder}/gang.yaml", "-o", "name");
         await admin.Run("wait", job);
 
         Assert.Equal("rank 1 is here", await admin.Run("logs", $"{job}/0"));

@@ -138,8 +138,9 @@ internal sealed class TestBucket : IAsyncDisposable
             using var answer = await http.GetAsync($"http://127.0.0.1:{Port}/{path}");
             return Kind != BucketServer.Minio || answer.IsSuccessStatusCode;
         }
-        catch (HttpRequestException)
+        catch (Exception early) when (early is HttpRequestException or System.Net.Sockets.SocketException)
         {
+            // MinIO opens its port for a moment to see that it is free, which breaks a connection half made.
             return false;
         }
     }

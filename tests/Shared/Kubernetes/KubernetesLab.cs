@@ -171,7 +171,9 @@ internal sealed class KubernetesLab
         AppDomain.CurrentDomain.ProcessExit += (_, _) =>
         {
             holder.StandardInput.Close();
-            holder.WaitForExit();
+
+            // The script goes on by itself, and xunit fails a process that takes 10 s to exit.
+            holder.WaitForExit(TimeSpan.FromSeconds(3));
         };
         var complaint = holder.StandardError.ReadToEndAsync();
         return await holder.StandardOutput.ReadLineAsync() is null
