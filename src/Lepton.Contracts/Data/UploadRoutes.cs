@@ -34,7 +34,8 @@ internal sealed record SignedObject(string Url, long SizeBytes);
 /// <param name="Tags">The ETag of each part.</param>
 internal sealed record UploadEnd(ContentProof Proof, string[] Tags);
 
-[JsonSourceGenerationOptions(PropertyNamingPolicy = JsonKnownNamingPolicy.CamelCase, RespectNullableAnnotations = true)]
+[JsonSourceGenerationOptions(
+    PropertyNamingPolicy = JsonKnownNamingPolicy.CamelCase, RespectNullableAnnotations = true, DefaultIgnoreCondition = JsonIgnoreCondition.WhenWritingNull)]
 [JsonSerializable(typeof(UploadAsk))]
 [JsonSerializable(typeof(UploadPlan))]
 [JsonSerializable(typeof(PartAsk))]

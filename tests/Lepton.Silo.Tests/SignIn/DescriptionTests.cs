@@ -31,7 +31,7 @@ public sealed class DescriptionTests(SignedInFleet fleet) : IClassFixture<Signed
         "RejectPlan", "RemoveNode", "RemoveRegion", "RepairNode", "RollBackPlan", "SignOut",
         "ReadCheckpointFile", "ReadCheckpointFileById", "ExecInTask", "ForwardTaskPort", "TakeOverRegion",
         "PinInputs", "SignInputs", "CopyInput",
-        "RemoveCluster",
+        "RemoveCluster", "SignUploadPart", "CompleteUpload", "AbortUpload",
     ];
 
     private string Admin => fleet.OwnerKey(SignedInFleet.East);
@@ -107,6 +107,8 @@ public sealed class DescriptionTests(SignedInFleet fleet) : IClassFixture<Signed
     {
         await api.Call("PutArtifact", Admin, body: Bytes("other content"u8.ToArray()));
         await api.Call("PutArtifact", Admin, body: Bytes(s_output));
+        await api.Call("AddArtifact", Machine, body: Bytes("unnamed"u8.ToArray()));
+        await api.Call("BeginUpload", Machine, body: JsonBody("""{"sizeBytes": 2000000, "name": "model"}"""));
         await api.Call("FindTeamArtifacts", Machine, body: JsonBody($"[\"{s_hash}\"]"));
         await api.Call("AppendAttemptLog", Machine, "?offset=0", Bytes("hello\n"u8.ToArray()));
         await api.Call("AppendAttemptSeries", Machine, "?offset=0", Bytes("1000\t1\t0.5\tloss\n"u8.ToArray()));

@@ -23,6 +23,8 @@ public sealed class EachGrainTests(SignedInFleet fleet, GrainClients clients) : 
         [typeof(IActivityGrain)] = grains => grains.GetGrain<IActivityGrain>(0).Of([]),
         [typeof(IAuditGrain)] = grains => grains.GetGrain<IAuditGrain>(0).List(new AuditQuery()),
         [typeof(IBusyNode)] = grains => Node(grains).AsReference<IBusyNode>().Activity(),
+        [typeof(IClusterNews)] = grains =>
+            Region(grains).AsReference<IClusterNews>().Take("none", new ClusterReport(9, false, [], [], "")),
         [typeof(ICoordinatorGrain)] = grains => grains.GetGrain<ICoordinatorGrain>(SignedInFleet.East).Wake(),
         [typeof(IEventGrain)] = grains => grains.GetGrain<IEventGrain>(0).List(new EventQuery()),
         [typeof(IFleetGrain)] = grains => grains.GetGrain<IFleetGrain>(0).Key(),

@@ -52,8 +52,17 @@ public sealed class IssuerQuirksTests : IDisposable
         Assert.Contains(why, $"{refused.Message} {refused.Problem.Hint}", StringComparison.Ordinal);
     }
 
-    private async Task<string?> TeamOf(string token) =>
-        (await new HttpLepton(new Uri($"http://127.0.0.1:{_ports + 2}/"), token).WhoAmIAsync(Cancel)).Team;
+    /// <summary>The client's usual 30 s are too few for the first call on a machine that starts many regions.</summary>
+    private async Task<string?> TeamOf(string token)
+    {
+        using var http = new HttpClient(new SocketsHttpHandler { UseProxy = false })
+        {
+            BaseAddress = new Uri($"http://127.0.0.1:{_ports + 2}/"),
+            DefaultRequestHeaders = { Authorization = new("Bearer", token) },
+            Timeout = TimeSpan.FromMinutes(5),
+        };
+        return (await new HttpLepton(http).WhoAmIAsync(Cancel)).Team;
+    }
 
     private Task<RegionHost> Start() => RegionHost.Start(
         RegionConfigurationFile.Parse(
