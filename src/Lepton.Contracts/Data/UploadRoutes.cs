@@ -35,7 +35,9 @@ internal sealed record SignedObject(string Url, long SizeBytes);
 internal sealed record UploadEnd(ContentProof Proof, string[] Tags);
 
 [JsonSourceGenerationOptions(
-    PropertyNamingPolicy = JsonKnownNamingPolicy.CamelCase, RespectNullableAnnotations = true, DefaultIgnoreCondition = JsonIgnoreCondition.WhenWritingNull)]
+    PropertyNamingPolicy = JsonKnownNamingPolicy.CamelCase,
+    RespectNullableAnnotations = true,
+    DefaultIgnoreCondition = JsonIgnoreCondition.WhenWritingNull)]
 [JsonSerializable(typeof(UploadAsk))]
 [JsonSerializable(typeof(UploadPlan))]
 [JsonSerializable(typeof(PartAsk))]
