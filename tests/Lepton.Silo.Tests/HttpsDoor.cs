@@ -1,3 +1,5 @@
+using System.Net;
+using Lepton.Contracts;
 using Lepton.Hosting;
 using Lepton.Identity;
 using Lepton.Links;
@@ -38,7 +40,9 @@ internal sealed class HttpsDoor(RegionHost region) : IAsyncDisposable
             Stores = stores,
             IsFirst = true,
         };
-        return new HttpsDoor(await RegionHost.Start(configuration, Cancel));
+        var door = new HttpsDoor(await RegionHost.Start(configuration, Cancel));
+        if (hasSignIn) await door.KnowsItsKey();
+        return door;
     }
 
     public Invitation Invite(MachineRole role, string name) =>
@@ -68,5 +72,17 @@ internal sealed class HttpsDoor(RegionHost region) : IAsyncDisposable
     {
         await region.DisposeAsync();
         Directory.Delete(region.Configuration.DataFolder, recursive: true);
+    }
+
+    /// <summary>A silo listens before it has stored its own key and read all keys.</summary>
+    private async Task KnowsItsKey()
+    {
+        using var local = WithoutTls();
+        local.DefaultRequestHeaders.Authorization = new("Bearer", Services.GetRequiredService<IMachineKey>().Token);
+        await SignIn.SignedInFleet.Eventually("the silo to know its key", async () =>
+        {
+            using var answer = await local.GetAsync("api/v1/jobs", Cancel);
+            return answer.StatusCode is not (HttpStatusCode.ServiceUnavailable or HttpStatusCode.Unauthorized);
+        });
     }
 }
