@@ -33,6 +33,14 @@ public sealed class SignedInFleet : IAsyncLifetime, ICollectionFixture<SignedInF
     {
         Issuer = await TestIssuer.Start(_ports + 6);
         foreach (var region in (string[])[East, West]) await Start(region);
+
+        // A region stores its own key after its start, and the other one hears of it later still.
+        foreach (var (of, at) in _hosts.Keys.SelectMany(of => _hosts.Keys.Select(at => (of, at))))
+        {
+            var key = Services(of).GetRequiredService<IMachineKey>().Token;
+            await Eventually($"{at} to know the key of {of}", async () =>
+                (await Ask(HttpMethod.Get, "/api/v1/me", key, region: at)).Status is not (401 or 503));
+        }
     }
 
     public async ValueTask DisposeAsync()
