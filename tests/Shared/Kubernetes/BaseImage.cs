@@ -22,6 +22,8 @@ internal static class BaseImage
         cp -L $programs "$root/usr/bin"
         ldd $programs "$dotnet/dotnet" "$runtime"/*.so "$(type -P openssl)" |
           grep -oP '(^\s|=> )\K/\S+' | grep -v "^$dotnet" | sort -u | xargs cp -L --parents -t "$root"
+        # The image's user is not root, and the caller's umask may be strict.
+        chmod -R a+rX "$root"
         tar -cf "$3" -C "$root" .
         rm -r "$root"
         """;
