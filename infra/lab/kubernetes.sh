@@ -9,6 +9,8 @@
 #   bash infra/lab/kubernetes.sh start FOLDER PART      starts a part that was killed, and waits until it serves
 #   bash infra/lab/kubernetes.sh down FOLDER            ends everything, and removes the folder
 set -eu
+# The root folder of each container gets containerd's umask, and most pods do not run as root.
+umask 022
 script=$(realpath "$0")
 PATH=$PATH:/usr/sbin:/sbin
 plugins=${LEPTON_LAB_CNI:-/usr/lib/cni}
