@@ -88,7 +88,8 @@ internal static class ClusterCommands
         foreach (var c in clusters)
         {
             var seen = c.AgeSeconds is { } age ? $"{Words.Span(TimeSpan.FromSeconds(age))} ago" : null;
-            grid.Add(c.Name, c.Region, c.State, $"{c.Nodes}", $"{c.NodesWithoutAgent}", seen, c.BridgeVersion);
+            var version = c.BridgeVersion?.Split('+')[0];
+            grid.Add(c.Name, c.Region, c.State, $"{c.Nodes}", $"{c.NodesWithoutAgent}", seen, version);
         }
 
         return grid;
