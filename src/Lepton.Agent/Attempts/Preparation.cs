@@ -32,7 +32,7 @@ internal sealed class Preparation(AttemptTools tools, AttemptInputs inputs)
         SingleOutputs.Link(run, folder);
         var input = run.Input is { Version: null } asked
             ? await staging.Input(asked, folder, cancel)
-            : inputs.PathOf("");
+            : run.IsSetupOnly ? null : inputs.PathOf("");
         var restore = run.RestoreFrom is { } reference ? await staging.Checkpoint(reference, folder, cancel) : null;
 
         var earlier = EarlierResults.Read(assignment, folder, tools.Node.Region);

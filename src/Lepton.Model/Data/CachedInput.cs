@@ -9,7 +9,7 @@ internal readonly record struct CachedInput(string Key, long SizeBytes)
     public const int ReportedAtMost = 64;
 
     /// <summary>Less is fetched about as fast as a further attempt starts.</summary>
-    private const long LargeBytes = 16L << 20;
+    public const long LargeBytes = 16L << 20;
 
     private const int ManyObjects = 256;
 

@@ -1,16 +1,21 @@
 namespace Lepton.Model;
 
-/// <summary>Turns a task into the attempt that only builds its environment and fetches its named inputs.</summary>
+/// <summary>Turns a task into the attempt that only builds its environment and fetches its inputs.</summary>
 internal static class SetupRuns
 {
     private const IsolationAbilities WithoutDevices = IsolationAbilities.Cgroup | IsolationAbilities.Container;
+
+    /// <summary>Whether the object of a task's split is fetched by a set-up attempt.</summary>
+    public static bool FetchesObjectFirst(TaskTemplate template, InputRef? input) =>
+        input is { Version: not null, SizeBytes: >= CachedInput.LargeBytes }
+        && template is { Demand.NeedsDevices: true, IsGang: false, Elastic: null };
 
     public static RunSpec ForSetup(this RunSpec run, Capacity capacity) => run with
     {
         IsSetupOnly = true,
         Gang = null,
         Upstream = [],
-        Input = null,
+        Input = FetchesObjectFirst(run.Template, run.Input) ? run.Input : null,
         RestoreFrom = null,
         RestoreNote = null,
         Template = run.Template with

@@ -241,6 +241,9 @@ public sealed record RunSpec(
     /// <summary>How many of the task's attempts before this one were such set-ups, in a row.</summary>
     [Id(17)] public int SetupsBefore { get; init; }
 
+    /// <summary>The node to which the attempt before this one has fetched the object of its split.</summary>
+    [Id(18)] internal NodeId? FetchedOn { get; init; }
+
     /// <summary>What the attempt does without a lease.</summary>
     internal DisconnectPolicy Disconnect => Template.Disconnect ?? QueueDisconnect ?? DisconnectPolicy.Default;
 }

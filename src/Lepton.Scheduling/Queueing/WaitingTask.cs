@@ -39,6 +39,9 @@ internal sealed record WaitingTask
     /// <summary>How many of its newest attempts in a row have built an environment.</summary>
     public int Setups { get; init; }
 
+    /// <summary>The node of its newest attempt, if that was a set-up; the object of its split lies there.</summary>
+    public NodeId? FetchedOn { get; init; }
+
     /// <summary>How often it may still be stopped for others or moved; null: its spec sets no limit.</summary>
     public int? MovesLeft { get; init; }
 

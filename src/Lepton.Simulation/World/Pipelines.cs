@@ -11,6 +11,7 @@ internal sealed class Pipelines(ulong seed)
 
     private SeedStream _chance = SeedStream.For(seed, "pipelines");
     private SeedStream _inputs = SeedStream.For(seed, "inputs");
+    private SeedStream _splits = SeedStream.For(seed, "splits");
 
     public static bool HasChanged(TaskTemplate template) => template.Inputs is [{ Object.Version: "0" }];
 
@@ -18,6 +19,8 @@ internal sealed class Pipelines(ulong seed)
         key == Broken || (key == Fragile && node.ToString().Sum(c => c) % 3 == 0);
 
     public JobSpec Add(JobSpec spec) => spec with { Groups = [.. spec.Groups.Select(Add)] };
+
+    private static InputRef ObjectOf(int index) => new($"s3://corpus/{index}", null, 1L << 30) { Version = "1" };
 
     private TaskGroup Add(TaskGroup group)
     {
@@ -40,6 +43,12 @@ internal sealed class Pipelines(ulong seed)
         }
 
         if (!isPlain || group.Count == 1) return group with { Template = template };
+        if (group is { Inputs: [], GridRows: [] } && _splits.Chance(0.5))
+        {
+            template = template with { SplitsObjects = true };
+            group = group with { Inputs = [.. Enumerable.Range(0, group.Count).Select(ObjectOf)] };
+        }
+
         if (_chance.Chance(0.5)) template = template with { EarlyStopping = new("loss", false, 1, 2, null) };
         var least = _chance.Chance(0.5) ? 1 + _chance.Next(group.Count) : 0;
         return group with { Template = template, MinSucceeded = least };

@@ -65,6 +65,76 @@ public sealed class RegionFetchTests
         Assert.True(Assert.Single(_region.Dispatches()) is { Run.IsSetupOnly: true, Node.Name: "n2" });
     }
 
+    [Fact]
+    public void The_objects_of_a_split_are_fetched_without_devices_for_as_many_tasks_as_have_room()
+    {
+        Says(Some.N1, 2);
+        Says(Some.N2, 1);
+        Split(100);
+
+        var fetches = _region.Dispatches().ToList();
+        Assert.All(fetches, one => Assert.True(one is { Run: { IsSetupOnly: true, Input: not null }, Devices: [] }));
+        Assert.Equal(["n1", "n1", "n2"], fetches.Select(order => order.Node!.Value.Name).Order());
+        foreach (var fetch in fetches)
+        {
+            var start = Assert.Single(Fetched(fetch), order => !order.Run.IsSetupOnly);
+            Assert.Equal((fetch.Run.Task, fetch.Node), (start.Run.Task, start.Node));
+        }
+    }
+
+    [Fact]
+    public void The_next_object_comes_while_a_task_computes_and_its_task_follows_on_that_node()
+    {
+        Says(Some.N1, 1);
+        Says(Some.N2, 1);
+        Split(100);
+        var orders = _region.Dispatches().ToList().SelectMany(Fetched).ToList();
+        var ahead = orders.Where(order => order.Run.IsSetupOnly).ToList();
+        Assert.Equal(["n1", "n2"], ahead.Select(order => order.Node!.Value.Name).Order());
+        Assert.All(ahead, order => Assert.Equal(Capacity.Zero, order.Run.Template.Demand.Capacity));
+        Assert.Empty(ahead.SelectMany(Fetched));
+
+        // The task that is later in the queue has its object on the node that becomes free.
+        var next = ahead.MaxBy(order => order.Run.Task.Index)!;
+        var ended = orders.Single(order => !order.Run.IsSetupOnly && order.Node == next.Node);
+        var following = After(new TaskSettled(ended.Run.Task));
+
+        Assert.Equal(2, following.Count);
+        Assert.All(following, order => Assert.Equal(next.Node, order.Node));
+        Assert.Equal(next.Run.Task, Assert.Single(following, order => order.Devices is [_]).Run.Task);
+    }
+
+    [Fact]
+    public void A_small_object_of_a_split_is_fetched_by_its_task()
+    {
+        Says(Some.N1, 1);
+        Split(2, bytes: 1000);
+
+        Assert.False(Assert.Single(_region.Dispatches()).Run.IsSetupOnly);
+    }
+
+    private List<Dispatch> Fetched(Dispatch fetch) =>
+        After(RegionHarness.Waits(fetch.Run.Task.Index, 1, AttemptEndCause.SetUp) with { Node = fetch.Node });
+
+    /// <summary>The orders that follow a message.</summary>
+    private List<Dispatch> After(Message news)
+    {
+        _region.AnswerDispatches();
+        var before = _region.Dispatches().Count();
+        _region.Ask(news);
+        return [.. _region.Dispatches().Skip(before)];
+    }
+
+    private void Split(int tasks, long bytes = 1L << 30)
+    {
+        var task = Gpus.Template(new DeviceAsk()) with { SplitsObjects = true };
+        var objects = Enumerable.Range(0, tasks)
+            .Select(i => new InputRef($"s3://corpus/{i}", null, bytes) { Version = "1" });
+        var group = new TaskGroup("main", 0, tasks, task, [.. objects], [], []);
+        var spec = new JobSpec { Kind = "TaskArray", Name = "job", Groups = [group] };
+        _region.Ask(new JobReady(Some.Job, spec, _region.Now, [new ReadyRange("main", 0, tasks)], []));
+    }
+
     private string Why(int index) => _region.Explain(Some.Task(index)).Evidence;
 
     private void Submit(int tasks, TaskTemplate task)

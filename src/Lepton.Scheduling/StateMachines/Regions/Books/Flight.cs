@@ -20,6 +20,9 @@ internal sealed class Flight
     /// <summary>Its attempt only builds the environment.</summary>
     public bool IsSetup { get; init; }
 
+    /// <summary>Its attempt is a set-up that fetches the object of its split.</summary>
+    public bool FetchesObject { get; init; }
+
     /// <summary>Its node had all its large inputs when it was placed.</summary>
     public bool FoundInputs { get; init; }
 

@@ -103,6 +103,11 @@ internal sealed class RegionBooks
         Queue.Find(task)?.Queue ?? Queue.Find(task.Job)?.Spec.Queue
         ?? (Guests.TryGetValue(task, out var guest) ? guest.Run.Queue : QueueSettings.DefaultName);
 
+    /// <summary>Whether a waiting task lets a set-up attempt fetch the object of its split.</summary>
+    public bool FetchesObjectFirst(TaskId task) => Queue.Find(task.Job)?.GroupOf(task.Index).Group is { } group
+        ? group.Template.SplitsObjects && SetupRuns.FetchesObjectFirst(group.Template, group.InputOf(task.Index))
+        : Queue.Find(task)?.Run is { } run && SetupRuns.FetchesObjectFirst(run.Template, run.Input);
+
     /// <summary>Other queues, prices, planning or rebalancing. What runs goes on, and is counted anew.</summary>
     public void Take(RegionSettings next)
     {
@@ -123,6 +128,7 @@ internal sealed class RegionBooks
         QueuedAt = now.At,
         LastAttempt = attempt.Number,
         Run = run,
+        FetchedOn = run.FetchedOn,
     };
 
     /// <summary>

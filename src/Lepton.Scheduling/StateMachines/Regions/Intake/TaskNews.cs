@@ -110,6 +110,7 @@ internal sealed class TaskNews(RegionBooks books, OrderDesk orders, JobIntake jo
             Refusals = refusals,
             TimesPutOff = putOff,
             Setups = waits.Setups,
+            FetchedOn = waits.Cause == AttemptEndCause.SetUp ? waits.Node : null,
             MovesLeft = movesLeft,
             MoveTo = _books.Moves.Take(task, now.At),
         });

@@ -54,6 +54,14 @@ internal sealed class OrderDesk(RegionBooks books, GangGate gate)
         return true;
     }
 
+    /// <summary>Lets a task fetch the object of its split to a node that has all else it needs.</summary>
+    public bool FetchAhead(in Asker asker, NodeEntry node, Moment now, Effects effects)
+    {
+        if (WhyNone() is not null) return false;
+        Send(new StartProposal(asker, new Choice(node, null)) { OnlyFetches = true }, now, effects, isSetup: true);
+        return true;
+    }
+
     /// <summary>Starts all, or none.</summary>
     public Refused? Start(ReadOnlySpan<StartProposal> together, Moment now, Effects effects)
     {
@@ -262,11 +270,18 @@ internal sealed class OrderDesk(RegionBooks books, GangGate gate)
 
         if (!isGuest && _desk.Tree.DisconnectOf(run.Queue) is { } policy) run = run with { QueueDisconnect = policy };
         if (choice.Region?.Summary is { } other) run = run with { SentUnder = other.RegionEpoch };
-        if (!isGuest && before?.Setups > 0) run = run with { SetupsBefore = before.Setups };
+        if (!isGuest && before?.Setups > 0)
+        {
+            run = run with { SetupsBefore = before.Setups, FetchedOn = before.FetchedOn };
+        }
+
         var shape = before?.Shape ?? job!.ShapeOf(task.Index);
         if (isSetup)
         {
-            (run, choice) = (run.ForSetup(SetupGate.DemandOn(choice.Node!, shape)), new Choice(choice.Node, null));
+            run = start.OnlyFetches
+                ? (run with { Template = run.Template with { Setup = null } }).ForSetup(Capacity.Zero)
+                : run.ForSetup(SetupGate.DemandOn(choice.Node!, shape));
+            choice = new Choice(choice.Node, null);
             shape = TaskShape.OfGuest(run, _self);
         }
 
@@ -284,6 +299,7 @@ internal sealed class OrderDesk(RegionBooks books, GangGate gate)
             Task = task,
             Shape = shape,
             IsSetup = isSetup,
+            FetchesObject = isSetup && run.Input is not null,
             FoundInputs = !shape.Inputs.IsEmpty && choice.Node is { } on && shape.Inputs.All(one => on.Has(one.Key)),
             Tenant = run.Tenant,
             Template = template,

@@ -21,6 +21,9 @@ internal readonly record struct StartProposal(Asker By, Choice Place, GangRun? G
 
     /// <summary>Room was reserved or freed for it on that node, and a build without devices would lose it.</summary>
     public bool HasRoomThere { get; init; }
+
+    /// <summary>It is a set-up that builds nothing, and so needs no cpus and no memory.</summary>
+    public bool OnlyFetches { get; init; }
 }
 
 /// <summary>

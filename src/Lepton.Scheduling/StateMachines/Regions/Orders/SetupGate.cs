@@ -28,12 +28,17 @@ internal sealed class SetupGate(RegionBooks books)
 
     public SetupStep StepOf(in StartProposal start, TaskShape shape)
     {
-        if (shape.Needs.IsEmpty) return SetupStep.Start;
         var (task, node) = (start.By.Task, start.Place.Node);
-        if (node is not null && shape.Needs.All(node.Has)) return SetupStep.Start;
+        var lacksObject = node is not null && shape.NeedsDevices && books.FetchesObjectFirst(task)
+            && books.Queue.Find(task)?.FetchedOn != node.Id;
+        if (!lacksObject && (shape.Needs.IsEmpty || (node is not null && shape.Needs.All(node.Has))))
+        {
+            return SetupStep.Start;
+        }
 
         // The owner of a guest counts its failures.
-        var tries = books.Queue.Find(task.Job) is { } job ? TriesLeft(job, task, shape) : 1;
+        var isBuilt = node is not null && shape.Needs.All(node.Has);
+        var tries = !isBuilt && books.Queue.Find(task.Job) is { } job ? TriesLeft(job, task, shape) : 1;
         var waiting = books.Queue.Find(task);
         var builds = waiting?.Run?.SetupsBefore ?? waiting?.Setups ?? 0;
         if (node?.IsBeingSetUpFor(shape) == true) return start.HasRoomThere ? SetupStep.Start : SetupStep.Wait;

@@ -44,6 +44,7 @@ internal sealed class QueuePass
     private readonly GangGrowth _gangGrowth;
     private readonly TeamTurns _teams;
     private readonly SetupWaits _setups;
+    private readonly ObjectFetches _objects;
     private readonly SortedDictionary<int, IEnumerator<TaskId>> _turns = [];
 
     /// <summary>
@@ -73,6 +74,7 @@ internal sealed class QueuePass
         var spare = new SpareRoom(books, keeper);
         _teams = new TeamTurns(books);
         _setups = new SetupWaits(books, orders);
+        _objects = new ObjectFetches(books);
         _gangs = new GangPass(books, orders, keeper, _budget, _deadlines, _chances, _returns, _targets, spare, _teams);
         _growth = new ArrayGrowth(books, orders, spare);
         _gangGrowth = new GangGrowth(books, orders, keeper, spare);
@@ -100,6 +102,7 @@ internal sealed class QueuePass
         _agenda.PlanAt = null;
         _agenda.Next = _ledger.WakeRested(now.At);
         _setups.Begin(effects);
+        _objects.BeginPass();
         if (_queue.BeginPass(now.At, _runTimes.Model) is { } start) _agenda.WakeFor(start);
         var limit = Math.Max(1, _settings.AssignmentsPerPass);
         _budget.Left = limit;
@@ -151,8 +154,19 @@ internal sealed class QueuePass
             foreach (var task in line.Again.Count == 0 ? [] : line.Again.Values.ToArray())
             {
                 if (IsOfGang(task, line)) continue;
-                if (PlaceAgain(task, queue, now, effects)) yield return task.Task;
-                else if (ofClass.Look is not null && _hasNoChance) lines.Close(ofClass);
+
+                // Its place may go to another task of the job, whose object lies there.
+                while (_queue.Find(task.Task) is not null)
+                {
+                    if (PlaceAgain(task, queue, now, effects))
+                    {
+                        yield return task.Task;
+                        continue;
+                    }
+
+                    if (ofClass.Look is not null && _hasNoChance) lines.Close(ofClass);
+                    break;
+                }
             }
 
             if (line.Own?.Groups.Any(static group => group.Group.Template.IsGang) != false) _setups.Release();
@@ -169,6 +183,7 @@ internal sealed class QueuePass
                     if (PlaceFresh(job, group, index, queue, skip, now, effects))
                     {
                         yield return new TaskId(job.Job, index);
+                        if (job.PlaceOf(index) == TaskPlace.Fresh) index--;
                     }
                     else if (ofClass.Look is not null && _hasNoChance) lines.Close(ofClass);
                 }
@@ -209,6 +224,7 @@ internal sealed class QueuePass
         if (job is not null) refusers = refusers.AddRange(_refusals.ClosedTo(task.Queue, job.Spec.Tenant));
         var room = RoomOf(shape, asker);
         var choice = task.MoveTo is { } target ? _targets.Choose(target, shape, asker, refusers, now) : Choice.Nowhere;
+        if (choice.IsNowhere) choice = ChooseByObject(task, shape, asker);
         if (choice.IsNowhere) choice = ChooseBesideBuilds(shape, asker, refusers, now, effects);
         if (!choice.IsNowhere) return Start(shape, asker, choice, room, now, effects);
         if (task.Run is not null) _returns.MaySendBack(task, queue, now, effects);
@@ -248,6 +264,7 @@ internal sealed class QueuePass
         var choice = ChooseBesideBuilds(shape, asker, closed, now, effects);
         if (!choice.IsNowhere && Start(shape, asker, choice, room, now, effects)) return true;
         if (!choice.IsNowhere && shape.Needs.IsEmpty) return false;
+        if (choice.IsNowhere && FetchAhead(job, shape, asker, now, effects)) return true;
 
         // Within a pass nothing becomes free. Copies of another task may still stand where these must not.
         if (beside.Length > 0) _keptApart.Add((shape.Plain, beside));
@@ -262,21 +279,57 @@ internal sealed class QueuePass
     /// <summary>Gives back what is counted for other set-ups, and finds the task's reservation.</summary>
     private Reservation? RoomOf(TaskShape shape, in Asker asker)
     {
-        var room = !shape.Needs.IsEmpty && _keeper.Rooms.TryGet(asker.Task, out var own) ? own : null;
-        _setups.Release(room is null ? shape : null);
+        var maySetUp = !shape.Needs.IsEmpty || FetchesFirst(shape, asker);
+        var room = maySetUp && _keeper.Rooms.TryGet(asker.Task, out var own) ? own : null;
+        _setups.Release(room is null ? shape : null, asker.Task.Job);
         return room;
+    }
+
+    private bool FetchesFirst(TaskShape shape, in Asker asker) =>
+        shape.NeedsDevices && _books.FetchesObjectFirst(asker.Task);
+
+    private Choice ChooseByObject(WaitingTask task, TaskShape shape, in Asker asker)
+    {
+        var choice = _objects.OwnNode(task, shape, asker.Queue);
+        if (choice.IsNowhere || _keeper.MustKeepApart(choice)) return Choice.Nowhere;
+        _keeper.Leave(task.Task);
+        return choice;
+    }
+
+    /// <summary>A task without room fetches its object to a node where it may follow a task of its job.</summary>
+    private bool FetchAhead(QueuedJob job, TaskShape shape, in Asker asker, Moment now, Effects effects)
+    {
+        if (!FetchesFirst(shape, asker) || _objects.Ahead(job, shape) is not { } node) return false;
+        if (!_orders.FetchAhead(asker, node, now, effects)) return false;
+        _objects.Ordered(asker.Task);
+        _budget.Left--;
+        return true;
     }
 
     private bool Start(
         TaskShape shape, in Asker asker, in Choice choice, Reservation? room, Moment now, Effects effects)
     {
         var hasRoom = choice.Node is { } node && room?.CountOn(node.Number) > 0;
-        if (_orders.Start(new StartProposal(asker, choice) { HasRoomThere = hasRoom }, now, effects) is not null)
+        var by = asker;
+        if (FetchesFirst(shape, asker))
+        {
+            if (choice.Node is { } on && _objects.Fetched(asker.Task, shape, on, now) is { } fetched)
+            {
+                by = asker with { Task = fetched };
+            }
+            else if (!hasRoom && _objects.LeavesToFresh(asker.Task, choice))
+            {
+                return false;
+            }
+        }
+
+        if (_orders.Start(new StartProposal(by, choice) { HasRoomThere = hasRoom }, now, effects) is not null)
         {
             _mayAskOn = _setups.CountWaiting(shape, asker, choice);
             return false;
         }
 
+        _objects.Ordered(by.Task);
         _budget.Left--;
         return true;
     }
@@ -285,9 +338,19 @@ internal sealed class QueuePass
         TaskShape shape, Asker asker, ImmutableArray<RegionId> refusers, Moment now, Effects effects)
     {
         var choice = Choose(shape, asker, refusers, now, effects);
-        while (_setups.CountBuilder(shape, asker, choice)) choice = Choose(shape, asker, refusers, now, effects);
+        while (_setups.CountBuilder(shape, asker, choice) || CountFetcher(shape, asker, choice, now))
+        {
+            choice = Choose(shape, asker, refusers, now, effects);
+        }
+
         return choice;
     }
+
+    /// <summary>The chosen room is meant for a task whose object is on its way there.</summary>
+    private bool CountFetcher(TaskShape shape, in Asker asker, in Choice choice, Moment now) =>
+        choice.Node is { } node && FetchesFirst(shape, asker) && !node.IsBeingSetUpFor(shape)
+        && _objects.Fetched(asker.Task, shape, node, now) is null
+        && _setups.CountFetcher(shape, asker, choice, _objects.Fetching(asker.Task.Job, node));
 
     /// <remarks>
     /// Where the queue has no quota left here, other regions may still take it: they have quotas of their own.
@@ -311,6 +374,7 @@ internal sealed class QueuePass
 
         if (choice.IsNowhere && hasQuota) choice = _keeper.ChooseHeld(shape, asker, now);
         if (choice.IsNowhere) _chances.MissAmong(shape);
+        if (choice.IsNowhere && _setups.CountsFetches) return choice;
         if (choice.IsNowhere && hasQuota && !shape.Needs.IsEmpty && !_keeper.Rooms.TryGet(asker.Task, out _)
             && (_setups.IsBuilding(shape) || _orders.BuildAhead(asker, shape, now, effects)))
         {

@@ -18,6 +18,10 @@ internal sealed class SetupWaits(RegionBooks books, OrderDesk orders)
     private readonly List<(TaskId StandIn, TaskShape Shape, int Queue, long[] Amounts)> _counted = [];
     private readonly HashSet<NodeEntry> _builders = [];
     private readonly Dictionary<JobId, int> _ofJob = [];
+    private readonly Dictionary<NodeEntry, int> _fetchers = [];
+
+    /// <summary>The job whose fetches of objects are counted; null: none are.</summary>
+    private JobId? _fetching;
     private int _left;
 
     /// <summary>Begins a pass: ends one task of each job whose set-up fails everywhere, and with it the job.</summary>
@@ -35,6 +39,9 @@ internal sealed class SetupWaits(RegionBooks books, OrderDesk orders)
 
         books.Setups.Unjudged.Clear();
     }
+
+    /// <summary>Room is counted for tasks that fetch the objects of their split.</summary>
+    public bool CountsFetches => _fetching is not null;
 
     /// <summary>An input may take hours, so its fetch counts only while no node has it.</summary>
     public bool IsBuilding(TaskShape shape) => shape.Needs.Any(key => books.Ledger.Environments.BuildsOf(key).Count > 0
@@ -58,10 +65,24 @@ internal sealed class SetupWaits(RegionBooks books, OrderDesk orders)
             || job.UnderWay + waiting < most;
     }
 
-    /// <summary>Gives the room back, unless the next task waits for the same set-up.</summary>
-    public void Release(TaskShape? next = null)
+    /// <summary>Counts one of the tasks that fetch their objects to the chosen node. False: all are counted.</summary>
+    public bool CountFetcher(TaskShape shape, in Asker asker, in Choice choice, int fetching)
     {
-        if (_counted.Count == 0 || (next is not null && _counted[0].Shape.Needs.SequenceEqual(next.Needs))) return;
+        var counted = _fetchers.GetValueOrDefault(choice.Node!);
+        if (counted >= fetching) return false;
+        (_fetchers[choice.Node!], _fetching) = (counted + 1, asker.Task.Job);
+        Count(shape, asker.Queue, choice);
+        return true;
+    }
+
+    /// <summary>Gives the room back, unless the next task waits for the same set-up.</summary>
+    public void Release(TaskShape? next = null, JobId? job = null)
+    {
+        if (_counted.Count == 0) return;
+        var isSame = _fetching is null
+            ? next is not null && _counted[0].Shape.Needs.SequenceEqual(next.Needs)
+            : _fetching == job && _counted[0].Shape.Equals(next);
+        if (isSame) return;
         foreach (var (standIn, shape, queue, amounts) in _counted)
         {
             books.Ledger.Retract(standIn);
@@ -71,6 +92,8 @@ internal sealed class SetupWaits(RegionBooks books, OrderDesk orders)
         _counted.Clear();
         _builders.Clear();
         _ofJob.Clear();
+        _fetchers.Clear();
+        _fetching = null;
     }
 
     private static bool Awaits(TaskShape shape, in Choice choice) => choice.Node?.IsBeingSetUpFor(shape) == true;

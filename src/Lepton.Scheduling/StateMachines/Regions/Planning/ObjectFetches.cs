@@ -1,0 +1,127 @@
+using Lepton.Model;
+using Lepton.Scheduling.Placement;
+using Lepton.Scheduling.Queueing;
+using Lepton.Scheduling.Shell;
+using Lepton.Scheduling.StateMachines.Regions.Books;
+
+namespace Lepton.Scheduling.StateMachines.Regions.Planning;
+
+/// <summary>
+/// Knows within a pass where the objects of splits lie and where they are being fetched. Each object is read by one
+/// task, so nodes do not report them.
+/// </summary>
+/// <remarks>Cost: O(flights + waiting tasks with a history), once in a pass that meets such a task.</remarks>
+internal sealed class ObjectFetches(RegionBooks books)
+{
+    private readonly Dictionary<JobId, SortedDictionary<NodeId, OnNode>> _jobs = [];
+    private bool _isCounted;
+
+    public void BeginPass()
+    {
+        _jobs.Clear();
+        _isCounted = false;
+    }
+
+    /// <summary>The node here on which a task has its object, if the task could start there now.</summary>
+    public Choice OwnNode(WaitingTask task, TaskShape shape, int queue) =>
+        task.FetchedOn is { } id && books.Ledger.Find(id) is { HeldFor: null } node
+        && books.FetchesObjectFirst(task.Task) && books.Admission.Admit(shape, queue) is { } admitted
+            ? books.Picker.PickHeld(admitted, node)
+            : Choice.Nowhere;
+
+    /// <summary>A task like this one that has its object on the node: the task itself, if it has.</summary>
+    public TaskId? Fetched(TaskId task, TaskShape shape, NodeEntry node, Moment now)
+    {
+        if (books.Queue.Find(task)?.FetchedOn == node.Id) return task;
+        if (shape.Neighbours is not null) return null;
+        var group = GroupOf(task);
+        foreach (var other in On(task.Job, node.Id).Fetched)
+        {
+            if (books.Queue.Find(other) is { } waiting && waiting.NotBefore <= now.At && waiting.Shape.Equals(shape)
+                && GroupOf(other) == group && books.SilentHolderOf(other, waiting, now) is null)
+            {
+                return other;
+            }
+        }
+
+        return null;
+    }
+
+    /// <summary>How many tasks of the job are fetching their objects to the node.</summary>
+    public int Fetching(JobId job, NodeEntry node) => On(job, node.Id).Fetching;
+
+    /// <summary>Notes what an order of this pass has begun.</summary>
+    public void Ordered(TaskId task)
+    {
+        if (_isCounted && books.Flights.Find(task) is { } flight) Count(flight);
+    }
+
+    /// <summary>A task stays with its object while one that has fetched nothing can take the other place.</summary>
+    public bool LeavesToFresh(TaskId task, in Choice choice) =>
+        books.Queue.Find(task) is { FetchedOn: { } on, Run: null } waiting
+        && on != choice.Node?.Id && on.Region != choice.Region?.Region
+        && books.Queue.Find(task.Job)!.GroupOf(task.Index) is { Count: > 0, Group.Copies: null } group
+        && waiting.Shape.Equals(group.OnlyShape);
+
+    /// <summary>A node where the job has more running tasks than objects for their successors; null: none.</summary>
+    public NodeEntry? Ahead(QueuedJob job, TaskShape shape)
+    {
+        var nodes = Of(job.Job);
+
+        // Tasks whose fetch was refused wait without an object. They count too, or all tasks would try in turn.
+        if (job.Line!.Again.Count >= nodes.Values.Sum(on => on.Running - on.Fetching)) return null;
+        foreach (var (id, on) in nodes)
+        {
+            if (on.Fetching + on.Fetched.Count(task => books.Queue.Find(task) is not null) < on.Running
+                && books.Ledger.Find(id) is { Phase: NodePhase.Ready, IsResting: false } node
+                && !node.IsClosedTo(shape.Team) && NodeFit.CouldEverFit(shape, node))
+            {
+                return node;
+            }
+        }
+
+        return null;
+    }
+
+    private string GroupOf(TaskId task) =>
+        books.Queue.Find(task.Job)?.GroupOf(task.Index).Name ?? books.Queue.Find(task)!.Run!.Template.Group;
+
+    private SortedDictionary<NodeId, OnNode> Of(JobId job)
+    {
+        if (!_isCounted)
+        {
+            _isCounted = true;
+            foreach (var flight in books.Flights.Values) Count(flight);
+            foreach (var task in books.Queue.AllAgain.Where(task => task.FetchedOn is not null).OrderBy(t => t.Task))
+            {
+                On(task.Task.Job, task.FetchedOn!.Value).Fetched.Add(task.Task);
+            }
+        }
+
+        if (!_jobs.TryGetValue(job, out var nodes)) _jobs.Add(job, nodes = []);
+        return nodes;
+    }
+
+    private OnNode On(JobId job, NodeId node)
+    {
+        var nodes = Of(job);
+        if (!nodes.TryGetValue(node, out var on)) nodes.Add(node, on = new OnNode());
+        return on;
+    }
+
+    private void Count(Flight flight)
+    {
+        if (flight is not { Template.SplitsObjects: true, Node: { } node } || flight.Region != books.Self) return;
+        if (flight.FetchesObject) On(flight.Task.Job, node).Fetching++;
+        else if (flight.Shape.NeedsDevices) On(flight.Task.Job, node).Running++;
+    }
+
+    private sealed class OnNode
+    {
+        public int Running { get; set; }
+
+        public int Fetching { get; set; }
+
+        public List<TaskId> Fetched { get; } = [];
+    }
+}
