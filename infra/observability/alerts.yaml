@@ -137,6 +137,12 @@ groups:
         annotations:
           summary: "More than half of the attempts in {{ $labels.region }} fail."
           description: "GET /api/v1/events?filter=level:warning,error shows which and why."
+      - alert: LeptonBudgetNearlyUsed
+        expr: lepton_budget_used_percent >= 90
+        labels: { severity: warning }
+        annotations:
+          summary: "Team {{ $labels.team }} has spent {{ $value }} % of its monthly budget in {{ $labels.region }}."
+          description: "lepton cost shows what is left, and lepton region apply changes the budget."
       - alert: LeptonDecidesSlowly
         expr: histogram_quantile(0.99, sum by (le, region) (rate(lepton_region_cycle_seconds_bucket[10m]))) > 2
         for: 10m

@@ -12,6 +12,11 @@ internal static class NeverFits
         if (outlooks.Tasks.FirstOrDefault(t => !t.CanEver) is not { } never) return null;
         var others = never.Regions.Where(r => r.Verdict.Region != outlooks.Region).Select(r => $"{r.Verdict.Region} {r.Verdict.Reason}").ToList();
         var next = never.Next.IsDefaultOrEmpty ? "" : Sentence(string.Join(", or ", never.Next));
+        if (never.Reason == PendingReason.BudgetExhausted)
+        {
+            return LeptonException.Of(ProblemCodes.NeverFits, $"The job is refused: {never.Evidence}.", next);
+        }
+
         return LeptonException.Of(
             never.Reason == PendingReason.Misconfigured ? ProblemCodes.InvalidSpec : ProblemCodes.NeverFits,
             $"Task {never.Group} could never start. {never.Reason}: {never.Evidence}{(others.Count > 0 && never.Reason != PendingReason.Misconfigured ? $" (other regions: {string.Join(", ", others)})" : "")}.",

@@ -16,6 +16,8 @@ internal static class PlainlyFits
 
         // The owner itself refuses a team that its queue does not take.
         if (!IsAmong(spec.Tenant, own.Teams)) return true;
+        var held = fleet.SelectMany(region => region.View?.Summary.HeldTeams.OrEmpty() ?? []);
+        if (held.Any(state => state.Budget.Team == spec.Tenant)) return false;
         foreach (var group in spec.Groups)
         {
             var template = group.Template;

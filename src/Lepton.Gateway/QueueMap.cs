@@ -13,6 +13,7 @@ internal static class QueueMap
         Parent = queue.Parent,
         Weight = queue.Weight,
         Share = queue.Share,
+        RecentShare = queue.RecentShare > 0 ? queue.RecentShare : null,
         Waiting = queue.Waiting,
         OldestWaitingSince = queue.OldestSince,
         Amounts = [.. queue.Holdings.Select(Of)],

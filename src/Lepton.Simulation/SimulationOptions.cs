@@ -33,6 +33,12 @@ public sealed record SimulationOptions
     /// </summary>
     public bool? WithBuddies { get; init; }
 
+    /// <summary>
+    /// Regions keep a ledger, and teams and jobs have budgets. Null: a third of the seeds, unless <see cref="Rates"/>,
+    /// a planted bug or services are given.
+    /// </summary>
+    public bool? WithBudgets { get; init; }
+
     /// <summary>Makes the planted bug of a run; null = none. Only tests plant bugs.</summary>
     public Func<Sabotage>? Plant { get; init; }
 

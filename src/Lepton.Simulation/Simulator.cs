@@ -26,6 +26,8 @@ internal sealed class Simulator
         var withBuddies = options.WithBuddies
             ?? (options is { Rates: null, Plant: null, WithServices: false } && BuddyPlan.IsDrawn((ulong)seed));
         var fleet = Fleet.Draw((ulong)seed, withBuddies);
+        var mayDraw = options is { Rates: null, Plant: null, WithServices: false };
+        if (options.WithBudgets ?? (mayDraw && BudgetPlan.IsDrawn((ulong)seed))) fleet.Budgets = new((ulong)seed);
         var drawn = FaultRates.Draw((ulong)seed);
         var rates = options.Rates ?? fleet.Buddies?.Thinned(drawn) ?? drawn;
         _world = new VirtualWorld((ulong)seed, rates, options.Plant?.Invoke() ?? Sabotage.None, Checkers, fleet)
@@ -48,6 +50,7 @@ internal sealed class Simulator
 
         _world.Faults.Calm();
         _world.Client.SubmitNoMore();
+        if (_world.Budgets is { } budgets) LiftBudgets(budgets);
         if (services is not null)
         {
             Settle(services, services.Calm);
@@ -60,6 +63,7 @@ internal sealed class Simulator
         if (Clean && _world.Buddies is not null) AwaitHomes(_world.Buddies);
         if (Clean) AskLastQuestions(ending);
         if (Clean) AwaitLeader();
+        if (Clean && _world.Budgets is not null) RunFor(3 * BudgetPlan.ChargeEvery.Ticks);
         if (Clean) _world.End();
         return Result();
     }
@@ -88,6 +92,8 @@ internal sealed class Simulator
         new StaysPut(world),
         new ElasticSizes(world),
         new ServicesServe(world),
+        new UsageAddsUp(world),
+        new BudgetsHold(world),
     ];
 
     private void RunFor(long ticks)
@@ -111,6 +117,18 @@ internal sealed class Simulator
 
             if (_world.Buddies is not null) _world.Faults.Regions.EndEvacuations();
             RunFor(Second);
+        }
+    }
+
+    /// <summary>The budgets hold for a while without faults. Then they are raised, so that all work can end.</summary>
+    private void LiftBudgets(BudgetPlan budgets)
+    {
+        RunFor(20 * Second);
+        budgets.IsLifted = true;
+        foreach (var silo in _world.Silos)
+        {
+            silo.File = silo.File with { Budgets = [] };
+            silo.Follow();
         }
     }
 

@@ -19,7 +19,10 @@ internal enum SpecPlace
 internal sealed class Capabilities
 {
     private static readonly ImmutableArray<string> Header =
-        ["apiVersion", "kind", "name", "queue", "priority", "durability", "after.jobs", "after.when", "notify"];
+    [
+        "apiVersion", "kind", "name", "queue", "priority", "durability", "after.jobs", "after.when", "notify",
+        "budget.maxUsd", "budget.onExceed",
+    ];
 
     /// <summary>What a job may say once for all its tasks.</summary>
     private static readonly ImmutableArray<string> Inherited =
@@ -99,6 +102,7 @@ internal sealed class Capabilities
         {
             ["kind"] = ["Task", "TaskArray", "Gang", "Job", "Service"],
             ["run.handler"] = ["noop"],
+            ["budget.onExceed"] = ["hold", "stop", "warn"],
             ["resources.interconnect"] = ["any", "nvlink"],
         });
 

@@ -80,6 +80,13 @@ public static class SpecReader
         ? job
         : throw new ArgumentException("The id was not checked.", nameof(id));
 
+    private static JobBudget BudgetOf(decimal usd, OnExceed? then) => new((long)(usd * 1_000_000), then switch
+    {
+        OnExceed.Warn => BudgetAction.Warn,
+        OnExceed.Stop => BudgetAction.Stop,
+        _ => BudgetAction.Hold,
+    });
+
     private static JobSpec SpecOf(JobDocument document, ImmutableArray<TaskGroup> groups, Residency? residency)
     {
         var spec = new JobSpec
@@ -95,6 +102,7 @@ public static class SpecReader
                 : null,
             Notify = document.Notify?.ToImmutableArray() ?? default,
             WantsBuddy = document.Durability is { } durability ? durability == Durability.Buddy : null,
+            Budget = document.Budget is { MaxUsd: { } usd } budget ? BudgetOf(usd, budget.OnExceed) : null,
             Source = SpecText.ToYaml(document),
         };
         spec = spec with { Queue = document.Queue ?? spec.Queue, Priority = document.Priority ?? spec.Priority };

@@ -46,7 +46,27 @@ public sealed class DataCacheTests
         Assert.InRange(relay.Bytes, model.Length, model.Length + (2 * MiB));
         Assert.Equal("Completed", Assert.Single((await client.GetTaskAsync($"{job}/99", cancel)).Attempts).End);
         Assert.DoesNotContain("X-Amz-Signature", fleet.Output, StringComparison.Ordinal);
+
+        // Each object of a split comes once, by an attempt without devices.
+        for (var part = 0; part < 6; part++) await bucket.Put($"parts/{part}", new MemoryStream(model));
+        var before = relay.Bytes;
+        var split = (await client.SubmitAsync(Split(original), new SubmitOptions(), cancel)).Job;
+        await fleet.Eventually("its end", Region, async c => TaskStates.IsJobOver((await c.GetJobAsync(split)).State));
+        for (var part = 0; part < 6; part++)
+        {
+            var task = await client.GetTaskAsync($"{split}/{part}", cancel);
+            Assert.Equal(["SetUp", "Completed"], task.Attempts.Select(attempt => attempt.End));
+        }
+
+        Assert.InRange(relay.Bytes - before, 6 * model.Length, (6 * model.Length) + MiB);
     }
+
+    private static string Split(string original) => $$$"""
+        {"apiVersion": "lepton.dev/v1", "kind": "Job", "name": "parts", "inputs": {"parts": "s3://corpus/parts/"},
+         "tasks": [{"name": "read", "split": {"by": "inputs", "of": "parts"}, "retry": {"max": 0},
+           "resources": {"cpus": 0.5, "memory": "64MiB", "gpus": 2},
+           "run": {"command": ["cmp", "${input}", "{{{original}}}"]}}]}
+        """;
 
     private static string Spec(string original) => $$$"""
         {"apiVersion": "lepton.dev/v1", "kind": "TaskArray", "name": "read", "array": {"count": 100},

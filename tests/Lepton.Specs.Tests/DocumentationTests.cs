@@ -31,7 +31,8 @@ public sealed partial class DocumentationTests
     [Fact]
     public void Every_error_on_the_page_is_a_real_one()
     {
-        var text = "apiVersion: lepton.dev/v1\nkind: Task\nname: a\ntimeLimit: 90\nrun:\n  command: [a]\nresources:\n  cpus: 1\n  acceleraters: H100:8\n\n\nbudget: {maxUsd: 5}\n";
+        var text = "apiVersion: lepton.dev/v1\nkind: Task\nname: a\ntimeLimit: 90\nrun:\n  command: [a]\n"
+            + "resources:\n  cpus: 1\n  acceleraters: H100:8\n\n\nspot: allow\n";
         Assert.Equal(Blocks("text")[0].Trim().Split('\n').Order(), Texts.Refused(text).Order());
     }
 

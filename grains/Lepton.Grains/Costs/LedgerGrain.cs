@@ -20,10 +20,33 @@ public sealed class LedgerGrain(IRegionStore store, RegionSettings settings) : G
 
     public async Task<SpentBook> Spent(SpentQuery query)
     {
+        if (query.FromLedger) return await OfLedger(query);
         var tally = await Tally(query);
         tally.Running = await Running(query);
         var isWhole = await ForEach(query, tally.Meet);
         return new SpentBook(tally.Lines, isWhole);
+    }
+
+    /// <summary>The ledger has the sums, and the rows of tasks say what runs at the end of the span.</summary>
+    private async Task<SpentBook> OfLedger(SpentQuery query)
+    {
+        var moment = query with { From = query.To - TimeSpan.FromSeconds(1) };
+        var running = await Tally(moment);
+        var sums = new SpentSums();
+        await foreach (var record in store.Scan(new RowScan("task/", LiveOnly: true), CancellationToken.None))
+        {
+            if (record.Value.Row is not TaskRow task || (query.Team is { } team && task.Tenant != team)) continue;
+            if (await Job(task.Task.Job, store) is { } job) running.Meet(task, job);
+        }
+
+        _jobs.Clear();
+        foreach (var line in running.Lines.Where(line => line.Running > 0))
+        {
+            sums.Add(new() { Key = line.Key, UsdMicrosPerHour = line.UsdMicrosPerHour, Running = line.Running });
+        }
+
+        await LedgerReader.Read(store, settings.Region, query, sums.Add);
+        return new SpentBook(sums.Lines, true);
     }
 
     /// <summary>Asks this region, and those that run its tasks, what running attempts have used so far.</summary>
@@ -62,7 +85,21 @@ public sealed class LedgerGrain(IRegionStore store, RegionSettings settings) : G
         var pools = (view?.Peers.OrEmpty() ?? []).Where(p => p.Summary is not null)
             .ToDictionary(p => p.Region, p => p.Summary!.Devices.OrEmpty());
         if (view is not null) pools[settings.Region] = view.Summary.Devices.OrEmpty();
-        return new SpentTally(query, prices, models, pools);
+        var histories = prices.ToDictionary(region => region.Key, region => PriceHistory.Of(region.Value));
+        if (view?.PriceHistory is { } history) histories[settings.Region] = history;
+        foreach (var peer in await RepricedPeers(view, query.From)) histories[peer.Summary.Region] = peer.PriceHistory!;
+        return new SpentTally(query, histories, models, pools);
+    }
+
+    /// <summary>Asks the regions whose prices have changed since a time for their earlier prices.</summary>
+    private async Task<IEnumerable<RegionView>> RepricedPeers(RegionView? own, DateTimeOffset since)
+    {
+        var gateway = ServiceProvider.GetRequiredService<IRegionGateway>();
+        var answers = await Task.WhenAll(
+            from peer in own?.Peers.OrEmpty() ?? []
+            where !peer.IsSilent && peer.Summary?.PricesSince > since
+            select gateway.Ask(Address.Of(peer.Region), AskRegion.Now, CancellationToken.None));
+        return answers.OfType<RegionView>().Where(view => view.PriceHistory is not null);
     }
 
     public async Task<ImmutableArray<ForetoldRun>> Runs(SpentQuery query, int most)

@@ -7,7 +7,7 @@ namespace Lepton.Grains.Costs;
 
 /// <summary>Adds up what runs have used and cost within a span of time.</summary>
 /// <remarks>
-/// A run pays for what it was granted, from its start to its end, by the prices of the region where it ran:
+/// A run pays for what it was granted, from its start to its end, by the prices of its time where it ran:
 /// cores × price(cpu) + devices × share × price(model).
 /// </remarks>
 /// <param name="prices">By region; a region that is missing has none.</param>
@@ -15,19 +15,19 @@ namespace Lepton.Grains.Costs;
 /// <param name="pools">What devices a region has: of those of other regions no more is known.</param>
 internal sealed class SpentTally(
     SpentQuery query,
-    IReadOnlyDictionary<RegionId, PriceBook> prices,
+    IReadOnlyDictionary<RegionId, PriceHistory> prices,
     IReadOnlyDictionary<string, string> models,
     IReadOnlyDictionary<RegionId, ImmutableArray<DevicePool>> pools)
 {
     private const string NoDevice = "cpu";
 
-    private readonly Dictionary<string, SpentLine> _lines = new(StringComparer.Ordinal);
+    private readonly SpentSums _sums = new();
 
     /// <summary>What running attempts have used so far, as their nodes last heard.</summary>
     public IReadOnlyDictionary<AttemptId, AttemptUsage> Running { get; set; } =
         ImmutableDictionary<AttemptId, AttemptUsage>.Empty;
 
-    public ImmutableArray<SpentLine> Lines => [.. _lines.Values.OrderByDescending(l => l.UsdMicros).ThenBy(l => string.Join('\n', l.Key), StringComparer.Ordinal)];
+    public ImmutableArray<SpentLine> Lines => _sums.Lines;
 
     public void Meet(TaskRow task, JobRow job)
     {
@@ -41,7 +41,7 @@ internal sealed class SpentTally(
             var name = string.Join('\n', key);
             var usage = run.End is { } end ? end.Usage : Running.GetValueOrDefault(new(task.Task, run.Number));
             var line = Line(key, run, used, template.Demand, model, usage) with { Tasks = counted.Add(name) ? 1 : 0 };
-            _lines[name] = _lines.TryGetValue(name, out var before) ? before.Plus(line) : line;
+            _sums.Add(line);
         }
     }
 
@@ -60,6 +60,8 @@ internal sealed class SpentTally(
         "region" => run.Region.Value,
         "job" => job.Job.ToString(),
         "copy" => IsExtra(task.Task.Index, job) ? "extra" : "result",
+        "kind" => IsExtra(task.Task.Index, job) ? UsageKinds.Copy : UsageKinds.Work,
+        "day" or "month" => LedgerReader.DateOf(key, query.From),
         _ => job.Spec.Name,
     };
 
@@ -79,29 +81,32 @@ internal sealed class SpentTally(
     };
 
     /// <summary>The part of a run within the span; null: none.</summary>
-    private (TimeSpan Time, bool IsRunning, double Part)? Used(AttemptRecord run)
+    private (DateTimeOffset From, TimeSpan Time, bool IsRunning, double Part)? Used(AttemptRecord run)
     {
         if (run.End is { StartedAt: null }) return null;         // it never began
         var begin = run.End?.StartedAt ?? run.LeasedAt;
         var end = run.End?.EndedAt ?? query.To;
         var (from, to) = (begin > query.From ? begin : query.From, end < query.To ? end : query.To);
         if (to <= from) return null;
-        return (to - from, run.End is null, (to - from) / (end - begin));
+        return (from, to - from, run.End is null, (to - from) / (end - begin));
     }
 
     private SpentLine Line(
         ImmutableArray<string> key,
         AttemptRecord run,
-        (TimeSpan Time, bool IsRunning, double Part) used,
+        (DateTimeOffset From, TimeSpan Time, bool IsRunning, double Part) used,
         Demand demand,
         string? model,
         AttemptUsage? usage)
     {
-        var book = prices.GetValueOrDefault(run.Region);
+        var history = prices.GetValueOrDefault(run.Region);
+        var book = history?.Newest;
         var cores = demand.Capacity.MilliCpu / 1000.0;
         var devices = Devices(run, demand);
         var (core, device) = (book?.Of(PriceBook.Cpu), model is null ? 0 : book?.Of(model));
-        var hourly = (cores * (core ?? 0)) + (devices * (device ?? 0));
+        var deviceThen = model is null ? 0 : history?.MeanOf(model, used.From, used.From + used.Time) ?? 0;
+        var hourly = (cores * (history?.MeanOf(PriceBook.Cpu, used.From, used.From + used.Time) ?? 0))
+            + (devices * deviceThen);
         // A running attempt was last measured a moment ago, and the span may end before that.
         var held = devices * used.Time.TotalSeconds;
         var part = used.Part;
@@ -111,14 +116,14 @@ internal sealed class SpentTally(
         {
             Key = key,
             UsdMicros = hourly * used.Time.TotalHours,
-            UsdMicrosPerHour = used.IsRunning ? hourly : 0,
+            UsdMicrosPerHour = used.IsRunning ? (cores * (core ?? 0)) + (devices * (device ?? 0)) : 0,
             DeviceSeconds = held,
             MeasuredSeconds = measured,
             MeasuredUsdMicros = devices > 0 ? hourly * measured / devices / 3600 : 0,
             CoreSeconds = cores * used.Time.TotalSeconds,
             BusySeconds = (usage?.BusySeconds ?? 0) * part,
             IdleSeconds = (usage?.IdleSeconds ?? 0) * part,
-            IdleUsdMicros = (usage?.IdleSeconds ?? 0) * part / 3600 * (device ?? 0),
+            IdleUsdMicros = (usage?.IdleSeconds ?? 0) * part / 3600 * deviceThen,
             Running = used.IsRunning ? 1 : 0,
             Unpriced = (model is null ? core : device) is null ? 1 : 0,
         };
@@ -134,7 +139,7 @@ internal sealed class SpentTally(
     {
         if (!run.Devices.IsDefaultOrEmpty && models.TryGetValue(run.Devices[0].Uuid, out var model)) return model;
         if (demand.DeviceAsks() is not [var first, ..] asks) return null;
-        return LikelyModel.Of(asks, pools.GetValueOrDefault(run.Region), prices.GetValueOrDefault(run.Region))
+        return LikelyModel.Of(asks, pools.GetValueOrDefault(run.Region), prices.GetValueOrDefault(run.Region)?.Newest)
             ?? (first.Models.IsDefaultOrEmpty ? first.Kind.ToString() : first.Models[0]);
     }
 }

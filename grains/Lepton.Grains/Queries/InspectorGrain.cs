@@ -20,7 +20,8 @@ public sealed class InspectorGrain(IRegionStore store, RegionSettings settings, 
         var atHome = BuddyRoutes.AtHome(new Address(settings.Region, kind, key));
         var machine = MachineTable.Create(atHome, settings with { Region = atHome.Region });
         var at = atHome.Region == settings.Region ? machine.Self : BuddyRoutes.At(settings.Region, machine.Self);
-        if (kind is ActorKind.Region or ActorKind.Seat or ActorKind.Coordinator or ActorKind.Access or ActorKind.Vault && at.Key != key)
+        if (kind is ActorKind.Region or ActorKind.Seat or ActorKind.Coordinator or ActorKind.Access or ActorKind.Vault
+            or ActorKind.Usage && at.Key != key)
         {
             throw new ArgumentException($"'{key}' is not this region. Did you mean '{at.Key}'?", nameof(key));
         }

@@ -51,6 +51,10 @@ internal sealed class RegionFigures : IDisposable
             One(SecondsUntil(_view?.Certificate?.ExpiresAt)));
         Gauge("lepton.certificate.renewal", "s", "Time until its renewal is due; negative: it is overdue.", () =>
             One(SecondsUntil(_view?.Certificate?.RenewsAt)));
+        Gauge("lepton.budget.used_percent", null, "How much of its monthly budget a team has spent here.", () =>
+            from state in _view?.Budgets.OrEmpty() ?? []
+            where state.Budget.UsdMicros > 0
+            select Of((int)(100 * state.SpentUsdMicros / state.Budget.UsdMicros), ("team", state.Budget.Team.Value)));
         Gauge("lepton.jobs.plain", "{job}", "Live jobs that no other region has.", () => One(_view?.PlainJobs));
         Gauge("lepton.buddy.serving", null, "1: this region serves the buddy jobs of that home.", () =>
             _holdings.Select(h => Of(h.Own?.IsServing == true ? 1 : 0, ("home", h.Holding.Home.Value))));

@@ -19,10 +19,12 @@ internal static class CostEndpoints
         api.MapGet("/cost", Cost)
             .WithName("GetCost").WithTags("costs").WithSummary("What work has cost within a span of time")
             .WithDescription(
-                "by is team (the default), queue, model, region, job or name, or several with commas between. since and until are times, or ages such as 1h or 7d; "
+                "by is team (the default), queue, model, region, job, name, copy, kind, day or month, or several with "
+                + "commas between. since and until are times, or ages such as 1h or 7d; "
                 + "without them it is the last day. With format=csv it is a table for a spreadsheet. "
-                + "Work whose record is past retention is left out.")
-            .Takes("by", "since", "until", "filter", "owner", "format")
+                + "source is attempts, which leaves out work that is past retention, or ledger, which has whole days "
+                + "and knows no jobs. Without it, the ledger answers for days, months and spans beyond retention.")
+            .Takes("by", "since", "until", "filter", "owner", "format", "source")
             .Produces<CostReport>().Fails(404);
         api.MapGet("/feedback", GetFeedback)
             .WithName("GetFeedback").WithTags("costs").WithSummary("Estimated and actual durations")
@@ -39,7 +41,8 @@ internal static class CostEndpoints
         string? until = null,
         string? filter = null,
         string? owner = null,
-        string? format = null)
+        string? format = null,
+        string? source = null)
     {
         var isTable = CsvTable.IsAsked(format);
         var now = time.GetUtcNow();
@@ -49,6 +52,7 @@ internal static class CostEndpoints
             To = Ages.Time("until", until, now),
             Filter = filter,
             Owner = owner,
+            Source = source,
         };
         if (!string.IsNullOrWhiteSpace(by)) wanted = wanted with { By = [.. by.Split(',', StringSplitOptions.RemoveEmptyEntries | StringSplitOptions.TrimEntries).Distinct()] };
         var report = await lepton.GetCostAsync(wanted, cancel);

@@ -15,7 +15,8 @@ internal static class CostCommand
     {
         var by = new Option<string?>("--by")
         {
-            Description = "Group by team (the default), queue, model, region, job, name or copy; several with commas.",
+            Description = "Group by team (the default), queue, model, region, job, name, copy, kind, day or month; "
+                + "several with commas.",
             HelpName = "KEYS",
         };
         var since = new Option<TimeSpan?>("--since")
@@ -53,7 +54,8 @@ internal static class CostCommand
         {
             Spare = ["CPU H", "IDLE COST", "TASKS", "BUSY"],
         };
-        foreach (var item in report.Items)
+        string Date(CostItem item) => report.By is ["day" or "month", ..] ? item.Key[report.By[0]] : "";
+        foreach (var item in report.Items.OrderBy(Date, StringComparer.Ordinal))
         {
             grid.Add(
             [
@@ -71,8 +73,21 @@ internal static class CostCommand
         }
 
         if (!report.Items.IsEmpty) print.Table(grid);
-        print.Line($"Total: {Usd(report.Usd)} in the last {Words.Span(period)}; {Usd(report.UsdPerHour)}/h now");
+        var span = report.Source == "ledger" ? $"since {Day(report.From)} UTC" : $"in the last {Words.Span(period)}";
+        print.Line($"Total: {Usd(report.Usd)} {span}; {Usd(report.UsdPerHour)}/h now");
+        if (report.Budgets is not { } budgets) return;
+        var limits = new Grid("BUDGET OF", "REGION", "MONTHLY", "SPENT", "LEFT", "THEN", "RENEWS");
+        foreach (var b in budgets)
+        {
+            var left = Usd(Math.Max(0, b.MonthlyUsd - b.SpentUsd));
+            limits.Add(b.Team, b.Region, Usd(b.MonthlyUsd), Usd(b.SpentUsd), left, b.OnExceed, Day(b.RenewsAt));
+        }
+
+        print.Line("");
+        print.Table(limits);
     }
+
+    private static string Day(DateTimeOffset at) => at.UtcDateTime.ToString("yyyy-MM-dd", CultureInfo.InvariantCulture);
 
     private static void NoteGaps(Printer print, CostReport report)
     {

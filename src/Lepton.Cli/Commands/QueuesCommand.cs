@@ -1,4 +1,5 @@
 using System.CommandLine;
+using System.Globalization;
 using Lepton.Cli.Output;
 using Lepton.Client.Wire;
 
@@ -27,7 +28,7 @@ internal static class QueuesCommand
 
     private static Grid Table(IEnumerable<QueueDetail> queues, DateTimeOffset now, bool isWide)
     {
-        string[] more = isWide ? ["WEIGHT", "COHORT", "TEAMS"] : [];
+        string[] more = isWide ? ["WEIGHT", "SHARE", "RECENT", "COHORT", "TEAMS"] : [];
         var grid = new Grid(["QUEUE", "REGION", "WAITING", "OLDEST", "DEVICES", "CPUS", "MEMORY", "BORROWED", .. more])
         {
             Spare = ["MEMORY", "OLDEST"],
@@ -37,7 +38,9 @@ internal static class QueuesCommand
             var devices = queue.Amounts.Where(amount => amount.Kind is not ("cpu" or "memory"))
                 .Where(amount => amount.Held > 0 || amount.Quota is not null);
             var borrowed = queue.Amounts.Where(amount => amount.Borrowed > 0);
-            string?[] wide = isWide ? [$"{queue.Weight}", queue.Parent, string.Join(',', queue.Teams ?? [])] : [];
+            var (share, recent) = (Share(queue.Share), Share(queue.RecentShare ?? 0));
+            string?[] wide =
+                isWide ? [$"{queue.Weight}", share, recent, queue.Parent, string.Join(',', queue.Teams ?? [])] : [];
             grid.Add(
             [
                 queue.Name,
@@ -54,6 +57,8 @@ internal static class QueuesCommand
 
         return grid;
     }
+
+    private static string Share(double share) => share.ToString("0.000", CultureInfo.InvariantCulture);
 
     private static string NameOf(QueueAmount amount) => amount.Kind == "Gpu" ? "GPU" : amount.Kind;
 

@@ -35,13 +35,17 @@ internal static class SimulateCommand
         var steps = Arguments.Number("--steps", $"Steps of a seed before faults end and everything must come to rest. Default: {usual}.", 1);
         var hashes = new Option<bool>("--hashes") { Description = "Print only each seed with the hash of all that happened in it, to compare two versions." };
         var services = new Option<bool>("--services") { Description = "Also create, update and remove services." };
+        var budgets = new Option<bool>("--budgets")
+        {
+            Description = "Give every world a ledger and budgets. Default: a third of them.",
+        };
         var buddies = new Option<bool>("--buddies")
         {
             Description = "Give every world buddies, and lose, cut off and evacuate regions. Default: half of them.",
         };
         var command = new Command("faults", "Crash, cut and delay everything, and check that no rule is ever broken.")
         {
-            seeds, steps, hashes, services, buddies,
+            seeds, steps, hashes, services, buddies, budgets,
         };
         runner.Bind(command, (parsed, context) =>
         {
@@ -56,6 +60,7 @@ internal static class SimulateCommand
                 StepsAtLeast = parsed.GetValue(steps) ?? usual,
                 WithServices = parsed.GetValue(services),
                 WithBuddies = parsed.GetValue(buddies) ? true : null,
+                WithBudgets = parsed.GetValue(budgets) ? true : null,
             };
             return Task.FromResult(parsed.GetValue(hashes) ? Hashes(context, options) : Run(context, options));
         });

@@ -52,7 +52,8 @@ public sealed partial class HttpLepton
             .With("since", Text(filter.From))
             .With("until", Text(filter.To))
             .With("filter", filter.Filter)
-            .With("owner", filter.Owner);
+            .With("owner", filter.Owner)
+            .With("source", filter.Source);
         return Get(query.ToString(), LeptonJson.Default.CostReport, cancel);
     }
 

@@ -10,7 +10,7 @@ public sealed record CostFilter
     /// <summary>Null: until now.</summary>
     public DateTimeOffset? To { get; init; }
 
-    /// <summary>team, queue, model, region, job, name or copy; several of them together.</summary>
+    /// <summary>team, queue, model, region, job, name, copy, kind, day or month; several of them together.</summary>
     public ImmutableArray<string> By { get; init; } = ["team"];
 
     /// <summary>Words as people type them above a list: <c>team:nlp model:H100</c>.</summary>
@@ -18,4 +18,10 @@ public sealed record CostFilter
 
     /// <summary>Only what this region's jobs have cost, wherever they ran; null = all.</summary>
     public string? Owner { get; init; }
+
+    /// <summary>
+    /// <c>attempts</c> or <c>ledger</c>. Null: the ledger for days and months, and where the span reaches beyond the
+    /// retention of jobs. With the ledger, <see cref="Owner"/> is the region where the work ran.
+    /// </summary>
+    public string? Source { get; init; }
 }

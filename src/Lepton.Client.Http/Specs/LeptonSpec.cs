@@ -38,6 +38,8 @@ public sealed record LeptonSpec([property: JsonPropertyOrder(-1)] string Name) :
     /// <summary>How many of <see cref="Tasks"/> run at a time, over all regions.</summary>
     public int? Parallelism { get; init; }
 
+    public SpecBudget? Budget { get; init; }
+
     public SpecAfter? After { get; init; }
 
     /// <summary>Names of the webhooks that are called at the job's end.</summary>

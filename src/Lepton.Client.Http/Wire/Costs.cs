@@ -24,6 +24,34 @@ public sealed record CostReport
     public required bool Truncated { get; init; }
 
     public ImmutableArray<MissingRegion>? Missing { get; init; }
+
+    /// <summary>
+    /// <c>attempts</c>, or <c>ledger</c>: the span then has whole days of UTC, and <c>tasks</c> counts attempts.
+    /// </summary>
+    public string? Source { get; init; }
+
+    /// <summary>The monthly budgets of teams, whatever the span and the filter; absent: there are none.</summary>
+    public ImmutableArray<BudgetDetail>? Budgets { get; init; }
+}
+
+/// <summary>What a team may spend in one region in this month, and what it has spent.</summary>
+public sealed record BudgetDetail
+{
+    public required string Team { get; init; }
+
+    public required string Region { get; init; }
+
+    public required decimal MonthlyUsd { get; init; }
+
+    /// <summary>The fleet's budget, of which this is the region's share; absent: there is none.</summary>
+    public decimal? FleetMonthlyUsd { get; init; }
+
+    public required decimal SpentUsd { get; init; }
+
+    /// <summary><c>warn</c>, <c>hold</c> or <c>refuse</c>.</summary>
+    public required string OnExceed { get; init; }
+
+    public required DateTimeOffset RenewsAt { get; init; }
 }
 
 /// <summary>What one group of work has used and cost.</summary>

@@ -20,6 +20,9 @@ public sealed record QueueDetail
     /// </summary>
     public required double Share { get; init; }
 
+    /// <summary>The part of <see cref="Share"/> that stands for what it held lately; absent: none does.</summary>
+    public double? RecentShare { get; init; }
+
     /// <summary>Tasks that wait in it.</summary>
     public required int Waiting { get; init; }
 

@@ -39,7 +39,14 @@ public sealed record SpentQuery
     /// <summary>See <see cref="JobQuery.Apart"/>.</summary>
     [Id(5)] internal RegionId? Apart { get; init; }
 
-    public static readonly IReadOnlyList<string> ByKeys = ["team", "queue", "model", "region", "job", "name", "copy"];
+    /// <summary>The region's ledger answers, by whole days, for the work that ran in it.</summary>
+    [Id(6)] internal bool FromLedger { get; init; }
+
+    public static readonly IReadOnlyList<string> ByKeys =
+        ["team", "queue", "model", "region", "job", "name", "copy", "kind", "day", "month"];
+
+    /// <summary>The keys that the ledger keeps.</summary>
+    internal static readonly IReadOnlyList<string> LedgerKeys = [.. ByKeys.Except(["job", "name"])];
 
     public static readonly IReadOnlyList<string> TermKeys = [.. ByKeys, "label"];
 }

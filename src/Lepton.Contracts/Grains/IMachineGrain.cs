@@ -55,6 +55,9 @@ public interface IServiceGrain : IMachineGrain;
 /// <summary>The region's part in keeping the buddy jobs of one region. Key = the id of that region.</summary>
 public interface IMirrorGrain : IMachineGrain;
 
+/// <summary>The ledger of what was used in the region. Key = region id.</summary>
+public interface IUsageGrain : IMachineGrain;
+
 /// <summary>Push to an agent: there is work, come sooner. Only a hint: the heartbeat is the truth.</summary>
 public interface IAgentHints : IGrainObserver
 {

@@ -37,12 +37,25 @@ internal sealed class CostTopic(
         }
 
         ImmutableArray<string> by = [.. filter.By.Select(Key)];
-        var whole = filter with { By = by, To = to };
-        var all = await sources.Of(filter.Owner);
-        if (filter.Owner is not null && all is [var only]) return await CostOf(only, whole, cancel);
-        var (parts, missing) = await OfAll(all, source => CostOf(source, whole, cancel));
-        var items = parts.SelectMany(p => p.Items).GroupBy(i => string.Join('\n', i.Key.Values)).Select(CostMap.Sum);
-        return CostMap.Report(filter.From, to, by, items, parts.Any(p => p.Truncated), missing);
+        RegionView[] views = filter.Owner is null
+            ? [.. (await fleet.OfLately(cancel)).Select(region => region.View).OfType<RegionView>()]
+            : [];
+        var terms = FilterText.Terms(filter.Filter, SpentQuery.TermKeys).Select(term => term.Key);
+        var source = CostSource.Of(filter, [.. by, .. terms], views);
+
+        // A region of an earlier version knows no source, and answers from its attempts.
+        var whole = filter with { By = by, To = to, Source = source == CostSource.Ledger ? source : null };
+        if (whole.Source is not null) whole = whole with { From = UsageLine.StartOf(UsageLine.DayOf(filter.From)) };
+        var team = caller.ShownTeam();
+        ImmutableArray<BudgetDetail> budgets =
+        [
+            .. from view in views
+               from state in view.Budgets.OrEmpty()
+               where team is null || team == state.Budget.Team
+               orderby state.Budget.Team.Value, view.Summary.Region
+               select CostSource.Of(view.Summary.Region, state),
+        ];
+        return await CostOfAll(whole, cancel) with { Source = source, Budgets = budgets.IsEmpty ? null : budgets };
     }
 
     public async Task<Feedback> GetFeedbackAsync(
@@ -64,6 +77,20 @@ internal sealed class CostTopic(
             $"Cost cannot be grouped by '{given}'.",
             $"Use one of: {string.Join(", ", SpentQuery.ByKeys)}.");
 
+    private async Task<CostReport> CostOfAll(CostFilter filter, CancellationToken cancel)
+    {
+        var regions = filter is { Source: not null, Owner: { } one }
+            ? [directory.RegionNamed(one)]
+            : directory.RegionIds();
+        var all = filter.Source is null
+            ? await sources.Of(filter.Owner)
+            : [.. regions.Select(region => new ListSource(region, region, region.Value, null))];
+        if (filter.Owner is not null && all is [var only]) return await CostOf(only, filter, cancel);
+        var (parts, missing) = await OfAll(all, source => CostOf(source, filter, cancel));
+        var items = parts.SelectMany(p => p.Items).GroupBy(i => string.Join('\n', i.Key.Values)).Select(CostMap.Sum);
+        return CostMap.Report(filter.From, filter.To!.Value, filter.By, items, parts.Any(p => p.Truncated), missing);
+    }
+
     private async Task<CostReport> CostOf(ListSource source, CostFilter filter, CancellationToken cancel)
     {
         if (source.At != directory.Self)
@@ -73,6 +100,7 @@ internal sealed class CostTopic(
         }
 
         var query = Spent(filter.From, filter.To!.Value, filter.Filter) with { By = filter.By, Apart = source.Apart };
+        query = query with { FromLedger = filter.Source is not null };
         var book = await ownGrains.Read(g => g.GetGrain<ILedgerGrain>(0).Spent(query));
         var items = book.Lines.Select(line => CostMap.Of(line, filter.By));
         return CostMap.Report(filter.From, query.To, filter.By, items, !book.IsWhole, null);

@@ -82,6 +82,9 @@ public sealed record RegionConfiguration
     /// <summary>Queues and cohorts; left out = one queue, <c>default</c>, without limits.</summary>
     public IReadOnlyList<QueueEntry>? Queues { get; init; }
 
+    /// <summary>What teams may spend in a month; left out = any amount.</summary>
+    public IReadOnlyList<BudgetEntry>? Budgets { get; init; }
+
     /// <summary>
     /// The region goes on although its store began empty and others remember it. Said for one start, never in a file.
     /// </summary>
@@ -197,6 +200,9 @@ public sealed record RegionConfiguration
                 ? RegionDefaults.LinksFrom(Id, fleet)
                 : new LinkTable([.. Links.Select(l => new Link(Id, new RegionId(l.To), l.RoundTripMs, l.MegabitPerSecond, Micros(l.EgressUsdPerGb)))]),
             Queues = [.. (Queues ?? []).Select(q => q.ToSettings(Id, fleet))],
+            Budgets = [.. (Budgets ?? []).Select(budget => budget.ToSettings(Id, fleet))],
+            ChargeEvery = TimeSpan.FromSeconds(Math.Min(30, Times.NodeLease.TotalSeconds * 2)),
+            UsageHalfLife = Planning.UsageHalfLife ?? TimeSpan.FromDays(7),
         };
     }
 

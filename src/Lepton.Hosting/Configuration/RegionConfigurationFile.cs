@@ -88,6 +88,7 @@ public static partial class RegionConfigurationFile
             Prices = map.Maps("prices")?.Select(Price).ToList(),
             Links = map.Maps("links")?.Select(Link).ToList(),
             Queues = map.Maps("queues")?.Select(QueueEntry.Read).ToList(),
+            Budgets = map.Maps("budgets")?.Select(BudgetEntry.Read).ToList(),
             Buddies = map.Texts("buddies"),
             Webhooks = map.Maps("webhooks")?.Select(WebhookEntry.Read).ToList(),
             Stores = map.Maps("stores")?.Select(StoreEntry.Read).ToList(),
@@ -164,6 +165,7 @@ public static partial class RegionConfigurationFile
             LoadWeight = map.Number("loadWeight") ?? usual.LoadWeight,
             PriceWeight = map.Number("priceWeight") ?? usual.PriceWeight,
             LatencyWeight = map.Number("latencyWeight") ?? usual.LatencyWeight,
+            UsageHalfLife = map.Time("usageHalfLife"),
         };
         map.Done();
         return planning;

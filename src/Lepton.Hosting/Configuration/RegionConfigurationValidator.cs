@@ -43,6 +43,7 @@ public static class RegionConfigurationValidator
         QueueErrors.Find(c.Queues ?? [], errors);
         BuddyErrors.Find(c, errors);
         WebhookEntry.Check(c.Webhooks ?? [], errors);
+        BudgetEntry.Check(c.Budgets ?? [], errors);
         StoreEntry.Check(c.Stores ?? [], errors);
         c.Artifacts?.CheckForArtifacts(c.Stores ?? [], errors);
         var own = c.Fleet.FirstOrDefault(region => region.Region == c.Region)?.Https;
@@ -58,7 +59,7 @@ public static class RegionConfigurationValidator
         [
             ("queues", c.Queues is not null), ("prices", c.Prices is not null), ("links", c.Links is not null),
             ("planning", c.Planning != new RegionPlanning()), ("signIn", c.SignIn is not null),
-            ("rebalancing", c.Rebalancing != new RegionRebalancing()),
+            ("rebalancing", c.Rebalancing != new RegionRebalancing()), ("budgets", c.Budgets is not null),
             ("store", c.Store != new RegionStore()), ("cluster", c.Cluster is not null),
         ];
         foreach (var (name, _) in ofWork.Where(part => part.IsGiven))
@@ -192,6 +193,7 @@ public static class RegionConfigurationValidator
         errors.Check(p.RepairPercent is >= 0 and <= 100, "planning.repairPercent", p.RepairPercent, "0 to 100 percent");
         errors.Range(p.MinimumRun, TimeSpan.Zero, TimeSpan.FromDays(7), "planning.minimumRun");
         errors.Range(p.ReserveAfter, TimeSpan.Zero, TimeSpan.FromDays(7), "planning.reserveAfter");
+        errors.Range(p.UsageHalfLife ?? default, TimeSpan.Zero, TimeSpan.FromDays(365), "planning.usageHalfLife");
         errors.Check(p.Reservations is >= 0 and <= 1_000, "planning.reservations", p.Reservations, "0 to 1,000");
         foreach (var (name, weight) in new[] { ("loadWeight", p.LoadWeight), ("priceWeight", p.PriceWeight), ("latencyWeight", p.LatencyWeight) })
         {

@@ -32,4 +32,8 @@ public sealed record RegionPlanning
 
     /// <summary>How much it counts that the round trip there is short. Default 0; 0 to 100.</summary>
     public decimal LatencyWeight { get; init; }
+
+    /// <summary>After it, past usage counts half for a queue's share. Default 7d; 0s (off) to 365d.</summary>
+    /// <remarks>Null stands for the default, so that settings which an earlier version stored read the same.</remarks>
+    public TimeSpan? UsageHalfLife { get; init; }
 }

@@ -7,6 +7,7 @@ internal static class Ability
 {
     public const string After = "after";
     public const string Buddy = "durability:buddy";
+    public const string Budget = "budget";
     public const string DisconnectPause = "disconnect:pause";
     public const string DisconnectRun = "disconnect:run";
     public const string EarlyStopping = "earlyStopping";

@@ -8,6 +8,7 @@ internal static class JobNeeds
     private static readonly ImmutableArray<(string Name, Func<JobSpec, bool> Applies)> Needs =
     [
         (Ability.After, job => job.After is not null),
+        (Ability.Budget, job => job.Budget is not null),
         (Ability.MinSucceeded, job => job.Groups.Any(group => group.MinSucceeded > 0)),
         (Ability.Notify, job => !job.Notify.IsDefaultOrEmpty),
         (Ability.OutputsTo, job => job.Groups.Any(group => group.Template.OutputsTo is not null)),

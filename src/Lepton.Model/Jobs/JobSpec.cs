@@ -50,6 +50,9 @@ public sealed record JobSpec
     /// <summary>Whether it asks for a copy in a second region; null: as the file of its region says.</summary>
     [Id(27)] internal bool? WantsBuddy { get; init; }
 
+    /// <summary>Null: it may cost any amount.</summary>
+    [Id(28)] internal JobBudget? Budget { get; init; }
+
     public int TaskCount => Groups.IsDefaultOrEmpty ? 0 : Groups[^1].End;
 
     /// <summary>

@@ -16,6 +16,7 @@ public enum ActorKind
     Vault,
     Service,
     Mirror,
+    Usage,
 }
 
 /// <summary>
@@ -36,6 +37,8 @@ public readonly record struct Address([property: Id(0)] RegionId Region, [proper
     public static Address Access(RegionId region) => new(region, ActorKind.Access, region.Value);
 
     public static Address Vault(RegionId region) => new(region, ActorKind.Vault, region.Value);
+
+    internal static Address Usage(RegionId region) => new(region, ActorKind.Usage, region.Value);
 
     public static Address Of(NodeId node) => new(node.Region, ActorKind.Node, node.ToString());
 

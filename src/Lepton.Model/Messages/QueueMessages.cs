@@ -46,6 +46,9 @@ public sealed record QueueState(
 {
     /// <summary>The only teams whose tasks run in it; empty: all. Unset if the region is of version 0.1.0.</summary>
     [Id(7)] internal ImmutableArray<TenantId> Teams { get; init; }
+
+    /// <summary>The part of <see cref="Share"/> that stands for past usage.</summary>
+    [Id(8)] internal double RecentShare { get; init; }
 }
 
 /// <summary>What a queue holds of one kind of resource, in the units of <see cref="QuotaSettings"/>.</summary>

@@ -57,6 +57,9 @@ public sealed record TaskWaits(
 
     /// <summary>See <see cref="TaskRow.CopiedCheckpoints"/>.</summary>
     [Id(11)] internal ImmutableArray<CheckpointStep> Copied { get; init; }
+
+    /// <summary>See <see cref="TaskRow.SpentUsdMicros"/>.</summary>
+    [Id(12)] internal double SpentUsdMicros { get; init; }
 }
 
 /// <summary>Task to its region: I am over.</summary>
@@ -68,6 +71,9 @@ public sealed record TaskSettled([property: Id(0)] TaskId Task, [property: Id(1)
     [Id(2)] public TimeSpan? Ran { get; init; }
 
     [Id(3)] internal bool HasFailedSetup { get; init; }
+
+    /// <summary>See <see cref="TaskRow.SpentUsdMicros"/>.</summary>
+    [Id(4)] internal double SpentUsdMicros { get; init; }
 }
 
 /// <summary>Task to its region: my attempt runs there. For the picture only, nothing depends on it.</summary>
@@ -344,6 +350,15 @@ public sealed record RegionView(
 
     /// <summary>Nodes of these that have no agent, where <see cref="Activity"/> was asked for.</summary>
     [Id(111)] internal ImmutableArray<NodeView> WithoutAgent { get; init; }
+
+    /// <summary>The budgets of its teams; unset: it is of an earlier version.</summary>
+    [Id(130)] internal ImmutableArray<BudgetState> Budgets { get; init; }
+
+    /// <summary>Null: it keeps no ledger.</summary>
+    [Id(131)] internal PriceHistory? PriceHistory { get; init; }
+
+    /// <summary>Before this time only the ledger knows of work; null: the rows reach back further.</summary>
+    [Id(132)] internal DateTimeOffset? LedgerOnlyBefore { get; init; }
 }
 
 /// <summary>A queue of a region.</summary>

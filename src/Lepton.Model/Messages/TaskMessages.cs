@@ -32,6 +32,9 @@ public sealed record Dispatch(
 
     /// <summary>Of a buddy job, the epoch since which the sender holds it.</summary>
     [Id(31)] internal Epoch HeldSince { get; init; }
+
+    /// <summary>See <see cref="AttemptRecord.UsdMicrosPerHour"/>.</summary>
+    [Id(130)] internal long UsdMicrosPerHour { get; init; }
 }
 
 [GenerateSerializer, Immutable, Alias("Dispatched")]

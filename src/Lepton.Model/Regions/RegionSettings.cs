@@ -150,6 +150,14 @@ public sealed record RegionSettings
     /// </summary>
     [Id(111)] internal Epoch StandsInSince { get; init; }
 
+    /// <summary>How often nodes charge running work to the ledger; null: no ledger is kept.</summary>
+    [Id(130)] internal TimeSpan? ChargeEvery { get; init; }
+
+    [Id(131)] internal ImmutableArray<TeamBudget> Budgets { get; init; }
+
+    /// <summary>After this time, past usage counts half for a queue's share. Zero: it does not count.</summary>
+    [Id(132)] internal TimeSpan UsageHalfLife { get; init; }
+
     /// <summary>With fewer voters the loss of any one would leave no majority, and stop the jobs.</summary>
     internal const int VotersForBuddies = 3;
 

@@ -57,6 +57,12 @@ public sealed record RegionSummary(
 
     /// <summary>The buddies that its region file names.</summary>
     [Id(33)] internal ImmutableArray<RegionId> Buddies { get; init; }
+
+    /// <summary>The teams whose work it holds, because their budgets are used up.</summary>
+    [Id(34)] internal ImmutableArray<BudgetState> HeldTeams { get; init; }
+
+    /// <summary>Since when its prices count; the default: they have never changed.</summary>
+    [Id(35)] internal DateTimeOffset PricesSince { get; init; }
 }
 
 /// <summary>All devices of a region that look the same to a task. Free: on ready nodes, healthy.</summary>

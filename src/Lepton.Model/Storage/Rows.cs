@@ -208,6 +208,12 @@ public sealed record Grant(
 
     /// <summary>How long the attempt of a buddy job may go on without a lease.</summary>
     [Id(35)] internal TimeSpan DisconnectFor { get; init; }
+
+    /// <summary>What its usage is charged to; null: it was granted while no ledger was kept.</summary>
+    [Id(36)] internal UsageKey? ChargedTo { get; init; }
+
+    /// <summary>Until when it was charged; null: not at all so far.</summary>
+    [Id(37)] internal DateTimeOffset? ChargedUntil { get; init; }
 }
 
 /// <summary>A node: what it has and every grant it has given and not got back.</summary>
@@ -265,6 +271,15 @@ public sealed record NodeRow : Row
 
     /// <summary>Until then a drain spares attempts that are not preemptible; null: it spares none.</summary>
     [Id(81)] public DateTimeOffset? DrainDeadline { get; init; }
+
+    /// <summary>Usage that no charge has taken to the ledger yet.</summary>
+    [Id(130)] internal ImmutableArray<UsageSpan> Uncharged { get; init; }
+
+    /// <summary>The number of its newest charge.</summary>
+    [Id(131)] internal long Charges { get; init; }
+
+    /// <summary>The ledger may not have answered that charge.</summary>
+    [Id(132)] internal ImmutableArray<UsageSpan> Charging { get; init; }
 
     /// <summary>How a node goes on whose store has gone back: it refuses what its region ordered before.</summary>
     public NodeRow Behind(Epoch regionEpoch) => this with

@@ -38,6 +38,9 @@ public sealed record AttemptRecord(
     /// <summary>When another region was last allowed to resume it, or to start it late; null: never.</summary>
     [Id(22)] public DateTimeOffset? ResumedAt { get; init; }
 
+    /// <summary>What an hour of it costs the budget of its job; 0: the job has none.</summary>
+    [Id(23)] internal long UsdMicrosPerHour { get; init; }
+
     /// <summary>The attempt only built the environment, or tried to.</summary>
     internal bool WasSetup => End?.Cause is AttemptEndCause.SetUp or AttemptEndCause.SetupFailed;
 }
@@ -118,6 +121,9 @@ public sealed record TaskRow : Row
 
     /// <summary>What became of the order to publish its outputs; null: there was none yet.</summary>
     [Id(220)] internal Publication? Publication { get; init; }
+
+    /// <summary>What its ended attempts have cost the budget of its job.</summary>
+    [Id(230)] internal double SpentUsdMicros { get; init; }
 
     /// <summary>Attempts a record keeps; older ones are dropped, the count goes on.</summary>
     public const int AttemptsKept = 20;

@@ -244,6 +244,9 @@ public sealed record RunSpec(
     /// <summary>The node to which the attempt before this one has fetched the object of its split.</summary>
     [Id(18)] internal NodeId? FetchedOn { get; init; }
 
+    /// <summary>The task is a copy beyond the first, or compares copies.</summary>
+    [Id(19)] internal bool IsExtraCopy { get; init; }
+
     /// <summary>What the attempt does without a lease.</summary>
     internal DisconnectPolicy Disconnect => Template.Disconnect ?? QueueDisconnect ?? DisconnectPolicy.Default;
 }

@@ -21,6 +21,7 @@ internal static class Explainer
         PendingReason.GangIncomplete,
         PendingReason.SpreadImpossible,
         PendingReason.QuotaExceeded,
+        PendingReason.BudgetExhausted,
         PendingReason.NoEligibleNode,
         PendingReason.RegionUnreachable,
         PendingReason.Unsatisfiable,

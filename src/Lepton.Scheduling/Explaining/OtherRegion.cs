@@ -12,6 +12,11 @@ internal static class OtherRegion
         TaskShape shape, Peer peer, PeerBook peers, DateTimeOffset now, string? queue = null)
     {
         var verdict = Reason(shape, peer, peers, now);
+        if (!Explainer.IsForGood(verdict.Reason) && peers.IsReachable(peer, now) && peer.HoldOf(shape.Team) is { } team)
+        {
+            verdict = BudgetWords.Held(team, peer.Region);
+        }
+
         if (queue is not null && shape.Allows(peer.Region) && OpenQueueList.Refuses(peer.Summary, queue, shape.Team))
         {
             verdict = new(

@@ -33,5 +33,23 @@ internal static class HourlyPrice
         return cheapest is { } devices ? devices + ForCores(shape, cores ?? 0) : null;
     }
 
+    /// <summary>What a task costs in the place that was chosen for it. What has no price is free.</summary>
+    public static long At(in Choice place, TaskShape shape, PriceBook own)
+    {
+        if (place.Region is { } peer)
+        {
+            return peer.Summary is { Prices: { } book } summary ? Of(shape, book, summary.Devices) ?? 0 : 0;
+        }
+
+        var price = ForCores(shape, own.Of(PriceBook.Cpu) ?? 0);
+        foreach (var grant in place.Devices.OrEmpty())
+        {
+            var model = place.Node!.Devices.Find(grant.Uuid)?.Model;
+            price += (model is null ? 0 : own.Of(model) ?? 0) * grant.ShareMilli / DeviceAsk.Whole;
+        }
+
+        return price;
+    }
+
     private static long ForCores(TaskShape shape, long core) => core * shape.Demand.Capacity.MilliCpu / 1000;
 }

@@ -51,6 +51,11 @@ internal sealed class Peer(RegionId region, double? roundTripMs = null)
     /// <summary>What it says is free, less what was sent since.</summary>
     public Capacity Free => (Summary?.Free ?? Capacity.Zero) - _recentSum;
 
+    /// <summary>The budget for which it holds a team's work; null: it holds none.</summary>
+    public BudgetState? HoldOf(TenantId team) => Summary is { HeldTeams.IsDefaultOrEmpty: false }
+        ? Summary.HeldTeams.FirstOrDefault(state => state.Budget.Team == team)
+        : null;
+
     public void StartClocks(DateTimeOffset heard, DateTimeOffset acked) => (HeardAt, AckedAt) = (heard, acked);
 
     /// <summary>Takes in a summary unless a newer one is known. Either way it was heard. <paramref name="settle"/>: how long a delegation takes to show in it.</summary>
@@ -62,7 +67,8 @@ internal sealed class Peer(RegionId region, double? roundTripMs = null)
         if (Summary is not null && (summary.RegionEpoch, summary.Sequence).CompareTo((Summary.RegionEpoch, Summary.Sequence)) <= 0) return false;
         var news = Summary is null || Summary with { Sequence = summary.Sequence, At = summary.At, NodeSizes = summary.NodeSizes, Devices = summary.Devices, Labels = summary.Labels, Prices = summary.Prices, Isolations = summary.Isolations, Yields = summary.Yields,
                 Abilities = summary.Abilities, NodeAbilities = summary.NodeAbilities,
-                OpenQueues = summary.OpenQueues, Buddies = summary.Buddies } != summary
+                OpenQueues = summary.OpenQueues, Buddies = summary.Buddies, HeldTeams = summary.HeldTeams } != summary
+            || !Summary.HeldTeams.AsSpan().SequenceEqual(summary.HeldTeams.AsSpan())
             || !Summary.OpenQueues.AsSpan().SequenceEqual(summary.OpenQueues.AsSpan())
             || !AbilitySets.AreSame(Summary, summary)
             || !Summary.Devices.AsSpan().SequenceEqual(summary.Devices.AsSpan()) || !Summary.Yields.AsSpan().SequenceEqual(summary.Yields.AsSpan())

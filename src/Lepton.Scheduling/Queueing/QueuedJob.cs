@@ -18,6 +18,7 @@ internal sealed class QueuedJob
         Name = name;
         Spec = spec;
         SubmittedAt = submittedAt;
+        Spending = spec.Budget is { } budget ? new JobSpending(budget) : null;
         _places = new TaskPlace[spec.TaskCount];
         _groups = new FreshGroup[spec.Groups.Length];
         for (var i = 0; i < _groups.Length; i++) _groups[i] = new FreshGroup(spec.Groups[i], spec.Tenant, _places, shapes) { Owner = this };
@@ -36,6 +37,9 @@ internal sealed class QueuedJob
     public JobSpec Spec { get; }
 
     public DateTimeOffset SubmittedAt { get; }
+
+    /// <summary>Null: it has no budget.</summary>
+    public JobSpending? Spending { get; }
 
     public QueueKey Key => new(Spec.Priority, SubmittedAt, Job);
 
@@ -110,7 +114,8 @@ internal sealed class QueuedJob
     /// <param name="group">Of the task.</param>
     /// <param name="atHome">It could run in this region. Only here is seen who else waits: elsewhere all are alike.</param>
     public bool MayStart(FreshGroup group, bool atHome) =>
-        !IsFull && (group.Elastic is not { } range || group.UnderWay < (atHome ? range.Min : range.Max));
+        !IsFull && Spending?.Holds != true
+        && (group.Elastic is not { } range || group.UnderWay < (atHome ? range.Min : range.Max));
 
     /// <summary>Moves a task; counts of fresh tasks follow.</summary>
     public void Move(int index, TaskPlace to)
@@ -137,6 +142,8 @@ internal sealed class QueuedJob
             restoreFrom ?? Spec.Earlier?.Checkpoints.GetValueOrDefault(index))
         {
             Queue = Spec.Queue,
+            IsExtraCopy = group.Group.Compares is not null
+                || (group.Group.Copies is not null && group.Group.CopiesOf(index).First != index),
         };
     }
 }

@@ -17,6 +17,7 @@ internal sealed class TaskQueue(ImmutableArray<RegionId> fleet)
     private readonly Dictionary<TaskId, WaitingTask> _again = [];
     private readonly LineClasses _classes = new();
     private readonly SortedDictionary<QueueKey, QueuedJob> _elastic = [];
+    private readonly SortedDictionary<QueueKey, QueuedJob> _budgeted = [];
 
     /// <summary>Lines with at least one task, or of an own live job, in order, by queue.</summary>
     public IEnumerable<KeyValuePair<string, SortedRows<QueueKey, QueueLine>>> Queues => _queues;
@@ -25,6 +26,9 @@ internal sealed class TaskQueue(ImmutableArray<RegionId> fleet)
 
     /// <summary>Jobs with elastic tasks, in order.</summary>
     public IReadOnlyCollection<QueuedJob> Elastic => _elastic.Values;
+
+    /// <summary>Jobs with a budget, in order.</summary>
+    public IReadOnlyCollection<QueuedJob> Budgeted => _budgeted.Values;
 
     /// <summary>Tasks with a history that wait.</summary>
     public IReadOnlyCollection<WaitingTask> AllAgain => _again.Values;
@@ -45,6 +49,7 @@ internal sealed class TaskQueue(ImmutableArray<RegionId> fleet)
         var job = new QueuedJob(id, _specs.Name(spec.Name), _specs.Of(spec), submittedAt, _shapes);
         _jobs.Add(id, job);
         if (job.IsElastic) _elastic.Add(job.Key, job);
+        if (job.Spending is not null) _budgeted.Add(job.Key, job);
         var line = Line(spec.Queue, job.Key);
         (line.Own, job.Line) = (job, line);
         line.Change();
@@ -56,6 +61,7 @@ internal sealed class TaskQueue(ImmutableArray<RegionId> fleet)
     {
         if (!_jobs.Remove(id, out var job) || !_queues.TryGetValue(job.Spec.Queue, out var lines) || !lines.TryGet(job.Key, out var line)) return;
         _elastic.Remove(job.Key);
+        _budgeted.Remove(job.Key);
         foreach (var waiting in line.Again.Values) _again.Remove(waiting.Task);
         line.CountFresh(-job.FreshCount);
         job.Line = null;

@@ -11,6 +11,7 @@ using Lepton.Scheduling.StateMachines.Regions;
 using Lepton.Scheduling.StateMachines.Seats;
 using Lepton.Scheduling.StateMachines.Services;
 using Lepton.Scheduling.StateMachines.Tasks;
+using Lepton.Scheduling.StateMachines.Usage;
 
 namespace Lepton.Scheduling.StateMachines;
 
@@ -40,6 +41,10 @@ public static class MachineTable
         new(ActorKind.Vault, ["vault"], (_, settings) => new VaultMachine(settings.Region, settings))
         {
             WakeAtStart = HasPeers,
+        },
+        new(ActorKind.Usage, ["usage"], (_, settings) => new UsageMachine(settings.Region, settings))
+        {
+            WakeEverySecond = settings => IsRegion(settings) && settings.ChargeEvery is not null,
         },
         new(ActorKind.Node, ["node"], (key, settings) => new NodeMachine(Node(key), settings))
         {

@@ -25,6 +25,9 @@ internal interface IWorldView
     /// <summary>Queues that every region of the fleet has.</summary>
     ImmutableArray<QueueSettings> Queues { get; }
 
+    /// <summary>The budgets that the file of a region has now.</summary>
+    ImmutableArray<TeamBudget> BudgetsOf(RegionId region) => [];
+
     /// <summary>Percent of a region's nodes that may be out when it empties one for a repair.</summary>
     double RepairPercent { get; }
 

@@ -29,5 +29,7 @@ public static class Rules
     internal const string HomesReturn = "regions take their jobs home";
     internal const string ServicesServe = "services keep serving";
     internal const string ServicesSettle = "services settle everywhere";
+    internal const string UsageAddsUp = "usage is counted once";
+    internal const string BudgetsHold = "budgets hold";
     public const string NeverThrows = "machines never throw";
 }

@@ -28,6 +28,10 @@ internal sealed record MessageArrived(Address To, Message Message, bool Replay) 
 /// <summary>A machine let the answer to a message out.</summary>
 internal sealed record MessageAnswered(Address By, Message Message, Reply Reply) : SimulationEvent;
 
+/// <summary>The newest activation of a region has let an order out for the first time.</summary>
+/// <param name="At">By the clock of the region.</param>
+internal sealed record OrderGiven(Dispatch Order, DateTimeOffset At) : SimulationEvent;
+
 /// <summary>The client was told that its job is accepted.</summary>
 internal sealed record JobAcknowledged(JobId Job, JobSpec Spec, string BodyHash) : SimulationEvent;
 

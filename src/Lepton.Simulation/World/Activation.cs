@@ -27,6 +27,7 @@ internal sealed class Activation(Silo silo, Address address)
     private bool _pumpAsked;
     private bool _writing;
     private bool _dead;
+    private long _newestOrder;
     private long _wakeAt = long.MaxValue;
 
     public Address Address => address;
@@ -222,6 +223,7 @@ internal sealed class Activation(Silo silo, Address address)
         {
             if (silo.CrashesHere(FaultKind.CrashBeforeSend)) return;
             var number = send.Number;
+            if (send.Body is Dispatch order && number > _newestOrder) Ordered(order, number);
             silo.Send(address, send.To, send.Body, reply =>
             {
                 if (_dead) return;
@@ -233,6 +235,13 @@ internal sealed class Activation(Silo silo, Address address)
         if (release.HintAgent) silo.Hint(address);
         if (release.StartOver) Die("it is behind the store");
         else AskPump();
+    }
+
+    private void Ordered(Dispatch order, long number)
+    {
+        _newestOrder = number;
+        var stored = silo.Disk.Read(_prefix + _shell!.Machine.RowKey);
+        if (!_shell.IsBehind(stored?.ETag ?? 0)) _world.Emit(new OrderGiven(order, silo.Clock.At(_world.Queue.Now)));
     }
 
     private void ArmWake()

@@ -179,7 +179,11 @@ internal sealed class Disk(VirtualWorld world, RegionId region)
         world.Sabotage.Written(this, before, after);
         foreach (var row in write.Carried) Carry(row);
         if (BuddyJobs.Mirrored(write.Key) is null) world.Emit(new RowWritten(region, before, after));
-        if (!write.Carried.IsEmpty) world.Emit(new RowsCarried(region, (MirrorRow)write.Value.Row, write.Carried));
+        if (!write.Carried.IsEmpty && write.Value.Row is MirrorRow mirror)
+        {
+            world.Emit(new RowsCarried(region, mirror, write.Carried));
+        }
+
         return true;
     }
 

@@ -84,6 +84,9 @@ internal sealed class Fleet
     /// <summary>Null: no region has buddies.</summary>
     public BuddyPlan? Buddies { get; private set; }
 
+    /// <summary>Null: no region keeps a ledger.</summary>
+    public BudgetPlan? Budgets { get; set; }
+
     /// <summary>The fleet as a job sees it that must not need a region; null: all of it.</summary>
     public Fleet Without(RegionId? region)
     {
@@ -237,6 +240,9 @@ internal sealed class Fleet
         {
             Region = region,
             Buddies = Buddies?.Buddies.GetValueOrDefault(region) ?? default,
+            ChargeEvery = Budgets is null ? null : BudgetPlan.ChargeEvery,
+            UsageHalfLife = Budgets is null ? default : TimeSpan.FromSeconds(30),
+            Budgets = Budgets?.In(region) ?? default,
             Prices = new PriceBook(
                 "simulated", [.. s_items.Select(item => new Price(item, dearer * 1_000_000L, null))]),
         };

@@ -82,6 +82,9 @@ internal sealed class VirtualWorld : IWorldView
     /// <summary>Null: no region has buddies.</summary>
     public BuddyPlan? Buddies => _fleet.Buddies;
 
+    /// <summary>Null: no region keeps a ledger.</summary>
+    public BudgetPlan? Budgets => _fleet.Budgets;
+
     public OneHolder Holders { get; }
 
     public FaultInjector Faults { get; }
@@ -190,6 +193,8 @@ internal sealed class VirtualWorld : IWorldView
         BuddyJobs.HomeOfRow(prefix) is null ? _silos[region].Disk.Scan(prefix) : _accepted.Rows(prefix);
 
     IEnumerable<RegionId> IWorldView.Regions => _fleet.Regions;
+
+    ImmutableArray<TeamBudget> IWorldView.BudgetsOf(RegionId region) => Budgets?.In(region) ?? [];
 
     Capacity IWorldView.CapacityOf(NodeId node) => _hosts[node.ToString()].Capacity;
 

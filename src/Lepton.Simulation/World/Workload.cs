@@ -53,6 +53,7 @@ internal sealed class Workload(ulong seed, Fleet fleet)
         if (_limits.Chance(0.15) && !hasGang) spec = spec with { Parallelism = 1 + _limits.Next(3) };
         if (spec.Parallelism == 0) spec = spec with { Groups = [.. spec.Groups.Select(WithSize)] };
         spec = Pipelines?.Add(spec) ?? spec;
+        spec = fleet.Budgets?.Add(spec) ?? spec;
         return new ClientJob(id, InResidency(spec, owner), $"body-{number}", satisfiable);
     }
 

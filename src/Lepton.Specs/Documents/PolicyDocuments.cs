@@ -58,6 +58,7 @@ public enum OnExceed
     Hold,
     Spot,
     Stop,
+    Warn,
 }
 
 /// <summary>What the task may cost.</summary>

@@ -62,10 +62,13 @@ internal static class PolicyFields
         .Field("gpuUtil", new DecimalShape("a share", 0, 1), d => d.GpuUtil, (d, v) => d with { GpuUtil = v },
             "Estimated GPU utilization.");
 
-    public static readonly ObjectShape<BudgetDocument> Budget = new ObjectShape<BudgetDocument>(() => new())
+    public static readonly ObjectShape<BudgetDocument> Budget =
+        new ObjectShape<BudgetDocument>(() => new(), "maxUsd")
         .Field("maxUsd", Rules.Usd, d => d.MaxUsd, (d, v) => d with { MaxUsd = v }, "Total cost.")
         .Field("maxHourlyUsd", Rules.Usd, d => d.MaxHourlyUsd, (d, v) => d with { MaxHourlyUsd = v }, "Cost per hour.")
-        .Field("onExceed", new EnumShape<OnExceed>(("hold", OnExceed.Hold), ("spot", OnExceed.Spot), ("stop", OnExceed.Stop)),
+        .Field("onExceed",
+            new EnumShape<OnExceed>(
+                ("hold", OnExceed.Hold), ("spot", OnExceed.Spot), ("stop", OnExceed.Stop), ("warn", OnExceed.Warn)),
             d => d.OnExceed,
             (d, v) => d with { OnExceed = v }, "What happens when the limit is reached.");
 

@@ -43,7 +43,7 @@ internal static class WorkFields
         .Field("estimate", PolicyFields.Estimate,
             d => d.Estimate, (d, v) => (T)(d with { Estimate = v }), "Estimates for the task.")
         .Field("budget", PolicyFields.Budget,
-            d => d.Budget, (d, v) => (T)(d with { Budget = v }), "What the task may cost.")
+            d => d.Budget, (d, v) => (T)(d with { Budget = v }), "What the job may cost.")
         .Field("spot", PolicyFields.Spot,
             d => d.Spot, (d, v) => (T)(d with { Spot = v }), "Whether interruptible capacity is used.")
         .Field("outputsTo", new TextShape("a prefix in a store", SpecLimits.ShortChars),

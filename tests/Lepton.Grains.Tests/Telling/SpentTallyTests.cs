@@ -17,7 +17,8 @@ public sealed class SpentTallyTests
 
     private static ImmutableArray<SpentLine> Tally(JobRow job, SpentQuery query, params TaskRow[] tasks)
     {
-        var prices = new Dictionary<RegionId, PriceBook> { [RegionCluster.Region] = new("today", [new Price(PriceBook.Cpu, 1_000_000, null)]) };
+        var book = new PriceBook("today", [new Price(PriceBook.Cpu, 1_000_000, null)]);
+        var prices = new Dictionary<RegionId, PriceHistory> { [RegionCluster.Region] = PriceHistory.Of(book) };
         var tally = new SpentTally(
             query, prices, new Dictionary<string, string>(), new Dictionary<RegionId, ImmutableArray<DevicePool>>());
         foreach (var task in tasks) tally.Meet(task, job);
@@ -84,7 +85,7 @@ public sealed class SpentTallyTests
         var book = new PriceBook("today", [new Price("H100", 4_000_000, null), new Price("A100", 1_000_000, null)]);
         var tally = new SpentTally(
             query,
-            new Dictionary<RegionId, PriceBook> { [far] = book },
+            new Dictionary<RegionId, PriceHistory> { [far] = PriceHistory.Of(book) },
             new Dictionary<string, string>(),
             new Dictionary<RegionId, ImmutableArray<DevicePool>> { [far] = [Pool("H100"), Pool("A100")] });
         var ran = Ran(0, (0, 60));

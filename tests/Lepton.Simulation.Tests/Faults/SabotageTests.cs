@@ -179,6 +179,14 @@ public sealed class SabotageTests
         AssertFound(() => new KeepsServicesToItself(), Rules.ServicesSettle, seeds: 5, services: true);
 
     [Fact]
+    public void A_charge_that_is_counted_twice_is_found() =>
+        AssertFound(() => new CountsChargesTwice(), Rules.UsageAddsUp, seeds: 10, budgets: true);
+
+    [Fact]
+    public void A_start_beyond_a_budget_is_found() =>
+        AssertFound(() => new IgnoresBudgets(), Rules.BudgetsHold, seeds: 10, budgets: true);
+
+    [Fact]
     public void A_run_that_depends_on_the_run_before_is_found()
     {
         var one = new KeepsACounter();
@@ -220,7 +228,8 @@ public sealed class SabotageTests
             .FirstOrDefault();
 
     private static void AssertFound(
-        Func<Sabotage> plant, string rule, int seeds, FaultRates? rates = null, bool services = false)
+        Func<Sabotage> plant, string rule, int seeds, FaultRates? rates = null, bool services = false,
+        bool budgets = false)
     {
         var bug = plant().GetType().Name;
         var last = LastFoundBy(bug);
@@ -231,6 +240,7 @@ public sealed class SabotageTests
             Plant = plant,
             Rates = rates,
             WithServices = services,
+            WithBudgets = budgets,
             QuietBound = TimeSpan.FromSeconds(60),
         };
         var others = new List<string>();

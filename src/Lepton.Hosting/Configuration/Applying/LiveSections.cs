@@ -21,6 +21,7 @@ public static class LiveSections
             (c, value) => c with { Rebalancing = value ?? new() }),
         Of("prices", LiveJson.Default.IReadOnlyListPriceEntry, c => c.Prices, (c, value) => c with { Prices = value }),
         Of("queues", LiveJson.Default.IReadOnlyListQueueEntry, c => c.Queues, (c, value) => c with { Queues = value }),
+        Of("budgets", LiveJson.Default.IReadOnlyListBudgetEntry, c => c.Budgets, (c, all) => c with { Budgets = all }),
     ];
 
     /// <summary>As the region file calls them.</summary>
@@ -55,4 +56,5 @@ public static class LiveSections
 [JsonSerializable(typeof(RegionRebalancing))]
 [JsonSerializable(typeof(IReadOnlyList<PriceEntry>))]
 [JsonSerializable(typeof(IReadOnlyList<QueueEntry>))]
+[JsonSerializable(typeof(IReadOnlyList<BudgetEntry>))]
 internal sealed partial class LiveJson : JsonSerializerContext;

@@ -32,6 +32,7 @@ public static partial class RegionConfigurationFile
             Rebalancing = map.Map("rebalancing") is { } moves ? RegionRebalancing.Read(moves) : running.Rebalancing,
             Prices = map.Maps("prices")?.Select(Price).ToList() ?? running.Prices,
             Queues = map.Maps("queues")?.Select(QueueEntry.Read).ToList() ?? running.Queues,
+            Budgets = map.Maps("budgets")?.Select(BudgetEntry.Read).ToList() ?? running.Budgets,
         };
         foreach (var section in s_atStart)
         {

@@ -20,7 +20,7 @@ public sealed record SettingDifference(string Path, string? From, string? To)
     ];
 
     /// <summary>Names of list entries, by which they are compared.</summary>
-    private static readonly string[] s_names = ["Name", "Kind", "Item", "Region", "To"];
+    private static readonly string[] s_names = ["Name", "Kind", "Item", "Region", "To", "Team"];
 
     /// <summary>It may change while the region runs.</summary>
     public bool IsLive => LiveSections.Names.Contains(Path.Split('.', '[')[0]);

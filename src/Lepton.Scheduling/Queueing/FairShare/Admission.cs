@@ -16,6 +16,11 @@ internal sealed class Admission(QueueDesk desk, NodeLedger ledger)
 
     private QuotaBook Quotas => desk.Quotas;
 
+    /// <summary>The teams whose budgets let them start nothing here.</summary>
+    public HashSet<TenantId> HeldTeams { get; } = [];
+
+    public bool Holds(TenantId team) => HeldTeams.Count > 0 && HeldTeams.Contains(team);
+
     /// <summary>The task on those devices for which so many like it have quota now; null: there are none.</summary>
     public TaskShape? Admit(TaskShape shape, int queue, int members = 1) => Narrow(shape, queue, members, members);
 
@@ -66,6 +71,7 @@ internal sealed class Admission(QueueDesk desk, NodeLedger ledger)
 
     private TaskShape? Narrow(TaskShape shape, int queue, int members, int sharing)
     {
+        if (Holds(shape.Team)) return null;
         var (choices, quotas) = (ChoicesOf(shape, queue), desk.QuotasOf(shape));
         if (choices.Length == 0)
         {

@@ -24,6 +24,7 @@ internal sealed class ShareTree
     private int _kinds;
     private double[] _scale = [];           // Whole / all there is, per kind
     private long[] _used = [];              // [queue * kinds + kind]
+    private double[] _recent = [];          // the mean of what was held lately, indexed alike
     private long[] _part = [];              // what a node counts as holding, in 1/Whole
     private long[] _sum = [];               // of a cohort: parts of its children
     private long[] _ways = [];              // of a cohort: part / share of its children
@@ -78,6 +79,9 @@ internal sealed class ShareTree
         if (kinds <= _kinds) return;
         var used = new long[_tree.Count * kinds];
         for (var node = 0; node < _tree.Count; node++) Array.Copy(_used, node * _kinds, used, node * kinds, _kinds);
+        var recent = new double[used.Length];
+        for (var node = 0; node < _tree.Count; node++) Array.Copy(_recent, node * _kinds, recent, node * kinds, _kinds);
+        _recent = recent;
         (_part, _sum, _ways, _wayOf) = (new long[used.Length], new long[used.Length], new long[used.Length], new long[used.Length]);
         Array.Resize(ref _scale, kinds);
         (_used, _kinds) = (used, kinds);
@@ -97,6 +101,22 @@ internal sealed class ShareTree
         }
 
         if (!same) Rebuild();
+    }
+
+    /// <summary>What the queues held lately, which counts beside what they hold. Cost: as a change of totals.</summary>
+    public void SetRecent(IEnumerable<(int Queue, int Kind, double Mean)> means)
+    {
+        Array.Clear(_recent);
+        foreach (var (queue, kind, mean) in means) _recent[(queue * _kinds) + kind] = mean;
+        Rebuild();
+    }
+
+    /// <summary>The part of a queue's share that it would not have without its past.</summary>
+    public double RecentShareOf(int queue)
+    {
+        var held = 0L;
+        for (var kind = 0; kind < _kinds; kind++) held = Math.Max(held, (long)(HeldBy(queue, kind) * _scale[kind]));
+        return _share[queue] - (held / Whole / _tree.WeightOf(queue));
     }
 
     public void SetActive(int queue, bool active)
@@ -159,10 +179,12 @@ internal sealed class ShareTree
         Compete(node);
     }
 
-    // queue: used / total;  idle cohort: sum of its children;  active cohort: poorest share * sum over children of part / share
+    // queue: (used + recent) / total;  idle cohort: sum of its children;
+    // active cohort: poorest share * sum over children of part / share
     private long PartOf(int at, int kind, int node, double poorest)
     {
-        if (_width[node] == 0) return (long)(_used[at] * _scale[kind]);
+        // A region that has shrunk counts the past as no more than all of it.
+        if (_width[node] == 0) return (long)((_used[at] * _scale[kind]) + Math.Min(Whole, _recent[at] * _scale[kind]));
         return poorest < 0 ? _sum[at] : (long)(poorest * _ways[at]);
     }
 

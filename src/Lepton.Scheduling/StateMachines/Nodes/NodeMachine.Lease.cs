@@ -12,6 +12,7 @@ public sealed partial class NodeMachine
     public void Tick(Moment now, Effects effects)
     {
         _silence.Wake(now);
+        _meter.Tick(_grants.Values, _row?.Spec, now, effects);
         WatchDrainDeadline(now, effects);
         if (_row is null || _row.Phase == NodePhase.Lost) return;
         if (now.At >= _silence.GiveUpAt(_row))

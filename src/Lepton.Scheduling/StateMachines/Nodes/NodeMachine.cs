@@ -24,6 +24,7 @@ public sealed partial class NodeMachine(NodeId node, RegionSettings settings) : 
     private readonly LongLease _longLease = new();
     private readonly Resumptions _resumptions = new(node, settings);
     private readonly ReplicaReports _replicas = new(node, settings.Prices);
+    private readonly NodeMeter _meter = new(node, settings);
 
     /// <summary>Given back without having begun, but the agent still lists them: not to be granted again before it has let go.</summary>
     private readonly HashSet<AttemptId> _lettingGo = [];
@@ -38,7 +39,7 @@ public sealed partial class NodeMachine(NodeId node, RegionSettings settings) : 
 
     public ImmutableArray<RowScan> Scans(Row? own) => [];
 
-    public Row? Row => _row is null ? null : _row with
+    public Row? Row => _row is null ? null : _meter.Into(_row) with
     {
         Grants = [.. _grants.Values.Select(live => live.Grant)],
         Devices = _devices.States,
@@ -55,6 +56,7 @@ public sealed partial class NodeMachine(NodeId node, RegionSettings settings) : 
         _row = stored with { Epoch = stored.Epoch.Next(), Phase = phase, ChangedAt = now.At, Grants = [] };
         effects.Save();
         _devices.Restore(stored, now.At);
+        _meter.Restore(stored, now, effects);
         foreach (var grant in stored.Grants) Add(new LiveGrant(grant, null, restored: true));
         foreach (var live in _grants.Values.Where(live => live.IsFenced)) EndExpired(live, now, effects);
         foreach (var live in _grants.Values.Where(live => live.Grant.StopAsked == AttemptEndCause.DeviceFault)) live.StuckAfter = now.At + settings.NodeLease + live.Grant.Grace;
@@ -108,6 +110,7 @@ public sealed partial class NodeMachine(NodeId node, RegionSettings settings) : 
                 if (asked.Resumes) _resumptions.TakeAnswer(live, reply, effects);
                 if (reply is Stale) AskToStop(live, AttemptEndCause.Superseded, true, effects);
                 break;
+            case Charge charge: _meter.Answered(charge, now, effects); break;
             case NodeChanged:
                 _news.Answered(reply is WantFull);
                 break;
@@ -160,6 +163,7 @@ public sealed partial class NodeMachine(NodeId node, RegionSettings settings) : 
         _grants.Remove(attempt);
         _byTask.Remove(attempt.Task);
         _taken -= live.Grant.Demand;
+        _meter.Close(live, _row!.Spec, wasLast: _grants.Count == 0, now, effects);
         _devices.GiveBack(live.Grant, live.End!.Cause, now.At);
 
         // What never began may be offered here again under the same number (a guest's attempt); everything else is over for good.

@@ -36,6 +36,7 @@ public sealed class RegionMachine : IStateMachine
     private readonly GangGate _gate;
     private readonly OrderDesk _orders;
     private readonly IdleWork _idle;
+    private readonly BudgetWatch _budgets;
     private readonly QueuePass _pass;
     private readonly SummaryWriter _summaries;
     private readonly Restarts _restarts;
@@ -72,6 +73,7 @@ public sealed class RegionMachine : IStateMachine
         _orders = new OrderDesk(_books, _gate);
         var idle = new IdleDevices(_books);
         _idle = new IdleWork(_books, idle, _orders);
+        _budgets = new BudgetWatch(_books, _orders);
         var keeper = new RoomKeeper(_books, _orders);
         _newSettings = new NewSettings(_books, keeper);
         _pass = new QueuePass(_books, _orders, keeper);
@@ -126,6 +128,7 @@ public sealed class RegionMachine : IStateMachine
         new RowScan("task/", false),
         new RowScan("guest/", true),
         new RowScan("node/", false),
+        .. _books.Settings.ChargeEvery is null ? [] : new[] { new RowScan(UsageRow.KeyOf(_self), false) },
     ];
 
     public void Restore(Row? own, IReadOnlyList<Row> scanned, Moment now, Effects effects)
@@ -142,6 +145,8 @@ public sealed class RegionMachine : IStateMachine
         _leases.Restore(now);
         new Restorer(_books, _recounting).Read(_held.Restore(scanned), now);
         _buddyLeases.Restore();
+        foreach (var ledger in scanned.OfType<UsageRow>()) _books.Usage.Hear(ledger.Totals);
+        _budgets.Follow(now, effects);
         _held.RecallLeft(scanned, now);
         _gate.BreakWhatWasCut(effects);
 
@@ -168,7 +173,9 @@ public sealed class RegionMachine : IStateMachine
             case AskQueues: effects.Reply(call, _queues.Write()); return;
             case AskWaiting: effects.Reply(call, _waiting.Write(now)); return;
             case AskOverlay ask: effects.Reply(call, _explanations.Overlay(ask, now)); return;
-            case ExplainTask ask: effects.Reply(call, _proposals.AddTo(_explanations.Explain(ask.Task, now))); return;
+            case ExplainTask ask:
+                effects.Reply(call, UsageWords.AddTo(_proposals.AddTo(_explanations.Explain(ask.Task, now)), _books));
+                return;
             case AskOutlook ask: effects.Reply(call, _outlooks.Write(ask, now)); return;
             case AskReport: effects.Reply(call, _reporter.Report(now)); return;
             case AskMoves ask: effects.Reply(call, _planned.Progress(ask, now)); return;
@@ -209,7 +216,14 @@ public sealed class RegionMachine : IStateMachine
             case StoreBehind behind: effects.Reply(call, _restarts.TakeBehind(behind, now, effects)); break;
             case MoveTask move: _moves.Take(move, call, now, effects); break;
             case KeepRoom ask: effects.Reply(call, _offers.Take(ask, now)); break;
-            case TakeSettings take: effects.Reply(call, _newSettings.Take(take, now, effects)); break;
+            case TakeSettings take:
+                effects.Reply(call, _newSettings.Take(take, now, effects));
+                _budgets.Follow(now, effects);
+                break;
+            case UsageChanged changed:
+                effects.Save();
+                effects.Reply(call, _budgets.Take(changed.Totals, now, effects));
+                break;
             case CarryOut order: _planned.Take(order, call, effects); break;
             case RegionBeat beat: effects.Reply(call, _contact.TakeBeat(beat, now, effects)); break;
             case AnnounceOutage ask:
@@ -252,12 +266,15 @@ public sealed class RegionMachine : IStateMachine
 
         if (_recounting.Next <= now.At) _recounting.Recount(now, effects);
         if (_idle.IsDue(now)) _idle.Judge(now, effects);
+        if (_budgets.Next <= now.At) _budgets.Look(now, effects);
         if (_announcement.Next <= now.At) _announcement.Look(now, effects);
         if (_outageEnd.Next <= now.At) _outageEnd.Look(now, effects);
         if (_silent.Next <= now.At) _silent.Look(now, effects);
         if (_agenda.PlanAt <= now.At && _fences.IsFenced(now, effects))
         {
+            if (_books.Usage.IsStale(now.At)) _budgets.Follow(now, effects);
             _pass.Run(now, effects);
+            _budgets.Expect(now);
             _repairs.Look(now, effects);
             _local.Run(now, effects);
         }
@@ -266,6 +283,7 @@ public sealed class RegionMachine : IStateMachine
         if (_contact.NextBeat is { } beat) effects.WakeAt(beat);
         if (_recounting.Next is { } recount) effects.WakeAt(recount);
         if (_idle.Next is { } idle) effects.WakeAt(idle);
+        if (_budgets.Next is { } budgets) effects.WakeAt(budgets);
         if (_announcement.Next is { } announce) effects.WakeAt(announce);
         if (_outageEnd.Next is { } outageEnd) effects.WakeAt(outageEnd);
         if (_silent.Next is { } silent) effects.WakeAt(silent);

@@ -74,6 +74,7 @@ public sealed partial class TaskMachine
             Rungs = RungScores.Merged(row.Rungs, end.Rungs),
             StoppedEarly = end.Cause == AttemptEndCause.Completed ? null : row.StoppedEarly,
             RaisedMemory = outcome.RaisedMemory ?? row.RaisedMemory,
+            SpentUsdMicros = row.SpentUsdMicros + CostOf(current, end),
         };
         effects.Save();
         _copies.Follow(_row, effects);
@@ -97,6 +98,7 @@ public sealed partial class TaskMachine
             Node = node ?? current.Node,
             Setups = ended.SetupsInARow(),
             Copied = CheckpointCopies.Usable(ended),
+            SpentUsdMicros = _row.SpentUsdMicros,
         };
         effects.Send(Address.Of(self), waits, SendMode.Owed);
     }
@@ -106,7 +108,7 @@ public sealed partial class TaskMachine
         (_telling, _jobTold, _regionTold, _owesEnd) = (true, false, false, mode == SendMode.Owed || _beganOver);
         effects.Send(Address.Of(task.Job), _row!.AsEnded(), mode);
         var settled = new TaskSettled(task) { Ran = RanFor(_row!.Current?.End), HasFailedSetup = _row.HasFailedSetup };
-        effects.Send(Address.Of(self), settled, mode);
+        effects.Send(Address.Of(self), settled with { SpentUsdMicros = _row.SpentUsdMicros }, mode);
     }
 
     private void OnTold(ref bool told, Effects effects)
@@ -158,6 +160,14 @@ public sealed partial class TaskMachine
     /// <summary>The same report of one end, as its sender repeats it.</summary>
     private static bool IsSame(AttemptEnd a, AttemptEnd b) =>
         a.Cause == b.Cause && a.EndedAt == b.EndedAt && a.ExitCode == b.ExitCode && a.Signal == b.Signal;
+
+    /// <summary>An attempt that was lost may have run since it was placed.</summary>
+    private static double CostOf(AttemptRecord attempt, AttemptEnd end)
+    {
+        var isLost = end.Cause is AttemptEndCause.LeaseExpired or AttemptEndCause.NodeLost;
+        var held = end.EndedAt - (end.StartedAt ?? (isLost ? attempt.LeasedAt : end.EndedAt));
+        return attempt.UsdMicrosPerHour * Math.Max(0, held.TotalHours);
+    }
 
     private static TimeSpan? RanFor(AttemptEnd? end) =>
         end is { Cause: AttemptEndCause.Completed, RunTime: { Ticks: > 0 } ran } ? ran : null;

@@ -133,6 +133,7 @@ public sealed partial class TaskMachine(TaskId task, RegionId self, RegionSettin
             {
                 Devices = order.Devices,
                 ExpectedRun = order.ExpectedRun,
+                UsdMicrosPerHour = order.UsdMicrosPerHour,
                 Foretold = order.Foretold,
                 RestoredFrom = order.Run.RestoreFrom,
                 Members = order.Run is { Template.IsElasticGang: true, Gang: { } gang } ? gang.Members.Length : 0,

@@ -3,6 +3,7 @@ import { api, query } from "../live/ask";
 import { useLive } from "../live/useLive";
 import type { CostItem, CostReport } from "../live/wire";
 import { Card, Panel, Title } from "../parts/Card";
+import { Budgets } from "../parts/Budgets";
 import { Choices } from "../parts/Choices";
 import { Command } from "../parts/Command";
 import { quoted } from "../parts/quoted";
@@ -17,6 +18,7 @@ const spans = [
   ["24h", "Last day"],
   ["7d", "Last week"],
   ["30d", "Last 30 days"],
+  ["365d", "Last year"],
 ] as const;
 
 const groups = {
@@ -26,6 +28,9 @@ const groups = {
   region: "Region",
   name: "Job name",
   job: "Job",
+  kind: "Kind",
+  day: "Day",
+  month: "Month",
 } as const;
 type By = keyof typeof groups;
 
@@ -124,6 +129,7 @@ function Report({ of, isOld, since, filter }: { of: CostReport; isOld: boolean; 
           Set prices in the region file.
         </div>
       )}
+      {of.budgets && <Budgets of={of.budgets} />}
       <Panel
         title={`By ${groups[by].toLowerCase()}`}
         extra={of.truncated && <small>Top {count(of.items.length)}</small>}
@@ -134,7 +140,7 @@ function Report({ of, isOld, since, filter }: { of: CostReport; isOld: boolean; 
           <Items of={of} by={by} isOld={isOld} since={since} filter={filter} />
         )}
       </Panel>
-      {by !== "name" && by !== "job" && <OnWhat since={since} filter={filter} />}
+      {by !== "name" && by !== "job" && of.source !== "ledger" && <OnWhat since={since} filter={filter} />}
     </>
   );
 }
@@ -160,17 +166,19 @@ function Items({
     { title: "Device hours", isNumber: true },
     { title: "Busy", isNumber: true },
     { title: "Core hours", isNumber: true },
-    { title: "Tasks", isNumber: true },
+    { title: of.source === "ledger" ? "Attempts" : "Tasks", isNumber: true },
     { title: "Running", isNumber: true },
   ];
+  const newestFirst = (a: CostItem, b: CostItem) => (b.key[by] ?? "").localeCompare(a.key[by] ?? "");
+  const items = by === "day" || by === "month" ? [...of.items].sort(newestFirst) : of.items;
   return (
     <Table name="Cost" columns={columns} dim={isOld}>
-      {of.items.map((item) => {
+      {items.map((item) => {
         const key = item.key[by] ?? "";
         return (
           <tr key={key}>
             <td>
-              <Link href={further(by, key, since, filter)}>{key || "none"}</Link>
+              <Link href={further(by, key, since, filter, of.source === "ledger")}>{key || "none"}</Link>
             </td>
             <td className="number">{usd(item.usd)}</td>
             <td>
@@ -210,8 +218,10 @@ function OnWhat({ since, filter }: { since: string; filter: string }) {
 }
 
 /** One step closer: from a team to its jobs, from a job to its tasks. */
-function further(by: By, key: string, since: string, filter: string): string {
+function further(by: By, key: string, since: string, filter: string, isLedger: boolean): string {
   if (by === "job") return `/jobs/${key}`;
   const value = /[\s"]/.test(key) ? `"${key}"` : key;
-  return `/cost${query({ since, by: by === "name" ? "job" : "name", filter: [filter, `${by}:${value}`].filter(Boolean).join(" ") })}`;
+  // The ledger knows no jobs.
+  const next = isLedger ? (by === "team" ? "queue" : "team") : by === "name" ? "job" : "name";
+  return `/cost${query({ since, by: next, filter: [filter, `${by}:${value}`].filter(Boolean).join(" ") })}`;
 }

@@ -77,7 +77,7 @@ internal sealed class Explanations(
             {
                 var waiting = _queue.Find(task);
                 var verdict = _verdicts.Held(task, waiting, now)
-                    ?? _gangWords.OfGang(task, waiting, now) ?? Judge(shape, task, judged, now);
+                    ?? OfGang(task, shape, now) ?? Judge(shape, task, judged, now);
                 overlays.Add(
                     new Overlay(
                         task,
@@ -118,7 +118,7 @@ internal sealed class Explanations(
                 _books.Refusals.Standing(waiting, now),
                 _books.QueueOf(task));
             var verdict = (_verdicts.IsNeverAnywhere(shape, dominant) ? dominant : null)
-                ?? _verdicts.Held(task, waiting, now) ?? _gangWords.OfGang(task, waiting, now)
+                ?? _verdicts.Held(task, waiting, now) ?? OfGang(task, shape, now)
                 ?? _verdicts.OnItsWay(dominant, now);
             var key = waiting?.Key ?? _queue.Find(task.Job)!.Key;
             var queue = _books.QueueOf(task);
@@ -137,7 +137,7 @@ internal sealed class Explanations(
                 position,
                 _pass.Last?.At ?? now.At)
             {
-                Start = verdict.Reason == PendingReason.ArrayLimit
+                Start = verdict.Reason is PendingReason.ArrayLimit or PendingReason.BudgetExhausted
                     || (verdict == dominant && Explainer.IsForGood(dominant.Reason))
                     ? null
                     : OutlookWriter.NotBefore(
@@ -179,6 +179,10 @@ internal sealed class Explanations(
             $"Task {task} neither waits nor runs by the order of region {_self}.",
             "It may have ended. Check its status.");
     }
+
+    /// <summary>A gang of a team that is held waits for the budget, not for room.</summary>
+    private Verdict? OfGang(TaskId task, TaskShape shape, Moment now) =>
+        _books.Admission.Holds(shape.Team) ? null : _gangWords.OfGang(task, _queue.Find(task), now);
 
     /// <summary>With which change it would start now, where one would help; then what else can be done.</summary>
     private ImmutableArray<string> Next(TaskId task, Verdict verdict, Moment now) =>

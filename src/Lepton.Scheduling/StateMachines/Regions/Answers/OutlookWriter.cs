@@ -134,7 +134,8 @@ internal sealed class OutlookWriter(
 
         if (!never && _verdicts.QuotaVerdict(shape, spec.Queue) is { } quota)
         {
-            never = _books.Admission.Beyond(shape, _desk.Find(spec.Queue)) is not null;
+            never = _books.Admission.Beyond(shape, _desk.Find(spec.Queue)) is not null
+                || _books.Usage.Of(spec.Tenant) is { Holds: true, Budget.OnExceed: BudgetAction.Refuse };
             verdict = quota;
         }
 
@@ -151,7 +152,14 @@ internal sealed class OutlookWriter(
         }
 
         var learned = _runTimes.Predict(learns, now.At);
-        var start = never || verdict.Reason is PendingReason.QuotaExceeded or PendingReason.GangIncomplete
+        if (!never && verdict.Reason != PendingReason.BudgetExhausted)
+        {
+            var left = BudgetWords.Left(_books.Usage.Of(spec.Tenant), _self);
+            verdict = verdict with { Evidence = verdict.Evidence + left };
+        }
+
+        var start = never || verdict.Reason
+            is PendingReason.QuotaExceeded or PendingReason.GangIncomplete or PendingReason.BudgetExhausted
             ? null
             : _roomWords.StartOf(shape, new TaskId(_books.Nobody, 0), RunTimes.BoundOf(template, learned), now);
         return (verdict, new RegionOutlook(

@@ -43,6 +43,7 @@ internal sealed class QueueReport(RegionBooks books)
             name, parent, tree.WeightOf(queue), _desk.Shares.ShareOf(queue), tasks, oldest, Holdings(queue))
         {
             Teams = tree.SettingsOf(queue).Teams.OrEmpty(),
+            RecentShare = _desk.Shares.RecentShareOf(queue),
         };
     }
 

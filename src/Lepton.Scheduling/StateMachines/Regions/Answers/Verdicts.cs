@@ -57,6 +57,7 @@ internal sealed class Verdicts(
                 "wait for the seat: without its promise nothing is placed");
         }
 
+        if (job?.Spending is { Holds: true } spending) return BudgetWords.Held(job.Job, spending);
         if (_fences.WaitsForFences(now) is { } fences) return fences;
         if (WaitsForSetup(task, waiting) is { } setup) return setup;
         if (FetchWords.OfWaiting(_books, task, waiting) is { } fetch) return fetch;
@@ -114,6 +115,7 @@ internal sealed class Verdicts(
     /// <summary>What the quotas of this region say; null when they let it start.</summary>
     public Verdict? QuotaVerdict(TaskShape shape, string queue)
     {
+        if (_books.Usage.Of(shape.Team) is { Holds: true } team) return BudgetWords.Held(team, _self);
         if (_desk.Find(queue) is not (var number and >= 0)) return null;
         var admitted = _books.Admission.Admit(shape, number);
         var lacking = _books.Admission.Lacking(shape, number);

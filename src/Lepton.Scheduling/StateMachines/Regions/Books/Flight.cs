@@ -90,6 +90,9 @@ internal sealed class Flight
 
     public int Priority { get; init; }
 
+    /// <summary>What an hour of it costs the budget of its job.</summary>
+    public long UsdMicrosPerHour { get; init; }
+
     /// <summary>
     /// Run time that it will not exceed, as far as anybody knows: its limit, else what nine of ten runs like it took.
     /// </summary>

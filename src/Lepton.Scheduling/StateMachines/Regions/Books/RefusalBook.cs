@@ -44,13 +44,16 @@ internal sealed class RefusalBook(RegionId self, RegionSettings settings, PeerBo
         return [.. standing.Select(refusal => refusal.Region)];
     }
 
-    /// <summary>The regions that lack a queue, or keep it for other teams.</summary>
+    /// <summary>The regions that lack a queue, keep it for other teams, or hold the team.</summary>
     public ImmutableArray<RegionId> ClosedTo(string queue, TenantId team)
     {
         var closed = ImmutableArray<RegionId>.Empty;
         foreach (var peer in _peers.Fleet)
         {
-            if (OpenQueueList.Refuses(peer.Summary, queue, team)) closed = closed.Add(peer.Region);
+            if (OpenQueueList.Refuses(peer.Summary, queue, team) || peer.HoldOf(team) is not null)
+            {
+                closed = closed.Add(peer.Region);
+            }
         }
 
         return closed;

@@ -24,6 +24,7 @@ internal sealed class RegionBooks
         Queue = new TaskQueue(settings.Fleet);
         Desk = new QueueDesk(settings.Queues);
         Admission = new Admission(Desk, Ledger);
+        Usage = new UsageNews(Desk, Admission);
         Agenda = new Agenda(Tenure);
         RunTimes = new RunTimes(Queue);
         Refusals = new RefusalBook(self, settings, Peers, Agenda);
@@ -63,6 +64,8 @@ internal sealed class RegionBooks
 
     /// <summary>What the quotas let a task have.</summary>
     public Admission Admission { get; }
+
+    public UsageNews Usage { get; }
 
     /// <summary>What is under way, here or in other regions.</summary>
     public FlightBook Flights { get; }

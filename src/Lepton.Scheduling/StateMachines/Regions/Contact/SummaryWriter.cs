@@ -44,6 +44,11 @@ internal sealed class SummaryWriter(RegionBooks books, RunningWork work)
         Queues = _desk.Views,
         Stores = _books.Settings.Stores,
         Links = _books.Settings.Links.Links,
+        Budgets = _books.Usage.Budgets,
+        PriceHistory = _books.Usage.Totals?.Prices,
+        LedgerOnlyBefore = now.At - _books.Settings.JobRetention is { } kept && _books.Usage.Totals?.Since < kept
+            ? kept
+            : null,
     };
 
     public ImmutableArray<PeerView> Peers(Moment now) => [.. _peers.Known.Select(p => View(p, now))];
@@ -115,6 +120,8 @@ internal sealed class SummaryWriter(RegionBooks books, RunningWork work)
             NodeAbilities = _abilities,
             OpenQueues = _desk.OpenQueues,
             Buddies = _books.Settings.Buddies,
+            HeldTeams = _books.Usage.HeldTeams,
+            PricesSince = _books.Usage.Totals?.Prices.Changes[^1].Since ?? default,
         };
     }
 

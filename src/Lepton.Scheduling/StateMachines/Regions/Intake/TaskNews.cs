@@ -43,6 +43,7 @@ internal sealed class TaskNews(RegionBooks books, OrderDesk orders, JobIntake jo
     {
         var task = waits.LastAttempt.Task;
         if (_jobs.IsUnsure(task.Job)) return new Busy(_settings.ResendFirst);
+        _queue.Find(task.Job)?.Spending?.Hear(task.Index, waits.SpentUsdMicros);
         if (_queue.Find(task.Job) is not { } job || !job.Has(task.Index) || RegionBooks.IsWithdrawn(job, task.Index))
         {
             // Its job is over or being cancelled, and it was started all the same by an order that came late: nobody
@@ -137,6 +138,7 @@ internal sealed class TaskNews(RegionBooks books, OrderDesk orders, JobIntake jo
             _runTimes.Learn(learns, ran, now.At);
         }
 
+        _queue.Find(task.Job)?.Spending?.Hear(task.Index, settled.SpentUsdMicros);
         if (settled.Ran is not null) _near.Complete(task);
         if (_flights.Find(task) is { Template.IsElasticGang: true, Gang: { } gang } && task.Owner == _self)
         {

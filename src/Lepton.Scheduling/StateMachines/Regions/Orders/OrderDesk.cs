@@ -90,7 +90,7 @@ internal sealed class OrderDesk(RegionBooks books, GangGate gate)
         }
 
         if (flight.Gang is { } gang) return StopGang(flight, gang, stop, effects);
-        if (WhyNotStop(flight, stop.Cause) is { } kept) return kept;
+        if (WhyNotStop(flight, stop) is { } kept) return kept;
         flight.IsPutOff = true;
         var attempt = new AttemptId(flight.Task, flight.Attempt);
         var words = $"{char.ToUpperInvariant(stop.Why[0])}{stop.Why[1..]}.";
@@ -312,6 +312,7 @@ internal sealed class OrderDesk(RegionBooks books, GangGate gate)
             Before = before,
             Gang = run.Gang,
             Priority = run.Priority,
+            UsdMicrosPerHour = job?.Spending is null ? 0 : HourlyPrice.At(choice, shape, books.Settings.Prices),
             Bound = isSetup ? (shape.Inputs.IsEmpty ? template.Setup?.TimeLimit : null)
                 : learns == asker.Learns ? asker.Bound
                 : RunTimes.BoundOf(run.Template, estimate),
@@ -322,6 +323,7 @@ internal sealed class OrderDesk(RegionBooks books, GangGate gate)
         var order = new Dispatch(run, flight.Region, flight.Node, _tenure.Epoch, flight.Order, after)
         {
             AttemptsBehind = _tenure.Row.AttemptsBehind,
+            UsdMicrosPerHour = flight.UsdMicrosPerHour,
             HeldSince = !isGuest && task.IsBuddy() ? books.Buddies.HeldSince : Epoch.None,
             Devices = choice.Devices.OrEmpty(),
             ExpectedRun = isSetup ? null : estimate?.Median ?? run.Template.ExpectedRun,
@@ -353,6 +355,12 @@ internal sealed class OrderDesk(RegionBooks books, GangGate gate)
             return new Refused(
                 RefusalCode.LimitReached,
                 $"{job.UnderWay} tasks of job {task.Job} are in progress, and no more may be at a time.");
+        }
+
+        if (_queue.Find(task.Job)?.Spending?.Holds == true
+            || (start.Place.Region is null && books.Admission.Holds(shape.Team)))
+        {
+            return new Refused(RefusalCode.LimitReached, $"The budget for {task} is used up.");
         }
 
         if (WhyNotSize(start, shape) is { } size) return size;
@@ -416,8 +424,10 @@ internal sealed class OrderDesk(RegionBooks books, GangGate gate)
         new(RefusalCode.Conflict, $"Task {task} may not run in {region}.");
 
     /// <remarks>What runs beyond the minimum of an elastic task runs on that condition.</remarks>
-    private static Refused? WhyNotStop(Flight flight, AttemptEndCause cause) =>
-        !flight.Preemptible && cause != AttemptEndCause.Resized ? new Refused(RefusalCode.Conflict, $"Task {flight.Task} may not be stopped for that: its preemption says so.")
+    private static Refused? WhyNotStop(Flight flight, in StopProposal stop) =>
+        !flight.Preemptible && stop is { IsForced: false, Cause: not AttemptEndCause.Resized }
+            ? new Refused(
+                RefusalCode.Conflict, $"Task {flight.Task} may not be stopped for that: its preemption says so.")
         : flight.Attempt == 0 ? new Refused(RefusalCode.NotReady, $"Task {flight.Task} has not taken its order yet.")
         : null;
 
@@ -428,7 +438,7 @@ internal sealed class OrderDesk(RegionBooks books, GangGate gate)
         {
             var task = new TaskId(flight.Task.Job, index);
             if (!_flights.TryGetValue(task, out var member) || !gang.IsSameStart(member.Gang)) continue;
-            if (WhyNotStop(member, stop.Cause) is { } kept) return kept;
+            if (WhyNotStop(member, stop) is { } kept) return kept;
             members.Add(member);
         }
 

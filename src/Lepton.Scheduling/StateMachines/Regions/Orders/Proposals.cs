@@ -33,7 +33,11 @@ internal readonly record struct StartProposal(Asker By, Choice Place, GangRun? G
 /// <param name="Why">For people: what follows "Stopped to start again with its gang: ".</param>
 /// <param name="Cause">What its attempt ends as: put off for others, or moved.</param>
 internal readonly record struct StopProposal(
-    TaskId Task, string Why, AttemptEndCause Cause = AttemptEndCause.Preempted);
+    TaskId Task, string Why, AttemptEndCause Cause = AttemptEndCause.Preempted)
+{
+    /// <summary>It also stops a task that is not preemptible.</summary>
+    public bool IsForced { get; init; }
+}
 
 /// <summary>Give a waiting task of another region back to that region.</summary>
 internal readonly record struct SendBackProposal(TaskId Task, string Why);

@@ -185,7 +185,7 @@ internal sealed class GangPass(
         var name = new TaskId(job.Job, first);
         var group = job.GroupOf(first);
         var before = _members[0].Before;
-        if (job.Job.IsBuddy() && !books.Buddies.HasAllOrders) return false;
+        if ((job.Job.IsBuddy() && !books.Buddies.HasAllOrders) || job.Spending?.Holds == true) return false;
         var savers = job.Job.IsBuddy() ? _members.Count : 1;
         if (_members.Take(savers).Any(member => books.AwaitsCheckpoint(job, member.Index, member.Before, now)))
         {

@@ -59,6 +59,12 @@ internal sealed class GuestReturns(RegionBooks books, OrderDesk orders)
     /// </summary>
     public void MaySendBack(WaitingTask guest, int queue, Moment now, Effects effects)
     {
+        if (_books.Admission.Holds(guest.Shape.Team))
+        {
+            SendBack(guest, $"The budget of team {guest.Shape.Team} in {_self} is used up.", effects);
+            return;
+        }
+
         var beyondQuota = _books.Admission.Beyond(guest.Shape, queue) is not null;
         var fitsNever = beyondQuota || !_books.CouldEverFitHere(guest.Shape);
         var until = guest.QueuedAt + _settings.DelegationLease;

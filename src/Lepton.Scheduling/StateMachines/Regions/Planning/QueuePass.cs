@@ -299,7 +299,8 @@ internal sealed class QueuePass
     /// <summary>A task without room fetches its object to a node where it may follow a task of its job.</summary>
     private bool FetchAhead(QueuedJob job, TaskShape shape, in Asker asker, Moment now, Effects effects)
     {
-        if (!FetchesFirst(shape, asker) || _objects.Ahead(job, shape) is not { } node) return false;
+        if (!FetchesFirst(shape, asker) || _books.Admission.Holds(shape.Team)) return false;
+        if (_objects.Ahead(job, shape) is not { } node) return false;
         if (!_orders.FetchAhead(asker, node, now, effects)) return false;
         _objects.Ordered(asker.Task);
         _budget.Left--;

@@ -1,0 +1,79 @@
+using System.Globalization;
+using Lepton.Contracts;
+using Lepton.Model;
+
+namespace Lepton.Grains.Costs;
+
+/// <summary>Reads the days of a span from a region's ledger.</summary>
+internal static class LedgerReader
+{
+    private const int PagesAtATime = 100;
+
+    /// <summary>The value of the key <c>day</c> or <c>month</c>.</summary>
+    public static string DateOf(string key, DateTimeOffset at) =>
+        at.UtcDateTime.ToString(key == "day" ? "yyyy-MM-dd" : "yyyy-MM", CultureInfo.InvariantCulture);
+
+    public static async Task Read(IRegionStore store, RegionId region, SpentQuery query, Action<SpentLine> take)
+    {
+        if ((await store.Read(UsageRow.KeyOf(region), CancellationToken.None))?.Value.Row is not UsageRow head) return;
+        Take(head.Open);
+        string? after = null;
+        do
+        {
+            var list = new RowList(UsagePageRow.Prefix, [], null, false, PagesAtATime, after, query.To)
+            {
+                Since = query.From,
+                WithoutTotal = true,
+            };
+            var found = await store.List(list, CancellationToken.None);
+
+            // A newer page has lines that were still open when the head was read.
+            var pages = found.Records.Select(record => (UsagePageRow)record.Value.Row);
+            Take(pages.Where(page => page.Number <= head.Pages).SelectMany(page => page.Lines));
+            after = found.Next;
+        }
+        while (after is not null);
+
+        void Take(IEnumerable<UsageLine> lines)
+        {
+            foreach (var line in lines)
+            {
+                var day = UsageLine.StartOf(line.Day);
+                if (day < query.From || day >= query.To || (query.Team is { } team && team.Value != line.Key.Team))
+                {
+                    continue;
+                }
+
+                if (query.Terms.OrEmpty().All(term => term.Allows(Of(term.Key, line, region)))) take(Spent(line));
+            }
+        }
+
+        SpentLine Spent(UsageLine line) => new()
+        {
+            Key = [.. query.By.Select(key => Of(key, line, region))],
+            UsdMicros = line.UsdMicros,
+            DeviceSeconds = line.Amounts.DeviceSeconds,
+            CoreSeconds = line.Amounts.CoreSeconds,
+            BusySeconds = line.Amounts.BusySeconds,
+            IdleSeconds = line.Amounts.IdleSeconds,
+            IdleUsdMicros = line.IdleUsdMicros,
+            MeasuredSeconds = line.Amounts.MeasuredSeconds,
+            MeasuredUsdMicros = line.Amounts is { DeviceSeconds: > 0 } held
+                ? line.UsdMicros * held.MeasuredSeconds / held.DeviceSeconds
+                : 0,
+            Tasks = (int)Math.Round(line.Amounts.Attempts),
+            Unpriced = (int)Math.Round(line.Unpriced),
+        };
+    }
+
+    private static string Of(string key, UsageLine line, RegionId region) => key switch
+    {
+        "team" => line.Key.Team,
+        "queue" => line.Key.Queue,
+        "model" => line.Key.Model == "" ? PriceBook.Cpu : line.Key.Model,
+        "region" => region.Value,
+        "kind" => line.Key.Kind,
+        "copy" => line.Key.Kind == UsageKinds.Copy ? "extra" : "result",
+        _ => DateOf(key, UsageLine.StartOf(line.Day)),
+    };
+}

@@ -1,0 +1,52 @@
+using Lepton.Client.Wire;
+using Lepton.Contracts;
+using Lepton.Model;
+
+namespace Lepton.Client.Costs;
+
+/// <summary>Chooses between the ledger, which keeps days for years, and the attempts, which know every job.</summary>
+internal static class CostSource
+{
+    public const string Ledger = "ledger", Attempts = "attempts";
+
+    /// <param name="keys">What the report is grouped and filtered by.</param>
+    /// <param name="regions">The views of the regions that answer.</param>
+    /// <exception cref="LeptonException">No source knows all that is asked.</exception>
+    public static string Of(CostFilter filter, IReadOnlyList<string> keys, IReadOnlyList<RegionView> regions)
+    {
+        var byDate = keys.FirstOrDefault(key => key is "day" or "month");
+        var byJob = keys.FirstOrDefault(key => !SpentQuery.LedgerKeys.Contains(key));
+        var isPast = filter.Owner is null && regions.All(view => view.LedgerOnlyBefore is not null)
+            && regions.Any(view => filter.From < view.LedgerOnlyBefore);
+        var source = filter.Source ?? (byDate is not null || (byJob is null && isPast) ? Ledger : Attempts);
+        return source switch
+        {
+            Ledger when byJob is not null => throw Bad(
+                $"The ledger keeps no {(byJob == ListTerm.Anywhere ? "names" : byJob + "s")}.",
+                $"Group and filter it by {string.Join(", ", SpentQuery.LedgerKeys)}."),
+            Attempts when byDate is not null =>
+                throw Bad($"Only the ledger is kept by {byDate}.", "Leave the source out."),
+            Ledger or Attempts => source,
+            _ => throw Bad($"source is '{source}'.", $"Use {Ledger} or {Attempts}."),
+        };
+    }
+
+    public static BudgetDetail Of(RegionId region, BudgetState state) => new()
+    {
+        Team = state.Budget.Team.Value,
+        Region = region.Value,
+        MonthlyUsd = CostMap.Usd(state.Budget.UsdMicros),
+        FleetMonthlyUsd = state.Budget.FleetUsdMicros is { } fleet ? CostMap.Usd(fleet) : null,
+        SpentUsd = CostMap.Usd(state.SpentUsdMicros),
+        OnExceed = state.Budget.OnExceed switch
+        {
+            BudgetAction.Warn => "warn",
+            BudgetAction.Refuse => "refuse",
+            _ => "hold",
+        },
+        RenewsAt = state.RenewsAt,
+    };
+
+    private static LeptonException Bad(string text, string hint) =>
+        LeptonException.Of(ProblemCodes.BadParameter, text, hint);
+}

@@ -1,0 +1,23 @@
+using Orleans;
+
+namespace Lepton.Model;
+
+/// <summary>What the ledger keeps apart.</summary>
+/// <param name="Kind">One of <see cref="UsageKinds"/>.</param>
+/// <param name="Model">The model of the devices; empty: none were held.</param>
+[GenerateSerializer, Immutable, Alias("UsageKey")]
+internal sealed record UsageKey(
+    [property: Id(0)] string Team,
+    [property: Id(1)] string Queue,
+    [property: Id(2)] string Kind,
+    [property: Id(3)] string Model,
+    [property: Id(4)] DeviceKind Device);
+
+/// <summary>What resources were held for. The names are stored, so none ever changes.</summary>
+internal static class UsageKinds
+{
+    public const string Work = "work";
+
+    /// <summary>Copies of a task beyond the first, and the tasks that compare them.</summary>
+    public const string Copy = "copy";
+}

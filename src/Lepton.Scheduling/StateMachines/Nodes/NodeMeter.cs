@@ -1,0 +1,117 @@
+using Lepton.Model;
+using Lepton.Scheduling.Shell;
+using Lepton.Scheduling.Usage;
+
+namespace Lepton.Scheduling.StateMachines.Nodes;
+
+/// <summary>
+/// Charges what a node's attempts hold while they run. The end of an attempt corrects what was charged ahead of it, so
+/// that its charges add up to the time from its start to its end.
+/// </summary>
+internal sealed class NodeMeter(NodeId node, RegionSettings settings)
+{
+    private static readonly UsageAmounts s_attempt = new() { Attempts = 1 };
+
+    /// <summary>An agent's clock is believed this far, so that a wrong date charges no years.</summary>
+    private static readonly TimeSpan s_skew = TimeSpan.FromDays(1);
+
+    private readonly ChargeOutbox _outbox = new(node.Region, NodeRow.KeyOf(node));
+    private DateTimeOffset? _next;
+
+    public NodeRow Into(NodeRow row) => settings.ChargeEvery is null
+        ? row
+        : row with { Uncharged = _outbox.Unsent.Spans, Charges = _outbox.Number, Charging = _outbox.Sent };
+
+    public void Restore(NodeRow row, Moment now, Effects effects)
+    {
+        if (settings.ChargeEvery is null) return;
+        _outbox.Restore(row.Charges, row.Charging, row.Uncharged, effects);
+        if (!row.Grants.IsEmpty || !_outbox.Unsent.IsEmpty) Plan(now.At + settings.HeartbeatEvery, effects);
+    }
+
+    /// <summary>Names the account of a new grant.</summary>
+    public Grant Open(Grant grant, RunSpec run, NodeSpec spec, Moment now, Effects effects)
+    {
+        if (settings.ChargeEvery is not { } every) return grant;
+        Plan(now.At + every, effects);
+        var kind = run.IsExtraCopy ? UsageKinds.Copy : UsageKinds.Work;
+        return grant with { ChargedTo = KeyOf(grant, run.Queue, kind, spec) };
+    }
+
+    /// <summary>Settles a grant, in the write that removes it.</summary>
+    public void Close(LiveGrant live, NodeSpec? spec, bool wasLast, Moment now, Effects effects)
+    {
+        if (settings.ChargeEvery is not { } every) return;
+        var end = live.End!;
+        if (ChargeUntil(live, end.StartedAt, end.EndedAt, spec, now) is not { } key) return;
+        if (end.Usage is { BusySeconds: { } busy } usage)
+        {
+            var measured = new UsageAmounts
+            {
+                MeasuredSeconds = usage.DeviceSeconds, BusySeconds = busy, IdleSeconds = usage.IdleSeconds ?? 0,
+            };
+            _outbox.Unsent.Add(key, live.Grant.ChargedUntil!.Value, measured);
+        }
+
+        Plan(now.At + (wasLast ? settings.HeartbeatEvery : every), effects);
+    }
+
+    public void Tick(IEnumerable<LiveGrant> grants, NodeSpec? spec, Moment now, Effects effects)
+    {
+        if (_next > now.At) effects.WakeAt(_next.Value);
+        if (!(_next <= now.At)) return;
+        _next = null;
+        foreach (var live in grants)
+        {
+            Plan(now.At + settings.ChargeEvery!.Value, effects);
+            if (live.End is null) ChargeUntil(live, live.StartedAt, now.At, spec, now);
+        }
+
+        _outbox.Send(effects);
+    }
+
+    public void Answered(Charge charge, Moment now, Effects effects)
+    {
+        _outbox.Answered(charge);
+        if (!_outbox.Unsent.IsEmpty) Plan(now.At + settings.ChargeEvery!.Value, effects);
+    }
+
+    private static UsageKey KeyOf(Grant grant, string queue, string kind, NodeSpec? spec)
+    {
+        var device = grant.Devices.OrEmpty() is [var first, ..]
+            ? spec?.Devices.OrEmpty().FirstOrDefault(one => one.Uuid == first.Uuid)
+            : null;
+        return new((grant.Tenant ?? TenantId.Default).Value, queue, kind, device?.Model ?? "", device?.Kind ?? default);
+    }
+
+    /// <returns>The account; null: the attempt has not begun.</returns>
+    private UsageKey? ChargeUntil(
+        LiveGrant live, DateTimeOffset? startedAt, DateTimeOffset until, NodeSpec? spec, Moment now)
+    {
+        var grant = live.Grant;
+        if ((grant.ChargedUntil ?? startedAt) is not { } from) return null;
+        var key = grant.ChargedTo ?? KeyOf(grant, QueueSettings.DefaultName, UsageKinds.Work, spec);
+        (from, until) = (Believed(from), Believed(until < startedAt ? startedAt.Value : until));
+        if (grant.ChargedUntil is null) _outbox.Unsent.Add(key, from, s_attempt);
+        var milli = 0;
+        foreach (var device in grant.Devices.OrEmpty()) milli += device.ShareMilli;
+        _outbox.Unsent.Add(key, from, until, new UsageAmounts
+        {
+            CoreSeconds = grant.Demand.MilliCpu / 1000.0,
+            MemoryByteSeconds = grant.Demand.MemoryBytes,
+            DeviceSeconds = milli / (double)DeviceAsk.Whole,
+        });
+        live.Grant = grant with { ChargedUntil = until };
+        return key;
+
+        DateTimeOffset Believed(DateTimeOffset at) =>
+            at < grant.GrantedAt - s_skew ? grant.GrantedAt : at > now.At + s_skew ? now.At : at;
+    }
+
+    private void Plan(DateTimeOffset at, Effects effects)
+    {
+        if (_next <= at) return;
+        _next = at;
+        effects.WakeAt(at);
+    }
+}

@@ -1,0 +1,56 @@
+using Lepton.Model;
+
+namespace Lepton.Simulation.Checkers;
+
+/// <summary>A region that has acknowledged that a team's budget is used up orders nothing onto its nodes.</summary>
+internal sealed class BudgetsHold(IWorldView world) : IChecker
+{
+    /// <summary>By region, when it answered for a ledger that had the budget used up.</summary>
+    private readonly Dictionary<RegionId, (TimeSpan At, DateTimeOffset Month)> _heldSince = [];
+    private readonly HashSet<RegionId> _wentBack = [];
+
+    public void Observe(SimulationEvent happened)
+    {
+        switch (happened)
+        {
+            case MessageAnswered { Message: UsageChanged changed, Reply: Ack } answered:
+                Hear(answered.By.Region, changed.Totals);
+                break;
+            case RowWritten { After.Value.Row: UsageRow row } when !IsUsedUp(row.Region, row.Totals):
+                _heldSince.Remove(row.Region);
+                break;
+            case StoreWentBack back:
+                _wentBack.Add(back.Region);
+                break;
+            case OrderGiven { Order: { Node: not null } order } given when !_wentBack.Contains(order.Region):
+                Judge(order, given.At);
+                break;
+        }
+    }
+
+    public void End()
+    {
+    }
+
+    private void Hear(RegionId region, UsageTotals totals)
+    {
+        var stored = world.Read(region, UsageRow.KeyOf(region))?.Value.Row as UsageRow;
+        if (totals.Number != stored?.Totals.Number || !IsUsedUp(region, totals)) return;
+        _heldSince.TryAdd(region, (world.Now, totals.Month));
+    }
+
+    private void Judge(Dispatch order, DateTimeOffset at)
+    {
+        if (!_heldSince.TryGetValue(order.Region, out var since) || world.Now <= since.At) return;
+        if (world.BudgetsOf(order.Region).IsEmpty || TeamBudget.MonthOf(at) > since.Month) return;
+        world.Violate(
+            Rules.BudgetsHold,
+            $"{order.Region} starts {order.Run.Task}, and has known for {(world.Now - since.At).TotalSeconds:0} s "
+            + "that the budget of its team is used up.",
+            order.Run.Task.ToString());
+    }
+
+    private bool IsUsedUp(RegionId region, UsageTotals totals) =>
+        world.BudgetsOf(region) is [{ OnExceed: BudgetAction.Hold } budget]
+        && totals.Spent.Sum(team => team.UsdMicros) >= budget.UsdMicros;
+}

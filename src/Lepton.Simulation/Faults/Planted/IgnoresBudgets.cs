@@ -1,0 +1,10 @@
+using Lepton.Model;
+
+namespace Lepton.Simulation.Faults.Planted;
+
+/// <summary>A region that does not read what its teams have spent.</summary>
+internal sealed class IgnoresBudgets : Sabotage
+{
+    internal override Message? Arriving(Address to, Message message) =>
+        message is UsageChanged changed ? new UsageChanged(changed.Totals with { Spent = [] }) : message;
+}
