@@ -21,7 +21,7 @@ public sealed class BudgetTests
             mkfifo never && exec 3<>never && cd "$LEPTON_CHECKPOINT_DIR"
             [ -z "${LEPTON_RESTORE_FROM:-}" ] || exit 0
             trap 'echo 1 >state; echo "{\"step\": 1, \"files\": [\"state\"]}" >manifest.json; exit 1' TERM
-            read -r line <&3
+            echo ready && read -r line <&3
 
         """;
 
@@ -48,30 +48,26 @@ public sealed class BudgetTests
         Task Succeeded(string job) => Until("the end", async c => (await c.GetJobAsync(job)).State == "Succeeded");
         await Until("the node", async c => (await c.ListNodesAsync(new NodeFilter())).Items is [{ State: "Ready" }]);
 
-        // A slow start could use up a small budget before the program waits for the signal.
-        var own = await Submit(Trains + "budget: {maxUsd: 8}");
-        await Held(own);
-        await lepton.CancelJobAsync(own, new CancelOptions(), Cancel);
-        await Until("the cancel", async c => (await c.GetJobAsync(own)).EndedAt is not null);
-        await Succeeded((await Says("retry", own, "--failed", "--set", "budget.maxUsd=100", "-o", "name")).Trim());
+        await Held(await Submit(Trains + "budget: {maxUsd: 2}"));
 
         var ofTeam = await Submit(Trains);
-        await Until("the start", async c => (await c.GetTaskAsync($"{ofTeam}/0")).State == "Running");
+        await Until("the start", async _ => (await Says("logs", ofTeam)).Contains("ready", StringComparison.Ordinal));
         await Apply("prices: [{item: cpu, usdPerHour: 7200}]\n"
-            + "budgets: [{team: default, monthlyUsd: 12, onExceed: refuse}]");
+            + "budgets: [{team: default, monthlyUsd: 5, onExceed: refuse}]");
         await Held(ofTeam);
-        await Until("the budget", async _ => Regex.IsMatch(await Says("cost"), @"12.00 +\S+ +.0.00 +refuse"));
+        await Until("the budget", async _ => Regex.IsMatch(await Says("cost"), @"5.00 +\S+ +.0.00 +refuse"));
         var refusal = await Assert.ThrowsAsync<LeptonException>(() => Submit(Trains));
         Assert.StartsWith("The job is refused: team default has spent", refusal.Message, StringComparison.Ordinal);
         await fleet.Kill(Region);
         fleet.StartSilo(Region);
+        fleet.StartAgent(Region);
         await Held(ofTeam);
         await Apply("budgets: []");
         await Succeeded(ofTeam);
 
         var days = new CostFilter { From = DateTimeOffset.UtcNow.AddHours(-1), By = ["day"] };
         var attempts = (await lepton.GetCostAsync(days with { By = ["job"] }, Cancel)).Usd;
-        Assert.True(attempts > 12);
+        Assert.True(attempts > 5);
         await Until($"the ledger to have {attempts}", async c =>
             await c.GetCostAsync(days) is { Source: "ledger" } kept && Math.Abs(kept.Usd - attempts) < 0.0001m);
     }

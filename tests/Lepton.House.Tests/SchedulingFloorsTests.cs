@@ -18,10 +18,11 @@ public sealed partial class SchedulingFloorsTests
         ["Balancing"] = ["Placement"],
         ["Sweeps"] = [],
         ["Services"] = [],
+        ["Usage"] = ["Shell"],
         ["StateMachines"] =
         [
             "Shell", "Devices", "Estimation", "Placement", "Queueing", "Explaining", "Coordinating", "Balancing",
-            "Sweeps", "Services",
+            "Sweeps", "Services", "Usage",
         ],
     };
 

@@ -96,7 +96,14 @@ internal sealed class CostTopic(
         if (source.At != directory.Self)
         {
             var own = filter with { Owner = source.Filter };
-            return await peers.Ask(source.At, (peer, c) => peer.GetCostAsync(own, c), cancel, s_ledgerPatience);
+            try
+            {
+                return await peers.Ask(source.At, (peer, c) => peer.GetCostAsync(own, c), cancel, s_ledgerPatience);
+            }
+            catch (LeptonException e) when (filter.Source is not null && e.Code == ProblemCodes.BadParameter)
+            {
+                throw MachineAsker.Unreachable(source.At, "its version keeps no ledger");
+            }
         }
 
         var query = Spent(filter.From, filter.To!.Value, filter.Filter) with { By = filter.By, Apart = source.Apart };

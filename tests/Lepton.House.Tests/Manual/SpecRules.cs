@@ -23,7 +23,7 @@ internal static class SpecRules
     private static readonly string[] s_regionFields =
     [
         "times", "limits", "planning", "retention", "prices", "links", "queues", "signIn", "log", "webhooks", "buddies",
-        "stores",
+        "stores", "budgets",
     ];
 
     public static string? YamlFault(string text)

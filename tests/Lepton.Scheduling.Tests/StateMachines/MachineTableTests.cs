@@ -12,6 +12,7 @@ public sealed class MachineTableTests
         Address.Coordinator(Some.East),
         Address.Access(Some.East),
         Address.Vault(Some.East),
+        Address.Usage(Some.East),
         new ServiceId(TenantId.Default, "chat").In(Some.East),
         BuddyRoutes.Mirror(Some.East, Some.West),
         Address.Of(Some.N1),

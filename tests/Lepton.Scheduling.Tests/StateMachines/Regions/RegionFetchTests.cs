@@ -120,7 +120,7 @@ public sealed class RegionFetchTests
     private List<Dispatch> After(Message news)
     {
         _region.AnswerDispatches();
-        var before = _region.Dispatches().Count();
+        var before = _region.Dispatches().Count;
         _region.Ask(news);
         return [.. _region.Dispatches().Skip(before)];
     }

@@ -80,7 +80,7 @@ internal sealed class BudgetWatch(RegionBooks books, OrderDesk orders)
             : null;
     }
 
-    private void Judge(QueuedJob job, Moment now, Effects effects)
+    private static void Judge(QueuedJob job, Moment now, Effects effects)
     {
         var spending = job.Spending!;
         if (spending.IsUsedUp || spending.UsdMicros < spending.Budget.UsdMicros) return;
