@@ -1,5 +1,6 @@
 # shellcheck shell=bash
 # Checks for the programs that tests use. As root, installs those that are missing.
+source infra/testing/cache.sh
 source infra/testing/python.sh
 source infra/testing/buckets.sh
 source infra/testing/chat.sh
