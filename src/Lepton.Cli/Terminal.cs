@@ -60,7 +60,8 @@ internal sealed class Terminal : IDisposable
             Console.OpenStandardOutput(),
             Console.OpenStandardError(),
             isTerminal,
-            isTerminal ? Math.Max(40, Console.WindowWidth) : 120,
+            // A terminal of kubectl exec has no size in its first moments.
+            !isTerminal ? 120 : Console.WindowWidth is > 0 and var columns ? Math.Max(40, columns) : 80,
             System.Environment.GetEnvironmentVariable)
         {
             MayAsk = () => isByKey() && !Console.IsInputRedirected && !Console.IsErrorRedirected,
