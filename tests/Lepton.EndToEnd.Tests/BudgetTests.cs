@@ -58,6 +58,9 @@ public sealed class BudgetTests
         await Until("the budget", async _ => Regex.IsMatch(await Says("cost"), @"5.00 +\S+ +.0.00 +refuse"));
         var refusal = await Assert.ThrowsAsync<LeptonException>(() => Submit(Trains));
         Assert.StartsWith("The job is refused: team default has spent", refusal.Message, StringComparison.Ordinal);
+        using var http = HttpLepton.NewHttpClient(fleet.Server(Region));
+        var metrics = await http.GetStringAsync(new Uri("metrics", UriKind.Relative), Cancel);
+        Assert.Matches(@"\nlepton_budget_used_percent\{.*team=""default"".*\} \d{3}", metrics);
         await fleet.Kill(Region);
         fleet.StartSilo(Region);
         fleet.StartAgent(Region);

@@ -72,6 +72,7 @@ public sealed class SeenTests
             var text = await File.ReadAllTextAsync(RepositoryRoot.PathOf("infra", "observability", file));
             var shown = Regex.Matches(text, @"lepton_\w+(?=[{\[,) ])").Select(m => m.Value).ToHashSet();
             shown.Remove("lepton_devices");        // the nodes of this test have none
+            shown.Remove("lepton_budget_used_percent");     // BudgetTests has budgets, and looks for it.
             shown.ExceptWith(["lepton_certificate_renewal_seconds", "lepton_authority_held"]);      // nor has it https
             shown.RemoveWhere(name => name.StartsWith("lepton_service_", StringComparison.Ordinal));
             shown.RemoveWhere(name => name.StartsWith("lepton_buddy_", StringComparison.Ordinal));

@@ -5,7 +5,6 @@ public sealed class CapabilitiesTests
 {
     [Theory]
     [InlineData("estimate:\n  gpuUtil: 0.9", "estimate.gpuUtil", 6, 3)]
-    [InlineData("budget: {maxUsd: 120, maxHourlyUsd: 25, onExceed: hold}", "budget.maxHourlyUsd", 5, 23)]
     [InlineData("spot: never", "spot")]
     public void An_unsupported_field_is_refused_by_name(string field, string name, int line = 5, int column = 1)
     {

@@ -22,7 +22,7 @@ public sealed class RegionSpeechTests
         typeof(CallWebhook), typeof(GiveUpSetup), typeof(JudgeRungs), typeof(PublishOutputs),
         typeof(AskPeers), typeof(CutGrace), typeof(ReplicaEnded), typeof(ReplicaNews), typeof(ReportLoad),
         typeof(KeepRows), typeof(ReadRows), typeof(ListRows), typeof(HomeLease), typeof(HoldingNews),
-        typeof(TaskCopied), typeof(ClusterReport),
+        typeof(TaskCopied), typeof(ClusterReport), typeof(Charge), typeof(UsageChanged),
     ];
 
     [Fact]
