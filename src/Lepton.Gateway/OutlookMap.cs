@@ -45,6 +45,7 @@ internal static class OutlookMap
         Outcome = Outcome(region.CanEver, region.Verdict.Reason),
         Opinion = WireMap.Of(region.Verdict),
         UsdPerHour = region.UsdMicrosPerHour is { } micros ? micros / 1_000_000m : null,
+        Budget = region.Budget,
         ExpectedRunSeconds = region.Run?.TotalSeconds,
         EstimatedUsd = region is { UsdMicrosPerHour: { } price, Run: { } run } ? decimal.Round(price / 1_000_000m * (decimal)run.TotalHours, 6) : null,
         Start = region.Start is { } start ? new StartRange(start.Earliest, start.Expected, start.Latest) : null,

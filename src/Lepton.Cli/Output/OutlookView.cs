@@ -34,6 +34,9 @@ internal static class OutlookView
             if (group.Outcome == SubmitOutlook.Starts) continue;
             for (var i = 0; i < group.Next.Length; i++) print.Line($"{(i == 0 ? "NEXT" : "    ")}   {group.Next[i]}");
         }
+
+        var budgets = outlook.Groups.SelectMany(group => group.Regions).Select(region => region.Budget);
+        foreach (var budget in budgets.OfType<string>().Distinct()) print.Line($"BUDGET {budget}");
     }
 
     /// <summary>The counts of what was turned down, else the region's reason in words.</summary>

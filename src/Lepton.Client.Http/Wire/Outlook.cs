@@ -74,6 +74,9 @@ public sealed record RegionCandidate
     /// <summary>Price of one task by the hour; null: the region has none for it, or did not say.</summary>
     public decimal? UsdPerHour { get; init; }
 
+    /// <summary>What is left of the team's budget there, and until when; absent: it has none.</summary>
+    public string? Budget { get; init; }
+
     /// <summary>How long one task is expected to run, learned from runs like it or as its spec says.</summary>
     public double? ExpectedRunSeconds { get; init; }
 

@@ -67,8 +67,8 @@ internal static class CostMap
         {
             Usd = all.Sum(i => i.Usd),
             UsdPerHour = all.Sum(i => i.UsdPerHour),
-            DeviceHours = all.Sum(i => i.DeviceHours),
-            CpuHours = all.Sum(i => i.CpuHours),
+            DeviceHours = Math.Round(all.Sum(i => i.DeviceHours), 6),
+            CpuHours = Math.Round(all.Sum(i => i.CpuHours), 6),
             BusyHours = all.Exists(i => i.BusyHours is not null) ? all.Sum(i => i.BusyHours) : null,
             IdleHours = all.Exists(i => i.IdleHours is not null) ? all.Sum(i => i.IdleHours) : null,
             MeasuredHours = all.Exists(i => i.MeasuredHours is not null) ? all.Sum(i => i.MeasuredHours) : null,

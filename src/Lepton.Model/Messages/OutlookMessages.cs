@@ -28,7 +28,11 @@ public sealed record RegionOutlook(
     [property: Id(3)] long? UsdMicrosPerHour,
     [property: Id(4)] StartEstimate? Start,
     [property: Id(5)] TimeSpan? Run,
-    [property: Id(6)] int? Ahead);
+    [property: Id(6)] int? Ahead)
+{
+    /// <summary>What is left of the team's budget there, in words; null: it has none.</summary>
+    [Id(7)] internal string? Budget { get; init; }
+}
 
 /// <summary>What would become of tasks of one group that look the same to placement.</summary>
 /// <param name="InputIn">Where their input lies; null: anywhere, or they have none.</param>

@@ -38,9 +38,9 @@ internal sealed record TeamBudget(
     public static DateTimeOffset MonthOf(DateTimeOffset at) =>
         new(at.UtcDateTime.Year, at.UtcDateTime.Month, 1, 0, 0, 0, TimeSpan.Zero);
 
-    /// <summary>Writes an amount for people. Less than a dollar keeps more digits.</summary>
+    /// <summary>Writes an amount for people. Less than a cent keeps more digits.</summary>
     public static string Usd(double micros) =>
-        (micros / 1e6).ToString(micros is > 0 and < 1e6 ? "$0.00####" : "$#,0.00", CultureInfo.InvariantCulture);
+        (micros / 1e6).ToString(micros is > 0 and < 1e4 ? "$0.00####" : "$#,0.00", CultureInfo.InvariantCulture);
 }
 
 /// <summary>A team's budget and what was spent of it.</summary>

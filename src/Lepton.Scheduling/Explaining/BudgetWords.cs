@@ -20,11 +20,11 @@ internal static class BudgetWords
         + $"{TeamBudget.Usd(spending.Budget.UsdMicros)}",
         $"cancel it, and go on from its checkpoints: lepton retry {job} --failed --set budget.maxUsd=MORE");
 
-    /// <summary>What is added to other words; empty: there is no budget.</summary>
-    public static string Left(BudgetState? team, RegionId region, JobSpending? job = null) =>
-        (job is null ? "" : $"; its job has {Left(job.Budget.UsdMicros, job.UsdMicros)}")
-        + (team is null ? "" : $"; team {team.Budget.Team} has {Left(team.Budget.UsdMicros, team.SpentUsdMicros)} "
-            + $"in {region} until {Day(team.RenewsAt)}");
+    public static string Left(BudgetState team, RegionId region) =>
+        $"team {team.Budget.Team} has {Left(team.Budget.UsdMicros, team.SpentUsdMicros)} in {region} "
+        + $"until {Day(team.RenewsAt)}";
+
+    public static string Left(JobSpending job) => $"its job has {Left(job.Budget.UsdMicros, job.UsdMicros)}";
 
     private static string Left(long budget, double spent) =>
         $"{TeamBudget.Usd(Math.Max(0, budget - spent))} of {TeamBudget.Usd(budget)} left";

@@ -32,7 +32,7 @@ internal static class Reading
 
     /// <summary>How many of the newest attempts in a row have set a node up.</summary>
     public static int SetupsInARow(this TaskRow row) =>
-        row.Run is null or { Template: { Setup: null, Inputs.IsDefaultOrEmpty: true } }
+        row.Run is null or { Template: { Setup: null, ReadsStores: false } }
         ? 0
         : row.Attempts.Reverse().Where(a => a.End?.Cause != AttemptEndCause.NotStarted).TakeWhile(a => a.WasSetup)
             .Count(a => a.End!.Cause == AttemptEndCause.SetUp);

@@ -1,4 +1,5 @@
 using Lepton.Model;
+using Lepton.Scheduling.StateMachines.Tasks;
 
 namespace Lepton.Scheduling.Tests.StateMachines.Regions;
 
@@ -105,6 +106,26 @@ public sealed class RegionFetchTests
     }
 
     [Fact]
+    public void A_task_that_has_fetched_in_another_region_says_so_and_is_sent_there_again()
+    {
+        var region = RegionHarness.Confirmed();
+        var run = Some.Run(0, Gpus.Template(new DeviceAsk()) with { SplitsObjects = true });
+        var task = new MachineHarness(() => new TaskMachine(Some.Task(), Some.East, Some.Settings())).Activate();
+        task.Ask(Some.DispatchTo(Some.West) with { Run = run });
+        task.Ask(new AttemptEnded(Some.Attempt(), Some.End(AttemptEndCause.SetUp), Some.W1));
+        var pool = new DevicePool(
+            DeviceKind.Gpu, "H100", 80L << 30, null, null, true, 1, 1, 1000, 1, 1, 1, 1, 1000, null, default);
+        Split(1, region: region);
+        region.Ask(task.Waiting<TaskWaits>());
+
+        var west = RegionHarness.Summary(Some.West) with { Devices = [pool], Abilities = JobNeeds.All };
+        region.Ask(new RegionBeat(west with { NodeAbilities = [TaskNeeds.AllOfAgents] }));
+
+        var sent = Assert.Single(region.Dispatches()).Run;
+        Assert.Equal((1, Some.W1), (sent.SetupsBefore, sent.FetchedOn));
+    }
+
+    [Fact]
     public void A_small_object_of_a_split_is_fetched_by_its_task()
     {
         Says(Some.N1, 1);
@@ -125,14 +146,14 @@ public sealed class RegionFetchTests
         return [.. _region.Dispatches().Skip(before)];
     }
 
-    private void Split(int tasks, long bytes = 1L << 30)
+    private void Split(int tasks, long bytes = 1L << 30, MachineHarness? region = null)
     {
         var task = Gpus.Template(new DeviceAsk()) with { SplitsObjects = true };
         var objects = Enumerable.Range(0, tasks)
             .Select(i => new InputRef($"s3://corpus/{i}", null, bytes) { Version = "1" });
         var group = new TaskGroup("main", 0, tasks, task, [.. objects], [], []);
         var spec = new JobSpec { Kind = "TaskArray", Name = "job", Groups = [group] };
-        _region.Ask(new JobReady(Some.Job, spec, _region.Now, [new ReadyRange("main", 0, tasks)], []));
+        (region ?? _region).Ask(new JobReady(Some.Job, spec, _region.Now, [new ReadyRange("main", 0, tasks)], []));
     }
 
     private string Why(int index) => _region.Explain(Some.Task(index)).Evidence;

@@ -60,7 +60,7 @@ public sealed class BudgetTests
         var outlook = Assert.Single(((Outlooks)region.Ask(new AskOutlook(Spec(1, Some.Template()), []))!).Tasks);
 
         Assert.Equal((reason, isAccepted), (outlook.Reason, outlook.CanEver));
-        Assert.Contains("2026-02-01", outlook.Evidence, StringComparison.Ordinal);
+        Assert.Equal("team default has $0.00 of $10.00 left in us-east until 2026-02-01", outlook.Regions[0].Budget);
     }
 
     [Theory]

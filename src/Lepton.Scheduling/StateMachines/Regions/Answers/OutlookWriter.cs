@@ -152,12 +152,6 @@ internal sealed class OutlookWriter(
         }
 
         var learned = _runTimes.Predict(learns, now.At);
-        if (!never && verdict.Reason != PendingReason.BudgetExhausted)
-        {
-            var left = BudgetWords.Left(_books.Usage.Of(spec.Tenant), _self);
-            verdict = verdict with { Evidence = verdict.Evidence + left };
-        }
-
         var start = never || verdict.Reason
             is PendingReason.QuotaExceeded or PendingReason.GangIncomplete or PendingReason.BudgetExhausted
             ? null
@@ -169,7 +163,10 @@ internal sealed class OutlookWriter(
             HourlyPrice.Of(shape, _books.Settings.Prices, pools),
             NotBefore(start, template.StartAfter),
             learned?.Median ?? template.ExpectedRun,
-            ask.WithoutPosition ? null : _queue.Ahead(spec.Queue, new QueueKey(spec.Priority, now.At, _books.Nobody))));
+            ask.WithoutPosition ? null : _queue.Ahead(spec.Queue, new QueueKey(spec.Priority, now.At, _books.Nobody)))
+        {
+            Budget = _books.Usage.Of(spec.Tenant) is { } team ? BudgetWords.Left(team, _self) : null,
+        });
     }
 
     /// <summary>

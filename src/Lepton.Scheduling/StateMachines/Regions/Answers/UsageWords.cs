@@ -16,8 +16,9 @@ internal static class UsageWords
         if (reply is not Explained { Explanation: { Reason: not PendingReason.BudgetExhausted } said }) return reply;
         var job = books.Queue.Find(said.Task.Job);
         var team = job?.Spec.Tenant ?? books.Guests.GetValueOrDefault(said.Task)?.Run.Tenant;
-        var words = Shares(said, books)
-            + BudgetWords.Left(team is { } known ? books.Usage.Of(known) : null, books.Self, job?.Spending);
+        var words = Shares(said, books);
+        if (job?.Spending is { } spending) words += $"; {BudgetWords.Left(spending)}";
+        if (team is { } known && books.Usage.Of(known) is { } own) words += $"; {BudgetWords.Left(own, books.Self)}";
         return words == "" ? reply : new Explained(said with { Evidence = said.Evidence + words });
     }
 

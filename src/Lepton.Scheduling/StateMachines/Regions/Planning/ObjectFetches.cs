@@ -1,3 +1,4 @@
+using System.Collections.Immutable;
 using Lepton.Model;
 using Lepton.Scheduling.Placement;
 using Lepton.Scheduling.Queueing;
@@ -22,22 +23,34 @@ internal sealed class ObjectFetches(RegionBooks books)
         _isCounted = false;
     }
 
-    /// <summary>The node here on which a task has its object, if the task could start there now.</summary>
-    public Choice OwnNode(WaitingTask task, TaskShape shape, int queue) =>
-        task.FetchedOn is { } id && books.Ledger.Find(id) is { HeldFor: null } node
-        && books.FetchesObjectFirst(task.Task) && books.Admission.Admit(shape, queue) is { } admitted
+    /// <summary>The node here, or the other region, where a task has its object, if it could start there now.</summary>
+    public Choice OwnPlace(WaitingTask task, TaskShape shape, int queue, ImmutableArray<RegionId> refusers, Moment now)
+    {
+        if (task.FetchedOn is not { } id || !books.FetchesObjectFirst(task.Task)) return Choice.Nowhere;
+        if (books.Peers.Find(id.Region) is { } peer)
+        {
+            return books.Peers.MayTake(peer, shape, 1, refusers, now.At) ? new Choice(null, peer) : Choice.Nowhere;
+        }
+
+        return books.Ledger.Find(id) is { HeldFor: null } node && books.Admission.Admit(shape, queue) is { } admitted
             ? books.Picker.PickHeld(admitted, node)
             : Choice.Nowhere;
+    }
 
-    /// <summary>A task like this one that has its object on the node: the task itself, if it has.</summary>
-    public TaskId? Fetched(TaskId task, TaskShape shape, NodeEntry node, Moment now)
+    /// <summary>A task like this one that has its object in the chosen place: the task itself, if it has.</summary>
+    public TaskId? Fetched(TaskId task, TaskShape shape, in Choice choice, Moment now)
     {
-        if (books.Queue.Find(task)?.FetchedOn == node.Id) return task;
+        var (node, region) = (choice.Node?.Id, choice.Region?.Region);
+        if (books.Queue.Find(task)?.FetchedOn is { } own && (own == node || own.Region == region)) return task;
         if (shape.Neighbours is not null) return null;
         var group = GroupOf(task);
-        foreach (var other in On(task.Job, node.Id).Fetched)
+        var there = node is { } id
+            ? On(task.Job, id).Fetched
+            : Of(task.Job).Where(on => on.Key.Region == region).SelectMany(on => on.Value.Fetched);
+        foreach (var other in there)
         {
-            if (books.Queue.Find(other) is { } waiting && waiting.NotBefore <= now.At && waiting.Shape.Equals(shape)
+            if (books.Queue.Find(other) is { Refusals.IsEmpty: true } waiting
+                && waiting.NotBefore <= now.At && waiting.Shape.Equals(shape)
                 && GroupOf(other) == group && books.SilentHolderOf(other, waiting, now) is null)
             {
                 return other;
@@ -69,10 +82,11 @@ internal sealed class ObjectFetches(RegionBooks books)
         var nodes = Of(job.Job);
 
         // Tasks whose fetch was refused wait without an object. They count too, or all tasks would try in turn.
-        if (job.Line!.Again.Count >= nodes.Values.Sum(on => on.Running - on.Fetching)) return null;
+        var away = nodes.Where(on => on.Key.Region != books.Self).Sum(on => on.Value.Fetched.Count(Waits));
+        if (job.Line!.Again.Count - away >= nodes.Values.Sum(on => on.Running - on.Fetching)) return null;
         foreach (var (id, on) in nodes)
         {
-            if (on.Fetching + on.Fetched.Count(task => books.Queue.Find(task) is not null) < on.Running
+            if (on.Fetching + on.Fetched.Count(Waits) < on.Running
                 && books.Ledger.Find(id) is { Phase: NodePhase.Ready, IsResting: false } node
                 && !node.IsClosedTo(shape.Team) && NodeFit.CouldEverFit(shape, node))
             {
@@ -82,6 +96,8 @@ internal sealed class ObjectFetches(RegionBooks books)
 
         return null;
     }
+
+    private bool Waits(TaskId task) => books.Queue.Find(task) is not null;
 
     private string GroupOf(TaskId task) =>
         books.Queue.Find(task.Job)?.GroupOf(task.Index).Name ?? books.Queue.Find(task)!.Run!.Template.Group;

@@ -224,7 +224,7 @@ internal sealed class QueuePass
         if (job is not null) refusers = refusers.AddRange(_refusals.ClosedTo(task.Queue, job.Spec.Tenant));
         var room = RoomOf(shape, asker);
         var choice = task.MoveTo is { } target ? _targets.Choose(target, shape, asker, refusers, now) : Choice.Nowhere;
-        if (choice.IsNowhere) choice = ChooseByObject(task, shape, asker);
+        if (choice.IsNowhere) choice = ChooseByObject(task, shape, asker, refusers, now);
         if (choice.IsNowhere) choice = ChooseBesideBuilds(shape, asker, refusers, now, effects);
         if (!choice.IsNowhere) return Start(shape, asker, choice, room, now, effects);
         if (task.Run is not null) _returns.MaySendBack(task, queue, now, effects);
@@ -288,9 +288,10 @@ internal sealed class QueuePass
     private bool FetchesFirst(TaskShape shape, in Asker asker) =>
         shape.NeedsDevices && _books.FetchesObjectFirst(asker.Task);
 
-    private Choice ChooseByObject(WaitingTask task, TaskShape shape, in Asker asker)
+    private Choice ChooseByObject(
+        WaitingTask task, TaskShape shape, in Asker asker, ImmutableArray<RegionId> refusers, Moment now)
     {
-        var choice = _objects.OwnNode(task, shape, asker.Queue);
+        var choice = _objects.OwnPlace(task, shape, asker.Queue, refusers, now);
         if (choice.IsNowhere || _keeper.MustKeepApart(choice)) return Choice.Nowhere;
         _keeper.Leave(task.Task);
         return choice;
@@ -314,7 +315,7 @@ internal sealed class QueuePass
         var by = asker;
         if (FetchesFirst(shape, asker))
         {
-            if (choice.Node is { } on && _objects.Fetched(asker.Task, shape, on, now) is { } fetched)
+            if (_objects.Fetched(asker.Task, shape, choice, now) is { } fetched)
             {
                 by = asker with { Task = fetched };
             }
@@ -350,7 +351,7 @@ internal sealed class QueuePass
     /// <summary>The chosen room is meant for a task whose object is on its way there.</summary>
     private bool CountFetcher(TaskShape shape, in Asker asker, in Choice choice, Moment now) =>
         choice.Node is { } node && FetchesFirst(shape, asker) && !node.IsBeingSetUpFor(shape)
-        && _objects.Fetched(asker.Task, shape, node, now) is null
+        && _objects.Fetched(asker.Task, shape, choice, now) is null
         && _setups.CountFetcher(shape, asker, choice, _objects.Fetching(asker.Task.Job, node));
 
     /// <remarks>
