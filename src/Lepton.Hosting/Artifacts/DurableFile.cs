@@ -29,6 +29,14 @@ internal static partial class DurableFile
         if (OperatingSystem.IsLinux()) _ = SyncFileRange((int)file.SafeFileHandle.DangerousGetHandle(), from, 0, Write);
     }
 
+    /// <summary>Frees the cached pages before an offset that have reached the disk.</summary>
+    public static void Uncache(FileStream file, long before)
+    {
+        const int DontNeed = 4;
+        if (!OperatingSystem.IsLinux() || before <= 0) return;
+        _ = Advise((int)file.SafeFileHandle.DangerousGetHandle(), 0, before, DontNeed);
+    }
+
     /// <summary>A folder, with those above it.</summary>
     public static void MakeFolder(string path)
     {
@@ -86,6 +94,9 @@ internal static partial class DurableFile
 
     [LibraryImport("libc", EntryPoint = "sync_file_range")]
     private static partial int SyncFileRange(int handle, long from, long count, uint flags);
+
+    [LibraryImport("libc", EntryPoint = "posix_fadvise")]
+    private static partial int Advise(int handle, long from, long count, int advice);
 
     [LibraryImport("libc", EntryPoint = "syncfs", SetLastError = true)]
     private static partial int SyncFs(int handle);

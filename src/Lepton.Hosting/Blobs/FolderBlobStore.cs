@@ -6,6 +6,9 @@ internal sealed class FolderBlobStore : IBlobStore
     private const int BufferBytes = 128 << 10;
     private const int WriteBehindBytes = 16 << 20;
 
+    /// <summary>A larger upload reuses its pages, so that it does not push the region's store out of memory.</summary>
+    private const int CachedBytes = 128 << 20;
+
     /// <summary>In a shared folder, an upload that nobody has written to for this long is abandoned.</summary>
     private static readonly TimeSpan s_abandonedAfter = TimeSpan.FromHours(6);
 
@@ -112,6 +115,7 @@ internal sealed class FolderBlobStore : IBlobStore
             await _file.WriteAsync(bytes, cancel);
             if (_file.Position - _started < WriteBehindBytes) return;
             DurableFile.StartWriting(_file, _started);
+            DurableFile.Uncache(_file, _started - CachedBytes);
             _started = _file.Position;
         });
 
