@@ -62,6 +62,10 @@ internal sealed class TinyRegistry : IDisposable
             _ = Task.Run(async () =>
             {
                 using var response = call.Response;
+
+                // Without a length, the listener ends even the answer to HEAD with a chunk, and it closes idle
+                // connections unannounced. Either would fail the next request on that connection.
+                (response.KeepAlive, response.ContentLength64) = (false, 0);
                 await Answer(call.Request, response);
             });
         }
