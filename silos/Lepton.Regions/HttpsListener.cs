@@ -1,6 +1,8 @@
 using System.Net;
+using Lepton.Contracts;
 using Lepton.Hosting;
 using Lepton.Identity;
+using Lepton.Model;
 using Lepton.Regions.Serving;
 using Microsoft.AspNetCore.Builder;
 using Microsoft.AspNetCore.Hosting;
@@ -16,12 +18,21 @@ internal static class HttpsListener
     /// <summary>A machine that is frozen or cut off is noticed within the sum of both.</summary>
     private static readonly TimeSpan s_pingAfter = TimeSpan.FromSeconds(5);
 
-    private static readonly TimeSpan s_pingAnswerWithin = TimeSpan.FromSeconds(3);
+    /// <summary>A silo that is behind must not cut its machines off: their handshakes would add to its load.</summary>
+    private static readonly TimeSpan s_pingAnswerWithin = TimeSpan.FromSeconds(20);
 
     public static void Add(
         WebApplicationBuilder builder, IPEndPoint at, RegionIdentity identity, ServiceCertificate? services = null)
     {
         var log = new Seldom();
+        builder.Services.AddSingleton(provider => new HandshakeQueue(
+            HandshakeQueue.BatchPerCore * Environment.ProcessorCount,
+            () => identity.Options.Name is { Role: MachineRole.Region, Region: var own }
+                ? provider.GetRequiredService<IRegionGateway>()
+                    .Ask(Address.Of(new RegionId(own)), new AskPeers(), CancellationToken.None)
+                : Task.CompletedTask,
+            TimeProvider.System));
+        builder.WebHost.UseSockets(sockets => sockets.Backlog = 4_096);
         builder.WebHost.UseKestrelHttpsConfiguration();
         builder.WebHost.ConfigureKestrel(kestrel =>
         {
@@ -37,12 +48,22 @@ internal static class HttpsListener
             // Asked for each connection: a renewed certificate is shown from the next one on.
             listen.UseHttps(new TlsHandshakeCallbackOptions
             {
-                OnConnection = connection => ValueTask.FromResult(
-                    services?.For(connection.ClientHelloInfo.ServerName) ?? MachineTls.Server(
-                    identity.Papers.Now,
-                    identity.Nodes.Certificate,
-                    connection.ClientHelloInfo.ServerName,
-                    why => Refused(connection.Connection.RemoteEndPoint as IPEndPoint, why))),
+                HandshakeTimeout = Links.HandshakeWait.Longest + s_pingAfter,
+                OnConnection = async call =>
+                {
+                    var name = call.ClientHelloInfo.ServerName;
+                    if (string.Equals(name, identity.Papers.Now.Name.HostName, StringComparison.OrdinalIgnoreCase))
+                    {
+                        await listen.ApplicationServices.GetRequiredService<HandshakeQueue>()
+                            .Enter(call.Connection.ConnectionClosed, call.CancellationToken);
+                    }
+
+                    return services?.For(name) ?? MachineTls.Server(
+                        identity.Papers.Now,
+                        identity.Nodes.Certificate,
+                        name,
+                        why => Refused(call.Connection.RemoteEndPoint as IPEndPoint, why));
+                },
             });
 
             void Refused(IPEndPoint? from, string why)

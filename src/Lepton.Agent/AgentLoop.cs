@@ -18,7 +18,7 @@ namespace Lepton.Agent;
 internal sealed class AgentLoop : IAttemptReports, IDeviceNews
 {
     /// <summary>The clock is looked at this often at least: a machine that slept notices soon what has lapsed meanwhile.</summary>
-    private static readonly TimeSpan s_longestWait = TimeSpan.FromSeconds(1);
+    public TimeSpan LongestWait { get; init; } = TimeSpan.FromSeconds(1);
 
     private readonly Channel<Action<Moment, AgentEffects>> _inbox =
         Channel.CreateUnbounded<Action<Moment, AgentEffects>>(new() { SingleReader = true });
@@ -50,7 +50,7 @@ internal sealed class AgentLoop : IAttemptReports, IDeviceNews
     public Func<RepairOrder, Task<RepairOutcome>>? Repairs { get; init; }
 
     /// <summary>Told of each heartbeat that the region has answered with a lease.</summary>
-    public Action Leased { get; init; } = static () => { };
+    public Action<LeaseReply> Leased { get; init; } = static _ => { };
 
     /// <summary>Asked after each step whether to end for a reason outside of the machine.</summary>
     public Func<AgentExit?> EndAnyway { get; init; } = static () => null;
@@ -136,14 +136,20 @@ internal sealed class AgentLoop : IAttemptReports, IDeviceNews
     /// <summary>Runs until the machine may leave.</summary>
     public async Task<AgentExit> Run(IAttemptHost host)
     {
-        var arrives = _inbox.Reader.WaitToReadAsync(CancellationToken.None).AsTask();
+        using var alarm = _time.CreateTimer(
+            _ => Post(static (_, _) => { }), null, Timeout.InfiniteTimeSpan, Timeout.InfiniteTimeSpan);
         while (true)
         {
             Step(host);
             if (EndAnyway() is { } exit) return exit;
             if (_machine.MayLeave) return _machine.IsReplaced ? AgentExit.Replaced : AgentExit.Left;
-            if (arrives.IsCompleted) arrives = _inbox.Reader.WaitToReadAsync(CancellationToken.None).AsTask();
-            await Wait(arrives);
+            var wait = _machine.NextWake - _time.GetUtcNow();
+            if (wait <= TimeSpan.Zero) continue;
+
+            // A timer rounds down to milliseconds, and would fire again and again through the last one.
+            wait = wait < LongestWait ? TimeSpan.FromMilliseconds(Math.Ceiling(wait.TotalMilliseconds)) : LongestWait;
+            alarm.Change(wait, Timeout.InfiniteTimeSpan);
+            await _inbox.Reader.WaitToReadAsync(CancellationToken.None);
         }
     }
 
@@ -159,14 +165,6 @@ internal sealed class AgentLoop : IAttemptReports, IDeviceNews
             _machine.Tick(Now(), _effects);
             Do(host);
         }
-    }
-
-    private async Task Wait(Task arrives)
-    {
-        var wait = _machine.NextWake - _time.GetUtcNow();
-        if (wait <= TimeSpan.Zero) return;
-        var limited = arrives.WaitAsync(wait < s_longestWait ? wait : s_longestWait, _time);
-        await limited.ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);       // late is as good as something new
     }
 
     private Moment Now() => new(_time.GetUtcNow(), ++_inputs);
@@ -251,7 +249,7 @@ internal sealed class AgentLoop : IAttemptReports, IDeviceNews
             try
             {
                 var reply = await _link.Beat(beat, CancellationToken.None);
-                if (reply is LeaseReply) Leased();
+                if (reply is LeaseReply lease) Leased(lease);
                 var isReplaced = reply is Stale { What: "incarnation" };
                 if (isReplaced) AgentEvents.Replaced(_log, beat.Node);        // before it ends
                 Post((now, fx) =>

@@ -154,12 +154,17 @@ internal static class AgentProcess
         var parent = new ParentWatch(options.UntilParentExits, exits);
         using var handsOver = new CancellationTokenSource();
         AttemptHost? host = null;
+        TunnelDialer? dialer = null;
         AgentLoop loop = null!;
         loop = new AgentLoop(machine, way.Link, deadline.Renew, clock, log)
         {
             RenewLong = deadline.RenewLong,
             Troubled = devices.Troubled,
-            Leased = () => power?.Leased(),
+            Leased = lease =>
+            {
+                power?.Leased();
+                dialer?.Want(!lease.NeedsNoTunnel);
+            },
             Repairs = new RepairRunner(options.Repairs, devices, clock, log).Run,
             EndAnyway = () => handsOver.IsCancellationRequested || (loop.HasHandedOver && host!.IsRecorded)
                 ? AgentExit.HandedOver
@@ -195,7 +200,8 @@ internal static class AgentProcess
         await using var metrics = await MetricsEndpoint.Start(options.MetricsPort, devices, options.Node, log);
         metrics.Show(tools.Cache, options.Node);
         var routes = new TunnelRoutes(tools.Replicas, host.SessionsOf);
-        await using var tunnels = new TunnelDialer(options.Node, way.Tunnels, routes.Serve, loggers);
+        await using var tunnels = dialer =
+            new TunnelDialer(options.Node, way.Tunnels, routes.Serve, loggers, isWanted: false);
         AgentEvents.Begins(log, options.Node, options.Capacity, adopted);
 
         var asks = new LeaveAsks(TimeProvider.System);

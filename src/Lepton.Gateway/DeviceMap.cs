@@ -25,6 +25,11 @@ internal static class DeviceMap
             .SelectMany(node => node.Devices.OrEmpty().Where(d => !d.Device.MigMode).Select(d => (node, d)))
             .CountBy(x => UseOf(x.node, x.d, activity.GetValueOrDefault(x.node.Node)?.Devices.FirstOrDefault(a => a.Uuid == x.d.Device.Uuid), now))
             .ToDictionary();
+        return Of(uses);
+    }
+
+    public static DeviceUseCounts Of(Dictionary<string, int> uses)
+    {
         return new DeviceUseCounts
         {
             Computing = uses.GetValueOrDefault(DeviceUses.Computing),

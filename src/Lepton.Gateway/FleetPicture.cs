@@ -46,9 +46,13 @@ internal sealed class FleetPicture(MachineAsker asker, RegionDirectory directory
     }
 
     /// <summary>Asks some regions now.</summary>
-    public async Task<IReadOnlyList<RegionAnswer>> Ask(IReadOnlyList<RegionId> regions, CancellationToken cancel, bool atWork = false)
+    public Task<IReadOnlyList<RegionAnswer>> Ask(
+        IReadOnlyList<RegionId> regions, CancellationToken cancel, bool atWork = false) =>
+        Ask(regions, atWork ? AskRegion.AtWork : AskRegion.Now, cancel);
+
+    public async Task<IReadOnlyList<RegionAnswer>> Ask(
+        IReadOnlyList<RegionId> regions, AskRegion question, CancellationToken cancel)
     {
-        var question = atWork ? AskRegion.AtWork : AskRegion.Now;
         var replies = await Task.WhenAll(regions.Select(async region => (Region: region, Reply: await Try(region, question, cancel))));
         var now = time.GetUtcNow();
         foreach (var (region, (view, _)) in replies)

@@ -74,7 +74,7 @@ internal sealed class FrameWriter(Stream output)
 
     public async Task Run(CancellationToken cancel)
     {
-        var buffer = new ArrayBufferWriter<byte>(16 << 10);
+        var buffer = new ArrayBufferWriter<byte>();
         while (await _waiting.Reader.WaitToReadAsync(cancel))
         {
             // Messages come in bursts. What else is ready to run goes first and brings the rest: sent one by one, each costs ten times as much.
@@ -82,7 +82,7 @@ internal sealed class FrameWriter(Stream output)
             while (buffer.WrittenCount < GroupBytes && _waiting.Reader.TryRead(out var frame)) frame.WriteTo(buffer);
             await output.WriteAsync(buffer.WrittenMemory, cancel);
             await output.FlushAsync(cancel);
-            if (buffer.Capacity > KeptBytes) buffer = new ArrayBufferWriter<byte>(16 << 10);
+            if (buffer.Capacity > KeptBytes) buffer = new ArrayBufferWriter<byte>();
             else buffer.ResetWrittenCount();
         }
     }
@@ -93,7 +93,8 @@ internal static class FrameReader
     /// <summary>Hands each frame over, in order, until the stream ends.</summary>
     public static async Task Run(Stream input, Func<Frame, CancellationToken, ValueTask> take, CancellationToken cancel)
     {
-        var reader = PipeReader.Create(input, new StreamPipeReaderOptions(bufferSize: 32 << 10, leaveOpen: true));
+        // A connection that waits holds no buffer.
+        var reader = PipeReader.Create(input, new(bufferSize: 32 << 10, leaveOpen: true, useZeroByteReads: true));
         try
         {
             while (true)

@@ -13,6 +13,11 @@ public sealed class RegionLink : IAsyncDisposable
     /// <summary>POST, HTTP/2: both bodies are a <see cref="MessageStream"/>.</summary>
     public const string Route = "machines/messages";
 
+    private const int WindowBytes = 4 << 20;
+
+    /// <summary>A single machine whose connection breaks must be back well within its lease.</summary>
+    private const double FirstPauseAtMostMs = 3_000;
+
     private static readonly TimeSpan s_connectWithin = TimeSpan.FromSeconds(3);
     private static readonly TimeSpan s_pingAfter = TimeSpan.FromSeconds(5);
     private static readonly TimeSpan s_pingAnswerWithin = TimeSpan.FromSeconds(3);
@@ -29,10 +34,12 @@ public sealed class RegionLink : IAsyncDisposable
     private readonly Func<SocketsHttpHandler> _plain;
     private readonly CancellationTokenSource _stop = new();
     private readonly Task _kept;
+    private readonly bool _pings;
     private TaskCompletionSource _renewed = new(TaskCreationOptions.RunContinuationsAsynchronously);
     private volatile Opened? _current;
     private volatile string _why;
     private int _disposed;
+    private int _timeouts;
 
     /// <param name="address">Of the region.</param>
     /// <param name="papers">Of this machine.</param>
@@ -41,12 +48,25 @@ public sealed class RegionLink : IAsyncDisposable
     /// <param name="noted">The region has said something.</param>
     /// <param name="changed">Called with null when the region is reached, and with the reason when it is not; each once in a row.</param>
     public RegionLink(Uri address, PapersFile papers, MachineHttp http, Func<SocketsHttpHandler> plain, Action noted, Action<string?>? changed = null)
+        : this(address, papers, http, plain, noted, changed, pings: true)
     {
-        (_address, _papers, _http, _plain) = (address, papers, http, plain);
+    }
+
+    /// <summary>An owner that does without pings has to <see cref="Cut"/> a connection that stays silent.</summary>
+    internal RegionLink(
+        Uri address, PapersFile papers, MachineHttp http, Func<SocketsHttpHandler> plain, Action noted,
+        Action<string?>? changed, bool pings)
+    {
+        (_address, _papers, _http, _plain, _pings) = (address, papers, http, plain, pings);
         _why = $"{address} has not been reached yet.";
         papers.Replaced += Renew;
         _kept = Task.Run(() => Keep(noted, changed ?? (static _ => { })));
     }
+
+    /// <summary>How long the machines of a large region may need to connect again after an outage.</summary>
+    internal TimeSpan ReturnWithin { get; set; }
+
+    internal string? WhyClosed => IsOpen ? null : _why;
 
     public bool IsOpen => _current is { Ended.IsCompleted: false };
 
@@ -83,7 +103,7 @@ public sealed class RegionLink : IAsyncDisposable
                 var before = _current;
                 _current = opened;
                 if (before is not null) _ = before.EndLater();
-                failures = 0;
+                (failures, _timeouts) = (0, 0);
                 if (told is not null) changed(told = null);
                 await Task.WhenAny(opened.Ended, renewed, stopped);
                 if (!opened.Ended.IsCompleted) continue;        // new papers: the next connection shows them
@@ -92,11 +112,15 @@ public sealed class RegionLink : IAsyncDisposable
             catch (LinkLostException lost)
             {
                 _why = lost.Message;
+                if (lost.InnerException is OperationCanceledException) _timeouts++;
                 if (told != _why && !IsOpen) changed(told = _why);
             }
 
             // Many machines lose their region at one moment: they do not come back at one moment.
-            var longest = Math.Min(s_longestPause.TotalMilliseconds, s_firstPause.TotalMilliseconds * Math.Pow(2, failures++));
+            var longest = Math.Min(
+                (s_longestPause + (ReturnWithin / 10)).TotalMilliseconds,
+                Math.Clamp(ReturnWithin.TotalMilliseconds / 50, s_firstPause.TotalMilliseconds, FirstPauseAtMostMs)
+                * Math.Pow(2, failures++));
             await Task.Delay(TimeSpan.FromMilliseconds(longest * (0.2 + (0.8 * Random.Shared.NextDouble()))), _stop.Token).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
         }
 
@@ -106,17 +130,22 @@ public sealed class RegionLink : IAsyncDisposable
     private async Task<Opened> Open(Action noted)
     {
         var plain = _plain();
-        plain.ConnectTimeout = s_connectWithin;
-        plain.KeepAlivePingDelay = s_pingAfter;
+        HandshakeWait.Allow(plain, s_connectWithin, HandshakeWait.Of(ReturnWithin, _timeouts));
+        plain.InitialHttp2StreamWindowSize = WindowBytes;
+        plain.KeepAlivePingDelay = _pings ? s_pingAfter : Timeout.InfiniteTimeSpan;
         plain.KeepAlivePingTimeout = s_pingAnswerWithin;
         plain.KeepAlivePingPolicy = HttpKeepAlivePingPolicy.Always;
         plain.ActivityHeadersPropagator = null;
         var client = _http.NewClient(plain, _address, Timeout.InfiniteTimeSpan);
+
+        // This client makes one connection. A callback would have the certificate's chain built anew for it.
+        plain.SslOptions.LocalCertificateSelectionCallback = null;
+        plain.SslOptions.ClientCertificateContext = _papers.Now.Context;
         var body = new OpenBody();
         try
         {
             using var patience = CancellationTokenSource.CreateLinkedTokenSource(_stop.Token);
-            patience.CancelAfter(s_connectWithin + s_pingAnswerWithin);
+            patience.CancelAfter(plain.ConnectTimeout + s_pingAnswerWithin);
             var request = new HttpRequestMessage(HttpMethod.Post, Route) { Version = HttpVersion.Version20, VersionPolicy = HttpVersionPolicy.RequestVersionExact, Content = body };
             var answer = await client.SendAsync(request, HttpCompletionOption.ResponseHeadersRead, patience.Token);
             if (!answer.IsSuccessStatusCode) throw new LinkLostException(await Refusal(answer, patience.Token));

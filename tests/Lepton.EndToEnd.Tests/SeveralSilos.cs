@@ -82,6 +82,8 @@ internal sealed class SeveralSilos : IAsyncDisposable
 
     public Uri Server(int silo) => new($"http://127.0.0.1:{Port(silo, 2)}");
 
+    public System.Net.IPEndPoint Gateway(int silo) => new(System.Net.IPAddress.Loopback, Port(silo, 1));
+
     public Uri? NeighbourServer { get; private set; }
 
     /// <summary>An Orleans client as in the private network. The first silo has no such address.</summary>

@@ -1,5 +1,7 @@
 using System.Collections.Concurrent;
 using System.Diagnostics.CodeAnalysis;
+using Lepton.Contracts;
+using Microsoft.Extensions.DependencyInjection;
 using Orleans.GrainDirectory;
 using Orleans.Metadata;
 using Orleans.Runtime;
@@ -16,22 +18,25 @@ namespace Lepton.Grains.Placement;
 /// For a moment two silos may be taken for the eldest, and a machine be active at both. The version of its row lets one
 /// of them write, as after any other change of silos.
 /// </remarks>
-internal sealed class HomeDirectory : IGrainDirectory, IGrainDirectoryResolver
+internal sealed class HomeDirectory(IServiceProvider services) : IGrainDirectory, IGrainDirectoryResolver
 {
     /// <summary>What Orleans calls the placement of stateless workers.</summary>
     private const string EachSilo = "StatelessWorkerPlacement";
 
     private readonly ConcurrentDictionary<GrainId, GrainAddress> _here = new();
 
-    /// <summary>It is active at this silo.</summary>
-    public bool IsHere(GrainId grain) => _here.ContainsKey(grain);
+    /// <summary>A region of one silo has no directory of nodes.</summary>
+    private IGrainDirectory? OfNodes => services.GetKeyedService<IGrainDirectory>(AgentSilo.Directory);
+
+    /// <summary>Where a machine is active, as the eldest silo knows it; null: nowhere.</summary>
+    public async Task<SiloAddress?> SiloOf(GrainId grain, bool isNode) =>
+        (isNode && OfNodes is { } nodes ? await nodes.Lookup(grain) : _here.GetValueOrDefault(grain))?.SiloAddress;
 
     public bool TryResolveGrainDirectory(GrainType grainType, GrainProperties? properties, [NotNullWhen(true)] out IGrainDirectory? grainDirectory)
     {
-        grainDirectory = this;
-        return properties is not null
-            && properties.Properties.TryGetValue(WellKnownGrainTypeProperties.PlacementStrategy, out var strategy)
-            && strategy is nameof(HomePlacement) or EachSilo;
+        var strategy = properties?.Properties.GetValueOrDefault(WellKnownGrainTypeProperties.PlacementStrategy);
+        grainDirectory = strategy is nameof(AgentPlacement) ? OfNodes ?? this : this;
+        return strategy is nameof(HomePlacement) or nameof(AgentPlacement) or EachSilo;
     }
 
     /// <summary>Called by the silo at which it begins.</summary>

@@ -6,7 +6,7 @@ using Orleans.Runtime.Placement;
 namespace Lepton.Grains.Placement;
 
 /// <summary>
-/// Of several silos of a region, its machines live together at one, the eldest: what they say to each other stays in the
+/// Of several silos of a region, all machines but nodes live at the eldest: what they say to each other stays in the
 /// process. The others take the calls of people and machines, and one of them takes over when the eldest is gone.
 /// </summary>
 [AttributeUsage(AttributeTargets.Class)]

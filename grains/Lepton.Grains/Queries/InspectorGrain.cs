@@ -29,8 +29,9 @@ public sealed class InspectorGrain(IRegionStore store, RegionSettings settings, 
         var prefix = BuddyJobs.PrefixAt(settings.Region, atHome.Region);
         var stored = await store.Read(prefix + machine.RowKey, CancellationToken.None);
         var grain = GrainFactory.GetMachine(at);
-        var isActive = services.GetRequiredService<HomeDirectory>().IsHere(grain.GetGrainId());
-        var memory = isActive ? await grain.AsReference<IOpenGrain>().Peek() : null;
-        return new Inspection(at, stored?.ETag ?? 0, stored?.Value, isActive ? GrainContext.Address.SiloAddress?.ToString() : null, memory);
+        var directory = services.GetRequiredService<HomeDirectory>();
+        var silo = await directory.SiloOf(grain.GetGrainId(), isNode: kind == ActorKind.Node);
+        var memory = silo is not null ? await grain.AsReference<IOpenGrain>().Peek() : null;
+        return new Inspection(at, stored?.ETag ?? 0, stored?.Value, silo?.ToString(), memory);
     }
 }

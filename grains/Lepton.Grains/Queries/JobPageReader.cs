@@ -91,23 +91,7 @@ internal sealed class JobPageReader(IRegionStore store, JobQuery query)
             CancellationToken.None);
     }
 
-    private bool Matches(StoredRecord record) =>
-        record.Value.Row is JobRow job
-        && (query.Labels.IsEmpty || TaskPageReader.GroupsWith(job.Spec, query.Labels).Any())
-        && query.Terms.OrEmpty().All(term => Holds(term, job));
+    private bool Matches(StoredRecord record) => record.Value.Row is JobRow job && JobFacts.Of(job).Matches(query);
 
-    private static bool Holds(ListTerm term, JobRow job) => term.Key switch
-    {
-        ListTerm.Anywhere => term.Allows(job.Spec.Name, job.Job.ToString()),
-        "state" => term.Allows(job.Phase.ToString()),
-        "name" => term.Allows(job.Spec.Name),
-        "queue" => term.Allows(job.Spec.Queue),
-        "owner" => term.Allows(job.Job.Owner.Value),
-        "allowed" => TaskTerms.MayBeIn(term, job.Spec),
-        "label" => term.Allows([.. job.Spec.Groups.SelectMany(g => job.Spec.Labels.SetItems(g.Template.Labels)).Select(l => $"{l.Key}={l.Value}")]),
-        _ => false,
-    };
-
-    private static JobItem Item(JobRow row) =>
-        new(row.Job, row.Spec.Name, row.Phase, row.Spec.TaskCount, row.SubmittedAt, row.EndedAt, row.Spec.Priority);
+    private static JobItem Item(JobRow row) => JobFacts.Of(row).Item;
 }

@@ -26,9 +26,9 @@ internal sealed class TaskPageReader
     /// <summary>Null: newest job first.</summary>
     private readonly SortedPage<TaskItem>? _sorted;
 
-    /// <summary>Nothing of a job that is over matches.</summary>
-    private readonly bool _onlyLive;
-    private readonly List<(DateTimeOffset SubmittedAt, JobId Job)> _jobs = [];
+    private readonly PriorityQueue<JobId, (DateTimeOffset At, JobId Job)> _jobs =
+        new(Comparer<(DateTimeOffset At, JobId Job)>.Create((a, b) => TaskCursor.Order(a.At, a.Job, b.At, b.Job)));
+
     private readonly ImmutableArray<TaskItem>.Builder _items = ImmutableArray.CreateBuilder<TaskItem>();
     private long _total;
     private bool _more;
@@ -44,7 +44,6 @@ internal sealed class TaskPageReader
         _self = self;
         _overlays = overlays;
         _terms = query.Terms.OrEmpty();
-        _onlyLive = !query.Phases.IsEmpty && !query.Phases.Any(phase => phase.IsTerminal());
         if (query.Sort is { } sort)
         {
             _sorted = new SortedPage<TaskItem>(sort, query.Limit, query.Cursor, item => new SortPlace(item.Order.By(sort, now), item.Task.ToString()));
@@ -61,32 +60,42 @@ internal sealed class TaskPageReader
         }
     }
 
-    private bool LooksAtEveryTask =>
+    public bool LooksAtEveryTask =>
         !_query.Phases.IsEmpty || _query.RunsIn is not null || _sorted is not null || !_terms.All(TaskTerms.IsOfJob);
 
     /// <summary>A job that may have tasks on the page or in the total.</summary>
-    public void Meet(JobRow job)
+    public void Meet(JobRow job) => Meet(JobFacts.Of(job));
+
+    public void Meet(JobFacts job)
     {
-        if (_query.Team is { } team && job.Spec.Tenant != team) return;
-        if (_onlyLive && job.EndedAt is not null) return;
-        if (_query.JobName is { } name && job.Spec.Name != name) return;
-        if (_query.Queue is { } queue && job.Spec.Queue != queue) return;
-        if (!_terms.All(term => TaskTerms.MayHold(term, job))) return;
-        var count = GroupsOf(job).Sum(g => (long)g.Count);
+        if (!job.MayMatch(_query)) return;
+        var count = GroupsOf(job).Sum(g => (long)g.End - g.First);
         if (count == 0) return;
+        var (id, submittedAt) = (job.Item.Job, job.Item.SubmittedAt);
         if (!LooksAtEveryTask)
         {
             _total += count;
-            if (FirstOf(job) is null) return;
+            if (_after is { } after && after.FirstOf(id, submittedAt) is null) return;
         }
 
-        _jobs.Add((job.SubmittedAt, job.Job));
+        _jobs.Enqueue(id, (submittedAt, id));
+    }
+
+    /// <summary>Reads tasks that an index has chosen, without those that have left the list since.</summary>
+    public async Task<ImmutableArray<TaskItem>> ItemsOf(IReadOnlyList<TaskId> tasks)
+    {
+        var jobs = (await Task.WhenAll(tasks.Select(task => JobRow.KeyOf(task.Job)).Distinct().Select(RowAt)))
+            .OfType<JobRow>().ToDictionary(job => job.Job, job => (Row: job, Facts: JobFacts.Of(job)));
+        var items = await Task.WhenAll(tasks.Where(task => jobs.ContainsKey(task.Job)).Select(
+            async task => Item(jobs[task.Job].Row, task.Index, await RowAt(TaskRow.KeyOf(task)) as TaskRow)));
+        return [.. (await WithOverlay([.. items])).Where(item => Matches(jobs[item.Task.Job].Facts, item))];
+
+        async Task<Row?> RowAt(string key) => (await _store.Read(key, CancellationToken.None))?.Value.Row;
     }
 
     public async Task<TaskPage> Read()
     {
-        _jobs.Sort((a, b) => TaskCursor.Order(a.SubmittedAt, a.Job, b.SubmittedAt, b.Job));
-        foreach (var (_, id) in _jobs)
+        while (_jobs.TryDequeue(out var id, out _))
         {
             if (_more && !LooksAtEveryTask) break;
             if ((await _store.Read(JobRow.KeyOf(id), CancellationToken.None))?.Value.Row is not JobRow job) continue;
@@ -120,27 +129,14 @@ internal sealed class TaskPageReader
     private int? FirstOf(JobRow job) => _after is { } after ? after.FirstOf(job.Job, job.SubmittedAt) : 0;
 
     /// <summary>The groups whose tasks have the asked labels: the job's own, with the group's laid over.</summary>
-    private IEnumerable<TaskGroup> GroupsOf(JobRow job) => GroupsWith(job.Spec, _query.Labels);
-
-    public static IEnumerable<TaskGroup> GroupsWith(JobSpec spec, ImmutableSortedDictionary<string, string> labels) =>
-        spec.Groups.Where(group =>
-        {
-            foreach (var (key, value) in labels)
-            {
-                var has = group.Template.Labels.TryGetValue(key, out var held)
-                    || spec.Labels.TryGetValue(key, out held);
-                if (!has || held != value) return false;
-            }
-
-            return true;
-        });
+    private IEnumerable<GroupFacts> GroupsOf(JobFacts job) => job.Groups.Where(group => group.Has(_query.Labels));
 
     private async Task TakeWindow(JobRow job)
     {
         if (FirstOf(job) is not { } first) return;
         var room = _query.Limit - _items.Count;
         var window = new List<TaskItem>();
-        foreach (var group in GroupsOf(job))
+        foreach (var group in GroupsOf(JobFacts.Of(job)))
         {
             var from = Math.Max(group.First, first);
             var end = (int)Math.Min(group.End, (long)from + room - window.Count);
@@ -172,7 +168,8 @@ internal sealed class TaskPageReader
     private async Task ForEachMatching(JobRow job, Action<TaskItem> take)
     {
         var chunk = new List<TaskItem>(OverlaysAtATime);
-        var groups = GroupsOf(job).ToList();
+        var facts = JobFacts.Of(job);
+        var groups = GroupsOf(facts).ToList();
         var next = 0;
         await foreach (var record in _store.Scan(new RowScan(TaskRow.PrefixOf(job.Job), false), CancellationToken.None))
         {
@@ -186,19 +183,19 @@ internal sealed class TaskPageReader
 
         async Task Add(int index, TaskRow? row)
         {
-            if (!groups.Exists(g => g.Contains(index))) return;
+            if (!groups.Exists(g => index >= g.First && index < g.End)) return;
             chunk.Add(Item(job, index, row));
             if (chunk.Count == OverlaysAtATime) await Flush();
         }
 
         async Task Flush()
         {
-            foreach (var item in (await WithOverlay(chunk)).Where(item => Matches(job, item))) take(item);
+            foreach (var item in (await WithOverlay(chunk)).Where(item => Matches(facts, item))) take(item);
             chunk.Clear();
         }
     }
 
-    private bool Matches(JobRow job, TaskItem item) =>
+    private bool Matches(JobFacts job, TaskItem item) =>
         (_query.Phases.IsEmpty || _query.Phases.Contains(item.Phase))
         && (_query.RunsIn is null || item.Region == _query.RunsIn)
         && _terms.All(term => TaskTerms.Holds(term, job, item));
@@ -241,7 +238,7 @@ internal sealed class TaskPageReader
     private static TaskItem Item(JobRow job, int index, TaskRow? row)
     {
         var group = job.Spec.GroupOf(index);
-        var name = job.Spec.TaskCount == 1 ? job.Spec.Name : $"{job.Spec.Name}/{group.Name}";
+        var name = GroupFacts.TaskNameOf(job.Spec, group);
         var task = new TaskId(job.Job, index);
         if (row is null)
         {

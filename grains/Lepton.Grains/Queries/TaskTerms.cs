@@ -1,4 +1,3 @@
-using System.Collections.Immutable;
 using Lepton.Contracts;
 using Lepton.Model;
 
@@ -11,38 +10,41 @@ internal static class TaskTerms
     public static bool IsOfJob(ListTerm term) => term.Key is "queue" or "owner" or "job" or "allowed";
 
     /// <summary>False: no task of the job can stay in the list.</summary>
-    public static bool MayHold(ListTerm term, JobRow job) => term.Key switch
+    public static bool MayHold(ListTerm term, JobFacts job) => term.Key switch
     {
-        "queue" => term.Allows(job.Spec.Queue),
-        "owner" => term.Allows(job.Job.Owner.Value),
-        "job" => term.Allows(job.Job.ToString(), job.Spec.Name),
-        "allowed" => MayBeIn(term, job.Spec),
+        "queue" => term.Allows(job.Queue),
+        "owner" => term.Allows(job.Item.Job.Owner.Value),
+        "job" => term.Allows(job.Id, job.Item.Name),
+        "allowed" => job.MayBeIn(term),
+        "reason" => term.IsNot || job.Item.EndedAt is null,
         _ => true,
     };
 
-    /// <summary>Whether the job's residency lets it be in one of these regions.</summary>
-    public static bool MayBeIn(ListTerm term, JobSpec spec) =>
-        (spec.Residency is not { } residency || term.Values.Any(region => residency.Allows(new RegionId(region)))) != term.IsNot;
-
-    public static bool Holds(ListTerm term, JobRow job, TaskItem item) => term.Key switch
+    /// <summary>False: no task of the group can stay in the list.</summary>
+    public static bool MayHold(ListTerm term, JobFacts job, GroupFacts group) => term.Key switch
     {
-        ListTerm.Anywhere => term.Allows(item.Name, item.Task.ToString(), item.Node?.ToString()),
-        "state" => term.Allows(item.Phase.ToString()),
-        "name" => term.Allows(item.Name, job.Spec.Name),
-        "group" => term.Allows(item.Group),
-        "region" => term.Allows(item.Region?.Value),
-        "node" => term.Allows(item.Node?.ToString(), item.Node?.Name),
-        "reason" => term.Allows(item.Reason?.ToString()),
-        "model" => term.Allows([.. item.Demand.DeviceAsks().SelectMany(ask => ask.Models.OrEmpty())]),
-        "label" => term.Allows([.. Labels(job.Spec, item.Group)]),
-        "param" => term.Allows([.. (item.Parameters ?? ImmutableSortedDictionary<string, string>.Empty).Select(p => $"{p.Key}={p.Value}")]),
+        "name" => term.Allows(group.TaskName, job.Item.Name),
+        "group" => term.Allows(group.Name),
+        "model" => term.Allows(group.Models),
+        "label" => term.Allows([.. group.LabelTexts]),
         _ => MayHold(term, job),
     };
 
-    /// <summary>Those of the job, with those of its tasks laid over.</summary>
-    private static IEnumerable<string> Labels(JobSpec spec, string group)
+    public static bool MayHold(ListTerm term, TaskPhase phase) => term.Key != "state" || term.Allows(phase.ToString());
+
+    public static bool MayHold(ListTerm term, RegionId? region, NodeId? node) => term.Key switch
     {
-        var own = spec.Groups.First(g => g.Name == group).Template.Labels;
-        return spec.Labels.SetItems(own).Select(l => $"{l.Key}={l.Value}");
-    }
+        "region" => term.Allows(region?.Value),
+        "node" => term.Allows(node?.ToString(), node?.Name),
+        _ => true,
+    };
+
+    public static bool Holds(ListTerm term, JobFacts job, TaskItem item) => term.Key switch
+    {
+        ListTerm.Anywhere => term.Allows(item.Name, item.Task.ToString(), item.Node?.ToString()),
+        "reason" => term.Allows(item.Reason?.ToString()),
+        "param" => term.Allows([.. item.Parameters?.Select(p => $"{p.Key}={p.Value}") ?? []]),
+        _ => MayHold(term, item.Phase) && MayHold(term, item.Region, item.Node)
+            && MayHold(term, job, job.Groups.First(group => group.Name == item.Group)),
+    };
 }

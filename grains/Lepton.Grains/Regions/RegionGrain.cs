@@ -18,9 +18,11 @@ public sealed class RegionGrain(GrainSetup setup, IStoreHealth? health = null)
     /// <summary>However many look, the nodes are asked once in this time.</summary>
     private static readonly TimeSpan s_fresh = TimeSpan.FromSeconds(0.5);
 
+    private readonly Broadcasts _broadcasts = new();
     private readonly TaskNotes _notes = new(setup.Clock);
     private readonly ClusterBook _clusters = new(setup.Settings.Region, setup.Clock);
     private Task<ImmutableArray<NodeActivity>>? _activity;
+    private ActivityBook? _book;
     private long _askedAt;
 
     /// <summary>The machine knows no disk and no figures of devices: both are told beside its view.</summary>
@@ -44,7 +46,9 @@ public sealed class RegionGrain(GrainSetup setup, IStoreHealth? health = null)
             view = view with { Losses = losses };
         }
 
-        return message is AskRegion { WithActivity: true } ? view with { Activity = await Activity(view) } : view;
+        return message is AskRegion { WithActivity: true } ask
+            ? view with { Activity = await Activity(view, ask.Watched.OrEmpty()) }
+            : view;
     }
 
     public override Task OnActivateAsync(CancellationToken cancellationToken)
@@ -64,17 +68,37 @@ public sealed class RegionGrain(GrainSetup setup, IStoreHealth? health = null)
     /// </remarks>
     protected override bool DecidesApart => true;
 
+    private protected override Task<Reply> Send(Address to, Message message) =>
+        message is FenceNode or ExtendLease or DescribeNode ? Broadcast(to, message) : base.Send(to, message);
+
+    private Task<Reply> Broadcast(Address to, Message message) => _broadcasts.Send(() => base.Send(to, message));
+
+    private protected override async Task Scan(RowScan scan, List<Row> rows, CancellationToken cancel)
+    {
+        if (scan != TasksAtStart.All)
+        {
+            await base.Scan(scan, rows, cancel);
+            return;
+        }
+
+        var unfinished = rows.OfType<JobRow>().Select(row => row.Job).ToHashSet();
+        rows.AddRange(await new TasksAtStart(Setup.Store).Read(unfinished, cancel));
+    }
+
     private protected override void Scanned(IReadOnlyList<Row> rows) => Setup.Backlog.Load(rows.OfType<JobRow>());
 
-    private Task<ImmutableArray<NodeActivity>> Activity(RegionView view)
+    private Task<ImmutableArray<NodeActivity>> Activity(RegionView view, ImmutableArray<string> watched)
     {
-        var clock = Setup.Clock;
-        if (_activity is { IsFaulted: false } known && clock.GetElapsedTime(_askedAt) < s_fresh) return known;
-        _askedAt = clock.GetTimestamp();
-        ImmutableArray<NodeId> heard =
-            [.. view.Nodes.Where(n => n.Phase != NodePhase.Lost && !n.Devices.IsDefaultOrEmpty).Select(n => n.Node)];
-        return _activity = heard.IsEmpty
-            ? Task.FromResult<ImmutableArray<NodeActivity>>([])
-            : GrainFactory.GetGrain<IActivityGrain>(0).Of(heard);
+        if (view.Nodes.Length <= RegionSize.Small) watched = [];
+        var since = Setup.Clock.GetElapsedTime(_askedAt);
+        if (_activity is { IsFaulted: false } known && since < s_fresh && watched.IsEmpty) return known;
+        _askedAt = Setup.Clock.GetTimestamp();
+        foreach (var node in watched.IsEmpty ? [] : view.Nodes.Where(node => watched.Contains(node.Node.Name)))
+        {
+            Send(Address.Of(node.Node), new DescribeNode(node.Node) { WantsMetrics = true }).Ignore();
+        }
+
+        _book ??= new(GrainFactory.GetGrain<IActivityGrain>(0).Of);
+        return _activity = _book.Look(view.Nodes, watched, since);
     }
 }

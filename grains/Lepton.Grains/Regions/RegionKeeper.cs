@@ -29,7 +29,12 @@ public sealed partial class RegionKeeper(
 
     public static readonly TimeSpan SweepEvery = TimeSpan.FromSeconds(30);
 
+    /// <summary>A kind of machine with more rows skips sweeps, so that each wakes this many on average.</summary>
+    private const int WokenPerSweep = 1_000;
+
+    private readonly Dictionary<RowScan, int> _sweepsToSkip = [];
     private OwingRows _owing = new();
+    private int _failures;
 
     internal RestingRows Resting { get; set; } = new();
 
@@ -65,12 +70,14 @@ public sealed partial class RegionKeeper(
                 {
                     // Whoever takes it over knows nothing of what was woken, and begins at once.
                     (_owing, nextSweep) = (new OwingRows(), clock.GetUtcNow());
+                    _sweepsToSkip.Clear();
                     Resting.Age();
                     continue;
                 }
 
                 var gone = duty?.Lost ?? 0;
                 if (clock.GetUtcNow() < nextSweep && gone == lost) continue;
+                if (gone != lost || nextSweep == default) _sweepsToSkip.Clear();
                 lost = gone;
                 await Sweep(stoppingToken);
                 nextSweep = clock.GetUtcNow() + SweepEvery;
@@ -95,7 +102,15 @@ public sealed partial class RegionKeeper(
     {
         foreach (var rows in MachineTable.RowsWokenAtStart)
         {
-            await foreach (var record in store.Scan(rows, cancel)) await WakeOne(record.Key);
+            if (_sweepsToSkip.TryGetValue(rows, out var left) && (_sweepsToSkip[rows] = left - 1) >= 0) continue;
+            var (woken, failures) = (0, _failures);
+            await foreach (var record in store.Scan(rows, cancel))
+            {
+                await WakeOne(record.Key);
+                woken++;
+            }
+
+            _sweepsToSkip[rows] = failures == _failures ? woken / WokenPerSweep : 0;
         }
 
         foreach (var machine in MachineTable.WokenAtStart(Now)) await WakeOne(MachineTable.Create(machine, Now).RowKey);
@@ -122,6 +137,7 @@ public sealed partial class RegionKeeper(
         catch (Exception error)
         {
             LogRowAsleep(log, error, rowKey);
+            _failures++;
             return false;
         }
     }

@@ -17,6 +17,7 @@ public static class GrainsExtensions
     {
         services.AddSingleton<IEldestSilo, EldestSilo>();
         services.AddPlacementDirector<HomePlacement, HomeDirector>();
+        services.AddPlacementDirector<AgentPlacement, AgentDirector>();
         services.AddSingleton<HomeDirectory>();
         services.AddSingleton<IGrainDirectoryResolver>(provider => provider.GetRequiredService<HomeDirectory>());
         services.AddSingleton<RunsElsewhere>();

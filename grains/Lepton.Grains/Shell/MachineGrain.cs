@@ -87,11 +87,7 @@ public abstract partial class MachineGrain(GrainSetup setup) : Grain, IMachineGr
         var machine = Create(this.GetPrimaryKeyString());
         var own = await Setup.Store.Read(machine.RowKey, cancellationToken);
         var scanned = new List<Row>();
-        foreach (var scan in machine.Scans(own?.Value.Row))
-        {
-            await foreach (var record in Setup.Store.Scan(scan, cancellationToken)) scanned.Add(record.Value.Row);
-        }
-
+        foreach (var scan in machine.Scans(own?.Value.Row)) await Scan(scan, scanned, cancellationToken);
         Scanned(scanned);
         _shell = new MachineShell(machine, _settings);
         _shell.Start(own, scanned, Now());
@@ -164,6 +160,12 @@ public abstract partial class MachineGrain(GrainSetup setup) : Grain, IMachineGr
 
     /// <summary>True where an idle activation holds too much memory to wait for its collection.</summary>
     private protected virtual bool LeavesAtRest => false;
+
+    /// <summary>Adds the rows of one of the machine's scans to those of the scans before.</summary>
+    private protected virtual async Task Scan(RowScan scan, List<Row> rows, CancellationToken cancel)
+    {
+        await foreach (var record in Setup.Store.Scan(scan, cancel)) rows.Add(record.Value.Row);
+    }
 
     /// <summary>The activation has read these rows beside its own.</summary>
     private protected virtual void Scanned(IReadOnlyList<Row> rows)
@@ -369,7 +371,7 @@ public abstract partial class MachineGrain(GrainSetup setup) : Grain, IMachineGr
     /// <summary>How long a timer sleeps until a machine wants to be woken. A timer that wakes early finds nothing to do and is set anew.</summary>
     internal static TimeSpan UntilLook(DateTimeOffset? wake, DateTimeOffset now) => wake is not { } at ? Timeout.InfiniteTimeSpan
         : at <= now ? TimeSpan.Zero
-        : at - now < LongestSleep ? at - now
+        : at - now < LongestSleep ? TimeSpan.FromMilliseconds(Math.Ceiling((at - now).TotalMilliseconds))
         : LongestSleep;
 
     /// <param name="reply">For those who wait and those who still come; null: it is not known what became of their wish.</param>

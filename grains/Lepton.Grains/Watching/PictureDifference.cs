@@ -10,13 +10,16 @@ internal sealed class PictureDifference
     private readonly Dictionary<NodeId, NodeView> _nodes = [];
     private readonly Dictionary<NodeId, NodeActivity> _activity = [];
     private readonly Dictionary<string, QueueState> _queues = new(StringComparer.Ordinal);
+    private ImmutableArray<NodeView> _lastNodes = [];
+    private ImmutableArray<NodeActivity> _lastActivity = [];
 
     /// <summary>Takes in a new picture. Returns what is not as it was.</summary>
     public RegionPulse Take(RegionPulse head, RegionView view, ImmutableArray<QueueState> queues)
     {
         var nodes = view.Nodes.AddRange(view.WithoutAgent.OrEmpty());
-        var seen = nodes.Select(n => n.Node).ToHashSet();
-        ImmutableArray<NodeId> gone = [.. _nodes.Keys.Where(node => !seen.Contains(node))];
+        var changed = Changed(_nodes, Fresh(ref _lastNodes, nodes), n => n.Node, IsSame);
+        ImmutableArray<NodeId> gone =
+            _nodes.Count == nodes.Length ? [] : [.. _nodes.Keys.Except(nodes.Select(n => n.Node))];
         foreach (var node in gone)
         {
             _nodes.Remove(node);
@@ -25,9 +28,9 @@ internal sealed class PictureDifference
 
         return head with
         {
-            Nodes = Changed(_nodes, nodes, n => n.Node, IsSame),
+            Nodes = changed,
             Gone = gone,
-            Activity = Changed(_activity, view.Activity.OrEmpty(), a => a.Node, IsSame),
+            Activity = Changed(_activity, Fresh(ref _lastActivity, view.Activity.OrEmpty()), a => a.Node, IsSame),
             Queues = Changed(_queues, queues, q => q.Name, IsSame),
         };
     }
@@ -42,6 +45,14 @@ internal sealed class PictureDifference
         Tasks = [],
         MoreTasks = false,
     };
+
+    /// <summary>Leaves out what is the very object of the last picture: the region makes new ones for news.</summary>
+    private static ImmutableArray<T> Fresh<T>(ref ImmutableArray<T> last, ImmutableArray<T> now)
+        where T : class
+    {
+        (var before, last) = (last, now);
+        return [.. now.Where((one, i) => i >= before.Length || !ReferenceEquals(one, before[i]))];
+    }
 
     private static ImmutableArray<T> Changed<TKey, T>(
         Dictionary<TKey, T> known, ImmutableArray<T> now, Func<T, TKey> keyOf, Func<T, T, bool> isSame)

@@ -1,5 +1,6 @@
 using System.Net;
 using Azure.Data.Tables;
+using Lepton.Contracts;
 using Lepton.Grains.Placement;
 using Lepton.Hosting;
 using Lepton.Identity;
@@ -67,6 +68,11 @@ internal static class SiloCluster
         });
         if (identity is not null) silo.UseRegionTls(identity);
         silo.Services.AddLeptonSilos();
+
+        // A heartbeat writes nothing, so only a strongly consistent directory keeps a node from two activations.
+#pragma warning disable ORLEANSEXP003
+        silo.AddDistributedGrainDirectory(AgentSilo.Directory);
+#pragma warning restore ORLEANSEXP003
         if (cluster.Redis?.Reveal() is { } redis)
         {
             var options = ConfigurationOptions.Parse(redis);

@@ -16,6 +16,7 @@ internal sealed class SessionRouter(
     RegionDirectory directory,
     NodeTunnels tunnels,
     SessionRelay relay,
+    IRegionGateway gateway,
     TimeProvider time,
     MachineHttp? machines = null,
     IMachineKey? ownKey = null,
@@ -56,10 +57,16 @@ internal sealed class SessionRouter(
     private async Task<NodeTunnel> TunnelTo(NodeId node, CancellationToken cancel)
     {
         var since = time.GetTimestamp();
+        Reply? asked = null;
         while (true)
         {
             if (tunnels.Find(node) is { Ended.IsCancellationRequested: false } tunnel) return tunnel;
             if (time.GetElapsedTime(since) > s_waitForTunnel) break;
+            if (asked is null or Unanswered or Busy)
+            {
+                asked = await gateway.Ask(Address.Of(node), new DescribeNode(node) { WantsTunnel = true }, cancel);
+            }
+
             await Task.Delay(TimeSpan.FromMilliseconds(100), time, cancel);
         }
 

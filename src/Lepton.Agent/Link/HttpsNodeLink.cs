@@ -13,34 +13,52 @@ internal sealed class HttpsNodeLink : INodeLink, IAsyncDisposable
 {
     private static readonly TimeSpan s_answerWithin = TimeSpan.FromSeconds(4);
 
-    private readonly ServiceProvider _serializing = new ServiceCollection().AddSerializer().BuildServiceProvider();
-    private readonly MessageCodec _codec;
+    private static readonly MessageCodec s_codec =
+        new(new ServiceCollection().AddSerializer().BuildServiceProvider().GetRequiredService<Serializer>());
+
     private readonly Uri _address;
     private readonly RegionLink _link;
+    private readonly BeatSender _sender;
+    private int _timeouts;
 
     public HttpsNodeLink(Uri address, PapersFile papers, MachineHttp http, ILogger log)
     {
         _address = address;
-        _codec = new MessageCodec(_serializing.GetRequiredService<Serializer>());
+        _sender = new BeatSender(Ask, TimeProvider.System);
         _link = new RegionLink(address, papers, http, RegionHttp.NewHandler, () => Hinted?.Invoke(), why =>
         {
             if (why is not null) LinkEvents.NotReached(log, why);
-        });
+            else Hinted?.Invoke();
+        }, pings: false);
     }
 
     public Action? Hinted { get; set; }
 
+    /// <summary>A large region gets more time: if it has only stalled, all its agents would need handshakes.</summary>
+    private int TimeoutsBeforeCut => 2 + (int)Math.Min(_link.ReturnWithin.TotalMinutes, 3);
+
     /// <exception cref="IOException">No answer came; the message says why in plain words.</exception>
     public async Task<Reply> Beat(AgentBeat beat, CancellationToken cancel)
     {
+        if (_link.WhyClosed is { } why)
+        {
+            // The way back into a large region takes minutes, so a heartbeat each second would be in vain.
+            if (_link.ReturnWithin.TotalMinutes >= 1) await Task.Delay(s_answerWithin / 2, cancel);
+            return new Unanswered(why);
+        }
+
         using var limit = CancellationTokenSource.CreateLinkedTokenSource(cancel);
         limit.CancelAfter(s_answerWithin);
         try
         {
-            return _codec.Decode<Reply>(await _link.Ask(_codec.Encode(beat), limit.Token));
+            var reply = await _sender.Send(beat, limit.Token);
+            _timeouts = 0;
+            if (reply is LeaseReply lease) _link.ReturnWithin = lease.ReturnWithin;
+            return reply;
         }
         catch (OperationCanceledException late) when (!cancel.IsCancellationRequested)
         {
+            if (++_timeouts % TimeoutsBeforeCut == 0) _link.Cut();
             throw new IOException($"{_address} has not answered within {s_answerWithin.TotalSeconds:0} s.", late);
         }
         catch (LinkFailureException failure)
@@ -49,9 +67,8 @@ internal sealed class HttpsNodeLink : INodeLink, IAsyncDisposable
         }
     }
 
-    public async ValueTask DisposeAsync()
-    {
-        await _link.DisposeAsync();
-        await _serializing.DisposeAsync();
-    }
+    public ValueTask DisposeAsync() => _link.DisposeAsync();
+
+    private async Task<Reply> Ask(Message message, CancellationToken cancel) =>
+        s_codec.Decode<Reply>(await _link.Ask(s_codec.Encode(message), cancel));
 }

@@ -7,7 +7,7 @@ using Microsoft.Extensions.Logging;
 
 namespace Lepton.Agent.Tunnels;
 
-/// <summary>Keeps one tunnel open to each silo of the region, for as long as the agent runs.</summary>
+/// <summary>Keeps one tunnel open to each silo of the region, for as long as the node wants them.</summary>
 internal sealed class TunnelDialer : IAsyncDisposable
 {
     private static readonly TimeSpan s_answerWithin = TimeSpan.FromSeconds(30);
@@ -31,13 +31,24 @@ internal sealed class TunnelDialer : IAsyncDisposable
     private readonly Dictionary<string, TunnelConnection> _reached = [];
     private TunnelSilo[] _silos = [];
     private int _renewals;
+    private volatile bool _isWanted;
 
-    public TunnelDialer(NodeId node, TunnelTarget target, RequestDelegate routes, ILoggerFactory loggers)
+    public TunnelDialer(
+        NodeId node, TunnelTarget target, RequestDelegate routes, ILoggerFactory loggers, bool isWanted = true)
     {
+        _isWanted = isWanted;
         (_node, _target, _routes, _log) = (node, target, routes, loggers.CreateLogger("agent"));
         _server = new Lazy<TunnelServer>(() => new TunnelServer(Serve, loggers));
         if (target.Papers is { } papers) papers.Replaced += Renew;
         _dialling = Task.Run(Run);
+    }
+
+    /// <summary>Tunnels that are not wanted stay open for their requests, but are not dialled again.</summary>
+    public void Want(bool isWanted)
+    {
+        if (_isWanted == isWanted) return;
+        _isWanted = isWanted;
+        _changed.Writer.TryWrite(true);
     }
 
     public async ValueTask DisposeAsync()
@@ -54,7 +65,8 @@ internal sealed class TunnelDialer : IAsyncDisposable
         while (!_stop.IsCancellationRequested)
         {
             var pause = Timeout.InfiniteTimeSpan;
-            if (NextAddress() is { } address)
+            var wasWanted = _isWanted;
+            if (wasWanted && NextAddress() is { } address)
             {
                 if (await Dial(address) is not { } longest)
                 {
@@ -69,7 +81,7 @@ internal sealed class TunnelDialer : IAsyncDisposable
             wait.CancelAfter(pause);
             Task woken = _changed.Reader.ReadAsync(wait.Token).AsTask();
             await woken.ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
-            if (!woken.IsCompletedSuccessfully) continue;
+            if (!woken.IsCompletedSuccessfully || !wasWanted) continue;
             // All agents lose a silo at the same moment, and must not come back at the same moment.
             failures = 0;
             await Task.Delay(Pause(2, s_pauseWhenAway), _stop.Token)

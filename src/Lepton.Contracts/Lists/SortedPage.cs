@@ -28,6 +28,13 @@ public sealed class SortedPage<T>(ListSort sort, int limit, string? cursor, Func
         else _best.EnqueueDequeue(entry, place);
     }
 
+    /// <summary>True if nothing at or behind this place can get onto the page any more.</summary>
+    internal bool IsFullBefore(in SortPlace place) =>
+        _best.Count > limit && _best.TryPeek(out _, out var last) && sort.Compare(place, last) >= 0;
+
+    /// <summary>Counts an entry that is known to lie behind the page.</summary>
+    internal void Skip() => Total++;
+
     /// <summary>The page in its order, and the cursor of the next one; null: there is none.</summary>
     public (List<T> Items, string? Next) Take()
     {

@@ -32,7 +32,7 @@ internal static class DeviceTerms
         _ => false,
     };
 
-    public static SortPlace PlaceOf(SeenDevice device, ListSort sort) => new(
+    public static SortValue ValueOf(SeenDevice device, ListSort sort) =>
         sort.Key switch
         {
             "id" => new SortValue(device.Id),
@@ -45,8 +45,7 @@ internal static class DeviceTerms
             "power" => new SortValue((double?)device.Activity?.Load?.PowerMilliwatts),
             "idle" => new SortValue(device.Activity?.IdleSince),
             _ => default,
-        },
-        device.Id);
+        };
 
     private static ImmutableArray<TaskId> Tasks(SeenDevice device) => (device.Activity?.Tasks).GetValueOrDefault().OrEmpty();
 }

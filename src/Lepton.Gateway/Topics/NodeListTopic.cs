@@ -9,11 +9,13 @@ namespace Lepton.Client.Cluster;
 /// <summary>Lists nodes and devices from the present view of each region.</summary>
 internal sealed class NodeListTopic(Caller caller, RegionDirectory directory, TimeProvider time, FleetPicture fleet)
 {
+    private const int MostWatched = 16;
+
     public async Task<Page<NodeDetail>> ListNodesAsync(NodeFilter filter, CancellationToken cancel)
     {
         var terms = FilterText.Terms(filter.Filter, NodeTerms.Keys);
         var sort = FilterText.Sort(filter.Sort, NodeTerms.SortKeys) ?? new ListSort("id");
-        var answers = await AtWork(filter.Region, cancel);
+        var answers = await AtWork(filter.Region, terms, cancel);
         var now = time.GetUtcNow();
         var nodes =
             from answer in answers
@@ -39,23 +41,33 @@ internal sealed class NodeListTopic(Caller caller, RegionDirectory directory, Ti
     {
         var terms = FilterText.Terms(filter.Filter, DeviceTerms.Keys);
         var sort = FilterText.Sort(filter.Sort, DeviceTerms.SortKeys) ?? new ListSort("id");
-        var answers = await AtWork(filter.Region, cancel);
+        var answers = await AtWork(filter.Region, terms, cancel);
         var now = time.GetUtcNow();
-        var devices =
-            from answer in answers
-            where answer.View is not null
-            let activity = answer.View!.Activity.OrEmpty().ToDictionary(a => a.Node)
-            from node in answer.View!.Nodes
-            let own = activity.GetValueOrDefault(node.Node)
-            from device in node.Devices.OrEmpty()
-            let seen = new SeenDevice(node, device, ActivityFor(own, device))
-            where terms.All(term => DeviceTerms.Holds(term, seen, now))
-            select (Device: seen, Activity: own, answer.View!.Summary.Prices);
+        var page = Sorted<(SeenDevice Device, NodeActivity? Activity, PriceBook? Prices)>(
+            sort, filter.Limit, filter.Cursor, d => new(DeviceTerms.ValueOf(d.Device, sort), d.Device.Id));
+        var needsActivity = terms.Any(term => term.Key is "use" or "task");
+        foreach (var view in answers.Select(answer => answer.View).OfType<RegionView>())
+        {
+            var activity = view.Activity.OrEmpty().ToDictionary(a => a.Node);
+            foreach (var node in view.Nodes)
+            {
+                // A device's id begins with that of its node, so none comes before it.
+                var (own, id) = (activity.GetValueOrDefault(node.Node), node.Node.ToString());
+                var isBehind = sort is { Key: "id", IsDescending: false } && page.IsFullBefore(new(new(id), id));
+                foreach (var device in node.Devices.OrEmpty())
+                {
+                    SeenDevice seen = new(node, device, isBehind && !needsActivity ? null : ActivityFor(own, device));
+                    if (!terms.All(term => DeviceTerms.Holds(term, seen, now))) continue;
+                    if (isBehind || page.IsFullBefore(new(DeviceTerms.ValueOf(seen, sort), id))) page.Skip();
+                    else page.Meet((seen, own, view.Summary.Prices));
+                }
+            }
+        }
+
         return PageOf(
-            devices,
+            [],
             answers,
-            Sorted<(SeenDevice Device, NodeActivity? Activity, PriceBook? Prices)>(
-                sort, filter.Limit, filter.Cursor, d => DeviceTerms.PlaceOf(d.Device, sort)),
+            page,
             d => new DeviceItem
             {
                 Id = d.Device.Id,
@@ -79,10 +91,19 @@ internal sealed class NodeListTopic(Caller caller, RegionDirectory directory, Ti
         return isTheirs ? own : own with { Tasks = [], Teams = [] };
     }
 
-    private Task<IReadOnlyList<FleetPicture.RegionAnswer>> AtWork(string? region, CancellationToken cancel) =>
-        region is null
-            ? fleet.Now(cancel, atWork: true)
-            : fleet.Ask([directory.RegionNamed(region)], cancel, atWork: true);
+    /// <summary>Nodes that the filter names report their metrics at the full rate.</summary>
+    private Task<IReadOnlyList<FleetPicture.RegionAnswer>> AtWork(
+        string? region, IEnumerable<ListTerm> terms, CancellationToken cancel)
+    {
+        ImmutableArray<string> named =
+        [
+            .. terms.Where(term => term is { Key: "node" or "name", IsNot: false }).SelectMany(term => term.Values)
+                .Select(value => value[(value.LastIndexOf('/') + 1)..]).Take(MostWatched),
+        ];
+        if (region is null && named.IsEmpty) return fleet.Now(cancel, atWork: true);
+        RegionId[] regions = region is null ? [.. directory.RegionIds()] : [directory.RegionNamed(region)];
+        return fleet.Ask(regions, AskRegion.AtWork with { Watched = named }, cancel);
+    }
 
     /// <exception cref="LeptonException">The cursor does not belong to this list.</exception>
     private static SortedPage<T> Sorted<T>(ListSort sort, int limit, string? cursor, Func<T, SortPlace> placeOf)

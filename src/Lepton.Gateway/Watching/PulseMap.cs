@@ -12,18 +12,30 @@ internal sealed class PulseMap(RegionId region, RegionId self, Uri server)
 {
     private const byte NotKnown = 255;
 
-    private readonly SortedDictionary<NodeId, Seen> _nodes = [];
+    private readonly Dictionary<NodeId, Seen> _nodes = [];
+    private readonly Dictionary<string, int> _uses = [];
+    private readonly SortedDictionary<NodeId, NodeView> _inRepair = [];
+
+    /// <summary>The nodes with a quiet device that does not count as idle yet.</summary>
+    private readonly HashSet<NodeId> _fallingIdle = [];
     private byte[] _regionTold = [];
 
     public WatchDelta Take(RegionPulse pulse)
     {
-        if (pulse.IsWhole) _nodes.Clear();
-        foreach (var gone in pulse.Gone.OrEmpty()) _nodes.Remove(gone);
+        foreach (var gone in pulse.IsWhole ? [.. _nodes.Keys] : pulse.Gone.OrEmpty())
+        {
+            if (_nodes.Remove(gone, out var seen)) Count(seen.Uses, -1);
+            _fallingIdle.Remove(gone);
+            _inRepair.Remove(gone);
+        }
+
         var changed = new SortedSet<NodeId>();
         foreach (var view in pulse.Nodes.OrEmpty())
         {
             _nodes[view.Node] = (_nodes.GetValueOrDefault(view.Node) ?? new Seen()) with { View = view };
             changed.Add(view.Node);
+            if (view.Repair is null) _inRepair.Remove(view.Node);
+            else _inRepair[view.Node] = view;
         }
 
         var loads = ImmutableSortedDictionary.CreateBuilder<string, string>(StringComparer.Ordinal);
@@ -35,10 +47,16 @@ internal sealed class PulseMap(RegionId region, RegionId self, Uri server)
         }
 
         // How a device is used changes with time alone, too.
-        foreach (var (node, seen) in _nodes.ToList())
+        foreach (var node in changed.Union(_fallingIdle).Union(pulse.Activity.OrEmpty().Select(a => a.Node)).ToList())
         {
+            if (!_nodes.TryGetValue(node, out var seen)) continue;
+            var isFalling = seen.Activity?.Devices.Any(d => pulse.At - d.IdleSince < DeviceMap.IdleAfter) == true;
+            if (isFalling) _fallingIdle.Add(node);
+            else _fallingIdle.Remove(node);
             var uses = Uses(seen, pulse.At);
-            if (seen.Uses == uses) continue;
+            if (seen.Uses?.SequenceEqual(uses) == true) continue;
+            Count(seen.Uses, -1);
+            Count(uses, 1);
             _nodes[node] = seen with { Uses = uses };
             changed.Add(node);
         }
@@ -63,14 +81,14 @@ internal sealed class PulseMap(RegionId region, RegionId self, Uri server)
     private RegionDetail? Region(RegionPulse pulse)
     {
         if (pulse.Summary is not { } summary) return null;
-        ImmutableArray<NodeView> nodes = [.. _nodes.Values.Select(n => n.View!)];
-        ImmutableArray<NodeActivity> activity = [.. _nodes.Values.Select(n => n.Activity).OfType<NodeActivity>()];
-        var view = new RegionView(summary, nodes, [])
+
+        // Of single nodes, a region's line tells only the repairs.
+        var view = new RegionView(summary, [.. _inRepair.Values], [])
         {
-            StoreTrouble = pulse.Trouble, Activity = activity, PlainJobs = pulse.PlainJobs,
+            StoreTrouble = pulse.Trouble, Activity = default, PlainJobs = pulse.PlainJobs,
         };
         var answer = new FleetPicture.RegionAnswer(region, view, null, summary, pulse.At);
-        var detail = WireMap.Of(answer, self, pulse.At) with { Server = server.ToString() };
+        var detail = WireMap.Of(answer, self, pulse.At) with { Server = server.ToString(), Use = DeviceMap.Of(_uses) };
         var told = JsonSerializer.SerializeToUtf8Bytes(detail with { AsOf = null }, LeptonJson.Default.RegionDetail);
         if (told.AsSpan().SequenceEqual(_regionTold)) return null;
         _regionTold = told;
@@ -83,8 +101,17 @@ internal sealed class PulseMap(RegionId region, RegionId self, Uri server)
         return node with { Devices = [.. node.Devices.Select(d => d with { Figures = null })] };
     }
 
-    private static string Uses(Seen seen, DateTimeOffset now) => string.Join(
-        ',', seen.View!.Devices.OrEmpty().Select(d => DeviceMap.UseOf(seen.View, d, ActivityOf(seen.Activity, d), now)));
+    /// <summary>A GPU that is split counts by its parts.</summary>
+    private static (string Use, bool Counts)[] Uses(Seen seen, DateTimeOffset now) =>
+    [
+        .. seen.View!.Devices.OrEmpty()
+            .Select(d => (DeviceMap.UseOf(seen.View, d, ActivityOf(seen.Activity, d), now), !d.Device.MigMode)),
+    ];
+
+    private void Count((string Use, bool Counts)[]? uses, int sign)
+    {
+        foreach (var (use, counts) in uses ?? []) _uses[use] = _uses.GetValueOrDefault(use) + (counts ? sign : 0);
+    }
 
     private static DeviceActivity? ActivityOf(NodeActivity? node, DeviceView device)
     {
@@ -128,5 +155,6 @@ internal sealed class PulseMap(RegionId region, RegionId self, Uri server)
     };
 
     /// <param name="Uses">How its devices are used, as it was told.</param>
-    private sealed record Seen(NodeView? View = null, NodeActivity? Activity = null, string? Uses = null);
+    private sealed record Seen(
+        NodeView? View = null, NodeActivity? Activity = null, (string Use, bool Counts)[]? Uses = null);
 }

@@ -10,7 +10,8 @@ namespace Lepton.Hosting;
 /// <summary>Answers what machines say on their held connections. Who speaks is what the certificate says, whatever the message says.</summary>
 internal sealed partial class MachineTalk(
     IGrainFactory grains, HolderGateway holders, RegionDirectory directory, AttemptPlaces places, NodeClaims claims,
-    IEldestSilo eldest, MessageCodec codec, ILogger<MachineTalk> log, MachineRefused? audit = null)
+    IEldestSilo eldest, MessageCodec codec, ILogger<MachineTalk> log, ILocalSiloDetails self,
+    MachineRefused? audit = null, SiloWatch? otherSilos = null)
 {
     /// <summary>Serves one connection until it ends.</summary>
     public async Task Serve(MachineName who, IPAddress? from, Stream input, Stream output, CancellationToken ends)
@@ -28,11 +29,12 @@ internal sealed partial class MachineTalk(
         MessageStream? stream = null;
         var hints = new Hints(() => stream?.Note());     // held here: grains hold observers weakly
         var reference = grains.CreateObjectReference<IAgentHints>(hints);
+        var agent = new Agent(node, from, grains.GetGrain<INodeGrain>(node.ToString()), reference);
         try
         {
             stream = new MessageStream(input, output)
             {
-                Answer = (question, cancel) => OfNode(node, from, reference, question, cancel),
+                Answer = (question, cancel) => OfNode(agent, question, cancel),
             };
             using var over = CancellationTokenSource.CreateLinkedTokenSource(ends);
             var told = TellOfMoves(stream, over.Token);
@@ -64,13 +66,21 @@ internal sealed partial class MachineTalk(
         }
     }
 
-    private async Task<byte[]> OfNode(
-        NodeId node, IPAddress? from, IAgentHints hints, ReadOnlyMemory<byte> question, CancellationToken cancel)
+    private async Task<byte[]> OfNode(Agent agent, ReadOnlyMemory<byte> question, CancellationToken cancel)
     {
-        var beat = codec.Decode<AgentBeat>(question);
+        var (node, from, grain, hints) = agent;
+        var beat = agent.LastBeat = codec.Decode<Message>(question) switch
+        {
+            AgentBeat whole => whole,
+            BeatDelta delta => delta.ApplyTo(agent.LastBeat),
+            _ => throw new InvalidDataException($"Something else than a {nameof(AgentBeat)} came."),
+        };
+        if (beat is null) return codec.Encode(WantFull.Please);
         if (beat.Node == node)
         {
-            var reply = await grains.GetGrain<INodeGrain>(node.ToString()).Beat(await claims.Judge(beat, cancel), hints);
+            var judged = await claims.Judge(beat, cancel);
+            if (otherSilos is not null) AgentSilo.Set(self.SiloAddress);
+            var reply = await grain.Beat(judged, hints);
             foreach (var given in (reply as LeaseReply)?.Assign.OrEmpty() ?? []) places.Note(given.Attempt, node);
             return codec.Encode(reply);
         }
@@ -113,6 +123,12 @@ internal sealed partial class MachineTalk(
 
     [LoggerMessage(1, LogLevel.Error, "Machine {Who} was refused a message: {Why}")]
     private partial void LogForeign(string who, string why);
+
+    private sealed record Agent(NodeId Node, IPAddress? From, INodeGrain Grain, IAgentHints Hints)
+    {
+        /// <summary>The heartbeat to which the connection's next delta applies.</summary>
+        public AgentBeat? LastBeat { get; set; }
+    }
 
     private sealed class Hints(Action hint) : IAgentHints
     {

@@ -8,7 +8,7 @@ namespace Lepton.Hosting;
 /// A region's store in memory: for tests and for several silos of one process that share it. Nothing survives the process.
 /// Thread-safe; records are immutable, so what is stored is handed out as it is.
 /// </summary>
-public sealed class MemoryRegionStore : IRegionStore
+public sealed class MemoryRegionStore : IRegionStore, IWriteFeed
 {
     private readonly Lock _gate = new();
     private readonly Dictionary<string, StoredRecord> _rows = new(StringComparer.Ordinal);
@@ -20,6 +20,8 @@ public sealed class MemoryRegionStore : IRegionStore
         cancel.ThrowIfCancellationRequested();
         lock (_gate) return ValueTask.FromResult(_rows.GetValueOrDefault(key));
     }
+
+    Action<IReadOnlyList<RowWrite>>? IWriteFeed.Wrote { get; set; }
 
     public ValueTask<long[]?> Write(IReadOnlyList<RowWrite> batch, CancellationToken cancel)
     {
@@ -34,6 +36,7 @@ public sealed class MemoryRegionStore : IRegionStore
 
             var etags = new long[batch.Count];
             for (var i = 0; i < batch.Count; i++) etags[i] = Apply(batch[i]);
+            ((IWriteFeed)this).Wrote?.Invoke(batch);
             return ValueTask.FromResult<long[]?>(etags);
         }
     }

@@ -37,9 +37,10 @@ public sealed class Registrar
     public void Refresh()
     {
         if (_register.Refresh() is not { } before) return;
-        foreach (var gone in before.Members.Where(m => !_register.State.Members.Any(now => now.HostName == m.HostName && (now.Key == m.Key || now.KeyBefore == m.Key))))
+        foreach (var member in before.Members)
         {
-            if (MachineName.Parse(gone.HostName) is { } name) Ended?.Invoke(name);
+            if (MachineName.Parse(member.HostName) is not { } name) continue;
+            if (_register.Judge(name, member.Key) is not null) Ended?.Invoke(name);
         }
     }
 

@@ -198,11 +198,27 @@ public sealed record LeaseReply(
 
     /// <summary>The lease is the long one of an announced outage.</summary>
     [Id(82)] public bool IsLong { get; init; }
+
+    /// <summary>How often the node wants metrics; null: a silo that takes no <see cref="BeatDelta"/>.</summary>
+    [Id(90)] internal TimeSpan? MetricsEvery { get; init; }
+
+    /// <summary>No replica and no session needs a tunnel, so the agent dials none.</summary>
+    [Id(91)] internal bool NeedsNoTunnel { get; init; }
+
+    /// <summary>How long the agents of a large region may need to connect again after an outage.</summary>
+    [Id(92)] internal TimeSpan ReturnWithin { get; init; }
 }
 
 /// <summary>To a node: tell me your record. Replies <see cref="NodeDescription"/> or <see cref="Refused"/> (NotFound).</summary>
 [GenerateSerializer, Immutable, Alias("DescribeNode")]
-public sealed record DescribeNode([property: Id(0)] NodeId Node) : Message;
+public sealed record DescribeNode([property: Id(0)] NodeId Node) : Message
+{
+    /// <summary>A person looks at the node, so its agent reports at the full rate for a while.</summary>
+    [Id(1)] internal bool WantsMetrics { get; init; }
+
+    /// <summary>A session waits for the node's tunnel.</summary>
+    [Id(2)] internal bool WantsTunnel { get; init; }
+}
 
 /// <param name="Row">Grants, device states and their history.</param>
 /// <param name="Loads">The newest sweep of each device that this activation has heard of.</param>

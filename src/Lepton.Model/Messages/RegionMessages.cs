@@ -247,6 +247,9 @@ public sealed record AskRegion : Message
 
     /// <summary>A region that is about to be removed: the view then says what would be lost with it.</summary>
     [Id(1)] internal RegionId? Leaving { get; init; }
+
+    /// <summary>The names of a few nodes that somebody looks at, whose metrics should be fresh.</summary>
+    [Id(2)] internal ImmutableArray<string> Watched { get; init; }
 }
 
 /// <summary>A node in a region's picture.</summary>

@@ -292,6 +292,9 @@ public sealed record NodeRow : Row
     /// <summary>The keys of the newest transfers that were charged here, oldest first.</summary>
     [Id(133)] internal ImmutableArray<ulong> Transferred { get; init; }
 
+    /// <summary>The <see cref="RegionSize"/> that the node last heard; 0: the region is small.</summary>
+    [Id(150)] internal int RegionNodes { get; init; }
+
     /// <summary>How a node goes on whose store has gone back: it refuses what its region ordered before.</summary>
     public NodeRow Behind(Epoch regionEpoch) => this with
     {

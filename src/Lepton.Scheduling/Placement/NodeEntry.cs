@@ -61,6 +61,9 @@ internal sealed class NodeEntry(NodeId id)
 
     public DateTimeOffset LastBeat { get; set; }
 
+    /// <summary>The node as people were last shown it; null: it has changed since.</summary>
+    public NodeView? View { get; set; }
+
     /// <summary>It has held an attempt since its pool last asked.</summary>
     public bool WasUsed { get; set; }
 

@@ -17,6 +17,7 @@ internal sealed class NodeLedger
     private readonly Dictionary<NodeId, NodeEntry> _byId = [];
     private readonly Dictionary<TaskId, NodeEntry> _offers = [];
     private int[] _touched = new int[16];
+    private bool _mayRest;
 
     /// <summary>In the order of their names: the order of ties.</summary>
     public IReadOnlyList<NodeEntry> Nodes => _nodes;
@@ -37,6 +38,9 @@ internal sealed class NodeLedger
 
     /// <summary>Grows when a node has said anew what it is.</summary>
     public long Respecified { get; private set; }
+
+    /// <summary>Grows when a node is lost, or is back.</summary>
+    public long LostOrBack { get; private set; }
 
     /// <summary>Grows when the numbers of nodes have changed.</summary>
     public int Layout { get; private set; }
@@ -60,6 +64,7 @@ internal sealed class NodeLedger
         entry.Epoch = row.Epoch;
         entry.Version = null;
         entry.Phase = row.Phase;
+        LostOrBack++;
         entry.IsRemoved = row.Hold == NodeHold.Removed;
         Respecify(entry, row.Spec);
         entry.Devices.Apply(row.Devices);
@@ -108,6 +113,7 @@ internal sealed class NodeLedger
     public void Rest(NodeId node, DateTimeOffset until)
     {
         if (_byId.TryGetValue(node, out var entry) && until > entry.RestsUntil) entry.RestsUntil = until;
+        _mayRest = true;
     }
 
     /// <summary>Says for whom a node's room is held; null: for nobody.</summary>
@@ -152,6 +158,7 @@ internal sealed class NodeLedger
     /// <summary>Ends rests that are over. Returns when the next one is.</summary>
     public DateTimeOffset? WakeRested(DateTimeOffset now)
     {
+        if (!_mayRest) return null;
         DateTimeOffset? next = null;
         foreach (var node in _nodes)
         {
@@ -162,6 +169,7 @@ internal sealed class NodeLedger
             Changed(node, opens: !resting);
         }
 
+        _mayRest = next is not null;
         return next;
     }
 
@@ -176,7 +184,7 @@ internal sealed class NodeLedger
 
         entry ??= Entry(change.Node);
         var before = (entry.Epoch, entry.Version, entry.Phase, entry.Free, entry.RestsUntil, entry.Repair);
-        var cluster = entry.Cluster;
+        var (cluster, wasGone) = (entry.Cluster, entry.IsGone);
         if (change.Full)
         {
             var holds = change.Added.Select(h => h.Attempt).ToHashSet();
@@ -199,6 +207,7 @@ internal sealed class NodeLedger
 
         entry.Epoch = change.NodeEpoch;
         entry.Version = change.Version;
+        if (entry.Phase == NodePhase.Lost != (change.Phase == NodePhase.Lost)) LostOrBack++;
         entry.Phase = change.Phase;
         entry.IsRemoved = change.IsRemoved;
         Respecify(entry, change.Spec);
@@ -213,7 +222,7 @@ internal sealed class NodeLedger
             || change.Full || change.Spec is not null || !change.Devices.IsDefaultOrEmpty || !change.Freed.IsDefaultOrEmpty
             || entry.Cluster?.TakenDevices < cluster?.TakenDevices || (entry.Cluster is null && cluster is not null)
             || entry.Free.MilliCpu > before.Free.MilliCpu || entry.Free.MemoryBytes > before.Free.MemoryBytes;
-        var differs = before.Repair != entry.Repair || cluster != entry.Cluster;
+        var differs = before.Repair != entry.Repair || cluster != entry.Cluster || wasGone != entry.IsGone;
         if (opens || !change.Added.IsDefaultOrEmpty || differs) Changed(entry, opens);
         return Ack.Done;
     }
@@ -227,7 +236,9 @@ internal sealed class NodeLedger
     private void Respecify(NodeEntry entry, NodeSpec? spec)
     {
         var before = entry.Spec;
-        if (!entry.Respecify(spec)) return;
+
+        // After a restart each node repeats the spec that was read from its row.
+        if (before?.Equals(spec) == true || !entry.Respecify(spec)) return;
         Environments.Respecify(before, spec!);
         Respecified++;
     }
@@ -248,6 +259,7 @@ internal sealed class NodeLedger
     private void Changed(NodeEntry entry, bool opens)
     {
         _touched[Touches++ & (_touched.Length - 1)] = entry.Number;
+        entry.View = null;
         Revision++;
         if (opens) Openings++;
     }

@@ -35,16 +35,23 @@ internal sealed class Maker
 
         if (type == typeof(ImmutableSortedDictionary<int, string>)) return ImmutableSortedDictionary<int, string>.Empty.Add(_next, $"value {_next}");
         if (type.IsGenericType && type.GetGenericTypeDefinition() == typeof(ImmutableArray<>)) return MakeArray(type);
+        if (type.IsArray) return MakeItems(type.GetElementType()!);
         if (type == typeof(Message)) return Make<TaskSettled>();
         if (type == typeof(Row)) return Make<TaskRow>();
         return MakeRecord(type);
     }
 
+    private Array MakeItems(Type item)
+    {
+        var array = Array.CreateInstance(item, 2);
+        for (var i = 0; i < 2; i++) array.SetValue(Make(item), i);
+        return array;
+    }
+
     private object MakeArray(Type type)
     {
         var item = type.GetGenericArguments()[0];
-        var array = Array.CreateInstance(item, 2);
-        for (var i = 0; i < 2; i++) array.SetValue(Make(item), i);
+        var array = MakeItems(item);
         return typeof(ImmutableArray).GetMethods().Single(m => m is { Name: "Create", IsGenericMethod: true }
                 && m.GetParameters() is [{ ParameterType.IsArray: true }])
             .MakeGenericMethod(item)

@@ -36,6 +36,7 @@ public sealed class EachGrainTests(SignedInFleet fleet, GrainClients clients) : 
         [typeof(IMachineGrain)] = grains => Region(grains).AsReference<IMachineGrain>().Wake(),
         [typeof(IManagementGrain)] = grains => grains.GetGrain<IManagementGrain>(0).GetHosts(onlyActive: true),
         [typeof(IMirrorGrain)] = grains => grains.GetGrain<IMirrorGrain>(SignedInFleet.East).Wake(),
+        [typeof(IListIndexGrain)] = grains => grains.GetGrain<IListIndexGrain>(0).Jobs(new JobQuery()),
         [typeof(INodeGrain)] = grains => Node(grains).Wake(),
         [typeof(IOpenGrain)] = grains => Region(grains).AsReference<IOpenGrain>().Peek(),
         [typeof(IQueryGrain)] = grains => grains.GetGrain<IQueryGrain>(0).Jobs(new JobQuery()),

@@ -6,7 +6,7 @@ using Npgsql;
 namespace Lepton.Hosting;
 
 /// <summary>A region's store in PostgreSQL, for one silo or several: each commits many callers at a time.</summary>
-public sealed class PostgresRegionStore : IRegionStore, IWatchedStore, IAsyncDisposable
+public sealed class PostgresRegionStore : IRegionStore, IWatchedStore, IWriteFeed, IAsyncDisposable
 {
     private readonly PostgresStoreOptions _options;
     private readonly PostgresDatabase _database;
@@ -68,6 +68,8 @@ public sealed class PostgresRegionStore : IRegionStore, IWatchedStore, IAsyncDis
 
     public ValueTask<long> ReadETag(string key, CancellationToken cancel) => _reader.ReadETag(key, cancel);
 
+    Action<IReadOnlyList<RowWrite>>? IWriteFeed.Wrote { get; set; }
+
     public async ValueTask<long[]?> Write(IReadOnlyList<RowWrite> batch, CancellationToken cancel)
     {
         RowChecks.Batch(batch);
@@ -80,7 +82,15 @@ public sealed class PostgresRegionStore : IRegionStore, IWatchedStore, IAsyncDis
 
         var job = new PostgresWrite([.. batch.Select(_rows.Encode)]);
         _writer.Enqueue(job);
-        return await job.Done.WaitAsync(cancel).ConfigureAwait(false);       // cancelled here: the wait ends, the rows may be written
+        try
+        {
+            // A cancel ends only the wait: the rows may be written.
+            return await job.Done.WaitAsync(cancel).ConfigureAwait(false);
+        }
+        finally
+        {
+            ((IWriteFeed)this).Wrote?.Invoke(batch);
+        }
     }
 
     public async IAsyncEnumerable<StoredRecord> Scan(RowScan scan, [EnumeratorCancellation] CancellationToken cancel)

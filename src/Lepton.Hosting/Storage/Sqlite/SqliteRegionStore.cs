@@ -7,7 +7,7 @@ namespace Lepton.Hosting;
 /// <summary>
 /// A region's store in one SQLite file: write-ahead log, every commit synced, many callers to a commit. One process at a time.
 /// </summary>
-public sealed class SqliteRegionStore : IRegionStore, IWatchedStore, IAsyncDisposable
+public sealed class SqliteRegionStore : IRegionStore, IWatchedStore, IWriteFeed, IAsyncDisposable
 {
     /// <summary>Largest row in bytes; a larger one is refused before it is queued.</summary>
     public const int MaxRowBytes = StoredRows.MaxBytes;
@@ -51,6 +51,8 @@ public sealed class SqliteRegionStore : IRegionStore, IWatchedStore, IAsyncDispo
     public ValueTask<long> ReadETag(string key, CancellationToken cancel) =>
         _readers.Quick(r => r.ReadETag(key), cancel);
 
+    Action<IReadOnlyList<RowWrite>>? IWriteFeed.Wrote { get; set; }
+
     public async ValueTask<long[]?> Write(IReadOnlyList<RowWrite> batch, CancellationToken cancel)
     {
         RowChecks.Batch(batch);
@@ -58,7 +60,15 @@ public sealed class SqliteRegionStore : IRegionStore, IWatchedStore, IAsyncDispo
         if (batch.Count == 0) return [];
         var job = new WriteJob([.. batch.Select(_rows.Encode)]);
         _writer.Enqueue(job);
-        return await job.Done.WaitAsync(cancel);       // cancelled here: the wait ends, the rows may be written
+        try
+        {
+            // A cancel ends only the wait: the rows may be written.
+            return await job.Done.WaitAsync(cancel);
+        }
+        finally
+        {
+            ((IWriteFeed)this).Wrote?.Invoke(batch);
+        }
     }
 
     public async IAsyncEnumerable<StoredRecord> Scan(RowScan scan, [EnumeratorCancellation] CancellationToken cancel)

@@ -130,8 +130,8 @@ internal sealed class QueueDesk
     /// <summary>Counts what there is, if nodes have changed since.</summary>
     public void Count(NodeLedger ledger)
     {
-        if (_totalsAt == ledger.Openings) return;
-        _totalsAt = ledger.Openings;
+        if (_totalsAt == ledger.Respecified + ledger.LostOrBack) return;
+        _totalsAt = ledger.Respecified + ledger.LostOrBack;
         _totals.Clear();
         foreach (var node in ledger.Nodes)
         {

@@ -5,7 +5,7 @@ namespace Lepton.Scheduling.StateMachines.Nodes;
 
 /// <summary>
 /// Counts the silence of an agent. Time in which the region itself was away does not count: after a start or a stall
-/// the agent gets a whole lease to report.
+/// the agent gets a whole lease to report, and in a large region also the time in which all agents can connect.
 /// </summary>
 internal sealed class AgentSilence(RegionSettings settings)
 {
@@ -40,20 +40,25 @@ internal sealed class AgentSilence(RegionSettings settings)
     public TimeSpan At(DateTimeOffset time) => time - _since;
 
     /// <summary>When the agent is given up. A node that an operator has removed is not waited for.</summary>
-    public DateTimeOffset GiveUpAt(NodeRow row)
+    public DateTimeOffset GiveUpAt(NodeRow row, TimeSpan returnWithin)
     {
         var at = _since + settings.NodeLease + settings.LeaseMargin;
         if (row.Hold == NodeHold.Removed) return at;
+        if (returnWithin > TimeSpan.Zero && RegionBackAt + returnWithin > _since)
+        {
+            at = RegionBackAt + returnWithin + settings.NodeLease + settings.LeaseMargin;
+        }
+
         if (_awaitedUntil > at) at = _awaitedUntil;
         return row.LongLeaseUntil + settings.LeaseMargin is { } promised && promised > at ? promised : at;
     }
 
     /// <summary>Wakes the node when silence would next mean something. Heartbeats need no wake of their own.</summary>
-    public void Watch(NodeRow row, Moment now, Effects effects)
+    public void Watch(NodeRow row, TimeSpan returnWithin, Moment now, Effects effects)
     {
         if (_wakeAt is not null) return;
         var suspectAt = _since + settings.NodeLease;
-        var giveUpAt = GiveUpAt(row);
+        var giveUpAt = GiveUpAt(row, returnWithin);
         var lookAgainAt = now.At + settings.NodeLease;
         _wakeAt = suspectAt > now.At ? suspectAt : giveUpAt < lookAgainAt ? giveUpAt : lookAgainAt;
         effects.WakeAt(_wakeAt.Value);

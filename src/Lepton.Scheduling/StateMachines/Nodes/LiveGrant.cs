@@ -85,5 +85,8 @@ internal sealed class LiveGrant(Grant grant, RunSpec? run, bool restored)
     /// <summary>No agent can have been told of it.</summary>
     public bool NeverHandedOut => !Restored && AssignedAt == 0 && ListedIn == 0;
 
+    public bool SimplyRuns =>
+        StartedAt is not null && End is null && !StaysPaused && Grant is { StopAsked: null, PauseAsked: false };
+
     public bool IsFenced => Grant.StopAsked == Fence;
 }

@@ -77,6 +77,7 @@ public sealed partial class NodeMachine
         var longLease = LongLeaseFor(beat, reply.OffersLongLease, now, effects);
         SetPhase(beat, now, effects);
         Watch(now, effects);
+        var pause = IsAtRest ? _pace.NextBeat(now.At) : settings.HeartbeatEvery;
         return new LeaseReply(
             _row.Epoch,
             beat.Sequence,
@@ -84,7 +85,7 @@ public sealed partial class NodeMachine
             reply.Assign.ToImmutable(),
             reply.Stop.ToImmutable(),
             reply.Forget.ToImmutable(),
-            reply.Hurry && Soon < settings.HeartbeatEvery ? Soon : settings.HeartbeatEvery)
+            reply.Hurry && Soon < settings.HeartbeatEvery ? Soon : pause)
         {
             SignalsTaken = _row.SignalsTaken,
             Troubled = _devices.Troubled,
@@ -92,6 +93,9 @@ public sealed partial class NodeMachine
             Pause = [.. reply.Pause],
             Resume = [.. reply.Resume],
             IsLong = longLease is not null,
+            MetricsEvery = _pace.MetricsEvery(now.At),
+            NeedsNoTunnel = !_pace.WantsTunnel(now.At) && _grants.Values.All(live => live.Grant.Service is null),
+            ReturnWithin = _pace.ReturnWithin,
         };
     }
 

@@ -12,10 +12,10 @@ public sealed partial class NodeMachine
     public void Tick(Moment now, Effects effects)
     {
         _silence.Wake(now);
-        _meter.Tick(_grants.Values, _row?.Spec, now, effects);
+        _meter.Tick(_grants.Values, _row?.Spec, _pace, now, effects);
         WatchDrainDeadline(now, effects);
         if (_row is null || _row.Phase == NodePhase.Lost) return;
-        if (now.At >= _silence.GiveUpAt(_row))
+        if (now.At >= _silence.GiveUpAt(_row, _pace.ReturnWithin))
         {
             Lose(now, effects);
         }
@@ -28,7 +28,7 @@ public sealed partial class NodeMachine
                 _row = _row with { Phase = NodePhase.Suspect, ChangedAt = now.At };
             }
 
-            _news.Touch();
+            if (_pace.TakeSignOfLife(now.At)) _news.Touch();
             Watch(now, effects);
         }
 
@@ -69,7 +69,7 @@ public sealed partial class NodeMachine
 
     private void Watch(Moment now, Effects effects)
     {
-        if (_row is { Phase: not NodePhase.Lost }) _silence.Watch(_row, now, effects);
+        if (_row is { Phase: not NodePhase.Lost }) _silence.Watch(_row, _pace.ReturnWithin, now, effects);
     }
 
     private Ack OnAwaitAgent(AwaitAgent order, Moment now)

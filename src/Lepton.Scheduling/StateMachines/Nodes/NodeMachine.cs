@@ -21,6 +21,7 @@ public sealed partial class NodeMachine(NodeId node, RegionSettings settings) : 
     private readonly RecentAttempts _over = new(RememberedAttempts);
     private readonly NodeNews _news = new();
     private readonly AgentSilence _silence = new(settings);
+    private readonly NodePace _pace = new(settings);
     private readonly LongLease _longLease = new();
     private readonly Resumptions _resumptions = new(node, settings);
     private readonly ReplicaReports _replicas = new(node, settings.Prices);
@@ -37,6 +38,20 @@ public sealed partial class NodeMachine(NodeId node, RegionSettings settings) : 
 
     public string RowKey { get; } = NodeRow.KeyOf(node);
 
+    /// <summary>Each attempt simply runs, so nothing waits for the agent's next heartbeat.</summary>
+    internal bool IsAtRest
+    {
+        get
+        {
+            foreach (var live in _grants.Values)
+            {
+                if (!live.SimplyRuns) return false;
+            }
+
+            return !_leaving && _lettingGo.Count == 0;
+        }
+    }
+
     public ImmutableArray<RowScan> Scans(Row? own) => [];
 
     public Row? Row => _row is null ? null : _meter.Into(_row) with
@@ -45,6 +60,7 @@ public sealed partial class NodeMachine(NodeId node, RegionSettings settings) : 
         Devices = _devices.States,
         Turns = _devices.Turns,
         Uses = _devices.Uses,
+        RegionNodes = _pace.RegionNodes,
     };
 
     public void Restore(Row? own, IReadOnlyList<Row> scanned, Moment now, Effects effects)
@@ -55,6 +71,7 @@ public sealed partial class NodeMachine(NodeId node, RegionSettings settings) : 
         var phase = stored.Phase == NodePhase.Lost ? NodePhase.Lost : NodePhase.Joining;
         _row = stored with { Epoch = stored.Epoch.Next(), Phase = phase, ChangedAt = now.At, Grants = [] };
         effects.Save();
+        _pace.Hear(stored.RegionNodes);
         _devices.Restore(stored, now.At);
         _meter.Restore(stored, now, effects);
         foreach (var grant in stored.Grants) Add(new LiveGrant(grant, null, restored: true));
@@ -92,7 +109,10 @@ public sealed partial class NodeMachine(NodeId node, RegionSettings settings) : 
             case PauseGuest order: effects.Reply(call, OnPauseGuest(order, effects)); break;
             case HomeLease lease: effects.Reply(call, OnHomeLease(lease, effects)); break;
             case CutGrace order: effects.Reply(call, OnCutGrace(order, now)); break;
-            case DescribeNode: effects.Reply(call, Describe()); break;
+            case DescribeNode ask:
+                if (_pace.Attend(ask, now.At)) effects.HintAgent();
+                effects.Reply(call, Describe());
+                break;
             case AskPlace ask: effects.Reply(call, PlaceFor(ask.First)); break;
             default: effects.Reply(call, Replies.DoesNotTake(Self, message)); break;
         }
@@ -123,6 +143,7 @@ public sealed partial class NodeMachine(NodeId node, RegionSettings settings) : 
             case Charge charge: _meter.Answered(charge, now, effects); break;
             case NodeChanged:
                 _news.Answered(reply is WantFull);
+                if (reply is Ack or RegionSize) _pace.Hear((reply as RegionSize)?.Nodes ?? 0);
                 break;
             default: break;
         }

@@ -92,14 +92,14 @@ internal sealed class NodeMeter(NodeId node, RegionSettings settings)
         Plan(now.At + (wasLast ? settings.HeartbeatEvery : every), effects);
     }
 
-    public void Tick(IEnumerable<LiveGrant> grants, NodeSpec? spec, Moment now, Effects effects)
+    public void Tick(IEnumerable<LiveGrant> grants, NodeSpec? spec, NodePace pace, Moment now, Effects effects)
     {
         if (_next > now.At) effects.WakeAt(_next.Value);
         if (!(_next <= now.At)) return;
         _next = null;
         foreach (var live in grants)
         {
-            Plan(now.At + settings.ChargeEvery!.Value, effects);
+            Plan(pace.InSlot(now.At + settings.ChargeEvery!.Value), effects);
             if (live.End is null) ChargeUntil(live, live.StartedAt, now.At, spec, now);
         }
 

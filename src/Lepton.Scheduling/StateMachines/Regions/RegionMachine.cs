@@ -176,6 +176,7 @@ public sealed class RegionMachine : IStateMachine
             case AskQueues: effects.Reply(call, _queues.Write()); return;
             case AskWaiting: effects.Reply(call, _waiting.Write(now)); return;
             case AskOverlay ask: effects.Reply(call, _explanations.Overlay(ask, now)); return;
+            case AskFlights: effects.Reply(call, _explanations.Flights(now)); return;
             case ExplainTask ask:
                 var explained = SpotWords.AddTo(_proposals.AddTo(_explanations.Explain(ask.Task, now)), _books);
                 effects.Reply(call, UsageWords.AddTo(explained, _books));
@@ -338,6 +339,6 @@ public sealed class RegionMachine : IStateMachine
         _idle.Hear(change, now, effects);
         _silent.Hear(change, now, effects);
         if (ledger.Revision != before) _agenda.PlanSoon(now, effects);
-        return reply;
+        return reply is Ack && ledger.Nodes.Count > RegionSize.Small ? new RegionSize(ledger.Nodes.Count) : reply;
     }
 }

@@ -163,11 +163,11 @@ public sealed class NodeOutageTests
         var (silence, row) = (new AgentSilence(s_settings), new NodeRow { Node = Some.N1, Epoch = default, Phase = 0 });
         var start = new Moment(MachineHarness.Start, 1);
         silence.Begin(start);
-        silence.Watch(row, start, new Effects());
+        silence.Watch(row, TimeSpan.Zero, start, new Effects());
 
         silence.Wake(start with { At = start.At + s_hour });
 
-        Assert.Equal(start.At + s_hour + s_giveUp, silence.GiveUpAt(row));
+        Assert.Equal(start.At + s_hour + s_giveUp, silence.GiveUpAt(row, TimeSpan.Zero));
     }
 
     private static AgentAttempt Held(AttemptId attempt, bool isPaused = false) =>

@@ -103,6 +103,32 @@ public sealed class RegionOutageTests
     }
 
     [Fact]
+    public void A_large_region_waits_for_the_last_agents_as_long_as_some_keep_returning()
+    {
+        NodeId[] nodes = [.. Enumerable.Range(1, 600).Select(n => new NodeId(Some.East, $"n{n}"))];
+        var region = RegionHarness.Confirmed();
+        region.Agrees = message => message is AwaitAgent ? Ack.Done : null;
+        foreach (var node in nodes) region.Ask(Specs.Says(node) with { IsSilent = true });
+        region.Pass(s_second * 2);
+        var orders = region.AllSent.Count(sent => sent.Body is AwaitAgent && sent.To == Address.Of(nodes[^1]));
+        region.Pass(s_second * 2);
+        Assert.Equal(orders, region.AllSent.Count(sent => sent.Body is AwaitAgent && sent.To == Address.Of(nodes[^1])));
+
+        foreach (var returning in (NodeId[][])[nodes[..570], nodes[570..580], nodes[580..590]])
+        {
+            foreach (var said in returning.Select(node => Specs.Says(node)))
+            {
+                Assert.Equal(new RegionSize(600), region.Ask(said with { Version = said.Version + 1 }));
+            }
+
+            region.Pass(s_second * 50);
+        }
+
+        Assert.Equal(10, region.View().AwaitedNodes);
+        Assert.Equal(0, region.Pass(s_second * 15).View().AwaitedNodes);
+    }
+
+    [Fact]
     public void A_task_takes_the_default_of_its_cohort_along()
     {
         var policy = new DisconnectPolicy(DisconnectAction.Run, s_hour);

@@ -94,6 +94,17 @@ internal sealed class Explanations(
         return new Overlays(overlays.ToImmutable()) { Sizes = elastic.SizesOf(ask.Tasks, now) };
     }
 
+    public FlightStates Flights(Moment now)
+    {
+        var (states, count) = (new FlightState[_flights.Values.Count], 0);
+        foreach (var flight in _flights.Values)
+        {
+            states[count++] = new(flight.Task, PhaseOf(flight, now), flight.Region, flight.Node, flight.StartedAt);
+        }
+
+        return new FlightStates(states);
+    }
+
     public Reply Explain(TaskId task, Moment now)
     {
         if (_flights.TryGetValue(task, out var flight)) return new Explained(InFlight(flight, now));

@@ -25,6 +25,9 @@ internal sealed class FlightBook(
     /// <summary>Tasks whose deadline passed before they started: they end, and nothing counts them.</summary>
     public HashSet<TaskId> Missed { get; } = [];
 
+    /// <summary>How many are in this region.</summary>
+    public int Here { get; private set; }
+
     public Flight this[TaskId task] => flights[task];
 
     public IReadOnlyDictionary<TaskId, Flight> ByTask => flights;
@@ -38,7 +41,7 @@ internal sealed class FlightBook(
     public void Put(Flight flight, int queue, in Choice place, DateTimeOffset at)
     {
         var demand = flight.Shape.Demand;
-        flights[flight.Task] = flight;
+        Add(flight);
         flight.Devices = place.Devices;
         if (flight.Region == self) Charge(flight, queue);
         if (place.Node is { } node) ledger.Offer(flight.Task, flight.After, node.Id, flight.Shape, place.Devices);
@@ -53,7 +56,7 @@ internal sealed class FlightBook(
     public void Recall(Flight flight, string queue, ImmutableArray<DeviceGrant> devices, Moment now)
     {
         var demand = flight.Shape.Demand;
-        flights[flight.Task] = flight;
+        Add(flight);
         flight.Devices = devices;
         if (flight is { Learns: { } learns, Node: { } on })
         {
@@ -77,6 +80,7 @@ internal sealed class FlightBook(
     {
         ledger.Unoffer(task);
         if (!flights.Remove(task, out var flight)) return null;
+        if (flight.Region == self) Here--;
         neighbours.Near.Leave(task);
         if (flight.IsSetup) EndSetup(flight);
         if (flight.Amounts is { } amounts) desk.Release(flight.Queue, flight.Shape, amounts);
@@ -100,6 +104,13 @@ internal sealed class FlightBook(
             (flight.Queue, flight.Amounts) = (0, null);
             Charge(flight, desk.Find(queue));
         }
+    }
+
+    private void Add(Flight flight)
+    {
+        if (Find(flight.Task)?.Region == self) Here--;
+        if (flight.Region == self) Here++;
+        flights[flight.Task] = flight;
     }
 
     private void BeginSetup(Flight flight)

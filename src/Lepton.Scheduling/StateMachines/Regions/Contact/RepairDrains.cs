@@ -24,10 +24,10 @@ internal sealed class RepairDrains(RegionBooks books)
     public void Look(Moment now, Effects effects)
     {
         var waiting = new List<NodeEntry>();
-        foreach (var node in _books.Ledger.Nodes)
+        foreach (var node in _books.Ledger.NodeSpan)
         {
-            if (node.Repair is null) _told.Remove(node.Id);
-            else if (Waits(node)) waiting.Add(node);
+            if (node.Repair is null && _told.Count > 0) _told.Remove(node.Id);
+            if (node.Repair is not null && Waits(node)) waiting.Add(node);
         }
 
         if (waiting.Count == 0) return;

@@ -8,15 +8,23 @@ namespace Lepton.Scheduling.StateMachines.Regions.Contact;
 
 /// <summary>
 /// Keeps a region from replacing all its work when most of its nodes fall silent at once. The fault is then more
-/// likely its own network than so many machines.
+/// likely its own network than so many machines. A large region waits on while their agents keep returning.
 /// </summary>
 internal sealed class SilentNodes(RegionBooks books)
 {
     /// <summary>Fewer nodes than this may well fail together.</summary>
     private const int Least = 5;
 
+    /// <summary>A large region repeats its order to wait to so many nodes a second.</summary>
+    private const double OrdersPerSecond = 200;
+
+    /// <summary>The agents of a large region count as returning until none has for so long.</summary>
+    private static readonly TimeSpan s_standstill = TimeSpan.FromMinutes(1);
+
     private readonly SortedSet<NodeId> _silent = [];
+    private readonly Dictionary<NodeId, DateTimeOffset> _repeatAt = [];
     private DateTimeOffset? _since;
+    private (int Count, DateTimeOffset At) _fewest;
 
     /// <summary>When to look next; null: too few nodes are silent.</summary>
     public DateTimeOffset? Next { get; private set; }
@@ -44,11 +52,24 @@ internal sealed class SilentNodes(RegionBooks books)
         var areMost = _silent.Count >= Least && _silent.Count * 2 > all;
         Next = _silent.Count < Least ? null : now.At + (settings.LeaseMargin / 4);
         if (areMost && _since is null) Alert(all, now, effects);
-        _since = areMost ? _since ?? now.At : null;
+        if (areMost || _silent.Count < _fewest.Count) _fewest = (_silent.Count, now.At);
+        var isLarge = all > RegionSize.Small;
+        var areReturning = isLarge && _silent.Count >= Least && now.At < _fewest.At + s_standstill;
+        _since = areMost ? _since ?? now.At : areReturning ? _since : null;
         Awaited = now.At < _since + settings.OutageLease ? _silent.Count : 0;
-        if (Awaited == 0) return;
-        var order = new AwaitAgent(now.At + settings.NodeLease);
-        foreach (var node in _silent) effects.Send(Address.Of(node), order, SendMode.Once);
+        if (Awaited == 0) _repeatAt.Clear();
+        else Await(isLarge ? now.At.AddSeconds(all / OrdersPerSecond) : null, now, effects);
+    }
+
+    /// <param name="repeatAt">When the order is repeated; null: at the next look.</param>
+    private void Await(DateTimeOffset? repeatAt, Moment now, Effects effects)
+    {
+        var order = new AwaitAgent((repeatAt ?? now.At) + books.Settings.NodeLease);
+        foreach (var node in _silent.Where(node => _repeatAt.GetValueOrDefault(node) <= now.At))
+        {
+            if (repeatAt is { } at) _repeatAt[node] = at;
+            effects.Send(Address.Of(node), order, repeatAt is null ? SendMode.Once : SendMode.UntilAnswered);
+        }
     }
 
     private void Alert(int all, Moment now, Effects effects) => effects.Tell(new EventRow

@@ -14,6 +14,8 @@ namespace Lepton.Scheduling.StateMachines.Regions.Contact;
 /// <summary>What this region tells others of itself.</summary>
 internal sealed class SummaryWriter(RegionBooks books, RunningWork work)
 {
+    private const int YieldsCountedPerSecond = 4_000;
+
     private readonly RegionId _self = books.Self;
     private readonly RegionBooks _books = books;
     private readonly Tenure _tenure = books.Tenure;
@@ -24,6 +26,8 @@ internal sealed class SummaryWriter(RegionBooks books, RunningWork work)
     private readonly FlightBook _flights = books.Flights;
     private readonly SortedDictionary<TaskId, Guest> _guests = books.Guests;
     private readonly RunningWork _work = work;
+    private NodeTotals? _totals;
+    private DateTimeOffset _yieldsAt;
     private long _sequence;
     private ImmutableArray<Capacity> _sizes = [];
     private long _sizesAt;
@@ -62,7 +66,15 @@ internal sealed class SummaryWriter(RegionBooks books, RunningWork work)
         TasksSent = peer.DelegatedTasks,
     };
 
-    private static NodeView View(NodeEntry node)
+    /// <summary>A view stays the same object until its node changes, so readers see cheaply what is new.</summary>
+    private static NodeView View(NodeEntry node) => node.View = node.View switch
+    {
+        { } known when known.Repair == node.Repair =>
+            known.LastBeat == node.LastBeat ? known : known with { LastBeat = node.LastBeat },
+        _ => NewView(node),
+    };
+
+    private static NodeView NewView(NodeEntry node)
     {
         var version = node.Spec?.AgentVersion ?? "";
         return new NodeView(node.Id, node.Phase, node.Total, node.Taken, node.Attempts, node.LastBeat, version)
@@ -83,7 +95,7 @@ internal sealed class SummaryWriter(RegionBooks books, RunningWork work)
         };
     }
 
-    public RegionSummary Summarise(Moment now)
+    private NodeTotals CountNodes()
     {
         var (total, free, largest, ready) = (Capacity.Zero, Capacity.Zero, Capacity.Zero, 0);
         foreach (var node in _ledger.Nodes)
@@ -97,30 +109,37 @@ internal sealed class SummaryWriter(RegionBooks books, RunningWork work)
             free += AtLeastZero(node.Free);
         }
 
-        var running = _flights.Values.Count(f => f.Region == _self);
+        var count = _ledger.Nodes.Count(node => !node.IsGone);
+        return new(_ledger.Revision, count, ready, total, free, largest, DevicePools.Of(_ledger.Nodes));
+    }
+
+    public RegionSummary Summarise(Moment now)
+    {
+        if (_totals?.Revision != _ledger.Revision) _totals = CountNodes();
+        var (_, nodes, ready, total, free, largest, devices) = _totals;
         return Last = new RegionSummary(
             _self,
             _tenure.Epoch,
             ++_sequence,
             now.At,
-            _ledger.Nodes.Count(node => !node.IsGone),
+            nodes,
             ready,
             total,
             free,
             largest,
             _queue.Count,
-            running,
+            _flights.Here,
             _guests.Count,
             Sizes())
         {
-            Devices = DevicePools.Of(_ledger.Nodes),
+            Devices = devices,
             Labels = Labels(),
             TaintSets = _taintSets,
             HasSpot = _hasSpot,
             HasOnlySpot = _hasSpot && !_hasOthers,
             Prices = _books.Settings.Prices.Prices.IsDefaultOrEmpty ? null : _books.Settings.Prices,
             Isolations = _isolations,
-            Yields = _work.Yields(now),
+            Yields = Yields(now),
             Abilities = JobNeeds.All,
             NodeAbilities = _abilities,
             OpenQueues = _desk.OpenQueues,
@@ -129,6 +148,15 @@ internal sealed class SummaryWriter(RegionBooks books, RunningWork work)
             Rentable = _ledger.Rentable.Told,
             PricesSince = _books.Usage.Totals?.Prices.Changes[^1].Since ?? default,
         };
+    }
+
+    /// <summary>They are an estimate that takes a look at each running task, so a large region keeps them.</summary>
+    private ImmutableArray<Yielding> Yields(Moment now)
+    {
+        var keep = TimeSpan.FromSeconds(_flights.Here / YieldsCountedPerSecond);
+        if (Last is { } last && (now.At - _yieldsAt).Duration() < keep) return last.Yields;
+        _yieldsAt = now.At;
+        return _work.Yields(now);
     }
 
     /// <summary>Gathered anew only when a node has said anew what it is.</summary>
@@ -147,11 +175,20 @@ internal sealed class SummaryWriter(RegionBooks books, RunningWork work)
     /// <summary>Sorted anew only when something about the nodes has changed.</summary>
     private ImmutableArray<Capacity> Sizes()
     {
-        if (_sizesAt == _ledger.Openings) return _sizes;
-        _sizesAt = _ledger.Openings;
+        if (_sizesAt == _ledger.Respecified + _ledger.LostOrBack) return _sizes;
+        _sizesAt = _ledger.Respecified + _ledger.LostOrBack;
         return _sizes = NodeSizes.Of(
             _ledger.Nodes.Where(n => n.Phase != NodePhase.Lost && n.Spec is not null).Select(n => n.Total));
     }
 
     private static Capacity AtLeastZero(Capacity c) => new(Math.Max(0, c.MilliCpu), Math.Max(0, c.MemoryBytes));
+
+    private sealed record NodeTotals(
+        long Revision,
+        int Nodes,
+        int Ready,
+        Capacity Total,
+        Capacity Free,
+        Capacity Largest,
+        ImmutableArray<DevicePool> Devices);
 }

@@ -2,7 +2,7 @@ using System.Globalization;
 using System.Text;
 using Lepton.Model;
 
-namespace Lepton.Hosting;
+namespace Lepton.Contracts;
 
 /// <summary>
 /// Where a page of a list ended: time and key of its last record, so that rows which arrive later move nothing. Opaque to callers.

@@ -1,0 +1,129 @@
+using Lepton.Contracts;
+using Lepton.Grains.Queries;
+using Lepton.Model;
+using Lepton.Scheduling.StateMachines.Jobs;
+
+namespace Lepton.Grains.Indexing;
+
+/// <summary>
+/// The jobs and tasks of a store, as far as lists filter and sort by them. It reads a row when a list first needs it,
+/// and again only after it was written. One caller at a time may use it.
+/// </summary>
+/// <param name="store">The region's store.</param>
+/// <param name="changes">Hears of each write to it.</param>
+/// <param name="mostBytes">The memory that jobs may take, and as much again tasks.</param>
+internal sealed class ListIndex(IRegionStore store, ChangeLog changes, long mostBytes)
+{
+    private const int BytesOfJob = 700, BytesOfTask = 24, ReadsAtOnce = 256;
+
+    private readonly OrderedDictionary<(RegionId? Region, NodeId? Node), bool> _places = new() { [default] = true };
+
+    public Dictionary<JobId, IndexedJob> Jobs { get; } = [];
+
+    /// <summary>Where tasks have run. Number 0 is nowhere.</summary>
+    public IReadOnlyList<(RegionId? Region, NodeId? Node)> Places => _places.Keys;
+
+    public int PlaceOf(RegionId? region, NodeId? node)
+    {
+        _places.TryAdd((region, node), true, out var number);
+        return number;
+    }
+
+    /// <summary>Takes in what was written. Returns false if the store has more jobs than the index may hold.</summary>
+    public async Task<bool> Refresh()
+    {
+        var isWhole = false;
+        try
+        {
+            return isWhole = changes.Take() is { } changed ? await Follow(changed) : await ReadJobs();
+        }
+        finally
+        {
+            if (!isWhole)
+            {
+                changes.Abandon();
+                Jobs.Clear();
+            }
+        }
+    }
+
+    /// <summary>Reads the tasks of these jobs, unless it has them. Returns false if they would be too many.</summary>
+    public async Task<bool> Load(IEnumerable<IndexedJob> jobs)
+    {
+        var missing = jobs.Where(job => job.Tasks is null).ToList();
+        if (missing.Count == 0) return true;
+        var count = Jobs.Values.Sum(job => job.Tasks?.LongLength ?? 0) + missing.Sum(job => (long)job.Facts.Item.Tasks);
+        if (count * BytesOfTask > mostBytes) return false;
+        foreach (var job in missing)
+        {
+            var id = job.Facts.Item.Job;
+            if (await Read(JobRow.KeyOf(id)) is not JobRow row) continue;
+            var (tasks, next) = (new IndexedTask[row.Spec.TaskCount], 0);
+            await foreach (var record in store.Scan(new RowScan(TaskRow.PrefixOf(id), false), CancellationToken.None))
+            {
+                var task = (TaskRow)record.Value.Row;
+                for (; next < task.Task.Index; next++) tasks[next] = Entry(row, next, null);
+                tasks[next++] = Entry(row, task.Task.Index, task);
+            }
+
+            for (; next < tasks.Length; next++) tasks[next] = Entry(row, next, null);
+            job.Tasks = tasks;
+        }
+
+        return true;
+    }
+
+    private async Task<bool> ReadJobs()
+    {
+        Jobs.Clear();
+        var all = await store.List(new RowList(ChangeLog.Jobs, [], null, false, 1, null), CancellationToken.None);
+        if (all.Total * BytesOfJob > mostBytes) return false;
+        await foreach (var record in store.Scan(new RowScan(ChangeLog.Jobs, false), CancellationToken.None))
+        {
+            if (record.Value.Row is JobRow row) Jobs[row.Job] = new(JobFacts.Of(row));
+        }
+
+        return true;
+    }
+
+    private async Task<bool> Follow(Dictionary<JobId, HashSet<int>?> changed)
+    {
+        foreach (var (id, indexes) in changed)
+        {
+            var known = indexes is null ? null : Jobs.GetValueOrDefault(id);
+            if (known is { Tasks: null }) continue;
+            if (await Read(JobRow.KeyOf(id)) is not JobRow row) Jobs.Remove(id);
+            else if (known is null) Jobs[id] = new(JobFacts.Of(row));
+            else await ReadTasks(known, row, indexes!);
+        }
+
+        return (long)Jobs.Count * BytesOfJob <= mostBytes;
+    }
+
+    private async Task ReadTasks(IndexedJob job, JobRow row, HashSet<int> indexes)
+    {
+        job.First = null;
+        foreach (var some in indexes.Chunk(ReadsAtOnce))
+        {
+            var rows = await Task.WhenAll(some.Select(index => Read(TaskRow.KeyOf(new(row.Job, index)))));
+            foreach (var (index, task) in some.Zip(rows)) job.Tasks![index] = Entry(row, index, task as TaskRow);
+        }
+    }
+
+    private IndexedTask Entry(JobRow job, int index, TaskRow? row)
+    {
+        if (row is null)
+        {
+            var phase = TaskDerivation.Of(job, index, hasRow: false)!.Value.Phase;
+            return new(0, phase.IsTerminal() ? job.EndedAt?.UtcTicks ?? 0 : 0, 0, phase);
+        }
+
+        return new(
+            row.Current?.End?.StartedAt?.UtcTicks ?? 0,
+            row.EndedAt?.UtcTicks ?? 0,
+            PlaceOf(row.Current?.Region, row.Current?.Node),
+            job.Spec.GroupOf(index).Seen(index, row.Phase, job.Accepted, job.EndedAt is not null));
+    }
+
+    private async Task<Row?> Read(string key) => (await store.Read(key, CancellationToken.None))?.Value.Row;
+}
