@@ -12,6 +12,8 @@ internal sealed class Killer(IReadOnlyList<RegionProcess> regions, LongRunOption
 
     public IReadOnlyList<Kill> Kills => _kills;
 
+    public int Outages { get; private set; }
+
     /// <summary>Silos and agents that ended although nobody killed them.</summary>
     public IReadOnlyList<string> Deaths => _deaths;
 
@@ -22,7 +24,7 @@ internal sealed class Killer(IReadOnlyList<RegionProcess> regions, LongRunOption
             while (true)
             {
                 await Task.Delay(options.KillEvery * (0.4 + (1.2 * _random.NextDouble())), stop);
-                await Strike(_random.Next(100));
+                await (_random.Next(5) == 0 ? Outage() : Strike(_random.Next(100)));
                 Revive();
             }
         }
@@ -30,6 +32,15 @@ internal sealed class Killer(IReadOnlyList<RegionProcess> regions, LongRunOption
         {
             Revive();
         }
+    }
+
+    /// <summary>A silo stays away for longer than a lease: in turns killed, and stopped with notice.</summary>
+    private async Task Outage()
+    {
+        var region = regions.Where(r => r.Region != LongRunOptions.Spared).ElementAt(_random.Next(regions.Count - 1));
+        if (Outages++ % 2 == 0) Kill(region.Silo, "silo", region.Region);
+        else await region.Silo.Stop();
+        await Task.Delay(TimeSpan.FromSeconds(_random.Next(25, 46)));
     }
 
     private async Task Strike(int dice)

@@ -17,6 +17,7 @@ internal sealed class LoadMix(Random random)
         var place = random.Next(3) == 0 ? $", \"placement\": {{\"regions\": [\"{LongRunOptions.Regions[random.Next(LongRunOptions.Regions.Count)]}\"]}}" : "";
         return random.Next(100) switch
         {
+            < 2 => new LoadJob("long", Task(name, Shell("sleep 90"), place), 1, false),
             < 50 => new LoadJob("noop", Task(name, "\"run\": {\"handler\": \"noop\"}", place), 1, false),
             < 68 => new LoadJob(
                 "array",

@@ -8,6 +8,8 @@ internal sealed record Report(LongRunOptions Options, DateTimeOffset Began, Ledg
 {
     private const int JsonEverySeconds = 60;
 
+    public required ServiceLoad Service { get; init; }
+
     public double Seconds => Samples.Count == 0 ? 0 : Samples[^1].AtSeconds;
 
     public IReadOnlyList<string> Breaches => [.. Ledger.Breaches, .. Killer.Deaths, .. Ledger.Open > 0 ? new[] { $"{Ledger.Open} acknowledged jobs had not ended when the patience did" } : []];
@@ -58,15 +60,18 @@ internal sealed record Report(LongRunOptions Options, DateTimeOffset Began, Ledg
         Line($"| submits never acknowledged (region down longer than the client's patience, or the run ended) | {Ledger.GivenUp} |");
         Line($"| calls refused or unanswered, and made again | {Ledger.Unanswered} |");
         Line($"| attempts beyond the first of each task | {Ledger.Repeats} |");
+        Line($"| outages of a silo for 25 to 45 s, in turns by SIGKILL and SIGTERM | {Killer.Outages} |");
+        Line($"| calls that a service answered, through {Service.Restarts} rolling restarts | {Service.Answered} |");
+        Line($"| calls that failed at the regions whose processes were killed | {Service.Failed} |");
         Line($"");
         foreach (var breach in Breaches.Take(20)) Line($"- **{breach}**");
         if (Breaches.Count > 0) Line($"");
         Line($"Outcomes by kind of job: {string.Join(", ", Ledger.Outcomes.OrderBy(o => o.Key).Select(o => $"{o.Key} {o.Value}"))}.");
         Line($"");
-        Line($"## Figures");
+        Line($"## Measurements");
         Line($"Growth is what the straight line through the last half of the samples (one every {LongRunOptions.SampleEvery.TotalSeconds:0} s) gains over that half; it levels out while that stays within the bound.{(Verdicts.Any(v => v.Judged) ? "" : $" This run was shorter than {Verdict.LeastLength.TotalMinutes:0} minutes: shown, not judged.")}");
         Line($"");
-        Line($"| figure | first | middle | last | most | growth | bound | levels out |");
+        Line($"| measurement | first | middle | last | most | growth | bound | levels out |");
         Line($"|---|--:|--:|--:|--:|--:|--:|---|");
         foreach (var v in Verdicts) Line($"| {v.What}{(v.Unit.Length > 0 ? ", " + v.Unit : "")} | {v.First:0.#} | {v.Middle:0.#} | {v.Last:0.#} | {v.Most:0.#} | {v.Growth:+0.##;-0.##;0} | {v.Bound:0.#} | {(!v.Judged ? "not judged" : v.LevelsOut ? "yes" : "**no**")} |");
         Line($"");

@@ -87,12 +87,15 @@ internal static class LongRunVerb
         var ledger = new Ledger();
         var killer = new Killer(regions, options, clock);
         var sampler = new Sampler(regions, ledger, clock);
+        var service = new ServiceLoad(regions, ledger);
+        await service.Deploy(cancel);
         using var load = CancellationTokenSource.CreateLinkedTokenSource(cancel);
         using var watch = new CancellationTokenSource();
         var began = DateTimeOffset.UtcNow;
         clock.Restart();
         var watching = regions.Select(r => Task.Run(() => new Verifier(r, ledger, options).Run(watch.Token), CancellationToken.None)).ToList();
         var loading = regions.Select((r, i) => Task.Run(() => new Submitter(r, ledger, options, (options.Seed * 100) + i).Run(load.Token), CancellationToken.None))
+            .Append(Task.Run(() => service.Run(load.Token), CancellationToken.None))
             .Append(Task.Run(() => killer.Run(load.Token), CancellationToken.None))
             .Append(Task.Run(() => sampler.Run(load.Token), CancellationToken.None)).ToList();
         load.CancelAfter(options.Length);
@@ -103,7 +106,10 @@ internal static class LongRunVerb
         while (ledger.Open > 0 && DateTimeOffset.UtcNow < until) await Task.Delay(TimeSpan.FromSeconds(1), CancellationToken.None);
         await watch.CancelAsync();
         await Task.WhenAll(watching);
-        return new Report(options, began, ledger, killer, sampler.Samples, Verdicts.Of(sampler.Samples));
+        return new Report(options, began, ledger, killer, sampler.Samples, Verdicts.Of(sampler.Samples))
+        {
+            Service = service,
+        };
     }
 
     private static void Print(Report report)
