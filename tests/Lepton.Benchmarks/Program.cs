@@ -31,6 +31,7 @@ var root = new RootCommand("Measures Lepton: one JSON line per figure.")
     LongRunVerb.Create(),
     FuzzVerb.Create(),
     ViewersVerb.Create(),
+    FleetVerb.Create(),
     SweepVerb.Create(),
     TuneVerb.Create(),
     ServeVerb.Create(),

@@ -37,12 +37,15 @@ internal static class Measures
     }
 
     /// <summary>One no-op on an idle fleet: milliseconds from before the request until the agent started it.</summary>
-    public static async Task<double> SubmitToStart(RegionProcess region, CancellationToken cancel)
+    public static Task<double> SubmitToStart(RegionProcess region, CancellationToken cancel) =>
+        SubmitToStart(region.Lepton, cancel);
+
+    public static async Task<double> SubmitToStart(HttpLepton lepton, CancellationToken cancel)
     {
         var before = DateTimeOffset.UtcNow;
-        var accepted = await region.Lepton.SubmitAsync(Specs.Of("bench-start"), new SubmitOptions(), cancel);
-        await Succeeded(region.Lepton, accepted.Job, LookEvery, cancel);
-        var task = await region.Lepton.GetTaskAsync($"{accepted.Job}/0", cancel);
+        var accepted = await lepton.SubmitAsync(Specs.Of("bench-start"), new SubmitOptions(), cancel);
+        await Succeeded(lepton, accepted.Job, LookEvery, cancel);
+        var task = await lepton.GetTaskAsync($"{accepted.Job}/0", cancel);
         return (task.Attempts[^1].StartedAt!.Value - before).TotalMilliseconds;
     }
 

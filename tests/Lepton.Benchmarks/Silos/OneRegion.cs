@@ -13,9 +13,11 @@ namespace Lepton.Benchmarks.Silos;
 /// </summary>
 internal sealed class OneRegion : IAsyncDisposable
 {
-    private const string Region = "us-east";
+    public const string Region = "us-east";
 
-    private static readonly TimeSpan s_startsWithin = TimeSpan.FromMinutes(3);
+    private const int PortsOfSilo = 4;
+
+    private static readonly TimeSpan s_startsWithin = TimeSpan.FromMinutes(8);
 
     private readonly string _home = Directory.CreateTempSubdirectory("lepton-bench-silos-").FullName;
     private readonly List<KeptProcess> _silos = [];
@@ -23,7 +25,7 @@ internal sealed class OneRegion : IAsyncDisposable
     private readonly List<string[]> _agentArguments = [];
     private readonly int _ports;
 
-    private OneRegion(int silos) => _ports = ReservedPorts.Block(silos * 3);
+    private OneRegion(int silos) => _ports = ReservedPorts.Block(silos * PortsOfSilo);
 
     public IReadOnlyList<HttpLepton> Clients { get; private set; } = [];
 
@@ -32,17 +34,21 @@ internal sealed class OneRegion : IAsyncDisposable
     /// <param name="shared">What the files of several silos say of store and cluster; null: one silo on SQLite.</param>
     /// <param name="without">Silos that have no agent: here each agent knows one way only, and the first silos are to be killed.</param>
     /// <param name="cancel">Gives up.</param>
-    public static async Task<OneRegion> Start(int silos, int agents, int slots, string? shared, int without, CancellationToken cancel)
+    /// <param name="enrol">Fills the identity folder of a region with HTTPS; null: it has none.</param>
+    public static async Task<OneRegion> Start(
+        int silos, int agents, int slots, string? shared, int without, CancellationToken cancel,
+        Action<string>? enrol = null)
     {
         var region = new OneRegion(silos);
         try
         {
+            enrol?.Invoke(region.PathOf("data/identity"));
             region.Clients =
                 [.. Enumerable.Range(0, silos).Select(i => new HttpLepton(HttpLepton.NewHttpClient(new Uri($"http://127.0.0.1:{region.Port(i, 2)}"), TimeSpan.FromSeconds(10))))];
             for (var i = 0; i < silos; i++)
             {
                 var file = Path.Combine(region._home, $"silo-{i}.yaml");
-                await File.WriteAllTextAsync(file, region.TextOf(i, shared), cancel);
+                await File.WriteAllTextAsync(file, region.TextOf(i, shared, enrol is not null), cancel);
                 if (!OperatingSystem.IsWindows()) File.SetUnixFileMode(file, UnixFileMode.UserRead | UnixFileMode.UserWrite);
                 region._silos.Add(new KeptProcess($"silo {i}"));
                 region.StartSilo(i);
@@ -66,6 +72,12 @@ internal sealed class OneRegion : IAsyncDisposable
     public double SiloCpuMs => _silos.Sum(silo => silo.Pid is { } pid ? ProcessTimes.CpuMs(pid) : 0);
 
     public double AgentCpuMs => _agents.Sum(agent => agent.Pid is { } pid ? ProcessTimes.CpuMs(pid) : 0);
+
+    public int PidOf(int silo) => _silos[silo].Pid ?? throw new InvalidOperationException($"Silo {silo} has ended.");
+
+    public Uri Http(int silo) => new($"http://127.0.0.1:{Port(silo, 2)}/");
+
+    public Uri Https(int silo) => new($"https://127.0.0.1:{Port(silo, 3)}/");
 
     /// <summary>kill -9.</summary>
     public void Kill(int silo) => _silos[silo].Kill();
@@ -138,15 +150,18 @@ internal sealed class OneRegion : IAsyncDisposable
         StartAgent(number);
     }
 
-    private int Port(int silo, int of) => _ports + (silo * 3) + of;
+    private int Port(int silo, int of) => _ports + (silo * PortsOfSilo) + of;
 
-    private string TextOf(int silo, string? shared) =>
+    private string TextOf(int silo, string? shared, bool hasHttps) =>
         $$"""
         region: {{Region}}
         siloPort: {{Port(silo, 0)}}
         dataFolder: data
         fleet:
-          - {region: {{Region}}, gateway: "127.0.0.1:{{Port(silo, 1)}}", http: "http://127.0.0.1:{{Port(silo, 2)}}/"}
+          - region: {{Region}}
+            gateway: "127.0.0.1:{{Port(silo, 1)}}"
+            http: "{{Http(silo)}}"
+        {{(hasHttps ? $"    https: '{Https(0)}'\nhttps: {{listen: '{Https(silo).Authority}'}}" : "")}}
         {{shared}}
         """;
 }

@@ -44,7 +44,7 @@ internal static class SilosVerb
     }
 
     /// <summary>What the files of several silos say.</summary>
-    private static string Shared(TestPostgres store, TestRedis redis) =>
+    public static string Shared(TestPostgres store, TestRedis redis) =>
         $"store: {{postgres: \"{store.ConnectionString}\"}}\ncluster: {{redis: \"{redis.Address}\"}}";
 
     /// <summary>The machine is shared and changes by the minute: each run of several is held against the one right before it.</summary>

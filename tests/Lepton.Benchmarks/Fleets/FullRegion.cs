@@ -1,0 +1,87 @@
+using System.Text.Json.Nodes;
+using Lepton.Benchmarks.EndToEnd;
+using Lepton.Benchmarks.Silos;
+using Lepton.Client;
+using Lepton.Hosting;
+
+namespace Lepton.Benchmarks.Fleets;
+
+/// <summary>Real silos, and <see cref="BareAgent"/>s spread evenly over them, with a task on each GPU.</summary>
+internal sealed class FullRegion(OneRegion silos, Enrolment enrolment) : IAsyncDisposable
+{
+    public const int TasksOfJob = 1_000;
+
+    private const int JoinAtOnce = 40;
+
+    private readonly List<BareAgent> _agents = [];
+
+    public OneRegion Silos => silos;
+
+    public IReadOnlyList<BareAgent> Agents => _agents;
+
+    public HttpLepton Lepton => silos.Clients[0];
+
+    public static void Say(string step) => Console.Error.WriteLine($"{DateTimeOffset.Now:HH:mm:ss} {step}");
+
+    public async Task Fill(int nodes, int endedJobs, CancellationToken cancel)
+    {
+        if (endedJobs > 0)
+        {
+            Say($"Storing {endedJobs * TasksOfJob} ended tasks.");
+            await Join(1, cancel);
+            var past = await Lepton.SubmitAsync(EndToEnd.Specs.Of("past", TasksOfJob), new SubmitOptions(), cancel);
+            await Measures.Succeeded(Lepton, past.Job, Measures.ArrayLookEvery, cancel);
+            for (var i = silos.Clients.Count - 1; i >= 0; i--) await silos.Stop(i);
+            var file = RegionConfigurationFile.Read(silos.PathOf("silo-0.yaml"));
+            await PastWork.Copy(file, endedJobs - 1, nodes, cancel);
+            foreach (var (i, client) in silos.Clients.Index())
+            {
+                silos.StartSilo(i);
+                await silos.Until(async () => (await client.GetVersionAsync(cancel)).Region == file.Region, cancel);
+            }
+        }
+
+        Say($"Connecting {nodes} agents.");
+        await Join(nodes, cancel);
+        var tasks = nodes * BareAgent.Gpus;
+        Say($"Starting {tasks} tasks.");
+        for (var submitted = 0; submitted < tasks; submitted += TasksOfJob)
+        {
+            await Lepton.SubmitAsync(Training(Math.Min(TasksOfJob, tasks - submitted)), new SubmitOptions(), cancel);
+            await Until(() => _agents.Sum(agent => agent.Running) >= submitted, cancel);
+        }
+
+        await Until(() => _agents.Sum(agent => agent.Running) == tasks, cancel);
+    }
+
+    public Task Until(Func<bool> holds, CancellationToken cancel) =>
+        silos.Until(() => Task.FromResult(holds()), cancel);
+
+    public async ValueTask DisposeAsync()
+    {
+        await silos.DisposeAsync();
+        await Task.WhenAll(_agents.Select(agent => agent.DisposeAsync().AsTask()));
+    }
+
+    private async Task Join(int nodes, CancellationToken cancel)
+    {
+        var joining = new List<BareAgent>();
+        for (var i = _agents.Count; i < nodes; i++)
+        {
+            _agents.Add(new BareAgent(enrolment.Nodes[i], silos.Https(i % silos.Clients.Count)));
+            joining.Add(_agents[i]);
+            if (joining.Count >= JoinAtOnce) await Until(() => joining.RemoveAll(IsLeased) > 0, cancel);
+        }
+
+        await Until(() => joining.TrueForAll(IsLeased), cancel);
+
+        static bool IsLeased(BareAgent agent) => agent.LeasedAt != default;
+    }
+
+    private static string Training(int tasks)
+    {
+        var spec = JsonNode.Parse(EndToEnd.Specs.Of("training", tasks, "/bin/sleep", "infinity"))!;
+        spec["resources"]!["accelerators"] = "H100:1";
+        return spec.ToJsonString();
+    }
+}
