@@ -5,7 +5,8 @@ using Lepton.Model;
 namespace Lepton.Contracts;
 
 /// <summary>
-/// Where a page of a list ended: time and key of its last record, so that rows which arrive later move nothing. Opaque to callers.
+/// Where a page of a list ended: time and key of its last record, so that rows which arrive later move nothing.
+/// Opaque to callers.
 /// </summary>
 internal readonly record struct ListCursor(long Ticks, string Key)
 {
@@ -19,7 +20,8 @@ internal readonly record struct ListCursor(long Ticks, string Key)
             var padded = text.Replace('-', '+').Replace('_', '/') + new string('=', (4 - (text.Length % 4)) % 4);
             var plain = Encoding.UTF8.GetString(Convert.FromBase64String(padded));
             var split = plain.IndexOf(' ', StringComparison.Ordinal);
-            if (split > 0 && long.TryParse(plain.AsSpan(0, split), NumberStyles.None, CultureInfo.InvariantCulture, out var ticks))
+            if (split > 0
+                && long.TryParse(plain.AsSpan(..split), NumberStyles.None, CultureInfo.InvariantCulture, out var ticks))
             {
                 return new ListCursor(ticks, plain[(split + 1)..]);
             }
