@@ -82,7 +82,8 @@ internal sealed class TunnelServer
         limits.MinResponseDataRate = null;
         limits.MaxRequestHeaderCount *= 2;
         limits.MaxRequestHeadersTotalSize *= 2;
-        limits.KeepAliveTimeout = Timeout.InfiniteTimeSpan;
+        // With an infinite timeout, Kestrel closes an idle connection within seconds.
+        limits.KeepAliveTimeout = TimeSpan.FromDays(3_650);
         limits.Http2.MaxStreamsPerConnection = MostStreams;
         limits.Http2.InitialStreamWindowSize = StreamWindow;
         // Uploads that nobody reads cannot use up the window of the other streams.
