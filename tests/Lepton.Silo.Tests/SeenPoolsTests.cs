@@ -11,6 +11,9 @@ namespace Lepton.Silo.Tests;
 /// <summary>What a real region shows of its pools, in the API, the metrics, the ledger and the inspector.</summary>
 public sealed class SeenPoolsTests : IDisposable
 {
+    /// <summary>Regions of one name in one process share their metrics, so no other test has this one.</summary>
+    private const string Region = "pooled";
+
     /// <summary>Zone a is sold out. A machine of zone b is launched, and never joins.</summary>
     private const string Provider = """
         case $(tr -d ' \n') in
@@ -41,7 +44,7 @@ public sealed class SeenPoolsTests : IDisposable
             await lepton.ListPoolsAsync(null, Cancel) is { Total: 0, Missing: null });
         Assert.DoesNotContain("lepton_pool_", await Metrics(region), StringComparison.Ordinal);
         Assert.Null((await lepton.GetCostAsync(Lately(null), Cancel)).WithoutIdleMachines);
-        Assert.Null((await lepton.GetGrainAsync("pool", "us-east", null, Cancel)).Stored);
+        Assert.Null((await lepton.GetGrainAsync("pool", Region, null, Cancel)).Stored);
     }
 
     [Fact]
@@ -74,7 +77,7 @@ public sealed class SeenPoolsTests : IDisposable
         Assert.Equal(["idle", "(idle)", "gpu", "(idle)"], idle.Key.Values);
         Assert.True((await lepton.GetCostAsync(Lately(null), Cancel)).WithoutIdleMachines);
 
-        var stored = (await lepton.GetGrainAsync("pool", "us-east", null, Cancel)).Stored;
+        var stored = (await lepton.GetGrainAsync("pool", Region, null, Cancel)).Stored;
         Assert.Contains(pool.Machines[0].Name, $"{stored}", StringComparison.Ordinal);
 
         var metrics = await Metrics(region);
@@ -100,11 +103,11 @@ public sealed class SeenPoolsTests : IDisposable
     private Task<RegionHost> Start(string pools) => RegionHost.Start(
         RegionConfigurationFile.Parse(
             $$"""
-            region: us-east
+            region: {{Region}}
             dataFolder: {{_folder}}/data
             siloPort: {{_ports}}
             fleet:
-              - region: us-east
+              - region: {{Region}}
                 gateway: "127.0.0.1:{{_ports + 1}}"
                 http: "http://127.0.0.1:{{_ports + 2}}/"
                 https: "https://127.0.0.1:{{_ports + 3}}/"

@@ -21,6 +21,8 @@ public sealed class MetricsEndpointTests
         await bench.Reports.HasStarted(assignment.Attempt);
         kit.Driver.Order("xid 1 43");
         await Within.So(() => kit.Session.LastXids.ContainsKey("GPU-b") && kit.Session.Latest is not null, "the XID and a sweep");
+        await Within.So(
+            () => kit.Session.Holds.All.Any(hold => hold.Meter.SoFar().Joules is not null), "a sweep of the attempt");
         var port = ReservedPorts.Next();
         await using var endpoint = await MetricsEndpoint.Start(port, kit.Session, new NodeId(FakeRegionData.Region, "n01"), NullLogger.Instance);
         using var client = new HttpClient();
