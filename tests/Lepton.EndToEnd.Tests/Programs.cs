@@ -30,7 +30,28 @@ internal static partial class Programs
     public static string Cli => Built("src/Lepton.Cli", "", "lepton.dll");
 
     /// <summary>Sends a signal to one process that these tests started or know by their own home folder.</summary>
-    public static void Signal(int pid, int signal) => _ = Kill(pid, signal);
+    /// <remarks>Threads run on after SIGSTOP until one of them takes the signal, so this waits for them.</remarks>
+    public static void Signal(int pid, int signal)
+    {
+        if (Kill(pid, signal) != 0 || signal != SigStop) return;
+        Assert.True(SpinWait.SpinUntil(() => StandsStill(pid), Fleet.Patience), $"Process {pid} does not stop.");
+    }
+
+    private static bool StandsStill(int pid)
+    {
+        try
+        {
+            // A thread in state D may wait for a stopped child. It takes the signal before it leaves the kernel.
+            var states = Directory.EnumerateDirectories($"/proc/{pid}/task")
+                .Select(thread => File.ReadAllText($"{thread}/stat"))
+                .Select(stat => stat[stat.LastIndexOf(')') + 2]);
+            return states.All(state => state is 'T' or 'Z' or 'D');
+        }
+        catch (IOException)
+        {
+            return !Directory.Exists($"/proc/{pid}");
+        }
+    }
 
     /// <summary>Live processes (zombies left out) whose command line or environment names the folder: everything that belongs to a fleet's home.</summary>
     public static IReadOnlyList<int> OfHome(string home)

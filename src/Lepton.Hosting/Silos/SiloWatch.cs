@@ -27,11 +27,11 @@ internal sealed partial class SiloWatch(
     /// </summary>
     private static readonly TimeSpan s_sure = TimeSpan.FromSeconds(1.5);
 
-    private readonly Lock _gate = new();
+    /// <summary>A write shows whether this silo is shut out. A database that is away is reported elsewhere.</summary>
+    private readonly RecentCheck _write = new(((IWatchedStore)store).Trouble, s_sure, time);
+
     private readonly Dictionary<SiloAddress, SiloStatus> _known = [];
     private int _lost;
-    private Task _look = Task.CompletedTask;
-    private long _looked = time.GetTimestamp();
 
     public bool IsMine => self.SiloAddress.Equals(eldest.Now);
 
@@ -81,20 +81,8 @@ internal sealed partial class SiloWatch(
     /// <summary>False: the others have taken this silo for dead, so what it knows may be old.</summary>
     public async ValueTask<bool> Counts()
     {
-        if (time.GetElapsedTime(Volatile.Read(ref _looked)) > s_sure) await Look();
+        await _write.Ensure();
         return !store.IsShutOut;
-    }
-
-    /// <summary>By a write. One is enough for all who ask.</summary>
-    private Task Look()
-    {
-        lock (_gate) return _look.IsCompleted ? _look = Ask() : _look;
-
-        async Task Ask()
-        {
-            await ((IWatchedStore)store).Trouble();      // a database that is away is told of elsewhere
-            Volatile.Write(ref _looked, time.GetTimestamp());
-        }
     }
 
     /// <summary>A silo that cannot write any more only stands in the way: whoever runs it starts it anew.</summary>
@@ -102,7 +90,7 @@ internal sealed partial class SiloWatch(
     {
         while (true)
         {
-            await Look();
+            await _write.Run();
             if (store.IsShutOut) break;
             await Task.Delay(s_pause, time, cancel).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
             if (cancel.IsCancellationRequested) return;
