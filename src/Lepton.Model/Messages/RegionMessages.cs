@@ -82,7 +82,7 @@ public sealed record TaskSettled([property: Id(0)] TaskId Task, [property: Id(1)
     [Id(4)] internal double SpentUsdMicros { get; init; }
 }
 
-/// <summary>Task to its region: my attempt runs there. For the picture only, nothing depends on it.</summary>
+/// <summary>Task to its region: my attempt runs there. Lists, moves and the growth of gangs depend on it.</summary>
 [GenerateSerializer, Immutable, Alias("TaskRuns")]
 public sealed record TaskRuns(
     [property: Id(0)] AttemptId Attempt,

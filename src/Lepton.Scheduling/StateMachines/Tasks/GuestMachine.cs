@@ -232,7 +232,8 @@ public sealed partial class GuestMachine(TaskId task, RegionId self, RegionSetti
         OnPlaced(row, effects);
         _started = started;
         effects.Reply(call, Ack.Done);
-        effects.Send(Address.Of(self), new TaskRuns(started.Attempt, started.Node, started.StartedAt), SendMode.Once);
+        var runs = new TaskRuns(started.Attempt, started.Node, started.StartedAt);
+        effects.Send(Address.Of(self), runs, SendMode.UntilAnswered);
         effects.Send(Address.Of(task), started, SendMode.UntilAnswered);
     }
 

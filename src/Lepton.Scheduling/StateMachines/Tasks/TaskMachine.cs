@@ -264,7 +264,7 @@ public sealed partial class TaskMachine(TaskId task, RegionId self, RegionSettin
         {
             SpotUsdMicrosPerHour = started.IsOnSpot ? _row.Current.SpotUsdMicrosPerHour : null,
         };
-        effects.Send(Address.Of(self), runs, SendMode.Once);
+        effects.Send(Address.Of(self), runs, SendMode.UntilAnswered);
     }
 
     /// <summary>The record keeps the scores, so that a job which restarts finds them again.</summary>

@@ -21,7 +21,8 @@ public sealed class GuestMachineTests
         guest.Answer<Offer>(Granted);
         Assert.Equal(Ack.Done, guest.Ask(Started()));
         guest.Answer<AttemptStarted>(Ack.Done);
-        guest.Answer<TaskRuns>(Ack.Done);
+        guest.Answer<TaskRuns>(new Busy(TimeSpan.FromSeconds(1)));
+        guest.Pass(TimeSpan.FromSeconds(2)).Answer<TaskRuns>(Ack.Done);
         Assert.Equal(Ack.Done, guest.Ask(Ended()));     // at once: it is durable here
         Assert.Equal(GuestPhase.Ended, guest.RowAs<GuestRow>().Phase);
         guest.Answer<TaskSettled>(Ack.Done);

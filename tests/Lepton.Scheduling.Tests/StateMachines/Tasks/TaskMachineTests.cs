@@ -200,6 +200,18 @@ public sealed partial class TaskMachineTests
     }
 
     [Fact]
+    public void A_busy_region_is_told_again_that_the_attempt_runs()
+    {
+        var task = Task();
+        task.Ask(Some.Dispatch());
+        task.Ask(Started());
+
+        var first = task.Answer<TaskRuns>(new Busy(TimeSpan.FromSeconds(1)));
+
+        Assert.Equal(first, task.Pass(TimeSpan.FromSeconds(2)).Waiting<TaskRuns>());
+    }
+
+    [Fact]
     public void Started_is_for_the_live_attempt_on_its_node_only()
     {
         var task = Task();
