@@ -16,6 +16,14 @@ public sealed class LargeRegionTests
 {
     private const string Node = $"{SeveralSilos.Region}/n01";
 
+    private const string Service = """
+        apiVersion: lepton.dev/v1
+        kind: Service
+        name: files
+        run: [sh, -c, 'exec python3 -m http.server --bind 127.0.0.1 $LEPTON_PORT']
+        resources: {cpus: 0.25, memory: 128MiB}
+        """;
+
     [Fact]
     public async Task A_node_grain_follows_its_agent_from_silo_to_silo_and_its_task_runs_on()
     {
@@ -35,6 +43,8 @@ public sealed class LargeRegionTests
             + "resources: {cpus: 0.5, memory: 64MiB}";
         var job = (await lepton.SubmitAsync(spec, new SubmitOptions())).Job;
         await RunsWithGrainAt(2);
+        await lepton.ApplyServiceAsync(Service);
+        await ServiceAnswers(region, 2);
 
         // The next eldest knows that the task runs only if a grain that has outlived the first tells it again.
         await Kill(0);
@@ -44,6 +54,7 @@ public sealed class LargeRegionTests
         door = 1;
         await Kill(2);
         await RunsWithGrainAt(1);
+        await ServiceAnswers(region, 1);
         Assert.Equal("n01", await OpenCommand.InTask(region.Server(1), job, "echo $LEPTON_NODE", region.KeyOf("data")));
         Assert.Single((await lepton.GetTaskAsync($"{job}/0")).Attempts);
         await lepton.CancelJobAsync(job, new());
@@ -59,6 +70,17 @@ public sealed class LargeRegionTests
             (await c.GetTaskAsync($"{job}/0")).State == "Running"
             && (await c.GetGrainAsync("node", Node)).Silo is { } at
             && at.Contains($"127.0.0.{silo + 1}:", StringComparison.Ordinal));
+    }
+
+    private static async Task ServiceAnswers(SeveralSilos region, int silo)
+    {
+        using var http = new HttpClient(new SocketsHttpHandler { UseProxy = false }) { Timeout = Fleet.Patience };
+        http.DefaultRequestHeaders.Authorization = new("Bearer", region.KeyOf("data"));
+        await region.Eventually($"the service to answer at silo {silo}", silo, async _ =>
+        {
+            using var answer = await http.GetAsync(new Uri(region.Server(silo), "services/default/files/"));
+            return answer.IsSuccessStatusCode;
+        });
     }
 
     private static async Task AddEmptyNodes(SeveralSilos region, int count)

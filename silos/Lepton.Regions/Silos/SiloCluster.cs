@@ -73,6 +73,9 @@ internal static class SiloCluster
 #pragma warning disable ORLEANSEXP003
         silo.AddDistributedGrainDirectory(AgentSilo.Directory);
 #pragma warning restore ORLEANSEXP003
+
+        // By default a dead silo's grains are blocked for longer than a node's lease. SiloWatch fences it instead.
+        silo.Configure<GrainDirectoryOptions>(o => o.RangeLeaseDuration = TimeSpan.Zero);
         if (cluster.Redis?.Reveal() is { } redis)
         {
             var options = ConfigurationOptions.Parse(redis);
