@@ -6,6 +6,9 @@ namespace Lepton.Benchmarks.LongRuns;
 /// <summary>One region as an operator runs it: the silo's own program with its file, and one agent, each a process of its own.</summary>
 internal sealed class RegionProcess(string region, int number, LongRunOptions options) : IDisposable
 {
+    /// <summary>The cache of inputs fills early in the run, so later growth of the agent's folder is a leak.</summary>
+    private const string CacheSize = "256KiB";
+
     private readonly HttpClient _http = HttpLepton.NewHttpClient(new Uri($"http://127.0.0.1:{Text(options.HttpPort(number))}"), TimeSpan.FromSeconds(15));
     private readonly KeptProcess _silo = new($"silo of {region}");
     private readonly KeptProcess _agent = new($"agent of {region}");
@@ -42,6 +45,7 @@ internal sealed class RegionProcess(string region, int number, LongRunOptions op
             _agent.Keep(
                 Path.Combine(options.Home, $"agent-{region}.log"), BuiltPrograms.Agent,
                 "--region", region, "--name", "n01", "--gateway", gateway, "--data", $"http://127.0.0.1:{Text(options.HttpPort(number))}",
+                "--cache-size", CacheSize,
                 "--state", AgentFolder, "--cpus", "4", "--memory", "4GiB", "--devices", "none", "--metrics-port", Text(options.MetricsPort(number))),
         ];
         return deaths.OfType<string>();
