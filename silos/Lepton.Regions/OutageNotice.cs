@@ -12,8 +12,8 @@ internal static class OutageNotice
 {
     private const int NamedAtMost = 5;
 
-    /// <summary>A region answers within 10 s, unless its store or its silo is in trouble.</summary>
-    private static readonly TimeSpan s_limit = TimeSpan.FromSeconds(15);
+    /// <summary>A region answers within 25 s, unless its store or its silo is in trouble.</summary>
+    private static readonly TimeSpan s_limit = TimeSpan.FromSeconds(28);
 
     /// <summary>Returns sentences for the operator.</summary>
     /// <param name="goneWithin">How long the silo takes to stop, at most.</param>

@@ -62,6 +62,8 @@ internal sealed class BareAgent : IAttemptHost, IAsyncDisposable
 
     public DateTimeOffset LeasedAt { get; private set; }
 
+    public bool HasLongLease { get; private set; }
+
     public int Running => _running.Count;
 
     public int Starts { get; private set; }
@@ -115,6 +117,7 @@ internal sealed class BareAgent : IAttemptHost, IAsyncDisposable
     private void Leased(LeaseReply lease)
     {
         var (now, random) = (LeasedAt = DateTimeOffset.UtcNow, Random.Shared);
+        HasLongLease = lease.IsLong;
         _tunnels.Want(!lease.NeedsNoTunnel);
         _loop.Sampled([.. _devices.Select(device => new DeviceLoad(
             device.Uuid,

@@ -107,6 +107,16 @@ internal sealed class FleetMeasures(
         return lost == 0 && again == 0;
     }
 
+    /// <summary>Stops the only silo in order, and counts the nodes whose attempts would be paused.</summary>
+    public async Task OrderlyStop()
+    {
+        FullRegion.Say("Stopping the silo.");
+        var began = Stopwatch.GetTimestamp();
+        await region.Silos.Stop(0);
+        var ms = Math.Round(Stopwatch.GetElapsedTime(began).TotalMilliseconds);
+        Print("nodes_without_long_lease", region.Agents.Count(agent => !agent.HasLongLease), "nodes", ("stop_ms", ms));
+    }
+
     public void Print(string metric, double value, string unit, params (string, JsonNode?)[] fields) => Figure.Print(
         "fleet", metric, Math.Round(value, 3), unit,
         [.. fields, ("nodes", region.Agents.Count), ("ended", ended), ("silos", region.Silos.Clients.Count)]);

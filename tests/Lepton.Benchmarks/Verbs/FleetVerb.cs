@@ -58,7 +58,9 @@ internal static class FleetVerb
             await measures.SubmitToStart();
             if (silos == 1) await measures.Viewer(cores);
             await measures.Lists();
-            return await measures.Restart() ? 0 : 1;
+            if (!await measures.Restart()) return 1;
+            if (silos == 1) await measures.OrderlyStop();
+            return 0;
         });
 
         async Task<T> With<T>(int size, int count, Func<FleetMeasures, Task<T>> measure)

@@ -34,6 +34,20 @@ public sealed class RegionOutageTests
         Assert.Equal((0, gives), (done.Unleased.Length, done.UnleasedRegions.IsEmpty));
     }
 
+    [Theory]
+    [InlineData(10, 10)]
+    [InlineData(4_800, 12)]
+    public void The_time_for_an_announcement_grows_with_the_nodes(int nodes, int seconds)
+    {
+        var region = WithGuest(gives: true);
+        for (var n = 1; n < nodes; n++) region.Ask(Specs.Says(new NodeId(Some.East, $"idle{n}")));
+
+        var call = region.Post(s_announce);
+
+        Assert.Null(region.Pass(s_second * (seconds - 0.5)).ReplyTo(call));
+        Assert.Equal([Some.N1], Assert.IsType<OutageAnnounced>(region.Pass(s_second).ReplyTo(call)).Unleased);
+    }
+
     [Fact]
     public void Wants_the_lease_until_no_node_holds_one()
     {

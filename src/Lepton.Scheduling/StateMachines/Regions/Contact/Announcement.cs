@@ -14,6 +14,12 @@ internal sealed class Announcement(RegionBooks books, PeerLeases leases)
     /// <summary>How long silent nodes and regions may delay the stop. Owners get the first third of it.</summary>
     private static readonly TimeSpan Patience = TimeSpan.FromSeconds(10);
 
+    /// <summary>Each node needs a heartbeat and a write, so a large region takes longer.</summary>
+    private static readonly TimeSpan s_perNode = TimeSpan.FromMilliseconds(2.5);
+
+    /// <summary>The silo's call times out soon after this.</summary>
+    private static readonly TimeSpan s_longest = TimeSpan.FromSeconds(25);
+
     private readonly List<CallId> _callers = [];
     private readonly SortedSet<NodeId> _waitingFor = [];
     private readonly SortedSet<NodeId> _unleased = [];
@@ -23,6 +29,9 @@ internal sealed class Announcement(RegionBooks books, PeerLeases leases)
 
     /// <summary>When to look next; null: no announcement is under way.</summary>
     public DateTimeOffset? Next { get; private set; }
+
+    private TimeSpan Limit =>
+        new(Math.Clamp(s_perNode.Ticks * books.Ledger.Nodes.Count, Patience.Ticks, s_longest.Ticks));
 
     /// <summary>Returns true if an announcement has begun, and the other regions are to get a heartbeat now.</summary>
     public bool Take(AnnounceOutage ask, CallId call, Moment now, Effects effects)
@@ -36,7 +45,7 @@ internal sealed class Announcement(RegionBooks books, PeerLeases leases)
         _callers.Add(call);
         if (Next is not null) return false;
         (_startedAt, _owners, Next) = (now.At, default, now.At);
-        _outage = new AnnouncedOutage(now.At + ask.Lease, now.At + Patience + ask.GoneWithin);
+        _outage = new AnnouncedOutage(now.At + ask.Lease, now.At + Limit + ask.GoneWithin);
         var before = books.Tenure.Row.Outage ?? _outage;
         books.Tenure.Row = books.Tenure.Row with
         {
@@ -61,7 +70,7 @@ internal sealed class Announcement(RegionBooks books, PeerLeases leases)
         if (_owners.IsDefault) return;
         var hosts = books.Peers.Known.Where(peer => peer.DelegatedTasks > 0 && !leases.IsHeldBy(peer.Region)).ToList();
         var waits = _waitingFor.Count > 0 || hosts.Exists(host => !books.Peers.IsSilent(host, now.At));
-        if (waits && waited < Patience) return;
+        if (waits && waited < Limit) return;
         var regions = OwnersOfGuests().Except(_owners).Union(hosts.Select(host => host.Region)).Order();
         var done = new OutageAnnounced(_outage!.Until, [.. _unleased], [.. regions]);
         foreach (var caller in _callers) effects.Reply(caller, done);
