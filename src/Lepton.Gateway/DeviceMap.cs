@@ -17,16 +17,11 @@ internal static class DeviceMap
         return Of(v) with { Use = UseOf(node, v, own, now), Figures = Of(own) };
     }
 
-    /// <summary>A GPU that is split is told by its parts.</summary>
-    public static DeviceUseCounts UseOf(RegionView region, DateTimeOffset now)
-    {
-        var activity = region.Activity.OrEmpty().ToDictionary(a => a.Node);
-        var uses = region.Nodes
-            .SelectMany(node => node.Devices.OrEmpty().Where(d => !d.Device.MigMode).Select(d => (node, d)))
-            .CountBy(x => UseOf(x.node, x.d, activity.GetValueOrDefault(x.node.Node)?.Devices.FirstOrDefault(a => a.Uuid == x.d.Device.Uuid), now))
-            .ToDictionary();
-        return Of(uses);
-    }
+    /// <summary>Returns null unless the region was asked what its devices do.</summary>
+    public static DeviceUseCounts? UseOf(RegionView region, DateTimeOffset now) =>
+        (region.Activity.IsDefault ? region.DeviceCounts : DeviceCounts.Of(region, now)) is { } n
+            ? new() { Computing = n.Computing, Held = n.Held, Idle = n.Idle, Free = n.Free, Broken = n.Broken }
+            : null;
 
     public static DeviceUseCounts Of(Dictionary<string, int> uses)
     {
@@ -41,11 +36,14 @@ internal static class DeviceMap
     }
 
     public static string UseOf(NodeView node, DeviceView device, DeviceActivity? activity, DateTimeOffset now) =>
-        node.Phase == NodePhase.Lost || device.State.Phase != DevicePhase.Healthy ? DeviceUses.Broken
-        : device.TakenMilli == 0 ? DeviceUses.Free
-        : device.Device.Emulated || activity?.Load?.KernelPercent is null ? DeviceUses.Held
-        : activity.IdleSince is { } since && now - since >= IdleAfter ? DeviceUses.Idle
-        : DeviceUses.Computing;
+        DeviceCounts.Of(node, device, activity, now) switch
+        {
+            Occupancy.Computing => DeviceUses.Computing,
+            Occupancy.Held => DeviceUses.Held,
+            Occupancy.Idle => DeviceUses.Idle,
+            Occupancy.Free => DeviceUses.Free,
+            _ => DeviceUses.Broken,
+        };
 
     private static DeviceFigures? Of(DeviceActivity? activity) => activity?.Load is not { } load ? null : new()
     {

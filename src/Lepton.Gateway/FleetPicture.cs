@@ -36,19 +36,22 @@ internal sealed class FleetPicture(MachineAsker asker, RegionDirectory directory
     public MissingRegion Missing(RegionId region, string why) =>
         new() { Region = region.Value, Why = why, LastHeardAt = HeardAt(region) };
 
-    /// <summary>Asks all regions now.</summary>
+    /// <summary>Asks all regions now. Large ones name only some of their nodes.</summary>
     /// <param name="atWork">What their devices do, too.</param>
-    public async Task<IReadOnlyList<RegionAnswer>> Now(CancellationToken cancel, bool atWork = false)
+    public Task<IReadOnlyList<RegionAnswer>> Now(CancellationToken cancel, bool atWork = false) =>
+        AskAll(Brief(atWork), cancel);
+
+    public async Task<IReadOnlyList<RegionAnswer>> AskAll(AskRegion question, CancellationToken cancel)
     {
-        var answers = await Ask([.. directory.Regions.Select(r => r.Region)], cancel, atWork);
+        var answers = await Ask([.. directory.Regions.Select(r => r.Region)], question, cancel);
         _picture = (answers, time.GetUtcNow());
         return answers;
     }
 
-    /// <summary>Asks some regions now.</summary>
+    /// <summary>Asks some regions now. Large ones name only some of their nodes.</summary>
     public Task<IReadOnlyList<RegionAnswer>> Ask(
         IReadOnlyList<RegionId> regions, CancellationToken cancel, bool atWork = false) =>
-        Ask(regions, atWork ? AskRegion.AtWork : AskRegion.Now, cancel);
+        Ask(regions, Brief(atWork), cancel);
 
     public async Task<IReadOnlyList<RegionAnswer>> Ask(
         IReadOnlyList<RegionId> regions, AskRegion question, CancellationToken cancel)
@@ -59,7 +62,7 @@ internal sealed class FleetPicture(MachineAsker asker, RegionDirectory directory
         {
             if (view is null) continue;
             _last[region] = (view.Summary, now);
-            _views[region] = (view, now);
+            if (!view.IsBrief) _views[region] = (view, now);
             foreach (var peer in view.Peers) Remember(peer);
         }
 
@@ -70,6 +73,8 @@ internal sealed class FleetPicture(MachineAsker asker, RegionDirectory directory
                 : WithoutView(r.Region, r.Reply.Failure!)),
         ];
     }
+
+    private static AskRegion Brief(bool atWork) => new() { WithActivity = atWork, MayBeBrief = true };
 
     private RegionAnswer WithoutView(RegionId region, LeptonException failure)
     {

@@ -226,7 +226,7 @@ internal static class WireMap
             Running = summary?.Running,
             Guests = summary?.GuestsHeld,
             Devices = summary is null || summary.Devices.IsDefault ? [] : [.. summary.Devices.Select(DeviceMap.Of)],
-            Use = answer.View is { Activity.IsDefault: false } view ? DeviceMap.UseOf(view, now) : null,
+            Use = answer.View is { } view ? DeviceMap.UseOf(view, now) : null,
             Links = answer.View is { Peers.IsDefaultOrEmpty: false } seen ? [.. seen.Peers.Select(p => Of(p, seen.Summary.At))] : null,
             Message = answer.Why ?? answer.View?.StoreTrouble,
             Stores = answer.View is { Buckets: { IsDefaultOrEmpty: false } buckets }

@@ -39,6 +39,8 @@ public sealed class LargeRegionTests
         var lepton = region.Client(1);
         region.StartMachine("n01", (await lepton.InviteAsync(new InvitationRequest { Kind = "node" })).Invitation);
         await region.Eventually("the node", 1, async c => (await c.GetRegionAsync(SeveralSilos.Region)).Nodes == 252);
+        Assert.NotNull((await lepton.GetRegionAsync(SeveralSilos.Region)).Use);
+        Assert.Equal(252, (await lepton.ListNodesAsync(new NodeFilter())).Total);
         var spec = "apiVersion: lepton.dev/v1\nkind: Task\nname: runs-on\nrun: [sleep, '900']\n"
             + "resources: {cpus: 0.5, memory: 64MiB}";
         var job = (await lepton.SubmitAsync(spec, new SubmitOptions())).Job;

@@ -46,9 +46,9 @@ public sealed class RegionGrain(GrainSetup setup, IStoreHealth? health = null)
             view = view with { Losses = losses };
         }
 
-        return message is AskRegion { WithActivity: true } ask
-            ? view with { Activity = await Activity(view, ask.Watched.OrEmpty()) }
-            : view;
+        if (message is not AskRegion ask) return view;
+        if (ask.WithActivity) view = view with { Activity = await Activity(view, ask.Watched.OrEmpty()) };
+        return ask.MayBeBrief ? BriefView.Of(view, Setup.Clock.GetUtcNow()) : view;
     }
 
     public override Task OnActivateAsync(CancellationToken cancellationToken)

@@ -22,7 +22,7 @@ internal sealed class PeerPolling(
             if (others.Count == 0) continue;
             var heard = await Task.WhenAll(others.Select(peer => Hear(peer, cancel)));
             memory.Value.Remember(heard.OfType<PeerPicture>());
-            await fleet.Now(cancel, atWork: true);
+            await fleet.Ask(others, AskRegion.AtWork, cancel);
         }
         while (await timer.WaitForNextTickAsync(cancel));
     }

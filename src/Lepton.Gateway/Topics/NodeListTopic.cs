@@ -100,7 +100,7 @@ internal sealed class NodeListTopic(Caller caller, RegionDirectory directory, Ti
             .. terms.Where(term => term is { Key: "node" or "name", IsNot: false }).SelectMany(term => term.Values)
                 .Select(value => value[(value.LastIndexOf('/') + 1)..]).Take(MostWatched),
         ];
-        if (region is null && named.IsEmpty) return fleet.Now(cancel, atWork: true);
+        if (region is null && named.IsEmpty) return fleet.AskAll(AskRegion.AtWork, cancel);
         RegionId[] regions = region is null ? [.. directory.RegionIds()] : [directory.RegionNamed(region)];
         return fleet.Ask(regions, AskRegion.AtWork with { Watched = named }, cancel);
     }

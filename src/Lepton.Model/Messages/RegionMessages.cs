@@ -250,6 +250,9 @@ public sealed record AskRegion : Message
 
     /// <summary>The names of a few nodes that somebody looks at, whose metrics should be fresh.</summary>
     [Id(2)] internal ImmutableArray<string> Watched { get; init; }
+
+    /// <summary>A <see cref="BriefView"/> is enough. A region of 0.1.0 sends the whole one.</summary>
+    [Id(3)] internal bool MayBeBrief { get; init; }
 }
 
 /// <summary>A node in a region's picture.</summary>
@@ -374,6 +377,12 @@ public sealed record RegionView(
 
     /// <summary>Before this time only the ledger knows of work; null: the rows reach back further.</summary>
     [Id(132)] internal DateTimeOffset? LedgerOnlyBefore { get; init; }
+
+    /// <summary>It is a <see cref="BriefView"/>, so <see cref="Nodes"/> has only some.</summary>
+    [Id(140)] internal bool IsBrief { get; init; }
+
+    /// <summary>A brief view has this instead of <see cref="Activity"/>.</summary>
+    [Id(141)] internal DeviceCounts? DeviceCounts { get; init; }
 }
 
 /// <summary>A queue of a region.</summary>

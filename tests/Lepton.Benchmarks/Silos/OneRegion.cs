@@ -73,6 +73,8 @@ internal sealed class OneRegion : IAsyncDisposable
 
     public double AgentCpuMs => _agents.Sum(agent => agent.Pid is { } pid ? ProcessTimes.CpuMs(pid) : 0);
 
+    public string Logs => string.Join('\n', Directory.GetFiles(_home, "*.log").Select(File.ReadAllText));
+
     public int PidOf(int silo) => _silos[silo].Pid ?? throw new InvalidOperationException($"Silo {silo} has ended.");
 
     public Uri Http(int silo) => new($"http://127.0.0.1:{Port(silo, 2)}/");
@@ -136,8 +138,7 @@ internal sealed class OneRegion : IAsyncDisposable
             }
         }
 
-        var said = Directory.GetFiles(_home, "*.log").Select(File.ReadAllText);
-        throw new TimeoutException($"The region has not got there after {s_startsWithin}. {string.Join('\n', said)}");
+        throw new TimeoutException($"The region has not got there after {s_startsWithin}. {Logs}");
     }
 
     private void AddAgent(int number, int silo, int slots)

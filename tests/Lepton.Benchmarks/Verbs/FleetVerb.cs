@@ -67,13 +67,22 @@ internal static class FleetVerb
         {
             await using var postgres = silos > 1 ? await TestPostgres.Start(ReservedPorts.Next()) : null;
             await using var redis = silos > 1 ? await TestRedis.Start(ReservedPorts.Next()) : null;
-            var shared = silos > 1 ? SilosVerb.Shared(postgres!, redis!) : null;
+            var shared = silos > 1 ? SilosVerb.Shared(postgres!, redis!, ", probeTimeout: 5s") : null;
             await using var region = new FullRegion(
                 await OneRegion.Start(count, 0, 0, shared, 0, cancel, keys => enrolment.CopyTo(keys, size)), enrolment);
             var jobs = (int)Math.Ceiling((double)size * parse.GetValue(s_ended) / FullRegion.TasksOfJob);
-            await region.Fill(size, jobs, cancel);
             var window = TimeSpan.FromSeconds(parse.GetValue(s_seconds));
-            return await measure(new(region, jobs * FullRegion.TasksOfJob, window, parse.GetValue(s_windows), cancel));
+            try
+            {
+                await region.Fill(size, jobs, cancel);
+                var ended = jobs * FullRegion.TasksOfJob;
+                return await measure(new(region, ended, window, parse.GetValue(s_windows), cancel));
+            }
+            catch (Client.LeptonException)
+            {
+                FullRegion.Say(region.Silos.Logs);
+                throw;
+            }
         }
     }
 }

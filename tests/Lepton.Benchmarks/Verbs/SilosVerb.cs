@@ -44,8 +44,9 @@ internal static class SilosVerb
     }
 
     /// <summary>What the files of several silos say.</summary>
-    public static string Shared(TestPostgres store, TestRedis redis) =>
-        $"store: {{postgres: \"{store.ConnectionString}\"}}\ncluster: {{redis: \"{redis.Address}\"}}";
+    public static string Shared(TestPostgres store, TestRedis redis, string ofCluster = "") =>
+        $"store: {{postgres: \"{store.ConnectionString}\"}}\n"
+        + $"cluster: {{redis: \"{redis.Address}\"{ofCluster}}}";
 
     /// <summary>The machine is shared and changes by the minute: each run of several is held against the one right before it.</summary>
     private static async Task Rates(int count, ParseResult parse, CancellationToken cancel)
