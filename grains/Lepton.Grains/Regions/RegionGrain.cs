@@ -18,7 +18,6 @@ public sealed class RegionGrain(GrainSetup setup, IStoreHealth? health = null)
     /// <summary>However many look, the nodes are asked once in this time.</summary>
     private static readonly TimeSpan s_fresh = TimeSpan.FromSeconds(0.5);
 
-    private readonly Broadcasts _broadcasts = new();
     private readonly TaskNotes _notes = new(setup.Clock);
     private readonly ClusterBook _clusters = new(setup.Settings.Region, setup.Clock);
     private Task<ImmutableArray<NodeActivity>>? _activity;
@@ -67,11 +66,6 @@ public sealed class RegionGrain(GrainSetup setup, IStoreHealth? health = null)
     /// until the cycle ends; the nodes, who own what is granted, refuse the part of a plan that has been overtaken.
     /// </remarks>
     protected override bool DecidesApart => true;
-
-    private protected override Task<Reply> Send(Address to, Message message) =>
-        message is FenceNode or ExtendLease or DescribeNode ? Broadcast(to, message) : base.Send(to, message);
-
-    private Task<Reply> Broadcast(Address to, Message message) => _broadcasts.Send(() => base.Send(to, message));
 
     private protected override async Task Scan(RowScan scan, List<Row> rows, CancellationToken cancel)
     {

@@ -31,6 +31,8 @@ public sealed record GrainSetup(
     internal LiveBacklog Backlog { get; init; } = new();
 
     internal MirrorGates Gates { get; } = new();
+
+    internal SendWindows Windows { get; } = new();
 }
 
 /// <summary>
@@ -188,8 +190,11 @@ public abstract partial class MachineGrain(GrainSetup setup) : Grain, IMachineGr
     }
 
     /// <summary>Takes a message of the machine to its receiver.</summary>
+    /// <remarks>Messages to other regions have no window, which a silent region would fill.</remarks>
     private protected virtual Task<Reply> Send(Address to, Message message) =>
-        Setup.Gateway.Ask(to, message, CancellationToken.None);
+        to.Region == setup.Settings.Region ? setup.Windows.Send(to, message, SendNow) : SendNow(to, message);
+
+    private Task<Reply> SendNow(Address to, Message message) => Setup.Gateway.Ask(to, message, CancellationToken.None);
 
     /// <summary>The activation decides nothing more.</summary>
     private protected virtual void Died()
