@@ -19,9 +19,12 @@ internal sealed class FullRegion(OneRegion silos, Enrolment enrolment) : IAsyncD
 
     public IReadOnlyList<BareAgent> Agents => _agents;
 
-    public HttpLepton Lepton => silos.Clients[0];
+    /// <summary>It is patient, so that a stall counts as latency and does not end the run.</summary>
+    public HttpLepton Lepton { get; } = new(HttpLepton.NewHttpClient(silos.Http(0), TimeSpan.FromMinutes(2)));
 
-    public static void Say(string step) => Console.Error.WriteLine($"{DateTimeOffset.Now:HH:mm:ss} {step}");
+    public static void Say(string step) => Console.Error.WriteLine(
+        $"{DateTimeOffset.Now:HH:mm:ss} {step} GC has paused the agents for "
+        + $"{GC.GetTotalPauseDuration().TotalSeconds:0} s so far.");
 
     public async Task Fill(int nodes, int endedJobs, CancellationToken cancel)
     {
