@@ -7,7 +7,7 @@ namespace Lepton.Benchmarks.LongRuns;
 internal sealed class RegionProcess(string region, int number, LongRunOptions options) : IDisposable
 {
     /// <summary>The cache of inputs fills early in the run, so later growth of the agent's folder is a leak.</summary>
-    private const string CacheSize = "256KiB";
+    private const string CacheSize = "1MiB";
 
     private readonly HttpClient _http = HttpLepton.NewHttpClient(new Uri($"http://127.0.0.1:{Text(options.HttpPort(number))}"), TimeSpan.FromSeconds(15));
     private readonly KeptProcess _silo = new($"silo of {region}");
