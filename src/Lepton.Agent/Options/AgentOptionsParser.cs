@@ -73,7 +73,7 @@ internal static class AgentOptionsParser
             MetricsPort = reading.Optional("metrics-port", Port, "a port from 1024 to 65535"),
             UntilParentExits = reading.Optional("until-parent-exits", Pid, "the id of a process"),
             KeepFree = reading.Optional("keep-free", Sizes.Bytes, "a size, as in 1GiB"),
-            CacheSize = reading.Optional("cache-size", Sizes.Bytes, "a size, as in 200GiB"),
+            CacheSize = reading.Optional("cache-size", Sizes.Bytes, "a size of at least 1MiB, as in 200GiB"),
             PowerOff = PowerOffOf(reading),
             OnStop = reading.Optional("on-stop", Stop, "end or keep") ?? OnStop.End,
             Verbose = reading.Verbose,
