@@ -1,7 +1,6 @@
 using System.Collections.Immutable;
 using Lepton.Contracts;
 using Lepton.Model;
-using Lepton.Scheduling.Estimation;
 using Orleans;
 using Orleans.Concurrency;
 
@@ -22,14 +21,10 @@ public sealed class TaskIndexGrain(IRegionStore store, RegionSettings settings, 
     public async Task<JobCounts?> Count(JobId job)
     {
         if (await Job(job) is not { } row) return null;
-        var tally = new JobTally(row, time.GetUtcNow());
-        var rows = SourceOf(job).Store;
-        await foreach (var record in rows.Scan(new RowScan(TaskRow.PrefixOf(job), false), CancellationToken.None))
-        {
-            if (record.Value.Row is TaskRow task) tally.Meet(task);
-        }
-
-        return tally.Counts();
+        var (rows, _, live) = SourceOf(job);
+        var records = rows.Scan(new RowScan(TaskRow.PrefixOf(job), false), CancellationToken.None);
+        var tasks = records.Select(record => record.Value.Row).OfType<TaskRow>();
+        return await JobCounter.Count(row, tasks, live.Of, time.GetUtcNow());
     }
 
     private JobSource SourceOf(JobId job) => JobSource.Of(job, store, settings.Region, GrainFactory);
