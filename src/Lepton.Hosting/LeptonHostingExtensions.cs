@@ -152,6 +152,8 @@ public static class LeptonHostingExtensions
         services.AddSingleton<IRegionStore>(provider => provider.GetRequiredService<TStore>());
         services.AddHostedService<OpenAtStart<IRegionStore>>();
         services.TryAddSingleton(TimeProvider.System);
+        services.AddSingleton<IStoreProbe>(
+            provider => new StoreProbe(provider.GetRequiredService<TStore>(), TimeProvider.System));
         services.AddSingleton<IStoreHealth>(
             provider => new StoreHealth(provider.GetRequiredService<TStore>(), provider.GetRequiredService<TimeProvider>()));
         services.AddHostedService<StoreWatch>();

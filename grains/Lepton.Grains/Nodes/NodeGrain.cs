@@ -1,6 +1,7 @@
 using Lepton.Contracts;
 using Lepton.Grains.Placement;
 using Lepton.Model;
+using Lepton.Scheduling.Shell;
 using Lepton.Scheduling.StateMachines.Nodes;
 using Microsoft.Extensions.DependencyInjection;
 
@@ -34,6 +35,13 @@ public sealed class NodeGrain(GrainSetup setup) : MachineGrain(setup), INodeGrai
 
     public Task<NodeActivity?> Activity() => Task.FromResult((Machine as NodeMachine)?.Activity());
 
+    protected override IStateMachine Create(string key)
+    {
+        var machine = (NodeMachine)base.Create(key);
+        if (ServiceProvider.GetService<IStoreProbe>() is not null) machine.ProbeStoreBeforeCharges();
+        return machine;
+    }
+
     /// <summary>One-way and only a hint: a vanished agent costs nothing, the next beat finds the work anyway.</summary>
     protected override void Hint() => _hints?.WorkAvailable().Ignore();
 
@@ -43,6 +51,13 @@ public sealed class NodeGrain(GrainSetup setup) : MachineGrain(setup), INodeGrai
     private protected override void Written(Row row) => _wroteAt = Setup.Clock.GetTimestamp();
 
     private protected override void Died() => _stopFollowing?.Invoke();
+
+    private protected override Task<Reply> Send(Address to, Message message) =>
+        message is ProbeStore ? Probe() : base.Send(to, message);
+
+    private async Task<Reply> Probe() => await ServiceProvider.GetRequiredService<IStoreProbe>().TakesWrites()
+        ? Ack.Done
+        : new Unanswered("The store takes no writes.");
 
     private bool IsAt(SiloAddress silo) => silo.Equals(GrainContext.Address.SiloAddress);
 

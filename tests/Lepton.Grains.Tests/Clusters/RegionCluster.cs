@@ -39,7 +39,8 @@ internal sealed class RegionCluster : IAsyncDisposable
         ResendFirst = TimeSpan.FromMilliseconds(20),
     };
 
-    public static async Task<RegionCluster> Start(IRegionStore store, short silos = 1)
+    public static async Task<RegionCluster> Start(
+        IRegionStore store, short silos = 1, Action<IServiceCollection>? more = null)
     {
         var builder = new InProcessTestClusterBuilder(silos);
         builder.Options.ClusterId = Region.Value;
@@ -50,6 +51,7 @@ internal sealed class RegionCluster : IAsyncDisposable
             silo.Services.AddSingleton(TimeProvider.System);
             silo.Services.AddSingleton<IRegionGateway, InsideGateway>();
             silo.Services.AddLeptonGrains();
+            more?.Invoke(silo.Services);
             silo.Services.AddLogging(log => log.SetMinimumLevel(LogLevel.Error));
         });
         var cluster = builder.Build();

@@ -52,6 +52,9 @@ public sealed partial class NodeMachine(NodeId node, RegionSettings settings) : 
         }
     }
 
+    /// <summary>A host whose store can fail calls this, and then answers <see cref="ProbeStore"/>.</summary>
+    internal void ProbeStoreBeforeCharges() => _meter.ProbesStore = true;
+
     public ImmutableArray<RowScan> Scans(Row? own) => [];
 
     public Row? Row => _row is null ? null : _meter.Into(_row) with
@@ -141,6 +144,7 @@ public sealed partial class NodeMachine(NodeId node, RegionSettings settings) : 
                 if (reply is Stale) AskToStop(live, AttemptEndCause.Superseded, true, effects);
                 break;
             case Charge charge: _meter.Answered(charge, now, effects); break;
+            case ProbeStore: _meter.Probed(reply, _grants.Values, _row?.Spec, _pace, now, effects); break;
             case NodeChanged:
                 _news.Answered(reply is WantFull);
                 if (reply is Ack or RegionSize) _pace.Hear((reply as RegionSize)?.Nodes ?? 0);

@@ -18,6 +18,13 @@ internal sealed class NodeMeter(NodeId node, RegionSettings settings)
     private readonly ChargeOutbox _outbox = new(node.Region, NodeRow.KeyOf(node));
     private readonly EgressBook _egress = new(node);
     private DateTimeOffset? _next;
+    private bool _isProbing;
+
+    /// <summary>
+    /// Each charge waits for a probe of the store. A write that fails or hangs would keep the node from renewing its
+    /// lease, and usage can be charged later.
+    /// </summary>
+    public bool ProbesStore { get; set; }
 
     /// <summary>The ledger has all that was used.</summary>
     public bool IsSettled => _outbox.Sent.IsEmpty && _outbox.Unsent.IsEmpty;
@@ -97,6 +104,27 @@ internal sealed class NodeMeter(NodeId node, RegionSettings settings)
         if (_next > now.At) effects.WakeAt(_next.Value);
         if (!(_next <= now.At)) return;
         _next = null;
+        if (!ProbesStore)
+        {
+            ChargeAll(grants, spec, pace, now, effects);
+        }
+        else if (!_isProbing)
+        {
+            _isProbing = true;
+            effects.Send(Address.Of(node), new ProbeStore(), SendMode.Once);
+        }
+    }
+
+    public void Probed(
+        Reply reply, IEnumerable<LiveGrant> grants, NodeSpec? spec, NodePace pace, Moment now, Effects effects)
+    {
+        _isProbing = false;
+        if (reply is Ack) ChargeAll(grants, spec, pace, now, effects);
+        else Plan(pace.InSlot(now.At + settings.ChargeEvery!.Value), effects);
+    }
+
+    private void ChargeAll(IEnumerable<LiveGrant> grants, NodeSpec? spec, NodePace pace, Moment now, Effects effects)
+    {
         foreach (var live in grants)
         {
             Plan(pace.InSlot(now.At + settings.ChargeEvery!.Value), effects);
