@@ -86,6 +86,11 @@ public sealed partial class RegionKeeper(
             {
                 LogWakeFailed(log, error, settings.Region);
             }
+            catch (Exception error) when (error is Orleans.Runtime.OrleansException or TimeoutException)
+            {
+                // A silo that is stopping breaks off its calls.
+                return;
+            }
         }
         while (await await Task.WhenAny(tick, moved));
     }
