@@ -45,7 +45,10 @@ internal sealed class Verifier(RegionProcess region, Ledger ledger, LongRunOptio
             }
             catch (LeptonException e) when (e.Code == ProblemCodes.NotFound)
             {
-                ledger.Breach($"job {job.Id} ({job.Load.Kind}) was acknowledged and is gone");
+                var age = DateTimeOffset.UtcNow - job.AcceptedAt;
+                ledger.Breach(
+                    $"job {job.Id} ({job.Load.Kind}) was acknowledged {age.TotalSeconds:0} s ago and is gone"
+                    + (age > options.Retain ? "; it may have ended and expired unseen: raise --retain-minutes" : ""));
                 ledger.Forget(job, readAgain: false);
             }
             catch (LeptonException e)
