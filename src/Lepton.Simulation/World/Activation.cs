@@ -2,6 +2,7 @@ using Lepton.Model;
 using Lepton.Scheduling.Shell;
 using Lepton.Scheduling.StateMachines;
 using Lepton.Scheduling.StateMachines.Mirrors;
+using Lepton.Scheduling.StateMachines.Nodes;
 using Lepton.Simulation.Checkers;
 using Lepton.Simulation.Faults;
 using Lepton.Simulation.Traces;
@@ -47,6 +48,7 @@ internal sealed class Activation(Silo silo, Address address)
         if (_home is { } home) (_gate, _prefix) = (silo.Buddies.GateOf(home), BuddyJobs.PrefixAt(silo.Region, home));
         var real = MachineTable.Create(BuddyRoutes.AtHome(address), _gate?.StandIn ?? silo.Settings);
         _mirror = real as MirrorMachine;
+        (real as NodeMachine)?.ProbeStoreBeforeCharges();
         var machine = _world.Sabotage.Wrap(real);
         _world.After(silo, silo.Disk.Latency(), () =>
         {

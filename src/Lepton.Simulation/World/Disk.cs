@@ -106,6 +106,10 @@ internal sealed class Disk(VirtualWorld world, RegionId region)
         });
     }
 
+    /// <summary>A probe takes as long as a write, and is refused as often.</summary>
+    public void Probe(Silo silo, Action<Reply> done) => world.After(silo, 2 * Latency(), () =>
+        done(_chance.Chance(world.Rates.WriteRefused) ? new Unanswered("The store takes no writes.") : Ack.Done));
+
     /// <summary>The silo died: each write in flight had reached the disk, or had not.</summary>
     public void SiloDied()
     {

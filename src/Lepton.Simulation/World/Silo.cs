@@ -2,6 +2,7 @@ using Lepton.Model;
 using Lepton.Scheduling;
 using Lepton.Scheduling.Shell;
 using Lepton.Scheduling.StateMachines;
+using Lepton.Scheduling.StateMachines.Nodes;
 using Lepton.Simulation.Checkers;
 using Lepton.Simulation.Faults;
 using Lepton.Simulation.Traces;
@@ -120,6 +121,12 @@ internal sealed class Silo(VirtualWorld world, int index, RegionSettings setting
     /// <summary>A machine of this region tells another one, here or elsewhere.</summary>
     public void Send(Address from, Address to, Message message, Action<Reply> complete)
     {
+        if (message is ProbeStore)
+        {
+            disk.Probe(this, complete);
+            return;
+        }
+
         if (message is ProviderCall call)
         {
             world.Cloud!.Call(this, call, complete);
