@@ -79,7 +79,10 @@ public sealed class RealDiskTests
 
             var asked = new StoreHealth(store, TimeProvider.System);
             Assert.StartsWith($"The disk of '{folder}' is full: 0 of 8 MiB are free.", await asked.Trouble(Cancel), StringComparison.Ordinal);
+            var probe = new StoreProbe(store, TimeProvider.System);
+            Assert.False(await probe.TakesWrites());
             File.Delete(filler);
+            Assert.True(await probe.TakesWrites());
             Assert.Null(await new StoreHealth(store, TimeProvider.System).Trouble(Cancel));
         }
         finally
