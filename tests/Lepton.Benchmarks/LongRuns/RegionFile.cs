@@ -16,7 +16,9 @@ internal static class RegionFile
             text.Append(CultureInfo.InvariantCulture, $"  - {{region: {regions[i]}, gateway: \"127.0.0.1:{options.GatewayPort(i)}\", http: \"http://127.0.0.1:{options.HttpPort(i)}/\"}}\n");
         }
 
-        var (keep, sweep) = (Seconds(options.Retain), Seconds(options.Retain / 4));
+        // A sweep of artifacts needs all regions up, so sweeps must come more often than kills.
+        var every = Math.Min(options.Retain.TotalSeconds / 4, options.KillEvery.TotalSeconds / 2);
+        var (keep, sweep) = (Seconds(options.Retain), Seconds(TimeSpan.FromSeconds(Math.Max(1, every))));
         text.Append(CultureInfo.InvariantCulture, $"retention: {{jobs: {keep}, guests: {keep}, logs: {keep}, artifacts: {keep}, sweepEvery: {sweep}}}\n");
         return text.ToString();
     }

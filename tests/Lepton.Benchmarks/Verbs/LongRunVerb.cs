@@ -13,7 +13,8 @@ internal static class LongRunVerb
     private static readonly Option<string> ReportFile = new("--report") { DefaultValueFactory = _ => "longrun.md", Description = "the page; samples and curves lie beside it" };
     private static readonly Option<double> Rate = new("--rate") { DefaultValueFactory = _ => 2, Description = "jobs a second over all regions" };
     private static readonly Option<double> KillEvery = new("--kill-every") { DefaultValueFactory = _ => 45, Description = "mean seconds between two kills" };
-    private static readonly Option<double> Retain = new("--retain-minutes") { DefaultValueFactory = _ => 8, Description = "how long ended work is kept" };
+    private static readonly Option<double> Retain =
+        new("--retain-minutes") { DefaultValueFactory = _ => 8, Description = "how long ended work is kept" };
     private static readonly Option<int> Seed = new("--seed") { DefaultValueFactory = _ => 1 };
     private static readonly Option<int> Port = new("--first-port") { DefaultValueFactory = _ => 27_100, Description = "first of 32 free ports" };
     private static readonly Option<string> Remark = new("--remark") { DefaultValueFactory = _ => "", Description = "said in the report: what else ran on the machine" };
