@@ -80,6 +80,7 @@ public sealed class ReleaseTests(FirstRelease first)
         {
             Assert.Empty(await second.Pods("region"));
             Assert.Equal("Running", Assert.Single(await second.Pods("gpu-holder")).Status.Phase);
+            await HasJoined(admin, $"far--{KubernetesLab.Node}");
             string[] half = ["--gpus=1", "--set=resources.fraction=0.5"];
             await Start(home, second, [.. half, "--set=placement.tolerations=[{key: far, value: away}]"]);
             var limits = Assert.Single(await second.Pods("task")).Spec.Containers[0].Resources.Limits;
@@ -92,6 +93,15 @@ public sealed class ReleaseTests(FirstRelease first)
             $"lepton-bridge-{second.Namespace}", $"lepton-agent-{second.Namespace}"));
         await admin.Run("cluster", "remove", "far");
         await lab.SetResource("nvidia.com/gpu", 0);
+    }
+
+    /// <summary>An agent's pod is ready before its first heartbeat, so Helm does not wait for the node.</summary>
+    private static async Task HasJoined(RegionUser admin, string node)
+    {
+        using var api = admin.NewHttpClient();
+        await KubernetesLab.Until($"{node} is ready", async () =>
+            JsonNode.Parse(await api.GetStringAsync("api/v1/nodes"))!["items"]!.AsArray()
+                .Any(one => (string?)one!["id"] == $"main/{node}" && (string?)one["state"] == "Ready"));
     }
 
     /// <summary>Submits the task that waits, and returns its job when it runs.</summary>
