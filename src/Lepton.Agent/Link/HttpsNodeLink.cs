@@ -2,6 +2,7 @@ using Lepton.Contracts;
 using Lepton.Identity;
 using Lepton.Links;
 using Lepton.Model;
+using Lepton.Scheduling.StateMachines.Agents;
 using Microsoft.Extensions.DependencyInjection;
 using Microsoft.Extensions.Logging;
 using Orleans.Serialization;
@@ -34,9 +35,6 @@ internal sealed class HttpsNodeLink : INodeLink, IAsyncDisposable
 
     public Action? Hinted { get; set; }
 
-    /// <summary>A large region gets more time: if it has only stalled, all its agents would need handshakes.</summary>
-    private int TimeoutsBeforeCut => 2 + (int)Math.Min(_link.ReturnWithin.TotalMinutes, 3);
-
     /// <exception cref="IOException">No answer came; the message says why in plain words.</exception>
     public async Task<Reply> Beat(AgentBeat beat, CancellationToken cancel)
     {
@@ -48,7 +46,8 @@ internal sealed class HttpsNodeLink : INodeLink, IAsyncDisposable
         }
 
         using var limit = CancellationTokenSource.CreateLinkedTokenSource(cancel);
-        limit.CancelAfter(s_answerWithin);
+        var within = s_answerWithin + ReplyWait.Extra(_link.ReturnWithin);
+        limit.CancelAfter(within);
         try
         {
             var reply = await _sender.Send(beat, limit.Token);
@@ -58,8 +57,9 @@ internal sealed class HttpsNodeLink : INodeLink, IAsyncDisposable
         }
         catch (OperationCanceledException late) when (!cancel.IsCancellationRequested)
         {
-            if (++_timeouts % TimeoutsBeforeCut == 0) _link.Cut();
-            throw new IOException($"{_address} has not answered within {s_answerWithin.TotalSeconds:0} s.", late);
+            // A connection is replaced after one long wait, or after two short ones.
+            if (within > s_answerWithin || ++_timeouts % 2 == 0) _link.Cut();
+            throw new IOException($"{_address} has not answered within {within.TotalSeconds:0} s.", late);
         }
         catch (LinkFailureException failure)
         {

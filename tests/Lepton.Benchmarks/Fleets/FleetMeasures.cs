@@ -92,6 +92,8 @@ internal sealed class FleetMeasures(
         region.Silos.Kill(0);
         var killedAt = DateTimeOffset.UtcNow;
         region.Silos.StartSilo(0);
+        var every = TimeSpan.FromSeconds(15);
+        await using var progress = new Timer(_ => SayProgress(killedAt), null, every, every);
         var returns = Returns(killedAt);
         Print("restart_to_start_ms", (await NextStart(lepton) - killedAt).TotalMilliseconds, "ms");
         var (half, all) = await returns;
@@ -124,6 +126,13 @@ internal sealed class FleetMeasures(
     private static double Quantile(List<double> values, double share) =>
         values.Order().ElementAt((int)Math.Ceiling(values.Count * share) - 1);
 
+    private void SayProgress(DateTimeOffset killedAt) => FullRegion.Say(
+        $"{Back(killedAt)} agents are back. Attempts: {region.Agents.Sum(agent => agent.Pauses)} pauses, "
+        + $"{region.Agents.Sum(agent => agent.Resumes)} resumes, {region.Agents.Sum(agent => agent.Stops)} lost.");
+
+    /// <summary>Replies of the killed silo may still be read for a moment.</summary>
+    private int Back(DateTimeOffset killedAt) => region.Agents.Count(agent => agent.LeasedAt > killedAt.AddSeconds(1));
+
     private double Mib() => Pids.Max(pid => Proc.Sample(OneRegion.Region, pid).Resident) / (double)(1 << 20);
 
     /// <summary>Submits one task as soon as the region takes it, and returns when its agent started it.</summary>
@@ -146,10 +155,9 @@ internal sealed class FleetMeasures(
     {
         return (await Of(region.Agents.Count / 2), await Of(region.Agents.Count));
 
-        // Replies of the killed silo may still be read for a moment.
         async Task<double> Of(int count)
         {
-            await region.Until(() => region.Agents.Count(a => a.LeasedAt > killedAt.AddSeconds(1)) >= count, cancel);
+            await region.Until(() => Back(killedAt) >= count, cancel);
             return (DateTimeOffset.UtcNow - killedAt).TotalMilliseconds;
         }
     }

@@ -23,6 +23,7 @@ public sealed partial class AgentMachine(NodeId node, long incarnation, NodeSpec
     private bool _again;
     private bool _lapsed;
     private DateTimeOffset _sentAt;
+    private TimeSpan _extraWait;
     private DateTimeOffset _nextBeatAt = DateTimeOffset.MinValue;
     private DateTimeOffset? _tellStartBy;
     private DateTimeOffset? _deadline;
@@ -54,7 +55,7 @@ public sealed partial class AgentMachine(NodeId node, long incarnation, NodeSpec
         get
         {
             if (IsReplaced || MayLeave) return DateTimeOffset.MaxValue;
-            var wake = _inFlight ? _sentAt + settings.BeatTimeout
+            var wake = _inFlight ? BeatTimesOutAt
                 : _beatAsked ? DateTimeOffset.MaxValue
                 : NextBeatAt;
             if (_deadline is { } deadline && !_lapsed) wake = Earlier(wake, deadline);
@@ -71,6 +72,8 @@ public sealed partial class AgentMachine(NodeId node, long incarnation, NodeSpec
     }
 
     private bool IsLeaving => _leaveBy is not null;
+
+    private DateTimeOffset BeatTimesOutAt => _sentAt + settings.BeatTimeout + _extraWait;
 
     private DateTimeOffset NextBeatAt => _tellStartBy is { } by ? Earlier(_nextBeatAt, by) : _nextBeatAt;
 
@@ -210,7 +213,7 @@ public sealed partial class AgentMachine(NodeId node, long incarnation, NodeSpec
     /// <summary>Time passes: beats, the lease, time limits.</summary>
     public void Tick(Moment now, AgentEffects fx)
     {
-        if (_inFlight && now.At >= _sentAt + settings.BeatTimeout) BeatFailed(_sequence, now, fx);
+        if (_inFlight && now.At >= BeatTimesOutAt) BeatFailed(_sequence, now, fx);
         CheckLease(now, fx);
         foreach (var held in _held.Values)
         {
@@ -236,6 +239,7 @@ public sealed partial class AgentMachine(NodeId node, long incarnation, NodeSpec
     private void Obey(LeaseReply lease, Moment now, AgentEffects fx)
     {
         _nodeEpoch = lease.NodeEpoch;
+        _extraWait = ReplyWait.Extra(lease.ReturnWithin);
         _nextBeatAt = now.At + lease.NextBeat;
         var until = _sentAt + lease.Lease;
         var isLeased = until > now.At;

@@ -58,6 +58,9 @@ internal sealed class LiveGrant(Grant grant, RunSpec? run, bool restored)
     /// <summary>The length of its pauses, as its task was told.</summary>
     public TimeSpan PausedTold { get; set; }
 
+    /// <summary>When its task was last told that it runs.</summary>
+    public DateTimeOffset StartToldAt { get; set; }
+
     /// <summary>The last beat listed it as paused, and the reply did not resume it.</summary>
     public bool StaysPaused { get; set; }
 

@@ -130,9 +130,10 @@ public sealed partial class NodeMachine
         }
         else
         {
-            if (held.StartedAt is { } startedAt && (live.StartedAt is null || held.Paused > live.PausedTold))
+            var reportsPause = held.Paused > live.PausedTold && _pace.MayReportPause(live.StartToldAt, now.At);
+            if (held.StartedAt is { } startedAt && (live.StartedAt is null || reportsPause))
             {
-                (live.StartedAt, live.PausedTold) = (startedAt, held.Paused);
+                (live.StartedAt, live.PausedTold, live.StartToldAt) = (startedAt, held.Paused, now.At);
                 effects.Send(
                     Address.Of(held.Attempt.Task, node.Region),
                     new AttemptStarted(held.Attempt, node, startedAt)

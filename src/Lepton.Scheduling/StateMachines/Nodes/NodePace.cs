@@ -68,6 +68,10 @@ internal sealed class NodePace(RegionSettings settings)
         return true;
     }
 
+    /// <summary>The report of a pause costs a write for each attempt, so it waits while the agents return.</summary>
+    public bool MayReportPause(DateTimeOffset lastReport, DateTimeOffset now) =>
+        (now - lastReport).Duration() >= ReturnWithin;
+
     /// <summary>Moves a time back to one that the other nodes of a large region share.</summary>
     public DateTimeOffset InSlot(DateTimeOffset at) =>
         RegionNodes == 0 ? at : at.AddTicks(-(at.UtcTicks % s_slot.Ticks));

@@ -46,6 +46,34 @@ public sealed partial class AgentMachineTests
         Assert.Equal(sent + Lease, Assert.Single(Take().OfType<RenewDeadline>()).Until);
     }
 
+    [Theory]
+    [InlineData(0, 5)]
+    [InlineData(59, 5)]
+    [InlineData(60, 15)]
+    [InlineData(2_000, 25)]
+    public void In_a_large_region_a_late_reply_is_awaited_before_the_next_heartbeat(int returnWithin, int timeout)
+    {
+        _last = _agent.NextBeat(Now);
+        Answer(Reply() with { ReturnWithin = TimeSpan.FromSeconds(returnWithin) });
+        _last = _agent.NextBeat(Now);
+        Take();
+
+        for (var second = 0; second < timeout; second++) Pass(1);
+        Assert.DoesNotContain(Take(), effect => effect is BeatNow);
+        Pass(1);
+        Assert.Contains(Take(), effect => effect is BeatNow);
+    }
+
+    [Fact]
+    public void The_lease_ends_on_time_while_a_late_reply_is_awaited()
+    {
+        _last = _agent.NextBeat(Now);
+        Answer(Reply() with { ReturnWithin = TimeSpan.FromSeconds(200) });
+        _last = _agent.NextBeat(Now);
+
+        Assert.Equal(_now + Lease, _agent.NextWake);
+    }
+
     [Fact]
     public void Says_at_once_that_it_can_start_nothing_and_that_it_can_again()
     {

@@ -14,13 +14,15 @@ public sealed class NodePaceTests
     private readonly MachineHarness _node;
     private Reply? _regionSays = new RegionSize(10_000);
     private long _sequence;
+    private TimeSpan _reportedPause;
 
     public NodePaceTests() => _node = new MachineHarness(() => new NodeMachine(Some.N1, s_settings))
     {
         Agrees = message => message switch
         {
             NodeChanged => _regionSays,
-            ConfirmGrant or AttemptStarted => Ack.Done,
+            ConfirmGrant => Ack.Done,
+            AttemptStarted started => Hear(started),
             _ => null,
         },
     }.Activate();
@@ -98,6 +100,31 @@ public sealed class NodePaceTests
         _node.Pass(s_settings.NodeLease + s_settings.LeaseMargin);
 
         Assert.Equal(NodePhase.Lost, _node.RowAs<NodeRow>().Phase);
+    }
+
+    [Theory]
+    [InlineData(0, 0)]
+    [InlineData(10_000, 200)]
+    public void The_report_of_a_pause_waits_while_the_agents_of_a_large_region_return(int nodes, int seconds)
+    {
+        _regionSays = nodes == 0 ? Ack.Done : new RegionSize(nodes);
+        var resumed = s_running with { Paused = TimeSpan.FromSeconds(40) };
+        Run();
+        for (var passed = 0; passed < seconds; passed += 5)
+        {
+            Beat(resumed);
+            _node.Pass(TimeSpan.FromSeconds(5));
+        }
+
+        Assert.Equal(TimeSpan.Zero, _reportedPause);
+        Beat(resumed);
+        Assert.Equal(resumed.Paused, _reportedPause);
+    }
+
+    private Ack Hear(AttemptStarted started)
+    {
+        _reportedPause = started.Paused;
+        return Ack.Done;
     }
 
     private LeaseReply Run()
