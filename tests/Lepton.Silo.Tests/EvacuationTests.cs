@@ -64,15 +64,19 @@ public sealed class EvacuationTests : IDisposable
     {
         using var limit = CancellationTokenSource.CreateLinkedTokenSource(Cancel);
         limit.CancelAfter(TimeSpan.FromMinutes(2));
+        var isCounted = false;
         await foreach (var message in lepton.WatchAsync(new WatchFilter("eu-west"), limit.Token))
         {
-            if (message == WatchMessage.Alive) continue;
+            if (message.Kind == WatchMessage.SignOfLife)
+            {
+                // A quiet watch has caught up. One that still catches up need not name each task.
+                if (isCounted) await lepton.CancelTaskAsync($"{job}/0", new CancelOptions(), Cancel);
+                continue;
+            }
+
             var told = JsonSerializer.Deserialize(message.Json.Span, LeptonJson.Default.WatchDelta)!;
             if (told.Tasks?.Any(task => task.Id == $"{job}/0" && task.State == "Cancelled") == true) return;
-            if (told is { Regions: [{ Pending: 5 }], Queues: [{ Waiting: 5 }] })
-            {
-                await lepton.CancelTaskAsync($"{job}/0", new CancelOptions(), Cancel);
-            }
+            isCounted |= told is { Regions: [{ Pending: 5 }], Queues: [{ Waiting: 5 }] };
         }
 
         Assert.Fail("The watch has ended.");
@@ -85,6 +89,9 @@ public sealed class EvacuationTests : IDisposable
             SiloPort = _ports + (number * PortsOfEach),
             DataFolder = Path.Combine(_folder, s_regions[number]),
             Buddies = number == 0 ? ["eu-west"] : [],
+
+            // A watch names only tasks with a row. A cancelled waiting task gets one within this time of the handover.
+            Times = new() { LeaseMargin = TimeSpan.FromMinutes(10) },
             Fleet =
             [
                 .. s_regions.Select((name, i) => new FleetMember(
