@@ -81,6 +81,7 @@ public sealed class SeenPoolsTests : IDisposable
         Assert.Contains(pool.Machines[0].Name, $"{stored}", StringComparison.Ordinal);
 
         var metrics = await Metrics(region);
+        TestContext.Current.TestOutputHelper!.WriteLine(metrics);
         Assert.Matches("""lepton_pool_machines\{.*market="OnDemand",phase="Launched",pool="gpu".*\} 1\b""", metrics);
         Assert.Matches(@"lepton_pool_usd_per_hour\{.*\} 0\.5\b", metrics);
         Assert.Matches(@"lepton_pool_failed_launches_total\{.*\} 1\b", metrics);
