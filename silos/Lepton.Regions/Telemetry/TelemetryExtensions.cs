@@ -1,3 +1,4 @@
+using System.Diagnostics.Metrics;
 using Lepton.Contracts;
 using Lepton.Grains.Telemetry;
 using Lepton.Hosting;
@@ -39,11 +40,14 @@ internal static class TelemetryExtensions
                 .AddEnvironmentVariableDetector())
             .WithMetrics(metrics =>
             {
-                metrics.AddMeter(s_meters)
-                    .AddView(instrument => RegionMeter.IsOf(instrument, region) ? null : MetricStreamConfiguration.Drop)
-                    .AddPrometheusExporter();
+                metrics.AddMeter(s_meters).AddPrometheusExporter();
                 if (IsSent) metrics.AddOtlpExporter(PastProxy);
             });
+        services.ConfigureOpenTelemetryMeterProvider((provider, metrics) =>
+        {
+            var host = provider.GetRequiredService<IMeterFactory>();
+            metrics.AddView(instrument => IsOwn(instrument, host, region) ? null : MetricStreamConfiguration.Drop);
+        });
         if (!IsSent) return services;
         telemetry.WithTracing(traces => traces.AddSource(RegionMeter.TracesOf(region)).AddOtlpExporter(PastProxy));
         return services.AddHostedService<FiguresLoop>();
@@ -59,6 +63,13 @@ internal static class TelemetryExtensions
             await next();
         }),
         optionsName: null);
+
+    /// <summary>
+    /// Other hosts in the process have instruments of the same names. Those would mix with the silo's, and use up
+    /// OpenTelemetry's 1,000 metric streams, which it never frees.
+    /// </summary>
+    private static bool IsOwn(Instrument instrument, IMeterFactory host, RegionId region) =>
+        instrument.Meter.Scope is { } scope ? scope == host : RegionMeter.IsOf(instrument, region);
 
     /// <summary>A proxy cannot reach a collector on this machine. With TLS the exporter sets up its client.</summary>
     private static void PastProxy(OtlpExporterOptions options)
