@@ -7,6 +7,7 @@ using Microsoft.AspNetCore.Builder;
 using Microsoft.AspNetCore.Http;
 using Microsoft.AspNetCore.Mvc;
 using Microsoft.AspNetCore.Routing;
+using Microsoft.Extensions.Hosting;
 
 namespace Lepton.Api.Endpoints;
 
@@ -28,10 +29,13 @@ internal static class WatchEndpoint
     private static async Task Watch(
         HttpContext http,
         ILepton lepton,
+        IHostApplicationLifetime host,
         CancellationToken cancel,
         string? region = null,
         [FromHeader(Name = "Last-Event-ID")] string? after = null)
     {
+        // A watch never ends by itself, so it would use up the time that the silo has for an orderly stop.
+        await using var stop = host.ApplicationStopping.Register(http.Abort);
         await using var messages = lepton.WatchAsync(new WatchFilter(region, after), cancel).GetAsyncEnumerator(cancel);
         if (!await messages.MoveNextAsync()) return;       // what is refused is refused before the answer begins
         var response = http.Response;

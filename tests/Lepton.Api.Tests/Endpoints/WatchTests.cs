@@ -1,5 +1,6 @@
 using System.Net;
 using System.Text;
+using System.Threading.Channels;
 using Lepton.Client;
 using Lepton.Client.Wire;
 using Lepton.Fakes;
@@ -31,6 +32,22 @@ public sealed class WatchTests
         await foreach (var message in server.Client.WatchAsync(new WatchFilter(After: "b-7"))) read.Add($"{message.Kind} {Encoding.UTF8.GetString(message.Json.Span)}");
         Assert.Equal(["snapshot {\"n\":\"ü\"}", "alive {}"], read);
         Assert.Equal("b-7", server.Lepton.LastWatch!.After);
+    }
+
+    [Fact]
+    public async Task An_open_watch_breaks_as_soon_as_the_server_begins_to_stop()
+    {
+        await using var server = await ApiServer.Start();
+        server.Lepton.Watched.Add(WatchMessage.Alive);
+        server.Lepton.WatchedLater = Channel.CreateUnbounded<WatchMessage>().Reader.ReadAllAsync();
+        using var limit = new CancellationTokenSource(TimeSpan.FromMinutes(2));
+        await using var watch = server.Client.WatchAsync(new WatchFilter(), limit.Token).GetAsyncEnumerator();
+        Assert.True(await watch.MoveNextAsync());
+
+        server.BeginStop();
+
+        var broken = await Assert.ThrowsAsync<LeptonException>(async () => await watch.MoveNextAsync());
+        Assert.Equal(ProblemCodes.ServerUnreachable, broken.Code);
     }
 
     [Fact]

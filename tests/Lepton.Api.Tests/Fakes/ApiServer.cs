@@ -47,6 +47,9 @@ public sealed class ApiServer : IAsyncDisposable
     /// <summary>The <c>Authorization</c> header of each request.</summary>
     public ConcurrentQueue<string> Tokens { get; } = [];
 
+    /// <summary>Signals the stop of the host, without the limit after which Kestrel closes all connections.</summary>
+    public void BeginStop() => _app.Lifetime.StopApplication();
+
     private Task AsRegion(HttpContext http, RequestDelegate next)
     {
         if (IsLost?.Invoke(http.Request) == true)

@@ -80,13 +80,16 @@ public sealed partial class FakeLepton
     /// <summary>What a watch tells before it ends.</summary>
     public List<WatchMessage> Watched { get; } = [];
 
+    /// <summary>A watch goes on with these messages, which may never end.</summary>
+    public IAsyncEnumerable<WatchMessage> WatchedLater { get; set; } = AsyncEnumerable.Empty<WatchMessage>();
+
     public WatchFilter? LastWatch { get; private set; }
 
     public IAsyncEnumerable<WatchMessage> WatchAsync(WatchFilter filter, CancellationToken cancel = default)
     {
         Fail();
         LastWatch = filter;
-        return Watched.ToAsyncEnumerable();
+        return Watched.ToAsyncEnumerable().Concat(WatchedLater);
     }
 
     public DeviceFilter? LastDeviceFilter { get; private set; }
