@@ -29,6 +29,9 @@ internal sealed class SiloFleet : IAsyncDisposable
 
     public string Home { get; }
 
+    /// <summary>What each agent offers.</summary>
+    public string[] NodeSize { get; init; } = ["--cpus", "2", "--memory", "1GiB"];
+
     public string Output
     {
         get
@@ -68,7 +71,7 @@ internal sealed class SiloFleet : IAsyncDisposable
             Programs.Agent,
             [
                 "--region", region, "--name", name, "--gateway", $"127.0.0.1:{Gateway(region)}", "--data", $"http://127.0.0.1:{Http(region)}",
-                "--state", Path.Combine(Home, $"agent-{region}-{name}"), "--cpus", "2", "--memory", "1GiB", .. options,
+                "--state", Path.Combine(Home, $"agent-{region}-{name}"), .. NodeSize, .. options,
             ],
             variables));
         if (!_agentsOf.TryGetValue(region, out var agents)) _agentsOf.Add(region, agents = []);

@@ -8,7 +8,8 @@ public sealed class InputsManualTests : IAsyncDisposable
 {
     private const string East = "us-east", West = "eu-west";
 
-    private readonly SiloFleet _fleet = new(East, West);
+    // No node is ever full, because the other region would believe so until the next heartbeat.
+    private readonly SiloFleet _fleet = new(East, West) { NodeSize = ["--cpus", "8", "--memory", "4GiB"] };
     private readonly TinyWebServer _web = new();
 
     public ValueTask DisposeAsync()
@@ -47,6 +48,7 @@ public sealed class InputsManualTests : IAsyncDisposable
         Assert.Contains("costs less than $0.0001 to eu-west", dry.Error);
 
         // The owner has room, and the task still goes to its data.
+        await Heartbeats.Reach(West, _fleet.Client(West), () => _fleet.Output);
         Assert.Contains($"{East}/", await Says("status", await Run(free, West)));
         Assert.Contains("more than maxEgressUsd", await Says("submit", await Write(frugal), "--dry-run"));
         var never = await Lepton("submit", await Write(frugal), "--set", $"placement.regions=[{West}]");
