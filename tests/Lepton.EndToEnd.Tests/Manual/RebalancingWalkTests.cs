@@ -1,5 +1,6 @@
 using System.Text.RegularExpressions;
 using Lepton.Client;
+using Lepton.Client.Wire;
 using Lepton.Tests.Shared;
 
 namespace Lepton.EndToEnd.Tests.Manual;
@@ -13,6 +14,7 @@ public sealed partial class RebalancingWalkTests
         await using var fleet = new Fleet();
         fleet.StartUp("--gpus", "4xH100", "--emulated");
         await fleet.Ready();
+        await Heartbeats.Reach("us-east", fleet.Client(), () => fleet.Output);
         var lines = Walk();
         Assert.Equal(5, lines.Count);
         foreach (var line in lines[..2]) await Run(fleet, line);
@@ -22,16 +24,48 @@ public sealed partial class RebalancingWalkTests
         var plan = "";
         await Until(fleet, "a plan", lines[2], said => MovesIn(plan = said) == 2);
         Assert.Contains("Why: work waits for 2 H100 in us-east", plan, StringComparison.Ordinal);
-        await Run(fleet, lines[3]);
-        await Until(fleet, "the plan to be done", lines[4], said => said.Contains("2 of 2", StringComparison.Ordinal));
-        await fleet.Eventually("the bound work to run", async client => await Count(client, "bound", "Running") == 2);
+        var applied = await ApplyUntilBoundWorkRuns(fleet, lines[2], lines[3]);
+        var isUndisturbed = applied is [var only] && !WasInterrupted(only);
+        var shown = isUndisturbed ? "2 of 2" : "H100:1";
+        await Until(fleet, "the plan to be shown", lines[4], said => said.Contains(shown, StringComparison.Ordinal));
         await fleet.Eventually(
             "the moved work to run", async client => await Count(client, "anywhere", "Running") == 4);
 
         var moved = (await fleet.Client().ListTasksAsync(new TaskFilter { JobName = "anywhere" })).Items.Where(t => t.Region != "us-east").ToList();
-        Assert.Equal(2, moved.Count);
+        Assert.InRange(moved.Count, 2, isUndisturbed ? 2 : applied.Sum(each => each.Pieces));
         foreach (var task in moved) await Until(fleet, "its first line", $"lepton logs {task.Id}", GoesOn().IsMatch);
     }
+
+    /// <summary>The page says to plan again after an election or a silent target. Other stays fail.</summary>
+    /// <returns>The plans that were applied, the newest first.</returns>
+    private static async Task<List<PlanDetail>> ApplyUntilBoundWorkRuns(Fleet fleet, string propose, string apply)
+    {
+        List<PlanDetail> applied = [];
+        var said = "";
+        await Fleet.Eventually("the bound work to run", fleet.Client(), Step, () => $"{said}\n{fleet.Output}");
+        return applied;
+
+        async Task<bool> Step(ILepton client)
+        {
+            var plans = await client.ListPlansAsync();
+            if (plans.Truncated || plans.Items.Any(plan => plan.State == "Running")) return false;
+            applied = [.. plans.Items.Where(plan => plan.StartedAt is not null)];
+            if (await Count(client, "bound", "Running") == 2) return true;
+            if (applied is [var last, ..] && !WasInterrupted(last))
+            {
+                Assert.All(last.Moves, move => Assert.True(move.Stayed == 0, $"Plan {last.Number}: {move.Why}"));
+                return false;
+            }
+
+            var line = plans.Items.Any(plan => plan.State == "Proposed") ? apply : propose;
+            var (_, output, error) = await CommandLine.Run(fleet, RepositoryRoot.PathOf(), line.Split(' ')[1..]);
+            said += $"{line}\n{output}{error}";
+            return false;
+        }
+    }
+
+    private static bool WasInterrupted(PlanDetail plan) =>
+        plan.State == "Replaced" || plan.Moves.Any(move => Interruption().IsMatch(move.Why ?? ""));
 
     /// <summary>Lines of the block that asks for the plan.</summary>
     private static List<string> Walk()
@@ -73,6 +107,9 @@ public sealed partial class RebalancingWalkTests
 
     [GeneratedRegex(@"^(\d+) +H100:1 ", RegexOptions.Multiline)]
     private static partial Regex Move();
+
+    [GeneratedRegex("does not answer|A later coordinator")]
+    private static partial Regex Interruption();
 
     [GeneratedRegex(@"goes on from step [1-9]\d* in (eu-west|ap-south)")]
     private static partial Regex GoesOn();
