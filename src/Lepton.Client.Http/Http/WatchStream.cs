@@ -29,7 +29,9 @@ internal sealed class WatchStream(
             while (await Next(events, server, link, cancel))
             {
                 var one = events.Current;
-                yield return new WatchMessage(one.EventId ?? "", one.EventType, one.Data);
+                yield return one.EventType == WatchMessage.SignOfLife
+                    ? WatchMessage.Alive
+                    : new WatchMessage(one.EventId ?? "", one.EventType, one.Data);
             }
 
             if (failover is null || !await failover.Leave(server!, cancel)) yield break;

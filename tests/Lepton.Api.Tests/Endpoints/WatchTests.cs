@@ -35,6 +35,15 @@ public sealed class WatchTests
     }
 
     [Fact]
+    public async Task A_keepalive_equals_Alive_over_HTTP_too()
+    {
+        await using var server = await ApiServer.Start();
+        server.Lepton.Watched.AddRange([Message("a-1", "delta", "{}"), WatchMessage.Alive]);
+        var read = await server.Client.WatchAsync(new WatchFilter()).ToListAsync();
+        Assert.Equal([false, true], read.Select(message => message == WatchMessage.Alive));
+    }
+
+    [Fact]
     public async Task An_open_watch_breaks_as_soon_as_the_server_begins_to_stop()
     {
         await using var server = await ApiServer.Start();
