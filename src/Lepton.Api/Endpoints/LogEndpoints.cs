@@ -5,6 +5,8 @@ using Lepton.Client.Wire;
 using Microsoft.AspNetCore.Builder;
 using Microsoft.AspNetCore.Http;
 using Microsoft.AspNetCore.Routing;
+using Microsoft.Extensions.DependencyInjection;
+using Microsoft.Extensions.Hosting;
 
 namespace Lepton.Api.Endpoints;
 
@@ -45,6 +47,9 @@ internal static class LogEndpoints
 
         if (wish.Follow)
         {
+            // The task may outlast the silo. An orderly end of the response would say that the task has ended.
+            var host = http.RequestServices.GetRequiredService<IHostApplicationLifetime>();
+            await using var stop = host.ApplicationStopping.Register(http.Abort);
             var time = http.RequestServices.GetService(typeof(TimeProvider)) as TimeProvider ?? TimeProvider.System;
             await foreach (var page in lepton.Follow(id, start, time, cancel)) await Send(http.Response, page, cancel);
             return;

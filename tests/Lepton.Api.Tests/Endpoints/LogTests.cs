@@ -82,6 +82,19 @@ public sealed class LogTests
     }
 
     [Fact]
+    public async Task A_followed_log_breaks_as_soon_as_the_server_begins_to_stop()
+    {
+        await using var server = await With("first\n", "Running", complete: false);
+        using var limit = new CancellationTokenSource(TimeSpan.FromMinutes(2));
+        using var log = new StreamReader(await server.Http.GetStreamAsync($"/api/v1/tasks/{Id}/logs?follow=true"));
+        Assert.Equal("first", await log.ReadLineAsync(limit.Token));
+
+        server.BeginStop();
+
+        await Assert.ThrowsAnyAsync<IOException>(() => log.ReadToEndAsync(limit.Token));
+    }
+
+    [Fact]
     public async Task Is_empty_while_there_is_no_attempt()
     {
         await using var server = await With("", "Pending", 0, false);
