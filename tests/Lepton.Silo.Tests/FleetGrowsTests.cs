@@ -64,7 +64,15 @@ public sealed class FleetGrowsTests : IDisposable
             await Shows(east, "lepton_peer_silent", "0");
             var job = await lepton.SubmitAsync(
                 Spec.Replace("ap-south", "eu-west", StringComparison.Ordinal), new SubmitOptions(), Cancel);
-            Assert.Contains(job.Job, await Refusal(first, "eu-west"), StringComparison.Ordinal);
+
+            // A new peer is not silent even before the link to it is up.
+            var refusal = "";
+            await SignedInFleet.Eventually("an answer of both regions", async () =>
+            {
+                refusal = await Refusal(first, "eu-west");
+                return !refusal.Contains("does not answer", StringComparison.Ordinal);
+            });
+            Assert.Contains(job.Job, refusal, StringComparison.Ordinal);
         }
 
         await Shows(west, "lepton_peer_silent", "1");
