@@ -174,8 +174,10 @@ public sealed class AttemptCheckpointsTests : IAsyncDisposable
     {
         var saving = $"cd $CHECKPOINT_DIR; trap 'exit 0' TERM; mkdir step-1; echo 1 >step-1/a; {linking}; "
             + "echo r >../work/ready; while :; do sleep 0.05; done";
+        var assignment = _bench.Assignment(["sh", "-c", saving]);
 
-        var end = await Stopped(_bench.Assignment(["sh", "-c", saving]));
+        await StopShell(assignment);
+        var end = await _bench.Reports.HasEnded(assignment.Attempt);
 
         Assert.Equal(seen, await Next(end.CheckpointRef!, looking));
     }
@@ -195,7 +197,9 @@ public sealed class AttemptCheckpointsTests : IAsyncDisposable
             ["sh", "-c", $"cat >saver <<'E'\n{Saver}\nE\n{script}"],
             t => t with { CheckpointEvery = TimeSpan.FromHours(1) });
 
-        var end = await Stopped(assignment);
+        await StopShell(assignment);
+        await File.WriteAllTextAsync(_bench.InTask(assignment.Attempt, "work/go"), "");
+        var end = await _bench.Reports.HasEnded(assignment.Attempt);
 
         Assert.True(isWhole == end.CheckpointRef is not null, end.Message);
     }
@@ -227,8 +231,8 @@ public sealed class AttemptCheckpointsTests : IAsyncDisposable
         Assert.Empty(_bench.Reports.Checkpoints(assignment.Attempt));
     }
 
-    /// <summary>Stops it when it is ready. It may save once its shell is gone.</summary>
-    private async Task<AttemptEnd> Stopped(Assignment assignment)
+    /// <summary>The attempt is preempted once it is ready. Its folder moves when its last process ends.</summary>
+    private async Task StopShell(Assignment assignment)
     {
         _bench.Host.Start(assignment);
         await Within.Line(_bench.InTask(assignment.Attempt, "work/ready"));
@@ -236,8 +240,6 @@ public sealed class AttemptCheckpointsTests : IAsyncDisposable
         var shell = ProcessIdentity.Read(_bench.InTask(assignment.Attempt, "pid"))!.Value.Pid;
         _bench.Host.Stop(assignment.Attempt, AttemptEndCause.Preempted, TimeSpan.FromMinutes(10));
         await Within.So(() => ProcStat.Read(shell) is null, "the shell to be gone");
-        await File.WriteAllTextAsync(_bench.InTask(assignment.Attempt, "work/go"), "");
-        return await _bench.Reports.HasEnded(assignment.Attempt);
     }
 
     /// <summary>What a script prints in the checkpoint folder of the next attempt.</summary>
