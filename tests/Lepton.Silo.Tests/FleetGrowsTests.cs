@@ -65,7 +65,7 @@ public sealed class FleetGrowsTests : IDisposable
             var job = await lepton.SubmitAsync(
                 Spec.Replace("ap-south", "eu-west", StringComparison.Ordinal), new SubmitOptions(), Cancel);
 
-            // A new peer is not silent even before the link to it is up.
+            // A new peer may be heard before the link to it is up.
             var refusal = "";
             await SignedInFleet.Eventually("an answer of both regions", async () =>
             {

@@ -1,3 +1,4 @@
+using System.Diagnostics.Metrics;
 using System.Threading.Channels;
 using Lepton.Contracts;
 using Lepton.Grains.Telemetry;
@@ -39,9 +40,20 @@ public sealed partial class EventRecorder : BackgroundService
 
     public EventRecorder(
         IRegionStore store, RegionSettings settings, TimeProvider time, ILogger<EventRecorder> log, RunsElsewhere elsewhere)
+        : this(store, settings, time, log, elsewhere, null)
+    {
+    }
+
+    public EventRecorder(
+        IRegionStore store,
+        RegionSettings settings,
+        TimeProvider time,
+        ILogger<EventRecorder> log,
+        RunsElsewhere elsewhere,
+        IMeterFactory? host)
     {
         (_store, _time, _log, _elsewhere) = (store, time, log, elsewhere);
-        _meters = new WorkMeters(settings.Region);
+        _meters = new WorkMeters(settings.Region, host);
         _trace = new JobTrace(settings.Region);
         _work = new WorkTeller(_meters, _trace);
         _countedAt = time.GetUtcNow();

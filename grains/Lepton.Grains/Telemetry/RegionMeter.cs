@@ -13,7 +13,11 @@ public static class RegionMeter
     /// <summary>Under this name the spans of a region's jobs are heard.</summary>
     public static string TracesOf(RegionId region) => $"{Name}.{region}";
 
-    public static Meter Of(RegionId region) => new(new MeterOptions(Name) { Tags = [new(Tag, region.Value)] });
+    public static Meter Of(RegionId region) => Of(region, null);
+
+    /// <summary>The scope of its host tells the meter from that of another silo with the same region name.</summary>
+    public static Meter Of(RegionId region, IMeterFactory? host) =>
+        new(new MeterOptions(Name) { Tags = [new(Tag, region.Value)], Scope = host });
 
     /// <summary>False: the instrument counts for another region of the same process.</summary>
     public static bool IsOf(Instrument instrument, RegionId region) =>

@@ -19,9 +19,9 @@ internal sealed class WorkMeters : IDisposable
     private readonly Histogram<double> _wait;
     private readonly Histogram<double> _cycle;
 
-    public WorkMeters(RegionId region)
+    public WorkMeters(RegionId region, IMeterFactory? host)
     {
-        _meter = RegionMeter.Of(region);
+        _meter = RegionMeter.Of(region, host);
         _region = Tag("region", region.Value);
         _submitted = _meter.CreateCounter<long>("lepton.jobs.submitted", "{job}", "Jobs that were accepted.");
         _ended = _meter.CreateCounter<long>(

@@ -1,3 +1,4 @@
+using System.Diagnostics.Metrics;
 using Lepton.Api.Guarding;
 using Lepton.Contracts;
 using Lepton.Door;
@@ -37,7 +38,9 @@ internal static class DoorServices
 
         services.AddSingleton<ServiceBook>();
         services.AddHostedService(provider => provider.GetRequiredService<ServiceBook>());
-        services.AddKeyedSingleton(nameof(ServiceMeters), (_, _) => RegionMeter.Of(region.Id));
+        services.AddKeyedSingleton(
+            nameof(ServiceMeters),
+            (provider, _) => RegionMeter.Of(region.Id, provider.GetRequiredService<IMeterFactory>()));
         services.AddTransient<IStartupFilter, Front>();
     }
 

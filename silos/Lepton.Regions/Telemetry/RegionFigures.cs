@@ -21,10 +21,11 @@ internal sealed class RegionFigures : IDisposable
     private CoordinatorView? _coordinator;
     private (Holding Holding, MirrorView? Own)[] _holdings = [];
 
-    public RegionFigures(IGrainFactory grains, RegionSettings settings, TimeProvider time, IRegionDuty? duty = null)
+    public RegionFigures(
+        IGrainFactory grains, RegionSettings settings, TimeProvider time, IMeterFactory host, IRegionDuty? duty = null)
     {
         (_grains, _region, _time, _duty) = (grains, settings.Region, time, duty);
-        _meter = RegionMeter.Of(_region);
+        _meter = RegionMeter.Of(_region, host);
         _pools = new PoolFigures(_meter, _region, time);
         Gauge("lepton.queue.waiting", "{task}", "Tasks that wait, by queue and reason.", () =>
             (_waiting?.Counts ?? []).Select(c => Of(c.Tasks, ("queue", c.Queue), ("reason", c.Reason.ToString()))));
