@@ -258,17 +258,19 @@ internal sealed class ServiceMachine(ServiceId service, RegionSettings settings)
     {
         if (_row is not { } row) return new ServiceStatus(_self, default);
         var prices = row.Replicas.Where(r => r.IsPlaced).Select(r => r.News!.UsdMicrosPerHour * r.Members).ToList();
+        var ready = row.Replicas.Count(r => r.IsReady && !r.IsStopping);
+        var isHeld = _region.Pending(row).Any(replica => replica.Reason == PendingReason.BudgetExhausted);
         return new ServiceStatus(_self, row.Definition.Version)
         {
             Revision = row.Revision,
 
-            // An update of the other regions does not wait for one that is evacuated.
-            IsSettled = row.IsEvacuated
+            // An update of the other regions does not wait for one that is evacuated or out of budget.
+            IsSettled = row.IsEvacuated || (isHeld && ready == 0)
                 || (row.Settled == row.Revision && row.Replicas.All(r => r.Revision == row.Revision)),
             IsEvacuated = row.IsEvacuated,
-            IsHeldByBudget = _region.Pending(row).Any(replica => replica.Reason == PendingReason.BudgetExhausted),
+            IsHeldByBudget = isHeld,
             Desired = row.Desired,
-            Ready = row.Replicas.Count(r => r.IsReady && !r.IsStopping),
+            Ready = ready,
             Open = _loads.Open,
             Waits = Serves ? ServiceWaits.Of(row, Awaited(now), _region.Pending(row), now.At) : null,
             Counts = _loads.Counts,

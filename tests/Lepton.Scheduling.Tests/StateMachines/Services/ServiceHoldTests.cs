@@ -93,6 +93,21 @@ public sealed class ServiceHoldTests
         Assert.True(service.Status.IsHeldByBudget);
     }
 
+    [Theory]
+    [InlineData(PendingReason.BudgetExhausted, true)]
+    [InlineData(PendingReason.InsufficientCapacity, false)]
+    public void A_region_that_is_out_of_budget_delays_no_update(PendingReason reason, bool isSkipped)
+    {
+        var service = PlayedService.Running(new ServiceRules());
+        service.End(service.Newest);
+        service.Update();
+        service.RegionSays = new([]) { Replicas = [new(service.Newest.Job, reason, "", false)] };
+
+        service.Pass(6);
+
+        Assert.Equal((isSkipped, service.Definition.Current), (service.Status.IsSettled, service.Status.Revision));
+    }
+
     private static void FailAll(PlayedService service)
     {
         foreach (var replica in service.Live) service.End(replica, JobPhase.Failed);

@@ -11,7 +11,7 @@ namespace Lepton.Scheduling.StateMachines.Regions.Rooms;
 /// </summary>
 /// <remarks>
 /// What has no bound, or is beyond it, is taken to run as long again as it has, a minute at least. Devices are counted,
-/// not matched: that a node has so many free says nothing of islands and shares.
+/// not matched: that a node has so many free says nothing of islands and shares. A replica is taken never to end.
 /// </remarks>
 internal sealed class NodeTimes(
     NodeLedger ledger, QueueDesk desk, IReadOnlyDictionary<TaskId, Flight> flights) : INodeTimes
@@ -49,6 +49,32 @@ internal sealed class NodeTimes(
         FreeOn(entry, spec);
         return [.. _free];
     }
+
+    /// <summary>Whether replicas hold capacity that a reservation needs, so that its time would never come.</summary>
+    public bool IsBlockedByReplicas(Reservation reservation)
+    {
+        foreach (var piece in reservation.Pieces)
+        {
+            if (ledger.Nodes[piece.Node] is not { Spec: { } spec } entry) continue;
+            long[]? left = null;
+            foreach (var attempt in entry.HeldAttempts)
+            {
+                if (flights.GetValueOrDefault(attempt.Task) is not { Amounts: { } held } flight) continue;
+                if (!NeverEnds(flight)) continue;
+                left ??= [.. TotalsOf(entry, spec)];
+                for (var kind = 0; kind < Math.Min(held.Length, left.Length); kind++)
+                {
+                    left[kind] -= held[kind];
+                    if (left[kind] < reservation.Amounts.ElementAtOrDefault(kind) * piece.Count) return true;
+                }
+            }
+        }
+
+        return false;
+    }
+
+    private static bool NeverEnds(Flight flight) =>
+        flight is { Template.Replica: not null, IsSetup: false, IsPutOff: false };
 
     private void FreeOn(NodeEntry entry, NodeSpec spec)
     {
@@ -105,6 +131,7 @@ internal sealed class NodeTimes(
     {
         var started = Math.Min(now, (flight.StartedAt ?? flight.Since).Ticks);
         if (flight.IsPutOff) return now + flight.Grace.Ticks;
+        if (NeverEnds(flight)) return CapacityProfile.Never;
         if (flight.Bound is { } bound && started + (long)(bound.Ticks * Stretch) is var end && end > now) return end;
         return now + (long)(Math.Max(Least, now - started) * Stretch);
     }

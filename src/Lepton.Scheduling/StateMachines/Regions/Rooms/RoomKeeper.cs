@@ -291,6 +291,7 @@ internal sealed class RoomKeeper
 
         var keepers = _conflicts.KeptFrom(shape, asker, CapacityProfile.Never, now);
         if (!ReferenceEquals(shape, asked)) LeaveWhenUnfit(asker.Task, shape);
+        if (_rooms.TryGet(asker.Task, out var reserved) && _times.IsBlockedByReplicas(reserved)) Leave(asker.Task);
         if (_rooms.TryGet(asker.Task, out var old))
         {
             if (old.Count == asker.Members && now.At < _improveAt && old.Start >= now.At.Ticks) _rooms.Keep(asker.Task);
