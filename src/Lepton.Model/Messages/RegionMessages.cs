@@ -71,6 +71,9 @@ public sealed record TaskWaits(
 
     /// <summary>How many attempts in a row have failed soon after their start.</summary>
     [Id(260)] internal int EarlyFailures { get; init; }
+
+    /// <summary>What the task's attempts have achieved; null: nothing.</summary>
+    [Id(300)] internal WorkDone? Done { get; init; }
 }
 
 /// <summary>Task to its region: I am over.</summary>

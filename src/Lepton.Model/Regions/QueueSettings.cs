@@ -89,5 +89,11 @@ public sealed record QueueSettings
     /// <summary>The default for tasks whose job names none; null: as its cohort says.</summary>
     [Id(20)] public DisconnectPolicy? Disconnect { get; init; }
 
+    /// <summary>The order of its jobs of equal priority.</summary>
+    [Id(300)] public QueueOrder Order { get; init; }
+
+    /// <summary>With <see cref="QueueOrder.ShortestFirst"/>, the wait after which a job goes first; null: 6h.</summary>
+    [Id(301)] public TimeSpan? MaxWait { get; init; }
+
     internal bool IsOpenTo(TenantId team) => Teams.IsDefaultOrEmpty || Teams.Contains(team);
 }

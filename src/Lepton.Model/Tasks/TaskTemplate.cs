@@ -178,6 +178,9 @@ public sealed record TaskTemplate
     /// <summary>The task is of a buddy job, so the region that runs it must follow the job's holder.</summary>
     [Id(170)] internal bool HasBuddy { get; init; }
 
+    /// <summary>Null if the spec has none of these fields.</summary>
+    [Id(300)] internal SpeedSpec? Speed { get; init; }
+
     /// <summary>Where the data lies that each of its tasks reads: what was declared, and what was pinned.</summary>
     internal ImmutableArray<DataPlace> Places() => Inputs.IsDefaultOrEmpty ? Data.OrEmpty() : Data.OrEmpty().AddRange(
         Inputs.Where(input => input.Region is not null).Select(i => new DataPlace(i.Region!.Value, i.SizeBytes)));
@@ -252,6 +255,9 @@ public sealed record RunSpec(
 
     /// <summary>How many attempts in a row have failed soon after their start.</summary>
     [Id(260)] internal int EarlyFailures { get; init; }
+
+    /// <summary>What its earlier attempts have achieved; null: nothing.</summary>
+    [Id(300)] internal WorkDone? Done { get; init; }
 
     /// <summary>What the attempt does without a lease.</summary>
     internal DisconnectPolicy Disconnect => Template.Disconnect ?? QueueDisconnect ?? DisconnectPolicy.Default;

@@ -36,6 +36,9 @@ internal sealed record WaitingTask
     /// <summary>See <see cref="CrashLoop"/>.</summary>
     public int EarlyFailures { get; init; }
 
+    /// <summary>What its attempts have achieved; null: nothing.</summary>
+    public WorkDone? Done { get; init; }
+
     /// <summary>How often it was put off for others.</summary>
     public int TimesPutOff { get; init; }
 

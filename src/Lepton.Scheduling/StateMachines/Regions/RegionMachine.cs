@@ -219,6 +219,7 @@ public sealed class RegionMachine : IStateMachine
             case TaskSettled settled: effects.Reply(call, _tasks.TakeSettled(settled, now, effects)); break;
             case TaskFetches fetches: effects.Reply(call, _tasks.TakeFetches(fetches)); break;
             case TaskRuns runs: effects.Reply(call, _tasks.TakeRuns(runs)); break;
+            case TaskProgressed news: effects.Reply(call, _tasks.TakeProgress(news, now, effects)); break;
             case TaskSaved saved: effects.Reply(call, _tasks.TakeSaved(saved)); break;
             case GangReady ready: _gate.TakeGangReady(ready, call, effects); break;
             case GuestWaits waits:

@@ -120,6 +120,15 @@ internal sealed class Flight
     /// <summary>What its run time is learned under.</summary>
     public RunTimeKey? Learns { get; set; }
 
+    /// <summary>What its earlier attempts have achieved.</summary>
+    public WorkDone? Done { get; init; }
+
+    /// <summary>The newest report of this attempt. The first member of a gang has that of the gang.</summary>
+    public StepProgress? Progress { get; set; }
+
+    /// <summary>Caches <see cref="Workloads.AllocationOf"/>.</summary>
+    public Allocation? Allocation { get; set; }
+
     /// <summary>It was told to make room.</summary>
     public bool IsPutOff { get; set; }
 

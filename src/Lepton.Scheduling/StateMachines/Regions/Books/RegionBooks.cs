@@ -1,4 +1,5 @@
 using Lepton.Model;
+using Lepton.Scheduling.Estimation;
 using Lepton.Scheduling.Placement;
 using Lepton.Scheduling.Placement.Neighbours;
 using Lepton.Scheduling.Queueing;
@@ -27,6 +28,7 @@ internal sealed class RegionBooks
         Usage = new UsageNews(Desk, Admission);
         Agenda = new Agenda(Tenure);
         RunTimes = new RunTimes(Queue);
+        Estimator = new WorkEstimator(RunTimes.Model);
         Refusals = new RefusalBook(self, settings, Peers, Agenda);
         Picker = new RegionPicker(self, Ledger, Peers);
         Hopeless = new HopelessShapes(self, Ledger, Peers);
@@ -91,6 +93,8 @@ internal sealed class RegionBooks
 
     public RunTimes RunTimes { get; }
 
+    public WorkEstimator Estimator { get; }
+
     public ForetoldStarts Foretold { get; } = new();
 
     public RefusalBook Refusals { get; }
@@ -144,6 +148,7 @@ internal sealed class RegionBooks
         Run = run,
         FetchedOn = run.FetchedOn,
         EarlyFailures = run.EarlyFailures,
+        Done = run.Done,
     };
 
     /// <summary>

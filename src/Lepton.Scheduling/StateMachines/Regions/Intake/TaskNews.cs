@@ -66,6 +66,7 @@ internal sealed class TaskNews(RegionBooks books, OrderDesk orders, JobIntake jo
         if (job.PlaceOf(task.Index) == TaskPlace.Settled) return Ack.Done;
         if (_queue.Find(task) is { } known && known.LastAttempt >= waits.LastAttempt.Number) return Ack.Done;
         ImmutableArray<Refusal> refusals = [];
+        var done = waits.Done;
         var putOff = waits.Cause == AttemptEndCause.Preempted ? 1 : 0;
         var movesLeft = job.GroupOf(task.Index).Group.Template.MaxMoves;
         if (_flights.TryGetValue(task, out var flight))
@@ -85,6 +86,7 @@ internal sealed class TaskNews(RegionBooks books, OrderDesk orders, JobIntake jo
                 _books.Setups.HearRefusal(task, job.GroupOf(task.Index), flight.Region, fitsNever);
             }
 
+            if (done is { On: null }) done = done with { On = _books.WorkOf(flight, now).Done.On };
             flight.HasSpotNotice = waits.IsSpotNotice;
             _orders.End(task, effects, $"ended as {waits.Cause}");
         }
@@ -108,6 +110,7 @@ internal sealed class TaskNews(RegionBooks books, OrderDesk orders, JobIntake jo
             Message = waits.Message,
             Retries = waits.Retries,
             EarlyFailures = waits.EarlyFailures,
+            Done = done,
             RestoreFrom = waits.RestoreFrom,
             Steps = waits.Steps,
             Copied = waits.Copied,
@@ -167,6 +170,20 @@ internal sealed class TaskNews(RegionBooks books, OrderDesk orders, JobIntake jo
     {
         var isLive = _flights.TryGetValue(saved.Attempt.Task, out var flight) && saved.Attempt.Number == flight.Attempt;
         if (isLive) (flight!.SavedAt, flight.SavedBytes) = (saved.SavedAt, saved.SizeBytes);
+        return Ack.Done;
+    }
+
+    public Ack TakeProgress(TaskProgressed news, Moment now, Effects effects)
+    {
+        var member = _flights.Find(news.Attempt.Task);
+        if (member is null || news.Attempt.Number != member.Attempt) return Ack.Done;
+        var (flight, report) = (_books.LeaderOf(member), news.Progress);
+        var before = flight.Progress;
+        if (report.At < before?.At) return Ack.Done;
+        flight.Progress = report;
+        var work = _books.WorkOf(flight, now);
+        if (work.Done.On is { } on) _books.Estimator.Learn(work, on, report, before);
+        if (before?.StepsPerSecond is null && report.StepsPerSecond is not null) _agenda.PlanSoon(now, effects);
         return Ack.Done;
     }
 

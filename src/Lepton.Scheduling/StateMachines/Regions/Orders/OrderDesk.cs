@@ -271,6 +271,7 @@ internal sealed class OrderDesk(RegionBooks books, GangGate gate)
 
         if (!isGuest && _desk.Tree.DisconnectOf(run.Queue) is { } policy) run = run with { QueueDisconnect = policy };
         if (choice.Region?.Summary is { } other) run = run with { SentUnder = other.RegionEpoch };
+        if (before?.Done is { } done) run = run with { Done = done };
         if (before?.EarlyFailures > 0) run = run with { EarlyFailures = before.EarlyFailures };
         if (!isGuest && before?.Setups > 0)
         {
@@ -312,6 +313,7 @@ internal sealed class OrderDesk(RegionBooks books, GangGate gate)
             Order = ++_order,
             Given = (_tenure.Epoch, _order),
             Before = before,
+            Done = run.Done,
             Gang = run.Gang,
             Priority = run.Priority,
             Bound = isSetup ? (shape.Inputs.IsEmpty ? template.Setup?.TimeLimit : null)

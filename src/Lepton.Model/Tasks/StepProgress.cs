@@ -1,0 +1,49 @@
+using Orleans;
+
+namespace Lepton.Model;
+
+/// <summary>The progress of an attempt, as its agent derives it from the program's metrics.</summary>
+/// <param name="At">When the program reached <paramref name="Step"/>.</param>
+[GenerateSerializer, Immutable, Alias("StepProgress")]
+internal sealed record StepProgress([property: Id(0)] long Step, [property: Id(1)] DateTimeOffset At)
+{
+    /// <summary>The total that the program reports; null if it reports none.</summary>
+    [Id(2)] public long? Total { get; init; }
+
+    /// <summary>Null until enough steps were seen.</summary>
+    [Id(3)] public double? StepsPerSecond { get; init; }
+
+    /// <summary>The time from the start of the attempt to its first step.</summary>
+    [Id(4)] public TimeSpan? Startup { get; init; }
+}
+
+/// <summary>A task or guest tells its region how far an attempt is.</summary>
+[GenerateSerializer, Immutable, Alias("TaskProgressed")]
+internal sealed record TaskProgressed([property: Id(0)] AttemptId Attempt, [property: Id(1)] StepProgress Progress)
+    : Message;
+
+/// <summary>The devices that a task or a whole gang runs on.</summary>
+/// <param name="Model">See <see cref="DeviceName"/>; <c>cpu</c> without devices.</param>
+/// <param name="Width">The number of devices; without devices, the number of members.</param>
+[GenerateSerializer, Immutable, Alias("Allocation")]
+internal sealed record Allocation(
+    [property: Id(0)] string Model, [property: Id(1)] int Nodes, [property: Id(2)] double Width);
+
+/// <summary>What the attempts of a task have achieved together.</summary>
+[GenerateSerializer, Immutable, Alias("WorkDone")]
+internal sealed record WorkDone
+{
+    public static readonly WorkDone None = new();
+
+    /// <summary>The run time of all attempts, kept or lost.</summary>
+    [Id(0)] public TimeSpan Ran { get; init; }
+
+    /// <summary>The run time that need not be repeated.</summary>
+    [Id(1)] public TimeSpan Kept { get; init; }
+
+    /// <summary>The newest report, with the step from which the task continues.</summary>
+    [Id(2)] public StepProgress? Progress { get; init; }
+
+    /// <summary>What the task ran on at that report, or else last; null if that is unknown.</summary>
+    [Id(3)] public Allocation? On { get; init; }
+}
