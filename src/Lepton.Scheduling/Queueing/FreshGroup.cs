@@ -90,6 +90,9 @@ internal sealed class FreshGroup
 
     public int Count { get; private set; }
 
+    /// <summary>Tasks that have ended for good.</summary>
+    public int Settled { get; set; }
+
     public required QueuedJob Owner { get; init; }
 
     /// <summary>How many of its tasks run at a time; null: it is no elastic array.</summary>

@@ -31,6 +31,9 @@ internal sealed class LineClasses
     /// <summary>Fresh tasks in all lines.</summary>
     public int Fresh { get; set; }
 
+    /// <summary>Ranks a line. It returns null for the lines of a FIFO queue.</summary>
+    public Func<QueueLine, LineRank?> RankOf { get; set; } = static _ => null;
+
     /// <summary>When the next line may begin to start, or is too late for it.</summary>
     public DateTimeOffset? Next => _timers.TryPeek(out _, out var at) ? at : null;
 
@@ -115,6 +118,13 @@ internal sealed class LineClasses
         if (!_queues.TryGetValue(line.Queue, out var queue)) _queues.Add(line.Queue, queue = new OfQueue());
 
         var look = LookOf(line, runTimes, out var start, out var deadline);
+        var rank = RankOf(line);
+        if (line.Rank != (rank?.Value ?? 0)) Leave(line);
+        line.Rank = rank?.Value ?? 0;
+        if (rank?.Until is { } until) SetTimer(line, until);
+
+        // Lines come in the order of their length, so a later one cannot backfill where an earlier one could not.
+        if (rank is not null && look is { } own) look = own with { TimeLimit = null, ExpectedRun = null, RunsAs = "" };
         queue.Put(line, look, waits: start > now);
         if (start > now) SetTimer(line, start);
         else if (deadline > now) SetTimer(line, deadline.Value);
@@ -143,11 +153,15 @@ internal sealed class LineClasses
         }
 
         var template = group!.Group.Template;
-        if (template.IsGang || Neighbourhood.HasRules(template) || waiting is { Refusals.IsEmpty: false } or { MoveTo: not null }) return null;
+        if (template.IsGang && (waiting is not null || group.Count != template.GangSize)) return null;
+        if (Neighbourhood.HasRules(template) || waiting is { Refusals.IsEmpty: false } or { MoveTo: not null }) return null;
         if ((waiting?.Shape ?? group.OnlyShape) is not { } shape) return null;
         (start, deadline) = (waiting?.NotBefore ?? template.StartAfter ?? default, template.Deadline);
         var knows = runTimes.Count > 0 && group.RunsAs is var name && runTimes.Knows(name) ? name : null;
-        return new LineLook(shape, template.TimeLimit, template.ExpectedRun, knows, waiting?.LostItsPlace == true);
+        return new LineLook(shape, template.TimeLimit, template.ExpectedRun, knows, waiting?.LostItsPlace == true)
+        {
+            Gang = (template.GangLeast, template.Speed is { MixesModels: true }),
+        };
     }
 
     /// <summary>The classes of one queue; those without a line are forgotten.</summary>
@@ -170,13 +184,13 @@ internal sealed class LineClasses
             if (waits) return;
             var of = _each;
             if (look is { } known && !_alike.TryGetValue(known, out of!)) _alike.Add(known, of = new LineClass(known));
-            of.Lines.Put(line.Key, line);
+            of.Lines.Put(line.Order, line);
             line.Class = of;
         }
 
         public void Remove(LineClass former, QueueLine line)
         {
-            former.Lines.Remove(line.Key);
+            former.Lines.Remove(line.Order);
             if (former.Look is { } look && former.Lines.Count == 0) _alike.Remove(look);
         }
     }

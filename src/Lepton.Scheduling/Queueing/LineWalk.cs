@@ -19,7 +19,7 @@ internal sealed class LineWalk
         foreach (var each in classes) Push(each, after);
         foreach (var line in anyway)
         {
-            if (line.Class is not null) _anyway[line.Key] = line;
+            if (line.Class is not null) _anyway[line.Order] = line;
         }
 
         foreach (var key in _anyway.Keys) _next.Enqueue(null, key);

@@ -10,6 +10,12 @@ internal sealed class QueueLine(QueueKey key, string queue, LineClasses classes)
 
     public QueueKey Key => key;
 
+    /// <summary>See <see cref="QueueKey.Rank"/>. It changes only while the line is in no class.</summary>
+    public double Rank { get; set; }
+
+    /// <summary>Its place in the order of its queue.</summary>
+    public QueueKey Order => key with { Rank = Rank };
+
     public string Queue => queue;
 
     /// <summary>Null for another region's job: then only guests wait here.</summary>

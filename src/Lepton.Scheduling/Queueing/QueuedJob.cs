@@ -25,7 +25,7 @@ internal sealed class QueuedJob
         _groups = new FreshGroup[spec.Groups.Length];
         for (var i = 0; i < _groups.Length; i++) _groups[i] = new FreshGroup(spec.Groups[i], spec.Tenant, _places, shapes) { Owner = this };
         IsElastic = _groups.Any(group => group.Group.Template.Elastic is not null);
-        foreach (var index in spec.Earlier?.Indexes ?? []) _places[index] = TaskPlace.Settled;
+        foreach (var index in spec.Earlier?.Indexes ?? []) Move(index, TaskPlace.Settled);
     }
 
     public JobId Job { get; }
@@ -67,6 +67,12 @@ internal sealed class QueuedJob
 
     /// <summary>When a task of it was last heard to be over; null until then.</summary>
     public DateTimeOffset? QuietSince { get; set; }
+
+    /// <summary>When one of its attempts last began or ended. Its wait counts from then.</summary>
+    public DateTimeOffset ServedAt { get; set; }
+
+    /// <summary>The end of the turn that it got for reaching the <c>maxWait</c> of its queue.</summary>
+    public DateTimeOffset FirstUntil { get; set; }
 
     public int FreshCount
     {
@@ -118,6 +124,7 @@ internal sealed class QueuedJob
         var from = _places[index];
         if (from == to) return;
         var more = (to == TaskPlace.InFlight ? 1 : 0) - (from == TaskPlace.InFlight ? 1 : 0);
+        if (to == TaskPlace.Settled) GroupOf(index).Settled++;
         UnderWay += more;
         if (IsElastic && more != 0) GroupOf(index).UnderWay += more;
         if (from == TaskPlace.Fresh) GroupOf(index).Take(index, to);

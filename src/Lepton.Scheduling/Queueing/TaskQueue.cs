@@ -96,37 +96,25 @@ internal sealed class TaskQueue(ImmutableArray<RegionId> fleet)
     /// <summary>Place of a task in its queue, from 1; null when it does not wait there. Cost: O(jobs of the queue + tasks of its own job).</summary>
     public int? PositionOf(TaskId task, string queue, QueueKey key)
     {
-        if (!_queues.TryGetValue(queue, out var lines)) return null;
-        var ahead = 0;
-        foreach (var line in lines.Rows)
-        {
-            if (line.Key.CompareTo(key) < 0)
-            {
-                ahead += line.Count;
-                continue;
-            }
-
-            if (line.Key != key) return null;
-            if (line.Again.ContainsKey(task.Index)) return ahead + line.Again.Keys.Count(i => i < task.Index) + 1;
-            if (line.Own is not { } job || !job.Has(task.Index) || job.PlaceOf(task.Index) != TaskPlace.Fresh) return null;
-            return ahead + line.Again.Count + job.Groups.Sum(g => g.CountBefore(task.Index)) + 1;
-        }
-
-        return null;
+        if (LinesOf(queue) is not { } lines || !lines.TryGet(key, out var line)) return null;
+        var ahead = Ahead(queue, line.Order);
+        if (line.Again.ContainsKey(task.Index)) return ahead + line.Again.Keys.Count(i => i < task.Index) + 1;
+        if (line.Own is not { } job || !job.Has(task.Index) || job.PlaceOf(task.Index) != TaskPlace.Fresh) return null;
+        return ahead + line.Again.Count + job.Groups.Sum(g => g.CountBefore(task.Index)) + 1;
     }
 
     /// <summary>Tasks of a queue that come before a place in it. Cost: O(jobs of the queue).</summary>
-    public int Ahead(string queue, QueueKey key)
-    {
-        if (!_queues.TryGetValue(queue, out var lines)) return 0;
-        var ahead = 0;
-        foreach (var line in lines.Rows)
-        {
-            if (line.Key.CompareTo(key) >= 0) break;
-            ahead += line.Count;
-        }
+    public int Ahead(string queue, QueueKey key) =>
+        LinesOf(queue)?.Rows.Where(line => line.Order.CompareTo(key) < 0).Sum(line => line.Count) ?? 0;
 
-        return ahead;
+    /// <summary>The lines of a queue by priority and age; null if it has none.</summary>
+    public SortedRows<QueueKey, QueueLine>? LinesOf(string queue) => _queues.GetValueOrDefault(queue);
+
+    /// <summary>Sets <see cref="LineClasses.RankOf"/>, and ranks all lines anew before the next pass.</summary>
+    public void RankBy(Func<QueueLine, LineRank?> rank)
+    {
+        _classes.RankOf = rank;
+        foreach (var line in _queues.Values.SelectMany(lines => lines.Rows)) line.Change();
     }
 
     /// <summary>Takes in what has changed since the last pass. Returns when something may start, or is too late to, that is neither now.</summary>

@@ -58,6 +58,24 @@ internal static class Amounts
     public static long[] Times(long[] amounts, int times) =>
         times == 1 ? amounts : [.. amounts.Select(amount => amount * times)];
 
+    /// <summary>Adds a multiple of some amounts to a sum, in the kinds that both have.</summary>
+    public static void Add(long[] sum, long[] amounts, int times)
+    {
+        for (var kind = 0; kind < Math.Min(sum.Length, amounts.Length); kind++) sum[kind] += times * amounts[kind];
+    }
+
+    /// <summary>How often some amounts fit into what is free.</summary>
+    public static int Fitting(long[] each, long[] free, int most)
+    {
+        long times = most;
+        for (var kind = 0; kind < each.Length; kind++)
+        {
+            if (each[kind] > 0) times = Math.Min(times, kind < free.Length ? free[kind] / each[kind] : 0);
+        }
+
+        return (int)Math.Max(0, times);
+    }
+
     private static void Add(List<long> totals, int kind, long amount)
     {
         while (totals.Count <= kind) totals.Add(0);

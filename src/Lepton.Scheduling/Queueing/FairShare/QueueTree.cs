@@ -63,6 +63,11 @@ internal sealed class QueueTree
         return null;
     }
 
+    /// <summary>The bound on waiting of a queue that puts short work first; null for any other.</summary>
+    public TimeSpan? MaxWaitOf(int queue) => queue > Root && SettingsOf(queue) is { Order: QueueOrder.ShortestFirst } of
+        ? of.MaxWait ?? TimeSpan.FromHours(6)
+        : null;
+
     public bool IsQueue(int node) => node != Root && _count[node] == 0;
 
     public QueueSettings SettingsOf(int node) => _settings[node]!;

@@ -249,17 +249,8 @@ internal sealed class VictimSearch(QueueTree tree, QuotaBook quotas, PreemptionR
 
     private bool IsEnough(Preemptor preemptor) => _pieces >= preemptor.Pieces && quotas.Shortage(preemptor.Queue, preemptor.Amounts) < 0 && MayStand(preemptor, null);
 
-    private static int PiecesOf(Preemptor preemptor, long[] free)
-    {
-        long most = preemptor.Pieces;
-        var each = preemptor.Each;
-        for (var kind = 0; kind < each.Length; kind++)
-        {
-            if (each[kind] > 0) most = Math.Min(most, kind < free.Length ? free[kind] / each[kind] : 0);
-        }
-
-        return (int)Math.Max(0, most);
-    }
+    private static int PiecesOf(Preemptor preemptor, long[] free) =>
+        Amounts.Fitting(preemptor.Each, free, preemptor.Pieces);
 
     /// <summary>Takes a candidate out of the quotas and off its nodes.</summary>
     private void Choose(Preemptor preemptor, RunningTask victim, bool isSurplus)

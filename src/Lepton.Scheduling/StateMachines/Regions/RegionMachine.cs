@@ -189,6 +189,7 @@ public sealed class RegionMachine : IStateMachine
             case AskFlights: effects.Reply(call, _explanations.Flights(now)); return;
             case ExplainTask ask:
                 var explained = SpotWords.AddTo(_proposals.AddTo(_explanations.Explain(ask.Task, now)), _books);
+                explained = OrderWords.AddTo(explained, _books, now);
                 effects.Reply(call, UsageWords.AddTo(CrashLoopWords.AddTo(explained, _books), _books));
                 return;
             case AskOutlook ask: effects.Reply(call, _outlooks.Write(ask, now)); return;
@@ -220,7 +221,7 @@ public sealed class RegionMachine : IStateMachine
             case TaskFetches fetches: effects.Reply(call, _tasks.TakeFetches(fetches)); break;
             case TaskRuns runs: effects.Reply(call, _tasks.TakeRuns(runs)); break;
             case TaskProgressed news: effects.Reply(call, _tasks.TakeProgress(news, now, effects)); break;
-            case TaskSaved saved: effects.Reply(call, _tasks.TakeSaved(saved)); break;
+            case TaskSaved saved: effects.Reply(call, _tasks.TakeSaved(saved, now, effects)); break;
             case GangReady ready: _gate.TakeGangReady(ready, call, effects); break;
             case GuestWaits waits:
                 if (waits.Attempt.Task.IsBuddy()) _buddyLeases.Need(waits.Attempt.Task.Owner, now, effects);

@@ -112,6 +112,12 @@ internal sealed class Flight
     /// <summary>What that checkpoint weighs; 0: not known.</summary>
     public long SavedBytes { get; set; }
 
+    /// <summary>When the first checkpoint of this attempt was whole; null if that is unknown.</summary>
+    public DateTimeOffset? FirstSavedAt { get; set; }
+
+    /// <summary>It was preempted for the order of its own queue, which earns it no longer minimum run time.</summary>
+    public bool YieldsToOwnQueue { get; set; }
+
     public TimeSpan Grace => Template.Grace;
 
     /// <summary>It may be stopped for others, or moved, and has not been as often as its spec allows.</summary>

@@ -116,6 +116,7 @@ internal sealed class Restorer(RegionBooks books, Recounting recounting)
         foreach (var attempt in row.Attempts)
         {
             if (attempt.End is { Cause: AttemptEndCause.Migrated } end) _books.Moves.Count(row.Task.Job, end.EndedAt);
+            if ((attempt.End?.EndedAt ?? attempt.LeasedAt) is var at && at > job.ServedAt) job.ServedAt = at;
         }
 
         if (row.Phase.IsTerminal())
@@ -186,7 +187,9 @@ internal sealed class Restorer(RegionBooks books, Recounting recounting)
                 RestoreFrom = row.NewestCheckpoint(),
                 Copied = CheckpointCopies.Usable(row),
                 Steps = job.GroupOf(index).Group.Template.IsGang ? CheckpointStep.Of(row) : default,
-                TimesPutOff = row.Attempts.Count(a => a.End?.Cause == AttemptEndCause.Preempted),
+                TimesPutOff = _books.MaxWaitOf(job.Spec.Queue) is null
+                    ? row.Attempts.Count(a => a.End?.Cause == AttemptEndCause.Preempted)
+                    : 0,
                 MovesLeft = MovesLeft(job.GroupOf(index).Group.Template, row),
             });
         }

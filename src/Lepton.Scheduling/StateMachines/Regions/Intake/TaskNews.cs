@@ -77,6 +77,8 @@ internal sealed class TaskNews(RegionBooks books, OrderDesk orders, JobIntake jo
                 _ledger.Rest(node, now.At + _settings.HeartbeatEvery);
             }
 
+            if (!flight.IsSetup) _books.Serve(job, now.At, begins: false);
+            if (flight.YieldsToOwnQueue) putOff = 0;
             putOff += flight.Before?.TimesPutOff ?? 0;
             movesLeft = flight.Template.MaxMoves;
             if (waits.Cause == AttemptEndCause.NotStarted)
@@ -158,6 +160,7 @@ internal sealed class TaskNews(RegionBooks books, OrderDesk orders, JobIntake jo
         _orders.End(task, effects, isOver: true);
         if (_queue.Find(task.Job) is { } job && job.Has(task.Index))
         {
+            _books.Serve(job, now.At, begins: false);
             job.Move(task.Index, TaskPlace.Settled);
             _recounting.RecountSoon(job, now, effects);
         }
@@ -166,10 +169,14 @@ internal sealed class TaskNews(RegionBooks books, OrderDesk orders, JobIntake jo
         return Ack.Done;
     }
 
-    public Ack TakeSaved(TaskSaved saved)
+    public Ack TakeSaved(TaskSaved saved, Moment now, Effects effects)
     {
         var isLive = _flights.TryGetValue(saved.Attempt.Task, out var flight) && saved.Attempt.Number == flight.Attempt;
-        if (isLive) (flight!.SavedAt, flight.SavedBytes) = (saved.SavedAt, saved.SizeBytes);
+        if (!isLive) return Ack.Done;
+        (flight!.SavedAt, flight.SavedBytes) = (saved.SavedAt, saved.SizeBytes);
+        var becomesVictim = flight.FirstSavedAt is null && _books.Desk.Tree.MaxWaitOf(flight.Queue) is not null;
+        if (becomesVictim) _agenda.PlanSoon(now, effects);
+        flight.FirstSavedAt ??= saved.SavedAt;
         return Ack.Done;
     }
 

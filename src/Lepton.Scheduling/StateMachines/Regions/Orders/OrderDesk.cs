@@ -254,8 +254,9 @@ internal sealed class OrderDesk(RegionBooks books, GangGate gate)
     {
         var (asker, choice) = (start.By, start.Place);
         var task = asker.Task;
-        var before = _queue.TakeAgain(task);
         var job = _queue.Find(task.Job);
+        if (job is not null && !isSetup) books.Serve(job, now.At, begins: true);
+        var before = _queue.TakeAgain(task);
         var isGuest = before?.Run is not null;
         var run = before?.Run ?? job!.RunOf(task.Index, before?.RestoreFrom);
         if (start.Gang is not null) run = run with { Gang = start.Gang };

@@ -1,9 +1,13 @@
 using Lepton.Model;
+using Lepton.Scheduling.Estimation;
+using Lepton.Scheduling.Explaining;
+using Lepton.Scheduling.Placement;
 using Lepton.Scheduling.Queueing;
 using Lepton.Scheduling.Queueing.Reserving;
 using Lepton.Scheduling.Shell;
 using Lepton.Scheduling.StateMachines.Regions.Books;
 using Lepton.Scheduling.StateMachines.Regions.Orders;
+using Lepton.Scheduling.StateMachines.Regions.Planning.Shortest;
 using Lepton.Scheduling.StateMachines.Regions.Rooms;
 
 namespace Lepton.Scheduling.StateMachines.Regions.Planning;
@@ -12,7 +16,8 @@ namespace Lepton.Scheduling.StateMachines.Regions.Planning;
 /// Elastic gangs that run with fewer members than they may. Where there is spare room for more, it is kept for them first;
 /// only then all save what they have done, stop, and begin again together.
 /// </summary>
-internal sealed class GangGrowth(RegionBooks books, OrderDesk orders, RoomKeeper keeper, SpareRoom spare)
+internal sealed class GangGrowth(
+    RegionBooks books, OrderDesk orders, RoomKeeper keeper, SpareRoom spare, ShortestFirst shortest)
 {
     private static readonly TimeSpan LookEvery = TimeSpan.FromSeconds(5);
 
@@ -43,43 +48,69 @@ internal sealed class GangGrowth(RegionBooks books, OrderDesk orders, RoomKeeper
                 var begins = start.Any(member => member is { StartedAt: null, Order: > 0 } && member.Region == books.Self);
                 if (begins) books.Agenda.WakeFor(now.At + LookEvery);
             }
+            else if (shortest.Sizes(gang))
+            {
+                _why[gang.Group] = "its queue sizes it by its scaling, its restart time and the jobs behind it";
+            }
             else if (gang.MayResizeAt > now.At)
             {
                 books.Agenda.WakeFor(gang.MayResizeAt);
             }
-            else if (gang.Members.Count < gang.Range.Max)
+            else if (gang.Members.Count < gang.Range.Max || gang.First.Progress is not null)
             {
-                Grow(gang, now, effects);
+                Resize(gang, now, effects);
             }
         }
     }
 
-    private void Grow(ElasticGang gang, Moment now, Effects effects)
+    private void Resize(ElasticGang gang, Moment now, Effects effects)
     {
         var (first, size) = (gang.First, gang.Members.Count);
-        var nodes = new SortedDictionary<int, int>();
-        foreach (var member in gang.Members)
+        var places = gang.Members.ConvertAll(member => new Choice(member.EntryIn(books.Ledger), null, member.Devices));
+        if (places.Exists(place => place.IsNowhere)) return;
+        FindMore(gang, places, now);
+        var work = books.WorkOf(first, now);
+        var best = GangSizes.Best(books.Estimator, work, gang.Range.Min, places);
+        var against = best != size ? WhyNoRestart(gang, work, GangSizes.On(work, places, best), best, now)
+            : places.Count == size ? spare.Why
+            : "no larger size that fits is allowed and at least 10% faster";
+        if (against is not null)
         {
-            if (member.EntryIn(books.Ledger) is not { } node) return;
-            nodes[node.Number] = nodes.GetValueOrDefault(node.Number) + 1;
-        }
-
-        var more = FindMore(gang, nodes, now);
-        if (more == 0)
-        {
-            _why[gang.Group] = spare.Why;
+            if (size < gang.Range.Max) _why[gang.Group] = against;
             return;
         }
 
         var until = now.At + gang.Members.Max(member => member.Grace) + (books.Settings.NodeLease * 2);
+        var nodes = places.Take(best).CountBy(place => place.Node!.Number).OrderBy(node => node.Key);
         keeper.Expect(
             first.Task, [.. nodes.Select(node => new Piece(node.Key, node.Value))], books.Desk.AmountsOf(first.Shape), until, now);
-        var why = $"it restarts with {size + more} instead of {size} members, as there is room";
+        var why = $"it restarts with {best} instead of {size} members, as "
+            + (best > size ? "there is room" : "it was faster at that size");
         if (orders.Stop(new StopProposal(first.Task, why, AttemptEndCause.Resized), effects) is not null) keeper.Leave(first.Task);
     }
 
-    /// <summary>How many more members find room beside those that run. Its queue needs quota for these only.</summary>
-    private int FindMore(ElasticGang gang, SortedDictionary<int, int> nodes, Moment now)
+    /// <summary>Null if the restart at another size pays, or nothing is known against it.</summary>
+    private string? WhyNoRestart(ElasticGang gang, Workload work, Allocation? then, int size, Moment now)
+    {
+        var present = books.AllocationOf(gang.First) ?? work.On("");
+        then ??= present with { Width = size * work.MemberWidth };
+        var speed = books.Estimator.Speed(work, present);
+        var gain = books.Estimator.Speed(work, then).Rate / speed.Rate;
+        if (speed.Basis == SpeedBasis.Measured && gain < RestartPrice.Margin)
+        {
+            return "by its measured scaling, no size that fits is 10% faster";
+        }
+
+        var restart = RestartPrice.Of(books, gang.Members, work, now);
+        if (books.Estimator.SecondsLeft(work, present, now.At) is not { } left) return null;
+        if (((left + restart.Lost) / gain) + restart.Startup < left) return null;
+        books.Agenda.WakeFor(now.At + LookEvery);
+        return $"it ends in about {Wording.Seconds(TimeSpan.FromSeconds(Math.Min(left, int.MaxValue)))}, sooner than "
+            + $"after a restart with {size} members";
+    }
+
+    /// <summary>Adds the places of more members beside those that run. Its queue needs quota for these only.</summary>
+    private void FindMore(ElasticGang gang, List<Choice> places, Moment now)
     {
         var first = gang.First;
         var (job, template) = (first.Task.Job, gang.Group.Group.Template);
@@ -89,12 +120,10 @@ internal sealed class GangGrowth(RegionBooks books, OrderDesk orders, RoomKeeper
         while (gang.Members.Count + trial.Placed < gang.Range.Max)
         {
             var shape = books.Neighbours.Among(first.Shape.Plain, first.Tenant, job, template);
-            if (spare.Find(shape, asker, now) is not { Node: { } node } choice) break;
+            if (spare.Find(shape, asker, now) is not { Node: not null } choice) break;
             trial.Place(job, first.Tenant, template, shape, choice);
             trial.Charge(queue, books.Desk.Granted(shape, choice));
-            nodes[node.Number] = nodes.GetValueOrDefault(node.Number) + 1;
+            places.Add(choice);
         }
-
-        return trial.Placed;
     }
 }

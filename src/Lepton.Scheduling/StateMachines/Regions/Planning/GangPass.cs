@@ -8,6 +8,7 @@ using Lepton.Scheduling.Shell;
 using Lepton.Scheduling.StateMachines.Regions.Books;
 using Lepton.Scheduling.StateMachines.Regions.Gates;
 using Lepton.Scheduling.StateMachines.Regions.Orders;
+using Lepton.Scheduling.StateMachines.Regions.Planning.Shortest;
 using Lepton.Scheduling.StateMachines.Regions.Rooms;
 
 namespace Lepton.Scheduling.StateMachines.Regions.Planning;
@@ -31,7 +32,8 @@ internal sealed class GangPass(
     GuestReturns returns,
     MoveTargets targets,
     SpareRoom spare,
-    TeamTurns teams)
+    TeamTurns teams,
+    ShortestFirst shortest)
 {
     private readonly RegionId _self = books.Self;
     private readonly Tenure _tenure = books.Tenure;
@@ -67,6 +69,9 @@ internal sealed class GangPass(
     /// </summary>
     public GangTry? TryOf(TaskId first) => _short.TryGetValue(first, out var tried) ? tried : null;
 
+    /// <summary>The gang that was served last fits nowhere, and no equal gang will in this pass.</summary>
+    public bool HasNoChance { get; private set; }
+
     public void Forget(JobId job)
     {
         foreach (var gang in _short.Keys.Where(gang => gang.Job == job).ToList()) _short.Remove(gang);
@@ -81,6 +86,7 @@ internal sealed class GangPass(
     /// <summary>The gangs of a line, one step per gang that was placed.</summary>
     public IEnumerable<TaskId> ServeGangs(QueueLine line, int queue, Moment now, Effects effects)
     {
+        HasNoChance = false;
         foreach (var group in line.Own?.Groups ?? [])
         {
             var size = group.Group.Template.GangSize;
@@ -177,7 +183,9 @@ internal sealed class GangPass(
             ? targets.Elsewhere(to, shape, RefusersOfMembers(now), now, moved)
             : PickElsewhere(shape, now, preferred: true);
         if (target is not null && preferred is not null) _least = moved;
-        if (preferred is not null || !MayBeHere(shape) || !TryHere(job.Job, shape, asker, now))
+        var isHere = preferred is null && MayBeHere(shape) ? TryInOrder(shape, asker, now, effects) : false;
+        if (isHere is null) return false;
+        if (isHere is false)
         {
             var peer = preferred ?? PickElsewhere(shape, now);
             if (peer is null)
@@ -189,6 +197,7 @@ internal sealed class GangPass(
                 peer = _keeper.PickYielding(shape, asker, RefusersOfMembers(now), now)
                     ?? _picker.PickRenting(shape, _least, !isByQuota, RefusersOfMembers(now), now.At);
                 if (peer is null && !isByQuota) teams.Await(shape, _least, now);
+                HasNoChance = peer is null && !_near.IsOn && !_keeper.MayAskForRoom(shape);
                 if (peer is null) return false;
             }
 
@@ -208,6 +217,29 @@ internal sealed class GangPass(
         _members.RemoveRange(_least, _members.Count - _least);
         var gang = new GangRun(first, [.. _members.Select(m => m.Index)], _tenure.Epoch, _orders.NextOrder);
         return Start(job.Job, asker, gang, GangRestore.Of(job, _members), now, effects);
+    }
+
+    /// <summary>Tries the gang here as the order of its queue says. Null: it waits for tasks to stop.</summary>
+    private bool? TryInOrder(TaskShape shape, Asker asker, Moment now, Effects effects)
+    {
+        var job = asker.Task.Job;
+        if (shortest.Assign(shape, asker, _members.Count, RefusersOfMembers(now), effects) is { } assigned)
+        {
+            var (narrow, isHeld) = (assigned.Option.Narrow(shape), shortest.Assignments.Of(asker.Task) is not null);
+            _least = assigned.Members;
+            narrow.Neighbours?.Site?.Settle(narrow, _least, narrow.Neighbours);
+            if (shortest.Assignments.IsFree(asker.Task) && TryHere(job, narrow, asker, now, ownRoomFirst: isHeld))
+            {
+                _members.RemoveRange(_least, _members.Count - _least);
+                return true;
+            }
+
+            _least = asker.Members;
+            if (shortest.Assignments.IsWorthWaiting(asker.Task, now)) return null;
+        }
+
+        _tried.Clear();
+        return !shortest.KeepsQuotaFrom(shape, asker) && TryHere(job, shape, asker, now);
     }
 
     private bool MayBeHere(TaskShape shape) =>

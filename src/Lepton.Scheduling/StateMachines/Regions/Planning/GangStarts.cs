@@ -65,7 +65,7 @@ internal sealed class GangStarts(RegionBooks books, OrderDesk orders, RoomKeeper
 
     private void Send(Begun begun, Moment now, Effects effects)
     {
-        var size = begun.Places.Count;
+        var size = GangSizes.Best(books.Estimator, books.WorkOf(begun.By.Task), begun.By.Members, begun.Places);
         var hasRoom = keeper.Rooms.TryGet(begun.By.Task, out _);
         keeper.Leave(begun.By.Task);
         var gang = new GangRun(

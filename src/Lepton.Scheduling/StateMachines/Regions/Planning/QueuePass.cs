@@ -8,6 +8,7 @@ using Lepton.Scheduling.Shell;
 using Lepton.Scheduling.StateMachines.Regions.Books;
 using Lepton.Scheduling.StateMachines.Regions.Gates;
 using Lepton.Scheduling.StateMachines.Regions.Orders;
+using Lepton.Scheduling.StateMachines.Regions.Planning.Shortest;
 using Lepton.Scheduling.StateMachines.Regions.Rooms;
 
 namespace Lepton.Scheduling.StateMachines.Regions.Planning;
@@ -44,6 +45,7 @@ internal sealed class QueuePass
     private readonly SetupPass _setups;
     private readonly SpotWaits _spot;
     private readonly SpotReturns _toSpot;
+    private readonly ShortestFirst _shortest;
     private readonly SortedDictionary<int, IEnumerator<TaskId>> _turns = [];
 
     /// <summary>
@@ -75,9 +77,11 @@ internal sealed class QueuePass
         _setups = new SetupPass(books, orders, keeper, _budget);
         _spot = new SpotWaits(books, keeper);
         _toSpot = new SpotReturns(books, orders, keeper);
-        _gangs = new GangPass(books, orders, keeper, _budget, _deadlines, _chances, _returns, _targets, spare, _teams);
+        _shortest = new ShortestFirst(books, orders, keeper);
+        _gangs = new GangPass(
+            books, orders, keeper, _budget, _deadlines, _chances, _returns, _targets, spare, _teams, _shortest);
         _growth = new ArrayGrowth(books, orders, spare);
-        _gangGrowth = new GangGrowth(books, orders, keeper, spare);
+        _gangGrowth = new GangGrowth(books, orders, keeper, spare, _shortest);
     }
 
     /// <summary>Null until the first pass.</summary>
@@ -101,11 +105,13 @@ internal sealed class QueuePass
         _agenda.Next = _ledger.WakeRested(now.At);
         _setups.Begin(effects);
         _spot.Follow(now);
+        _shortest.Rank(now);
         if (_queue.BeginPass(now.At, _runTimes.Model) is { } start) _agenda.WakeFor(start);
         var limit = Math.Max(1, _settings.AssignmentsPerPass);
         _budget.Left = limit;
         _desk.Count(_ledger);
         _keeper.Begin(now);
+        _shortest.Begin();
         _teams.BeginPass();
         _chances.BeginCounting();
         _turns.Clear();
@@ -139,6 +145,7 @@ internal sealed class QueuePass
         if (_budget.Left > 0) _gangGrowth.Run(now, effects);
         if (_budget.Left > 0) _toSpot.Run(now, effects);
         _returns.SendHomeless(now, effects);
+        _shortest.End();
         Last = new Pass(now.At, limit - _budget.Left, _budget.Left == 0);
         _agenda.PlanAt = _budget.Left == 0 || _chances.HaveNeighboursMoved ? now.At : _agenda.Next;
     }
@@ -150,6 +157,7 @@ internal sealed class QueuePass
         while (lines.TryNext(out var line, out var ofClass))
         {
             LinesSeen++;
+            _shortest.Reach(queue, line, effects);
             foreach (var task in line.Again.Count == 0 ? [] : line.Again.Values.ToArray())
             {
                 if (IsOfGang(task, line)) continue;
@@ -171,6 +179,7 @@ internal sealed class QueuePass
             if (line.Own?.Groups.Any(static group => group.Group.Template.IsGang) != false) _setups.Release();
             foreach (var placed in _gangs.ServeGangs(line, queue, now, effects)) yield return placed;
 
+            if (ofClass.Look is { Gang.Members: > 0 } && _gangs.HasNoChance) lines.Close(ofClass);
             if (line.Own is not { } job) continue;
             foreach (var group in job.Served)
             {
@@ -188,6 +197,8 @@ internal sealed class QueuePass
                 }
             }
         }
+
+        _shortest.Reach(queue, null, effects);
     }
 
     private bool PlaceAgain(WaitingTask task, int queue, Moment now, Effects effects)
@@ -278,6 +289,13 @@ internal sealed class QueuePass
     /// </remarks>
     private Choice Choose(TaskShape asked, Asker asker, ImmutableArray<RegionId> refusers, Moment now, Effects effects)
     {
+        if (!_setups.CountsFetches && _shortest.Choose(asked, asker, refusers, effects) is { } assigned)
+        {
+            _mayAskOn = _shortest.Assignments.Of(asker.Task) is not null;
+            _hasNoChance = assigned.IsNowhere && !_mayAskOn;
+            return assigned;
+        }
+
         var admitted = _books.Admission.Admit(asked, asker.Queue);
         var (shape, hasQuota) = (admitted ?? asked, admitted is not null);
         var (choice, isKeptApart) = (Choice.Nowhere, false);
@@ -305,7 +323,7 @@ internal sealed class QueuePass
 
         if (choice.IsNowhere)
         {
-            _mayAskOn = !IsBeyondLimit(asker.Task, now) && _keeper.AskForRoom(asked, admitted, asker, now, effects);
+            _mayAskOn = !_keeper.IsBeyondLimit(asker.Task, now) && _keeper.AskForRoom(asked, admitted, asker, now, effects);
             var peer = _keeper.PickYielding(shape, asker, refusers, now);
             choice = new Choice(null, peer ?? _picker.PickRenting(asked, 1, hasQuota, refusers, now.At));
         }
@@ -314,20 +332,6 @@ internal sealed class QueuePass
         else if (hasQuota) _teams.Await(shape, 1, now);
         _hasNoChance = choice.IsNowhere && !isKeptApart && shape.Neighbours is null && !_keeper.MayAskForRoom(shape);
         return choice;
-    }
-
-    /// <summary>Whether capacity is already being freed for as many tasks of its job as may start.</summary>
-    private bool IsBeyondLimit(TaskId task, Moment now)
-    {
-        var candidate = Candidate.Of(_books, task);
-        if (StartGates.Allows(_books, candidate, now) == Allowance.Unlimited) return false;
-        if (_keeper.Rooms.TryGet(task, out var own) && own.IsHeld) return false;
-        var ahead = _keeper.Rooms.All.Where(room => room.Value.IsHeld).Select(room => room.Key)
-            .Union(_keeper.Unserved.Select(one => one.Asker.Task))
-            .Where(other => other.Job == task.Job && other != task && _books.Flights.Find(other) is null).ToList();
-        var inGroup = ahead.Count(other => candidate.Group?.Group.Contains(other.Index) == true);
-        candidate = candidate with { AheadInJob = ahead.Count, AheadInGroup = inGroup };
-        return StartGates.Allows(_books, candidate, now).IsHeld;
     }
 
     private static bool IsOfGang(WaitingTask task, QueueLine line) =>

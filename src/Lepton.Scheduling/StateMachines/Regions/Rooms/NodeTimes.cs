@@ -76,6 +76,33 @@ internal sealed class NodeTimes(
     private static bool NeverEnds(Flight flight) =>
         flight is { Template.Replica: not null, IsSetup: false, IsPutOff: false };
 
+    /// <summary>What will be free and healthy on a node once the attempts that are stopping have left.</summary>
+    public long[] FreeAfterStops(NodeEntry entry)
+    {
+        if (entry.Spec is not { } spec) return [];
+        long[] free = [.. TotalsOf(entry, spec)];
+        foreach (var attempt in entry.HeldAttempts)
+        {
+            if (flights.TryGetValue(attempt.Task, out var flight) && attempt.Number > flight.After) Take(attempt.Task);
+        }
+
+        foreach (var task in entry.Offered) Take(task);
+        foreach (var device in entry.Devices.Told)
+        {
+            if (device is not { Holders: 0, FreeMilli: 0, Device.MigMode: false }) continue;
+            Amounts.Add(free, Amounts.Of(Capacity.Zero, device.Device, DeviceAsk.Whole, desk.Kinds), -1);
+        }
+
+        if (entry.Cluster?.Taken is { } taken) Amounts.Add(free, [taken.MilliCpu, taken.MemoryBytes], -1);
+        return free;
+
+        void Take(TaskId task)
+        {
+            if (flights.TryGetValue(task, out var flight) && (flight.IsPutOff || flight.Broken)) return;
+            Amounts.Add(free, flight?.Amounts ?? Tried.GetValueOrDefault(task, []), -1);
+        }
+    }
+
     private void FreeOn(NodeEntry entry, NodeSpec spec)
     {
         _free.Clear();

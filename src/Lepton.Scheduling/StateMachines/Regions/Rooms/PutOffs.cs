@@ -181,6 +181,7 @@ internal sealed class PutOffs(
         }
 
         var running = replaced is null ? _running! : [.. _running!, replaced];
+        if (_desk.Tree.MaxWaitOf(asker.Queue) is not null) running = running.FindAll(one => !IsSized(one, preemptor));
         var found = Search.Find(preemptor, running, nodes, _desk.Totals, now.At);
         return found is { Tasks.Count: > 0 } ? found with { Each = preemptor.Each } : null;
     }
@@ -213,21 +214,21 @@ internal sealed class PutOffs(
     {
         var (free, holders) = (times.FreeOn(node), rooms.HoldersOn(node.Number));
         if (holders.Count == 0 && node.HeldFor is not null) return null;
-        foreach (var flight in leaving[node.Number]) Add(free, flight.Amounts!, 1);
+        foreach (var flight in leaving[node.Number]) Amounts.Add(free, flight.Amounts!, 1);
         foreach (var holder in holders)
         {
             if (holder == task) continue;
             if (!rooms.TryGet(holder, out var room) || !room.IsHeld) return null;
-            Add(free, room.Amounts, -room.CountOn(node.Number));
+            Amounts.Add(free, room.Amounts, -room.CountOn(node.Number));
         }
 
         return [.. free.Select(kind => Math.Max(0, kind))];
     }
 
-    private static void Add(long[] free, long[] amounts, int times)
-    {
-        for (var kind = 0; kind < Math.Min(free.Length, amounts.Length); kind++) free[kind] += times * amounts[kind];
-    }
+    /// <summary>A queue that puts short work first sizes its elastic gangs itself.</summary>
+    private bool IsSized(RunningTask running, Preemptor preemptor) =>
+        running.Queue == preemptor.Queue && running.Priority == preemptor.Priority
+        && books.Flights[running.Task] is { Template.IsElasticGang: true } flight && flight.Template.YieldsToShorter();
 
     private bool MightGiveWay(RunningTask running, in Asker asker) =>
         running.IsSpare || (running.Queue == asker.Queue

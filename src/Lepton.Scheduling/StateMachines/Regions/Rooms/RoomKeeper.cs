@@ -7,6 +7,7 @@ using Lepton.Scheduling.Queueing.Preempting;
 using Lepton.Scheduling.Queueing.Reserving;
 using Lepton.Scheduling.Shell;
 using Lepton.Scheduling.StateMachines.Regions.Books;
+using Lepton.Scheduling.StateMachines.Regions.Gates;
 using Lepton.Scheduling.StateMachines.Regions.Orders;
 
 namespace Lepton.Scheduling.StateMachines.Regions.Rooms;
@@ -251,6 +252,20 @@ internal sealed class RoomKeeper
         : _picker.PickYielding(
             shape, asker.Members, new Claim(_desk.Tree.NameOf(asker.Queue), asker.Priority), refusers, now.At);
 
+    /// <summary>Whether capacity is already being freed for as many tasks of its job as may start.</summary>
+    public bool IsBeyondLimit(TaskId task, Moment now)
+    {
+        var candidate = Candidate.Of(_books, task);
+        if (StartGates.Allows(_books, candidate, now) == Allowance.Unlimited) return false;
+        if (_rooms.TryGet(task, out var own) && own.IsHeld) return false;
+        var ahead = _rooms.All.Where(room => room.Value.IsHeld).Select(room => room.Key)
+            .Union(_unserved.Select(one => one.Asker.Task))
+            .Where(other => other.Job == task.Job && other != task && _books.Flights.Find(other) is null).ToList();
+        var inGroup = ahead.Count(other => candidate.Group?.Group.Contains(other.Index) == true);
+        candidate = candidate with { AheadInJob = ahead.Count, AheadInGroup = inGroup };
+        return StartGates.Allows(_books, candidate, now).IsHeld;
+    }
+
     public bool MayAskForRoom(TaskShape shape) => _asks > 0 && shape.Allows(_self) && _books.CouldEverFitHere(shape);
 
     /// <summary>A task that nobody is put off for still gets a node on standby when no other would ever do.</summary>
@@ -336,7 +351,7 @@ internal sealed class RoomKeeper
         _ledger.Find(node) is { } entry && room.CountOn(entry.Number) > 0;
 
     /// <summary>Their tasks reserve anew in their turn, around what is held then.</summary>
-    private void DropReservations(ImmutableArray<Piece> pieces)
+    public void DropReservations(ImmutableArray<Piece> pieces)
     {
         foreach (var holder in pieces.SelectMany(piece => _rooms.HoldersOn(piece.Node)).ToList())
         {

@@ -15,9 +15,12 @@ internal sealed class Unplaced(RegionBooks books)
 
     private readonly Dictionary<(TaskShape Asked, int Queue, int Members), TaskShape?> _all = [];
     private readonly Dictionary<int, bool> _wanted = [];
+    private readonly List<(TaskShape Asked, int Queue)> _before = [];
 
     public void Begin()
     {
+        _before.Clear();
+        _before.AddRange(_all.Keys.Select(waiting => (waiting.Asked, waiting.Queue)));
         _all.Clear();
         _wanted.Clear();
     }
@@ -43,6 +46,11 @@ internal sealed class Unplaced(RegionBooks books)
 
         return _wanted[node.Number] = false;
     }
+
+    /// <summary>Whether another queue waited for one of these nodes in the previous pass.</summary>
+    public bool OtherQueueWaitsFor(NodeEntry[] nodes, int queue) => _before.Exists(other =>
+        other.Queue != queue && other.Asked.Allows(books.Self)
+        && Array.Exists(nodes, node => NodeFit.CouldEverFit(other.Asked, node)));
 
     /// <summary>A task on those devices for whose quota nobody waits; null: there are none.</summary>
     public TaskShape? Leave(TaskShape shape, int queue)

@@ -1,0 +1,40 @@
+using Lepton.Model;
+using Lepton.Scheduling.Queueing;
+
+namespace Lepton.Scheduling.StateMachines.Regions.Books;
+
+/// <summary>Applies <c>maxWait</c>: a job that has waited so long goes first, for a tenth of that time.</summary>
+internal static class WaitBounds
+{
+    private const double TurnShare = 0.1;
+
+    /// <summary>Null if the queue does not put short work first.</summary>
+    public static TimeSpan? MaxWaitOf(this RegionBooks books, string queue) =>
+        books.Desk.Tree.MaxWaitOf(books.Desk.Find(queue));
+
+    /// <summary>Whether such work can be preempted for shorter work without losing its progress or a retry.</summary>
+    public static bool YieldsToShorter(this TaskTemplate template) =>
+        template is { Preemptible: true, MaxMoves: not 0, CheckpointEvery: not null }
+        && !template.Retry.On.OrEmpty().Contains(AttemptEndCause.Preempted);
+
+    /// <summary>When the job goes first; null if it waits for nothing, or its queue has no bound.</summary>
+    public static DateTimeOffset? OverdueAt(this RegionBooks books, QueuedJob job)
+    {
+        if (job.Line is not { Count: > 0 } || (job.IsElastic && job.UnderWay > 0)) return null;
+        return (job.ServedAt > job.SubmittedAt ? job.ServedAt : job.SubmittedAt) + books.MaxWaitOf(job.Spec.Queue);
+    }
+
+    /// <summary>Restarts the wait of a job of which an attempt is about to begin, or has ended.</summary>
+    public static void Serve(this RegionBooks books, QueuedJob job, DateTimeOffset now, bool begins)
+    {
+        if (books.MaxWaitOf(job.Spec.Queue) is { } maxWait)
+        {
+            var isOverdue = books.OverdueAt(job) <= now;
+            if (isOverdue && !begins) return;
+            if (isOverdue) job.FirstUntil = now + (maxWait * TurnShare);
+            job.Line?.Change();
+        }
+
+        job.ServedAt = now;
+    }
+}

@@ -1,0 +1,118 @@
+using Lepton.Model;
+using Lepton.Scheduling.Queueing.FairShare;
+using Lepton.Scheduling.Shell;
+using Lepton.Scheduling.StateMachines.Regions.Books;
+using Lepton.Scheduling.StateMachines.Regions.Orders;
+using Lepton.Scheduling.StateMachines.Regions.Rooms;
+
+namespace Lepton.Scheduling.StateMachines.Regions.Planning.Shortest;
+
+/// <summary>Carries out assignments: stops what is in their way, and holds the capacity until the start.</summary>
+/// <remarks>They are kept in memory only. After a restart, the stopped tasks wait like any others.</remarks>
+internal sealed class Assignments(RegionBooks books, OrderDesk orders, RoomKeeper keeper)
+{
+    /// <summary>The search counts devices and does not match them, so a job may not fit what was freed.</summary>
+    private static readonly TimeSpan s_pauseAfterFailure = TimeSpan.FromMinutes(10);
+
+    private readonly Dictionary<TaskId, (Assignment Assignment, int Queue, DateTimeOffset Until)> _open = [];
+    private readonly Dictionary<JobId, DateTimeOffset> _paused = [];
+
+    public void BeginPass(Moment now)
+    {
+        foreach (var (task, (_, _, until)) in _open)
+        {
+            if (IsHeld(task)) books.Agenda.WakeFor(until);
+            else _open.Remove(task);
+        }
+
+        foreach (var (job, until) in _paused)
+        {
+            if (until <= now.At) _paused.Remove(job);
+        }
+    }
+
+    public Assignment? Of(TaskId task) => _open.TryGetValue(task, out var one) && IsHeld(task) ? one.Assignment : null;
+
+    /// <summary>Whether the task is left to ordinary placement, which may already hold capacity for it.</summary>
+    public bool Excludes(TaskId task) => _paused.ContainsKey(task.Job) || IsHeld(task);
+
+    /// <summary>The quota that the open assignments of a queue will take, less what their victims still hold.</summary>
+    public long[] Promised(int queue)
+    {
+        var sum = new long[books.Desk.Kinds.Count];
+        foreach (var (task, (assignment, of, _)) in _open)
+        {
+            if (of != queue || !IsHeld(task)) continue;
+            Amounts.Add(sum, assignment.Option.Amounts, assignment.Members);
+            foreach (var member in Stopping(assignment)) Amounts.Add(sum, member.Amounts ?? [], -1);
+        }
+
+        return sum;
+    }
+
+    /// <summary>Without a hold, ordinary placement picks the nodes by topology and fragmentation.</summary>
+    public bool NeedsHold(Assignment assignment) => assignment.Victims.Count > 0 || keeper.Rooms.Count > 0
+        || assignment.Pieces.Any(piece => books.Ledger.Nodes[piece.Node].HeldAttempts.Any(IsLeaving));
+
+    public void Open(Applicant who, Assignment assignment, string why, Moment now, Effects effects)
+    {
+        foreach (var victim in assignment.Victims)
+        {
+            foreach (var member in victim.Members) member.YieldsToOwnQueue = true;
+            orders.Stop(new StopProposal(victim.First.Task, $"preempted for {who.Task}, {why}"), effects);
+        }
+
+        if (who.Running is { } running)
+        {
+            orders.Stop(Restart(running, assignment), effects);
+            assignment.Victims.Add(running);
+        }
+
+        var grace = assignment.Victims.Select(unit => unit.First.Grace).Append(who.Work.Template.Grace).Max();
+        var until = now.At + grace + (books.Settings.NodeLease * 2);
+        keeper.DropReservations(assignment.Pieces);
+        if (who.Running is null) keeper.Hold(who.Task, assignment.Pieces, assignment.Option.Amounts, until, now);
+        else keeper.Expect(who.Task, assignment.Pieces, assignment.Option.Amounts, until, now);
+        _open[who.Task] = (assignment, who.Queue, until);
+        books.Agenda.WakeFor(until);
+    }
+
+    /// <summary>Whether the assigned nodes are ready. A gang that starts earlier would spread to others.</summary>
+    public bool IsFree(TaskId task) =>
+        Of(task)?.Pieces.Any(piece => books.Ledger.Nodes[piece.Node].HeldAttempts.Any(IsLeaving)) != true;
+
+    /// <summary>Whether a task that could not start should wait for its assignment. If not, that is dropped.</summary>
+    public bool IsWorthWaiting(TaskId task, Moment now)
+    {
+        if (Of(task) is not { } assignment) return false;
+        var nodes = assignment.Pieces.Select(piece => books.Ledger.Nodes[piece.Node]);
+        var isFreeing = _open.Values.Any(other => Stopping(other.Assignment).Any())
+            || nodes.Any(node => node.HeldAttempts.Any(IsLeaving));
+        if (isFreeing && nodes.All(node => node.Phase == NodePhase.Ready)) return true;
+        _paused[task.Job] = now.At + s_pauseAfterFailure;
+        keeper.Leave(task);
+        return false;
+    }
+
+    private static StopProposal Restart(RunningUnit unit, Assignment to)
+    {
+        var (task, size, model) = (unit.First.Task, unit.Members.Count, unit.First.Allocation?.Model);
+        if (to.Option.Model != model)
+        {
+            return new(task, $"moved from {model} to {to.Option.Model} by its speed", AttemptEndCause.Migrated);
+        }
+
+        return to.Members == size
+            ? new(task, "moved to fewer nodes", AttemptEndCause.Migrated)
+            : new(task, $"it restarts with {to.Members} instead of {size} members", AttemptEndCause.Resized);
+    }
+
+    private bool IsHeld(TaskId task) => keeper.Rooms.TryGet(task, out var room) && room.IsHeld;
+
+    private bool IsLeaving(AttemptId attempt) =>
+        books.Flights.Find(attempt.Task) is not { IsPutOff: false, Broken: false } flight
+        || attempt.Number <= flight.After;
+
+    private IEnumerable<Flight> Stopping(Assignment assignment) => assignment.Victims
+        .SelectMany(unit => unit.Members).Where(member => books.Flights.Find(member.Task) == member);
+}

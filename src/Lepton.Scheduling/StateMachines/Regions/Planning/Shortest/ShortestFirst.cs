@@ -1,0 +1,240 @@
+using System.Collections.Immutable;
+using Lepton.Model;
+using Lepton.Scheduling.Estimation;
+using Lepton.Scheduling.Placement;
+using Lepton.Scheduling.Queueing;
+using Lepton.Scheduling.Queueing.FairShare;
+using Lepton.Scheduling.Shell;
+using Lepton.Scheduling.StateMachines.Regions.Books;
+using Lepton.Scheduling.StateMachines.Regions.Gates;
+using Lepton.Scheduling.StateMachines.Regions.Orders;
+using Lepton.Scheduling.StateMachines.Regions.Rooms;
+
+namespace Lepton.Scheduling.StateMachines.Regions.Planning.Shortest;
+
+/// <summary>The part of a pass that serves queues with <c>order: shortestFirst</c>.</summary>
+/// <remarks>
+/// Waiting and running work is visited in one order, and each gets its cheapest <see cref="Assignment"/>. The pass
+/// then starts it under all other rules. Work without an assignment is placed as in a FIFO queue.
+/// </remarks>
+internal sealed class ShortestFirst
+{
+    /// <summary>Waiting tasks and gangs of a queue that get a search in one pass.</summary>
+    private const int SearchesPerPass = 64;
+
+    /// <summary>A pass that takes more than a tenth of these steps is followed by a proportional pause.</summary>
+    private const long StepsPerSecond = 5_000_000;
+
+    private const int StepsPerFlight = 100;
+
+    /// <summary>Progress and later checkpoints change the order without causing a pass.</summary>
+    private static readonly TimeSpan s_lookEvery = TimeSpan.FromSeconds(30);
+
+    private readonly RegionBooks _books;
+    private readonly RoomKeeper _keeper;
+    private readonly JobRanks _ranks;
+    private readonly AssignmentSearch _search;
+    private readonly Dictionary<int, Turn> _turns = [];
+    private QueueTree? _tree;
+    private int[] _queues = [];
+    private DateTimeOffset _pausedUntil;
+    private Moment _now;
+
+    public ShortestFirst(RegionBooks books, OrderDesk orders, RoomKeeper keeper)
+    {
+        var options = new ModelOptions(books);
+        (_books, _keeper, _ranks) = (books, keeper, new JobRanks(books, options));
+        _search = new AssignmentSearch(books, keeper, options, _ranks);
+        Assignments = new Assignments(books, orders, keeper);
+    }
+
+    public Assignments Assignments { get; }
+
+    private bool MaySearch => _now.At >= _pausedUntil && _search.Steps < StepsPerSecond;
+
+    /// <summary>Marks the lines whose ranks the pass must update.</summary>
+    public void Rank(Moment now)
+    {
+        _now = now;
+        if (_books.Desk.Tree is var tree && tree != _tree)
+        {
+            var hadAny = _queues.Length > 0;
+            (_tree, _queues) = (tree, [.. tree.Queues.Where(queue => tree.MaxWaitOf(queue) is not null)]);
+            if (hadAny || _queues.Length > 0) _books.Queue.RankBy(line => _ranks.Of(line, _now));
+        }
+
+        foreach (var queue in _queues) _ranks.Review(tree.NameOf(queue));
+    }
+
+    public void Begin()
+    {
+        _turns.Clear();
+        _search.Steps = 0;
+        Assignments.BeginPass(_now);
+        if (_queues.Length == 0) return;
+        var flights = (MaySearch ? _books.Flights.Values : Enumerable.Empty<Flight>())
+            .Where(flight => flight is { Amounts: not null, IsSetup: false, CheckpointEvery: not null })
+            .ToLookup(flight => flight.Queue);
+        foreach (var queue in _queues)
+        {
+            var jobs = _books.Queue.LinesOf(_tree!.NameOf(queue))?.Count ?? 0;
+            _turns[queue] = new Turn(RunningUnit.AllOf(_books, _ranks, flights[queue], _now)) { Behind = jobs };
+            if (flights.Contains(queue)) _books.Agenda.WakeFor(_now.At + s_lookEvery);
+        }
+    }
+
+    public void End()
+    {
+        if (_queues.Length == 0) return;
+        var steps = _search.Steps + (_now.At >= _pausedUntil ? (long)StepsPerFlight * _books.Flights.Here : 0);
+        if (_pausedUntil > _now.At) _books.Agenda.WakeFor(_pausedUntil);
+        else if (steps > StepsPerSecond / 10) _pausedUntil = _now.At.AddSeconds((double)steps / StepsPerSecond);
+    }
+
+    /// <summary>Reconsiders the running work that is ahead of a line; with null, all that is left.</summary>
+    public void Reach(int queue, QueueLine? line, Effects effects)
+    {
+        if (_turns.Count == 0 || !_turns.TryGetValue(queue, out var turn)) return;
+        for (; turn.Next < turn.Running.Count; turn.Next++)
+        {
+            var unit = turn.Running[turn.Next];
+            var order = (-unit.First.Priority, unit.Rank);
+            if (line is not null && order.CompareTo((-line.Key.Priority, line.Rank)) > 0) break;
+            if (turn.Next == 0 || turn.Running[turn.Next - 1].First.Task.Job != unit.First.Task.Job) turn.Behind--;
+            if (MaySearch && !unit.First.IsPutOff) Reconsider(unit, turn, effects);
+        }
+
+        if (line?.Own?.UnderWay == 0) turn.Behind--;
+    }
+
+    /// <summary>The place of a single task, or nowhere if it must wait. Null leaves it to ordinary placement.</summary>
+    public Choice? Choose(TaskShape shape, in Asker asker, ImmutableArray<RegionId> refusers, Effects effects)
+    {
+        if (Assign(shape, asker, 1, refusers, effects) is not { } assigned)
+        {
+            return KeepsQuotaFrom(shape, asker) ? _books.Picker.Pick(shape, refusers, _now.At, here: false) : null;
+        }
+
+        var choice = _books.Admission.Admit(assigned.Option.Narrow(shape), asker.Queue) is not { } admitted
+            ? Choice.Nowhere
+            : Assignments.Of(asker.Task) is null
+                ? _books.Picker.PickHere(admitted)
+                : _keeper.ChooseHeld(admitted, asker, _now, onlyMine: true);
+        if (choice.IsNowhere) return Assignments.IsWorthWaiting(asker.Task, _now) ? choice : null;
+        _keeper.Leave(asker.Task);
+        return choice;
+    }
+
+    /// <summary>Assigns a waiting task or gang, and preempts for it. Null leaves it to ordinary placement.</summary>
+    /// <param name="most">The members that it can have.</param>
+    public Assignment? Assign(
+        TaskShape shape, Asker asker, int most, ImmutableArray<RegionId> refusers, Effects effects)
+    {
+        if (_turns.Count == 0 || !_turns.TryGetValue(asker.Queue, out var turn)) return null;
+        if (Assignments.Of(asker.Task) is { } open) return open.Members <= most ? open : null;
+        if (!MaySearch || turn.Searches >= SearchesPerPass || !IsPlanned(asker.Task, shape)) return null;
+        if (_books.Queue.Find(asker.Task.Job)?.Line is not { } line || turn.QuotaIsKept) return null;
+        turn.Searches++;
+        if (_keeper.IsBeyondLimit(asker.Task, _now)) return null;
+        if (_books.Picker.PickElsewhere(shape, asker.Members, refusers, _now.At, true) is not null) return null;
+        var work = _books.WorkOf(asker.Task);
+        var sizes = GangSizes.Steps(work.Template, asker.Members, most);
+        var mayPreempt = MayPreempt(shape, asker, work, line);
+        var victims = mayPreempt ? VictimsOf(turn, asker.Task, asker.Priority, line.Rank) : [];
+        var who = new Applicant(asker.Task, asker.Queue, asker.Priority, shape, work, sizes, turn.Behind, victims);
+        if (_search.Find(who, Assignments.Promised(asker.Queue), _now) is not { } found) return null;
+        var all = Amounts.Times(found.Option.Amounts, found.Members);
+        if (_books.Desk.QuotasOf(shape).LacksFirmQuota(asker.Queue, all)) return null;
+
+        // Free capacity in another region comes before a preemption, and own nodes before rented ones.
+        var isLeft = found.Victims.Count > 0
+            ? _books.Picker.PickElsewhere(shape, asker.Members, refusers, _now.At) is not null
+            : sizes.Length == 1 && found.Pieces.Any(piece => _books.Ledger.Nodes[piece.Node].IsRented);
+        if (isLeft) return null;
+        if (Assignments.NeedsHold(found)) Assignments.Open(who, found, Why(line.Rank), _now, effects);
+        return found;
+    }
+
+    /// <summary>Whether work without an assignment must leave the queue's free quota to a job ahead of it.</summary>
+    public bool KeepsQuotaFrom(TaskShape shape, in Asker asker)
+    {
+        if (_turns.Count == 0 || !_turns.TryGetValue(asker.Queue, out var turn)) return false;
+        if (_books.Admission.Admit(shape, asker.Queue, asker.Members) is null)
+        {
+            turn.QuotaIsKept |= _books.Queue.Find(asker.Task.Job)?.Line?.Rank < 0 && shape.Allows(_books.Self)
+                && !_books.Admission.IsClosedTo(shape) && _books.CouldEverFitHere(shape)
+                && _books.Admission.Beyond(shape, asker.Queue, asker.Members) is null
+                && _books.Desk.Quotas.HeldBy(asker.Queue, ResourceKinds.Cpu) > 0;
+            return false;
+        }
+
+        var all = Assignments.Promised(asker.Queue);
+        if (turn.QuotaIsKept || Array.TrueForAll(all, amount => amount <= 0)) return turn.QuotaIsKept;
+        Amounts.Add(all, _books.Desk.AmountsOf(shape), asker.Members);
+        return _books.Desk.Quotas.Shortage(asker.Queue, all) >= 0;
+    }
+
+    /// <summary>Whether the size of a running gang is decided here.</summary>
+    public bool Sizes(ElasticGang gang) => _turns.ContainsKey(gang.First.Queue)
+        && gang.First.Template.YieldsToShorter() && ShapeOf(gang.First).Neighbours is null or { IsStill: true };
+
+    private static string Why(double rank) => rank < 0 ? "which has reached maxWait" : "which has less work left";
+
+    private TaskShape ShapeOf(Flight flight) =>
+        _books.Near.IsOn ? _books.Near.Of(flight.Shape, flight.Tenant, flight.Task.Job, flight.Template) : flight.Shape;
+
+    private List<RunningUnit> VictimsOf(Turn turn, TaskId task, int priority, double rank)
+    {
+        _search.Steps += turn.Running.Count;
+        return [.. Enumerable.Reverse(turn.Running).Where(unit => unit.First.Priority == priority
+            && unit.Rank > Math.Max(rank, -1) && unit.First.Task.Job != task.Job && !unit.First.IsPutOff)];
+    }
+
+    /// <summary>Work with rules about its neighbours, or that belongs in another region, is only ordered.</summary>
+    private bool IsPlanned(TaskId task, TaskShape shape) =>
+        shape.Neighbours is null or { IsStill: true } && shape.Allows(_books.Self) && !Assignments.Excludes(task)
+        && !_books.Admission.IsClosedTo(shape) && !_books.FetchesObjectFirst(task);
+
+    /// <summary>Work of unknown length preempts only if it can be preempted in turn, or is overdue.</summary>
+    private bool MayPreempt(TaskShape shape, Asker asker, Workload work, QueueLine line) =>
+        (line.Rank < 0 || work.Template.YieldsToShorter() || _books.Estimator.Left(work, _now.At) is not null)
+        && !_books.KeepsFailing(asker.Task, asker.Members)
+        && shape.Needs.All(key => _books.Ledger.Nodes.Any(node => node.Has(key)));
+
+    private void Reconsider(RunningUnit unit, Turn turn, Effects effects)
+    {
+        var first = unit.First;
+        if (_books.Queue.Find(first.Task.Job) is not { IsWithdrawn: false } || turn.QuotaIsKept) return;
+        if (_books.AllocationOf(first) is null || first.Template.MaxMoves == 1) return;
+        if (first.Progress is null && unit.Work.Done.Progress is not null) return;
+        var shape = ShapeOf(first);
+        var again = Candidate.Of(_books, first.Task) with { AheadInJob = -unit.Members.Count };
+        if (!IsPlanned(first.Task, shape) || StartGates.Allows(_books, again, _now).IsHeld) return;
+        var sizes = ElasticGang.TryRead(_books, unit.Members, out var gang)
+            ? GangSizes.Steps(first.Template, gang.Range.Min, gang.Range.Max)
+            : [unit.Members.Count];
+        var victims = VictimsOf(turn, first.Task, first.Priority, unit.Rank);
+        var who = new Applicant(first.Task, first.Queue, first.Priority, shape, unit.Work, sizes, turn.Behind, victims)
+        {
+            Running = unit,
+        };
+        if (_search.Find(who, Assignments.Promised(first.Queue), _now) is not { } found) return;
+        Assignments.Open(who, found, Why(unit.Rank), _now, effects);
+    }
+
+    /// <summary>How far the pass has come in one queue.</summary>
+    private sealed class Turn(List<RunningUnit> running)
+    {
+        public List<RunningUnit> Running => running;
+
+        public int Next { get; set; }
+
+        /// <summary>The jobs that the pass has not reached.</summary>
+        public int Behind { get; set => field = Math.Max(0, value); }
+
+        public int Searches { get; set; }
+
+        /// <summary>An overdue job waits for quota that other jobs of the queue hold.</summary>
+        public bool QuotaIsKept { get; set; }
+    }
+}
