@@ -29,6 +29,7 @@ internal sealed class Simulator
         if (_features.Budgets) fleet.Budgets = new((ulong)seed);
         if (_features.Pools) fleet.Pools = new((ulong)seed, fleet.Regions);
         fleet.HasSetups = _features.Setups;
+        if (_features.ShortestFirst) fleet.Use(new OrderPlan((ulong)seed, fleet));
         var drawn = FaultRates.Draw((ulong)seed);
         var rates = options.Rates ?? fleet.Buddies?.Thinned(drawn) ?? drawn;
         _world = new VirtualWorld((ulong)seed, rates, options.Plant?.Invoke() ?? Sabotage.None, Checkers, fleet)
@@ -101,6 +102,7 @@ internal sealed class Simulator
         new ElasticSizes(world),
         new ServicesServe(world),
         new EvacuationsHold(world),
+        new NoStarvation(world),
         new UsageAddsUp(world),
         new OnlyRunsAreCharged(world),
         new BudgetsHold(world),

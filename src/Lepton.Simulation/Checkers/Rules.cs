@@ -29,6 +29,7 @@ public static class Rules
     internal const string OutputsInTwoRegions = "accepted outputs lie in two regions";
     internal const string HomesReturn = "regions take their jobs home";
     internal const string EvacuationsHold = "an evacuated region starts nothing";
+    internal const string NoStarvation = "no job starves";
     internal const string ServicesServe = "services keep serving";
     internal const string ServicesSettle = "services settle everywhere";
     internal const string UsageAddsUp = "usage is counted once";

@@ -78,6 +78,12 @@ internal sealed partial class Client(VirtualWorld world, int index, SkewedClock 
         if (!_submitting) return;
         world.After(this, Pause(0.1, 4), SubmitNext);
         var live = _jobs.Where(job => !job.Refused && RowOf(job.Id)?.EndedAt is null && job.Satisfiable).Sum(job => job.Spec.TaskCount);
+        if (fleet.Orders?.NextOfSeries() is { } ofSeries)
+        {
+            _jobs.Add(ofSeries);
+            Submit(ofSeries);
+        }
+
         if (live >= Patience) return;
         var next = _buddyJobs?.Next(Clock.At(world.Queue.Now)) ?? _workload.Next(Clock.At(world.Queue.Now));
         if (!next.Id.IsBuddy() && next.Id.Owner == fleet.Buddies?.Doomed) next = BuddyWorkload.Stopping(next);

@@ -21,6 +21,9 @@ internal sealed class Features(int seed, SimulationOptions options)
     /// <summary>Regions are closed to all work for a while.</summary>
     public bool Evacuations => options.WithAll;
 
+    /// <summary>Queues put short work first, and programs report their progress.</summary>
+    public bool ShortestFirst => options.WithAll;
+
     /// <summary>The arguments of <c>lepton simulate faults</c> that select these features.</summary>
     public string Arguments => options.WithAll ? " --all"
         : (options.WithServices ? " --services" : "") + (options.WithBuddies == true ? " --buddies" : "")

@@ -96,6 +96,16 @@ internal sealed class Fleet
     /// <summary>Jobs of every kind build environments and fetch inputs.</summary>
     public bool HasSetups { get; set; }
 
+    /// <summary>Null: all queues are FIFO.</summary>
+    public OrderPlan? Orders { get; private set; }
+
+    public void Use(OrderPlan orders)
+    {
+        var queues = Queues.IsEmpty ? [new QueueSettings { Name = QueueSettings.DefaultName }] : Queues;
+        queues = [.. queues.Select(one => queues.Any(other => other.Parent == one.Name) ? one : orders.Add(one))];
+        (Orders, _settings) = (orders, _settings with { Queues = queues });
+    }
+
     /// <summary>Notes what a rented machine is. Workloads are not drawn by it.</summary>
     public void AddRented(NodeId node, NodeSpec spec) => (_labels[node], _taints[node]) = (spec.Labels, []);
 

@@ -55,6 +55,7 @@ internal sealed class Workload(ulong seed, Fleet fleet)
         spec = Pipelines?.Add(spec) ?? spec;
         spec = fleet.Budgets?.Add(spec) ?? spec;
         spec = fleet.Pools?.Add(spec) ?? spec;
+        spec = fleet.Orders?.Add(spec) ?? spec;
         return new ClientJob(id, InResidency(spec, owner), $"body-{number}", satisfiable);
     }
 

@@ -1,0 +1,17 @@
+using Lepton.Simulation.Checkers;
+using Lepton.Simulation.Faults.Planted;
+
+namespace Lepton.Simulation.Tests.Faults;
+
+public sealed class StarvationSeedsTests
+{
+    [Fact]
+    public void A_job_that_is_overtaken_after_maxWait_is_found()
+    {
+        var options = new SimulationOptions { Seeds = [], WithAll = true, Plant = () => new IgnoresMaxWait() };
+
+        var found = Enumerable.Range(1, 20).SelectMany(seed => new Simulator(seed, options).Run().Violations);
+
+        Assert.Equal(Rules.NoStarvation, found.First().Rule);
+    }
+}
