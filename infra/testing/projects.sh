@@ -102,8 +102,8 @@ run_project() {
     all) options+=(-trait- Tier=Machines) ;;
     *)
       options+=(-trait- Tier=Machines -trait- Tier=Integration)
-      # The temporary files of these tests, and the keys that ASP.NET Core makes, are removed with the results.
-      command+=(env "TMPDIR=$1" "LOCALAPPDATA=$1")
+      # What these tests leave in the temporary folder is removed with the results.
+      command+=(env "TMPDIR=$1")
       ;;
   esac
   if [ -n "${niceness:-}" ]; then

@@ -24,7 +24,11 @@ public static class LeptonSignIn
         services.AddSingleton<SignInRequests>();
         services.AddScoped<CallerSlot>();
         services.AddScoped(provider => provider.GetRequiredService<CallerSlot>().Lepton);
-        services.AddAuthentication(KeyHandler.Bearer)
+
+        // AddAuthentication would also add data protection, which writes a key to ~/.aspnet. API keys need none.
+        services.AddAuthenticationCore(options => options.DefaultScheme = KeyHandler.Bearer).AddWebEncoders();
+        services.TryAddSingleton(TimeProvider.System);
+        new AuthenticationBuilder(services)
             .AddScheme<AuthenticationSchemeOptions, KeyHandler>(KeyHandler.Bearer, null);
         services.AddSingleton<IAuthorizationHandler, RouteHandler>();
         services.AddAuthorizationBuilder().SetFallbackPolicy(new AuthorizationPolicy([new RouteHandler.Rule()], []));

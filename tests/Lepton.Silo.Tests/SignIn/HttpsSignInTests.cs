@@ -10,6 +10,7 @@ using Lepton.Links;
 using Lepton.Model;
 using Lepton.Regions;
 using Lepton.Tests.Shared;
+using Microsoft.AspNetCore.DataProtection.KeyManagement;
 using Microsoft.Extensions.DependencyInjection;
 
 namespace Lepton.Silo.Tests.SignIn;
@@ -45,6 +46,10 @@ public sealed class HttpsSignInTests : IAsyncLifetime
         await _region.DisposeAsync();
         Directory.Delete(_folder, recursive: true);
     }
+
+    [Fact]
+    public void Without_an_issuer_nothing_makes_data_protection_keys() =>
+        Assert.Null(_region.Services.GetService<IKeyManager>());
 
     [Fact]
     public async Task The_address_of_a_service_is_the_one_that_other_machines_reach()
