@@ -34,6 +34,9 @@ internal sealed record UsageRow : Row
 
     public override RowIndex Index => new("", true, "", "", DateTimeOffset.UnixEpoch);
 
+    /// <summary>The row after a restore. The buddy's copy may include all usage since the stored baseline.</summary>
+    public UsageRow Behind() => this with { Baseline = null };
+
     public static string KeyOf(RegionId region) => $"usage/{region}";
 }
 

@@ -97,6 +97,18 @@ public sealed class AppliedSettingsTests
     }
 
     [Fact]
+    public void A_start_names_the_variable_that_an_applied_webhook_lacks()
+    {
+        var hook = new WebhookEntry { Name = "chat", Url = "env:LEPTON_UNSET_URL", Secret = "sixteen characters" };
+        var first = AppliedSettings.AtStart(Read(File), null).Row;
+        var applied = first.With(Read(File) with { Webhooks = [hook] }, s_at, "ada");
+
+        var note = Assert.Single(AppliedSettings.AtStart(Read(File), applied).Notes);
+
+        Assert.Contains("LEPTON_UNSET_URL", note, StringComparison.Ordinal);
+    }
+
+    [Fact]
     public void A_section_that_was_edited_in_the_file_since_the_last_start_wins_and_the_others_stay()
     {
         var applied = AppliedSettings.AtStart(Read(File), null).Row

@@ -29,14 +29,15 @@ public static class AppliedSettings
                 {
                     notes.Add($"{name}: the region file was edited since the last start, so it counts, not {set}.");
                 }
-                else if (IsValid(file.With(name, applied)))
+                else if (RegionConfigurationValidator.Errors(file.With(name, applied)) is not [var error, ..])
                 {
                     section = before;
                     notes.Add($"{name}: {set} counts, not the region file. To go back: lepton region apply FILE.");
                 }
                 else
                 {
-                    notes.Add($"{name}: this version does not take {set}, so the region file counts.");
+                    var why = $"{error.Message} {error.Hint}".TrimEnd();
+                    notes.Add($"{name}: {set} is no longer valid, so the region file counts. {why}");
                 }
             }
 
@@ -64,7 +65,4 @@ public static class AppliedSettings
 
         return row with { Sections = [.. row.Sections.Select(Changed)] };
     }
-
-    private static bool IsValid(RegionConfiguration configuration) =>
-        RegionConfigurationValidator.Errors(configuration).Count == 0;
 }

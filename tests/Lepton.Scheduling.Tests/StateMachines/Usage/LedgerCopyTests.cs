@@ -63,6 +63,22 @@ public sealed class LedgerCopyTests
     }
 
     [Fact]
+    public void A_backup_that_was_made_while_the_buddy_was_away_is_not_counted_twice()
+    {
+        _isBuddyAway = true;
+        _home.Restart();
+        Charge(0, 2);
+        var backup = _home.Stored! with { Row = _home.RowAs<UsageRow>().Behind() };
+        _isBuddyAway = false;
+        Charge(2, 3);
+
+        StartHome(backup, hour: 4);
+        Charge(4, 5);
+
+        Assert.Equal(4, Spent, 6);
+    }
+
+    [Fact]
     public void A_restart_keeps_what_the_buddy_has_not_received()
     {
         Charge(0, 1);
