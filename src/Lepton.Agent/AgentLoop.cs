@@ -79,6 +79,8 @@ internal sealed class AgentLoop : IAttemptReports, IDeviceNews
     public void Paused(AttemptId attempt, DateTimeOffset since) =>
         Post((_, fx) => _machine.Paused(attempt, since, fx));
 
+    public void Exited(AttemptId attempt) => Post((_, _) => _machine.Exited(attempt));
+
     public void Ended(AttemptId attempt, AttemptEnd end) => Post((now, fx) => _machine.Ended(attempt, end, now, fx));
 
     public void Learnt(DeviceSignal signal) => Post((_, fx) => _machine.Sensed(signal, fx));
@@ -116,6 +118,7 @@ internal sealed class AgentLoop : IAttemptReports, IDeviceNews
                 PausedSince = pausedSince,
             };
             _machine.Adopt(found, Now());
+            if (!host.WasFoundRunning(attempt)) _machine.Exited(attempt);
             count++;
         });
         return count;

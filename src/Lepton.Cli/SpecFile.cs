@@ -62,12 +62,12 @@ internal static class SpecFile
     /// <param name="overrides">The changes.</param>
     /// <param name="reword">A sentence about a field, as its author knows it.</param>
     /// <exception cref="UsageException">It has errors with them.</exception>
-    public static JobDocument Made(string json, IReadOnlyList<string> overrides, Func<string, string> reword)
+    public static JobDocument Made(string json, IReadOnlyList<string> overrides, Func<string?, string, string> reword)
     {
         var context = SpecContext.None with { BaseFolder = Environment.CurrentDirectory, Overrides = [.. overrides] };
         var result = SpecReader.Read(json, SpecFormat.Json, context);
         return result.Document ?? throw new UsageException(
-            string.Join($"{Environment.NewLine}       ", result.Errors.Select(e => reword(WithoutPlace(e)))));
+            string.Join($"{Environment.NewLine}       ", result.Errors.Select(e => reword(e.Path, WithoutPlace(e)))));
     }
 
     private static string WithoutPlace(SpecError e) => e.Hint is null ? e.Message : $"{e.Message} {e.Hint}";

@@ -25,7 +25,7 @@ internal static class Submitting
     /// <summary>The server judged JSON that was made here: its lines mean nothing to the author, the fields do.</summary>
     /// <param name="ask">What the server is asked.</param>
     /// <param name="reword">A sentence that begins with a field, as its author knows it; null: by its field.</param>
-    public static async Task<T> Judged<T>(Func<Task<T>> ask, Func<string, string>? reword = null)
+    public static async Task<T> Judged<T>(Func<Task<T>> ask, Func<string?, string, string>? reword = null)
     {
         try
         {
@@ -33,7 +33,11 @@ internal static class Submitting
         }
         catch (LeptonException e) when (e.Code == ProblemCodes.InvalidSpec && e.Problem.Errors is { Length: > 0 } errors)
         {
-            if (reword is not null) errors = [.. errors.Select(one => one with { Path = null, Message = reword(one.Message) })];
+            if (reword is not null)
+            {
+                errors = [.. errors.Select(one => one with { Path = null, Message = reword(one.Path, one.Message) })];
+            }
+
             throw new LeptonException(e.Problem with
             {
                 Errors = errors,

@@ -214,6 +214,7 @@ internal static class WireMap
                 : answer.View.StoreTrouble is not null ? RegionDetail.StoreFailing
                 : summary!.ReadyNodes > 0 ? RegionDetail.Ready
                 : RegionDetail.NoNodes,
+            IsEvacuated = summary is { IsEvacuated: true } ? true : null,
             Here = answer.Region == self,
             AsOf = summary?.At,
             AgeSeconds = answer.View is not null ? 0 : answer.HeardAt is { } at ? Math.Max(0, (now - at).TotalSeconds) : null,
@@ -329,6 +330,7 @@ internal static class WireMap
         ExitCode = a.End?.ExitCode,
         Signal = a.End?.Signal,
         Message = Said(a.End?.Message),
+        LogQuote = a.End?.LogQuote,
         ExpectedRunSeconds = a.ExpectedRun?.TotalSeconds,
         PausedSeconds = (a.End?.Paused > a.Paused ? a.End.Paused : a.Paused) is { Ticks: > 0 } paused
             ? paused.TotalSeconds

@@ -58,6 +58,9 @@ internal sealed class AttemptHost(AttemptTools tools, IAttemptReports reports) :
         if (_runs.TryGetValue(attempt, out var run)) Track(run.Pauses.Resume(paused));
     }
 
+    /// <summary>Whether the command of an attempt to adopt had not exited yet.</summary>
+    public bool WasFoundRunning(AttemptId attempt) => _pausedSince.ContainsKey(attempt);
+
     /// <summary>Of an attempt to adopt: the length of its past pauses, and the start of one that lasts.</summary>
     public (TimeSpan Total, DateTimeOffset? Since) PausesOf(AttemptId attempt) =>
         (AttemptPauses.TotalOf(AttemptFolder.Of(tools.StateFolder, attempt)), _pausedSince.GetValueOrDefault(attempt));

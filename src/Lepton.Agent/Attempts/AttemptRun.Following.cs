@@ -43,6 +43,7 @@ internal sealed partial class AttemptRun
             if (shipping.IsCompleted) shipping = ShipLog(_log, over.Token);
             if (shippingSeries.IsCompleted && _series is not null) shippingSeries = ShipLog(_series, over.Token);
         }
+        reports.Exited(Attempt);
         await over.CancelAsync();
         await shipping;
         await shippingSeries;       // the rest is brought when the attempt is forgotten

@@ -86,7 +86,7 @@ internal sealed partial class AttemptRun(
         _inputs.Adopt();
         _serving = AttemptServing.Of(assignment, folder, isAdopted: true, tools, reports);
         await Resume();
-        return await Supervised(execution, execution.StartedAt);
+        return await Supervised(execution, execution.StartedAt, RecordedExit(execution));
     });
 
     /// <summary>Asks the attempt to end with this cause; null grace = at once. Safe to repeat; the first cause stands.</summary>
@@ -254,10 +254,22 @@ internal sealed partial class AttemptRun(
         if (_devices is { } devices) _used = await devices.Release(endedAt);
     }
 
-    /// <param name="began">When the command began; null: before the machine was last started.</param>
-    private async Task<AttemptEnd> Supervised(IExecution execution, DateTimeOffset? began)
+    /// <summary>When a command exited that no agent was watching; null: it still runs, or nothing tells.</summary>
+    private DateTimeOffset? RecordedExit(IExecution execution)
     {
-        var startedAt = began ?? tools.Clock.GetUtcNow();
+        if (!execution.Exited.IsCompleted || execution.ExitRecord is not { } file) return null;
+
+        // A file's time follows the wall clock, which may have been set since.
+        var age = TimeProvider.System.GetUtcNow() - File.GetLastWriteTimeUtc(file);
+        var at = tools.Clock.GetUtcNow() - (age > TimeSpan.Zero ? age : TimeSpan.Zero);
+        return at < execution.StartedAt ? execution.StartedAt : at;
+    }
+
+    /// <param name="began">When the command began; null: before the machine was last started.</param>
+    private async Task<AttemptEnd> Supervised(
+        IExecution execution, DateTimeOffset? began, DateTimeOffset? exited = null)
+    {
+        var startedAt = began ?? exited ?? tools.Clock.GetUtcNow();
         _devices = tools.Devices.Hold(
             assignment,
             folder,
@@ -276,7 +288,7 @@ internal sealed partial class AttemptRun(
             _serving?.Watch(tree, why => Stop(AttemptEndCause.TimedOut, assignment.Run.Template.Grace, why)));
         await Follow(execution);
         _serving?.Dispose();
-        var endedAt = tools.Clock.GetUtcNow();
+        var endedAt = exited ?? tools.Clock.GetUtcNow();
         await Sessions.End();
         var seen = await execution.Collect();
         await ReleaseDevices(endedAt);
@@ -318,6 +330,7 @@ internal sealed partial class AttemptRun(
         if (end.Cause == AttemptEndCause.ExitNonZero && await IsStoppedWithItsGang()) end = Stopped(exit, startedAt);
         end = end with { StartedAt = startedAt, EndedAt = endedAt, Metrics = _metrics.Values };
         if (_isMpiAlone) end = end with { Message = Joined(end.Message, MpiAlone.Note) };
+        if (exit != 0) end = end with { LogQuote = ExitText.QuoteIn(folder.Masked(end.Message), folder.Log) };
         if (end.Cause == AttemptEndCause.ExitNonZero && DiskTrouble.OfFullDisk(folder.Path) is { } full)
             end = end with { Message = Joined(end.Message, full) };
         var outputs = new Outputs(tools, assignment, folder) { Earlier = Checkpoints.Earlier };

@@ -30,9 +30,16 @@ internal static partial class ExitText
         if (exit is NotFound or NotExecutable) return NotRun(exit, program, lines);
         var what = SignalOf(exit) is { } signal ? $"killed by signal {signal} ({NameOf(signal)})" : $"exit code {exit}";
         if (TorchrunText.WhyFailed(Tail(logFile, TorchrunText.TailBytes)) is { } why) return $"{what}; {Harmless(why)}";
-        // A frame around a message says nothing by itself.
-        return lines.FindLast(l => l.Any(char.IsLetterOrDigit)) is { } line ? $"{what}{LogMarks.Quote}{line}" : what;
+        return what + Quote(lines);
     }
+
+    /// <summary>The part of a message that quotes the last line of this log; null: it has none.</summary>
+    public static string? QuoteIn(string message, string logFile) =>
+        Quote(LastLines(logFile)) is { } quote && message.Contains(quote, StringComparison.Ordinal) ? quote : null;
+
+    /// <summary>A frame around a message says nothing by itself, so it is skipped.</summary>
+    private static string? Quote(List<string> lines) =>
+        lines.FindLast(l => l.Any(char.IsLetterOrDigit)) is { } line ? LogMarks.Quote + line : null;
 
     /// <summary>The end of a container engine's own program, in its words: 126 and 127 of it need not speak of the task's program.</summary>
     public static string OfEngine(int exit, string logFile)

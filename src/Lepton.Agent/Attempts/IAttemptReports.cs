@@ -38,6 +38,11 @@ internal interface IAttemptReports
     /// <summary>The attempt is frozen since then. Each pause is reported once.</summary>
     void Paused(AttemptId attempt, DateTimeOffset since);
 
+    /// <summary>The command has exited. The end follows when its outputs are uploaded.</summary>
+    void Exited(AttemptId attempt)
+    {
+    }
+
     /// <summary>Nothing of the attempt lives any more and what is worth keeping is kept.</summary>
     void Ended(AttemptId attempt, AttemptEnd end);
 }

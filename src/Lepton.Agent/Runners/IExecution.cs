@@ -15,6 +15,9 @@ internal interface IExecution
     /// <summary>Completes when the command has ended.</summary>
     Task Exited { get; }
 
+    /// <summary>The file that was written when the command exited; null: no exit is recorded.</summary>
+    string? ExitRecord { get; }
+
     /// <summary>Since when the execution is paused, whoever paused it; null: it is not paused.</summary>
     DateTimeOffset? PausedSince { get; }
 

@@ -34,6 +34,8 @@ internal abstract class KeptExecution(
 
     public Task Exited => process.Exited;
 
+    public string? ExitRecord => SessionRecord.ReadEnd(folder.Pid) is null ? null : folder.Pid;
+
     public DateTimeOffset? PausedSince
     {
         get

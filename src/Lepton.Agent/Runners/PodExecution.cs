@@ -33,6 +33,8 @@ internal sealed class PodExecution(
 
     public Task Exited { get; } = GuardProcess.Exit(pod.Guard!.Value, tools.Exits);
 
+    public string? ExitRecord => GuardEnd.Read(_control) is null ? null : Path.Combine(_control, GuardWords.EndFile);
+
     public DateTimeOffset? PausedSince => tools.Clock.GetUtcNow() - new PauseMark(_control).Age;
 
     /// <summary>A pod that cannot be paused is ended, because it must not compute without a lease.</summary>

@@ -123,7 +123,7 @@ internal static class RunCommand
             context.Submitted(accepted.Job);
             if (accepted.Replayed)
                 context.Print.Note($"{accepted.Job} was accepted before under this key; nothing new was made");
-            foreach (var note in accepted.Notes ?? []) context.Print.Note($"note: {RunSpec.InOptions(note)}");
+            foreach (var note in accepted.Notes ?? []) context.Print.Note($"note: {RunSpec.NoteInOptions(note)}");
             return accepted;
         }
         catch (OperationCanceledException) when (context.Interrupted.IsCancellationRequested)

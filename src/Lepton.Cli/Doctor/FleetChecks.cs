@@ -187,7 +187,7 @@ internal sealed class FleetChecks(ILepton lepton, Uri server, Func<Uri, ILepton>
     private async Task<IReadOnlyList<Finding>> Region(
         RegionDetail region, bool hasPools, ServerVersion version, CancellationToken cancel)
     {
-        var state = hasPools && region.State == RegionDetail.NoNodes
+        var state = hasPools && region is { State: RegionDetail.NoNodes, IsEvacuated: not true }
             ? Finding.Ok("region", $"{region.Region} has no ready node now, and rents machines when work waits")
             : State(region);
         var found = new List<Finding> { state };
@@ -206,6 +206,10 @@ internal sealed class FleetChecks(ILepton lepton, Uri server, Func<Uri, ILepton>
     public static Finding State(RegionDetail region) => region.State switch
     {
         RegionDetail.Ready => Finding.Ok("region", $"{region.Region} is ready: {region.ReadyNodes} of {Words.Count(region.Nodes ?? 0, "node")}"),
+        RegionDetail.NoNodes when region.IsEvacuated == true => Finding.Warn(
+            "region",
+            $"{region.Region} is evacuated, and starts nothing",
+            $"To use it again: lepton region evacuate {region.Region} --undo"),
         RegionDetail.NoNodes => Finding.Warn("region", $"{region.Region} has no ready node ({region.Nodes ?? 0} known): it accepts jobs and runs none", "Start an agent there; its log says why it does not join."),
         RegionDetail.StoreFailing => Finding.Fail(
             "region",

@@ -112,9 +112,10 @@ internal static class Grids
             };
         foreach (var r in regions)
         {
+            var state = r is { State: RegionDetail.NoNodes, IsEvacuated: true } ? "Evacuated" : r.State;
             string?[] cells =
             [
-                r.Here ? $"{r.Region} *" : r.Region, r.State, $"{r.Nodes}", $"{r.ReadyNodes}", Words.Cpus(r.Total),
+                r.Here ? $"{r.Region} *" : r.Region, state, $"{r.Nodes}", $"{r.ReadyNodes}", Words.Cpus(r.Total),
                 Words.Share(r.Allocated?.MilliCpu, r.Total?.MilliCpu), Words.Memory(r.Total), Words.Share(r.Allocated?.MemoryBytes, r.Total?.MemoryBytes),
                 Words.Pools(r.Devices), $"{r.Pending}", $"{r.Running}", $"{r.Guests}", Heard(r),
             ];

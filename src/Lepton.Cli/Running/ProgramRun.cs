@@ -111,27 +111,27 @@ internal sealed class ProgramRun(SubmitAccepted job)
     }
 
     /// <summary>The last line has just been printed.</summary>
-    private static string? WithoutEcho(string? message)
+    private static string? WithoutEcho(TaskDetail task)
     {
-        const string echo = LogMarks.Quote;
-        var at = message?.IndexOf(echo, StringComparison.Ordinal) ?? -1;
-        var more = at < 0 || message!.IndexOf("; ", at + echo.Length, StringComparison.Ordinal) >= 0;
-        if (more) return message;
+        if (task.Message is not { } message) return null;
+        if (task.Attempts is [.., { LogQuote: { Length: > 0 } quote }])
+        {
+            return message.Replace(quote, "", StringComparison.Ordinal);
+        }
 
-        // The agent adds a remedy to the line that names a missing module.
-        var module = message!.IndexOf("No module named", at, StringComparison.Ordinal);
-        var remedy = module < 0 ? -1 : message.IndexOf(". ", module, StringComparison.Ordinal);
-        return message[..at] + (remedy < 0 ? "" : message[remedy..]);
+        // Version 0.2.0 does not say where the quote ends, so it stays if a remark may follow it.
+        return message.Split(LogMarks.Quote, 2) is [var cause, var rest]
+            && rest.Split(["; ", ". "], StringSplitOptions.None).Length == 1 ? cause : message;
     }
 
     /// <summary>A code other than 0 is the program's. What failed without one is told in words.</summary>
-    private int ExitOf(CommandContext context, TaskSummary task)
+    private int ExitOf(CommandContext context, TaskDetail task)
     {
         if (TaskStates.HasSucceeded(task.State)) return ExitCodes.Done;
         var where = task.Node is { } node ? $" on {node}" : "";
         if (task is { State: "Failed", ExitCode: { } code and not 0 })
         {
-            context.Print.Note($"{task.Id}{where}: {WithoutEcho(task.Message) ?? $"exit code {code}"}");
+            context.Print.Note($"{task.Id}{where}: {WithoutEcho(task) ?? $"exit code {code}"}");
             return code;
         }
 

@@ -67,23 +67,24 @@ internal static class RunSpec
     }
 
     /// <summary>A sentence about a field of the spec as one about the option that was typed.</summary>
-    public static string InOptions(string message)
+    public static string InOptions(string? path, string message)
     {
-        if (message.StartsWith("resources: ", StringComparison.Ordinal))
-        {
-            return message["resources: ".Length..].Replace("resources.", "--", StringComparison.Ordinal);
-        }
-
+        if (path is null || !message.StartsWith($"{path}: ", StringComparison.Ordinal)) return message;
+        var text = message[(path.Length + 2)..];
+        if (path == "resources") return text.Replace("resources.", "--", StringComparison.Ordinal);
         foreach (var (field, option) in s_options)
         {
-            if (!message.StartsWith(field, StringComparison.Ordinal)) continue;
-            var end = message.AsSpan(field.Length).IndexOf(": ", StringComparison.Ordinal);
-            var isField = end == 0 || (end > 0 && message[field.Length] is '.' or '[');
-            if (isField) return option + message[(field.Length + end)..];
+            if (path.StartsWith(field, StringComparison.Ordinal) && path[field.Length..] is "" or ['.' or '[', ..])
+            {
+                return $"{option}: {text}";
+            }
         }
 
         return message;
     }
+
+    /// <summary>The API has notes as strings. One about a field has the form <c>path: text</c>.</summary>
+    public static string NoteInOptions(string note) => InOptions(note.Split(": ", 2)[0], note);
 
     /// <summary>After the script that it runs, else after the program.</summary>
     public static string NameOf(IReadOnlyList<string> command)

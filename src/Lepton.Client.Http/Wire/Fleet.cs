@@ -12,6 +12,9 @@ public sealed record RegionDetail
     /// </summary>
     public required string State { get; init; }
 
+    /// <summary>True while it is evacuated, and so has no ready node. Absent: it is not.</summary>
+    public bool? IsEvacuated { get; init; }
+
     /// <summary>True for the region that answers.</summary>
     public required bool Here { get; init; }
 

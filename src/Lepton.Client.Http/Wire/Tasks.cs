@@ -153,6 +153,9 @@ public sealed record TaskAttempt
 
     public string? Message { get; init; }
 
+    /// <summary>The part of the message that repeats the end of the log. Absent: none, or it is not known.</summary>
+    public string? LogQuote { get; init; }
+
     /// <summary>Run time that was expected when it was placed, learned from runs like it or told by its job; what it took is from startedAt to endedAt. Absent: nobody knew.</summary>
     public double? ExpectedRunSeconds { get; init; }
 

@@ -157,6 +157,9 @@ public sealed record AttemptEnd(
     /// <summary>What its node has charged for bringing its inputs from other regions.</summary>
     [Id(140)] internal double EgressUsdMicros { get; init; }
 
+    /// <summary>The part of <see cref="Message"/> that repeats the end of the log; null: it has none.</summary>
+    [Id(281)] internal string? LogQuote { get; init; }
+
     /// <summary>How long the attempt computed; null: it never began.</summary>
     internal TimeSpan? RunTime => EndedAt - StartedAt - Paused;
 

@@ -180,10 +180,7 @@ internal static class OwnRegion
                 $"asked {shape.Demand.Capacity.MemoryBytes / 1048576.0:0.#} MiB, most free {ready.Select(f => f.MemoryBytes).DefaultIfEmpty().Max() / 1048576.0:0.#}"),
             nameof(Placement.Filters.NotHeldBack) => "held: "
                 + string.Join(", ", ledger.Nodes.Where(n => n.HeldFor is not null).Take(3).Select(n => $"{n.Id.Name} {n.HeldFor}")),
-            nameof(Placement.Filters.Ready) => string.Join(", ", ledger.Nodes
-                .Where(n => n.Phase != NodePhase.Ready || n.IsResting)
-                .GroupBy(n => n.Phase == NodePhase.Ready ? "backing off after a refusal" : n.Phase.ToString())
-                .OrderBy(g => g.Key, StringComparer.Ordinal).Select(g => $"{g.Count()} {g.Key}")),
+            nameof(Placement.Filters.Ready) => NotReady(ledger),
             nameof(Placement.Filters.NotAvoided) => $"the task avoids {string.Join(", ", shape.AvoidedNodes)}",
             nameof(Placement.Filters.NodeSelector) => RuleWording.Details(shape.Rules, ledger.Nodes.Where(n => !shape.Rules.HasLabels(n))),
             nameof(Placement.Filters.Constraints) => RuleWording.Details(shape.Rules, ledger.Nodes.Where(n => shape.Rules.HasLabels(n) && !shape.Rules.MeetsConstraints(n))),
@@ -199,6 +196,17 @@ internal static class OwnRegion
             nameof(Placement.Filters.AllowedRegion) => $"may run in {Names(shape.Allowed)} only",
             _ => NearestOf(filter, shape, ledger),
         };
+    }
+
+    /// <summary>The text follows the number of nodes, so a single state needs no count.</summary>
+    private static string NotReady(NodeLedger ledger)
+    {
+        var states = ledger.Nodes.Where(n => n.Phase != NodePhase.Ready || n.IsResting)
+            .CountBy(n => n.Phase == NodePhase.Ready ? "backing off after a refusal" : n.Phase.ToString())
+            .OrderBy(state => state.Key, StringComparer.Ordinal).ToList();
+        return states is [var only]
+            ? only.Key
+            : $"not ready ({string.Join(", ", states.Select(state => $"{state.Value} {state.Key}"))})";
     }
 
     private static string NearestOf(string filter, TaskShape shape, NodeLedger ledger)

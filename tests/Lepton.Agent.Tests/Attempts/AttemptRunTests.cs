@@ -39,6 +39,7 @@ public sealed class AttemptRunTests : IAsyncDisposable
         Assert.Equal(AttemptEndCause.ExitNonZero, end.Cause);
         Assert.Equal(exit, end.ExitCode);
         Assert.Equal(signal, end.Signal);
+        Assert.Equal(exit == 3 ? "; its last line: broken" : null, end.LogQuote);
         Assert.StartsWith(message, end.Message, StringComparison.Ordinal);
     }
 

@@ -96,6 +96,25 @@ public sealed class AgentLoopTests : IAsyncDisposable
         Assert.Equal(AttemptEndCause.TimedOut, _link.Ends[assignment.Attempt].Cause);
     }
 
+    [Theory]
+    [InlineData(0, AttemptEndCause.Completed)]
+    [InlineData(3, AttemptEndCause.ExitNonZero)]
+    public async Task A_task_that_exited_without_an_agent_keeps_its_outcome_and_time(int code, AttemptEndCause cause)
+    {
+        var assignment = _bench.Assignment(["unused"], t => t with { TimeLimit = TimeSpan.FromTicks(1) });
+        AttemptFolder.Of(_bench.Folder, assignment.Attempt).Create(assignment);
+        var process = await _bench.Launch(assignment.Attempt, TimeSpan.Zero, "sh", "-c", $"exit {code}");
+        await Within.Limit(process.Exited, "the task to exit");
+
+        // The agent must take the time from this file, and no time before the start.
+        File.SetLastWriteTimeUtc(_bench.InTask(assignment.Attempt, "pid"), DateTime.UtcNow.AddMinutes(-16));
+        Begin();
+        await Within.So(() => _link.Ends.ContainsKey(assignment.Attempt), "the end of the adopted task");
+
+        var end = _link.Ends[assignment.Attempt];
+        Assert.Equal((cause, end.StartedAt), (end.Cause, end.EndedAt));
+    }
+
     [Fact]
     public async Task Goes_on_beating_while_the_region_is_away_and_ends_its_tasks_when_the_lease_lapses()
     {

@@ -39,6 +39,19 @@ public sealed class RunTests
         Assert.DoesNotContain("its last line", run.Err, StringComparison.Ordinal);
     }
 
+    [Fact]
+    public async Task Leaves_out_the_quote_that_the_attempt_names_and_keeps_the_advice_behind_it()
+    {
+        const string Quote = ", after: bad lr; giving up. Sorry";
+        await using var server = await WithTask("Failed", 3, $"exit code 3{Quote}. Add its package.");
+        var task = server.Lepton.Tasks[0];
+        server.Lepton.Tasks[0] = task with { Attempts = [task.Attempts[0] with { LogQuote = Quote }] };
+
+        var run = await CliRun.Of(server, "run", "--", "python", "train.py");
+
+        Assert.Contains(": exit code 3. Add its package.", run.Err, StringComparison.Ordinal);
+    }
+
     [Theory]
     [InlineData("--", "python", "train.py", "--epochs", "3")]
     [InlineData("python", "train.py", "--epochs", "3")]

@@ -19,6 +19,17 @@ public sealed class FleetChecksTests
     }
 
     [Fact]
+    public async Task An_evacuated_region_is_not_shown_as_one_that_lacks_nodes()
+    {
+        await using var server = await ApiServer.Start();
+        var region = FakeLepton.ARegion("us-east", RegionDetail.NoNodes) with { IsEvacuated = true };
+        server.Lepton.Regions.Add(region);
+
+        Assert.Matches("us-east.* Evacuated", (await CliRun.Of(server, "regions")).Out);
+        Assert.Contains("evacuate us-east --undo", FleetChecks.State(region).ToString(), StringComparison.Ordinal);
+    }
+
+    [Fact]
     public void Names_what_a_buddy_lacks_and_nothing_for_one_that_is_silent()
     {
         RegionDetail[] regions =

@@ -137,6 +137,9 @@ public sealed class PendingReasonTests
         region.Ask(Specs.Ready(Specs.Job(Specs.Group("only", 0, 1, Some.Template() with { Regions = [Some.East] }))));
 
         Says(region.Explain(Some.Task()), PendingReason.NoEligibleNode, "1 Lost", "1 Suspect");
+        Assert.Equal("not ready (1 Lost, 1 Suspect)", region.Explain(Some.Task()).Regions[0].TurnedDown[0].Detail);
+        region.Ask(Specs.Says(Some.N2, 2, phase: NodePhase.Lost));
+        Assert.Equal(new Refusals("Ready", 2, "Lost"), region.Explain(Some.Task()).Regions[0].TurnedDown[0]);
     }
 
     [Fact]

@@ -21,6 +21,12 @@ public sealed partial class AgentMachine
         _tellStartBy ??= startedAt + AgentSettings.TellStartWithin;
     }
 
+    /// <summary>The command has exited, so its time limit no longer applies.</summary>
+    internal void Exited(AttemptId attempt)
+    {
+        if (_held.TryGetValue(attempt, out var held)) held.HasExited = true;
+    }
+
     /// <summary>The program has reported figures; they travel with the next beat.</summary>
     public void Reported(AttemptId attempt, ImmutableArray<MetricValue> values)
     {

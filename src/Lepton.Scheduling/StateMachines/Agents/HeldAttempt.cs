@@ -31,8 +31,12 @@ internal sealed class HeldAttempt(AttemptId attempt, Epoch nodeEpoch, Capacity d
     public AgentPauses Pauses { get; } = new();
 
     /// <summary>When the attempt reaches its time limit; null: it has none, or its time stands still.</summary>
-    public DateTimeOffset? TimesOutAt =>
-        IsAlive && StopCause is null && !Pauses.IsPausedOrAsked ? StartedAt + TimeLimit + Pauses.Total : null;
+    public DateTimeOffset? TimesOutAt => IsAlive && !HasExited && StopCause is null && !Pauses.IsPausedOrAsked
+        ? StartedAt + TimeLimit + Pauses.Total
+        : null;
+
+    /// <summary>Its command has exited. Its outputs may still be waiting for the region.</summary>
+    public bool HasExited { get; set; }
 
     public AttemptEndCause? StopCause { get; set; }
 

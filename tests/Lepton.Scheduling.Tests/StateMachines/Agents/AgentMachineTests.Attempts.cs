@@ -153,6 +153,17 @@ public sealed partial class AgentMachineTests
     }
 
     [Fact]
+    public void A_time_limit_ends_with_the_exit_of_the_command()
+    {
+        Running(timeLimit: TimeSpan.FromSeconds(3));
+        _agent.Exited(Some.Attempt());
+
+        Pass(4);
+
+        Assert.Empty(Take().OfType<StopAttempt>());
+    }
+
+    [Fact]
     public void Adopted_attempts_are_listed_from_the_first_beat_and_keep_their_time_limit_and_grace()
     {
         _agent.Adopt(new AdoptedAttempt(Some.Attempt(), new Epoch(3), Some.Cpus(1000), _now.AddSeconds(-8), TimeSpan.FromSeconds(10), TimeSpan.FromMinutes(3), null), Now);

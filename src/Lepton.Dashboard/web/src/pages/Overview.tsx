@@ -10,7 +10,7 @@ import { Meter } from "../parts/Meter";
 import { Notice } from "../parts/Notice";
 import { PastDay } from "../parts/PastDay";
 import { Incidents, LatestJobs, Running, Waiting } from "../parts/ShortLists";
-import { StateChip } from "../parts/StateChip";
+import { RegionChip } from "../parts/StateChip";
 import { Table } from "../parts/Table";
 import { percentsOf, UseBar, useOf } from "../parts/UseBar";
 import { useNow } from "../parts/useNow";
@@ -104,7 +104,7 @@ function Regions({ regions }: { regions: Region[] }) {
             <Link href={`/topology?region=${region.region}`}>{region.region}</Link>
           </td>
           <td className="long narrow">
-            <StateChip state={region.state} />
+            <RegionChip region={region} />
             {region.state !== "Ready" && (
               <small title={region.message}>
                 {" "}

@@ -7,7 +7,7 @@ import { Card, Panel, Title } from "../parts/Card";
 import { Command } from "../parts/Command";
 import { LastHeard } from "../parts/LastHeard";
 import { Missing, Notice } from "../parts/Notice";
-import { StateChip } from "../parts/StateChip";
+import { RegionChip, StateChip } from "../parts/StateChip";
 import { Table } from "../parts/Table";
 import { useNow } from "../parts/useNow";
 import { bytes, clock, count, figure, since } from "../parts/words";
@@ -128,7 +128,7 @@ function Away({ regions }: { regions: Region[] }) {
           <tr key={region.region}>
             <td>{region.region}</td>
             <td>
-              <StateChip state={region.state} />
+              <RegionChip region={region} />
             </td>
             <td>
               {region.state === "Unreachable" ? <LastHeard at={region.asOf} /> : region.asOf && clock(region.asOf)}

@@ -16,7 +16,7 @@ import { LongTable } from "../parts/LongTable";
 import { Empty, Missing, Notice } from "../parts/Notice";
 import { freeOn, NodeCard, type Shade, shades } from "../parts/NodeCard";
 import { NodePanel } from "../parts/NodePanel";
-import { StateChip } from "../parts/StateChip";
+import { RegionChip } from "../parts/StateChip";
 import { useArrows } from "../parts/useArrows";
 import { count, many, percent } from "../parts/words";
 
@@ -193,7 +193,7 @@ function Summary({ region }: { region: Region }) {
   return (
     <span className="summary">
       {region.total && `${percent(region.allocated?.milliCpu ?? 0, region.total.milliCpu)} of cores allocated`}{" "}
-      <StateChip state={region.state} />
+      <RegionChip region={region} />
     </span>
   );
 }

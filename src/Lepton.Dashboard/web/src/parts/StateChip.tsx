@@ -1,4 +1,4 @@
-import type { Job } from "../live/wire";
+import type { Job, Region } from "../live/wire";
 import { LastHeard } from "./LastHeard";
 import { plain } from "./words";
 
@@ -8,7 +8,7 @@ const looks: Record<string, Look> = {
   Succeeded: "good", Ready: "good", Healthy: "good",
   Running: "busy", Active: "busy", Leased: "busy", Starting: "busy", Migrating: "busy", Joining: "busy", Recovering: "busy",
   Pending: "wait", Stopping: "wait", Cancelling: "wait", Suspended: "wait", Preempted: "wait", Suspect: "wait",
-  Cordoned: "wait", Draining: "wait", NoNodes: "wait", NoAgent: "off",
+  Cordoned: "wait", Draining: "wait", NoNodes: "wait", Evacuated: "wait", NoAgent: "off",
   Failed: "bad", TimedOut: "bad", Rejected: "bad", Unreachable: "bad", Lost: "bad", StoreFailing: "bad",
   Computing: "busy", Held: "busy", Idle: "wait", Free: "off", Broken: "bad",
   Info: "off", Warning: "wait", Error: "bad", Dead: "off", ShuttingDown: "wait",
@@ -67,4 +67,8 @@ export function StateChip({ state, note }: { state: string; note?: string }) {
 /** The state of a service. In the API, "Held" also names a device that is allocated. */
 export function ServiceChip({ state }: { state: string }) {
   return <StateChip state={state === "Held" ? "OnHold" : state} />;
+}
+
+export function RegionChip({ region }: { region: Region }) {
+  return <StateChip state={region.state === "NoNodes" && region.isEvacuated ? "Evacuated" : region.state} />;
 }
