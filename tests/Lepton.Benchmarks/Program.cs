@@ -34,6 +34,7 @@ var root = new RootCommand("Measures Lepton: one JSON line per figure.")
     ViewersVerb.Create(),
     FleetVerb.Create(),
     SweepVerb.Create(),
+    CompletionVerb.Create(),
     TuneVerb.Create(),
     ServeVerb.Create(),
     DataVerb.Create(),

@@ -6,6 +6,9 @@ namespace Lepton.Simulation.Replaying;
 /// <summary>A job to replay. It has one run for each task of its spec.</summary>
 internal sealed record RecordedJob(JobSpec Spec, DateTimeOffset ArrivedAt, ImmutableArray<RecordedRun> Runs)
 {
+    /// <summary>The region that it is submitted to; null for <see cref="RecordedWork.Region"/>.</summary>
+    public RegionId? Owner { get; init; }
+
     /// <summary>Reduces a job to the tasks that ran, and to the fields that a replay can honour.</summary>
     /// <param name="runs">By the name of their group, in the order of their indexes.</param>
     /// <returns>Null: no task ran.</returns>

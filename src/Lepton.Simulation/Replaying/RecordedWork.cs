@@ -5,8 +5,16 @@ namespace Lepton.Simulation.Replaying;
 
 /// <summary>The nodes and queues of a region, and the jobs that ran there in the order of their arrival.</summary>
 internal sealed record RecordedWork(
-    RegionSettings Region, ImmutableArray<(NodeId Id, NodeSpec Spec)> Nodes, ImmutableArray<RecordedJob> Jobs);
+    RegionSettings Region, ImmutableArray<(NodeId Id, NodeSpec Spec)> Nodes, ImmutableArray<RecordedJob> Jobs)
+{
+    /// <summary>The other regions of the fleet. The id of a node names its region.</summary>
+    public ImmutableArray<RegionSettings> Peers { get; init; } = [];
+}
 
 /// <summary>How long a task held its resources. A replay tells the planner only when the task has ended.</summary>
 /// <param name="Completed">Estimates learn only from tasks that completed.</param>
-internal readonly record struct RecordedRun(TimeSpan Time, bool Completed);
+internal readonly record struct RecordedRun(TimeSpan Time, bool Completed)
+{
+    /// <summary>Null if the task takes <see cref="Time"/> on any device and reports no steps.</summary>
+    public ProgramModel? Program { get; init; }
+}

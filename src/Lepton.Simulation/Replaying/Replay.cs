@@ -1,15 +1,13 @@
 using System.Globalization;
 using Lepton.Model;
-using Lepton.Scheduling.Shell;
-using Lepton.Scheduling.StateMachines.Regions;
 
 namespace Lepton.Simulation.Replaying;
 
-/// <summary>Runs recorded work through the region's own state machine, in virtual time and without faults.</summary>
+/// <summary>Runs recorded work through the regions' own state machines, in virtual time and without faults.</summary>
 /// <remarks>
-/// Input: recorded work and settings. Output: when each task started and ended. Cost: about one pass for each arrival
-/// and end. Limits: a task that keeps checkpoints uses its whole grace and loses nothing by a preemption; any other
-/// stops at once and begins anew.
+/// Input: recorded work and settings. Output: when and where each task ran. Cost: about one pass for each arrival,
+/// report and end. Limits: a task that keeps checkpoints uses its whole grace and loses only its startup by a
+/// preemption; any other stops at once and restarts from the beginning. A gang runs at its slowest model's rate.
 /// </remarks>
 internal sealed class Replay
 {
@@ -19,166 +17,199 @@ internal sealed class Replay
     private static readonly TimeSpan s_chargeEvery = TimeSpan.FromSeconds(30);
 
     private readonly RecordedWork _work;
-    private readonly MachineShell _region;
+    private readonly ReplayedFleet _fleet;
     private readonly ReplayedNodes _nodes;
+    private readonly ReplayedReports _reports;
     private readonly ReplayedLedger? _ledger;
     private readonly OrderedDictionary<JobId, ReplayedJob> _jobs = [];
-    private readonly PriorityQueue<(ReplayedTask Task, ReplayedAttempt Attempt), (DateTimeOffset, long)> _ends = new();
-    private readonly TimeSpan _resolution;
+    private readonly PriorityQueue<ReplayedAttempt, (DateTimeOffset, long)> _ends = new();
+    private readonly TimerDelay _delay;
     private readonly DateTimeOffset _lastRelease;
-    private TunedSettings _settings;
-    private DateTimeOffset _now;
+    private RegionSettings _region;
     private DateTimeOffset _changedAt;
     private long _order;
 
     public Replay(RecordedWork work, TunedSettings settings)
+        : this(work with { Region = settings.Into(work.Region) }, TimerDelay.For(work), 1)
     {
-        (_work, _settings, _now) = (work, settings, work.Jobs[0].ArrivedAt);
-        _region = new MachineShell(new RegionMachine(Region.Region, Region), Region);
-        _nodes = new ReplayedNodes(work.Nodes);
-        _ledger = work.Jobs.DistinctBy(job => job.Spec.Queue).Count() > 1 ? new ReplayedLedger(_now) : null;
-        var times = work.Jobs.SelectMany(job => job.Runs).Select(run => run.Time).Order().ToList();
-        _resolution = Max(times[times.Count / 2] / 10, TimeSpan.FromSeconds(1));
-        _lastRelease = work.Jobs.SelectMany(job => job.Spec.Groups).Max(group => group.Template.StartAfter) ?? _now;
-        _region.Start(null, [], new Moment(_now, 1));
-        foreach (var joined in _nodes.Join(_now)) Tell(joined);
+    }
+
+    /// <param name="seed">Seeds the noise of reported rates.</param>
+    public Replay(RecordedWork work, TimerDelay delay, ulong seed)
+    {
+        (_work, _region, _delay) = (work, work.Region, delay);
+        _fleet = new ReplayedFleet([work.Region, .. work.Peers], work.Jobs[0].ArrivedAt);
+        (_nodes, _reports) = (new ReplayedNodes(work.Nodes), new ReplayedReports(_fleet, seed));
+        _ledger = work.Jobs.DistinctBy(job => job.Spec.Queue).Count() > 1 ? new ReplayedLedger(Now) : null;
+        _lastRelease = work.Jobs.SelectMany(job => job.Spec.Groups).Max(group => group.Template.StartAfter) ?? Now;
+        foreach (var joined in _nodes.Join(Now)) _fleet.Tell(joined.Node.Region, joined);
     }
 
     /// <summary>The jobs that have arrived, in the recorded order.</summary>
     public IReadOnlyList<ReplayedJob> Jobs => _jobs.Values;
 
-    private RegionSettings Region => _settings.Into(_work.Region) with
-    {
-        InboxLimit = int.MaxValue,
-        Rebalancing = new() { Mode = RebalancingMode.Off, Within = RebalancingMode.Off },
-    };
+    private DateTimeOffset Now => _fleet.Now;
 
-    /// <summary>Goes on up to a time. What happens at that time itself is still to come.</summary>
+    private RecordedJob? NextJob => _jobs.Count < _work.Jobs.Length ? _work.Jobs[_jobs.Count] : null;
+
+    /// <summary>Continues up to a time. What happens at that time itself is still to come.</summary>
     public void RunUntil(DateTimeOffset until, CancellationToken cancel)
     {
-        while (_now < until)
+        while (Now < until)
         {
-            Arrive();
-            while (_ends.TryPeek(out var end, out _) && end.Attempt.EndsAt <= _now) End(_ends.Dequeue());
-            if (_now - _ledger?.ChargedAt >= Max(_resolution, s_chargeEvery))
+            while (NextJob is { } job && job.ArrivedAt <= Now) Submit(job);
+            _reports.SendDue();
+            while (NextEnd() <= Now) End(_ends.Dequeue());
+            if (Now - _ledger?.ChargedAt is { } uncharged && uncharged >= s_chargeEvery && uncharged >= _delay.Minimum)
             {
-                Tell(_ledger!.Charge(_settings.UsageHalfLife, _now));
+                _fleet.Tell(_region.Region, _ledger!.Charge(_region.UsageHalfLife, Now));
             }
 
-            Plan(cancel);
+            _fleet.Run(Answer, cancel);
             if (Next() is not { } next) return;
-            _now = next < until ? next : until;
+            _fleet.Now = next < until ? next : until;
         }
     }
 
     /// <summary>Changes the settings as <c>lepton region apply</c> does.</summary>
     public void Apply(TunedSettings settings)
     {
-        _settings = settings;
-        Tell(new TakeSettings(Region));
+        _region = settings.Into(_region);
+        _fleet.Tell(_region.Region, new TakeSettings(_region));
     }
 
-    private static TimeSpan Max(TimeSpan one, TimeSpan other) => one > other ? one : other;
-
-    /// <summary>
-    /// A region with reservations plans every second. To keep weeks of work affordable, a wake-up that no arrival or
-    /// end has caused comes late, the more so the longer nothing has changed.
-    /// </summary>
     private DateTimeOffset? Next()
     {
-        DateTimeOffset? next = _jobs.Count < _work.Jobs.Length ? _work.Jobs[_jobs.Count].ArrivedAt : null;
-        if (_ends.TryPeek(out var end, out _) && !(next < end.Attempt.EndsAt)) next = end.Attempt.EndsAt;
-        if (_region.NextWake is not { } wake) return next;
-        if (next is null && _now - _changedAt > s_patience && _now > _lastRelease) return null;
-        var late = _now + Max(wake - _now, Max(_resolution, _now - _changedAt));
-        return next < late ? next : late;
+        var next = new[] { NextJob?.ArrivedAt, NextEnd(), _reports.Next }.Min();
+        if (next is null && Now - _changedAt > s_patience && Now > _lastRelease) return null;
+        return new[] { next, _fleet.NextWake(_delay.After(Now - _changedAt)) }.Min();
     }
 
-    private void Arrive()
+    private DateTimeOffset? NextEnd()
     {
-        while (_jobs.Count < _work.Jobs.Length && _work.Jobs[_jobs.Count] is var recorded && recorded.ArrivedAt <= _now)
+        for (; _ends.TryPeek(out var attempt, out _); _ends.Dequeue())
         {
-            var id = new JobId(_work.Region.Region, _jobs.Count.ToString("D26", CultureInfo.InvariantCulture));
-            _jobs.Add(id, new ReplayedJob(id, recorded));
-            Tell(_jobs[id].Release(_now)!);
-            _changedAt = _now;
+            if (attempt.IsLive) return attempt.EndsAt;
         }
+
+        return null;
     }
 
-    private void Plan(CancellationToken cancel)
+    private void Submit(RecordedJob job)
     {
-        var now = new Moment(_now, 1);
-        while (_region.HasWork(_now))
-        {
-            cancel.ThrowIfCancellationRequested();
-            var write = _region.Begin(now);
-            var release = _region.Commit(write?.ExpectedETag + 1, now);
-            foreach (var send in release.Sends) _region.Answered(send.Number, Answer(send.Body));
-        }
+        var id = new JobId(job.Owner ?? _region.Region, _jobs.Count.ToString("D26", CultureInfo.InvariantCulture));
+        _jobs.Add(id, new ReplayedJob(id, job));
+        _fleet.Tell(id.Owner, _jobs[id].Release(Now)!);
+        _changedAt = Now;
     }
 
     private Reply Answer(Message message) => message switch
     {
-        Dispatch order => Start(order),
+        Dispatch order => Place(order),
         StopMember stop => Stop(stop),
+        SendBack back => Return(back),
         ClaimOwnership => new SeatState(Epoch.None, []),
         GroupsEnded => Ack.Done,
         _ => throw new InvalidOperationException($"A replay has no answer to {message.GetType().Name}."),
     };
 
-    private Dispatched Start(Dispatch order)
+    private ReplayedAttempt? Find(AttemptId id) =>
+        _jobs[id.Task.Job].Tasks[id.Task.Index].Attempt is { } attempt && attempt.Id == id ? attempt : null;
+
+    /// <summary>A guest gets two orders: its owner names the region, and that region names the node.</summary>
+    private Reply Place(Dispatch order)
     {
-        var job = _jobs[order.Run.Task.Job];
-        var task = job.Tasks[order.Run.Task.Index];
-        var id = new AttemptId(task.Id, order.After + 1);
-        var grant = new Held(id, task.Template.Demand.Capacity) { Devices = order.Devices, Team = job.Spec.Tenant };
-        Schedule(task, new ReplayedAttempt(grant, order.Node!.Value, _now, _now + task.Left));
-        task.FirstStartedAt ??= _now;
-        _ledger?.Count(job.Spec.Queue, task, 1, _now);
-        Tell(_nodes.Grant(task.Attempt!, _now));
-        Tell(new TaskRuns(id, order.Node.Value, _now));
+        var (job, id) = (_jobs[order.Run.Task.Job], new AttemptId(order.Run.Task, order.After + 1));
+        var task = job.Tasks[id.Task.Index];
+        if (order.Node is null || order.Region == id.Task.Owner) task.Attempt = new(task, id, order.Region);
+        if (Find(id) is not { } attempt) return new Refused(RefusalCode.AlreadyEnded, "The guest was stopped.");
+        if (order.Node is not { } node)
+        {
+            _fleet.Tell(order.Region, new GuestWaits(id, order.Run));
+            return new Dispatched(id);
+        }
+
+        attempt.Grant = new Held(id, task.Template.Demand.Capacity) { Devices = order.Devices, Team = job.Spec.Tenant };
+        (attempt.Node, attempt.Gang) = (node, order.Run.Gang);
+        _ledger?.Count(job.Spec.Queue, task, 1, Now);
+        _fleet.Tell(attempt.Region, _nodes.Grant(attempt, Now));
+        if (attempt.Gang is not { } gang)
+        {
+            Start([attempt]);
+        }
+        else if (gang.Members.All(i => job.Tasks[i].Attempt is { Stop: null } member && gang.IsSameStart(member.Gang)))
+        {
+            Start([.. gang.Members.Select(index => job.Tasks[index].Attempt!)]);
+        }
+
         return new Dispatched(id);
+    }
+
+    private void Start(ReplayedAttempt[] members)
+    {
+        var on = _nodes.AllocationsOf(members);
+        foreach (var attempt in members)
+        {
+            var (task, program) = (attempt.Task, attempt.Task.Program);
+            if (task.Template.IsElasticGang) task.Follow(members[0].Task);
+            var transfer = _fleet.TransferTime(program.CheckpointBytes, task.Checkpoint.Region, attempt.Region);
+            (attempt.On, attempt.Rate) = (on, on.Min(program.Rate));
+            (attempt.StartedAt, attempt.WorksFrom, _changedAt) = (Now, Now + transfer + program.Startup, Now);
+            var seconds = Math.Max(0, program.Steps - task.Checkpoint.Step) / attempt.Rate;
+            EndAt(attempt, attempt.WorksFrom.AddSeconds(seconds));
+            task.Started.Add(attempt);
+            _fleet.Tell(attempt, new TaskRuns(attempt.Id, attempt.Node, Now));
+            _reports.Watch(attempt, reportsSteps: attempt == members[0]);
+        }
     }
 
     private Ack Stop(StopMember stop)
     {
-        var task = _jobs[stop.Attempt.Task.Job].Tasks[stop.Attempt.Task.Index];
-        var end = task.Template.CheckpointEvery is null ? _now : _now + task.Template.Grace;
-        if (task.Attempt is { Stop: null } attempt && attempt.Grant.Attempt == stop.Attempt && end < attempt.EndsAt)
-        {
-            Schedule(task, attempt with { EndsAt = end, Stop = stop.Cause });
-        }
-
+        if (Find(stop.Attempt) is not { Stop: null } attempt) return Ack.Done;
+        var end = attempt is { On: not [], Task.KeepsCheckpoints: true } ? Now + attempt.Task.Template.Grace : Now;
+        if (end >= attempt.EndsAt) return Ack.Done;
+        attempt.Stop = stop.Cause;
+        EndAt(attempt, end);
         return Ack.Done;
     }
 
-    private void Schedule(ReplayedTask task, ReplayedAttempt attempt)
+    private Ack Return(SendBack back)
     {
-        (task.Attempt, _changedAt) = (attempt, _now);
-        _ends.Enqueue((task, attempt), (attempt.EndsAt, _order++));
+        if (Find(back.Attempt) is not { Grant: null } guest) return Ack.Done;
+        guest.Stop = AttemptEndCause.NotStarted;
+        End(guest, back);
+        return Ack.Done;
     }
 
-    private void End((ReplayedTask Task, ReplayedAttempt Attempt) due)
+    private void EndAt(ReplayedAttempt attempt, DateTimeOffset time) =>
+        _ends.Enqueue(attempt, (attempt.EndsAt = time, _order++));
+
+    private void End(ReplayedAttempt attempt, SendBack? back = null)
     {
-        var (task, attempt) = due;
-        if (!ReferenceEquals(task.Attempt, attempt)) return;
-        var (job, id) = (_jobs[task.Id.Job], attempt.Grant.Attempt);
-        _ledger?.Count(job.Spec.Queue, task, -1, _now);
-        Tell(_nodes.Free(attempt, _now));
-        (task.Attempt, _changedAt) = (null, _now);
+        var (task, job, owner) = (attempt.Task, _jobs[attempt.Id.Task.Job], attempt.Id.Task.Owner);
+        if (attempt.Grant is not null)
+        {
+            _ledger?.Count(job.Spec.Queue, task, -1, Now);
+            _fleet.Tell(attempt.Region, _nodes.Free(attempt, Now));
+            _changedAt = Now;
+        }
+
+        task.Attempt = null;
+        if (attempt.On is not []) task.Add(attempt);
+        var settled = new TaskSettled(task.Id, attempt.Id.Number);
         if (attempt.Stop is { } cause)
         {
-            if (task.Template.CheckpointEvery is not null) task.Left -= _now - attempt.StartedAt;
-            Tell(new TaskWaits(id, _now, cause, "", null, 0, null));
+            if (attempt.IsGuest) _fleet.Tell(attempt.Region, settled);
+            var waits = back is null
+                ? new TaskWaits(attempt.Id, Now, cause, "", null, 0, null)
+                : new TaskWaits(attempt.Id, Now + _region.ResendFirst, cause, back.Why, attempt.Region, 0, null);
+            _fleet.Tell(owner, waits with { Done = task.Done, SentBackFor = back?.Reason ?? default });
             return;
         }
 
-        task.EndedAt = _now;
-        Tell(new TaskSettled(task.Id, id.Number) { Ran = task.Run.Completed ? _now - attempt.StartedAt : null });
-        if (!job.End(task)) return;
-        if (job.IsOver) Tell(new JobClosed(task.Id.Job));
-        else if (job.Release(_now) is { } ready) Tell(ready);
+        _fleet.Tell(attempt, settled with { Ran = task.Run.Completed ? task.Done.Kept : null });
+        if (!job.End(attempt)) return;
+        if (job.IsOver) _fleet.Tell(owner, new JobClosed(task.Id.Job));
+        else if (job.Release(Now) is { } ready) _fleet.Tell(owner, ready);
     }
-
-    private void Tell(Message message) => _region.Receive(message, out _);
 }

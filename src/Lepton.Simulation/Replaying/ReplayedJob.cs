@@ -32,9 +32,20 @@ internal sealed class ReplayedJob(JobId id, RecordedJob recorded)
     }
 
     /// <returns>Whether it was the last task of its group.</returns>
-    public bool End(ReplayedTask task)
+    public bool End(ReplayedAttempt last)
     {
-        var group = Spec.GroupOf(task.Id.Index).Name;
-        return --_open[group] == 0 && _open.Remove(group);
+        var (task, group) = (last.Task, Spec.GroupOf(last.Id.Task.Index));
+
+        // The members that an elastic gang did not use end with its first one.
+        var unused = task.Template.IsElasticGang && last.Gang is { } gang && gang.Members[0] == task.Id.Index
+            ? Tasks[(gang.Members[^1] + 1)..(gang.First + task.Template.GangSize)]
+            : [];
+        foreach (var ended in unused.Append(task))
+        {
+            ended.Follow(task);
+            ended.EndedAt = last.EndsAt;
+        }
+
+        return (_open[group.Name] -= unused.Length + 1) == 0 && _open.Remove(group.Name);
     }
 }

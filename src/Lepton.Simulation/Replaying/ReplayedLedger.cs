@@ -16,7 +16,7 @@ internal sealed class ReplayedLedger(DateTimeOffset start)
     /// <param name="sign">1 at the start of the attempt, and -1 at its end.</param>
     public void Count(string queue, ReplayedTask task, int sign, DateTimeOffset now)
     {
-        var grant = task.Attempt!.Grant;
+        var grant = task.Attempt!.Grant!;
         var kind = task.Template.Demand.DeviceAsks() is [var ask, ..] ? ask.Kind : DeviceKind.Cpu;
         var key = new UsageKey("", queue, UsageKinds.Work, kind == DeviceKind.Cpu ? "" : kind.ToString(), kind);
         var amounts = new UsageAmounts

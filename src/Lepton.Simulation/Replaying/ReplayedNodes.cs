@@ -1,5 +1,6 @@
 using System.Collections.Immutable;
 using Lepton.Model;
+using Lepton.Scheduling.Estimation;
 
 namespace Lepton.Simulation.Replaying;
 
@@ -9,6 +10,7 @@ internal sealed class ReplayedNodes(ImmutableArray<(NodeId Id, NodeSpec Spec)> n
     private static readonly Epoch s_epoch = new(1);
 
     private readonly Dictionary<NodeId, long> _versions = nodes.ToDictionary(node => node.Id, _ => 1L);
+    private readonly Dictionary<NodeId, NodeSpec> _specs = nodes.ToDictionary();
 
     public IEnumerable<NodeChanged> Join(DateTimeOffset now) => nodes.Select(node =>
     {
@@ -20,10 +22,26 @@ internal sealed class ReplayedNodes(ImmutableArray<(NodeId Id, NodeSpec Spec)> n
     });
 
     public NodeChanged Grant(ReplayedAttempt attempt, DateTimeOffset now) =>
-        Change(attempt.Node, [attempt.Grant], [], now);
+        Change(attempt.Node, [attempt.Grant!], [], now);
 
     public NodeChanged Free(ReplayedAttempt attempt, DateTimeOffset now) =>
-        Change(attempt.Node, [], [attempt.Grant.Attempt], now);
+        Change(attempt.Node, [], [attempt.Id], now);
+
+    /// <summary>The allocation of a task or a whole gang, once for each model in it.</summary>
+    public Allocation[] AllocationsOf(ReplayedAttempt[] members)
+    {
+        var milli = members.Sum(member => member.Grant!.Devices.Sum(device => (double)device.ShareMilli));
+        var width = milli > 0 ? milli / DeviceAsk.Whole : members.Length;
+        var count = members.DistinctBy(member => member.Node).Count();
+        return [.. members.Select(ModelOf).Distinct().Select(model => new Allocation(model, count, width))];
+    }
+
+    private string ModelOf(ReplayedAttempt attempt)
+    {
+        if (attempt.Grant!.Devices is not [var granted, ..]) return Workload.NoDevice;
+        var device = _specs[attempt.Node].Devices.First(device => device.Uuid == granted.Uuid);
+        return DeviceName.Of(device.Model, device.MigProfile);
+    }
 
     private NodeChanged Change(
         NodeId node, ImmutableArray<Held> added, ImmutableArray<AttemptId> freed, DateTimeOffset now) =>

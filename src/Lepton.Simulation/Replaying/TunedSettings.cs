@@ -12,5 +12,6 @@ internal sealed record TunedSettings(
         ReserveAfter = ReserveAfter,
         MinimumRun = MinimumRun,
         UsageHalfLife = UsageHalfLife,
+        Rebalancing = new() { Mode = RebalancingMode.Off, Within = RebalancingMode.Off },
     };
 }

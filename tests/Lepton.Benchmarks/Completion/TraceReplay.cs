@@ -1,0 +1,109 @@
+using System.Collections.Immutable;
+using Lepton.Model;
+using Lepton.Simulation.Replaying;
+
+namespace Lepton.Benchmarks.Completion;
+
+/// <summary>Replays a trace under one policy. The job specs say nothing about length or speed.</summary>
+/// <param name="Policy">One of <see cref="Policies"/>.</param>
+internal sealed record TraceReplay(string Policy)
+{
+    public const long CheckpointBytes = 2_000_000_000;
+    public const long EgressUsdMicrosPerGb = 20_000;
+
+    public static readonly string[] Policies = ["fifo", "shortest", "elastic"];
+
+    private const long GiB = 1L << 30;
+
+    /// <summary>Real regions exchange summaries each second, which would take most of the replay's time.</summary>
+    private static readonly TimeSpan s_summaryEvery = TimeSpan.FromSeconds(15);
+
+    public TimeSpan CheckpointEvery { get; init; } = TimeSpan.FromSeconds(60);
+
+    public bool ReportsTotals { get; init; } = true;
+
+    public bool HasExactTimers { get; init; }
+
+    public ulong Seed { get; init; } = 1;
+
+    /// <summary>Whether each model has a region of its own. Jobs are then submitted to the regions in turn.</summary>
+    public bool HasRegionPerModel { get; init; }
+
+    public bool HasCoordinator { get; init; }
+
+    /// <returns>The first member of each job, in the order of the trace.</returns>
+    public List<ReplayedTask> Run(Trace trace, CancellationToken cancel)
+    {
+        ImmutableArray<RegionId> fleet = [.. trace.Cluster.Select(RegionOf).Distinct()];
+        var jobs = trace.Jobs.Select((job, i) => JobOf(job) with { Owner = fleet[i % fleet.Length] });
+        var work = new RecordedWork(SettingsOf(fleet[0], fleet), [.. trace.Cluster.SelectMany(NodesOf)], [.. jobs])
+        {
+            Peers = [.. fleet.Skip(1).Select(region => SettingsOf(region, fleet))],
+        };
+        var longest = HasRegionPerModel ? s_summaryEvery : TimeSpan.FromMinutes(10);
+        TimerDelay delay = HasExactTimers ? new(default, 0, longest) : new(TimeSpan.FromSeconds(10), 0.5, longest);
+        var replay = new Replay(work, delay, Seed);
+        replay.RunUntil(DateTimeOffset.MaxValue, cancel);
+        if (trace.Jobs.Where((_, i) => !replay.Jobs[i].IsOver).FirstOrDefault() is { } stuck)
+        {
+            throw new InvalidDataException(
+                $"{trace.Name}: {stuck.Name} of second {stuck.Arrival} never gets {stuck.Width} GPUs with {Policy}.");
+        }
+
+        return [.. replay.Jobs.Select(job => job.Tasks[0])];
+    }
+
+    private RegionId RegionOf(NodeGroup group) => new(HasRegionPerModel ? group.Model.ToLowerInvariant() : "trace");
+
+    private RegionSettings SettingsOf(RegionId region, ImmutableArray<RegionId> fleet)
+    {
+        var order = Policy == "fifo" ? QueueOrder.Fifo : QueueOrder.ShortestFirst;
+        var mode = HasCoordinator ? RebalancingMode.Automatic : RebalancingMode.Off;
+        return new RegionSettings
+        {
+            Region = region,
+            Fleet = fleet,
+            Queues = [new QueueSettings { Name = QueueSettings.DefaultName, Order = order }],
+            Rebalancing = new() { Mode = mode, Within = RebalancingMode.Off },
+            RegionBeatEvery = s_summaryEvery,
+            Links = new([.. fleet.Remove(region).Select(to => new Link(region, to, 80, 1000, EgressUsdMicrosPerGb))]),
+        };
+    }
+
+    private IEnumerable<(NodeId, NodeSpec)> NodesOf(NodeGroup group) => Enumerable.Range(0, group.Nodes).Select(node =>
+    {
+        var name = $"{group.Model.ToLowerInvariant()}-{node:D2}";
+        var gpus = Enumerable.Range(0, group.GpusPerNode)
+            .Select(i => new Device($"GPU-{name}-{i}", DeviceKind.Gpu, group.Model, 16 * GiB, false) { Index = i });
+        var labels = ImmutableSortedDictionary<string, string>.Empty;
+        return (new NodeId(RegionOf(group), name), new NodeSpec(new(64_000, 512 * GiB), [.. gpus], labels, ""));
+    });
+
+    private RecordedJob JobOf(TraceJob job)
+    {
+        var isElastic = Policy == "elastic" && job.Widest > 1;
+        var members = isElastic ? job.Widest!.Value : job.Width;
+        var template = new TaskTemplate
+        {
+            Group = "train",
+            Command = ["true"],
+            Demand = new Demand(new(1000, GiB)) { Asks = [new DeviceAsk { Count = 1 }] },
+            GangSize = members > 1 ? members : 0,
+            Elastic = isElastic ? new ElasticRange(1, members) : null,
+            Speed = isElastic ? new SpeedSpec { HasGlobalBatch = true } : null,
+            CheckpointEvery = CheckpointEvery,
+            Grace = TimeSpan.FromSeconds(1),
+        };
+        var program = job.Program with
+        {
+            ReportAfter = TimeSpan.FromSeconds(30),
+            Total = ReportsTotals ? (long)job.Program.Steps : null,
+            Noise = 0.1,
+            CheckpointBytes = CheckpointBytes,
+        };
+        return new RecordedJob(
+            new JobSpec { Kind = "Gang", Name = job.Name, Groups = [new("train", 0, members, template, [], [], [])] },
+            DateTimeOffset.UnixEpoch.AddSeconds(job.Arrival),
+            [.. Enumerable.Repeat(new RecordedRun { Completed = true, Program = program }, members)]);
+    }
+}
