@@ -38,7 +38,8 @@ public sealed partial class NodeMachine
 
     private Reply OnRetire(RetireNode order, Moment now, Effects effects)
     {
-        if (_row is null && order.Why == MachineEnd.NotLaunched) return new NodeRetired(true, true);
+        var isLate = order.SentAt + order.RememberedFor <= now.At;
+        if (_row is null && (isLate || order.Why == MachineEnd.NotLaunched)) return new NodeRetired(true, true);
         if (order.IsOnlyIfEmpty && _grants.Count > 0 && !_row!.IsRetired)
         {
             return new Refused(RefusalCode.StillRunning, $"Node {node} has got work again.");

@@ -23,7 +23,7 @@ internal sealed class Errands(TimeSpan beat)
             if (!_open.TryGetValue(body, out var progress)) _open.Add(body, progress = new Progress(pool));
             if (progress.IsOnItsWay || progress.NotBefore > now) continue;
             progress.IsOnItsWay = true;
-            effects.Send(to, body, SendMode.Once);
+            effects.Send(to, body is RetireNode order ? order with { SentAt = now } : body, SendMode.Once);
         }
 
         for (var i = _open.Count - 1; i >= 0; i--)
@@ -35,6 +35,7 @@ internal sealed class Errands(TimeSpan beat)
     /// <returns>The pool whose errand it was.</returns>
     public string? Answered(Message sent, Reply reply, DateTimeOffset now)
     {
+        if (sent is RetireNode order) sent = order with { SentAt = null };
         if (!_open.TryGetValue(sent, out var progress)) return null;
         var hasFailed = reply is ProviderAnswer { Outcome: not ProviderOutcome.Ok };
         progress.Beats = hasFailed ? Math.Min(progress.Beats * 2, LongestPause) : progress.Beats;

@@ -71,11 +71,11 @@ internal sealed class Retiring(RegionId region, PoolBook book, bool hasLedger)
     public Message? CallFor(RentedMachine machine, PoolSettings rules) => machine switch
     {
         { Phase: MachinePhase.Draining, End: MachineEnd.Budget } =>
-            Retire(machine) with { Grace = rules.Budget.WindDown / 2 },
-        { Phase: MachinePhase.Draining } => Retire(machine),
+            Retire(machine, rules) with { Grace = rules.Budget.WindDown / 2 },
+        { Phase: MachinePhase.Draining } => Retire(machine, rules),
         { Phase: MachinePhase.Ending } => new TerminateMachine(rules.Name, machine.Name),
         { Phase: MachinePhase.Gone, IsForgotten: false } => _isRevoked.GetValueOrDefault(machine.Name, true)
-            ? Retire(machine)
+            ? Retire(machine, rules)
             : new RevokeMachine(rules.Name, machine.Name),
         _ => null,
     };
@@ -105,7 +105,8 @@ internal sealed class Retiring(RegionId region, PoolBook book, bool hasLedger)
         now - machine.SpareSince >= rules.IdleFor
         || (now - machine.IdleSince >= rules.IdleFor + rules.JoinWithin && now - machine.Since >= rules.JoinWithin);
 
-    private RetireNode Retire(RentedMachine machine) => new(new NodeId(region, machine.Name), machine.End);
+    private RetireNode Retire(RentedMachine machine, PoolSettings rules) =>
+        new(new NodeId(region, machine.Name), machine.End) { RememberedFor = rules.ListEvery * ListsRemembered };
 
     private void TakeFromNode(RentedMachine machine, RetireNode order, Reply reply, Moment now, Effects effects)
     {

@@ -139,6 +139,19 @@ public sealed class PoolMachineTests
         Assert.Equal(action != "Warn", why.Evidence.Contains("$10.00 until 2026-02-01", StringComparison.Ordinal));
     }
 
+    [Theory]
+    [InlineData(4, true)]
+    [InlineData(5, false)]
+    public void A_late_order_to_retire_leaves_no_row_that_the_pool_would_not_remove(int minutes, bool hasRow)
+    {
+        var node = new MachineHarness(() => new NodeMachine(Some.N1, Some.Settings())).Activate();
+        var order = new RetireNode(Some.N1, MachineEnd.Idle) { RememberedFor = TimeSpan.FromMinutes(5) };
+
+        node.Ask(order with { SentAt = node.Now.AddMinutes(-minutes) });
+
+        Assert.Equal(hasRow, node.Stored is not null);
+    }
+
     [Fact]
     public void A_retired_node_takes_no_work_from_an_agent_that_joins_late_or_starts_anew()
     {
