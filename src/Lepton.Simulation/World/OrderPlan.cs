@@ -42,7 +42,10 @@ internal sealed class OrderPlan(ulong seed, Fleet fleet)
             Avoid = [.. fleet.Nodes.Where(one => one.Node != node).Select(one => one.Node.ToString())],
             Grace = TimeSpan.FromSeconds(1),
             CheckpointEvery = TimeSpan.FromSeconds(0.5),
-            ExpectedRun = TimeSpan.FromSeconds(4 << (SeriesLength - _submitted)),
+            ExpectedRun = TimeSpan.FromSeconds(32 << (SeriesLength - _submitted)),
+
+            // One limit gives all the same chance to backfill.
+            TimeLimit = TimeSpan.FromSeconds(30),
         };
         var spec = new JobSpec { Kind = "job", Name = Series, Groups = [new(Series, 0, 1, template, [], [], [])] };
         return new ClientJob(new JobId(node.Region, key), spec with { Priority = 50 }, key, true);

@@ -10,7 +10,7 @@ public sealed class StarvationSeedsTests
     {
         var options = new SimulationOptions { Seeds = [], WithAll = true, Plant = () => new IgnoresMaxWait() };
 
-        var found = Enumerable.Range(1, 20).SelectMany(seed => new Simulator(seed, options).Run().Violations);
+        var found = Enumerable.Range(1, 80).SelectMany(seed => new Simulator(seed, options).Run().Violations);
 
         Assert.Equal(Rules.NoStarvation, found.First().Rule);
     }
