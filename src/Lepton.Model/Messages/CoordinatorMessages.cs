@@ -32,7 +32,11 @@ public sealed record MoveOrder(
     [property: Id(1)] WorkClass What,
     [property: Id(2)] RegionId To,
     [property: Id(3)] int Pieces,
-    [property: Id(4)] string Why);
+    [property: Id(4)] string Why)
+{
+    /// <summary>Null from a coordinator of 0.2.0.</summary>
+    [Id(350)] internal MoveForecast? Forecast { get; init; }
+}
 
 /// <summary>How far have you come with the moves of this plan? Replies <see cref="MovesProgress"/>.</summary>
 [GenerateSerializer, Immutable, Alias("AskMoves")]

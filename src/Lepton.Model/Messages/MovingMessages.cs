@@ -16,7 +16,11 @@ public sealed record MoveTask(
     [property: Id(0)] TaskId Task,
     [property: Id(1)] RegionId To,
     [property: Id(2)] bool Restart,
-    [property: Id(3)] string Why) : Message;
+    [property: Id(3)] string Why) : Message
+{
+    /// <summary>The model that it is to get there; null: any that it asks for.</summary>
+    [Id(350)] internal string? Model { get; init; }
+}
 
 /// <summary>It saves what it has done and stops; then it goes on in the other region.</summary>
 /// <param name="Indexes">What moves: the task, or all members of its gang.</param>

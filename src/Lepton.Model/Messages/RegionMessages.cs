@@ -102,6 +102,9 @@ public sealed record TaskRuns(
 
     /// <summary>What an hour of it costs the budget of its job.</summary>
     [Id(240)] internal long UsdMicrosPerHour { get; init; }
+
+    /// <summary>Tells the owner which devices an attempt has in another region.</summary>
+    [Id(350)] internal AttemptRate? Rate { get; init; }
 }
 
 /// <summary>Task to its region: what my attempt had done by then is not lost any more. For the picture only.</summary>
@@ -199,6 +202,12 @@ public sealed record RegionBeat([property: Id(0)] RegionSummary Summary) : Messa
 
     /// <summary>What is left of the long lease that the sender relies on; zero: it relies on none.</summary>
     [Id(33)] public TimeSpan LongLeaseHeld { get; init; }
+
+    /// <summary>The first change of the receiver's speeds that the sender lacks; 0: it asks for none.</summary>
+    [Id(350)] internal long SpeedsFrom { get; init; }
+
+    /// <summary>The epoch of the receiver in which that number counts.</summary>
+    [Id(351)] internal Epoch SpeedsEpoch { get; init; }
 }
 
 [GenerateSerializer, Immutable, Alias("RegionBeatReply")]
@@ -212,6 +221,8 @@ public sealed record RegionBeatReply([property: Id(0)] RegionSummary Summary) : 
 
     /// <summary>How long after its heartbeat the receiver may run the sender's tasks; zero: the usual lease.</summary>
     [Id(32)] public TimeSpan LongLease { get; init; }
+
+    [Id(350)] internal SpeedUpdate? Speeds { get; init; }
 }
 
 /// <summary>To a region: why is this task where it is. Replies <see cref="Explained"/>.</summary>

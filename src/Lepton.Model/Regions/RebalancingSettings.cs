@@ -50,4 +50,12 @@ public sealed record RebalancingSettings
     /// to other nodes. The limits above count for that, too.
     /// </summary>
     [Id(8)] public RebalancingMode Within { get; init; } = RebalancingMode.Propose;
+
+    /// <summary>The weight λ of each pool's (utilisation − target)² against completion time.</summary>
+    [Id(350)] public TimeSpan Lambda { get; init; } = TimeSpan.FromMinutes(1);
+
+    /// <summary>The share of each pool that plans aim to keep busy.</summary>
+    [Id(351)] public double TargetUtilisation { get; init; } = 0.85;
+
+    internal UtilisationGoal Goal => new(Lambda.TotalSeconds, TargetUtilisation);
 }

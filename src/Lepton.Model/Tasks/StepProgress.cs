@@ -1,3 +1,4 @@
+using System.Collections.Immutable;
 using Orleans;
 
 namespace Lepton.Model;
@@ -40,6 +41,9 @@ internal sealed record WorkDone
 
     /// <summary>The run time that need not be repeated.</summary>
     [Id(1)] public TimeSpan Kept { get; init; }
+
+    /// <summary>Where that time was spent, as far as the region has seen it since its start.</summary>
+    [Id(350)] public ImmutableArray<KeptShare> KeptOn { get; init; }
 
     /// <summary>The newest report, with the step from which the task continues.</summary>
     [Id(2)] public StepProgress? Progress { get; init; }

@@ -36,6 +36,9 @@ public sealed record WorkClass
 
     [Id(7)] public required string Queue { get; init; }
 
+    /// <summary>A hash of its kind of job, if that has speeds of its own; 0: any kind.</summary>
+    [Id(350)] internal long Kind { get; init; }
+
     /// <summary>The same for all work that goes together, and for no other.</summary>
     public string Key => string.Create(
         CultureInfo.InvariantCulture,
@@ -54,7 +57,20 @@ public sealed record WorkCount(
     [property: Id(2)] bool MayMove,
     [property: Id(3)] TimeSpan Left,
     [property: Id(4)] TimeSpan Lost,
-    [property: Id(5)] long CheckpointBytes);
+    [property: Id(5)] long CheckpointBytes)
+{
+    /// <summary>Its known speeds by model; <see cref="Left"/> holds at 1. At 0 it must not move to the model.</summary>
+    [Id(350)] internal ImmutableSortedDictionary<string, double>? Speeds { get; init; }
+
+    /// <summary>The time from a start to the first step; the mean.</summary>
+    [Id(351)] internal TimeSpan Startup { get; init; }
+
+    /// <summary>It has <c>placement.optimize: cost</c>, so its run time does not count.</summary>
+    [Id(352)] internal bool OptimizesCost { get; init; }
+
+    /// <summary>It has resumed and not yet reported its new rate.</summary>
+    [Id(353)] internal bool AwaitsRate { get; init; }
+}
 
 /// <summary>Devices of one model in a region; of <see cref="WorkClass.Cpu"/>, its cores.</summary>
 /// <param name="Milli">Thousandths that healthy nodes have.</param>

@@ -53,6 +53,9 @@ public sealed record PlanMove(
     /// <summary>The jobs of the pieces that were told to stop.</summary>
     [Id(11)] internal ImmutableArray<MovedJob> Jobs { get; init; }
 
+    /// <summary>Null in a plan of 0.2.0.</summary>
+    [Id(350)] internal MoveForecast? Forecast { get; init; }
+
     public bool IsOver => Arrived + Stayed >= Pieces;
 }
 
@@ -74,7 +77,11 @@ public sealed record PoolLoad(
 /// <param name="UsdPerHour">What running work costs.</param>
 [GenerateSerializer, Immutable, Alias("WorldMeasure")]
 public sealed record WorldMeasure(
-    [property: Id(0)] long WaitingMilli, [property: Id(1)] double BusyShare, [property: Id(2)] double UsdPerHour);
+    [property: Id(0)] long WaitingMilli, [property: Id(1)] double BusyShare, [property: Id(2)] double UsdPerHour)
+{
+    /// <summary>Null in a plan of 0.2.0.</summary>
+    [Id(350)] internal ObjectiveTerms? Terms { get; init; }
+}
 
 /// <summary>Moves that the coordinator proposes. A plan never changes; how far it has come does.</summary>
 /// <param name="Parent">The plan that counted when this one was made. It counts only as long as that one does.</param>
@@ -125,6 +132,9 @@ public sealed record WorldPlan(
 
     /// <summary>What regions had said of themselves; unset: not kept any more.</summary>
     [Id(17)] public ImmutableArray<WorldReport> Reports { get; init; }
+
+    /// <summary>Null in a rollback, and in a plan of 0.2.0.</summary>
+    [Id(350)] internal UtilisationGoal? Goal { get; init; }
 
     public int Pieces => Moves.Sum(move => move.Pieces);
 }

@@ -3,133 +3,108 @@ using Lepton.Model;
 namespace Lepton.Scheduling.Estimation;
 
 /// <summary>Measured rates by kind of job, model, nodes and width.</summary>
-/// <remarks>A kind is a <see cref="RunTimeKey.Class"/>, so it begins with its team.</remarks>
-internal sealed class SpeedBook
+/// <remarks>
+/// A kind is a <see cref="RunTimeKey.Class"/>, so it begins with its team. A full book forgets the least recently
+/// measured kind of the team that has the most kinds.
+/// </remarks>
+internal sealed class SpeedBook(int kindLimit = SpeedBook.KindLimit)
 {
-    /// <summary>Between measurements, rate ~ width^0.8 × nodes^-0.15.</summary>
-    private const double WidthExponent = 0.8, NodesExponent = -0.15;
+    public const int KindLimit = 4_096;
 
-    /// <summary>A new run has at least the weight of one in so many, so that a changed program is relearned.</summary>
-    private const int Memory = 8;
-
+    private readonly Dictionary<string, KindSpeeds> _kinds = new(StringComparer.Ordinal);
     private readonly Dictionary<string, Team> _teams = new(StringComparer.Ordinal);
+
+    private readonly SortedSet<Team> _bySize = new(Comparer<Team>.Create((a, b) =>
+        a.Kinds.Count != b.Kinds.Count ? a.Kinds.Count - b.Kinds.Count : string.CompareOrdinal(a.Name, b.Name)));
 
     /// <summary>Grows whenever a prediction may have changed.</summary>
     public long Version { get; private set; }
 
+    public SpeedChanges Changes { get; } = new();
+
+    public IEnumerable<SpeedRow> Rows => _kinds.Values.Select(kind => kind.Row);
+
     /// <summary>The assumed effect of width and nodes on a rate.</summary>
-    public static double Scaling(Allocation on) => Math.Exp(LogScaling(on));
+    public static double Scaling(Allocation on) => Math.Exp(KindSpeeds.LogScaling(on));
+
+    public KindSpeeds? Find(string kind) => _kinds.GetValueOrDefault(kind);
+
+    /// <summary>Each team has its own factors, so false reports mislead no other team.</summary>
+    public ModelFactors? FactorsOf(string kind) =>
+        _teams.GetAlternateLookup<ReadOnlySpan<char>>().TryGetValue(TeamName(kind), out var team) ? team.Factors : null;
+
+    /// <summary>Learns the steps a second of a run.</summary>
+    public void Learn(string kind, Allocation on, double rate, TimeSpan? startup, double? replaces = null) =>
+        Learn(kind, new SpeedSample(on, Math.Log(rate), default) { Startup = startup }, replaces);
 
     /// <param name="replaces">The rate that the same run has reported before.</param>
-    public void Learn(string kind, Allocation on, double rate, TimeSpan? startup, double? replaces = null)
+    public void Learn(string kind, SpeedSample run, double? replaces = null, SpeedScore? score = null)
     {
-        if (!double.IsNormal(rate) || rate < 0) return;
-        var team = TeamOf(kind) ?? (_teams[TeamName(kind).ToString()] = new Team());
-        if (!team.Kinds.TryGetValue(kind, out var known)) team.Kinds[kind] = known = new Kind();
-        var same = known.Rates.Find(one => one.On == on);
-        if (same is null) known.Rates.Add(same = new Measurement(on));
-        var before = replaces is > 0 && same.Runs > 0 ? Math.Log(replaces.Value) : (double?)null;
-        if (before is null) same.Runs++;
-        same.LogRate += (Math.Log(rate) - (before ?? same.LogRate)) / Math.Min(Memory, same.Runs);
-        known.Startup = startup ?? known.Startup;
-        if (known.ComparesModels) team.Fit();
-        Version++;
+        if (!run.IsValid()) return;
+        Changes.Measured(kind);
+        Put(RowOf(kind).With(run, replaces).With(score));
     }
 
-    /// <summary>Predicts from the nearest measurement; null if the kind has none.</summary>
-    public SpeedEstimate? Predict(string kind, Allocation on)
+    /// <summary>Replaces what another region has measured of a kind, so a repeated row counts once.</summary>
+    public void Merge(RegionId origin, SpeedRow row) => Put(RowOf(row.Kind).Merged(origin, row));
+
+    public void Restore(IEnumerable<SpeedRow> rows)
     {
-        if (TeamOf(kind) is not { } team || !team.Kinds.TryGetValue(kind, out var known)) return null;
-        var (nearest, least, runs) = (known.Rates[0], double.MaxValue, 0);
-        var (width, nodes) = (Math.Log(on.Width), Math.Log(on.Nodes));
-        foreach (var one in known.Rates)
+        foreach (var row in rows.OrderBy(row => row.Index.Time).ThenBy(row => row.Kind, StringComparer.Ordinal))
         {
-            var isSame = one.On.Model == on.Model;
-            var distance = (isSame ? 0 : 100) + Math.Abs(one.LogWidth - width) + Math.Abs(one.LogNodes - nodes);
-            if (distance < least) (nearest, least) = (one, distance);
-            if (isSame) runs += one.Runs;
+            if (row.Samples.Any(sample => sample.Origin is null)) Changes.Measured(row.Kind);
+            Put(row);
+            Changes.Saved(row.Kind, exists: true);
         }
-
-        var rate = Math.Exp(team.Level(nearest) + team.LogFactors.GetValueOrDefault(on.Model) + LogScaling(on));
-        if (width > nearest.LogWidth) rate *= Math.Exp((width - nearest.LogWidth) * known.ShortfallAt(nearest));
-        var isInferred = team.LogFactors.ContainsKey(on.Model) && team.LogFactors.ContainsKey(nearest.On.Model);
-        return new(rate, runs > 0 ? SpeedBasis.Measured : isInferred ? SpeedBasis.Inferred : SpeedBasis.Unknown, runs);
     }
-
-    /// <summary>The speed of a model over all jobs of the kind's team; null if no job has compared it.</summary>
-    public double? Factor(string kind, string model) =>
-        TeamOf(kind)?.LogFactors.TryGetValue(model, out var factor) == true ? Math.Exp(factor) : null;
-
-    /// <summary>The newest time to the first step.</summary>
-    public TimeSpan? Startup(string kind) => TeamOf(kind)?.Kinds.GetValueOrDefault(kind)?.Startup;
-
-    private static double LogScaling(Allocation on) =>
-        (WidthExponent * Math.Log(on.Width)) + (NodesExponent * Math.Log(on.Nodes));
 
     private static ReadOnlySpan<char> TeamName(string kind) => kind.AsSpan(0, Math.Max(0, kind.AsSpan().IndexOf('/')));
 
-    private Team? TeamOf(string kind) =>
-        _teams.GetAlternateLookup<ReadOnlySpan<char>>().TryGetValue(TeamName(kind), out var team) ? team : null;
+    private SpeedRow RowOf(string kind) => Find(kind)?.Row ?? new(kind, [], []);
 
-    private sealed class Measurement(Allocation on)
+    private void Put(SpeedRow row)
     {
-        public Allocation On { get; } = on;
+        if (row.Samples.IsEmpty) return;
+        var name = TeamName(row.Kind).ToString();
+        if (!_kinds.ContainsKey(row.Kind) && _kinds.Count >= kindLimit)
+        {
+            var (largest, own) = (_bySize.Max!, _teams.GetValueOrDefault(name));
+            Evict(own?.Kinds.Count + 1 >= largest.Kinds.Count ? own! : largest);
+        }
 
-        public double LogWidth { get; } = Math.Log(on.Width);
-
-        public double LogNodes { get; } = Math.Log(on.Nodes);
-
-        public int Runs { get; set; }
-
-        public double LogRate { get; set; }
+        if (!_teams.TryGetValue(name, out var team)) _teams[name] = team = new Team(name);
+        _bySize.Remove(team);
+        Remove(team, row.Kind);
+        var kind = _kinds[row.Kind] = new KindSpeeds(row, team.Factors);
+        team.Factors.Add(kind.Comparisons);
+        team.Kinds.Touch(row.Kind);
+        _bySize.Add(team);
+        Changes.Changed(row.Kind);
+        Version++;
     }
 
-    private sealed class Kind
+    private void Evict(Team team)
     {
-        public List<Measurement> Rates { get; } = [];
-
-        public TimeSpan? Startup { get; set; }
-
-        public bool ComparesModels => Rates.Exists(one => one.On.Model != Rates[0].On.Model);
-
-        /// <summary>The measured exponent of width up to a measurement, less the assumed one; at most 0.</summary>
-        public double ShortfallAt(Measurement wide)
-        {
-            Measurement? narrow = null;
-            foreach (var one in Rates)
-            {
-                if (one.On.Model != wide.On.Model || one.On.Width * 2 > wide.On.Width) continue;
-                if (narrow is null || one.On.Width > narrow.On.Width) narrow = one;
-            }
-
-            if (narrow is null) return 0;
-            var gain = wide.LogRate - LogScaling(wide.On) - narrow.LogRate + LogScaling(narrow.On);
-            return Math.Clamp(gain / (wide.LogWidth - narrow.LogWidth), -WidthExponent, 0);
-        }
+        var kind = team.Kinds.Oldest;
+        _bySize.Remove(team);
+        Remove(team, kind);
+        Changes.Evicted(kind);
+        if (team.Kinds.Count > 0) _bySize.Add(team);
+        else _teams.Remove(team.Name);
     }
 
-    /// <summary>Each team has its own factors, so false reports mislead no other team.</summary>
-    private sealed class Team
+    private void Remove(Team team, string kind)
     {
-        public Dictionary<string, Kind> Kinds { get; } = new(StringComparer.Ordinal);
+        if (_kinds.Remove(kind, out var old)) team.Factors.Remove(old.Comparisons);
+        team.Kinds.Remove(kind);
+    }
 
-        public Dictionary<string, double> LogFactors { get; } = new(StringComparer.Ordinal);
+    private sealed class Team(string name)
+    {
+        public string Name => name;
 
-        public double Level(Measurement one) =>
-            one.LogRate - LogScaling(one.On) - LogFactors.GetValueOrDefault(one.On.Model);
+        public RecencyList Kinds { get; } = new();
 
-        /// <summary>Takes one step of a least-squares fit of log rate = kind + model + scaling.</summary>
-        public void Fit()
-        {
-            var errors = from kind in Kinds.Values
-                         where kind.ComparesModels
-                         let level = kind.Rates.Average(Level)
-                         from one in kind.Rates
-                         group Level(one) - level by one.On.Model;
-            foreach (var model in errors.ToList())
-            {
-                LogFactors[model.Key] = LogFactors.GetValueOrDefault(model.Key) + model.Average();
-            }
-        }
+        public ModelFactors Factors { get; } = new();
     }
 }

@@ -135,6 +135,7 @@ public sealed class RegionMachine : IStateMachine
         new RowScan("task/", false),
         new RowScan("guest/", true),
         new RowScan("node/", false),
+        new RowScan(SpeedRow.Prefix, false),
         .. _books.Settings.ChargeEvery is null ? [] : new[] { new RowScan(UsageRow.KeyOf(_self), false) },
     ];
 
@@ -150,6 +151,7 @@ public sealed class RegionMachine : IStateMachine
         }
         _books.Peers.Restart(now.At);
         _leases.Restore(now);
+        _books.Estimator.Steps.Restore(scanned.OfType<SpeedRow>());
         new Restorer(_books, _recounting).Read(_held.Restore(scanned), now);
         _buddyLeases.Restore();
         foreach (var ledger in scanned.OfType<UsageRow>()) _books.Usage.Hear(ledger.Totals);
@@ -194,6 +196,7 @@ public sealed class RegionMachine : IStateMachine
                 return;
             case AskOutlook ask: effects.Reply(call, _outlooks.Write(ask, now)); return;
             case AskReport: effects.Reply(call, _reporter.Report(now)); return;
+            case AskSpeedScores: effects.Reply(call, _books.SpeedRecorder.Scores()); return;
             case AskMoves ask: effects.Reply(call, _planned.Progress(ask, now)); return;
         }
 
@@ -292,6 +295,7 @@ public sealed class RegionMachine : IStateMachine
         if (_announcement.Next <= now.At) _announcement.Look(now, effects);
         if (_outageEnd.Next <= now.At) _outageEnd.Look(now, effects);
         if (_silent.Next <= now.At) _silent.Look(now, effects);
+        if (_books.SpeedRecorder.Next <= now.At) _books.SpeedRecorder.Save(now, effects);
         if (_agenda.PlanAt <= now.At && _fences.IsFenced(now, effects))
         {
             if (_books.Usage.IsStale(now.At)) _budgets.Follow(now, effects);
@@ -311,6 +315,7 @@ public sealed class RegionMachine : IStateMachine
         if (_announcement.Next is { } announce) effects.WakeAt(announce);
         if (_outageEnd.Next is { } outageEnd) effects.WakeAt(outageEnd);
         if (_silent.Next is { } silent) effects.WakeAt(silent);
+        if (_books.SpeedRecorder.Next is { } speeds) effects.WakeAt(speeds);
     }
 
     private void TakeSeatAnswer(ClaimOwnership claim, Reply reply, Moment now, Effects effects)

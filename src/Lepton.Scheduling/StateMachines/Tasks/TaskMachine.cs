@@ -273,6 +273,7 @@ public sealed partial class TaskMachine(TaskId task, RegionId self, RegionSettin
         var runs = new TaskRuns(started.Attempt, started.Node, started.StartedAt)
         {
             UsdMicrosPerHour = _row.Current.HourlyUsdMicros,
+            Rate = _row.Current.Rate,
         };
         effects.Send(Address.Of(self), runs, isRecorded ? SendMode.Owed : SendMode.UntilAnswered);
     }

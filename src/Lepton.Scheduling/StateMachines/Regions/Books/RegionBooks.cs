@@ -29,6 +29,7 @@ internal sealed class RegionBooks
         Agenda = new Agenda(Tenure);
         RunTimes = new RunTimes(Queue);
         Estimator = new WorkEstimator(RunTimes.Model);
+        SpeedRecorder = new SpeedRecorder(this);
         Refusals = new RefusalBook(self, settings, Peers, Agenda);
         Picker = new RegionPicker(self, Ledger, Peers);
         Hopeless = new HopelessShapes(self, Ledger, Peers);
@@ -94,6 +95,8 @@ internal sealed class RegionBooks
     public RunTimes RunTimes { get; }
 
     public WorkEstimator Estimator { get; }
+
+    public SpeedRecorder SpeedRecorder { get; }
 
     public ForetoldStarts Foretold { get; } = new();
 

@@ -1,4 +1,5 @@
 using Lepton.Model;
+using Lepton.Scheduling.Devices;
 using Lepton.Scheduling.Estimation;
 using Lepton.Scheduling.Shell;
 
@@ -33,7 +34,7 @@ internal static class Workloads
         }
 
         var on = flight.Progress is null && progress is not null ? done.On : books.AllocationOf(flight);
-        done = new WorkDone { Ran = done.Ran + ran, Kept = done.Kept + ran, Progress = progress, On = on };
+        done = done with { Ran = done.Ran + ran, Kept = done.Kept + ran, Progress = progress, On = on };
         return new(flight.Learns ?? new("", "", ""), flight.Template, done);
     }
 
@@ -50,15 +51,27 @@ internal static class Workloads
         : [.. gang.Members.Select(index => books.Flights.Find(new TaskId(flight.Task.Job, index)))
             .OfType<Flight>().Where(member => gang.IsSameStart(member.Gang))];
 
-    /// <summary>Null if the task runs in another region, or its gang is incomplete or on several models.</summary>
+    /// <summary>Null if its devices are not known yet, or its gang is incomplete or on several models.</summary>
     public static Allocation? AllocationOf(this RegionBooks books, Flight flight)
     {
-        if (flight.Allocation is not null || flight.Region != books.Self || flight.IsSetup) return flight.Allocation;
-        var (members, model) = (books.MembersOf(flight), flight.Learns?.Device);
+        if (flight.Allocation is not null || flight.IsSetup) return flight.Allocation;
+        var (members, model) = (books.MembersOf(flight), books.ModelOf(flight));
         if (members.Count < flight.Gang?.Members.Length || string.IsNullOrEmpty(model)) return null;
-        if (members.Exists(member => member.Learns?.Device != model)) return null;
-        var milli = members.Sum(member => member.Devices.OrEmpty().Sum(grant => (double)grant.ShareMilli));
+        if (members.Exists(member => books.ModelOf(member) != model)) return null;
+        var milli = members.Sum(member => member.Region == books.Self
+            ? member.Devices.OrEmpty().Sum(grant => (double)grant.ShareMilli)
+            : member.Rate!.DeviceMilli);
         var nodes = members.DistinctBy(member => member.Node).Count();
         return flight.Allocation = new(model, nodes, milli > 0 ? milli / DeviceAsk.Whole : members.Count);
+    }
+
+    /// <summary>The model of one task's devices; null or empty if it is not known.</summary>
+    public static string? ModelOf(this RegionBooks books, Flight flight)
+    {
+        if (flight.Region == books.Self) return flight.Learns?.Device;
+        if (flight.Rate?.Model is not { } model) return null;
+        if (!flight.Shape.NeedsDevices) return Workload.NoDevice;
+        var way = flight.Shape.AskedWays.FirstOrDefault(one => DeviceMatch.PreferenceOf(one.Ask, model) >= 0);
+        return DeviceName.Of(model, way.Ask?.MigProfile);
     }
 }

@@ -17,6 +17,7 @@ internal sealed class PeerContact(RegionBooks books, SummaryWriter summaries, Re
     private readonly SummaryWriter _summaries = summaries;
     private readonly Restarts _restarts = restarts;
     private readonly HashSet<RegionId> _lostOwners = [];
+    private readonly SpeedExchange _speeds = new(books);
 
     /// <summary>Null: there is nobody to tell.</summary>
     public DateTimeOffset? NextBeat { get; set; }
@@ -37,7 +38,7 @@ internal sealed class PeerContact(RegionBooks books, SummaryWriter summaries, Re
                 continue;
             }
 
-            var told = beat with
+            var told = _speeds.AddTo(beat, to) with
             {
                 Remembered = _restarts.RememberedOf(to),
                 RememberedBefore = _restarts.RememberedBefore(to),
@@ -74,6 +75,7 @@ internal sealed class PeerContact(RegionBooks books, SummaryWriter summaries, Re
             Remembered = _restarts.RememberedOf(from),
             RememberedBefore = _restarts.RememberedBefore(from),
             LongLease = leases.Give(beat, now, effects),
+            Speeds = _speeds.Answer(beat),
         };
     }
 
@@ -100,6 +102,7 @@ internal sealed class PeerContact(RegionBooks books, SummaryWriter summaries, Re
 
         var mightStart = _peers.MayStartFor(region, now.At);
         leases.Take(peer, sent, answer.LongLease);
+        _speeds.Take(answer);
         peer.Acked(sent.Summary.At, now.At);
         var opens = _peers.Hear(answer.Summary, now.At);
         _restarts.Meet(answer.Summary, answer.Remembered, answer.RememberedBefore, now, effects);

@@ -158,6 +158,7 @@ internal sealed class Restorer(RegionBooks books, Recounting recounting)
                 Learns = job.GroupOf(index).Learns,
                 Superseded = superseded.Contains(index),
                 UsdMicrosPerHour = current.HourlyUsdMicros,
+                Rate = current.Rate,
                 ChargedFrom = current.ChargedFrom,
             }, job.Spec.Queue, current.Devices, now);
         }

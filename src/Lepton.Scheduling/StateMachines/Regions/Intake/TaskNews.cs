@@ -89,6 +89,7 @@ internal sealed class TaskNews(RegionBooks books, OrderDesk orders, JobIntake jo
             }
 
             if (done is { On: null }) done = done with { On = _books.WorkOf(flight, now).Done.On };
+            done = _books.SpeedRecorder.Attribute(done, flight);
             flight.HasSpotNotice = waits.IsSpotNotice;
             _orders.End(task, effects, $"ended as {waits.Cause}");
         }
@@ -147,6 +148,7 @@ internal sealed class TaskNews(RegionBooks books, OrderDesk orders, JobIntake jo
         }
 
         _queue.Find(task.Job)?.Spending?.Hear(task.Index, settled.SpentUsdMicros);
+        if (_flights.Find(task) is { } ended) _books.SpeedRecorder.Settled(ended, settled.Ran, now, effects);
         if (settled.Ran is not null) _near.Complete(task);
         if (_flights.Find(task) is { Template.IsElasticGang: true, Gang: { } gang } && task.Owner == _self)
         {
@@ -188,8 +190,7 @@ internal sealed class TaskNews(RegionBooks books, OrderDesk orders, JobIntake jo
         var before = flight.Progress;
         if (report.At < before?.At) return Ack.Done;
         flight.Progress = report;
-        var work = _books.WorkOf(flight, now);
-        if (work.Done.On is { } on) _books.Estimator.Learn(work, on, report, before);
+        _books.SpeedRecorder.Reported(flight, report, before, now, effects);
         if (before?.StepsPerSecond is null && report.StepsPerSecond is not null) _agenda.PlanSoon(now, effects);
         return Ack.Done;
     }
@@ -202,6 +203,7 @@ internal sealed class TaskNews(RegionBooks books, OrderDesk orders, JobIntake jo
             (flight.Attempt, flight.Phase, flight.Node, flight.StartedAt) = (
                 runs.Attempt.Number, TaskPhase.Running, runs.Node, runs.StartedAt);
             (flight.ChargedFrom, flight.UsdMicrosPerHour) = (runs.StartedAt, runs.UsdMicrosPerHour);
+            flight.Rate = runs.Rate;
             if (_near.IsOn && flight.Region == _self && _near.NodeOf(flight.Task)?.Id != runs.Node)
             {
                 _neighbours.Enter(flight);

@@ -1,0 +1,46 @@
+using Lepton.Model;
+using Lepton.Scheduling.Estimation;
+using Lepton.Scheduling.StateMachines.Regions.Books;
+
+namespace Lepton.Scheduling.StateMachines.Regions.Contact;
+
+/// <summary>Fetches the speeds that other regions have measured.</summary>
+/// <remarks>
+/// A heartbeat names the first change that its sender lacks, and the reply carries rows only if there are newer ones.
+/// No region passes on what it has fetched, so no run counts twice. A region of 0.2.0 neither asks nor answers.
+/// </remarks>
+internal sealed class SpeedExchange(RegionBooks books)
+{
+    private const int RowsPerReply = 32;
+
+    private readonly SpeedBook _book = books.Estimator.Steps;
+    private readonly Dictionary<RegionId, (Epoch Epoch, long Next)> _cursors = [];
+
+    public RegionBeat AddTo(RegionBeat beat, RegionId peer)
+    {
+        var (epoch, next) = _cursors.GetValueOrDefault(peer, (Epoch.None, 1));
+        return beat with { SpeedsEpoch = epoch, SpeedsFrom = next };
+    }
+
+    public SpeedUpdate? Answer(RegionBeat beat)
+    {
+        if (beat.SpeedsFrom == 0) return null;
+        var from = beat.SpeedsEpoch == books.Tenure.Epoch ? beat.SpeedsFrom : 1;
+        if (_book.Changes.Own.From(from).Take(RowsPerReply).ToList() is not [.., var last] changes) return null;
+        var rows = changes.Select(change => _book.Find(change.Name)!.Row.For(beat.Summary.Region));
+        return new(last.Number + 1, [.. rows.Where(row => !row.Samples.IsEmpty)]);
+    }
+
+    public void Take(RegionBeatReply reply)
+    {
+        if (reply.Speeds is not { } update) return;
+        var (peer, cursor) = (reply.Summary.Region, (reply.Summary.RegionEpoch, update.Next));
+        if (_cursors.TryGetValue(peer, out var old) && old.Epoch == cursor.RegionEpoch && old.Next >= update.Next)
+        {
+            return;
+        }
+
+        _cursors[peer] = cursor;
+        foreach (var row in update.Rows) _book.Merge(peer, row);
+    }
+}
