@@ -33,6 +33,12 @@ internal static class HourlyPrice
         return cheapest is { } devices ? devices + ForCores(shape, cores ?? 0) : null;
     }
 
+    /// <summary>The price of so many members on an allocation; null if its model has none.</summary>
+    public static long? Of(TaskShape shape, PriceBook? book, Allocation on, int members) =>
+        book is not null && For(shape, book) is var prices && prices.Of(on.Model) is { } device
+            ? (long)(device * on.Width) + (members * ForCores(shape, prices.Of(PriceBook.Cpu) ?? 0))
+            : null;
+
     /// <summary>The prices that a task pays at most.</summary>
     public static PriceBook For(TaskShape shape, PriceBook book) =>
         shape.Spot == SpotChoice.Only ? book.OnSpot() : book;

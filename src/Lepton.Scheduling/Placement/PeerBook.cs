@@ -118,6 +118,21 @@ internal sealed class PeerBook
     public bool MayTake(Peer peer, TaskShape shape, int tasks, ImmutableArray<RegionId> refusers, DateTimeOffset now) =>
         IsOpenTo(peer, shape, tasks, refusers) && (tasks == 1 ? HasRoom(peer, shape.Demand, now) : HasRoom(peer, shape.Demand, tasks, now));
 
+    /// <summary>The same for a gang whose members may have different models.</summary>
+    public bool MayTakeMixed(
+        Peer peer, TaskShape shape, int tasks, ImmutableArray<RegionId> refusers, DateTimeOffset now) =>
+        IsOpenTo(peer, shape, tasks, refusers) && HasRoom(peer, new Demand(shape.Demand.Capacity), tasks, now)
+        && tasks <= peer.Summary!.Devices.OrEmpty().Sum(pool => shape.Demand.DeviceAsks().Max(ask =>
+            DeviceFit.HasRoom(ask, pool, peer.SentDeviceMilli)
+                ? (pool.FreeMilli - peer.SentDeviceMilli) / ask.Count / ask.ShareMilli
+                : 0));
+
+    /// <summary>Whether one model of a region could hold so many tasks if nothing else ran.</summary>
+    public static bool HoldsOnOneModel(Peer peer, TaskShape shape, int tasks) =>
+        HasNodesFor(peer, shape) && CouldEverFit(peer, shape.Demand)
+        && peer.Summary!.Devices.OrEmpty().Any(pool => shape.Demand.DeviceAsks().Any(ask =>
+            DeviceFit.CouldEverFit(ask, pool) && pool.Total / ask.Count * (DeviceAsk.Whole / ask.ShareMilli) >= tasks));
+
     /// <summary>Whether a region that has no room now could make some for so many tasks by putting others off.</summary>
     public bool MayMakeRoom(Peer peer, TaskShape shape, int tasks, Claim claim, ImmutableArray<RegionId> refusers, DateTimeOffset now) =>
         IsOpenTo(peer, shape, tasks, refusers) && IsReachable(peer, now) && CouldEverFit(peer, shape.Demand) && peer.Summary!.ReadyNodes > 0

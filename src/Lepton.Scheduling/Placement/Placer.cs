@@ -33,6 +33,15 @@ internal sealed class Placer
             && TurnedDownBy(shape, node) is null;
     }
 
+    /// <summary>The same if the node were not held for anybody.</summary>
+    public static bool TakesIfNotHeld(TaskShape shape, NodeEntry node)
+    {
+        (var heldFor, node.HeldFor) = (node.HeldFor, null);
+        var takes = Takes(shape, node);
+        node.HeldFor = heldFor;
+        return takes;
+    }
+
     /// <summary>The first filter that refuses a node; null when none does.</summary>
     public static IFilter? TurnedDownBy(TaskShape shape, NodeEntry node)
     {
@@ -115,6 +124,19 @@ internal sealed class Placer
         if (node.IsRented) wish -= Rent(shape, node);
         if (shape.Environment is { } key) wish -= Lack(node, key);
         return shape.Inputs.IsEmpty ? wish : wish - LackOfInputs(shape, node);
+    }
+
+    /// <summary>The part of <see cref="Wish"/> that comes before speed: preferences, spot and own nodes.</summary>
+    public static double Standing(TaskShape shape, NodeEntry node)
+    {
+        var standing = node.IsRented ? -PlacementPolicies.Rented : 0;
+        foreach (var scorer in PlacementPolicies.Wishes)
+        {
+            if (scorer is not Scorers.GangTogether) standing += scorer.Score(shape, node);
+        }
+
+        var paysFullPrice = shape.Spot != SpotChoice.Never && node.Spec?.IsSpot != true;
+        return paysFullPrice ? standing - PlacementPolicies.FullPrice : standing;
     }
 
     private static double Rent(TaskShape shape, NodeEntry node) =>

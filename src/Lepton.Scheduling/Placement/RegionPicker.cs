@@ -1,5 +1,6 @@
 using System.Collections.Immutable;
 using Lepton.Model;
+using Lepton.Scheduling.Devices;
 using Lepton.Scheduling.Placement.Granting;
 using Lepton.Scheduling.Placement.Renting;
 
@@ -11,6 +12,22 @@ internal readonly record struct Choice(NodeEntry? Node, Peer? Region, ImmutableA
     public static readonly Choice Nowhere;
 
     public bool IsNowhere => Node is null && Region is null;
+
+    /// <summary>The first of its devices; null if it has none here.</summary>
+    public Device? Device => Devices.IsDefaultOrEmpty ? null : Node?.Devices.Find(Devices[0].Uuid);
+
+    /// <summary>The best way of a shape that its devices fill, narrowed to their model.</summary>
+    public DeviceWay? WayOf(TaskShape shape)
+    {
+        if (Device is not { } device) return null;
+        foreach (var way in shape.Ways)
+        {
+            var fills = way.Ask.Count <= Devices.Length && DeviceMatch.PreferenceOf(way.Ask, device.Model) >= 0;
+            if (fills) return way.Of(device.Kind, device.Model);
+        }
+
+        return null;
+    }
 }
 
 /// <summary>
@@ -92,6 +109,21 @@ internal sealed class RegionPicker(RegionId self, NodeLedger ledger, PeerBook pe
         }
 
         return preferred ? NearerTo(shape, members, not, now) : BestOther(shape, members, not, now);
+    }
+
+    /// <summary>Another region for a gang that may mix models, or that no model of any region could hold.</summary>
+    public Peer? PickMixing(TaskShape shape, int members, ImmutableArray<RegionId> not, DateTimeOffset now)
+    {
+        Peer? best = null;
+        foreach (var peer in shape.Allowed.Select(peers.Find).OfType<Peer>())
+        {
+            if (!peers.IsReachable(peer, now) || not.Contains(peer.Region)) continue;
+            if (!shape.MixesModels && PeerBook.HoldsOnOneModel(peer, shape, members)) return null;
+            if (!peers.MayTakeMixed(peer, shape, members, not, now)) continue;
+            if (best is null || (!shape.IsOrdered && ScoreOf(shape, peer) > ScoreOf(shape, best))) best = peer;
+        }
+
+        return best;
     }
 
     /// <summary>The first region of the list that has room; neither data nor load count.</summary>

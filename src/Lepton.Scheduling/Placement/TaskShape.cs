@@ -40,7 +40,7 @@ internal sealed class TaskShape : IEquatable<TaskShape>
         (Team, IsFirm, Environment) = (other.Team, other.IsFirm, other.Environment);
         Pinned = other.Pinned;
         Routes = other.Routes;
-        Spot = other.Spot;
+        (Spot, MixesModels) = (other.Spot, other.MixesModels);
         _key = $"{other._key}|{key}";
     }
 
@@ -48,7 +48,7 @@ internal sealed class TaskShape : IEquatable<TaskShape>
         : this(plain, neighbours.Key) => (Amounts, Neighbours, _plain) = (plain.Amounts, neighbours, plain);
 
     private TaskShape(TaskShape plain, ImmutableArray<DeviceWay> ways)
-        : this(plain, $"only {string.Join('+', ways.Select(way => (way.Rank, way.Ask)))}") => Ways = ways;
+        : this(plain, $"only {string.Join('+', ways.Select(way => (way.Order, way.Ask)))}") => Ways = ways;
 
     public Demand Demand { get; }
 
@@ -60,6 +60,12 @@ internal sealed class TaskShape : IEquatable<TaskShape>
 
     /// <summary>Whether it takes spot nodes, and others.</summary>
     public SpotChoice Spot { get; private init; }
+
+    /// <summary>The spec lets the members of its gang have different models.</summary>
+    public bool MixesModels { get; private init; }
+
+    /// <summary>Some of its models are faster or cheaper for it than others.</summary>
+    public bool HasTiers => Ways.Any(static way => way.Tier > 0);
 
     /// <summary>The key of the environment that it runs in; null: it needs none.</summary>
     public string? Environment { get; private init; }
@@ -139,6 +145,9 @@ internal sealed class TaskShape : IEquatable<TaskShape>
     /// <summary>Its neighbours, or another team, stand against this node now.</summary>
     public bool IsKeptOff(NodeEntry node) => node.IsClosedTo(Team) || Neighbours?.TurnsDown(this, node) == true;
 
+    /// <summary>Scores the nodes for so many members of its gang, which is tried next.</summary>
+    public void Settle(int members) => Neighbours?.Site?.Settle(this, members, Neighbours);
+
     /// <summary>The same task of a team.</summary>
     public TaskShape OfTeam(TenantId team) =>
         team == Team ? this : new(this, $"team {team}") { Team = team, Rules = Rules.OfTeam(team) };
@@ -177,7 +186,7 @@ internal sealed class TaskShape : IEquatable<TaskShape>
             .Where(r => pinned is null || r == pinned)
             .Where(r => !bound || template.Data.All(d => d.Region == r));
         return new TaskShape(template.Demand, [.. allowed], Avoided(template), NodeRules.Of(template), pinned, data, ordered, template.Residency) { IsBoundToData = bound }
-            .Over(template.Routes)
+            .Over(template.Routes).Mixing(template)
             .In(template.Setup).Reading(template.Inputs).With(template.Spot).WithMovesLeft(MovesOf(template));
     }
 
@@ -186,6 +195,7 @@ internal sealed class TaskShape : IEquatable<TaskShape>
 
     public static TaskShape OfGuest(TaskTemplate template, RegionId here) => new TaskShape(
         template.Demand, template.Residency is { } residency && !residency.Allows(here) ? [] : [here], Avoided(template), NodeRules.Of(template), null, DataShares.None, residency: template.Residency)
+        .Mixing(template)
         .In(template.Setup).Reading(template.Inputs).With(template.Spot).WithMovesLeft(MovesOf(template));
 
     public bool Equals(TaskShape? other) => other is not null && _key == other._key;
@@ -199,6 +209,9 @@ internal sealed class TaskShape : IEquatable<TaskShape>
     private TaskShape Over(ImmutableArray<DataRoute> routes) => routes.IsDefaultOrEmpty
         ? this
         : new(this, string.Join(',', routes.Select(r => $"{r.Region} {r.UsdMicros} {r.Bar}"))) { Routes = routes };
+
+    private TaskShape Mixing(TaskTemplate template) =>
+        template.Speed is { MixesModels: true } ? new(this, "mixed") { MixesModels = true } : this;
 
     private TaskShape In(TaskSetup? setup) =>
         setup is null ? this : new(this, $"environment {setup.Key}") { Environment = setup.Key };

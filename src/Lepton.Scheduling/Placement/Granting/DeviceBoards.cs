@@ -41,7 +41,7 @@ internal sealed class DeviceBoards(NodeLedger ledger, bool check = false)
         {
             if (best >= 0 && shape.Ways[way].Rank > shape.Ways[bestWay].Rank) break;
             var node = boards.Ways[way].Cheapest();
-            if (node >= 0 && (best < 0 || boards.Ways[way][node] < boards.Ways[bestWay][best])) (best, bestWay) = (node, way);
+            if (node >= 0 && (best < 0 || IsBetter(way, node))) (best, bestWay) = (node, way);
         }
 
         if (best < 0) return null;
@@ -49,6 +49,11 @@ internal sealed class DeviceBoards(NodeLedger ledger, bool check = false)
         devices = _chooser.Choose(entry, shape.Ways[bestWay].Ask, shape.Demand.Capacity.MilliCpu);
         _mix.Count(shape);
         return entry;
+
+        // Ways are sorted by tier, so a later tier wins only with a node of higher standing.
+        bool IsBetter(int way, int node) => shape.Ways[way].Tier == shape.Ways[bestWay].Tier
+            ? boards.Ways[way][node] < boards.Ways[bestWay][best]
+            : Placer.Standing(shape, ledger.Nodes[node]) > Placer.Standing(shape, ledger.Nodes[best]);
     }
 
     /// <summary>The devices of one node, if it has what is asked, by the cheapest way of the first rank that does.</summary>
@@ -58,7 +63,7 @@ internal sealed class DeviceBoards(NodeLedger ledger, bool check = false)
         var (best, least) = (-1, DeviceChooser.CannotRun);
         for (var way = 0; way < shape.Ways.Length; way++)
         {
-            if (best >= 0 && shape.Ways[way].Rank > shape.Ways[best].Rank) break;
+            if (best >= 0 && shape.Ways[way].Order != shape.Ways[best].Order) break;
             var cost = _chooser.Cost(node, shape.Ways[way].Ask, shape.Demand.Capacity.MilliCpu);
             if (cost < least) (best, least) = (way, cost);
         }

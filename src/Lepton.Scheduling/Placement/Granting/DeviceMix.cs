@@ -52,7 +52,7 @@ internal sealed class DeviceMix
     {
         ulong models = 0;
         var ask = shape.Ways[0].Ask;
-        foreach (var way in shape.Ways)
+        foreach (var way in shape.HasTiers ? shape.AskedWays : shape.Ways)
         {
             if (way.Ask.Models.IsDefaultOrEmpty)
             {

@@ -8,7 +8,7 @@ namespace Lepton.Scheduling.Placement.Neighbours;
 /// <b>Input</b> the shape of the members and how many they are. <b>Output</b> a score of at most 1 for each node; nodes fill up in its order. The smallest place
 /// with room for all comes first; where only zones have, the one that needs the fewest racks, largest first. <b>Cost</b> O(nodes × filters + racks × log) for each try;
 /// allocates only when the region grows. <b>Limits</b> a node's room is counted by its free cores, memory and devices: what members take from one another in other ways
-/// may send one to the next best place. A region whose nodes carry no such labels has no sites and pays nothing.
+/// may send one to the next best place. Within a rack, or without labels, the gang takes the fewest nodes.
 /// </remarks>
 internal sealed class GangSite
 {
@@ -17,6 +17,11 @@ internal sealed class GangSite
     /// <summary>Score of a node where the gang cannot be whole: less than all that other wishes could add.</summary>
     private const float Outside = -9;
 
+    /// <summary>The fewest nodes that hold the gang come this part of a place before the rest of their rack.</summary>
+    private const float Ahead = 0.9f;
+
+    private readonly List<(double Standing, int Place, int Room, int Node)> _open = [];
+    private readonly HashSet<int> _fewest = [];
     private readonly NodeLedger _ledger;
     private readonly Dictionary<(int Zone, int Rack), int> _numbers = [];
     private readonly List<Block> _blocks = [];
@@ -43,6 +48,9 @@ internal sealed class GangSite
     /// <summary>Grows whenever a score has changed.</summary>
     public long Version { get; private set; }
 
+    /// <summary>The free nodes do not hold the gang that is tried, so the scores include held nodes.</summary>
+    public bool CountsHeld { get; private set; }
+
     /// <summary>1 for what fills up first, and for everything as long as no gang was tried; far below 0 where a rule keeps the gang from being whole.</summary>
     public float Score(NodeEntry node) => (uint)node.Number < (uint)_count ? _scores[node.Number] : 1;
 
@@ -56,7 +64,12 @@ internal sealed class GangSite
         var nodes = _ledger.NodeSpan;
         if (_rooms.Length < nodes.Length) (_rooms, _scores, _count) = (new int[nodes.Length * 2], new float[nodes.Length * 2], 0);
         var inOne = rules.MustShare is { } level ? (level, SmallestFor(shape, nodes, members, mostOnNode, level)) : ((DomainLevel, int)?)null;
-        if (inOne is (_, None) || Count(shape, nodes, mostOnNode, inOne) < members) return;
+        CountsHeld = false;
+        if (inOne is (_, None)) return;
+        var (free, held) = Measure(shape, nodes, mostOnNode, inOne);
+        if (free + held < members) return;
+        CountsHeld = free < members;
+        Count(nodes);
         var single = None;
         for (var n = 0; n < nodes.Length; n++)
         {
@@ -65,17 +78,48 @@ internal sealed class GangSite
 
         Order(members, single == None ? None : _numbers[(nodes[single].ZoneDomain, nodes[single].RackDomain)]);
         for (var place = 0; place < _order.Count; place++) _numbers[(_blocks[_order[place]].Zone, _blocks[_order[place]].Rack)] = place;
+        _fewest.Clear();
+        if (rules.Wishes.IsEmpty) FindFewest(shape, nodes, members, single);
         var changed = _count != nodes.Length;
         for (var n = 0; n < nodes.Length; n++)
         {
             // score = 1 for the one node that takes all, else 1 / (2 + place of its rack, from 0): the first places differ most
-            var score = n == single ? 1 : inOne is var (by, domain) && nodes[n].DomainAt(by) != domain ? Outside : 1f / (2 + _numbers[(nodes[n].ZoneDomain, nodes[n].RackDomain)]);
+            var score = n == single ? 1
+                : inOne is var (by, domain) && nodes[n].DomainAt(by) != domain ? Outside
+                : 1f / (2 + PlaceOf(nodes[n]) - (_fewest.Contains(n) ? Ahead : 0));
             changed |= _scores[n] != score;
             _scores[n] = score;
         }
 
         _count = nodes.Length;
         if (changed) Version++;
+    }
+
+    private int PlaceOf(NodeEntry node) => _numbers[(node.ZoneDomain, node.RackDomain)];
+
+    /// <summary>Takes the largest nodes of the best racks, and for the last members the tightest node.</summary>
+    private void FindFewest(TaskShape shape, ReadOnlySpan<NodeEntry> nodes, int members, int single)
+    {
+        _open.Clear();
+        var highest = double.NegativeInfinity;
+        for (var n = 0; n < nodes.Length; n++)
+        {
+            if (_rooms[n] <= 0) continue;
+            _open.Add((Placer.Standing(shape, nodes[n]), PlaceOf(nodes[n]), _rooms[n], n));
+            highest = Math.Max(highest, _open[^1].Standing);
+        }
+
+        if (single != None && Placer.Standing(shape, nodes[single]) >= highest) return;
+        _open.Sort((a, b) => (b.Standing, a.Place, b.Room, a.Node).CompareTo((a.Standing, b.Place, a.Room, b.Node)));
+        var at = 0;
+        for (; _open[at].Room < members; members -= _open[at++].Room) _fewest.Add(_open[at].Node);
+        var last = _open[at];
+        while (++at < _open.Count && (_open[at].Standing, _open[at].Place) == (last.Standing, last.Place))
+        {
+            if (_open[at].Room >= members && _open[at].Room < last.Room) last = _open[at];
+        }
+
+        _fewest.Add(last.Node);
     }
 
     /// <summary>The node that is fullest afterwards takes the gang, so that large gaps stay large.</summary>
@@ -109,18 +153,33 @@ internal sealed class GangSite
         return best;
     }
 
-    /// <summary>Sums up what each rack and zone has room for. Returns the room of all nodes together.</summary>
-    private long Count(TaskShape shape, ReadOnlySpan<NodeEntry> nodes, int mostOnNode, (DomainLevel Level, int Domain)? inOne)
+    /// <summary>Notes how many members each node holds, and returns the sums for free and for held nodes.</summary>
+    private (long Free, long Held) Measure(
+        TaskShape shape, ReadOnlySpan<NodeEntry> nodes, int mostOnNode, (DomainLevel Level, int Domain)? inOne)
+    {
+        var (free, held) = (0L, 0L);
+        foreach (var node in nodes)
+        {
+            var isOutside = inOne is var (level, domain) && node.DomainAt(level) != domain;
+            var room = !isOutside && Placer.TakesIfNotHeld(shape, node) ? RoomOn(shape, node, mostOnNode) : 0;
+            _rooms[node.Number] = room;
+            if (node.HeldFor is null) free += room;
+            else held += room;
+        }
+
+        return (free, held);
+    }
+
+    /// <summary>Sums up what each rack and zone has room for.</summary>
+    private void Count(ReadOnlySpan<NodeEntry> nodes)
     {
         _numbers.Clear();
         _blocks.Clear();
         _zoneRooms.Clear();
-        var all = 0L;
         for (var n = 0; n < nodes.Length; n++)
         {
             var node = nodes[n];
-            var isOutside = inOne is var (level, domain) && node.DomainAt(level) != domain;
-            var room = !isOutside && Placer.Takes(shape, node) ? RoomOn(shape, node, mostOnNode) : 0;
+            var room = node.HeldFor is null || CountsHeld ? _rooms[n] : 0;
             var key = (node.ZoneDomain, node.RackDomain);
             if (!_numbers.TryGetValue(key, out var number))
             {
@@ -132,14 +191,11 @@ internal sealed class GangSite
             _blocks[number] = _blocks[number] with { Room = Math.Min(int.MaxValue / 2, _blocks[number].Room + room) };
             _zoneRooms[node.ZoneDomain] = Math.Min(int.MaxValue / 2, _zoneRooms.GetValueOrDefault(node.ZoneDomain) + room);
             _rooms[n] = room;
-            all += room;
         }
-
-        return all;
     }
 
     /// <summary>How many members a node has room for now.</summary>
-    private static int RoomOn(TaskShape shape, NodeEntry node, int most)
+    public static int RoomOn(TaskShape shape, NodeEntry node, int most)
     {
         var (free, asked) = (node.Free, shape.Demand.Capacity);
         if (asked.MilliCpu > 0) most = (int)Math.Min(most, free.MilliCpu / asked.MilliCpu);

@@ -64,11 +64,10 @@ internal sealed class Neighbourhood(RegionId self, NodeLedger ledger)
         return musts.IsEmpty && wishes.IsEmpty && site is null ? shape : shape.Among(new NeighbourRules(this, ledger, musts, wishes, site));
     }
 
-    /// <summary>The same for a gang without rules, which nobody counts; the same shape where no node says where it stands.</summary>
+    /// <summary>The same for a gang without rules, which nobody counts.</summary>
     public TaskShape OfGang(TaskShape shape)
     {
         Follow();
-        if (!_domains.AreKnown) return shape;
         if (_gangs.TryGetValue(shape, out var known)) return known;
         if (_gangs.Count >= KeptIdle) _gangs.Clear();
         var together = shape.Among(new NeighbourRules(this, ledger, [], [], _site));

@@ -1,4 +1,5 @@
 using Lepton.Model;
+using Lepton.Scheduling.Placement.Granting;
 
 namespace Lepton.Scheduling.Placement.Renting;
 
@@ -31,6 +32,13 @@ internal sealed record RentableNode(
         var each = Math.Max(1, Math.Min(NodeFit.MostOn(shape, Node), shape.Neighbours?.MostOnNode ?? int.MaxValue));
         return (int)((tasks + each - 1) / each);
     }
+
+    /// <summary>The best way of a shape on such a machine, narrowed to its model; null if there is none.</summary>
+    public DeviceWay? WayOf(TaskShape shape) => (
+        from way in shape.Ways
+        from devices in Node.Devices.Groups
+        where DeviceFit.CouldEverFit(way.Ask, Node, devices)
+        select (DeviceWay?)way.Of(devices.Looks.Kind, devices.Looks.Model)).FirstOrDefault();
 
     public static bool IsFresh(LearntType? learnt, DateTimeOffset now) => now - learnt?.At < s_learntFor;
 

@@ -9,7 +9,8 @@ namespace Lepton.Scheduling.Queueing.FairShare;
 /// <param name="Amounts">What the task counts as with the fewest devices of that way.</param>
 /// <param name="Kind">The number of the kind of device in <paramref name="Amounts"/>.</param>
 /// <param name="Room">So many such tasks fit the nodes when nothing else runs.</param>
-internal sealed record ModelChoice(DeviceWay Way, long[] Amounts, int Kind, long Room);
+/// <param name="Looks">Any device of the model.</param>
+internal sealed record ModelChoice(DeviceWay Way, long[] Amounts, int Kind, long Room, Device Looks);
 
 /// <summary>Finds the models that a task could get here.</summary>
 /// <remarks>Cost: O(nodes × ways) for a shape, and again only after a node has said anew what it is.</remarks>
@@ -31,7 +32,8 @@ internal sealed class ModelChoices(NodeLedger ledger, ResourceKinds kinds)
 
     private IEnumerable<ModelChoice> Find(TaskShape shape, DeviceWay way)
     {
-        var models = new SortedDictionary<string, (TaskShape Alone, long Room)>(StringComparer.OrdinalIgnoreCase);
+        var models = new SortedDictionary<string, (TaskShape Alone, long Room, Device Looks)>(
+            StringComparer.OrdinalIgnoreCase);
         foreach (var node in ledger.Nodes.Where(node => NodeFit.CouldEverFit(shape, node)))
         {
             var fitting = node.Devices.Groups.Where(group => DeviceFit.CouldEverFit(way.Ask, node, group));
@@ -39,22 +41,21 @@ internal sealed class ModelChoices(NodeLedger ledger, ResourceKinds kinds)
             {
                 if (!models.TryGetValue(device.Model, out var found))
                 {
-                    var ask = way.Ask with { Kind = device.Kind, Models = [device.Model] };
-                    found.Alone = shape.Only([way with { Ask = ask }]);
+                    found.Alone = shape.Only([way.Of(device.Kind, device.Model)]);
                 }
 
-                models[device.Model] = (found.Alone, found.Room + NodeFit.MostOn(found.Alone, node));
+                models[device.Model] = (found.Alone, found.Room + NodeFit.MostOn(found.Alone, node), device);
             }
         }
 
-        foreach (var (model, (alone, room)) in models)
+        foreach (var (model, (alone, room, looks)) in models)
         {
             // A name may also be the earlier name of other models: then the task could get any of them.
             int[] named = [.. models.Keys.Where(other => ModelName.Is(other, model)).Select(kinds.NumberOf)];
             var kind = kinds.NumberOf(alone.Ways[0].Ask.Kind.ToString());
             var amounts = Amounts.Of(alone.DemandHere, kinds);
             foreach (var number in named) amounts[number] = amounts[kind];
-            yield return new ModelChoice(alone.Ways[0], amounts, kind, room);
+            yield return new ModelChoice(alone.Ways[0], amounts, kind, room, looks);
         }
     }
 }

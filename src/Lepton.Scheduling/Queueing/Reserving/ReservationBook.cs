@@ -189,7 +189,7 @@ internal sealed class ReservationBook<THolder>(int kinds)
         return best is { } found ? ([new Piece(found.Node, 1)], found.Start) : null;
     }
 
-    /// <summary>The first moment from which all pieces are free for so long, on as few nodes as their order gives.</summary>
+    /// <summary>The first moment from which all pieces are free for so long, on as few nodes as possible.</summary>
     private (ImmutableArray<Piece> Pieces, long Start)? Together(
         long[] amounts, int pieces, long duration, long now, INodeTimes times, Func<int, bool> mayUse, DomainLimits? limits, bool all)
     {
@@ -226,10 +226,11 @@ internal sealed class ReservationBook<THolder>(int kinds)
             }
 
             var found = ImmutableArray.CreateBuilder<Piece>();
-            for (var (node, left) = (0, pieces); left > 0; node++)
+            var left = pieces;
+            Measure(moment);
+            foreach (var (node, here) in _room.OrderByDescending(node => node.Room).TakeWhile(_ => left > 0))
             {
-                if (!mayUse(node) || !TryFill(node, now, times, all) || _profile.Pieces(amounts, moment, Ends(moment, duration), left) is not (> 0 and var here)) continue;
-                found.Add(new Piece(node, here));
+                found.Add(new Piece(node, Math.Min(here, left)));
                 left -= here;
             }
 
@@ -238,14 +239,18 @@ internal sealed class ReservationBook<THolder>(int kinds)
 
         return null;
 
-        ImmutableArray<Piece>? Apart(long moment)
+        void Measure(long moment)
         {
             _room.Clear();
             for (var node = 0; node < times.Nodes; node++)
             {
                 if (mayUse(node) && TryFill(node, now, times, all) && _profile.Pieces(amounts, moment, Ends(moment, duration), pieces) is > 0 and var here) _room.Add((node, here));
             }
+        }
 
+        ImmutableArray<Piece>? Apart(long moment)
+        {
+            Measure(moment);
             _placed.Clear();
             limits.At(moment);
             return limits.Place(pieces, _room, _placed) ? [.. _placed] : null;

@@ -100,7 +100,7 @@ public sealed class RegionMachine : IStateMachine
         var never = new Never(_books, keeper.Conflicts);
         var elastic = new ElasticWords(_books, _pass);
         var verdicts = new Verdicts(_books, _fences, _pass, never);
-        var together = new GangTrial(_books);
+        var together = new GangTrial(_books, keeper.Models);
         var roomWords = new RoomWords(_books, keeper);
         _offers = new RoomOffers(_books, keeper, together);
         _moves = new TaskMoves(_books, _orders, _offers);
@@ -191,7 +191,7 @@ public sealed class RegionMachine : IStateMachine
             case AskFlights: effects.Reply(call, _explanations.Flights(now)); return;
             case ExplainTask ask:
                 var explained = SpotWords.AddTo(_proposals.AddTo(_explanations.Explain(ask.Task, now)), _books);
-                explained = OrderWords.AddTo(explained, _books, now);
+                explained = ModelWords.AddTo(OrderWords.AddTo(explained, _books, now), _books, now);
                 effects.Reply(call, UsageWords.AddTo(CrashLoopWords.AddTo(explained, _books), _books));
                 return;
             case AskOutlook ask: effects.Reply(call, _outlooks.Write(ask, now)); return;

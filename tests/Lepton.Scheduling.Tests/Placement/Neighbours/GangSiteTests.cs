@@ -90,15 +90,6 @@ public sealed class GangSiteTests
     }
 
     [Fact]
-    public void A_region_without_such_labels_places_gangs_as_other_tasks()
-    {
-        var ledger = Ledger([(2, 6), (4, 6)]);
-        var shape = TaskShape.Of(Template(3), null, [Some.East]);
-
-        Assert.Same(shape, new Neighbourhood(Some.East, ledger).OfGang(shape));
-    }
-
-    [Fact]
     public void A_gang_with_devices_takes_the_rack_whose_islands_hold_it()
     {
         var ledger = new NodeLedger();

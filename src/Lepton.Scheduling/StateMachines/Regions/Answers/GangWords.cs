@@ -1,5 +1,6 @@
 using Lepton.Model;
 using Lepton.Scheduling.Explaining;
+using Lepton.Scheduling.Placement;
 using Lepton.Scheduling.Queueing;
 using Lepton.Scheduling.Shell;
 using Lepton.Scheduling.StateMachines.Regions.Books;
@@ -59,14 +60,15 @@ internal sealed class GangWords(RegionBooks books, GangPass gangs, ElasticWords 
                 PendingReason.GangIncomplete, $"task {index} of its gang {what}; all members start together", "wait");
         }
 
-        if (_gangs.TryOf(new TaskId(task.Job, first)) is not { Fitted: > 0 } tried) return null;
+        if (_gangs.TryOf(new TaskId(task.Job, first)) is not { } tried) return null;
+        if (tried.Fitted == 0 && !(tried.OnOneModel && FitsAlone(job.ShapeOf(task.Index)))) return null;
         return tried.ByQuota
             ? new(
                 PendingReason.QuotaExceeded,
                 $"queue {job.Spec.Queue} may hold {tried.Fitted} of {tried.Size} members of the gang in {_self} "
                 + "now; a gang starts as a whole or not at all",
                 "wait until the queue holds less, or ask for fewer members, or less for each")
-            : GangShort(tried.Fitted, tried.Size);
+            : GangShort(tried.Fitted, tried.Size, tried.OnOneModel);
     }
 
     /// <summary>
@@ -83,8 +85,12 @@ internal sealed class GangWords(RegionBooks books, GangPass gangs, ElasticWords 
             + "gang could have been lost";
     }
 
-    public Verdict GangShort(int fitted, int size) => new(
+    private bool FitsAlone(TaskShape shape) => books.Ledger.Nodes.Any(node => Placer.Takes(shape, node));
+
+    public Verdict GangShort(int fitted, int size, bool onOneModel) => new(
         PendingReason.GangIncomplete,
-        $"{fitted} of {size} members fit in {_self} at the same time; a gang starts as a whole or not at all",
-        "wait for room, or ask for fewer members, or less for each");
+        $"{fitted} of {size} members fit {(onOneModel ? "on one model " : "")}in {_self} at the same time; "
+        + "a gang starts as a whole or not at all",
+        "wait for room, or ask for fewer members, or less for each"
+        + (onOneModel ? ", or set gang.mixedModels: true" : ""));
 }

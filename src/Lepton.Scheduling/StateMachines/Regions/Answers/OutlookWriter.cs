@@ -154,11 +154,12 @@ internal sealed class OutlookWriter(
         }
 
         if (template.IsGang && verdict.Reason == PendingReason.BehindInQueue
-            && _together.Fitting(shape, _desk.Find(spec.Queue), spec.Tenant, template, _books.Nobody) is var fitted
-            && fitted < template.GangLeast)
+            && _together.Fitting(shape, _desk.Find(spec.Queue), spec.Tenant, template, _books.Nobody, now)
+                is var fitted && fitted < template.GangLeast)
         {
             var rest = template.GangLeast - fitted;
-            verdict = _gangWords.GangShort(fitted, template.GangLeast);
+            var awaited = _together.Models.Awaited(shape, _desk.Find(spec.Queue), template.GangLeast, now);
+            verdict = _gangWords.GangShort(fitted, template.GangLeast, awaited[0] != shape);
             verdict = PoolWords.AddTo(verdict, shape, _self, _ledger.Rentable, rest);
         }
 

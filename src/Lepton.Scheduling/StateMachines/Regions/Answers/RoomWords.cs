@@ -22,8 +22,6 @@ internal sealed class RoomWords(RegionBooks books, RoomKeeper keeper)
     private readonly RoomKeeper _keeper = keeper;
     private readonly ReservationBook<TaskId> _rooms = keeper.Rooms;
     private readonly NodeTimes _times = keeper.Times;
-    private readonly Conflicts _conflicts = keeper.Conflicts;
-    private readonly StandbyKeeper _standby = keeper.Standby;
 
     /// <summary>What is being done for a task that waits; null when nothing is.</summary>
     public Verdict? RoomVerdict(TaskId task, Moment now)
@@ -100,25 +98,16 @@ internal sealed class RoomWords(RegionBooks books, RoomKeeper keeper)
     {
         if (!shape.Allows(_self) || !_keeper.IsNumbered) return null;
         var members = Math.Max(1, GangOf(task).Count());
-        if (task.Job != books.Nobody && _desk.Find(books.QueueOf(task)) is >= 0 and var queue)
-        {
-            // Nobody foretells when a quota will be free.
-            if (books.Admission.Admit(shape, queue, members) is not { } admitted) return null;
-            shape = admitted;
-        }
 
-        bool MayUse(int number) => NodeFit.CouldEverFit(shape, _ledger.Nodes[number]) && !_standby.IsHeld(number);
+        // Nobody foretells when a quota will be free.
+        var models = task.Job != books.Nobody && _desk.Find(books.QueueOf(task)) is >= 0 and var queue
+            ? _keeper.Models.Admitted(shape, queue, members, now)
+            : shape.Alone;
+        if (models.Length == 0) return null;
         DateTimeOffset? At(double stretch)
         {
             _times.Stretch = stretch;
-            var start = _rooms.When(
-                _desk.AmountsOf(shape),
-                bound?.Ticks ?? CapacityProfile.Never,
-                now.At.Ticks,
-                _times,
-                MayUse,
-                members,
-                _conflicts.LimitsBeside(shape, task, now));
+            var start = models.Min(model => _keeper.When(model, task, members, bound, now));
             _times.Stretch = 1;
             return start is { } ticks ? new DateTimeOffset(ticks, TimeSpan.Zero) : null;
         }

@@ -43,7 +43,8 @@ internal sealed class LayoutReader(RegionBooks books, RoomKeeper keeper, Movable
         foreach (var flight in books.Flights.Values.Where(f => MayMove(f, now)).OrderBy(f => f.Task))
         {
             if (SlotOf(flight) is not { } sits) continue;
-            if (books.AdmitAgain(flight, flight.Shape.Plain) is not { } admitted) continue;
+            if (books.AdmitAgain(flight, flight.Shape.Plain) is not { } again) continue;
+            if (books.Ranking.NoWorse(again, flight, now) is not { } admitted) continue;
             var key = (admitted, sits.Request);
             if (!numbers.TryGetValue(key, out var number))
             {

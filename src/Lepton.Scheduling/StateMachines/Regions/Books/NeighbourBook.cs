@@ -23,9 +23,6 @@ internal sealed class NeighbourBook(
     /// <summary>Tasks that came or moved, so far.</summary>
     public long Entered { get; private set; }
 
-    /// <summary>Members of the gang that was collected last, which is the one about to be tried.</summary>
-    public int Collected { get; set; }
-
     public TaskShape Among(WaitingTask task) => task.Run is { } run
         ? Among(task.Shape, run.Tenant, task.Task.Job, run.Template)
         : _queue.Find(task.Task.Job) is { } job
@@ -35,11 +32,7 @@ internal sealed class NeighbourBook(
     public TaskShape Among(TaskShape shape, TenantId tenant, JobId job, TaskTemplate template)
     {
         if (!_near.IsOn && Neighbourhood.HasRules(template)) StartCounting();
-        var among = _near.IsOn ? _near.Of(shape, tenant, job, template) : template.IsGang ? _near.OfGang(shape) : shape;
-        // A gang that is about to be tried has been collected before its shape is asked for; a gang that is explained
-        // finds its place anew with the next try.
-        if (among.Neighbours is { Site: { } site } rules && Collected > 0) site.Settle(among, Collected, rules);
-        return among;
+        return _near.IsOn ? _near.Of(shape, tenant, job, template) : template.IsGang ? _near.OfGang(shape) : shape;
     }
 
     /// <summary>The shape of a task that waits here; null when it does not.</summary>

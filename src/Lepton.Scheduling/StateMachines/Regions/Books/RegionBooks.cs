@@ -32,6 +32,7 @@ internal sealed class RegionBooks
         SpeedRecorder = new SpeedRecorder(this);
         Refusals = new RefusalBook(self, settings, Peers, Agenda);
         Picker = new RegionPicker(self, Ledger, Peers);
+        (Models, Ranking, Regions) = (new ModelOptions(this), new ModelRanking(this), new RegionRanking(this));
         Hopeless = new HopelessShapes(self, Ledger, Peers);
         Setups = new SetupFailures(self, Ledger, Peers);
         var flights = new Dictionary<TaskId, Flight>();
@@ -105,6 +106,12 @@ internal sealed class RegionBooks
     public SetupFailures Setups { get; }
 
     public RegionPicker Picker { get; }
+
+    public ModelOptions Models { get; }
+
+    public ModelRanking Ranking { get; }
+
+    public RegionRanking Regions { get; }
 
     /// <summary>Shapes for which there is no room, as long as nothing opens.</summary>
     public HopelessShapes Hopeless { get; }

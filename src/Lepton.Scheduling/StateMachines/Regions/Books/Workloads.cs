@@ -1,6 +1,7 @@
 using Lepton.Model;
 using Lepton.Scheduling.Devices;
 using Lepton.Scheduling.Estimation;
+using Lepton.Scheduling.Placement;
 using Lepton.Scheduling.Shell;
 
 namespace Lepton.Scheduling.StateMachines.Regions.Books;
@@ -50,6 +51,10 @@ internal static class Workloads
         ? [flight]
         : [.. gang.Members.Select(index => books.Flights.Find(new TaskId(flight.Task.Job, index)))
             .OfType<Flight>().Where(member => gang.IsSameStart(member.Gang))];
+
+    /// <summary>The node and devices of each running member of a task's gang; else those of the task.</summary>
+    public static List<Choice> PlacesOf(this RegionBooks books, Flight flight) =>
+        books.MembersOf(flight).ConvertAll(member => new Choice(member.EntryIn(books.Ledger), null, member.Devices));
 
     /// <summary>Null if its devices are not known yet, or its gang is incomplete or on several models.</summary>
     public static Allocation? AllocationOf(this RegionBooks books, Flight flight)

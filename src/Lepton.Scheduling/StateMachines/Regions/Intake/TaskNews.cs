@@ -117,6 +117,7 @@ internal sealed class TaskNews(RegionBooks books, OrderDesk orders, JobIntake jo
             RestoreFrom = waits.RestoreFrom,
             Steps = waits.Steps,
             Copied = waits.Copied,
+            SavedBytes = flight?.SavedBytes ?? 0,
             Refusals = refusals,
             TimesPutOff = putOff,
             Setups = waits.Setups,

@@ -44,7 +44,7 @@ internal sealed class RoomOffers(RegionBooks books, RoomKeeper keeper, GangTrial
         }
 
         var shape = books.Neighbours.Among(admitted, run.Tenant, ask.Task.Job, template);
-        var pieces = together.Pieces(shape, queue, run.Tenant, template, ask.Task.Job, ask.Members);
+        var (placed, pieces) = together.Place(shape, queue, run, ask.Members, now);
         if (pieces.IsEmpty && ask.Members == 1 && BesideOthers(ask, shape, queue, now) is { } node)
             pieces = [new Piece(node, 1)];
         if (pieces.Sum(piece => piece.Count) is var fitting && fitting < ask.Members)
@@ -56,7 +56,7 @@ internal sealed class RoomOffers(RegionBooks books, RoomKeeper keeper, GangTrial
         }
 
         var until = now.At + template.Grace + (_settings.NodeLease * 2);
-        keeper.Expect(ask.Task, pieces, _desk.AmountsOf(admitted), until, now);
+        keeper.Expect(ask.Task, pieces, _desk.AmountsOf(placed), until, now);
         return new RoomKept(until);
     }
 

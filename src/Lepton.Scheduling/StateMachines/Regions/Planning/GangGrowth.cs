@@ -82,8 +82,8 @@ internal sealed class GangGrowth(
 
         var until = now.At + gang.Members.Max(member => member.Grace) + (books.Settings.NodeLease * 2);
         var nodes = places.Take(best).CountBy(place => place.Node!.Number).OrderBy(node => node.Key);
-        keeper.Expect(
-            first.Task, [.. nodes.Select(node => new Piece(node.Key, node.Value))], books.Desk.AmountsOf(first.Shape), until, now);
+        var amounts = books.Desk.AmountsOf(keeper.Models.Beside(first.Shape, places));
+        keeper.Expect(first.Task, [.. nodes.Select(node => new Piece(node.Key, node.Value))], amounts, until, now);
         var why = $"it restarts with {best} instead of {size} members, as "
             + (best > size ? "there is room" : "it was faster at that size");
         if (orders.Stop(new StopProposal(first.Task, why, AttemptEndCause.Resized), effects) is not null) keeper.Leave(first.Task);
@@ -120,7 +120,8 @@ internal sealed class GangGrowth(
         while (gang.Members.Count + trial.Placed < gang.Range.Max)
         {
             var shape = books.Neighbours.Among(first.Shape.Plain, first.Tenant, job, template);
-            if (spare.Find(shape, asker, now) is not { Node: not null } choice) break;
+            shape = keeper.Models.Beside(shape, places);
+            if (spare.FindBeside(places, gang.Range.Max, shape, asker, now) is not { Node: not null } choice) break;
             trial.Place(job, first.Tenant, template, shape, choice);
             trial.Charge(queue, books.Desk.Granted(shape, choice));
             places.Add(choice);

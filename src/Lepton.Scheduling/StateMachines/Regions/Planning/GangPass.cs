@@ -17,7 +17,11 @@ namespace Lepton.Scheduling.StateMachines.Regions.Planning;
 /// <param name="Fitted">Members that did, in the region where most did.</param>
 /// <param name="Size">Members that would have had to.</param>
 /// <param name="ByQuota">The quota of its queue was too small for the next one.</param>
-internal readonly record struct GangTry(int Fitted, int Size, bool ByQuota);
+internal readonly record struct GangTry(int Fitted, int Size, bool ByQuota)
+{
+    /// <summary>The gang could use several models, and waits until one holds all its members.</summary>
+    public bool OnOneModel { get; init; }
+}
 
 /// <summary>
 /// Places gangs: tasks that start together or not at all. All members are placed in one pass in one region, or none is.
@@ -123,10 +127,8 @@ internal sealed class GangPass(
     {
         _least = GangMembers.Collect(group, first, _members);
         var due = CountAllowed(group, GateKinds.Time, now);
-        var isWhole = _least > 0 && due == _members.Count
+        return _least > 0 && due == _members.Count
             && !(group.Group.Template.IsElasticGang && AreLeaving(group.Owner.Job, now));
-        _neighbours.Collected = isWhole ? _least : due;
-        return isWhole;
     }
 
     /// <summary>Counts the members before the first one that a gate holds.</summary>
@@ -185,18 +187,27 @@ internal sealed class GangPass(
         if (target is not null && preferred is not null) _least = moved;
         var isHere = preferred is null && MayBeHere(shape) ? TryInOrder(shape, asker, now, effects) : false;
         if (isHere is null) return false;
+        if (isHere is true && target is null && (preferred = BetterThanTried(shape, asker, now)) is not null)
+        {
+            _trial.Dispose();
+            (isHere, _least) = (false, asker.Members);
+        }
+
         if (isHere is false)
         {
-            var peer = preferred ?? PickElsewhere(shape, now);
+            var peer = preferred ?? BestElsewhere(shape, asker, now);
             if (peer is null)
             {
                 _chances.MissAmong(shape);
-                var isByQuota = books.Admission.Admit(shape, queue, _tried.Count + 1) is null;
-                _short[name] = new GangTry(_tried.Count, _least, isByQuota);
+                var models = _keeper.Models.Awaited(shape, queue, _least, now);
+                var admitted =
+                    Array.Find(models, one => books.Admission.Admit(one, queue, _tried.Count + 1) is not null);
+                var isByQuota = admitted is null;
+                _short[name] = new GangTry(_tried.Count, _least, isByQuota) { OnOneModel = models[0] != shape };
                 _keeper.AskForRoom(shape, ForAll(shape, asker), asker, now, effects);
                 peer = _keeper.PickYielding(shape, asker, RefusersOfMembers(now), now)
                     ?? _picker.PickRenting(shape, _least, !isByQuota, RefusersOfMembers(now), now.At);
-                if (peer is null && !isByQuota) teams.Await(shape, _least, now);
+                if (peer is null && admitted is not null) teams.Await(admitted, _least, now);
                 HasNoChance = peer is null && !_near.IsOn && !_keeper.MayAskForRoom(shape);
                 if (peer is null) return false;
             }
@@ -227,7 +238,7 @@ internal sealed class GangPass(
         {
             var (narrow, isHeld) = (assigned.Option.Narrow(shape), shortest.Assignments.Of(asker.Task) is not null);
             _least = assigned.Members;
-            narrow.Neighbours?.Site?.Settle(narrow, _least, narrow.Neighbours);
+            narrow.Settle(_least);
             if (shortest.Assignments.IsFree(asker.Task) && TryHere(job, narrow, asker, now, ownRoomFirst: isHeld))
             {
                 _members.RemoveRange(_least, _members.Count - _least);
@@ -240,6 +251,30 @@ internal sealed class GangPass(
 
         _tried.Clear();
         return !shortest.KeepsQuotaFrom(shape, asker) && TryHere(job, shape, asker, now);
+    }
+
+    /// <summary>A region that is faster or cheaper than the tried places, or has one model where they mix.</summary>
+    private Peer? BetterThanTried(TaskShape shape, Asker asker, Moment now)
+    {
+        if (_keeper.HeldFor(asker.Task) is not null) return null;
+        var avoidsMix = shape is { MixesModels: false, IsOrdered: false } && shape.Data.In(_self) == 0
+            && _tried.Exists(place => place.Device?.Model != _tried[0].Device?.Model);
+        var places = CollectionsMarshal.AsSpan(_tried);
+        return books.Regions.Better(shape, asker, places, _members.Count, RefusersOfMembers(now), now)
+            ?? (avoidsMix ? PickElsewhere(shape, now) : null);
+    }
+
+    private Peer? BestElsewhere(TaskShape shape, Asker asker, Moment now)
+    {
+        var refusers = RefusersOfMembers(now);
+        if (PickElsewhere(shape, now) is { } peer)
+        {
+            return books.Regions.Better(shape, asker, [new Choice(null, peer)], _least, refusers, now) ?? peer;
+        }
+
+        var mixing = shape.NeedsDevices ? _picker.PickMixing(shape, _least, refusers, now.At) : null;
+        var waits = mixing is not null && MayBeHere(shape) && !_keeper.Models.MayMix(shape, asker.Queue, _least, now);
+        return waits ? null : mixing;
     }
 
     private bool MayBeHere(TaskShape shape) =>
@@ -307,15 +342,31 @@ internal sealed class GangPass(
     /// when they do not suffice; the ledger keeps them only when they do, and the quota not at all: the orders count
     /// there.
     /// </summary>
-    /// <remarks>Models with quota for all members come first; else each member takes what there is quota for.</remarks>
     private bool TryHere(JobId job, TaskShape shape, Asker asker, Moment now)
+    {
+        var (work, held) = (books.WorkOf(asker.Task), _keeper.HeldFor(asker.Task));
+        Choice[] most = [];
+        foreach (var model in _keeper.Models.ToTry(shape, work, asker.Queue, (_least, _members.Count), held, now))
+        {
+            if (TryQuotas(job, model, asker, now)) return true;
+            if (_tried.Count > most.Length) most = [.. _tried];
+        }
+
+        _tried.Clear();
+        _tried.AddRange(most);
+        return false;
+    }
+
+    /// <remarks>Models with quota for all members come first; else each member takes what there is quota for.</remarks>
+    private bool TryQuotas(JobId job, TaskShape shape, Asker asker, Moment now)
     {
         if (ForAll(shape, asker) is { } some && !ReferenceEquals(some, shape))
         {
-            some.Neighbours?.Site?.Settle(some, _least, some.Neighbours);
+            some.Settle(_least);
             if (TryRooms(job, some, asker, now)) return true;
         }
 
+        shape.Settle(_least);
         return TryRooms(job, shape, asker, now);
     }
 
@@ -338,7 +389,7 @@ internal sealed class GangPass(
         {
             if (books.Admission.AdmitMember(asked, asker.Queue, _least - _tried.Count) is not { } shape) break;
             var choice = ownRoomFirst ? _keeper.ChooseHeld(shape, asker, now, onlyMine: true) : Choice.Nowhere;
-            if (choice.IsNowhere) choice = _picker.PickHere(shape);
+            if (choice.IsNowhere) choice = PickMember(books.Ranking.Rank(shape, asker.Task, now), asker, now);
             if (_keeper.MustKeepApart(choice)) choice = _keeper.PassBy(choice, shape, asker, now);
             if (choice.IsNowhere) choice = _keeper.ChooseHeld(shape, asker, now);
             if (choice.Node is null) break;
@@ -352,6 +403,15 @@ internal sealed class GangPass(
         if (_tried.Count == _least) return true;
         _trial.Dispose();
         return false;
+    }
+
+    /// <summary>A gang that needs held nodes anyway takes them before free ones that would spread it.</summary>
+    private Choice PickMember(TaskShape shape, Asker asker, Moment now)
+    {
+        var free = _picker.PickHere(shape);
+        if (free.IsNowhere || shape.Neighbours is not { IsStill: true, Site: { CountsHeld: true } site }) return free;
+        var held = _keeper.ChooseHeld(shape, asker, now);
+        return held.Node is { } node && site.Score(node) > site.Score(free.Node!) ? held : free;
     }
 
     private ImmutableArray<RegionId> RefusersOfMembers(Moment now)
@@ -381,7 +441,7 @@ internal sealed class GangPass(
     private bool CollectGuests(QueueLine line, GangRun gang, Moment now)
     {
         _least = GangMembers.Collect(line, gang, _members);
-        var allowed = _neighbours.Collected = CountAllowed(null, GateKinds.Everywhere, now);
+        var allowed = CountAllowed(null, GateKinds.Everywhere, now);
         return _least > 0 && allowed == _least;
     }
 }

@@ -45,16 +45,16 @@ internal sealed class GangStarts(RegionBooks books, OrderDesk orders, RoomKeeper
     {
         // Tasks that were placed after it may have rules about it.
         var group = begun.Job.GroupOf(begun.First);
-        books.Neighbours.Collected = begun.Members.Count - begun.Places.Count;
         var shape = books.Neighbours.Among(
             group.ShapeOf(begun.First), begun.Job.Spec.Tenant, begun.Job.Job, group.Group.Template);
+        shape = keeper.Models.Beside(shape, begun.Places);
         var asker = begun.By;
         while (begun.Places.Count < begun.Members.Count)
         {
             var choice = books.Admission.Admit(shape, asker.Queue) is { } admitted
                 ? keeper.ChooseHeld(admitted, asker, now, onlyMine: true)
                 : Choice.Nowhere;
-            if (choice.IsNowhere) choice = spare.Find(shape, asker, now);
+            if (choice.IsNowhere) choice = spare.FindBeside(begun.Places, begun.Members.Count, shape, asker, now);
             if (choice.Node is null) return;
             var (index, before) = begun.Members[begun.Places.Count];
             begun.Trial.PlaceMember(new TaskId(begun.Job.Job, index), before, shape, choice);

@@ -302,16 +302,23 @@ internal sealed class QueuePass
         _mayAskOn = false;
         if (!_chances.IsHopeless(shape))
         {
-            choice = _picker.Pick(shape, refusers, now.At, hasQuota);
+            var ranked = _books.Ranking.Rank(shape, asker.Task, now);
+            choice = _picker.Pick(ranked, refusers, now.At, hasQuota);
             if (choice.IsNowhere && refusers.IsEmpty && hasQuota) _chances.GiveUp(shape);
             if (_keeper.MustKeepApart(choice))
             {
-                choice = _keeper.PassBy(choice, shape, asker, now, refusers, hasQuota);
+                choice = _keeper.PassBy(choice, ranked, asker, now, refusers, hasQuota);
                 isKeptApart = choice.IsNowhere;
             }
         }
 
-        if (choice.IsNowhere && hasQuota) choice = _keeper.ChooseHeld(shape, asker, now);
+        if (choice.IsNowhere && hasQuota) choice = _keeper.ChooseBestHeld(shape, asker, now);
+        if (!choice.IsNowhere && _keeper.HeldFor(asker.Task) is null
+            && _books.Regions.Better(shape, asker, [choice], 1, refusers, now) is { } better)
+        {
+            choice = new Choice(null, better);
+        }
+
         if (choice.IsNowhere) _chances.MissAmong(shape);
         if (choice.IsNowhere && _setups.CountsFetches) return choice;
         if (choice.IsNowhere && hasQuota && _setups.BuildAhead(shape, asker, now, effects))

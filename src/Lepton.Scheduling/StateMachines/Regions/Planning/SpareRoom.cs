@@ -14,7 +14,18 @@ internal sealed class SpareRoom(RegionBooks books, RoomKeeper keeper)
     /// <summary>Why there was none when it was last looked for, for people.</summary>
     public string Why { get; private set; } = "";
 
-    public Choice Find(TaskShape asked, in Asker asker, Moment now)
+    /// <summary>A place for one more member of a gang of at most so many. Its own nodes fill up first.</summary>
+    public Choice FindBeside(List<Choice> places, int most, TaskShape asked, in Asker asker, Moment now)
+    {
+        var own = asked.Neighbours is { Wishes.IsEmpty: false }
+            ? null
+            : places.FindLast(place => Placer.Takes(asked, place.Node!)).Node;
+        if (own is null) asked.Settle(most - places.Count);
+        return Find(asked, asker, now, own);
+    }
+
+    /// <param name="first">A node that is taken if the task fits it.</param>
+    public Choice Find(TaskShape asked, in Asker asker, Moment now, NodeEntry? first = null)
     {
         if (!asked.Allows(books.Self))
         {
@@ -23,7 +34,8 @@ internal sealed class SpareRoom(RegionBooks books, RoomKeeper keeper)
 
         if (books.Admission.Admit(asked, asker.Queue) is not { } admitted) return None("its queue has no quota left");
         if (keeper.Unplaced.Leave(admitted, asker.Queue) is not { } shape) return None("others wait for quota");
-        var choice = books.Picker.PickHere(shape);
+        var choice = first is null ? Choice.Nowhere : books.Picker.PickHeld(shape, first);
+        if (choice.IsNowhere) choice = books.Picker.PickHere(books.Ranking.Rank(shape, asker.Task, now));
         if (choice.IsNowhere)
         {
             if (!IsKeptForOthers(shape)) return None("no room is free");

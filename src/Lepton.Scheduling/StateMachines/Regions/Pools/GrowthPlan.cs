@@ -7,7 +7,7 @@ namespace Lepton.Scheduling.StateMachines.Regions.Pools;
 
 /// <summary>
 /// Decides which machines to rent. Waiting tasks go into the room that is there or on its way first, and the rest onto
-/// the offer with the least price for the tasks that it holds.
+/// the best offer by <see cref="OfferRanking"/>.
 /// </summary>
 /// <remarks>Cost: O(wants × (bins + offers) + tasks that are packed × offers).</remarks>
 /// <param name="bins">The room that is there or on its way. New machines are added to it.</param>
@@ -92,12 +92,11 @@ internal sealed class GrowthPlan(RegionBooks books, List<Bin> bins, DateTimeOffs
         var offers = left > 0 ? Offers(want).ToList() : [];
         while (left > 0)
         {
-            var best = offers.Where(offer => May(offer, 1))
+            var priced = offers.Where(offer => May(offer, 1))
                 .Select(offer => (Offer: offer, Tasks: Try(() => _packing.Fill(NewBin(offer), want, left))))
                 .Where(tried => tried.Tasks > 0)
-                .OrderBy(tried => (double)tried.Offer.UsdMicrosPerHour / tried.Tasks)
-                .Select(tried => tried.Offer).FirstOrDefault();
-            if (best is null) return;
+                .Select(tried => (tried.Offer, (double)tried.Offer.UsdMicrosPerHour / tried.Tasks));
+            if (OfferRanking.Best(books.Estimator, want, priced) is not { } best) return;
             var bin = NewBin(best);
             left -= _packing.Fill(bin, want, left);
             Rent(best, [bin], isForGang: false);
@@ -111,22 +110,26 @@ internal sealed class GrowthPlan(RegionBooks books, List<Bin> bins, DateTimeOffs
         if (_hopelessGangs.Contains(key)) return;
         foreach (var zone in _zones.Prepend(null))
         {
-            if (FillBins(want, zone, onlyThere: zone is null) == want.Tasks) return;
-            _packing.Undo(before);
+            foreach (var model in want.Models)
+            {
+                if (FillBins(want with { Shape = model }, zone, onlyThere: zone is null) == want.Tasks) return;
+                _packing.Undo(before);
+            }
         }
 
-        var best = Offers(want)
+        var priced = Offers(want)
             .Select(offer => (Offer: offer, Machines: Try(() => FillWith(offer, want, May)?.Count ?? 0)))
             .Where(tried => tried.Machines > 0)
-            .OrderBy(tried => tried.Machines * tried.Offer.UsdMicrosPerHour)
-            .Select(tried => tried.Offer).FirstOrDefault();
-        if (best is null) _hopelessGangs.Add(key);
+            .Select(tried => (tried.Offer, (double)tried.Machines * tried.Offer.UsdMicrosPerHour));
+        if (OfferRanking.Best(books.Estimator, want, priced) is not { } best) _hopelessGangs.Add(key);
         else Rent(best, FillWith(best, want, May)!, isForGang: true);
     }
 
     /// <returns>The new machines; null: the gang does not become whole with those that may be rented.</returns>
     private List<Bin>? FillWith(RentableNode offer, Want want, Func<RentableNode, int, bool> may)
     {
+        if (Array.Find(want.Models, one => NodeFit.CouldEverFit(one.Plain, offer.Node)) is not { } model) return null;
+        want = want with { Shape = model };
         var before = _packing.Count;
         if (FillNew(offer, want, want.Tasks - FillBins(want, offer.Offer.Zone), may) is { } beside) return beside;
 

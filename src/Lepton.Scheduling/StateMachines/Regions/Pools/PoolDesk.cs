@@ -16,7 +16,7 @@ namespace Lepton.Scheduling.StateMachines.Regions.Pools;
 internal sealed class PoolDesk(RegionBooks books, RoomKeeper keeper, OrderDesk orders)
 {
     private readonly NodeLedger _ledger = books.Ledger;
-    private readonly Wants _wants = new(books);
+    private readonly Wants _wants = new(books, keeper.Models);
     private readonly MachineReplacement _replacement = new(books, keeper, orders);
     private readonly List<NodeId> _forgotten = [];
     private (AskGrowth Ask, CallId Call)? _open;

@@ -1,8 +1,10 @@
 using Lepton.Model;
+using Lepton.Scheduling.Estimation;
 using Lepton.Scheduling.Placement;
 using Lepton.Scheduling.Shell;
 using Lepton.Scheduling.StateMachines.Regions.Books;
 using Lepton.Scheduling.StateMachines.Regions.Gates;
+using Lepton.Scheduling.StateMachines.Regions.Rooms;
 
 namespace Lepton.Scheduling.StateMachines.Regions.Pools;
 
@@ -12,6 +14,12 @@ internal sealed record Want(TaskShape Shape, int Queue, int Tasks, bool IsGang)
 {
     /// <summary>The first of them in the queue; null: they are running tasks that would return to spot.</summary>
     public TaskId? First { get; init; }
+
+    /// <summary>The work of the first of them; null if no speeds tell the offers apart for it.</summary>
+    public Workload? Work { get; init; }
+
+    /// <summary>Its shape on each model that it may take as a whole. See <see cref="GangModels.Awaited"/>.</summary>
+    public TaskShape[] Models { get; init; } = Shape.Alone;
 
     /// <summary>How many of them start together.</summary>
     public int Members => IsGang ? Tasks : 1;
@@ -23,14 +31,14 @@ internal sealed record Want(TaskShape Shape, int Queue, int Tasks, bool IsGang)
 
 /// <summary>Finds the tasks that wait for room alone and that a pool could run, in the order of their queues.</summary>
 /// <remarks>Cost: O(lines) up to a limit. Lines that look like one which no pool could run cost nothing.</remarks>
-internal sealed class Wants(RegionBooks books)
+internal sealed class Wants(RegionBooks books, GangModels models)
 {
     /// <summary>More lines of a queue are looked at once these have started.</summary>
     private const int MostLines = 5_000;
 
     private readonly CapacityWaits _waits = new(books);
     private readonly List<Want> _wants = [];
-    private readonly Dictionary<(TaskShape, int), int> _alike = [];
+    private readonly Dictionary<(TaskShape, int, string?, SpeedSpec?), int> _alike = [];
 
     public List<Want> Find(Moment now)
     {
@@ -44,7 +52,7 @@ internal sealed class Wants(RegionBooks books)
             {
                 foreach (var wait in _waits.In(line, now))
                 {
-                    Add(Among(wait), queue, wait.Tasks, wait.IsGang, wait.First.Id);
+                    Add(Among(wait), queue, wait.Tasks, wait.IsGang, now, wait.First.Id);
                 }
 
                 if (ofClass.Look is { } look && books.Ledger.Rentable.Fitting(look.Shape).Length == 0)
@@ -54,7 +62,7 @@ internal sealed class Wants(RegionBooks books)
             }
         }
 
-        foreach (var (shape, queue) in books.SpotWishes) Add(shape, queue, 1, isGang: false);
+        foreach (var (shape, queue) in books.SpotWishes) Add(shape, queue, 1, isGang: false, now);
         return [.. _wants];
     }
 
@@ -62,17 +70,20 @@ internal sealed class Wants(RegionBooks books)
         ? books.Neighbours.Among(wait.Shape, job.Spec.Tenant, job.Job, group.TemplateOf(wait.First.Index))
         : books.Neighbours.Among(wait.First.Waiting!);
 
-    private void Add(TaskShape shape, int queue, int tasks, bool isGang, TaskId? first = null)
+    private void Add(TaskShape shape, int queue, int tasks, bool isGang, Moment now, TaskId? first = null)
     {
         if (books.Admission.IsClosedTo(shape) || books.Ledger.Rentable.Fitting(shape).Length == 0) return;
         if (first is { } task && !books.MayRentFor(task, shape, isGang ? tasks : 1)) return;
-        if (!isGang && _alike.TryGetValue((shape, queue), out var at))
+        var work = first is { } id ? OfferRanking.WorkToRank(books, shape, id) : null;
+        var key = (shape, queue, work?.Key.Class, work?.Template.Speed);
+        if (!isGang && _alike.TryGetValue(key, out var at))
         {
             _wants[at] = _wants[at] with { Tasks = _wants[at].Tasks + tasks };
             return;
         }
 
-        if (!isGang) _alike.Add((shape, queue), _wants.Count);
-        _wants.Add(new Want(shape, queue, tasks, isGang) { First = first });
+        if (!isGang) _alike.Add(key, _wants.Count);
+        var awaited = models.Awaited(shape, queue, isGang ? tasks : 1, now);
+        _wants.Add(new Want(shape, queue, tasks, isGang) { First = first, Work = work, Models = awaited });
     }
 }

@@ -1,24 +1,42 @@
 using System.Collections.Immutable;
 using Lepton.Model;
+using Lepton.Scheduling.Estimation;
 using Lepton.Scheduling.Placement;
 using Lepton.Scheduling.Queueing.Reserving;
+using Lepton.Scheduling.Shell;
 using Lepton.Scheduling.StateMachines.Regions.Books;
 
 namespace Lepton.Scheduling.StateMachines.Regions.Rooms;
 
 /// <summary>How many members of a gang fit at the same time.</summary>
-internal sealed class GangTrial(RegionBooks books)
+internal sealed class GangTrial(RegionBooks books, GangModels models)
 {
-    public int Fitting(TaskShape shape, int queue, TenantId tenant, TaskTemplate template, JobId job) =>
-        Pieces(shape, queue, tenant, template, job, template.GangLeast).Sum(piece => piece.Count);
+    public GangModels Models => models;
+
+    public int Fitting(TaskShape shape, int queue, TenantId tenant, TaskTemplate template, JobId job, Moment now) =>
+        models.Awaited(shape, queue, template.GangLeast, now)
+            .Max(model => Pieces(model, queue, tenant, template, job, template.GangLeast).Sum(piece => piece.Count));
+
+    /// <summary>Finds the model and the nodes that a pass would give to a task or gang.</summary>
+    /// <returns>The pieces are fewer than asked if it does not fit.</returns>
+    public (TaskShape Shape, ImmutableArray<Piece> Pieces) Place(
+        TaskShape shape, int queue, RunSpec run, int members, Moment now)
+    {
+        var key = RunTimeKey.Of(RunTimeKey.ClassOf(run), run.Template.Demand);
+        var work = new Workload(key, run.Template, run.Done ?? WorkDone.None);
+        var tries = members == 1
+            ? [books.Ranking.Rank(shape, work, now)]
+            : models.ToTry(shape, work, queue, (members, members), null, now);
+        return tries.Select(model => (model, Pieces(model, queue, run.Tenant, run.Template, run.Task.Job, members)))
+            .DefaultIfEmpty((shape, [])).MaxBy(tried => tried.Item2.Sum(piece => piece.Count));
+    }
 
     /// <summary>Places so many as a pass would, and takes them off again.</summary>
-    /// <returns>How many stand on which node; fewer than asked when there is no room for more.</returns>
-    public ImmutableArray<Piece> Pieces(
+    private ImmutableArray<Piece> Pieces(
         TaskShape shape, int queue, TenantId tenant, TaskTemplate template, JobId job, int members)
     {
         var forAll = books.Admission.Admit(shape, queue, members) ?? shape;
-        if (shape.Neighbours is { Site: { } site } rules) site.Settle(forAll, members, rules);
+        forAll.Settle(members);
         var nodes = new SortedDictionary<int, int>();
         using var trial = new Trial(books);
         while (trial.Placed < members

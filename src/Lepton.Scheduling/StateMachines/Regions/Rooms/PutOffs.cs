@@ -31,7 +31,8 @@ internal sealed class PutOffs(
     ReservationBook<TaskId> rooms,
     Conflicts conflicts,
     NodeTimes times,
-    RunningWork work)
+    RunningWork work,
+    GangModels models)
 {
     /// <summary>Searches in one pass. Those for surplus are not counted: each of them leaves less of it.</summary>
     private const int SearchesPerPass = 4;
@@ -122,8 +123,9 @@ internal sealed class PutOffs(
 
         var stop = new StopProposal(victim.Task, $"it leaves room to {asker.Task}, which waits for it", AttemptEndCause.Resized);
         if (orders.Stop(stop, effects) is not null) return null;
+        var shape = models.Beside(flight.Shape, books.PlacesOf(flight));
         var first = new TaskId(victim.Task.Job, gang.Members[0]);
-        return new Smaller(first, [.. nodes.Select(node => new Piece(node.Key, node.Value))], _desk.AmountsOf(flight.Shape));
+        return new Smaller(first, [.. nodes.Select(node => new Piece(node.Key, node.Value))], _desk.AmountsOf(shape));
     }
 
     /// <summary>A gang that begins again leaves more than one task can use: the next one waits for it, and stops nobody.</summary>
@@ -147,8 +149,8 @@ internal sealed class PutOffs(
     /// <param name="replaced">An older replica that may go too.</param>
     private Victims? Find(
         TaskShape shape, Asker asker, ILookup<int, Flight>? leaving, Moment now, RunningTask? replaced = null) =>
-        books.Admission
-            .Claims(shape, asker.Queue)
+        models.Awaited(shape, asker.Queue, asker.Members, now)
+            .SelectMany(model => books.Admission.Claims(model, asker.Queue))
             .Select(claim => FindFor(claim, asker, leaving, now, replaced))
             .MinBy(found => found?.Cost);
 

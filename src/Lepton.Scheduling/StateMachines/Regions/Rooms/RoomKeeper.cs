@@ -74,10 +74,11 @@ internal sealed class RoomKeeper
         _times = new NodeTimes(_ledger, _desk, books.Flights.ByTask);
         _unplaced = new Unplaced(books);
         _conflicts = new Conflicts(books, _rooms, _times);
+        Models = new GangModels(books, _conflicts);
         _standby = new StandbyKeeper(books, _conflicts);
         var (search, yields) = Rules();
         _work = new RunningWork(books) { Counting = yields };
-        _putOffs = new PutOffs(books, orders, _rooms, _conflicts, _times, _work) { Search = search };
+        _putOffs = new PutOffs(books, orders, _rooms, _conflicts, _times, _work, Models) { Search = search };
     }
 
     public ReservationBook<TaskId> Rooms => _rooms;
@@ -85,6 +86,8 @@ internal sealed class RoomKeeper
     public NodeTimes Times => _times;
 
     public Conflicts Conflicts => _conflicts;
+
+    public GangModels Models { get; }
 
     public StandbyKeeper Standby => _standby;
 
@@ -177,6 +180,17 @@ internal sealed class RoomKeeper
         if (_rooms.TryGet(task, out var room)) HoldBack(room);
     }
 
+    /// <summary>The capacity that was freed or is kept for a task; null if it has at most a reservation.</summary>
+    public Reservation? HeldFor(TaskId task) => _rooms.TryGet(task, out var room) && room.IsHeld ? room : null;
+
+    /// <summary>Like <see cref="ChooseHeld"/>, on the best model. Models are ranked only if a node is found.</summary>
+    public Choice ChooseBestHeld(TaskShape shape, Asker asker, Moment now)
+    {
+        var any = ChooseHeld(shape, asker, now);
+        if (any.IsNowhere || _books.Ranking.Rank(shape, asker.Task, now) is not { HasTiers: true } ranked) return any;
+        return ChooseHeld(ranked, asker, now) is { IsNowhere: false } best ? best : any;
+    }
+
     /// <summary>
     /// A node that is held back and yet may be used: its own room, room in front of a reservation, or standby after a
     /// loss.
@@ -195,6 +209,8 @@ internal sealed class RoomKeeper
 
         var keepers = _conflicts.KeptFrom(shape, asker, end, now);
         var amounts = _desk.AmountsOf(shape);
+        var site = shape.Neighbours is { IsStill: true, Site: { CountsHeld: true } settled } ? settled : null;
+        var best = Choice.Nowhere;
         foreach (var node in _ledger.Nodes)
         {
             if (node.HeldFor is null || (_standby.IsHeld(node.Number) && !asker.LostItsPlace)
@@ -211,11 +227,15 @@ internal sealed class RoomKeeper
             if (!_rooms.Admits(node.Number, asked, now.At.Ticks, end, _times, asker.Task, isMine)) continue;
             if (!_conflicts.MayStandOn(node, keepers)) continue;
             var choice = _picker.PickHeld(shape, node);
-            if (!choice.IsNowhere) return choice;
+            if (choice.IsNowhere) continue;
+            if (onlyMine || (site is null && !shape.HasTiers)) return choice;
+            if (best.IsNowhere || OrderOf(choice).CompareTo(OrderOf(best)) < 0) best = choice;
         }
 
-        if (isPlain) _turnedAway[shape] = (_rooms.Loosened, end);
-        return Choice.Nowhere;
+        if (isPlain && best.IsNowhere) _turnedAway[shape] = (_rooms.Loosened, end);
+        return best;
+
+        ((int, int)?, float?) OrderOf(Choice place) => (place.WayOf(shape)?.Order, -site?.Score(place.Node!));
     }
 
     public bool MustKeepApart(Choice choice) => choice.Node is not null && _near.IsOn && _rooms.Count > 0;
@@ -280,10 +300,13 @@ internal sealed class RoomKeeper
     /// </returns>
     public bool AskForRoom(TaskShape asked, TaskShape? admitted, Asker asker, Moment now, Effects effects)
     {
-        var (shape, hasQuota) = (admitted ?? asked, admitted is not null);
         if (_books.Admission.IsClosedTo(asked)) return false;
-        _unplaced.Add(asked, admitted, asker);
-        if (!MayAskForRoom(shape)) return false;
+        var models = NoteUnplaced(asked, admitted, asker, now);
+        if (!MayAskForRoom(admitted ?? asked)) return false;
+        var kept = models.Length > 1 && _rooms.TryGet(asker.Task, out var own)
+            ? Array.Find(models, model => Models.IsFor(own, model))
+            : null;
+        var (shape, hasQuota) = (kept ?? models.FirstOrDefault(asked), models.Length > 0);
         if (hasQuota) _standby.Need(shape, asker.Members, now);
         _asks--;
         if (_holds.ContainsKey(asker.Task)) return _putOffs.HaveSurplus;
@@ -311,12 +334,14 @@ internal sealed class RoomKeeper
         {
             if (old.Count == asker.Members && now.At < _improveAt && old.Start >= now.At.Ticks) _rooms.Keep(asker.Task);
             else if (old.Count != asker.Members) Leave(asker.Task);         // it asks anew in the next pass
-            else if (Improve()) HoldBoth(old, asker.Task);
+            else Improve(old);
         }
-        else
+
+        if (old is null || (old.Count == asker.Members && !_rooms.TryGet(asker.Task, out _)))
         {
             if (_rooms.Count >= Settings.Reservations && _rooms.TryLast(out var last)) Leave(last);
             if (_rooms.Count >= Settings.Reservations) return false;
+            shape = Soonest(models, shape, asker, now);
             var duration = asker.Bound?.Ticks ?? CapacityProfile.Never;
             var (amounts, limits) = (_desk.AmountsOf(shape), _conflicts.LimitsBeside(shape, asker.Task, now));
             var room = _rooms.Reserve(
@@ -335,8 +360,45 @@ internal sealed class RoomKeeper
             && !_standby.IsHeld(number) && _ledger.Nodes[number].ReplacedFor is null
             && _conflicts.MayStandOn(_ledger.Nodes[number], keepers);
 
-        bool Improve() => _rooms.Improve(
-            asker.Task, now.At.Ticks, _times, MayUse, _conflicts.LimitsBeside(shape, asker.Task, now));
+        void Improve(Reservation before)
+        {
+            var limits = _conflicts.LimitsBeside(shape, asker.Task, now);
+            if (_rooms.Improve(asker.Task, now.At.Ticks, _times, MayUse, limits)) HoldBoth(before, asker.Task);
+            if (Soonest(models, shape, asker, now) != shape) Leave(asker.Task);
+        }
+    }
+
+    /// <summary>When so many tasks could start without delaying a reservation; null if that is unknown.</summary>
+    public long? When(TaskShape shape, TaskId task, int members, TimeSpan? bound, Moment now) => _rooms.When(
+        _desk.AmountsOf(shape),
+        bound?.Ticks ?? CapacityProfile.Never,
+        now.At.Ticks,
+        _times,
+        number => NodeFit.CouldEverFit(shape, _ledger.Nodes[number]) && !_standby.IsHeld(number),
+        members,
+        _conflicts.LimitsBeside(shape, task, now));
+
+    /// <summary>The model that is free first. The present one keeps a tie, and counts with its reservation.</summary>
+    private TaskShape Soonest(TaskShape[] models, TaskShape present, Asker asker, Moment now) => models.Length == 1
+        ? present
+        : models.MinBy(model => (
+            model == present && _rooms.TryGet(asker.Task, out var own) && own.Start >= now.At.Ticks
+                ? own.Start
+                : When(model, asker.Task, asker.Members, asker.Bound, now) ?? long.MaxValue,
+            model != present))!;
+
+    /// <summary>Notes the models that a task or gang waits for, and returns those for which it has quota.</summary>
+    private TaskShape[] NoteUnplaced(TaskShape asked, TaskShape? admitted, Asker asker, Moment now)
+    {
+        TaskShape[] models = [];
+        foreach (var model in Models.Awaited(asked, asker.Queue, asker.Members, now))
+        {
+            var allowed = model == asked ? admitted : _books.Admission.Admit(model, asker.Queue, asker.Members);
+            _unplaced.Add(model, allowed, asker);
+            if (allowed is not null) models = [.. models, allowed];
+        }
+
+        return models;
     }
 
     /// <summary>Lets a rented machine run empty for a task; null opens the machine again.</summary>

@@ -23,6 +23,9 @@ internal sealed record Training(string Name, long Steps, int Members = 1)
 
     public WorkDone Done { get; set; } = WorkDone.None;
 
+    /// <summary>The other region that it was delegated to.</summary>
+    public RegionId? SentTo { get; set; }
+
     public bool HasEnded { get; set; }
 
     public List<Dispatch> Orders { get; } = [];

@@ -13,8 +13,13 @@ internal sealed class TrainingRegion
     private readonly RegionMachine _machine;
 
     public TrainingRegion(QueueSettings[] queues, params (string Model, int Gpus)[] nodes)
+        : this(Some.Settings() with { Fleet = [Some.East], Queues = [.. queues] }, nodes)
     {
-        Settings = Some.Settings() with { Fleet = [Some.East], Queues = [.. queues] };
+    }
+
+    public TrainingRegion(RegionSettings settings, params (string Model, int Gpus)[] nodes)
+    {
+        Settings = settings;
         _machine = new RegionMachine(Some.East, Settings);
         Region = new MachineHarness(() => _machine, Settings).Activate();
         Region.Answer<ClaimOwnership>(RegionHarness.Seat);
@@ -27,13 +32,14 @@ internal sealed class TrainingRegion
 
     public int LinesSeen => _machine.LinesSeen;
 
-    public void Join(string model, int gpus)
+    public void Join(string model, int gpus, Func<NodeSpec, NodeSpec>? change = null)
     {
         var (id, now) = (new NodeId(Some.East, $"n{_nodes.Count}"), Region.Now);
         var spec = Gpus.Node([.. Enumerable.Range(0, gpus).Select(i => Gpus.Of($"{id.Name}-{i}", model, 40))]) with
         {
             Abilities = [Ability.GangAddress],
         };
+        spec = change?.Invoke(spec) ?? spec;
         _nodes[id] = (model, 1);
         Region.Ask(new NodeChanged(id, Some.Epoch1, 1, NodePhase.Ready, spec, true, [], [], now)
         {
@@ -101,6 +107,13 @@ internal sealed class TrainingRegion
 
     private void Start(Dispatch order)
     {
+        if (order.Node is null)
+        {
+            _jobs[order.Run.Task.Job].SentTo = order.Region;
+            Region.Answer<Dispatch>(new Dispatched(AttemptOf(order)));
+            return;
+        }
+
         var (job, node) = (_jobs[order.Run.Task.Job], order.Node!.Value);
         if (!job.Runs) job.Starts.Add((_nodes[node].Model, order.Run.Gang?.Members.Length ?? 1));
         job.Orders.Add(order);

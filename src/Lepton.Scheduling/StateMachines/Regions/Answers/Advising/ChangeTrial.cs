@@ -21,7 +21,7 @@ internal sealed class ChangeTrial(RegionBooks books, RoomKeeper keeper, GangTria
             var asker = new Asker(
                 wish.Task, queue, wish.Priority, default, null, RunTimes.BoundOf(template, null), now.At, false);
             var keepers = keeper.Conflicts.KeptFrom(shape, asker, Conflicts.EndOf(asker, now), now);
-            if (wish.Members > 1 && keepers is null && StartTogether(wish, template, shape, queue))
+            if (wish.Members > 1 && keepers is null && StartTogether(wish, template, shape, queue, now))
             {
                 return $"they start in {books.Self} now";
             }
@@ -64,10 +64,10 @@ internal sealed class ChangeTrial(RegionBooks books, RoomKeeper keeper, GangTria
             : shape;
     }
 
-    private bool StartTogether(Wish wish, TaskTemplate template, TaskShape shape, int queue)
+    private bool StartTogether(Wish wish, TaskTemplate template, TaskShape shape, int queue, Moment now)
     {
         var gang = template with { GangSize = wish.Members, Elastic = null };
-        return together.Fitting(shape, queue, wish.Tenant, gang, wish.Task.Job) == wish.Members;
+        return together.Fitting(shape, queue, wish.Tenant, gang, wish.Task.Job, now) == wish.Members;
     }
 
     private bool IsOpenTo(TaskId task, TaskShape shape, NodeEntry node) => node.HeldFor is null

@@ -42,7 +42,7 @@ internal sealed class ShortestFirst
 
     public ShortestFirst(RegionBooks books, OrderDesk orders, RoomKeeper keeper)
     {
-        var options = new ModelOptions(books);
+        var options = books.Models;
         (_books, _keeper, _ranks) = (books, keeper, new JobRanks(books, options));
         _search = new AssignmentSearch(books, keeper, options, _ranks);
         Assignments = new Assignments(books, orders, keeper);
@@ -150,7 +150,9 @@ internal sealed class ShortestFirst
         var isLeft = found.Victims.Count > 0
             ? _books.Picker.PickElsewhere(shape, asker.Members, refusers, _now.At) is not null
             : sizes.Length == 1 && found.Pieces.Any(piece => _books.Ledger.Nodes[piece.Node].IsRented);
-        if (isLeft) return null;
+        if (isLeft || IsBlindChoice(who, found)) return null;
+        var size = (found.Members, found.Pieces.Length);
+        if (_books.Regions.HasBetter(shape, asker, found.Option, size, refusers, _now)) return null;
         if (Assignments.NeedsHold(found)) Assignments.Open(who, found, Why(line.Rank), _now, effects);
         return found;
     }
@@ -179,6 +181,12 @@ internal sealed class ShortestFirst
         && gang.First.Template.YieldsToShorter() && ShapeOf(gang.First).Neighbours is null or { IsStill: true };
 
     private static string Why(double rank) => rank < 0 ? "which has reached maxWait" : "which has less work left";
+
+    /// <summary>Ordinary placement decides whether work that cannot move tries a model of unknown speed.</summary>
+    private bool IsBlindChoice(Applicant who, Assignment found) =>
+        who.Sizes.Length == 1 && !who.Work.Template.YieldsToShorter() && !Assignments.NeedsHold(found)
+        && _books.Models.Of(who.Shape) is { Length: > 1 } models
+        && models.Any(model => _books.Estimator.Speed(who.Work, model.Packed(1)).Basis == SpeedBasis.Unknown);
 
     private TaskShape ShapeOf(Flight flight) =>
         _books.Near.IsOn ? _books.Near.Of(flight.Shape, flight.Tenant, flight.Task.Job, flight.Template) : flight.Shape;

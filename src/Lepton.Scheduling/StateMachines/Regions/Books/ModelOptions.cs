@@ -3,9 +3,8 @@ using Lepton.Scheduling.Estimation;
 using Lepton.Scheduling.Placement;
 using Lepton.Scheduling.Placement.Granting;
 using Lepton.Scheduling.Queueing.FairShare;
-using Lepton.Scheduling.StateMachines.Regions.Books;
 
-namespace Lepton.Scheduling.StateMachines.Regions.Planning.Shortest;
+namespace Lepton.Scheduling.StateMachines.Regions.Books;
 
 /// <summary>One model on which a shape can run here.</summary>
 /// <param name="Way">Null for a shape without devices.</param>
@@ -14,6 +13,12 @@ namespace Lepton.Scheduling.StateMachines.Regions.Planning.Shortest;
 /// <param name="Members">The most members that all empty nodes hold.</param>
 internal sealed record ModelOption(DeviceWay? Way, long[] Amounts, NodeEntry[] Nodes, long PerNode, long Members)
 {
+    /// <summary>The shape on this model alone, without neighbours.</summary>
+    public required TaskShape Shape { get; init; }
+
+    /// <summary>Any device of the model; null for a shape without devices.</summary>
+    public Device? Looks { get; init; }
+
     public string Model { get; } =
         Way is { Ask: var ask } ? DeviceName.Of(ask.Models[0], ask.MigProfile) : Workload.NoDevice;
 
@@ -25,7 +30,8 @@ internal sealed record ModelOption(DeviceWay? Way, long[] Amounts, NodeEntry[] N
     /// <summary>The allocation of so many members on the fewest nodes.</summary>
     public Allocation Packed(int members) => new(Model, (int)((members - 1) / PerNode) + 1, members * MemberWidth);
 
-    public TaskShape Narrow(TaskShape shape) => Way is { } way ? shape.Only([way]) : shape;
+    public TaskShape Narrow(TaskShape shape) =>
+        Way is null ? shape : shape.Neighbours is { } neighbours ? Shape.Among(neighbours) : Shape;
 }
 
 /// <summary>Lists the models of a shape with their nodes, and caches them until the nodes change.</summary>
@@ -35,7 +41,38 @@ internal sealed class ModelOptions(RegionBooks books)
 
     private readonly ModelChoices _choices = new(books.Ledger, books.Desk.Kinds);
     private readonly Dictionary<TaskShape, ModelOption[]> _known = [];
-    private long _knownAt;
+    private long _knownAt, _allAt = -1;
+
+    /// <summary>One device of each model that a node here has.</summary>
+    public Allocation[] All
+    {
+        get
+        {
+            if (_allAt == books.Ledger.Respecified) return field;
+            _allAt = books.Ledger.Respecified;
+            return field = [.. books.Ledger.Nodes.SelectMany(node => node.Devices.Groups)
+                .Select(group => DeviceName.Of(group.Looks.Model, group.MigProfile)).Distinct()
+                .Select(model => new Allocation(model, 1, 1))];
+        }
+    } = [];
+
+    /// <summary>The models of a shape without their nodes, which is cheaper.</summary>
+    public ModelChoice[] ChoicesOf(TaskShape shape) => _choices.Of(shape);
+
+    /// <summary>Adds the models that only pools could rent. They have no nodes.</summary>
+    public List<ModelOption> WithRentable(TaskShape shape)
+    {
+        var all = Of(shape).ToList();
+        foreach (var offer in books.Ledger.Rentable.Fitting(shape))
+        {
+            if (offer.WayOf(shape) is not { } way) continue;
+            if (all.Exists(known => known.Model == way.For(1, 1).Model)) continue;
+            var alone = shape.Plain.Only([way]);
+            all.Add(new(way, books.Desk.AmountsOf(alone), [], NodeFit.MostOn(alone, offer.Node), 0) { Shape = alone });
+        }
+
+        return all;
+    }
 
     public ModelOption[] Of(TaskShape shape)
     {
@@ -44,16 +81,16 @@ internal sealed class ModelOptions(RegionBooks books)
         _knownAt = version;
         if (_known.TryGetValue(plain, out var known)) return known;
         var all = plain.NeedsDevices
-            ? _choices.Of(plain).Select(choice => Read(plain.Only([choice.Way]), choice.Way, choice.Amounts))
+            ? _choices.Of(plain).Select(choice => Read(plain.Only([choice.Way]), choice, choice.Amounts))
             : [Read(plain, null, books.Desk.AmountsOf(plain))];
         return _known[plain] = [.. all.Where(option => option.Members > 0)];
     }
 
-    private ModelOption Read(TaskShape shape, DeviceWay? way, long[] amounts)
+    private ModelOption Read(TaskShape shape, ModelChoice? choice, long[] amounts)
     {
         NodeEntry[] nodes =
             [.. books.Ledger.Nodes.Where(node => node.Phase != NodePhase.Lost && NodeFit.CouldEverFit(shape, node))];
         var members = nodes.Select(node => NodeFit.MostOn(shape, node)).Append(0).ToList();
-        return new(way, amounts, nodes, members.Max(), members.Sum());
+        return new(choice?.Way, amounts, nodes, members.Max(), members.Sum()) { Shape = shape, Looks = choice?.Looks };
     }
 }

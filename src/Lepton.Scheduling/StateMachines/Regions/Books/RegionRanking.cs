@@ -1,0 +1,132 @@
+using System.Collections.Immutable;
+using Lepton.Model;
+using Lepton.Scheduling.Coordinating;
+using Lepton.Scheduling.Estimation;
+using Lepton.Scheduling.Placement;
+using Lepton.Scheduling.Placement.Granting;
+using Lepton.Scheduling.Shell;
+
+namespace Lepton.Scheduling.StateMachines.Regions.Books;
+
+/// <summary>Finds a region whose free model finishes waiting work sooner or cheaper than its chosen place.</summary>
+/// <remarks>Cost: O(regions × models), and O(1) while no speed is known.</remarks>
+internal sealed class RegionRanking(RegionBooks books)
+{
+    /// <summary>Work of unknown length is assumed to take these seconds in its chosen place.</summary>
+    private const double AssumedSeconds = 600;
+
+    private const double AssumedMegabitPerSecond = 100;
+
+    /// <param name="places">The chosen place of a task, or of each member of a gang.</param>
+    /// <param name="most">The members that an elastic gang could have here. Elsewhere it keeps its minimum.</param>
+    /// <returns>Null if the work should take the chosen places.</returns>
+    public Peer? Better(
+        TaskShape shape, in Asker asker, ReadOnlySpan<Choice> places, int most, ImmutableArray<RegionId> refusers,
+        Moment now)
+    {
+        if (!MayChoose(shape, asker.Task) || places[0].Node?.Spec?.IsSpot == true) return null;
+        var (work, all) = (books.WorkOf(asker.Task), places.ToArray());
+        var nodes = all.DistinctBy(place => place.Node).Count();
+        var chosen = places[0].Region is { } peer
+            ? BestIn(peer, shape, work, asker.Members)
+            : all.Select(place => place.WayOf(shape)).OfType<DeviceWay>()
+                .Select(way => Here(shape, work, way, most, nodes)).MinBy(offer => offer.Speed.Rate);
+        return chosen is null ? null : Better(shape, asker, work, chosen, refusers, now);
+    }
+
+    /// <summary>Whether a region is better than so many members and nodes of a model here.</summary>
+    public bool HasBetter(
+        TaskShape shape, in Asker asker, ModelOption option, (int Members, int Nodes) size,
+        ImmutableArray<RegionId> refusers, Moment now)
+    {
+        if (!MayChoose(shape, asker.Task)) return false;
+        var work = books.WorkOf(asker.Task);
+        var here = Here(shape, work, option.Way!.Value, size.Members, size.Nodes);
+        return Better(shape, asker, work, here, refusers, now) is not null;
+    }
+
+    /// <summary>Work that was set up or sent back keeps its place, as does a checkpoint of unknown size.</summary>
+    private bool MayChoose(TaskShape shape, TaskId task) =>
+        shape is { NeedsDevices: true, Allowed.Length: > 1, IsOrdered: false }
+        && shape.Neighbours is not { HasRegionWishes: true } && books.Ranking.MayRank(books.WorkOf(task))
+        && books.Queue.Find(task) is not ({ Setups: > 0 } or { Refusals.IsEmpty: false } or { MoveTo: not null }
+            or { RestoreFrom: not null, SavedBytes: 0 });
+
+    private Peer? Better(
+        TaskShape shape, Asker asker, Workload work, Offer chosen, ImmutableArray<RegionId> refusers, Moment now)
+    {
+        var byCost = work.Template.Speed is { OptimizesCost: true };
+        if (byCost ? chosen.Price is null : chosen.Speed.Basis == SpeedBasis.Unknown) return null;
+        var left = books.Estimator.Left(work, now.At) ?? (AssumedSeconds * chosen.Speed.Rate);
+        var (best, least) = ((Peer?)null, Total(chosen) / ModelRanking.Margin);
+        foreach (var peer in books.Peers.Fleet)
+        {
+            if (!books.Peers.MayTake(peer, shape, asker.Members, refusers, now.At) || LeavesData(peer)) continue;
+            if (BestIn(peer, shape, work, asker.Members) is not { } offer || offer.Rank > chosen.Rank) continue;
+            var isComparable = offer.Model == chosen.Model
+                ? byCost
+                : offer.Speed.Basis != SpeedBasis.Unknown && chosen.Speed.Basis != SpeedBasis.Unknown;
+            if (isComparable && Total(offer) is var total && total < least) (best, least) = (peer, total);
+        }
+
+        return best;
+
+        // Only the inputs of a group are priced. Declared data, splits and outputs of other tasks decide the region.
+        bool LeavesData(Peer peer) => shape.Data.In(peer.Region) < shape.Data.In(chosen.Region)
+            && (!work.Template.Data.IsDefaultOrEmpty
+                || !shape.Data.All.SequenceEqual(DataShares.Of(work.Template.Places(), null, 0).All));
+
+        double Total(Offer offer)
+        {
+            var (run, (seconds, usd)) = (left / offer.Speed.Rate, Transfer(shape, asker, work, offer.Region));
+            return byCost
+                ? (run / 3600 * (offer.Price / 1e6 ?? double.PositiveInfinity)) + usd
+                : run + seconds + (usd * WorldPicture.SecondsPerUsd);
+        }
+    }
+
+    /// <summary>The time and the egress of bringing inputs and checkpoints to a region.</summary>
+    private (double Seconds, double Usd) Transfer(TaskShape shape, Asker asker, Workload work, RegionId to)
+    {
+        var (seconds, usd) = (0.0, 0.0);
+        foreach (var place in work.Template.Places().OrEmpty()) Add(place.Region, place.Bytes);
+        if (DataRoute.To(shape.Routes, to) is { } route) usd = route.UsdMicros / 1e6;
+        if (to == books.Self) return (seconds, usd);
+        Add(books.Self, (double)(books.Queue.Find(asker.Task)?.SavedBytes ?? 0) * asker.Members);
+        var setup = shape.Environment is null ? 0 : ModelRanking.SetupSeconds;
+        return (seconds + setup + books.Settings.RegionBeatEvery.TotalSeconds, usd);
+
+        // A region knows only its own links, so they stand in for those of others.
+        void Add(RegionId from, double bytes)
+        {
+            if (from == to) return;
+            var link = books.Settings.Links.Links.OrEmpty().FirstOrDefault(l => l.To == (to == books.Self ? from : to));
+            seconds += bytes * 8e-6 / (link?.MegabitPerSecond is > 0 and var rate ? rate : AssumedMegabitPerSecond);
+            usd += bytes / 1e9 * (link?.EgressUsdMicrosPerGb ?? 0) / 1e6;
+        }
+    }
+
+    /// <summary>The free model that a region is expected to choose.</summary>
+    private Offer? BestIn(Peer peer, TaskShape shape, Workload work, int members) => (
+        from way in shape.AskedWays
+        from pool in (peer.Summary?.Devices ?? []).OrEmpty()
+        let each = (long)way.Ask.Count * way.Ask.ShareMilli
+        where DeviceFit.HasRoom(way.Ask, pool, peer.SentDeviceMilli + ((members - 1) * each))
+        let perNode = (int)Math.Max(1, pool.MostFreeOnNode * DeviceAsk.Whole / each)
+        let sized = way.Of(pool.Kind, pool.Model).For(members, ((members - 1) / perNode) + 1)
+        let speed = books.Estimator.Speed(work, sized)
+        let price = HourlyPrice.Of(shape, peer.Summary!.Prices, sized, members)
+        orderby way.Rank, speed.Basis == SpeedBasis.Unknown,
+            (work.Template.Speed is { OptimizesCost: true } ? price ?? long.MaxValue : 1) / speed.Rate
+        select new Offer(peer.Region, sized.Model, way.Rank, speed, price)).FirstOrDefault();
+
+    private Offer Here(TaskShape shape, Workload work, DeviceWay way, int members, int nodes)
+    {
+        var on = way.For(members, nodes);
+        var price = HourlyPrice.Of(shape, books.Settings.Prices, on, members);
+        return new(books.Self, on.Model, way.Rank, books.Estimator.Speed(work, on), price);
+    }
+
+    /// <param name="Price">USD micros an hour for all members.</param>
+    private sealed record Offer(RegionId Region, string Model, int Rank, SpeedEstimate Speed, long? Price);
+}
