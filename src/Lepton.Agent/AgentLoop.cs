@@ -61,6 +61,9 @@ internal sealed class AgentLoop : IAttemptReports, IDeviceNews
 
     public void Measured(AttemptId attempt, AttemptUsage usage) => Post((_, _) => _machine.Measured(attempt, usage));
 
+    public void Progressed(AttemptId attempt, StepProgress progress) =>
+        Post((_, _) => _machine.Progressed(attempt, progress));
+
     public void Reached(AttemptId attempt, ImmutableArray<double> rungs) =>
         Post((_, fx) => _machine.Reached(attempt, rungs, fx));
 

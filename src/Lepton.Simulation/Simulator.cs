@@ -34,6 +34,7 @@ internal sealed class Simulator
         var rates = options.Rates ?? fleet.Buddies?.Thinned(drawn) ?? drawn;
         _world = new VirtualWorld((ulong)seed, rates, options.Plant?.Invoke() ?? Sabotage.None, Checkers, fleet)
         {
+            ReportsProgress = _features.ShortestFirst,
             TraceLines = options.TraceLines,
         };
     }

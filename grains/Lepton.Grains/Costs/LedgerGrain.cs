@@ -2,6 +2,7 @@ using System.Collections.Immutable;
 using Lepton.Contracts;
 using Lepton.Grains.Queries;
 using Lepton.Model;
+using Lepton.Scheduling.Estimation;
 using Microsoft.Extensions.DependencyInjection;
 using Orleans.Concurrency;
 
@@ -120,9 +121,9 @@ public sealed class LedgerGrain(IRegionStore store, RegionSettings settings) : G
         {
             foreach (var run in task.Attempts.OrEmpty())
             {
-                if (run is not { ExpectedRun: { } expected, End: { Cause: AttemptEndCause.Completed, StartedAt: { } started, EndedAt: var ended } }) continue;
+                if (run is not { ExpectedRun: { } expected, End: { Cause: AttemptEndCause.Completed, StartedAt: not null, EndedAt: var ended } }) continue;
                 if (ended < query.From || ended > query.To || !tally.Matches(task, job, run)) continue;
-                var took = ended - started - run.End.Paused;
+                var took = KeptRun.Whole(task.Done, run.End)!.Value;
                 runs.Add(new ForetoldRun(task.Task, NameOf(task, job), ended, expected, took));
             }
         });

@@ -235,6 +235,7 @@ internal sealed class TaskPageReader
         Evidence = live.Evidence,
         StartedAt = live.StartedAt ?? item.StartedAt,
         Devices = live.Devices,
+        Progress = live.Progress,
     };
 
     private static TaskItem Item(JobRow job, int index, TaskRow? row)

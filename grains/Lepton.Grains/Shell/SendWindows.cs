@@ -15,7 +15,7 @@ internal sealed class SendWindows
     private readonly FrozenDictionary<Type, Channel<bool>> _windows = new[]
     {
         typeof(FenceNode), typeof(ExtendLease), typeof(DescribeNode), typeof(NodeChanged), typeof(Charge),
-        typeof(AttemptStarted), typeof(TaskRuns), typeof(CheckpointKept), typeof(RungsReached),
+        typeof(AttemptStarted), typeof(TaskRuns), typeof(CheckpointKept), typeof(RungsReached), typeof(TaskProgressed),
     }.ToFrozenDictionary(kind => kind, _ => Channel.CreateBounded<bool>(Size));
 
     public Task<Reply> Send(Address to, Message message, Func<Address, Message, Task<Reply>> send) =>

@@ -30,6 +30,7 @@ internal sealed class TaskNotes(TimeProvider time)
         switch (message)
         {
             case TaskFetches fetches: Add(fetches.Attempt.Task); break;
+            case TaskProgressed report: Add(report.Attempt.Task); break;
             case TaskRuns runs: Add(runs.Attempt.Task); break;
             case TaskSettled settled: Add(settled.Task); break;
             case TaskWaits waits: Add(waits.LastAttempt.Task); break;

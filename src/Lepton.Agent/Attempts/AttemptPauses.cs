@@ -14,6 +14,17 @@ internal sealed class AttemptPauses(
     private IExecution? _execution;
     private bool _isReported;
 
+    /// <summary>When its last pause ended; null if this agent has ended none.</summary>
+    public DateTimeOffset? ResumedAt
+    {
+        get
+        {
+            lock (_gate) return field;
+        }
+
+        private set;
+    }
+
     public bool IsPaused => _execution is { Exited.IsCompleted: false, PausedSince: not null };
 
     /// <summary>The length of the pauses that were over when an earlier agent last resumed the attempt.</summary>
@@ -45,7 +56,7 @@ internal sealed class AttemptPauses(
     public async Task Resume(TimeSpan total)
     {
         if (_execution is not { } execution) return;
-        lock (_gate) _isReported = true;
+        lock (_gate) (_isReported, ResumedAt) = (true, tools.Clock.GetUtcNow());
         Keep(total);
 
         // An agent that stood still since the region's answer may have lost the lease again.

@@ -29,6 +29,7 @@ internal sealed partial class AttemptRun
             Sessions.Save();
             var rungs = _metrics.Rungs.Length;
             if (ReadMetrics()) reports.Reported(Attempt, _metrics.Values);
+            ReportProgress(tools.Clock.GetUtcNow());
             if (_metrics.Rungs.Length > rungs) reports.Reached(Attempt, _metrics.Rungs);
             if (_host!.Sample(tools.Clock.GetUtcNow()) is { Count: > 0 } used) _metrics.Add(used);
             foreach (var remark in _metrics.Remarks()) folder.TellLog(remark);
@@ -53,6 +54,15 @@ internal sealed partial class AttemptRun
     /// <summary>True once, when it is first seen.</summary>
     private bool FindsMpiAlone() =>
         !_isMpiAlone && assignment.Run.Gang is not null && (_isMpiAlone = MpiAlone.HasStarted(folder));
+
+    private void ReportProgress(DateTimeOffset now, bool isLast = false)
+    {
+        var steps = _metrics.Steps!;
+        if ((_hasUntimedMetrics ? now : Pauses.ResumedAt) is { } at) steps.Interrupt(at);
+        _hasUntimedMetrics = false;
+        var before = steps.Progress;
+        if (steps.Measure(now, isLast) is { } progress && progress != before) reports.Progressed(Attempt, progress);
+    }
 
     private bool ReadMetrics(bool isLast = false)
     {

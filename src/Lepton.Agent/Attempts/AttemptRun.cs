@@ -10,6 +10,7 @@ using Lepton.Agent.Runners;
 using Lepton.Agent.Serving;
 using Lepton.Agent.Sessions;
 using Lepton.Model;
+using Lepton.Scheduling.Estimation;
 
 namespace Lepton.Agent.Attempts;
 
@@ -36,6 +37,7 @@ internal sealed partial class AttemptRun(
     private StopAsked? _stop;
     private bool _isKeeping;
     private bool _isMpiAlone;
+    private bool _hasUntimedMetrics;
     private IExecution? _execution;
     private IHeldDevices? _devices;
     private AttemptUsage? _used;
@@ -80,7 +82,7 @@ internal sealed partial class AttemptRun(
     /// <summary>Takes over an execution that an earlier agent started; it may have ended meanwhile.</summary>
     public Task Adopt(IExecution execution) => ToTheEnd(async () =>
     {
-        IsRecorded = true;
+        (IsRecorded, _hasUntimedMetrics) = (true, true);
         tools.Teams.Adopt(assignment);
         tools.Environments.Adopt(assignment);
         _inputs.Adopt();
@@ -284,6 +286,7 @@ internal sealed partial class AttemptRun(
         var tree = new ProcessTree(execution.Session, Attempt.ToString());
         _host = new HostMeter(tools.Processes, tree, assignment.Run.Template.Image is not null, startedAt);
         _metrics.Inherit(Checkpoints.Earlier.Metrics);
+        _metrics.Steps = new StepMeter(startedAt);
         BackgroundTask.Observe(
             _serving?.Watch(tree, why => Stop(AttemptEndCause.TimedOut, assignment.Run.Template.Grace, why)));
         await Follow(execution);
@@ -294,6 +297,7 @@ internal sealed partial class AttemptRun(
         await ReleaseDevices(endedAt);
         var hasNoResults = folder.HasNoResults();
         if (!hasNoResults) ReadMetrics(isLast: true);
+        ReportProgress(endedAt, isLast: true);
         folder.AddToLog(_metrics.Remarks());
         if (seen.Cause == AttemptEndCause.Completed && _metrics.Unjudged() is { } note) folder.AddToLog([note]);
         if (FindsMpiAlone()) folder.AddToLog([MpiAlone.Note]);

@@ -12,6 +12,11 @@ internal interface IAttemptReports
     /// <summary>The task reported figures.</summary>
     void Reported(AttemptId attempt, ImmutableArray<MetricValue> metrics);
 
+    /// <summary>The steps of its metrics have changed.</summary>
+    void Progressed(AttemptId attempt, StepProgress progress)
+    {
+    }
+
     /// <summary>The use of its devices was measured.</summary>
     void Measured(AttemptId attempt, AttemptUsage usage)
     {

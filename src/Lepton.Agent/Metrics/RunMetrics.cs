@@ -2,6 +2,7 @@ using System.Collections.Immutable;
 using System.Globalization;
 using Lepton.Agent.Attempts;
 using Lepton.Model;
+using Lepton.Scheduling.Estimation;
 using Lepton.Scheduling.Sweeps;
 
 namespace Lepton.Agent.Metrics;
@@ -41,6 +42,9 @@ internal sealed class RunMetrics
         if (template?.EarlyStopping is { } rule) (_rule, _rungs) = (rule, new RungScores(rule));
         _events = new(folder, template?.Outputs.OrEmpty() ?? [], new CurveNames(Rename), time);
     }
+
+    /// <summary>Gets each point that is read; null until the program has started.</summary>
+    public StepMeter? Steps { get; set; }
 
     /// <summary>The last value of each name. Any thread may read it.</summary>
     public ImmutableArray<MetricValue> Values => _values;
@@ -118,6 +122,7 @@ internal sealed class RunMetrics
 
     private bool Take(MetricPoint point, DateTimeOffset now, bool isNew)
     {
+        if (point.Name.Length <= NameLengthAtMost) Steps?.Take(point.Name, point.Value, point.Step, point.At);
         var isFull = _last.Count >= MetricValue.NamesKept && !_last.ContainsKey(point.Name);
         if (isFull || point.Name.Length > NameLengthAtMost)
         {

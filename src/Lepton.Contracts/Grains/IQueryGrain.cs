@@ -90,6 +90,8 @@ public sealed record TaskItem(
 
     [Id(30)] public bool StoppedEarly { get; init; }
 
+    [Id(310)] internal ProgressView? Progress { get; init; }
+
     /// <summary>By what it is sorted.</summary>
     public TaskOrder Order => new(
         Name, Phase.ToString(), Region?.Value, SubmittedAt, StartedAt, EndedAt, LastOf,

@@ -24,6 +24,7 @@ internal static class Ability
     public const string Results = "results";
     public const string Script = "script";
     public const string Secrets = "secrets";
+    public const string Speed = "speed";
     public const string Spot = "spot";
     public const string Volumes = "volumes";
 

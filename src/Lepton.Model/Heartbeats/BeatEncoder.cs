@@ -27,7 +27,7 @@ internal sealed record BeatEncoder(AgentBeat Known, TimeSpan MetricsAt)
         foreach (var held in beat.Attempts)
         {
             var isKnown = gone.Remove(held.Attempt, out var known)
-                && known == (areMetricsDue ? held : held with { Metrics = known.Metrics, Usage = known.Usage });
+                && known == (areMetricsDue ? held : WithMetricsOf(known, held));
             if (!isKnown) changed.Add(held);
         }
 
@@ -39,6 +39,16 @@ internal sealed record BeatEncoder(AgentBeat Known, TimeSpan MetricsAt)
         };
         return (delta, new BeatEncoder(delta.ApplyTo(Known)!, areMetricsDue ? now : MetricsAt));
     }
+
+    /// <summary>The first rate is sent at once, because the order of a queue depends on it.</summary>
+    private static AgentAttempt WithMetricsOf(AgentAttempt known, AgentAttempt held) => held with
+    {
+        Metrics = known.Metrics,
+        Usage = known.Usage,
+        Progress = known.Progress?.StepsPerSecond is null && held.Progress?.StepsPerSecond is not null
+            ? held.Progress
+            : known.Progress,
+    };
 
     /// <summary>The node decides by a device's health, and by whether it computes at all.</summary>
     private bool IsUrgent(ImmutableArray<DeviceLoad> loads) =>

@@ -80,6 +80,9 @@ public sealed record AgentAttempt(
 
     /// <summary>The attempt is a replica that takes requests.</summary>
     [Id(11)] internal bool IsReady { get; init; }
+
+    /// <summary>Null until its program reports a step.</summary>
+    [Id(310)] internal StepProgress? Progress { get; init; }
 }
 
 /// <summary>

@@ -49,6 +49,9 @@ public sealed record QueueState(
 
     /// <summary>The part of <see cref="Share"/> that stands for past usage.</summary>
     [Id(8)] internal double RecentShare { get; init; }
+
+    /// <summary>The bound on waiting if the queue puts short work first; else null.</summary>
+    [Id(310)] internal TimeSpan? MaxWait { get; init; }
 }
 
 /// <summary>What a queue holds of one kind of resource, in the units of <see cref="QuotaSettings"/>.</summary>

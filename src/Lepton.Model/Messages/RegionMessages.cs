@@ -81,13 +81,19 @@ public sealed record TaskWaits(
 [GenerateSerializer, Immutable, Alias("TaskSettled")]
 public sealed record TaskSettled([property: Id(0)] TaskId Task, [property: Id(1)] int Attempt = 0) : Message
 {
-    /// <summary>How long its last attempt ran, if it completed: what estimates learn from.</summary>
+    /// <summary>The kept run time of all its attempts, if it completed: what estimates learn from.</summary>
     [Id(2)] public TimeSpan? Ran { get; init; }
 
     [Id(3)] internal bool HasFailedSetup { get; init; }
 
     /// <summary>See <see cref="TaskRow.SpentUsdMicros"/>.</summary>
     [Id(4)] internal double SpentUsdMicros { get; init; }
+
+    /// <summary>The last report of its last attempt. A short program may have sent no other.</summary>
+    [Id(310)] internal StepProgress? Progress { get; init; }
+
+    /// <summary><see cref="Ran"/> may lack earlier work, so estimates do not learn from it.</summary>
+    [Id(311)] internal bool IsPartial { get; init; }
 }
 
 /// <summary>Task to its region: my attempt runs there. Lists, moves and the growth of gangs depend on it.</summary>
@@ -234,7 +240,11 @@ public sealed record Explained([property: Id(0)] Explanation Explanation) : Repl
 
 /// <summary>To a region: phase and reason of up to 500 tasks, for a page of a list. Replies <see cref="Overlays"/>.</summary>
 [GenerateSerializer, Immutable, Alias("AskOverlay")]
-public sealed record AskOverlay([property: Id(0)] ImmutableArray<TaskId> Tasks) : Message;
+public sealed record AskOverlay([property: Id(0)] ImmutableArray<TaskId> Tasks) : Message
+{
+    /// <summary>Asks only for <see cref="Overlays.Jobs"/>.</summary>
+    [Id(310)] internal bool OfJobs { get; init; }
+}
 
 /// <summary>The live part of a task's picture; what is not in flight or queued has no overlay.</summary>
 [GenerateSerializer, Immutable, Alias("Overlay")]
@@ -250,6 +260,8 @@ public sealed record Overlay(
 {
     /// <summary>The devices that it holds in this region; null: none.</summary>
     [Id(8)] public DeviceWork? Devices { get; init; }
+
+    [Id(310)] internal ProgressView? Progress { get; init; }
 }
 
 [GenerateSerializer, Immutable, Alias("Overlays")]
@@ -257,6 +269,9 @@ public sealed record Overlays([property: Id(0)] ImmutableArray<Overlay> Items) :
 {
     /// <summary>Of the jobs that were asked about, how large their elastic tasks are.</summary>
     [Id(1)] public ImmutableArray<ElasticSize> Sizes { get; init; } = [];
+
+    /// <summary>The progress of the job of each task, in the order of the question.</summary>
+    [Id(310)] internal ImmutableArray<ProgressView?> Jobs { get; init; }
 }
 
 /// <summary>To a region: what do you see. Replies <see cref="RegionView"/>.</summary>

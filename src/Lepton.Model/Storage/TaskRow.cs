@@ -152,6 +152,12 @@ public sealed record TaskRow : Row
     /// <summary>The run time that the checkpoints of its ended attempts keep, if it has a deadline.</summary>
     [Id(221)] internal TimeSpan KeptRun { get; init; }
 
+    /// <summary>What its attempts have achieved, except one that runs or has ended the task; null: nothing.</summary>
+    [Id(310)] internal WorkDone? Done { get; init; }
+
+    /// <summary>See <see cref="TaskSettled.IsPartial"/>.</summary>
+    [Id(311)] internal bool IsPartialRun { get; init; }
+
     /// <summary>Attempts a record keeps; older ones are dropped, the count goes on.</summary>
     public const int AttemptsKept = 20;
 

@@ -160,6 +160,9 @@ public sealed record AttemptEnd(
     /// <summary>The part of <see cref="Message"/> that repeats the end of the log; null: it has none.</summary>
     [Id(281)] internal string? LogQuote { get; init; }
 
+    /// <summary>Its last progress report; null if its program reported no step.</summary>
+    [Id(310)] internal StepProgress? Progress { get; init; }
+
     /// <summary>How long the attempt computed; null: it never began.</summary>
     internal TimeSpan? RunTime => EndedAt - StartedAt - Paused;
 

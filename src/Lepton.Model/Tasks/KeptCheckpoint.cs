@@ -18,6 +18,9 @@ public sealed record KeptCheckpoint(
 {
     /// <summary>Sets of one task that a region keeps, the newest ones.</summary>
     public const int SetsKept = 2;
+
+    /// <summary>The attempt's newest progress report when the set was uploaded.</summary>
+    [Id(310)] internal StepProgress? Progress { get; init; }
 }
 
 /// <summary>Sets in the order in which they were written.</summary>

@@ -16,12 +16,28 @@ internal sealed record StepProgress([property: Id(0)] long Step, [property: Id(1
 
     /// <summary>The time from the start of the attempt to its first step.</summary>
     [Id(4)] public TimeSpan? Startup { get; init; }
+
+    /// <summary>Fills in what an earlier report knew, because a restarted agent measures anew.</summary>
+    public StepProgress After(StepProgress? earlier) => earlier is null ? this : this with
+    {
+        Total = Total ?? earlier.Total,
+        StepsPerSecond = StepsPerSecond ?? earlier.StepsPerSecond,
+        Startup = Startup ?? earlier.Startup,
+    };
 }
 
 /// <summary>A task or guest tells its region how far an attempt is.</summary>
 [GenerateSerializer, Immutable, Alias("TaskProgressed")]
 internal sealed record TaskProgressed([property: Id(0)] AttemptId Attempt, [property: Id(1)] StepProgress Progress)
     : Message;
+
+/// <summary>The reply to <see cref="TaskProgressed"/> if the region knows what the attempt runs on.</summary>
+[GenerateSerializer, Immutable, Alias("RunsOn")]
+internal sealed record RunsOn([property: Id(0)] Allocation Allocation) : Reply;
+
+/// <summary>The progress of a task or job, as users see it.</summary>
+[GenerateSerializer, Immutable, Alias("ProgressView")]
+internal sealed record ProgressView([property: Id(0)] StepProgress? Steps, [property: Id(1)] DateTimeOffset? End);
 
 /// <summary>The devices that a task or a whole gang runs on.</summary>
 /// <param name="Model">See <see cref="DeviceName"/>; <c>cpu</c> without devices.</param>

@@ -35,13 +35,13 @@ public sealed class JobTally
         {
             case TaskPhase.Succeeded:
                 group.Succeeded++;
-                group.Learn(row.Current?.End);
+                group.Learn(KeptRun.Whole(row.Done, row.Current?.End));
                 break;
             case TaskPhase.Cancelled: group.Cancelled++; break;
             case TaskPhase.Superseded: group.Superseded++; break;
             case var phase when phase.IsTerminal(): group.Failed++; break;
             case TaskPhase.Pending: group.Waiting++; break;
-            default: group.Running.Add(_now - (row.Current?.LeasedAt ?? _now)); break;
+            default: group.Running.Add(_now - (row.Current?.LeasedAt ?? _now) + (row.Done?.Kept ?? default)); break;
         }
     }
 
@@ -124,11 +124,11 @@ public sealed class JobTally
 
         public TimeSpan? Usual => _ended > 0 ? _took / _ended : Told;
 
-        public void Learn(AttemptEnd? end)
+        public void Learn(TimeSpan? whole)
         {
-            if (end?.StartedAt is not { } started) return;
+            if (whole is not { } took) return;
             _ended++;
-            _took += end.EndedAt - started - end.Paused;
+            _took += took;
         }
     }
 }

@@ -5,31 +5,94 @@ namespace Lepton.Scheduling.Estimation;
 /// <summary>Counts a task's progress as the run time that its checkpoints keep.</summary>
 internal static class KeptRun
 {
-    /// <summary>The first minutes of an attempt that resumes are taken to load its checkpoint.</summary>
+    /// <summary>For a deadline, the first minutes of an attempt that resumes count as loading.</summary>
     public static readonly TimeSpan Loading = TimeSpan.FromMinutes(2);
 
     /// <summary>What one attempt has added by a checkpoint that it wrote after running for so long.</summary>
-    public static TimeSpan Of(TimeSpan ran, bool hasResumed)
-    {
-        if (hasResumed) ran -= Loading;
-        return ran > TimeSpan.Zero ? ran : TimeSpan.Zero;
-    }
+    public static TimeSpan Of(TimeSpan ran, bool hasResumed) => Positive(hasResumed ? ran - Loading : ran);
 
-    /// <summary>The progress of a task after the end of an attempt.</summary>
+    /// <summary>The progress that a deadline can rely on after the end of an attempt.</summary>
     public static TimeSpan After(TimeSpan before, AttemptRecord attempt, AttemptEnd end)
     {
         // How far the checkpoint before a damaged one had come is not stored.
         if (end.CheckpointIsDamaged) return TimeSpan.Zero;
-        if (end.StartedAt is not { } started || end.Cause is AttemptEndCause.SetUp or AttemptEndCause.SetupFailed)
-        {
-            return before;
-        }
-
+        if (end.StartedAt is not { } started || IsSetup(end)) return before;
         var hasResumed = attempt.RestoredFrom is not null;
         if (!hasResumed) before = TimeSpan.Zero;
-        var written = end.CheckpointWrittenAt ?? attempt.Checkpoints.OrEmpty().LastOrDefault()?.SavedAt ?? started;
-        if (written > end.EndedAt) written = end.EndedAt;
-        var paused = end.Paused > attempt.Paused ? end.Paused : attempt.Paused;
-        return before + Of(written - started - paused, hasResumed);
+        return before + Of((SavedAt(attempt, end) ?? started) - started - Paused(attempt, end), hasResumed);
     }
+
+    /// <summary>What an attempt starts with. Without a checkpoint it repeats all work.</summary>
+    public static WorkDone? AtStart(WorkDone? done, RunSpec run) =>
+        run is { RestoreFrom: null, IsSetupOnly: false, Template.CheckpointPath: null } ? Lost(done) : done;
+
+    /// <summary>What a task has achieved after the end of its current attempt.</summary>
+    /// <param name="heard">The attempt's last message, which stands in for what the end of a lost node lacks.</param>
+    public static WorkDone? After(TaskRow row, AttemptEnd end, AttemptStarted? heard, Allocation? on)
+    {
+        if (end.CheckpointIsDamaged) return Lost(row.Done);
+        var attempt = row.Current!;
+        var set = attempt.Checkpoints.OrEmpty().LastOrDefault();
+        var startedAt = end.StartedAt ?? heard?.StartedAt ?? (set is null ? attempt.StartedAt : attempt.LeasedAt);
+        if (startedAt is not { } started || IsSetup(end) || row.Run is { IsSetupOnly: true }) return row.Done;
+
+        var before = row.Done ?? WorkDone.None;
+        var report = end.Progress?.After(heard?.Progress) ?? heard?.Progress ?? set?.Progress;
+        // Checkpoints on a volume are not seen, so they are taken to keep everything.
+        var saved = row.Run?.Template.CheckpointPath is null ? SavedAt(attempt, end) : end.EndedAt;
+        var nearest = saved <= set?.SavedAt ? set.Progress?.After(report) ?? report : report;
+        var step = StepAt(saved, nearest) ?? before.Progress?.Step ?? 0;
+        return new WorkDone
+        {
+            Ran = before.Ran + Positive(end.EndedAt - started - Paused(attempt, end)),
+            Kept = Sum(before, (saved ?? started) - started - Paused(attempt, end), report),
+            Progress = report is null
+                ? before.Progress
+                : report with { Step = step, Total = report.Total ?? before.Progress?.Total },
+            On = report is null && before.Progress is not null ? before.On ?? row.Run?.Done?.On : on,
+        };
+    }
+
+    /// <summary>How long a task would have run without interruptions; null if its last attempt never began.</summary>
+    public static TimeSpan? Whole(WorkDone? before, AttemptEnd? last) =>
+        last?.RunTime is { } ran ? Sum(before ?? WorkDone.None, ran, last.Progress) : null;
+
+    /// <summary>Whether an attempt may continue uncounted work: that of another job, or of another member.</summary>
+    public static bool IsPartial(WorkDone? before, RunSpec? run) => before is not { Kept.Ticks: > 0 }
+        && (run?.RestoreFrom is not null || (run?.Gang is not null && before is { Ran.Ticks: > 0 }));
+
+    /// <summary>Adds what estimates learn from the last attempt of a task.</summary>
+    public static TaskSettled WithRun(this TaskSettled news, WorkDone? before, AttemptEnd? last) => news with
+    {
+        Ran = last is { Cause: AttemptEndCause.Completed, RunTime.Ticks: > 0 } ? Whole(before, last) : null,
+        Progress = last?.Progress,
+    };
+
+    /// <summary>The time to the first step counts only once.</summary>
+    private static TimeSpan Sum(WorkDone before, TimeSpan ran, StepProgress? report) =>
+        before.Kept + Positive(before.Kept > TimeSpan.Zero && report?.Startup is { } startup ? ran - startup : ran);
+
+    private static long? StepAt(DateTimeOffset? at, StepProgress? report)
+    {
+        if (at is null || report is null) return null;
+        var later = Positive(report.At - at.Value).TotalSeconds * (report.StepsPerSecond ?? 0);
+        return (long)Math.Max(0, report.Step - later);
+    }
+
+    private static WorkDone? Lost(WorkDone? done) => done is null
+        ? null
+        : done with { Kept = default, Progress = done.Progress is { } report ? report with { Step = 0 } : null };
+
+    private static DateTimeOffset? SavedAt(AttemptRecord attempt, AttemptEnd end)
+    {
+        var written = end.CheckpointWrittenAt ?? attempt.Checkpoints.OrEmpty().LastOrDefault()?.SavedAt;
+        return written > end.EndedAt ? end.EndedAt : written;
+    }
+
+    private static TimeSpan Paused(AttemptRecord attempt, AttemptEnd end) =>
+        end.Paused > attempt.Paused ? end.Paused : attempt.Paused;
+
+    private static bool IsSetup(AttemptEnd end) => end.Cause is AttemptEndCause.SetUp or AttemptEndCause.SetupFailed;
+
+    private static TimeSpan Positive(TimeSpan time) => time > TimeSpan.Zero ? time : TimeSpan.Zero;
 }

@@ -25,6 +25,9 @@ internal sealed class FreshGroup
     private TaskTemplate? _template;
     private Dictionary<int, long>? _raisedMemory;
 
+    /// <summary>For each gang by its first index, what the lowest member that reports steps has achieved.</summary>
+    private Dictionary<int, (int Member, WorkDone Done)>? _gangProgress;
+
     public FreshGroup(TaskGroup group, TenantId team, TaskPlace[] places, SharedShapes shared)
     {
         Group = group;
@@ -114,6 +117,21 @@ internal sealed class FreshGroup
     public RunTimeEstimate? Estimate { get; set; }
 
     public long EstimatedAt { get; set; } = -1;
+
+    public void RecordProgress(int index, WorkDone? done)
+    {
+        if (done?.Progress is null || !Group.Template.IsGang) return;
+        var first = Group.GangOf(index).First;
+        _gangProgress ??= [];
+        if (_gangProgress.TryGetValue(first, out var known) && known.Member < index) return;
+        _gangProgress[first] = (index, done);
+    }
+
+    /// <summary>Gives a member that reports no steps those of its gang.</summary>
+    public WorkDone WithGangProgress(int index, WorkDone own) =>
+        own.Progress is null && _gangProgress?.TryGetValue(Group.GangOf(index).First, out var known) == true
+            ? own with { Progress = known.Done.Progress, On = known.Done.On ?? own.On }
+            : own;
 
     public TaskShape ShapeOf(int index) => _raisedMemory?.ContainsKey(index) == true
         ? _shared.Of(TemplateOf(index), Owner.Spec.Tenant, Group.InputOf(index), OutputsRegion)

@@ -186,6 +186,9 @@ internal sealed class Host : SimProcess
     public void Saved(AttemptId attempt, KeptCheckpoint checkpoint) =>
         With((agent, _) => agent.Saved(attempt, checkpoint, _fx));
 
+    public void Progressed(AttemptId attempt, StepProgress progress) =>
+        With((agent, _) => agent.Progressed(attempt, progress));
+
     public void Reached(AttemptId attempt, ImmutableArray<double> rungs) =>
         With((agent, _) => agent.Reached(attempt, rungs, _fx));
 

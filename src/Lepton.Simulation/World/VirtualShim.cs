@@ -65,6 +65,8 @@ internal sealed class VirtualShim
         Watch();
         var next = StepOf(run.RestoreFrom) + 1;
         if (run.Template.CheckpointEvery is { } every) _world.Queue.After(every.Ticks, () => Save(every, next));
+        var reports = world.ReportsProgress && host.Release == AgentRelease.Current && run.Template.Replica is null;
+        if (reports && !run.IsSetupOnly) new VirtualTraining(world, host, this).Start(seconds);
     }
 
     /// <summary>A simulated checkpoint has its step at the end of its reference.</summary>

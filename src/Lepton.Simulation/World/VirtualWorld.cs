@@ -124,6 +124,9 @@ internal sealed class VirtualWorld : IWorldView
     /// <summary>How long each task runs, and each replica loads; null: they draw a few seconds.</summary>
     public (TimeSpan Task, TimeSpan Loading)? Durations { get; init; }
 
+    /// <summary>Whether processes write metrics with steps.</summary>
+    public bool ReportsProgress { get; init; }
+
     public IReadOnlyList<Violation> Violations => _violations;
 
     public IReadOnlyList<int> FaultCounts => _faultCounts;

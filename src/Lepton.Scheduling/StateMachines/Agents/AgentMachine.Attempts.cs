@@ -33,6 +33,12 @@ public sealed partial class AgentMachine
         if (_held.TryGetValue(attempt, out var held) && held.End is null && !values.IsDefault) held.Report(values);
     }
 
+    /// <summary>The attempt's progress travels with the next beat, its next checkpoint and its end.</summary>
+    internal void Progressed(AttemptId attempt, StepProgress progress)
+    {
+        if (_held.TryGetValue(attempt, out var held)) held.Progress = progress;
+    }
+
     /// <summary>The use of the attempt's devices was measured; it travels with the next beat.</summary>
     internal void Measured(AttemptId attempt, AttemptUsage usage)
     {
@@ -79,7 +85,7 @@ public sealed partial class AgentMachine
     public void Saved(AttemptId attempt, KeptCheckpoint checkpoint, AgentEffects fx)
     {
         if (!_held.TryGetValue(attempt, out var held) || held.End is not null) return;
-        held.Checkpoint = checkpoint;
+        held.Checkpoint = checkpoint with { Progress = held.Progress };
         Hurry(fx);
     }
 
@@ -111,6 +117,7 @@ public sealed partial class AgentMachine
         held.End = end with
         {
             Paused = held.Pauses.Total,
+            Progress = held.Progress,
             StartedAt = end.StartedAt ?? held.StartedAt,
             Metrics = end.Metrics.IsDefaultOrEmpty ? held.Metrics : end.Metrics,
             Artifacts = end.Artifacts.OrEmpty(),

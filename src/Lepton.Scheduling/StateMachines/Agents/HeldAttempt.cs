@@ -55,6 +55,8 @@ internal sealed class HeldAttempt(AttemptId attempt, Epoch nodeEpoch, Capacity d
     /// <summary>How much of its inputs has come.</summary>
     public FetchProgress? Fetch { get; set; }
 
+    public StepProgress? Progress { get; set; }
+
     /// <summary>Its scores at the rungs of early stopping.</summary>
     public ImmutableArray<double> Rungs { get; set; }
 
@@ -80,6 +82,7 @@ internal sealed class HeldAttempt(AttemptId attempt, Epoch nodeEpoch, Capacity d
         Paused = Pauses.Total,
         Usage = End is null ? Usage : null,
         Fetch = Fetch,
+        Progress = End is null ? Progress : null,
         Rungs = Rungs,
         IsReady = IsReady && End is null && StopCause is null,
     };

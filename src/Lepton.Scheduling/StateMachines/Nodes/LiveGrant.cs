@@ -55,6 +55,8 @@ internal sealed class LiveGrant(Grant grant, RunSpec? run, bool restored)
     /// <summary>What the region was last told of the fetch of its inputs.</summary>
     public FetchProgress? FetchTold { get; set; }
 
+    public ProgressThrottle Progress => field ??= new();
+
     /// <summary>The length of its pauses, as its task was told.</summary>
     public TimeSpan PausedTold { get; set; }
 

@@ -130,20 +130,7 @@ public sealed partial class NodeMachine
         }
         else
         {
-            var reportsPause = held.Paused > live.PausedTold && _pace.MayReportPause(live.StartToldAt, now.At);
-            if (held.StartedAt is { } startedAt && (live.StartedAt is null || reportsPause))
-            {
-                (live.StartedAt, live.PausedTold, live.StartToldAt) = (startedAt, held.Paused, now.At);
-                effects.Send(
-                    Address.Of(held.Attempt.Task, node.Region),
-                    new AttemptStarted(held.Attempt, node, startedAt)
-                    {
-                        Paused = held.Paused,
-                        IsOnSpot = IsOnSpot(live),
-                    },
-                    SendMode.UntilAnswered);
-            }
-
+            if (held.StartedAt is { } startedAt) ReportRun(live, held, startedAt, now, effects);
             live.Usage = held.Usage;
             if (held.Fetch != live.FetchTold)
             {
@@ -171,6 +158,26 @@ public sealed partial class NodeMachine
             TimeSpan? grace = live.Grant.StopForce || live.StaysPaused ? null : live.Grant.Grace;
             if (live.Grant.StopAsked is { } cause) reply.Stop.Add(new StopOrder(held.Attempt, cause, grace));
         }
+    }
+
+    /// <summary>Tells the task of the attempt's start, its pauses and its progress.</summary>
+    private void ReportRun(LiveGrant live, AgentAttempt held, DateTimeOffset startedAt, Moment now, Effects effects)
+    {
+        var isNews = live.StartedAt is null
+            || (held.Paused > live.PausedTold && _pace.MayReportPause(live.StartToldAt, now.At));
+        var hasProgress = held.Progress is { } report
+            && live.Progress.Admit(report, _pace.ProgressEvery(_grants.Count), now.At);
+        if (isNews) (live.StartedAt, live.PausedTold, live.StartToldAt) = (startedAt, held.Paused, now.At);
+        else if (!hasProgress) return;
+        var started = new AttemptStarted(held.Attempt, node, startedAt)
+        {
+            Paused = live.PausedTold,
+            IsOnSpot = IsOnSpot(live),
+            Progress = held.Progress,
+            IsRepeat = !isNews,
+        };
+        var mode = isNews ? SendMode.UntilAnswered : SendMode.Once;
+        effects.Send(Address.Of(held.Attempt.Task, node.Region), started, mode);
     }
 
     /// <summary>

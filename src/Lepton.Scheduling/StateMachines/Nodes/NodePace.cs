@@ -11,6 +11,7 @@ internal sealed class NodePace(RegionSettings settings)
     private const double MetricsPerSecond = 250;
     private const double SignsOfLifePerSecond = 100;
     private const double ReturnsPerSecond = 50;
+    private const double ReportsPerSecond = 500;
 
     /// <summary>Two heartbeats in a row may fail within a lease.</summary>
     private const double ShareOfLease = 0.3;
@@ -56,6 +57,10 @@ internal sealed class NodePace(RegionSettings settings)
     public TimeSpan MetricsEvery(DateTimeOffset now) => now < _watchedUntil
         ? TimeSpan.Zero
         : Shorter(TimeSpan.FromSeconds(RegionNodes / MetricsPerSecond), Devices.KernelWatch.Stale / 2);
+
+    /// <summary>The least time between two progress reports of one of the node's attempts.</summary>
+    public TimeSpan ProgressEvery(int attempts) =>
+        TimeSpan.FromSeconds(Math.Max(2, Math.Max(RegionNodes, RegionSize.Small) / ReportsPerSecond * attempts));
 
     /// <summary>In a small region each agent keeps its tunnels, so that a first request waits for none.</summary>
     public bool WantsTunnel(DateTimeOffset now) => (_hasHeard && RegionNodes == 0) || now < _tunnelUntil;

@@ -128,6 +128,8 @@ public sealed class RegionMachine : IStateMachine
     /// <summary>Lines of queues that the newest pass has looked at.</summary>
     internal int LinesSeen => _pass.LinesSeen;
 
+    internal Estimation.WorkEstimator Estimator => _books.Estimator;
+
     public ImmutableArray<RowScan> Scans(Row? own) =>
     [
         new RowScan(MirrorRow.KeyOf(_self), false),
@@ -223,7 +225,7 @@ public sealed class RegionMachine : IStateMachine
             case TaskSettled settled: effects.Reply(call, _tasks.TakeSettled(settled, now, effects)); break;
             case TaskFetches fetches: effects.Reply(call, _tasks.TakeFetches(fetches)); break;
             case TaskRuns runs: effects.Reply(call, _tasks.TakeRuns(runs)); break;
-            case TaskProgressed news: effects.Reply(call, _tasks.TakeProgress(news, now, effects)); break;
+            case TaskProgressed news: effects.Reply(call, ProgressReports.Take(_books, news, now, effects)); break;
             case TaskSaved saved: effects.Reply(call, _tasks.TakeSaved(saved, now, effects)); break;
             case GangReady ready: _gate.TakeGangReady(ready, call, effects); break;
             case GuestWaits waits:

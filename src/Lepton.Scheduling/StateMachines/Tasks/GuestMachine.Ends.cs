@@ -1,4 +1,5 @@
 using Lepton.Model;
+using Lepton.Scheduling.Estimation;
 using Lepton.Scheduling.Shell;
 
 namespace Lepton.Scheduling.StateMachines.Tasks;
@@ -138,11 +139,12 @@ public sealed partial class GuestMachine
         _gate.Close(effects);
         var isOwners = _row!.Phase == GuestPhase.Waiting || _row.StopAsked == AttemptEndCause.LeaseExpired;
         if (end.Cause == AttemptEndCause.LeaseExpired && isOwners) end = end with { IsOutage = true };
+        var before = _row.Run is { } run ? KeptRun.AtStart(run.Done, run) : null;
+        var settled = new TaskSettled(task, _row.Attempt.Number) { IsPartial = KeptRun.IsPartial(before, _row.Run) };
         _row = _row with { Phase = GuestPhase.Ended, End = end, Run = null };
         effects.Save();
         TellOwner(_row.Attempt, end, SendMode.Owed, effects);
-        var ran = end is { Cause: AttemptEndCause.Completed, RunTime.Ticks: > 0 } ? end.RunTime : null;
-        effects.Send(Address.Of(self), new TaskSettled(task, _row.Attempt.Number) { Ran = ran }, SendMode.Owed);
+        effects.Send(Address.Of(self), settled.WithRun(before, end), SendMode.Owed);
     }
 
     private void TellOwner(AttemptId attempt, AttemptEnd end, SendMode mode, Effects effects) =>

@@ -41,6 +41,10 @@ public sealed partial class GuestMachine(TaskId task, RegionId self, RegionSetti
             case GuestOffer offer: OnGuestOffer(offer, call, now, effects); break;
             case Dispatch dispatch: OnDispatch(dispatch, call, effects); break;
             case ConfirmGrant confirm: OnConfirm(confirm, call, effects); break;
+            case AttemptStarted { IsRepeat: true } report:
+                OnProgress(report, effects);
+                effects.Reply(call, Ack.Done);
+                break;
             case AttemptStarted started: OnStarted(started, call, effects); break;
             case CheckpointKept kept: OnCheckpointKept(kept, call, effects); break;
             case RungsReached rungs: OnRungs(rungs, call, effects); break;
@@ -234,11 +238,20 @@ public sealed partial class GuestMachine(TaskId task, RegionId self, RegionSetti
 
         // The owner charges nothing until it hears of the start, so the first report must survive a crash.
         var mode = _started is null ? SendMode.Owed : SendMode.UntilAnswered;
-        _started = started with { Rate = row.Rate };
+        _started = started with { Rate = row.Rate, Progress = null };
         effects.Reply(call, Ack.Done);
         var runs = new TaskRuns(started.Attempt, started.Node, started.StartedAt);
         effects.Send(Address.Of(self), runs, SendMode.UntilAnswered);
         effects.Send(Address.Of(task), _started, mode);
+        OnProgress(started, effects);
+    }
+
+    private void OnProgress(AttemptStarted news, Effects effects)
+    {
+        if (_row is not { Phase: GuestPhase.Leased } row || news.Attempt != row.Attempt) return;
+        if (news.Progress is not { } report || news.Node != row.Node) return;
+        effects.Send(Address.Of(task), news with { Rate = row.Rate, IsRepeat = true }, SendMode.Once);
+        effects.Send(Address.Of(self), new TaskProgressed(news.Attempt, report), SendMode.Once);
     }
 
     private Reply Describe()

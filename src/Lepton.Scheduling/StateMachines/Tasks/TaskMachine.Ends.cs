@@ -86,6 +86,8 @@ public sealed partial class TaskMachine
             RaisedMemory = outcome.RaisedMemory ?? row.RaisedMemory,
             SpentUsdMicros = row.SpentUsdMicros + CostOf(ended.Current!),
             KeptRun = row.Run?.Template.Deadline is null ? default : KeptRun.After(row.KeptRun, current, end),
+            Done = over ? row.Done : KeptRun.After(row, end, _heard, _on),
+            IsPartialRun = over && KeptRun.IsPartial(row.Done, row.Run),
         };
         effects.Save();
         _copies.Follow(_row, effects);
@@ -114,6 +116,7 @@ public sealed partial class TaskMachine
             SpentUsdMicros = _row.SpentUsdMicros,
             IsSpotNotice = end.IsSpotNotice,
             KeptRun = _row.KeptRun,
+            Done = _row.Done,
         };
         effects.Send(Address.Of(self), waits, SendMode.Owed);
     }
@@ -122,8 +125,11 @@ public sealed partial class TaskMachine
     {
         (_telling, _jobTold, _regionTold, _owesEnd) = (true, false, false, mode == SendMode.Owed || _beganOver);
         effects.Send(Address.Of(task.Job), _row!.AsEnded(), mode);
-        var settled = new TaskSettled(task) { Ran = RanFor(_row!.Current?.End), HasFailedSetup = _row.HasFailedSetup };
-        effects.Send(Address.Of(self), settled with { SpentUsdMicros = _row.SpentUsdMicros }, mode);
+        var settled = new TaskSettled(task)
+        {
+            HasFailedSetup = _row!.HasFailedSetup, SpentUsdMicros = _row.SpentUsdMicros, IsPartial = _row.IsPartialRun,
+        };
+        effects.Send(Address.Of(self), settled.WithRun(_row.Done, _row.Current?.End), mode);
     }
 
     private void OnTold(ref bool told, Effects effects)
@@ -178,7 +184,4 @@ public sealed partial class TaskMachine
 
     private static double CostOf(AttemptRecord ended) =>
         ended.HourlyUsdMicros * Math.Max(0, (ended.End!.EndedAt - ended.ChargedFrom)?.TotalHours ?? 0);
-
-    private static TimeSpan? RanFor(AttemptEnd? end) =>
-        end is { Cause: AttemptEndCause.Completed, RunTime: { Ticks: > 0 } ran } ? ran : null;
 }

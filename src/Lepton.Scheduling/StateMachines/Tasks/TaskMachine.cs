@@ -28,6 +28,10 @@ public sealed partial class TaskMachine(TaskId task, RegionId self, RegionSettin
 
     private bool _force;
 
+    /// <summary>The newest message about the live attempt's start and progress. Never stored.</summary>
+    private AttemptStarted? _heard;
+    private Allocation? _on;
+
     private readonly GangGate _gate = new();
     private CheckpointCopies _copies;
 
@@ -61,6 +65,10 @@ public sealed partial class TaskMachine(TaskId task, RegionId self, RegionSettin
         {
             case Dispatch dispatch: OnDispatch(dispatch, call, now, effects); break;
             case ConfirmGrant confirm: OnConfirm(confirm, call, now, effects); break;
+            case AttemptStarted { IsRepeat: true } report:
+                OnProgress(report, effects);
+                effects.Reply(call, Ack.Done);
+                break;
             case AttemptStarted started: OnStarted(started, call, effects); break;
             case CheckpointKept kept: OnCheckpointKept(kept, call, effects); break;
             case RungsReached rungs: OnRungs(rungs, call, effects); break;
@@ -88,6 +96,7 @@ public sealed partial class TaskMachine(TaskId task, RegionId self, RegionSettin
             case TaskSettled: OnTold(ref _regionTold, effects); break;
             case StillHeld held: OnHeldAnswered(held, to, reply, now, effects); break;
             case JudgeRungs when reply is StopEarly stop: OnStopEarly(stop, effects); break;
+            case TaskProgressed news when reply is RunsOn(var on) && news.Attempt == _heard?.Attempt: _on = on; break;
             case KeepFiles: _row = _copies.Take(_row!, reply, effects); break;
             case DescribeJob: OnJobDescribed(reply, effects); break;
             case GangReady ready: _gate.Opened(ready, reply, _row?.Attempt ?? 0, effects); break;
@@ -144,13 +153,14 @@ public sealed partial class TaskMachine(TaskId task, RegionId self, RegionSettin
             NotBefore = default,
             Message = "",
             Run = order.Run,
+            Done = KeptRun.AtStart(row.Done, order.Run),
             RegionEpoch = order.RegionEpoch,
             Order = order.Order,
             HeldSince = order.HeldSince,
             CopiedCheckpoints = CheckpointCopies.Before(order.Run, row.CopiedCheckpoints),
         };
         (_live, _placed, _restored, _force, _stopWhy) = (TaskPhase.Leased, false, false, false, null);
-        _isStoppedBySpot = false;
+        (_isStoppedBySpot, _heard, _on) = (false, null, null);
         _gate.Close(effects);
         effects.Drop(static (_, message) => message is TaskWaits);      // it is being placed: the region knows
         effects.Save();
@@ -276,6 +286,16 @@ public sealed partial class TaskMachine(TaskId task, RegionId self, RegionSettin
             Rate = _row.Current.Rate,
         };
         effects.Send(Address.Of(self), runs, isRecorded ? SendMode.Owed : SendMode.UntilAnswered);
+        OnProgress(started, effects);
+    }
+
+    private void OnProgress(AttemptStarted news, Effects effects)
+    {
+        if (!IsLive || news.Attempt.Number != _row!.Attempt || news.Node.Region != _row.Current!.Region) return;
+        _heard ??= news;
+        if (news.Progress is not { } report || report.At < _heard.Progress?.At) return;
+        _heard = news with { Progress = report.After(_heard.Progress) };
+        effects.Send(Address.Of(self), new TaskProgressed(news.Attempt, report), SendMode.Once);
     }
 
     /// <summary>The record keeps the scores, so that a job which restarts finds them again.</summary>

@@ -51,6 +51,7 @@ internal sealed class Explanations(
                 "Ask in pages.");
         }
 
+        if (ask.OfJobs) return new Overlays([]) { Jobs = ProgressViews.OfJobs(_books, ask.Tasks, now) };
         var judged = new Dictionary<(TaskShape, string), Verdict>();
         var overlays = ImmutableArray.CreateBuilder<Overlay>();
         foreach (var task in ask.Tasks)
@@ -71,6 +72,7 @@ internal sealed class Explanations(
                         flight.StartedAt)
                     {
                         Devices = DevicesAtWork.Of(flight, _ledger, now.At),
+                        Progress = ProgressViews.Of(_books, task, now),
                     });
             }
             else if (_neighbours.PendingShape(task) is { } shape)
@@ -87,7 +89,10 @@ internal sealed class Explanations(
                         null,
                         verdict.Reason,
                         verdict.Evidence,
-                        null));
+                        null)
+                    {
+                        Progress = ProgressViews.Of(_books, task, now),
+                    });
             }
         }
 

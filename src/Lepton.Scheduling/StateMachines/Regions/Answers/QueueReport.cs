@@ -44,6 +44,7 @@ internal sealed class QueueReport(RegionBooks books)
         {
             Teams = tree.SettingsOf(queue).Teams.OrEmpty(),
             RecentShare = _desk.Shares.RecentShareOf(queue),
+            MaxWait = tree.MaxWaitOf(queue),
         };
     }
 

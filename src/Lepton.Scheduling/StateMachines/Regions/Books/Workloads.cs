@@ -16,7 +16,7 @@ internal static class Workloads
         var done = waiting?.Done ?? WorkDone.None;
         if (waiting?.Run is { } run) return new(books.RunTimes.LearnsOf(waiting), run.Template, done);
         var group = books.Queue.Find(task.Job)!.GroupOf(task.Index);
-        return new(group.Learns, group.Group.Template, done);
+        return new(group.Learns, group.Group.Template, group.WithGangProgress(task.Index, done));
     }
 
     /// <summary>The workload of a running task or of its gang, with the progress extrapolated to now.</summary>
@@ -25,6 +25,11 @@ internal static class Workloads
         var flight = books.LeaderOf(member);
         var ran = TimeSpan.FromTicks(Math.Max(0, (now.At - (flight.StartedAt ?? flight.Since)).Ticks));
         var done = flight.Done ?? WorkDone.None;
+        if (flight.Gang is not null && books.Queue.Find(flight.Task.Job) is { } job)
+        {
+            done = job.GroupOf(flight.Task.Index).WithGangProgress(flight.Task.Index, done);
+        }
+
         var progress = done.Progress;
         if (flight.Progress is { } report)
         {

@@ -45,7 +45,7 @@ internal sealed class Restorer(RegionBooks books, Recounting recounting)
         foreach (var row in ended)
         {
             if (row.Class.Length == 0 || row.Current is not { End: { StartedAt: { } started } end } attempt
-                || end.EndedAt <= started)
+                || end.EndedAt <= started || row.IsPartialRun)
             {
                 continue;
             }
@@ -59,7 +59,7 @@ internal sealed class Restorer(RegionBooks books, Recounting recounting)
 
             _runTimes.Learn(
                 RunTimes.Granted(learns, attempt.Node is { } node ? _ledger.Find(node) : null, attempt.Devices),
-                end.EndedAt - started - end.Paused,
+                KeptRun.Whole(row.Done, end)!.Value,
                 end.EndedAt);
         }
     }
@@ -90,6 +90,7 @@ internal sealed class Restorer(RegionBooks books, Recounting recounting)
             group.RaiseMemory(task.Task.Index, task.RaisedMemory);
             job.Spending?.Hear(task.Task.Index, task.SpentUsdMicros);
             job.Spot?.Hear(task.Task.Index, task.KeptRun);
+            group.RecordProgress(task.Task.Index, task.Done);
             foreach (var attempt in task.Attempts) _books.Setups.Hear(group, attempt.End?.Cause, attempt.Node);
         }
 
@@ -151,6 +152,7 @@ internal sealed class Restorer(RegionBooks books, Recounting recounting)
                 Since = current.LeasedAt,
                 Phase = row.Phase,
                 Gang = row.Run?.Gang,
+                Done = row.Run?.Done ?? row.Done,
                 Given = (row.RegionEpoch, row.Order),
                 Priority = job.Spec.Priority,
                 Bound = RunTimes.BoundOf(template, _runTimes.Predict(job.GroupOf(index).Learns, now.At)),
@@ -183,6 +185,7 @@ internal sealed class Restorer(RegionBooks books, Recounting recounting)
                 Message = row.Message,
                 Retries = row.Retries,
                 EarlyFailures = row.EarlyFailures(),
+                Done = row.Done,
                 Setups = row.SetupsInARow(),
                 FetchedOn = row.Current is { End.Cause: AttemptEndCause.SetUp } last ? last.Node : null,
                 RestoreFrom = row.NewestCheckpoint(),
@@ -223,6 +226,7 @@ internal sealed class Restorer(RegionBooks books, Recounting recounting)
                 Attempt = row.Attempt.Number,
                 Since = row.AcceptedAt,
                 Gang = row.Run.Gang,
+                Done = row.Run.Done,
                 Given = (row.RegionEpoch, row.Order),
                 Priority = row.Run.Priority,
                 Bound = RunTimes.BoundOf(row.Run.Template, null),

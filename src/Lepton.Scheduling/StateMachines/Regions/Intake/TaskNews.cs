@@ -96,6 +96,7 @@ internal sealed class TaskNews(RegionBooks books, OrderDesk orders, JobIntake jo
 
         job.GroupOf(task.Index).RaiseMemory(task.Index, waits.RaisedMemory);
         job.Spot?.Hear(task.Index, waits.KeptRun);
+        job.GroupOf(task.Index).RecordProgress(task.Index, done);
         _books.Setups.Hear(job.GroupOf(task.Index), waits.Cause, waits.Node);
         if (waits.Cause == AttemptEndCause.SetupFailed) _books.Setups.Unjudged.Add(task);
         if (waits.Cause is AttemptEndCause.Preempted or AttemptEndCause.Migrated && !waits.IsSpotNotice) movesLeft--;
@@ -143,13 +144,15 @@ internal sealed class TaskNews(RegionBooks books, OrderDesk orders, JobIntake jo
             _guests.Remove(task);
         }
 
-        if (settled.Ran is { } ran && _flights.Find(task) is { Learns: { } learns })
+        if (_flights.Find(task) is { } ended)
         {
-            _runTimes.Learn(learns, ran, now.At);
+            var whole = settled.IsPartial ? null : settled.Ran;
+            if (settled.Progress is { } last) ProgressReports.Record(_books, ended, last, now, effects);
+            if (whole is { } ran && ended.Learns is { } learns) _runTimes.Learn(learns, ran, now.At);
+            _books.SpeedRecorder.Settled(ended, whole, now, effects);
         }
 
         _queue.Find(task.Job)?.Spending?.Hear(task.Index, settled.SpentUsdMicros);
-        if (_flights.Find(task) is { } ended) _books.SpeedRecorder.Settled(ended, settled.Ran, now, effects);
         if (settled.Ran is not null) _near.Complete(task);
         if (_flights.Find(task) is { Template.IsElasticGang: true, Gang: { } gang } && task.Owner == _self)
         {
@@ -180,19 +183,6 @@ internal sealed class TaskNews(RegionBooks books, OrderDesk orders, JobIntake jo
         var becomesVictim = flight.FirstSavedAt is null && _books.Desk.Tree.MaxWaitOf(flight.Queue) is not null;
         if (becomesVictim) _agenda.PlanSoon(now, effects);
         flight.FirstSavedAt ??= saved.SavedAt;
-        return Ack.Done;
-    }
-
-    public Ack TakeProgress(TaskProgressed news, Moment now, Effects effects)
-    {
-        var member = _flights.Find(news.Attempt.Task);
-        if (member is null || news.Attempt.Number != member.Attempt) return Ack.Done;
-        var (flight, report) = (_books.LeaderOf(member), news.Progress);
-        var before = flight.Progress;
-        if (report.At < before?.At) return Ack.Done;
-        flight.Progress = report;
-        _books.SpeedRecorder.Reported(flight, report, before, now, effects);
-        if (before?.StepsPerSecond is null && report.StepsPerSecond is not null) _agenda.PlanSoon(now, effects);
         return Ack.Done;
     }
 

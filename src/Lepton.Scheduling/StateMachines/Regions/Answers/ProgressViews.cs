@@ -1,0 +1,93 @@
+using System.Collections.Immutable;
+using Lepton.Model;
+using Lepton.Scheduling.Queueing;
+using Lepton.Scheduling.Shell;
+using Lepton.Scheduling.StateMachines.Regions.Books;
+
+namespace Lepton.Scheduling.StateMachines.Regions.Answers;
+
+/// <summary>Tells users how far tasks and jobs are, and when they will probably end.</summary>
+internal static class ProgressViews
+{
+    /// <summary>One question sums up at most this many tasks and gangs, so that lists do not delay planning.</summary>
+    private const int MostUnits = 5_000;
+
+    private const double LongestSeconds = 10 * 365 * 86_400.0;
+
+    /// <summary>The step is the reported one, so that a program that hangs does not seem to advance.</summary>
+    public static ProgressView? Of(RegionBooks books, TaskId task, Moment now)
+    {
+        var flight = books.Flights.Find(task);
+        if (flight is null ? books.Queue.Find(task)?.Done is null : flight.IsSetup) return null;
+        var work = flight is null ? books.WorkOf(task) : books.WorkOf(flight, now);
+        var live = flight is null ? null : books.LeaderOf(flight).Progress;
+        var steps = (live ?? work.Done.Progress) is { } last
+            ? last with { Total = last.Total ?? work.Template.Speed?.Steps, StepsPerSecond = live?.StepsPerSecond }
+            : null;
+        if (flight is null || (flight.StartedAt is null && live is null)) return View(steps, null, now);
+        var on = books.AllocationOf(books.LeaderOf(flight)) ?? work.On("");
+        return View(steps, books.Estimator.SecondsLeft(work, on, now.At), now);
+    }
+
+    public static ImmutableArray<ProgressView?> OfJobs(RegionBooks books, ImmutableArray<TaskId> tasks, Moment now)
+    {
+        var (views, budget) = (new List<ProgressView?>(), MostUnits);
+        foreach (var job in tasks.Select(task => books.Queue.Find(task.Job)))
+        {
+            var units = job?.Groups.Sum(group => group.Group.Count / MembersOf(group));
+            var isShown = units == 1 || units <= budget;
+            if (isShown) budget -= units!.Value;
+            views.Add(isShown ? Of(books, job!, now) : null);
+        }
+
+        return [.. views];
+    }
+
+    /// <summary>Sums up the unfinished groups. The end is known only if that of each is.</summary>
+    private static ProgressView? Of(RegionBooks books, QueuedJob job, Moment now)
+    {
+        var groups = job.Groups.Where(group => !group.HasEnded()).Select(group => Of(books, group, now)).ToList();
+        var end = groups.TrueForAll(view => view?.End is not null) ? groups.Max(view => view!.End) : null;
+        return View(Sum(groups), (end - now.At)?.TotalSeconds, now);
+    }
+
+    /// <summary>Tasks that have ended or not yet reported are taken to be as long as the others.</summary>
+    private static ProgressView? Of(RegionBooks books, FreshGroup group, Moment now)
+    {
+        var (job, open, units) = (group.Owner, new List<ProgressView?>(), 0);
+        for (var index = group.Group.First; index < group.Group.End; index += MembersOf(group), units++)
+        {
+            if (job.PlaceOf(index) is TaskPlace.Settled or TaskPlace.Withdrawn) continue;
+            open.Add(Of(books, new TaskId(job.Job, index), now));
+        }
+
+        var left = (open.Max(view => view?.End) - now.At)?.TotalSeconds;
+        var (steps, allRun) = (Sum(open), open.TrueForAll(view => view?.End is not null));
+        if (steps?.Total is not { } total) return View(steps, allRun ? left : null, now);
+        var reporting = open.Count(view => view?.Steps is not null);
+        var each = total / reporting;
+        steps = steps with
+        {
+            Step = steps.Step + (each * (units - open.Count)), Total = total + (each * (units - reporting)),
+        };
+        var together = (steps.Total - steps.Step) / steps.StepsPerSecond;
+        return View(steps, allRun || left is null || left > together ? left : together, now);
+    }
+
+    private static StepProgress? Sum(List<ProgressView?> views)
+    {
+        var all = views.Select(view => view?.Steps).OfType<StepProgress>().ToList();
+        return all.Count <= 1 ? all.FirstOrDefault() : new(all.Sum(one => one.Step), all.Max(one => one.At))
+        {
+            Total = all.TrueForAll(one => one.Total is not null) ? all.Sum(one => one.Total) : null,
+            StepsPerSecond = all.Sum(one => one.StepsPerSecond) is > 0 and var rate ? rate : null,
+        };
+    }
+
+    private static int MembersOf(FreshGroup group) => Math.Max(1, group.Group.Template.GangSize);
+
+    private static ProgressView? View(StepProgress? steps, double? secondsLeft, Moment now) =>
+        secondsLeft is >= 0 and < LongestSeconds ? new(steps, now.At.AddSeconds(secondsLeft.Value))
+        : steps is null ? null
+        : new(steps, null);
+}
