@@ -6,6 +6,8 @@ namespace Lepton.Client.Cluster;
 /// <summary>Queues as the API tells them.</summary>
 internal static class QueueMap
 {
+    public const string Fifo = "fifo", ShortestFirst = "shortestFirst";
+
     public static QueueDetail Of(RegionId region, QueueState queue) => new()
     {
         Name = queue.Name,
@@ -15,6 +17,8 @@ internal static class QueueMap
         Share = queue.Share,
         RecentShare = queue.RecentShare > 0 ? queue.RecentShare : null,
         Waiting = queue.Waiting,
+        Order = queue.MaxWait is null ? Fifo : ShortestFirst,
+        MaxWaitSeconds = queue.MaxWait?.TotalSeconds,
         OldestWaitingSince = queue.OldestSince,
         Amounts = [.. queue.Holdings.Select(Of)],
         Teams = queue.Teams.IsDefault ? null : [.. queue.Teams.Select(team => team.Value)],

@@ -23,6 +23,8 @@ internal static class SchedulingMap
         Parent = queue.Parent,
         Weight = queue.Weight,
         Reclaim = Enum.Parse<ReclaimPolicy>(queue.Reclaim),
+        Order = queue.Order == QueueMap.ShortestFirst ? QueueOrder.ShortestFirst : QueueOrder.Fifo,
+        MaxWait = queue.MaxWaitSeconds is { } seconds ? TimeSpan.FromSeconds(seconds) : null,
         PreemptsLowerPriority = queue.PreemptsLowerPriority,
         Quotas = [.. queue.Quotas.Select(q => new QuotaSettings(q.Kind, q.Nominal, q.BorrowLimit, q.LendLimit))],
     };
@@ -33,6 +35,8 @@ internal static class SchedulingMap
         Parent = queue.Parent,
         Weight = queue.Weight,
         Reclaim = queue.Reclaim.ToString(),
+        Order = queue.Order == QueueOrder.ShortestFirst ? QueueMap.ShortestFirst : QueueMap.Fifo,
+        MaxWaitSeconds = queue.MaxWait?.TotalSeconds,
         PreemptsLowerPriority = queue.PreemptsLowerPriority,
         Quotas = [.. queue.Quotas.OrEmpty().Select(Of)],
     };

@@ -38,6 +38,7 @@ internal sealed class Capabilities
         "timeLimit", "startAfter", "deadline", "estimate.runtime", "retry.max", "retry.backoff", "retry.on", "preemption.graceSeconds",
         "preemption.preemptible", "preemption.maxMoves", "disconnect.then", "disconnect.for",
         "retry.memoryFactor", "retry.maxMemory", "volumes", "spot",
+        "estimate.steps", "estimate.speed", "placement.optimize",
         "inputs.uri", "placement.dataLocality.maxEgressUsd",
         "setup.file", "setup.script", "setup.python", "setup.key", "setup.timeLimit",
     ];
@@ -60,7 +61,8 @@ internal sealed class Capabilities
 
     private static readonly ImmutableArray<string> Elastic = ["elastic.min", "elastic.max"];
 
-    private static readonly ImmutableArray<string> Gang = ["gang.size", "gang.minAvailable", "gang.sameRegion"];
+    private static readonly ImmutableArray<string> Gang =
+        ["gang.size", "gang.minAvailable", "gang.sameRegion", "gang.mixedModels", "elastic.sizes", "elastic.batch"];
 
     private static readonly ImmutableArray<string> Sweep =
     [
@@ -73,9 +75,9 @@ internal sealed class Capabilities
     private static readonly ImmutableArray<string> Service =
     [
         "apiVersion", "kind", "name", "queue", "priority", Residency, "gang.size", "run.command", "run.script",
-        "run.interpreter", "preemption.graceSeconds", "disconnect.for", "volumes",
+        "run.interpreter", "preemption.graceSeconds", "disconnect.for", "volumes", "gang.mixedModels",
         .. Inherited.Where(path => path.Split('.') is ["labels" or "files" or "run" or "resources" or "setup", ..]
-            or ["inputs", ..] or ["placement", not ("ordered" or "spread"), ..]),
+            or ["inputs", ..] or ["placement", not ("ordered" or "spread" or "optimize"), ..]),
         "replicas.min", "replicas.max", "replicas.target", "replicas.scaleDownAfter", "ready.path", "ready.within",
         "requests.limit", "requests.wait", "requests.maxWaiting", "requests.drain", "requests.route",
         "requests.deadline", "requests.idempotent", "requests.hedgeAfter", "requests.maxBody", "update.unavailable",

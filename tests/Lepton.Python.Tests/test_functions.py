@@ -16,6 +16,11 @@ class FunctionTests(FleetTest):
         run = steps.echo.submit(*values, key={"a": []})
         self.assertEqual((values, {"key": {"a": []}}), run.result(LIMIT))
 
+    def test_a_run_has_its_progress(self) -> None:
+        run = lp.run('echo loss 1 40 >"$LEPTON_METRICS_FILE"', estimate={"steps": 50}, optimize="cost")
+        run.result(LIMIT)
+        self.assertEqual(lp.Progress(40, 50, None, None), run.progress)
+
     def test_a_pipeline_is_one_job_that_the_command_line_takes_too(self) -> None:
         with lp.job("chain") as job:
             last = steps.double.submit(steps.double.submit(3))

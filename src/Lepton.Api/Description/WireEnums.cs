@@ -30,6 +30,7 @@ internal static class WireEnums
         ("SpecKind", SpecSchema.Kinds, "JobDetail.kind SpecCheck.kind SubmitOutlook.kind"),
         ("StartOutcome", Constants(typeof(SubmitOutlook)),
             "SubmitOutlook.outcome TasksOutlook.outcome RegionCandidate.outcome"),
+        ("QueueOrder", ["fifo", "shortestFirst"], "QueueDetail.order QueueRules.order"),
         ("CancelKind", ["Job", "Task"], "CancelAccepted.kind"),
         ("RegionState", Constants(typeof(RegionDetail)), "RegionDetail.state"),
         ("HoldingState", Constants(typeof(HoldingDetail)), "HoldingDetail.state"),

@@ -26,9 +26,11 @@ internal static class QueuesCommand
         return command;
     }
 
-    private static Grid Table(IEnumerable<QueueDetail> queues, DateTimeOffset now, bool isWide)
+    private static Grid Table(IReadOnlyList<QueueDetail> queues, DateTimeOffset now, bool isWide)
     {
         string[] more = isWide ? ["WEIGHT", "SHARE", "RECENT", "COHORT", "TEAMS"] : [];
+        var showsOrder = queues.Any(queue => queue.MaxWaitSeconds is not null);
+        if (showsOrder) more = ["ORDER", .. more];
         var grid = new Grid(["QUEUE", "REGION", "WAITING", "OLDEST", "DEVICES", "CPUS", "MEMORY", "BORROWED", .. more])
         {
             Spare = ["MEMORY", "OLDEST"],
@@ -41,6 +43,7 @@ internal static class QueuesCommand
             var (share, recent) = (Share(queue.Share), Share(queue.RecentShare ?? 0));
             string?[] wide =
                 isWide ? [$"{queue.Weight}", share, recent, queue.Parent, string.Join(',', queue.Teams ?? [])] : [];
+            if (showsOrder) wide = [OrderOf(queue), .. wide];
             grid.Add(
             [
                 queue.Name,
@@ -57,6 +60,9 @@ internal static class QueuesCommand
 
         return grid;
     }
+
+    private static string? OrderOf(QueueDetail queue) =>
+        queue.MaxWaitSeconds is { } wait ? $"{queue.Order} ({Words.Span(TimeSpan.FromSeconds(wait))})" : queue.Order;
 
     private static string Share(double share) => share.ToString("0.000", CultureInfo.InvariantCulture);
 

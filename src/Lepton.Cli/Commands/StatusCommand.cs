@@ -88,6 +88,7 @@ internal static class StatusCommand
             + $"requests {Words.Asked(task.Demand)})");
         if (task.Parameters is { IsEmpty: false } parameters) context.Print.Line($"with {string.Join(", ", parameters.Select(p => $"{p.Key}={p.Value}"))}");
         Heard(context, task.LastHeardAt);
+        ShowProgress(context, task.Progress, hasEnded: task.EndedAt is not null);
         ShowDevices(context, task);
         if (task.EndedAt is null) ShowSize(context, task.Group, task.Elastic);
         if (task.TakenFrom is { } from) context.Print.Line($"reused: it ran as {from}");
@@ -112,6 +113,12 @@ internal static class StatusCommand
         if (task.PublishedTo is { } prefix) context.Print.Line($"outputs are in {prefix}");
         if (task.PublishFailure is { } failure) context.Print.Line($"outputs were not published: {failure}");
         if (task.State == "Pending") context.Print.Note($"why: lepton explain {task.Id}");
+    }
+
+    private static void ShowProgress(CommandContext context, WorkProgress? progress, bool hasEnded)
+    {
+        if (progress is null) return;
+        context.Print.Line($"progress: {ProgressWords.Line(progress, context.Now, hasEnded)}");
     }
 
     private static void ShowDevices(CommandContext context, TaskDetail task)
@@ -158,6 +165,7 @@ internal static class StatusCommand
         Heard(context, job.LastHeardAt);
         var counts = job.LastHeardAt is null ? await Watch.Count(context, job.Id, context.Cancel) : null;
         if (counts is { Retried: > 0 } || (counts is not null && job.EndedAt is null)) context.Print.Line(Watch.Said([counts]));
+        if (job.Progress?.Step is not null) ShowProgress(context, job.Progress, hasEnded: false);
         if (job.RetryOf is { } earlier) context.Print.Line($"runs {earlier} again");
         context.Print.Table(Grids.Of(job.Groups));
         foreach (var group in job.Groups) ShowSize(context, group.Name, group.Elastic);

@@ -30,13 +30,17 @@ internal static class Grids
 
     public static Grid Of(IEnumerable<JobSummary> jobs, bool wide, DateTimeOffset now)
     {
-        var grid = wide
-            ? new Grid("ID", "NAME", "STATE", "TASKS", "AGE", "DURATION", "PRIORITY", "SUBMITTED")
-            : new Grid("ID", "NAME", "STATE", "TASKS", "AGE");
+        string[] progress = jobs.Any(job => job.Progress is not null) ? ["PROGRESS", "RATE", "LEFT"] : [];
+        string[] more = wide ? ["DURATION", "PRIORITY", "SUBMITTED"] : [];
+        var grid = new Grid(["ID", "NAME", "STATE", "TASKS", "AGE", .. more, .. progress])
+        {
+            Spare = wide || progress.Length == 0 ? [] : ["TASKS", "RATE"],
+        };
         foreach (var j in jobs)
         {
             string?[] cells = [j.Id, j.Name, j.State, j.Tasks.ToString("N0", CultureInfo.InvariantCulture), Words.Span(now - j.SubmittedAt)];
             if (wide) cells = [.. cells, j.EndedAt is { } end ? Words.Span(end - j.SubmittedAt) : null, $"{j.Priority}", Time(j.SubmittedAt)];
+            if (progress.Length > 0) cells = [.. cells, .. ProgressWords.Cells(j.Progress, now)];
             grid.Add(cells);
         }
 

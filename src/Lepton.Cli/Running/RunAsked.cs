@@ -20,6 +20,10 @@ internal sealed record RunAsked(IReadOnlyList<string> Command)
 
     public string? TimeLimit { get; init; }
 
+    public string? Steps { get; init; }
+
+    public string? Optimize { get; init; }
+
     public string? Image { get; init; }
 
     public string? Workdir { get; init; }

@@ -21,6 +21,12 @@ internal sealed class RunOptions
     private readonly Option<string?> _time =
         Text("--time-limit", "End it when it runs longer, such as 2h.", "TIME", "--time");
 
+    private readonly Option<string?> _steps =
+        Text("--total-steps", "The step at which it ends, for its estimated end.", "N");
+
+    private readonly Option<string?> _optimize =
+        Text("--optimize", "Choose GPUs by time or by cost. Default: time.", "GOAL");
+
     private readonly Option<string?> _name = Text("--name", "Name of the job. Default: after the program.", "NAME");
     private readonly Option<string?> _queue = Text("--queue", "Queue it waits in.", "QUEUE");
     private readonly Option<int?> _priority =
@@ -77,6 +83,7 @@ internal sealed class RunOptions
             [
                 _gpus, _cpus, _memory, _time, _name, _queue, _priority, _regions, _env, _labels, _image, _workdir,
                 _files, _noFiles, _inputs, _outputs, _array, _gang, _setup, _setupFrom, _grid, _after,
+                _steps, _optimize,
             ])
         {
             command.Options.Add(option);
@@ -110,6 +117,8 @@ internal sealed class RunOptions
         Queue = parsed.GetValue(_queue),
         Priority = parsed.GetValue(_priority),
         TimeLimit = parsed.GetValue(_time),
+        Steps = parsed.GetValue(_steps),
+        Optimize = parsed.GetValue(_optimize),
         Image = parsed.GetValue(_image),
         Workdir = parsed.GetValue(_workdir),
         Regions = parsed.GetValue(_regions) ?? [],

@@ -19,6 +19,7 @@ internal static class RunSpec
         ("gang.size", "--gang"), ("run.command", "COMMAND"), ("run.script", "COMMAND"),
         ("setup", "--setup"), ("after", "--after"), ("tasks[0].grid", "--grid"), ("tasks[0].run", "COMMAND"),
         ("tasks[0].outputs", "--outputs"), ("inputs", "--input"),
+        ("estimate.steps", "--total-steps"), ("placement.optimize", "--optimize"),
     ];
 
     /// <exception cref="UsageException">A variable or label lacks its value, or two options exclude each
@@ -58,7 +59,11 @@ internal static class RunSpec
         Set(spec, "outputs", List(asked.Outputs));
         Set(spec, "files", asked.Files);
         Set(spec, "resources", resources);
-        if (asked.Regions.Count > 0) spec["placement"] = new JsonObject { ["regions"] = List(asked.Regions) };
+        var placement = new JsonObject();
+        Set(placement, "regions", List(asked.Regions));
+        Set(placement, "optimize", asked.Optimize);
+        Set(spec, "placement", placement);
+        if (asked.Steps is { } steps) spec["estimate"] = new JsonObject { ["steps"] = steps };
         Set(spec, "setup", asked.Setup is null ? new JsonObject() : new JsonObject { ["file"] = asked.Setup });
         Set(spec, "after", List(asked.After));
         if (asked.Inputs.Count > 0) RunInputs.Add(spec, asked);

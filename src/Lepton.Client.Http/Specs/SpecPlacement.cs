@@ -31,6 +31,9 @@ public sealed record SpecPlacement
     public SpecSpread? Spread { get; init; }
 
     public SpecDataLocality? DataLocality { get; init; }
+
+    /// <summary><c>time</c> (the default) or <c>cost</c> of the whole work.</summary>
+    public string? Optimize { get; init; }
 }
 
 /// <summary>A condition on a node: <c>new("driver", ">=", "570")</c>.</summary>

@@ -87,4 +87,10 @@ public sealed record SpecCheckpoint
 public sealed record SpecEstimate
 {
     public TimeSpan? Runtime { get; init; }
+
+    /// <summary>The step at which the program ends.</summary>
+    public int? Steps { get; init; }
+
+    /// <summary>Relative speed by GPU model. <see cref="Runtime"/> is the duration at speed 1.</summary>
+    public Dictionary<string, double>? Speed { get; init; }
 }

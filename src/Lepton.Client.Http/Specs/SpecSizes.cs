@@ -20,6 +20,9 @@ public sealed record SpecGang(int Size)
     /// <summary>Members that are enough to start.</summary>
     public int? MinAvailable { get; init; }
 
+    /// <summary>Members may run on different GPU models.</summary>
+    public bool? MixedModels { get; init; }
+
     public static implicit operator SpecGang(int size) => new(size);
 }
 
@@ -44,7 +47,14 @@ public sealed record SpecRedundancy(int Copies)
 /// <summary>How many tasks run at a time.</summary>
 /// <param name="Min">So many are work like any other.</param>
 /// <param name="Max">Up to so many run while nobody else waits for the room. Null: all there are.</param>
-public sealed record SpecElastic(int Min, int? Max = null);
+public sealed record SpecElastic(int Min, int? Max = null)
+{
+    /// <summary>The only sizes at which a gang runs. They include its minimum and its size.</summary>
+    public IReadOnlyList<int>? Sizes { get; init; }
+
+    /// <summary>Which batch size stays when a gang is resized: <c>perMember</c> (default) or <c>global</c>.</summary>
+    public string? Batch { get; init; }
+}
 
 /// <summary>How a task becomes many.</summary>
 public sealed record SpecSplit

@@ -82,6 +82,9 @@ public record JobSummary
 
     /// <summary>Present: its region does not answer, and this was known of it then.</summary>
     public DateTimeOffset? LastHeardAt { get; init; }
+
+    /// <summary>The sum over its unfinished groups. Absent: it has ended, or nothing is known.</summary>
+    public WorkProgress? Progress { get; init; }
 }
 
 /// <summary>A job with its progress and the spec it was made from.</summary>
@@ -226,7 +229,7 @@ public sealed record JobProgress
     /// <summary>Of all these, those that have run more than once.</summary>
     public required int Retried { get; init; }
 
-    /// <summary>By what its tasks took, if as many run at a time as now. Absent: over, or nobody knows.</summary>
+    /// <summary>By steps or run times, if as many run at a time as now. Absent: over, or nobody knows.</summary>
     public double? SecondsLeft { get; init; }
 }
 

@@ -33,6 +33,12 @@ public sealed record QueueDetail
 
     /// <summary>The only teams whose tasks run in it; empty: all. Absent if the region is of version 0.1.0.</summary>
     public ImmutableArray<string>? Teams { get; init; }
+
+    /// <summary><c>fifo</c> or <c>shortestFirst</c>.</summary>
+    public string? Order { get; init; }
+
+    /// <summary>With <c>shortestFirst</c>, the wait after which a job goes first.</summary>
+    public double? MaxWaitSeconds { get; init; }
 }
 
 /// <summary>

@@ -36,6 +36,12 @@ public sealed record QueueRules
     public required bool PreemptsLowerPriority { get; init; }
 
     public required ImmutableArray<QuotaRule> Quotas { get; init; }
+
+    /// <summary><c>fifo</c> or <c>shortestFirst</c>. Absent: <c>fifo</c>.</summary>
+    public string? Order { get; init; }
+
+    /// <summary>With <c>shortestFirst</c>, the wait after which a job goes first. Absent: the default.</summary>
+    public double? MaxWaitSeconds { get; init; }
 }
 
 /// <summary>A quota, in the units of <see cref="QueueAmount"/>. A limit that is absent does not apply.</summary>

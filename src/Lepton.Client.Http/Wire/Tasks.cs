@@ -57,6 +57,9 @@ public record TaskSummary
     /// <summary>The devices that it holds now; absent: it holds none, or nobody knows.</summary>
     public TaskDevices? Devices { get; init; }
 
+    /// <summary>Its steps and estimated end. Absent: neither is known.</summary>
+    public WorkProgress? Progress { get; init; }
+
     /// <summary>What makes it differ from the other tasks of its job: grid values, and its input as <c>input</c>. Absent: nothing.</summary>
     public ImmutableSortedDictionary<string, string>? Parameters { get; init; }
 

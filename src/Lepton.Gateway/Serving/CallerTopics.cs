@@ -49,9 +49,9 @@ internal sealed class CallerTopics(ServerState state, Caller caller, SignedIn? s
         caller, state.Directory, state.Time, state.Grains, state.Asker, Ids, Peers, Finder, state.Intake, Checks,
         Buddies);
 
-    public JobTopic Jobs => new(caller, state.Directory, state.Asker, Ids, Peers, Own, Finder, LastKnown);
+    public JobTopic Jobs => new(caller, state.Directory, state.Asker, Ids, Peers, Own, Finder, LastKnown, state.Time);
 
-    public JobListTopic JobLists => new(caller, state.Directory, Peers, Own, LastKnown, Sources);
+    public JobListTopic JobLists => new(caller, state.Directory, Peers, Own, LastKnown, Sources, state.Asker);
 
     public TaskTopic Tasks => new(caller, state.Directory, state.Asker, Finder, Reader, LastKnown, Stores);
 

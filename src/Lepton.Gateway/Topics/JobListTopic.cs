@@ -8,7 +8,7 @@ namespace Lepton.Client.Cluster;
 /// <summary>Lists jobs.</summary>
 internal sealed class JobListTopic(
     Caller caller, RegionDirectory directory, PeerAsker peers, OwnGrains ownGrains, LastKnown lastKnown,
-    ListSources sources)
+    ListSources sources, MachineAsker asker)
 {
     /// <summary>Lists the jobs of the region that the filter names, or of all regions.</summary>
     public async Task<Page<JobSummary>> ListJobsAsync(JobFilter filter, CancellationToken cancel)
@@ -51,9 +51,10 @@ internal sealed class JobListTopic(
             Cursor = filter.Cursor,
         };
         var page = await ownGrains.Read(g => g.GetGrain<IQueryGrain>(0).Jobs(query), filter.Cursor);
+        var progress = await asker.ProgressOf(page.Items.Where(j => j.EndedAt is null).Select(j => j.Job), cancel);
         return new Page<JobSummary>
         {
-            Items = [.. page.Items.Select(WireMap.Of)],
+            Items = [.. page.Items.Select(j => WireMap.Of(j) with { Progress = progress.GetValueOrDefault(j.Job) })],
             NextCursor = page.NextCursor,
             Total = page.Total,
             Truncated = page.Items.Length < page.Total,

@@ -14,7 +14,8 @@ internal sealed class JobTopic(
     PeerAsker peers,
     OwnGrains ownGrains,
     JobFinder finder,
-    LastKnown lastKnown)
+    LastKnown lastKnown,
+    TimeProvider time)
 {
     public async Task<JobDetail> GetJobAsync(string id, CancellationToken cancel)
     {
@@ -29,6 +30,7 @@ internal sealed class JobTopic(
             return WireMap.Of(known).WithSizes(known, live?.Sizes ?? []) with
             {
                 HeldBy = holder == job.Owner ? null : holder.Value,
+                Progress = await asker.ProgressOf(known, cancel),
             };
         }
         catch (LeptonException e) when (lastKnown.LastOf(job, e) is { } last)
@@ -49,6 +51,9 @@ internal sealed class JobTopic(
 
         var counts = await ownGrains.Read(g => g.GetGrain<ITaskIndexGrain>(0).Count(job.Job))
             ?? throw LeptonException.Of(ProblemCodes.NotFound, $"Job {job.Job} is gone: its record is past retention.");
+        var left = await asker.ProgressOf(job, cancel) is { TotalSteps: not null, EstimatedEnd: { } end }
+            ? TimeSpan.FromTicks(Math.Max(0, (end - time.GetUtcNow()).Ticks))
+            : counts.Left;
         return new JobProgress
         {
             Job = name,
@@ -61,7 +66,7 @@ internal sealed class JobTopic(
             Cancelled = counts.Cancelled,
             Superseded = counts.Superseded > 0 ? counts.Superseded : null,
             Retried = counts.Retried,
-            SecondsLeft = counts.Left?.TotalSeconds,
+            SecondsLeft = left?.TotalSeconds,
         };
     }
 

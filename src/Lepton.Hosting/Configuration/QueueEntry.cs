@@ -38,6 +38,14 @@ public sealed record QueueEntry
     /// <summary>What its tasks do when their lease ends; left out = as its parent says, else they pause.</summary>
     public DisconnectEntry? Disconnect { get; init; }
 
+    /// <summary>The order of its jobs of equal priority: fifo (default) or shortestFirst.</summary>
+    public string? Order { get; init; }
+
+    /// <summary>With shortestFirst, the wait after which a job goes first. Default 6h; 1s to 365d.</summary>
+    public TimeSpan? MaxWait { get; init; }
+
+    internal bool IsShortestFirst => Order == "shortestFirst";
+
     internal static QueueEntry Read(SettingsMap map)
     {
         map.Require("name", "nlp");
@@ -51,6 +59,8 @@ public sealed record QueueEntry
             Preempt = map.Text("preempt") ?? "lowerPriority",
             Teams = map.Texts("teams") ?? [],
             Copies = map.Whole("copies"),
+            Order = map.Text("order"),
+            MaxWait = map.Time("maxWait"),
             Idle = map.Map("idle") is { } idle ? IdleEntry.Read(idle) : null,
             Disconnect = map.Map("disconnect") is { } disconnect ? DisconnectEntry.Read(disconnect) : null,
         };
@@ -68,6 +78,8 @@ public sealed record QueueEntry
         PreemptsLowerPriority = Preempt == "lowerPriority",
         Teams = [.. Teams.Select(team => new TenantId(team))],
         Copies = Copies ?? 0,
+        Order = IsShortestFirst ? QueueOrder.ShortestFirst : QueueOrder.Fifo,
+        MaxWait = MaxWait,
         Idle = Idle?.ToSettings(),
         Disconnect = Disconnect?.ToSettings(),
     };

@@ -1,3 +1,5 @@
+using Lepton.Specs;
+
 namespace Lepton.Hosting;
 
 /// <summary>Finds every error of the queues of a <see cref="RegionConfiguration"/>.</summary>
@@ -28,7 +30,20 @@ internal static class QueueErrors
 
         for (var i = 0; i < queues.Count; i++) Parent(queues[i], byName, $"queues[{i}].parent", errors);
         var isCohort = queues.Select(q => q.Parent).ToHashSet(StringComparer.Ordinal);
+        foreach (var (i, queue) in queues.Index()) Order(queue, isCohort.Contains(queue.Name), $"queues[{i}]", errors);
         errors.Check(queues.Count == 0 || queues.Any(q => !isCohort.Contains(q.Name)), "queues", queues.Count, "at least one entry that is nobody's parent: jobs wait in such queues only");
+    }
+
+    private static void Order(QueueEntry queue, bool isCohort, string at, RegionConfigurationValidator.Found errors)
+    {
+        const string OnQueues = "none on a cohort: set it on each of its queues";
+        var isKnown = queue.Order is null or "fifo" || queue.IsShortestFirst;
+        if (isCohort) errors.Check(queue.Order is null, $"{at}.order", queue.Order, OnQueues);
+        else errors.Check(isKnown, $"{at}.order", queue.Order, "fifo or shortestFirst");
+        if (queue.MaxWait is not { } wait) return;
+        var wanted = isCohort ? OnQueues : "none, or order: shortestFirst";
+        errors.Check(queue.IsShortestFirst && !isCohort, $"{at}.maxWait", SettingsText.Of(wait), wanted);
+        errors.Range(wait, TimeSpan.FromSeconds(1), TimeSpan.FromDays(365), $"{at}.maxWait");
     }
 
     private static void Parent(QueueEntry queue, Dictionary<string, QueueEntry> byName, string at, RegionConfigurationValidator.Found errors)

@@ -32,6 +32,15 @@ public sealed record PlacementDocument
     public SpreadDocument? Spread { get; init; }
 
     public DataLocalityDocument? DataLocality { get; init; }
+
+    internal PlacementGoal? Optimize { get; init; }
+}
+
+/// <summary>What the choice of a GPU model minimizes.</summary>
+internal enum PlacementGoal
+{
+    Time,
+    Cost,
 }
 
 /// <summary>How an attribute of a node is compared.</summary>

@@ -50,6 +50,10 @@ public sealed record EstimateDocument
     public TimeSpan? Runtime { get; init; }
 
     public decimal? GpuUtil { get; init; }
+
+    internal int? Steps { get; init; }
+
+    internal ValueList<Named<decimal>>? Speed { get; init; }
 }
 
 /// <summary>What happens when a budget is used up.</summary>
@@ -113,10 +117,27 @@ public sealed record CompareDocument
 /// <summary>How many tasks run at a time.</summary>
 public sealed record ElasticDocument
 {
-    public int Min { get; init; }
+    public int Min
+    {
+        get => StatedMin ?? (Sizes is { Count: > 0 } ? Sizes.Min() : 0);
+        init => StatedMin = value;
+    }
 
     /// <summary>Null: all there are.</summary>
     public int? Max { get; init; }
+
+    internal int? StatedMin { get; private init; }
+
+    internal ValueList<int>? Sizes { get; init; }
+
+    internal BatchScope? Batch { get; init; }
+}
+
+/// <summary>Which batch size stays the same when a gang is resized.</summary>
+internal enum BatchScope
+{
+    PerMember,
+    Global,
 }
 
 /// <summary>Tasks that start together.</summary>
@@ -127,4 +148,6 @@ public sealed record GangDocument
     public int? MinAvailable { get; init; }
 
     public bool? SameRegion { get; init; }
+
+    internal bool? MixedModels { get; init; }
 }

@@ -91,7 +91,10 @@ internal static class PlacementFields
         .Field("spread", Spread, d => d.Spread, (d, v) => d with { Spread = v },
             "Over how many failure domains different tasks are spread.")
         .Field("dataLocality", DataLocality, d => d.DataLocality, (d, v) => d with { DataLocality = v },
-            "Data the task should be near to.");
+            "Data the task should be near to.")
+        .Field("optimize", new EnumShape<PlacementGoal>(("time", PlacementGoal.Time), ("cost", PlacementGoal.Cost)),
+            d => d.Optimize, (d, v) => d with { Optimize = v },
+            "Whether placement minimizes the time or the cost of the whole work. Default time.");
 
     public static MapShape<string> Labels(string what) =>
         new(Rules.LabelName, Rules.LabelValue, SpecLimits.Labels, what, sorted: true);

@@ -57,8 +57,15 @@ internal static class PolicyFields
         .Field("path", Rules.Short, d => d.Path, (d, v) => d with { Path = v },
             "A volume's name and a folder on it. Checkpoints stay there, and are not copied.");
 
+    private static readonly MapShape<decimal> Speeds =
+        new(Rules.Short, new DecimalShape("a relative speed", 0.001m, 1_000_000), 64, "GPU models", sorted: true);
+
     public static readonly ObjectShape<EstimateDocument> Estimate = new ObjectShape<EstimateDocument>(() => new())
         .Field("runtime", Rules.Duration, d => d.Runtime, (d, v) => d with { Runtime = v }, "Estimated duration.")
+        .Field("steps", new IntShape(1, int.MaxValue), d => d.Steps, (d, v) => d with { Steps = v },
+            "The step at which the program ends. A metric total_steps replaces it.")
+        .Field("speed", Speeds, d => d.Speed, (d, v) => d with { Speed = v },
+            "Relative speed by GPU model, until it is measured. runtime is the duration at speed 1.")
         .Field("gpuUtil", new DecimalShape("a share", 0, 1), d => d.GpuUtil, (d, v) => d with { GpuUtil = v },
             "Estimated GPU utilization.");
 
@@ -99,13 +106,29 @@ internal static class PolicyFields
         .Field("size", new IntShape(1, 100_000), d => d.Size, (d, v) => d with { Size = v }, "Members: tasks that start together or not at all, and start again together.")
         .Field("minAvailable", new IntShape(1, 100_000), d => d.MinAvailable, (d, v) => d with { MinAvailable = v },
             "Members that are enough to start: the same as elastic.min.")
+        .Field("mixedModels", Rules.Flag, d => d.MixedModels, (d, v) => d with { MixedModels = v },
+            "Members may run on different GPU models. Default false.")
         .Field("sameRegion", Rules.Flag, d => d.SameRegion, (d, v) => d with { SameRegion = v }, "All in one region.");
 
-    public static readonly ObjectShape<ElasticDocument> Elastic = new ObjectShape<ElasticDocument>(() => new(), "min")
-        .Field("min", new IntShape(0, SpecLimits.Tasks), d => d.Min, (d, v) => d with { Min = v },
+    public static readonly ObjectShape<ElasticDocument> Elastic = new ObjectShape<ElasticDocument>(() => new())
+    {
+        Check = static (node, scope) =>
+        {
+            var min = scope.Path.Field("min");
+            var isMissing = node.Find("min") is null && node.Find("sizes") is null;
+            if (isMissing) scope.Errors.Add(min, node.Mark, $"{min} is missing.", "Add min.");
+        },
+    }
+        .Field("min", new IntShape(0, SpecLimits.Tasks), d => d.Sizes is null ? d.Min : d.StatedMin,
+            (d, v) => d with { Min = v },
             "This many tasks run at a time with normal priority.")
         .Field("max", new IntShape(1, SpecLimits.Tasks), d => d.Max, (d, v) => d with { Max = v },
-            "Up to this many tasks run while no other work waits for the capacity. Default: all.");
+            "Up to this many tasks run while no other work waits for the capacity. Default: all.")
+        .Field("sizes", new ListShape<int>(new IntShape(1, 100_000), 1, 1_000, "sizes") { Unique = true },
+            d => d.Sizes, (d, v) => d with { Sizes = v }, "The only sizes at which a gang runs. Default: all.")
+        .Field("batch", new EnumShape<BatchScope>(("global", BatchScope.Global), ("perMember", BatchScope.PerMember)),
+            d => d.Batch, (d, v) => d with { Batch = v },
+            "Which batch size stays the same when a gang is resized. Default perMember.");
 
     public static readonly EnumShape<SpotUse> Spot =
         new(("allow", SpotUse.Allow), ("only", SpotUse.Only), ("never", SpotUse.Never));

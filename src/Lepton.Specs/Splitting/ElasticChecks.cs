@@ -12,6 +12,9 @@ internal static class ElasticChecks
 
     private static void OfArray(PlannedTask task, SpecPath path, ElasticDocument asked, bool limited, SplitScope scope)
     {
+        const string Hint = "Remove it, or add gang.size.";
+        if (asked.Sizes is not null) scope.Add(path.Field("sizes"), "is only for gangs.", Hint);
+        if (asked.Batch is not null) scope.Add(path.Field("batch"), "is only for gangs.", Hint);
         if (task.Copies > 1)
         {
             scope.Add(
@@ -40,6 +43,18 @@ internal static class ElasticChecks
     {
         var (path, elastic) = (task.Path.Field("elastic"), task.Work.Elastic);
         var least = elastic is null ? task.Path.Field("gang").Field("minAvailable") : path.Field("min");
+        if (elastic is { Sizes: { } sizes })
+        {
+            if (elastic.StatedMin is null) least = path.Field("sizes");
+            foreach (var (name, size) in new[] { ("elastic.min", elastic.Min), ("gang.size", gang.Size) })
+            {
+                if (sizes.Contains(size)) continue;
+                var problem = $"lacks {Words.Number(size)}, which is {name}.";
+                scope.Add(path.Field("sizes"), problem, $"Add it, or change {name}.");
+                return;
+            }
+        }
+
         if (elastic is not null && gang.MinAvailable is { } other && other != elastic.Min)
         {
             scope.Add(

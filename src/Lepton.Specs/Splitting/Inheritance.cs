@@ -20,7 +20,7 @@ internal static class Inheritance
         StartAfter = task.StartAfter ?? job.StartAfter,
         Deadline = task.Deadline ?? job.Deadline,
         Spot = task.Spot ?? job.Spot,
-        Estimate = task.Estimate?.Runtime is null ? job.Estimate ?? task.Estimate : task.Estimate,
+        Estimate = Estimate(job.Estimate, task.Estimate),
         Retry = Retry(job.Retry, task.Retry),
         Preemption = Preemption(job.Preemption, task.Preemption),
         Disconnect = Disconnect(job.Disconnect, task.Disconnect),
@@ -58,6 +58,7 @@ internal static class Inheritance
     {
         Regions = task.Regions ?? job.Regions,
         Ordered = task.Ordered ?? job.Ordered,
+        Optimize = task.Optimize ?? job.Optimize,
         Avoid = task.Avoid ?? job.Avoid,
         NodeSelector = Join(job.NodeSelector, task.NodeSelector),
         Constraints = task.Constraints ?? job.Constraints,
@@ -73,6 +74,14 @@ internal static class Inheritance
                 MaxEgressUsd = own.MaxEgressUsd ?? job.DataLocality?.MaxEgressUsd,
             }
             : job.DataLocality,
+    };
+
+    private static EstimateDocument? Estimate(EstimateDocument? job, EstimateDocument? task) =>
+        job is null || task is null ? task ?? job : task with
+    {
+        Runtime = task.Runtime ?? job.Runtime,
+        Steps = task.Steps ?? job.Steps,
+        Speed = task.Speed ?? job.Speed,
     };
 
     private static PreemptionDocument? Preemption(PreemptionDocument? job, PreemptionDocument? task) =>

@@ -38,6 +38,7 @@ internal static class Templates
             StartAfter = work.StartAfter,
             Deadline = work.Deadline,
             ExpectedRun = work.Estimate?.Runtime,
+            Speed = SpeedOf(task),
             Preemptible = work.Preemption?.Preemptible ?? true,
             InAgentNoOp = work.Run?.Handler is not null,
             Labels = MapOf(work.Labels),
@@ -72,6 +73,24 @@ internal static class Templates
         return work.Preemption?.GraceSeconds is { } seconds
             ? template with { Grace = TimeSpan.FromSeconds(seconds) }
             : template;
+    }
+
+    /// <summary>Null if all fields have their defaults, so that an older region can own the job.</summary>
+    private static SpeedSpec? SpeedOf(PlannedTask task)
+    {
+        var (work, range) = (task.Work, task.Elastic);
+        var speed = new SpeedSpec
+        {
+            Steps = work.Estimate?.Steps,
+            ByModel = work.Estimate?.Speed is { Count: > 0 } speeds
+                ? speeds.ToImmutableSortedDictionary(one => one.Name, one => (double)one.Value, StringComparer.Ordinal)
+                : null,
+            OptimizesCost = work.Placement?.Optimize == PlacementGoal.Cost,
+            MixesModels = work.Gang?.MixedModels == true,
+            HasGlobalBatch = work.Elastic?.Batch == BatchScope.Global,
+        };
+        if (work.Elastic?.Sizes is not { } sizes) return speed == new SpeedSpec() ? null : speed;
+        return speed with { Sizes = [.. sizes.Where(size => size >= range?.Min && size <= range?.Max).Order()] };
     }
 
     private static EarlyStopping EarlyStoppingOf(EarlyStoppingDocument rule) =>

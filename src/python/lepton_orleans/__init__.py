@@ -15,6 +15,7 @@ from ._errors import LeptonError, TaskFailed
 from ._files import File, Folder
 from ._job import Job
 from ._pipeline import Pipeline
+from ._progress import Progress
 from ._results import Result, Results
 from ._run import Checkpoint, Explanation, Run
 from ._runtime import cache_dir, checkpoint_dir, log, output_dir
@@ -31,7 +32,7 @@ job = Pipeline
 
 __all__ = [
     "Checkpoint", "Client", "Distribution", "Explanation", "File", "Folder", "Halving", "Job", "LeptonError",
-    "Options", "Pipeline", "Result", "Results", "Run", "Service", "ServiceStatus", "Sweep", "Task", "TaskFailed",
-    "attach", "cache_dir", "checkpoint_dir", "deploy", "job", "log", "loguniform", "output_dir", "randint", "run",
-    "serve", "service", "services", "sweep", "task", "uniform",
+    "Options", "Pipeline", "Progress", "Result", "Results", "Run", "Service", "ServiceStatus", "Sweep", "Task",
+    "TaskFailed", "attach", "cache_dir", "checkpoint_dir", "deploy", "job", "log", "loguniform", "output_dir",
+    "randint", "run", "serve", "service", "services", "sweep", "task", "uniform",
 ]

@@ -12,6 +12,7 @@ from typing import Any
 
 from ._errors import LeptonError
 from ._http import Connection, Json
+from ._progress import Progress, progress_of
 from ._run import Run
 from ._sweep import Sweep
 from ._watch import Watch
@@ -40,6 +41,10 @@ class Job:
     def url(self) -> str:
         """Its page in the dashboard."""
         return f"{self._connection.server}/jobs/{self.id}"
+
+    @property
+    def progress(self) -> Progress:
+        return progress_of(self.info())
 
     @property
     def state(self) -> str:

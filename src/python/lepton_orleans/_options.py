@@ -20,6 +20,8 @@ _PLACES = {
     "secrets": "run.secrets",
     "image": "run.image",
     "regions": "placement.regions",
+    "optimize": "placement.optimize",
+    "estimate": "estimate",
     "labels": "labels",
     "inputs": "inputs",
     "volumes": "volumes",

@@ -14,6 +14,7 @@ from . import _logs
 from ._errors import LeptonError, TaskFailed
 from ._files import File, Folder, Stored
 from ._http import Connection, Json
+from ._progress import Progress, progress_of
 from ._ranking import Facts
 from ._values import RESULT_FILE, TAG, decode, parameter_value
 
@@ -67,6 +68,10 @@ class Run(Future[R]):
     @property
     def id(self) -> str:
         return self._bound[1]
+
+    @property
+    def progress(self) -> Progress:
+        return progress_of(self.info())
 
     @property
     def state(self) -> str:

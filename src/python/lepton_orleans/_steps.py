@@ -39,6 +39,8 @@ class Options(TypedDict, total=False):
     secrets: Mapping[str, str]
     image: str
     regions: Sequence[str]
+    optimize: str
+    estimate: Mapping[str, Any]
     labels: Mapping[str, str]
     inputs: Mapping[str, str]
     volumes: Sequence[str]

@@ -13,7 +13,7 @@ public sealed class RegionProgressTests
 
     private ProgressView? OfJob => ((Overlays)_region.Ask(new AskOverlay([Some.Task()]) { OfJobs = true })!).Jobs[0];
 
-    private int? RunsLearned => _machine.Estimator.Steps.Predict("default/job/main", new("cpu", 1, 1))?.Runs;
+    private int? RunsLearned => _machine.Estimator.Steps.Find("default/job/main")?.Row.Samples.Sum(one => one.Runs);
 
     [Fact]
     public void The_lowest_member_that_reports_counts_for_its_gang_also_while_it_waits()

@@ -9,6 +9,7 @@ import type { Schemas } from "../../../obj/api";
 type Sure<T, K extends keyof T> = T & Required<Pick<T, K>>;
 
 export type Missing = Schemas["MissingRegion"];
+export type WorkProgress = Schemas["WorkProgress"];
 
 export interface Page<T> {
   items: T[];

@@ -10,6 +10,7 @@ import { Facts, Labels } from "../parts/Facts";
 import { Durability } from "../parts/Holdings";
 import { Stack } from "../parts/Meter";
 import { Notice } from "../parts/Notice";
+import { Progress } from "../parts/Progress";
 import { JobState } from "../parts/StateChip";
 import { useNow } from "../parts/useNow";
 import { clock, count, many, since } from "../parts/words";
@@ -88,6 +89,7 @@ export function JobPage({ id }: { id: string }) {
       {job.message && <div className="notice bad">{job.message}</div>}
       <div className="two">
         <Panel title="Progress" extra={<Command line={`lepton status ${job.id}`} />}>
+          {job.progress && <Progress of={job.progress} now={now} />}
           {job.groups.map((group) => {
             const rest = group.total - group.succeeded - group.failed - group.cancelled - (group.superseded ?? 0);
             return (

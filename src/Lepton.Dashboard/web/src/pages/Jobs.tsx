@@ -3,6 +3,7 @@ import { api } from "../live/ask";
 import type { Job } from "../live/wire";
 import { Title } from "../parts/Card";
 import { ListPanel } from "../parts/ListPanel";
+import { rate, Steps, timeLeft } from "../parts/Progress";
 import { JobState } from "../parts/StateChip";
 import { useNow } from "../parts/useNow";
 import { clock, count, shortId, since } from "../parts/words";
@@ -22,6 +23,9 @@ const columns = [
   { title: "Priority", isNumber: true, sort: "priority" },
   { title: "Submitted", isNumber: true, sort: "submitted" },
   { title: "Duration", isNumber: true },
+  { title: "Progress" },
+  { title: "Rate", isNumber: true },
+  { title: "Time left", isNumber: true },
 ];
 
 const isOver = (job: Job) => ["Succeeded", "Failed", "Cancelled"].includes(job.state);
@@ -66,6 +70,9 @@ export function Jobs() {
             <td className="number">{job.priority}</td>
             <td className="number">{clock(job.submittedAt)}</td>
             <td className="number">{since(job.submittedAt, job.endedAt ?? job.lastHeardAt ?? now)}</td>
+            <td>{job.progress && <Steps of={job.progress} isShort />}</td>
+            <td className="number">{job.progress && rate(job.progress)}</td>
+            <td className="number">{job.progress && timeLeft(job.progress, now)}</td>
           </>
         )}
         none={

@@ -8,7 +8,7 @@ import { Meter } from "../parts/Meter";
 import { Empty, Notice } from "../parts/Notice";
 import { Table } from "../parts/Table";
 import { useNow } from "../parts/useNow";
-import { bytes, cores, count, figure, since } from "../parts/words";
+import { bytes, cores, count, duration, figure, since } from "../parts/words";
 
 const columns = [
   { title: "Queue" },
@@ -40,6 +40,9 @@ export function Queues() {
                 <tr key={queue.name}>
                   <td>
                     {queue.name} {queue.parent && <small>in {queue.parent}</small>}
+                    {queue.maxWaitSeconds !== undefined && (
+                      <div className="muted">shortest first, max. wait {duration(queue.maxWaitSeconds * 1000)}</div>
+                    )}
                   </td>
                   <td className="number">
                     <Link href={`/tasks${query({ state: "pending", filter: `queue:${queue.name}` })}`}>

@@ -14,6 +14,7 @@ import { LastHeard } from "../parts/LastHeard";
 import { LogView } from "../parts/LogView";
 import { Meter } from "../parts/Meter";
 import { Missing, Notice } from "../parts/Notice";
+import { Progress } from "../parts/Progress";
 import { RunMetrics } from "../parts/RunMetrics";
 import { TaskState } from "../parts/StateChip";
 import { Table } from "../parts/Table";
@@ -143,6 +144,7 @@ function Curves({ task, now }: { task: TaskDetail; now: number }) {
     <>
       <div className="two wide-left">
         <Panel title="Timeline">
+          {task.progress && <Progress of={task.progress} now={now} />}
           <Timeline task={task} now={now} />
           <Missing of={metrics.data?.missing} />
           <HostCurves series={host.data?.series ?? []} demand={task.demand} span={lifeOf(task, now)} />

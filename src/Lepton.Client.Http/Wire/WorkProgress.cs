@@ -1,0 +1,23 @@
+namespace Lepton.Client.Wire;
+
+/// <summary>How far a task or job is, by the steps of its metrics. What is unknown is absent.</summary>
+public sealed record WorkProgress
+{
+    /// <summary>The last reported step. For a task that waits, the step from which it will continue.</summary>
+    public long? Step { get; init; }
+
+    /// <summary>The metric <c>total_steps</c>, or else <c>estimate.steps</c> of the spec.</summary>
+    public long? TotalSteps { get; init; }
+
+    /// <summary>The rate over about the last five minutes.</summary>
+    public double? StepsPerSecond { get; init; }
+
+    /// <summary>The time from the start of the attempt to its first step.</summary>
+    public double? StartupSeconds { get; init; }
+
+    /// <summary>When the program last advanced, as far as its region has heard.</summary>
+    public DateTimeOffset? LastStepAt { get; init; }
+
+    /// <summary>Estimated from the steps if their total is known, and else from run times.</summary>
+    public DateTimeOffset? EstimatedEnd { get; init; }
+}

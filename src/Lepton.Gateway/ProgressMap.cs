@@ -1,0 +1,55 @@
+using Lepton.Client.Wire;
+using Lepton.Model;
+
+namespace Lepton.Client.Cluster;
+
+/// <summary>Maps progress to the API.</summary>
+internal static class ProgressMap
+{
+    private const int JobsAtATime = 500;
+
+    /// <summary>Jobs are also listed while their region is starting or busy, without their progress.</summary>
+    private static readonly TimeSpan s_timeout = TimeSpan.FromSeconds(1);
+
+    public static WorkProgress? Of(ProgressView? view) => view is null ? null : new()
+    {
+        Step = view.Steps?.Step,
+        TotalSteps = view.Steps?.Total,
+        StepsPerSecond = view.Steps?.StepsPerSecond,
+        StartupSeconds = view.Steps?.Startup?.TotalSeconds,
+        LastStepAt = view.Steps?.At,
+        EstimatedEnd = view.End,
+    };
+
+    /// <summary>The last report of an attempt that has ended.</summary>
+    public static WorkProgress? Of(AttemptEnd? end, TaskTemplate template) => end?.Progress is { } last
+        ? Of(new ProgressView(last with { Total = last.Total ?? template.Speed?.Steps }, null))
+        : null;
+
+    public static async Task<WorkProgress?> ProgressOf(
+        this MachineAsker asker, JobDescription job, CancellationToken cancel) =>
+        job.EndedAt is null ? (await asker.ProgressOf([job.Job], cancel)).GetValueOrDefault(job.Job) : null;
+
+    /// <param name="jobs">Jobs that one region holds for one owner.</param>
+    public static async Task<Dictionary<JobId, WorkProgress?>> ProgressOf(
+        this MachineAsker asker, IEnumerable<JobId> jobs, CancellationToken cancel)
+    {
+        var found = new Dictionary<JobId, WorkProgress?>();
+        try
+        {
+            foreach (var some in jobs.Chunk(JobsAtATime))
+            {
+                var ask = new AskOverlay([.. some.Select(job => new TaskId(job, 0))]) { OfJobs = true };
+                var answer = asker.Try<Overlays>(Address.Of(some[0].Owner), ask, cancel);
+                var views = (await answer.WaitAsync(s_timeout, cancel))?.Jobs.OrEmpty() ?? [];
+                foreach (var (job, view) in some.Zip(views)) found[job] = Of(view);
+            }
+        }
+        catch (TimeoutException)
+        {
+            // The other jobs are shown without progress.
+        }
+
+        return found;
+    }
+}
