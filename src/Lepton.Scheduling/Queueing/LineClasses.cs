@@ -142,18 +142,21 @@ internal sealed class LineClasses
     private static LineLook? LookOf(QueueLine line, RunTimeModel runTimes, out DateTimeOffset start, out DateTimeOffset? deadline)
     {
         (start, deadline) = (default, null);
-        if (line.Own is not { } job || line.Again.Count > 1) return null;
-        var waiting = line.Again.Count == 1 ? line.Again.Values.First() : null;
+        if (line.Own is not { } job) return null;
+        var isWholeGang = job.Groups[0].Group.Template.GangSize == job.TaskCount && line.Count == job.TaskCount
+            && line.Again.Values.All(member => member is { Refusals.IsEmpty: true, MoveTo: null, LostItsPlace: false });
+        if (line.Again.Count > 1 && !isWholeGang) return null;
+        var waiting = line.Again.Count > 0 ? line.Again.Values.First() : null;
         var group = waiting is null ? null : job.GroupOf(waiting.Task.Index);
         foreach (var fresh in job.Groups)
         {
             if (fresh.Count == 0) continue;
-            if (group is not null) return null;
+            if (group is not null && !isWholeGang) return null;
             group = fresh;
         }
 
         var template = group!.Group.Template;
-        if (template.IsGang && (waiting is not null || group.Count != template.GangSize)) return null;
+        if (template.IsGang && !isWholeGang) return null;
         if (Neighbourhood.HasRules(template) || waiting is { Refusals.IsEmpty: false } or { MoveTo: not null }) return null;
         if ((waiting?.Shape ?? group.OnlyShape) is not { } shape) return null;
         (start, deadline) = (waiting?.NotBefore ?? template.StartAfter ?? default, template.Deadline);

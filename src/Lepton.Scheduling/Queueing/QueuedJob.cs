@@ -24,6 +24,7 @@ internal sealed class QueuedJob
         _places = new TaskPlace[spec.TaskCount];
         _groups = new FreshGroup[spec.Groups.Length];
         for (var i = 0; i < _groups.Length; i++) _groups[i] = new FreshGroup(spec.Groups[i], spec.Tenant, _places, shapes) { Owner = this };
+        ServedAt = spec.Groups.Min(group => group.Template.StartAfter ?? submittedAt);
         IsElastic = _groups.Any(group => group.Group.Template.Elastic is not null);
         foreach (var index in spec.Earlier?.Indexes ?? []) Move(index, TaskPlace.Settled);
     }

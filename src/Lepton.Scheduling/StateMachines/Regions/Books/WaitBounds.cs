@@ -12,9 +12,9 @@ internal static class WaitBounds
     public static TimeSpan? MaxWaitOf(this RegionBooks books, string queue) =>
         books.Desk.Tree.MaxWaitOf(books.Desk.Find(queue));
 
-    /// <summary>Whether such work can be preempted for shorter work without losing its progress or a retry.</summary>
+    /// <summary>Whether such work can be preempted for shorter work at no risk to its result.</summary>
     public static bool YieldsToShorter(this TaskTemplate template) =>
-        template is { Preemptible: true, MaxMoves: not 0, CheckpointEvery: not null }
+        template is { Preemptible: true, MaxMoves: not 0, CheckpointEvery: not null, Deadline: null }
         && !template.Retry.On.OrEmpty().Contains(AttemptEndCause.Preempted);
 
     /// <summary>When the job goes first; null if it waits for nothing, or its queue has no bound.</summary>

@@ -31,6 +31,8 @@ public sealed class ShortestFirstTests
     [InlineData("no checkpoint kept")]
     [InlineData("not preemptible")]
     [InlineData("preemptions use retries")]
+    [InlineData("deadline")]
+    [InlineData("preempt: never")]
     [InlineData("higher priority")]
     [InlineData("another queue")]
     [InlineData("nearly done")]
@@ -39,6 +41,7 @@ public sealed class ShortestFirstTests
     public void Nothing_is_preempted(string why)
     {
         var own = why == "fifo" ? new QueueSettings { Name = s_shortest.Name } : s_shortest;
+        own = own with { PreemptsLowerPriority = why != "preempt: never" };
         var region = new TrainingRegion([own, s_shortest with { Name = "other" }], ("A100", 1));
         var running = Running(region, new("long", why == "nearly done" ? 190 : Day)
         {
@@ -47,6 +50,7 @@ public sealed class ShortestFirstTests
             Queue = why == "another queue" ? "other" : own.Name,
             Change = template => why switch
             {
+                "deadline" => template with { Deadline = region.Region.Now.AddDays(2) },
                 "not preemptible" => template with { Preemptible = false },
                 "preemptions use retries" => template with { Retry = new(1, default, [AttemptEndCause.Preempted]) },
                 _ => template,

@@ -90,6 +90,7 @@ internal sealed class Assignments(RegionBooks books, OrderDesk orders, RoomKeepe
             || nodes.Any(node => node.HeldAttempts.Any(IsLeaving));
         if (isFreeing && nodes.All(node => node.Phase == NodePhase.Ready)) return true;
         _paused[task.Job] = now.At + s_pauseAfterFailure;
+        _open.Remove(task);
         keeper.Leave(task);
         return false;
     }

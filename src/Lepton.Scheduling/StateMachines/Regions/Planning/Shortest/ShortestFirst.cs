@@ -78,7 +78,11 @@ internal sealed class ShortestFirst
         foreach (var queue in _queues)
         {
             var jobs = _books.Queue.LinesOf(_tree!.NameOf(queue))?.Count ?? 0;
-            _turns[queue] = new Turn(RunningUnit.AllOf(_books, _ranks, flights[queue], _now)) { Behind = jobs };
+            _turns[queue] = new Turn(RunningUnit.AllOf(_books, _ranks, flights[queue], _now))
+            {
+                Behind = jobs,
+                Preempts = _tree.SettingsOf(queue).PreemptsLowerPriority,
+            };
             if (flights.Contains(queue)) _books.Agenda.WakeFor(_now.At + s_lookEvery);
         }
     }
@@ -193,6 +197,7 @@ internal sealed class ShortestFirst
 
     private List<RunningUnit> VictimsOf(Turn turn, TaskId task, int priority, double rank)
     {
+        if (!turn.Preempts) return [];
         _search.Steps += turn.Running.Count;
         return [.. Enumerable.Reverse(turn.Running).Where(unit => unit.First.Priority == priority
             && unit.Rank > Math.Max(rank, -1) && unit.First.Task.Job != task.Job && !unit.First.IsPutOff)];
@@ -234,6 +239,9 @@ internal sealed class ShortestFirst
     private sealed class Turn(List<RunningUnit> running)
     {
         public List<RunningUnit> Running => running;
+
+        /// <summary>False with <c>preempt: never</c>.</summary>
+        public bool Preempts { get; init; }
 
         public int Next { get; set; }
 
