@@ -33,8 +33,8 @@ internal sealed class Assignments(RegionBooks books, OrderDesk orders, RoomKeepe
 
     public Assignment? Of(TaskId task) => _open.TryGetValue(task, out var one) && IsHeld(task) ? one.Assignment : null;
 
-    /// <summary>Whether the task is left to ordinary placement, which may already hold capacity for it.</summary>
-    public bool Excludes(TaskId task) => _paused.ContainsKey(task.Job) || IsHeld(task);
+    /// <summary>Whether the job recently did not fit what was freed for it. Nothing is stopped for it then.</summary>
+    public bool IsPaused(JobId job) => _paused.ContainsKey(job);
 
     /// <summary>The quota that the open assignments of a queue will take, less what their victims still hold.</summary>
     public long[] Promised(int queue)
@@ -88,8 +88,9 @@ internal sealed class Assignments(RegionBooks books, OrderDesk orders, RoomKeepe
         var nodes = assignment.Pieces.Select(piece => books.Ledger.Nodes[piece.Node]);
         var isFreeing = _open.Values.Any(other => Stopping(other.Assignment).Any())
             || nodes.Any(node => node.HeldAttempts.Any(IsLeaving));
-        if (isFreeing && nodes.All(node => node.Phase == NodePhase.Ready)) return true;
-        _paused[task.Job] = now.At + s_pauseAfterFailure;
+        var isReady = nodes.All(node => node is { Phase: NodePhase.Ready, IsResting: false });
+        if (isFreeing && isReady) return true;
+        if (isReady) _paused[task.Job] = now.At + s_pauseAfterFailure;
         _open.Remove(task);
         keeper.Leave(task);
         return false;
@@ -108,7 +109,7 @@ internal sealed class Assignments(RegionBooks books, OrderDesk orders, RoomKeepe
             : new(task, $"it restarts with {to.Members} instead of {size} members", AttemptEndCause.Resized);
     }
 
-    private bool IsHeld(TaskId task) => keeper.Rooms.TryGet(task, out var room) && room.IsHeld;
+    public bool IsHeld(TaskId task) => keeper.Rooms.TryGet(task, out var room) && room.IsHeld;
 
     private bool IsLeaving(AttemptId attempt) =>
         books.Flights.Find(attempt.Task) is not { IsPutOff: false, Broken: false } flight

@@ -197,7 +197,7 @@ internal sealed class ShortestFirst
 
     private List<RunningUnit> VictimsOf(Turn turn, TaskId task, int priority, double rank)
     {
-        if (!turn.Preempts) return [];
+        if (!turn.Preempts || Assignments.IsPaused(task.Job)) return [];
         _search.Steps += turn.Running.Count;
         return [.. Enumerable.Reverse(turn.Running).Where(unit => unit.First.Priority == priority
             && unit.Rank > Math.Max(rank, -1) && unit.First.Task.Job != task.Job && !unit.First.IsPutOff)];
@@ -205,7 +205,7 @@ internal sealed class ShortestFirst
 
     /// <summary>Work with rules about its neighbours, or that belongs in another region, is only ordered.</summary>
     private bool IsPlanned(TaskId task, TaskShape shape) =>
-        shape.Neighbours is null or { IsStill: true } && shape.Allows(_books.Self) && !Assignments.Excludes(task)
+        shape.Neighbours is null or { IsStill: true } && shape.Allows(_books.Self) && !Assignments.IsHeld(task)
         && !_books.Admission.IsClosedTo(shape) && !_books.FetchesObjectFirst(task);
 
     /// <summary>Work of unknown length preempts only if it can be preempted in turn, or is overdue.</summary>
@@ -219,6 +219,7 @@ internal sealed class ShortestFirst
         var first = unit.First;
         if (_books.Queue.Find(first.Task.Job) is not { IsWithdrawn: false } || turn.QuotaIsKept) return;
         if (_books.AllocationOf(first) is null || first.Template.MaxMoves == 1) return;
+        if (Assignments.IsPaused(first.Task.Job)) return;
         if (first.Progress is null && unit.Work.Done.Progress is not null) return;
         var shape = ShapeOf(first);
         var again = Candidate.Of(_books, first.Task) with { AheadInJob = -unit.Members.Count };
