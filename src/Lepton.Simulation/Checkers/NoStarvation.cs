@@ -47,7 +47,7 @@ internal sealed class NoStarvation(IWorldView world) : IChecker
         {
             if (_ordered.Contains(job) || since + maxWait + s_slack > _submitted[run.Task.Job]) continue;
             var text = $"{run.Task} overtakes {job}, which had waited for maxWait before it was submitted.";
-            world.Violate(Rules.NoStarvation, text, job.ToString(), run.Task.Job.ToString());
+            world.Violate(Rules.NoStarvation, text, job.ToString(), Address.Of(job.Owner).ToString());
         }
     }
 }

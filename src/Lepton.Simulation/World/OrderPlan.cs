@@ -39,6 +39,7 @@ internal sealed class OrderPlan(ulong seed, Fleet fleet)
             Command = ["work"],
             Demand = new Demand(capacity),
             Regions = [node.Region],
+            NodeSelector = fleet.LabelsOf(node),
             Avoid = [.. fleet.Nodes.Where(one => one.Node != node).Select(one => one.Node.ToString())],
             Grace = TimeSpan.FromSeconds(1),
             CheckpointEvery = TimeSpan.FromSeconds(0.5),

@@ -119,11 +119,15 @@ internal sealed class ShortestFirst
             return KeepsQuotaFrom(shape, asker) ? _books.Picker.Pick(shape, refusers, _now.At, here: false) : null;
         }
 
-        var choice = _books.Admission.Admit(assigned.Option.Narrow(shape), asker.Queue) is not { } admitted
-            ? Choice.Nowhere
-            : Assignments.Of(asker.Task) is null
-                ? _books.Picker.PickHere(admitted)
-                : _keeper.ChooseHeld(admitted, asker, _now, onlyMine: true);
+        var choice = Choice.Nowhere;
+        if (_books.Admission.Admit(assigned.Option.Narrow(shape), asker.Queue) is { } admitted)
+        {
+            // A node of the same model may become free before the held one does.
+            if (Assignments.IsHeld(asker.Task)) choice = _keeper.ChooseHeld(admitted, asker, _now, onlyMine: true);
+            if (choice.IsNowhere) choice = _books.Picker.PickHere(admitted);
+            if (_keeper.MustKeepApart(choice)) choice = _keeper.PassBy(choice, admitted, asker, _now);
+        }
+
         if (choice.IsNowhere) return Assignments.IsWorthWaiting(asker.Task, _now) ? choice : null;
         _keeper.Leave(asker.Task);
         return choice;
