@@ -1,0 +1,2 @@
+queues:
+  - {name: default, order: shortestFirst}
