@@ -17,7 +17,7 @@ public sealed class TuneTests : IDisposable
         name: twice
         array: {count: 2}
         retry: {max: 1, backoff: 1s, on: [exitNonZero]}
-        run: {script: '[ "$LEPTON_ATTEMPT" -gt 1 ]'}
+        run: {script: 'echo total_steps=9 step=4 >>"$LEPTON_METRICS_FILE"; [ "$LEPTON_ATTEMPT" -gt 1 ]'}
         """;
 
     private readonly string _folder = Directory.CreateTempSubdirectory("lepton-tune-").FullName;
@@ -51,6 +51,7 @@ public sealed class TuneTests : IDisposable
             attempts.Sum(attempt => (attempt.EndedAt - attempt.StartedAt)!.Value.TotalSeconds),
             (double)history["jobs"]![0]!["tasks"]![0]!["seconds"]!,
             6);
+        Assert.Equal(9, (int?)history["jobs"]![0]!["tasks"]![0]!["progress"]?["totalSteps"]);
         Assert.Equal("default", (string?)history["jobs"]![0]!["team"]);
         Assert.Equal("Never", (string?)history["scheduling"]!["queues"]![0]!["reclaim"]);
 

@@ -37,7 +37,7 @@ internal sealed class TuneCommand
     public static Command Create(Runner runner)
     {
         var tune = new TuneCommand();
-        var command = new Command("tune", "Replay a region's jobs, and propose planning settings that shorten waits.")
+        var command = new Command("tune", "Replay a region's jobs, and propose planning settings and a queue order.")
         {
             tune._region, tune._since, tune._budget, tune._replays, tune._tolerance, tune._seed, tune._save, tune._from,
         };
@@ -118,7 +118,17 @@ internal sealed class TuneCommand
                 "Give a shorter --since.");
         }
 
-        return TuningReport.Of(history, work, options, result);
+        var report = TuningReport.Of(history, work, options, result);
+        try
+        {
+            context.Print.Status.Show("replaying the other order");
+            var trial = OrderTrial.Run(work, current, options.Seed, cancel);
+            return report with { Order = TestedOrder.Of(work, trial, options.Tolerance) };
+        }
+        catch (OperationCanceledException) when (!context.Cancel.IsCancellationRequested)
+        {
+            return report;
+        }
     }
 
     private static void Show(CommandContext context, TuningReport report)
@@ -134,6 +144,7 @@ internal sealed class TuneCommand
             print.Warn($"left out {Words.Count(unplaced, "task")} that no present node or queue takes");
         }
 
+        if (report.Order is null) print.Note("The budget ended before the orders were compared. Raise --budget.");
         if (report.RanOutOfTime) print.Note($"The budget ended the search. To repeat it: --replays {report.Replays}");
     }
 }

@@ -46,4 +46,16 @@ internal sealed record HistoryTask
     public double PreemptedSeconds { get; init; }
 
     public required bool Completed { get; init; }
+
+    /// <summary>Null in a history of 0.2.0, where the spec decides.</summary>
+    public bool? KeptCheckpoint { get; init; }
+
+    /// <summary>The last report of its program; null if it reported no steps.</summary>
+    public WorkProgress? Progress { get; init; }
+
+    /// <summary>Null in a history of 0.2.0.</summary>
+    public IReadOnlyList<HistoryAttempt>? Attempts { get; init; }
 }
+
+/// <summary>When and where an attempt ran.</summary>
+internal sealed record HistoryAttempt(DateTimeOffset StartedAt, double Seconds, string? Node, bool Preempted);

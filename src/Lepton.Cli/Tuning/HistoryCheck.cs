@@ -35,7 +35,7 @@ internal static class HistoryCheck
         {
             var tasks = history.Jobs.SelectMany(job => job.Tasks).ToList();
             if (tasks.Count > HistoryReader.MostTasks) throw Wrong($"it has {Words.Count(tasks.Count, "task")}.");
-            if (tasks.Exists(task => task.Seconds < 0 || task.Seconds > s_longestRun))
+            if (tasks.SelectMany(SecondsOf).Any(seconds => seconds < 0 || seconds > s_longestRun))
             {
                 throw Wrong("a task's seconds are negative or more than ten years.");
             }
@@ -52,6 +52,9 @@ internal static class HistoryCheck
         {
             throw Wrong(e.Message);
         }
+
+        static double?[] SecondsOf(HistoryTask task) =>
+            [task.Seconds, task.Progress?.StartupSeconds, .. (task.Attempts ?? []).Select(one => one?.Seconds ?? -1)];
 
         static UsageException Wrong(string why) => new($"The history cannot be replayed: {why}", HistoryFile.Remedy);
     }

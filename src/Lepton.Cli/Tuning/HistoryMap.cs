@@ -34,28 +34,47 @@ internal static class HistoryMap
             cancel.ThrowIfCancellationRequested();
             return SpecReader.Read(text, SpecFormat.Detect, SpecContext.None).Spec;
         });
-        var ends = history.Jobs.ToLookup(job => job.Id, job => job.EndedAt);
-        var jobs = ran.Select(job => specs[job.Spec] is { } spec ? JobOf(job, spec, ends) : null)
-            .OfType<RecordedJob>().OrderBy(job => job.ArrivedAt).ToImmutableArray();
+        var read = from job in ran where specs[job.Spec] is not null select (job, specs[job.Spec]!);
+        var jobs = JobsOf(history, read).OfType<RecordedJob>().OrderBy(job => job.ArrivedAt).ToImmutableArray();
         var nodes = history.Nodes.Where(node => node.State is not (nameof(NodePhase.Lost) or NodeDetail.NoAgent))
             .OrderBy(node => node.Id, StringComparer.Ordinal)
             .Select(node => (new NodeId(region, node.Id[(node.Id.IndexOf('/') + 1)..]), SpecOf(node)));
         return (new RecordedWork(settings, [.. nodes], jobs), ran.Count - jobs.Length);
     }
 
-    private static RecordedJob? JobOf(HistoryJob job, JobSpec spec, ILookup<string, DateTimeOffset?> ends)
+    private static IEnumerable<RecordedJob?> JobsOf(History history, IEnumerable<(HistoryJob Job, JobSpec Spec)> jobs)
     {
-        // A job that waits for other jobs arrives at their recorded end.
-        var awaited = (spec.After?.Jobs ?? []).SelectMany(id => ends[id.ToString()]);
-        var saving = spec.Groups.Where(g => g.Template.CheckpointEvery is not null).Select(g => g.Name).ToHashSet();
-
-        // Without checkpoints, a preempted attempt added nothing to the task's work.
-        var runs = job.Tasks.ToLookup(task => task.Group, task => new RecordedRun(
-            TimeSpan.FromSeconds(Math.Max(0, task.Seconds - (saving.Contains(task.Group) ? 0 : task.PreemptedSeconds))),
-            task.Completed));
-        var team = job.Team is null ? TenantId.Default : new TenantId(job.Team);
-        return RecordedJob.Of(spec with { Tenant = team }, awaited.Append(job.SubmittedAt).Max()!.Value, runs);
+        var ends = history.Jobs.ToLookup(job => job.Id, job => job.EndedAt);
+        var models = history.Nodes.ToDictionary(node => node.Id, ModelOf);
+        var all = jobs.Select(one => (one.Job, one.Spec, Runs: RunsOf(one.Job, one.Spec, models).ToList())).ToList();
+        var speeds = (from one in all from run in one.Runs group run.Past by (one.Job.Team, one.Spec.Name, run.Group))
+            .ToDictionary(kind => kind.Key, kind => new PastSpeeds(kind));
+        foreach (var (job, spec, runs) in all)
+        {
+            // A job that waits for other jobs arrives at their recorded end.
+            var awaited = (spec.After?.Jobs ?? []).SelectMany(id => ends[id.ToString()]);
+            yield return RecordedJob.Of(
+                spec with { Tenant = job.Team is null ? TenantId.Default : new TenantId(job.Team) },
+                awaited.Append(job.SubmittedAt).Max()!.Value,
+                runs.ToLookup(run => run.Group, run => run.Past.ToRecorded(speeds[(job.Team, spec.Name, run.Group)])));
+        }
     }
+
+    /// <summary>Every member of an elastic gang gets the run of the first, which took part in all starts.</summary>
+    private static IEnumerable<(string Group, PastRun Past)> RunsOf(
+        HistoryJob job, JobSpec spec, Dictionary<string, string> models) =>
+        from step in spec.Groups
+        join task in job.Tasks on step.Name equals task.Group into tasks
+        from gang in tasks.Chunk(Math.Max(1, step.Template.GangSize))
+        let shared = step.Template.IsElasticGang ? new PastRun(gang[0], gang, step.Template, models) : null
+        from member in gang
+        select (step.Name, shared ?? new PastRun(member, gang, step.Template, models));
+
+    /// <summary>Empty unless all devices of the node are alike, because an attempt names only its node.</summary>
+    private static string ModelOf(NodeDetail node) =>
+        node.Devices.OrEmpty().Select(d => DeviceName.Of(d.Model, d.MigProfile)).Distinct().ToList() is [var only]
+            ? only
+            : "";
 
     private static NodeSpec SpecOf(NodeDetail node)
     {

@@ -98,9 +98,10 @@ internal sealed class HistoryReader(CommandContext context, string region)
         var job = await _lepton.GetJobAsync(id, cancel);
         var filter = new TaskFilter { Job = id, Limit = ListLimits.Longest };
         var tasks = ImmutableArray.CreateBuilder<HistoryTask>();
+        var maySave = job.Spec.Contains("checkpoint", StringComparison.Ordinal);
         await foreach (var task in All(at => _lepton.ListTasksAsync(filter with { Cursor = at }, cancel)))
         {
-            if (await Ran(task, cancel) is { } ran) tasks.Add(ran);
+            if (await Ran(task, maySave, cancel) is { } ran) tasks.Add(ran);
         }
 
         return new HistoryJob
@@ -115,26 +116,36 @@ internal sealed class HistoryReader(CommandContext context, string region)
     }
 
     /// <returns>Null: the task never started in this region.</returns>
-    private async Task<HistoryTask?> Ran(TaskSummary task, CancellationToken cancel)
+    private async Task<HistoryTask?> Ran(TaskSummary task, bool maySave, CancellationToken cancel)
     {
         if (task.Attempt == 0) return null;
         var only = new TaskAttempt
         {
-            Number = 1, Region = task.Region ?? "", LeasedAt = default,
+            Number = 1, Region = task.Region ?? "", Node = task.Node, LeasedAt = default,
             StartedAt = task.StartedAt, EndedAt = task.EndedAt,
         };
-        var attempts = task.Attempt == 1 ? [only] : (await _lepton.GetTaskAsync(task.Id, cancel)).Attempts;
-        var held = attempts
+
+        // A list lacks earlier attempts, checkpoints, and the progress of tasks that have ended.
+        var needsDetail = task.Attempt > 1 || maySave || task.Metrics.Any(metric => metric.Step > 0);
+        var detail = needsDetail ? await _lepton.GetTaskAsync(task.Id, cancel) : null;
+        var attempts = detail?.Attempts ?? [only];
+        var here = attempts
             .Where(a => a.Region == region && a is { StartedAt: not null, End: not ("SetUp" or "SetupFailed") })
-            .Select(a => (a.End, Seconds: Math.Max(0, ((a.EndedAt ?? _now) - a.StartedAt!.Value).TotalSeconds)))
             .ToList();
+        var held = here.ConvertAll(attempt => new HistoryAttempt(
+            attempt.StartedAt!.Value,
+            Math.Max(0, ((attempt.EndedAt ?? _now) - attempt.StartedAt.Value).TotalSeconds),
+            attempt.Node,
+            attempt != here[^1] && attempt.End is "Preempted" or "Migrated" or "Resized"));
         return held.Count == 0 ? null : new HistoryTask
         {
             Group = task.Group,
             Seconds = held.Sum(attempt => attempt.Seconds),
-            PreemptedSeconds = held.SkipLast(1).Where(a => a.End is "Preempted" or "Migrated" or "Resized")
-                .Sum(attempt => attempt.Seconds),
+            PreemptedSeconds = held.Where(attempt => attempt.Preempted).Sum(attempt => attempt.Seconds),
             Completed = task is { State: "Succeeded", StoppedEarly: not true },
+            KeptCheckpoint = attempts.Any(attempt => (attempt.Checkpoint ?? attempt.RestoredFrom) is not null),
+            Progress = (detail ?? task).Progress,
+            Attempts = held,
         };
     }
 }

@@ -24,6 +24,9 @@ internal sealed record TuningReport(
     TestedSettings? Best,
     string? RegionFile)
 {
+    /// <summary>Null if the budget ended before the other order was replayed.</summary>
+    public TestedOrder? Order { get; init; }
+
     public static TuningReport Of(History history, RecordedWork work, TuningOptions options, TuningResult result)
     {
         var best = result.Best is { } found ? TestedSettings.Of(HistoryMap.SettingsOf(history), found) : null;

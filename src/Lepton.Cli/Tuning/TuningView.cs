@@ -21,6 +21,7 @@ internal sealed class TuningView(Printer print, int width)
 
         Comment(Verdict(report));
         foreach (var line in (report.RegionFile ?? $"region: {report.Region}").TrimEnd().Split('\n')) print.Line(line);
+        if (report.Order is { } order) Show(order);
     }
 
     private static string Verdict(TuningReport report) => (report.Verdict, report.Best) switch
@@ -35,33 +36,77 @@ internal sealed class TuningView(Printer print, int width)
         (_, { } best) => $"{Gain(best)} Apply this with lepton region apply.",
     };
 
-    private static string Gain(TestedSettings best) =>
-        $"The mean wait changes by {Change(best.WaitRatio)} "
-        + $"(90% interval: {Change(best.RatioLow)} to {Change(best.RatioHigh)}).";
+    private static string Gain(TestedSettings best) => Gain("wait", best.WaitRatio, best.RatioLow, best.RatioHigh);
+
+    private static string Gain(string of, double ratio, double low, double high) =>
+        $"The mean {of} changes by {Change(ratio)} (90% interval: {Change(low)} to {Change(high)}).";
 
     private static string Change(double ratio) =>
         Math.Round((ratio - 1) * 100).ToString("+0'%';-0'%';0'%'", CultureInfo.InvariantCulture);
 
+    private static string Verdict(TestedOrder order)
+    {
+        var gain = Gain("completion time", order.CompletionRatio, order.RatioLow, order.RatioHigh);
+        return order.Verdict switch
+        {
+            TuningVerdict.NoGain => "Keep the present order: the mean completion time does not fall.",
+            TuningVerdict.WithinNoise => $"Keep the present order: the gain lies within noise. {gain}",
+            TuningVerdict.Starves => $"{gain} But some jobs wait much longer. To accept that, raise --tolerance.",
+            _ when order.RegionFile is not null => $"{gain} To switch, uncomment the next line and apply this file.",
+            _ => $"{gain} To switch, set order: {order.Order} on {QueuesOf(order)} in the region file, "
+                + "and run lepton region apply.",
+        };
+    }
+
+    private static string QueuesOf(TestedOrder order) =>
+        $"{(order.Queues.Length == 1 ? "queue" : "queues")} {string.Join(", ", order.Queues)}";
+
+    private static void AddTimes(Grid grid, string name, double before, double after) => grid.Add(
+        name,
+        Words.Span(TimeSpan.FromSeconds(before)),
+        Words.Span(TimeSpan.FromSeconds(after)),
+        before > 0 ? Change(after / before) : null);
+
+    private void Show(TestedOrder order)
+    {
+        var (before, after) = (order.Before, order.After);
+        print.Line("#");
+        Comment(
+            $"Queue order: all jobs were replayed with {order.Order} in {QueuesOf(order)}. "
+            + $"{Words.Count(order.JobsWithCheckpoints, "job")} kept checkpoints, and "
+            + $"{Words.Count(order.JobsWithTotals, "job")} reported steps with a total.");
+        var grid = new Grid("ALL JOBS", "NOW", order.Order, "CHANGE");
+        AddTimes(grid, "mean completion time", before.MeanSeconds, after.MeanSeconds);
+        AddTimes(grid, "95th percentile", before.P95Seconds, after.P95Seconds);
+        AddTimes(grid, "longest", before.MaxSeconds, after.MaxSeconds);
+        AddTimes(grid, "longest wait", before.LongestWaitSeconds, after.LongestWaitSeconds);
+        grid.Add("restarts per job", Restarts(before), Restarts(after), null);
+        Comment(grid);
+        Comment(Verdict(order));
+        if (order.RegionFile is { } file) print.Line($"#{file.TrimEnd().Split('\n')[^1]}");
+
+        static string Restarts(Completions of) => of.RestartsPerJob.ToString("0.##", CultureInfo.InvariantCulture);
+    }
+
     private void Table(TestedSettings best)
     {
         var grid = new Grid("WAIT OF LATER JOBS", "NOW", "BEST", "CHANGE");
-        Row("mean", best.Before.MeanSeconds, best.After.MeanSeconds);
-        Row("95th percentile", best.Before.P95Seconds, best.After.P95Seconds);
-        Row("longest", best.Before.MaxSeconds, best.After.MaxSeconds);
+        AddTimes(grid, "mean", best.Before.MeanSeconds, best.After.MeanSeconds);
+        AddTimes(grid, "95th percentile", best.Before.P95Seconds, best.After.P95Seconds);
+        AddTimes(grid, "longest", best.Before.MaxSeconds, best.After.MaxSeconds);
         if ((best.Before.LargeMeanSeconds, best.After.LargeMeanSeconds) is ({ } was, { } now))
         {
-            Row("mean of large tasks", was, now);
+            AddTimes(grid, "mean of large tasks", was, now);
         }
 
+        Comment(grid);
+    }
+
+    private void Comment(Grid grid)
+    {
         using var text = new StringWriter { NewLine = "\n" };
         grid.WritePlain(text);
         foreach (var line in $"\n{text}".Split('\n')) print.Line($"# {line}".TrimEnd());
-
-        void Row(string name, double before, double after) => grid.Add(
-            name,
-            Words.Span(TimeSpan.FromSeconds(before)),
-            Words.Span(TimeSpan.FromSeconds(after)),
-            before > 0 ? Change(after / before) : null);
     }
 
     private void Comment(string text)

@@ -69,7 +69,7 @@ internal static class KeptRun
     };
 
     /// <summary>The time to the first step counts only once.</summary>
-    private static TimeSpan Sum(WorkDone before, TimeSpan ran, StepProgress? report) =>
+    public static TimeSpan Sum(WorkDone before, TimeSpan ran, StepProgress? report) =>
         before.Kept + Positive(before.Kept > TimeSpan.Zero && report?.Startup is { } startup ? ran - startup : ran);
 
     private static long? StepAt(DateTimeOffset? at, StepProgress? report)

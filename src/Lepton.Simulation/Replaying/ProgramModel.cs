@@ -22,4 +22,11 @@ internal sealed record ProgramModel(double Steps, Func<Allocation, double> Rate)
     public bool WritesCheckpoints { get; init; } = true;
 
     public long CheckpointBytes { get; init; }
+
+    /// <summary>A program whose rate does not depend on the number of nodes.</summary>
+    public static ProgramModel Of(double steps, Func<ModelWidth, double> rate) =>
+        new(steps, on => rate(new(on.Model, on.Width)));
 }
+
+/// <summary>An allocation without its number of nodes. The model is empty if it is unknown.</summary>
+internal readonly record struct ModelWidth(string Model, double Width);

@@ -1,5 +1,6 @@
 using System.Collections.Immutable;
 using Lepton.Model;
+using Lepton.Scheduling.Estimation;
 
 namespace Lepton.Simulation.Replaying;
 
@@ -8,6 +9,8 @@ internal sealed record RecordedJob(JobSpec Spec, DateTimeOffset ArrivedAt, Immut
 {
     /// <summary>The region that it is submitted to; null for <see cref="RecordedWork.Region"/>.</summary>
     public RegionId? Owner { get; init; }
+
+    public static bool HasBatchPerMember(TaskTemplate task) => new Workload { Template = task }.HasBatchPerMember;
 
     /// <summary>Reduces a job to the tasks that ran, and to the fields that a replay can honour.</summary>
     /// <param name="runs">By the name of their group, in the order of their indexes.</param>
@@ -19,7 +22,8 @@ internal sealed record RecordedJob(JobSpec Spec, DateTimeOffset ArrivedAt, Immut
         {
             var (first, count) = (groups.Count == 0 ? 0 : groups[^1].End, runs[group.Name].Count());
             ImmutableArray<string> after = [.. group.DependsOn.OrEmpty().Where(runs.Contains)];
-            groups.Add(new TaskGroup(group.Name, first, count, Reduced(group, count), [], [], after));
+            var template = Reduced(group, count, runs[group.Name].Min(run => run.FewestMembers) ?? count);
+            groups.Add(new TaskGroup(group.Name, first, count, template, [], [], after));
         }
 
         if (groups.Count == 0) return null;
@@ -37,9 +41,14 @@ internal sealed record RecordedJob(JobSpec Spec, DateTimeOffset ArrivedAt, Immut
         return new RecordedJob(reduced, arrivedAt, [.. reduced.Groups.SelectMany(group => runs[group.Name])]);
     }
 
-    private static TaskTemplate Reduced(TaskGroup group, int count)
+    private static TaskTemplate Reduced(TaskGroup group, int count, int fewest)
     {
         var task = group.Template;
+        var size = !task.IsGang ? 0 : count % task.GangSize == 0 ? task.GangSize : count;
+
+        // An elastic gang stays within its recorded sizes. Without a global batch it has the largest.
+        var range = task.Speed is { HasGlobalBatch: true } && fewest < size ? new ElasticRange(fewest, size) : null;
+        ImmutableArray<int> sizes = [.. (task.Speed?.Sizes ?? []).Where(one => one >= range?.Min && one <= size)];
         return new TaskTemplate
         {
             Group = task.Group,
@@ -53,10 +62,11 @@ internal sealed record RecordedJob(JobSpec Spec, DateTimeOffset ArrivedAt, Immut
             MaxMoves = task.MaxMoves,
             Grace = task.Grace,
             CheckpointEvery = task.CheckpointEvery,
-
-            // An elastic gang is replayed at its largest recorded size.
-            GangSize = !task.IsGang ? 0 : count % task.GangSize == 0 ? task.GangSize : count,
-            Elastic = task.IsGang ? null : task.Elastic,
+            CheckpointPath = task.CheckpointPath,
+            Retry = task.Retry,
+            Speed = task.Speed is { } speed ? speed with { Sizes = sizes } : null,
+            GangSize = size,
+            Elastic = task.IsGang ? range : task.Elastic,
             NodeSelector = task.NodeSelector,
             Constraints = task.Constraints,
             Tolerations = task.Tolerations,

@@ -17,4 +17,7 @@ internal readonly record struct RecordedRun(TimeSpan Time, bool Completed)
 {
     /// <summary>Null if the task takes <see cref="Time"/> on any device and reports no steps.</summary>
     public ProgramModel? Program { get; init; }
+
+    /// <summary>The smallest size at which its gang ran; null if that is unknown.</summary>
+    public int? FewestMembers { get; init; }
 }

@@ -18,6 +18,13 @@ internal sealed class ReplayedJob(JobId id, RecordedJob recorded)
 
     public bool IsOver => _open.Count == 0;
 
+    /// <summary>The tasks, of which a gang has only its first member.</summary>
+    public IEnumerable<ReplayedTask> Leaders => Tasks.Where((_, i) => Spec.GroupOf(i).GangOf(i).First == i);
+
+    /// <summary>The time from when a job that is over could first start to its end.</summary>
+    public double CompletionSeconds =>
+        (Tasks.Max(task => task.EndedAt!.Value) - Tasks.Min(task => task.ReadyAt)).TotalSeconds;
+
     /// <summary>Null: no further group may start.</summary>
     public JobReady? Release(DateTimeOffset now)
     {

@@ -22,7 +22,9 @@ internal sealed class ReplayedReports(ReplayedFleet fleet, ulong seed)
             _rates.Enqueue(attempt, due < attempt.EndsAt ? due : attempt.EndsAt);
         }
 
-        if (task.KeepsCheckpoints) _firstCheckpoints.Enqueue(attempt, from + task.Template.CheckpointEvery!.Value);
+        // A region does not see checkpoints on a volume.
+        if (!task.KeepsCheckpoints || task.Template.CheckpointPath is not null) return;
+        _firstCheckpoints.Enqueue(attempt, from + task.Template.CheckpointEvery!.Value);
     }
 
     public void SendDue()

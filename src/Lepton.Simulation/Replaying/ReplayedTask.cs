@@ -1,4 +1,5 @@
 using Lepton.Model;
+using Lepton.Scheduling.Estimation;
 
 namespace Lepton.Simulation.Replaying;
 
@@ -51,7 +52,7 @@ internal sealed class ReplayedTask(TaskId id, RecordedRun run, TaskTemplate temp
         Done = new WorkDone
         {
             Ran = Done.Ran + ran,
-            Kept = keeps ? Done.Kept + ran : Done.Kept,
+            Kept = keeps ? KeptRun.Sum(Done, ran, attempt.Report) : Done.Kept,
             Progress = report is null ? null : report with { Step = (long)Checkpoint.Step, At = attempt.EndsAt },
             On = attempt.Report is null && report is not null ? Done.On : attempt.On is [var only] ? only : null,
         };

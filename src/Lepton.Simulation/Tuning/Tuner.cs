@@ -67,17 +67,19 @@ internal sealed class Tuner
         var best = search.Best != _current ? search.Best : search.Greediest;
         if (best == _current) return result;
         var candidate = Test(best, cancel);
-        return result with { Verdict = Judge(candidate, starvedEarlier: best != search.Best), Best = candidate };
+        var starves = best != search.Best || candidate.After.Starves(candidate.Before, _options.Tolerance);
+        var verdict = Judge(candidate.Before.Mean, candidate.After.Mean, candidate.Interval, starves);
+        return result with { Verdict = verdict, Best = candidate };
     }
 
-    private static DateTimeOffset SplitOf(RecordedWork work) => work.Jobs[work.Jobs.Length / 2].ArrivedAt;
-
-    private TuningVerdict Judge(Candidate candidate, bool starvedEarlier) =>
-        candidate.Ratio >= 1 ? TuningVerdict.NoGain
-        : starvedEarlier || candidate.After.Starves(candidate.Before, _options.Tolerance) ? TuningVerdict.Starves
-        : candidate.Ratio > 1 - LeastGain || candidate.Interval.High >= 1
-            || candidate.Before.Mean - candidate.After.Mean < LeastSeconds ? TuningVerdict.WithinNoise
+    /// <summary>Judges a change by the mean seconds without and with it.</summary>
+    public static TuningVerdict Judge(double before, double after, RatioInterval interval, bool starves) =>
+        after >= before ? TuningVerdict.NoGain
+        : starves ? TuningVerdict.Starves
+        : before - after < Math.Max(LeastSeconds, before * LeastGain) || interval.High >= 1 ? TuningVerdict.WithinNoise
         : TuningVerdict.Proposed;
+
+    private static DateTimeOffset SplitOf(RecordedWork work) => work.Jobs[work.Jobs.Length / 2].ArrivedAt;
 
     private Waits OnEarlier(TunedSettings settings, CancellationToken cancel)
     {

@@ -40,7 +40,8 @@ public sealed class TuneTests
               reservations: 0  # now 16
 
             """.ReplaceLineEndings("\n"),
-            run.Out);
+            run.Out[..run.Out.IndexOf("#\n# Queue order", StringComparison.Ordinal)]);
+        Assert.All(run.Lines, line => Assert.InRange(line.Length, 0, 80));
         Assert.Equal((0, ""), (run.Exit, run.Err));
     }
 

@@ -9,6 +9,8 @@ namespace Lepton.Scheduling.Queueing.FairShare;
 /// </summary>
 internal sealed class QueueTree
 {
+    internal static readonly TimeSpan DefaultMaxWait = TimeSpan.FromHours(6);
+
     public const int Root = 0;
 
     private readonly QueueSettings?[] _settings;
@@ -65,7 +67,7 @@ internal sealed class QueueTree
 
     /// <summary>The bound on waiting of a queue that puts short work first; null for any other.</summary>
     public TimeSpan? MaxWaitOf(int queue) => queue > Root && SettingsOf(queue) is { Order: QueueOrder.ShortestFirst } of
-        ? of.MaxWait ?? TimeSpan.FromHours(6)
+        ? of.MaxWait ?? DefaultMaxWait
         : null;
 
     public bool IsQueue(int node) => node != Root && _count[node] == 0;
