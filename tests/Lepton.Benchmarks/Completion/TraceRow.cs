@@ -57,9 +57,18 @@ internal sealed partial class TraceRow(string place, string separator, Dictionar
             : throw Error($"{column} '{text}' is not a number from 0 to {int.MaxValue}");
     }
 
-    public int Count(string column) => Number(column) is >= 1 and var value && double.IsInteger(value)
-        ? (int)value
-        : throw Error($"{column} '{this[column]}' is not a whole number above 0");
+    /// <summary>Reads a whole number, in which 2,048 can only have a thousands separator.</summary>
+    public int Count(string column)
+    {
+        var text = this[column];
+        var isGrouped = Grouped().IsMatch(text) && !text.EndsWith("000", StringComparison.Ordinal);
+        var value = isGrouped
+            ? int.Parse(text.Remove(text.Length - 4, 1), CultureInfo.InvariantCulture)
+            : Number(column);
+        return value >= 1 && double.IsInteger(value)
+            ? (int)value
+            : throw Error($"{column} '{text}' is not a whole number above 0");
+    }
 
     public InvalidDataException Error(string text) => Error(place, text);
 
@@ -93,6 +102,6 @@ internal sealed partial class TraceRow(string place, string separator, Dictionar
         }
     }
 
-    [GeneratedRegex(@"^[1-9]\d{0,2}[.,]\d{3}$")]
+    [GeneratedRegex(@"^[1-9][0-9]{0,2}[.,\s][0-9]{3}$")]
     private static partial Regex Grouped();
 }
