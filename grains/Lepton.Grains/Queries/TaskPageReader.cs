@@ -269,6 +269,9 @@ internal sealed class TaskPageReader
             group.Publishes(index, job.Accepted) ? end?.Artifacts ?? [] : [])
         {
             StoppedEarly = row is { Phase: TaskPhase.Succeeded, StoppedEarly: not null },
+            Progress = seen.IsTerminal() && end?.Progress is { } last
+                ? new(last with { Total = last.Total ?? group.Template.Speed?.Steps }, null)
+                : null,
             Parameters = group.ParametersOf(index),
             NameInJob = job.Spec.NameOf(index),
             Number = job.Spec.NumberOf(index),

@@ -42,6 +42,7 @@ internal static class ElasticChecks
     private static void OfGang(PlannedTask task, GangDocument gang, SplitScope scope)
     {
         var (path, elastic) = (task.Path.Field("elastic"), task.Work.Elastic);
+        if (elastic is { StatedMin: null, Sizes: null }) return;        // The reader has refused it.
         var least = elastic is null ? task.Path.Field("gang").Field("minAvailable") : path.Field("min");
         if (elastic is { Sizes: { } sizes })
         {

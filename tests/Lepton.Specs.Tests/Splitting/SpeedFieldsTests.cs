@@ -15,6 +15,7 @@ public sealed class SpeedFieldsTests
         Assert.Equal((10_000, 0.5, true), (task.Speed!.Steps, task.Speed.ByModel!["T4"], task.Speed.OptimizesCost));
         Assert.Equal(TimeSpan.FromHours(1), task.ExpectedRun);
         Assert.Contains(Ability.Speed, JobNeeds.OfOwner(job));
+        Assert.Equal(5, Texts.Accepted(Job("estimate: {}", "estimate: {steps: 5}")).Groups[0].Template.Speed!.Steps);
     }
 
     [Fact]
