@@ -25,6 +25,10 @@ internal static class OutlookMap
         };
     }
 
+    /// <summary>A note for each gang that would mix models in the first region that can run it.</summary>
+    public static IEnumerable<string?> Notes(Outlooks outlooks) =>
+        outlooks.Tasks.Select(tasks => tasks.Regions.FirstOrDefault(region => region.CanEver)?.MixNote).Distinct();
+
     private static TasksOutlook Of(TaskGroup group, TaskOutlook tasks) => new()
     {
         Name = tasks.Group,
@@ -37,10 +41,14 @@ internal static class OutlookMap
         Reason = tasks.Reason.ToString(),
         Evidence = tasks.Evidence,
         Next = tasks.Next.OrEmpty(),
-        Regions = [.. tasks.Regions.Select(Of)],
+        Regions =
+        [
+            .. tasks.Regions.Select(
+                region => Of(region, group.Template.IsElasticGang ? group.Template.GangLeast : tasks.Tasks)),
+        ],
     };
 
-    private static RegionCandidate Of(RegionOutlook region) => new()
+    private static RegionCandidate Of(RegionOutlook region, int tasks) => new()
     {
         Outcome = Outcome(region.CanEver, region.Verdict.Reason),
         Opinion = WireMap.Of(region.Verdict),
@@ -50,6 +58,19 @@ internal static class OutlookMap
         EstimatedUsd = region is { UsdMicrosPerHour: { } price, Run: { } run } ? decimal.Round(price / 1_000_000m * (decimal)run.TotalHours, 6) : null,
         Start = region.Start is { } start ? new StartRange(start.Earliest, start.Expected, start.Latest) : null,
         TasksAhead = region.Ahead,
+        Models = region.Models.IsDefaultOrEmpty ? null : [.. region.Models.Select(model => Of(model, tasks))],
+    };
+
+    private static ModelEstimate Of(ModelOutlook model, int tasks) => new()
+    {
+        Model = model.Model,
+        SpeedBasis = model.Basis,
+        MeasuredRuns = model.Runs,
+        ExpectedRunSeconds = model.Run?.TotalSeconds,
+        UsdPerHour = model.UsdMicrosPerHour / 1_000_000m,
+        TotalUsd = model is { UsdMicrosPerHour: { } price, Run: { } run }
+            ? decimal.Round(price / 1_000_000m * (decimal)run.TotalHours * tasks, 6)
+            : null,
     };
 
     private static string Outcome(bool canEver, PendingReason reason) =>

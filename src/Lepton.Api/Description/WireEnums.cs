@@ -28,6 +28,7 @@ internal static class WireEnums
             + "TasksOutlook.reason"),
         ("AttemptEnd", Names<AttemptEndCause>(), "TaskAttempt.end"),
         ("SpecKind", SpecSchema.Kinds, "JobDetail.kind SpecCheck.kind SubmitOutlook.kind"),
+        ("SpeedBasis", ["Measured", "Stated", "Inferred", "Unknown"], "ModelEstimate.speedBasis"),
         ("StartOutcome", Constants(typeof(SubmitOutlook)),
             "SubmitOutlook.outcome TasksOutlook.outcome RegionCandidate.outcome"),
         ("QueueOrder", ["fifo", "shortestFirst"], "QueueDetail.order QueueRules.order"),

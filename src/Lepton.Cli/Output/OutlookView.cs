@@ -31,6 +31,7 @@ internal static class OutlookView
             }
 
             print.Table(grid);
+            ShowModels(print, group);
             if (group.Outcome == SubmitOutlook.Starts) continue;
             for (var i = 0; i < group.Next.Length; i++) print.Line($"{(i == 0 ? "NEXT" : "    ")}   {group.Next[i]}");
         }
@@ -53,6 +54,25 @@ internal static class OutlookView
         var where = string.Join(", ", group.Regions.Where(r => r.Outcome == SubmitOutlook.Starts).Select(r => r.Opinion.Region));
         if (!group.DependsOn.IsDefaultOrEmpty) return $"wait for {string.Join(", ", group.DependsOn)}{(where.Length > 0 ? $"; room now in {where}" : $"; then {group.Reason}: {group.Evidence}")}";
         return group.Outcome == SubmitOutlook.Starts ? $"start: room now in {where}" : $"wait: {group.Reason}: {group.Evidence}";
+    }
+
+    /// <summary>Shows the time and cost on each model, unless the table of regions has said it all.</summary>
+    private static void ShowModels(Printer print, TasksOutlook group)
+    {
+        var all = group.Regions.SelectMany(r => r.Models ?? [], (r, model) => (r.Opinion.Region, model)).ToList();
+        var hasChoice = all.DistinctBy(row => row.model.Model).Count() > 1;
+        if (!hasChoice && all.TrueForAll(row => row.model.ExpectedRunSeconds is null)) return;
+        var grid = new Grid("MODEL", "REGION", "TIME", "$/H", "TOTAL $", "SPEED");
+        foreach (var (region, model) in all)
+        {
+            var time = model.ExpectedRunSeconds is { } seconds ? Words.Span(TimeSpan.FromSeconds(seconds)) : null;
+            var basis = model.MeasuredRuns > 0
+                ? $"measured in {Words.Count(model.MeasuredRuns, "run")}"
+                : model.SpeedBasis.ToLowerInvariant();
+            grid.Add(model.Model, region, time, Usd(model.UsdPerHour), Usd(model.TotalUsd), basis);
+        }
+
+        print.Table(grid);
     }
 
     private static string? Start(RegionCandidate region, DateTimeOffset now)

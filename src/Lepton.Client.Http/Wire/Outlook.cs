@@ -88,4 +88,28 @@ public sealed record RegionCandidate
 
     /// <summary>Tasks that wait there in the same queue and come first.</summary>
     public int? TasksAhead { get; init; }
+
+    /// <summary>The device models that the tasks could get there, best first; absent: none are known.</summary>
+    public ImmutableArray<ModelEstimate>? Models { get; init; }
+}
+
+/// <summary>The time and cost of tasks on one device model.</summary>
+public sealed record ModelEstimate
+{
+    public required string Model { get; init; }
+
+    /// <summary>Where the speed on this model comes from: Measured, Stated, Inferred or Unknown.</summary>
+    public required string SpeedBasis { get; init; }
+
+    /// <summary>The runs of this kind of job that were measured on the model.</summary>
+    public required int MeasuredRuns { get; init; }
+
+    /// <summary>How long one task or gang is expected to run. An elastic gang counts at its minimum size.</summary>
+    public double? ExpectedRunSeconds { get; init; }
+
+    /// <summary>The hourly price of one task.</summary>
+    public decimal? UsdPerHour { get; init; }
+
+    /// <summary>The cost of all these tasks if they run as long as expected.</summary>
+    public decimal? TotalUsd { get; init; }
 }

@@ -8,15 +8,14 @@ namespace Lepton.Client.Cluster;
 internal sealed class StartCheck(RegionDirectory directory, MachineAsker asker, FleetPicture fleet)
 {
     /// <summary>
-    /// Returns the refusal of a job that could never start, or null. A recent view of the fleet is enough to accept a
-    /// job. Before one is refused, the regions are asked.
+    /// Returns what the regions say of a job, or null if a recent view of the fleet is enough to accept it.
     /// </summary>
-    public async Task<LeptonException?> NeverStarts(JobSpec spec, RegionId owner, CancellationToken cancel)
+    public async Task<Outlooks?> AskIfInDoubt(JobSpec spec, RegionId owner, CancellationToken cancel)
     {
         if (PlainlyFits.Of(spec, owner, await fleet.OfLately(cancel))) return null;
         try
         {
-            return NeverFits.Of(await Ask(new AskOutlook(spec, []) { WithoutPosition = true }, owner, cancel));
+            return await Ask(new AskOutlook(spec, []) { WithoutPosition = true }, owner, cancel);
         }
         catch (LeptonException)
         {

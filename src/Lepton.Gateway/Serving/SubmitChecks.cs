@@ -117,7 +117,9 @@ internal sealed class SubmitChecks(
     {
         if (job.IsDryRun || job.Spec.Service is not null) return;
         var spec = job.HasBuddy ? BuddyChoice.Marked(job.Spec) : job.Spec;
-        if (await starts.NeverStarts(spec, job.Owner, cancel) is { } refusal) throw refusal;
+        if (await starts.AskIfInDoubt(spec, job.Owner, cancel) is not { } outlooks) return;
+        if (NeverFits.Of(outlooks) is { } refusal) throw refusal;
+        job.Note(OutlookMap.Notes(outlooks));
     }
 
     /// <summary>A retry is checked in the region that serves the earlier job, which may be a stand-in.</summary>

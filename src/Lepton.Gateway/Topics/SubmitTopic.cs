@@ -98,6 +98,7 @@ internal sealed class SubmitTopic(
         var job = new Submission(spec, notes, owner) { Text = specJson, IsDryRun = true };
         await checks.Run(job, cancel);
         var outlooks = await startCheck.AskOutlooks(job.Spec, owner, cancel);
+        job.Note(OutlookMap.Notes(outlooks));
         var outlook = OutlookMap.Of(job.Spec, outlooks, NeverFits.Of(outlooks)?.Message, time.GetUtcNow());
         return outlook with { RefusedFor = job.RefusedFor ?? outlook.RefusedFor, Notes = job.Notes };
     }

@@ -32,7 +32,23 @@ public sealed record RegionOutlook(
 {
     /// <summary>What is left of the team's budget there, in words; null: it has none.</summary>
     [Id(7)] internal string? Budget { get; init; }
+
+    /// <summary>The models that they could get there, best first.</summary>
+    [Id(330)] internal ImmutableArray<ModelOutlook> Models { get; init; }
+
+    /// <summary>Says that their gang would mix models there although its spec does not ask for that.</summary>
+    [Id(331)] internal string? MixNote { get; init; }
 }
+
+/// <summary>The run time and the hourly price of one task on one model.</summary>
+/// <param name="Basis">Where its speed comes from: Measured, Stated, Inferred or Unknown.</param>
+[GenerateSerializer, Immutable, Alias("ModelOutlook")]
+internal sealed record ModelOutlook(
+    [property: Id(0)] string Model,
+    [property: Id(1)] TimeSpan? Run,
+    [property: Id(2)] long? UsdMicrosPerHour,
+    [property: Id(3)] string Basis,
+    [property: Id(4)] int Runs);
 
 /// <summary>What would become of tasks of one group that look the same to placement.</summary>
 /// <param name="InputIn">Where their input lies; null: anywhere, or they have none.</param>

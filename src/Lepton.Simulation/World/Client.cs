@@ -78,10 +78,10 @@ internal sealed partial class Client(VirtualWorld world, int index, SkewedClock 
         if (!_submitting) return;
         world.After(this, Pause(0.1, 4), SubmitNext);
         var live = _jobs.Where(job => !job.Refused && RowOf(job.Id)?.EndedAt is null && job.Satisfiable).Sum(job => job.Spec.TaskCount);
-        if (fleet.Orders?.NextOfSeries() is { } ofSeries)
+        if ((fleet.Orders?.NextOfSeries() ?? fleet.Orders?.NextGpuGang()) is { } planned)
         {
-            _jobs.Add(ofSeries);
-            Submit(ofSeries);
+            _jobs.Add(planned);
+            Submit(planned);
         }
 
         if (live >= Patience) return;

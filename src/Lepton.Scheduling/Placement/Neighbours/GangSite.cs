@@ -51,6 +51,9 @@ internal sealed class GangSite
     /// <summary>The free nodes do not hold the gang that is tried, so the scores include held nodes.</summary>
     public bool CountsHeld { get; private set; }
 
+    /// <summary>The gang that is tried certainly does not fit, even with the held nodes.</summary>
+    public bool IsShort { get; private set; }
+
     /// <summary>1 for what fills up first, and for everything as long as no gang was tried; far below 0 where a rule keeps the gang from being whole.</summary>
     public float Score(NodeEntry node) => (uint)node.Number < (uint)_count ? _scores[node.Number] : 1;
 
@@ -64,9 +67,10 @@ internal sealed class GangSite
         var nodes = _ledger.NodeSpan;
         if (_rooms.Length < nodes.Length) (_rooms, _scores, _count) = (new int[nodes.Length * 2], new float[nodes.Length * 2], 0);
         var inOne = rules.MustShare is { } level ? (level, SmallestFor(shape, nodes, members, mostOnNode, level)) : ((DomainLevel, int)?)null;
-        CountsHeld = false;
+        (CountsHeld, IsShort) = (false, false);
         if (inOne is (_, None)) return;
         var (free, held) = Measure(shape, nodes, mostOnNode, inOne);
+        IsShort = free + held < members && rules.IsStill && shape.Ways is [] or [{ Ask.MaxCount: 0 }];
         if (free + held < members) return;
         CountsHeld = free < members;
         Count(nodes);

@@ -9,6 +9,7 @@ using Lepton.Scheduling.Queueing;
 using Lepton.Scheduling.Queueing.FairShare;
 using Lepton.Scheduling.Shell;
 using Lepton.Scheduling.StateMachines.Regions.Books;
+using Lepton.Scheduling.StateMachines.Regions.Planning.Shortest;
 using Lepton.Scheduling.StateMachines.Regions.Rooms;
 
 namespace Lepton.Scheduling.StateMachines.Regions.Answers;
@@ -37,6 +38,8 @@ internal sealed class OutlookWriter(
     private readonly RoomWords _roomWords = roomWords;
     private readonly GangWords _gangWords = gangWords;
     private readonly GangTrial _together = together;
+    private readonly ModelOutlooks _models = new(books, together.Models);
+    private readonly JobRanks _ranks = new(books, books.Models);
 
     /// <summary>Tasks of one group that are the same to placement: their inputs lie in the same place.</summary>
     private sealed record Kind(TaskGroup Group, TaskShape Shape, InputRef? Input, int Tasks);
@@ -53,6 +56,7 @@ internal sealed class OutlookWriter(
                 "Ask for a part of it.");
         }
 
+        int? ahead = ask.WithoutPosition ? null : Ahead(ask.Spec, kinds, now);
         var pools = DevicePools.Of(_ledger.Nodes);
         var judged = new Dictionary<(TaskShape, int, RunTimeKey, TimeSpan?), (Verdict Own, RegionOutlook Outlook)>();
         var outlooks = ImmutableArray.CreateBuilder<TaskOutlook>(kinds.Count);
@@ -60,11 +64,13 @@ internal sealed class OutlookWriter(
         {
             var kind = kinds[i];
             var template = kind.Group.Template;
-            var learns = RunTimeKey.Of($"{ask.Spec.Tenant}/{ask.Spec.Name}/{template.Group}", template.Demand);
-            var key = (kind.Shape, template.GangLeast, learns, RunTimes.BoundOf(template, null));
+            var work = WorkOf(ask.Spec, template);
+            var key = (kind.Shape, template.GangLeast, work.Key, RunTimes.BoundOf(template, null));
             if (!judged.TryGetValue(key, out var own))
             {
-                judged.Add(key, own = OwnOutlook(ask, kind, learns, pools, now));
+                own = OwnOutlook(ask, kind, work.Key, pools, ahead, now);
+                own.Outlook = _models.AddTo(own.Outlook, kind.Shape, work, _desk.Find(ask.Spec.Queue), now);
+                judged.Add(key, own);
             }
 
             outlooks.Add(Merge(ask, kind, i, own.Own, own.Outlook, now));
@@ -90,6 +96,18 @@ internal sealed class OutlookWriter(
         && !(start?.Expected <= rented.Expected)
             ? rented
             : start;
+
+    private static Workload WorkOf(JobSpec spec, TaskTemplate template) =>
+        new(RunTimeKey.Of($"{spec.Tenant}/{spec.Name}/{template.Group}", template.Demand), template, WorkDone.None);
+
+    /// <summary>The waiting tasks that would come before the job, by its size if its queue orders by size.</summary>
+    private int Ahead(JobSpec spec, List<Kind> kinds, Moment now)
+    {
+        var rank = _books.MaxWaitOf(spec.Queue) is null ? 0 : kinds.Sum(kind =>
+            _ranks.Size(WorkOf(spec, kind.Group.Template), kind.Shape, now)
+            * ((double)kind.Tasks / Math.Max(1, kind.Group.Template.GangSize)));
+        return _queue.Ahead(spec.Queue, new QueueKey(spec.Priority, now.At, _books.Nobody) { Rank = rank });
+    }
 
     private List<Kind> KindsOf(JobSpec spec)
     {
@@ -129,7 +147,7 @@ internal sealed class OutlookWriter(
     }
 
     private (Verdict Own, RegionOutlook Outlook) OwnOutlook(
-        AskOutlook ask, Kind kind, RunTimeKey learns, ImmutableArray<DevicePool> pools, Moment now)
+        AskOutlook ask, Kind kind, RunTimeKey learns, ImmutableArray<DevicePool> pools, int? ahead, Moment now)
     {
         var (spec, shape, template) = (ask.Spec, kind.Shape, kind.Group.Template);
         var (verdict, region) = OwnRegion.Judge(shape, _self, _ledger, members: Math.Max(1, template.GangLeast));
@@ -176,7 +194,7 @@ internal sealed class OutlookWriter(
             HourlyPrice.Of(shape, HourlyPrice.For(shape, _books.Settings.Prices), pools),
             NotBefore(start, template.StartAfter),
             learned?.Median ?? template.ExpectedRun,
-            ask.WithoutPosition ? null : _queue.Ahead(spec.Queue, new QueueKey(spec.Priority, now.At, _books.Nobody)))
+            ahead)
         {
             Budget = _books.Usage.Of(spec.Tenant) is { } team ? BudgetWords.Left(team, _self) : null,
         });

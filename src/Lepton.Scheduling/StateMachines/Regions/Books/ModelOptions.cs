@@ -68,7 +68,11 @@ internal sealed class ModelOptions(RegionBooks books)
             if (offer.WayOf(shape) is not { } way) continue;
             if (all.Exists(known => known.Model == way.For(1, 1).Model)) continue;
             var alone = shape.Plain.Only([way]);
-            all.Add(new(way, books.Desk.AmountsOf(alone), [], NodeFit.MostOn(alone, offer.Node), 0) { Shape = alone });
+            all.Add(new(way, books.Desk.AmountsOf(alone), [], NodeFit.MostOn(alone, offer.Node), 0)
+            {
+                Shape = alone,
+                Looks = offer.Node.Devices.Groups.First(group => group.Looks.Model == way.Ask.Models[0]).Looks,
+            });
         }
 
         return all;

@@ -385,13 +385,16 @@ internal sealed class GangPass(
     private bool TryHere(JobId job, TaskShape asked, Asker asker, Moment now, bool ownRoomFirst)
     {
         _tried.Clear();
+
+        // A gang that cannot fit is placed only for its explanation, so others' reservations are not searched.
+        var isShort = asked.Neighbours?.Site is { IsShort: true };
         foreach (var (index, before) in _members.Take(_least))
         {
             if (books.Admission.AdmitMember(asked, asker.Queue, _least - _tried.Count) is not { } shape) break;
             var choice = ownRoomFirst ? _keeper.ChooseHeld(shape, asker, now, onlyMine: true) : Choice.Nowhere;
             if (choice.IsNowhere) choice = PickMember(books.Ranking.Rank(shape, asker.Task, now), asker, now);
             if (_keeper.MustKeepApart(choice)) choice = _keeper.PassBy(choice, shape, asker, now);
-            if (choice.IsNowhere) choice = _keeper.ChooseHeld(shape, asker, now);
+            if (choice.IsNowhere) choice = _keeper.ChooseHeld(shape, asker, now, onlyMine: isShort);
             if (choice.Node is null) break;
             var task = new TaskId(job, index);
             _trial.PlaceMember(task, before, shape, choice);

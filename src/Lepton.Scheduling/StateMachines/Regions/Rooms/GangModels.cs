@@ -16,7 +16,7 @@ internal sealed class GangModels(RegionBooks books, Conflicts conflicts)
     /// <summary>The shapes that a task or gang waits for: one for each model, or its own if it may mix.</summary>
     public TaskShape[] Awaited(TaskShape shape, int queue, int members, Moment now) =>
         members > 1 && !shape.MixesModels && HasChoice(shape) && Holding(shape, queue, members, now) is [_, ..] some
-            ? some
+            ? Array.ConvertAll(some, option => option.Narrow(shape))
             : shape.Alone;
 
     /// <summary>The same, narrowed to what the queue has quota for now.</summary>
@@ -37,7 +37,7 @@ internal sealed class GangModels(RegionBooks books, Conflicts conflicts)
     {
         if (!HasChoice(shape)) return [shape];
         var holding = Holding(shape, queue, size.Least, now);
-        var fits = books.Models.Of(shape).Where(option => holding.Any(one => one.Plain.Equals(option.Shape)))
+        var fits = holding.Where(option => option.Members > 0)
             .Select(option => Measure(option, option.Narrow(shape), queue, size)).ToArray();
         var tiers = books.Ranking.Tiers(shape, work, Array.ConvertAll(fits, fit => (fit.Option.Looks!, fit.On)), now);
         var ordered = from one in fits.Zip(tiers)
@@ -66,15 +66,15 @@ internal sealed class GangModels(RegionBooks books, Conflicts conflicts)
         ? books.Models.All.Length > 1 && books.Models.Of(shape).Length > 1
         : books.Models.WithRentable(shape).Count > 1);
 
-    /// <summary>The shape on each model that could hold all members; preferred models first, then large ones.</summary>
-    private TaskShape[] Holding(TaskShape shape, int queue, int members, Moment now) =>
+    /// <summary>The models that could ever hold all members; preferred ones first, then large ones.</summary>
+    public ModelOption[] Holding(TaskShape shape, int queue, int members, Moment now) =>
     [
         .. from option in books.Models.WithRentable(shape)
            let narrow = option.Narrow(shape)
            where queue < 0 || books.Desk.QuotasOf(shape).NeverFits(queue, Amounts.Times(option.Amounts, members)) < 0
            where NodesHold(option, narrow, members, now) || PoolHolds(option, narrow, members)
            orderby option.Members < members, option.Preference, option.Members descending
-           select narrow,
+           select option,
     ];
 
     private bool NodesHold(ModelOption option, TaskShape shape, int members, Moment now)

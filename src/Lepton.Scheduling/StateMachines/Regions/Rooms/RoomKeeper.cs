@@ -200,6 +200,7 @@ internal sealed class RoomKeeper
         if (!_holdsBack || !shape.Allows(_self)) return Choice.Nowhere;
         var end = Conflicts.EndOf(asker, now);
         var mine = _rooms.TryGet(asker.Task, out var room);
+        if (onlyMine && !mine) return Choice.Nowhere;
         var isPlain = !mine && !asker.LostItsPlace && !_near.IsOn;
         if (isPlain && _turnedAway.TryGetValue(shape, out var before) && before.Loosened == _rooms.Loosened
             && before.End <= end)
@@ -220,7 +221,7 @@ internal sealed class RoomKeeper
             }
 
             var isMine = mine && room!.CountOn(node.Number) > 0;
-            if (onlyMine && !isMine) continue;
+            if ((onlyMine && !isMine) || !Placer.TakesIfNotHeld(shape, node)) continue;
 
             // Its own room may be for another choice of devices than its first.
             var asked = isMine ? room!.Amounts : amounts;

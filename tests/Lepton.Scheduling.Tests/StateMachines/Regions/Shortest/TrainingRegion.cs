@@ -47,19 +47,23 @@ internal sealed class TrainingRegion
         });
     }
 
-    public Training Submit(Training job)
+    public static JobSpec SpecOf(Training job)
     {
         var template = job.Change(Gpus.Template(Gpus.Ask()) with
         {
             GangSize = job.Members > 1 ? job.Members : 0,
             CheckpointEvery = s_tick,
         });
-        var spec = Specs.Job(Specs.Group("train", 0, job.Members, template)) with
+        return Specs.Job(Specs.Group("train", 0, job.Members, template)) with
         {
             Name = job.Name, Queue = job.Queue, Priority = job.Priority,
         };
+    }
+
+    public Training Submit(Training job)
+    {
         _jobs[job.Id = new JobId(Some.East, $"j{_jobs.Count:D5}")] = job;
-        Region.Ask(Specs.Ready(spec, job.Id) with { SubmittedAt = Region.Now });
+        Region.Ask(Specs.Ready(SpecOf(job), job.Id) with { SubmittedAt = Region.Now });
         Obey();
         return job;
     }
