@@ -52,9 +52,9 @@ internal static class SpecFile
         file == "-" ? ReadAll(from.Terminal.In, "stdin", from.Cancel) : ReadAll(file, from.Cancel);
 
     /// <summary>Tells what the server remarks on the spec and this program could not know.</summary>
-    public static void TellRemarks(CommandContext from, SubmitOutlook outlook)
+    public static void TellRemarks(CommandContext from, IEnumerable<string>? notes)
     {
-        foreach (var remark in (outlook.Notes ?? []).Where(from.Remarks.Add)) from.Print.Note($"note: {remark}");
+        foreach (var remark in (notes ?? []).Where(from.Remarks.Add)) from.Print.Note($"note: {remark}");
     }
 
     /// <summary>A spec that was made here, with the changes of <c>--set</c>.</summary>

@@ -71,6 +71,7 @@ internal static class SubmitCommand
         context.InDoubt = await Submitting.InDoubt(context, key, json);
         var accepted = await Submitting.Judged(() => context.Lepton.SubmitAsync(json, new SubmitOptions(key), context.Cancel));
         context.Submitted(accepted.Job);
+        SpecFile.TellRemarks(context, accepted.Notes);
         if (accepted.Replayed) context.Print.Note($"{accepted.Job} was accepted before under this key; nothing new was made");
         if (accepted.Residency is { } residency) context.Print.Note($"{accepted.Job} may be in {residency}; it was accepted there");
         if (!asked.Wait && !asked.Follow)
@@ -130,7 +131,7 @@ internal static class SubmitCommand
     {
         var json = await SpecFile.ReadJson(context, asked.File, asked.Set, isToSubmit: false);
         var outlook = await Submitting.Judged(() => context.Lepton.DryRunAsync(json, context.Cancel));
-        SpecFile.TellRemarks(context, outlook);
+        SpecFile.TellRemarks(context, outlook.Notes);
         context.Print.Data(outlook, LeptonJson.Default.SubmitOutlook, o => [o.Outcome], o => OutlookView.Show(context.Print, o));
         return outlook.RefusedFor is not null || outlook.Outcome == SubmitOutlook.Never ? ExitCodes.Refused : ExitCodes.Done;
     }

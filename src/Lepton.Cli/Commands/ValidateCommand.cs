@@ -97,7 +97,7 @@ internal static class ValidateCommand
         }
 
         foreach (var line in SpecText.Readable(check.Spec).TrimEnd('\n').Split('\n')) print.Line(line);
-        if (outlook is not null) SpecFile.TellRemarks(context, outlook);
+        if (outlook is not null) SpecFile.TellRemarks(context, outlook.Notes);
         if (outlook?.RefusedFor is { } refusal) print.Note($"this fleet would refuse it: {refusal}");
         foreach (var group in outlook is { RefusedFor: null } ? outlook.Groups.Take(GroupsTold) : [])
             print.Note($"on this fleet, {group.Name} would {OutlookView.Would(group)}");

@@ -119,6 +119,27 @@ public sealed class SubmitTests
     }
 
     [Fact]
+    public async Task A_dry_run_shows_time_and_cost_for_each_model()
+    {
+        await using var server = await ApiServer.Start();
+        var outlook = AnOutlook(SubmitOutlook.Starts);
+        var untried = new ModelEstimate { Model = "T4", SpeedBasis = "Unknown", MeasuredRuns = 0, UsdPerHour = 2 };
+        var known = untried with { Model = "H100", MeasuredRuns = 4, ExpectedRunSeconds = 1800, TotalUsd = 1 };
+        var region = outlook.Groups[0].Regions[0] with { Models = [known, untried] };
+        server.Lepton.Outlook = outlook with { Groups = [outlook.Groups[0] with { Regions = [region] }] };
+        using var spec = CliRun.Spec(Yaml);
+
+        Assert.EndsWith(
+            """
+            MODEL  REGION   TIME  $/H   TOTAL $  SPEED
+            H100   us-east  30m   2.00  1.00     measured in 4 runs
+            T4     us-east  -     2.00  -        unknown
+
+            """,
+            (await CliRun.Of(server, "submit", spec.Path, "--dry-run")).Out);
+    }
+
+    [Fact]
     public async Task A_dry_run_of_what_can_never_start_exits_with_3_and_says_what_would_help()
     {
         await using var server = await ApiServer.Start();

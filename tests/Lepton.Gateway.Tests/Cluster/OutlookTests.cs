@@ -36,6 +36,27 @@ public sealed class OutlookTests
         Assert.Equal(FakeFleet.Noon.AddMinutes(1), region.Start!.Expected);
     }
 
+    [Fact]
+    public async Task A_gang_gets_its_total_cost_by_model_and_the_note_on_a_mix()
+    {
+        var gang = """
+            {"apiVersion":"lepton.dev/v1","kind":"Gang","name":"train","gang":{"size":4},"run":{"command":["true"]}}
+            """;
+        var said = Says(FakeFleet.East, PendingReason.BehindInQueue);
+        var region = said.Tasks[0].Regions[0] with
+        {
+            Models = [new("H100", TimeSpan.FromHours(2), 3_000_000, "Stated", 0)], MixNote = "gang: it mixes",
+        };
+        _fleet.Outlook = (_, _) => said with { Tasks = [said.Tasks[0] with { Tasks = 4, Regions = [region] }] };
+
+        var outlook = await _fleet.Client().DryRunAsync(gang);
+        var accepted = await _fleet.Client().SubmitAsync(gang, new SubmitOptions("k"));
+
+        var model = Assert.Single(outlook.Groups[0].Regions[0].Models!.Value);
+        Assert.Equal((7200, 3m, 24m), (model.ExpectedRunSeconds, model.UsdPerHour, model.TotalUsd));
+        Assert.Equal(["gang: it mixes", "gang: it mixes"], outlook.Notes!.Value.Concat(accepted.Notes!.Value));
+    }
+
     [Theory]
     [InlineData(PendingReason.InsufficientCapacity, true, SubmitOutlook.Waits)]
     [InlineData(PendingReason.Unsatisfiable, false, SubmitOutlook.Never)]

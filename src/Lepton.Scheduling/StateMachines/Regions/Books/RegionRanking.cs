@@ -122,7 +122,9 @@ internal sealed class RegionRanking(RegionBooks books)
 
     private Offer Here(TaskShape shape, Workload work, DeviceWay way, int members, int nodes)
     {
-        var on = way.For(members, nodes);
+        // Cost is compared at the minimum size, which is what another region would run.
+        if (work.Template.Speed is { OptimizesCost: true }) members = Math.Min(members, work.LeastMembers);
+        var on = way.For(members, Math.Min(members, nodes));
         var price = HourlyPrice.Of(shape, books.Settings.Prices, on, members);
         return new(books.Self, on.Model, way.Rank, books.Estimator.Speed(work, on), price);
     }
