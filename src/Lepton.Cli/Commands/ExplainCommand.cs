@@ -27,7 +27,7 @@ internal static class ExplainCommand
         return command;
     }
 
-    /// <summary>Null: it is a job of several tasks, and none of them waits.</summary>
+    /// <summary>Null: it is a job of several tasks of which none waits, and no running gang.</summary>
     private static async Task<TaskExplanation?> Explain(CommandContext context, string id)
     {
         try
@@ -47,7 +47,10 @@ internal static class ExplainCommand
             }
 
             context.Print.Note($"{job.Id} is {job.State}: none of its tasks waits");
-            return null;
+
+            // The first member says on which models a gang runs.
+            var isGang = job is { Kind: "Gang", State: "Active" };
+            return isGang ? await context.Lepton.ExplainAsync($"{job.Id}/0", context.Cancel) : null;
         }
     }
 

@@ -48,6 +48,8 @@ public sealed class OutlookTests
             Models = [new("H100", TimeSpan.FromHours(2), 3_000_000, "Stated", 0)], MixNote = "gang: it mixes",
         };
         _fleet.Outlook = (_, _) => said with { Tasks = [said.Tasks[0] with { Tasks = 4, Regions = [region] }] };
+        var job = JobIds.FromKey(FakeFleet.East, TenantId.Default, "tasks", "k");
+        _fleet.Answer(Address.Of(job), _ => new JobAccepted(job, 4, false));
 
         var outlook = await _fleet.Client().DryRunAsync(gang);
         var accepted = await _fleet.Client().SubmitAsync(gang, new SubmitOptions("k"));
