@@ -37,7 +37,9 @@ rebalancing:                       # running work that is better off in another 
   mode: propose                    # off; propose: lepton apply applies a plan; automatic
   every: 5m                        # between two looks
   margin: 2                        # what a move must gain, as a multiple of what it costs
-  threshold: 30m                   # device time that a plan must gain to be applied automatically
+  threshold: 30m                   # time that a plan must gain to be applied automatically
+  lambda: 1m                       # weight of (utilisation - target)^2 in each pool
+  targetUtilisation: 0.85
   movesPerHour: 100
   movesPerJob: 3                   # in a day
   minimumRun: 10m                  # what began or moved later than that stays

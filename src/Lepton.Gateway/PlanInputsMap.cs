@@ -13,6 +13,8 @@ public static class PlanInputsMap
         Seed = plan.Seed,
         Margin = plan.Margin,
         Most = plan.Most,
+        LambdaSeconds = plan.Goal?.LambdaSeconds,
+        TargetUtilisation = plan.Goal?.Target,
         Regions = [.. plan.Reports.Select(Of)],
         Moves = PlanMap.Of(plan, madeBy).Moves,
     };
@@ -47,6 +49,10 @@ public static class PlanInputsMap
         Left = work.Left,
         Lost = work.Lost,
         CheckpointBytes = work.CheckpointBytes,
+        Speeds = work.Speeds,
+        Kind = work.What.Kind,
+        Startup = work.Startup,
+        OptimizesCost = work.OptimizesCost,
     };
 
     private static WorldReport Of(PlanRegion region)
@@ -74,7 +80,13 @@ public static class PlanInputsMap
             Milli = work.Milli,
             Members = work.Members,
             Queue = work.Queue,
+            Kind = work.Kind ?? 0,
         };
-        return new WorkCount(what, work.Pieces, work.MayMove, work.Left, work.Lost, work.CheckpointBytes);
+        return new WorkCount(what, work.Pieces, work.MayMove, work.Left, work.Lost, work.CheckpointBytes)
+        {
+            Speeds = work.Speeds?.ToImmutableSortedDictionary(StringComparer.Ordinal),
+            Startup = work.Startup ?? TimeSpan.Zero,
+            OptimizesCost = work.OptimizesCost ?? false,
+        };
     }
 }

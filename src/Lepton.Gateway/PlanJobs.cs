@@ -10,7 +10,7 @@ internal sealed class PlanJobs(Caller caller, MachineAsker asker)
 {
     public async Task<PlanDetail> Named(WorldPlan plan, RegionId madeBy, CancellationToken cancel)
     {
-        var open = plan.Moves.Select((move, at) => new MoveOrder(at, move.What, move.To, move.Pieces, move.Reason))
+        var open = plan.Moves.Select((move, at) => move.AsOrder(at))
             .Where(order => IsToCome(plan, plan.Moves[order.Move]));
         var answers = await Task.WhenAll(open.GroupBy(order => order.What.Owner).Select(orders =>
             asker.Try<MovesProgress>(

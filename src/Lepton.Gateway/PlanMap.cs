@@ -25,6 +25,8 @@ internal static class PlanMap
         MovesPerJob = view.Settings.MovesPerJob,
         MinimumRunSeconds = view.Settings.MinimumRun.TotalSeconds,
         NearlyDoneSeconds = view.Settings.NearlyDone.TotalSeconds,
+        LambdaSeconds = view.Settings.Lambda.TotalSeconds,
+        TargetUtilisation = view.Settings.TargetUtilisation,
         Passes = [.. view.Passes.Select(
             pass => new PassDetail { At = pass.At, Plan = Name(pass.Plan), Found = pass.Found })],
     };
@@ -59,6 +61,8 @@ internal static class PlanMap
         Pieces = move.Pieces,
         Members = move.What.Members,
         Devices = move.What.On ?? WorkClass.Cpu,
+        ToDevices = move.Forecast?.Model,
+        Speed = move.Forecast is { } forecast ? Math.Round(forecast.Speed, 3) : null,
         Each = move.What.Milli / Whole,
         Queue = move.What.Queue,
         Round = move.Round,
@@ -87,6 +91,15 @@ internal static class PlanMap
         Waiting = measure.WaitingMilli / Whole,
         BusyShare = Math.Round(measure.BusyShare, 4),
         UsdPerHour = Math.Round(measure.UsdPerHour, 4),
+        Objective = measure.Terms is not { } terms ? null : new PlanObjective
+        {
+            RunSeconds = Math.Round(terms.Run),
+            WaitingSeconds = Math.Round(terms.Waiting),
+            UtilisationSeconds = Math.Round(terms.Utilisation),
+            MoneySeconds = Math.Round(terms.Money),
+            MovesSeconds = Math.Round(terms.Moves),
+            TotalSeconds = Math.Round(terms.Total),
+        },
     };
 
     private static string? Name(PlanNumber number) => number.IsNone ? null : number.ToString();

@@ -145,6 +145,20 @@ public sealed class LedgerGrain(IRegionStore store, RegionSettings settings) : G
         return [.. starts.OrderByDescending(s => s.StartedAt).Take(most)];
     }
 
+    public async Task<ImmutableArray<PredictedSpeed>> Speeds(SpentQuery query, int most)
+    {
+        var reply = await GrainFactory.GetGrain<IRegionGrain>(settings.Region.Value).Ask(new AskSpeedScores());
+        var scores = ((reply as SpeedScores)?.Items ?? [])
+            .Where(score => score.At >= query.From && score.At <= query.To).ToLookup(score => score.Attempt.Task);
+        if (scores.Count == 0) return [];
+        var (speeds, tally) = (new List<PredictedSpeed>(), await Tally(query));
+        await ForEach(query, (task, job) => speeds.AddRange(
+            from one in scores[task.Task]
+            where task.Attempts.OrEmpty().Any(run => run.Number == one.Attempt.Number && tally.Matches(task, job, run))
+            select new PredictedSpeed(task.Task, NameOf(task, job), one.Model, one.At, one.Predicted, one.Measured)));
+        return [.. speeds.OrderByDescending(speed => speed.At).Take(most)];
+    }
+
     private bool IsOfStandIn(SpentQuery query) => query.Apart is { } home && home != settings.Region;
 
     private static string NameOf(TaskRow task, JobRow job) => job.Spec.Groups.Length == 1

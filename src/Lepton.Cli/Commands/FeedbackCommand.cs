@@ -19,7 +19,7 @@ internal static class FeedbackCommand
         };
         var (filter, owner) = (Arguments.Filter(), Arguments.Owner());
         var command = new Command(
-            "feedback", "Show how accurate the estimates of durations and start times were.") { since, filter, owner };
+            "feedback", "Show how accurate estimated durations, starts and speeds were.") { since, filter, owner };
         runner.Bind(command, async (parsed, context) =>
         {
             var from = context.Now - (parsed.GetValue(since) ?? Usual);

@@ -18,7 +18,9 @@ internal static class SimulatePlanCommand
         runner.Bind(command, (parsed, context) =>
         {
             var inputs = Read(parsed.GetRequiredValue(file));
-            var moves = PlanReplay.Run(PlanInputsMap.Reports(inputs), inputs.Seed, inputs.Margin, inputs.Most);
+            var (lambda, target) = (inputs.LambdaSeconds ?? 0, inputs.TargetUtilisation ?? 1);
+            var reports = PlanInputsMap.Reports(inputs);
+            var moves = PlanReplay.Run(reports, inputs.Seed, inputs.Margin, inputs.Most, lambda, target);
             var found = moves.Select(PlanInputsMap.Of).ToList();
             var isSame = found.SequenceEqual(inputs.Moves.Select(Undone));
             context.Print.Line(isSame

@@ -17,7 +17,34 @@ internal static class FeedbackView
         if (feedback.Starts is not { } starts) return;
         print.Line("");
         Part(print, "START TIMES", "start", "tasks wait", starts.Starts, starts.MedianError, starts.Bias, starts.Groups);
+        if (feedback.Speeds is { } speeds) Speeds(print, speeds);
     }
+
+    private static void Speeds(Printer print, SpeedFeedback speeds)
+    {
+        print.Line("");
+        if (speeds is not { MedianError: { } error, Bias: { } bias })
+        {
+            print.Line("SPEEDS  no estimates in this period");
+            return;
+        }
+
+        var than = Math.Abs(bias - 1) < 0.005 ? "as fast as"
+            : $"{Percent(Math.Abs(bias - 1))} {(bias > 1 ? "faster" : "slower")} than";
+        var attempts = Words.Count(speeds.Attempts, "attempt");
+        print.Line($"SPEEDS  {attempts}; median error {Percent(error)}; attempts run {than} estimated");
+        var grid = new Grid("WORST", "MODEL", "ATTEMPTS", "ESTIMATED", "MEASURED", "ERROR");
+        foreach (var g in speeds.Groups.Take(GroupsShown))
+        {
+            grid.Add(g.Name, g.Model, $"{g.Attempts}", Rate(g.Predicted), Rate(g.Measured), Percent(g.MedianError));
+        }
+
+        print.Table(grid);
+        if (speeds.Groups.Length - GroupsShown is > 0 and var more) print.Note($"{more} more groups; all: -o json");
+    }
+
+    private static string Rate(double steps) =>
+        $"{steps.ToString(steps >= 100 ? "0" : "G3", CultureInfo.InvariantCulture)} steps/s";
 
     private static void Part(
         Printer print, string title, string one, string they, int count, double? error, double? bias, ImmutableArray<FeedbackGroup> groups)

@@ -31,6 +31,12 @@ internal static class PlanView
 
         context.Print.Line("");
         context.Print.Table(Pools(plan));
+        if (Objective(plan) is { } objective)
+        {
+            context.Print.Line("");
+            context.Print.Table(objective);
+        }
+
         if (Measured(plan) is not { } measured) return;
         context.Print.Line("");
         context.Print.Line($"Paid off: {(plan.PaidOff == true ? "yes" : "no")}");
@@ -83,6 +89,7 @@ internal static class PlanView
         {
             var each = string.Create(CultureInfo.InvariantCulture, $"{m.Each:0.##}");
             var what = m.Devices == "cpu" ? $"{each} cpu" : $"{m.Devices}:{each}";
+            if (m.ToDevices is { } model && model != m.Devices) what += $" to {model}";
             if (m.Members > 1) what = $"gang of {m.Members}, {what}";
             string[] last = hasBegun ? [$"{m.Arrived} of {m.Pieces}", $"{m.Stayed}"] : [Time(
                 m.GainSeconds), Time(m.CostSeconds)];
@@ -130,6 +137,25 @@ internal static class PlanView
         _ => "replaced by a later one",
     };
 
+    /// <summary>Shows changes, because a large fleet's totals would hide them.</summary>
+    private static Grid? Objective(PlanDetail plan)
+    {
+        if (plan is not { Was.Objective: { } was, Expected.Objective: { } expected }) return null;
+        PlanObjective[] later = plan.Became?.Objective is { } measured ? [expected, measured] : [expected];
+        string[] titles = ["OBJECTIVE", "BEFORE", "EXPECTED", "MEASURED"];
+        var grid = new Grid(titles[..(2 + later.Length)]);
+        Add("run time", terms => terms.RunSeconds);
+        Add("waiting", terms => terms.WaitingSeconds);
+        Add("utilisation", terms => terms.UtilisationSeconds);
+        Add("money", terms => terms.MoneySeconds);
+        Add("moves", terms => terms.MovesSeconds);
+        Add("total", terms => terms.TotalSeconds);
+        return grid;
+
+        void Add(string term, Func<PlanObjective, double> of) => grid.Add(
+            [term, Time(of(was)), .. later.Select(one => (of(one) > of(was) ? "+" : "") + Time(of(one) - of(was)))]);
+    }
+
     /// <summary>What was expected of it and what came of it; null: nobody has looked yet.</summary>
     private static Grid? Measured(PlanDetail plan)
     {
@@ -145,5 +171,11 @@ internal static class PlanView
 
     private static string Number(double value) => string.Create(CultureInfo.InvariantCulture, $"{value:0.##}");
 
-    private static string Time(double seconds) => Words.Span(TimeSpan.FromSeconds(seconds));
+    /// <summary>A sum over a million tasks may exceed a <see cref="TimeSpan"/>.</summary>
+    private static string Time(double seconds) => seconds switch
+    {
+        < 0 => $"-{Time(-seconds)}",
+        > 1e9 => $"{Number(Math.Round(seconds / TimeSpan.SecondsPerDay))}d",
+        _ => Words.Span(TimeSpan.FromSeconds(seconds)),
+    };
 }

@@ -117,6 +117,9 @@ public sealed record Feedback
     /// <summary>Start times as they were foretold, and as they were; absent: a region of an earlier version does not tell.</summary>
     public StartFeedback? Starts { get; init; }
 
+    /// <summary>Predicted and measured speeds. A region of 0.2.0 reports none.</summary>
+    public SpeedFeedback? Speeds { get; init; }
+
     public ImmutableArray<MissingRegion>? Missing { get; init; }
 }
 

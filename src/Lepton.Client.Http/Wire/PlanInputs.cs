@@ -15,6 +15,11 @@ public sealed record PlanInputs
     /// <summary>Tasks and gangs that were allowed to move.</summary>
     public required int Most { get; init; }
 
+    /// <summary>The weight λ of each pool's (utilisation − target)². A coordinator of 0.2.0 has none.</summary>
+    public double? LambdaSeconds { get; init; }
+
+    public double? TargetUtilisation { get; init; }
+
     public required ImmutableArray<PlanRegion> Regions { get; init; }
 
     /// <summary>The moves that came of it.</summary>
@@ -67,6 +72,18 @@ public sealed record PlanWork
     public required TimeSpan Lost { get; init; }
 
     public required long CheckpointBytes { get; init; }
+
+    /// <summary>Known speeds by model; <see cref="Left"/> holds at 1. At 0 it must not move to the model.</summary>
+    public IReadOnlyDictionary<string, double>? Speeds { get; init; }
+
+    /// <summary>Tells kinds of job with speeds of their own apart.</summary>
+    public long? Kind { get; init; }
+
+    /// <summary>The time from a start to the first step.</summary>
+    public TimeSpan? Startup { get; init; }
+
+    /// <summary>Its run time does not count, only its cost.</summary>
+    public bool? OptimizesCost { get; init; }
 }
 
 /// <summary>The way to another region.</summary>

@@ -43,6 +43,11 @@ public sealed record RebalancingDetail
 
     public required double NearlyDoneSeconds { get; init; }
 
+    /// <summary>The weight λ of each pool's (utilisation − target)². A coordinator of 0.2.0 has none.</summary>
+    public double? LambdaSeconds { get; init; }
+
+    public double? TargetUtilisation { get; init; }
+
     /// <summary>The newest first.</summary>
     public required ImmutableArray<PassDetail> Passes { get; init; }
 }
@@ -97,7 +102,7 @@ public sealed record PlanDetail
     /// <summary>Tasks and gangs that it moves.</summary>
     public required int Pieces { get; init; }
 
-    /// <summary>What it gains by its own reckoning, in seconds of device time.</summary>
+    /// <summary>How much it is expected to lower the objective, before the cost of its moves.</summary>
     public required double GainSeconds { get; init; }
 
     public required double CostSeconds { get; init; }
@@ -136,6 +141,12 @@ public sealed record PlanMoveDetail
 
     /// <summary>The device model that they run on; <c>cpu</c>: none.</summary>
     public required string Devices { get; init; }
+
+    /// <summary>The model that they get. Absent in a plan of 0.2.0.</summary>
+    public string? ToDevices { get; init; }
+
+    /// <summary>Their expected speed there, as a multiple of the present one.</summary>
+    public double? Speed { get; init; }
 
     /// <summary>Devices, or cores, that a piece takes.</summary>
     public required double Each { get; init; }
@@ -200,7 +211,7 @@ public sealed record PlanPool
     public required double WaitingAfter { get; init; }
 }
 
-/// <summary>The whole world in three figures.</summary>
+/// <summary>The whole world in a few figures.</summary>
 public sealed record WorldFigures
 {
     /// <summary>Devices that waiting work asks for.</summary>
@@ -210,4 +221,28 @@ public sealed record WorldFigures
     public required double BusyShare { get; init; }
 
     public required double UsdPerHour { get; init; }
+
+    /// <summary>Absent in a plan of 0.2.0.</summary>
+    public PlanObjective? Objective { get; init; }
+}
+
+/// <summary>The terms that the coordinator minimises.</summary>
+public sealed record PlanObjective
+{
+    /// <summary>The remaining run times of all tasks and gangs, each at the speed of its pool.</summary>
+    public required double RunSeconds { get; init; }
+
+    /// <summary>Their expected waits for capacity.</summary>
+    public required double WaitingSeconds { get; init; }
+
+    /// <summary>λ × (utilisation − target)², summed over the pools.</summary>
+    public required double UtilisationSeconds { get; init; }
+
+    /// <summary>The price of the remaining work, at 60 seconds per US dollar.</summary>
+    public required double MoneySeconds { get; init; }
+
+    /// <summary>Lost work, restarts, transfers and egress.</summary>
+    public required double MovesSeconds { get; init; }
+
+    public required double TotalSeconds { get; init; }
 }

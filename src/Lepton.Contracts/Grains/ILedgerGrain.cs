@@ -17,6 +17,11 @@ public interface ILedgerGrain : IGrainWithIntegerKey
     /// <summary>Runs that are over and whose start was foretold, newest first.</summary>
     [ResponseTimeout("00:01:00")]
     Task<ImmutableArray<ForetoldWait>> Starts(SpentQuery query, int most);
+
+    /// <summary>Attempts whose speed was predicted and then measured, newest first.</summary>
+    [ResponseTimeout("00:01:00")]
+    Task<ImmutableArray<PredictedSpeed>> Speeds(SpentQuery query, int most) =>
+        Task.FromResult(ImmutableArray<PredictedSpeed>.Empty);
 }
 
 /// <summary>Which work counts, and how it is put together.</summary>
@@ -137,3 +142,14 @@ public sealed record ForetoldWait(
     [property: Id(2)] DateTimeOffset StartedAt,
     [property: Id(3)] TimeSpan Expected,
     [property: Id(4)] TimeSpan Took);
+
+/// <summary>The predicted and the measured steps a second of an attempt.</summary>
+/// <param name="Name">Its job and group.</param>
+[GenerateSerializer, Immutable, Alias("PredictedSpeed")]
+public sealed record PredictedSpeed(
+    [property: Id(0)] TaskId Task,
+    [property: Id(1)] string Name,
+    [property: Id(2)] string Model,
+    [property: Id(3)] DateTimeOffset At,
+    [property: Id(4)] double Predicted,
+    [property: Id(5)] double Measured);

@@ -3,7 +3,7 @@ using Lepton.Client.Wire;
 
 namespace Lepton.Client.Costs;
 
-/// <summary>How far off run times and start times were.</summary>
+/// <summary>How far off run times, start times and speeds were.</summary>
 internal static class FeedbackMap
 {
     private const int GroupsShown = 50;
@@ -32,6 +32,29 @@ internal static class FeedbackMap
             Starts = starts is null ? null : Of(starts, shown),
             Missing = missing,
         };
+    }
+
+    /// <param name="speeds">Newest first.</param>
+    public static SpeedFeedback OfSpeeds(FeedbackSpeed[] speeds, int shown)
+    {
+        var groups = speeds.GroupBy(s => (s.Name, s.Model)).Select(same => new SpeedFeedbackGroup(
+            same.Key.Name,
+            same.Key.Model,
+            same.Count(),
+            Median(same.Select(s => s.Predicted)),
+            Median(same.Select(s => s.Measured)),
+            ErrorOf(same)));
+        return new SpeedFeedback
+        {
+            Attempts = speeds.Length,
+            MedianError = speeds is [] ? null : ErrorOf(speeds),
+            Bias = speeds is [] ? null : Rounded(Median(speeds.Select(s => s.Measured / s.Predicted))),
+            Groups = [.. groups.OrderByDescending(g => g.MedianError).Take(GroupsShown)],
+            Points = [.. speeds.Take(shown)],
+        };
+
+        static double ErrorOf(IEnumerable<FeedbackSpeed> all) =>
+            Rounded(Median(all.Select(s => Math.Abs((s.Measured / s.Predicted) - 1))));
     }
 
     private static StartFeedback Of(IReadOnlyList<FeedbackStart> starts, int shown)

@@ -71,7 +71,9 @@ internal sealed class CostTopic(
         var runs = parts.SelectMany(p => p.Points).OrderByDescending(p => p.EndedAt);
         var told = parts.Select(p => p.Starts).OfType<StartFeedback>().ToList();
         var starts = told.SelectMany(s => s.Points).OrderByDescending(s => s.StartedAt);
-        return FeedbackMap.Of([.. runs], told.Count == 0 ? null : [.. starts], from, RunsShown, missing);
+        var speeds = parts.SelectMany(p => p.Speeds?.Points ?? []).OrderByDescending(s => s.At);
+        return FeedbackMap.Of([.. runs], told.Count == 0 ? null : [.. starts], from, RunsShown, missing)
+            with { Speeds = FeedbackMap.OfSpeeds([.. speeds], RunsShown) };
     }
 
     private static string Key(string given) =>
@@ -202,7 +204,10 @@ internal sealed class CostTopic(
         var query = Spent(from, time.GetUtcNow(), filter) with { Apart = source.Apart };
         var runs = await ownGrains.Read(g => g.GetGrain<ILedgerGrain>(0).Runs(query, RunsOfRegion));
         var starts = await ownGrains.Read(g => g.GetGrain<ILedgerGrain>(0).Starts(query, RunsOfRegion));
-        return FeedbackMap.Of([.. runs.Select(CostMap.Of)], [.. starts.Select(CostMap.Of)], from, RunsOfRegion, null);
+        var speeds = (await ownGrains.Read(g => g.GetGrain<ILedgerGrain>(0).Speeds(query, RunsOfRegion)))
+            .Select(s => new FeedbackSpeed(s.Task.ToString(), s.Name, s.Model, s.At, s.Predicted, s.Measured));
+        return FeedbackMap.Of([.. runs.Select(CostMap.Of)], [.. starts.Select(CostMap.Of)], from, RunsOfRegion, null)
+            with { Speeds = FeedbackMap.OfSpeeds([.. speeds], RunsOfRegion) };
     }
 
     private SpentQuery Spent(CostFilter filter) => Spent(filter.From, filter.To!.Value, filter.Filter) with

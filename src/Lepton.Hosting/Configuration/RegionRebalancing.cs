@@ -10,6 +10,7 @@ namespace Lepton.Hosting;
 public sealed record RegionRebalancing
 {
     private static readonly IReadOnlyList<string> Modes = ["off", "propose", "automatic"];
+    private static readonly RebalancingSettings s_defaults = new();
 
     /// <summary>
     /// <c>off</c>: no plans; <c>propose</c>: a person has them carried out; <c>automatic</c>. Default propose.
@@ -22,7 +23,7 @@ public sealed record RegionRebalancing
     /// <summary>What a move must gain, as a multiple of what it costs. Default 2; 1 to 100.</summary>
     public decimal Margin { get; init; } = 2;
 
-    /// <summary>Device time that a plan must gain to be carried out by itself. Default 30m; 0s to 365d.</summary>
+    /// <summary>Time that a plan must gain to be carried out by itself. Default 30m; 0s to 365d.</summary>
     public TimeSpan Threshold { get; init; } = TimeSpan.FromMinutes(30);
 
     /// <summary>Tasks and gangs that move in an hour. Default 100; 1 to 100,000.</summary>
@@ -43,6 +44,13 @@ public sealed record RegionRebalancing
     /// </summary>
     public string Within { get; init; } = "propose";
 
+    /// <summary>The weight of each pool's (utilisation − target)². Default 1m; 0s to 365d.</summary>
+    /// <remarks>Unset fields are null, so that the section's stored text stays that of 0.2.0.</remarks>
+    public TimeSpan? Lambda { get; init; }
+
+    /// <summary>The share of each pool that plans aim to keep busy. Default 0.85; 0 to 1.</summary>
+    public decimal? TargetUtilisation { get; init; }
+
     public RebalancingSettings ToSettings() => new()
     {
         Mode = ModeOf(Mode),
@@ -54,6 +62,8 @@ public sealed record RegionRebalancing
         MovesPerJob = MovesPerJob,
         MinimumRun = MinimumRun,
         NearlyDone = NearlyDone,
+        Lambda = Lambda ?? s_defaults.Lambda,
+        TargetUtilisation = (double?)TargetUtilisation ?? s_defaults.TargetUtilisation,
     };
 
     internal static RegionRebalancing Read(SettingsMap map)
@@ -70,6 +80,8 @@ public sealed record RegionRebalancing
             MinimumRun = map.Time("minimumRun") ?? usual.MinimumRun,
             NearlyDone = map.Time("nearlyDone") ?? usual.NearlyDone,
             Within = map.Text("within") ?? usual.Within,
+            Lambda = map.Time("lambda"),
+            TargetUtilisation = map.Number("targetUtilisation"),
         };
         map.Done();
         return read;
@@ -86,6 +98,9 @@ public sealed record RegionRebalancing
         errors.Check(MovesPerJob is >= 1 and <= 1_000, "rebalancing.movesPerJob", MovesPerJob, "1 to 1,000");
         errors.Range(MinimumRun, TimeSpan.Zero, TimeSpan.FromDays(7), "rebalancing.minimumRun");
         errors.Range(NearlyDone, TimeSpan.Zero, TimeSpan.FromDays(7), "rebalancing.nearlyDone");
+        errors.Range(Lambda ?? TimeSpan.Zero, TimeSpan.Zero, TimeSpan.FromDays(365), "rebalancing.lambda");
+        var target = TargetUtilisation ?? 0;
+        errors.Check(target is >= 0 and <= 1, "rebalancing.targetUtilisation", target, "0 to 1, such as 0.85");
     }
 
     private static RebalancingMode ModeOf(string name) => name switch

@@ -33,4 +33,7 @@ internal sealed record UtilisationGoal([property: Id(0)] double LambdaSeconds, [
 /// <param name="Speed">Its speed there, as a multiple of the present one.</param>
 [GenerateSerializer, Immutable, Alias("MoveForecast")]
 internal sealed record MoveForecast(
-    [property: Id(0)] string Model, [property: Id(1)] TimeSpan Left, [property: Id(2)] double Speed);
+    [property: Id(0)] string Model,
+    [property: Id(1)] TimeSpan Left,
+    [property: Id(2)] double Speed,
+    [property: Id(3)] bool OptimizesCost = false);

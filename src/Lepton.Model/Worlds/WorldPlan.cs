@@ -57,6 +57,8 @@ public sealed record PlanMove(
     [Id(350)] internal MoveForecast? Forecast { get; init; }
 
     public bool IsOver => Arrived + Stayed >= Pieces;
+
+    internal MoveOrder AsOrder(int index) => new(index, What, To, Pieces, Reason) { Forecast = Forecast };
 }
 
 /// <summary>What a pool of devices holds, and what waits for it.</summary>

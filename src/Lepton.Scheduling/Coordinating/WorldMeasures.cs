@@ -24,12 +24,17 @@ internal static class WorldMeasures
     public static WorldMeasure Expected(WorldMeasure was, PlanDraft draft, ImmutableArray<WorldReport> reports)
     {
         var less = draft.Before.Sum(load => load.WaitingMilli) - draft.After.Sum(load => load.WaitingMilli);
-        return Of(draft.After, Math.Max(0, was.WaitingMilli - less), reports);
+        return Of(draft.After, Math.Max(0, was.WaitingMilli - less), reports) with { Terms = draft.Expected };
     }
 
-    /// <summary>By what it was made for: less waiting, or else less money.</summary>
+    /// <summary>By the objective. A plan of 0.2.0 has none, and is judged by waiting, or else by money.</summary>
     public static bool HasPaidOff(WorldMeasure was, WorldMeasure expected, WorldMeasure became)
     {
+        if (was.Terms?.Total - became.Terms?.Total is { } gain)
+        {
+            return gain >= Enough * (was.Terms!.Total - expected.Terms!.Total);
+        }
+
         var waiting = was.WaitingMilli - expected.WaitingMilli;
         return waiting > 0
             ? was.WaitingMilli - became.WaitingMilli >= Enough * waiting

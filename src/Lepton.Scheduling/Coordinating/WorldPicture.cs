@@ -6,7 +6,7 @@ namespace Lepton.Scheduling.Coordinating;
 
 /// <summary>The world as regions describe it, in the form that the optimiser takes.</summary>
 /// <remarks>
-/// Everything is counted in device-seconds. Each pool of devices is one place, where work waits when it does not fit.
+/// Everything is counted in seconds. Each pool of devices is one place, where work waits when it does not fit.
 /// Work that may not move, and what nobody has told of, stands in one row for each pool. The rest stands in rows of
 /// several pieces, at most <see cref="MostRows"/>.
 /// </remarks>
@@ -24,10 +24,15 @@ internal sealed class WorldPicture
     private const int MostKinds = 32;
     private const int MostRegions = 64;
 
-    /// <summary>Device-seconds of one unit of the toll that the optimiser pays for a move.</summary>
+    /// <summary>Seconds of one unit of the toll that the optimiser pays for a move.</summary>
     private const double TollUnit = 10;
 
     private const long MostUnits = 1L << 29;
+
+    private const double GiB = 1L << 30;
+
+    /// <summary>The speed that is assumed of a model without a price, against one that has a price.</summary>
+    private const double UnpricedSpeed = 0.5;
 
     private readonly double _margin;
     private readonly ImmutableArray<WorldReport> _reports;
@@ -37,13 +42,15 @@ internal sealed class WorldPicture
     private readonly List<Pool> _pools = [];
     private readonly List<Row> _rows = [];
     private readonly long _unit;
+    private readonly (double Pieces, double Milli)[] _waiting;
+    private readonly double[] _lowestPrices;
 
     /// <param name="reports">One of each region.</param>
     /// <param name="margin">What a move must gain, as a multiple of its cost: the search pays so many times the
     /// cost.</param>
-    public WorldPicture(ImmutableArray<WorldReport> reports, double margin)
+    public WorldPicture(ImmutableArray<WorldReport> reports, double margin, UtilisationGoal? goal = null)
     {
-        _margin = margin;
+        (_margin, Goal) = (margin, goal ?? UtilisationGoal.None);
         _reports = [.. reports.OrderBy(report => report.Region).Take(MostRegions)];
         foreach (var report in _reports) _regions.Add(report.Region, _regions.Count);
         _kinds.AddRange(KindsInDemand());
@@ -57,11 +64,15 @@ internal sealed class WorldPicture
         }
 
         _unit = 1 + ((_pools.Sum(p => p.Report.Milli) + AllWork.Sum(w => w.Pieces * w.What.Milli)) / MostUnits);
+        _waiting = [.. _pools.Select(WaitingFor)];
+        _lowestPrices = [.. _kinds.Select(LowestPrice)];
         AddRows();
         Model = BuildModel();
     }
 
     public ImmutableArray<WorldReport> Reports => _reports;
+
+    public UtilisationGoal Goal { get; }
 
     public WorldModel Model { get; }
 
@@ -93,17 +104,28 @@ internal sealed class WorldPicture
         return null;
     }
 
-    /// <summary>
-    /// What moving so many pieces costs, in device-seconds: work lost, the way of the checkpoint, egress.
-    /// </summary>
-    public double CostOf(WorkCount work, int pieces, RegionId to)
+    /// <summary>What having moved a row to a pool costs: work lost, the restart, the transfer and its egress.</summary>
+    public double CostOf(int row, int pool) => _rows[row] is { IsMovable: true, Work: { } work } one && pool != one.Home
+        ? one.Pieces * (IdleSeconds(work) + (work.CheckpointBytes / GiB * PerGiB(one.Home, pool)))
+        : 0;
+
+    /// <summary>What the optimiser charges for the same: the cost times the margin, rounded.</summary>
+    public double TollOf(int row, int pool) => Model.Tasks[row] is var task && pool != task.Home
+        ? (TollUnit * task.Tasks) + ((float)task.CheckpointGiB * PerGiB(task.Home, pool))
+        : 0;
+
+    public double SpeedOf(int row, int pool) => Model.Tasks[row].Speeds![Model.Pools[pool].Kind];
+
+    private static double IdleSeconds(WorkCount work) =>
+        (work.Lost + (work.Startup > Overhead ? work.Startup : Overhead)).TotalSeconds;
+
+    private static double RunSeconds(WorkCount work, int pieces) =>
+        work.OptimizesCost ? 0 : pieces * work.Left.TotalSeconds;
+
+    private double PerGiB(int from, int to)
     {
-        var link = _reports.First(report => report.Region == work.What.Region).Links.Links.OrEmpty()
-            .FirstOrDefault(link => link.To == to);
-        var way = link is { MegabitPerSecond: > 0 } ? work.CheckpointBytes * 8 / (link.MegabitPerSecond * 1e6) : 0;
-        var usd = (link?.EgressUsdMicrosPerGb ?? 0) / 1e6 * (work.CheckpointBytes / 1e9);
-        var idle = (work.Lost + Overhead).TotalSeconds + way;
-        return pieces * ((work.What.Milli / 1000.0 * idle) + (usd * SecondsPerUsd));
+        var link = (Model.Pools[from].Region * Model.Regions) + Model.Pools[to].Region;
+        return Model.Links.SecondsPerGiB[link] + (SecondsPerUsd * Model.Links.UsdPerGiB[link]);
     }
 
     private int? Find(RegionId region, string devices) =>
@@ -128,7 +150,7 @@ internal sealed class WorldPicture
 
     private void AddRows()
     {
-        var still = new long[_pools.Count];
+        var still = new (long Milli, double Run, double DeviceSeconds)[_pools.Count];
         var known = new long[_pools.Count];
         var moving = AllWork.Where(work => work.MayMove || work.What.On is null).ToList();
         var perRow = 1 + (moving.Sum(work => (long)work.Pieces) / MostRows);
@@ -139,7 +161,9 @@ internal sealed class WorldPicture
             if (work.What.On is not null) known[home] += milli;
             if (work.What.On is not null && !work.MayMove)
             {
-                still[home] += milli;
+                still[home].Milli += milli;
+                still[home].Run += RunSeconds(work, work.Pieces);
+                still[home].DeviceSeconds += milli / 1000.0 * work.Left.TotalSeconds;
                 continue;
             }
 
@@ -150,74 +174,107 @@ internal sealed class WorldPicture
         for (var pool = 0; pool < _pools.Count; pool++)
         {
             var taken = _pools[pool].Report.Milli - _pools[pool].Report.FreeMilli;
-            var fixedMilli = still[pool] + Math.Max(0, taken - known[pool]);
-            if (fixedMilli > 0) _rows.Add(new Row(pool, null, 0) { Milli = fixedMilli });
+            var (milli, run, deviceSeconds) = still[pool];
+            milli += Math.Max(0, taken - known[pool]);
+            if (milli > 0) _rows.Add(new Row(pool, null, 0) { Milli = milli, Run = run, DeviceTime = deviceSeconds });
         }
     }
 
     private WorldModel BuildModel()
     {
-        var regions = _regions.Count;
-        var unit = _unit / 1000.0;
+        var links = _reports.SelectMany(from => _reports.Select(
+            to => from.Links.Links.OrEmpty().FirstOrDefault(link => link.To == to.Region))).ToList();
+        var running = AllWork.Where(work => work.What.On is not null).ToLookup(work => HomeOf(work.What));
+        var movable = _rows.Where(row => row.IsMovable).ToLookup(row => row.Home, row => Units(row.Milli));
         return new WorldModel(
-            regions,
-            [.. _pools.Select(PoolOf)],
-            [.. _pools.Select((p, number) => new WorldPlace(number, Units(p.Report.Milli), 0, IsHard: false))],
+            _regions.Count,
+            [.. _pools.Select((_, number) => PoolOf(number, running[number]))],
+            [
+                .. _pools.Select((pool, number) => new WorldPlace(number, Units(pool.Report.Milli), 0, IsHard: false)
+                {
+                    RunningLimit = Units(pool.Report.FreeMilli) + movable[number].Sum(),
+                }),
+            ],
             [.. _rows.Select(TaskOf)],
-            new WorldLinks([.. new double[regions * regions]], [.. new double[regions * regions]]),
-            [.. Enumerable.Repeat(int.MaxValue, regions)],
+            new WorldLinks(
+                [.. links.Select(link => link?.MegabitPerSecond > 0 ? GiB * 8e-6 / link.MegabitPerSecond : 0)],
+                [.. links.Select(link => (link?.EgressUsdMicrosPerGb ?? 0) * GiB / 1e15)]),
+            [.. Enumerable.Repeat(int.MaxValue, _regions.Count)],
             new WorldWeights
             {
-                Lambda = 0,
-                WaitSeconds = TurnOver().TotalSeconds * unit,
+                Target = Goal.Target,
+                MostUtilisation = 1,
                 SecondsPerUsd = SecondsPerUsd,
                 MoveSeconds = TollUnit,
             });
     }
 
-    private WorldPool PoolOf(Pool pool) => new(
-        _regions[pool.Region], _kinds.IndexOf(pool.Report.Devices), (pool.Report.UsdMicrosPerHour ?? 0) / 1e6, 1);
+    /// <summary>The optimiser weighs by devices. Here λ counts once a pool, and a wait once a task or gang.</summary>
+    private WorldPool PoolOf(int number, IEnumerable<WorkCount> running)
+    {
+        var (pool, waiting) = (_pools[number], _waiting[number]);
+        return new(_regions[pool.Region], _kinds.IndexOf(pool.Report.Devices), pool.UsdPerHour, 1)
+        {
+            Lambda = Goal.LambdaSeconds / Units(pool.Report.Milli),
+            WaitSeconds = TurnOver(running).TotalSeconds * _unit * waiting.Pieces / Math.Max(1, waiting.Milli),
+        };
+    }
+
+    private (double Pieces, double Milli) WaitingFor(Pool pool)
+    {
+        var waiting = AllWork.Where(work => work.What is { On: null } what
+            && what.Devices.Contains(pool.Report.Devices) && what.Regions.Contains(pool.Region)).ToList();
+        return (waiting.Sum(work => (double)work.Pieces), waiting.Sum(work => (double)work.Pieces * work.What.Milli));
+    }
+
+    private double LowestPrice(string model) =>
+        _pools.Where(pool => pool.Report.Devices == model).Select(pool => pool.UsdPerHour).DefaultIfEmpty().Min();
 
     private WorldTask TaskOf(Row row)
     {
-        var home = _pools[row.Home];
-        if (row.Work is not { } work)
-        {
-            return new WorldTask
-            {
-                Home = row.Home,
-                Devices = Units(row.Milli),
-                RunSeconds = 0,
-                Tasks = 0,
-                Regions = 1UL << _regions[home.Region],
-                Kinds = 1U << _kinds.IndexOf(home.Report.Devices),
-            };
-        }
-
-        var what = work.What;
-        var devices = what.Milli / 1000.0 * row.Pieces;
-        var toll = row.IsMovable ? _margin * devices * (work.Lost + Overhead).TotalSeconds / TollUnit : 0;
+        var home = _regions[_pools[row.Home].Region];
+        double[] speeds = [.. _kinds.Select((_, kind) => SpeedOn(kind, row))];
+        var moved = row.IsMovable ? row.Work : null;
+        var toll = moved is null ? 0 : _margin * row.Pieces * IdleSeconds(moved) / TollUnit;
         return new WorldTask
         {
             Home = row.Home,
-            Devices = Units(what.Milli * row.Pieces),
-            RunSeconds = 0,
-            DeviceSeconds = devices * work.Left.TotalSeconds,
+            Devices = Units(row.Milli),
+            RunSeconds = row.Run,
+            DeviceSeconds = row.DeviceTime,
+            Speeds = speeds,
+            IsRunning = row.IsMovable,
             Tasks = (int)Math.Min(ushort.MaxValue, toll),
-            Regions = what.Regions.Where(_regions.ContainsKey)
-                .Aggregate(1UL << _regions[home.Region], (mask, region) => mask | (1UL << _regions[region])),
-            Kinds = what.Devices.Where(_kinds.Contains)
-                .Aggregate(1U << _kinds.IndexOf(home.Report.Devices), (mask, d) => mask | (1U << _kinds.IndexOf(d))),
+            CheckpointGiB = _margin * row.Pieces * (moved?.CheckpointBytes ?? 0) / GiB,
+            Regions = (row.Work?.What.Regions ?? []).Where(_regions.ContainsKey)
+                .Aggregate(1UL << home, (mask, region) => mask | (1UL << _regions[region])),
+            Kinds = speeds.Index().Aggregate(0U, (mask, speed) => speed.Item > 0 ? mask | (1U << speed.Index) : mask),
         };
+    }
+
+    /// <summary>The speed of a row on a model; 0 if it must not go there.</summary>
+    private double SpeedOn(int kind, Row row)
+    {
+        var (model, home) = (_kinds[kind], _pools[row.Home]);
+        double? known = row.Work?.Speeds?.TryGetValue(model, out var speed) == true ? speed : null;
+        if (model == home.Report.Devices) return known > 0 ? known.Value : 1;
+        if (row.Work?.What.Devices.Contains(model) != true) return 0;
+        if (known is not null || row.Waits) return known ?? 1;
+
+        // Only waiting work justifies a model of unknown speed. That is assumed to be as much slower as it is
+        // cheaper, so its price gains nothing.
+        if (_waiting[row.Home].Pieces == 0) return 0;
+        var price = _lowestPrices[kind];
+        return price >= home.UsdPerHour ? 1 : price > 0 ? price / home.UsdPerHour : UnpricedSpeed;
     }
 
     /// <summary>
     /// How long running work has left on the average: so long it takes until a full pool has room again.
     /// </summary>
-    private TimeSpan TurnOver()
+    private static TimeSpan TurnOver(IEnumerable<WorkCount> running)
     {
         double devices = 0, seconds = 0;
-        foreach (var work in AllWork.Where(work => work.What.On is not null))
+        foreach (var work in running)
         {
             devices += (double)work.Pieces * work.What.Milli;
             seconds += (double)work.Pieces * work.What.Milli * work.Left.TotalSeconds;
@@ -229,7 +286,10 @@ internal sealed class WorldPicture
     private int Units(long milli) => (int)((milli + _unit - 1) / _unit);
 
     /// <summary>Devices of one kind in one region.</summary>
-    public sealed record Pool(RegionId Region, PoolReport Report);
+    public sealed record Pool(RegionId Region, PoolReport Report)
+    {
+        public double UsdPerHour => (Report.UsdMicrosPerHour ?? 0) / 1e6;
+    }
 
     /// <summary>Pieces of a class that are looked at as one.</summary>
     /// <param name="Home">Number of the pool where they are.</param>
@@ -237,6 +297,12 @@ internal sealed class WorldPicture
     public sealed record Row(int Home, WorkCount? Work, int Pieces)
     {
         public long Milli { get; init; } = Pieces * (Work?.What.Milli ?? 0);
+
+        /// <summary>The remaining seconds of all pieces at speed 1.</summary>
+        public double Run { get; init; } = Work is null ? 0 : RunSeconds(Work, Pieces);
+
+        /// <summary>The remaining seconds of all their devices.</summary>
+        public double DeviceTime { get; init; } = Pieces * (Work?.What.Milli / 1000.0 * Work?.Left.TotalSeconds ?? 0);
 
         /// <summary>It runs, and may go on elsewhere. What waits goes where there is room by itself.</summary>
         public bool IsMovable => Work is { MayMove: true };

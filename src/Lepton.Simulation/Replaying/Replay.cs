@@ -130,7 +130,7 @@ internal sealed class Replay
         }
 
         attempt.Grant = new Held(id, task.Template.Demand.Capacity) { Devices = order.Devices, Team = job.Spec.Tenant };
-        (attempt.Node, attempt.Gang) = (node, order.Run.Gang);
+        (attempt.Node, attempt.Gang, attempt.Price) = (node, order.Run.Gang, order.Rate);
         _ledger?.Count(job.Spec.Queue, task, 1, Now);
         _fleet.Tell(attempt.Region, _nodes.Grant(attempt, Now));
         if (attempt.Gang is not { } gang)
@@ -158,7 +158,7 @@ internal sealed class Replay
             var seconds = Math.Max(0, program.Steps - task.Checkpoint.Step) / attempt.Rate;
             EndAt(attempt, attempt.WorksFrom.AddSeconds(seconds));
             task.Started.Add(attempt);
-            _fleet.Tell(attempt, new TaskRuns(attempt.Id, attempt.Node, Now));
+            _fleet.Tell(attempt, new TaskRuns(attempt.Id, attempt.Node, Now) { Rate = attempt.Price });
             _reports.Watch(attempt, reportsSteps: attempt == members[0]);
         }
     }

@@ -22,6 +22,8 @@ internal sealed class ReplayedAttempt(ReplayedTask task, AttemptId id, RegionId 
 
     public GangRun? Gang { get; set; }
 
+    public AttemptRate? Price { get; set; }
+
     /// <summary>The allocation of the whole gang, once for each model in it. Empty until the program starts.</summary>
     public Allocation[] On { get; set; } = [];
 

@@ -215,6 +215,10 @@ internal sealed class FakeFleet : IRegionGateway, IQueryGrain, IRetryGrain, ITas
 
     Task<ImmutableArray<ForetoldWait>> ILedgerGrain.Starts(SpentQuery query, int most) => Task.FromResult(Starts);
 
+    public ImmutableArray<PredictedSpeed> Speeds { get; set; } = [];
+
+    Task<ImmutableArray<PredictedSpeed>> ILedgerGrain.Speeds(SpentQuery query, int most) => Task.FromResult(Speeds);
+
     /// <summary>What is seen of a grain; null: its key is none.</summary>
     public Inspection? Seen { get; set; }
 

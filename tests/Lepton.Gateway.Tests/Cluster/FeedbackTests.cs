@@ -13,6 +13,18 @@ public sealed class FeedbackTests
         new(new TaskId(FakeFleet.Job, 0), name, FakeFleet.Noon, Minutes(said), Minutes(took));
 
     [Fact]
+    public async Task Scores_speeds_by_name_and_model_also_below_one_step_a_second()
+    {
+        var slow = new PredictedSpeed(new TaskId(FakeFleet.Job, 0), "fit", "T4", FakeFleet.Noon, 0.1, 0.08);
+        _fleet.Speeds = [slow, slow, slow with { Model = "H100", Measured = 0.3 }];
+
+        var speeds = (await _fleet.Client().GetFeedbackAsync(FakeFleet.Noon, owner: "us-east")).Speeds!;
+
+        Assert.Equal((3, 0.2, 0.8), (speeds.Attempts, speeds.MedianError!.Value, speeds.Bias!.Value));
+        Assert.Equal([("H100", 2.0), ("T4", 0.2)], speeds.Groups.Select(g => (g.Model, g.MedianError)));
+    }
+
+    [Fact]
     public async Task Tells_how_far_off_start_times_were_and_for_which_work_most()
     {
         _fleet.Starts = [Wait("fit", 10, 8), Wait("fit", 20, 16), Wait("eval", 10, 40)];

@@ -24,11 +24,14 @@ public sealed class RebalancingConfigurationTests
               movesPerHour: 7
               minimumRun: 1h
               within: off
+              lambda: 2h
+              targetUtilisation: 0.7
             """).ToSettings().Rebalancing;
         Assert.Equal((RebalancingMode.Propose, RebalancingMode.Off), (usual.Within, own.Within));
         Assert.Equal((RebalancingMode.Automatic, 1.5, 7), (own.Mode, own.Margin, own.MovesPerHour));
         Assert.Equal((TimeSpan.FromSeconds(90), TimeSpan.FromHours(1)), (own.Every, own.MinimumRun));
         Assert.Equal(usual.NearlyDone, own.NearlyDone);
+        Assert.Equal((new UtilisationGoal(60, 0.85), new UtilisationGoal(7200, 0.7)), (usual.Goal, own.Goal));
     }
 
     [Theory]
@@ -36,6 +39,7 @@ public sealed class RebalancingConfigurationTests
     [InlineData("within: always", "rebalancing.within is 'always'. Expected one of off, propose, automatic")]
     [InlineData("margin: 0.5", "rebalancing.margin is '0.5'")]
     [InlineData("every: 1s", "rebalancing.every is '1s'")]
+    [InlineData("targetUtilisation: 85", "rebalancing.targetUtilisation is '85'. Expected 0 to 1")]
     [InlineData("moves: 3", "moves")]
     public void Refuses_what_it_cannot_mean(string line, string named)
     {

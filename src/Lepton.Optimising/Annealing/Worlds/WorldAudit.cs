@@ -12,10 +12,12 @@ public static class WorldAudit
         {
             var task = model.Tasks[t];
             var pool = model.Pools[model.Places[places[t]].Pool];
-            var run = (float)task.RunSeconds / pool.Speed;
+            var speed = pool.Speed * (task.Speeds?[pool.Kind] ?? 1);
+            var run = (float)task.RunSeconds / speed;
             var data = (task.DataRegion * model.Regions) + pool.Region;
             completion += run + ((float)task.DataGiB * model.Links.SecondsPerGiB[data]);
-            device += (float)(task.DeviceSeconds ?? task.RunSeconds * task.Devices) / pool.Speed * pool.UsdPerDeviceHour / 3600;
+            var deviceSeconds = (float)(task.DeviceSeconds ?? task.RunSeconds * task.Devices);
+            device += deviceSeconds / speed * pool.UsdPerDeviceHour / 3600;
             egress += (float)task.DataGiB * model.Links.UsdPerGiB[data];
             if (places[t] == task.Home) continue;
             moved += task.Tasks;
@@ -75,13 +77,13 @@ public static class WorldAudit
     private static (double Waiting, double Utilisation) Pools(WorldModel model, ReadOnlySpan<int> places)
     {
         double waiting = 0, utilisation = 0;
-        foreach (var (demand, supply) in Loads(model, places))
+        foreach (var ((demand, supply), pool) in Loads(model, places).Zip(model.Pools))
         {
             if (supply <= 0) continue;
             var over = Math.Max(0, demand - supply);
-            waiting += model.Weights.WaitSeconds * over * over / (2 * supply);
-            var off = (demand / supply) - model.Weights.Target;
-            utilisation += model.Weights.Lambda * supply * off * off;
+            waiting += (pool.WaitSeconds ?? model.Weights.WaitSeconds) * over * over / (2 * supply);
+            var off = Math.Min(demand / supply, model.Weights.MostUtilisation) - model.Weights.Target;
+            utilisation += (pool.Lambda ?? model.Weights.Lambda) * supply * off * off;
         }
 
         return (waiting, utilisation);

@@ -58,7 +58,7 @@ public struct WorldEnergy : IEnergy
         ref var a = ref At(_state.Pools, from);
         ref var b = ref At(_state.Pools, to);
         if (!MayRun(ref row, ref b)) return IEnergy.Refused;
-        var price = PlacePrice(ref row, node, ref b) - PlacePrice(ref row, row.Node, ref a)
+        var price = PlacePrice(task, ref row, node, ref b) - PlacePrice(task, ref row, row.Node, ref a)
             + PoolPrice(ref a, -row.Devices) + PoolPrice(ref b, row.Devices);
         if (price > limit) return IEnergy.Refused;
         if (a.Region == b.Region) return price;
@@ -83,8 +83,8 @@ public struct WorldEnergy : IEnergy
         if (!MayRun(ref row, ref b) || !MayRun(ref rowOther, ref a)) return IEnergy.Refused;
         var net = row.Need - rowOther.Need;
         if (!Vector128.GreaterThanOrEqualAll(placeB.Room, net) || !Vector128.GreaterThanOrEqualAll(placeA.Room, -net)) return IEnergy.Refused;
-        var price = PlacePrice(ref row, rowOther.Node, ref b) - PlacePrice(ref row, row.Node, ref a)
-            + PlacePrice(ref rowOther, row.Node, ref a) - PlacePrice(ref rowOther, rowOther.Node, ref b);
+        var price = PlacePrice(task, ref row, rowOther.Node, ref b) - PlacePrice(task, ref row, row.Node, ref a)
+            + PlacePrice(other, ref rowOther, row.Node, ref a) - PlacePrice(other, ref rowOther, rowOther.Node, ref b);
         if (placeA.Pool != placeB.Pool)
         {
             var devices = row.Devices - rowOther.Devices;
@@ -119,9 +119,10 @@ public struct WorldEnergy : IEnergy
 
     /// <summary>Time and money of running there, and of having moved there.</summary>
     [MethodImpl(MethodImplOptions.AggressiveInlining)]
-    private readonly double PlacePrice(ref WorldTaskRow row, int node, ref WorldPoolRow pool)
+    private readonly double PlacePrice(int task, ref WorldTaskRow row, int node, ref WorldPoolRow pool)
     {
         var run = pool.InverseSpeed * (row.RunSeconds + (row.DeviceSeconds * pool.SecondsPerDeviceSecond));
+        if (_state.Speeds?[task] is { } speeds) run /= speeds[pool.Kind];
         var data = row.DataGiB * At(_state.Link, (row.DataRegion * _state.Regions) + pool.Region);
         return run + data + MovePrice(ref row, node, pool.Region);
     }
@@ -129,6 +130,7 @@ public struct WorldEnergy : IEnergy
     [MethodImpl(MethodImplOptions.AggressiveInlining)]
     private readonly double MovePrice(ref WorldTaskRow row, int node, int region) => node == row.Home
         ? 0
+        : row.IsRunning && region == row.HomeRegion ? IEnergy.Refused
         : (_state.Weights.MoveSeconds * row.Tasks) + (row.CheckpointGiB * At(_state.Link, (row.HomeRegion * _state.Regions) + region));
 
     /// <summary>λ S (u − target)² + wait × (D − S)²/(2S) above supply: what the pool's price changes by when its demand does.</summary>
@@ -137,10 +139,13 @@ public struct WorldEnergy : IEnergy
     {
         var w = _state.Weights;
         var (before, after) = (pool.Demand - pool.Supply, pool.Demand - pool.Supply + devices);
-        var aim = pool.Demand - (w.Target * pool.Supply);
+        var busy = double.MinNative(pool.Demand, pool.MostBusy);
+        var more = double.MinNative(pool.Demand + devices, pool.MostBusy) - busy;
+        var aim = busy - (w.Target * pool.Supply);
         var over = Math.Max(after, 0);
         var wasOver = Math.Max(before, 0);
-        return pool.InverseSupply * ((w.Lambda * devices * ((2 * aim) + devices)) + (0.5 * w.WaitSeconds * ((over * over) - (wasOver * wasOver))));
+        var waiting = 0.5 * pool.WaitSeconds * ((over * over) - (wasOver * wasOver));
+        return pool.InverseSupply * ((pool.Lambda * more * ((2 * aim) + more)) + waiting);
     }
 
     [MethodImpl(MethodImplOptions.AggressiveInlining)]

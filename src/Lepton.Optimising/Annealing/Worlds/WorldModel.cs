@@ -5,12 +5,23 @@ namespace Lepton.Scheduling.Annealing.Worlds;
 /// <summary>Devices of one kind in one region: what is balanced against the rest of the world.</summary>
 /// <param name="UsdPerDeviceHour">Price of using one device for an hour.</param>
 /// <param name="Speed">Run times are divided by it; 1 is the reference device.</param>
-public sealed record WorldPool(int Region, int Kind, double UsdPerDeviceHour, double Speed);
+public sealed record WorldPool(int Region, int Kind, double UsdPerDeviceHour, double Speed)
+{
+    /// <summary>Replaces <see cref="WorldWeights.Lambda"/> for this pool.</summary>
+    internal double? Lambda { get; init; }
+
+    /// <summary>Replaces <see cref="WorldWeights.WaitSeconds"/> for this pool.</summary>
+    internal double? WaitSeconds { get; init; }
+}
 
 /// <summary>Where tasks can be: a node, or a whole pool when only aggregates are known.</summary>
 /// <param name="Devices">Supply, in devices.</param>
 /// <param name="IsHard">Devices and memory are a hard limit. Of an aggregate they are not: what does not fit waits there.</param>
-public sealed record WorldPlace(int Pool, int Devices, int MemoryGiB, bool IsHard);
+public sealed record WorldPlace(int Pool, int Devices, int MemoryGiB, bool IsHard)
+{
+    /// <summary>The devices that tasks with <see cref="WorldTask.IsRunning"/> may have here.</summary>
+    internal int RunningLimit { get; init; }
+}
 
 /// <summary>A task, or several of one class that move as one.</summary>
 public sealed record WorldTask
@@ -47,6 +58,12 @@ public sealed record WorldTask
     public double DataGiB { get; init; }
 
     public double CheckpointGiB { get; init; }
+
+    /// <summary>Its own factor on the speed of each kind of device; null: 1 for all.</summary>
+    internal double[]? Speeds { get; init; }
+
+    /// <summary>It cannot wait, and moves only to other regions.</summary>
+    internal bool IsRunning { get; init; }
 }
 
 /// <summary>What a byte costs on its way between regions: <c>[from × regions + to]</c>.</summary>
@@ -69,6 +86,9 @@ public sealed record WorldWeights
 
     /// <summary>Seconds lost by any move: stop, start, work since the last checkpoint; default 120.</summary>
     public double MoveSeconds { get; init; } = 120;
+
+    /// <summary>Demand beyond this share of supply does not raise utilisation.</summary>
+    internal double MostUtilisation { get; init; } = double.MaxValue;
 }
 
 /// <summary>The world as the coordinator sees it: pools, places, tasks, links and rules.</summary>

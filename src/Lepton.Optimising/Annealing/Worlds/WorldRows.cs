@@ -21,6 +21,8 @@ internal struct WorldTaskRow
     public float DeviceSeconds;
 
     public readonly int Devices => Need.ToScalar();
+
+    public readonly bool IsRunning => Need[2] > 0;
 }
 
 /// <summary>A place of the world: its room, its pool, its part.</summary>
@@ -39,6 +41,9 @@ internal struct WorldPoolRow
     public double InverseSupply;
     public double InverseSpeed;
     public double SecondsPerDeviceSecond;
+    public double Lambda;
+    public double WaitSeconds;
+    public double MostBusy;
     public int Region;
     public int Kind;
 }

@@ -19,6 +19,7 @@ internal sealed class WorldState
         FillPools();
         for (var t = 0; t < Tasks.Length; t++) Tasks[t] = Row(model.Tasks[t]);
         CopiesOf = Copies();
+        if (model.Tasks.Any(task => task.Speeds is not null)) Speeds = [.. model.Tasks.Select(task => task.Speeds)];
     }
 
     public WorldModel Model { get; }
@@ -28,6 +29,9 @@ internal sealed class WorldState
     public WorldWeights Weights { get; }
 
     public WorldTaskRow[] Tasks { get; }
+
+    /// <summary>By task and kind; null if no task has speeds of its own.</summary>
+    public double[]?[]? Speeds { get; }
 
     public WorldPlaceRow[] Places { get; }
 
@@ -50,8 +54,8 @@ internal sealed class WorldState
         {
             var place = Model.Places[n];
             Places[n].Room = place.IsHard
-                ? Vector128.Create(place.Devices, place.MemoryGiB, 0, 0)
-                : Vector128.Create(int.MaxValue / 2);
+                ? Vector128.Create(place.Devices, place.MemoryGiB, place.RunningLimit, 0)
+                : Vector128.Create(int.MaxValue / 2).WithElement(2, place.RunningLimit);
         }
 
         foreach (ref readonly var task in Tasks.AsSpan())
@@ -78,13 +82,16 @@ internal sealed class WorldState
             Pools[p].InverseSupply = Pools[p].Supply > 0 ? 1 / Pools[p].Supply : 0;
             Pools[p].InverseSpeed = 1 / pool.Speed;
             Pools[p].SecondsPerDeviceSecond = Weights.SecondsPerUsd * pool.UsdPerDeviceHour / 3600;
+            Pools[p].Lambda = pool.Lambda ?? Weights.Lambda;
+            Pools[p].WaitSeconds = pool.WaitSeconds ?? Weights.WaitSeconds;
+            Pools[p].MostBusy = Pools[p].Supply * Weights.MostUtilisation;
             (Pools[p].Region, Pools[p].Kind) = (pool.Region, pool.Kind);
         }
     }
 
     private WorldTaskRow Row(WorldTask task) => new()
     {
-        Need = Vector128.Create(task.Devices, task.MemoryGiB, 0, 0),
+        Need = Vector128.Create(task.Devices, task.MemoryGiB, task.IsRunning ? task.Devices : 0, 0),
         Regions = task.Regions,
         Kinds = task.Kinds,
         Node = task.Home,

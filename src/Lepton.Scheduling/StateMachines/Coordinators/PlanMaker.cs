@@ -48,7 +48,7 @@ internal sealed class PlanMaker(RegionSettings settings, PlanShelf shelf, Electi
         {
             if (!survey.IsOver(now.At)) return null;
             _survey = null;
-            var picture = new WorldPicture(survey.Reports, shelf.Margin);
+            var picture = new WorldPicture(survey.Reports, shelf.Margin, _settings.Goal);
             if (WhyNone(picture) is { } none) return End(null, Silent(survey) + none, now, effects);
             _search = new PlanSearch(picture, now.Seed);
             effects.WakeAt(now.At);

@@ -18,10 +18,14 @@ internal sealed class PlanRunner(RegionSettings settings, PlanShelf shelf, Elect
     /// <summary>A round that takes longer is given up: its moves that have begun go on by themselves.</summary>
     private static readonly TimeSpan LongestRound = TimeSpan.FromMinutes(30);
 
+    /// <summary>How long the measurement of a plan waits for moved work to report its rate.</summary>
+    private static readonly TimeSpan s_ratePatience = TimeSpan.FromMinutes(10);
+
     private readonly HashSet<RegionId> _told = [];
     private int _round;
     private DateTimeOffset _roundSince;
     private DateTimeOffset _nextAsk;
+    private DateTimeOffset _nextSurvey;
     private Survey? _survey;
 
     /// <returns>Null when it begins; else why not.</returns>
@@ -118,8 +122,7 @@ internal sealed class PlanRunner(RegionSettings settings, PlanShelf shelf, Elect
                 continue;
             }
 
-            var orders = OfRound(plan, owner).Select(move => new MoveOrder(
-                move.Index, move.Move.What, move.Move.To, move.Move.Pieces, move.Move.Reason));
+            var orders = OfRound(plan, owner).Select(move => move.Move.AsOrder(move.Index));
             var order = new CarryOut(plan.Number, [.. orders]) { IsRollback = !plan.Undoes.IsNone };
             effects.Send(Address.Of(owner), order, SendMode.Once);
         }
@@ -151,6 +154,7 @@ internal sealed class PlanRunner(RegionSettings settings, PlanShelf shelf, Elect
             p => p is { State: PlanState.Done, PaidOff: null, Expected: not null });
         if (plan is null) return;
         var at = plan.EndedAt!.Value + (settings.Rebalancing.Every / 5);
+        if (_nextSurvey > at) at = _nextSurvey;
         if (now.At < at)
         {
             effects.WakeAt(at);
@@ -159,8 +163,15 @@ internal sealed class PlanRunner(RegionSettings settings, PlanShelf shelf, Elect
 
         _survey ??= new Survey(settings.Fleet, now, effects);
         if (!_survey.IsOver(now.At)) return;
-        var became = WorldMeasures.Of(_survey.Reports);
+        var reports = _survey.Reports;
         _survey = null;
+        if (now.At - plan.EndedAt < s_ratePatience && PlanOutcome.AwaitsRates(plan, reports))
+        {
+            effects.WakeAt(_nextSurvey = now.At + (settings.Rebalancing.Every / 5));
+            return;
+        }
+
+        var became = PlanOutcome.Measure(plan, reports);
         var hasPaid = WorldMeasures.HasPaidOff(plan.Was!, plan.Expected!, became);
         shelf.Learn(hasPaid);
         shelf.Put(plan with { Became = became, PaidOff = hasPaid }, effects);

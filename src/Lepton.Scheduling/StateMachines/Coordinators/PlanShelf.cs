@@ -60,13 +60,14 @@ internal sealed class PlanShelf(RegionId self, RebalancingSettings settings)
     public WorldPlan Add(PlanNumber parent, PlanSearch search, PlanDraft draft, int most, Moment now, Effects effects)
     {
         var reports = search.Picture.Reports;
-        var was = WorldMeasures.Of(reports);
+        var was = WorldMeasures.Of(reports) with { Terms = draft.Was };
         var plan = new WorldPlan(
             Next(), parent, now.At, search.Seed, search.Proposals, draft.Moves, draft.Before, draft.After)
         {
             Reports = reports,
             Margin = Margin,
             Most = most,
+            Goal = search.Picture.Goal,
             Was = was,
             Expected = WorldMeasures.Expected(was, draft, reports),
         };
@@ -76,14 +77,23 @@ internal sealed class PlanShelf(RegionId self, RebalancingSettings settings)
     /// <summary>A plan that lets everything go on where another plan has taken it from.</summary>
     public WorldPlan AddUndoing(WorldPlan plan, PlanNumber parent, Moment now, Effects effects)
     {
-        var back = plan.Moves.Where(move => move.Begun > 0).Select(move => new PlanMove(
-            move.What with { Region = move.To, On = WorldMeasures.DevicesIn(move.To, move.What, plan.Before) },
+        var begun = plan.Moves.RemoveAll(move => move.Begun == 0);
+        var rounds = begun.Select(move => move.Round).Distinct().OrderDescending().ToList();
+        var back = begun.Select(move => new PlanMove(
+            move.What with
+            {
+                Region = move.To,
+                On = move.Forecast?.Model ?? WorldMeasures.DevicesIn(move.To, move.What, plan.Before),
+            },
             move.What.Region,
             move.Begun,
-            1,
+            rounds.IndexOf(move.Round) + 1,
             0,
             move.CostSeconds,
-            $"plan {plan.Number} is rolled back"));
+            $"plan {plan.Number} is rolled back")
+        {
+            Forecast = move.Forecast is { } made ? new(move.What.On!, made.Left / made.Speed, 1 / made.Speed) : null,
+        });
         var undoing = new WorldPlan(Next(), parent, now.At, 0, 0, [.. back], plan.After, plan.Before)
         {
             Undoes = plan.Number,

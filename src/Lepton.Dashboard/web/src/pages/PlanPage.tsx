@@ -10,6 +10,7 @@ import { Notice } from "../parts/Notice";
 import { StateChip } from "../parts/StateChip";
 import { Table } from "../parts/Table";
 import { clock, count, duration, figure, many, moved, shortId } from "../parts/words";
+import { PlanObjective, signed } from "./PlanObjective";
 
 /** What one plan moves, why, and what came of it; here people say yes or no. */
 export function PlanPage({ number }: { number: string }) {
@@ -78,14 +79,14 @@ function Whole({ plan }: { plan: Plan }) {
           {plan.moves.map((move, index) => (
             <tr key={`${index} ${move.from} ${move.to}`}>
               <td>{move.from}</td>
-              <td>{move.to}</td>
+              <td>{move.to} {move.toDevices !== move.devices && <small>{move.toDevices}</small>}</td>
               <td>
                 {count(move.pieces)} × {figure(move.each)} {move.devices === "cpu" ? "cores" : move.devices}
                 {move.members > 1 && <small> gangs of {move.members}</small>}
               </td>
               <td>{move.queue}</td>
               <td className="number">{count(move.arrived)}</td>
-              <td className="number">{duration(move.gainSeconds * 1000)}</td>
+              <td className="number">{signed(move.gainSeconds)}</td>
               <td className="number">{duration(move.costSeconds * 1000)}</td>
               <td className="long">
                 {move.reason}
@@ -96,6 +97,7 @@ function Whole({ plan }: { plan: Plan }) {
         </Table>
       </Panel>
       <StoppedJobs plan={plan} />
+      <PlanObjective plan={plan} />
       <div className="two wide-left">
         <Panel title="Devices by region">
           <Table name="Devices by region" columns={[{ title: "Region" }, { title: "Devices" }, { title: "Busy before" }, { title: "Busy after" }, { title: "Waiting before", isNumber: true }, { title: "Waiting after", isNumber: true }]}>

@@ -86,6 +86,11 @@ function Whole({ of, paid, judged }: { of: Feedback; paid: number; judged: numbe
             {`${of.starts.bias > 1 ? "+" : "−"}${percent(Math.abs(of.starts.bias - 1), 1)}`}
           </Card>
         )}
+        {of.speeds?.medianError !== undefined && (
+          <Card title="Speed error" note={`median of ${many(of.speeds.attempts, "attempt")}`}>
+            {percent(of.speeds.medianError, 1)}
+          </Card>
+        )}
         <Card title="Plans that paid off" note={<Link href="/rebalancing">All plans</Link>}>
           {judged > 0 ? `${paid} / ${judged}` : "none yet"}
         </Card>

@@ -39,6 +39,8 @@ export function Rebalancing() {
               of={{
                 "Planning interval": duration(rules.data.everySeconds * 1000),
                 "Minimum gain of a move": `${figure(rules.data.margin)} times its cost`,
+                "Target utilisation": `${figure((rules.data.targetUtilisation ?? 1) * 100)} %`,
+                "Weight of utilisation (λ)": duration((rules.data.lambdaSeconds ?? 0) * 1000),
                 "Moves per hour": count(rules.data.movesPerHour),
                 "Moves per job and day": count(rules.data.movesPerJob),
                 "Moves within this region": rules.data.within ?? "",

@@ -1,4 +1,8 @@
+using System.Collections.Immutable;
 using Lepton.Model;
+using Lepton.Scheduling.Devices;
+using Lepton.Scheduling.Placement;
+using Lepton.Scheduling.Placement.Granting;
 
 namespace Lepton.Scheduling.StateMachines.Regions.Books;
 
@@ -16,8 +20,41 @@ internal sealed class MoveBook
 
     private readonly Dictionary<TaskId, (RegionId To, DateTimeOffset Until)> _targets = [];
     private readonly Dictionary<JobId, SortedSet<DateTimeOffset>> _moved = [];
+    private readonly Dictionary<TaskId, (RegionId To, DateTimeOffset Until, string Model)> _models = [];
 
-    public void Set(TaskId task, RegionId to, DateTimeOffset until) => _targets[task] = (to, until);
+    /// <summary>The ways of a shape that accept a <see cref="DeviceName"/>, narrowed to it and best first.</summary>
+    public static ImmutableArray<DeviceWay> WaysTo(TaskShape shape, string name) =>
+    [
+        .. from way in shape.AskedWays
+           let profile = DeviceName.Of("", way.Ask.MigProfile)
+           where name.EndsWith(profile, StringComparison.OrdinalIgnoreCase)
+           let model = name[..^profile.Length]
+           where DeviceMatch.PreferenceOf(way.Ask, model) >= 0
+           select way with { Ask = way.Ask with { Models = [model] } },
+    ];
+
+    /// <summary>An attempt that asks for one model only, so that a region of any version grants that one.</summary>
+    public static RunSpec OnModel(RunSpec run, TaskShape shape, string? model)
+    {
+        if (model is null || WaysTo(shape, model) is not [_, ..] ways) return run;
+        var demand = run.Template.Demand with { Asks = [.. ways.Select(way => way.Ask)] };
+        return run with { Template = run.Template with { Demand = demand } };
+    }
+
+    public void Set(TaskId task, RegionId to, DateTimeOffset until, string? model = null)
+    {
+        _targets[task] = (to, until);
+        if (model is null) _models.Remove(task);
+        else _models[task] = (to, until, model);
+    }
+
+    /// <summary>The model that is reserved for a moving task in a region; null if there is none.</summary>
+    public string? ModelIn(RegionId region, TaskId task, DateTimeOffset now) =>
+        _models.TryGetValue(task, out var target) && target.To == region && now < target.Until ? target.Model : null;
+
+    /// <summary>The shape of a task that moves into this region, with only the model that is reserved.</summary>
+    public TaskShape Narrow(TaskShape shape, RegionId self, TaskId task, DateTimeOffset now) =>
+        ModelIn(self, task, now) is { } model && WaysTo(shape, model) is [_, ..] ways ? shape.Only(ways) : shape;
 
     public bool Has(TaskId task) => _targets.ContainsKey(task);
 
@@ -25,7 +62,11 @@ internal sealed class MoveBook
     public RegionId? Take(TaskId task, DateTimeOffset now) =>
         _targets.Remove(task, out var target) && now < target.Until ? target.To : null;
 
-    public void Forget(TaskId task) => _targets.Remove(task);
+    public void Forget(TaskId task)
+    {
+        _targets.Remove(task);
+        _models.Remove(task);
+    }
 
     /// <summary>Some of the job was moved; tasks that move together count once.</summary>
     public void Count(JobId job, DateTimeOffset at)

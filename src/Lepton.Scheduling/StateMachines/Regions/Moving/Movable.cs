@@ -1,4 +1,5 @@
 using Lepton.Model;
+using Lepton.Scheduling.Estimation;
 using Lepton.Scheduling.Shell;
 using Lepton.Scheduling.StateMachines.Regions.Books;
 
@@ -9,6 +10,9 @@ internal sealed class Movable(RegionBooks books)
 {
     /// <summary>Taken for what is not known.</summary>
     private static readonly TimeSpan UsualRun = TimeSpan.FromHours(1);
+
+    /// <summary>A program may report any total. More than a year does not count.</summary>
+    private const double LongestSeconds = 365 * 86_400;
 
     private RebalancingSettings Limits => books.Settings.Rebalancing;
 
@@ -35,12 +39,14 @@ internal sealed class Movable(RegionBooks books)
     /// <summary>Null: nobody knows how long it runs.</summary>
     public TimeSpan? ExpectedLeft(Flight flight, Moment now)
     {
-        var expected = (flight.Learns is { } learns ? books.RunTimes.Predict(learns, now.At)?.Median : null)
-            ?? flight.Template.ExpectedRun;
-        if (expected is not { } whole) return null;
-        var ran = now.At - (flight.StartedAt ?? now.At);
-        return whole > ran ? whole - ran : TimeSpan.Zero;
+        var work = books.WorkOf(flight, now);
+        return ExpectedLeft(work, books.AllocationOf(books.LeaderOf(flight)) ?? work.On(""), now);
     }
+
+    public TimeSpan? ExpectedLeft(in Workload work, Allocation on, Moment now) =>
+        books.Estimator.SecondsLeft(work, on, now.At) is { } left
+            ? TimeSpan.FromSeconds(Math.Min(left, LongestSeconds))
+            : null;
 
     /// <summary>
     /// Work since its newest checkpoint, at most what it does between two of them; all of it, when it keeps none.

@@ -14,6 +14,8 @@ internal sealed class PlannedMoves(RegionBooks books, WorkReporter reporter, Mov
     /// <summary>Plans whose progress is remembered.</summary>
     private const int PlansKept = 8;
 
+    private const double SpeedSlack = 0.8;
+
     private readonly RegionId _self = books.Self;
     private readonly SortedDictionary<PlanNumber, SortedDictionary<int, Carried>> _plans = [];
     private readonly List<(CarryOut Order, CallId Call)> _unchecked = [];
@@ -116,7 +118,8 @@ internal sealed class PlannedMoves(RegionBooks books, WorkReporter reporter, Mov
         var words = $"plan {plan}, {carried.Order.Why}";
         var job = JobOf(carried.Order, task);
         carried.Jobs.Add(job);
-        moves.Begin(new MoveTask(task, carried.Order.To, true, words), Told, now, effects);
+        var move = new MoveTask(task, carried.Order.To, true, words) { Model = carried.Order.Forecast?.Model };
+        moves.Begin(move, Told, now, effects);
 
         void Told(Reply reply)
         {
@@ -131,19 +134,27 @@ internal sealed class PlannedMoves(RegionBooks books, WorkReporter reporter, Mov
         }
     }
 
-    /// <summary>Of all that look like this, those that lose the least.</summary>
+    /// <summary>Of all that look like this and are about as long, those that lose the least.</summary>
     private List<TaskId> Choose(MoveOrder order, bool isRollback, Moment now)
     {
         var reach = new Reach(books);
-        var key = order.What.Key;
+        var (key, kind) = (order.What.Key, order.What.Kind);
         var fitting = reporter.Pieces()
             .Where(piece => !moves.IsAsking(piece.First))
             .Where(piece => piece.Members.TrueForAll(member => movable.May(member, now, isRollback)))
             .Where(piece => reporter.ClassOf(piece.First, piece.Members, reach).Key == key)
-            .OrderBy(piece => piece.Members.Max(member => Movable.Lost(member, now)))
+            .Where(piece => kind == 0 || RelativeSpeeds.KindOf(books.WorkOf(piece.First, now)) == kind)
+            .Select(piece => (piece.First, Count: reporter.CountOf(piece.Members, reach, now)))
+            .Where(piece => isRollback || order.Forecast is not { } forecast || Matches(piece.Count, forecast))
+            .OrderBy(piece => Math.Floor(Math.Abs(Math.Log2(piece.Count.Left / order.Forecast?.Left ?? 1))))
+            .ThenBy(piece => piece.Count.Lost)
             .ThenBy(piece => piece.First.Task);
         return [.. fitting.Take(order.Pieces).Select(piece => piece.First.Task)];
     }
+
+    /// <summary>Work stays if it has another goal, or is known to be much slower there than planned.</summary>
+    private static bool Matches(WorkCount work, MoveForecast forecast) => work.OptimizesCost == forecast.OptimizesCost
+        && (work.Speeds?.TryGetValue(forecast.Model, out var speed) != true || speed >= SpeedSlack * forecast.Speed);
 
     /// <summary>What became of one move.</summary>
     /// <param name="chosen">Pieces that were found for it; each is told to stop, or stays.</param>

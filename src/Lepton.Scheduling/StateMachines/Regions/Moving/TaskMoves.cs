@@ -38,7 +38,8 @@ internal sealed class TaskMoves(RegionBooks books, OrderDesk orders, RoomOffers 
             earlier.Tell(new Refused(RefusalCode.Conflict, "Somebody asked for another move meanwhile."));
         }
 
-        var room = new KeepRoom(speaker, RunOf(flight), flight.Gang?.Members.Length ?? 1);
+        var run = MoveBook.OnModel(RunOf(flight), flight.Shape, move.Model);
+        var room = new KeepRoom(speaker, run, flight.Gang?.Members.Length ?? 1);
         _asking.Add(speaker, (move, tell));
         if (move.To == _self) TakeAnswer(room, offers.Take(room, now), now, effects);
         else effects.Send(Address.Of(move.To), room, SendMode.Once);
@@ -62,7 +63,7 @@ internal sealed class TaskMoves(RegionBooks books, OrderDesk orders, RoomOffers 
             return;
         }
 
-        foreach (var task in TasksOf(flight)) books.Moves.Set(task, move.To, kept.Until);
+        foreach (var task in TasksOf(flight)) books.Moves.Set(task, move.To, kept.Until, move.Model);
         books.Moves.Count(move.Task.Job, now.At);
         var indexes = TasksOf(flight).Select(task => task.Index);
         tell(new MoveBegun(flight.Region, move.To, [.. indexes], flight.Grace));

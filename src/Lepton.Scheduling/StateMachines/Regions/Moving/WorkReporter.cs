@@ -1,5 +1,6 @@
 using System.Collections.Immutable;
 using Lepton.Model;
+using Lepton.Scheduling.Estimation;
 using Lepton.Scheduling.Placement;
 using Lepton.Scheduling.Placement.Granting;
 using Lepton.Scheduling.Queueing;
@@ -20,24 +21,16 @@ internal sealed class WorkReporter(RegionBooks books, Movable movable)
     public WorldReport Report(Moment now)
     {
         var reach = new Reach(books);
-        var counts = new SortedDictionary<string, Tally>(StringComparer.Ordinal);
-        foreach (var piece in Pieces())
-        {
-            var (first, members) = piece;
-            var what = ClassOf(first, members, reach);
-            var may = members.TrueForAll(member => movable.May(member, now));
-            var left = members.Max(member => Movable.Left(movable.ExpectedLeft(member, now)));
-            var lost = members.Max(member => Movable.Lost(member, now));
-            Of(counts, what, may).Add(1, left, lost, members.Sum(member => member.SavedBytes));
-        }
-
+        var counts = new WorkTally();
+        var running = Pieces().Select(piece => CountOf(piece.Members, reach, now));
+        foreach (var piece in running.OrderByDescending(piece => (piece.MayMove, piece.Left))) counts.Add(piece);
         using var trial = new Trial(books);
         AddWaiting(counts, reach, trial, now);
         return new WorldReport(
             _self,
             now.At,
             [.. new PoolReporter(books).Pools()],
-            [.. counts.Values.Select(c => c.Count)],
+            [.. counts.Counts],
             books.Settings.Links)
         {
             Quotas = [.. new PoolReporter(books).Quotas()],
@@ -64,10 +57,29 @@ internal sealed class WorkReporter(RegionBooks books, Movable movable)
         foreach (var members in gangs.Values) yield return (members[0], members);
     }
 
+    /// <summary>Describes one running task or gang. Work of unknown length runs as long again as it has.</summary>
+    public WorkCount CountOf(List<Flight> members, Reach reach, Moment now)
+    {
+        var (first, work) = (members[0], books.WorkOf(members[0], now));
+        var count = new WorkCount(
+            ClassOf(first, members, reach),
+            1,
+            members.TrueForAll(member => movable.May(member, now)),
+            movable.ExpectedLeft(first, now) ?? new[] { Movable.Left(null), work.Done.Ran }.Max(),
+            members.Max(member => Movable.Lost(member, now)),
+            members.Sum(member => member.SavedBytes))
+        {
+            Startup = books.Estimator.Startup(work),
+            AwaitsRate = first.Done?.Progress is not null && first.Progress?.StepsPerSecond is null,
+        };
+        return WithSpeeds(count, work, first.Shape, count.What.On!);
+    }
+
     public WorkClass ClassOf(Flight first, List<Flight> members, Reach reach)
     {
         var (regions, devices) = reach.Of(first.Shape);
-        var on = first.Learns?.Device is { Length: > 0 } known ? known : devices.FirstOrDefault(WorkClass.Cpu);
+        var known = books.ModelOf(first) ?? first.Learns?.Device;
+        var on = string.IsNullOrEmpty(known) ? devices.FirstOrDefault(WorkClass.Cpu) : known;
         return new WorkClass
         {
             Owner = _self,
@@ -82,7 +94,7 @@ internal sealed class WorkReporter(RegionBooks books, Movable movable)
     }
 
     /// <summary>Counts own work that waits for capacity alone, with the regions in which it may start now.</summary>
-    private void AddWaiting(SortedDictionary<string, Tally> counts, Reach reach, Trial trial, Moment now)
+    private void AddWaiting(WorkTally counts, Reach reach, Trial trial, Moment now)
     {
         var waits = new CapacityWaits(books);
         foreach (var (name, lines) in books.Queue.Queues)
@@ -92,17 +104,18 @@ internal sealed class WorkReporter(RegionBooks books, Movable movable)
                 .GroupBy(wait => (Group: wait.First.Group!, wait.Shape, Members: wait.IsGang ? wait.Tasks : 1)));
             foreach (var alike in kinds)
             {
-                var (group, shape, members) = alike.Key;
+                var (_, shape, members) = alike.Key;
                 var what = Waits(shape, members, name, reach);
-                var left = Movable.Left(
-                    books.RunTimes.EstimateOf(group, now)?.Median ?? group.Group.Template.ExpectedRun);
+                var (work, from) = (books.WorkOf(alike.First().First.Id), what.Devices.FirstOrDefault(""));
+                var left = Movable.Left(movable.ExpectedLeft(work, work.On(from), now));
+                var count = WithSpeeds(new(what, 0, false, left, TimeSpan.Zero, 0), work, shape, from);
                 var pieces = alike.Sum(wait => wait.Tasks) / members;
                 var here = what.Regions.Contains(_self)
                     ? TakeQuota(trial, alike.First().First, queue, pieces, members, now)
                     : 0;
-                if (here > 0) Of(counts, what, false).Add(here, left, TimeSpan.Zero, 0);
+                if (here > 0) counts.Add(count with { Pieces = here });
                 if (here == pieces || what.Regions.Remove(_self) is not { IsEmpty: false } others) continue;
-                Of(counts, what with { Regions = others }, false).Add(pieces - here, left, TimeSpan.Zero, 0);
+                counts.Add(count with { What = count.What with { Regions = others }, Pieces = pieces - here });
             }
         }
     }
@@ -141,34 +154,14 @@ internal sealed class WorkReporter(RegionBooks books, Movable movable)
     private static long MilliOf(Demand demand) =>
         demand.NeedsDevices ? Peer.DeviceMilli(demand) : demand.Capacity.MilliCpu;
 
-    private static Tally Of(SortedDictionary<string, Tally> counts, WorkClass what, bool mayMove)
+    private WorkCount WithSpeeds(WorkCount count, in Workload work, TaskShape shape, string from)
     {
-        var key = $"{what.Key}|{mayMove}";
-        if (!counts.TryGetValue(key, out var tally)) counts.Add(key, tally = new Tally(what, mayMove));
-        return tally;
-    }
-
-    private sealed class Tally(WorkClass what, bool mayMove)
-    {
-        private int _pieces;
-        private double _left;
-        private double _lost;
-        private double _bytes;
-
-        public WorkCount Count => new(
-            what,
-            _pieces,
-            mayMove,
-            TimeSpan.FromSeconds(_left / _pieces),
-            TimeSpan.FromSeconds(_lost / _pieces),
-            (long)(_bytes / _pieces));
-
-        public void Add(int pieces, TimeSpan left, TimeSpan lost, long bytes)
+        var speeds = RelativeSpeeds.Of(books.Estimator, work, shape, count.What, from);
+        return count with
         {
-            _pieces += pieces;
-            _left += pieces * left.TotalSeconds;
-            _lost += pieces * lost.TotalSeconds;
-            _bytes += (double)pieces * bytes;
-        }
+            What = speeds is null ? count.What : count.What with { Kind = RelativeSpeeds.KindOf(work) },
+            Speeds = speeds,
+            OptimizesCost = work.Template.Speed is { OptimizesCost: true },
+        };
     }
 }

@@ -295,6 +295,7 @@ internal sealed class OrderDesk(RegionBooks books, GangGate gate)
             run = run with { Template = template with { TimeLimit = Earlier(template.TimeLimit, deadline - now.At) } };
         }
 
+        if (choice.Region is { } to) run = MoveBook.OnModel(run, shape, books.Moves.ModelIn(to.Region, task, now.At));
         var after = isGuest ? before!.LastAttempt - 1 : before?.LastAttempt ?? 0;
         var learns = RunTimes.Granted(asker.Learns, choice.Node, choice.Devices);
         var estimate = learns == asker.Learns ? asker.Estimate : _runTimes.Predict(learns, now.At);

@@ -14,6 +14,7 @@ internal sealed class MoveTargets(RegionBooks books, RoomKeeper keeper)
         RegionId to, TaskShape shape, in Asker asker, ImmutableArray<RegionId> refusers, Moment now)
     {
         if (to != books.Self) return new Choice(null, Elsewhere(to, shape, refusers, now));
+        shape = books.Moves.Narrow(shape, to, asker.Task, now.At);
         if (!shape.Allows(to) || books.Admission.Admit(shape, asker.Queue) is not { } admitted) return Choice.Nowhere;
         var choice = keeper.ChooseHeld(admitted, asker, now, onlyMine: true);
         if (!choice.IsNowhere) keeper.Leave(asker.Task);
