@@ -28,11 +28,17 @@ public static class PlanInputsMap
     {
         Region = report.Region.Value,
         At = report.At,
-        Pools = [.. report.Pools.Select(p => new PlanRegionPool(p.Devices, p.Milli, p.FreeMilli, p.UsdMicrosPerHour))],
+        Pools = [.. report.Pools.Select(Of)],
         Work = [.. report.Work.Select(Of)],
         Links = [.. report.Links.Links.Select(
             l => new PlanLink(l.To.Value, l.RoundTripMs, l.MegabitPerSecond, l.EgressUsdMicrosPerGb))],
     };
+
+    private static PlanRegionPool Of(PoolReport p) =>
+        new(p.Devices, p.Milli, p.FreeMilli, p.UsdMicrosPerHour) { ReservedMilli = p.ReservedMilli };
+
+    private static PoolReport Of(PlanRegionPool p) =>
+        new(p.Devices, p.Milli, p.FreeMilli, p.UsdMicrosPerHour) { ReservedMilli = p.ReservedMilli ?? 0 };
 
     private static PlanWork Of(WorkCount work) => new()
     {
@@ -63,7 +69,7 @@ public static class PlanInputsMap
         return new WorldReport(
             new RegionId(region.Region),
             region.At,
-            [.. region.Pools.Select(p => new PoolReport(p.Devices, p.Milli, p.FreeMilli, p.UsdMicrosPerHour))],
+            [.. region.Pools.Select(Of)],
             [.. region.Work.Select(Of)],
             new LinkTable([.. links]));
     }

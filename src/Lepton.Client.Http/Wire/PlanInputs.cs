@@ -41,7 +41,11 @@ public sealed record PlanRegion
 }
 
 /// <summary>Devices of one model; of <c>cpu</c>, cores. Amounts are thousandths.</summary>
-public sealed record PlanRegionPool(string Devices, long Milli, long FreeMilli, long? UsdMicrosPerHour);
+public sealed record PlanRegionPool(string Devices, long Milli, long FreeMilli, long? UsdMicrosPerHour)
+{
+    /// <summary>The free part that no move can take, because it is held for other work.</summary>
+    public long? ReservedMilli { get; init; }
+}
 
 /// <summary>Equal tasks or gangs.</summary>
 public sealed record PlanWork

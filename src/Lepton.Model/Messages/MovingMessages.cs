@@ -42,7 +42,11 @@ public sealed record MoveBegun(
 public sealed record KeepRoom(
     [property: Id(0)] TaskId Task,
     [property: Id(1)] RunSpec Run,
-    [property: Id(2)] int Members) : Message;
+    [property: Id(2)] int Members) : Message
+{
+    /// <summary>A plan has weighed the move against the work that waits in the receiver.</summary>
+    [Id(350)] internal bool IsPlanned { get; init; }
+}
 
 /// <summary>Nobody else is given this room until then.</summary>
 [GenerateSerializer, Immutable, Alias("RoomKept")]

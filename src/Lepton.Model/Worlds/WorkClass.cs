@@ -81,7 +81,14 @@ public sealed record PoolReport(
     [property: Id(0)] string Devices,
     [property: Id(1)] long Milli,
     [property: Id(2)] long FreeMilli,
-    [property: Id(3)] long? UsdMicrosPerHour);
+    [property: Id(3)] long? UsdMicrosPerHour)
+{
+    /// <summary>The part of <see cref="FreeMilli"/> on nodes that are held for other work.</summary>
+    [Id(350)] internal long ReservedMilli { get; init; }
+
+    /// <summary>What a move can take.</summary>
+    internal long OpenMilli => FreeMilli - ReservedMilli;
+}
 
 /// <summary>What the coordinator knows of a region: counts, never tasks.</summary>
 /// <param name="Links">The ways out of the region.</param>

@@ -6,8 +6,11 @@ namespace Lepton.Scheduling.Coordinating;
 /// <param name="most">Pieces that may move.</param>
 internal sealed class MoveSelection(WorldPicture picture, double margin, int most)
 {
+    /// <summary>The search for chains ends after so many that did not pay.</summary>
+    private const int FailedChains = 16;
+
     private readonly PlanLayout _layout = new(picture);
-    private readonly long[] _free = [.. picture.Pools.Select(pool => pool.Report.FreeMilli)];
+    private readonly long[] _free = [.. picture.Pools.Select(pool => pool.Report.OpenMilli)];
     private readonly List<(int Row, int To)> _moves = [];
     private int _pieces;
     private double _net;
@@ -37,8 +40,33 @@ internal sealed class MoveSelection(WorldPicture picture, double margin, int mos
             if (BestOf(row) is { } move && Net(move) > 0) Take(move);
         }
 
+        AddChains();
         foreach (var pool in _layout.Gangs.Blocked.ToList()) Clear(pool);
         return _moves;
+    }
+
+    /// <summary>Tries moves into full pools, each after the cheapest moves that free enough there.</summary>
+    private void AddChains()
+    {
+        var wishes = from row in Unmoved()
+                     from to in Enumerable.Range(0, _free.Length)
+                     where _layout.Before[to].WaitingMilli == 0 && picture.Rows[row].Milli > _free[to]
+                     let net = Net((row, to))
+                     where net > 0
+                     orderby net descending
+                     select (Row: row, To: to);
+        var failed = 0;
+        foreach (var wish in wishes.TakeWhile(_ => failed < FailedChains))
+        {
+            var (row, kept, net) = (picture.Rows[wish.Row], _moves.Count, _net);
+            if (_layout.PoolOf(wish.Row) != row.Home) continue;
+            var leaving = Unmoved().Where(one => picture.Rows[one].Home == wish.To).Select(BestOf).OfType<(int, int)>();
+            while (row.Milli > _free[wish.To] && Best(leaving) is { } move) Take(move);
+            if (Best([wish]) is not null) Take(wish);
+            if (_net > net) continue;
+            failed++;
+            while (_moves.Count > kept) Undo(_moves[^1]);
+        }
     }
 
     /// <summary>Moves the longest work out of a pool as far as that pays, since a gang may need all to leave.</summary>

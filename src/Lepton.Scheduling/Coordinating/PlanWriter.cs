@@ -37,7 +37,7 @@ internal static class PlanWriter
     private static ImmutableArray<PlanMove> InRounds(
         WorldPicture picture, PlanLayout layout, List<(int Row, int To)> chosen)
     {
-        var free = picture.Pools.Select(pool => pool.Report.FreeMilli).ToArray();
+        var free = picture.Pools.Select(pool => pool.Report.OpenMilli).ToArray();
         var moves = new OrderedDictionary<(int Round, WorkCount Work, int To), PlanMove>();
         for (var round = 1; chosen.Count > 0; round++)
         {

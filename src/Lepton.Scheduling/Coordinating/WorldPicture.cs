@@ -192,7 +192,7 @@ internal sealed class WorldPicture
             [
                 .. _pools.Select((pool, number) => new WorldPlace(number, Units(pool.Report.Milli), 0, IsHard: false)
                 {
-                    RunningLimit = Units(pool.Report.FreeMilli) + movable[number].Sum(),
+                    RunningLimit = Units(pool.Report.OpenMilli) + movable[number].Sum(),
                 }),
             ],
             [.. _rows.Select(TaskOf)],

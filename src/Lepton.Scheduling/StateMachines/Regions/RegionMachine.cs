@@ -105,7 +105,7 @@ public sealed class RegionMachine : IStateMachine
         _offers = new RoomOffers(_books, keeper, together);
         _moves = new TaskMoves(_books, _orders, _offers);
         var movable = new Movable(_books);
-        _reporter = new WorkReporter(_books, movable);
+        _reporter = new WorkReporter(_books, movable, new ReservedNodes(_books, keeper));
         _planned = new PlannedMoves(_books, _reporter, movable, _moves);
         _local = new LocalMoves(_books, _orders, keeper, movable);
         _proposals = new ProposalWords(_self, roomWords, _local);

@@ -13,15 +13,17 @@ namespace Lepton.Scheduling.StateMachines.Regions.Moving;
 /// </remarks>
 internal sealed class PoolReporter(RegionBooks books)
 {
-    private readonly SortedDictionary<string, (long Milli, long Free)> _pools = new(StringComparer.Ordinal);
+    private readonly SortedDictionary<string, (long Milli, long Free, long Held)> _pools =
+        new(StringComparer.Ordinal);
 
-    public IEnumerable<PoolReport> Pools()
+    public IEnumerable<PoolReport> Pools(ReservedNodes reserved)
     {
         var beside = BesideOneDevice();
         foreach (var node in books.Ledger.Nodes)
         {
             if (node.Phase != NodePhase.Ready || node.Spec is null || books.Tenure.Row.IsEvacuated) continue;
-            Add(WorkClass.Cpu, node.Total.MilliCpu, Math.Max(0, node.Free.MilliCpu));
+            var isHeld = node.HeldFor is not null && !reserved.MayYield(node);
+            Add(WorkClass.Cpu, node.Total.MilliCpu, Math.Max(0, node.Free.MilliCpu), isHeld);
             var room = DevicesBeside(node.Free, beside);
             foreach (var group in node.Devices.Groups)
             {
@@ -31,12 +33,15 @@ internal sealed class PoolReporter(RegionBooks books)
                     if (!device.IsHealthy) continue;
                     var free = Math.Min(device.FreeMilli, room);
                     room -= free;
-                    Add(name, DeviceAsk.Whole, free);
+                    Add(name, DeviceAsk.Whole, free, isHeld);
                 }
             }
         }
 
-        return _pools.Select(pool => new PoolReport(pool.Key, pool.Value.Milli, pool.Value.Free, PriceOf(pool.Key)));
+        return _pools.Select(pool => new PoolReport(pool.Key, pool.Value.Milli, pool.Value.Free, PriceOf(pool.Key))
+        {
+            ReservedMilli = pool.Value.Held,
+        });
     }
 
     /// <summary>What is left of each quota, with the devices that count against it.</summary>
@@ -104,10 +109,10 @@ internal sealed class PoolReporter(RegionBooks books)
         }
     }
 
-    private void Add(string name, long milli, long free)
+    private void Add(string name, long milli, long free, bool isHeld)
     {
-        var (all, unused) = _pools.GetValueOrDefault(name);
-        _pools[name] = (all + milli, unused + free);
+        var (all, unused, held) = _pools.GetValueOrDefault(name);
+        _pools[name] = (all + milli, unused + free, isHeld ? held + free : held);
     }
 
     private long? PriceOf(string devices) => books.Settings.Prices.Prices.OrEmpty()

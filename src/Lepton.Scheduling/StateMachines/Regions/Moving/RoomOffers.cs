@@ -16,6 +16,7 @@ internal sealed class RoomOffers(RegionBooks books, RoomKeeper keeper, GangTrial
     private readonly RegionId _self = books.Self;
     private readonly RegionSettings _settings = books.Settings;
     private readonly QueueDesk _desk = books.Desk;
+    private readonly ReservedNodes _reserved = new(books, keeper);
 
     /// <returns><see cref="RoomKept"/>, or why there is none.</returns>
     public Reply Take(KeepRoom ask, Moment now)
@@ -47,6 +48,12 @@ internal sealed class RoomOffers(RegionBooks books, RoomKeeper keeper, GangTrial
         var (placed, pieces) = together.Place(shape, queue, run, ask.Members, now);
         if (pieces.IsEmpty && ask.Members == 1 && BesideOthers(ask, shape, queue, now) is { } node)
             pieces = [new Piece(node, 1)];
+        var goesAhead = ask.IsPlanned && pieces.Sum(piece => piece.Count) < ask.Members;
+        if (goesAhead)
+        {
+            (placed, pieces) = _reserved.Ahead(run, () => together.Place(shape, queue, run, ask.Members, now));
+        }
+
         if (pieces.Sum(piece => piece.Count) is var fitting && fitting < ask.Members)
         {
             var what = ask.Members == 1
@@ -55,6 +62,7 @@ internal sealed class RoomOffers(RegionBooks books, RoomKeeper keeper, GangTrial
             return new Refused(RefusalCode.DoesNotFit, what, "Try again later, or name another region.");
         }
 
+        foreach (var piece in goesAhead ? pieces : []) _reserved.Release(piece.Node);
         var until = now.At + template.Grace + (_settings.NodeLease * 2);
         keeper.Expect(ask.Task, pieces, _desk.AmountsOf(placed), until, now);
         return new RoomKept(until);

@@ -39,7 +39,7 @@ internal sealed class TaskMoves(RegionBooks books, OrderDesk orders, RoomOffers 
         }
 
         var run = MoveBook.OnModel(RunOf(flight), flight.Shape, move.Model);
-        var room = new KeepRoom(speaker, run, flight.Gang?.Members.Length ?? 1);
+        var room = new KeepRoom(speaker, run, flight.Gang?.Members.Length ?? 1) { IsPlanned = move.Model is not null };
         _asking.Add(speaker, (move, tell));
         if (move.To == _self) TakeAnswer(room, offers.Take(room, now), now, effects);
         else effects.Send(Address.Of(move.To), room, SendMode.Once);

@@ -14,7 +14,7 @@ namespace Lepton.Scheduling.StateMachines.Regions.Moving;
 
 /// <summary>What this region tells the coordinator: its devices, and its work as counts of classes.</summary>
 /// <remarks>Cost: O(nodes + running tasks + groups of waiting jobs + waiting tasks that differ).</remarks>
-internal sealed class WorkReporter(RegionBooks books, Movable movable)
+internal sealed class WorkReporter(RegionBooks books, Movable movable, ReservedNodes reserved)
 {
     private readonly RegionId _self = books.Self;
 
@@ -29,7 +29,7 @@ internal sealed class WorkReporter(RegionBooks books, Movable movable)
         return new WorldReport(
             _self,
             now.At,
-            [.. new PoolReporter(books).Pools()],
+            [.. new PoolReporter(books).Pools(reserved)],
             [.. counts.Counts],
             books.Settings.Links)
         {

@@ -163,6 +163,9 @@ internal sealed class RoomKeeper
         HoldBack(room);
     }
 
+    /// <summary>Whether a task's nodes are held for an imminent start, and not merely reserved.</summary>
+    public bool IsHold(TaskId task) => _holds.ContainsKey(task);
+
     /// <summary>Keeps room for a task that runs elsewhere and is about to come.</summary>
     public void Expect(TaskId task, ImmutableArray<Piece> pieces, long[] amounts, DateTimeOffset until, Moment now)
     {

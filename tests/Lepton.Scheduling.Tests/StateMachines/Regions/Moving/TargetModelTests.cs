@@ -25,6 +25,23 @@ public sealed class TargetModelTests
         Assert.Equal([("H100", 3.0), ("L4", 0.0)], work.Speeds!.Select(one => (one.Key, one.Value)));
     }
 
+    [Theory]
+    [InlineData(QueueOrder.Fifo, -1, true, 0)]
+    [InlineData(QueueOrder.Fifo, 1, false, 0)]
+    [InlineData(QueueOrder.ShortestFirst, -1, false, 2000)]
+    internal void A_planned_move_passes_only_reservations_behind_it(QueueOrder order, int hours, bool fits, long held)
+    {
+        var rig = new TrainingRegion([new() { Name = QueueSettings.DefaultName, Order = order }], ("A100", 4));
+        var run = rig.Submit(new("runs", 5000, Members: 2) { Saves = false }).Orders[0].Run;
+        rig.Submit(new("waits", 5000, Members: 4));
+        rig.Run(20);
+        run = run with { Task = new(new(Some.West, "moves"), 0), SubmittedAt = rig.Region.Now.AddHours(hours) };
+
+        Assert.Equal(held, ((WorldReport)rig.Region.Ask(new AskReport())!).Pools[0].ReservedMilli);
+        Assert.IsType<Refused>(rig.Region.Ask(new KeepRoom(run.Task, run, 2)));
+        Assert.Equal(fits, rig.Region.Ask(new KeepRoom(run.Task, run, 2) { IsPlanned = true }) is RoomKept);
+    }
+
     [Fact]
     public void Many_kinds_make_a_bounded_report()
     {
