@@ -34,10 +34,16 @@ internal sealed class SpeedRecorder(RegionBooks books)
         if (isFirst) SaveSoon(now, effects);
     }
 
-    /// <summary>A gang counts once, with the first member that completes.</summary>
+    /// <summary>Learns a run time. For speeds a gang counts once, with the first member that completes.</summary>
     /// <param name="ran">All kept run time; null if the task did not complete.</param>
     public void Settled(Flight flight, TimeSpan? ran, Moment now, Effects effects)
     {
+        if (ran is { } whole && flight.Learns is { } key)
+        {
+            var isMixed = flight.Done?.KeptOn.OrEmpty().Any(share => share.On.Model != key.Device) == true;
+            books.RunTimes.Learn(isMixed ? key with { Device = "" } : key, whole, now.At);
+        }
+
         if (ran is { } time && flight.Region == books.Self && flight.Shape.NeedsDevices
             && (flight.Gang is null || books.MembersOf(flight).Count == flight.Gang.Members.Length)
             && books.AllocationOf(flight) is { } on && KeptOnly(flight.Done, on))

@@ -19,7 +19,6 @@ internal sealed class TaskNews(RegionBooks books, OrderDesk orders, JobIntake jo
     private readonly Agenda _agenda = books.Agenda;
     private readonly NodeLedger _ledger = books.Ledger;
     private readonly TaskQueue _queue = books.Queue;
-    private readonly RunTimes _runTimes = books.RunTimes;
     private readonly RefusalBook _refusals = books.Refusals;
     private readonly NeighbourBook _neighbours = books.Neighbours;
     private readonly Neighbourhood _near = books.Near;
@@ -148,7 +147,6 @@ internal sealed class TaskNews(RegionBooks books, OrderDesk orders, JobIntake jo
         {
             var whole = settled.IsPartial ? null : settled.Ran;
             if (settled.Progress is { } last) ProgressReports.Record(_books, ended, last, now, effects);
-            if (whole is { } ran && ended.Learns is { } learns) _runTimes.Learn(learns, ran, now.At);
             _books.SpeedRecorder.Settled(ended, whole, now, effects);
         }
 

@@ -29,6 +29,9 @@ internal sealed class Movable(RegionBooks books)
 
         if (!flight.Preemptible || books.Moves.Has(flight.Task)) return false;
         if (isRollback) return true;
+
+        // Only its owner resizes a gang, so in another region it would stay small for good.
+        if (flight.Region == books.Self && flight.Gang?.Members.Length < flight.Template.Elastic?.Max) return false;
         if (now.At - started < Limits.MinimumRun) return false;
         if (ExpectedLeft(flight, now) is { } left && left < Limits.NearlyDone) return false;
         return books.Moves.TimesMoved(flight.Task.Job, now.At) < Limits.MovesPerJob;

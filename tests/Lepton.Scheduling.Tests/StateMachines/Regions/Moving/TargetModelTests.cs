@@ -42,6 +42,18 @@ public sealed class TargetModelTests
         Assert.Equal(fits, rig.Region.Ask(new KeepRoom(run.Task, run, 2) { IsPlanned = true }) is RoomKept);
     }
 
+    [Theory]
+    [InlineData(2, false)]
+    [InlineData(4, true)]
+    public void An_elastic_gang_that_could_still_grow_stays(int gpus, bool mayMove)
+    {
+        var rig = new TrainingRegion([], ("A100", gpus));
+        rig.Submit(new("a", 50_000, Members: 4) { Change = task => task with { Elastic = new(1, 4) } });
+        rig.Run(700);
+
+        Assert.Equal(mayMove, ((WorldReport)rig.Region.Ask(new AskReport())!).Work.Any(work => work.MayMove));
+    }
+
     [Fact]
     public void Many_kinds_make_a_bounded_report()
     {
