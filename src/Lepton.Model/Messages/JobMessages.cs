@@ -74,7 +74,11 @@ public sealed record GroupsEnded([property: Id(0)] JobId Job, [property: Id(1)] 
 
 /// <summary>To a job: how far are you. Replies <see cref="JobDescription"/> or <see cref="Refused"/> (NotFound).</summary>
 [GenerateSerializer, Immutable, Alias("DescribeJob")]
-public sealed record DescribeJob([property: Id(0)] JobId Job) : Message;
+public sealed record DescribeJob([property: Id(0)] JobId Job) : Message
+{
+    /// <summary>A live job writes its row before it answers, which an outdated activation cannot do.</summary>
+    [Id(300)] internal bool NeedsProof { get; init; }
+}
 
 /// <summary>Progress of one group of a job.</summary>
 [GenerateSerializer, Immutable, Alias("GroupProgress")]

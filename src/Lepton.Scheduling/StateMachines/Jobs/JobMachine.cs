@@ -80,7 +80,10 @@ public sealed partial class JobMachine(JobId job, RegionId self, RegionSettings 
             case CancelSome cancel: CancelTasks(cancel.Tasks, cancel.Force, call, effects); break;
             case GroupsEnded when _row?.EndedAt is not null: WhenRegionKnows(call, effects); break;
             case GroupsEnded ended: effects.Reply(call, AskUnheard(ended, effects)); break;
-            case DescribeJob: effects.Reply(call, _row is null ? Unknown() : Describe()); break;
+            case DescribeJob ask:
+                if (ask.NeedsProof && _row is { EndedAt: null }) effects.Save();
+                effects.Reply(call, _row is null ? Unknown() : Describe());
+                break;
             case JudgeRungs rungs: effects.Reply(call, Judge(rungs)); break;
             case AwaitJob: effects.Reply(call, _row is null ? Unknown() : JobWaiting.Answer(_row, settings)); break;
             case KeepJob keep: effects.Reply(call, Keep(keep, effects)); break;

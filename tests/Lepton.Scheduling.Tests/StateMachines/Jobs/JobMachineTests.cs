@@ -29,6 +29,18 @@ public sealed class JobMachineTests
         Assert.Equal(1, job.Writes);
     }
 
+    [Theory]
+    [InlineData(false, 1)]
+    [InlineData(true, 2)]
+    public void Proves_by_a_write_that_it_is_live_when_its_region_asks(bool needsProof, int writes)
+    {
+        var job = Submitted(Chain);
+
+        job.Ask(new DescribeJob(Some.Job) { NeedsProof = needsProof });
+
+        Assert.Equal(writes, job.Writes);
+    }
+
     [Fact]
     public void Refuses_another_body_under_the_same_key_and_names_the_job()
     {

@@ -205,7 +205,7 @@ public sealed class RegionMachineTests
         var held = Enumerable.Range(0, 8).Select(_ => region.Post(ready)).ToList();
         Assert.IsType<Busy>(region.Ask(ready));
         Assert.All(held, call => Assert.Null(region.ReplyTo(call)));
-        Assert.Single(region.AllSent, s => s.Body is DescribeJob);
+        Assert.Single(region.AllSent, s => s.Body is DescribeJob { NeedsProof: true });
         region.Answer<DescribeJob>(new JobDescription(Some.Job, ready.Spec, JobPhase.Active, ready.SubmittedAt, null, [], null));
 
         Assert.All(held, call => Assert.Equal(Ack.Done, region.ReplyTo(call)));

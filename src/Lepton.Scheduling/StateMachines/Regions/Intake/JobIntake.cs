@@ -155,7 +155,8 @@ internal sealed class JobIntake(RegionBooks books, OrderDesk orders, GangPass ga
         if (!_unsure.TryGetValue(ready.Job, out var waiting))
         {
             _unsure.Add(ready.Job, (ready, [call]));
-            effects.Send(Address.Of(ready.Job), new DescribeJob(ready.Job), SendMode.UntilAnswered);
+            var ask = new DescribeJob(ready.Job) { NeedsProof = true };
+            effects.Send(Address.Of(ready.Job), ask, SendMode.UntilAnswered);
         }
         else if (waiting.Calls.Count < UnsureCalls && waiting.Ready.Ranges.SequenceEqual(ready.Ranges))
         {
