@@ -45,7 +45,8 @@ internal sealed class RunTimes(TaskQueue queue)
     /// </summary>
     public static TimeSpan? BoundOf(TaskTemplate template, RunTimeEstimate? estimate)
     {
-        var learned = estimate?.High ?? template.ExpectedRun;
+        var slowest = Math.Clamp(template.Speed?.ByModel?.Values.DefaultIfEmpty(1).Min() ?? 1, 0.01, 1);
+        var learned = estimate?.High ?? (template.ExpectedRun / slowest);
         return template.TimeLimit is { } limit && (learned is null || limit < learned) ? limit : learned;
     }
 
