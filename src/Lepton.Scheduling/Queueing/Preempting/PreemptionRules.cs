@@ -15,6 +15,7 @@ internal class PreemptionRules(QueueTree tree, QuotaBook quotas, TimeSpan minimu
     public virtual bool MayPutOff(Preemptor preemptor, RunningTask victim, DateTimeOffset now)
     {
         if (victim.Task.Job == preemptor.Replaces) return true;
+        if (victim.MayBePutOff && preemptor.Overtakes?.Contains(victim.Task) == true) return true;
         if (!victim.MayBePutOff || (victim.Queue == preemptor.Queue && victim.Priority >= preemptor.Priority))
         {
             return false;

@@ -21,6 +21,9 @@ internal sealed record Preemptor(int Queue, int Priority, long[] Amounts, int Pi
     /// <summary>The older replica that it may stop, whatever the rules say.</summary>
     public JobId? Replaces { get; init; }
 
+    /// <summary>The tasks and gangs of its own priority that it may preempt, as it is overdue; null: none.</summary>
+    public IReadOnlySet<TaskId>? Overtakes { get; init; }
+
     /// <summary>What each member needs.</summary>
     public long[] Each { get; } = Pieces == 1 ? Amounts : [.. Amounts.Select(a => a / Pieces)];
 }

@@ -24,4 +24,7 @@ internal readonly record struct Asker(
 {
     /// <summary>Members of a gang; 1 for a task.</summary>
     public int Members { get; init; } = 1;
+
+    /// <summary>The tasks and gangs of its own priority that it may preempt, as it is overdue; null: none.</summary>
+    public IReadOnlySet<TaskId>? Overtakes { get; init; }
 }

@@ -205,7 +205,7 @@ internal sealed class GangPass(
                     Array.Find(models, one => books.Admission.Admit(one, queue, _tried.Count + 1) is not null);
                 var isByQuota = admitted is null;
                 _short[name] = new GangTry(_tried.Count, _least, isByQuota) { OnOneModel = models[0] != shape };
-                _keeper.AskForRoom(shape, ForAll(shape, asker), asker, now, effects);
+                _keeper.AskForRoom(shape, ForAll(shape, asker), shortest.WithVictims(asker), now, effects);
                 peer = _keeper.PickYielding(shape, asker, RefusersOfMembers(now), now)
                     ?? _picker.PickRenting(shape, _least, !isByQuota, RefusersOfMembers(now), now.At);
                 if (peer is null && admitted is not null) teams.Await(admitted, _least, now);

@@ -330,7 +330,8 @@ internal sealed class QueuePass
 
         if (choice.IsNowhere)
         {
-            _mayAskOn = !_keeper.IsBeyondLimit(asker.Task, now) && _keeper.AskForRoom(asked, admitted, asker, now, effects);
+            _mayAskOn = !_keeper.IsBeyondLimit(asker.Task, now)
+                && _keeper.AskForRoom(asked, admitted, _shortest.WithVictims(asker), now, effects);
             var peer = _keeper.PickYielding(shape, asker, refusers, now);
             choice = new Choice(null, peer ?? _picker.PickRenting(asked, 1, hasQuota, refusers, now.At));
         }

@@ -170,6 +170,7 @@ internal sealed class PutOffs(
             TakesSurplusOnly = leaving is not null,
             IsUrgent = _replicas.Of(asker.Task) is not null,
             Replaces = replaced?.Task.Job,
+            Overtakes = asker.Overtakes,
         };
         var nodes = new List<(int, long[])>();
         foreach (var node in books.Ledger.Nodes)
@@ -199,7 +200,7 @@ internal sealed class PutOffs(
     /// <summary>A reservation does not shield a node from a task of higher priority in the same queue.</summary>
     private bool OutranksReservations(Asker asker, NodeEntry node) =>
         rooms.HoldersOn(node.Number) is { Count: > 0 } holders && holders.All(holder => holder == asker.Task
-            || (!rooms.Counts(holder) && books.PriorityOf(holder) < asker.Priority
+            || (!rooms.Counts(holder) && books.PriorityOf(holder) < asker.Priority + (asker.Overtakes is null ? 0 : 1)
                 && _desk.Find(books.QueueOf(holder)) == asker.Queue));
 
     /// <summary>Those who were told to stop, by their nodes.</summary>
@@ -229,11 +230,13 @@ internal sealed class PutOffs(
 
     /// <summary>A queue that puts short work first sizes its elastic gangs itself.</summary>
     private bool IsSized(RunningTask running, Preemptor preemptor) =>
-        running.Queue == preemptor.Queue && running.Priority == preemptor.Priority
+        running.Members.Count == 0 && running.Queue == preemptor.Queue && running.Priority == preemptor.Priority
         && books.Flights[running.Task] is { Template.IsElasticGang: true } flight && flight.Template.YieldsToShorter();
 
     private bool MightGiveWay(RunningTask running, in Asker asker) =>
-        running.IsSpare || (running.Queue == asker.Queue
+        running.IsSpare
+        || asker.Overtakes?.Contains(running.Task) == true
+        || (running.Queue == asker.Queue
             ? running.Priority < asker.Priority
             : _desk.Tree.TopOf(running.Queue) == _desk.Tree.TopOf(asker.Queue));
 
@@ -245,6 +248,12 @@ internal sealed class PutOffs(
             ? new StopProposal(
                 victim.Task, $"preempted for {asker.Task}, which waits for the room", AttemptEndCause.Resized)
             : new StopProposal(victim.Task, $"preempted for {asker.Task} of priority {asker.Priority}");
+        if (!isSurplus && asker.Overtakes?.Contains(victim.Task) == true)
+        {
+            stop = stop with { Why = $"preempted for {asker.Task}, which has reached maxWait" };
+            foreach (var member in books.MembersOf(books.Flights[victim.Task])) member.YieldsToOwnQueue = true;
+        }
+
         if (!books.Flights[victim.Task].Broken && orders.Stop(stop, effects) is not null) return TimeSpan.Zero;
         if (victim.Members.Count == 0) return books.Flights[victim.Task].Grace;
         var longest = TimeSpan.Zero;

@@ -94,6 +94,19 @@ public sealed class ShortestFirstTests
     }
 
     [Fact]
+    public void A_gang_that_needs_two_models_preempts_when_it_reaches_maxWait()
+    {
+        var region = new TrainingRegion([s_shortest], ("A100", 2), ("T4", 2));
+        Running(region, new("long", Day, 2));
+        var wide = region.Submit(Stated("wide", Day, members: 4));
+
+        region.Run(1_180);
+        Assert.False(wide.Runs);
+        region.Run(40);
+        Assert.True(wide.Runs);
+    }
+
+    [Fact]
     public void Explain_names_the_jobs_ahead_and_the_latest_time()
     {
         var region = new TrainingRegion([s_shortest], ("A100", 1));

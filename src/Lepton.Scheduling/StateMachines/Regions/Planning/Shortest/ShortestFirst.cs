@@ -184,6 +184,13 @@ internal sealed class ShortestFirst
         return _books.Desk.Quotas.Shortage(asker.Queue, all) >= 0;
     }
 
+    /// <summary>Lets overdue work that can get no assignment, such as a gang on mixed models, preempt too.</summary>
+    public Asker WithVictims(in Asker asker) => _turns.TryGetValue(asker.Queue, out var turn)
+        && _books.Queue.Find(asker.Task.Job)?.Line is { Rank: < 0 } line
+        && VictimsOf(turn, asker.Task, asker.Priority, line.Rank) is [_, ..] victims
+            ? asker with { Overtakes = victims.Select(unit => unit.First.Task).ToHashSet() }
+            : asker;
+
     /// <summary>Whether the size of a running gang is decided here.</summary>
     public bool Sizes(ElasticGang gang) => _turns.ContainsKey(gang.First.Queue)
         && gang.First.Template.YieldsToShorter() && ShapeOf(gang.First).Neighbours is null or { IsStill: true };
