@@ -15,6 +15,7 @@ internal sealed class TaskShape : IEquatable<TaskShape>
     private readonly string _key;
     private readonly TaskShape? _plain;
     private TaskShape[]? _alone;
+    private int? _hash;
 
     private TaskShape(Demand demand, ImmutableArray<RegionId> allowed, ImmutableArray<NodeId> avoided, NodeRules rules, RegionId? pinned, DataShares data, bool ordered = false, Residency? residency = null)
     {
@@ -202,7 +203,7 @@ internal sealed class TaskShape : IEquatable<TaskShape>
 
     public override bool Equals(object? obj) => Equals(obj as TaskShape);
 
-    public override int GetHashCode() => _key.GetHashCode(StringComparison.Ordinal);
+    public override int GetHashCode() => _hash ??= _key.GetHashCode(StringComparison.Ordinal);
 
     private static int? MovesOf(TaskTemplate template) => template.Preemptible ? template.MaxMoves : 0;
 

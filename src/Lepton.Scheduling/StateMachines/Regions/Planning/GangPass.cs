@@ -209,7 +209,8 @@ internal sealed class GangPass(
                 peer = _keeper.PickYielding(shape, asker, RefusersOfMembers(now), now)
                     ?? _picker.PickRenting(shape, _least, !isByQuota, RefusersOfMembers(now), now.At);
                 if (peer is null && admitted is not null) teams.Await(admitted, _least, now);
-                HasNoChance = peer is null && !_near.IsOn && !_keeper.MayAskForRoom(shape);
+                HasNoChance = peer is null && shape.Neighbours is null or { IsStill: true }
+                    && (!_keeper.MayAskForRoom(shape) || shortest.HasSeenEnough(asker));
                 if (peer is null) return false;
             }
 

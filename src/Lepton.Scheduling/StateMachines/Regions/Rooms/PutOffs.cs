@@ -67,7 +67,8 @@ internal sealed class PutOffs(
         }
 
         if (_running.Count == 0 && replaced is null) return null;
-        var found = HaveSurplus ? Find(shape, asker, leaving, now) : null;
+        var hasSurplus = HaveSurplus && _running.Exists(one => IsSpareFor(one, asker));
+        var found = hasSurplus ? Find(shape, asker, leaving, now) : null;
         if (found is null)
         {
             if (_searches <= 0)
@@ -184,7 +185,11 @@ internal sealed class PutOffs(
         }
 
         var running = replaced is null ? _running! : [.. _running!, replaced];
-        if (_desk.Tree.MaxWaitOf(asker.Queue) is not null) running = running.FindAll(one => !IsSized(one, preemptor));
+        if (_desk.Tree.MaxWaitOf(asker.Queue) is not null)
+        {
+            running = running.FindAll(one => !IsSized(one, preemptor.Queue, preemptor.Priority));
+        }
+
         var found = Search.Find(preemptor, running, nodes, _desk.Totals, now.At);
         return found is { Tasks.Count: > 0 } ? found with { Each = preemptor.Each } : null;
     }
@@ -229,12 +234,16 @@ internal sealed class PutOffs(
     }
 
     /// <summary>A queue that puts short work first sizes its elastic gangs itself.</summary>
-    private bool IsSized(RunningTask running, Preemptor preemptor) =>
-        running.Members.Count == 0 && running.Queue == preemptor.Queue && running.Priority == preemptor.Priority
+    private bool IsSized(RunningTask running, int queue, int priority) =>
+        running.Members.Count == 0 && running.Queue == queue && running.Priority == priority
+        && _desk.Tree.MaxWaitOf(queue) is not null
         && books.Flights[running.Task] is { Template.IsElasticGang: true } flight && flight.Template.YieldsToShorter();
 
+    private bool IsSpareFor(RunningTask running, in Asker asker) =>
+        running.IsSpare && !IsSized(running, asker.Queue, asker.Priority);
+
     private bool MightGiveWay(RunningTask running, in Asker asker) =>
-        running.IsSpare
+        IsSpareFor(running, asker)
         || asker.Overtakes?.Contains(running.Task) == true
         || (running.Queue == asker.Queue
             ? running.Priority < asker.Priority

@@ -85,6 +85,18 @@ public sealed class MeasuredScalingTests
         Assert.Equal((4, 4), (gang.Orders.Count, other.Orders.Count));
     }
 
+    [Theory]
+    [InlineData(QueueOrder.Fifo)]
+    [InlineData(QueueOrder.ShortestFirst)]
+    public void A_pass_looks_at_a_bounded_number_of_elastic_gangs(QueueOrder order)
+    {
+        var region = new TrainingRegion([new() { Name = "default", Order = order }], ("A100", 2));
+
+        for (var i = 0; i < 150; i++) region.Submit(Elastic(Long, members => members));
+
+        Assert.InRange(region.LinesSeen, 1, 100);
+    }
+
     private static Training Elastic(long steps, Func<int, double> rate, bool hasGlobalBatch = true) =>
         new("elastic", steps, 8)
         {

@@ -148,6 +148,7 @@ internal sealed class ShortestFirst
         var work = _books.WorkOf(asker.Task);
         var sizes = GangSizes.Steps(work.Template, asker.Members, most);
         var mayPreempt = MayPreempt(shape, asker, work, line);
+        if (mayPreempt && !Assignments.IsPaused(asker.Task.Job)) turn.LastMayPreempt = asker.Task;
         var victims = mayPreempt ? VictimsOf(turn, asker.Task, asker.Priority, line.Rank) : [];
         var who = new Applicant(asker.Task, asker.Queue, asker.Priority, shape, work, sizes, turn.Behind, victims);
         if (_search.Find(who, Assignments.Promised(asker.Queue), _now) is not { } found) return null;
@@ -190,6 +191,10 @@ internal sealed class ShortestFirst
         && VictimsOf(turn, asker.Task, asker.Priority, line.Rank) is [_, ..] victims
             ? asker with { Overtakes = victims.Select(unit => unit.First.Task).ToHashSet() }
             : asker;
+
+    /// <summary>Whether equal gangs behind one that found no place can be skipped. They have fewer victims.</summary>
+    public bool HasSeenEnough(in Asker asker) => _turns.TryGetValue(asker.Queue, out var turn)
+        && turn.Searches > SearchesPerPass / 8 && !Assignments.IsHeld(asker.Task) && turn.LastMayPreempt == asker.Task;
 
     /// <summary>Whether the size of a running gang is decided here.</summary>
     public bool Sizes(ElasticGang gang) => _turns.ContainsKey(gang.First.Queue)
@@ -261,6 +266,9 @@ internal sealed class ShortestFirst
         public int Behind { get; set => field = Math.Max(0, value); }
 
         public int Searches { get; set; }
+
+        /// <summary>The last applicant that was allowed to preempt.</summary>
+        public TaskId? LastMayPreempt { get; set; }
 
         /// <summary>An overdue job waits for quota that other jobs of the queue hold.</summary>
         public bool QuotaIsKept { get; set; }
