@@ -24,6 +24,17 @@ internal sealed class Reach(RegionBooks books)
         return known;
     }
 
+    /// <summary>The most free devices on one node, of a model that no other region has; else 0.</summary>
+    public int FreeOnlyHere(string model)
+    {
+        foreach (var peer in books.Peers.Fleet)
+        {
+            if (peer.Summary?.Devices.OrEmpty().Any(pool => pool.Model == model) == true) return 0;
+        }
+
+        return _here.Where(pool => pool.Model == model).Select(pool => pool.MostFreeOnNode).DefaultIfEmpty().Max();
+    }
+
     private ImmutableArray<RegionId> Regions(TaskShape shape)
     {
         var regions = ImmutableArray.CreateBuilder<RegionId>();

@@ -72,7 +72,8 @@ internal sealed class WorkReporter(RegionBooks books, Movable movable, ReservedN
             Startup = books.Estimator.Startup(work),
             AwaitsRate = first.Done?.Progress is not null && first.Progress?.StepsPerSecond is null,
         };
-        return WithSpeeds(count, work, first.Shape, count.What.On!);
+        count = WithSpeeds(count, work, first.Shape, count.What.On!);
+        return first.Region != _self && work.Template.IsElasticGang ? WithGrowth(count, work, reach) : count;
     }
 
     public WorkClass ClassOf(Flight first, List<Flight> members, Reach reach)
@@ -153,6 +154,22 @@ internal sealed class WorkReporter(RegionBooks books, Movable movable, ReservedN
 
     private static long MilliOf(Demand demand) =>
         demand.NeedsDevices ? Peer.DeviceMilli(demand) : demand.Capacity.MilliCpu;
+
+    /// <summary>An elastic gang that returns from another region can grow again, which counts as speed.</summary>
+    private WorkCount WithGrowth(WorkCount count, in Workload work, Reach reach)
+    {
+        if (count is not { Speeds: { } speeds, OptimizesCost: false }) return count;
+        foreach (var (model, speed) in count.Speeds)
+        {
+            var members = Math.Min(work.Template.GangSize, (int)(reach.FreeOnlyHere(model) / work.MemberWidth));
+            if (members <= count.What.Members) continue;
+            var grown = books.Estimator.Speed(work, new(model, 1, members * work.MemberWidth)).Rate;
+            var gain = grown / books.Estimator.Speed(work, work.On(model)).Rate;
+            speeds = speeds.SetItem(model, speed * Math.Max(1, gain));
+        }
+
+        return count with { Speeds = speeds };
+    }
 
     private WorkCount WithSpeeds(WorkCount count, in Workload work, TaskShape shape, string from)
     {
