@@ -121,7 +121,8 @@ public sealed class LedgerGrain(IRegionStore store, RegionSettings settings) : G
         {
             foreach (var run in task.Attempts.OrEmpty())
             {
-                if (run is not { ExpectedRun: { } expected, End: { Cause: AttemptEndCause.Completed, StartedAt: not null, EndedAt: var ended } }) continue;
+                if (run is not { ExpectedRun: { } expected, End.Cause: AttemptEndCause.Completed }) continue;
+                if (run.End is not { StartedAt: not null, EndedAt: var ended }) continue;
                 if (ended < query.From || ended > query.To || !tally.Matches(task, job, run)) continue;
                 var took = KeptRun.Whole(task.Done, run.End)!.Value;
                 runs.Add(new ForetoldRun(task.Task, NameOf(task, job), ended, expected, took));

@@ -8,7 +8,8 @@ namespace Lepton.Scheduling.Queueing;
 /// <param name="ExpectedRun">Time that its submitter expects it to run.</param>
 /// <param name="RunsAs">Name under which run times of its like are known; null: none are known under its own.</param>
 /// <param name="LostItsPlace">It ran, and may use nodes on standby.</param>
-internal readonly record struct LineLook(TaskShape Shape, TimeSpan? TimeLimit, TimeSpan? ExpectedRun, string? RunsAs, bool LostItsPlace)
+internal readonly record struct LineLook(
+    TaskShape Shape, TimeSpan? TimeLimit, TimeSpan? ExpectedRun, string? RunsAs, bool LostItsPlace)
 {
     /// <summary>The members that must start together, 0 for a task, and whether their models may differ.</summary>
     public (int Members, bool MixesModels) Gang { get; init; }

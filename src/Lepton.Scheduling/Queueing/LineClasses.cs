@@ -157,7 +157,8 @@ internal sealed class LineClasses
 
         var template = group!.Group.Template;
         if (template.IsGang && !isWholeGang) return null;
-        if (Neighbourhood.HasRules(template) || waiting is { Refusals.IsEmpty: false } or { MoveTo: not null }) return null;
+        if (Neighbourhood.HasRules(template)) return null;
+        if (waiting is { Refusals.IsEmpty: false } or { MoveTo: not null }) return null;
         if ((waiting?.Shape ?? group.OnlyShape) is not { } shape) return null;
         (start, deadline) = (waiting?.NotBefore ?? template.StartAfter ?? default, template.Deadline);
         var knows = runTimes.Count > 0 && group.RunsAs is var name && runTimes.Knows(name) ? name : null;

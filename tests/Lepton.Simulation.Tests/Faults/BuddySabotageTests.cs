@@ -17,7 +17,7 @@ public sealed class BuddySabotageTests
         [nameof(KeepsUnsentRows)] = (() => new KeepsUnsentRows(), Rules.NothingLost, Crashes),
         [nameof(GoesAloneAtWill)] = (() => new GoesAloneAtWill(), Rules.OneHolder, Cuts),
         [nameof(IgnoresEpochOfWish)] = (() => new IgnoresEpochOfWish(), Rules.OneHolder, Cuts),
-        [nameof(RefusesOldOffers)] = (() => new RefusesOldOffers(), Rules.LeasesHold, Crashes),
+        [nameof(RefusesOldOffers)] = (() => new RefusesOldOffers(), Rules.LeasesHold, Cuts with { LongAttempts = 1 }),
         [nameof(RenewsWithoutBuddy)] = (() => new RenewsWithoutBuddy(), Rules.OneResult, Cuts),
         [nameof(StartGivesTime)] = (() => new StartGivesTime(), Rules.OneResult, Cuts),
         [nameof(AcceptsBeforeCopy)] = (() => new AcceptsBeforeCopy(), Rules.OutputsInTwoRegions, Losses),

@@ -6,6 +6,14 @@ namespace Lepton.Simulation.Faults.Planted;
 /// <summary>A task goes on from its newest checkpoint or not at all, even if that is lost.</summary>
 internal sealed class WaitsForLostCheckpoint : Sabotage
 {
+    private static readonly TimeSpan s_often = TimeSpan.FromSeconds(0.2);
+
+    /// <summary>Buddy tasks save often, so that a lost region usually has a checkpoint that was not copied.</summary>
+    internal override Message? Arriving(Address to, Message message) =>
+        message is Dispatch { Run: { Gang: null } run } order && run.Task.IsBuddy()
+            ? order with { Run = run with { Template = run.Template with { CheckpointEvery = s_often } } }
+            : message;
+
     internal override IStateMachine Wrap(IStateMachine machine) =>
         machine.Self.Kind == ActorKind.Task ? new Waiting(machine) : machine;
 
