@@ -10,6 +10,7 @@ internal sealed class ServicesServe(IWorldView world) : IChecker
 {
     private readonly HashSet<JobId> _answered = [];
     private readonly List<ServiceDefined> _acknowledged = [];
+    private readonly HashSet<ServiceDefinition> _stored = new(ReferenceEqualityComparer.Instance);
 
     public void Observe(SimulationEvent happened)
     {
@@ -25,6 +26,7 @@ internal sealed class ServicesServe(IWorldView world) : IChecker
                 _acknowledged.RemoveAll(defined => defined.By == back.Region);
                 break;
             case RowWritten { After.Value.Row: ServiceRow after } written:
+                _stored.Add(after.Definition);
                 Check(written.Region, after);
                 if (written.Before?.Value.Row is ServiceRow before) Check(written.Region, before, after);
                 break;
@@ -62,7 +64,7 @@ internal sealed class ServicesServe(IWorldView world) : IChecker
     {
         var service = after.Definition;
         if (before.Definition.Version.IsNewerThan(service.Version)) Broken(region, service, "has gone back");
-        var stopped = after.Replicas.Where(replica => replica.IsStopping).Select(replica => replica.Job).ToHashSet();
+        var stopped = after.Replicas.Where(r => r is { IsStopping: true, IsReady: true }).Select(r => r.Job).ToList();
         var served = before.Replicas.Where(replica => replica.IsReady && !replica.IsStopping).ToList();
         // A replica that has ceased to be ready in the same write is no fault of the update.
         var isGivenUp = served.Exists(old => old.Revision != after.Revision && after.Replicas.Any(
@@ -71,11 +73,16 @@ internal sealed class ServicesServe(IWorldView world) : IChecker
             .Select(replica => replica.Job)
             .Distinct()
             .Count(job => !stopped.Contains(job));
-        if (isGivenUp && left < Math.Min(before.Desired, after.Desired))
+        if (isGivenUp && left < Math.Min(before.Desired, after.Desired) && !WasRemovedBetween(region, before, after))
         {
             Broken(region, service, $"stops an older replica, and {left} of {after.Desired} are left that serve");
         }
     }
+
+    /// <summary>One write may hold a removal from the region and the definition that follows it.</summary>
+    private bool WasRemovedBetween(RegionId region, ServiceRow before, ServiceRow after) => _stored.Any(one =>
+        one.Service == after.Definition.Service && !one.Regions.Contains(region)
+        && one.Version.IsNewerThan(before.Definition.Version) && after.Definition.Version.IsNewerThan(one.Version));
 
     private void Broken(RegionId region, ServiceDefinition service, string what) =>
         world.Violate(Rules.ServicesServe, $"Of service {service.Service}, {region} {what}.", $"{service.Service}");
