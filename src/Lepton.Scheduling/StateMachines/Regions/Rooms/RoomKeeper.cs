@@ -23,6 +23,9 @@ internal sealed class RoomKeeper
     /// </summary>
     public static readonly TimeSpan SearchEvery = TimeSpan.FromSeconds(1);
 
+    /// <summary>How often all reservations look for an earlier time. Each search reads all nodes.</summary>
+    private static readonly TimeSpan s_improveEvery = TimeSpan.FromMinutes(1);
+
     /// <summary>Kinds of resource that reservations look at.</summary>
     private const int ReservedKinds = 32;
 
@@ -62,6 +65,7 @@ internal sealed class RoomKeeper
     private readonly HashSet<TaskId> _expected = [];
     private readonly List<(TaskShape Shape, Asker Asker)> _unserved = [];
     private DateTimeOffset _improveAt;
+    private bool _improves;
     private int _asks;
     private int _roomsLayout = -1;
     private bool _holdsBack;
@@ -137,8 +141,8 @@ internal sealed class RoomKeeper
             if (isLate || (!isExpected && _neighbours.PendingShape(task) is null)) Leave(task);
         }
 
-        var improves = now.At >= _improveAt;
-        if (improves && _rooms.Count > 0) _improveAt = now.At + SearchEvery;
+        _improves = now.At >= _improveAt;
+        if (_improves || _rooms.Count == 0) _improveAt = now.At + s_improveEvery;
         if (_rooms.Count == 0 && _standby.IsOff && !_holdsBack) return;
         _standby.Choose();
         _holdsBack = false;
@@ -336,7 +340,7 @@ internal sealed class RoomKeeper
         if (_rooms.TryGet(asker.Task, out var reserved) && _times.IsBlockedByReplicas(reserved)) Leave(asker.Task);
         if (_rooms.TryGet(asker.Task, out var old))
         {
-            if (old.Count == asker.Members && now.At < _improveAt && old.Start >= now.At.Ticks) _rooms.Keep(asker.Task);
+            if (old.Count == asker.Members && !_improves && old.Start >= now.At.Ticks) _rooms.Keep(asker.Task);
             else if (old.Count != asker.Members) Leave(asker.Task);         // it asks anew in the next pass
             else Improve(old);
         }
