@@ -33,14 +33,14 @@ public sealed partial class DocumentationTests
     {
         var text = "apiVersion: lepton.dev/v1\nkind: Task\nname: a\ntimeLimit: 90\nrun:\n  command: [a]\n"
             + "resources:\n  cpus: 1\n  acceleraters: H100:8\n\n\nestimate: {gpuUtil: 1}\n";
-        Assert.Equal(Blocks("text")[0].Trim().Split('\n').Order(), Texts.Refused(text).Order());
+        Assert.Equal(TextWith("acceleraters").Trim().Split('\n').Order(), Texts.Refused(text).Order());
     }
 
     [Fact]
     public void Every_change_on_the_page_can_be_made()
     {
         var job = Blocks("yaml").Single(b => b.Contains("duration-model", StringComparison.Ordinal));
-        var changes = Blocks("text")[1].Trim().Split('\n').Select(l => l["--set ".Length..].Trim('\''));
+        var changes = TextWith("--set ").Trim().Split('\n').Select(l => l["--set ".Length..].Trim('\''));
         var result = SpecReader.Read(job, SpecFormat.Yaml, new SpecContext { Overrides = [.. changes.Where(c => !c.Contains("regions", StringComparison.Ordinal))] });
         Assert.Empty(result.Errors);
         Assert.Equal("nlp", result.Spec!.Labels["example.com/team"]);
@@ -49,6 +49,9 @@ public sealed partial class DocumentationTests
     /// <summary>Texts and whole specs. Pieces of specs are read by the tests of the manual.</summary>
     internal static IReadOnlyList<string> Blocks(string language) =>
         [.. BlockRegex().Matches(Page).Where(m => m.Groups[1].Value == language).Select(m => m.Groups[2].Value).Where(b => language == "text" || b.Contains("apiVersion", StringComparison.Ordinal))];
+
+    private static string TextWith(string part) =>
+        Blocks("text").Single(block => block.Contains(part, StringComparison.Ordinal));
 
     private static string ReadPage(string name)
     {
