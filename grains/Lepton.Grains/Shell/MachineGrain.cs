@@ -59,6 +59,9 @@ public abstract partial class MachineGrain(GrainSetup setup) : Grain, IMachineGr
     private DateTimeOffset? _armedFor;
     private bool _keptAlive;
     private bool _pumping;
+
+    /// <summary>A cycle may outlast the deactivation, after which Orleans refuses every call.</summary>
+    private bool _isDeactivated;
     private bool _wasCalled;
     private Reply? _dead;       // what everybody hears from then on
     private (string Key, long ETag)? _owing;       // the last write, until all that it owes is answered
@@ -101,6 +104,7 @@ public abstract partial class MachineGrain(GrainSetup setup) : Grain, IMachineGr
     public override Task OnDeactivateAsync(DeactivationReason reason, CancellationToken cancellationToken)
     {
         Die(reason.Description);
+        _isDeactivated = true;
         return Task.CompletedTask;
     }
 
@@ -253,7 +257,7 @@ public abstract partial class MachineGrain(GrainSetup setup) : Grain, IMachineGr
 
         _pumping = false;
         if (_dead is null) Rearm();
-        else DeactivateOnIdle();
+        else if (!_isDeactivated) DeactivateOnIdle();
     }
 
     private async Task Cycle(MachineShell shell)
