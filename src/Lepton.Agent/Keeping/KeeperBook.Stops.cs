@@ -128,11 +128,13 @@ internal sealed partial class KeeperBook
         return null;
     }
 
-    /// <summary>Freezes the attempts that pause, once for each lease that ends.</summary>
+    /// <summary>Freezes the attempts that pause.</summary>
+    /// <remarks>A container is paused once for each lease. Processes are stopped again, as they may wake.</remarks>
     private void Freeze()
     {
         var due = _bySession.Values
-            .Where(kept => kept is { Then: DisconnectAction.Pause, IsKilled: false } && kept.FrozenAt != lease.Until)
+            .Where(kept => kept is { Then: DisconnectAction.Pause, IsKilled: false })
+            .Where(kept => kept.Client is null || kept.FrozenAt != lease.Until)
             .ToList();
         foreach (var kept in due)
         {

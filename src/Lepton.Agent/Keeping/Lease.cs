@@ -9,6 +9,7 @@ internal sealed class Lease(string stateFolder, UptimeClock uptime)
     private static readonly TimeSpan s_plenty = TimeSpan.FromSeconds(2);
 
     private readonly string _path = Path.Combine(stateFolder, DeadlineFile.Name);
+    private decimal? _seconds;
 
     /// <summary>On the boot-time clock; null: none was ever given.</summary>
     public TimeSpan? Until { get; private set; }
@@ -22,7 +23,10 @@ internal sealed class Lease(string stateFolder, UptimeClock uptime)
 
     public void Read()
     {
-        if (Parse() is { } seconds) Until = TimeSpan.FromTicks((long)(seconds * TimeSpan.TicksPerSecond)) + uptime.Behind();
+        // The offset of the clocks differs at each reading, and an unchanged deadline must keep its value.
+        if (Parse() is not { } seconds || seconds == _seconds) return;
+        _seconds = seconds;
+        Until = TimeSpan.FromTicks((long)(seconds * TimeSpan.TicksPerSecond)) + uptime.Behind();
     }
 
     /// <summary>Exactly two decimals: a line that was cut is none.</summary>

@@ -121,7 +121,7 @@ public sealed record AgentBeat(
     [Id(30)] public Epoch Remembered { get; init; }
 
     /// <summary>
-    /// What runs goes on, and nothing new can begin: the node has a condition, or the cluster forbids it.
+    /// Running work continues, and nothing new can begin: the node has a condition, or the cluster forbids it.
     /// </summary>
     [Id(31)] public bool StartsNothing { get; init; }
 

@@ -116,6 +116,12 @@ public sealed class GuardTests : IAsyncDisposable
         var written = decimal.Parse(WholeFile.Line(deadline.Path)!, System.Globalization.CultureInfo.InvariantCulture);
         Assert.InRange(written, 100m + 3000m, 100m + 3600m);
         Assert.InRange(new Lease(_bench.Folder, clock).Left()!.Value, TimeSpan.FromMinutes(50), TimeSpan.FromMinutes(60));
+
+        var lease = new Lease(_bench.Folder, clock);
+        lease.Read();
+        var first = lease.Until;
+        lease.Read();
+        Assert.Equal(first, lease.Until);
     }
 
     private string GuardFile => Path.Combine(_bench.Folder, "keeper", "guard");

@@ -63,7 +63,7 @@ internal sealed class GangPlacement(RegionBooks books, RoomKeeper keeper)
 
     /// <remarks>
     /// Free nodes come first. Where a rule binds all to the domain of the first, these may lead away from the room that
-    /// is reserved for them: then that comes first. So it does for an elastic gang, which goes on where it was.
+    /// is reserved for them: then that comes first. So it does for an elastic gang, which continues where it was.
     /// </remarks>
     private bool TryRooms(Gang gang, TaskShape shape, Moment now) =>
         (gang.Members.Count > gang.Least && TryShape(gang, shape, now, ownRoomFirst: true))
