@@ -40,18 +40,21 @@ public sealed class InterruptedWorkTests(SharedFleet shared)
         Assert.Equal(2, (await desk.Fleet.Client().GetTaskAsync(job)).Metrics.Length);
     }
 
-    [Fact]
-    public async Task A_gang_that_has_saved_survives_a_crash_and_shows_the_incident()
+    [Theory]
+    [InlineData("2")]
+    [InlineData("{size: 3, minAvailable: 2}")]
+    public async Task A_gang_that_has_saved_survives_a_crash_and_shows_the_incident(string gang)
     {
         using var desk = new Desk(await shared.Ready());
         var job = await desk.Submit("Gang", $"""
-            gang: 2
+            gang: {gang}
             checkpoint: 1s
             run:
               script: |
             {Saving}
                 [ ! -e '{desk.In("crashed")}' ] || exit 0
                 if [ $RANK = 0 ]; then save 100; touch '{desk.In("saved")}'; exec sleep 600; fi
+                [ $RANK = 1 ] || exec sleep 600
                 until [ -e '{desk.In("saved")}' ]; do sleep 0.1; done
                 touch '{desk.In("crashed")}'; echo 'bad sample'; exit 7
             """);
@@ -59,7 +62,7 @@ public sealed class InterruptedWorkTests(SharedFleet shared)
         await desk.Says("wait", job);
 
         Assert.Matches(
-            @"rank 1 failed first on .* rank 0 followed; restarted\n.*Retry 1 of 3.\n  \| bad sample",
+            @"rank 1 failed first on .* ranks? 0(, 2)? followed; restarted\n.*Retry 1 of 3.\n  \| bad sample",
             await desk.Says("status", job));
     }
 
