@@ -134,11 +134,11 @@ internal abstract class KeptExecution(
         if (exit == 0) return new(AttemptEndCause.Completed, exit, "");
         if (failure(exit) is { } known) return known;
 
-        // Without a control group, a SIGKILL while the kernel was killing is the best evidence there is.
+        // A task may have no control group, and Docker sometimes misses the kernel's event.
         if (ExitText.SignalOf(exit) == Native.SigKill && OomKillsBefore is { } before && OomKills.Count() > before)
         {
-            const string Why = "killed while the kernel was killing for lack of memory. Ask for more memory.";
-            return new(AttemptEndCause.OutOfMemory, exit, Why);
+            var why = $"killed while the kernel was killing for lack of memory. Ask for more than {MemoryLimit}.";
+            return new(AttemptEndCause.OutOfMemory, exit, why);
         }
 
         var task = assignment.Run.Template;
