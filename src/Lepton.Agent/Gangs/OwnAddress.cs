@@ -11,9 +11,15 @@ internal static class OwnAddress
     /// <summary>
     /// The address on the network through which the machine reaches others; without one, it only reaches itself.
     /// </summary>
-    public static string Find() => First(i => i.GetIPProperties().GatewayAddresses.Count > 0) is { } way
-        ? AddressesOf(way).First()
-        : Alone;
+    /// <remarks>An isolated cluster has no gateway. Bridges, such as Docker's, seldom lead to other nodes.</remarks>
+    public static string Find()
+    {
+        var way = First(i => i.GetIPProperties().GatewayAddresses.Count > 0)
+            ?? First(i => i.NetworkInterfaceType != NetworkInterfaceType.Loopback
+                && i.OperationalStatus != OperationalStatus.Down
+                && !Directory.Exists($"/sys/class/net/{i.Name}/bridge"));
+        return way is null ? Alone : AddressesOf(way).First();
+    }
 
     /// <summary>The network interface that has an address; null: none, or it is a name.</summary>
     public static string? InterfaceOf(string address) => First(i => AddressesOf(i).Contains(address))?.Name;
