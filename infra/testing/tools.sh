@@ -38,6 +38,10 @@ install_tools() {
     use_tools chat "llama.cpp and OpenAI's client" llama-server install_chat 'llama.cpp=9222=cpu*' openai@6.30.1; then
     export LEPTON_TEST_NODE_MODULES=$folder/node_modules
   fi
+  if [[ " $* " == *" Lepton.Dashboard.Tests "* ]] &&
+    use_tools apps "Gradio and FastAPI" "" conda_create gradio=6.8.0 python=3.12; then
+    export LEPTON_TEST_APPS=$folder/bin/python
+  fi
   if references Shared/Kubernetes "$@" && [ "$(id -u)" = 0 ]; then
     use_tools kubernetes "Kubernetes, etcd and Helm" \
       "etcd helm kubectl kubelet kube-apiserver kube-controller-manager kube-scheduler kube-proxy" \

@@ -72,6 +72,8 @@ internal sealed class AgentLoop : IAttemptReports, IDeviceNews
 
     public void Ready(AttemptId attempt, bool isReady) => Post((_, fx) => _machine.Ready(attempt, isReady, fx));
 
+    public void Probed(AttemptId attempt, string? seen) => Post((_, _) => _machine.Probed(attempt, seen));
+
     public void Fetches(AttemptId attempt, FetchProgress? progress) =>
         Post((_, _) => _machine.Fetches(attempt, progress));
 

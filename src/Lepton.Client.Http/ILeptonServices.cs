@@ -29,6 +29,18 @@ public interface ILeptonServices
     Task<ServiceDetail> RollBackServiceAsync(
         string name, int? revision = null, string? team = null, CancellationToken cancel = default) => throw None();
 
+    /// <summary>Ends the canary: its revision replaces the stable one.</summary>
+    Task<ServiceDetail> PromoteServiceAsync(string name, string? team = null, CancellationToken cancel = default) =>
+        throw None();
+
+    /// <summary>Ends all replicas, and keeps the service with its revisions.</summary>
+    Task<ServiceDetail> StopServiceAsync(string name, string? team = null, CancellationToken cancel = default) =>
+        throw None();
+
+    /// <summary>Lets a stopped service run replicas again.</summary>
+    Task<ServiceDetail> StartServiceAsync(string name, string? team = null, CancellationToken cancel = default) =>
+        throw None();
+
     /// <summary>Removes a service in all regions. Its replicas drain and end afterwards.</summary>
     Task<ServiceDetail> RemoveServiceAsync(string name, string? team = null, CancellationToken cancel = default) =>
         throw None();

@@ -11,4 +11,6 @@ public interface IWebhookCaller
     /// <summary>Also reports stalls. An application's own caller gets only the ends of jobs.</summary>
     internal Task<Reply> Deliver(CallWebhook order, JobRow job) =>
         order.Stall is null ? Deliver(order.Name, job) : Task.FromResult<Reply>(Ack.Done);
+
+    internal Task<Reply> Deliver(CallServiceWebhook order) => Task.FromResult<Reply>(Ack.Done);
 }

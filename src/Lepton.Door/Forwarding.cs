@@ -13,4 +13,12 @@ internal static class Forwarding
                 or HttpRequestError.NameResolutionError,
         }
         or OperationCanceledException { InnerException: TimeoutException };
+
+    /// <summary>Returns why the caller's body could not be read. The forwarder joins that with its own error.</summary>
+    public static IOException CallerFault(HttpContext context)
+    {
+        var all = new AggregateException(context.GetForwarderErrorFeature()!.Exception!).Flatten();
+        return all.InnerExceptions.OfType<BadHttpRequestException>().FirstOrDefault()
+            ?? new IOException("The body of the request broke off.", all);
+    }
 }

@@ -364,6 +364,18 @@ public sealed class ClusterLepton : ILepton
         string name, ServiceScale scale, string? team = null, CancellationToken cancel = default) =>
         _topics.Services.ScaleServiceAsync(name, scale, team, cancel);
 
+    public Task<ServiceDetail> PromoteServiceAsync(
+        string name, string? team = null, CancellationToken cancel = default) =>
+        _topics.Services.PromoteServiceAsync(name, team, cancel);
+
+    public Task<ServiceDetail> StopServiceAsync(
+        string name, string? team = null, CancellationToken cancel = default) =>
+        _topics.Services.StopServiceAsync(name, team, cancel);
+
+    public Task<ServiceDetail> StartServiceAsync(
+        string name, string? team = null, CancellationToken cancel = default) =>
+        _topics.Services.StartServiceAsync(name, team, cancel);
+
     public Task<ServiceDetail> RestartServiceAsync(
         string name, string? team = null, CancellationToken cancel = default) =>
         _topics.Services.RestartServiceAsync(name, team, cancel);

@@ -83,6 +83,8 @@ internal sealed class Capabilities
         "requests.limit", "requests.wait", "requests.maxWaiting", "requests.drain", "requests.route",
         "requests.deadline", "requests.idempotent", "requests.hedgeAfter", "requests.maxBody", "update.unavailable",
         "update.steady", "access",
+        "notify", "ready.headers", "ready.body", "ready.failAfter", "requests.host", "requests.affinity.header",
+        "requests.affinity.cookie", "update.canary.percent", "update.canary.promoteAfter", "update.canary.minRequests",
     ];
 
     /// <summary>What this server supports.</summary>

@@ -8,12 +8,23 @@ namespace Lepton.Dashboard.Tests;
 public sealed class ServicePageTests
 {
     [Fact]
-    public async Task A_service_is_shown_scaled_restarted_rolled_back_and_removed()
+    public Task A_service_is_shown_scaled_restarted_rolled_back_and_removed() => Run("services");
+
+    [Fact]
+    public Task FastAPI_and_Gradio_work_with_two_replicas()
+    {
+        Assert.SkipWhen(
+            Environment.GetEnvironmentVariable("LEPTON_TEST_APPS") is null,
+            "LEPTON_TEST_APPS names no Python with Gradio. infra/test.sh --all installs one.");
+        return Run("apps");
+    }
+
+    private static async Task Run(string script)
     {
         BrowserScript.SkipWithoutBrowser();
         await using var fleet = new Fleet();
         fleet.Start("--regions", "us-east", "--nodes", "1", "--cpus", "4", "--no-sample");
         await fleet.Eventually("a node", async c => (await c.GetRegionAsync("us-east")).ReadyNodes == 1);
-        await BrowserScript.Run("services", fleet.Server, []);
+        await BrowserScript.Run(script, fleet.Server, []);
     }
 }

@@ -1,8 +1,17 @@
 using Lepton.Contracts;
 using Lepton.Grains.Placement;
+using Lepton.Model;
+using Microsoft.Extensions.DependencyInjection;
 
 namespace Lepton.Grains.Services;
 
 /// <summary>Carries the machine of one service.</summary>
 [AtHome]
-public sealed class ServiceGrain(GrainSetup setup) : MachineGrain(setup), IServiceGrain;
+public sealed class ServiceGrain(GrainSetup setup) : MachineGrain(setup), IServiceGrain
+{
+    /// <summary>The machine owes the calls of webhooks, and its host makes them.</summary>
+    public override Task<Reply> Ask(Message message) =>
+        message is CallServiceWebhook call && ServiceProvider.GetService<IWebhookCaller>() is { } webhooks
+            ? webhooks.Deliver(call)
+            : base.Ask(message);
+}

@@ -47,11 +47,5 @@ internal sealed class DoorRegion(
     public async Task<Reply> Report(ServiceId service, ReportLoad load, CancellationToken cancel) =>
         await gateway.Ask(service.In(Self), load, cancel);
 
-    private static SocketsHttpHandler Plain()
-    {
-        var handler = RegionHttp.NewHandler();
-        (handler.UseCookies, handler.AllowAutoRedirect, handler.ActivityHeadersPropagator) = (false, false, null);
-        (handler.AutomaticDecompression, handler.MaxResponseDrainSize) = (System.Net.DecompressionMethods.None, 0);
-        return handler;
-    }
+    private static SocketsHttpHandler Plain() => ProxyConnection.Configure(RegionHttp.NewHandler());
 }

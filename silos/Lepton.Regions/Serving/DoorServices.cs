@@ -11,6 +11,7 @@ using Microsoft.AspNetCore.Builder;
 using Microsoft.AspNetCore.Hosting;
 using Microsoft.AspNetCore.Http;
 using Microsoft.AspNetCore.Routing;
+using Microsoft.AspNetCore.Server.Kestrel.Core;
 using Microsoft.Extensions.DependencyInjection;
 using Orleans;
 using Yarp.ReverseProxy.Forwarder;
@@ -24,6 +25,7 @@ internal static class DoorServices
     public static void AddDoor(this IServiceCollection services, RegionConfiguration region)
     {
         services.AddHttpForwarder();
+        services.Configure<KestrelServerOptions>(CallHeaders.KeepBytes);
         services.AddSingleton<IDoorRegion>(provider => new DoorRegion(
             region.Services?.Domain,
             provider.GetRequiredService<RegionDirectory>(),

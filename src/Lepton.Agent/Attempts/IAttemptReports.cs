@@ -42,6 +42,11 @@ internal interface IAttemptReports
     {
     }
 
+    /// <summary>The probe of a replica fails for this reason; null: it passes.</summary>
+    void Probed(AttemptId attempt, string? seen)
+    {
+    }
+
     /// <summary>The region has a new set of its checkpoint files.</summary>
     void Saved(AttemptId attempt, KeptCheckpoint checkpoint);
 

@@ -59,6 +59,11 @@ internal sealed class Preparation(AttemptTools tools, AttemptInputs inputs)
         if (!run.IsSetupOnly) inputs.AddVariables(variables);
         if (port is not null) variables["LEPTON_PORT"] = port;
         if (port is not null) variables.TryAdd("PORT", port);
+        if (run.Template.Replica is { Service: var service })
+        {
+            variables["LEPTON_ROOT_PATH"] = $"/services/{run.Tenant}/{service}";
+        }
+
         if (environment is not null)
         {
             var hasOwnHome = user is null && run.Template.Image is null;

@@ -11,6 +11,7 @@ internal sealed class AttemptServing : IDisposable
     private readonly AttemptId _attempt;
     private readonly ReplicaSpec _spec;
     private readonly AttemptTools _tools;
+    private readonly IAttemptReports _reports;
     private readonly ReplicaPort _port;
     private readonly LocalReplica _replica;
     private readonly CancellationTokenSource _over = new();
@@ -19,6 +20,7 @@ internal sealed class AttemptServing : IDisposable
     {
         (_attempt, _spec, _port, _tools) = (assignment.Attempt, assignment.Run.Template.Replica!, port, tools);
         _replica = tools.Replicas.Add(_attempt, port.Number, isReady => reports.Ready(_attempt, isReady));
+        _reports = reports;
         Serves = assignment.Run.IndexInGroup == 0;
     }
 
@@ -41,10 +43,10 @@ internal sealed class AttemptServing : IDisposable
         if (!Serves) return;
         var ports = new TaskPorts(_attempt.Task, tree);
         var probe = new ReplicaProbe(
-            _replica, _spec, _tools.Replicas.Http, () => ports.TakesLoopback(Port), _tools.Clock);
+            _replica, _spec, ReplicaProbe.Client, () => ports.TakesLoopback(Port), _tools.Clock);
         try
         {
-            failed(await probe.Run(_over.Token));
+            failed(await probe.Run(seen => _reports.Probed(_attempt, seen), _over.Token));
         }
         catch (OperationCanceledException)
         {

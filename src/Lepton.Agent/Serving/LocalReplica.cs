@@ -18,7 +18,10 @@ internal sealed class LocalReplica(int port, Action<bool> changed)
 
     public bool IsReady { get; private set; }
 
-    /// <summary>Counts the requests that the program has answered. Each is a sign of life.</summary>
+    /// <summary>The program's last answer showed that it keeps a connection open for the next request.</summary>
+    public bool KeepsConnections { get; set; }
+
+    /// <summary>Counts how often the program has sent bytes to a caller. Each time is a sign of life.</summary>
     public long Answers => Interlocked.Read(ref _answers);
 
     public void Answered() => Interlocked.Increment(ref _answers);

@@ -11,11 +11,14 @@ namespace Lepton.Agent.Serving;
 internal sealed class LocalReplicas
 {
     private readonly ConcurrentDictionary<string, LocalReplica> _replicas = new(StringComparer.Ordinal);
-    private readonly Lazy<HttpMessageInvoker> _http = new(NewClient);
+    private readonly Lazy<HttpMessageInvoker> _pooled, _unpooled;
     private TaskCompletionSource _changed = new(TaskCreationOptions.RunContinuationsAsynchronously);
 
-    /// <summary>Reaches the programs of replicas.</summary>
-    public HttpMessageInvoker Http => _http.Value;
+    public LocalReplicas() =>
+        (_pooled, _unpooled) = (new(() => NewClient(Timeout.InfiniteTimeSpan)), new(() => NewClient(TimeSpan.Zero)));
+
+    /// <summary>Returns the client that carries callers' requests to a program.</summary>
+    public HttpMessageInvoker ClientOf(LocalReplica replica) => (replica.KeepsConnections ? _pooled : _unpooled).Value;
 
     public LocalReplica? Find(string attempt) => _replicas.GetValueOrDefault(attempt);
 
@@ -44,15 +47,13 @@ internal sealed class LocalReplicas
         }
     }
 
-    private static HttpMessageInvoker NewClient() => new(new SocketsHttpHandler
-    {
-        UseProxy = false,
-        UseCookies = false,
-        AllowAutoRedirect = false,
-        ActivityHeadersPropagator = null,
-        // Many servers close an idle connection after 5 s, and a request that meets the close is lost.
-        PooledConnectionIdleTimeout = TimeSpan.FromSeconds(2),
-        // A stream whose caller has left is closed, not read to its end, so that the program stops computing it.
-        MaxResponseDrainSize = 0,
-    });
+    private HttpMessageInvoker NewClient(TimeSpan lifetime) => new(ProxyConnection.Configure(
+        new SocketsHttpHandler
+        {
+            UseProxy = false,
+            PooledConnectionLifetime = lifetime,
+            // Gunicorn closes an idle connection after 2 s, and a request that meets the close is lost.
+            PooledConnectionIdleTimeout = TimeSpan.FromMilliseconds(500),
+        },
+        port => _replicas.Values.FirstOrDefault(one => one.Port == port) is { } replica ? replica.Answered : null));
 }

@@ -41,12 +41,18 @@ internal sealed class ReplicaForwarder(LocalReplicas replicas)
             headers.Remove(ReplicaProtocol.ReplicaHeader);
             headers.Remove(ReplicaProtocol.LimitHeader);
             var error = await _forwarder.Value.SendAsync(
-                context, replica!.Address, replicas.Http, s_config, Unchanged.Instance);
-            if (error == ForwarderError.None) replica.Answered();
-            if (error != ForwarderError.Request || context.GetForwarderErrorFeature()?.Exception
-                is not HttpRequestException { HttpRequestError: HttpRequestError.ConnectionError }) return;
-            replica.SetReady(false);
-            NotStarted(context, ReplicaProtocol.Away);
+                context, replica!.Address, replicas.ClientOf(replica), s_config, new Unchanged(replica));
+            if (error == ForwarderError.None || context.Response.HasStarted) return;
+            if (error == ForwarderError.Request && context.GetForwarderErrorFeature()?.Exception
+                is HttpRequestException { HttpRequestError: HttpRequestError.ConnectionError })
+            {
+                replica.SetReady(false);
+                NotStarted(context, ReplicaProtocol.Away);
+            }
+            else if (context.Response.StatusCode == StatusCodes.Status502BadGateway)
+            {
+                context.Response.Headers[ReplicaProtocol.BrokenHeader] = "1";
+            }
         }
         finally
         {
@@ -61,10 +67,8 @@ internal sealed class ReplicaForwarder(LocalReplicas replicas)
     }
 
     /// <summary>Passes the path on as it is. A program cannot claim that a request has not started.</summary>
-    private sealed class Unchanged : HttpTransformer
+    private sealed class Unchanged(LocalReplica replica) : HttpTransformer
     {
-        public static readonly Unchanged Instance = new();
-
         public override ValueTask TransformRequestAsync(
             HttpContext httpContext,
             HttpRequestMessage proxyRequest,
@@ -76,11 +80,16 @@ internal sealed class ReplicaForwarder(LocalReplicas replicas)
             return base.TransformRequestAsync(httpContext, proxyRequest, destinationPrefix, cancel);
         }
 
-        public override ValueTask<bool> TransformResponseAsync(
+        public override async ValueTask<bool> TransformResponseAsync(
             HttpContext httpContext, HttpResponseMessage? proxyResponse, CancellationToken cancellationToken)
         {
-            proxyResponse?.Headers.Remove(ReplicaProtocol.NotStartedHeader);
-            return base.TransformResponseAsync(httpContext, proxyResponse, cancellationToken);
+            if (proxyResponse is null) return false;
+            // Servers of HTTP/1.0 close a connection without saying so, and so does Uvicorn after an exception.
+            replica.KeepsConnections = proxyResponse.Version.Minor > 0 && (int)proxyResponse.StatusCode != 500;
+            proxyResponse.Headers.Remove(ReplicaProtocol.NotStartedHeader);
+            await base.TransformResponseAsync(httpContext, proxyResponse, cancellationToken);
+            if (ReplicaProtocol.IsStream(proxyResponse)) await httpContext.Response.Body.FlushAsync(cancellationToken);
+            return true;
         }
     }
 }

@@ -1,5 +1,6 @@
 using System.Net;
 using System.Net.Sockets;
+using System.Text;
 using Lepton.Model;
 
 namespace Lepton.Agent.Serving;
@@ -9,9 +10,7 @@ namespace Lepton.Agent.Serving;
 internal sealed class ReplicaProbe(
     LocalReplica replica, ReplicaSpec spec, HttpMessageInvoker http, Func<bool> ownsPort, TimeProvider time)
 {
-    /// <summary>A replica that was ready has failed when it answers nothing at all for this long.</summary>
-    public static readonly TimeSpan LongestSilence = TimeSpan.FromMinutes(2);
-
+    private static readonly TimeSpan s_failAfter = TimeSpan.FromMinutes(2);
     private static readonly TimeSpan s_answerWithin = TimeSpan.FromSeconds(10);
     private static readonly TimeSpan s_whileReady = TimeSpan.FromSeconds(2);
     private static readonly TimeSpan s_soonest = TimeSpan.FromMilliseconds(10);
@@ -25,13 +24,24 @@ internal sealed class ReplicaProbe(
         Silent,
     }
 
-    /// <summary>Returns why the replica has failed. It returns nothing while the replica is well.</summary>
-    public async Task<string> Run(CancellationToken cancel)
+    /// <summary>Probes keep no connection open, as that would block a server with one thread.</summary>
+    public static HttpMessageInvoker Client { get; } = new(new SocketsHttpHandler
     {
-        var (wellAt, answeredAt, wasReady) = (time.GetTimestamp(), time.GetTimestamp(), false);
+        UseProxy = false,
+        UseCookies = false,
+        AllowAutoRedirect = false,
+        PooledConnectionLifetime = TimeSpan.Zero,
+        RequestHeaderEncodingSelector = (_, _) => Encoding.UTF8,
+    });
+
+    /// <summary>Returns why the replica has failed. It returns nothing while the replica is well.</summary>
+    /// <param name="changed">Is told why the probe fails, or null when it passes again.</param>
+    public async Task<string> Run(Action<string?> changed, CancellationToken cancel)
+    {
+        var (wellAt, wasReady, answers, told) = (time.GetTimestamp(), false, replica.Answers, (string?)null);
+        var failAfter = spec.FailAfter ?? s_failAfter;
         while (true)
         {
-            var answers = replica.Answers;
             var (seen, words) = await Look(cancel);
             if (seen == Seen.Ready && !replica.IsReady && !ownsPort())
             {
@@ -39,19 +49,20 @@ internal sealed class ReplicaProbe(
             }
 
             // A busy program may answer its callers and miss the probe.
-            var isBusy = seen == Seen.Silent && replica.IsReady && replica.Answers != answers;
-            if (!isBusy) replica.SetReady(seen == Seen.Ready);
-            if (isBusy || seen is Seen.Ready or Seen.NotReady) answeredAt = time.GetTimestamp();
-            if (isBusy || seen == Seen.Ready) (wellAt, wasReady) = (time.GetTimestamp(), true);
+            var isAlive = answers != (answers = replica.Answers);
+            if (seen != Seen.Silent || !isAlive) replica.SetReady(seen == Seen.Ready);
+            if (seen == Seen.Ready || isAlive) (wellAt, wasReady) = (time.GetTimestamp(), true);
+            if (words != told) changed(told = words);
             var unwell = time.GetElapsedTime(wellAt);
-            if (unwell >= spec.ReadyWithin && (!wasReady || seen == Seen.NotReady) && !replica.IsReady)
+            if (!wasReady && unwell >= spec.ReadyWithin)
             {
                 return FormattableString.Invariant($"not ready within {spec.ReadyWithin.TotalSeconds} s: {words}");
             }
 
-            if (wasReady && time.GetElapsedTime(answeredAt) >= LongestSilence)
+            if (wasReady && !replica.IsReady && unwell >= failAfter)
             {
-                return FormattableString.Invariant($"no answer for {LongestSilence.TotalSeconds} s: {words}");
+                var what = seen == Seen.NotReady ? "not ready" : "no answer";
+                return FormattableString.Invariant($"{what} for {failAfter.TotalSeconds} s: {words}");
             }
 
             // A program that starts quickly is found ready quickly, and one that loads for minutes is left in peace.
@@ -60,7 +71,26 @@ internal sealed class ReplicaProbe(
         }
     }
 
-    private async Task<(Seen Seen, string Words)> Look(CancellationToken cancel)
+    private HttpRequestMessage Request(string path)
+    {
+        var request = new HttpRequestMessage(HttpMethod.Get, replica.Address + path);
+        if (spec.ReadyBody is { } body)
+        {
+            (request.Method, request.Content) = (HttpMethod.Post, new StringContent(body, null, "application/json"));
+        }
+
+        foreach (var (name, value) in spec.ReadyHeaders?.AsEnumerable() ?? [])
+        {
+            if (request.Headers.TryAddWithoutValidation(name, value)) continue;
+            var ofContent = (request.Content ??= new ByteArrayContent([])).Headers;
+            ofContent.Remove(name);
+            ofContent.TryAddWithoutValidation(name, value);
+        }
+
+        return request;
+    }
+
+    private async Task<(Seen Seen, string? Words)> Look(CancellationToken cancel)
     {
         using var limit = new CancellationTokenSource(s_answerWithin, time);
         using var either = CancellationTokenSource.CreateLinkedTokenSource(cancel, limit.Token);
@@ -70,14 +100,14 @@ internal sealed class ReplicaProbe(
             {
                 using var socket = new Socket(AddressFamily.InterNetwork, SocketType.Stream, ProtocolType.Tcp);
                 await socket.ConnectAsync(IPAddress.Loopback, replica.Port, either.Token);
-                return (Seen.Ready, "");
+                return (Seen.Ready, null);
             }
 
-            using var request = new HttpRequestMessage(HttpMethod.Get, replica.Address + path);
+            using var request = Request(path);
             using var answer = await http.SendAsync(request, either.Token);
             return answer.IsSuccessStatusCode
-                ? (Seen.Ready, "")
-                : (Seen.NotReady, $"GET {path} answers {(int)answer.StatusCode}");
+                ? (Seen.Ready, null)
+                : (Seen.NotReady, $"{request.Method} {path} answers {(int)answer.StatusCode}");
         }
         catch (Exception closed) when (closed
             is SocketException or HttpRequestException { HttpRequestError: HttpRequestError.ConnectionError })

@@ -28,6 +28,7 @@ internal sealed class TunnelServer
     {
         _serve = new WebSocketMiddleware(serve, Create(new Microsoft.AspNetCore.Builder.WebSocketOptions()), loggers);
         var options = new KestrelServerOptions { AddServerHeader = false };
+        options.RequestHeaderEncodingSelector = options.ResponseHeaderEncodingSelector = ReplicaProtocol.HeaderEncoding;
         options.Listen(EndPoint, listen => listen.Protocols = HttpProtocols.Http2);
         SetLimits(options.Limits);
         _kestrel = new KestrelServer(Create(options), this, loggers);

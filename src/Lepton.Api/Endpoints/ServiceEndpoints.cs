@@ -34,6 +34,15 @@ internal static class ServiceEndpoints
         services.MapPost("/services/{name}:rollback", RollBack)
             .WithName("RollBackService").WithSummary("Go back to a revision; by default to the last good one before")
             .Takes("team", "revision").Produces<ServiceDetail>().Fails(404, 409, 415);
+        services.MapPost("/services/{name}:promote", Promote)
+            .WithName("PromoteService").WithSummary("Let the canary replace the stable revision")
+            .Takes("team").Produces<ServiceDetail>().Fails(404, 409, 415);
+        services.MapPost("/services/{name}:stop", Stop)
+            .WithName("StopService").WithSummary("End all replicas, and keep the service")
+            .Takes("team").Produces<ServiceDetail>().Fails(404, 409, 415);
+        services.MapPost("/services/{name}:start", Start)
+            .WithName("StartService").WithSummary("Let a stopped service run replicas again")
+            .Takes("team").Produces<ServiceDetail>().Fails(404, 409, 415);
         services.MapDelete("/services/{name}", Remove)
             .WithName("RemoveService").WithSummary("Remove a service; its replicas drain and end afterwards")
             .Takes("team").Produces<ServiceDetail>().Fails(404, 415);
@@ -65,6 +74,15 @@ internal static class ServiceEndpoints
     private static async Task<IResult> RollBack(
         string name, HttpContext http, ILepton lepton, int? revision = null, string? team = null) =>
         Changed(http, await lepton.RollBackServiceAsync(name, revision, team, http.RequestAborted));
+
+    private static async Task<IResult> Promote(string name, HttpContext http, ILepton lepton, string? team = null) =>
+        Changed(http, await lepton.PromoteServiceAsync(name, team, http.RequestAborted));
+
+    private static async Task<IResult> Stop(string name, HttpContext http, ILepton lepton, string? team = null) =>
+        Changed(http, await lepton.StopServiceAsync(name, team, http.RequestAborted));
+
+    private static async Task<IResult> Start(string name, HttpContext http, ILepton lepton, string? team = null) =>
+        Changed(http, await lepton.StartServiceAsync(name, team, http.RequestAborted));
 
     private static async Task<IResult> Remove(string name, HttpContext http, ILepton lepton, string? team = null) =>
         Changed(http, await lepton.RemoveServiceAsync(name, team, http.RequestAborted));

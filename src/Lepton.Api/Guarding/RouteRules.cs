@@ -90,6 +90,9 @@ internal static class RouteRules
         POST    api/v1/services                                     submitter
         POST    api/v1/services/{name}:scale                        submitter
         POST    api/v1/services/{name}:restart                      submitter
+        POST    api/v1/services/{name}:promote                      submitter
+        POST    api/v1/services/{name}:stop                         submitter
+        POST    api/v1/services/{name}:start                        submitter
         POST    api/v1/services/{name}:rollback                     submitter
         DELETE  api/v1/services/{name}                              submitter
         DELETE  api/v1/jobs/{id}                                    submitter

@@ -33,7 +33,7 @@ internal static class ServiceCommands
         var min = Arguments.Number("--min", "The least replicas in each region.", 0);
         var max = Arguments.Number("--max", "The most replicas in each region.", 1);
         var to = Arguments.Number("--to", "The revision; default: the last good one before the current.", 1);
-        return new Command("service", "Show, scale, restart, roll back or remove a service.")
+        return new Command("service", "Show, scale, promote, roll back, stop or remove a service.")
         {
             Show(runner, "status", "Show a service: its addresses, regions, replicas and traffic.", (context, s) =>
                 ServiceView.Status(context.Print, s, context.Now)),
@@ -46,6 +46,12 @@ internal static class ServiceCommands
                 c.Lepton.RestartServiceAsync(name, team, c.Cancel)),
             Change(runner, "rollback", "Go back to an earlier revision.", [to], (parsed, c, name, team) =>
                 c.Lepton.RollBackServiceAsync(name, parsed.GetValue(to), team, c.Cancel)),
+            Change(runner, "promote", "Let the canary replace the stable revision.", [], (_, c, name, team) =>
+                c.Lepton.PromoteServiceAsync(name, team, c.Cancel)),
+            Change(runner, "stop", "End all replicas, and keep the service.", [], (_, c, name, team) =>
+                c.Lepton.StopServiceAsync(name, team, c.Cancel)),
+            Change(runner, "start", "Start a stopped service again.", [], (_, c, name, team) =>
+                c.Lepton.StartServiceAsync(name, team, c.Cancel)),
             Change(runner, "remove", "Remove a service. Its replicas drain first.", [], (_, c, name, team) =>
                 c.Lepton.RemoveServiceAsync(name, team, c.Cancel)),
         };

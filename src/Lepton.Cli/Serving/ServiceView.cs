@@ -43,12 +43,25 @@ internal static class ServiceView
         if (service.PageAddress is { } page) print.Line($"browser   {page}");
     }
 
+    public static void Canary(Printer print, ServiceDetail service)
+    {
+        if (service.Canary is not { } canary) return;
+        print.Line($"canary    revision {service.Revision} gets {canary.Percent} % of the requests; "
+            + $"{canary.Errors} of {canary.Requests} have failed");
+        print.Line($"stable    revision {service.PreviousRevision} gets the others; "
+            + $"{canary.StableErrors} of {canary.StableRequests} have failed");
+        print.Line(canary.PromoteAfterSeconds is { } seconds
+            ? $"promotion after {Words.Span(TimeSpan.FromSeconds(seconds))} and {canary.MinRequests} requests"
+            : $"promotion by hand: lepton service promote {service.Name}");
+    }
+
     public static void Status(Printer print, ServiceDetail service, DateTimeOffset now)
     {
         print.Line(Summary(service));
         Addresses(print, service);
         print.Line($"access    {service.Access} ({(service.Access == "owner" ? service.Owner : service.Team)})");
         print.Line($"replicas  {service.Min} to {service.Max} in each region, {service.Target} open requests each");
+        Canary(print, service);
         if (service.Residency is { } residency) print.Line($"residency {residency}");
         if (service.UsdPerHour is { } hourly)
         {
@@ -76,7 +89,8 @@ internal static class ServiceView
         {
             string?[] notes =
             [
-                revision.Number == service.Revision ? "current" : null,
+                revision.Number == service.Revision ? service.Canary is null ? "current" : "canary" : null,
+                revision.Number == service.PreviousRevision && service.Canary is not null ? "stable" : null,
                 revision.IsRestart ? "restart" : null,
                 revision.Failure is { } failure ? $"rolled back: {failure}" : null,
             ];
@@ -97,7 +111,7 @@ internal static class ServiceView
         foreach (var region in service.Regions)
         {
             if (region.Waits is { } waits) yield return $"{region.Region}: {waits}";
-            if (region is not { State: ServiceStates.Failing, LastFailure: { } failure }) continue;
+            if (region.LastFailure is not { } failure) continue;
             yield return $"{region.Region}: a replica failed {Words.Span(now - failure.At)} ago: {failure.Message}";
             yield return $"  its log: lepton logs {failure.Job}";
         }

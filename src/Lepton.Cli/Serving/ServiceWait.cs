@@ -24,6 +24,7 @@ internal static class ServiceWait
         {
             context.Print.Line(s.State == ServiceStates.Removed ? $"service {s.Name} removed" : ServiceView.Summary(s));
             if (s.State != ServiceStates.Removed) ServiceView.Addresses(context.Print, s);
+            ServiceView.Canary(context.Print, s);
         });
         foreach (var region in service.Regions.Where(region => region.State == ServiceStates.Unreachable))
         {
@@ -52,7 +53,7 @@ internal static class ServiceWait
             }
 
             if (service.Revision != changed.Revision) return (service, Superseded(service, changed.Revision));
-            if (service.State is ServiceStates.Ready or ServiceStates.Idle) return (service, null);
+            if (IsDone(service)) return (service, null);
             foreach (var region in service.Regions)
             {
                 if (region is { State: ServiceStates.Failing, LastFailure: { } last })
@@ -69,6 +70,14 @@ internal static class ServiceWait
             await Task.Delay(s_lookEvery, context.Time, context.Cancel);
         }
     }
+
+    /// <summary>A canary that a person must promote has taken effect when it serves.</summary>
+    private static bool IsDone(ServiceDetail service) => service.State switch
+    {
+        ServiceStates.Canary => service.Canary is { PromoteAfterSeconds: null },
+        ServiceStates.Stopped => service.Regions.All(region => region.Replicas is null or []),
+        var state => state is ServiceStates.Ready or ServiceStates.Idle,
+    };
 
     private static string Superseded(ServiceDetail service, int? awaited) =>
         service.Revisions?.FirstOrDefault(revision => revision.Number == awaited)?.Failure is { } why

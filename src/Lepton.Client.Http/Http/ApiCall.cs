@@ -18,7 +18,8 @@ internal sealed class ApiCall(HttpRequestMessage request)
         // A retry is made by the owner of the earlier job, whichever region is called.
         ("POST", ["jobs", .., "retry"]) => _key is not null,
         ("POST", ["tasks", .., "validate" or "move"] or ["nodes", .., "cordon" or "drain" or "resume"]) => true,
-        ("POST", ["secrets" or "services" or "sign-ins"] or ["services", _, "scale" or "rollback"]) => true,
+        ("POST", ["secrets" or "services" or "sign-ins"]) => true,
+        ("POST", ["services", _, "scale" or "rollback" or "promote" or "stop" or "start"]) => true,
         ("PUT" or "DELETE", ["jobs" or "tasks" or "secrets" or "services" or "keys" or "me", ..]) => true,
         _ => false,
     };

@@ -22,6 +22,18 @@ public sealed partial class HttpLepton
         string name, ServiceScale scale, string? team = null, CancellationToken cancel = default) =>
         Change(Service(name, ":scale", team), JsonSerializer.Serialize(scale, LeptonJson.Default.ServiceScale), cancel);
 
+    public Task<ServiceDetail> PromoteServiceAsync(
+        string name, string? team = null, CancellationToken cancel = default) =>
+        Change(Service(name, ":promote", team), "{}", cancel);
+
+    public Task<ServiceDetail> StopServiceAsync(
+        string name, string? team = null, CancellationToken cancel = default) =>
+        Change(Service(name, ":stop", team), "{}", cancel);
+
+    public Task<ServiceDetail> StartServiceAsync(
+        string name, string? team = null, CancellationToken cancel = default) =>
+        Change(Service(name, ":start", team), "{}", cancel);
+
     public Task<ServiceDetail> RestartServiceAsync(
         string name, string? team = null, CancellationToken cancel = default) =>
         Change(Service(name, ":restart", team), "{}", cancel);

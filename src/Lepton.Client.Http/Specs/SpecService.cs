@@ -17,6 +17,14 @@ public sealed record SpecReady
     public string? Path { get; init; }
 
     public TimeSpan? Within { get; init; }
+
+    public IReadOnlyDictionary<string, string>? Headers { get; init; }
+
+    /// <summary>The probe posts this text, as JSON unless a header says otherwise.</summary>
+    public string? Body { get; init; }
+
+    /// <summary>A replica that was ready has failed after this long without a sign of life.</summary>
+    public TimeSpan? FailAfter { get; init; }
 }
 
 /// <summary>How requests reach the replicas of a service.</summary>
@@ -43,6 +51,19 @@ public sealed record SpecRequests
 
     /// <summary>A size, such as <c>100MiB</c>.</summary>
     public string? MaxBody { get; init; }
+
+    public SpecSessionAffinity? Affinity { get; init; }
+
+    /// <summary>The <c>Host</c> header that replicas get. Default: the caller's.</summary>
+    public string? Host { get; init; }
+}
+
+/// <summary>Keeps the requests of a session at one replica, by a header's value or by the proxy's cookie.</summary>
+public sealed record SpecSessionAffinity
+{
+    public string? Header { get; init; }
+
+    public bool? Cookie { get; init; }
 }
 
 /// <summary>How replicas are replaced by those of a new revision.</summary>
@@ -51,4 +72,15 @@ public sealed record SpecUpdate
     public int? Unavailable { get; init; }
 
     public TimeSpan? Steady { get; init; }
+
+    public SpecCanary? Canary { get; init; }
+}
+
+/// <summary>A new revision gets this share of the requests until it is promoted or rolled back.</summary>
+public sealed record SpecCanary(int Percent)
+{
+    /// <summary>Default: a person promotes it.</summary>
+    public TimeSpan? PromoteAfter { get; init; }
+
+    public int? MinRequests { get; init; }
 }

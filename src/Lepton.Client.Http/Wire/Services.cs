@@ -14,6 +14,12 @@ public static class ServiceStates
 
     public const string Updating = nameof(Updating);
 
+    /// <summary>The current revision gets a share of the requests, and waits for its promotion.</summary>
+    public const string Canary = nameof(Canary);
+
+    /// <summary>A person has stopped it. It keeps its revisions, and requests get 503.</summary>
+    public const string Stopped = nameof(Stopped);
+
     /// <summary>Replicas have failed, and none has become steady since.</summary>
     public const string Failing = nameof(Failing);
 
@@ -56,6 +62,9 @@ public sealed record ServiceDetail
     /// <summary>The revision that a rollback goes to unless it names another. Absent: there is none.</summary>
     public int? PreviousRevision { get; init; }
 
+    /// <summary>Present while the current revision is a canary beside the previous one.</summary>
+    public ServiceCanary? Canary { get; init; }
+
     /// <summary><c>team</c>, <c>owner</c> or <c>anybody</c>.</summary>
     public required string Access { get; init; }
 
@@ -96,6 +105,26 @@ public sealed record ServiceDetail
 
     /// <summary>What a change has done, and remarks on its spec.</summary>
     public ImmutableArray<string>? Notes { get; init; }
+}
+
+/// <summary>A canary's rules, and its requests beside those of the stable revision in the same time.</summary>
+public sealed record ServiceCanary
+{
+    public required int Percent { get; init; }
+
+    /// <summary>Absent: a person promotes it.</summary>
+    public double? PromoteAfterSeconds { get; init; }
+
+    /// <summary>An automatic promotion waits for this many requests in one region.</summary>
+    public required int MinRequests { get; init; }
+
+    public required long Requests { get; init; }
+
+    public required long Errors { get; init; }
+
+    public required long StableRequests { get; init; }
+
+    public required long StableErrors { get; init; }
 }
 
 /// <summary>The requests that have ended in the last minute.</summary>
@@ -158,7 +187,9 @@ public sealed record ServiceReplica
 {
     public required string Job { get; init; }
 
-    /// <summary><c>Pending</c>, <c>Starting</c>, <c>Ready</c>, <c>NotReady</c> or <c>Draining</c>.</summary>
+    /// <summary>
+    /// <c>Pending</c>, <c>Starting</c>, <c>Ready</c>, <c>NotReady</c>, <c>Ejected</c> or <c>Draining</c>.
+    /// </summary>
     public required string State { get; init; }
 
     /// <summary>Absent: its revision is no longer kept.</summary>

@@ -1,6 +1,7 @@
 using System.Globalization;
 using Lepton.Links;
 using Microsoft.AspNetCore.Http;
+using Microsoft.AspNetCore.Server.Kestrel.Core;
 
 namespace Lepton.Door;
 
@@ -9,6 +10,9 @@ internal static class CallHeaders
 {
     /// <summary>A caller may shorten its deadline with it, and a replica reads in it how much is left.</summary>
     public const string Deadline = "Lepton-Deadline-Ms";
+
+    /// <summary>In a request it names the revision that must answer, and in an answer the one that did.</summary>
+    public const string Revision = "Lepton-Revision";
 
     private const string Own = "Lepton-";
     private const string For = "X-Forwarded-For", Host = "X-Forwarded-Host";
@@ -20,6 +24,10 @@ internal static class CallHeaders
         "Set-Cookie", "Clear-Site-Data", "Service-Worker-Allowed", "Strict-Transport-Security",
         "Access-Control-Allow-Credentials", "NEL", "Report-To",
     ];
+
+    /// <summary>Lets the bytes of headers pass a server unchanged.</summary>
+    public static void KeepBytes(KestrelServerOptions server) =>
+        server.RequestHeaderEncodingSelector = server.ResponseHeaderEncodingSelector = ReplicaProtocol.HeaderEncoding;
 
     /// <exception cref="DoorRefusal">The header is no number of milliseconds.</exception>
     public static TimeSpan? DeadlineOf(IHeaderDictionary headers, TimeSpan? ofService)

@@ -17,6 +17,8 @@ internal sealed class CallSender(ServiceRoute route, Destination first, HttpMess
     /// <summary>After this long a twin is sent; null: never.</summary>
     public (TimeSpan After, TimeProvider Time)? Hedge { get; init; }
 
+    public RouteWish Wish { get; init; }
+
     public bool HasHedged { get; private set; }
 
     public override Task<HttpResponseMessage> SendAsync(HttpRequestMessage request, CancellationToken cancellationToken)
@@ -32,7 +34,7 @@ internal sealed class CallSender(ServiceRoute route, Destination first, HttpMess
         using var stopOne = CancellationTokenSource.CreateLinkedTokenSource(cancel);
         var one = way.SendAsync(CopyFor((ReplicaDestination)Held, request), stopOne.Token);
         await ((Task)one).WaitAsync(after, time, cancel).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
-        if (one.IsCompleted || route.TryTake(new RouteWish(null, MayHop: false, Held)) is not { } other)
+        if (one.IsCompleted || route.TryTake(Wish with { MayHop = false, Not = Held }) is not { } other)
         {
             return await one;
         }

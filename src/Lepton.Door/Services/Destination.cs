@@ -20,6 +20,10 @@ internal sealed class ReplicaDestination(AttemptId attempt, NodeId node) : Desti
 
     public NodeId Node => node;
 
+    public ServiceVersion Revision { get; init; }
+
+    public ReplicaHealth Health { get; } = new();
+
     public string Name { get; } = attempt.ToString();
 
     public ulong Hash { get; } = PromptPrefix.Hash(Encoding.UTF8.GetBytes(attempt.Task.ToString()));

@@ -29,7 +29,7 @@ internal sealed class DoorGuard(IDoorRegion region, IDoorKeys? keys)
         if (isOurs) headers.Authorization = default;
         var cookie = kind == AddressKind.Host ? context.Request.Cookies[Cookie] : null;
         // The dashboard's cookie comes along on its origin.
-        if (kind == AddressKind.Path) headers.Cookie = default;
+        if (kind == AddressKind.Path) headers.Cookie = Session.OwnCookie(context.Request);
         else if (cookie is not null) headers.Cookie = WithoutOurs(headers.Cookie.ToString());
 
         if (keys is null && !context.Request.IsHttps) RequireLocalHost(context.Request, kind);

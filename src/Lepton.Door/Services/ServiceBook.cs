@@ -109,6 +109,7 @@ internal sealed class ServiceBook : BackgroundService
                 Waiting = route.Waiting,
                 Loads = route.Loads(),
                 Counts = counts,
+                Outcomes = route.TakeOutcomes(),
                 Known = route.Definition.Version,
             };
             if (await Try(service, load, cancel) is { } told) Follow(route, told);

@@ -45,11 +45,15 @@ internal sealed class ServiceCall(ServiceAddress address, ServiceRoute route, Se
     private TimeSpan? _deadline;
     private byte[]? _body;
     private CallSender? _sender;
+    private RouteWish _wish;
     private bool _maySecondTry;
 
     /// <summary>Why the last try has reached no replica; null: it has reached one, or may have.</summary>
     private string? _notStarted;
-    private bool _triesAgain;
+    private bool _triesAgain, _isBroken;
+
+    /// <summary>The status with which the last try was answered; 0: it was not.</summary>
+    private int _status;
 
     /// <summary>The time until the answer began; null: none did.</summary>
     public TimeSpan? Latency { get; private set; }
@@ -63,6 +67,7 @@ internal sealed class ServiceCall(ServiceAddress address, ServiceRoute route, Se
             || HttpMethods.IsConnect(context.Request.Method);
         _deadline = isUpgrade ? null : CallHeaders.DeadlineOf(context.Request.Headers, _rules.Deadline);
         RequireSmallBody(context);
+        _wish = RouteWish.Of(context.Request, route, mayHop: hop is null);
         CallHeaders.Prepare(context, address);
         using var limit = _deadline is { } time ? new CancellationTokenSource(time, tools.Time) : null;
         using var link = limit is null ? default : context.RequestAborted.Register(limit.Cancel);
@@ -78,7 +83,9 @@ internal sealed class ServiceCall(ServiceAddress address, ServiceRoute route, Se
             if (context.RequestAborted.IsCancellationRequested) return CallOutcome.Abandoned;
             if (ended is BadHttpRequestException bad)
             {
-                throw new DoorRefusal(bad.StatusCode, "BadParameter", bad.Message);
+                throw bad.StatusCode == StatusCodes.Status413PayloadTooLarge
+                    ? TooLarge("more")
+                    : new DoorRefusal(bad.StatusCode, "BadParameter", bad.Message);
             }
             if (ended is IOException) return CallOutcome.Abandoned;
             throw new DoorRefusal(
@@ -102,6 +109,7 @@ internal sealed class ServiceCall(ServiceAddress address, ServiceRoute route, Se
         if (_deadline - Elapsed is { } left) headers.TryAddWithoutValidation(CallHeaders.Deadline, Text(left));
         if (_sender!.Held is ReplicaDestination replica)
         {
+            if (_rules.Host is { } host) headers.Host = host;
             headers.TryAddWithoutValidation(ReplicaProtocol.ReplicaHeader, replica.Name);
             headers.TryAddWithoutValidation(
                 ReplicaProtocol.LimitHeader, _rules.Limit.ToString(CultureInfo.InvariantCulture));
@@ -109,6 +117,7 @@ internal sealed class ServiceCall(ServiceAddress address, ServiceRoute route, Se
         }
 
         headers.Host = null;
+        if (_wish.Revision is { } revision) headers.TryAddWithoutValidation(CallHeaders.Revision, NumberOf(revision));
         headers.TryAddWithoutValidation(ServiceAddress.HopHeader, address.Service.ToString());
         if (tools.Keys?.OwnToken is { } key) headers.TryAddWithoutValidation(ServiceHop.KeyHeader, key);
         var isAtMost = !route.Serves || route.Status.Desired >= _rules.Max;
@@ -125,21 +134,30 @@ internal sealed class ServiceCall(ServiceAddress address, ServiceRoute route, Se
             return false;
         }
 
-        _triesAgain = (int)proxyResponse.StatusCode is 502 or 503 or 504 && MaySecondTry();
-        if (_triesAgain) return false;
+        _status = (int)proxyResponse.StatusCode;
+        _isBroken = proxyResponse.Headers.NonValidated.Contains(ReplicaProtocol.BrokenHeader);
+        _triesAgain = _status is 502 or 503 or 504 && MaySecondTry();
+        if (_triesAgain || _isBroken) return false;
         Latency = Elapsed;
         await base.TransformResponseAsync(httpContext, proxyResponse, cancel);
         CallHeaders.Answer(httpContext.Response.Headers, address.Kind, _sender!.Held);
+        if (_sender.Held is ReplicaDestination from)
+        {
+            httpContext.Response.Headers[CallHeaders.Revision] = NumberOf(from.Revision);
+        }
+
+        Redirects.Rewrite(httpContext, address, _rules.Host);
+        if (_rules.HasAffinityCookie) Session.SetCookie(httpContext, address, _wish.Session);
+        if (ReplicaProtocol.IsStream(proxyResponse)) await httpContext.Response.Body.FlushAsync(cancel);
         return true;
     }
 
     private async ValueTask<CallOutcome> Tries(HttpContext context, CancellationToken cancel)
     {
-        var prompt = _rules.Route == RequestRouting.Prefix ? PromptPrefix.Of(_body) : null;
-        var wish = new RouteWish(prompt, MayHop: hop is null);
+        if (_rules.Route == RequestRouting.Prefix) _wish = _wish with { Prompt = PromptPrefix.Of(_body) };
         for (var isRepeat = false; ; isRepeat = true)
         {
-            if ((route.TryTake(wish) ?? await Wait(wish, isRepeat, cancel)) is not { } destination)
+            if ((route.TryTake(_wish) ?? await Wait(isRepeat, cancel)) is not { } destination)
             {
                 context.Response.StatusCode = StatusCodes.Status503ServiceUnavailable;
                 context.Response.Headers[ReplicaProtocol.NotStartedHeader] = ReplicaProtocol.Full;
@@ -147,21 +165,19 @@ internal sealed class ServiceCall(ServiceAddress address, ServiceRoute route, Se
             }
 
             var error = await Try(context, destination, cancel);
-            if (context.Response.HasStarted || (error == ForwarderError.None && _notStarted is null && !_triesAgain))
-            {
-                return OutcomeOf(context, error);
-            }
+            var isAnswered = error == ForwarderError.None && _notStarted is null && !_triesAgain && !_isBroken;
+            if (context.Response.HasStarted || isAnswered) return OutcomeOf(context, error);
 
             cancel.ThrowIfCancellationRequested();
-            if (error == ForwarderError.RequestBodyClient) throw context.GetForwarderErrorFeature()!.Exception!;
+            if (error == ForwarderError.RequestBodyClient) throw Forwarding.CallerFault(context);
             if (_notStarted is null ? !_triesAgain && !MaySecondTry() : _body is null) throw Broken();
-            if (_notStarted is null) (wish, _maySecondTry) = (wish with { Not = _sender!.Held }, false);
+            if (_notStarted is null) (_wish, _maySecondTry) = (_wish with { Not = _sender!.Held }, false);
             context.Response.Clear();
         }
     }
 
     /// <returns>Null: the region that has passed the request on would rather wait for its own replicas.</returns>
-    private async Task<Destination?> Wait(RouteWish wish, bool isRepeat, CancellationToken cancel)
+    private async Task<Destination?> Wait(bool isRepeat, CancellationToken cancel)
     {
         if (hop is { MayWait: false }) return null;
         var left = _rules.Wait - Elapsed;
@@ -169,24 +185,30 @@ internal sealed class ServiceCall(ServiceAddress address, ServiceRoute route, Se
         using var either = CancellationTokenSource.CreateLinkedTokenSource(cancel, limit.Token);
         try
         {
-            return await route.Wait(wish, isRepeat, either.Token) ?? throw DoorRefusal.Busy(
+            return await route.Wait(_wish, isRepeat, either.Token) ?? throw Busy(
                 $"{_rules.MaxWaiting} requests wait for service {address.Service} already.");
         }
         catch (OperationCanceledException) when (!cancel.IsCancellationRequested)
         {
             var waited = FormattableString.Invariant($"{_rules.Wait.TotalSeconds} s");
             var what = route.HasReady ? "free" : "ready";
-            throw DoorRefusal.Busy($"No replica of service {address.Service} was {what} within {waited}.");
+            throw Busy($"No replica of service {address.Service} was {what} within {waited}.");
         }
+    }
+
+    private DoorRefusal Busy(string detail)
+    {
+        if (hop?.IsDemand != false) route.Tally.Unserved();
+        return DoorRefusal.Busy(detail);
     }
 
     private async ValueTask<ForwarderError> Try(HttpContext context, Destination to, CancellationToken cancel)
     {
-        (_notStarted, _triesAgain, _sender) = (null, false, null);
+        (_notStarted, _triesAgain, _isBroken, _status, _sender) = (null, false, false, 0, null);
         var (way, prefix, config) = to is PeerDestination peer
             ? (tools.Region.Peers, tools.Region.AddressOf(peer.Region)?.AbsoluteUri, s_toRegion)
             : (((ReplicaDestination)to).Tunnel, NodeTunnel.Address, s_toReplica);
-        var error = ForwarderError.None;
+        var (error, began) = (ForwarderError.None, tools.Time.GetTimestamp());
         try
         {
             if (way is null || prefix is null)
@@ -199,9 +221,11 @@ internal sealed class ServiceCall(ServiceAddress address, ServiceRoute route, Se
             _sender = new CallSender(route, to, way, _body)
             {
                 Hedge = hedges ? (_rules.HedgeAfter!.Value, tools.Time) : null,
+                Wish = _wish,
             };
             error = await tools.Forwarder.SendAsync(context, prefix, _sender, config, this, cancel);
             if (error != ForwarderError.None && Forwarding.NeverLeft(context)) _notStarted = ReplicaProtocol.Away;
+            if (_notStarted is null) Count(error, began);
             return error;
         }
         finally
@@ -214,8 +238,21 @@ internal sealed class ServiceCall(ServiceAddress address, ServiceRoute route, Se
         }
     }
 
-    private bool MaySecondTry() =>
-        _maySecondTry && !_sender!.HasHedged && route.HasOtherThan(_sender.Held, mayHop: hop is null);
+    /// <summary>A try without an answer is an error also if its caller left, as that is how a hang shows.</summary>
+    /// <remarks>A caller who names the revision could steer errors to it, so its requests do not count.</remarks>
+    private void Count(ForwarderError error, long began)
+    {
+        route.Tally.Served(began);
+        if (_sender!.Held is not ReplicaDestination replica || _wish.Revision is not null) return;
+        if (error == ForwarderError.RequestBodyClient) return;
+        var isError = _status is 0 or >= 500 || error == ForwarderError.ResponseBodyDestination;
+        route.Count(replica, isError, _wish.Session?.Id);
+    }
+
+    private string? NumberOf(ServiceVersion revision) =>
+        route.Definition.Find(revision)?.Number.ToString(CultureInfo.InvariantCulture);
+
+    private bool MaySecondTry() => _maySecondTry && !_sender!.HasHedged && route.HasOtherThan(_sender.Held, _wish);
 
     private static CallOutcome OutcomeOf(HttpContext context, ForwarderError error) => error switch
     {
@@ -230,20 +267,18 @@ internal sealed class ServiceCall(ServiceAddress address, ServiceRoute route, Se
 
     private void RequireSmallBody(HttpContext context)
     {
-        if (context.Request.ContentLength > _rules.MaxBodyBytes)
-        {
-            throw new DoorRefusal(
-                StatusCodes.Status413PayloadTooLarge,
-                "TooLarge",
-                $"The body has {context.Request.ContentLength} bytes; the limit is {_rules.MaxBodyBytes}.",
-                "Raise requests.maxBody.");
-        }
-
+        if (context.Request.ContentLength > _rules.MaxBodyBytes) throw TooLarge($"{context.Request.ContentLength}");
         if (context.Features.Get<IHttpMaxRequestBodySizeFeature>() is { IsReadOnly: false } limit)
         {
             limit.MaxRequestBodySize = _rules.MaxBodyBytes;
         }
     }
+
+    private DoorRefusal TooLarge(string bytes) => new(
+        StatusCodes.Status413PayloadTooLarge,
+        "TooLarge",
+        $"The limit of a body is {_rules.MaxBodyBytes} bytes, and this one has {bytes}.",
+        "Raise requests.maxBody.");
 
     private DoorRefusal Broken() => _notStarted is null
         ? new(502, "ReplicaFailed", "The connection to the replica broke. It may have worked on the request.")

@@ -3,30 +3,21 @@ using Lepton.Model;
 
 namespace Lepton.Door;
 
-/// <summary>What a request needs of its destination.</summary>
-/// <param name="Prompt">The hash of its prompt's prefix; null: any replica will do.</param>
-/// <param name="MayHop">It may go to another region.</param>
-/// <param name="Not">Has failed it, or has it already.</param>
-internal readonly record struct RouteWish(ulong? Prompt, bool MayHop, Destination? Not = null);
-
 /// <summary>The destinations of one service at this silo, and the requests that wait for one in order.</summary>
 /// <param name="wanted">Is called when a request begins to wait while no replica is ready.</param>
 internal sealed class ServiceRoute(RegionId self, ServiceDefinition definition, TimeProvider time, Action wanted)
 {
-    /// <summary>Prefix routing passes over a replica with this much more than the mean load.</summary>
-    private const double MostOverMean = 1.25;
-
     /// <summary>A region that has been silent for this long gets no requests.</summary>
     private static readonly TimeSpan s_peerSilence = TimeSpan.FromSeconds(5);
 
     private readonly Lock _gate = new();
     private readonly LinkedList<(RouteWish Wish, TaskCompletionSource<Destination> Found)> _waiting = new();
     private readonly List<ReplicaDestination> _leaving = [];
-    private ReplicaDestination[] _replicas = [];
+    private readonly ReplicaPicker _picker = new((ulong)time.GetTimestamp());
+    private readonly OutlierDetector _outliers = new();
 
     /// <summary>The regions that serve and answer, the nearest first.</summary>
     private PeerDestination[] _peers = [];
-    private int _turn;
 
     public ServiceDefinition Definition { get; private set; } = definition;
 
@@ -36,19 +27,54 @@ internal sealed class ServiceRoute(RegionId self, ServiceDefinition definition, 
 
     public bool Serves => Definition.Regions.Contains(self) && !Status.IsEvacuated;
 
+    public ReplicaDestination[] Replicas => _picker.Replicas;
+
     public int Waiting => _waiting.Count;
 
-    public bool HasReady => Array.Exists(_replicas, replica => replica.Tunnel is not null);
+    public bool HasReady => Array.Exists(Replicas, replica => replica.Tunnel is not null);
 
-    public IEnumerable<NodeId> Nodes => _replicas.Select(replica => replica.Node);
+    public IEnumerable<NodeId> Nodes => Replicas.Select(replica => replica.Node);
 
     public ImmutableArray<ReplicaLoad> Loads()
     {
         lock (_gate)
         {
-            _leaving.RemoveAll(replica => replica.Open == 0);
-            var open = _replicas.Concat(_leaving).Where(replica => replica.Open > 0);
+            var open = Replicas.Concat(_leaving).Where(replica => replica.Open > 0);
             return [.. open.Select(replica => new ReplicaLoad(replica.Attempt.Task.Job, replica.Open))];
+        }
+    }
+
+    /// <summary>Reviews the ejections, and returns what the service has not heard of its replicas' requests.</summary>
+    public ImmutableArray<ReplicaOutcomes> TakeOutcomes()
+    {
+        lock (_gate)
+        {
+            Review();
+            HandOut();
+            var outcomes = ImmutableArray.CreateBuilder<ReplicaOutcomes>();
+            foreach (var replica in Replicas.Concat(_leaving))
+            {
+                var health = replica.Health;
+                if (health is { Unreported.Requests: 0, IsEjected: false }) continue;
+                var ejections = health.IsEjected ? health.Ejections : 0;
+                outcomes.Add(new(replica.Attempt.Task.Job, replica.Revision, health.Unreported, ejections));
+                health.Unreported = default;
+            }
+
+            _leaving.RemoveAll(replica => replica.Open == 0);
+            return outcomes.ToImmutable();
+        }
+    }
+
+    /// <summary>Notes how a request has ended at a replica.</summary>
+    public void Count(ReplicaDestination replica, bool isError, ulong? session)
+    {
+        lock (_gate)
+        {
+            _outliers.Count(replica.Health, isError, session);
+            if (!isError) return;
+            _picker.NoteError(replica);
+            Review();
         }
     }
 
@@ -60,13 +86,16 @@ internal sealed class ServiceRoute(RegionId self, ServiceDefinition definition, 
         lock (_gate)
         {
             (Definition, Status) = (told.Definition ?? Definition, told.Status);
-            var known = _replicas.ToDictionary(replica => replica.Attempt);
-            _replicas =
+            var known = Replicas.ToDictionary(replica => replica.Attempt);
+            _picker.Replicas =
             [
-                .. from replica in told.Replicas
-                   where replica is { IsPlaced: true, IsStopping: false }
-                   let news = replica.News!
-                   select known.Remove(news.Attempt, out var same) ? same : new(news.Attempt, news.Node),
+                .. told.Replicas.Where(replica => replica is { IsPlaced: true, IsStopping: false }).Select(replica =>
+                {
+                    var (attempt, node, _) = replica.News!;
+                    if (!known.Remove(attempt, out var one)) one = new(attempt, node) { Revision = replica.Revision };
+                    one.Health.IsReplaced = replica.IsOutlier;
+                    return one;
+                }),
             ];
             _leaving.AddRange(known.Values);
             var peers = told.Peers.Where(p =>
@@ -81,15 +110,16 @@ internal sealed class ServiceRoute(RegionId self, ServiceDefinition definition, 
     {
         lock (_gate)
         {
-            foreach (var replica in _replicas) replica.Tunnel = ready.TunnelOf(replica.Node, replica.Name);
+            foreach (var replica in Replicas) replica.Tunnel = ready.TunnelOf(replica.Node, replica.Name);
             HandOut();
         }
     }
 
-    /// <summary>Returns a place that must be given back, or null if there is none or others wait for one.</summary>
+    /// <summary>Returns a place that must be given back, or null if there is none.</summary>
+    /// <remarks>It overtakes nobody: a free place is one that no waiting request can use.</remarks>
     public Destination? TryTake(in RouteWish wish)
     {
-        lock (_gate) return _waiting.Count == 0 ? Take(wish) : null;
+        lock (_gate) return Take(wish);
     }
 
     /// <summary>Waits for a place that must be given back. Returns null if too many wait.</summary>
@@ -100,7 +130,7 @@ internal sealed class ServiceRoute(RegionId self, ServiceDefinition definition, 
         var entry = new LinkedListNode<(RouteWish, TaskCompletionSource<Destination>)>((wish, found));
         lock (_gate)
         {
-            if ((isRepeat || _waiting.Count == 0) && Take(wish) is { } free) return free;
+            if (Take(wish) is { } free) return free;
             if (_waiting.Count >= Definition.Rules.MaxWaiting && !isRepeat) return null;
             if (isRepeat) _waiting.AddFirst(entry);
             else _waiting.AddLast(entry);
@@ -131,9 +161,14 @@ internal sealed class ServiceRoute(RegionId self, ServiceDefinition definition, 
     }
 
     /// <summary>Says whether a second try would have somewhere else to go.</summary>
-    public bool HasOtherThan(Destination tried, bool mayHop) =>
-        Array.Exists(_replicas, replica => replica != tried && replica.Tunnel is not null)
-        || (mayHop && Array.Exists(_peers, peer => peer != tried && peer.Free > 0));
+    public bool HasOtherThan(Destination tried, RouteWish wish)
+    {
+        lock (_gate)
+        {
+            return _picker.HasAny(wish with { Not = tried }, Definition)
+                || (wish.MayHop && Region(wish with { Not = tried }) is { Free: > 0 });
+        }
+    }
 
     private PeerDestination Peer(ServicePeer told)
     {
@@ -164,7 +199,8 @@ internal sealed class ServiceRoute(RegionId self, ServiceDefinition definition, 
                 _waiting.Remove(entry);
                 found.SetResult(free);
             }
-            else if (wish.Not is null && (wish.MayHop || !Array.Exists(_peers, IsFree)))
+            else if (wish is { Not: null, Session: null, Revision: null } && !Definition.HasCanary
+                && (wish.MayHop || !Array.Exists(_peers, IsFree)))
             {
                 return;     // Nobody behind it can find a place either.
             }
@@ -175,46 +211,24 @@ internal sealed class ServiceRoute(RegionId self, ServiceDefinition definition, 
 
     private Destination? Take(in RouteWish wish)
     {
-        var found = (Destination?)Replica(wish) ?? (wish.MayHop ? Region(wish.Not) : null);
+        var found = (Destination?)_picker.Pick(wish, Definition) ?? (wish.MayHop ? Region(wish) : null);
         if (found is PeerDestination peer) peer.Free--;
         if (found is not null) found.Open++;
         return found;
     }
 
-    private ReplicaDestination? Replica(in RouteWish wish)
-    {
-        var (most, best, bestWeight) = (Definition.Rules.Limit, (ReplicaDestination?)null, 0UL);
-        var fair = wish.Prompt is null ? 0 : FairShare();
-        _turn = _turn + 1 >= _replicas.Length ? 0 : _turn + 1;
-        for (var i = 0; i < _replicas.Length; i++)
-        {
-            var replica = _replicas[(_turn + i) % _replicas.Length];
-            if (replica.Tunnel is null || replica.IsResting || replica.Open >= most || replica == wish.Not) continue;
-            // A replica within its share wins by its weight, and any other by having fewer open requests.
-            var weight = replica.Open < fair
-                ? PromptPrefix.Weight(wish.Prompt!.Value, replica.Hash) | (1UL << 63)
-                : (ulong)(most - replica.Open);
-            if (weight > bestWeight) (best, bestWeight) = (replica, weight);
-        }
+    private void Review() => _outliers.Review(
+        [.. Replicas.Where(replica => replica.Tunnel is not null).Select(replica => replica.Health)], time.GetUtcNow());
 
-        return best;
-    }
-
-    private int FairShare()
-    {
-        var (open, ready) = (1, 0);
-        foreach (var replica in _replicas)
-        {
-            if (replica.Tunnel is not null) (open, ready) = (open + replica.Open, ready + 1);
-        }
-
-        return (int)Math.Ceiling(MostOverMean * open / Math.Max(1, ready)) + 1;
-    }
-
-    /// <summary>A region without replicas of its own lets its requests wait where they will be served.</summary>
-    private PeerDestination? Region(Destination? not) =>
-        Array.Find(_peers, peer => peer != not && IsFree(peer))
-        ?? (Serves ? null : Array.Find(_peers, peer => peer != not && !peer.IsResting));
+    /// <summary>
+    /// A region without replicas of its own lets its requests wait where they will be served. A session stays in one
+    /// region, also when that is full.
+    /// </summary>
+    private PeerDestination? Region(RouteWish wish) =>
+        (wish.Session is not null && (HasReady || !Serves)
+            ? null
+            : Array.Find(_peers, peer => peer != wish.Not && IsFree(peer)))
+        ?? (Serves ? null : Array.Find(_peers, peer => peer != wish.Not && !peer.IsResting));
 
     private static bool IsFree(PeerDestination peer) => peer is { Free: > 0, IsResting: false };
 }

@@ -23,6 +23,22 @@ internal sealed class TrafficTally(TimeProvider time)
     private double _area;
     private long _changedAt = time.GetTimestamp(), _takenAt = time.GetTimestamp();
 
+    /// <summary>The moving average of the time that a request holds its place; null: none has ended yet.</summary>
+    private double? _meanLength;
+
+    /// <summary>A request has held a place at a replica since this timestamp.</summary>
+    public void Served(long since)
+    {
+        var length = time.GetTimestamp() - since;
+        lock (_gate) _meanLength = (0.95 * (_meanLength ?? length)) + (0.05 * length);
+    }
+
+    /// <summary>A request has found no place. It is as much demand as one of the mean length, or of a second.</summary>
+    public void Unserved()
+    {
+        lock (_gate) _area += _meanLength ?? time.TimestampFrequency;
+    }
+
     /// <summary>A request that this region should have replicas for has begun (1) or ended (-1).</summary>
     public void Demand(int change)
     {

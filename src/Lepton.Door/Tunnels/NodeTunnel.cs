@@ -18,17 +18,14 @@ internal sealed class NodeTunnel : IDisposable
         Node = node;
         Ended = _ended.Token;
         _unused = new WatchedStream(connection, End);
-        Client = new HttpMessageInvoker(new SocketsHttpHandler
+        Client = new HttpMessageInvoker(ProxyConnection.Configure(new SocketsHttpHandler
         {
             ConnectCallback = (_, _) => new ValueTask<Stream>(TakeConnection()),
             UseProxy = false,
-            UseCookies = false,
-            AllowAutoRedirect = false,
-            ActivityHeadersPropagator = null,
             PooledConnectionIdleTimeout = Timeout.InfiniteTimeSpan,
             KeepAlivePingDelay = TunnelProtocol.PingAfter,
             KeepAlivePingTimeout = TunnelProtocol.PingAnswerWithin,
-        });
+        }));
     }
 
     public NodeId Node { get; }

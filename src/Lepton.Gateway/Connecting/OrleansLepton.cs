@@ -227,6 +227,18 @@ public sealed class OrleansLepton(string region, string gateway, string? key) : 
         string name, ServiceScale scale, string? team = null, CancellationToken cancel = default) =>
         AskApi(lepton => lepton.ScaleServiceAsync(name, scale, team, cancel), cancel);
 
+    public Task<ServiceDetail> PromoteServiceAsync(
+        string name, string? team = null, CancellationToken cancel = default) =>
+        AskApi(lepton => lepton.PromoteServiceAsync(name, team, cancel), cancel);
+
+    public Task<ServiceDetail> StopServiceAsync(
+        string name, string? team = null, CancellationToken cancel = default) =>
+        AskApi(lepton => lepton.StopServiceAsync(name, team, cancel), cancel);
+
+    public Task<ServiceDetail> StartServiceAsync(
+        string name, string? team = null, CancellationToken cancel = default) =>
+        AskApi(lepton => lepton.StartServiceAsync(name, team, cancel), cancel);
+
     public Task<ServiceDetail> RestartServiceAsync(
         string name, string? team = null, CancellationToken cancel = default) =>
         AskApi(lepton => lepton.RestartServiceAsync(name, team, cancel), cancel);

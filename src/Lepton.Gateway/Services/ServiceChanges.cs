@@ -7,6 +7,8 @@ namespace Lepton.Client.Services;
 /// <summary>Works out the next definition of a service from what a person asks. Each says what it has done.</summary>
 internal static class ServiceChanges
 {
+    private const string Unchanged = "nothing has changed";
+
     /// <param name="spec">Its <see cref="JobSpec.Source"/> is the text of its revision.</param>
     /// <returns>A definition of null: nothing changes.</returns>
     public static (ServiceDefinition? Next, string Note) Apply(
@@ -15,8 +17,8 @@ internal static class ServiceChanges
         var current = next.Find(next.Current);
         var isSame = current?.Spec.Source == spec.Source && Equals(next.Residency, spec.Residency)
             && ReadsSame(current.Spec.Groups[0].Template, spec.Groups[0].Template, regions);
-        if (isSame && rules == next.Rules && regions.SequenceEqual(next.Regions)) return (null, "nothing has changed");
-        next = next with { Rules = rules, Regions = regions };
+        if (isSame && rules == next.Rules && regions.SequenceEqual(next.Regions)) return Start(next);
+        next = next with { Rules = rules, Regions = regions, IsStopped = false };
         if (isSame) return (next, "the settings have changed; no replica restarts");
         if (current is null) return (next.WithRevision(spec) with { Owner = next.ChangedBy }, "the service is new");
         next = next.WithRevision(spec);
@@ -32,7 +34,8 @@ internal static class ServiceChanges
             throw LeptonException.Of(
                 ProblemCodes.BadParameter,
                 $"min is {scale.Min?.ToString() ?? "missing"} and max is {scale.Max?.ToString() ?? "missing"}.",
-                $"Give a min from 0 or a max from 1, up to {most}, and no min above the max.");
+                $"Give a min from 0 or a max from 1, up to {most}, and no min above the max. "
+                + "`lepton service stop` ends all replicas.");
         }
 
         var min = scale.Min ?? Math.Min(next.Rules.Min, scale.Max!.Value);
@@ -42,8 +45,46 @@ internal static class ServiceChanges
 
     public static (ServiceDefinition? Next, string Note) Restart(ServiceDefinition next)
     {
-        next = next.WithRevision(next.Find(next.Current)!.Spec, isRestart: true);
+        next = next.WithRevision(next.Find(next.Current)!.Spec, isRestart: true) with { IsStopped = false };
         return (next, RollsOut(next));
+    }
+
+    public static (ServiceDefinition? Next, string Note) Stop(ServiceDefinition next) => next.IsStopped
+        ? (null, Unchanged)
+        : (next with { IsStopped = true }, "its replicas end when they have drained");
+
+    public static (ServiceDefinition? Next, string Note) Start(ServiceDefinition next) =>
+        next.IsStopped ? (next with { IsStopped = false }, "its replicas start again") : (null, Unchanged);
+
+    /// <summary>A repeated promotion changes nothing. One that comes after a rollback is refused.</summary>
+    public static (ServiceDefinition? Next, string Note) Promote(ServiceDefinition next)
+    {
+        if (next.HasCanary) return (next.Promoted(), $"revision {next.Find(next.Current)!.Number} is promoted");
+        if (!next.IsRolledBack) return (null, "it has no canary");
+        throw LeptonException.Of(
+            ProblemCodes.Conflict,
+            $"Service {next.Service} was rolled back, and has no canary.",
+            $"See: lepton service history {next.Service.Name}");
+    }
+
+    /// <summary>Makes a new revision a canary, if the rules ask for one and an earlier revision has run.</summary>
+    /// <param name="settled">The last revision that all replicas of each region have run.</param>
+    public static (ServiceDefinition Next, string Note) WithCanary(
+        ServiceDefinition next, string note, IEnumerable<ServiceVersion?> settled)
+    {
+        if (next.Rules.Canary is not { } canary)
+        {
+            var ends = next.Stable != default && next.Current != next.Version;
+            return (next.Promoted(), ends ? "the canary is promoted, as the spec asks for none" : note);
+        }
+
+        if (next.Find(next.Version) is not { } added) return (next, note);
+        var stable = next.HasCanary || added.IsRestart
+            ? next.Find(next.Stable)
+            : next.Revisions.LastOrDefault(revision => revision.Failure is null && settled.Contains(revision.Id));
+        return stable is null ? (next, note) : (
+            next with { Stable = stable.Id },
+            $"revision {added.Number} is a canary for {canary.Percent} % of the requests");
     }
 
     public static (ServiceDefinition? Next, string Note) RollBack(ServiceDefinition next, int? number)

@@ -18,13 +18,13 @@ internal sealed class ServiceMap(RegionDirectory directory, ServerSettings setti
     /// <summary>The first of these that any region has is the state of the service.</summary>
     private static readonly string[] s_states =
     [
-        ServiceStates.Failing, ServiceStates.Updating, ServiceStates.Starting, ServiceStates.Ready, ServiceStates.Idle,
-        ServiceStates.Held,
+        ServiceStates.Failing, ServiceStates.Updating, ServiceStates.Starting, ServiceStates.Canary,
+        ServiceStates.Ready, ServiceStates.Idle, ServiceStates.Held, ServiceStates.Stopped,
     ];
 
-    public static ServiceRevision? Previous(ServiceDefinition service) => service.Revisions
-        .TakeWhile(revision => revision.Id != service.Current)
-        .LastOrDefault(revision => revision.Failure is null);
+    public static ServiceRevision? Previous(ServiceDefinition service) => service.Find(service.Stable)
+        ?? service.Revisions.TakeWhile(revision => revision.Id != service.Current)
+            .LastOrDefault(revision => revision.Failure is null);
 
     public ServiceDetail Of(ServiceDefinition service, IReadOnlyList<RegionWord> words, bool isWhole)
     {
@@ -50,6 +50,9 @@ internal sealed class ServiceMap(RegionDirectory directory, ServerSettings setti
             PageAddress = service.Allows(directory.Self) ? PageOf(service.Service) : null,
             Revision = service.Find(service.Current)?.Number,
             PreviousRevision = Previous(service)?.Number,
+            Canary = service.HasCanary
+                ? CanaryOf(service.Rules.Canary!, statuses.FindAll(status => status.Revision == service.Current))
+                : null,
             Access = service.Rules.Access.ToString().ToLowerInvariant(),
             Owner = service.Owner,
             Min = service.Rules.Min,
@@ -101,10 +104,12 @@ internal sealed class ServiceMap(RegionDirectory directory, ServerSettings setti
         if (word?.Silence is not null) return ServiceStates.Unreachable;
         if (service.IsRemoved) return ServiceStates.Removed;
         if (!service.Regions.Contains(region)) return ServiceStates.Forwarding;
+        if (service.IsStopped) return ServiceStates.Stopped;
         if (word?.Status is not { Revision.Number: > 0 } status) return ServiceStates.Starting;
         if (status is { IsEvacuated: true } or { IsHeldByBudget: true, Ready: 0 }) return ServiceStates.Held;
         if (status.Revision != service.Current) return ServiceStates.Updating;
         if (status.Failures > 0) return ServiceStates.Failing;
+        if (service.HasCanary) return status.Waits is null ? ServiceStates.Canary : ServiceStates.Updating;
         if (!status.IsSettled) return service.Revisions.Length > 1 ? ServiceStates.Updating : ServiceStates.Starting;
         if (status.Ready < status.Desired || status.Version != service.Version) return ServiceStates.Starting;
         return status.Desired == 0 ? ServiceStates.Idle : ServiceStates.Ready;
@@ -116,6 +121,7 @@ internal sealed class ServiceMap(RegionDirectory directory, ServerSettings setti
         State = replica switch
         {
             { IsStopping: true } => "Draining",
+            { IsReady: true } when replica.IsOutlier || region.Ejected.OrEmpty().Contains(replica.Job) => "Ejected",
             { IsReady: true } => "Ready",
             { IsPlaced: false } => "Pending",
             { IsSteady: true } => "NotReady",
@@ -135,6 +141,17 @@ internal sealed class ServiceMap(RegionDirectory directory, ServerSettings setti
         IsRestart = revision.IsRestart,
         Failure = revision.Failure,
         Spec = revision.Spec.Source,
+    };
+
+    private static ServiceCanary CanaryOf(CanaryRules rules, List<ServiceStatus> regions) => new()
+    {
+        Percent = rules.Percent,
+        PromoteAfterSeconds = rules.PromoteAfter?.TotalSeconds,
+        MinRequests = rules.MinRequests,
+        Requests = regions.Sum(region => region.Candidate.Requests),
+        Errors = regions.Sum(region => region.Candidate.Errors),
+        StableRequests = regions.Sum(region => region.Baseline.Requests),
+        StableErrors = regions.Sum(region => region.Baseline.Errors),
     };
 
     private static ServiceTraffic TrafficOf(IReadOnlyList<ServiceStatus> regions)

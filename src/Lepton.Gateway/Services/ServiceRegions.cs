@@ -30,6 +30,28 @@ internal sealed class ServiceRegions(RegionDirectory directory, FleetPicture fle
            select answer.Region,
     ];
 
+    /// <summary>Every region stores and applies a definition, so each must know all of it.</summary>
+    /// <exception cref="LeptonException">A silo is too old, or a region of the service lacks its webhook.</exception>
+    public async Task RequireSupport(ServiceDefinition before, ServiceDefinition next, CancellationToken cancel)
+    {
+        if (next.Find(next.Current) is not { Spec: var spec }) return;
+        var needs = TaskNeeds.OfSilo(spec.Groups[0].Template).RemoveAll(need => need != Ability.ServiceProbe);
+        if (next.IsStopped || next.Rules.NeedsAbility) needs = needs.Add(Ability.ServiceRules);
+        var isSame = before.Rules.Notify == next.Rules.Notify && before.Regions.SequenceEqual(next.Regions);
+        foreach (var answer in await fleet.OfLately(cancel))
+        {
+            if (answer.Last is { } summary && Abilities.OfSilo(summary) is var known && known.Contains(Ability.Service)
+                && Abilities.Lacking(known, needs) is [var need, ..]) throw OwnerCheck.TooOld(answer.Region, need);
+            if (isSame || answer.View is not { } view || !next.Regions.Contains(answer.Region)) continue;
+            var listed = view.Webhooks.OrEmpty().Where(hook => hook.Takes(spec.Tenant)).Select(hook => hook.Name);
+            if (next.Rules.Notify?.Names.Except(listed).FirstOrDefault() is not { } unknown) continue;
+            throw LeptonException.Of(
+                ProblemCodes.InvalidSpec,
+                $"notify: region {answer.Region} has no webhook '{unknown}' for team {spec.Tenant}.",
+                "An operator lists webhooks in the region file: see webhooks.md.");
+        }
+    }
+
     /// <summary>
     /// Returns the regions that the spec names. If it names none, these are all that could ever run a replica, and
     /// those that run the service already and cannot say.

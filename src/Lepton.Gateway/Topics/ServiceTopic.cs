@@ -85,6 +85,15 @@ internal sealed class ServiceTopic(
         string name, ServiceScale scale, string? team, CancellationToken cancel) =>
         Change(IdOf(name, team), next => ServiceChanges.Scale(next, scale), cancel);
 
+    public Task<ServiceDetail> PromoteServiceAsync(string name, string? team, CancellationToken cancel) =>
+        Change(IdOf(name, team), ServiceChanges.Promote, cancel);
+
+    public Task<ServiceDetail> StopServiceAsync(string name, string? team, CancellationToken cancel) =>
+        Change(IdOf(name, team), ServiceChanges.Stop, cancel);
+
+    public Task<ServiceDetail> StartServiceAsync(string name, string? team, CancellationToken cancel) =>
+        Change(IdOf(name, team), ServiceChanges.Start, cancel);
+
     public Task<ServiceDetail> RestartServiceAsync(string name, string? team, CancellationToken cancel) =>
         Change(IdOf(name, team), ServiceChanges.Restart, cancel);
 
@@ -117,6 +126,8 @@ internal sealed class ServiceTopic(
             var (next, note) = await change(known.Next(directory.Self, caller.Name, time.GetUtcNow()));
             if (next is null) return map.Of(known, words, isWhole: true) with { Notes = [note] };
             if (next.Find(next.Current) is { } current) caller.RequireQueue(current.Spec.Queue);
+            (next, note) = ServiceChanges.WithCanary(next, note, words.Select(word => word.Status?.Settled));
+            await regions.RequireSupport(known, next, cancel);
             var at = words.FirstOrDefault(word => word.Silence is null && next.Allows(word.Region)) ?? throw Away(next);
             try
             {

@@ -3,14 +3,13 @@ using System.Globalization;
 using System.Net;
 using System.Security.Cryptography;
 using System.Text;
-using System.Text.Json.Nodes;
 using Lepton.Contracts;
 using Lepton.Model;
 using Microsoft.Extensions.Logging;
 
 namespace Lepton.Hosting.Webhooks;
 
-/// <summary>Posts the stalls and the end of a job, signed as the Standard Webhooks specification says.</summary>
+/// <summary>Posts the events of jobs and services, signed as the Standard Webhooks specification says.</summary>
 internal sealed partial class WebhookCaller(
     IReadOnlyList<WebhookEntry> listed, TimeProvider time, ILogger<WebhookCaller> log) : IWebhookCaller, IDisposable
 {
@@ -30,40 +29,41 @@ internal sealed partial class WebhookCaller(
         Timeout = TimeSpan.FromSeconds(15),
     };
 
-    private readonly ConcurrentDictionary<(JobId, CallWebhook), Lazy<Task<(string? Why, bool MayPass)>>> _calls = [];
+    private readonly ConcurrentDictionary<string, Lazy<Task<Failure?>>> _calls = [];
 
     public Task<Reply> Deliver(string webhook, JobRow ended) => Deliver(new CallWebhook(webhook), ended);
 
-    public async Task<Reply> Deliver(CallWebhook order, JobRow job)
+    public Task<Reply> Deliver(CallWebhook order, JobRow job) => Deliver(WebhookPayload.Of(order, job));
+
+    public Task<Reply> Deliver(CallServiceWebhook order) => Deliver(WebhookPayload.Of(order));
+
+    public void Dispose() => _http.Dispose();
+
+    private async Task<Reply> Deliver(WebhookPayload payload)
     {
-        if (listed.FirstOrDefault(entry => entry.Name == order.Name) is not { } hook
-            || !hook.ToSettings().Takes(job.Spec.Tenant))
+        if (listed.FirstOrDefault(entry => entry.Name == payload.Webhook) is not { } hook
+            || !hook.ToSettings().Takes(payload.Team))
         {
             return new Refused(RefusalCode.NotFound, "The region that serves the job does not list it for this team.");
         }
 
-        // A grain waits only seconds for an answer, so a slow call goes on between its questions.
-        var call = _calls.GetOrAdd((job.Job, order), _ => new(() => Post(hook, order, job))).Value;
+        // A grain waits only seconds for an answer, so a slow call continues between its questions.
+        var call = _calls.GetOrAdd(payload.Id, _ => new(() => Post(hook, payload))).Value;
         await Task.WhenAny(call, Task.Delay(s_shortestPause, time));
         if (!call.IsCompleted) return new Busy(s_shortestPause);
-        _calls.TryRemove((job.Job, order), out _);
-        var (why, mayPass) = await call;
-        if (why is null) return Ack.Done;
-        LogFailed(order.Name, job.Job, why);
-        var since = time.GetUtcNow() - (order.At ?? job.EndedAt!.Value);
-        return mayPass && since < s_giveUpAfter
-            ? new Busy(TimeSpan.FromTicks(Math.Clamp(since.Ticks / 2, s_shortestPause.Ticks, s_longestPause.Ticks)))
-            : new Refused(RefusalCode.Invalid, why);
+        _calls.TryRemove(payload.Id, out _);
+        if (await call is not { } failure) return Ack.Done;
+        LogFailed(payload.Webhook, payload.Subject, failure.Why);
+        var since = time.GetUtcNow() - payload.At;
+        var pause = Math.Max(since.Ticks / 2, failure.RetryAfter?.Ticks ?? 0);
+        return failure.MayPass && since < s_giveUpAfter
+            ? new Busy(TimeSpan.FromTicks(Math.Clamp(pause, s_shortestPause.Ticks, s_longestPause.Ticks)))
+            : new Refused(RefusalCode.Invalid, failure.Why);
     }
 
-    public void Dispose() => _http.Dispose();
-
-    /// <summary>Why the call failed, in words that name no address, and whether another try may do.</summary>
-    private async Task<(string? Why, bool MayPass)> Post(WebhookEntry hook, CallWebhook order, JobRow job)
+    private async Task<Failure?> Post(WebhookEntry hook, WebhookPayload payload)
     {
-        var suffix = order.At is { } heard ? $"_stalled_{heard.ToUnixTimeMilliseconds()}" : "";
-        var id = $"{job.Job}/{hook.Name}{suffix}".Replace('.', '_').Replace('/', '_');
-        var body = order.Stall is { } stall ? BodyOf(job, stall, order.At) : BodyOf(job);
+        var (id, body) = (payload.Id.Replace('.', '_').Replace('/', '_'), payload.Body);
         var at = time.GetUtcNow().ToUnixTimeSeconds().ToString(CultureInfo.InvariantCulture);
         var signature = HMACSHA256.HashData(hook.Key()!, Encoding.UTF8.GetBytes($"{id}.{at}.{body}"));
         using var request = new HttpRequestMessage(HttpMethod.Post, hook.Url.Reveal());
@@ -75,63 +75,27 @@ internal sealed partial class WebhookCaller(
         try
         {
             using var answer = await _http.SendAsync(request, HttpCompletionOption.ResponseHeadersRead);
+            var wait = answer.Headers.RetryAfter is { } after ? after.Delta ?? after.Date - time.GetUtcNow() : null;
             return (int)answer.StatusCode switch
             {
-                >= 200 and < 300 => (null, false),
-                >= 300 and < 400 and var code => ($"It answered {code}, and redirects are not followed.", false),
-                var code => ($"It answered {code}.", answer.StatusCode != HttpStatusCode.Gone),
+                >= 200 and < 300 => null,
+                >= 300 and < 400 and var code => new($"It answered {code}, and redirects are not followed.", false),
+                var code => new($"It answered {code}.", answer.StatusCode != HttpStatusCode.Gone, wait),
             };
         }
         catch (HttpRequestException failure)
         {
-            return ($"It could not be reached ({failure.HttpRequestError}).", true);
+            return new($"It could not be reached ({failure.HttpRequestError}).", true);
         }
         catch (OperationCanceledException)
         {
-            return ($"It gave no answer within {_http.Timeout.TotalSeconds:0} s.", true);
+            return new($"It gave no answer within {_http.Timeout.TotalSeconds:0} s.", true);
         }
     }
 
-    /// <summary><c>text</c> is what chat services show, so it holds nothing that a task has printed.</summary>
-    private static string BodyOf(JobRow job) => new JsonObject
-    {
-        ["type"] = "job.ended",
-        ["timestamp"] = job.EndedAt,
-        ["text"] = $"Job {job.Spec.Name} ({job.Job}) ended as {job.Phase}: "
-            + $"{job.Succeeded} of {Counted.Of(job.Spec.TaskCount, "task")} succeeded.",
-        ["data"] = new JsonObject
-        {
-            ["job"] = job.Job.ToString(),
-            ["name"] = job.Spec.Name,
-            ["team"] = job.Spec.Tenant.Value,
-            ["state"] = job.Phase.ToString(),
-            ["message"] = job.Message,
-            ["tasks"] = job.Spec.TaskCount,
-            ["succeeded"] = job.Succeeded,
-            ["failed"] = job.Failed,
-            ["cancelled"] = job.CancelledCount,
-            ["submittedAt"] = job.SubmittedAt,
-        },
-    }.ToJsonString();
+    /// <summary>Why a call failed, in words that name no address, and whether another try may succeed.</summary>
+    private sealed record Failure(string Why, bool MayPass, TimeSpan? RetryAfter = null);
 
-    private static string BodyOf(JobRow job, TaskStalled stall, DateTimeOffset? at) => new JsonObject
-    {
-        ["type"] = "job.stalled",
-        ["timestamp"] = at,
-        ["text"] = $"Job {job.Spec.Name} ({job.Job}) is stalled: "
-            + $"task {stall.Attempt.Task.Index} has made no progress since {stall.Since:u}.",
-        ["data"] = new JsonObject
-        {
-            ["job"] = job.Job.ToString(),
-            ["name"] = job.Spec.Name,
-            ["team"] = job.Spec.Tenant.Value,
-            ["state"] = nameof(JobPhase.Active),
-            ["task"] = stall.Attempt.Task.ToString(),
-            ["attempt"] = stall.Attempt.Number,
-            ["stalledSince"] = stall.Since,
-        },
-    }.ToJsonString();
-
-    [LoggerMessage(LogLevel.Warning, "The webhook {Webhook} of job {Job} was not delivered. {Why}")]
-    private partial void LogFailed(string webhook, JobId job, string why);
+    [LoggerMessage(LogLevel.Warning, "The webhook {Webhook} of {Subject} was not delivered. {Why}")]
+    private partial void LogFailed(string webhook, string subject, string why);
 }

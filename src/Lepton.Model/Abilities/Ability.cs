@@ -32,6 +32,8 @@ internal static class Ability
     public const string WholeNode = "wholeNode";
 
     public const string Service = "service";
+    public const string ServiceProbe = "service:probe";
+    public const string ServiceRules = "service:rules";
     public const string Setup = "setup";
     public const string SetupExtras = "setup:extras";
     public const string SetupMicromamba = "setup:micromamba";

@@ -27,6 +27,9 @@ internal static class TaskNeeds
         new(Ability.Script, task => task.Script is not null),
         new(Ability.Secrets, task => task.Secrets is { Count: > 0 }),
         new(Ability.Service, task => task.Replica is not null),
+        new(
+            Ability.ServiceProbe,
+            task => task.Replica is not (null or { ReadyHeaders: null, ReadyBody: null, FailAfter: null })),
         new(Ability.Setup, task => task.Setup is not null),
         new(Ability.SetupExtras, task => task.Setup is { Extras.IsDefaultOrEmpty: false }),
         new(Ability.Speed, task => task.Speed is { OptimizesCost: true }, OfAgent: false),

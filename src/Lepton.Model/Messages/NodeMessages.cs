@@ -86,6 +86,9 @@ public sealed record AgentAttempt(
     /// <summary>The attempt is a replica that takes requests.</summary>
     [Id(11)] internal bool IsReady { get; init; }
 
+    /// <summary>What the probe of a replica sees while it is not ready.</summary>
+    [Id(560)] internal string? Probe { get; init; }
+
     /// <summary>Null while there is nothing for the watchdog to judge.</summary>
     [Id(460)] internal AttemptActivity? Activity { get; init; }
 

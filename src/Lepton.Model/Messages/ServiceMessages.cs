@@ -51,6 +51,15 @@ internal sealed record ServiceStatus([property: Id(0)] RegionId Region, [propert
 
     /// <summary>A budget keeps a replica from starting.</summary>
     [Id(261)] public bool IsHeldByBudget { get; init; }
+
+    /// <summary>See <see cref="ServiceRow.Settled"/>.</summary>
+    [Id(560)] public ServiceVersion Settled { get; init; }
+
+    /// <summary>The requests of <see cref="Revision"/> during its update.</summary>
+    [Id(561)] public ErrorRate Candidate { get; init; }
+
+    /// <summary>The requests of older revisions, with which those are compared.</summary>
+    [Id(562)] public ErrorRate Baseline { get; init; }
 }
 
 /// <param name="Age">How long ago the region said this.</param>
@@ -72,6 +81,9 @@ internal sealed record ServiceDescription(
 
     /// <summary>The open requests of each replica that has any.</summary>
     [Id(5)] public ImmutableArray<ReplicaLoad> Loads { get; init; } = [];
+
+    /// <summary>The replicas to which a proxy sends no requests, because they fail too many.</summary>
+    [Id(560)] public ImmutableArray<JobId> Ejected { get; init; }
 }
 
 /// <summary>One region's service to another's. Replies <see cref="ServiceCompared"/>.</summary>
@@ -89,6 +101,28 @@ internal sealed record ServiceCompared(
 
 [GenerateSerializer, Immutable, Alias("ReplicaLoad")]
 internal readonly record struct ReplicaLoad([property: Id(0)] JobId Replica, [property: Id(1)] int Open);
+
+/// <summary>What a proxy has seen of a replica since its last report.</summary>
+/// <param name="Ejections">How often in a row it was ejected; 0: it is not ejected now.</param>
+[GenerateSerializer, Immutable, Alias("ReplicaOutcomes")]
+internal readonly record struct ReplicaOutcomes(
+    [property: Id(0)] JobId Replica,
+    [property: Id(1)] ServiceVersion Revision,
+    [property: Id(2)] ErrorRate Rate,
+    [property: Id(3)] int Ejections);
+
+/// <summary>A service to its own host: call this webhook. Replies as <see cref="CallWebhook"/> does.</summary>
+/// <param name="Text">It holds nothing that a replica has printed, which <paramref name="Cause"/> may.</param>
+[GenerateSerializer, Immutable, Alias("CallServiceWebhook")]
+internal sealed record CallServiceWebhook(
+    [property: Id(0)] string Name,
+    [property: Id(1)] ServiceId Service,
+    [property: Id(2)] RegionId Region,
+    [property: Id(3)] string Type,
+    [property: Id(4)] int Revision,
+    [property: Id(5)] string Text,
+    [property: Id(6)] string? Cause,
+    [property: Id(7)] DateTimeOffset At) : Message;
 
 /// <summary>The proxy of a silo to a service, each second. Replies as <see cref="DescribeService"/> does.</summary>
 /// <param name="Door">Names the process that reports.</param>
@@ -108,6 +142,8 @@ internal sealed record ReportLoad(
 
     /// <summary>The version of the definition that the proxy has.</summary>
     [Id(6)] public ServiceVersion Known { get; init; }
+
+    [Id(560)] public ImmutableArray<ReplicaOutcomes> Outcomes { get; init; }
 }
 
 /// <summary>A node to a service, whenever this changes. Replies <see cref="Ack"/>.</summary>
@@ -126,6 +162,9 @@ internal sealed record ReplicaNews(
     [Id(5)] public bool IsOver { get; init; }
 
     [Id(6)] public long? UsdMicrosPerHour { get; init; }
+
+    /// <summary>What the probe sees while the replica is not ready.</summary>
+    [Id(560)] public string? Probe { get; init; }
 }
 
 /// <summary>The job of a replica to its service, at its end. Replies <see cref="Ack"/>.</summary>

@@ -1,3 +1,4 @@
+using System.Collections.Immutable;
 using Orleans;
 
 namespace Lepton.Model;
@@ -20,4 +21,12 @@ public sealed record ReplicaSpec(
 
     /// <summary>See <see cref="ServiceRow.EarlyFailures"/>.</summary>
     [Id(260)] internal int EarlyFailures { get; init; }
+
+    [Id(560)] internal ImmutableSortedDictionary<string, string>? ReadyHeaders { get; init; }
+
+    /// <summary>The probe posts this; null: it sends a GET.</summary>
+    [Id(561)] internal string? ReadyBody { get; init; }
+
+    /// <summary>A replica that was ready has failed after this long without a sign of life; null: 2 minutes.</summary>
+    [Id(562)] internal TimeSpan? FailAfter { get; init; }
 }

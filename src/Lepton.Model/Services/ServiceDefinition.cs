@@ -63,6 +63,14 @@ internal sealed record ServiceDefinition
 
     [Id(11)] public bool IsRemoved { get; init; }
 
+    /// <summary>The service keeps its revisions and runs no replica.</summary>
+    [Id(560)] public bool IsStopped { get; init; }
+
+    /// <summary>The revision that serves while the current one is a canary; default: there is no canary.</summary>
+    [Id(561)] public ServiceVersion Stable { get; init; }
+
+    public bool HasCanary => Stable != default && Rules.Canary is not null;
+
     public bool Allows(RegionId region) => Residency?.Allows(region) != false;
 
     public ServiceRevision? Find(ServiceVersion revision) => Revisions.FirstOrDefault(r => r.Id == revision);
@@ -87,28 +95,42 @@ internal sealed record ServiceDefinition
         var number = Revisions.IsEmpty ? 1 : Revisions[^1].Number + 1;
         // A rollback must not bring back another residency.
         var kept = Equals(Residency, spec.Residency) ? Revisions : [];
-        if (kept.Length >= RevisionsKept) kept = kept.Remove(kept.First(revision => revision.Id != Current));
+        if (kept.Length >= RevisionsKept) kept = kept.Remove(kept.First(r => r.Id != Current && r.Id != Stable));
         var added = new ServiceRevision(Version, number, spec, ChangedAt, ChangedBy) { IsRestart = isRestart };
         return this with
         {
             Revisions = kept.Add(added),
             Current = added.Id,
+            Stable = kept.IsEmpty ? default : Stable,
             Residency = spec.Residency,
             IsRolledBack = false,
             IsRemoved = false,
         };
     }
 
-    public ServiceDefinition BackTo(ServiceRevision revision) =>
-        this with { Current = revision.Id, IsRolledBack = true };
+    public ServiceDefinition BackTo(ServiceRevision revision) => this with
+    {
+        Current = revision.Id,
+        IsRolledBack = true,
+        Stable = default,
+        Revisions = [.. Revisions.Select(r => r.Id == revision.Id ? r with { Failure = null } : r)],
+    };
 
-    /// <summary>Gives the current revision up. Any later change of a person wins against this.</summary>
+    public ServiceDefinition Promoted() => this with { Stable = default };
+
+    /// <summary>Begins the next definition after a region's decision. Any later change of a person wins.</summary>
+    /// <param name="rank">Of decisions that regions make at the same time, the one of the highest rank wins.</param>
+    public ServiceDefinition DecidedBy(RegionId region, DateTimeOffset now, int rank = 1) => this with
+    {
+        Version = new(Version.Number + rank, region.Value),
+        ChangedAt = now,
+        ChangedBy = $"region {region}",
+    };
+
+    /// <summary>Rolls the current revision back. This wins against a promotion by another region.</summary>
     public ServiceDefinition Failed(string why, ServiceRevision good, RegionId region, DateTimeOffset now) =>
-        BackTo(good) with
+        BackTo(good).DecidedBy(region, now, rank: HasCanary ? 2 : 1) with
         {
-            Version = new(Version.Number + 1, region.Value),
-            ChangedAt = now,
-            ChangedBy = $"region {region}",
             Revisions = [.. Revisions.Select(r => r.Id == Current ? r with { Failure = why } : r)],
         };
 
@@ -120,5 +142,7 @@ internal sealed record ServiceDefinition
         Regions = [],
         Residency = null,
         Current = default,
+        Stable = default,
+        IsStopped = false,
     };
 }

@@ -19,6 +19,16 @@ internal enum RequestRouting
     Prefix,
 }
 
+/// <summary>How a new revision is tried beside the stable one.</summary>
+/// <param name="Percent">Its share of the requests.</param>
+/// <param name="PromoteAfter">It is promoted when it has served this long; null: a person promotes it.</param>
+/// <param name="MinRequests">An automatic promotion also waits for this many requests.</param>
+[GenerateSerializer, Immutable, Alias("CanaryRules")]
+internal sealed record CanaryRules(
+    [property: Id(0)] int Percent,
+    [property: Id(1)] TimeSpan? PromoteAfter,
+    [property: Id(2)] int MinRequests);
+
 /// <summary>The settings of a service that change without a restart of its replicas.</summary>
 [GenerateSerializer, Immutable, Alias("ServiceRules")]
 internal sealed record ServiceRules
@@ -67,4 +77,22 @@ internal sealed record ServiceRules
     [Id(14)] public TimeSpan Steady { get; init; } = TimeSpan.FromSeconds(30);
 
     [Id(15)] public ServiceAccess Access { get; init; }
+
+    [Id(560)] public CanaryRules? Canary { get; init; }
+
+    /// <summary>The webhooks that hear of updates and failures.</summary>
+    [Id(561)] public NameList? Notify { get; init; }
+
+    /// <summary>Requests with the same value of this header go to the same replica.</summary>
+    [Id(562)] public string? AffinityHeader { get; init; }
+
+    /// <summary>The proxy keeps a caller at one replica by a cookie.</summary>
+    [Id(563)] public bool HasAffinityCookie { get; init; }
+
+    /// <summary>The <c>Host</c> header that replicas get; null: the caller's.</summary>
+    [Id(564)] public string? Host { get; init; }
+
+    /// <summary>A silo without <see cref="Ability.ServiceRules"/> would drop some of these rules.</summary>
+    public bool NeedsAbility =>
+        this is not { Canary: null, Notify: null, AffinityHeader: null, HasAffinityCookie: false, Host: null };
 }

@@ -34,6 +34,15 @@ internal sealed record Replica(
     /// <summary>The early failures before its start; 0 once it has served for long.</summary>
     [Id(260)] public int EarlyFailures { get; init; }
 
+    /// <summary>The rounds of failed starts before its own.</summary>
+    [Id(560)] public int Round { get; init; }
+
+    /// <summary>Since when a replica that was ready fails its probe.</summary>
+    [Id(561)] public DateTimeOffset? UnreadySince { get; init; }
+
+    /// <summary>It keeps failing requests that other replicas answer, and is replaced.</summary>
+    [Id(562)] public bool IsOutlier { get; init; }
+
     public bool IsReady => ReadySince is not null;
 
     public bool IsPlaced => News is { IsOver: false };
@@ -62,7 +71,7 @@ internal sealed record ServiceRow : Row
 
     [Id(5)] public ImmutableArray<Replica> Replicas { get; init; } = [];
 
-    /// <summary>Replicas of <see cref="Revision"/> that have failed since one last became steady.</summary>
+    /// <summary>The rounds of failed starts of <see cref="Revision"/> since a replica last became steady.</summary>
     [Id(6)] public int Failures { get; init; }
 
     [Id(7)] public ReplicaEnded? LastFailure { get; init; }
@@ -77,6 +86,18 @@ internal sealed record ServiceRow : Row
 
     /// <summary>The region is evacuated, so the service wants no replica in it.</summary>
     [Id(261)] public bool IsEvacuated { get; init; }
+
+    /// <summary>The rounds of failed starts of the <see cref="Fallback"/>.</summary>
+    [Id(560)] public int FallbackFailures { get; init; }
+
+    [Id(561)] public DateTimeOffset NextFallbackAt { get; init; }
+
+    /// <summary>The revision that serves until the update here is over; null: there is no such update.</summary>
+    public ServiceRevision? Fallback =>
+        Definition.Find(Definition.HasCanary ? Definition.Stable : Settled) is { Failure: null } good
+        && good.Id != Revision && Revision == Definition.Current
+            ? good
+            : null;
 
     public override string Key => KeyOf(Definition.Service);
 

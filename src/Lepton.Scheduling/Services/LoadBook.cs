@@ -33,13 +33,22 @@ internal sealed class LoadBook(DateTimeOffset since)
 
     public TimeSpan Window(DateTimeOffset now) => now - since < s_window ? now - since : s_window;
 
-    public void Take(ReportLoad report, DateTimeOffset now)
+    /// <summary>Returns the replicas that a proxy has ejected at least so often in a row.</summary>
+    public ImmutableArray<JobId> Ejected(int times = 1) =>
+    [
+        .. _doors.Values.SelectMany(door => door.Report.Outcomes.OrEmpty())
+            .Where(replica => replica.Ejections >= times).Select(replica => replica.Replica).Distinct(),
+    ];
+
+    /// <summary>Returns false for a report that is late or repeated.</summary>
+    public bool Take(ReportLoad report, DateTimeOffset now)
     {
-        if (_doors.TryGetValue(report.Door, out var known) && known.Report.Sequence >= report.Sequence) return;
+        if (_doors.TryGetValue(report.Door, out var known) && known.Report.Sequence >= report.Sequence) return false;
         _doors[report.Door] = (report, now);
-        if (report.Counts.Requests == 0) return;
+        if (report.Counts.Requests == 0) return true;
         _counts.Enqueue((now, report.Counts));
         _sum = null;
+        return true;
     }
 
     public void Age(DateTimeOffset now)

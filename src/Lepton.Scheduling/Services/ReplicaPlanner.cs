@@ -3,12 +3,13 @@ using Lepton.Model;
 
 namespace Lepton.Scheduling.Services;
 
-/// <param name="Starts">For each replica to start, the older one whose room it may take.</param>
-internal sealed record ReplicaPlan(List<(JobId Replica, string Why)> Stops, List<JobId?> Starts);
+/// <param name="Starts">For each replica to start, its revision and the replica whose capacity it may take.</param>
+internal sealed record ReplicaPlan(
+    List<(JobId Replica, string Why)> Stops, List<(ServiceVersion Revision, JobId? Replaces)> Starts);
 
 /// <summary>Decides which replicas of a region start and stop next, for scaling, updates and node drains.</summary>
 /// <remarks>
-/// A replica is outdated when it runs another revision or its node is being drained. One that serves goes only when a
+/// A replica is outdated by another revision, by a node drain, or as an outlier. One that serves goes only when a
 /// successor has started well. The two exceptions are bounded by <see cref="ServiceRules.Unavailable"/>: a successor
 /// that finds no room takes its place, and a drained node waits for room no longer than <see cref="RoomWait"/>.
 /// Cost: O(replicas log replicas).
@@ -16,6 +17,9 @@ internal sealed record ReplicaPlan(List<(JobId Replica, string Why)> Stops, List
 internal sealed class ReplicaPlanner
 {
     public static readonly TimeSpan RoomWait = TimeSpan.FromSeconds(30);
+
+    /// <summary>A replica that fails its probe for this long gets a replacement. A busy one has longer.</summary>
+    private static readonly TimeSpan s_unready = TimeSpan.FromSeconds(10), s_unreadyBusy = TimeSpan.FromMinutes(2);
 
     private readonly ServiceRow _row;
     private readonly ServiceRules _rules;
@@ -27,18 +31,28 @@ internal sealed class ReplicaPlanner
 
     private readonly bool _isUpdate;
 
+    /// <summary>The revision that serves now, and fills missing capacity until the new one is proven.</summary>
+    private readonly ServiceVersion? _fallback;
+
     private ReplicaPlanner(ServiceRow row, ImmutableArray<ReplicaLoad> loads, DateTimeOffset now)
     {
         (_row, _rules, _now) = (row, row.Definition.Rules, now);
         var open = loads.ToDictionary(load => load.Replica, load => load.Open);
         var replaced = row.Replicas.Where(r => !r.IsStopping).Select(r => r.Replaces).ToHashSet();
         var all = row.Replicas.Where(r => !r.IsStopping)
-            .OrderBy(r => (r.IsReady, r.IsPlaced, r.IsSteady, r.Replaces is not null))
+            .OrderBy(r => (r.IsReady, r.IsPlaced, !r.IsOutlier, r.IsSteady, r.Replaces is not null))
             .ThenBy(r => (!replaced.Contains(r.Job), r.LeavesSince is null, open.GetValueOrDefault(r.Job)))
             .ThenByDescending(r => r.CreatedAt)
-            .ToLookup(r => r.Revision == row.Revision && r.LeavesSince is null);
+            .ToLookup(r => r.Revision == row.Revision && r.LeavesSince is null && !r.IsOutlier);
         (_current, _outdated) = ([.. all[true]], [.. all[false]]);
         _isUpdate = _outdated.Exists(r => r.Revision != row.Revision);
+        var fallback = row.IsProven ? null : row.Fallback?.Id;
+        _fallback = _outdated.Exists(r => r.Revision == fallback && r.IsReady) ? fallback : null;
+
+        // An unready replica stays beside its replacement, until it recovers or its agent ends it.
+        var unready =
+            _current.Where(r => now - r.UnreadySince >= (open.ContainsKey(r.Job) ? s_unreadyBusy : s_unready));
+        _current.RemoveAll(unready.Take(row.Desired).ToHashSet().Contains);
     }
 
     private int Good => _current.Count(IsGood);
@@ -47,25 +61,54 @@ internal sealed class ReplicaPlanner
     public static ReplicaPlan Plan(
         ServiceRow row, ImmutableArray<ReplicaLoad> loads, bool expectsCapacity, DateTimeOffset now)
     {
+        if (!row.Definition.HasCanary || row.Fallback is not { } stable)
+        {
+            return PlanRevision(row, loads, expectsCapacity, now);
+        }
+
+        // A canary runs beside all stable replicas, so a rollback needs to start nothing.
+        var isCanary = row.Replicas.ToLookup(replica => replica.Revision == row.Revision);
+        var count = ((row.Desired * Math.Max(1, row.Definition.Rules.Canary!.Percent)) + 99) / 100;
+        var canaries = row with { Replicas = [.. isCanary[true]], Desired = count };
+        var others = row with
+        {
+            Replicas = [.. isCanary[false]],
+            Revision = stable.Id,
+            IsProven = true,
+            Failures = row.FallbackFailures,
+            NextStartAt = row.NextFallbackAt,
+        };
+        var first = PlanRevision(others, loads, expectsCapacity, now);
+        var second = PlanRevision(canaries, loads, expectsCapacity, now);
+        return new ReplicaPlan([.. first.Stops, .. second.Stops], [.. first.Starts, .. second.Starts]);
+    }
+
+    private static ReplicaPlan PlanRevision(
+        ServiceRow row, ImmutableArray<ReplicaLoad> loads, bool expectsCapacity, DateTimeOffset now)
+    {
         var planner = new ReplicaPlanner(row, loads, now);
         planner.StopWhatIsNotNeeded();
         if (!expectsCapacity) planner.GiveUpWaitingForRoom();
         if (now >= row.NextStartAt) planner.Start();
+        if (now >= row.NextFallbackAt) planner.StartFallback();
         return planner._plan;
     }
 
     private bool IsGood(Replica replica) => replica.IsReady && (replica.IsSteady || !_isUpdate);
 
     /// <summary>A replica that has served is not given up for a probe that it has missed.</summary>
-    private static bool IsOfUse(Replica replica) => replica.IsReady || (replica.IsSteady && replica.IsPlaced);
+    private bool IsOfUse(Replica replica) => replica.IsReady || (replica.IsSteady && replica.IsPlaced)
+        || (replica.Revision == _fallback && replica.LeavesSince is null);
 
     private void StopWhatIsNotNeeded()
     {
         var why = _row.Definition.IsRemoved ? "Its service was removed."
+            : _row.Definition.IsStopped ? "Its service was stopped."
             : _row.IsEvacuated ? "Its region is evacuated."
             : "Its service has scaled down.";
         while (_current.Count > _row.Desired) Stop(_current, _current[0], why);
-        while (_outdated is [var first, ..] && (!IsOfUse(first) || _outdated.Count + Good > _row.Desired))
+        while ((_outdated.Find(r => !IsOfUse(r)) ?? _outdated.FirstOrDefault()) is { } first
+            && (!IsOfUse(first) || _outdated.Count + Good > _row.Desired))
         {
             Stop(_outdated, first, _row.Desired == 0 ? why : WhyOutdated(first));
         }
@@ -87,7 +130,10 @@ internal sealed class ReplicaPlanner
         // After a failure one replica is tried at a time.
         var room = _row.Failures > 0 && !_row.IsProven ? 1 - _current.Count : int.MaxValue;
         var count = _current.Count;
-        for (; count + _outdated.Count < _row.Desired && room > 0; count++, room--) _plan.Starts.Add(null);
+        for (; _fallback is null && count + _outdated.Count < _row.Desired && room > 0; count++, room--)
+        {
+            _plan.Starts.Add((_row.Revision, null));
+        }
 
         // A replica that only waits for room holds nothing up: the service may want more than the region has.
         var underWay = _current.Count(r => !IsGood(r) && (r.IsPlaced || r.Replaces is not null)) + _plan.Starts.Count;
@@ -95,7 +141,7 @@ internal sealed class ReplicaPlanner
         var claims = _current.Count(r => !IsGood(r) && r.Replaces is not null);
         // What a failed successor has taken is still missing.
         var mayClaim = _row.Failures == 0 || _outdated.Count + Good >= _row.Desired;
-        foreach (var old in _outdated.Where(r => !taken.Contains(r.Job)))
+        foreach (var old in _outdated.Where(r => r.IsPlaced && !taken.Contains(r.Job)))
         {
             var isDrained = old.LeavesSince is not null;
             if (room <= 0 || (!isDrained && underWay >= Math.Max(1, _rules.Unavailable))) break;
@@ -109,13 +155,22 @@ internal sealed class ReplicaPlanner
                 count--;
             }
 
-            _plan.Starts.Add(claimsIt ? old.Job : null);
+            _plan.Starts.Add((_row.Revision, claimsIt ? old.Job : null));
             (count, room, underWay, claims) = (count + 1, room - 1, underWay + 1, claims + (claimsIt ? 1 : 0));
         }
     }
 
+    private void StartFallback()
+    {
+        if (_fallback is not { } revision) return;
+        var taken = _current.Count(r => r.Replaces is { } old && !_outdated.Exists(other => other.Job == old));
+        for (var count = _outdated.Count + taken; count < _row.Desired; count++) _plan.Starts.Add((revision, null));
+    }
+
     private string WhyOutdated(Replica replica) =>
-        replica.Revision != _row.Revision ? "Its service runs another revision now." : "Its node is being drained.";
+        replica.IsOutlier ? "It failed many more requests than the other replicas."
+        : replica.Revision != _row.Revision ? "Its service runs another revision now."
+        : "Its node is being drained.";
 
     private void Stop(List<Replica> of, Replica replica, string why)
     {

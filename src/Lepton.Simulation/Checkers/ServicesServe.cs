@@ -51,8 +51,9 @@ internal sealed class ServicesServe(IWorldView world) : IChecker
     {
         var (service, live) = (row.Definition, row.Replicas.Where(replica => !replica.IsStopping).ToList());
         if (!service.Allows(region) && service.Revisions.Length > 0) Broken(region, service, "keeps its spec");
-        if (!service.Regions.Contains(region) && live.Count > 0) Broken(region, service, "runs replicas, and must not");
-        var current = live.Count(replica => replica.Revision == row.Revision && replica.LeavesSince is null);
+        if (!RunsIn(service, region) && live.Count > 0) Broken(region, service, "runs replicas, and must not");
+        var current = live.Count(replica =>
+            replica.Revision == row.Revision && replica is { LeavesSince: null, UnreadySince: null, IsOutlier: false });
         if (current > service.Rules.Max) Broken(region, service, $"runs {current} of at most {service.Rules.Max}");
         if (live.Find(replica => replica.IsReady && !_answered.Contains(replica.Job)) is { } mute)
         {
@@ -81,8 +82,11 @@ internal sealed class ServicesServe(IWorldView world) : IChecker
 
     /// <summary>One write may hold a removal from the region and the definition that follows it.</summary>
     private bool WasRemovedBetween(RegionId region, ServiceRow before, ServiceRow after) => _stored.Any(one =>
-        one.Service == after.Definition.Service && !one.Regions.Contains(region)
+        one.Service == after.Definition.Service && !RunsIn(one, region)
         && one.Version.IsNewerThan(before.Definition.Version) && after.Definition.Version.IsNewerThan(one.Version));
+
+    private static bool RunsIn(ServiceDefinition service, RegionId region) =>
+        service.Regions.Contains(region) && !service.IsStopped;
 
     private void Broken(RegionId region, ServiceDefinition service, string what) =>
         world.Violate(Rules.ServicesServe, $"Of service {service.Service}, {region} {what}.", $"{service.Service}");

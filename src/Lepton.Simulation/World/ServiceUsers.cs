@@ -17,6 +17,7 @@ internal sealed class ServiceUsers(VirtualWorld world, Fleet fleet)
 
     private readonly Dictionary<(ServiceId, RegionId), double> _demand = [];
     private SeedStream _chance = SeedStream.For(world.Seed, "services");
+    private SeedStream _health = SeedStream.For(world.Seed, "service health");
     private bool _isCalm;
     private int _underWay;
     private long _sequence;
@@ -43,7 +44,7 @@ internal sealed class ServiceUsers(VirtualWorld world, Fleet fleet)
     /// <summary>Gives every service a good revision.</summary>
     public void Calm()
     {
-        foreach (var service in Services) Change(service, next => Updated(next, Good), isLast: true);
+        foreach (var service in Services) Change(service, next => Ordinary(Updated(next, Good)), isLast: true);
     }
 
     public void RemoveAll()
@@ -58,9 +59,9 @@ internal sealed class ServiceUsers(VirtualWorld world, Fleet fleet)
         Change(service, next => kind switch
         {
             _ when next.IsRemoved => Updated(next, Good),
-            < 3 => Updated(next, Good),
-            < 6 => Updated(next, kind == 5 ? Hangs : Crashes),
-            < 8 => next with { Rules = DrawRules() },
+            < 3 => MaybeCanary(Updated(next, Good), next),
+            < 6 => MaybeCanary(Updated(next, kind == 5 ? Hangs : Crashes), next),
+            < 8 => next.Promoted() with { Rules = DrawRules(), IsStopped = _health.Chance(0.2) },
             8 => next.BackTo(next.Revisions[_chance.Next(next.Revisions.Length)]),
             _ => next.Removed(),
         });
@@ -110,6 +111,25 @@ internal sealed class ServiceUsers(VirtualWorld world, Fleet fleet)
         return next.WithRevision(Spec(next, command, residency)) with { Regions = regions, Rules = DrawRules() };
     }
 
+    private static ServiceDefinition Ordinary(ServiceDefinition next) => next.Promoted() with { IsStopped = false };
+
+    private ServiceDefinition MaybeCanary(ServiceDefinition next, ServiceDefinition before)
+    {
+        var stable = next.Find(before.HasCanary ? before.Stable : before.Current);
+        if (stable is null || !_health.Chance(0.3)) return Ordinary(next);
+        var canary = new CanaryRules(_health.Next(100), TimeSpan.FromSeconds(_health.Next(8)), MinRequests: 0);
+        return next with { Stable = stable.Id, Rules = next.Rules with { Canary = canary } };
+    }
+
+    /// <summary>Now and then a proxy reports a replica that fails all its requests.</summary>
+    private ImmutableArray<ReplicaOutcomes> DrawOutcomes(ServiceRow row) => _isCalm ? [] :
+    [
+        .. from replica in row.Replicas
+           where replica.IsReady
+           let isSick = _health.Chance(0.02)
+           select new ReplicaOutcomes(replica.Job, replica.Revision, new(10, isSick ? 10 : 0), isSick ? 2 : 0),
+    ];
+
     private ServiceRules DrawRules()
     {
         var min = _chance.Next(3);
@@ -156,13 +176,17 @@ internal sealed class ServiceUsers(VirtualWorld world, Fleet fleet)
         world.Queue.After(Second, ReportLoads);
         foreach (var silo in world.Silos.Where(silo => silo.Up))
         {
-            foreach (var service in Services.Where(service => silo.Disk.Read(ServiceRow.KeyOf(service)) is not null))
+            foreach (var service in Services)
             {
+                if (silo.Disk.Read(ServiceRow.KeyOf(service))?.Value.Row is not ServiceRow row) continue;
                 if (!_isCalm && _chance.Chance(0.1))
                 {
                     _demand[(service, silo.Region)] = Math.Max(0, _chance.Next(24) - 8);
                 }
-                var load = new ReportLoad("door", ++_sequence, _demand.GetValueOrDefault((service, silo.Region)));
+                var load = new ReportLoad("door", ++_sequence, _demand.GetValueOrDefault((service, silo.Region)))
+                {
+                    Outcomes = DrawOutcomes(row),
+                };
                 world.After(silo, 1, () => silo.Send(Address.Of(silo.Region), service.In(silo.Region), load, _ => { }));
             }
         }

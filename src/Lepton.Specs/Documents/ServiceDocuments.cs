@@ -20,6 +20,12 @@ internal sealed record ReadyDocument
     public string? Path { get; init; }
 
     public TimeSpan? Within { get; init; }
+
+    public ValueList<Named<string>>? Headers { get; init; }
+
+    public string? Body { get; init; }
+
+    public TimeSpan? FailAfter { get; init; }
 }
 
 /// <summary>How requests reach replicas.</summary>
@@ -42,6 +48,18 @@ internal sealed record RequestsDocument
     public TimeSpan? HedgeAfter { get; init; }
 
     public long? MaxBodyBytes { get; init; }
+
+    public AffinityKeyDocument? Affinity { get; init; }
+
+    public string? Host { get; init; }
+}
+
+/// <summary>What tells the sessions of a service apart.</summary>
+internal sealed record AffinityKeyDocument
+{
+    public string? Header { get; init; }
+
+    public bool? Cookie { get; init; }
 }
 
 /// <summary>How replicas are replaced by those of a new revision.</summary>
@@ -50,4 +68,16 @@ internal sealed record UpdateDocument
     public int? Unavailable { get; init; }
 
     public TimeSpan? Steady { get; init; }
+
+    public CanaryDocument? Canary { get; init; }
+}
+
+/// <summary>How a new revision is tried beside the stable one.</summary>
+internal sealed record CanaryDocument
+{
+    public int? Percent { get; init; }
+
+    public TimeSpan? PromoteAfter { get; init; }
+
+    public int? MinRequests { get; init; }
 }

@@ -85,7 +85,7 @@ internal static class JobFields
             new ListShape<string>(Rules.Name, 1, 8, "webhooks") { Unique = true, Single = ListShape<string>.One },
             d => d.Notify,
             (d, v) => d with { Notify = v },
-            "Webhooks of the region file, by name, that are called when the job stalls or ends.")
+            "Webhooks of the region file, by name, that hear of a job's stalls and end, or a service's updates.")
         .Field("parallelism", new IntShape(1, SpecLimits.Tasks), d => d.Parallelism,
             (d, v) => d with { Parallelism = v }, "How many tasks of a Job run at a time, over all regions.")
         .Field("array", Array, d => d.Array, (d, v) => d with { Array = v }, "Size of a TaskArray.")

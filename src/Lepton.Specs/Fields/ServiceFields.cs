@@ -15,6 +15,12 @@ internal static class ServiceFields
 
     private static readonly TextShape Path = new("a path", SpecLimits.ShortChars, CheckPath, "^/");
 
+    private static readonly TextShape HeaderName = new("a header's name", SpecLimits.ShortChars, CheckHeaderName);
+
+    private static readonly TextShape HeaderValue = new("a header's value", SpecLimits.ValueChars) { AnyScalar = true };
+
+    private static readonly TextShape Host = new("a host name", SpecLimits.ShortChars, CheckHost);
+
     private static readonly UnitShape<long> Body =
         new("a size", "100MiB", SizeText.TryParse, SizeText.Format, SizeText.Guess, 1, 1L << 40);
 
@@ -39,7 +45,31 @@ internal static class ServiceFields
         .Field("path", Path, d => d.Path, (d, v) => d with { Path = v },
             "Answers a GET with 2xx when the replica is ready. Default: an open port is enough.")
         .Field("within", Span, d => d.Within, (d, v) => d with { Within = v },
-            "A replica that is not ready this long after its start has failed. Default 20m.");
+            "A replica that is not ready this long after its start has failed. Default 20m.")
+        .Field("headers", new MapShape<string>(HeaderName, HeaderValue, 16, "headers", sorted: true), d => d.Headers,
+            (d, v) => d with { Headers = v }, "Headers that the probe sends.")
+        .Field("body", Rules.Any, d => d.Body, (d, v) => d with { Body = v },
+            "The probe posts this: a text as it is, and anything else as JSON.")
+        .Field("failAfter", Span, d => d.FailAfter, (d, v) => d with { FailAfter = v },
+            "A replica that was ready has failed when it passes no probe and sends nothing for this long. Default 2m.");
+
+    private static readonly ObjectShape<AffinityKeyDocument> Affinity =
+        new ObjectShape<AffinityKeyDocument>(() => new())
+            .Field("header", HeaderName, d => d.Header, (d, v) => d with { Header = v },
+                "Requests with the same value of this header go to the same replica.")
+            .Field("cookie", Rules.Flag, d => d.Cookie, (d, v) => d with { Cookie = v },
+                "The proxy sets a cookie that keeps a caller at one replica.");
+
+    private static readonly ObjectShape<CanaryDocument> Canary = new ObjectShape<CanaryDocument>(() => new(), "percent")
+    {
+        Short = ShortForm.Of("percent", "integer", "For example {percent: 10, promoteAfter: 30m}."),
+    }
+        .Field("percent", new IntShape(0, 99), d => d.Percent, (d, v) => d with { Percent = v },
+            "The canary's share of the requests. With 0 it gets only those that name its revision.")
+        .Field("promoteAfter", SpanOrZero, d => d.PromoteAfter, (d, v) => d with { PromoteAfter = v },
+            "The canary is promoted when it has served this long. Default: a person promotes it.")
+        .Field("minRequests", new IntShape(0, 1_000_000_000), d => d.MinRequests, (d, v) => d with { MinRequests = v },
+            "An automatic promotion also waits for this many requests in one region. Default 20.");
 
     private static readonly EnumShape<RequestRouting> Route =
         new(("least", RequestRouting.Least), ("prefix", RequestRouting.Prefix));
@@ -62,14 +92,20 @@ internal static class ServiceFields
         .Field("hedgeAfter", Span, d => d.HedgeAfter, (d, v) => d with { HedgeAfter = v },
             "An idempotent request without an answer after this long goes to a second replica too.")
         .Field("maxBody", Body, d => d.MaxBodyBytes, (d, v) => d with { MaxBodyBytes = v },
-            "The largest body of a request. Default 100MiB.");
+            "The largest body of a request. Default 100MiB.")
+        .Field("affinity", Affinity, d => d.Affinity, (d, v) => d with { Affinity = v },
+            "Keeps the requests of a session at one replica.")
+        .Field("host", Host, d => d.Host, (d, v) => d with { Host = v },
+            "The Host header that replicas get. Default: the caller's.");
 
     private static readonly ObjectShape<UpdateDocument> Update = new ObjectShape<UpdateDocument>(() => new())
         .Field("unavailable", new IntShape(0, ServiceRules.MostReplicas), d => d.Unavailable,
             (d, v) => d with { Unavailable = v },
             "How many replicas may stop before their successors are ready, when there is no other room. Default 1.")
         .Field("steady", SpanOrZero, d => d.Steady, (d, v) => d with { Steady = v },
-            "A new replica has started well when it has been ready for this long. Default 30s.");
+            "A new replica has started well when it has been ready for this long. Default 30s.")
+        .Field("canary", Canary, d => d.Canary, (d, v) => d with { Canary = v },
+            "A new revision gets a share of the requests until it is promoted or rolled back.");
 
     private static readonly EnumShape<ServiceAccess> Access =
         new(("team", ServiceAccess.Team), ("owner", ServiceAccess.Owner), ("anybody", ServiceAccess.Anybody));
@@ -85,6 +121,19 @@ internal static class ServiceFields
     private static UnitShape<TimeSpan> SpanFrom(TimeSpan least) => new(
         "a duration", "30s", DurationText.TryParse, DurationText.Format, DurationText.Guess,
         least, TimeSpan.FromDays(1));
+
+    private static TextProblem? CheckHeaderName(string name, Scope scope) =>
+        !name.All(c => char.IsAsciiLetterOrDigit(c) || c is '-' or '_')
+            ? new TextProblem("is not the name of a header.", "Use letters, digits and hyphens.")
+        : name.ToUpperInvariant() is "CONTENT-LENGTH" or "TRANSFER-ENCODING"
+            ? new TextProblem("follows from the body.", "Remove it.")
+        : null;
+
+    private static TextProblem? CheckHost(string host, Scope scope) =>
+        host.All(c => char.IsAsciiLetterOrDigit(c) || c is '-' or '.' or ':')
+        && Uri.TryCreate($"http://{host}", UriKind.Absolute, out _)
+            ? null
+            : new TextProblem("is not a host name.", "For example localhost.");
 
     private static TextProblem? CheckPath(string path, Scope scope) =>
         path[0] != '/' ? new TextProblem("does not begin with /.", "For example /health.")

@@ -1,4 +1,5 @@
 using System.Collections.Immutable;
+using System.Text.Json.Nodes;
 using Lepton.Model;
 
 namespace Lepton.Specs;
@@ -13,6 +14,7 @@ internal static class ServiceOf
     private const int Priority = 80;
 
     private const int LongestName = 40;
+    private const int CanaryRequests = 20;
 
     private static readonly TimeSpan s_readyWithin = TimeSpan.FromMinutes(20);
     private static readonly TimeSpan s_runsAlone = TimeSpan.FromHours(1);
@@ -44,6 +46,26 @@ internal static class ServiceOf
             Add("requests", "hedgeAfter", "does not lie before the deadline.", "Shorten it.");
         }
 
+        if (document.Ready is { Path: null } and not { Headers: null, Body: null })
+        {
+            Add("ready", document.Ready.Body is null ? "headers" : "body", "needs ready.path.", "Add it.");
+        }
+
+        if (rules.AffinityHeader?.ToUpperInvariant() is "AUTHORIZATION" or "X-API-KEY" or "COOKIE")
+        {
+            Add("requests", "affinity", "names a header that the proxy removes.", "Use one such as X-Session-Id.");
+        }
+
+        if (rules.Canary is { Percent: 0, PromoteAfter: not null, MinRequests: > 0 })
+        {
+            Add("update", "canary", "gets no requests to be judged by.", "Raise percent, or remove promoteAfter.");
+        }
+
+        if (document.Update?.Canary is { MinRequests: not null, PromoteAfter: null })
+        {
+            Add("update", "canary", "has minRequests without promoteAfter.", "Add promoteAfter.");
+        }
+
         void Add(string map, string field, string message, string hint) =>
             scope.Add(SpecPath.Root.Field(map).Field(field), message, hint);
     }
@@ -56,7 +78,14 @@ internal static class ServiceOf
         var hasOwnRules = template.IsGang || !template.Affinity.IsEmpty || !template.AntiAffinity.IsEmpty;
         template = template with
         {
-            Replica = new ReplicaSpec(spec.Name, document.Ready?.Path, document.Ready?.Within ?? s_readyWithin),
+            Replica = new ReplicaSpec(spec.Name, document.Ready?.Path, document.Ready?.Within ?? s_readyWithin)
+            {
+                ReadyHeaders = document.Ready?.Headers?.ToImmutableSortedDictionary(
+                    header => header.Name, header => header.Value, StringComparer.Ordinal),
+                ReadyBody =
+                    document.Ready?.Body is ['"', ..] text ? (string?)JsonNode.Parse(text) : document.Ready?.Body,
+                FailAfter = document.Ready?.FailAfter,
+            },
             Preemptible = false,
             Retry = RetryPolicy.Default with { Max = 0, On = [] },
             Disconnect = new DisconnectPolicy(DisconnectAction.Run, document.Disconnect?.For ?? s_runsAlone),
@@ -68,6 +97,7 @@ internal static class ServiceOf
             Groups = [group with { Template = template }],
             Labels = spec.Labels.SetItems(own),
             Priority = document.Priority ?? Priority,
+            Notify = default,
             Service = RulesOf(document),
             RevisionText = RevisionText(document),
         };
@@ -82,6 +112,7 @@ internal static class ServiceOf
             Replicas = null,
             Requests = null,
             Update = null,
+            Notify = null,
             Access = null,
             Placement = placement == new PlacementDocument() ? null : placement,
         });
@@ -109,6 +140,13 @@ internal static class ServiceOf
             MaxBodyBytes = requests?.MaxBodyBytes ?? usual.MaxBodyBytes,
             Unavailable = document.Update?.Unavailable ?? usual.Unavailable,
             Steady = document.Update?.Steady ?? usual.Steady,
+            Canary = document.Update?.Canary is { Percent: { } percent } canary
+                ? new CanaryRules(percent, canary.PromoteAfter, canary.MinRequests ?? CanaryRequests)
+                : null,
+            Notify = document.Notify is { } webhooks ? new NameList([.. webhooks]) : null,
+            AffinityHeader = requests?.Affinity?.Header,
+            HasAffinityCookie = requests?.Affinity?.Cookie ?? false,
+            Host = requests?.Host,
             Access = document.Access ?? usual.Access,
         };
     }

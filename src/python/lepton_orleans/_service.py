@@ -74,6 +74,18 @@ class Service:
         revision = self.info().get("previousRevision") if to is None else to
         return self._note(self._connection.send("POST", f"{self._route}:rollback", team=self.team, revision=revision))
 
+    def promote(self) -> Service:
+        """Ends the canary: its revision replaces the stable one."""
+        return self._note(self._connection.send("POST", f"{self._route}:promote", team=self.team))
+
+    def stop(self) -> Service:
+        """Ends all replicas, and keeps the service with its revisions."""
+        return self._note(self._connection.send("POST", f"{self._route}:stop", team=self.team))
+
+    def start(self) -> Service:
+        """Lets a stopped service run replicas again."""
+        return self._note(self._connection.send("POST", f"{self._route}:start", team=self.team))
+
     def remove(self) -> Service:
         """Removes it in all regions. Its replicas drain first."""
         return self._note(self._connection.send("DELETE", self._route, team=self.team))

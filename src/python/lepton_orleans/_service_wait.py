@@ -56,6 +56,10 @@ class ServiceWait:
                     raise LeptonError(message, f"See: lepton logs {last['job']}", "ServiceFailed")
             elif region.get("waits"):
                 self._tell(f"{name}: {region['waits']}")
+        if service["state"] == "Canary":
+            return service["canary"].get("promoteAfterSeconds") is None
+        if service["state"] == "Stopped":
+            return not any(region.get("replicas") for region in service["regions"])
         return service["state"] in ("Ready", "Idle")
 
     def _tell(self, line: str) -> None:

@@ -18,6 +18,15 @@ public sealed partial class FakeLepton
     public Task<ServiceDetail> ScaleServiceAsync(
         string name, ServiceScale scale, string? team, CancellationToken cancel) => throw NoService;
 
+    public Task<ServiceDetail> PromoteServiceAsync(string name, string? team, CancellationToken cancel) =>
+        throw NoService;
+
+    public Task<ServiceDetail> StopServiceAsync(string name, string? team, CancellationToken cancel) =>
+        throw NoService;
+
+    public Task<ServiceDetail> StartServiceAsync(string name, string? team, CancellationToken cancel) =>
+        throw NoService;
+
     public Task<ServiceDetail> RestartServiceAsync(string name, string? team, CancellationToken cancel) =>
         throw NoService;
 

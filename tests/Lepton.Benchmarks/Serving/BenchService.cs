@@ -34,13 +34,16 @@ internal sealed class BenchService(ServingFleet fleet, string name, Cancellation
     /// <summary>Creates or updates the service, and returns when all its replicas are ready.</summary>
     public async Task Deploy(string[] command, params string[] fields)
     {
-        await Admin.ApplyServiceAsync(Spec("Service", command, ["update: {steady: 1s}", .. fields]), cancel);
+        await Apply(command, ["update: {steady: 1s}", .. fields]);
         await Settled();
         if (Key.Length > 0) return;
         Key = (await Admin.CreateKeyAsync(new() { Role = "viewer", Team = "default", Service = name }, cancel)).Token;
         Http.DefaultRequestHeaders.Authorization = new("Bearer", Key);
         await Answers(0);
     }
+
+    public Task Apply(string[] command, params string[] fields) =>
+        Admin.ApplyServiceAsync(Spec("Service", command, fields), cancel);
 
     public Task Answers(int region) => fleet.Until($"an answer of {name}", async () =>
     {
@@ -71,7 +74,7 @@ internal sealed class BenchService(ServingFleet fleet, string name, Cancellation
         (await Admin.ListTasksAsync(new TaskFilter { Job = _batch }, cancel)).Items;
 
     public void Print(string metric, double value, string unit, params (string, JsonNode?)[] fields) =>
-        Figure.Print("serve", metric, Math.Round(value, 3), unit, [("case", name), .. fields]);
+        Figure.Print("serve", metric, Math.Round(value, 4), unit, [("case", name), .. fields]);
 
     public async ValueTask DisposeAsync()
     {

@@ -7,7 +7,10 @@ namespace Lepton.Benchmarks.Verbs;
 internal static class ServeVerb
 {
     private static readonly string[] s_all =
-        ["cost", "streams", "zero", "prefix", "update", "scale-down", "drain", "saturated", "silo-away", "region"];
+    [
+        "cost", "streams", "zero", "prefix", "one-fails", "one-hangs", "bad-revision", "all-die", "update",
+        "scale-down", "drain", "saturated", "silo-away", "region",
+    ];
 
     private static readonly Option<string[]> s_cases = new Option<string[]>("--case")
     {
@@ -28,7 +31,7 @@ internal static class ServeVerb
         command.SetAction(async (parse, cancel) =>
         {
             var cases = s_all.Intersect(parse.GetRequiredValue(s_cases)).ToList();
-            if (cases.Intersect(["cost", "zero", "saturated"]).Any()) Tools.Require("nginx", "wrk");
+            if (cases.Intersect(["cost", "zero", "all-die", "saturated"]).Any()) Tools.Require("nginx", "wrk");
             if (cases.Contains("prefix")) Tools.Require("llama-server");
             await using var fleet = await ServingFleet.Start(cancel);
             foreach (var name in cases)
@@ -46,6 +49,10 @@ internal static class ServeVerb
         "streams" => OpenStreams.Measure(service),
         "zero" => FromZero.Measure(service),
         "prefix" => PrefixRouting.Measure(service),
+        "one-fails" => SickReplicas.OneOfFour(service, "error"),
+        "one-hangs" => SickReplicas.OneOfFour(service, "hang"),
+        "bad-revision" => SickReplicas.BadRevision(service),
+        "all-die" => SickReplicas.AllDie(service),
         "update" => Changes.Update(service),
         "scale-down" => Changes.ScaleDown(service),
         "drain" => Changes.Drain(service),

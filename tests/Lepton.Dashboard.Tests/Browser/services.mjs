@@ -4,7 +4,7 @@ import { at, axe, look } from "./browser.mjs";
 const html = "<img src=x onerror=alert(1)><b>bold</b>";
 const serves = "require('http').createServer((_, out) => out.end('hello')).listen(process.env.PORT, '127.0.0.1')";
 
-async function submit(command) {
+async function submit(command, canary) {
   const body = JSON.stringify({
     apiVersion: "lepton.dev/v1",
     kind: "Service",
@@ -13,7 +13,7 @@ async function submit(command) {
     resources: { cpus: 0.1, memory: "256MiB" },
     placement: { regions: ["us-east"] },
     requests: { wait: "2m" },
-    update: { steady: "0s" },
+    update: { steady: "0s", canary },
   });
   const headers = { "Content-Type": "application/json" };
   const answer = await fetch(at("/api/v1/services"), { method: "POST", headers, body });
@@ -72,8 +72,17 @@ await look(async (open, check) => {
   await confirm("Roll back", "rollback hello --to 1");
   await isReadyAt(1);
 
+  await submit([process.execPath, "-e", `${serves};`], 10);
+  await page.getByText("Revision 3 is a canary for 10 % of the requests.").waitFor();
+  await isSound("the canary");
+  for (const word of ["Promote", "Stop", "Start"]) {
+    await button(title, `${word} …`).click();
+    await confirm(word, `${word.toLowerCase()} hello`);
+    if (word !== "Stop") await isReadyAt(3);
+  }
+
   await submit(["/bin/false"]);
-  await page.getByText("Revision 3 was rolled back").waitFor();
+  await page.getByText("Revision 4 was rolled back").waitFor();
   await page.getByRole("region", { name: "Details" }).getByRole("link", { name: "A replica" }).waitFor();
   await isSound("the service");
   await page.getByRole("table", { name: "Replicas" }).locator("a[href^='/jobs/']").first().click();

@@ -1,3 +1,4 @@
+using System.Collections.Immutable;
 using System.Net;
 using Lepton.Agent.Serving;
 using Lepton.Model;
@@ -12,6 +13,8 @@ public sealed class ReplicaProbeTests : HttpMessageHandler
     private readonly LocalReplica _replica = new(61_000, _ => { });
     private Func<HttpStatusCode> _program = () => HttpStatusCode.OK;
     private bool _ownsPort = true;
+    private readonly List<string?> _seen = [];
+    private string? _sent;
 
     [Theory]
     [InlineData("loads", "GET /health answers 503")]
@@ -52,16 +55,39 @@ public sealed class ReplicaProbeTests : HttpMessageHandler
         Assert.StartsWith("no answer for 120 s", await failed);
     }
 
+    [Fact]
+    public async Task A_probe_sends_its_body_and_the_time_for_loading_ends_with_the_first_readiness()
+    {
+        var failed = Probe(new ReplicaSpec("chat", "/v1/completions", TimeSpan.FromMinutes(10))
+        {
+            ReadyBody = "hi",
+            ReadyHeaders = ImmutableSortedDictionary<string, string>.Empty.Add("X-A", "b").Add("Content-Type", "a/b"),
+            FailAfter = TimeSpan.FromSeconds(30),
+        });
+        await Pass(1, failed);
+        _program = () => HttpStatusCode.ServiceUnavailable;
+
+        await Pass(35, failed);
+
+        Assert.Equal("X-A: b\na/b 2", _sent);
+        Assert.Equal(["POST /v1/completions answers 503"], _seen);
+        Assert.Equal($"not ready for 30 s: {_seen[0]}", await failed);
+    }
+
     protected override Task<HttpResponseMessage> SendAsync(
-        HttpRequestMessage request, CancellationToken cancellationToken) =>
-        Task.FromResult(new HttpResponseMessage(_program()));
+        HttpRequestMessage request, CancellationToken cancellationToken)
+    {
+        _sent = $"{request.Headers}{request.Content?.Headers.ContentType} {request.Content?.Headers.ContentLength}";
+        return Task.FromResult(new HttpResponseMessage(_program()));
+    }
 
     /// <summary>Without a context, the probe goes on within each step of the clock.</summary>
-    private Task<string> Probe()
+    private Task<string> Probe(ReplicaSpec? spec = null)
     {
         SynchronizationContext.SetSynchronizationContext(null);
-        var spec = new ReplicaSpec("chat", "/health", TimeSpan.FromMinutes(10));
-        return new ReplicaProbe(_replica, spec, new HttpMessageInvoker(this), () => _ownsPort, _time).Run(default);
+        spec ??= new ReplicaSpec("chat", "/health", TimeSpan.FromMinutes(10));
+        return new ReplicaProbe(_replica, spec, new HttpMessageInvoker(this), () => _ownsPort, _time)
+            .Run(_seen.Add, default);
     }
 
     private Task Pass(int seconds, Task failed) => Task.Run(() =>

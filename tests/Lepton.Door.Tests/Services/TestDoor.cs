@@ -57,6 +57,7 @@ internal sealed class TestDoor : IDoorRegion, IDoorKeys, IAsyncDisposable
         new(new SocketsHttpHandler
         {
             UseProxy = false, UseCookies = false, AllowAutoRedirect = false, MaxResponseDrainSize = 0,
+            RequestHeaderEncodingSelector = (_, _) => System.Text.Encoding.Latin1,
         })
         {
             Timeout = Patience,
@@ -73,7 +74,7 @@ internal sealed class TestDoor : IDoorRegion, IDoorKeys, IAsyncDisposable
 
     public string? Domain => "apps.test";
 
-    public HttpMessageInvoker Peers { get; } = new(new SocketsHttpHandler { UseProxy = false, UseCookies = false });
+    public HttpMessageInvoker Peers { get; } = new(ProxyConnection.Configure(new() { UseProxy = false }));
 
     public string? OwnToken => "lep_region";
 
@@ -113,20 +114,26 @@ internal sealed class TestDoor : IDoorRegion, IDoorKeys, IAsyncDisposable
 
     /// <summary>Starts a replica, and returns when the proxy can send to it.</summary>
     /// <param name="placedOn">The node that the service names for it, if that is not the agent's.</param>
-    public async Task<(LocalReplica Local, WebApplication Program)> Add(RequestDelegate serve, NodeId? placedOn = null)
+    public async Task<(LocalReplica Local, WebApplication Program)> Add(
+        RequestDelegate serve, NodeId? placedOn = null, ServiceVersion revision = default)
     {
         var program = Server(_ => { });
         program.UseWebSockets().Run(serve);
         await program.StartAsync();
         _owned.Push(program);
+        return (await Add(new Uri(program.Urls.Single()).Port, placedOn, revision), program);
+    }
+
+    public async Task<LocalReplica> Add(int port, NodeId? placedOn = null, ServiceVersion revision = default)
+    {
         var attempt = new AttemptId(new TaskId(new JobId(Self, $"R{_replicas.Count}"), 0), 1);
-        var local = _agent.Add(attempt, new Uri(program.Urls.Single()).Port, _ => { });
+        var local = _agent.Add(attempt, port, _ => { });
         local.SetReady(true);
-        _replicas.Enqueue(new Replica(attempt.Task.Job, default, default) { News = new(attempt, placedOn ?? Node, 1) });
+        _replicas.Enqueue(new(attempt.Task.Job, revision, default) { News = new(attempt, placedOn ?? Node, 1) });
         await Hear();
         if (placedOn is null) await Until(() => _book.Ready.TunnelOf(Node, attempt.ToString()) is not null);
         Route.Refresh(_book.Ready);
-        return (local, program);
+        return local;
     }
 
     /// <summary>Gives the proxy the service's word now, as the next report would.</summary>
@@ -214,6 +221,7 @@ internal sealed class TestDoor : IDoorRegion, IDoorKeys, IAsyncDisposable
         builder.WebHost.UseKestrelCore().ConfigureKestrel(kestrel =>
         {
             kestrel.Limits.MaxRequestBodySize = null;
+            CallHeaders.KeepBytes(kestrel);
             kestrel.Listen(IPAddress.Loopback, 0);
         });
         add(builder.Services);

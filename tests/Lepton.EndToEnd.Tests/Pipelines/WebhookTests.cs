@@ -83,6 +83,28 @@ public sealed class WebhookTests
         Assert.Equal(["Stalled", "Completed"], (await lepton.GetTaskAsync($"{job}/0")).Attempts.Select(a => a.End));
     }
 
+    [Fact]
+    public async Task A_failing_service_is_reported_again_no_sooner_than_the_receiver_asks()
+    {
+        await using var fleet = new SiloFleet(Region);
+        using var receiver = new HttpListener();
+        await Listen(fleet, receiver);
+        await Start(fleet);
+        await fleet.Client(Region).ApplyServiceAsync(
+            "apiVersion: lepton.dev/v1\nkind: Service\nname: broken\nnotify: chat\nrun: exit 3");
+
+        var refused = await Next(receiver);
+        var since = System.Diagnostics.Stopwatch.StartNew();
+        (refused.Response.StatusCode, refused.Response.Headers["Retry-After"]) = (429, "5");
+        Close(refused);
+        var call = await Next(receiver);
+
+        Assert.True(since.Elapsed > TimeSpan.FromSeconds(4), $"It was called again after {since.Elapsed}.");
+        using var sent = await JsonDocument.ParseAsync(call.Request.InputStream);
+        Assert.Equal("service.failing", sent.RootElement.GetProperty("type").GetString());
+        Assert.Contains("exit code 3", sent.RootElement.GetProperty("data").GetProperty("message").GetString());
+    }
+
     private static async Task<string> Listen(SiloFleet fleet, HttpListener receiver)
     {
         var address = $"http://127.0.0.1:{ReservedPorts.Next()}/";

@@ -16,7 +16,7 @@ internal sealed class ServiceDesk(Fleet fleet, string name) : IDisposable
                 while self.path.startswith("/hold") and not os.path.exists(self.path.split("?")[1]):
                     time.sleep(0.02)
                 text = "%s %s %d" % (os.environ["VERSION"], os.environ["LEPTON_REGION"], os.getpid())
-                self.send_response(200)
+                self.send_response(500 if os.environ["VERSION"] == "errors" else 200)
                 self.send_header("Content-Length", len(text))
                 self.end_headers()
                 self.wfile.write(text.encode())
@@ -32,6 +32,8 @@ internal sealed class ServiceDesk(Fleet fleet, string name) : IDisposable
     private readonly HttpClient _http = new(new SocketsHttpHandler { UseProxy = false }) { Timeout = Fleet.Patience };
 
     public Desk Desk { get; } = new(fleet);
+
+    public string Update { get; init; } = "{steady: 0s}";
 
     public Task<ServiceDetail> Status() => fleet.Client().GetServiceAsync(name);
 
@@ -53,7 +55,7 @@ internal sealed class ServiceDesk(Fleet fleet, string name) : IDisposable
             files: code
             run: {command: [python3, server.py], env: {VERSION: "{{version}}"} }
             requests: {wait: 3m}
-            update: {steady: 0s}
+            update: {{Update}}
             {{fields}}
             """);
         return await Desk.Lepton(["submit", Desk.In("service.yaml"), .. waits ? ["--wait"] : (string[])[]]);

@@ -43,6 +43,32 @@ public sealed class ServiceTests(SharedFleet shared)
     }
 
     [Fact]
+    public async Task A_canary_is_rolled_back_by_its_errors_or_promoted_by_hand_and_a_service_stops_and_starts()
+    {
+        using var service = new ServiceDesk(await shared.Ready(), "canary") { Update = "{steady: 0s, canary: 30}" };
+        const string fields = Small + "placement: {regions: [eu-west, us-east]}";
+        await service.Deploy("1", fields);
+        await service.Deploy("errors", fields);
+
+        await service.CallDuring(() => service.Until("the rollback", s => s is { Revision: 1, State: "Ready" }));
+        Assert.Matches("2 .*rolled back: it failed", await service.Desk.Says("service", "history", "canary"));
+        Assert.Contains("was rolled back", (await service.Desk.Lepton("service", "promote", "canary")).Error);
+
+        await service.Deploy("3", fields);
+        Assert.Contains("revision 3 gets 30 %", await service.Desk.Says("service", "status", "canary"));
+        Assert.Equal(["1", "3"], await service.CallDuring(
+            () => service.Until("requests", s => s.Canary is { Requests: > 5, StableRequests: > 5 })));
+        await service.Desk.Says("service", "promote", "canary", "--wait");
+        Assert.StartsWith("3 ", await service.Call());
+
+        await service.Desk.Says("service", "stop", "canary", "--wait");
+        await service.Desk.Says("service", "start", "canary", "--wait");
+        await service.UntilAnswer("3 ", (await service.Status()).Address);
+        Assert.Contains("has no webhook 'none'", (await service.Submit("3", fields + "\nnotify: none")).Error);
+        await service.Desk.Says("service", "remove", "canary");
+    }
+
+    [Fact]
     public async Task A_service_scales_to_zero_and_back_and_a_request_outlasts_its_removal()
     {
         using var service = new ServiceDesk(await shared.Ready(), "sleepy");

@@ -157,7 +157,11 @@ public sealed class DescriptionTests(SignedInFleet fleet) : IClassFixture<Signed
             """;
         await api.Call("ApplyService", Admin, body: JsonBody(service));
         await api.Call("ScaleService", Admin, body: JsonBody("""{"max": 2}"""));
-        string[] plain = ["RestartService", "RollBackService", "ListServices", "GetService", "RemoveService"];
+        string[] plain =
+        [
+            "RestartService", "PromoteService", "RollBackService", "StopService", "StartService", "ListServices",
+            "GetService", "RemoveService",
+        ];
         foreach (var id in plain) await api.Call(id, Admin);
     }
 

@@ -75,6 +75,12 @@ public sealed partial class AgentMachine
         Hurry(fx);
     }
 
+    /// <summary>The probe of a replica sees something new. That travels with the next beat.</summary>
+    internal void Probed(AttemptId attempt, string? seen)
+    {
+        if (_held.TryGetValue(attempt, out var held)) held.Probe = seen;
+    }
+
     /// <summary>So much of the attempt's inputs has come; it travels with the next beat.</summary>
     internal void Fetches(AttemptId attempt, FetchProgress? progress)
     {

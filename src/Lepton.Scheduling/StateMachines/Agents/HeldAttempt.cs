@@ -71,6 +71,8 @@ internal sealed class HeldAttempt(AttemptId attempt, Epoch nodeEpoch, Capacity d
     /// <summary>It is a replica that takes requests.</summary>
     public bool IsReady { get; set; }
 
+    public string? Probe { get; set; }
+
     /// <summary>How long its open requests may go on before its grace begins.</summary>
     public TimeSpan Drain { get; init; }
 
@@ -94,6 +96,7 @@ internal sealed class HeldAttempt(AttemptId attempt, Epoch nodeEpoch, Capacity d
         Activity = Activity,
         Rungs = Rungs,
         IsReady = IsReady && End is null && StopCause is null,
+        Probe = Probe,
     };
 
     public void Report(ImmutableArray<MetricValue> values)

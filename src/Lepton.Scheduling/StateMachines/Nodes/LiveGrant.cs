@@ -44,7 +44,7 @@ internal sealed class LiveGrant(Grant grant, RunSpec? run, bool restored)
     public int RungsTold { get; set; }
 
     /// <summary>What the service of a replica was last told of it; null: nothing, by this activation.</summary>
-    public (bool IsReady, bool MustLeave, bool IsOver)? ReplicaTold { get; set; }
+    public (bool IsReady, bool MustLeave, bool IsOver, string? Probe)? ReplicaTold { get; set; }
 
     /// <summary>When it is killed if it is being stopped, whatever its grace; null: its grace counts.</summary>
     public DateTimeOffset? KillAt { get; set; }

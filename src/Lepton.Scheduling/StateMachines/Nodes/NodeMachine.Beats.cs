@@ -156,7 +156,7 @@ public sealed partial class NodeMachine
                 effects.Send(Address.Of(held.Attempt.Task, node.Region), rungs, SendMode.UntilAnswered);
             }
 
-            _replicas.Tell(live, held.IsReady, _row!, effects);
+            _replicas.Tell(live, held.IsReady, _row!, effects, held.Probe);
             if (now.At >= live.KillAt && live.Grant.StopAsked is { } asked) AskToStop(live, asked, true, effects);
             PauseOrResume(live, held, beat, reply, now, effects);
             TimeSpan? grace = live.Grant.StopForce || live.StaysPaused ? null : live.Grant.Grace;

@@ -9,12 +9,12 @@ internal sealed class ReplicaReports(NodeId node, PriceBook prices)
     private uint _count;
 
     /// <param name="isReady">As the last heartbeat has it.</param>
-    public void Tell(LiveGrant live, bool isReady, NodeRow row, Effects effects)
+    public void Tell(LiveGrant live, bool isReady, NodeRow row, Effects effects, string? probe = null)
     {
         if (live.Grant is not { Service: { } name, Tenant: { } team } grant) return;
         var isOver = live.End is not null;
-        var state =
-            (Ready: isReady && !isOver && grant.StopAsked is null, Leave: row.Hold == NodeHold.Draining, isOver);
+        var serves = isReady && !isOver && grant.StopAsked is null;
+        var state = (Ready: serves, Leave: row.Hold == NodeHold.Draining, isOver, Probe: isReady ? null : probe);
         if (live.ReplicaTold == state) return;
         live.ReplicaTold = state;
         var news = new ReplicaNews(grant.Attempt, node, (row.Epoch.Value << 32) | ++_count)
@@ -22,6 +22,7 @@ internal sealed class ReplicaReports(NodeId node, PriceBook prices)
             IsReady = state.Ready,
             MustLeave = state.Leave,
             IsOver = isOver,
+            Probe = state.Probe,
             UsdMicrosPerHour = PriceOf(grant, row.Spec),
         };
         effects.Drop((_, sent) => sent is ReplicaNews earlier && earlier.Attempt == grant.Attempt);

@@ -10,6 +10,9 @@ internal static class ReplicaSet
 {
     private static readonly TimeSpan s_longestPause = TimeSpan.FromMinutes(5);
 
+    /// <summary>A replica that was ready may have died of a request, which must not keep the service down.</summary>
+    private static readonly TimeSpan s_longestPauseIfReady = TimeSpan.FromSeconds(8);
+
     public static ServiceRow CarryOut(ServiceRow row, ReplicaPlan plan, RegionId self, Moment now, Effects effects)
     {
         foreach (var (job, why) in plan.Stops)
@@ -19,15 +22,16 @@ internal static class ReplicaSet
         }
 
         if (plan.Starts.Count == 0) return row;
-        var revision = row.Definition.Find(row.Revision)!;
         // One moment may see several plans.
         var chance = SeedStream.For(now.Seed, $"{row.Key} {row.Replicas.LastOrDefault()?.Job}");
-        foreach (var replaced in plan.Starts)
+        foreach (var (id, replaced) in plan.Starts)
         {
+            var revision = row.Definition.Find(id)!;
             var replica = new Replica(ReplicaJobs.NewId(self, ref chance), revision.Id, now.At)
             {
                 Replaces = replaced,
-                EarlyFailures = row.EarlyFailures,
+                Round = id == row.Revision ? row.Failures : row.FallbackFailures,
+                EarlyFailures = id == row.Revision ? row.EarlyFailures : row.FallbackFailures,
                 Members = revision.Spec.TaskCount,
             };
             row = row with { Replicas = row.Replicas.Add(replica) };
@@ -55,7 +59,8 @@ internal static class ReplicaSet
         {
             var isSame = replica.News?.Attempt == news.Attempt;
             var since = !news.IsReady ? null : isSame ? replica.ReadySince ?? now.At : (DateTimeOffset?)now.At;
-            replica = replica with { News = news, ReadySince = since };
+            var unready = news.IsReady || !isSame ? null : replica.IsReady ? now.At : replica.UnreadySince;
+            replica = replica with { News = news, ReadySince = since, UnreadySince = unready };
         }
         else if (news.Attempt.Task.Index == 0 || !news.MustLeave)
         {
@@ -72,28 +77,51 @@ internal static class ReplicaSet
         if (Find(row, ended.Job) is not { } replica) return row;
         row = row with { Replicas = row.Replicas.Remove(replica) };
         if (replica is { IsStopping: true, IsSteady: true }) row = EndCrashLoop(row, replica);
-        if (replica.IsStopping || ended.Phase == JobPhase.Cancelled || replica.Revision != row.Revision) return row;
-        var pause = Math.Min(Math.Pow(2, Math.Min(row.Failures, 20)), s_longestPause.TotalSeconds);
-        return row with
+        if (replica.IsStopping || ended.Phase == JobPhase.Cancelled) return row;
+        if (replica.Revision == row.Revision)
         {
-            Failures = row.Failures + 1,
-            EarlyFailures = Math.Max(row.EarlyFailures, replica.EarlyFailures + 1),
-            LastFailure = ended,
-            NextStartAt = now.At + TimeSpan.FromSeconds(pause),
-        };
+            var (failures, startAt) = BackOff(replica, row.Failures, row.NextStartAt, now.At);
+            var early = Math.Max(row.EarlyFailures, replica.EarlyFailures + 1);
+            return row with { Failures = failures, NextStartAt = startAt, EarlyFailures = early, LastFailure = ended };
+        }
+
+        // A successor that has a node by now has not taken this replica's capacity.
+        if (row.Replicas.FirstOrDefault(r => r.Replaces == replica.Job && r.IsPlaced) is { } successor)
+        {
+            row = Change(row, successor.Job, known => known with { Replaces = null });
+        }
+
+        if (replica.Revision != row.Fallback?.Id) return row;
+        var (rounds, fallbackAt) = BackOff(replica, row.FallbackFailures, row.NextFallbackAt, now.At);
+        var last = row.Failures == 0 ? ended : row.LastFailure;
+        return row with { FallbackFailures = rounds, NextFallbackAt = fallbackAt, LastFailure = last };
     }
 
-    public static ServiceRow MarkSteady(ServiceRow row, Moment now)
+    /// <summary>During an update, a new replica is steady only once its requests were seen to go well.</summary>
+    public static ServiceRow MarkSteady(ServiceRow row, RevisionAnalysis analysis, Moment now)
     {
+        var steady = row.Definition.Rules.Steady;
+        var isHeld = row.Fallback is not null && (analysis.IsDoubtful(now.At) || now.At - analysis.Since < steady);
         foreach (var replica in row.Replicas)
         {
             if (now.At - replica.ReadySince >= CrashLoop.HealthyAfter) row = EndCrashLoop(row, replica);
-            if (replica.IsSteady || !(now.At - replica.ReadySince >= row.Definition.Rules.Steady)) continue;
+            var isCurrent = replica.Revision == row.Revision;
+            if (replica.IsSteady || !(now.At - replica.ReadySince >= steady) || (isCurrent && isHeld)) continue;
             row = Change(row, replica.Job, known => known with { IsSteady = true });
-            if (replica.Revision == row.Revision) row = row with { IsProven = true, Failures = 0 };
+            row = isCurrent ? row with { IsProven = true, Failures = 0 } : row with { FallbackFailures = 0 };
         }
 
         return row;
+    }
+
+    /// <summary>Has one of the outliers replaced, unless a replacement is under way.</summary>
+    public static ServiceRow MarkOutlier(ServiceRow row, ImmutableArray<JobId> outliers, Moment now)
+    {
+        var live = row.Replicas.Where(replica => !replica.IsStopping);
+        if (outliers.IsEmpty || live.Any(replica => replica.IsOutlier)) return row;
+        if (live.FirstOrDefault(replica => outliers.Contains(replica.Job)) is not { Job: var job }) return row;
+        var failure = new ReplicaEnded(job, JobPhase.Failed, "it was ejected twice for its error rate", now.At);
+        return Change(row with { LastFailure = failure }, job, replica => replica with { IsOutlier = true });
     }
 
     public static Replica? Find(ServiceRow row, JobId job) => row.Replicas.FirstOrDefault(r => r.Job == job);
@@ -102,6 +130,16 @@ internal static class ReplicaSet
     public static bool AwaitsRequest(ServiceRow row) =>
         row is { IsProven: false, Failures: >= CrashLoop.Failures, Definition.Rules.Min: 0 }
         && row.Definition.ChangedAt <= row.LastFailure?.At && row.Replicas.All(replica => replica.IsStopping);
+
+    /// <summary>A steady replica is replaced at once. Starts that fail together are one round.</summary>
+    private static (int Rounds, DateTimeOffset StartAt) BackOff(
+        Replica failed, int rounds, DateTimeOffset startAt, DateTimeOffset now)
+    {
+        var soonest = failed.CreatedAt.AddSeconds(1);
+        if (failed.IsSteady || failed.Round < rounds) return (rounds, startAt > soonest ? startAt : soonest);
+        var longest = failed.IsReady || failed.UnreadySince is not null ? s_longestPauseIfReady : s_longestPause;
+        return (rounds + 1, now.AddSeconds(Math.Min(Math.Pow(2, Math.Min(rounds, 20)), longest.TotalSeconds)));
+    }
 
     /// <summary>Only a replica that started after failures shows that they are over.</summary>
     private static ServiceRow EndCrashLoop(ServiceRow row, Replica healthy) =>

@@ -1,5 +1,4 @@
 using System.Collections.Immutable;
-using System.Globalization;
 using Lepton.Model;
 using Lepton.Scheduling.Services;
 using Lepton.Scheduling.Shell;
@@ -12,9 +11,6 @@ namespace Lepton.Scheduling.StateMachines.Services;
 /// </summary>
 internal sealed class ServiceMachine(ServiceId service, RegionSettings settings) : IStateMachine
 {
-    /// <summary>An update is rolled back when this many of its replicas have failed in a row.</summary>
-    public const int FailuresToRollBack = 3;
-
     private static readonly TimeSpan s_tick = TimeSpan.FromSeconds(1);
 
     private readonly RegionId _self = settings.Region;
@@ -22,6 +18,7 @@ internal sealed class ServiceMachine(ServiceId service, RegionSettings settings)
     private readonly RegionQuery _region = new(settings.Region);
     private readonly Autoscaler _scaler = new();
     private LoadBook _loads = new(default);
+    private RevisionAnalysis _analysis = new(default);
     private ServiceRow? _row;
     private ServiceRow? _saved;
 
@@ -38,6 +35,7 @@ internal sealed class ServiceMachine(ServiceId service, RegionSettings settings)
     public void Restore(Row? own, IReadOnlyList<Row> scanned, Moment now, Effects effects)
     {
         (_saved, _row, _loads) = ((ServiceRow?)own, (ServiceRow?)own, new LoadBook(now.At));
+        _analysis = new RevisionAnalysis(now.At);
         _peers.Begin(now);
         Reconcile(now, effects);
     }
@@ -84,6 +82,9 @@ internal sealed class ServiceMachine(ServiceId service, RegionSettings settings)
                 var isBehind = _peers.NewerFor(compared.Status, _row.Definition) is { } newer
                     && newer.Version != asked.Definition?.Version;
                 _peers.Answered(to.Region, isBehind);
+                break;
+            case (CallServiceWebhook, _):
+                effects.Save();
                 break;
             case (CompareService, _):
                 _peers.Answered(to.Region, isBehind: false);
@@ -138,7 +139,12 @@ internal sealed class ServiceMachine(ServiceId service, RegionSettings settings)
 
     private Reply? TakeLoad(ReportLoad report, Moment now)
     {
-        _loads.Take(report, now.At);
+        if (_loads.Take(report, now.At) && _row is not null)
+        {
+            _analysis.Take(report, _row, now.At);
+            _row = ReplicaSet.MarkOutlier(_row, _loads.Ejected(times: 2), now);
+        }
+
         if (_row is not { Desired: 0, Definition.Rules: var rules } || report.Demand <= 0) return null;
         // The first request does not wait for a mean.
         _scaler.Sample(_loads.Demand, rules, now.At);
@@ -166,14 +172,8 @@ internal sealed class ServiceMachine(ServiceId service, RegionSettings settings)
     private Ack TakeEnd(ReplicaEnded ended, Moment now, Effects effects)
     {
         if (_row is null) return Ack.Done;
-        var failures = _row.Failures;
         _row = ReplicaSet.Ended(_row, ended, now);
         effects.Save();
-        if (_row.Failures > failures)
-        {
-            Tell("ReplicaFailed", $"A replica of service {service} has failed: {ended.Why}", ended.Job, now, effects);
-        }
-
         return Ack.Done;
     }
 
@@ -181,13 +181,14 @@ internal sealed class ServiceMachine(ServiceId service, RegionSettings settings)
     private void Reconcile(Moment now, Effects effects)
     {
         if (_row is null || _row.IsRetired) return;
-        _row = ReplicaSet.MarkSteady(_row, now);
-        RollBackIfFailing(now, effects);
+        _row = ReplicaSet.MarkSteady(_row, _analysis, now);
+        if (RolloutVerdict.Of(_row, _analysis, _loads.Demand > 0, _self, now.At) is { } decided) Take(decided);
         FollowRevision(now);
         if (Desired(now) is var desired && desired != _row.Desired) _row = _row with { Desired = desired };
         var plan = ReplicaPlanner.Plan(_row, _loads.Loads, _region.ExpectsCapacity(_row), now.At);
         _row = ReplicaSet.CarryOut(_row, plan, _self, now, effects);
-        if (_row.IsProven && _row.Settled != _row.Revision && _row.Replicas.All(r => r.Revision == _row.Revision))
+        if (_row is { IsProven: true, Definition.HasCanary: false } && _row.Settled != _row.Revision
+            && _row.Replicas.All(r => r.Revision == _row.Revision))
         {
             _row = _row with { Settled = _row.Revision };
         }
@@ -200,19 +201,9 @@ internal sealed class ServiceMachine(ServiceId service, RegionSettings settings)
         }
 
         if (!ReferenceEquals(_row, _saved)) effects.Save();
+        if (_saved is not null) new ServiceEvents(_row, _self, now, effects).TellChangesSince(_saved);
         _saved = _row;
         if (!_row.IsRetired) effects.WakeAt(now.At + s_tick);
-    }
-
-    private void RollBackIfFailing(Moment now, Effects effects)
-    {
-        var (row, definition) = (_row!, _row!.Definition);
-        if (row.Failures < FailuresToRollBack || definition.IsRolledBack || row.Revision != definition.Current) return;
-        if (row.Settled == row.Revision || definition.Find(row.Settled) is not { Failure: null } good) return;
-        var why = $"{row.Failures} replicas failed in {_self}, the last with: {row.LastFailure!.Why}";
-        var text = $"Service {service} is rolled back to revision {good.Number}. {why}";
-        Tell("ServiceRolledBack", text, row.LastFailure.Job, now, effects);
-        Take(definition.Failed(why, good, _self, now.At));
     }
 
     private void FollowRevision(Moment now)
@@ -220,21 +211,24 @@ internal sealed class ServiceMachine(ServiceId service, RegionSettings settings)
         var (row, definition) = (_row!, _row!.Definition);
         var next = Serves ? definition.Current : default;
         if (row.Revision == next || Awaited(now) is not null) return;
+        _analysis.Reset();
         _row = row with
         {
             Revision = next,
-            IsProven = Serves && next == row.Settled,
+            IsProven = Serves && (next == row.Settled || row.Replicas.Any(r => r.Revision == next && r.IsSteady)),
             Settled = Serves ? row.Settled : default,
             LastFailure = Serves ? row.LastFailure : null,
             Failures = 0,
             EarlyFailures = 0,
             NextStartAt = default,
+            FallbackFailures = 0,
+            NextFallbackAt = default,
         };
     }
 
     /// <summary>A region that has nothing good to go on with waits for nobody.</summary>
     private RegionId? Awaited(Moment now) =>
-        _row is { IsProven: true, Definition: { IsRolledBack: false } definition }
+        _row is { IsProven: true, Definition: { IsRolledBack: false, HasCanary: false } definition }
         && Serves
         && _row.Revision != definition.Current
         && definition.Find(_row.Revision) is { Failure: null }
@@ -244,7 +238,7 @@ internal sealed class ServiceMachine(ServiceId service, RegionSettings settings)
     private int Desired(Moment now)
     {
         var row = _row!;
-        if (!Serves || row.IsEvacuated) return 0;
+        if (!Serves || row.IsEvacuated || row.Definition.IsStopped) return 0;
         if (ReplicaSet.AwaitsRequest(row)) return _loads.Demand > 0 ? 1 : 0;
 
         // Each revision is tried once, also at zero. A start is not given up because its callers have left.
@@ -263,6 +257,9 @@ internal sealed class ServiceMachine(ServiceId service, RegionSettings settings)
         return new ServiceStatus(_self, row.Definition.Version)
         {
             Revision = row.Revision,
+            Settled = row.Settled,
+            Candidate = _analysis.Candidate,
+            Baseline = _analysis.Baseline,
 
             // An update of the other regions does not wait for one that is evacuated or out of budget.
             IsSettled = row.IsEvacuated || (isHeld && ready == 0)
@@ -272,7 +269,7 @@ internal sealed class ServiceMachine(ServiceId service, RegionSettings settings)
             Desired = row.Desired,
             Ready = ready,
             Open = _loads.Open,
-            Waits = Serves ? ServiceWaits.Of(row, Awaited(now), _region.Pending(row), now.At) : null,
+            Waits = Serves ? ServiceWaits.Of(row, Awaited(now), _region.Pending(row), _analysis, now.At) : null,
             Counts = _loads.Counts,
             Window = _loads.Window(now.At),
             UsdMicrosPerHour = prices.Contains(null) ? null : prices.Sum(),
@@ -292,17 +289,7 @@ internal sealed class ServiceMachine(ServiceId service, RegionSettings settings)
         {
             LastFailure = row.LastFailure,
             Loads = _loads.Loads,
+            Ejected = _loads.Ejected(),
         };
     }
-
-    private void Tell(string kind, string text, JobId job, Moment now, Effects effects) => effects.Tell(new EventRow
-    {
-        Id = string.Create(CultureInfo.InvariantCulture, $"{job.Key[^8..]}{kind.Length}"),
-        At = now.At,
-        Kind = kind,
-        Level = EventLevel.Warning,
-        Text = text,
-        Tenant = service.Team.Value,
-        Job = job,
-    });
 }

@@ -1,4 +1,5 @@
 using Lepton.Model;
+using Lepton.Scheduling.Services;
 using static System.FormattableString;
 
 namespace Lepton.Scheduling.StateMachines.Services;
@@ -10,8 +11,14 @@ internal static class ServiceWaits
     private static readonly TimeSpan s_placedWithin = TimeSpan.FromSeconds(5);
 
     /// <param name="awaited">The region whose update comes first.</param>
-    public static string? Of(ServiceRow row, RegionId? awaited, IEnumerable<PendingReplica> pending, DateTimeOffset now)
+    public static string? Of(
+        ServiceRow row,
+        RegionId? awaited,
+        IEnumerable<PendingReplica> pending,
+        RevisionAnalysis analysis,
+        DateTimeOffset now)
     {
+        if (row.Definition.IsStopped) return null;
         if (row.IsEvacuated) return "The region is evacuated, so it runs no replica.";
         if (row.Desired == 0 && ReplicaSet.AwaitsRequest(row))
         {
@@ -30,7 +37,9 @@ internal static class ServiceWaits
             var why = pending.FirstOrDefault(replica => replica.Job == waiting.Job);
             var isHeldUp = row.Definition.Rules.Unavailable == 0
                 && live.Exists(replica => replica.Revision != row.Revision || replica.LeavesSince is not null);
-            var rule = isHeldUp ? ", and update.unavailable is 0" : "";
+            var rule = row.Definition.HasCanary && waiting.Revision == row.Revision ? ", as a canary replaces nothing"
+                : isHeldUp ? ", and update.unavailable is 0"
+                : "";
             var waits = why switch
             {
                 { Reason: PendingReason.BudgetExhausted } => $"is held by a budget: {why.Evidence}",
@@ -43,7 +52,18 @@ internal static class ServiceWaits
             return $"A replica {waits}. See: lepton explain {waiting.Job}/0";
         }
 
+        if (live.Find(replica => replica.News?.Probe is not null) is { News.Probe: var seen })
+        {
+            return $"A replica is not ready: {seen}.";
+        }
+
         if (live.Exists(replica => !replica.IsReady)) return "A replica is not ready yet.";
+        if (row.Fallback is not null && analysis.IsDoubtful(now))
+        {
+            return "The update waits for more requests, because the new revision has failed some.";
+        }
+
+        if (row is { IsProven: true, Definition.HasCanary: true }) return null;
         if (awaited is { } region) return $"The update waits for {region}, which comes first.";
         var isOnTrial = !row.IsProven || live.Exists(replica => replica.Revision != row.Revision);
         return isOnTrial && live.Count > 0

@@ -19,7 +19,7 @@ internal sealed class PlayedService
             Agrees = message => message switch
             {
                 SubmitJob submit => new JobAccepted(submit.Job, 1, Replayed: false),
-                CancelJob or CancelTask => Ack.Done,
+                CancelJob or CancelTask or CallServiceWebhook => Ack.Done,
                 AskPeers => _hasPeers ? new Unanswered("busy") : RegionSays,
                 CompareService => new Unanswered("silent"),
                 _ => null,
@@ -104,6 +104,15 @@ internal sealed class PlayedService
             Machine.Ask(new ReportLoad("door", ++_order, demand) { Loads = [.. loads] });
             if (seconds > 0) Pass(1);
         }
+    }
+
+    /// <summary>The proxy reports a second with these requests and errors for each ready replica.</summary>
+    public void Serve(Func<Replica, int> errors, int requests = 20, int ejections = 0)
+    {
+        var outcomes = Live.Where(replica => replica.IsReady).Select(replica => new ReplicaOutcomes(
+            replica.Job, replica.Revision, new(requests, errors(replica)), errors(replica) > 0 ? ejections : 0));
+        Machine.Ask(new ReportLoad("door", ++_order, 1) { Outcomes = [.. outcomes] });
+        Pass(1);
     }
 
     public void Pass(double seconds) => Machine.Pass(TimeSpan.FromSeconds(seconds));

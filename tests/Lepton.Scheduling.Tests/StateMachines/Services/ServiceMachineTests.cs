@@ -27,6 +27,7 @@ public sealed class ServiceMachineTests
     {
         var service = PlayedService.Running(new ServiceRules());
         var pauses = new List<double>();
+        service.End(service.Newest, JobPhase.Failed);
         for (var i = 0; i < 11; i++)
         {
             service.End(service.Newest, i % 2 == 0 ? JobPhase.Succeeded : JobPhase.Failed);
@@ -89,26 +90,24 @@ public sealed class ServiceMachineTests
         service.Update();
         service.EndStopping();
 
-        Assert.Equal("1 ready, 2 waits, 2 waits, 2 waits", service.Replicas);
+        Assert.Equal("1 ready, 1 waits, 1 waits, 2 waits", service.Replicas);
         Assert.Equal(serving.Job, service.Live.Single(replica => replica.Replaces is not null).Replaces);
     }
 
     [Fact]
-    public void A_bad_revision_takes_the_room_of_one_replica_only_and_is_rolled_back_at_its_third_failure()
+    public void A_bad_revision_on_spare_capacity_is_rolled_back_at_its_third_failure()
     {
         var service = PlayedService.Running(s_two);
         service.Update();
-        service.End(service.Live.Single(replica => replica.Job == service.Newest.Replaces));
 
         for (var failure = 1; failure <= 3; failure++)
         {
-            Assert.Equal("1 ready, 2 waits", service.Replicas);
-            Assert.Equal(failure == 1, service.Newest.Replaces is not null);
+            Assert.Equal("1 ready, 1 ready, 2 waits", service.Replicas);
             service.End(service.Newest, JobPhase.Failed);
             service.Pass(10);
         }
 
-        Assert.Equal("1 ready, 1 waits", service.Replicas);
+        Assert.Equal("1 ready, 1 ready", service.Replicas);
         Assert.Equal(
             "3 replicas failed in us-east, the last with: exit code 1", service.Definition.Revisions[1].Failure);
         Assert.Contains(service.Machine.Told, told => told.Kind == "ServiceRolledBack");

@@ -9,6 +9,7 @@ import { Notice } from "../parts/Notice";
 import { ServiceChip } from "../parts/StateChip";
 import { clock, many } from "../parts/words";
 import { Actions, useMayChange } from "../services/Actions";
+import { CanaryNotice } from "../services/CanaryNotice";
 import { urlOf } from "../services/names";
 import { LastFailure, RegionNotices, Regions, Replicas } from "../services/Regions";
 import { Revisions } from "../services/Revisions";
@@ -49,6 +50,7 @@ export function ServicePage({ team, name }: { team: string; name: string }) {
           <strong>Revision {newest.number} was rolled back:</strong> {newest.failure}
         </div>
       )}
+      <CanaryNotice service={service} />
       <RegionNotices service={service} />
       <TrafficCards service={service} />
       <TrafficCharts traffic={service.traffic} />

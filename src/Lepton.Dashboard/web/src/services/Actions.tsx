@@ -21,17 +21,24 @@ export function useMayChange(): boolean {
 }
 
 export function Actions({ service, done }: Props) {
+  const change = (word: string, question: string) => (
+    <Confirm
+      word={word}
+      question={question}
+      line={commandOf(service, word.toLowerCase())}
+      method="POST"
+      url={urlOf(service, `:${word.toLowerCase()}`)}
+      done={done}
+    />
+  );
   return (
     <>
+      {service.canary && change("Promote", `Revision ${service.revision} replaces all replicas of ${service.name}.`)}
       <Scale service={service} done={done} />
-      <Confirm
-        word="Restart"
-        question={`A new revision of the same spec replaces all replicas of ${service.name}, region by region.`}
-        line={commandOf(service, "restart")}
-        method="POST"
-        url={urlOf(service, ":restart")}
-        done={done}
-      />
+      {change("Restart", `A new revision of the same spec replaces all replicas of ${service.name}, region by region.`)}
+      {service.state === "Stopped"
+        ? change("Start", `The replicas of ${service.name} start again.`)
+        : change("Stop", `All replicas of ${service.name} drain and end. Requests get 503 until it is started.`)}
       {service.previousRevision !== undefined && (
         <RollBack word="Roll back" service={service} to={service.previousRevision} done={done} />
       )}
