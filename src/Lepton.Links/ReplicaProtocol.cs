@@ -14,6 +14,9 @@ internal static class ReplicaProtocol
     /// <summary>The most open requests of the replica, from all silos together.</summary>
     public const string LimitHeader = "Lepton-Limit";
 
+    /// <summary>This limit marks a scrape, which is no open request and no sign of life.</summary>
+    public const int ScrapeLimit = int.MaxValue;
+
     /// <summary>Marks an answer whose request has reached no replica. Its value says why.</summary>
     public const string NotStartedHeader = "Lepton-Not-Started";
 

@@ -13,6 +13,7 @@ public sealed class CostSourceTests
     [InlineData("team", 30, true, "ledger")]
     [InlineData("team", 30, false, "attempts")]
     [InlineData("job", 30, true, "attempts")]
+    [InlineData("key", 1, false, "ledger")]
     [InlineData("month", 1, false, "ledger")]
     public void The_ledger_answers_for_dates_and_where_it_knows_more(string by, int days, bool isOld, string source)
     {
@@ -24,6 +25,7 @@ public sealed class CostSourceTests
     [Theory]
     [InlineData(null, "day,job", "The ledger keeps no jobs.")]
     [InlineData("attempts", "day", "Only the ledger is kept by day.")]
+    [InlineData(null, "key,queue", "Calls have no queue.")]
     [InlineData("rows", "team", "source is 'rows'.")]
     public void What_no_source_knows_is_refused(string? source, string keys, string message)
     {

@@ -45,6 +45,27 @@ public sealed class LedgerTests : IDisposable
     }
 
     [Fact]
+    public async Task Calls_just_before_a_stop_are_kept_and_reported_apart_from_work()
+    {
+        var all = new CostFilter { From = DateTimeOffset.UtcNow, Source = "ledger" };
+        await using (var region = await RegionHost.Start(Configuration(usd: 1), Cancel))
+        {
+            var charges = region.Services.GetRequiredService<Door.CallCharges>();
+            charges.Add(new(new("nlp"), "chat"), "small", "nlp/ann", new(2, 30, 4, 1));
+            charges.Add(new(new("nlp"), "chat"), "small", "nlp/bob", new(1, 5, 0, 0));
+        }
+
+        await using var again = await RegionHost.Start(Configuration(usd: 1), Cancel);
+        var lepton = new HttpLepton(again.Configuration.Http);
+
+        var service = Assert.Single((await lepton.GetCostAsync(all with { By = ["service"] }, Cancel)).Items);
+        Assert.Equal(("nlp/chat", 3, 35), (service.Key["service"], service.Requests, service.InputTokens));
+        var ann = Assert.Single((await lepton.GetCostAsync(all with { Filter = "key:nlp/ann" }, Cancel)).Items);
+        Assert.Equal((2, 4, 1), (ann.Requests, ann.OutputTokens, ann.EstimatedRequests));
+        Assert.Empty((await lepton.GetCostAsync(all, Cancel)).Items);
+    }
+
+    [Fact]
     public async Task A_day_keeps_the_sum_of_its_attempts_when_retention_has_removed_them()
     {
         // The attempts claim to have run almost a day ago, so that their day is mostly on a page of its own.

@@ -39,6 +39,7 @@ public sealed class ServiceSpecTests
     [InlineData("ready: /health", false)]
     [InlineData("resources: {gpus: 1}", false)]
     [InlineData("gang: 2", false)]
+    [InlineData("models: a/b\norigins: ['http://a.test:81']\nrateLimit: {tokens: 9}\nmetricsPath: /m", true)]
     public void Only_what_replicas_run_makes_a_revision(string fields, bool isSame) => Assert.Equal(
         isSame, Read("name: chat").Spec!.RevisionText == Read($"name: chat\n{fields}").Spec!.RevisionText);
 
@@ -54,11 +55,20 @@ public sealed class ServiceSpecTests
     [InlineData("name: a\nupdate: {canary: {percent: 5, minRequests: 9}}", "Add promoteAfter")]
     [InlineData("name: a\nrequests: {affinity: {header: authorization}}", "the proxy removes")]
     [InlineData("name: a\nrequests: {host: 'http://a/'}", "is not a host name")]
+    [InlineData("name: a\nmodels: [small@nlp]", "is not a model's name")]
+    [InlineData("name: a\norigins: ['https://app.test/']", "is not an origin")]
+    [InlineData("name: a\nrateLimit: {tokens: 5}", "only to a service with models")]
     [InlineData("name: a\ntimeLimit: 1h", "a service has no such setting")]
     [InlineData("name: a\ndisconnect: pause", "a service has no such setting")]
     [InlineData("name: a\npreemption: {preemptible: true}", "a service has no such setting")]
     public void Refuses_what_a_service_cannot_do(string fields, string says) =>
         Assert.Contains(says, Assert.Single(Read(fields).Errors).ToString());
+
+    [Theory]
+    [InlineData("[a, b]", true)]
+    [InlineData("[a, c]", false)]
+    public void Rules_compare_their_lists_by_value(string models, bool isSame) => Assert.Equal(
+        isSame, Read("name: a\nmodels: [a, b]").Spec!.Service == Read($"name: a\nmodels: {models}").Spec!.Service);
 
     [Fact]
     public void A_job_has_neither_replicas_nor_a_port()

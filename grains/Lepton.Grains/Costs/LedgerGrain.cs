@@ -41,6 +41,7 @@ public sealed class LedgerGrain(IRegionStore store, RegionSettings settings) : G
 
     private async Task AddRunning(SpentQuery query, SpentSums sums)
     {
+        if (query.AsksForCalls) return;
         var running = await Tally(query with { From = query.To - TimeSpan.FromSeconds(1) });
         var rows = JobSource.Of(query.Apart, store, settings.Region, GrainFactory).Store;
         await foreach (var record in rows.Scan(new RowScan("task/", LiveOnly: true), CancellationToken.None))

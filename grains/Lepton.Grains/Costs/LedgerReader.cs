@@ -22,6 +22,7 @@ internal static class LedgerReader
     {
         var stored = await store.Read(UsageRow.KeyOf(region), CancellationToken.None);
         if (stored?.Value.Row is not UsageRow head) return null;
+        var ofCalls = query.AsksForCalls;
         Take(head.Open);
         string? after = null;
         do
@@ -43,7 +44,7 @@ internal static class LedgerReader
 
         void Take(IEnumerable<UsageLine> lines)
         {
-            foreach (var line in lines)
+            foreach (var line in lines.Where(line => (line.Key.Kind == UsageKinds.Calls) == ofCalls))
             {
                 var day = UsageLine.StartOf(line.Day);
                 if (day < query.From || day >= query.To || (query.Team is { } team && team.Value != line.Key.Team))
@@ -70,6 +71,7 @@ internal static class LedgerReader
                 : 0,
             Tasks = (int)Math.Round(line.Amounts.Attempts),
             Unpriced = (int)Math.Round(line.Unpriced),
+            Calls = line.Amounts.Calls,
         };
     }
 
@@ -83,6 +85,8 @@ internal static class LedgerReader
         "model" => line.Key.Model == "" ? PriceBook.Cpu : line.Key.Model,
         "region" => region.Value,
         "kind" => line.Key.Kind,
+        "key" => line.Key.Caller ?? "(no key)",
+        "service" => $"{line.Key.Team}/{line.Key.Service}",
         "copy" => line.Key.Kind == UsageKinds.Copy ? "extra" : "result",
         _ => DateOf(key, UsageLine.StartOf(line.Day)),
     };

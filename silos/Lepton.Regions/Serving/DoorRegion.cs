@@ -47,5 +47,8 @@ internal sealed class DoorRegion(
     public async Task<Reply> Report(ServiceId service, ReportLoad load, CancellationToken cancel) =>
         await gateway.Ask(service.In(Self), load, cancel);
 
+    public async Task<Reply> AskLedger(Message message, CancellationToken cancel) =>
+        await gateway.Ask(Address.Usage(Self), message, cancel);
+
     private static SocketsHttpHandler Plain() => ProxyConnection.Configure(RegionHttp.NewHandler());
 }

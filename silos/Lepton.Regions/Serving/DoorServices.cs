@@ -40,6 +40,8 @@ internal static class DoorServices
 
         services.AddSingleton<ServiceBook>();
         services.AddHostedService(provider => provider.GetRequiredService<ServiceBook>());
+        services.AddSingleton<CallCharges>();
+        services.AddHostedService(provider => provider.GetRequiredService<CallCharges>());
         services.AddKeyedSingleton(
             nameof(ServiceMeters),
             (provider, _) => RegionMeter.Of(region.Id, provider.GetRequiredService<IMeterFactory>()));
@@ -76,7 +78,8 @@ internal static class DoorServices
                 services.GetRequiredService<IDoorRegion>(),
                 services.GetService<DoorKeys>(),
                 services.GetRequiredService<TimeProvider>());
-            app.Use(new ServiceDoor(book, new ServiceMeters(meter, book), tools).Invoke);
+            var charges = services.GetRequiredService<CallCharges>();
+            app.Use(new ServiceDoor(book, new ServiceMeters(meter, book), charges, tools).Invoke);
             next(app);
         };
     }

@@ -30,7 +30,8 @@ internal sealed class ReplicaForwarder(LocalReplicas replicas)
         var headers = context.Request.Headers;
         var replica = replicas.Find(headers[ReplicaProtocol.ReplicaHeader].ToString());
         _ = int.TryParse(headers[ReplicaProtocol.LimitHeader], CultureInfo.InvariantCulture, out var limit);
-        if ((replica is null ? ReplicaProtocol.Away : replica.Enter(limit)) is { } why)
+        var isScrape = limit == ReplicaProtocol.ScrapeLimit;
+        if ((replica is null ? ReplicaProtocol.Away : isScrape ? null : replica.Enter(limit)) is { } why)
         {
             NotStarted(context, why);
             return;
@@ -40,8 +41,9 @@ internal sealed class ReplicaForwarder(LocalReplicas replicas)
         {
             headers.Remove(ReplicaProtocol.ReplicaHeader);
             headers.Remove(ReplicaProtocol.LimitHeader);
+            var client = isScrape ? ReplicaProbe.Client : replicas.ClientOf(replica!);
             var error = await _forwarder.Value.SendAsync(
-                context, replica!.Address, replicas.ClientOf(replica), s_config, new Unchanged(replica));
+                context, replica!.Address, client, s_config, new Unchanged(replica));
             if (error == ForwarderError.None || context.Response.HasStarted) return;
             if (error == ForwarderError.Request && context.GetForwarderErrorFeature()?.Exception
                 is HttpRequestException { HttpRequestError: HttpRequestError.ConnectionError })
@@ -56,7 +58,7 @@ internal sealed class ReplicaForwarder(LocalReplicas replicas)
         }
         finally
         {
-            replica!.Leave();
+            if (!isScrape) replica!.Leave();
         }
     }
 

@@ -20,7 +20,8 @@ internal static class CostEndpoints
             .WithName("GetCost").WithTags("costs").WithSummary("What work has cost within a span of time")
             .WithDescription(
                 "by is team (the default), queue, model, region, job, name, copy, kind, day or month, or several with "
-                + "commas between. since and until are times, or ages such as 1h or 7d; "
+                + "commas between. By key or service, it reports the requests and tokens of services. "
+                + "since and until are times, or ages such as 1h or 7d; "
                 + "without them it is the last day. With format=csv it is a table for a spreadsheet. "
                 + "source is attempts, which leaves out work that is past retention, or ledger, which has whole days "
                 + "and knows no jobs. Without it, the ledger answers for days, months and spans beyond retention.")
@@ -67,8 +68,24 @@ internal static class CostEndpoints
         return Results.Json(found, LeptonJson.Default.Feedback);
     }
 
+    private static CsvTable CallTable(CostReport report)
+    {
+        var table = new CsvTable([.. report.By, "requests", "inputTokens", "outputTokens", "estimatedRequests"]);
+        foreach (var item in report.Items)
+        {
+            table.Add(
+            [
+                .. report.By.Select(by => item.Key[by]),
+                Text(item.Requests), Text(item.InputTokens), Text(item.OutputTokens), Text(item.EstimatedRequests),
+            ]);
+        }
+
+        return table;
+    }
+
     private static CsvTable Table(CostReport report)
     {
+        if (report.IsOfCalls()) return CallTable(report);
         var table = new CsvTable([.. report.By, "usd", "usdPerHour", "deviceHours", "cpuHours", "busyHours", "idleHours", "idleUsd", "tasks", "running", "unpriced"]);
         foreach (var item in report.Items)
         {

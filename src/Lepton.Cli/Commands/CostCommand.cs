@@ -16,7 +16,7 @@ internal static class CostCommand
         var by = new Option<string?>("--by")
         {
             Description = "Group by team (the default), queue, model, region, job, name, copy, kind, day or month; "
-                + "several with commas.",
+                + "several with commas. By key or service, it shows requests and tokens.",
             HelpName = "KEYS",
         };
         var since = new Option<TimeSpan?>("--since")
@@ -56,12 +56,17 @@ internal static class CostCommand
     private static void Show(Printer print, CostReport report, TimeSpan period)
     {
         string[] keys = [.. report.By.Select(key => key.ToUpperInvariant())];
+        if (report.IsOfCalls())
+        {
+            ShowCalls(print, report, keys);
+            return;
+        }
+
         var grid = new Grid([.. keys, "COST", "$/H NOW", "DEVICE H", "BUSY", "IDLE COST", "CPU H", "TASKS"])
         {
             Spare = ["CPU H", "IDLE COST", "TASKS", "BUSY"],
         };
-        string Date(CostItem item) => report.By is ["day" or "month", ..] ? item.Key[report.By[0]] : "";
-        foreach (var item in report.Items.OrderBy(Date, StringComparer.Ordinal))
+        foreach (var item in InOrder(report))
         {
             grid.Add(
             [
@@ -93,11 +98,34 @@ internal static class CostCommand
         print.Table(limits);
     }
 
+    private static void ShowCalls(Printer print, CostReport report, string[] keys)
+    {
+        var grid = new Grid([.. keys, "REQUESTS", "INPUT TOKENS", "OUTPUT TOKENS"]);
+        foreach (var item in InOrder(report))
+        {
+            var group = report.By.Select(key => item.Key[key]);
+            grid.Add([.. group, $"{item.Requests}", $"{item.InputTokens}", $"{item.OutputTokens}"]);
+        }
+
+        if (!report.Items.IsEmpty) print.Table(grid);
+        var tokens = report.Items.Sum(item => item.InputTokens + item.OutputTokens);
+        var requests = report.Items.Sum(item => item.Requests);
+        print.Line($"Total since {Day(report.From)} UTC: requests {requests}, tokens {tokens}");
+    }
+
+    private static IOrderedEnumerable<CostItem> InOrder(CostReport report) => report.Items.OrderBy(
+        item => report.By is ["day" or "month", ..] ? item.Key[report.By[0]] : "", StringComparer.Ordinal);
+
     private static string Day(DateTimeOffset at) => at.UtcDateTime.ToString("yyyy-MM-dd", CultureInfo.InvariantCulture);
 
     private static void NoteGaps(Printer print, CostReport report)
     {
         if (report.Items.Any(item => item.Unpriced > 0)) print.Note("Resources without a price count as free.");
+        if (report.Items.Sum(item => item.EstimatedRequests) is > 0 and var estimated)
+        {
+            print.Note($"{estimated} of the streams reported no usage, so each event counts as one output token.");
+        }
+
         if (report.WithoutIdleMachines == true)
         {
             print.Note("Idle machines of pools are left out. To see them: --by kind --source ledger");

@@ -41,6 +41,8 @@ internal static class ServiceView
     {
         print.Line($"address   {service.Address}");
         if (service.PageAddress is { } page) print.Line($"browser   {page}");
+        if (service.Models is not { } models) return;
+        print.Line($"models    {string.Join(", ", models)} at {service.ModelAddress}");
     }
 
     public static void Canary(Printer print, ServiceDetail service)

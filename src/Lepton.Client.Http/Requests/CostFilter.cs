@@ -11,6 +11,7 @@ public sealed record CostFilter
     public DateTimeOffset? To { get; init; }
 
     /// <summary>team, queue, model, region, job, name, copy, kind, day or month; several of them together.</summary>
+    /// <remarks>With key or service, the report has the requests and tokens of services.</remarks>
     public ImmutableArray<string> By { get; init; } = ["team"];
 
     /// <summary>Words as people type them above a list: <c>team:nlp model:H100</c>.</summary>

@@ -52,6 +52,17 @@ public sealed record LeptonSpec([property: JsonPropertyOrder(-1)] string Name) :
 
     public SpecRequests? Requests { get; init; }
 
+    /// <summary>The names that the region's OpenAI address routes to a service.</summary>
+    public IReadOnlyList<string>? Models { get; init; }
+
+    /// <summary>The origins whose pages may call a service.</summary>
+    public IReadOnlyList<string>? Origins { get; init; }
+
+    public SpecRateLimit? RateLimit { get; init; }
+
+    /// <summary>Where a replica serves its own metrics. Default: <c>/metrics</c>.</summary>
+    public string? MetricsPath { get; init; }
+
     public SpecUpdate? Update { get; init; }
 
     /// <summary>Who may call a service: <c>team</c>, the default, <c>owner</c> or <c>anybody</c>.</summary>

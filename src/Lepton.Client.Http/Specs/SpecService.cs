@@ -10,6 +10,9 @@ public sealed record SpecReplicas(int Min, int? Max = null)
     public TimeSpan? ScaleDownAfter { get; init; }
 }
 
+/// <summary>How much of a service each key may use in a minute, at each silo.</summary>
+public sealed record SpecRateLimit(int? Requests = null, int? Tokens = null);
+
 /// <summary>When a replica takes requests.</summary>
 public sealed record SpecReady
 {

@@ -35,6 +35,9 @@ public sealed record CostReport
 
     /// <summary>The monthly budgets of teams, whatever the span and the filter; absent: there are none.</summary>
     public ImmutableArray<BudgetDetail>? Budgets { get; init; }
+
+    /// <summary>Says whether the report has the requests and tokens of services, in place of work.</summary>
+    public bool IsOfCalls() => By.Any(key => key is "key" or "service") || Items is [{ Requests: not null }, ..];
 }
 
 /// <summary>What a team may spend in one region in this month, and what it has spent.</summary>
@@ -92,6 +95,16 @@ public sealed record CostItem
 
     /// <summary>Tasks that used something without a price: they count as free.</summary>
     public required int Unpriced { get; init; }
+
+    /// <summary>The requests that services have answered. Only a report by key or service has them.</summary>
+    public long? Requests { get; init; }
+
+    public long? InputTokens { get; init; }
+
+    public long? OutputTokens { get; init; }
+
+    /// <summary>The streams that reported no usage. Each of their events counts as one output token.</summary>
+    public long? EstimatedRequests { get; init; }
 }
 
 /// <summary>Run times as they were expected when tasks were placed, and as they were.</summary>

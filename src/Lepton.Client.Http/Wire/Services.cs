@@ -54,6 +54,12 @@ public sealed record ServiceDetail
     /// <summary>Its own host, for browsers. Absent: the region has no domain for services.</summary>
     public string? PageAddress { get; init; }
 
+    /// <summary>The models that its spec names. Absent: it names none.</summary>
+    public ImmutableArray<string>? Models { get; init; }
+
+    /// <summary>The base URL for OpenAI's clients, in the region of its address. Absent: it has no models.</summary>
+    public string? ModelAddress { get; init; }
+
     /// <summary>
     /// The number of the current revision. Absent: it is removed, or outside this region's residency.
     /// </summary>

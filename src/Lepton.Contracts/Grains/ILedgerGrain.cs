@@ -54,7 +54,12 @@ public sealed record SpentQuery
     [Id(8)] internal ImmutableArray<RegionId> StandsInFor { get; init; }
 
     public static readonly IReadOnlyList<string> ByKeys =
-        ["team", "queue", "model", "region", "job", "name", "copy", "kind", "day", "month"];
+        ["team", "queue", "model", "region", "job", "name", "copy", "kind", "day", "month", "key", "service"];
+
+    /// <summary>A report that is grouped or filtered by such a key is of calls to services, not of work.</summary>
+    internal static bool IsOfCalls(string key) => key is "key" or "service";
+
+    internal bool AsksForCalls => By.Any(IsOfCalls) || (!Terms.IsDefault && Terms.Any(term => IsOfCalls(term.Key)));
 
     /// <summary>The keys that the ledger keeps.</summary>
     internal static readonly IReadOnlyList<string> LedgerKeys = [.. ByKeys.Except(["job", "name"])];
@@ -106,6 +111,8 @@ public sealed record SpentLine
 
     [Id(12)] public double MeasuredUsdMicros { get; init; }
 
+    [Id(600)] internal CallAmounts? Calls { get; init; }
+
     public SpentLine Plus(SpentLine other) => this with
     {
         UsdMicros = UsdMicros + other.UsdMicros,
@@ -120,6 +127,7 @@ public sealed record SpentLine
         Unpriced = Unpriced + other.Unpriced,
         MeasuredSeconds = MeasuredSeconds + other.MeasuredSeconds,
         MeasuredUsdMicros = MeasuredUsdMicros + other.MeasuredUsdMicros,
+        Calls = CallAmounts.Sum(Calls, other.Calls),
     };
 }
 

@@ -53,6 +53,9 @@ internal static class CallHeaders
         }
 
         foreach (var name in own ?? []) headers.Remove(name);
+        // WSGI and CGI read an underscore as a hyphen.
+        headers.Remove("Lepton_Caller");
+        headers[Caller.Header] = address.CallerHeader;
         // The body is on its way, or was asked for by reading it.
         headers.Expect = default;
         request.Path = address.Path;
@@ -66,7 +69,7 @@ internal static class CallHeaders
         headers.Remove("Forwarded");
         headers[For] = (from is { IsIPv4MappedToIPv6: true } ? from.MapToIPv4() : from)?.ToString();
         (headers[Host], headers[Proto]) = (request.Host.Value, request.Scheme);
-        headers[Prefix] = address.Kind == AddressKind.Path ? address.PathPrefix : null;
+        headers[Prefix] = address is { Kind: AddressKind.Path, Model: null } ? address.PathPrefix : null;
     }
 
     public static void Answer(IHeaderDictionary headers, AddressKind kind, Destination from)

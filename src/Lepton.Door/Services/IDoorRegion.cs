@@ -22,6 +22,8 @@ internal interface IDoorRegion
     Task<IReadOnlyList<ServiceId>> ListServices(CancellationToken cancel);
 
     Task<Reply> Report(ServiceId service, ReportLoad load, CancellationToken cancel);
+
+    Task<Reply> AskLedger(Message message, CancellationToken cancel);
 }
 
 /// <summary>Judges the callers of services. A region without sign-in has none of these.</summary>

@@ -29,7 +29,13 @@ internal readonly record struct ServiceAddress(ServiceId Service, AddressKind Ki
 
     private const string Prefix = "/services/";
 
-    public string PathPrefix => $"{Prefix}{Service}";
+    /// <summary>The model by which the region's OpenAI address has found the service; null: it was not used.</summary>
+    public string? Model { get; init; }
+
+    /// <summary>The value of <see cref="Caller.Header"/> for the replica; null: the caller has shown no key.</summary>
+    public string? CallerHeader { get; init; }
+
+    public string PathPrefix => Model is null ? $"{Prefix}{Service}" : "";
 
     /// <summary>
     /// Returns path and query for the replica as the caller has spelled them; null: they are unusual.

@@ -1,4 +1,4 @@
-using Lepton.Model;
+using Lepton.Links;
 using Microsoft.AspNetCore.Http;
 using Microsoft.AspNetCore.Http.Features;
 
@@ -7,34 +7,30 @@ namespace Lepton.Door;
 /// <summary>
 /// The front of a silo's HTTP pipeline. It takes the requests for services, and passes all others on.
 /// </summary>
-internal sealed class ServiceDoor(ServiceBook book, ServiceMeters meters, CallTools tools)
+internal sealed class ServiceDoor(ServiceBook book, ServiceMeters meters, CallCharges charges, CallTools tools)
 {
     private readonly DoorGuard _guard = new(tools.Region, tools.Keys);
     private readonly BrowserSignIn? _browsers = tools.Keys is { } keys ? new(keys) : null;
+    private readonly ModelRouter _models = new(book, tools);
+    private readonly RateLimits _limits = new(tools.Time);
 
-    public Task Invoke(HttpContext context, RequestDelegate next) =>
-        ServiceAddress.Of(context.Request, tools.Region.Domain) is { } address
-            ? Serve(context, address)
-            : next(context);
+    public Task Invoke(HttpContext context, RequestDelegate next)
+    {
+        var address = ServiceAddress.Of(context.Request, tools.Region.Domain);
+        return address is not null || ModelRouter.Takes(context.Request.Path) ? Serve(context, address) : next(context);
+    }
 
-    private async Task Serve(HttpContext context, ServiceAddress address)
+    /// <param name="address">Null: the request is for the OpenAI address.</param>
+    private async Task Serve(HttpContext context, ServiceAddress? address)
     {
         // Services have metrics of their own, and their streams would distort those of the API.
         if (context.Features.Get<IHttpMetricsTagsFeature>() is { } metrics) metrics.MetricsDisabled = true;
-        var browsers = address.Kind == AddressKind.Host ? _browsers : null;
+        var browsers = address?.Kind == AddressKind.Host ? _browsers : null;
         try
         {
-            if (browsers is not null && address.Path == BrowserSignIn.Path)
-            {
-                await browsers.End(context);
-                return;
-            }
-
-            var (route, token) = await Admit(context, address);
-            using var key = token is null
-                ? null
-                : new KeyWatch(tools.Time, () => _guard.IsRefused(token), context.Abort);
-            await Call(context, address, route);
+            if (address is not { } own) await _models.Serve(context, Forward);
+            else if (browsers is not null && own.Path == BrowserSignIn.Path) await browsers.End(context);
+            else await Admit(context, own);
         }
         catch (DoorRefusal refusal) when (!context.Response.HasStarted)
         {
@@ -44,7 +40,7 @@ internal sealed class ServiceDoor(ServiceBook book, ServiceMeters meters, CallTo
             }
             else
             {
-                await refusal.Write(context);
+                await refusal.Write(context, isForOpenAI: address is not { } own || ModelRouter.Takes(own.Path));
             }
         }
         catch (OperationCanceledException) when (context.RequestAborted.IsCancellationRequested)
@@ -56,29 +52,82 @@ internal sealed class ServiceDoor(ServiceBook book, ServiceMeters meters, CallTo
     /// <summary>
     /// Only a caller who is let in learns whether a service exists, or has the list of them read anew.
     /// </summary>
-    private async ValueTask<(ServiceRoute Route, string? Token)> Admit(HttpContext context, ServiceAddress address)
+    private async ValueTask Admit(HttpContext context, ServiceAddress address)
     {
         var isCertain = book.HasListed || await book.List(context.RequestAborted);
         var route = book.Find(address.Service);
-        var token = await _guard.RequireToken(context, address.Kind, route?.Definition.Rules.Access);
-        var key = token is null ? null : await tools.Keys!.Find(token, context.RequestAborted);
+        var (rules, isHop) = (route?.Definition.Rules, address.Kind == AddressKind.Hop);
+        if (!isHop && rules?.Callers is { Origins.IsEmpty: false }
+            && CrossOrigin.Handle(context, CrossOrigin.IsListed(context.Request, rules))) return;
+        var caller = await _guard.Identify(context, address.Kind, rules);
         if (route is null)
         {
             isCertain = isCertain && await book.List(context.RequestAborted);
             route = book.Find(address.Service);
         }
 
-        if (route is null && !isCertain)
-        {
-            throw new DoorRefusal(503, "StoreUnavailable", $"Region {tools.Region.Self} cannot list its services now.");
-        }
-
-        if (route?.Definition is not { } service || (key is not null && !DoorGuard.Allows(key, service)))
+        if (route is null && !isCertain) throw DoorRefusal.NotListed(tools.Region.Self);
+        if (route?.Definition is not { } service || !DoorGuard.Allows(caller, service))
         {
             throw DoorRefusal.NotFound(address.Service.ToString());
         }
 
-        return service.Allows(tools.Region.Self) ? (route, token) : throw Misdirected(service, address);
+        // A region outside the residency reads no body and passes nothing on.
+        if (!service.Allows(tools.Region.Self))
+        {
+            throw DoorRefusal.Misdirected(service, tools.Region, $"{address.PathPrefix}/");
+        }
+
+        if (isHop)
+        {
+            // The first region has identified, limited and counted the caller. Without sign-in there is none.
+            string? named = tools.Keys is null ? default : context.Request.Headers[Caller.Header];
+            await Call(context, address with { CallerHeader = named }, route);
+        }
+        else
+        {
+            await (ReplicaMetrics.Takes(address.Path)
+                ? ReplicaMetrics.Serve(context, address, route, tools.Time)
+                : Forward(context, address, route, caller));
+        }
+    }
+
+    /// <summary>Forwards the request of an admitted caller within its rate limit, and counts what it uses.</summary>
+    private async ValueTask Forward(HttpContext context, ServiceAddress address, ServiceRoute route, Caller caller)
+    {
+        address = address with { CallerHeader = caller.HeaderValue };
+        using var key = caller.Token is { } token
+            ? new KeyWatch(tools.Time, () => _guard.IsRefused(token), context.Abort)
+            : null;
+        if (route.Definition.Rules.Callers is not { } rules || rules is { Models: [], RequestsPerMinute: null })
+        {
+            await Call(context, address, route);
+            return;
+        }
+
+        var limited = (address.Service, caller.Name ?? $"{context.Connection.RemoteIpAddress}");
+        if (_limits.Enter(limited, rules) is { } refusal)
+        {
+            // The route's tally does not hear of it, as more replicas would not help.
+            meters.Count(address.Service, CallOutcome.Refused, TimeSpan.Zero);
+            throw refusal;
+        }
+
+        using var tokens = !rules.Models.IsEmpty && HttpMethods.IsPost(context.Request.Method)
+            ? new TokenCountingStream(context, more => _limits.Spend(limited, rules, more))
+            : null;
+        try
+        {
+            await Call(context, address, route);
+        }
+        finally
+        {
+            if (context.Response.Headers.ContainsKey(ReplicaProtocol.ReplicaHeader))
+            {
+                var model = address.Model ?? (rules.Models is [var only] ? only : null);
+                charges.Add(address.Service, model, caller.Name, tokens?.Amounts ?? new(1, 0, 0, 0));
+            }
+        }
     }
 
     private async ValueTask Call(HttpContext context, ServiceAddress address, ServiceRoute route)
@@ -103,17 +152,5 @@ internal sealed class ServiceDoor(ServiceBook book, ServiceMeters meters, CallTo
             if (hop is null) route.Tally.Count(outcome, call.Latency);
             if (hop is null) meters.Count(address.Service, outcome, call.Latency ?? tools.Time.GetElapsedTime(began));
         }
-    }
-
-    /// <summary>A region outside the residency reads no body and passes nothing on.</summary>
-    private DoorRefusal Misdirected(ServiceDefinition service, ServiceAddress address)
-    {
-        var addresses = service.Residency!.Regions.Select(tools.Region.AddressOf).OfType<Uri>()
-            .Select(region => new Uri(region, $"{address.PathPrefix}/").AbsoluteUri);
-        return new DoorRefusal(
-            StatusCodes.Status421MisdirectedRequest,
-            "ResidencyForbids",
-            $"Requests for service {service.Service} may be in {service.Residency}; this is {tools.Region.Self}.",
-            $"Use {string.Join(" or ", addresses)}");
     }
 }

@@ -22,6 +22,7 @@ internal static class CostMap
         [
             .. items.OrderByDescending(i => i.Usd)
                 .ThenByDescending(i => i.DeviceHours)
+                .ThenByDescending(i => i.InputTokens + i.OutputTokens)
                 .ThenBy(i => string.Join('\n', i.Key.Values), StringComparer.Ordinal),
         ];
         return new CostReport
@@ -56,6 +57,10 @@ internal static class CostMap
             Tasks = line.Tasks,
             Running = line.Running,
             Unpriced = line.Unpriced,
+            Requests = (long?)line.Calls?.Requests,
+            InputTokens = (long?)line.Calls?.InputTokens,
+            OutputTokens = (long?)line.Calls?.OutputTokens,
+            EstimatedRequests = (long?)line.Calls?.Estimated,
         };
     }
 
@@ -63,6 +68,7 @@ internal static class CostMap
     public static CostItem Sum(IEnumerable<CostItem> same)
     {
         var all = same.ToList();
+        long? OfCalls(Func<CostItem, long?> count) => all[0].Requests is null ? null : all.Sum(count);
         return all[0] with
         {
             Usd = all.Sum(i => i.Usd),
@@ -77,6 +83,10 @@ internal static class CostMap
             Tasks = all.Sum(i => i.Tasks),
             Running = all.Sum(i => i.Running),
             Unpriced = all.Sum(i => i.Unpriced),
+            Requests = OfCalls(i => i.Requests),
+            InputTokens = OfCalls(i => i.InputTokens),
+            OutputTokens = OfCalls(i => i.OutputTokens),
+            EstimatedRequests = OfCalls(i => i.EstimatedRequests),
         };
     }
 

@@ -14,18 +14,23 @@ internal static class CostSource
     /// <exception cref="LeptonException">No source knows all that is asked.</exception>
     public static string Of(CostFilter filter, IReadOnlyList<string> keys, IReadOnlyList<RegionView> regions)
     {
-        var byDate = keys.FirstOrDefault(key => key is "day" or "month");
+        if (keys.Any(SpentQuery.IsOfCalls) && keys.FirstOrDefault(key => key is "queue" or "copy") is { } ofWork)
+        {
+            throw Bad($"Calls have no {ofWork}.", "Use key, service, model, team, region, day or month.");
+        }
+
+        var ofLedger = keys.FirstOrDefault(key => key is "day" or "month" || SpentQuery.IsOfCalls(key));
         var byJob = keys.FirstOrDefault(key => !SpentQuery.LedgerKeys.Contains(key));
         var isPast = filter.Owner is null && regions.All(view => view.LedgerOnlyBefore is not null)
             && regions.Any(view => filter.From < view.LedgerOnlyBefore);
-        var source = filter.Source ?? (byDate is not null || (byJob is null && isPast) ? Ledger : Attempts);
+        var source = filter.Source ?? (ofLedger is not null || (byJob is null && isPast) ? Ledger : Attempts);
         return source switch
         {
             Ledger when byJob is not null => throw Bad(
                 $"The ledger keeps no {(byJob == ListTerm.Anywhere ? "names" : byJob + "s")}.",
                 $"Group and filter it by {string.Join(", ", SpentQuery.LedgerKeys)}."),
-            Attempts when byDate is not null =>
-                throw Bad($"Only the ledger is kept by {byDate}.", "Leave the source out."),
+            Attempts when ofLedger is not null =>
+                throw Bad($"Only the ledger is kept by {ofLedger}.", "Leave the source out."),
             Ledger or Attempts => source,
             _ => throw Bad($"source is '{source}'.", $"Use {Ledger} or {Attempts}."),
         };

@@ -40,13 +40,17 @@ internal sealed class ServiceMap(RegionDirectory directory, ServerSettings setti
             ? null
             : Usd(statuses.Sum(s => s.UsdMicrosPerHour));
         var at = service.Allows(directory.Self) ? directory.Self : service.Regions[0];
+        var address = AddressOf(service, at) ?? AddressOf(service, directory.Self);
+        var models = service.Rules.Callers?.Models ?? [];
         return new ServiceDetail
         {
             Name = service.Service.Name,
             Team = service.Service.Team.Value,
             State = service.IsRemoved ? ServiceStates.Removed
                 : Array.Find(s_states, state => regions.Any(r => r.State == state)) ?? ServiceStates.Unreachable,
-            Address = AddressOf(service, at) ?? AddressOf(service, directory.Self)!,
+            Address = address!,
+            Models = models.IsEmpty ? null : models,
+            ModelAddress = models.IsEmpty || address is null ? null : new Uri(new Uri(address), "/v1").AbsoluteUri,
             PageAddress = service.Allows(directory.Self) ? PageOf(service.Service) : null,
             Revision = service.Find(service.Current)?.Number,
             PreviousRevision = Previous(service)?.Number,

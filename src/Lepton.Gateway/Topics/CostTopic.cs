@@ -167,7 +167,7 @@ internal sealed class CostTopic(
             }
             catch (LeptonException e) when (filter.Source is not null && e.Code == ProblemCodes.BadParameter)
             {
-                throw MachineAsker.Unreachable(source.At, "its version keeps no ledger");
+                throw MachineAsker.Unreachable(source.At, "its version keeps no such ledger");
             }
         }
 

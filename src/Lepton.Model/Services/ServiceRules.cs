@@ -70,6 +70,9 @@ internal sealed record ServiceRules
 
     [Id(12)] public long MaxBodyBytes { get; init; } = 100L << 20;
 
+    /// <summary>Null: the spec has none of these fields.</summary>
+    [Id(600)] public CallerRules? Callers { get; init; }
+
     /// <summary>How many replicas an update or a node drain may stop before their successors are ready.</summary>
     [Id(13)] public int Unavailable { get; init; } = 1;
 
@@ -93,6 +96,6 @@ internal sealed record ServiceRules
     [Id(564)] public string? Host { get; init; }
 
     /// <summary>A silo without <see cref="Ability.ServiceRules"/> would drop some of these rules.</summary>
-    public bool NeedsAbility =>
-        this is not { Canary: null, Notify: null, AffinityHeader: null, HasAffinityCookie: false, Host: null };
+    public bool NeedsAbility => Callers is not null
+        || this is not { Canary: null, Notify: null, AffinityHeader: null, HasAffinityCookie: false, Host: null };
 }

@@ -27,6 +27,8 @@ internal sealed record UsageAmounts
     /// <summary>Money that was known when it was spent, and needs no price.</summary>
     [Id(20)] public double UsdMicros { get; init; }
 
+    [Id(600)] public CallAmounts? Calls { get; init; }
+
     public UsageAmounts Plus(UsageAmounts other, double times = 1) => new()
     {
         CoreSeconds = CoreSeconds + (other.CoreSeconds * times),
@@ -37,5 +39,6 @@ internal sealed record UsageAmounts
         IdleSeconds = IdleSeconds + (other.IdleSeconds * times),
         Attempts = Attempts + (other.Attempts * times),
         UsdMicros = UsdMicros + (other.UsdMicros * times),
+        Calls = CallAmounts.Sum(Calls, other.Calls, times),
     };
 }

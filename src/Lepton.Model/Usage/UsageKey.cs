@@ -21,6 +21,12 @@ internal sealed record UsageKey(
     /// Null: the node is not rented.
     /// </summary>
     [Id(222)] public long? Rent { get; init; }
+
+    /// <summary>The name of the service that was called; null for other kinds than calls.</summary>
+    [Id(600)] public string? Service { get; init; }
+
+    /// <summary>The team and name of the key that called; null: there was none.</summary>
+    [Id(601)] public string? Caller { get; init; }
 }
 
 /// <summary>What resources were held for. The names are stored, so none ever changes.</summary>
@@ -39,6 +45,9 @@ internal static class UsageKinds
 
     /// <summary>What busy machines of a pool cost beyond their attempts. The queue is the pool's name.</summary>
     public const string Unused = "unused";
+
+    /// <summary>Requests to a service. They hold no resources, and the model is the one that it serves.</summary>
+    public const string Calls = "calls";
 
     /// <summary>Whether the kind is a pool's, which no team pays for.</summary>
     public static bool IsOfPool(string kind) => kind is Idle or Unused;

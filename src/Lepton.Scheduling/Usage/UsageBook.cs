@@ -113,7 +113,7 @@ internal sealed class UsageBook
     // mean += held * (weight(to) - weight(from)), where weight(t) = 2^(-(now - t) / halfLife)
     private void Remember(UsageKey key, DateTimeOffset from, DateTimeOffset to, UsageAmounts amounts, TimeSpan halfLife)
     {
-        if (halfLife <= TimeSpan.Zero) return;
+        if (halfLife <= TimeSpan.Zero || key.Kind == UsageKinds.Calls) return;
 
         // The present minute is not over, so what was used in it counts as if it had just ended.
         if (to > _at) (from, to) = (_at - (to - from), _at);

@@ -68,6 +68,14 @@ public sealed record JobDocument : WorkDocument
 
     internal UpdateDocument? Update { get; init; }
 
+    internal ValueList<string>? Models { get; init; }
+
+    internal ValueList<string>? Origins { get; init; }
+
+    internal RateLimitDocument? RateLimit { get; init; }
+
+    internal string? MetricsPath { get; init; }
+
     internal Model.ServiceAccess? Access { get; init; }
 }
 

@@ -14,6 +14,9 @@ internal sealed record ReplicasDocument
     public TimeSpan? ScaleDownAfter { get; init; }
 }
 
+/// <summary>How much each key may use in a minute.</summary>
+internal sealed record RateLimitDocument(int? Requests = null, int? Tokens = null);
+
 /// <summary>When a replica takes requests.</summary>
 internal sealed record ReadyDocument
 {

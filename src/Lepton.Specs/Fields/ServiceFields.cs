@@ -115,6 +115,7 @@ internal static class ServiceFields
             "How many replicas each region runs.")
         .Field("ready", Ready, d => d.Ready, (d, v) => d with { Ready = v }, "When a replica takes requests.")
         .Field("requests", Routing, d => d.Requests, (d, v) => d with { Requests = v }, "How requests reach replicas.")
+        .AddCallers(Path)
         .Field("update", Update, d => d.Update, (d, v) => d with { Update = v }, "How replicas are replaced.")
         .Field("access", Access, d => d.Access, (d, v) => d with { Access = v }, "Who may call. Default team.");
 

@@ -41,6 +41,11 @@ internal static class ServiceOf
             Add("requests", "hedgeAfter", "sends a request twice.", "Add idempotent: true if that is safe.");
         }
 
+        if (rules.Callers is { TokensPerMinute: not null, Models: [] })
+        {
+            Add("rateLimit", "tokens", "applies only to a service with models.", "Add models: [NAME].");
+        }
+
         if (rules.HedgeAfter >= rules.Deadline)
         {
             Add("requests", "hedgeAfter", "does not lie before the deadline.", "Shorten it.");
@@ -111,6 +116,10 @@ internal static class ServiceOf
         {
             Replicas = null,
             Requests = null,
+            Models = null,
+            Origins = null,
+            RateLimit = null,
+            MetricsPath = null,
             Update = null,
             Notify = null,
             Access = null,
@@ -123,8 +132,17 @@ internal static class ServiceOf
         var (usual, replicas, requests) = (new ServiceRules(), document.Replicas, document.Requests);
         var min = replicas?.Min ?? usual.Min;
         var target = replicas?.Target ?? Math.Min(usual.Target, requests?.Limit ?? usual.Target);
+        var callers = new CallerRules
+        {
+            Models = [.. document.Models ?? []],
+            Origins = [.. document.Origins ?? []],
+            RequestsPerMinute = document.RateLimit?.Requests,
+            TokensPerMinute = document.RateLimit?.Tokens,
+            MetricsPath = document.MetricsPath,
+        };
         return new ServiceRules
         {
+            Callers = callers == new CallerRules() ? null : callers,
             Min = min,
             Max = replicas?.Max ?? Math.Max(1, min),
             Target = target,

@@ -39,7 +39,8 @@ internal sealed class TestDoor : IDoorRegion, IDoorKeys, IAsyncDisposable
         _app = Server(services => services.AddLogging().AddHttpForwarder().AddHostedService(_ => _book));
         var forwarder = _app.Services.GetRequiredService<IHttpForwarder>();
         var tools = new CallTools(forwarder, this, hasSignIn ? this : null, TimeProvider.System);
-        _app.Use(new ServiceDoor(_book, new ServiceMeters(_meter, _book), tools).Invoke);
+        Charges = new CallCharges(this, TimeProvider.System);
+        _app.Use(new ServiceDoor(_book, new ServiceMeters(_meter, _book), Charges, tools).Invoke);
         _app.Run(context => context.Request.Headers.ContainsKey(TunnelProtocol.NodeHeader)
             ? _tunnels.Hold(context, Node, _app.Lifetime.ApplicationStopping)
             : context.Response.WriteAsync("the API"));
@@ -71,6 +72,13 @@ internal sealed class TestDoor : IDoorRegion, IDoorKeys, IAsyncDisposable
     public ConcurrentQueue<(RegionId Region, Uri Address, int Ready)> Others { get; } = new();
 
     public ConcurrentDictionary<string, string> Tickets { get; } = new();
+
+    public CallCharges Charges { get; }
+
+    public Func<Message, Reply> Ledger { get; set; } = _ => Ack.Done;
+
+    /// <summary>Further services, which have no replicas.</summary>
+    public ConcurrentDictionary<ServiceId, ServiceDefinition> More { get; } = new();
 
     public string? Domain => "apps.test";
 
@@ -188,10 +196,17 @@ internal sealed class TestDoor : IDoorRegion, IDoorKeys, IAsyncDisposable
     bool IDoorRegion.IsRegion(HttpContext context) => false;
 
     Task<IReadOnlyList<ServiceId>> IDoorRegion.ListServices(CancellationToken cancel) =>
-        Task.FromResult<IReadOnlyList<ServiceId>>([Service]);
+        Task.FromResult<IReadOnlyList<ServiceId>>([Service, .. More.Keys]);
+
+    Task<Reply> IDoorRegion.AskLedger(Message message, CancellationToken cancel) => Task.FromResult(Ledger(message));
 
     Task<Reply> IDoorRegion.Report(ServiceId service, ReportLoad load, CancellationToken cancel)
     {
+        if (More.TryGetValue(service, out var other))
+        {
+            return Task.FromResult<Reply>(new ServiceDescription(other, new(Self, other.Version), [], []));
+        }
+
         Reports.Enqueue(load);
         // After its first answer the service is silent, so that only the test changes what the proxy knows.
         return Task.FromResult<Reply>(load.Known == default ? Description() : new Unanswered("the store is away"));

@@ -33,7 +33,9 @@ internal readonly record struct Session(ulong Id, ulong? Replica)
         if (address.Kind == AddressKind.Hop || headers[ReplicaProtocol.ReplicaHeader] is not [{ } attempt]) return;
         var session = new Session(known?.Id ?? (ulong)Random.Shared.NextInt64(), Hash(attempt.Split('#')[0]));
         if (session == known) return;
-        var path = address.Kind == AddressKind.Path ? address.PathPrefix : "/";
+        var path = address.Model is not null ? ModelRouter.Prefix
+            : address.Kind == AddressKind.Path ? address.PathPrefix
+            : "/";
         var secure = context.Request.IsHttps ? "; Secure" : "";
         headers.Append("Set-Cookie", $"{session.AsCookie()}; Path={path}; HttpOnly; SameSite=Lax{secure}");
     }

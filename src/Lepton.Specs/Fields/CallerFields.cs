@@ -1,0 +1,49 @@
+namespace Lepton.Specs;
+
+/// <summary>The fields of a service that name its models, admit pages and limit keys.</summary>
+internal static class CallerFields
+{
+    private const int MostNames = 256;
+
+    private static readonly IntShape Rate = new(1, 1_000_000_000);
+
+    private static readonly ListShape<string> Models = Names("a model's name", "models", CheckModel);
+
+    private static readonly ListShape<string> Origins = Names("an origin", "origins", CheckOrigin);
+
+    private static readonly ObjectShape<RateLimitDocument> RateLimit = new ObjectShape<RateLimitDocument>(() => new())
+        .Field("requests", Rate, d => d.Requests, (d, v) => d with { Requests = v }, "Requests in a minute.")
+        .Field("tokens", Rate, d => d.Tokens, (d, v) => d with { Tokens = v },
+            "Input and output tokens in a minute. It needs models.");
+
+    public static ObjectShape<JobDocument> AddCallers(this ObjectShape<JobDocument> shape, TextShape path) => shape
+        .Field("models", Models, d => d.Models, (d, v) => d with { Models = v },
+            "The names that the region's OpenAI address routes to this service. Its tokens are then counted.")
+        .Field("origins", Origins, d => d.Origins, (d, v) => d with { Origins = v },
+            "The origins whose pages may call (CORS), or * for all.")
+        .Field("rateLimit", RateLimit, d => d.RateLimit, (d, v) => d with { RateLimit = v },
+            "How much each key may use at each silo.")
+        .Field("metricsPath", path, d => d.MetricsPath, (d, v) => d with { MetricsPath = v },
+            "Where a replica serves its own metrics to Prometheus. Default /metrics.");
+
+    private static ListShape<string> Names(string one, string several, Func<string, Scope, TextProblem?> check) =>
+        new(new TextShape(one, SpecLimits.ShortChars, check), 1, MostNames, several)
+        {
+            Unique = true,
+            Single = ListShape<string>.One,
+        };
+
+    /// <summary>The proxy writes the name into JSON unescaped, and reads a team after an @.</summary>
+    private static TextProblem? CheckModel(string name, Scope scope) =>
+        name.All(c => char.IsAsciiLetterOrDigit(c) || c is '-' or '_' or '.' or '/' or ':' or '+')
+            ? null
+            : new TextProblem("is not a model's name.", "Use ASCII letters, digits and - _ . / : +");
+
+    private static TextProblem? CheckOrigin(string origin, Scope scope) =>
+        origin == "*" || (Uri.TryCreate(origin, UriKind.Absolute, out var url) && url.Host != ""
+            && origin == $"{url.Scheme}://{url.Authority}" && origin.All(char.IsAscii))
+            ? null
+            : new TextProblem(
+                "is not an origin as browsers send it.",
+                "For example https://app.example: in lower case, without a path or the default port.");
+}
