@@ -9,6 +9,9 @@ internal static class NotebookCommand
 {
     private static readonly TimeSpan s_usualIdle = TimeSpan.FromHours(1);
 
+    /// <summary>The launcher keeps the changed files of the working folder as a checkpoint.</summary>
+    private static readonly string[] s_saving = ["checkpoint.every=30s", "preemption.graceSeconds=60"];
+
     public static Command Create(Runner runner)
     {
         var id = Arguments.Id("A notebook that runs already");
@@ -58,7 +61,7 @@ internal static class NotebookCommand
             Env = [.. asked.Env, FormattableString.Invariant($"NOTEBOOK_IDLE_SECONDS={idle.TotalSeconds}")],
             Outputs = [Notebook.Archive, .. asked.Outputs],
         };
-        var (json, _) = await RunCommand.Spec(context, asked with { NoFiles = asked.Files is null }, []);
+        var (json, _) = await RunCommand.Spec(context, asked with { NoFiles = asked.Files is null }, s_saving);
         var job = (await RunCommand.Submit(context, json, null)).Job;
         context.Print.Note($"{job} accepted  {asked.Name}");
         return job;

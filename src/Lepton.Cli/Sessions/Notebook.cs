@@ -11,7 +11,7 @@ internal sealed class Notebook(CommandContext context, ForwardedPort local)
 {
     public const string Label = "notebook";
 
-    /// <summary>The launcher keeps the notebooks in this output.</summary>
+    /// <summary>The launcher keeps the new and changed files in this output.</summary>
     public const string Archive = "notebooks.zip";
 
     /// <summary>The token is made on the node, because viewers can read a task's spec and log.</summary>

@@ -1,0 +1,63 @@
+"""The launcher of `lepton notebook`, with a shell script in place of JupyterLab."""
+
+import os
+import shutil
+import subprocess
+import sys
+import zipfile
+from pathlib import Path
+
+from support import LIMIT, ROOT, FolderTest
+
+EDITS = """
+echo edited >a.py; rm gone.py; mkdir -p new/empty env; echo cells >new/work.ipynb; echo '{"files": 1}' >manifest.json
+echo tool >.tool; chmod +x .tool; ln -s a.py link; touch env/pyvenv.cfg; rm -r was; echo file >was
+echo raw >"$(printf 'x\\377')"
+"""
+# The launcher is ready for a signal when it has started its second thread.
+STOP = "until grep -q 'Threads:.2' /proc/$PPID/status; do sleep 0.1; done; kill $PPID; exec sleep 600"
+
+
+class NotebookTests(FolderTest):
+    def setUp(self) -> None:
+        super().setUp()
+        for name in ("a.py", "gone.py", "same.py", "was/folder"):
+            self.put(f"sent/{name}", "original\n")
+
+    def attempt(self, script: str, *, is_fresh: bool = True) -> str:
+        if is_fresh:
+            shutil.rmtree("work", ignore_errors=True)
+            shutil.copytree("sent", "work")
+        self.put("bin/jupyter-lab", f"#!/bin/sh\n{script}").chmod(0o755)
+        env = {"PATH": f"{Path('bin').resolve()}:{os.environ['PATH']}", "NOTEBOOK_IDLE_SECONDS": "600"}
+        for variable, folder in (("CHECKPOINT_DIR", "saved"), ("LEPTON_OUTPUT_DIR", "out")):
+            os.makedirs(folder, exist_ok=True)
+            env[variable] = os.path.abspath(folder)
+        command = [sys.executable, ROOT / "src/Lepton.Cli/Sessions/notebook.py"]
+        done = subprocess.run(command, cwd="work", env=env, capture_output=True, text=True, timeout=LIMIT, check=False)
+        self.assertEqual("", done.stderr)
+        return done.stdout
+
+    def test_changes_outlive_several_attempts_and_are_in_the_archive(self) -> None:
+        self.attempt(EDITS + STOP)
+        self.attempt("rm manifest.json")
+        seen = self.attempt("cat link new/work.ipynb was x*; test -x .tool -a -d new/empty && echo *.* e*")
+        self.assertEqual("edited\ncells\nfile\nraw\na.py same.py e*\n", seen)
+        with zipfile.ZipFile("out/notebooks.zip") as archive:
+            names = [".tool", "a.py", "link", "new/", "new/empty/", "new/work.ipynb", "was", "x\\xff"]
+            self.assertEqual((names, b"edited\n"), (archive.namelist(), archive.read("a.py")))
+
+    def test_a_kill_loses_nothing_that_was_saved_at_an_interval(self) -> None:
+        wait = "until grep -qs edited ../saved/files/a.py && [ -e ../saved/manifest.json ]; do sleep 0.1; done"
+        self.attempt(f"echo edited >a.py; {wait}; kill -9 $PPID")
+        self.assertEqual("edited\n", self.attempt("cat a.py"))
+
+    def test_later_files_of_a_lasting_folder_are_left_alone(self) -> None:
+        self.attempt(EDITS)
+        for name in ("a.py", "gone.py"):
+            self.put(f"work/{name}", "later\n")
+        self.assertEqual("later\nlater\n", self.attempt("cat a.py gone.py", is_fresh=False))
+
+    def test_a_file_above_the_limit_is_named_and_costs_no_other(self) -> None:
+        self.assertIn("'huge' and larger files are not kept", self.attempt("truncate -s 5G huge; echo z >z"))
+        self.assertEqual("z\n", self.attempt("cat z"))
