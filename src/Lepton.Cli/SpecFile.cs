@@ -21,7 +21,10 @@ internal static class SpecFile
     public static async Task<string> ReadJson(CommandContext from, string file, IReadOnlyList<string> overrides, bool isToSubmit)
     {
         var (document, _) = await Read(from, file, overrides);
-        return SpecText.ToJson(await new SentFiles(from, [], isToSubmit).Of(document));
+
+        // Among a service's files, its spec would make a revision of each edit.
+        var own = document.Kind == SpecKind.Service && file != "-" ? Path.GetFullPath(file) : null;
+        return SpecText.ToJson(await new SentFiles(from, [], isToSubmit) { Excluded = own }.Of(document));
     }
 
     /// <summary>The document as it was written, and what it comes to by this program's own reading.</summary>

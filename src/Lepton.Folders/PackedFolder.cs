@@ -50,10 +50,20 @@ public sealed class PackedFolder : IDisposable
     public static PackedFolder Of(string folder, IReadOnlyCollection<string> named, CancellationToken cancel) =>
         Of(IDisk.OfThisSystem, folder, named, onlyNamed: false, cancel);
 
+    /// <summary>Packs a folder in the same way, without one file, which need not lie in it.</summary>
+    public static PackedFolder Without(
+        string file, string folder, IReadOnlyCollection<string> named, CancellationToken cancel) =>
+        Of(IDisk.OfThisSystem, folder, named, onlyNamed: false, cancel, file);
+
     internal static PackedFolder Of(
-        IDisk disk, string folder, IReadOnlyCollection<string> named, bool onlyNamed, CancellationToken cancel)
+        IDisk disk,
+        string folder,
+        IReadOnlyCollection<string> named,
+        bool onlyNamed,
+        CancellationToken cancel,
+        string? without = null)
     {
-        var walk = new FolderWalk(disk, folder, named, onlyNamed);
+        var walk = new FolderWalk(disk, folder, named, onlyNamed) { Excluded = without };
         var entries = walk.Find();
         var notes = walk.Notes.ToList();
         var archive = new FileStream(

@@ -27,6 +27,9 @@ internal sealed class SentFiles(CommandContext context, IReadOnlyCollection<stri
     private readonly Dictionary<string, InputDocument> _sent = new(StringComparer.Ordinal);
     private readonly HashSet<string> _keepers = new(StringComparer.Ordinal);
 
+    /// <summary>A file that no folder includes.</summary>
+    public string? Excluded { get; init; }
+
     /// <summary>The spec as a server takes it; without the folders where nothing is submitted.</summary>
     /// <exception cref="UsageException">There is no such folder, or it holds too much.</exception>
     /// <exception cref="LeptonException">No region took it.</exception>
@@ -124,7 +127,12 @@ internal sealed class SentFiles(CommandContext context, IReadOnlyCollection<stri
         try
         {
             if (File.Exists(path)) return PackedFolder.OfFile(path, context.Cancel);
-            if (Directory.Exists(path)) return PackedFolder.Of(path, named, context.Cancel);
+            if (Directory.Exists(path))
+            {
+                return Excluded is null
+                    ? PackedFolder.Of(path, named, context.Cancel)
+                    : PackedFolder.Without(Excluded, path, named, context.Cancel);
+            }
         }
         catch (FolderTooLargeException e)
         {

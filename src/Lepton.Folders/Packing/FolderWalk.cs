@@ -25,6 +25,9 @@ internal sealed class FolderWalk(IDisk disk, string root, IReadOnlyCollection<st
     /// <summary>What was left out although no ignore file says so, in words.</summary>
     public IReadOnlyList<string> Notes => _notes;
 
+    /// <summary>The path of a file that is left out, however it is reached.</summary>
+    public string? Excluded { private get; init => field = value is null ? null : PlaceOf(disk, value); }
+
     /// <summary>Size of all files together.</summary>
     public long Bytes => _bytes;
 
@@ -73,6 +76,8 @@ internal sealed class FolderWalk(IDisk disk, string root, IReadOnlyCollection<st
     {
         switch (state.Kind)
         {
+            case FileKind.File when Excluded is not null && held.Place == Excluded:
+                break;
             case FileKind.File:
                 Add(
                     new FoundEntry(place.Name, FileKind.File, state.Mode, state.WrittenAt, place.Path),
@@ -118,6 +123,7 @@ internal sealed class FolderWalk(IDisk disk, string root, IReadOnlyCollection<st
     {
         using var held = disk.Hold(link.Path, follow: true);
         var leadsTo = held?.Place;
+        if (Excluded is not null && leadsTo == Excluded) return;
         if (!link.IsOutside && (leadsTo is null ? !target.StartsWith('/') : IsInside(leadsTo)))
         {
             var kept = leadsTo is null || LinkRoom.StaysInside(link.Name, target) ? target : FromInside(link, leadsTo);
