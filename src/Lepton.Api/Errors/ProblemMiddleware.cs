@@ -8,6 +8,9 @@ namespace Lepton.Api.Errors;
 /// <summary>No error of the API leaves without a body that says what is wrong and what to do; none shows a stack trace.</summary>
 internal sealed class ProblemMiddleware(RequestDelegate next, ILogger<ProblemMiddleware> log)
 {
+    private static readonly Action<ILogger, string, Exception?> s_truncated =
+        LoggerMessage.Define<string>(LogLevel.Warning, default, "A response was truncated: {Why}");
+
     public async Task InvokeAsync(HttpContext context)
     {
         try
@@ -18,6 +21,13 @@ internal sealed class ProblemMiddleware(RequestDelegate next, ILogger<ProblemMid
         {
             if (context.RequestAborted.IsCancellationRequested) return;
             await ProblemWriter.Write(context, Translate(context, e));
+            return;
+        }
+        catch (IOException broken) when (context.Response.HasStarted)
+        {
+            // The caller sees a truncated response, and its next request gets the reason.
+            if (!context.RequestAborted.IsCancellationRequested) s_truncated(log, broken.Message, null);
+            context.Abort();
             return;
         }
 

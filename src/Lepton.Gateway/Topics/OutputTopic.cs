@@ -27,16 +27,27 @@ internal sealed class OutputTopic(
         served.RequireServedHere(job, taskId, "outputs", $"lepton download {taskId}");
         var row = (await asker.Find<TaskDescription>(Address.Of(taskId), new DescribeTask(taskId), cancel))?.Row;
         var region = row?.Current?.Region ?? directory.Self;
+        ArtifactRef? output = null;
         try
         {
             var isPublished = job.Spec.GroupOf(taskId.Index).Publishes(taskId.Index, job.Accepted);
             var published = isPublished ? row?.Current?.End?.Artifacts ?? [] : [];
-            var output = await outputIndex.Find(published, name, openContent, cancel)
+            output = await outputIndex.Find(published, name, openContent, cancel)
                 ?? throw NoOutput(await reader.Read(taskId, job, cancel), name);
             region = output.Region;
             var content = await openContent(output, cancel);
             content.Position = offset;
             return new OutputContent(output.Sha256, output.SizeBytes, content);
+        }
+        catch (FileNotFoundException e)
+            when (output?.SizeBytes >= UploadParts.DirectFrom && row?.Publication is { Failure: null } published)
+        {
+            throw LeptonException.Of(
+                ProblemCodes.NotFound,
+                $"The output '{name}' of {taskId} was published as {published.Prefix}{name}, "
+                + "which has been overwritten or deleted since.",
+                "Lepton keeps no other copy. Put ${job} in outputsTo, so that each job has its own prefix.",
+                inner: e);
         }
         catch (FileNotFoundException e)
         {
