@@ -16,6 +16,7 @@ internal static class AgentAbilities
         Ability.FirstIndex,
         Ability.GangAddress,
         Ability.Inputs,
+        Ability.JobOutputs,
         Ability.MemoryGrowth,
         Ability.Progress,
         Ability.Results,
@@ -27,6 +28,7 @@ internal static class AgentAbilities
         Ability.SetupExtras,
         Ability.SetupMicromamba,
         Ability.SetupUv,
+        Ability.SplitKey,
         Ability.Volumes,
     ];
 

@@ -100,7 +100,8 @@ internal sealed class Capabilities
             [SpecPlace.Service] = Service,
             [SpecPlace.JobTask] =
             [
-                "name", "split.by", "split.of", "split.count", "grid", "dependsOn", .. Sweep, .. Gang, .. Copies,
+                "name", "split.by", "split.of", "split.count", "split.include", "split.exclude",
+                "grid", "dependsOn", .. Sweep, .. Gang, .. Copies,
                 "inputs.region", .. Elastic, .. Work,
             ],
         },

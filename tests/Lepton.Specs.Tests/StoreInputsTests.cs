@@ -61,6 +61,7 @@ public sealed class StoreInputsTests
     [InlineData("inputs: {a: [s3://b/x, s3://b/y]}", "is not one object or prefix")]
     [InlineData("inputs: {a: 'file:///x'}", "is not one object or prefix")]
     [InlineData("placement: {dataLocality: {maxEgressUsd: 1}}", "has no inputs in a store")]
+    [InlineData("inputs: {a: 'output::model'}", "names no task")]
     [InlineData("files: s3://b/x", "files")]
     public void What_cannot_be_an_input_is_refused(string fields, string words) =>
         Assert.Contains(words, Assert.Single(Read("Task", $"{fields}\n{Run}").Errors).Message);
@@ -69,6 +70,47 @@ public sealed class StoreInputsTests
     public void A_placeholder_names_only_an_input_of_its_task() => Assert.Equal(
         "Did you mean '${inputs.books}'?",
         Assert.Single(Read("Task", "inputs: {books: s3://b/}\nrun: {command: [a, '${inputs.book}']}").Errors).Hint);
+
+    [Theory]
+    [InlineData("include: '*.csv'", "a.csv day/b.csv _tmp/c.csv")]
+    [InlineData("include: '/*.csv'", "a.csv")]
+    [InlineData("include: [day/, 't.*/*']", "day/b.csv t.csv/_SUCCESS")]
+    [InlineData("exclude: '_*'", "a.csv day/b.csv")]
+    [InlineData("include: '**/?.csv', exclude: day", "a.csv _tmp/c.csv")]
+    public void A_split_filters_by_the_keys_below_its_prefix(string filter, string keys) =>
+        Assert.Equal(keys.Split(' '), Split(filter).Spec!.Groups[0].Inputs.Select(input => input.Key));
+
+    [Theory]
+    [InlineData("include: '*.bin'", "", "s3://b/p/", "leaves none of the 4 objects")]
+    [InlineData("exclude: ['[ab].csv']", "", "s3://b/p/", "is not a supported glob")]
+    [InlineData("include: a", "", "s3://b/a", "is split by none")]
+    [InlineData("", "", "'output:train'", "not supported over the outputs")]
+    [InlineData("", "outputsTo: 's3://r/${key}'", "[s3://b/p/, s3://b/q/a.csv]", "is one prefix for 2 tasks")]
+    [InlineData("", "outputsTo: 's3://r/${key}', grid: {n: [1, 2, 3]}", "s3://b/p/", "is one prefix for 3 tasks")]
+    public void A_split_that_cannot_work_is_refused(string filter, string fields, string list, string words) =>
+        Assert.Contains(words, Assert.Single(Split(filter, fields, list).Errors).Message);
+
+    [Fact]
+    public void Only_a_split_that_names_its_key_needs_a_new_agent()
+    {
+        var named = Split("", "outputsTo: 's3://r/${key}'").Spec!.Groups[0].Template;
+
+        Assert.Contains(Ability.SplitKey, TaskNeeds.OfAgent(named));
+        Assert.DoesNotContain(Ability.SplitKey, TaskNeeds.OfAgent(Split("").Spec!.Groups[0].Template));
+        Assert.Equal("s3://r/${index}/", OutputPlaces.Of(default, named, 0, new("s3://b/${index}", null, 1)));
+    }
+
+    private static SpecResult Split(string filter, string fields = "", string list = "s3://b/p/")
+    {
+        string[] keys = ["a.csv", "day/b.csv", "t.csv/_SUCCESS", "_tmp/c.csv"];
+        var pinned = new Dictionary<string, ImmutableArray<InputRef>>
+        {
+            ["s3://b/p/"] = [.. keys.Select(key => new InputRef($"s3://b/p/{key}", null, 1) { Version = "v" })],
+        };
+        var text = $"apiVersion: lepton.dev/v1\nkind: Job\nname: t\ninputs: {{p: {list}}}\n"
+            + $"tasks: [{{name: each, {Run}, outputs: o, split: {{by: inputs, of: p, {filter}}}, {fields}}}]";
+        return SpecReader.Read(text, SpecFormat.Detect, SpecContext.None with { Pinned = pinned });
+    }
 
     private static SpecResult Read(string kind, string fields, int objects = 0)
     {

@@ -9,6 +9,8 @@ namespace Lepton.Agent.Attempts;
 /// <summary>Brings the objects and prefixes of one attempt into the cache, and keeps them there to its end.</summary>
 internal sealed class AttemptInputs(AttemptTools tools, Assignment assignment, AttemptFolder folder) : IDisposable
 {
+    private const int OutputsAtOnce = 4;
+
     private static readonly TimeSpan s_tellEvery = TimeSpan.FromMilliseconds(500);
 
     private readonly IReadOnlyList<PinnedInput> _inputs = PinnedInput.AllOf(assignment.Run);
@@ -16,6 +18,9 @@ internal sealed class AttemptInputs(AttemptTools tools, Assignment assignment, A
 
     /// <summary>Hears how far the fetch is, and null when it is over.</summary>
     public Action<FetchProgress?> Progress { get; init; } = static _ => { };
+
+    private ServiceId? Service =>
+        assignment.Run.Template.Replica is { } replica ? new(assignment.Run.Tenant, replica.Service) : null;
 
     private string HeldFile => Path.Combine(folder.Path, "inputs");
 
@@ -34,7 +39,7 @@ internal sealed class AttemptInputs(AttemptTools tools, Assignment assignment, A
     /// <summary>Keeps the entries of an attempt that an earlier agent has started.</summary>
     public void Adopt()
     {
-        if (File.Exists(HeldFile)) _lease = tools.Cache.Adopt(File.ReadAllLines(HeldFile));
+        if (File.Exists(HeldFile)) _lease = tools.Cache.Adopt(File.ReadAllLines(HeldFile), Service);
     }
 
     /// <summary>Fetches what the cache lacks, and lays all out for the task. A set-up attempt only fetches.</summary>
@@ -86,7 +91,7 @@ internal sealed class AttemptInputs(AttemptTools tools, Assignment assignment, A
     {
         try
         {
-            return tools.Cache.Take(keys, isReadOnly ? 0 : keys.Sum(key => key.Bytes));
+            return tools.Cache.Take(keys, isReadOnly ? 0 : keys.Sum(key => key.Bytes), service: Service);
         }
         catch (NoRoomException full)
         {
@@ -118,27 +123,60 @@ internal sealed class AttemptInputs(AttemptTools tools, Assignment assignment, A
         }
     }
 
-    private Task Fetch(PinnedInput input, CacheEntry entry, string path, Staging staging, CancellationToken cancel)
+    private async Task Fetch(
+        PinnedInput input, CacheEntry entry, string path, Staging staging, CancellationToken cancel)
     {
+        if (input.Outputs is { } outputs)
+        {
+            await FetchOutputs(outputs, entry, path, staging.Artifacts, cancel);
+            return;
+        }
+
+        var manifest = CacheFolder.ManifestDraft(entry);
+        if (input.Manifest is { } list)
+        {
+            Directory.CreateDirectory(path);
+            await staging.Artifacts.Fetch(list.Sha256, list.Region, manifest, $"list of the {Named(input)}", cancel);
+        }
+
+        await tools.Cache.Share(entry, FilesOf(input, path, manifest, cancel), cancel);
         var data = tools.Data.For(assignment.Run.Tenant);
         var fetch = new ObjectFetch(data, assignment.Attempt, tools.Downloads, entry.Work, entry.Grow);
-        return fetch.Fetch(FilesOf(input, path, staging, cancel), cancel);
+        await fetch.Fetch(FilesOf(input, path, manifest, cancel), cancel);
     }
 
-    private async IAsyncEnumerable<(string, StoredObject)> FilesOf(
-        PinnedInput input, string path, Staging staging, [EnumeratorCancellation] CancellationToken cancel)
+    private static Task FetchOutputs(
+        PinnedOutputs outputs, CacheEntry entry, string path, ArtifactSource source, CancellationToken cancel)
     {
-        if (input.Manifest is not { } list)
+        var options = new ParallelOptions { MaxDegreeOfParallelism = OutputsAtOnce, CancellationToken = cancel };
+        return Parallel.ForAsync(0, outputs.Files.Length, options, async (index, stop) =>
         {
-            yield return (path, input.Object!);
+            var file = outputs.Files[index];
+            var target = outputs.IsFile ? path : Staging.Inside(path, file.Name);
+            if (!File.Exists(target))
+            {
+                var draft = Path.Combine(entry.Work, FormattableString.Invariant($"output-{index}"));
+                await source.Fetch(file.Sha256, file.Region, draft, $"output '{file.Name}' of {outputs.Task}", stop);
+                HandOut.Seal(draft);
+                Directory.CreateDirectory(Path.GetDirectoryName(target)!);
+                AtomicFile.Commit(draft, target, AtomicFile.Options.NoSync);
+            }
+
+            entry.Grow(file.SizeBytes);
+        });
+    }
+
+    private static async IAsyncEnumerable<(string, StoredObject)> FilesOf(
+        PinnedInput input, string path, string manifest, [EnumeratorCancellation] CancellationToken cancel)
+    {
+        if (input.Object is { } single)
+        {
+            yield return (path, single);
             yield break;
         }
 
-        Directory.CreateDirectory(path);
-        var file = Path.Combine(folder.Path, $"{list.Sha256}.tsv");
-        await staging.Artifacts.Fetch(list.Sha256, list.Region, file, $"list of the {Named(input)}", cancel);
-        await using var manifest = File.OpenRead(file);
-        await foreach (var (name, stored) in InputManifest.Read(manifest, cancel))
+        await using var lines = File.OpenRead(manifest);
+        await foreach (var (name, stored) in InputManifest.Read(lines, cancel))
         {
             yield return (Staging.Inside(path, name), stored);
         }

@@ -1,5 +1,6 @@
 using Lepton.Agent.Data;
 using Lepton.Linux;
+using Lepton.Model;
 
 namespace Lepton.Agent.Attempts;
 

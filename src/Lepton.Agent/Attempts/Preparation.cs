@@ -116,6 +116,7 @@ internal sealed class Preparation(AttemptTools tools, AttemptInputs inputs)
 
         if (name == "input") return input ?? throw new PreparationException("'${input}' is used, but the task has no input.");
         if (name.StartsWith("inputs.", StringComparison.Ordinal)) return inputs.PathOf(name["inputs.".Length..]);
+        if (name == "key") return run.Input?.Key;
         if (name == "index") return TaskVariables.IndexOf(run);
         if (name == "checkpoint") return folder.Checkpoint;
         if (name.StartsWith("grid.", StringComparison.Ordinal)) return run.Grid?.GetValueOrDefault(name["grid.".Length..]);

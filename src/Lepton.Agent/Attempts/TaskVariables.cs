@@ -53,6 +53,7 @@ internal static class TaskVariables
         variables["LEPTON_METRICS_FILE"] = folder.Metrics;
         // What placeholders stand for, under names that a shell takes.
         if (input is not null) variables["LEPTON_INPUT"] = input;
+        if (run.Input is { } piece && !run.IsSetupOnly) variables[InputRef.KeyVariable] = piece.Key;
         if (run.Grid is { } grid)
         {
             foreach (var (name, value) in grid) variables[NameOf("LEPTON_GRID_", name)] = value;

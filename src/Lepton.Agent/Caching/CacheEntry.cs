@@ -1,4 +1,6 @@
+using System.Collections.Immutable;
 using Lepton.Contracts;
+using Lepton.Model;
 
 namespace Lepton.Agent.Caching;
 
@@ -20,12 +22,24 @@ internal sealed class CacheEntry
     /// <summary>A file that says that it is on the disk, and can be trusted after a reboot.</summary>
     public string SyncedMark => Path + SyncedSuffix;
 
+    /// <summary>The manifest of a prefix, by which later entries find its objects.</summary>
+    public string Manifest => Path + ".manifest";
+
+    /// <summary>The prefix that <see cref="Manifest"/> lists; null if it has none.</summary>
+    public string? Prefix { get; set; }
+
+    /// <summary>All its files and folders, in the order in which they are removed.</summary>
+    public string[] Parts => [SyncedMark, Manifest, Path, Work];
+
     /// <summary>The room that it is counted with.</summary>
     public long Bytes { get; set; }
 
     public bool IsWhole { get; set; }
 
     public int Users { get; set; }
+
+    /// <summary>The service of each of its users that is a replica.</summary>
+    public ImmutableList<ServiceId> Services { get; set; } = [];
 
     public DateTime UsedAt { get; set; }
 

@@ -1,4 +1,5 @@
 using System.Text;
+using Lepton.Contracts;
 using Lepton.Linux;
 
 namespace Lepton.Agent.Caching;
@@ -49,8 +50,14 @@ internal sealed class CacheFolder(string stateFolder, string boot)
         File.Delete(entry.SyncedMark);
         if (File.Exists(content)) entry.Bytes = new FileInfo(content).Length;
         Directory.Move(content, entry.Path);
+        var manifest = ManifestDraft(entry);
+        if (File.Exists(manifest)) AtomicFile.Commit(manifest, entry.Manifest, AtomicFile.Options.NoSync);
+        entry.Prefix = PrefixOf(entry);
         Delete(entry.Work);
     }
+
+    /// <summary>Where the filler of a prefix puts its manifest.</summary>
+    public static string ManifestDraft(CacheEntry entry) => Path.Combine(entry.Work, "manifest");
 
     public static bool IsLarge(CacheEntry entry) => entry.Bytes >= SyncedFrom;
 
@@ -58,7 +65,7 @@ internal sealed class CacheFolder(string stateFolder, string boot)
     public List<string> Discard(CacheEntry entry)
     {
         var discarded = new List<string>();
-        foreach (var path in new[] { entry.SyncedMark, entry.Path, entry.Work }.Where(Path.Exists))
+        foreach (var path in entry.Parts.Where(Path.Exists))
         {
             discarded.Add(Path.Combine(Trash, Guid.NewGuid().ToString("N")));
             try
@@ -82,6 +89,9 @@ internal sealed class CacheFolder(string stateFolder, string boot)
         else if (Directory.Exists(path)) FileCalls.DeleteFolder(Encoding.UTF8.GetBytes(path));
     }
 
+    private static string? PrefixOf(CacheEntry entry) =>
+        File.Exists(entry.Manifest) ? InputManifest.PrefixIn(File.ReadLines(entry.Manifest).FirstOrDefault()) : null;
+
     private static CacheEntry? Read(string path, bool isSameBoot)
     {
         var isWhole = Path.Exists(path);
@@ -90,11 +100,12 @@ internal sealed class CacheFolder(string stateFolder, string boot)
         var isTrusted = isWhole ? isSameBoot || File.Exists(entry.SyncedMark) : isSameBoot && Path.Exists(entry.Work);
         if (bytes is null || !isTrusted)
         {
-            foreach (var part in new[] { entry.SyncedMark, entry.Path, entry.Work }) Delete(part);
+            foreach (var part in entry.Parts) Delete(part);
             return null;
         }
 
         if (isWhole) Delete(entry.Work);
+        if (isWhole) entry.Prefix = PrefixOf(entry);
         entry.UsedAt = isWhole ? File.GetLastAccessTimeUtc(path) : Directory.GetLastWriteTimeUtc(entry.Work);
         return entry;
     }

@@ -10,6 +10,9 @@ internal readonly record struct CacheKey(string Name, long Bytes)
 {
     private const long BlockBytes = 4096;
 
+    /// <summary>The prefix or object, if it is worth looking for its files in other entries.</summary>
+    public string? Uri { get; private init; }
+
     public static CacheKey OfArtifact(TenantId team, string sha256, long sizeBytes) => sha256.All(char.IsAsciiHexDigit)
         ? new($"{FolderOf(team)}/artifact-{sha256}", Math.Max(0, sizeBytes))
         : throw new InvalidDataException($"'{sha256}' is no SHA-256.");
@@ -17,9 +20,13 @@ internal readonly record struct CacheKey(string Name, long Bytes)
     /// <summary>Only large named inputs are of the kind that the node reports.</summary>
     public static CacheKey Of(TenantId team, PinnedInput input)
     {
-        var bytes = input.SizeBytes + (input.Object is null ? input.Count * BlockBytes : 0);
+        var bytes = input.SizeBytes + (input.IsFile ? 0 : input.Count * BlockBytes);
         var kind = CachedInput.IsReported(input) ? "input" : "object";
-        return new(FormattableString.Invariant($"{FolderOf(team)}/{kind}-{input.ContentKey}-{bytes}"), bytes);
+        return new(FormattableString.Invariant($"{FolderOf(team)}/{kind}-{input.ContentKey}-{bytes}"), bytes)
+        {
+            // Reading a long manifest takes longer than downloading a small object.
+            Uri = input.Manifest is not null || CachedInput.IsLarge(input) ? input.Uri : null,
+        };
     }
 
     /// <summary>The size in the name of an entry; null: it has none.</summary>

@@ -1,7 +1,9 @@
+using Lepton.Model;
+
 namespace Lepton.Agent.Caching;
 
 /// <summary>Keeps entries in the cache until it is disposed.</summary>
-internal sealed class CacheLease(DataCache cache, IReadOnlyList<CacheEntry> entries) : IDisposable
+internal sealed class CacheLease(DataCache cache, IReadOnlyList<CacheEntry> entries, ServiceId? service) : IDisposable
 {
     private int _isOver;
 
@@ -9,7 +11,7 @@ internal sealed class CacheLease(DataCache cache, IReadOnlyList<CacheEntry> entr
 
     public void Dispose()
     {
-        if (Interlocked.Exchange(ref _isOver, 1) == 0) cache.Release(entries);
+        if (Interlocked.Exchange(ref _isOver, 1) == 0) cache.Release(entries, service);
     }
 }
 
@@ -21,4 +23,7 @@ internal sealed class NoRoomException(string message, bool mayWorkLater) : Excep
 
     /// <summary>The disk is too full, whatever the size of the cache.</summary>
     public bool IsOfDisk { get; init; }
+
+    /// <summary>The inputs would fit without those of the other replicas of their service.</summary>
+    public bool IsOfReplicas { get; init; }
 }

@@ -21,6 +21,9 @@ internal sealed class DataCache
 
     /// <summary>The whole entries of the kind that the node reports, with their keys.</summary>
     private readonly Dictionary<CacheEntry, string> _reportable = [];
+
+    /// <summary>New entries that have yet to link the objects of others. Nothing is evicted for them so far.</summary>
+    private readonly Dictionary<CacheEntry, List<CacheEntry>> _sources = [];
     private readonly CacheFolder _folder;
     private readonly CacheLimits _limits;
     private readonly TimeProvider _time;
@@ -49,10 +52,14 @@ internal sealed class DataCache
     /// <summary>Completes when all that was fetched so far would outlast a reboot.</summary>
     public Task Synced { get; private set; } = Task.CompletedTask;
 
+    private long Unlinked => _sources.Keys.Sum(entry => entry.Bytes);
+
     /// <summary>Makes room for all these entries, or for none, and keeps them.</summary>
     /// <param name="besideBytes">What the caller will copy out of them. It counts only if that is required.</param>
+    /// <param name="service">The service whose replica asks.</param>
     /// <exception cref="NoRoomException">They do not fit.</exception>
-    public CacheLease Take(IReadOnlyList<CacheKey> keys, long besideBytes = 0, bool requiresBeside = false)
+    public CacheLease Take(
+        IReadOnlyList<CacheKey> keys, long besideBytes = 0, bool requiresBeside = false, ServiceId? service = null)
     {
         List<string> discarded;
         CacheLease lease;
@@ -65,11 +72,15 @@ internal sealed class DataCache
             var free = _limits.FreeBytes();
             if (wanted.Exists(one => one.Known is null))
             {
-                Admit(all, fresh + (requiresBeside ? besideBytes : 0), ofOthers, free + unused);
+                var ofReplicas = service is null ? 0 : _byUse
+                    .Where(entry => entry.Users > 0 && entry.Services.Count(user => user == service) == entry.Users)
+                    .Except(wanted.Select(one => one.Known)).Sum(entry => entry!.Bytes);
+                Admit(all, fresh + (requiresBeside ? besideBytes : 0), ofOthers, ofReplicas, free + unused);
             }
 
-            lease = Hold(keys.Select(key => Find(key.Name) ?? Add(new(PathOf(key.Name), key.Bytes))));
-            discarded = Evict(free - fresh - besideBytes);
+            var before = Unlinked;
+            lease = Hold(keys.Select(key => Find(key.Name) ?? Create(key)), service);
+            discarded = Evict(free - fresh - besideBytes + Unlinked - before);
         }
 
         discarded.ForEach(CacheFolder.Delete);
@@ -77,9 +88,9 @@ internal sealed class DataCache
     }
 
     /// <summary>Keeps what an attempt of an earlier agent uses.</summary>
-    public CacheLease Adopt(IEnumerable<string> names)
+    public CacheLease Adopt(IEnumerable<string> names, ServiceId? service = null)
     {
-        lock (_gate) return Hold(names.Select(Find).OfType<CacheEntry>());
+        lock (_gate) return Hold(names.Select(Find).OfType<CacheEntry>(), service);
     }
 
     /// <summary>Returns when a held entry is whole. If its filler is cancelled, the next who waits goes on.</summary>
@@ -111,6 +122,24 @@ internal sealed class DataCache
         }
     }
 
+    /// <summary>Links the files of a new entry that others have already, and only then evicts for it.</summary>
+    public async Task Share(
+        CacheEntry entry, IAsyncEnumerable<(string Path, StoredObject Object)> files, CancellationToken cancel)
+    {
+        List<CacheEntry>? sources;
+        lock (_gate) sources = _sources.GetValueOrDefault(entry);
+        if (sources is null) return;
+        await SharedObjects.Link(sources, files, cancel);
+        List<string> discarded;
+        lock (_gate)
+        {
+            _sources.Remove(entry);
+            discarded = Evict(_limits.FreeBytes() - entry.Bytes);
+        }
+
+        discarded.ForEach(CacheFolder.Delete);
+    }
+
     /// <summary>Gives room back as tasks fill the disk, until it is cancelled.</summary>
     public async Task Watch(CancellationToken stop)
     {
@@ -136,13 +165,14 @@ internal sealed class DataCache
         discarded.ForEach(CacheFolder.Delete);
     }
 
-    public void Release(IReadOnlyList<CacheEntry> entries)
+    public void Release(IReadOnlyList<CacheEntry> entries, ServiceId? service)
     {
         lock (_gate)
         {
             foreach (var entry in entries)
             {
                 Use(entry);
+                if (service is { } user) entry.Services = entry.Services.Remove(user);
                 if (--entry.Users > 0) continue;
                 _usedBytes -= entry.Bytes;
                 if (!entry.IsWhole && !Path.Exists(entry.Work)) Remove(entry);
@@ -203,8 +233,9 @@ internal sealed class DataCache
     }
 
     /// <param name="ofOthers">What other attempts hold.</param>
+    /// <param name="ofReplicas">The part of that which only replicas of the same service hold.</param>
     /// <param name="room">What is free on the disk, or could be made free.</param>
-    private void Admit(long all, long toWrite, long ofOthers, long room)
+    private void Admit(long all, long toWrite, long ofOthers, long ofReplicas, long room)
     {
         var (size, limit) = (DiskWatch.Size(all), DiskWatch.Size(_limits.SizeBytes));
         if (all > _limits.SizeBytes)
@@ -224,6 +255,14 @@ internal sealed class DataCache
 
         if ((toWrite > 0 && lacking > 0) || all + ofOthers > _limits.SizeBytes)
         {
+            if (lacking <= ofReplicas && all + ofOthers - ofReplicas <= _limits.SizeBytes)
+            {
+                throw new NoRoomException(
+                    $"they take {size}, and the service's other replicas use {DiskWatch.Size(ofReplicas)} of this "
+                    + "node's cache. They stop only if update.unavailable covers all of them.",
+                    mayWorkLater: true) { IsOfReplicas = true };
+            }
+
             throw new NoRoomException(
                 $"they take {size}, and other tasks use {DiskWatch.Size(ofOthers)} of this node's cache.",
                 mayWorkLater: true);
@@ -238,7 +277,7 @@ internal sealed class DataCache
         {
             (var entry, place) = (place.Value, place.Next);
             if (entry.Users > 0) continue;
-            var isOver = _bytes > _limits.SizeBytes || _entries.Count > _limits.Entries;
+            var isOver = _bytes - Unlinked > _limits.SizeBytes || _entries.Count > _limits.Entries;
             if (!isOver && freeBytes >= _limits.SpareBytes && now - entry.UsedAt < _limits.Age) break;
 
             // The next task of the same job is about to ask for this.
@@ -253,17 +292,18 @@ internal sealed class DataCache
         return discarded;
     }
 
-    private CacheLease Hold(IEnumerable<CacheEntry> wanted)
+    private CacheLease Hold(IEnumerable<CacheEntry> wanted, ServiceId? service)
     {
         var entries = wanted.ToList();
         foreach (var entry in entries)
         {
+            if (service is { } user) entry.Services = entry.Services.Add(user);
             if (entry.Users++ == 0) _usedBytes += entry.Bytes;
             Use(entry);
         }
 
         if (_reportable.Count > CachedInput.ReportedAtMost && entries.Exists(_reportable.ContainsKey)) Report();
-        return new CacheLease(this, entries);
+        return new CacheLease(this, entries, service);
     }
 
     private void Use(CacheEntry entry)
@@ -283,6 +323,14 @@ internal sealed class DataCache
         if (!keys.SequenceEqual(Keys)) Changed(Keys = keys);
     }
 
+    private CacheEntry Create(CacheKey key)
+    {
+        var entry = Add(new(PathOf(key.Name), key.Bytes));
+        var sources = key.Uri is null ? [] : SharedObjects.SourcesFor(entry, key.Uri, _byUse);
+        if (sources.Count > 0) _sources[entry] = sources;
+        return entry;
+    }
+
     private CacheEntry Add(CacheEntry entry)
     {
         _entries.Add(entry.Path, entry);
@@ -297,6 +345,7 @@ internal sealed class DataCache
         _entries.Remove(entry.Path);
         _byUse.Remove(entry.Place);
         _reportable.Remove(entry);
+        _sources.Remove(entry);
         _bytes -= entry.Bytes;
     }
 

@@ -87,6 +87,13 @@ internal sealed class ObjectFetch(
             progress(-counted);
             return false;
         }
+        catch (Exception changed)
+            when (changed is DownloadRefusedException or FileNotFoundException && !stored.IsNoncurrent)
+        {
+            // A store with versions still has it. Looking those up only now saves a request for each object.
+            wanted.Object = stored with { IsNoncurrent = true };
+            return await FetchOne(wanted, (await Sign([wanted.Object], cancel))[0], cancel);
+        }
 
         HandOut.Seal(wanted.Path);
         if (signed.MakesCopy) await data.CopyInput(attempt, stored, wanted.Path, cancel);
@@ -116,5 +123,8 @@ internal sealed class ObjectFetch(
         }
     }
 
-    private sealed record Wanted(string Path, StoredObject Object);
+    private sealed record Wanted(string Path, StoredObject Object)
+    {
+        public StoredObject Object { get; set; } = Object;
+    }
 }

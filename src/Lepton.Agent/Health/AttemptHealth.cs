@@ -25,6 +25,8 @@ internal sealed class AttemptHealth(Assignment assignment, AttemptFolder folder,
         var end = AttemptEnd.Bare(cause, DiskTrouble.Explained(failure, tools.StateFolder), tools.Clock.GetUtcNow());
         switch (failure)
         {
+            case PreparationException { InnerException: NoRoomException { IsOfReplicas: true } }:
+                return end with { Cause = AttemptEndCause.NotStarted, ReplicasFillCache = true };
             case PreparationException known when known.MayWorkLater || known.IsNodeFault:
                 return end with { Cause = AttemptEndCause.NotStarted, IsNodeFault = known.IsNodeFault };
             case PreparationException { InnerException: null }:

@@ -27,15 +27,17 @@ internal static class InputManifest
         return Encoding.UTF8.GetBytes(text.ToString());
     }
 
+    /// <summary>Returns null if the line does not begin a manifest.</summary>
+    public static string? PrefixIn(string? firstLine) =>
+        firstLine?.StartsWith(Format, StringComparison.Ordinal) == true ? firstLine[Format.Length..] : null;
+
     /// <summary>Each name is a relative path that stays within its folder. The stream is left open.</summary>
     /// <exception cref="InvalidDataException">It is no manifest, or a name would lead out.</exception>
     public static async IAsyncEnumerable<(string Name, StoredObject Object)> Read(
         Stream manifest, [EnumeratorCancellation] CancellationToken cancel)
     {
         using var reader = new StreamReader(manifest, Encoding.UTF8, false, 64 << 10, leaveOpen: true);
-        var first = await reader.ReadLineAsync(cancel) ?? "";
-        var isKnown = first.StartsWith(Format, StringComparison.Ordinal);
-        var prefix = (isKnown ? ObjectUri.Parse(first[Format.Length..]) : null)
+        var prefix = ObjectUri.Parse(PrefixIn(await reader.ReadLineAsync(cancel)) ?? "")
             ?? throw new InvalidDataException("The list of an input's objects has an unknown format.");
         while (await reader.ReadLineAsync(cancel) is { } line)
         {

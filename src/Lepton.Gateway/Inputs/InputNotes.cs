@@ -15,7 +15,8 @@ internal static class InputNotes
     {
         foreach (var input in group.Template.Inputs)
         {
-            yield return $"input {input.Name} is {Amount(input.Count, input.SizeBytes)} in {input.Region}.";
+            var writer = input.Outputs is { } outputs ? $", written by {outputs.Task}" : "";
+            yield return $"input {input.Name} is {Amount(input.Count, input.SizeBytes)} in {input.Region}{writer}.";
         }
 
         foreach (var there in group.Inputs.Where(input => input.Version is not null).GroupBy(input => input.Region))

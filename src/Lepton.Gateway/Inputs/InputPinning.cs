@@ -13,20 +13,25 @@ internal delegate Task<PinAnswer> PinInRegion(
 
 /// <summary>Fixes at the submit which versions of which objects a job reads, and which regions can read them.</summary>
 internal sealed class InputPinning(
-    Caller caller, RegionDirectory directory, FleetPicture fleet, JobIntake intake, PinInRegion? pin)
+    Caller caller,
+    RegionDirectory directory,
+    FleetPicture fleet,
+    JobIntake intake,
+    OutputPinning outputs,
+    PinInRegion? pin)
 {
     public static bool IsNeeded(JobSpec spec) => spec.Groups.Any(group => group.Template.NeedsRoutes);
 
-    /// <param name="spec">As it was read.</param>
-    /// <param name="earlier">A job whose pins are kept where both name the same.</param>
     /// <returns>The spec with its splits expanded, and notes on what was found.</returns>
     /// <exception cref="LeptonException">An input cannot be used, or not be looked up now.</exception>
     public async Task<(JobSpec Spec, ImmutableArray<string> Notes)> Pin(
-        JobSpec spec, RegionId owner, bool isDryRun, JobSpec? earlier, CancellationToken cancel)
+        Submission job, RegionId owner, CancellationToken cancel)
     {
+        var (spec, isDryRun, earlier) = (job.Spec, job.IsDryRun, job.PinsFrom);
         if (!IsNeeded(spec)) return (spec, []);
         var wanted = spec.Groups.SelectMany(WantedBy).Distinct().ToList();
         var pins = earlier is null ? new InputPins() : InputPins.Of(earlier, intake.Read(earlier.Source, caller).Spec);
+        await outputs.Pin(job, pins, cancel);
         var routing = new DataRouting(await fleet.OfLately(cancel));
         if (!routing.HasHeardAll) routing = new DataRouting(await fleet.Now(cancel));
         var open = wanted.Where(input => !pins.Has(input));
@@ -52,7 +57,8 @@ internal sealed class InputPinning(
 
     public static IEnumerable<WantedInput> WantedBy(TaskGroup read) =>
     [
-        .. read.Template.Inputs.OrEmpty().Select(input => new WantedInput(input.Uri, IsSplit: false)),
+        .. read.Template.Inputs.OrEmpty().Where(input => ObjectUri.Parse(input.Uri) is not null)
+            .Select(input => new WantedInput(input.Uri, IsSplit: false)),
         .. read.Inputs.OrEmpty().Where(input => ObjectUri.Parse(input.Uri) is not null)
             .Select(input => new WantedInput(input.Uri, IsSplit: true)),
     ];

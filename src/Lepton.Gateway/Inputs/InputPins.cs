@@ -16,12 +16,14 @@ internal sealed class InputPins
     public static InputPins Of(JobSpec job, JobSpec read)
     {
         var pins = new InputPins();
+
+        // Steps may filter the same prefix in different ways.
+        var objects = job.Groups.SelectMany(group => group.Inputs.OrEmpty()).Where(input => input.Version is not null)
+            .DistinctBy(input => input.Uri).OrderBy(input => input.Uri, StringComparer.Ordinal).ToArray();
+        var uris = Array.ConvertAll(objects, input => input.Uri);
         foreach (var (group, unpinned) in job.Groups.Zip(read.Groups))
         {
             foreach (var input in group.Template.Inputs.OrEmpty()) pins.Named[input.Uri] = input;
-            var objects = group.Inputs.OrEmpty().Where(input => input.Version is not null).DistinctBy(i => i.Uri)
-                .OrderBy(input => input.Uri, StringComparer.Ordinal).ToArray();
-            var uris = Array.ConvertAll(objects, input => input.Uri);
             foreach (var (uri, _) in InputPinning.WantedBy(unpinned).Where(input => input.IsSplit))
             {
                 var at = Array.BinarySearch(uris, uri, StringComparer.Ordinal);

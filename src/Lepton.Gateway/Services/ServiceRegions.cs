@@ -105,6 +105,13 @@ internal sealed class ServiceRegions(RegionDirectory directory, FleetPicture fle
             return (true, LeptonException.Of(ProblemCodes.NeverFits, $"In {region}: {why}.", hint));
         }
 
+        var summary = (await fleet.OfLately(cancel)).FirstOrDefault(answer => answer.Region == region)?.Last;
+        if (region != directory.Self && summary is not null
+            && Abilities.Lacking(Abilities.OfSilo(summary), TaskNeeds.OfSilo(group.Template)) is [var need, ..])
+        {
+            return (true, OwnerCheck.TooOld(region, need));
+        }
+
         var bound = replica with { Groups = [group with { Template = group.Template with { Regions = [region] } }] };
         try
         {

@@ -112,11 +112,13 @@ internal sealed class CallerTopics(ServerState state, Caller caller, SignedIn? s
         state.Asker,
         state.Fleet,
         Buddies,
-        new InputPinning(caller, state.Directory, state.Fleet, state.Intake, Settings.Pins),
+        new InputPinning(caller, state.Directory, state.Fleet, state.Intake, OutputPins, Settings.Pins),
         new ArtifactCheck(caller, state.Directory, state.Time, state.Intake, Settings.TeamArtifacts),
         new SetupResolver(state.Directory.Self, Settings.Contents),
         new OwnerCheck(state.Directory, state.Fleet, Finder),
         StartCheck);
+
+    private OutputPinning OutputPins => new(state.Directory.Self, state.Asker, Finder, Served, Settings.Contents);
 
     private OwnerChoice Owners => new(caller, state.Directory, state.Asker, state.Fleet, state.Intake);
 

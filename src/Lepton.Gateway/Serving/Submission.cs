@@ -27,6 +27,9 @@ internal sealed class Submission(JobSpec spec, ImmutableArray<string>? notes, Re
     /// <summary>A job whose versions of the inputs are kept.</summary>
     public JobSpec? PinsFrom { get; init; }
 
+    /// <summary>Reads the revisions that a service has so far, oldest first; null for a job.</summary>
+    public Func<Task<ImmutableArray<ServiceRevision>>>? KeptRevisions { get; init; }
+
     /// <summary>Asks whether the job was accepted before under the same idempotency key.</summary>
     public Func<Task<bool>>? IsRepeat { get; set; }
 

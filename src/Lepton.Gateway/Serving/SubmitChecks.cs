@@ -84,7 +84,7 @@ internal sealed class SubmitChecks(
     private async Task Inputs(Submission job, CancellationToken cancel)
     {
         if (!InputPinning.IsNeeded(job.Spec) || (job.IsRepeat is { } isRepeat && await isRepeat())) return;
-        (job.Spec, var notes) = await inputs.Pin(job.Spec, HolderOf(job), job.IsDryRun, job.PinsFrom, cancel);
+        (job.Spec, var notes) = await inputs.Pin(job, HolderOf(job), cancel);
         job.Note(notes);
     }
 

@@ -34,7 +34,11 @@ internal sealed class ServiceTopic(
                 ProblemCodes.InvalidSpec, $"kind is {spec.Kind}, not Service.", "Submit a job to POST /api/v1/tasks.");
         }
 
-        var submission = new Submission(spec, notes, directory.Self) { Text = specJson };
+        var submission = new Submission(spec, notes, directory.Self)
+        {
+            Text = specJson,
+            KeptRevisions = async () => Newest(await AskAll(new(spec.Tenant, spec.Name), cancel))?.Revisions ?? [],
+        };
         await checks.Run(submission, cancel);
         (spec, notes) = (submission.Spec, submission.Notes);
         var (id, rules, group) = (new ServiceId(spec.Tenant, spec.Name), spec.Service!, spec.Groups[0]);

@@ -123,7 +123,7 @@ internal sealed class DirectUploads(
 
     private (CheckedStore, OpenUpload)? AsOutput(string id, AttemptId attempt, RunSpec run, string name)
     {
-        if (OutputPlaces.Of(attempt.Task.Job, run.Template, run.IndexInGroup) is not { } text
+        if (OutputPlaces.Of(attempt.Task.Job, run.Template, run.IndexInGroup, run.Input) is not { } text
             || ObjectUri.Parse(text) is not { } prefix
             || !OutputPlaces.Takes(prefix, name)
             || OutputPlaces.Staging(prefix, attempt).Below(name) is not { Key.Length: < 1000 } staged

@@ -68,8 +68,11 @@ internal sealed class InputLister(StoreSet stores, RegionArtifacts artifacts)
     private static async Task<List<StoredObject>> Objects(
         IObjectStore store, ObjectUri uri, Tally tally, CancellationToken cancel) => uri.IsPrefix
         ? await store.List(uri, cancel).Select(tally.Add).ToListAsync(cancel)
-        : [await store.Find(uri, cancel) ?? throw new StoreRefusedException(
-            $"{uri} does not exist.{(uri.Kind == StoreKind.Https ? "" : " A prefix ends with a slash.")}")];
+        : [await store.Find(uri, cancel) ?? throw new StoreRefusedException($"{uri} does not exist.{HintFor(uri)}")];
+
+    private static string HintFor(ObjectUri missing) => missing.Kind == StoreKind.Https ? ""
+        : missing.Key.Contains('*', StringComparison.Ordinal) ? " Name its prefix, and put the glob in split.include."
+        : " A prefix ends with a slash.";
 
     /// <summary>Ends a listing at the limit, so that a huge bucket costs no more than a large one.</summary>
     private sealed class Tally(string subject)

@@ -21,7 +21,7 @@ internal sealed class InputSigner(StoreSet stores, PinnedObjects pinned, InputCo
         {
             var (uri, isRemote, store) = sources[i];
             var copy = isRemote ? await copies.Offer(attempt, objects[i], bytes, stop) : CopyOffer.None;
-            signed[i] = copy.Read ?? new(await store.SignRead(uri, UrlLife, stop), objects[i].Version, copy.IsClaimed);
+            signed[i] = copy.Read ?? new(await Url(store, uri, objects[i], stop), objects[i].Version, copy.IsClaimed);
         });
         return signed;
     }
@@ -31,6 +31,12 @@ internal sealed class InputSigner(StoreSet stores, PinnedObjects pinned, InputCo
         (await Sources(attempt, [step.Object], cancel))[0].IsRemote
             ? await copies.Take(attempt, step, cancel)
             : throw new InvalidDataException($"{step.Object.Uri} lies in {directory.Self}, and needs no copy.");
+
+    /// <summary>Without a readable version, the node reads the current object and reports the change.</summary>
+    private static async Task<string> Url(
+        IObjectStore store, ObjectUri uri, StoredObject asked, CancellationToken cancel) =>
+        (asked.IsNoncurrent ? await store.SignVersion(asked, UrlLife, cancel) : null)
+        ?? await store.SignRead(uri, UrlLife, cancel);
 
     /// <remarks>This region's own file decides, whatever the region that pinned the object has listed.</remarks>
     private async Task<(ObjectUri Uri, bool IsRemote, IObjectStore Store)[]> Sources(

@@ -17,7 +17,8 @@ internal sealed class PinnedObjects(IArtifactStore artifacts) : IDisposable
         RunSpec run, IEnumerable<StoredObject> asked, CancellationToken cancel)
     {
         var inputs = PinnedInput.AllOf(run);
-        var open = asked.Where(each => !inputs.Any(input => input.Object == each)).ToList();
+        var objects = inputs.Select(input => input.Object).OfType<StoredObject>().Select(KeyOf).ToHashSet();
+        var open = asked.Where(each => !objects.Contains(KeyOf(each))).ToList();
         foreach (var input in inputs)
         {
             if (input.Manifest is not { } manifest) continue;

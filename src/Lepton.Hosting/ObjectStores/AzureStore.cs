@@ -61,6 +61,11 @@ internal sealed class AzureStore(StoreEntry entry, TimeProvider time) : IWritabl
     public Task<string> SignRead(ObjectUri uri, TimeSpan life, CancellationToken cancel) =>
         Sign(uri, BlobSasPermissions.Read, life, cancel);
 
+    public async Task<string?> SignVersion(StoredObject pinned, TimeSpan life, CancellationToken cancel) =>
+        await Call(() => ReadableVersion(pinned, cancel), cancel) is { } blob
+            ? await Sign(blob, BlobSasPermissions.Read, life, cancel)
+            : null;
+
     public Task Put(ObjectUri uri, byte[] content, CancellationToken cancel)
     {
         var options = new BlobUploadOptions
@@ -116,11 +121,15 @@ internal sealed class AzureStore(StoreEntry entry, TimeProvider time) : IWritabl
     public Task Delete(ObjectUri uri, CancellationToken cancel) =>
         Call(() => Container.GetBlobClient(uri.Key).DeleteIfExistsAsync(cancellationToken: cancel), cancel);
 
+    public Task<string> Sign(ObjectUri uri, BlobSasPermissions rights, TimeSpan life, CancellationToken cancel) =>
+        Sign(Container.GetBlobClient(uri.Key), rights, life, cancel);
+
     /// <summary>Without the account's key, the signature is made with a key that the service lends.</summary>
-    public Task<string> Sign(ObjectUri uri, BlobSasPermissions rights, TimeSpan life, CancellationToken cancel) => Call(
+    private Task<string> Sign(
+        BlobClient blob, BlobSasPermissions rights, TimeSpan life, CancellationToken cancel) => Call(
         async () =>
         {
-            var (blob, until) = (Container.GetBlobClient(uri.Key), time.GetUtcNow() + life);
+            var until = time.GetUtcNow() + life;
             if (blob.CanGenerateSasUri) return blob.GenerateSasUri(rights, until).AbsoluteUri;
             var key = _delegation;
             if (!(key?.SignedExpiresOn >= until))
@@ -152,6 +161,25 @@ internal sealed class AzureStore(StoreEntry entry, TimeProvider time) : IWritabl
 
     public void Dispose()
     {
+    }
+
+    private async Task<BlobClient?> ReadableVersion(StoredObject pinned, CancellationToken cancel)
+    {
+        var key = ObjectUri.Parse(pinned.Uri)!.Value.Key;
+        try
+        {
+            var found = await Container.GetBlobsAsync(BlobTraits.None, BlobStates.Version, key, cancel)
+                .TakeWhile(version => version.Name == key)
+                .FirstOrDefaultAsync(version => ETags.Quoted($"{version.Properties.ETag}") == pinned.Version, cancel);
+            if (found?.VersionId is not { } id) return null;
+            var blob = Container.GetBlobClient(key).WithVersion(id);
+            await blob.GetPropertiesAsync(null, cancel);
+            return blob;
+        }
+        catch (RequestFailedException refused) when (StoreFailures.IsUnsupported(refused.Status))
+        {
+            return null;
+        }
     }
 
     /// <summary>An account with a hierarchical namespace shows its folders as empty blobs.</summary>

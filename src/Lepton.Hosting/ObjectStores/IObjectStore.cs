@@ -20,4 +20,9 @@ internal interface IObjectStore : IDisposable
 
     /// <summary>Makes a URL by which anybody can read this one object for a time, in any ranges.</summary>
     Task<string> SignRead(ObjectUri uri, TimeSpan life, CancellationToken cancel);
+
+    /// <summary>Signs the version that has the object's ETag and size, whether it is current or not.</summary>
+    /// <returns>Null if the store keeps no such version, or its keys may not list or read versions.</returns>
+    Task<string?> SignVersion(StoredObject pinned, TimeSpan life, CancellationToken cancel) =>
+        Task.FromResult<string?>(null);
 }

@@ -75,6 +75,15 @@ internal sealed class S3Store(StoreEntry entry, TimeProvider time) : IWritableSt
     public Task<string> SignRead(ObjectUri uri, TimeSpan life, CancellationToken cancel) =>
         Call(client => client.GetPreSignedURLAsync(Signing(uri, HttpVerb.GET, life)), cancel);
 
+    public Task<string?> SignVersion(StoredObject pinned, TimeSpan life, CancellationToken cancel) => Call(
+        async client =>
+        {
+            var request = Signing(ObjectUri.Parse(pinned.Uri)!.Value, HttpVerb.GET, life);
+            request.VersionId = await S3Versions.Readable(client, pinned, cancel);
+            return request.VersionId is null ? null : await client.GetPreSignedURLAsync(request);
+        },
+        cancel);
+
     public Task Put(ObjectUri uri, byte[] content, CancellationToken cancel)
     {
         var request = new PutObjectRequest

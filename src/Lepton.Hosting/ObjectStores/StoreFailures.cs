@@ -10,6 +10,9 @@ internal static class StoreFailures
 
     public static bool IsFinal(int status) => status is >= 300 and < 500 and not (408 or 429);
 
+    /// <summary>Whether a store denies an optional call, or does not implement it.</summary>
+    public static bool IsUnsupported(int status) => IsFinal(status) || status == 501;
+
     public static bool IsOfNetwork(Exception failure) => failure is HttpRequestException or IOException
         or TimeoutException or OperationCanceledException or System.Net.Sockets.SocketException;
 

@@ -100,7 +100,7 @@ internal sealed class NamedArtifacts
                 foreach (var input in group.Inputs.OrEmpty()) named.AddInput(input, Standing(isLive));
                 if (group.Template.IsGang) withGangs.Add(job.Job);
                 if (group.Template.Files is { } files) named.AddInput(files, Standing(isLive));
-                named.AddManifests(group.Template, Standing(isLive));
+                named.AddNamedInputs(group.Template, Standing(isLive));
             }
 
             foreach (var checkpoint in job.Spec.Earlier?.Checkpoints.Values ?? [])
@@ -115,7 +115,7 @@ internal sealed class NamedArtifacts
             foreach (var revision in (record.Value.Row as ServiceRow)?.Definition.Revisions ?? [])
             {
                 if (revision.Spec.Groups[0].Template.Files is { } files) named.AddInput(files, ArtifactStanding.Live);
-                named.AddManifests(revision.Spec.Groups[0].Template, ArtifactStanding.Live);
+                named.AddNamedInputs(revision.Spec.Groups[0].Template, ArtifactStanding.Live);
             }
         }
 
@@ -151,7 +151,7 @@ internal sealed class NamedArtifacts
         if (run is null) return;
         if (run.Input is { } input) AddInput(input, standing);
         if (run.Template.Files is { } files) AddInput(files, standing);
-        AddManifests(run.Template, standing);
+        AddNamedInputs(run.Template, standing);
         foreach (var upstream in run.Upstream.OrEmpty()) await AddAll(upstream.Artifacts, standing, cancel);
         await AddCheckpoint(run.RestoreFrom, standing, cancel);
     }
@@ -162,9 +162,9 @@ internal sealed class NamedArtifacts
         await AddAll(end.Artifacts, standing, cancel);
     }
 
-    private void AddManifests(TaskTemplate task, ArtifactStanding standing)
+    private void AddNamedInputs(TaskTemplate task, ArtifactStanding standing)
     {
-        foreach (var manifest in task.Manifests()) AddHash(manifest.Sha256, standing);
+        foreach (var artifact in task.InputArtifacts()) AddHash(artifact.Sha256, standing);
     }
 
     private void AddInput(InputRef input, ArtifactStanding standing)

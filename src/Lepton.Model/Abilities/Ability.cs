@@ -16,6 +16,7 @@ internal static class Ability
     public const string FirstIndex = "firstIndex";
     public const string GangAddress = "gang:address";
     public const string Inputs = "inputs";
+    public const string JobOutputs = "inputs:output";
     public const string MaxEgress = "maxEgressUsd";
     public const string MaxMoves = "maxMoves";
     public const string MemoryGrowth = "retry:memory";
@@ -27,6 +28,7 @@ internal static class Ability
     public const string Script = "script";
     public const string Secrets = "secrets";
     public const string Speed = "speed";
+    public const string SplitKey = "split:key";
     public const string Spot = "spot";
     public const string Volumes = "volumes";
     public const string WholeNode = "wholeNode";

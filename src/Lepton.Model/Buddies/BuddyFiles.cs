@@ -47,7 +47,7 @@ internal static class BuddyFiles
         task.CopiedCheckpoints.OrEmpty().Select(set => Set(set.Reference));
 
     private static IEnumerable<ArtifactRef> Of(JobSpec spec, RegionId owner) =>
-        Named(spec, owner).Concat(spec.Groups.SelectMany(group => group.Template.Manifests()));
+        Named(spec, owner).Concat(spec.Groups.SelectMany(group => group.Template.InputArtifacts()));
 
     private static IEnumerable<ArtifactRef> Named(JobSpec spec, RegionId owner) =>
         from input in spec.Groups.SelectMany(g => g.Inputs.OrEmpty().Append(g.Template.Files)).OfType<InputRef>()

@@ -16,7 +16,7 @@ internal readonly record struct CachedInput(string Key, long SizeBytes)
     /// <summary>The object of a split is left out: a node's row would be written for each task.</summary>
     public static bool IsReported(PinnedInput input) => input.Name != "" && IsLarge(input);
 
-    public static bool IsLarge(PinnedInput input) => (input.Object is not null || input.Manifest is not null)
+    public static bool IsLarge(PinnedInput input) => input is not { Object: null, Manifest: null, Outputs: null }
         && (input.SizeBytes >= LargeBytes || input.Count >= ManyObjects);
 
     public static string KeyOf(string team, string contentKey) => $"{team}/{contentKey[..16]}";

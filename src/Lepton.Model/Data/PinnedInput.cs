@@ -7,8 +7,8 @@ namespace Lepton.Model;
 
 /// <summary>An object or a prefix that a task reads, as it was when the job was submitted.</summary>
 /// <param name="Name">As in <c>${inputs.NAME}</c>; empty: the object of a split, which is <c>${input}</c>.</param>
-/// <param name="Uri">An <see cref="ObjectUri"/>.</param>
-/// <remarks>A spec that was only read has neither an object nor a manifest. The submit adds one of them.</remarks>
+/// <param name="Uri">An <see cref="ObjectUri"/> or an <see cref="OutputUri"/>.</param>
+/// <remarks>A spec that was only read has no object, manifest or outputs. The submit adds one of them.</remarks>
 [GenerateSerializer, Immutable, Alias("PinnedInput")]
 internal sealed record PinnedInput([property: Id(0)] string Name, [property: Id(1)] string Uri)
 {
@@ -25,22 +25,32 @@ internal sealed record PinnedInput([property: Id(0)] string Name, [property: Id(
     /// <summary>The region in or near which the data lies.</summary>
     [Id(6)] public RegionId? Region { get; init; }
 
+    /// <summary>The outputs of another job; null if it lies in a store.</summary>
+    [Id(580)] public PinnedOutputs? Outputs { get; init; }
+
+    /// <summary>See <see cref="InputRef.PrefixLength"/>.</summary>
+    [Id(581)] public int PrefixLength { get; init; }
+
+    public bool IsFile => Object is not null || Outputs is { IsFile: true };
+
     /// <summary>
     /// The file or folder, relative to the attempt's <c>in</c> folder. A file keeps its name, as many programs go by
     /// the extension. No group has a dot at the start of its name.
     /// </summary>
-    public string Place => (Name == "" ? ".input" : $".inputs/{Name}") + (Object is null ? "" : $"/{FileName}");
+    public string Place => (Name == "" ? ".input" : $".inputs/{Name}") + (IsFile ? $"/{FileName}" : "");
 
     /// <summary>The variable that holds its path.</summary>
     public string Variable => VariableOf(Name);
 
     /// <summary>64 hex digits that are equal for equal content at the same URI, in whichever job.</summary>
-    public string ContentKey => Manifest?.Sha256 ?? KeyOf(Object!);
+    public string ContentKey => Outputs?.ContentKey ?? Manifest?.Sha256 ?? KeyOf(Object!);
 
     private string FileName
     {
         get
         {
+            if (Outputs is not null) return Outputs.Files[0].Name;
+            if (PrefixLength > 0) return Uri[PrefixLength..];
             var last = Uri[(Uri.LastIndexOf('/') + 1)..];
             var isEscaped = Uri.StartsWith("https:", StringComparison.Ordinal);
             return isEscaped ? System.Uri.UnescapeDataString(last).Replace('/', '_') : last;
@@ -58,6 +68,9 @@ internal sealed record PinnedInput([property: Id(0)] string Name, [property: Id(
 
     /// <summary>All that an attempt reads from stores: the named inputs, and the object of its split.</summary>
     public static ImmutableArray<PinnedInput> AllOf(RunSpec run) => run.Input is { Version: { } version } piece
-        ? run.Template.Inputs.OrEmpty().Add(Of("", new(piece.Uri, piece.SizeBytes, version), piece.Region))
+        ? run.Template.Inputs.OrEmpty().Add(Of("", new(piece.Uri, piece.SizeBytes, version), piece.Region) with
+        {
+            PrefixLength = piece.PrefixLength,
+        })
         : run.Template.Inputs.OrEmpty();
 }

@@ -1,3 +1,4 @@
+using System.Text.Json.Serialization;
 using Orleans;
 
 namespace Lepton.Model;
@@ -11,4 +12,8 @@ internal sealed record StoredObject(
 {
     /// <summary>Its storage class is an archive, and no restored copy is known.</summary>
     [Id(540)] internal bool IsArchived { get; init; }
+
+    /// <summary>A node has found it overwritten or deleted, and asks for the noncurrent version.</summary>
+    [Id(580), JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingDefault)]
+    public bool IsNoncurrent { get; init; }
 }

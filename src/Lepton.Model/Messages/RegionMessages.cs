@@ -75,6 +75,9 @@ public sealed record TaskWaits(
     /// <summary>Set if its gang restarts after an incident.</summary>
     [Id(442)] internal GangRestart? Restart { get; init; }
 
+    /// <summary>See <see cref="AttemptEnd.ReplicasFillCache"/>.</summary>
+    [Id(580)] internal bool ReplicasFillCache { get; init; }
+
     /// <summary>See <see cref="TaskRow.KeptRun"/>.</summary>
     [Id(222)] internal TimeSpan KeptRun { get; init; }
 

@@ -194,6 +194,9 @@ public sealed record AttemptEnd(
     /// <summary>The node's disk filled while the program ran.</summary>
     [Id(421), JsonInclude] internal bool MayHaveFilledDisk { get; init; }
 
+    /// <summary>A replica's inputs would fit the node's cache without those of its service's other replicas.</summary>
+    [Id(580), JsonInclude] internal bool ReplicasFillCache { get; init; }
+
     /// <summary>How long it was stalled, including a stall that lasted until its end. Pauses are left out.</summary>
     [Id(401)] internal TimeSpan Stalled { get; init; }
 

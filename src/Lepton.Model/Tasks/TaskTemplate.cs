@@ -183,6 +183,9 @@ public sealed record TaskTemplate
     /// <summary>The way of its data to each region, as the submit found it; empty: all are open.</summary>
     [Id(203)] internal ImmutableArray<DataRoute> Routes { get; init; } = [];
 
+    /// <summary>Its spec names the <see cref="InputRef.Key"/> of its split.</summary>
+    [Id(580)] internal bool UsesSplitKey { get; init; }
+
     internal bool ReadsStores => SplitsObjects || !Inputs.IsDefaultOrEmpty;
 
     internal bool NeedsRoutes => ReadsStores || MaxEgressUsdMicros is not null;
@@ -200,8 +203,9 @@ public sealed record TaskTemplate
     internal ImmutableArray<DataPlace> Places() => Inputs.IsDefaultOrEmpty ? Data.OrEmpty() : Data.OrEmpty().AddRange(
         Inputs.Where(input => input.Region is not null).Select(i => new DataPlace(i.Region!.Value, i.SizeBytes)));
 
-    /// <summary>The artifacts that list the objects of its inputs.</summary>
-    internal IEnumerable<ArtifactRef> Manifests() => Inputs.OrEmpty().Select(i => i.Manifest).OfType<ArtifactRef>();
+    /// <summary>The artifacts that list the objects of its inputs, and the outputs of other jobs.</summary>
+    internal IEnumerable<ArtifactRef> InputArtifacts() =>
+        Inputs.OrEmpty().SelectMany(input => input.Manifest is { } list ? [list] : input.Outputs?.Files ?? []);
 }
 
 /// <summary>One input of a job: where it lies decides where tasks on it run best.</summary>
@@ -211,6 +215,14 @@ public sealed record InputRef(
 {
     /// <summary>The version to which an object of a store was pinned; null: it is a file or an artifact.</summary>
     [Id(200)] internal string? Version { get; init; }
+
+    /// <summary>The length of the prefix under which it was listed; 0 if the spec names it directly.</summary>
+    [Id(580)] internal int PrefixLength { get; init; }
+
+    internal const string KeyVariable = "LEPTON_SPLIT_KEY";
+
+    /// <summary>Its path below that prefix, or else its file name.</summary>
+    internal string Key => Uri[(PrefixLength > 0 ? PrefixLength : Uri.LastIndexOf('/') + 1)..];
 }
 
 /// <summary>Outputs of one finished task of a group that another group depends on.</summary>

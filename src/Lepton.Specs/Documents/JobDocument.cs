@@ -105,4 +105,7 @@ public sealed record InputDocument
 
     /// <summary>The version to which the submit has pinned an object. No text gives it.</summary>
     internal string? Version { get; init; }
+
+    /// <summary>See <see cref="Model.InputRef.PrefixLength"/>.</summary>
+    internal int PrefixLength { get; init; }
 }

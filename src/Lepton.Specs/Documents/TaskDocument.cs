@@ -40,4 +40,10 @@ public sealed record SplitDocument
 
     /// <summary>Number of tasks, for <see cref="SplitBy.Count"/>.</summary>
     public int? Count { get; init; }
+
+    /// <summary>Globs of which an object's key must match one.</summary>
+    internal ValueList<string>? Include { get; init; }
+
+    /// <summary>Globs of which an object's key must match none.</summary>
+    internal ValueList<string>? Exclude { get; init; }
 }

@@ -13,7 +13,7 @@ internal sealed class InputShape : Shape<InputDocument>
         .Field("uri", InputUris.Shape, d => d.Uri, (d, v) => d with { Uri = v },
             "An object of s3://, az:// or https://, or a prefix that ends with a slash. For a split also file:// and "
             + "an absolute path (file://./path: beside the spec file, when submitted by the CLI), or artifact: and a "
-            + "SHA-256.")
+            + "SHA-256. Outside a split also output:TASK:PATH, a file or folder that another job has written.")
         .Field("region", Rules.Region, d => d.Region, (d, v) => d with { Region = v },
             "Where it is stored. A file with a region is read only there: its tasks run in that region.")
         .Field("size", Rules.InputSize, d => d.SizeBytes, (d, v) => d with { SizeBytes = v },
@@ -39,6 +39,9 @@ internal sealed class InputShape : Shape<InputDocument>
         var isStored = Model.ObjectUri.Parse(node.Find("uri")?.Value.Text ?? "") is not null;
         if (isStored && node.Find("region") is { } region)
             scope.Add(region.Mark, "the region file says where a store lies.", "Remove region.");
+        var isOutput = Model.OutputUri.Parse(node.Find("uri")?.Value.Text ?? "") is not null;
+        if (isOutput && node.Find("region") is { } given)
+            scope.Add(given.Mark, "an output lies where its task ran.", "Remove region.");
     }
 
     internal static void OneSize(SpecNode node, Scope scope)

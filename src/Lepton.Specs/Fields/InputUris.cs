@@ -25,6 +25,7 @@ internal static class InputUris
     {
         var parsed = DataUri.Parse(uri);
         if (ObjectUri.Parse(uri) is { } stored) return CheckStored(stored);
+        if (OutputUri.Parse(uri) is { } output) return CheckOutput(output);
         if (parsed.Path is { } path) return CheckFile(path, scope);
         if (parsed.Scheme == DataScheme.Artifact) return CheckArtifact(parsed, scope);
         if (parsed.SchemeText.ToLowerInvariant() is "s3:" or "az:" or "https:")
@@ -36,6 +37,10 @@ internal static class InputUris
             : new TextProblem(
                 "is not a URI.", $"Did you mean 'file://{(uri.StartsWith('/') ? "" : "./")}{Words.Shown(uri)}'?");
     }
+
+    private static TextProblem? CheckOutput(OutputUri uri) => uri.Task is "" or ['/', ..]
+        ? new TextProblem("names no task.", "For example output:JOB/train:model.pt.")
+        : null;
 
     private static TextProblem? CheckStored(ObjectUri uri) => uri switch
     {
@@ -104,6 +109,7 @@ internal static class InputUris
     private static string Resolve(string uri, Scope scope)
     {
         if (ObjectUri.Parse(uri) is { } stored) return $"{stored}";
+        if (OutputUri.Parse(uri) is { } output) return $"{output}";
         if (DataUri.Parse(uri).Path is not { } path) return uri.ToLowerInvariant();
         var segments = Absolute(path, scope).Split('/').Where(s => s is not ("" or "."));
         return $"{FileScheme}/{string.Join('/', segments)}";

@@ -34,7 +34,11 @@ internal static class JobFields
             "count: a number of equal tasks. inputs: one task per input of a list, or per object of a prefix.")
         .Field("of", Rules.Short, d => d.Of, (d, v) => d with { Of = v }, "Name of the list of inputs, for by: inputs.")
         .Field("count", new IntShape(1, SpecLimits.Tasks), d => d.Count, (d, v) => d with { Count = v },
-            "Number of tasks, for by: count.");
+            "Number of tasks, for by: count.")
+        .Field("include", SplitFilter.Globs, d => d.Include, (d, v) => d with { Include = v },
+            "Globs such as *.csv. Only the objects of a prefix that match one get a task.")
+        .Field("exclude", SplitFilter.Globs, d => d.Exclude, (d, v) => d with { Exclude = v },
+            "Globs such as _SUCCESS. The objects of a prefix that match one get no task.");
 
     private static readonly ListShape<string> GridValues =
         new(Rules.GridValue, 1, SpecLimits.Combinations, "values") { Unique = true };

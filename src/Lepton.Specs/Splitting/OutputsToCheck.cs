@@ -32,9 +32,10 @@ internal static class OutputsToCheck
     {
         var bare = prefix.Replace(OutputPlaces.Job, "+", StringComparison.Ordinal)
             .Replace(OutputPlaces.Index, "+", StringComparison.Ordinal);
+        if (task.Inputs is not null) bare = bare.Replace(OutputPlaces.Key, "+", StringComparison.Ordinal);
         if (bare.Contains("${", StringComparison.Ordinal))
         {
-            return ("takes no placeholders but ${job}, ${task} and ${index}.", Example);
+            return ("takes no placeholders but ${job}, ${task}, ${index} and, in a split by inputs, ${key}.", Example);
         }
 
         if (ObjectUri.Parse(bare) is not { Kind: not StoreKind.Https, IsPlain: true }
@@ -44,8 +45,12 @@ internal static class OutputsToCheck
         }
 
         if (task.Work.Outputs is not { Count: > 0 }) return ("has no outputs to take.", "List them under outputs.");
-        return task.Count > 1 && !prefix.Contains(OutputPlaces.Index, StringComparison.Ordinal)
-            ? ($"is one prefix for {Words.Number(task.Count)} tasks, whose files would collide.", "Add ${index}/.")
+        var sharing = prefix.Contains(OutputPlaces.Index, StringComparison.Ordinal) ? 1
+            : !prefix.Contains(OutputPlaces.Key, StringComparison.Ordinal) ? task.Count
+            : task.Combinations * task.Inputs!.Where(input => !StoreInputs.IsPrefix(input))
+                .CountBy(SplitFilter.KeyOf).Select(key => key.Value).DefaultIfEmpty(1).Max();
+        return sharing > 1
+            ? ($"is one prefix for {Words.Number(sharing)} tasks, whose files would collide.", "Add ${index}/.")
             : null;
     }
 }

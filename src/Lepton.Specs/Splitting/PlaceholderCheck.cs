@@ -1,3 +1,5 @@
+using Lepton.Model;
+
 namespace Lepton.Specs;
 
 /// <summary>Every placeholder of a job can be filled in: names what cannot, with the nearest that can.</summary>
@@ -11,10 +13,13 @@ internal sealed class PlaceholderCheck(
     private const string ForShell = "Put the program under run.script, where braces are the shell's.";
     private const string Escape = "Write $${ for the literal text.";
 
-    public static bool ReadsResults(RunDocument? run) =>
-        (run?.Command ?? run?.EntryPointArgs ?? [])
-        .Concat((run?.Env ?? []).Select(variable => variable.Value)).Append(run?.Workdir ?? "")
-            .Any(text => Placeholders.In(text).Any(found => found.Name.StartsWith(Results, StringComparison.Ordinal)));
+    public static bool ReadsResults(RunDocument? run) => TextsOf(run)
+        .Any(text => Placeholders.In(text).Any(found => found.Name.StartsWith(Results, StringComparison.Ordinal)));
+
+    public static bool NamesKey(WorkDocument work) =>
+        TextsOf(work.Run).Append(work.OutputsTo ?? "").SelectMany(Placeholders.In).Any(found => found.Name == "key")
+        || TextsOf(work.Run).Append(work.Run?.Script ?? "")
+            .Any(text => text.Contains(InputRef.KeyVariable, StringComparison.Ordinal));
 
     public void Run()
     {
@@ -28,6 +33,9 @@ internal sealed class PlaceholderCheck(
             Check(compare.Run, alone, task.Path.Field("redundancy").Field("compare"));
         }
     }
+
+    private static IEnumerable<string> TextsOf(RunDocument? run) => (run?.Command ?? run?.EntryPointArgs ?? [])
+        .Concat((run?.Env ?? []).Select(variable => variable.Value)).Append(run?.Workdir ?? "");
 
     private void Check(RunDocument run, PlannedTask task, SpecPath path)
     {
@@ -88,6 +96,7 @@ internal sealed class PlaceholderCheck(
                 CheckResults(name[Results.Length..], shown, task, place);
             else if (name.StartsWith(VolumesOf.Placeholder, StringComparison.Ordinal))
                 CheckVolume(name[VolumesOf.Placeholder.Length..], shown, task, place);
+            else if (name == "key" && task.Inputs is not null) continue;
             else if (name == "port" && document.Kind == SpecKind.Service) continue;
             else if (name is not ("index" or "checkpoint")) Unknown(name, shown, task, place, inShell);
         }

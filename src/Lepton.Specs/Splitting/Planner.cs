@@ -33,6 +33,15 @@ internal sealed class Planner(JobDocument document, SplitScope scope, StoreInput
             { By: SplitBy.Count } => planned with { Pieces = CountOf(task.Split, path.Field("split")) },
             _ => planned,
         };
+        planned = planned with { Inputs = SplitFilter.Apply(task.Split, planned.Inputs, path, scope) };
+        if (planned.Inputs?.Any(input => Model.OutputUri.Parse(input.Uri) is not null) == true)
+        {
+            scope.Add(
+                path.Field("split"),
+                "is not supported over the outputs of another job.",
+                "Publish them with outputsTo, and split by that prefix.");
+        }
+
         if (planned.Inputs is { } list) planned = planned with { Pieces = list.Count };
         if (task.Gang is { } gang)
         {

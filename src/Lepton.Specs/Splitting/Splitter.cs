@@ -175,6 +175,7 @@ internal sealed class Splitter(JobDocument document, SplitScope scope, SpecConte
         .. inputs.Select(i => new InputRef(i.Uri, i.Region is null ? null : new RegionId(i.Region), i.SizeBytes ?? 0)
         {
             Version = i.Version,
+            PrefixLength = i.PrefixLength,
         }),
     ];
 }

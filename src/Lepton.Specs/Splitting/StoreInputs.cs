@@ -26,7 +26,7 @@ internal sealed class StoreInputs(JobDocument document, SplitScope scope, SpecCo
         foreach (var (name, list) in document.Inputs ?? [])
         {
             // A Job may declare lists of files and artifacts that no step uses.
-            var isUnused = task is not null && list.All(input => ObjectUri.Parse(input.Uri) is null);
+            var isUnused = task is not null && !list.Any(CanBeNamed);
             if (!_splitBy.Contains(name) && !isUnused) Add(name, list, SpecPath.Root);
         }
 
@@ -40,13 +40,14 @@ internal sealed class StoreInputs(JobDocument document, SplitScope scope, SpecCo
 
         void Add(string name, ValueList<InputDocument> list, SpecPath owner)
         {
-            if (list is [var one] && ObjectUri.Parse(one.Uri) is not null) named[name] = new(name, one.Uri);
+            if (list is [var one] && CanBeNamed(one)) named[name] = new(name, one.Uri);
             else
             {
                 scope.Add(
                     owner.Field("inputs").Field(name),
                     "is not one object or prefix of a store, and no task is split by it.",
-                    $"Name one s3://, az:// or https:// URI, or use `split: {{by: inputs, of: {name}}}` in a Job.");
+                    "Name one s3://, az://, https:// or output: URI, "
+                    + $"or use `split: {{by: inputs, of: {name}}}` in a Job.");
             }
         }
     }
@@ -57,9 +58,12 @@ internal sealed class StoreInputs(JobDocument document, SplitScope scope, SpecCo
         if (context.Pinned.Count == 0) return list;
         if (_expanded.TryGetValue(list, out var known)) return known;
         return _expanded[list] = [.. list.SelectMany(input => context.Pinned.TryGetValue(input.Uri, out var objects)
-            ? objects.Select(Document)
+            ? objects.Select(found => Document(found) with { PrefixLength = IsPrefix(input) ? input.Uri.Length : 0 })
             : [input])];
     }
+
+    private static bool CanBeNamed(InputDocument input) =>
+        ObjectUri.Parse(input.Uri) is not null || OutputUri.Parse(input.Uri) is not null;
 
     private static InputDocument Document(InputRef input) =>
         new() { Uri = input.Uri, Region = input.Region?.Value, SizeBytes = input.SizeBytes, Version = input.Version };

@@ -65,6 +65,7 @@ internal static class Templates
             Data = DataOf(work.Placement?.DataLocality),
             Inputs = task.Named,
             SplitsObjects = task.SplitsObjects,
+            UsesSplitKey = task.Inputs is not null && PlaceholderCheck.NamesKey(work),
             MaxEgressUsdMicros = (long?)(work.Placement?.DataLocality?.MaxEgressUsd * 1_000_000),
             DataRequired = work.Placement?.DataLocality?.Mode == LocalityMode.Require,
             Tolerations = NodeRulesOf.Tolerations(work.Placement),

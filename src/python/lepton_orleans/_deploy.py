@@ -8,12 +8,13 @@ from typing import Any
 from urllib.parse import quote
 
 from . import _options, _source, _spec_file
-from ._archive import Archive, pack
+from ._archive import Archive, name_in, pack
 from ._client import Client
 from ._errors import LeptonError
-from ._files import StrPath
+from ._files import File, Folder, StrPath
 from ._http import Connection, Json
 from ._project import Project
+from ._run import Run
 from ._service import ROUTE, Service
 from ._spec_file import Spec
 
@@ -22,13 +23,14 @@ def deploy(spec: Mapping[str, Any] | StrPath, *, client: Client | None = None) -
     """Creates or updates the service of a spec or of its file. The folder that `files` names is uploaded first."""
     _source.refuse_while_importing()
     connection = (client or Client())._connection
-    given = dict(spec) if isinstance(spec, Mapping) else _spec_file.read(Path(spec))
-    base = Path() if isinstance(spec, Mapping) else Path(spec).parent
+    given = _with_uris(spec) if isinstance(spec, Mapping) else _spec_file.read(Path(spec))
+    own = None if isinstance(spec, Mapping) else Path(spec)
+    base = own.parent if own else Path()
     if (kind := _spec_file.field(given, "kind")) not in ("Service", None):
         raise LeptonError(f"kind is {kind}, not Service.", "Give a job to lp.Client().submit().", "InvalidSpec")
     files = _spec_file.field(given, "files")
     if isinstance(files, (str, os.PathLike)) and not str(files).startswith("artifact:"):
-        packing = _pack((base / str(files).removeprefix("file://")).resolve())
+        packing = _pack((base / str(files).removeprefix("file://")).resolve(), own)
         given = _spec_file.with_field(given, "files", _upload(connection, given, packing))
     return _apply(connection, given)
 
@@ -51,7 +53,7 @@ def serve(
     args: Sequence[str] | None = None,
     regions: Sequence[str] | None = None,
     labels: Mapping[str, str] | None = None,
-    inputs: Mapping[str, str] | None = None,
+    inputs: Mapping[str, str | File | Folder | Run[Any]] | None = None,
     folder: StrPath | None = ".",
     include: Iterable[StrPath] = (),
     setup: str | Mapping[str, Any] | None = "auto",
@@ -70,7 +72,7 @@ def serve(
     options |= {"secrets": secrets, "image": image, "regions": regions, "labels": labels}
     options |= {"inputs": inputs, "whole_node": whole_node, "args": args, "spec": spec}
     whole["run"] = _options.program(command, options)
-    whole = _options.merged(whole, _options.fields_of(options))
+    whole = _with_uris(_options.merged(whole, _options.fields_of(options)))
     if project.folder:
         _options.refuse_fields(spec, files="Give folder=..., or folder=None.")
         path = project.python_path(whole["run"].get("env", {}).get("PYTHONPATH"))
@@ -92,13 +94,33 @@ def services(*, team: str | None = None, client: Client | None = None) -> list[S
     return [Service(connection, detail) for detail in connection.get(ROUTE, team=team)["items"]]
 
 
-def _pack(path: Path) -> AbstractContextManager[Archive]:
-    """The archive has no copy of the SDK, whose next version would else make a new revision."""
+def _with_uris(spec: Mapping[str, Any]) -> Json:
+    if not isinstance(inputs := spec.get("inputs"), Mapping):
+        return dict(spec)
+    return {**spec, "inputs": {name: _uri(name, value) for name, value in inputs.items()}}
+
+
+def _uri(name: str, value: object) -> object:
+    """A run is awaited. It stands for the file or folder that it returns, or else for all its outputs."""
+    if isinstance(value, Run):
+        result = value.result()
+        value = result if isinstance(result, File | Folder) else value.outputs
+    if isinstance(value, File | Folder) and value._stored and value._stored.task:
+        return f"output:{value._stored.task}" + ("" if value._name == "." else f":{value._name}")
+    if not isinstance(value, str | list):
+        hint = "Give a URI, a run, or a file or folder that a run has returned. Local files travel in the folder."
+        raise LeptonError(f"inputs.{name}: {value!r} is not an output of a job.", hint, "InvalidSpec")
+    return value
+
+
+def _pack(path: Path, spec: Path | None) -> AbstractContextManager[Archive]:
+    """The archive has neither the SDK nor the spec file, because a change of either would make a new revision."""
     if path.is_file():
         return pack(path.parent, {path.name}, set(os.listdir(path.parent)) - {path.name}, {}, with_sdk=False)
     if not path.is_dir():
         raise LeptonError(f"files: there is no folder '{path}'.")
-    return pack(path, (), (), {}, with_sdk=False)
+    names = [name_in(path, form) for form in (spec, spec.resolve())] if spec else []
+    return pack(path, (), set(filter(None, names)), {}, with_sdk=False)
 
 
 def _upload(connection: Connection, spec: Spec, packing: AbstractContextManager[Archive]) -> Json:

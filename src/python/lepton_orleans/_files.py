@@ -23,6 +23,8 @@ class Stored:
     connection: Connection
     route: str
     files: Mapping[str, Json]
+    # The task whose outputs these are; None for a checkpoint.
+    task: str | None = None
 
     def fetch(self, name: str, target: Path) -> None:
         if name not in self.files:

@@ -181,7 +181,7 @@ class Run(Future[R]):
 
     def _stored(self, task: Json) -> Stored:
         files = {file["name"]: file for file in task.get("artifacts") or []}
-        return Stored(self._connection, f"{self._route}/outputs", files)
+        return Stored(self._connection, f"{self._route}/outputs", files, self.id)
 
     def _settle(self) -> None:
         """Completes the future of a task that has ended."""

@@ -128,6 +128,28 @@ public sealed class CachedInputsTests : IAsyncLifetime
         Assert.Equal(("weights", 2), (await Output(Reading("cat ${inputs.model}", Model)), _web.Asked.Count));
     }
 
+    [Theory]
+    [InlineData("vision", 3)]
+    [InlineData("nlp", 4)]
+    public async Task A_changed_prefix_takes_its_teams_objects_from_the_entry_that_it_evicts(string team, int asked)
+    {
+        Task<string> Read(string reader, params string[] names)
+        {
+            var list = InputManifest.Write("s3://c/", names.Select(n => _web.Stored with { Uri = $"s3://c/{n}" }));
+            var prefix = new PinnedInput("m", "s3://c/")
+            {
+                Manifest = new(InputManifest.Name, FakeRegionData.Region, _bench.Data.Keep(list), list.Length),
+                SizeBytes = 20 << 20,
+            };
+            return Output(Reading("cd ${inputs.m}; echo *; cat d/same", prefix, r => r with { Tenant = new(reader) }));
+        }
+
+        await Read("vision", "d/same", "old");
+
+        Assert.Equal("d new\nweights", await Read(team, "d/same", "new"));
+        Assert.Equal((asked, 20 << 20), (_web.Asked.Count, _bench.Tools.Cache.Bytes));
+    }
+
     private Assignment Reading(string script, PinnedInput input, Func<RunSpec, RunSpec>? run = null) =>
         _bench.Assignment(["/bin/sh", "-c", script], template => template with { Inputs = [input] }, run);
 

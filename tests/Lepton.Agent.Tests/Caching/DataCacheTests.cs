@@ -107,6 +107,20 @@ public sealed class DataCacheTests : IDisposable
         Assert.Equal(1, tries);
     }
 
+    [Fact]
+    public void A_replica_learns_whether_only_its_own_service_is_in_the_way()
+    {
+        var (cache, chat) = (Open(30 * MiB), new ServiceId(new TenantId("a.b"), "chat"));
+        bool IsOfReplicas(ServiceId asker) =>
+            Assert.Throws<NoRoomException>(() => cache.Take([Key("new")], service: asker)).IsOfReplicas;
+        using var old = cache.Take([Key("old")], service: chat);
+
+        Assert.True(IsOfReplicas(chat));
+        Assert.False(IsOfReplicas(chat with { Name = "other" }));
+        using var job = cache.Take([Key("old")]);
+        Assert.False(IsOfReplicas(chat));
+    }
+
     private static CacheKey Key(string name, long bytes = 20 * MiB) =>
         CacheKey.Of(new TenantId("a.b"), PinnedInput.Of("data", new($"s3://corpus/{name}", bytes, "1"), null));
 

@@ -81,6 +81,38 @@ public sealed class CloudAnswerTests
         Assert.Equal(isNamed ? "s3://corpus/a is archived. Restore it, and submit again." : null, refusal?.Message);
     }
 
+    [Theory]
+    [InlineData("s3", 200, 200, true)]
+    [InlineData("s3", 403, 200, false)]
+    [InlineData("s3", 501, 200, false)]
+    [InlineData("s3", 200, 403, false)]
+    [InlineData("az", 200, 200, true)]
+    [InlineData("az", 400, 200, false)]
+    [InlineData("az", 200, 403, false)]
+    public async Task A_version_is_signed_if_it_may_be_listed_and_read(string scheme, int list, int read, bool isSigned)
+    {
+        var versions = string.Concat(new[] { (Key: "a", Tag: 2), (Key: "a", Tag: 1), (Key: "ab", Tag: 3) }.Select(v =>
+            scheme == "s3"
+                ? $"<Version><Key>{v.Key}</Key><VersionId>v{v.Tag}</VersionId><ETag>{v.Tag}</ETag><Size>7</Size>"
+                    + "</Version>"
+                : $"<Blob><Name>{v.Key}</Name><VersionId>v{v.Tag}</VersionId><Properties><Etag>{v.Tag}</Etag>"
+                    + "</Properties></Blob>"));
+        var listing = scheme == "s3"
+            ? $"<ListVersionsResult>{versions}</ListVersionsResult>"
+            : $"<EnumerationResults><Blobs>{versions}</Blobs></EnumerationResults>";
+        await using var server = await Serve(http =>
+        {
+            http.Response.StatusCode = http.Request.Method == "HEAD" ? read : list;
+            return http.Response.WriteAsync(list == 200 ? listing : "<Error><Code>No</Code></Error>", Cancel);
+        });
+        using var store = StoreSet.Open(Entry(scheme, server), TimeProvider.System);
+        Task<string?> Sign(int tag) =>
+            store.SignVersion(new($"{scheme}://corpus/a", 7, $"\"{tag}\""), SignedReads.Life, Cancel);
+
+        Assert.Matches(isSigned ? "version[iI]d=v1" : "^$", await Sign(1) ?? "");
+        Assert.Null(await Sign(3));
+    }
+
     private static string Listing(string storageClass) => "<ListBucketResult><Contents><Key>a</Key><ETag>1</ETag>"
         + $"<Size>70</Size><StorageClass>{storageClass}</StorageClass></Contents></ListBucketResult>";
 

@@ -2,6 +2,7 @@ using System.Security.Cryptography;
 using Lepton.Client;
 using Lepton.Client.Wire;
 using Lepton.Contracts;
+using Lepton.Gateway;
 using Lepton.Hosting;
 using Lepton.Hosting.Inputs;
 using Lepton.Hosting.ObjectStores;
@@ -146,6 +147,21 @@ public sealed class StoreInputTests(StoreRegion region) : IClassFixture<StoreReg
         Assert.True(await claims.Claim("copy", waiting with { Number = 2 }, 1, Cancel));
         Assert.True(await claims.Claim("copy", waiting, 1, Cancel));
         Assert.False(await claims.Claim("copy", await region.Running(job, "n02"), 1, Cancel));
+    }
+
+    [Fact]
+    public async Task An_output_is_an_input_only_for_its_team_and_after_its_success()
+    {
+        const string Spec = "apiVersion: lepton.dev/v1\nkind: Task\nname: t\nrun: {command: [a]}\n";
+        var server = region.Get<ClusterLepton>();
+        var job = (await server.SubmitAsync(Spec, new SubmitOptions(), Cancel)).Job;
+        async Task<string> Refusal(string team, string role) => (await Assert.ThrowsAsync<LeptonException>(() =>
+            server.For(new Caller(new TenantId(team), "key", [role]))
+                .SubmitAsync($"{Spec}inputs: {{a: 'output:{job}'}}", new SubmitOptions(), Cancel))).Message;
+
+        Assert.Contains("is not known", await Refusal("vision", "submitter"));
+        Assert.Contains("belongs to team default", await Refusal("vision", Caller.Operator));
+        Assert.Contains("has not succeeded", await Refusal("default", "submitter"));
     }
 
     private async Task Upload(string node, AttemptId attempt, StoredObject stored, byte[] bytes)

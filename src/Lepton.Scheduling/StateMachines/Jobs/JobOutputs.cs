@@ -30,9 +30,13 @@ internal sealed class JobOutputs(JobId job, JobSpec spec)
     /// <summary>Null when the region lists a store for each prefix, in which the team may write.</summary>
     public static Refused? Unlisted(JobId job, JobSpec spec, RegionSettings settings)
     {
-        foreach (var template in spec.Groups.Select(group => group.Template))
+        // A key may lead into a store that is nested in the prefix.
+        var places = from step in spec.Groups
+                     from input in (step.Template.UsesSplitKey ? step.Inputs : []).DefaultIfEmpty()
+                     select (step.Template, input);
+        foreach (var (template, input) in places)
         {
-            if (OutputPlaces.Of(job, template, 0) is not { } prefix) continue;
+            if (OutputPlaces.Of(job, template, 0, input) is not { } prefix) continue;
             var stores = settings.Stores.OrEmpty();
             var store = ObjectUri.Parse(prefix) is { IsPrefix: true } uri ? StoreName.Of(stores, uri) : null;
             if (store?.IsWritable != true || !store.Takes(spec.Tenant))
@@ -95,7 +99,7 @@ internal sealed class JobOutputs(JobId job, JobSpec spec)
         while (_asked.Count < AtATime && _due.TryDequeue(out var index))
         {
             var (task, group) = (new TaskId(job, index), spec.GroupOf(index));
-            var prefix = OutputPlaces.Of(job, group.Template, group.PlaceOf(index))!;
+            var prefix = OutputPlaces.Of(job, group.Template, group.PlaceOf(index), group.InputOf(index))!;
             _asked.Add(index);
             effects.Send(Address.Of(task), new PublishOutputs(task, prefix), SendMode.Owed);
         }

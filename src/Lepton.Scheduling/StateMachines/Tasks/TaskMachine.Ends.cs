@@ -144,6 +144,7 @@ public sealed partial class TaskMachine
             RaisedMemory = _row.RaisedMemory,
             SentBackFor = end.SentBackFor,
             IsFollower = end.IsFollower,
+            ReplicasFillCache = end.ReplicasFillCache,
             HasProgressed = ended.RenewedFor != row.RenewedFor,
             Restart = verdict?.Restart,
             Node = node ?? current.Node,

@@ -6,6 +6,7 @@ using Lepton.Scheduling.Queueing;
 using Lepton.Scheduling.Shell;
 using Lepton.Scheduling.StateMachines.Regions.Books;
 using Lepton.Scheduling.StateMachines.Regions.Orders;
+using Lepton.Scheduling.StateMachines.Regions.Rooms;
 
 namespace Lepton.Scheduling.StateMachines.Regions.Intake;
 
@@ -76,6 +77,7 @@ internal sealed class TaskNews(RegionBooks books, OrderDesk orders, JobIntake jo
                 _ledger.Rest(node, now.At + _settings.HeartbeatEvery);
             }
 
+            if (waits.ReplicasFillCache) new ReplicaRoom(_books).ReplaceForCache(task, effects);
             if (!flight.IsSetup) _books.Serve(job, now.At, begins: false);
             if (flight.YieldsToOwnQueue) putOff = 0;
             putOff += flight.Before?.TimesPutOff ?? 0;

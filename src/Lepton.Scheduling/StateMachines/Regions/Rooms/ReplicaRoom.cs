@@ -61,6 +61,28 @@ internal sealed class ReplicaRoom(RegionBooks books)
         return (template.Replica?.Drain ?? default) + (template.Grace * Math.Min(2, flights.Count));
     }
 
+    /// <summary>
+    /// Cancels the predecessor of a replica whose inputs do not fit a cache beside the old ones. That frees nothing
+    /// while another old replica stays on its node, so each of those must have a successor too.
+    /// </summary>
+    public void ReplaceForCache(TaskId successor, Effects effects)
+    {
+        if (Of(successor) is not { Replaces: { } older } replica || AsVictim(older) is null) return;
+        var (spec, nodes) = (books.Queue.Find(successor.Job)!.Spec, FlightsOf(older).ConvertAll(flight => flight.Node));
+        var claimed = books.Queue.Jobs.Where(job => !job.IsWithdrawn)
+            .Select(job => job.Spec.Groups[0].Template.Replica?.Replaces).ToHashSet();
+        var outdated = KeysOf(FlightsOf(older)[0].Template).Except(KeysOf(spec.Groups[0].Template)).ToHashSet();
+        var sharing = books.Flights.Values
+            .Where(flight => flight.Tenant == spec.Tenant && flight.Template.Replica?.Service == replica.Service)
+            .Where(flight => !flight.IsPutOff && nodes.Contains(flight.Node))
+            .Where(flight => outdated.Overlaps(KeysOf(flight.Template)))
+            .Select(flight => flight.Task.Job).Distinct().Order().ToList();
+        if (!sharing.TrueForAll(job => claimed.Contains(job))) return;
+        foreach (var job in sharing) Replace(job, successor, effects);
+
+        static IEnumerable<string> KeysOf(TaskTemplate task) => task.Inputs.OrEmpty().Select(input => input.ContentKey);
+    }
+
     /// <returns>The grace that is left.</returns>
     public TimeSpan CutGrace(RunningTask victim, TimeSpan grace, Effects effects)
     {

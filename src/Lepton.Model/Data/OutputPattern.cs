@@ -1,7 +1,7 @@
 using System.Text;
 using System.Text.RegularExpressions;
 
-namespace Lepton.Agent.Attempts;
+namespace Lepton.Model;
 
 /// <summary>
 /// One entry of <c>outputs</c>: a name or a glob (<c>*</c>, <c>?</c> within a name, <c>**</c> across folders); a folder
