@@ -96,6 +96,12 @@ internal sealed class OutputPinning(
     private async Task<ImmutableArray<ArtifactRef>> OutputsOf(TaskId task, JobDescription job, CancellationToken cancel)
     {
         var row = (await asker.Find<TaskDescription>(Address.Of(task), new DescribeTask(task), cancel))?.Row;
+        if (row is null && job.EndedAt is not null)
+        {
+            // A job still answers from memory for a while after retention has removed its rows.
+            throw LeptonException.Of(ProblemCodes.NotFound, $"inputs: task {task} never ran, or has expired.");
+        }
+
         if (row is not { Phase: TaskPhase.Succeeded, Current.End: { } end }
             || !job.Spec.GroupOf(task.Index).Publishes(task.Index, job.Accepted))
         {

@@ -95,6 +95,12 @@ public sealed class ChangingDataTests
         await Succeeds(fleet, "submit", file);
         await fleet.Eventually("the other output to expire", East, _ => Task.FromResult(
             Directory.GetFiles(fleet.Home, unused.Sha256[2..], SearchOption.AllDirectories).Length == 0));
+
+        // The silo still has the job in memory.
+        await fleet.Kill(East);
+        fleet.StartSilo(East);
+        await fleet.Eventually("both regions", East, async lepton =>
+            (await lepton.ListRegionsAsync()).Items.All(region => region.ReadyNodes > 0));
         await Assert.ThrowsAsync<LeptonException>(() => fleet.Client(East).GetJobAsync(job, Cancel));
         await Write(West, 1);
         await Succeeds(fleet, "submit", file, "--wait");
