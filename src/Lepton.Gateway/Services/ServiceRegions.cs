@@ -35,7 +35,8 @@ internal sealed class ServiceRegions(RegionDirectory directory, FleetPicture fle
     public async Task RequireSupport(ServiceDefinition before, ServiceDefinition next, CancellationToken cancel)
     {
         if (next.Find(next.Current) is not { Spec: var spec }) return;
-        var needs = TaskNeeds.OfSilo(spec.Groups[0].Template).RemoveAll(need => need != Ability.ServiceProbe);
+        var needs = TaskNeeds.OfSilo(spec.Groups[0].Template)
+            .RemoveAll(need => need is not (Ability.ServiceProbe or Ability.JobOutputs));
         if (next.IsStopped || next.Rules.NeedsAbility) needs = needs.Add(Ability.ServiceRules);
         var isSame = before.Rules.Notify == next.Rules.Notify && before.Regions.SequenceEqual(next.Regions);
         foreach (var answer in await fleet.OfLately(cancel))
@@ -103,13 +104,6 @@ internal sealed class ServiceRegions(RegionDirectory directory, FleetPicture fle
             var (why, help) = route.Words();
             var hint = $"{char.ToUpperInvariant(help[0])}{help[1..]}.";
             return (true, LeptonException.Of(ProblemCodes.NeverFits, $"In {region}: {why}.", hint));
-        }
-
-        var summary = (await fleet.OfLately(cancel)).FirstOrDefault(answer => answer.Region == region)?.Last;
-        if (region != directory.Self && summary is not null
-            && Abilities.Lacking(Abilities.OfSilo(summary), TaskNeeds.OfSilo(group.Template)) is [var need, ..])
-        {
-            return (true, OwnerCheck.TooOld(region, need));
         }
 
         var bound = replica with { Groups = [group with { Template = group.Template with { Regions = [region] } }] };
