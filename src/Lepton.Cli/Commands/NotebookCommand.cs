@@ -57,7 +57,7 @@ internal static class NotebookCommand
         {
             Name = asked.Name ?? "notebook",
             Files = asked.Files ?? (asked.Setup is null ? null : "."),
-            Labels = [.. asked.Labels, $"{Notebook.Label}=yes"],
+            Labels = [.. asked.Labels, $"{Notebook.Label}=yes", "lepton.dev/interactive=yes"],
             Env = [.. asked.Env, FormattableString.Invariant($"NOTEBOOK_IDLE_SECONDS={idle.TotalSeconds}")],
             Outputs = [Notebook.Archive, .. asked.Outputs],
         };

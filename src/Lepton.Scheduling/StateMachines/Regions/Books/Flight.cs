@@ -107,10 +107,10 @@ internal sealed class Flight
     /// </summary>
     public TimeSpan? Bound { get; init; }
 
-    public TimeSpan? CheckpointEvery => Template.CheckpointEvery;
+    public TimeSpan? CheckpointEvery => Template.IsInteractive() ? null : Template.CheckpointEvery;
 
     /// <summary>Since when its newest kept checkpoint was whole; null: the region has none of this attempt.</summary>
-    public DateTimeOffset? SavedAt { get; set; }
+    public DateTimeOffset? SavedAt { get => field is not null && Template.IsInteractive() ? null : field; set; }
 
     /// <summary>What that checkpoint weighs; 0: not known.</summary>
     public long SavedBytes { get; set; }

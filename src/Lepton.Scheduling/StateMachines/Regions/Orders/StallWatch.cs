@@ -51,6 +51,7 @@ internal sealed class StallWatch(RegionBooks books)
 
     private void Judge(Flight flight, Moment now, Effects effects)
     {
+        if (flight.Template.Progress is null && flight.Template.IsInteractive()) return;
         var members = books.MembersOf(flight);
         var reporting = members.FindAll(member => member is { Activity: not null, Node: not null });
         var states = reporting.ConvertAll(member => member.Activity!.State);

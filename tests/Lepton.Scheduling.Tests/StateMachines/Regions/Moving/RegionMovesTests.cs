@@ -52,10 +52,13 @@ public sealed class RegionMovesTests
         Assert.Equal((2, Some.East), (region.Dispatches().Count, region.Dispatches()[^1].Region));
     }
 
-    [Fact]
-    public void Moves_a_task_without_checkpoints_only_when_told_that_it_may_begin_anew()
+    [Theory]
+    [InlineData(false)]
+    [InlineData(true)]
+    public void Moves_a_task_without_checkpoints_only_when_told_that_it_may_begin_anew(bool isNotebook)
     {
-        var region = Running(Some.Template());
+        var notebook = Saving with { Labels = Saving.Labels.Add("lepton.dev/interactive", "yes") };
+        var region = Running(isNotebook ? notebook : Some.Template());
         Assert.Contains("--restart", Assert.IsType<Refused>(region.Ask(ToWest)).Hint, StringComparison.Ordinal);
         region.Post(ToWest with { Restart = true });
         region.Answer<KeepRoom>(new RoomKept(region.Now + TimeSpan.FromMinutes(1)));
