@@ -18,7 +18,7 @@ public sealed partial class RegionPartsTests
         ["Planning"] = ["Books", "Gates", "Orders", "Rooms"],
         ["Moving"] = ["Books", "Gates", "Orders", "Rooms"],
         ["Pools"] = ["Books", "Gates", "Orders", "Rooms"],
-        ["Intake"] = ["Books", "Orders", "Planning"],
+        ["Intake"] = ["Books", "Orders", "Rooms", "Planning"],
         ["Answers"] = ["Books", "Gates", "Rooms", "Contact", "Planning"],
         ["Balancing"] = ["Books", "Orders", "Rooms", "Moving", "Answers"],
     };
