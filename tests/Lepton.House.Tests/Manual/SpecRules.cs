@@ -44,7 +44,11 @@ internal static class SpecRules
         if (first == "region") return RegionFault(text, RegionConfigurationFile.Parse(Region, "the file"));     // only what changes
         if (s_regionFields.Contains(first)) return RegionFault(Region + text.Replace("env:S3_", "S3_"));
         if (first == "pools") return RegionFault(PublicRegion + text);
-        if (first == "requests") return YamlFault($"{Task.Replace("Task", "Service")}run: [serve]\n{text}");
+        if (first is "requests" or "ready" or "update")
+        {
+            return YamlFault($"{Task.Replace("Task", "Service")}run: [serve]\n{text}");
+        }
+
         return SpecFault(Task + (text.Contains("run:", StringComparison.Ordinal) ? "" : "run: {command: [/bin/true]}\n") + text, SpecFormat.Yaml);
     }
 
