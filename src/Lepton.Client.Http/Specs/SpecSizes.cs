@@ -67,6 +67,12 @@ public sealed record SpecSplit
 
     public int? Count { get; init; }
 
+    /// <summary>Globs such as <c>*.csv</c>. Only the objects of a prefix that match one get a task.</summary>
+    public IReadOnlyList<string>? Include { get; init; }
+
+    /// <summary>Globs such as <c>_SUCCESS</c>. The objects of a prefix that match one get no task.</summary>
+    public IReadOnlyList<string>? Exclude { get; init; }
+
     public static SpecSplit ByCount(int count) => new() { By = "count", Count = count };
 
     public static SpecSplit ByInputs(string list) => new() { By = "inputs", Of = list };
