@@ -38,8 +38,9 @@ install_tools() {
     use_tools chat "llama.cpp and OpenAI's client" llama-server install_chat 'llama.cpp=9222=cpu*' openai@6.30.1; then
     export LEPTON_TEST_NODE_MODULES=$folder/node_modules
   fi
+  # Gradio imports pytz without depending on it, and pandas 3 no longer brings it.
   if [[ " $* " == *" Lepton.Dashboard.Tests "* ]] &&
-    use_tools apps "Gradio and FastAPI" "" conda_create gradio=6.8.0 python=3.12; then
+    use_tools apps "Gradio and FastAPI" "" conda_create gradio=6.8.0 pytz python=3.12; then
     export LEPTON_TEST_APPS=$folder/bin/python
   fi
   if references Shared/Kubernetes "$@" && [ "$(id -u)" = 0 ]; then

@@ -42,7 +42,10 @@ await look(async (open, check) => {
     const answer = await fetch(at("/api/v1/services"), { method: "POST", headers, body });
     if (!answer.ok) throw new Error(await answer.text());
     await dashboard.goto(at(`/service/default/${name}`));
-    await dashboard.locator(".title").getByText("Ready", { exact: true }).waitFor({ timeout: 400_000 });
+    const state = dashboard.locator(".title").getByText(/^(Ready|Failing)$/);
+    if ((await state.textContent({ timeout: 400_000 })) === "Failing") {
+      throw new Error(await dashboard.locator("main").innerText());
+    }
     return answer.json();
   }
 
