@@ -99,6 +99,7 @@ public sealed class ChangingDataTests
         // The silo still has the job in memory.
         await fleet.Kill(East);
         fleet.StartSilo(East);
+        fleet.StartAgent(East);
         await fleet.Eventually("both regions", East, async lepton =>
             (await lepton.ListRegionsAsync()).Items.All(region => region.ReadyNodes > 0));
         await Assert.ThrowsAsync<LeptonException>(() => fleet.Client(East).GetJobAsync(job, Cancel));
