@@ -54,8 +54,11 @@ internal static partial class ExitText
         return $"exit code {exit}{LogMarks.Quote}{line}{remedy}";
     }
 
-    /// <summary>Did the engine end because it knows no device of the name it was given?</summary>
-    public static bool LacksDevice(string logFile) => LastLine(logFile)?.Contains(NoCdiName, StringComparison.Ordinal) == true;
+    /// <summary>Whether the runtime of a container that never ran says that it cannot execute the command.</summary>
+    public static bool BlamesCommand(string logFile) => CommandError().IsMatch(Tail(logFile, TailBytes));
+
+    [GeneratedRegex(@"exec: \\?""|executable|exec format")]
+    private static partial Regex CommandError();
 
     /// <summary>The end of an attempt that was stopped. Who wanted it is added by the node where it knows more.</summary>
     public static string OfStopped(AttemptEndCause? cause, int? exit, TimeSpan? limit)

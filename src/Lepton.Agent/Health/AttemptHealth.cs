@@ -56,7 +56,11 @@ internal sealed class AttemptHealth(Assignment assignment, AttemptFolder folder,
     /// <param name="isNodeFault">The runner knows that the node was at fault.</param>
     public async Task<AttemptEnd> Judge(AttemptEnd end, bool isNodeFault, DateTimeOffset startedAt)
     {
-        if (isNodeFault && end.Cause == AttemptEndCause.NodeLost) return Excused(end, hasStarted: true);
+        if (isNodeFault && end.Cause is AttemptEndCause.NodeLost or AttemptEndCause.Internal)
+        {
+            return Excused(end, hasStarted: true);
+        }
+
         end = JudgeDisk(end, startedAt);
 
         // A program that cannot fork or load its libraries shows only an exit code.

@@ -69,7 +69,7 @@ internal sealed class ContainerExecution(
         if (IsOfEngine(state, exit))
         {
             var why = $"the container engine could not run it: {ExitText.OfEngine(exit, Folder.Log)}";
-            return new(AttemptEndCause.Internal, exit, why);
+            return new(AttemptEndCause.Internal, exit, why) { IsNodeFault = true };
         }
 
         if (!wasRunning && state is not { IsRunning: true }) return null;
@@ -81,5 +81,5 @@ internal sealed class ContainerExecution(
     /// <summary>There is no container, or one that never ran although its program is there.</summary>
     private bool IsOfEngine(ContainerState? state, int exit) => state is null
         ? exit == EngineFailure
-        : state.NeverRan && (exit is not (NotExecutable or NotFound) || ExitText.LacksDevice(Folder.Log));
+        : state.NeverRan && (exit is not (NotExecutable or NotFound) || !ExitText.BlamesCommand(Folder.Log));
 }

@@ -11,7 +11,7 @@ namespace Lepton.Agent.Tests.Containers;
 /// <summary>Attempts with an image, over a fake docker program: real processes and a real shim, but no container. See tests/fakes/docker.</summary>
 public sealed class ContainerLifeTests : IAsyncDisposable
 {
-    private readonly FakeEngine _engine = new("img", "oom", "broken", "nocdi");
+    private readonly FakeEngine _engine = new("img", "oom", "broken", "nocdi", "noruntime", "nocommand");
     private readonly Bench _bench;
 
     public ContainerLifeTests() => _bench = new Bench(containers: _engine.Of);
@@ -177,7 +177,8 @@ public sealed class ContainerLifeTests : IAsyncDisposable
     public async Task An_engine_that_cannot_run_it_is_not_taken_for_the_programs_failure()
     {
         var end = await _bench.Run(Image("true", image: "broken"));
-        Assert.Equal((AttemptEndCause.Internal, 125), (end.Cause, end.ExitCode));
+        Assert.Equal((AttemptEndCause.NodeLost, 125), (end.Cause, end.ExitCode));
+        Assert.Equal((true, AttemptEndCause.Internal), (end.IsNodeFault, end.ProgramCause));
         Assert.Contains("the container engine could not run it: exit code 125; its last line: Error response from daemon: no runtime", end.Message, StringComparison.Ordinal);
         Assert.Empty(_engine.Names);
     }
@@ -186,10 +187,19 @@ public sealed class ContainerLifeTests : IAsyncDisposable
     public async Task A_device_that_no_CDI_file_names_is_not_taken_for_a_program_that_cannot_be_executed()
     {
         var end = await _bench.Run(Image("true", image: "nocdi"));
-        Assert.Equal((AttemptEndCause.Internal, 126), (end.Cause, end.ExitCode));
+        Assert.Equal((AttemptEndCause.NodeLost, 126), (end.Cause, end.ExitCode));
         Assert.Contains(
             "unresolvable CDI devices nvidia.com/gpu=GPU-1. Run `nvidia-ctk cdi generate", end.Message,
             StringComparison.Ordinal);
+    }
+
+    [Theory]
+    [InlineData("noruntime", AttemptEndCause.NodeLost, true)]
+    [InlineData("nocommand", AttemptEndCause.ExitNonZero, false)]
+    public async Task The_runtimes_message_says_whose_fault_it_is(string image, AttemptEndCause cause, bool isNodeFault)
+    {
+        var end = await _bench.Run(Image("true", image: image));
+        Assert.Equal((cause, isNodeFault), (end.Cause, end.IsNodeFault));
     }
 
     [Theory]
