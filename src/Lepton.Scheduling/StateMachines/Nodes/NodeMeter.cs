@@ -159,7 +159,10 @@ internal sealed class NodeMeter(NodeId node, RegionSettings settings)
         var grant = live.Grant;
         if ((grant.ChargedUntil ?? startedAt) is not { } from) return null;
         var key = grant.ChargedTo ?? KeyOf(grant, QueueSettings.DefaultName, UsageKinds.Work, spec);
-        (from, until) = (Believed(from), Believed(until < startedAt ? startedAt.Value : until));
+
+        // An agent's clock may be ahead. Without the start, a refund could exceed what was charged.
+        var earliest = startedAt ?? from;
+        (from, until) = (Believed(from), Believed(until < earliest ? earliest : until));
         if (grant.ChargedUntil is null) _outbox.Unsent.Add(key, from, s_attempt);
         var milli = 0;
         foreach (var device in grant.Devices.OrEmpty()) milli += device.ShareMilli;

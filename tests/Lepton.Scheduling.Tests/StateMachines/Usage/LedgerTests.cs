@@ -125,6 +125,24 @@ public sealed class LedgerTests
     }
 
     [Fact]
+    public void A_lost_agent_whose_clock_is_ahead_causes_no_refund()
+    {
+        var settings = _settings with { NodeLease = TimeSpan.FromSeconds(45) };
+        var node = new MachineHarness(() => new NodeMachine(Some.N1, settings)) { Agrees = static _ => Ack.Done };
+        node.Activate().Ask(new AgentBeat(Some.N1, 1, 1, Some.Node(), [], false));
+        node.Ask(new Offer(Some.Attempt(), Some.Run(), Some.Epoch1));
+        var running = new AgentAttempt(Some.Attempt(), Some.Epoch1, TaskPhase.Running, Start + Hour, null, []);
+        node.Ask(new AgentBeat(Some.N1, 1, 2, Some.Node(), [running], false));
+
+        node.Pass(TimeSpan.FromSeconds(31)).Restart().Pass(TimeSpan.FromMinutes(5));
+
+        Assert.Empty(node.RowAs<NodeRow>().Grants);
+        var spans = node.AllSent.Select(sent => sent.Body).OfType<Charge>().SelectMany(charge => charge.Spans).ToList();
+        Assert.NotEmpty(spans);
+        Assert.Equal(0, spans.Sum(span => span.Minutes * span.Each.CoreSeconds), 6);
+    }
+
+    [Fact]
     public void Recent_usage_is_a_mean_that_halves_with_each_half_life()
     {
         double Cores() => Row.Totals.Recent.Single(used => used.Resource == "cpu").Mean / 1000;
