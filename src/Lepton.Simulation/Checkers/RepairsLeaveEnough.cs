@@ -13,7 +13,10 @@ internal sealed class RepairsLeaveEnough(IWorldView world) : IChecker
         if (happened is not RowWritten { After.Value.Row: NodeRow { Repair.Step: RepairStep.Draining } after } written) return;
         if (written.Before?.Value.Row is NodeRow { Repair.Step: RepairStep.Draining }) return;
         var nodes = NodesOf(after.Node.Region).ToList();
-        var emptied = nodes.Where(n => n.Repair is { Step: RepairStep.Draining }).Select(n => n.Node.ToString()).ToList();
+
+        // A machine that its pool has given back keeps its row for a while, and is no part of the region.
+        var emptied = nodes.Where(n => n is { Repair.Step: RepairStep.Draining } and not { IsRetired: true })
+            .Select(n => n.Node.ToString()).ToList();
         if (emptied.Count * 100.0 <= world.RepairPercent * nodes.Count) return;
         world.Violate(
             Rules.RepairsLeaveEnough,
