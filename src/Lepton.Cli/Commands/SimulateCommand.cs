@@ -26,10 +26,9 @@ internal static class SimulateCommand
     {
         var seeds = new Option<int[]>("--seeds")
         {
-            Description = "Seeds, each a world of its own: 1..200, or 7, or 1..20,42.",
+            Description = "Seeds, each a world of its own: 1..200, or 7, or 1..20,42. Default: 1..200.",
             HelpName = "SEEDS",
             CustomParser = Seeds,
-            DefaultValueFactory = _ => [.. Enumerable.Range(1, 200)],
         };
         var usual = new SimulationOptions().StepsAtLeast;
         var steps = Arguments.Number("--steps", $"Steps of a seed before faults end and everything must come to rest. Default: {usual}.", 1);
@@ -65,7 +64,7 @@ internal static class SimulateCommand
 
             var options = new SimulationOptions
             {
-                Seeds = [.. parsed.GetValue(seeds)!],
+                Seeds = parsed.GetValue(seeds) is [_, ..] given ? [.. given] : new SimulationOptions().Seeds,
                 StepsAtLeast = parsed.GetValue(steps) ?? usual,
                 WithServices = parsed.GetValue(services),
                 WithBuddies = parsed.GetValue(buddies) ? true : null,
