@@ -53,9 +53,11 @@ public sealed class InterruptedWorkTests(SharedFleet shared)
               script: |
             {Saving}
                 [ ! -e '{desk.In("crashed")}' ] || exit 0
-                if [ $RANK = 0 ]; then save 100; touch '{desk.In("saved")}'; exec sleep 600; fi
+                [ $RANK != 0 ] || save 100
+                mkdir -p '{desk.In("up")}'$WORLD_SIZE/$RANK
                 [ $RANK = 1 ] || exec sleep 600
-                until [ -e '{desk.In("saved")}' ]; do sleep 0.1; done
+                # A member that started after the crash would succeed, and the gang could not restart.
+                until [ $(ls '{desk.In("up")}'$WORLD_SIZE | wc -l) = $WORLD_SIZE ]; do sleep 0.1; done
                 touch '{desk.In("crashed")}'; echo 'bad sample'; exit 7
             """);
 
