@@ -6,6 +6,7 @@ using Lepton.Gateway;
 using Lepton.Grains;
 using Lepton.Hosting;
 using Lepton.Hosting.Inputs;
+using Lepton.Hosting.Maps;
 using Lepton.Hosting.ObjectStores;
 using Lepton.Hosting.Pools;
 using Lepton.Hosting.Webhooks;
@@ -113,7 +114,7 @@ public sealed class RegionHost : IAsyncDisposable
                 app.MapLeptonApi();
                 if (configuration.SignIn is { Required: true, Issuer: not null }) app.MapIssuer();
                 if (configuration.SignIn is { Required: true }) app.MapDoorSignIn();
-                app.MapLeptonData().MapInputs();
+                app.MapLeptonData().MapWorkers().MapInputs();
                 app.MapLeptonMetrics();
                 if (identity is not null) app.MapReleases();
                 app.MapSecrets();

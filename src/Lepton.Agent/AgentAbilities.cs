@@ -17,6 +17,7 @@ internal static class AgentAbilities
         Ability.GangAddress,
         Ability.Inputs,
         Ability.JobOutputs,
+        Ability.Map,
         Ability.MemoryGrowth,
         Ability.Progress,
         Ability.Results,

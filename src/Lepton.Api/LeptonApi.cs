@@ -64,6 +64,7 @@ public static class LeptonApi
         CheckpointEndpoints.Map(api);
         MetricEndpoints.Map(api);
         JobEndpoints.Map(api);
+        MapResultEndpoints.Map(api);
         FleetEndpoints.Map(api);
         HoldingEndpoints.Map(api);
         PlanEndpoints.Map(api);

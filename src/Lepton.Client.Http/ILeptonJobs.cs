@@ -29,6 +29,14 @@ public interface ILeptonJobs
     Task<JobProgress> GetProgressAsync(string id, CancellationToken cancel = default) =>
         throw new NotSupportedException($"{GetType().Name} counts no tasks.");
 
+    /// <summary>The progress of a map, and the next of its ranges that have results.</summary>
+    Task<MapPage> ReadMapAsync(string id, MapQuery query, CancellationToken cancel = default) =>
+        throw new NotSupportedException($"{GetType().Name} reads no maps.");
+
+    /// <summary>Opens the results of the range that begins with this item: one JSON line for each item.</summary>
+    Task<Stream> OpenMapRangeAsync(string id, int first, string? stepName = null, CancellationToken cancel = default) =>
+        throw new NotSupportedException($"{GetType().Name} reads no maps.");
+
     /// <summary>A page of jobs, newest first.</summary>
     Task<Page<JobSummary>> ListJobsAsync(JobFilter filter, CancellationToken cancel = default);
 

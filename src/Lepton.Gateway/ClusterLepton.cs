@@ -327,6 +327,13 @@ public sealed class ClusterLepton : ILepton
         string id, string name, long offset = 0, CancellationToken cancel = default) =>
         _topics.Outputs.OpenOutputAsync(id, name, offset, cancel);
 
+    public Task<MapPage> ReadMapAsync(string id, MapQuery query, CancellationToken cancel = default) =>
+        _topics.Maps.ReadMapAsync(id, query, cancel);
+
+    public Task<Stream> OpenMapRangeAsync(
+        string id, int first, string? stepName = null, CancellationToken cancel = default) =>
+        _topics.Maps.OpenMapRangeAsync(id, first, stepName, cancel);
+
     public Task<RebalancingDetail> GetRebalancingAsync(CancellationToken cancel = default) =>
         _topics.Plans.GetRebalancingAsync(cancel);
 

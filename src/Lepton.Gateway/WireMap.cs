@@ -85,6 +85,7 @@ internal static class WireMap
                 Cancelled = g.Cancelled,
                 Superseded = g.Superseded > 0 ? g.Superseded : null,
                 Ready = g.Ready,
+                Map = g.Map is { } items ? MapTopic.ProgressOf(items) : null,
                 StoppedEarly = g.StoppedEarly > 0 ? g.StoppedEarly : null,
                 Usage = UsageMap.Of(j.Spec.Groups.First(one => one.Name == g.Name).Template.Demand, g.Peak),
             }),

@@ -102,6 +102,8 @@ internal sealed class Capabilities
             [
                 "name", "split.by", "split.of", "split.count", "split.include", "split.exclude",
                 "grid", "dependsOn", .. Sweep, .. Gang, .. Copies,
+                "map.count", "map.lines", "map.jsonLines", "map.objects", "map.results", "map.workers.min",
+                "map.workers.max", "map.batch", "map.retries", "map.timeout", "map.channel",
                 "inputs.region", .. Elastic, .. Work,
             ],
         },

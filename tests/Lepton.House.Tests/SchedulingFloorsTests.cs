@@ -17,12 +17,13 @@ public sealed partial class SchedulingFloorsTests
         ["Coordinating"] = [],
         ["Balancing"] = ["Placement"],
         ["Sweeps"] = [],
+        ["Maps"] = [],
         ["Services"] = [],
         ["Usage"] = ["Shell"],
         ["StateMachines"] =
         [
             "Shell", "Devices", "Estimation", "Placement", "Queueing", "Explaining", "Coordinating", "Balancing",
-            "Sweeps", "Services", "Usage",
+            "Sweeps", "Maps", "Services", "Usage",
         ],
     };
 

@@ -20,6 +20,7 @@ public sealed class JobGrain(GrainSetup setup) : MachineGrain(setup), IJobGrain
     private static readonly TimeSpan s_whileItRuns = TimeSpan.FromMinutes(15);
 
     private bool _isCounted;
+    private RangeReader? _ranges;
 
     /// <summary>A job reads the rows of all its tasks when it begins again: one of many tasks stays while ends of them come in.</summary>
     protected override TimeSpan WorthKeeping => Machine is JobMachine { OutcomesKnown: > FewTasks } ? s_whileItRuns : TimeSpan.Zero;
@@ -29,6 +30,7 @@ public sealed class JobGrain(GrainSetup setup) : MachineGrain(setup), IJobGrain
     /// end, and of the others only as many as the silo's memory allows.
     /// </summary>
     private protected override bool LeavesAtRest => Machine is JobMachine { Row: JobRow row } job
+        && _ranges is null && (row.Maps.IsDefaultOrEmpty || row.EndedAt is not null)
         && (row.Spec.Source.Length >= Backlog.LargeBytes
             ? row.EndedAt is not null || job.OutcomesKnown == 0
             : job.OutcomesKnown <= FewTasks && Setup.Backlog.IsCrowded(Setup.Now.Backlog));
@@ -54,12 +56,15 @@ public sealed class JobGrain(GrainSetup setup) : MachineGrain(setup), IJobGrain
         // The machine owes the call, and its host makes it.
         CallWebhook call when Machine?.Row is JobRow job && (job.EndedAt is not null || call.Stall is not null)
             && ServiceProvider.GetService<IWebhookCaller>() is { } webhooks => webhooks.Deliver(call, job),
+        ReadMap read when Machine?.Row is JobRow job =>
+            (_ranges ??= new(Setup.Store, Setup.Clock, base.Ask)).Read(job, read),
         _ => base.Ask(message),
     };
 
     private protected override void Written(Row row)
     {
         if (row is JobRow { EndedAt: not null } ended) Setup.Backlog.Release(ended.Job);
+        _ranges?.Wake();
     }
 
     private async Task<Reply> SubmitWithin(SubmitJob submit, BacklogLimits limits)

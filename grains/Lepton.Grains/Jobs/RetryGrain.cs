@@ -1,5 +1,6 @@
 using Lepton.Contracts;
 using Lepton.Model;
+using Lepton.Scheduling.Maps;
 using Lepton.Scheduling.StateMachines.Jobs;
 using Microsoft.Extensions.DependencyInjection;
 using Orleans;
@@ -29,11 +30,35 @@ public sealed class RetryGrain(IRegionStore store) : Grain, IRetryGrain
         }
 
         await Write(rows, batch);
-        return new RetryStart(earlier, plan.Outputs());
+        return new RetryStart(earlier, plan.Outputs()) { Maps = [.. await TakeOverMaps(rows, plan, of, to)] };
     }
 
     public async Task<RetryStart?> FindCheckpoints(JobId of) =>
         await Plan(await StoreOf(of), of) is { } plan ? new(plan.TakenFrom(of) with { Done = [] }, []) : null;
+
+    private static async Task<List<MapState>> TakeOverMaps(IRegionStore rows, RetryPlan plan, JobId of, JobId to)
+    {
+        var (maps, batch) = (new List<MapState>(), new List<RowWrite>());
+        if ((await rows.Read(JobRow.KeyOf(of), CancellationToken.None))?.Value.Row is not JobRow job) return maps;
+        foreach (var map in job.Maps.OrEmpty().Where(map => map.Cursor > 0 && !plan.StartsOver(map.Step)))
+        {
+            var (retry, step) = (new MapRetry(map), job.Spec.Groups.First(group => group.Name == map.Step));
+            var scan = new RowScan(RangeRow.PrefixOf(of, step.First, byItem: true), false);
+            await foreach (var record in rows.Scan(scan, CancellationToken.None))
+            {
+                foreach (var taken in retry.TakeOver((RangeRow)record.Value.Row, to))
+                {
+                    batch.Add(new RowWrite(taken.Key, 0, new StoredMachine(taken, [])));
+                    if (batch.Count == RowsPerWrite) await Write(rows, batch);
+                }
+            }
+
+            maps.Add(retry.State);
+        }
+
+        await Write(rows, batch);
+        return maps;
+    }
 
     private static async Task<RetryPlan?> Plan(IRegionStore rows, JobId of)
     {

@@ -13,7 +13,8 @@ internal sealed class AttemptInputs(AttemptTools tools, Assignment assignment, A
 
     private static readonly TimeSpan s_tellEvery = TimeSpan.FromMilliseconds(500);
 
-    private readonly IReadOnlyList<PinnedInput> _inputs = PinnedInput.AllOf(assignment.Run);
+    private readonly IReadOnlyList<PinnedInput> _inputs =
+        PinnedInput.AllOf(assignment.Run).RemoveAll(static input => input.IsStreamed);
     private CacheLease? _lease;
 
     /// <summary>Hears how far the fetch is, and null when it is over.</summary>

@@ -4,6 +4,7 @@ using Lepton.Agent.Environments;
 using Lepton.Agent.Gangs;
 using Lepton.Agent.Keeping;
 using Lepton.Agent.Logs;
+using Lepton.Agent.Maps;
 using Lepton.Agent.Metrics;
 using Lepton.Agent.Processes;
 using Lepton.Agent.Runners;
@@ -35,6 +36,7 @@ internal sealed partial class AttemptRun(
     private readonly AttemptInputs _inputs =
         new(tools, assignment, folder) { Progress = progress => reports.Fetches(assignment.Attempt, progress) };
     private readonly Health.AttemptHealth _health = new(assignment, folder, tools);
+    private readonly MapWorker? _worker = MapWorker.Of(assignment, folder, tools);
     private StopAsked? _stop;
     private bool _isKeeping;
     private bool _isMpiAlone;
@@ -67,6 +69,7 @@ internal sealed partial class AttemptRun(
     public Task Begin() => ToTheEnd(async () =>
     {
         if (assignment.Run is { IsSetupOnly: true, Template.Setup: null }) return await Fetched();
+        if (await IsNeedlessWorker()) return EndWith(AttemptEndCause.Completed, null, "No items were left.");
         var start = await Prepared();
         if (start is null) return await Unstarted(Stopped(null, null));
         if (assignment.Run.RestoreFrom is not null) Checkpoints.BeginRestored();
@@ -138,6 +141,7 @@ internal sealed partial class AttemptRun(
     {
         _stopped.Dispose();
         _hurried.Dispose();
+        _worker?.Dispose();
         _inputs.Dispose();
     }
 
@@ -210,12 +214,27 @@ internal sealed partial class AttemptRun(
         }
     }
 
+    private async Task<bool> IsNeedlessWorker()
+    {
+        if (_worker is null) return false;
+        folder.Create(assignment, tools.Spares);
+        IsRecorded = true;
+        try
+        {
+            return !await _worker.IsNeeded(_stopped.Token);
+        }
+        catch (Exception) when (_stopped.IsCancellationRequested)
+        {
+            return false;
+        }
+    }
+
     /// <summary>Null when it was stopped meanwhile.</summary>
     private async Task<StartExecution?> Prepared()
     {
         try
         {
-            folder.Create(assignment, tools.Spares);
+            if (!IsRecorded) folder.Create(assignment, tools.Spares);
             IsRecorded = true;
             if (TaskPaths.AreNeeded(assignment.Run.Template) && !folder.TakeTaskPath() && Attempt.Number > 1)
             {
@@ -223,7 +242,7 @@ internal sealed partial class AttemptRun(
             }
 
             _serving = AttemptServing.Of(assignment, folder, isAdopted: false, tools, reports);
-            var preparation = new Preparation(tools, _inputs) { Port = _serving?.Port };
+            var preparation = new Preparation(tools, _inputs) { Port = _serving?.Port, Worker = _worker };
             var workload = await preparation.Prepare(assignment, folder, _stopped.Token);
             Sessions.Prepared(workload);
             return await runner.Prepare(workload, _stopped.Token);
@@ -286,6 +305,7 @@ internal sealed partial class AttemptRun(
         _metrics.Steps = new StepMeter(startedAt);
         BackgroundTask.Observe(
             _serving?.Watch(tree, why => Stop(AttemptEndCause.TimedOut, assignment.Run.Template.Grace, why)));
+        _worker?.Start(execution, (cause, why) => Stop(cause, null, why));
         await Follow(execution);
         _serving?.Dispose();
         var endedAt = exited ?? tools.Clock.GetUtcNow();
@@ -299,7 +319,8 @@ internal sealed partial class AttemptRun(
         if (seen.Cause == AttemptEndCause.Completed && _metrics.Unjudged() is { } note) folder.AddToLog([note]);
         if (FindsMpiAlone()) folder.AddToLog([MpiAlone.Note]);
         if (_tookTheDisk) folder.GiveBack();
-        return await Ended(seen, startedAt, endedAt, hasNoResults);
+        var end = await Ended(seen, startedAt, endedAt, hasNoResults);
+        return _worker is null ? end : await _worker.Finish(end);
     }
 
     /// <summary>

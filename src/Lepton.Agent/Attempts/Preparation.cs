@@ -3,6 +3,7 @@ using Lepton.Agent.Checkpoints;
 using Lepton.Agent.Environments;
 using Lepton.Agent.Gangs;
 using Lepton.Agent.Keeping;
+using Lepton.Agent.Maps;
 using Lepton.Agent.Runners;
 using Lepton.Agent.Teams;
 using Lepton.Agent.Volumes;
@@ -15,6 +16,9 @@ internal sealed class Preparation(AttemptTools tools, AttemptInputs inputs)
 {
     /// <summary>The port of a replica; null: the attempt is none.</summary>
     public int? Port { get; init; }
+
+    /// <summary>Null unless the attempt is a worker of a map.</summary>
+    public MapWorker? Worker { get; init; }
 
     /// <exception cref="PreparationException">It cannot run as asked; the message is for the user.</exception>
     public async Task<Workload> Prepare(Assignment assignment, AttemptFolder folder, CancellationToken cancel)
@@ -31,6 +35,8 @@ internal sealed class Preparation(AttemptTools tools, AttemptInputs inputs)
         if (run.Template.Files is { } files) await staging.Files(files, folder, cancel);
         await staging.Upstream(run, folder, cancel);
         SingleOutputs.Link(run, folder);
+        var maps = new MapStaging(tools, assignment, folder, staging);
+        await maps.FetchResults(cancel);
         var input = run.Input is { Version: null } asked
             ? await staging.Input(asked, folder, cancel)
             : run.IsSetupOnly ? null : inputs.PathOf("");
@@ -64,6 +70,12 @@ internal sealed class Preparation(AttemptTools tools, AttemptInputs inputs)
             variables["LEPTON_ROOT_PATH"] = $"/services/{run.Tenant}/{service}";
         }
 
+        if (Worker is not null)
+        {
+            var items = input ?? inputs.PathOf(MapSpec.FileInput);
+            command = await Worker.Prepare(maps, items, command, variables, cancel);
+        }
+
         if (environment is not null)
         {
             var hasOwnHome = user is null && run.Template.Image is null;
@@ -72,11 +84,12 @@ internal sealed class Preparation(AttemptTools tools, AttemptInputs inputs)
 
         if (user is not null) GiveTo(user, run.Template, folder, variables);
         string[] kept = environment is null ? [cache] : [cache, environment.Home];
+        string[] pipes = Worker is null ? [] : [Worker.Folder];
         return new Workload(assignment, folder, command, asks, variables, secrets, input)
         {
             User = user,
             SharedFolders = [.. kept, .. volumes.Paths(areWritable: true)],
-            ReadOnlyFolders = [.. volumes.Paths(areWritable: false)],
+            ReadOnlyFolders = [.. volumes.Paths(areWritable: false), .. pipes],
         };
     }
 
@@ -111,7 +124,10 @@ internal sealed class Preparation(AttemptTools tools, AttemptInputs inputs)
         if (run.IsSetupOnly) return "";
         if (name.StartsWith("results.", StringComparison.Ordinal))
         {
-            return ResultsFile.Write(name["results.".Length..], run, folder);
+            var step = name["results.".Length..];
+            return run.Template.ReadsMaps?.Contains(step) == true
+                ? MapStaging.ResultsOf(step, folder)
+                : ResultsFile.Write(step, run, folder);
         }
 
         if (name == "input") return input ?? throw new PreparationException("'${input}' is used, but the task has no input.");

@@ -61,6 +61,15 @@ internal interface IRegionData
     /// </summary>
     Task CopyInput(AttemptId attempt, StoredObject stored, string path, CancellationToken cancel) => Task.CompletedTask;
 
+    /// <summary>Commits results of a map's worker, and leases items for it.</summary>
+    /// <exception cref="InvalidOperationException">The attempt's leases do not count any more.</exception>
+    Task<ItemLeases> ExchangeItems(AttemptId attempt, ItemExchange exchange, CancellationToken cancel) =>
+        throw new InvalidDataException("This region runs no maps.");
+
+    /// <summary>Writes all results of an earlier map of the attempt's job to a file, and returns its path.</summary>
+    Task<string> FetchMapResults(AttemptId attempt, string mapName, string path, CancellationToken cancel) =>
+        throw new InvalidDataException("This region runs no maps.");
+
     /// <summary>No more will come: followers end.</summary>
     Task CompleteLog(AttemptId attempt, CancellationToken cancel);
 }

@@ -119,6 +119,18 @@ internal sealed class RegionData : IRegionData, IDisposable
     public Task CopyInput(AttemptId attempt, StoredObject stored, string path, CancellationToken cancel) =>
         new CopySender(_artifacts, attempt, stored).Send(path, cancel);
 
+    public Task<ItemLeases> ExchangeItems(AttemptId attempt, ItemExchange exchange, CancellationToken cancel) =>
+        _logs.Post(
+            MapCalls.ExchangePath(attempt), exchange, MapJson.Default.ItemExchange, MapJson.Default.ItemLeases, cancel);
+
+    public async Task<string> FetchMapResults(AttemptId attempt, string mapName, string path, CancellationToken cancel)
+    {
+        using var answer = await _artifacts.Send(HttpMethod.Get, MapCalls.ResultsPath(attempt, mapName), null, cancel);
+        await using var file = File.Create(path);
+        await Receive(await answer.Content.ReadAsStreamAsync(cancel), file, cancel);
+        return path;
+    }
+
     public Task CompleteLog(AttemptId attempt, CancellationToken cancel) => _logs.Complete(attempt, cancel);
 
     public void Dispose()

@@ -65,6 +65,8 @@ internal sealed unsafe partial class LogPipe
         return path;
     }
 
+    public static bool MakeNamedPipe(string path) => MakeCall(path, ForOwner) == 0;
+
     /// <summary>For an attempt that is about to start. Null: the file system makes no pipe.</summary>
     public static LogPipe? Make(string folder, SecretMask? mask = null)
     {

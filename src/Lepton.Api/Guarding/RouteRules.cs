@@ -57,6 +57,8 @@ internal static class RouteRules
         GET     api/v1/jobs                                         viewer
         GET     api/v1/jobs/{id}                                    viewer
         GET     api/v1/jobs/{id}/goodput                            viewer
+        GET     api/v1/jobs/{id}/map                                viewer
+        GET     api/v1/jobs/{id}/map/{first:int}                    viewer
         GET     api/v1/jobs/{id}/progress                           viewer
         GET     api/v1/tasks                                        viewer
         GET     api/v1/tasks/{job}/{index:int}                      viewer
@@ -154,6 +156,8 @@ internal static class RouteRules
         POST    data/teams/{team}/inputs                            machine
         POST    data/inputs/{job}/{index:int}/{attempt:int}         machine
         POST    data/inputs/{job}/{index:int}/{attempt:int}/copy    machine
+        POST    data/maps/{job}/{index:int}/{attempt:int}           machine
+        GET     data/maps/{job}/{index:int}/{attempt:int}/results/{step} machine
         GET     data/claims                                         machine
         GET     data/secrets/{job}/{index:int}/{attempt:int}        machine
         GET     data/logs/{job}/{index:int}/{attempt:int}           machine

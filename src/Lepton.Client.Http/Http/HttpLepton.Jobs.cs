@@ -59,6 +59,22 @@ public sealed partial class HttpLepton
     public Task<JobProgress> GetProgressAsync(string id, CancellationToken cancel = default) =>
         Get($"api/v1/jobs/{Query.Segments(id)}/progress", LeptonJson.Default.JobProgress, cancel);
 
+    public Task<MapPage> ReadMapAsync(string id, MapQuery query, CancellationToken cancel = default)
+    {
+        var path = new Query($"api/v1/jobs/{Query.Segments(id)}/map")
+            .With("step", query.Step).With("ordered", query.Ordered).With("from", query.From).With("wait", query.Wait);
+        return Get(path.ToString(), LeptonJson.Default.MapPage, cancel);
+    }
+
+    public async Task<Stream> OpenMapRangeAsync(
+        string id, int first, string? stepName = null, CancellationToken cancel = default)
+    {
+        var path = new Query(FormattableString.Invariant($"api/v1/jobs/{Query.Segments(id)}/map/{first}"));
+        var uri = path.With("step", stepName).ToString();
+        var response = await Open(() => new HttpRequestMessage(HttpMethod.Get, uri), cancel);
+        return await response.Content.ReadAsStreamAsync(cancel);
+    }
+
     public Task<Page<JobSummary>> ListJobsAsync(JobFilter filter, CancellationToken cancel = default)
     {
         var query = new Query("api/v1/jobs")

@@ -169,6 +169,9 @@ public sealed record JobGroup
     /// <summary>How many of its tasks run at a time. Absent: the job sets no size.</summary>
     public ElasticState? Elastic { get; init; }
 
+    /// <summary>The items that its tasks share out. Absent: it is no map.</summary>
+    public MapProgress? Map { get; init; }
+
     /// <summary>Those of the succeeded tasks that were stopped early. Absent: none.</summary>
     public int? StoppedEarly { get; init; }
 

@@ -18,6 +18,7 @@ namespace Lepton.Client.Wire;
 [JsonSerializable(typeof(JobDetail))]
 [JsonSerializable(typeof(JobProgress))]
 [JsonSerializable(typeof(JobGoodput))]
+[JsonSerializable(typeof(MapPage))]
 [JsonSerializable(typeof(Page<JobSummary>))]
 [JsonSerializable(typeof(CancelAccepted))]
 [JsonSerializable(typeof(MoveAccepted))]

@@ -26,4 +26,8 @@ public interface IRetryGrain : IGrainWithIntegerKey
 /// <param name="Outputs">Of tasks that are taken over, where others read them.</param>
 [GenerateSerializer, Immutable, Alias("RetryStart")]
 public sealed record RetryStart(
-    [property: Id(0)] EarlierJob Earlier, [property: Id(1)] ImmutableArray<UpstreamOutput> Outputs);
+    [property: Id(0)] EarlierJob Earlier, [property: Id(1)] ImmutableArray<UpstreamOutput> Outputs)
+{
+    /// <summary>The maps that continue where those of the earlier job stopped.</summary>
+    [Id(2)] internal ImmutableArray<MapState> Maps { get; init; }
+}

@@ -123,6 +123,13 @@ public sealed class OrleansLepton(string region, string gateway, string? key) : 
     public Task<OutputContent> OpenOutputAsync(string id, string name, long offset = 0, CancellationToken cancel = default) =>
         AskApi(lepton => lepton.OpenOutputAsync(id, name, offset, cancel), cancel);
 
+    public Task<MapPage> ReadMapAsync(string id, MapQuery query, CancellationToken cancel = default) =>
+        Ask(lepton => lepton.ReadMapAsync(id, query, cancel), cancel);
+
+    public Task<Stream> OpenMapRangeAsync(
+        string id, int first, string? stepName = null, CancellationToken cancel = default) =>
+        AskApi(lepton => lepton.OpenMapRangeAsync(id, first, stepName, cancel), cancel);
+
     public Task<Page<RegionDetail>> ListRegionsAsync(CancellationToken cancel = default) =>
         Ask(lepton => lepton.ListRegionsAsync(cancel), cancel);
 

@@ -69,6 +69,8 @@ internal sealed class CallerTopics(ServerState state, Caller caller, SignedIn? s
     public OutputTopic Outputs => new(
         state.Directory, state.Asker, state.Outputs, Finder, Reader, Served, Settings.Contents);
 
+    public MapTopic Maps => new(state.Asker, Finder, Served, Settings.Contents);
+
     public CheckpointTopic Checkpoints => new(state.Asker, Finder, Served, Settings.Contents);
 
     public PlanTopic Plans => new(caller, state.Directory, state.Asker);

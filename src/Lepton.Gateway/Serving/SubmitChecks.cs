@@ -77,7 +77,10 @@ internal sealed class SubmitChecks(
 
     private async Task BuddySettings(Submission job, CancellationToken cancel)
     {
-        if (job.HasBuddy) job.Note(BuddyGaps.Of(job.Spec, job.Owner, await fleet.OfLately(cancel)));
+        if (!job.HasBuddy) return;
+        var regions = await fleet.OfLately(cancel);
+        BuddyGaps.RequireMaps(job.Spec, job.Owner, regions);
+        job.Note(BuddyGaps.Of(job.Spec, job.Owner, regions));
     }
 
     /// <summary>A repeated submit meets the pins of the first, whatever the stores hold now.</summary>

@@ -127,7 +127,8 @@ internal sealed class RetryTopic(
             var asked = options.OnlyFailed ? grain.Prepare(earlier, message.Job) : grain.FindCheckpoints(earlier);
             if (await asked.WaitAsync(cancel) is not { } start) return message;
             var taken = options.Resumes() ? start.Earlier : new EarlierJob(earlier) { Done = start.Earlier.Done };
-            return message with { Spec = message.Spec with { Earlier = taken }, Outputs = start.Outputs };
+            var spec = message.Spec with { Earlier = taken };
+            return message with { Spec = spec, Outputs = start.Outputs, Maps = start.Maps };
         }
         catch (StoreUnavailableException e)
         {
@@ -196,6 +197,7 @@ internal sealed class RetryTopic(
         '\n',
         [
             $"{group.Name} {group.Count} {group.Distinct} {group.Template.GangSize} {group.Template.FirstIndex}",
+            group.Template.Map is { } map ? $"{map.Items} {map.Count} {map.Step} {map.File}" : "",
             .. group.DependsOn.OrEmpty(),
             .. group.Inputs.OrEmpty().Select(input => input.Uri),
             .. group.GridRows.OrEmpty().Select(row => string.Join('\t', row)),

@@ -24,6 +24,7 @@ internal static class RegionSpeech
         [typeof(RepairNode)] = Anybody,
         [typeof(DescribeJob)] = Anybody,
         [typeof(DescribeTask)] = Anybody,
+        [typeof(ReadMap)] = Anybody,
         [typeof(DescribeNode)] = Anybody,
         [typeof(ExplainTask)] = Anybody,
         [typeof(AskOverlay)] = Anybody,
@@ -83,6 +84,7 @@ internal static class RegionSpeech
         [typeof(ConfirmGrant)] = (m, speaker) => ((ConfirmGrant)m).Node.Region == speaker,
         [typeof(AttemptStarted)] = (m, speaker) => ((AttemptStarted)m).Node.Region == speaker,
         [typeof(CheckpointKept)] = (m, speaker) => ((CheckpointKept)m).Node.Region == speaker,
+        [typeof(ExchangeItems)] = (m, speaker) => ((ExchangeItems)m).Region == speaker,
         [typeof(RungsReached)] = (m, speaker) => ((RungsReached)m).Node.Region == speaker,
         [typeof(AttemptEnded)] = (m, speaker) => m is AttemptEnded ended && (ended.Node is { } node ? node.Region == speaker : ended.End.Cause != AttemptEndCause.Completed),
     }.ToFrozenDictionary();

@@ -131,6 +131,12 @@ internal sealed class NamedArtifacts
             foreach (var attempt in task.Attempts.OrEmpty()) await named.Add(attempt.End, standing, cancel);
         }
 
+        await foreach (var record in WithMirrors(RangeRow.Prefix))
+        {
+            if (record.Value.Row is not RangeRow { Number: null } range) continue;
+            named.AddHash(range.Results.File.Sha256, Standing(liveJobs.Contains(range.Job)));
+        }
+
         return named;
 
         IAsyncEnumerable<StoredRecord> WithMirrors(string kind) => mirrors.Select(BuddyJobs.MirrorOf).Prepend("")

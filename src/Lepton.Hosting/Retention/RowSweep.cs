@@ -78,6 +78,11 @@ internal sealed class RowSweep(IRegionStore store, RetentionOptions options)
         // A task that is live or owes keeps its job.
         var left = await store.List(new RowList(prefix, [], null, false, 1, null) { WithoutTotal = true }, cancel);
         if (left.Records.Count > 0) return removed;
+        if (job.Spec.Groups.Any(step => step.Template.Map is not null))
+        {
+            removed += await PurgeAll(RangeRow.PrefixOf(job.Job), DateTimeOffset.MaxValue, cancel);
+        }
+
         return await store.Write([new RowWrite(record.Key, record.ETag, null)], cancel) is null ? removed : removed + 1;
     }
 

@@ -17,6 +17,7 @@ internal static class Ability
     public const string GangAddress = "gang:address";
     public const string Inputs = "inputs";
     public const string JobOutputs = "inputs:output";
+    public const string Map = "map";
     public const string MaxEgress = "maxEgressUsd";
     public const string MaxMoves = "maxMoves";
     public const string MemoryGrowth = "retry:memory";

@@ -12,6 +12,7 @@ internal static class BuddyFiles
     {
         SubmitJob submit => [.. Of(submit.Spec, submit.Job.Owner)],
         AttemptEnded ended => ended.End.Artifacts.OrEmpty(),
+        ExchangeItems ask => [.. ask.Exchange.Finished.Select(range => range.File)],
         _ => [],
     };
 
@@ -20,6 +21,7 @@ internal static class BuddyFiles
     {
         JobRow job when write.ExpectedETag == 0 => Of(job),
         TaskRow task => (task.Current?.End?.Artifacts.OrEmpty() ?? []).Concat(Copied(task)),
+        RangeRow range => [range.Results.File],
         _ => [],
     };
 
@@ -28,6 +30,7 @@ internal static class BuddyFiles
     {
         JobRow job => Of(job.Spec, job.Job.Owner).Concat(job.Spec.Earlier?.Checkpoints.Values.Select(Set) ?? []),
         TaskRow task => task.Attempts.OrEmpty().SelectMany(a => a.End?.Artifacts.OrEmpty() ?? []).Concat(Copied(task)),
+        RangeRow range => [range.Results.File],
         _ => [],
     };
 

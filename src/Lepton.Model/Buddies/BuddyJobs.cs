@@ -11,6 +11,9 @@ internal static class BuddyJobs
 
     private const string MirrorPrefix = "mirror/";
 
+    /// <summary>The kinds of row that a buddy keeps.</summary>
+    public static IReadOnlyList<string> Kinds { get; } = ["job", "task", RangeRow.Kind];
+
     public static bool IsBuddy(this JobId job) => IsBuddyKey(job.Key);
 
     public static bool IsBuddy(this TaskId task) => IsBuddyKey(task.Job.Key);
@@ -33,10 +36,11 @@ internal static class BuddyJobs
         return dot > 0 && dot < end && IsBuddyKey(id[(dot + 1)..end]) ? new RegionId(id[..dot].ToString()) : null;
     }
 
-    /// <summary>The owner of the buddy job whose job or task row has this key; null: it is another row.</summary>
+    /// <summary>The owner of the buddy job whose job, task or range row has this key; null: it is another row.</summary>
     public static RegionId? HomeOfRow(string key) =>
         key.StartsWith("job/", StringComparison.Ordinal) ? HomeIn(key.AsSpan(4))
         : key.StartsWith("task/", StringComparison.Ordinal) ? HomeIn(key.AsSpan(5))
+        : key.StartsWith(RangeRow.Prefix, StringComparison.Ordinal) ? HomeIn(key.AsSpan(RangeRow.Prefix.Length))
         : null;
 
     /// <summary>What the keys of a region's rows begin with in the store of <paramref name="host"/>.</summary>
@@ -58,7 +62,7 @@ internal static class BuddyJobs
         return (new RegionId(storeKey[MirrorPrefix.Length..slash]), storeKey[(slash + 1)..]);
     }
 
-    /// <summary>The prefixes of all rows of one kind, <c>job</c> or <c>task</c>, of a region's buddy jobs.</summary>
+    /// <summary>The prefixes of all rows of one kind, such as <c>task</c>, of a region's buddy jobs.</summary>
     public static IEnumerable<string> Prefixes(string kind, RegionId home) =>
         FirstLetters.Select(letter => $"{kind}/{home}.{letter}");
 

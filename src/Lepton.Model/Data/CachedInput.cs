@@ -24,7 +24,7 @@ internal readonly record struct CachedInput(string Key, long SizeBytes)
     public static ImmutableArray<CachedInput> AllOf(ImmutableArray<PinnedInput> inputs, TenantId team) =>
         inputs.IsDefaultOrEmpty ? [] :
         [
-            .. inputs.Where(IsReported)
+            .. inputs.Where(input => !input.IsStreamed && IsReported(input))
                 .Select(input => new CachedInput(KeyOf(team.Value, input.ContentKey), input.SizeBytes)).Distinct(),
         ];
 }

@@ -70,9 +70,11 @@ public static class Copies
     /// <param name="accepted">Indexes of the copies that count, in order, as the row of the job has them.</param>
     /// <returns>
     /// The copy that counts, also for a comparison of copies; null: none does yet, or the task has no copies.
+    /// For a worker of a map that is over, it is the end of the group: no worker is needed any more.
     /// </returns>
     public static int? Counting(this TaskGroup group, int index, ImmutableArray<int> accepted)
     {
+        if (group.Template.Map is not null) return accepted.OrEmpty().Contains(group.First) ? group.End : null;
         if (group.LastNeeded(index, accepted) is { } last) return Math.Min(index, last);
         if ((group.Copies is null && group.Compares is null) || accepted.IsDefaultOrEmpty) return null;
         var copies = group.CopiesOf(index);
@@ -87,6 +89,8 @@ public static class Copies
     /// <param name="counts">The copy that counts; of an elastic gang, the last member that was needed.</param>
     public static string WhySuperseded(this TaskGroup group, int counts) => group.Template.IsElasticGang
         ? group.WhyNotNeeded(counts)
+        : group.Template.Map is not null
+        ? "Not needed: its map is over."
         : group.Compares is null
         ? $"The result of task {counts}, another copy of it, was accepted."
         : $"The result of task {counts} was accepted without it.";
@@ -113,7 +117,9 @@ public static class Copies
     public static TaskPhase Seen(
         this TaskGroup group, int index, TaskPhase phase, ImmutableArray<int> accepted, bool isJobOver)
     {
-        if (group.LastNeeded(index, accepted) < index && phase == TaskPhase.Cancelled) return TaskPhase.Superseded;
+        var isNeedless = group.LastNeeded(index, accepted) < index
+            || (group.Template.Map is not null && group.Counting(index, accepted) is not null);
+        if (isNeedless && phase == TaskPhase.Cancelled) return TaskPhase.Superseded;
         if (phase is not (TaskPhase.Succeeded or TaskPhase.Cancelled)) return phase;
         if (group.Compares is not null && phase == TaskPhase.Succeeded) return phase;
         if (group.Copies is null && group.Compares is null) return phase;

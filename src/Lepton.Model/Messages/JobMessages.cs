@@ -11,6 +11,9 @@ public sealed record SubmitJob(
 {
     /// <summary>Outputs of tasks that are taken over from an earlier job, where other tasks read them.</summary>
     [Id(3)] public ImmutableArray<UpstreamOutput> Outputs { get; init; } = [];
+
+    /// <summary>The maps that continue those of an earlier job.</summary>
+    [Id(600)] internal ImmutableArray<MapState> Maps { get; init; }
 }
 
 /// <summary>
@@ -98,6 +101,9 @@ public sealed record GroupProgress(
 
     /// <summary>The most that any of its ended tasks has used; null: none was measured.</summary>
     [Id(8)] public PeakUsage? Peak { get; init; }
+
+    /// <summary>Null unless its tasks are the workers of a map.</summary>
+    [Id(600)] internal MapCounts? Map { get; init; }
 }
 
 [GenerateSerializer, Immutable, Alias("JobDescription")]

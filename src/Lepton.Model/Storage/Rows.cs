@@ -63,7 +63,8 @@ public sealed record JobRow : Row
     [Id(13)] public ImmutableArray<DoomedGroup> DoomedGroups { get; init; } = [];
 
     /// <summary>
-    /// Of tasks with copies, the copies that count; of elastic gangs, the last member that was needed. In order.
+    /// Of tasks with copies, the copies that count; of elastic gangs, the last member that was needed; of maps that
+    /// are over, the first worker. In order.
     /// </summary>
     [Id(14)] public ImmutableArray<int> Accepted { get; init; } = [];
 
@@ -90,6 +91,9 @@ public sealed record JobRow : Row
 
     /// <summary>When its webhooks were last called for a stall.</summary>
     [Id(460)] internal DateTimeOffset? StallReportedAt { get; init; }
+
+    /// <summary>Those of its maps that have begun.</summary>
+    [Id(600)] internal ImmutableArray<MapState> Maps { get; init; }
 
     public override string Key => KeyOf(Job);
 

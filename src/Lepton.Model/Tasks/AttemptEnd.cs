@@ -167,8 +167,11 @@ public sealed record AttemptEnd(
     /// <summary>The end of a gang member's log. Agents of 0.2.0 leave it null.</summary>
     [Id(442), JsonInclude] internal string? LastLines { get; init; }
 
-    /// <summary>It ended because another member of its gang had failed or was stopped.</summary>
-    [Id(443)] internal bool IsFollower { get; init; }
+    /// <summary>
+    /// The end is not the task's own doing. Another member of its gang had failed or was stopped, or a worker of a map
+    /// has died at an item or lost its leases.
+    /// </summary>
+    [Id(443), JsonInclude] internal bool IsFollower { get; init; }
 
     /// <summary>A gang member was preempted for another reason than a failure in its gang.</summary>
     [Id(444)] internal bool WasEvicted { get; init; }

@@ -1,4 +1,5 @@
 using System.Collections.Immutable;
+using System.Text.Json.Serialization;
 using Orleans;
 
 namespace Lepton.Model;
@@ -198,6 +199,12 @@ public sealed record TaskTemplate
 
     /// <summary>Null if the spec has none of these fields.</summary>
     [Id(300)] internal SpeedSpec? Speed { get; init; }
+
+    /// <summary>The map whose workers the tasks are; null: they are none.</summary>
+    [Id(600), JsonInclude] internal MapSpec? Map { get; init; }
+
+    /// <summary>The earlier maps whose results the task reads; null: none.</summary>
+    [Id(601)] internal ImmutableArray<string>? ReadsMaps { get; init; }
 
     /// <summary>Where the data lies that each of its tasks reads: what was declared, and what was pinned.</summary>
     internal ImmutableArray<DataPlace> Places() => Inputs.IsDefaultOrEmpty ? Data.OrEmpty() : Data.OrEmpty().AddRange(

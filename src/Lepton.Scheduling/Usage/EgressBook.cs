@@ -19,10 +19,11 @@ internal sealed class EgressBook(NodeId node)
             .. from input in PinnedInput.AllOf(run)
                let isOwn = input.Name == ""
                where input.Region is { } region && region != node.Region && !(isOwn && run.FetchedOn == node)
-               let isShared = !isOwn && route.SharedBy > 0
+               let sharedBy = input.IsStreamed ? run.Template.Elastic?.Max ?? 1 : isOwn ? 0 : route.SharedBy
+               let isShared = sharedBy > 0
                select new Transfer(
                    SeedStream.For(0, $"{run.Tenant}/{input.ContentKey}/{(isShared ? run.Task : "")}").NextUInt64(),
-                   input.SizeBytes * route.UsdMicrosPerByte / (isShared ? route.SharedBy : 1)),
+                   input.SizeBytes * route.UsdMicrosPerByte / Math.Max(1, sharedBy)),
         ];
     }
 

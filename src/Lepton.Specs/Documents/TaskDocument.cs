@@ -21,6 +21,8 @@ public sealed record TaskDocument : WorkDocument
     internal EarlyStoppingDocument? EarlyStopping { get; init; }
 
     internal int? MinSucceeded { get; init; }
+
+    internal MapDocument? Map { get; init; }
 }
 
 /// <summary>What a task is split by.</summary>

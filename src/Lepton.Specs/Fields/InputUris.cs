@@ -21,7 +21,7 @@ internal static class InputUris
 
     public static readonly TextShape Shape = new("a URI", SpecLimits.ShortChars, Check) { Normalize = Resolve };
 
-    private static TextProblem? Check(string uri, Scope scope)
+    public static TextProblem? Check(string uri, Scope scope)
     {
         var parsed = DataUri.Parse(uri);
         if (ObjectUri.Parse(uri) is { } stored) return CheckStored(stored);

@@ -58,6 +58,8 @@ internal static class JobFields
             "Inputs of this task, beside those of the job.")
         .Field("split", Split, d => d.Split, (d, v) => d with { Split = v },
             "What the task is split by; absent: one task.")
+        .Field("map", MapFields.Shape, d => d.Map, (d, v) => d with { Map = v },
+            "Items for warm workers, each of which answers many.")
         .Field("grid", new MapShape<ValueList<string>>(Rules.Axis, GridValues, 16, "axes", sorted: false),
             d => d.Grid, (d, v) => d with { Grid = v },
             "Times every combination of these values, ${grid.NAME} in commands. The last axis varies fastest.")

@@ -13,8 +13,13 @@ internal sealed class PlaceholderCheck(
     private const string ForShell = "Put the program under run.script, where braces are the shell's.";
     private const string Escape = "Write $${ for the literal text.";
 
-    public static bool ReadsResults(RunDocument? run) => TextsOf(run)
-        .Any(text => Placeholders.In(text).Any(found => found.Name.StartsWith(Results, StringComparison.Ordinal)));
+    public static bool ReadsResults(RunDocument? run) => ResultsRead(run).Any();
+
+    /// <summary>The steps whose results a program names.</summary>
+    public static IEnumerable<string> ResultsRead(RunDocument? run) =>
+        from found in TextsOf(run).SelectMany(Placeholders.In)
+        where found.Name.StartsWith(Results, StringComparison.Ordinal)
+        select found.Name[Results.Length..];
 
     public static bool NamesKey(WorkDocument work) =>
         TextsOf(work.Run).Append(work.OutputsTo ?? "").SelectMany(Placeholders.In).Any(found => found.Name == "key")
@@ -139,7 +144,9 @@ internal sealed class PlaceholderCheck(
 
         var upstream = tasks[at];
         var kept = upstream.Work.Outputs?.Count ?? 0;
-        if (kept == 0)
+        if (upstream.Sweep?.Map is not null)
+            scope.AddAlso(place(), $"{shown}: task {name} is a map.", $"Use ${{results.{name}}}.");
+        else if (kept == 0)
             scope.AddAlso(place(), $"{shown}: task {name} keeps no outputs.",
                 $"List its files under outputs of {name}.");
         else if (upstream.Count * kept > SpecLimits.OutputsReferenced)

@@ -27,6 +27,7 @@ internal sealed class Planner(JobDocument document, SplitScope scope, StoreInput
     private PlannedTask OfTask(TaskDocument task, SpecPath path)
     {
         var planned = new PlannedTask(task.Name, path, Inheritance.Apply(document, task)) { Grid = task.Grid ?? [] };
+        if (task.Map is { } map) return Checked(MapSteps.Plan(planned, map, scope));
         planned = task.Split switch
         {
             { By: SplitBy.Inputs } => planned with { Inputs = InputsOf(task, task.Split, path.Field("split")) },
@@ -96,7 +97,7 @@ internal sealed class Planner(JobDocument document, SplitScope scope, StoreInput
 
     private PlannedTask Checked(PlannedTask task)
     {
-        task = task with { Named = stores.Named(task.Sweep, task.Path) };
+        task = task with { Named = [.. stores.Named(task.Sweep, task.Path), .. MapSteps.InputsOf(task.Sweep?.Map)] };
         DataChecks.RequireData(task, document.Kind == SpecKind.Job, scope);
         CheckRun(task.Work.Run, task.Path.Field("run"), mayUseEntryPoint: true);
         EntryPointChecks.Check(task, scope);
@@ -110,7 +111,7 @@ internal sealed class Planner(JobDocument document, SplitScope scope, StoreInput
         SweepChecks.Check(task, scope);
         CheckRegions(task);
         DeviceChecks.Check(task, document.Kind == SpecKind.Job, scope);
-        if (task.Work.Elastic is not null || task.Work.Gang?.MinAvailable is not null)
+        if (task.Sweep?.Map is null && (task.Work.Elastic is not null || task.Work.Gang?.MinAvailable is not null))
             ElasticChecks.Check(task, (document.Array?.Parallelism ?? document.Parallelism) is not null, scope);
         if (task.Work.Disconnect is { Then: OnDisconnect.Stop, For: not null })
         {

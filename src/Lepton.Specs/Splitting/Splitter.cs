@@ -24,6 +24,7 @@ internal sealed class Splitter(JobDocument document, SplitScope scope, SpecConte
         var byName = IndexNames(tasks);
         var order = Order(tasks, byName);
         OutputsToCheck.Run(tasks, scope);
+        foreach (var task in tasks) MapSteps.CheckStep(task, tasks, scope);
         // What is over a limit is not looked into: an environment that a thousand tasks inherit would be read a thousand times.
         if (CheckLimits(tasks)) new PlaceholderCheck(document, tasks, byName, scope).Run();
         return scope.AnyErrors || order is null ? [] : Groups(tasks, order);
@@ -133,7 +134,7 @@ internal sealed class Splitter(JobDocument document, SplitScope scope, SpecConte
                 task.Name,
                 first,
                 (int)task.Count * task.Copies,
-                Templates.Of(task),
+                Templates.Of(task) with { ReadsMaps = MapSteps.ReadBy(task, tasks) },
                 task.Inputs is null ? [] : refs[task.Inputs],
                 SweepRows.Of(task),
                 [.. task.DependsOn])

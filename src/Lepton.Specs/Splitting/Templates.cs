@@ -11,6 +11,9 @@ internal static class Templates
 
     private const long DefaultDataBytes = 1L << 30;
 
+    /// <summary>A worker of a map may run for days, and has no checkpoints that would renew its retries.</summary>
+    private static readonly RetryPolicy WorkerRetry = RetryPolicy.Default with { Max = 10 };
+
     public static TaskTemplate Of(PlannedTask task)
     {
         var work = task.Work;
@@ -37,7 +40,8 @@ internal static class Templates
             Outputs = OutputsOf(work),
             OutputsTo = OutputsToCheck.PrefixOf(work),
             TimeLimit = work.TimeLimit,
-            Retry = RetryOf(work.Retry),
+            Retry = work.Retry is null && task.Sweep?.Map is not null ? WorkerRetry : RetryOf(work.Retry),
+            Map = MapSteps.Model(task.Sweep?.Map),
             CheckpointEvery = work.Checkpoint?.Every,
             CheckpointPath = work.Checkpoint?.Path,
             Volumes = VolumesOf.Names(work),

@@ -20,7 +20,8 @@ public sealed partial class JobMachine
     {
         var chosen = _progress!.Accepted;
         if (chosen.Length == _row!.Accepted.OrEmpty().Length) return;
-        var others = chosen.Except(_row.Accepted.OrEmpty()).SelectMany(i => _progress.OpenBeside(i)).ToImmutableArray();
+        var others = chosen.Except(_row.Accepted.OrEmpty()).SelectMany(i => _progress.OpenBeside(i))
+            .Where(i => !JobMaps.IsWorking(_row, i)).ToImmutableArray();
         _row = _row with { Accepted = chosen };
         effects.Save();
         if (!others.IsEmpty && !_row.CancelAsked) AskRegionToWithdraw(others, SendMode.Owed, effects, superseded: true);

@@ -38,10 +38,15 @@ public sealed partial class JobMachine(JobId job, RegionId self, RegionSettings 
         (_row, _heldKey) = (own as JobRow, own as HeldKeyRow);
         if (_row is null) return;
         var rows = scanned.OfType<TaskRow>().Where(r => r.Task.Job == job).ToList();
-        _progress = JobProgress.Of(_row.Spec, rows, _row.Accepted, !_row.Awaited.IsDefaultOrEmpty);
+        _progress = JobProgress.Of(_row.Spec, rows, _row.Accepted, !_row.Awaited.IsDefaultOrEmpty, _row.Maps);
         if (_row.EndedAt is not null) return;
         _outputs = JobOutputs.Of(job, _row.Spec);
         _outputs?.Restore(rows, effects);
+        foreach (var over in rows.Where(r => r.Phase.IsTerminal()))
+        {
+            _row = JobMaps.Release(_row, over.Task.Index, null, effects);
+        }
+
         _progress.Choose();
         KeepChoice(effects);
         var withRow = rows.Select(r => r.Task.Index).ToHashSet();
@@ -86,6 +91,10 @@ public sealed partial class JobMachine(JobId job, RegionId self, RegionSettings 
                 effects.Reply(call, _row is null ? Unknown() : Describe());
                 break;
             case JudgeGang ask: (_gangs ??= new(settings)).Ask(_row, ask, call, effects); break;
+            case ExchangeItems or ReleaseItems or ReadMap when _row is null: effects.Reply(call, Unknown()); break;
+            case ExchangeItems ask: Exchange(ask, call, now, effects); break;
+            case ReleaseItems release: Release(release.Attempt, call, effects); break;
+            case ReadMap read: effects.Reply(call, JobMaps.Read(_row!, read)); break;
             case JudgeRungs rungs: effects.Reply(call, Judge(rungs)); break;
             case AwaitJob: effects.Reply(call, _row is null ? Unknown() : JobWaiting.Answer(_row, settings)); break;
             case KeepJob keep: effects.Reply(call, Keep(keep, effects)); break;
@@ -169,11 +178,16 @@ public sealed partial class JobMachine(JobId job, RegionId self, RegionSettings 
             if (submit.Spec.After is { } after) _row = _row with { Awaited = after.Jobs };
             JobWaiting.Begin(_row, effects);
             _progress = JobProgress.After(submit.Spec, submit.Outputs);
+            _row = _row with { Maps = submit.Maps };
+            _progress.SettleMaps(submit.Maps);
             _outputs = JobOutputs.Of(job, submit.Spec);
             if (!_progress.Accepted.IsEmpty) _row = _row with { Accepted = _progress.Accepted };
             effects.Save();
             effects.Reply(call, new JobAccepted(job, submit.Spec.TaskCount, Replayed: false));
             Announce([.. _progress.ReadyGroups], [], SendMode.Owed, effects);
+            if (submit.Maps.IsDefaultOrEmpty) return;
+            var needless = _progress.Accepted.SelectMany(i => _progress.OpenBeside(i)).ToImmutableArray();
+            if (!needless.IsEmpty) AskRegionToWithdraw(needless, SendMode.Owed, effects, superseded: true);
         }
     }
 
@@ -237,6 +251,7 @@ public sealed partial class JobMachine(JobId job, RegionId self, RegionSettings 
     {
         if (_row!.EndedAt is not null) return;
         var index = ended.Task.Index;
+        _row = JobMaps.Release(_row, index, null, effects);
         var became = _progress!.End(ended);
         if (ended.Phase == TaskPhase.Succeeded) _outputs?.Succeeded(index);
         if (ended.HasFailedSetup) StopForSetup(ended, effects);
@@ -323,7 +338,7 @@ public sealed partial class JobMachine(JobId job, RegionId self, RegionSettings 
         var phase = _progress switch
         {
             _ when _row!.HasFailedSetup => JobPhase.Failed,
-            { Cancelled: > 0 } when _row.CancelAsked => JobPhase.Cancelled,
+            { Cancelled: > 0 } or { HasUnfinishedMap: true } when _row.CancelAsked => JobPhase.Cancelled,
             _ when isPublishing => JobPhase.Cancelled,
             _ when _outputs?.Failure is not null => JobPhase.Failed,
             { HasFailed: true } => JobPhase.Failed,
@@ -349,6 +364,26 @@ public sealed partial class JobMachine(JobId job, RegionId self, RegionSettings 
         if (isRepeated) return;
         effects.Send(Address.Of(self), new JobClosed(job), SendMode.Owed);
         _regionKnows = true;
+    }
+
+    private void Exchange(ExchangeItems ask, CallId call, Moment now, Effects effects)
+    {
+        _row = JobMaps.Exchange(_row!, _progress!, ask, call, now, effects);
+        if (_row.EndedAt is not null) return;
+        var became = _progress!.SettleMaps(_row.Maps);
+        KeepChoice(effects);
+        if (!_row.CancelAsked) Announce(became, [], SendMode.Owed, effects);
+        NoteDoomed(effects);
+    }
+
+    private void Release(AttemptId attempt, CallId call, Effects effects)
+    {
+        effects.Reply(call, Ack.Done);
+        var index = attempt.Task.Index;
+        if (_row!.EndedAt is not null || !_progress!.Has(index)) return;
+        _row = JobMaps.Release(_row, index, attempt.Number, effects);
+        if (_progress.SupersededBy(index) is null || _progress.MarkOf(index) != TaskMark.Open) return;
+        AskRegionToWithdraw([index], SendMode.Owed, effects, superseded: true);
     }
 
     private Reply Judge(JudgeRungs rungs) =>
@@ -380,7 +415,7 @@ public sealed partial class JobMachine(JobId job, RegionId self, RegionSettings 
     }
 
     private JobDescription Describe() => new(
-        job, _row!.Spec, _row.Phase, _row.SubmittedAt, _row.EndedAt, _progress!.Describe(),
+        job, _row!.Spec, _row.Phase, _row.SubmittedAt, _row.EndedAt, JobMaps.WithCounts(_row, _progress!.Describe()),
         _row.Message ?? _progress.FirstFailure ?? _outputs?.Failure ?? _outputs?.Progress)
     {
         CancelledIndexes = _row.CancelledIndexes.OrEmpty(),

@@ -116,9 +116,12 @@ internal sealed partial class JobProgress
     {
         var group = GroupAt(index).Group;
         if (group.Template.IsElasticGang) return NotNeeded(group, index);
+        if (group.Template.Map is not null) return Enumerable.Range(group.First, group.Count);
         var copies = group.CopiesOf(index);
         return Enumerable.Range(copies.First, copies.Count).Where(i => i != index);
     }
 
-    private int FailedBeside(int index) => Beside(index).Concat(ComparisonsOf(index)).Count(i => _marks[i] == TaskMark.Failed);
+    private int FailedBeside(int index) => GroupAt(index).IsMap
+        ? 0
+        : Beside(index).Concat(ComparisonsOf(index)).Count(i => _marks[i] == TaskMark.Failed);
 }

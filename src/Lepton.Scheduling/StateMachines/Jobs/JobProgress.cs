@@ -49,7 +49,10 @@ internal sealed partial class JobProgress
     public int Superseded => _counts[(int)TaskMark.Superseded];
 
     /// <summary>Some task failed, and no copy of it counts.</summary>
-    public bool HasFailed => Failed - Tolerated(TaskMark.Failed) > Accepted.Sum(FailedBeside);
+    public bool HasFailed => Failed - Tolerated(TaskMark.Failed) > Accepted.Sum(FailedBeside)
+        || Array.Exists(_groups, group => group.MapFailure is not null);
+
+    public bool HasUnfinishedMap => Array.Exists(_groups, group => group is { IsMap: true, IsMapOver: false });
 
     /// <summary>Some task was cancelled that its group could not do without.</summary>
     public bool HasCancelled => Cancelled > Tolerated(TaskMark.Cancelled);
@@ -61,14 +64,17 @@ internal sealed partial class JobProgress
     /// The bad outcome with the lowest index, in words; null while there is none. One that failed comes before those that were cancelled: they were often
     /// cancelled for its sake.
     /// </summary>
-    public string? FirstFailure => _groups.Where(g => g.Bad is not null).MinBy(g => (!g.HasFailed, g.BadIndex))?.Bad;
+    public string? FirstFailure => _groups.Where(g => g.Bad is not null)
+        .MinBy(g => (!g.HasFailed && g.MapFailure is null, g.BadIndex))?.Bad;
 
     /// <summary>Progress of a job as its stored rows tell it. Wishes to cancel count only where a row says that they came true.</summary>
     /// <param name="accepted">Of tasks with copies, the copies that count.</param>
     public static JobProgress Of(
-        JobSpec spec, IEnumerable<TaskRow> rows, ImmutableArray<int> accepted = default, bool isHeld = false)
+        JobSpec spec, IEnumerable<TaskRow> rows, ImmutableArray<int> accepted = default, bool isHeld = false,
+        ImmutableArray<MapState> maps = default)
     {
         var progress = new JobProgress(spec, isHeld) { _judges = false };
+        progress.SettleMaps(maps);
         foreach (var index in accepted.OrEmpty()) progress.TakeAccepted(index);
         foreach (var row in rows)
         {
@@ -109,6 +115,27 @@ internal sealed partial class JobProgress
     {
         _isHeld = false;
         return Settle();
+    }
+
+    /// <summary>Takes in the maps that are over. Returns the groups that became ready.</summary>
+    public ImmutableArray<TaskGroup> SettleMaps(ImmutableArray<MapState> maps)
+    {
+        var ended = maps.OrEmpty().Where(map => map.IsOver)
+            .Select(map => (map.Failure, State: _groups.First(group => group.Group.Name == map.Step)))
+            .Where(map => !map.State.IsMapOver).ToList();
+        foreach (var (failure, state) in ended)
+        {
+            var (name, first) = (state.Group.Name, state.Group.First);
+            state.IsMapOver = true;
+            state.MapFailure = failure is null || _groups.Length == 1 ? failure : $"{name}: {failure}";
+            Accepted = Accepted.Insert(~Accepted.BinarySearch(first), first);
+            foreach (var index in Beside(first).Where(index => _marks[index] == TaskMark.Cancelled))
+            {
+                Mark(state, index, TaskMark.Superseded);
+            }
+        }
+
+        return ended.Count == 0 ? [] : Settle();
     }
 
     /// <summary>Null: the task's group has no early stopping.</summary>
@@ -171,11 +198,12 @@ internal sealed partial class JobProgress
             if (mark == TaskMark.Cancelled && SupersededBy(index) is not null) mark = TaskMark.Superseded;
         }
 
+        if (group.IsMapOver && mark == TaskMark.Cancelled) mark = TaskMark.Superseded;
         if (!Mark(group, index, mark) || mark == TaskMark.Superseded) return [];
         if (mark == TaskMark.Succeeded)
         {
             if (group.Feeds && !artifacts.IsDefaultOrEmpty) _artifacts[index] = artifacts;
-            return group.IsDone ? Settle() : [];
+            return group.IsDone || group.IsMap ? Settle() : [];
         }
 
         var words = Words(index, mark, message);
@@ -296,8 +324,23 @@ internal sealed partial class JobProgress
         public GroupOutcomes Outcomes { get; } = new(group, isRead);
 
         /// <summary>Enough of its tasks have succeeded, or still can, although others have not.</summary>
-        public bool ToleratesLosses =>
-            group.MinSucceeded > 0 && !IsDoomed && group.Count - Lost >= group.MinSucceeded;
+        /// <remarks>The workers of a map take over the items of one that is lost.</remarks>
+        public bool ToleratesLosses => !IsDoomed && (IsMap
+            ? IsMapOver || Lost + _counts[(int)TaskMark.Succeeded] < group.Count
+            : group.MinSucceeded > 0 && group.Count - Lost >= group.MinSucceeded);
+
+        public bool IsMap => group.Template.Map is not null;
+
+        public bool IsMapOver { get; set; }
+
+        /// <summary>Why its map has failed, whatever became of the workers; null: it has not.</summary>
+        public string? MapFailure
+        {
+            get => field ?? (IsMap && !IsMapOver && _counts[(int)TaskMark.Succeeded] == group.Count
+                ? $"the workers of {group.Name} have ended before its items were done"
+                : null);
+            set;
+        }
 
         private int Lost => _counts[(int)TaskMark.Failed] + _counts[(int)TaskMark.Cancelled];
 
@@ -313,7 +356,7 @@ internal sealed partial class JobProgress
         /// <summary>The bad outcome with the lowest index, in words; a failure before one that was cancelled.</summary>
         public string? Bad
         {
-            get => ToleratesLosses ? null : field;
+            get => MapFailure ?? (ToleratesLosses ? null : field);
             private set;
         }
 
@@ -322,8 +365,9 @@ internal sealed partial class JobProgress
         public int BadIndex { get; private set; } = int.MaxValue;
 
         /// <summary>Every task of it has succeeded; of several copies, one; of an elastic gang, all that were needed.</summary>
-        public bool IsDone =>
-            _counts[(int)TaskMark.Succeeded] == group.Distinct - NotNeeded - (ToleratesLosses ? Lost : 0);
+        public bool IsDone => IsMap
+            ? IsMapOver && MapFailure is null
+            : _counts[(int)TaskMark.Succeeded] == group.Distinct - NotNeeded - (ToleratesLosses ? Lost : 0);
 
         /// <summary>Members of elastic gangs that are not needed any more.</summary>
         public int NotNeeded { get; set; }

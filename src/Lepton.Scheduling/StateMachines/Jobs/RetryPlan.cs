@@ -12,6 +12,7 @@ public sealed class RetryPlan
 {
     private readonly JobSpec _spec;
     private readonly HashSet<string> _feeding;
+    private readonly HashSet<string> _behindChange = new(StringComparer.Ordinal);
     private readonly bool[] _isDone;
     private readonly SortedDictionary<int, ImmutableArray<ArtifactRef>> _outputs = [];
     private readonly SortedDictionary<int, string> _checkpoints = [];
@@ -33,7 +34,7 @@ public sealed class RetryPlan
     public void Meet(TaskRow row)
     {
         var index = row.Task.Index;
-        if (_spec.GroupOf(index).Compares is not null) return;
+        if (_spec.GroupOf(index) is { Compares: not null } or { Template.Map: not null }) return;
         if (row.Phase != TaskPhase.Succeeded)
         {
             if (row.NewestCheckpoint() is { } checkpoint) _checkpoints[index] = checkpoint;
@@ -70,6 +71,9 @@ public sealed class RetryPlan
         return new EarlierJob(job) { Done = [.. Ranges()], Checkpoints = _checkpoints.ToImmutableSortedDictionary() };
     }
 
+    /// <summary>Says after <see cref="TakenFrom"/> whether a step begins anew, as its input may change.</summary>
+    internal bool StartsOver(string step) => _behindChange.Contains(step);
+
     /// <summary>Outputs of what stands that other tasks read.</summary>
     public ImmutableArray<UpstreamOutput> Outputs() =>
     [
@@ -105,6 +109,7 @@ public sealed class RetryPlan
         {
             var tasks = _isDone.AsSpan(group.First, group.Count);
             var isBehindChange = group.DependsOn.OrEmpty().Any(changed.Contains);
+            if (isBehindChange) _behindChange.Add(group.Name);
             if (isBehindChange) tasks.Clear();
             if (isBehindChange || (group.MinSucceeded > 0 && tasks.Contains(false))) changed.Add(group.Name);
         }

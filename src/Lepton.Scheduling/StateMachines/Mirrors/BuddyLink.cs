@@ -159,7 +159,7 @@ internal sealed class BuddyLink(MirrorBook book, Shipper shipper, FileCopies fil
                 files.Retarget(_target, effects);
                 shipper.Start(_target!.Value, sent.Stream, opened, now, effects);
                 (_phase, _listing) = sent.IsNew
-                    ? (Phase.Listing, book.List(effects, "job", "task"))
+                    ? (Phase.Listing, book.List(effects, [.. BuddyJobs.Kinds]))
                     : (Phase.Shipping, null);
                 break;
         }

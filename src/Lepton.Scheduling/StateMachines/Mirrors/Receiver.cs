@@ -16,7 +16,7 @@ internal sealed class Receiver(MirrorBook book)
     public void Begin(Moment now, Effects effects)
     {
         AnsweredAt = now.At;
-        if (book.Row.IsClearing) _listing = book.List(effects, "job", "task");
+        if (book.Row.IsClearing) _listing = book.List(effects, [.. BuddyJobs.Kinds]);
     }
 
     /// <summary>No batch of the present stream is stored any more.</summary>
@@ -40,7 +40,7 @@ internal sealed class Receiver(MirrorBook book)
                 row = row with { Copy = open.Copy, Applied = 0, HolderApplied = 0, Tail = [], IsClearing = true };
                 row = row with { IsDropped = false };
                 _outdated.Clear();
-                _listing = book.List(effects, "job", "task");
+                _listing = book.List(effects, [.. BuddyJobs.Kinds]);
             }
             else if (row.Copy != open.Copy || row.Applied < open.Applied)
             {
@@ -91,7 +91,7 @@ internal sealed class Receiver(MirrorBook book)
         if (holding.Buddy is null && (self == book.Home || holding.Buddies.Contains(self))) return;
         book.Store(row with { Copy = 0, IsClearing = true, IsDropped = true, HeardAt = null }, effects);
         _outdated.Clear();
-        _listing = book.List(effects, "job", "task");
+        _listing = book.List(effects, [.. BuddyJobs.Kinds]);
     }
 
     public void TakeListed(ListRows sent, RowsListed listed)

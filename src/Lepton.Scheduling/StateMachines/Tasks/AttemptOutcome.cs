@@ -84,6 +84,8 @@ internal readonly record struct AttemptOutcome(TaskPhase Phase, int Retries, Dat
         var said = Say(row, end);
         var isLate = end.Cause == AttemptEndCause.TimedOut && row.Run?.Template.Deadline <= now;
         var resumes = retry.Renews && end.Cause == AttemptEndCause.ExitNonZero && gang is { CanResume: true };
+        resumes |= retry.IsImplicit && end is { Cause: AttemptEndCause.ExitNonZero, Signal: not null }
+            && row.Run?.Template.Map is not null;
         var retryable = (retry.Covers(end.Cause) || resumes) && !isLate;
         if (retryable && used < retry.Max)
         {

@@ -131,6 +131,7 @@ public sealed partial class TaskMachine
             return;
         }
 
+        if (row.Run?.Template.Map is not null) effects.Send(Address.Of(task.Job), new ReleaseItems(id), SendMode.Owed);
         var waits = new TaskWaits(
             id,
             outcome.NotBefore,

@@ -66,7 +66,7 @@ internal sealed class Restorer(RegionBooks books, Recounting recounting)
 
     private void RestoreJob(JobRow row, IReadOnlyList<TaskRow> tasks, Moment now)
     {
-        var progress = JobProgress.Of(row.Spec, tasks, row.Accepted, !row.Awaited.IsDefaultOrEmpty);
+        var progress = JobProgress.Of(row.Spec, tasks, row.Accepted, !row.Awaited.IsDefaultOrEmpty, row.Maps);
         var job = _queue.Add(row.Job, row.Spec, row.SubmittedAt);
         job.IsWithdrawn = row.CancelAsked;
         _recounting.Watch(job, now);

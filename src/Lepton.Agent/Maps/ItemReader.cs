@@ -1,0 +1,75 @@
+using System.IO.Compression;
+using System.Runtime.InteropServices;
+using System.Text;
+using System.Text.Encodings.Web;
+using System.Text.Json;
+using System.Text.Unicode;
+using Lepton.Model;
+
+namespace Lepton.Agent.Maps;
+
+/// <summary>Reads the items of a map from a file as people save it, and gives each as JSON.</summary>
+internal static class ItemReader
+{
+    public static readonly JsonDocumentOptions AnyDepth = new() { MaxDepth = 1_000 };
+
+    private const byte Quote = (byte)'"';
+
+    /// <summary>Empty lines are no items. The file may be compressed by gzip, or be UTF-16 with its mark.</summary>
+    /// <exception cref="InvalidDataException">A line cannot be read. The message names it.</exception>
+    public static IEnumerable<ReadOnlyMemory<byte>> Read(Stream file, MapItems kind)
+    {
+        using var text = Decoded(file, out var separator);
+        var lines = new ByteLines(text, separator);
+        for (var number = 1; lines.Next() is { } line; number++)
+        {
+            if (number == 1 && line.Span.StartsWith(Encoding.UTF8.Preamble)) line = line[3..];
+            line = line.TrimEnd((byte)'\r');
+            if (line.Span.Trim(" \t"u8).IsEmpty) continue;
+            if (!Utf8.IsValid(line.Span) || line.Span.Contains((byte)0))
+            {
+                throw new InvalidDataException($"line {number} is not UTF-8. Save the file as UTF-8");
+            }
+
+            yield return kind == MapItems.Lines ? Quoted(line.Span) : Parsed(line, kind, number);
+        }
+    }
+
+    public static byte[] Quoted(ReadOnlySpan<byte> text) =>
+        [Quote, .. JsonEncodedText.Encode(text, JavaScriptEncoder.UnsafeRelaxedJsonEscaping).EncodedUtf8Bytes, Quote];
+
+    private static byte[] Parsed(ReadOnlyMemory<byte> line, MapItems kind, int number)
+    {
+        try
+        {
+            using var json = JsonDocument.Parse(line, AnyDepth);
+            var item = kind == MapItems.Results ? json.RootElement.GetProperty("result") : json.RootElement;
+            return JsonMarshal.GetRawUtf8Value(item).ToArray();
+        }
+        catch (JsonException wrong)
+        {
+            var column = wrong.BytePositionInLine + 1;
+            throw new InvalidDataException($"line {number} is not JSON, from column {column} on", wrong);
+        }
+    }
+
+    private static Stream Decoded(Stream file, out byte separator)
+    {
+        var start = new byte[1 << 16];
+        var isPacked = file.ReadAtLeast(start, 2, throwOnEndOfStream: false) >= 2 && start is [0x1f, 0x8b, ..];
+        Stream Open()
+        {
+            file.Position = 0;
+            return isPacked ? new GZipStream(file, CompressionMode.Decompress, leaveOpen: true) : file;
+        }
+
+        var first = Open();
+        var head = start.AsSpan(0, first.ReadAtLeast(start, start.Length, throwOnEndOfStream: false));
+        if (isPacked) first.Dispose();
+        separator = (byte)(head.Contains((byte)'\r') && !head.Contains((byte)'\n') ? '\r' : '\n');
+        var wide = head is [0xff, 0xfe, ..] ? Encoding.Unicode
+            : head is [0xfe, 0xff, ..] ? Encoding.BigEndianUnicode
+            : null;
+        return wide is null ? Open() : Encoding.CreateTranscodingStream(Open(), wide, Encoding.UTF8);
+    }
+}

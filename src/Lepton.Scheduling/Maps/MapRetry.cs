@@ -1,0 +1,56 @@
+using Lepton.Model;
+
+namespace Lepton.Scheduling.Maps;
+
+/// <summary>Carries the results of a map over to a job that runs only its failed and unfinished items.</summary>
+internal sealed class MapRetry(MapState earlier)
+{
+    private readonly List<ItemRange> _failed = [];
+    private int _ranges;
+
+    /// <summary>The state with which the new map begins, after all rows were taken over.</summary>
+    public MapState State
+    {
+        get
+        {
+            var open = ItemLedger.ReleaseAll(earlier).Returned.Concat(_failed).OrderBy(range => range.First);
+            return new(earlier.Step)
+            {
+                Items = earlier.Items,
+                Cursor = earlier.Cursor,
+                Returned = [.. open],
+                Ranges = _ranges,
+                Succeeded = earlier.Succeeded,
+            };
+        }
+    }
+
+    /// <summary>The new job's rows for the succeeded items of one range. They name parts of the same file.</summary>
+    public List<RangeRow> TakeOver(RangeRow row, JobId to)
+    {
+        var (range, rows) = (row.Results, new List<RangeRow>());
+        var (first, end) = (range.First, range.First + range.Count);
+        foreach (var gap in range.Failed.Append(end))
+        {
+            if (gap > first)
+            {
+                var part = range.Failed.IsEmpty
+                    ? range
+                    : new(first, gap - first, range.File) { Skip = (range.Skip ?? 0) + first - range.First };
+                rows.Add(row with { Job = to, Number = _ranges++, Results = part });
+                rows.Add(row with { Job = to, Number = null, Results = part });
+            }
+
+            if (gap < end) AddFailed(gap);
+            first = gap + 1;
+        }
+
+        return rows;
+    }
+
+    private void AddFailed(int item)
+    {
+        if (_failed is [.., var last] && last.End == item) _failed[^1] = last with { Count = last.Count + 1 };
+        else _failed.Add(new(item, 1));
+    }
+}
