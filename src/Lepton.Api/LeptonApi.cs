@@ -59,6 +59,7 @@ public static class LeptonApi
         var api = app.MapGroup(Prefix).AddEndpointFilter(KnownParameters.Check);
         SubmitEndpoints.Map(api);
         TaskEndpoints.Map(api);
+        EndsEndpoint.Map(api);
         LogEndpoints.Map(api);
         OutputEndpoints.Map(api);
         CheckpointEndpoints.Map(api);

@@ -21,11 +21,15 @@ public interface ILeptonJobs
 
     Task<JobDetail> GetJobAsync(string id, CancellationToken cancel = default);
 
+    /// <summary>The tasks that have ended after a cursor. No end is lost, but one may come twice.</summary>
+    Task<TaskEnds> WaitForEndsAsync(string id, EndsFilter filter, CancellationToken cancel = default) =>
+        throw new NotSupportedException($"{GetType().Name} reports no ends.");
+
     /// <summary>How a job has spent its time. The index of a task limits that to the task, or to its gang.</summary>
     Task<JobGoodput> GetGoodputAsync(string id, int? task = null, CancellationToken cancel = default) =>
         throw new NotSupportedException($"{GetType().Name} reports no goodput.");
 
-    /// <summary>How many of its tasks wait, run and are over. Looks at all of them: ask rarely for a large job.</summary>
+    /// <summary>How many of its tasks wait, run and are over.</summary>
     Task<JobProgress> GetProgressAsync(string id, CancellationToken cancel = default) =>
         throw new NotSupportedException($"{GetType().Name} counts no tasks.");
 

@@ -280,6 +280,9 @@ public sealed class ClusterLepton : ILepton
     public Task<JobDetail> KeepJobAsync(string id, bool keep = true, CancellationToken cancel = default) =>
         _topics.Jobs.KeepJobAsync(id, keep, cancel);
 
+    public Task<TaskEnds> WaitForEndsAsync(string id, EndsFilter filter, CancellationToken cancel = default) =>
+        _topics.Ends.WaitForEndsAsync(id, filter, cancel);
+
     public Task<JobGoodput> GetGoodputAsync(string id, int? task = null, CancellationToken cancel = default) =>
         _topics.Jobs.GetGoodputAsync(id, task, cancel);
 

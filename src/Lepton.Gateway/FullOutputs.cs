@@ -34,6 +34,14 @@ internal sealed class FullOutputs(Func<ArtifactRef, CancellationToken, Task<Stre
         }
     }
 
+    /// <summary>The row with all outputs of its last attempt.</summary>
+    public async Task<TaskRow?> Of(TaskRow? row, CancellationToken cancel)
+    {
+        if (row?.Current is not { End: { } end } last) return row;
+        var full = last with { End = end with { Artifacts = await Of(end.Artifacts, cancel) } };
+        return row with { Attempts = row.Attempts.SetItem(row.Attempts.Length - 1, full) };
+    }
+
     private static bool IsPassing(Exception failure) => failure is OperationCanceledException or IOException
         or InvalidDataException or StoreUnavailableException or KeyNotFoundException;
 }

@@ -12,14 +12,14 @@ internal static class JobCounter
 {
     private const int OverlaysAtATime = 500;
 
+    /// <param name="rows">The rows that the tally has not met.</param>
     public static async Task<JobCounts> Count(
-        JobRow job, IAsyncEnumerable<TaskRow> rows, Func<ImmutableArray<TaskId>, Task<Reply>> ask, DateTimeOffset now)
+        JobTally tally, IEnumerable<TaskRow> rows, Func<ImmutableArray<TaskId>, Task<Reply>> ask)
     {
-        var tally = new JobTally(job, now);
         var delegated = new List<TaskRow>();
-        await foreach (var row in rows)
+        foreach (var row in rows)
         {
-            if (row.Phase == TaskPhase.Leased && row.Current?.Region != job.Job.Owner) delegated.Add(row);
+            if (row.Phase == TaskPhase.Leased && row.Current?.Region != row.Task.Owner) delegated.Add(row);
             else tally.Meet(row);
         }
 

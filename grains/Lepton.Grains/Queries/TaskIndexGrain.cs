@@ -1,12 +1,13 @@
 using System.Collections.Immutable;
 using Lepton.Contracts;
+using Lepton.Grains.Indexing;
 using Lepton.Model;
 using Orleans;
 using Orleans.Concurrency;
 
 namespace Lepton.Grains.Queries;
 
-/// <summary>Looks at every task of a job in the store; wakes no grain of them.</summary>
+/// <summary>Finds and counts the tasks of a job; wakes no grain of them.</summary>
 [StatelessWorker]
 public sealed class TaskIndexGrain(IRegionStore store, RegionSettings settings, TimeProvider time)
     : Grain, ITaskIndexGrain
@@ -20,11 +21,17 @@ public sealed class TaskIndexGrain(IRegionStore store, RegionSettings settings, 
 
     public async Task<JobCounts?> Count(JobId job)
     {
-        if (await Job(job) is not { } row) return null;
-        var (rows, _, live) = SourceOf(job);
-        var records = rows.Scan(new RowScan(TaskRow.PrefixOf(job), false), CancellationToken.None);
-        var tasks = records.Select(record => record.Value.Row).OfType<TaskRow>();
-        return await JobCounter.Count(row, tasks, live.Of, time.GetUtcNow());
+        try
+        {
+            return await GrainFactory.GetGrain<IJobTrackerGrain>(0).Count(job);
+        }
+        catch (OrleansException)
+        {
+            // The store still answers while the eldest silo is being replaced.
+            var (rows, _, live) = SourceOf(job);
+            using var tracker = new JobTracker(job, rows, time);
+            return await tracker.Count(live.Of);
+        }
     }
 
     private JobSource SourceOf(JobId job) => JobSource.Of(job, store, settings.Region, GrainFactory);

@@ -56,6 +56,7 @@ internal static class RouteRules
 
         GET     api/v1/jobs                                         viewer
         GET     api/v1/jobs/{id}                                    viewer
+        GET     api/v1/jobs/{id}/ends                               viewer
         GET     api/v1/jobs/{id}/goodput                            viewer
         GET     api/v1/jobs/{id}/progress                           viewer
         GET     api/v1/tasks                                        viewer

@@ -50,6 +50,16 @@ public sealed partial class HttpLepton
             cancel);
     }
 
+    public Task<TaskEnds> WaitForEndsAsync(string id, EndsFilter filter, CancellationToken cancel = default)
+    {
+        var query = new Query($"api/v1/jobs/{Query.Segments(id)}/ends")
+            .With("cursor", filter.Cursor)
+            .With("limit", filter.Limit)
+            .With("wait", filter.WaitSeconds);
+        foreach (var name in filter.Inline) query.With("inline", name);
+        return Get(query.ToString(), LeptonJson.Default.TaskEnds, cancel);
+    }
+
     public Task<JobGoodput> GetGoodputAsync(string id, int? task = null, CancellationToken cancel = default)
     {
         var query = new Query($"api/v1/jobs/{Query.Segments(id)}/goodput").With("task", task);

@@ -31,6 +31,7 @@ namespace Lepton.Client.Wire;
 [JsonSerializable(typeof(Takeover))]
 [JsonSerializable(typeof(InvitationDetail))]
 [JsonSerializable(typeof(SettingsChange))]
+[JsonSerializable(typeof(TaskEnds))]
 [JsonSerializable(typeof(TaskDetail))]
 [JsonSerializable(typeof(Page<TaskSummary>))]
 [JsonSerializable(typeof(Page<TaskAttempt>))]

@@ -69,6 +69,10 @@ public sealed class OrleansLepton(string region, string gateway, string? key) : 
     public Task<JobDetail> KeepJobAsync(string id, bool keep = true, CancellationToken cancel = default) =>
         Ask(lepton => lepton.KeepJobAsync(id, keep, cancel), cancel);
 
+    /// <remarks>Only the region's API can read outputs.</remarks>
+    public Task<TaskEnds> WaitForEndsAsync(string id, EndsFilter filter, CancellationToken cancel = default) =>
+        Ask(c => filter.Limit == 0 ? c.Lepton : c.Api, lepton => lepton.WaitForEndsAsync(id, filter, cancel), cancel);
+
     public Task<JobGoodput> GetGoodputAsync(string id, int? task = null, CancellationToken cancel = default) =>
         Ask(lepton => lepton.GetGoodputAsync(id, task, cancel), cancel);
 

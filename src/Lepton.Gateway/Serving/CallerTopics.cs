@@ -51,6 +51,8 @@ internal sealed class CallerTopics(ServerState state, Caller caller, SignedIn? s
 
     public JobTopic Jobs => new(caller, state.Directory, state.Asker, Ids, Peers, Own, Finder, LastKnown, state.Time);
 
+    public EndsTopic Ends => new(caller, state.Directory, state.Time, state.Asker, Ids, Peers, Own, Finder, Settings);
+
     public JobListTopic JobLists => new(caller, state.Directory, Peers, Own, LastKnown, Sources, state.Asker);
 
     public TaskTopic Tasks => new(caller, state.Directory, state.Asker, Finder, Reader, LastKnown, Stores);

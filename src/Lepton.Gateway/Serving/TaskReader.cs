@@ -19,14 +19,7 @@ internal sealed class TaskReader(MachineAsker asker, Func<ArtifactRef, Cancellat
             overlay = overlay with { Devices = overlay.Devices ?? elsewhere.GetValueOrDefault(task) };
         }
 
-        var row = (await record)?.Row;
-        if (row?.Current is { End: { } end } last)
-        {
-            var all = await new FullOutputs(openArtifact).Of(end.Artifacts, cancel);
-            var full = last with { End = end with { Artifacts = all } };
-            row = row with { Attempts = row.Attempts.SetItem(row.Attempts.Length - 1, full) };
-        }
-
+        var row = await new FullOutputs(openArtifact).Of((await record)?.Row, cancel);
         var elastic = ElasticMap.Of(job.Spec.GroupOf(task.Index), job.EndedAt is null ? seen?.Sizes ?? [] : []);
         return WireMap.Of(task, job, row, overlay) with { Elastic = elastic };
     }

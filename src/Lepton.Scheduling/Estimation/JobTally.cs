@@ -61,6 +61,15 @@ public sealed class JobTally
         };
     }
 
+    /// <summary>Copies a tally that has met only ended tasks, for a later state of its job.</summary>
+    internal JobTally At(JobRow job, DateTimeOffset now, Predicate<int> wasMet)
+    {
+        var copy = new JobTally(job, now);
+        copy._withdrawn.RemoveWhere(wasMet);
+        for (var i = 0; i < _groups.Count; i++) copy._groups[i] = _groups[i].Copy();
+        return copy;
+    }
+
     /// <summary>What has no record waits, or will never run.</summary>
     private void Settle(Group group)
     {
@@ -117,12 +126,19 @@ public sealed class JobTally
         public int Retried { get; set; }
 
         /// <summary>For how long each that runs has done so.</summary>
-        public List<TimeSpan> Running { get; } = [];
+        public List<TimeSpan> Running { get; private set; } = [];
 
         /// <summary>What was expected of them before any was over.</summary>
         public TimeSpan? Told { get; set; } = spec.Template.ExpectedRun;
 
         public TimeSpan? Usual => _ended > 0 ? _took / _ended : Told;
+
+        public Group Copy()
+        {
+            var copy = (Group)MemberwiseClone();
+            copy.Running = [];
+            return copy;
+        }
 
         public void Learn(TimeSpan? whole)
         {

@@ -19,6 +19,15 @@ public sealed class JobTests
     }
 
     [Fact]
+    public async Task Passes_on_a_wait_for_ends()
+    {
+        await using var server = await ApiServer.Start();
+        server.Lepton.Ends = got => got is { Cursor: "c-1", Limit: 0, WaitSeconds: 7, Inline: ["a b", "c&d"] };
+        var filter = new EndsFilter { Cursor = "c-1", Limit = 0, WaitSeconds = 7, Inline = ["a b", "c&d"] };
+        Assert.True((await server.Client.WaitForEndsAsync("us-east.01AAA", filter)).Complete);
+    }
+
+    [Fact]
     public async Task Counts_the_tasks_of_a_job()
     {
         await using var server = await ApiServer.Start();

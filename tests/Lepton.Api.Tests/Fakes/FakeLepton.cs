@@ -113,6 +113,20 @@ public sealed partial class FakeLepton : ILepton
         return Task.FromResult(PageOf<JobSummary>([.. Jobs.Where(j => !filter.LiveOnly || !TaskStates.IsJobOver(j.State))], filter.Limit, filter.Cursor));
     }
 
+    /// <summary>Says whether a wait for ends is complete; null: the server is of 0.2.0.</summary>
+    public Func<EndsFilter, bool>? Ends { get; set; }
+
+    public Task<TaskEnds> WaitForEndsAsync(string id, EndsFilter filter, CancellationToken cancel = default) =>
+        Task.FromResult(new TaskEnds
+        {
+            Job = id,
+            State = "Active",
+            Items = [],
+            Contents = ImmutableSortedDictionary<string, string>.Empty,
+            Cursor = "next",
+            Complete = (Ends ?? throw Missing404("route", id))(filter),
+        });
+
     public Dictionary<(string Job, int? Task), JobGoodput> Goodput { get; } = [];
 
     public Task<JobGoodput> GetGoodputAsync(string id, int? task = null, CancellationToken cancel = default)

@@ -32,6 +32,20 @@ public sealed class JobHandleTests
             failure.Message.Split(Environment.NewLine));
     }
 
+    [Theory]
+    [InlineData(true, 2)]
+    [InlineData(false, 9)]
+    public async Task A_wait_polls_only_if_the_server_cannot_wait(bool serverWaits, int expectedLooks)
+    {
+        _lepton.Jobs.Add(FakeLepton.AJob(Id));
+        var (looks, hasEnded) = (0, false);
+        _lepton.Ends = serverWaits ? filter => hasEnded = filter is { Limit: 0, WaitSeconds: > 0 } : null;
+        _lepton.BeforeGet = () =>
+            _lepton.Jobs[0] = FakeLepton.AJob(Id, ++looks == 9 || hasEnded ? "Failed" : "Active");
+
+        Assert.Equal(("Failed", expectedLooks), ((await Job.WaitAsync(_time)).State, looks));
+    }
+
     [Fact]
     public async Task Watching_gives_each_state_once_and_ends_with_the_last()
     {

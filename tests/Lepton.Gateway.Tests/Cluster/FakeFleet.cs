@@ -10,7 +10,8 @@ using Orleans;
 namespace Lepton.Client.Tests.Cluster;
 
 /// <summary>Three regions as a client inside us-east meets them: machines that answer what the test says, and the rows of us-east.</summary>
-internal sealed class FakeFleet : IRegionGateway, IQueryGrain, IRetryGrain, ITaskIndexGrain, IInspectorGrain, IEventGrain, ILedgerGrain
+internal sealed class FakeFleet : IRegionGateway, IQueryGrain, IRetryGrain, ITaskIndexGrain, IInspectorGrain, IEventGrain, ILedgerGrain,
+    IJobTrackerGrain
 {
     public static readonly RegionId East = new("us-east");
     public static readonly RegionId West = new("eu-west");
@@ -190,6 +191,14 @@ internal sealed class FakeFleet : IRegionGateway, IQueryGrain, IRetryGrain, ITas
 
     Task<JobCounts?> ITaskIndexGrain.Count(JobId job) => Task.FromResult(Counts);
 
+    Task<JobCounts?> IJobTrackerGrain.Count(JobId job) => Task.FromResult(Counts);
+
+    /// <summary>The ends after a cursor, of any job.</summary>
+    public Func<EndsCursor, EndsPage?> Ends { get; set; } = _ => null;
+
+    Task<EndsPage?> IJobTrackerGrain.Ends(JobId job, EndsCursor after, int limit, TimeSpan wait) =>
+        Task.FromResult(Ends(after));
+
     public List<EventRow> Events { get; } = [];
 
     public EventQuery? LastEvents { get; private set; }
@@ -264,7 +273,8 @@ internal sealed class FakeFleet : IRegionGateway, IQueryGrain, IRetryGrain, ITas
 
         protected override object? Invoke(MethodInfo? targetMethod, object?[]? args)
         {
-            Assert.Contains(targetMethod!.GetGenericArguments().Single(), new[] { typeof(IQueryGrain), typeof(IRetryGrain), typeof(ITaskIndexGrain), typeof(IInspectorGrain), typeof(IEventGrain), typeof(ILedgerGrain) });
+            Assert.Contains(targetMethod!.GetGenericArguments().Single(), new[] { typeof(IQueryGrain), typeof(IRetryGrain), typeof(ITaskIndexGrain), typeof(IInspectorGrain), typeof(IEventGrain), typeof(ILedgerGrain),
+                typeof(IJobTrackerGrain) });
             Assert.Equal(0L, args![0]);
             return Grain;
         }

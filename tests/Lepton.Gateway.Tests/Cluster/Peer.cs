@@ -1,3 +1,4 @@
+using System.Collections.Immutable;
 using Lepton.Client.Wire;
 using Lepton.Contracts;
 
@@ -49,6 +50,16 @@ internal sealed class Peer(params JobItem[] jobs) : ILepton
     public Task<SpecCheck> ValidateAsync(string specJson, CancellationToken cancel = default) => throw new NotSupportedException();
 
     public Task<JobDetail> GetJobAsync(string id, CancellationToken cancel = default) => throw new NotSupportedException();
+
+    public EndsFilter? LastEnds { get; private set; }
+
+    public Task<TaskEnds> WaitForEndsAsync(string id, EndsFilter filter, CancellationToken cancel = default)
+    {
+        LastEnds = filter;
+        var none = ImmutableSortedDictionary<string, string>.Empty;
+        return Task.FromResult(
+            new TaskEnds { Job = id, State = "Active", Items = [], Contents = none, Cursor = "", Complete = false });
+    }
 
     public JobProgress? Progress { get; init; }
 

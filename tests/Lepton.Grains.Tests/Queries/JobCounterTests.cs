@@ -1,6 +1,7 @@
 using Lepton.Grains.Queries;
 using Lepton.Grains.Tests.Clusters;
 using Lepton.Model;
+using Lepton.Scheduling.Estimation;
 
 namespace Lepton.Grains.Tests.Queries;
 
@@ -50,7 +51,7 @@ public sealed class JobCounterTests
 
     private Task<JobCounts> Count(RegionId leasedIn, Func<IEnumerable<TaskId>, Reply> answer)
     {
-        var rows = AsyncEnumerable.Range(0, Tasks).Select(index => new TaskRow
+        var rows = Enumerable.Range(0, Tasks).Select(index => new TaskRow
         {
             Task = new TaskId(s_job.Job, index),
             Tenant = TenantId.Default,
@@ -60,10 +61,10 @@ public sealed class JobCounterTests
             Attempts = [new AttemptRecord(1, leasedIn, null, s_now, null)],
             SubmittedAt = s_now,
         });
-        return JobCounter.Count(s_job, rows, tasks =>
+        return JobCounter.Count(new JobTally(s_job, s_now), rows, tasks =>
         {
             _questions++;
             return Task.FromResult(answer(tasks));
-        }, s_now);
+        });
     }
 }

@@ -164,6 +164,7 @@ public sealed class GatewayKeysTests(SignedInFleet fleet)
     private static Dictionary<string, Func<ILepton, string, Task>> Ways() => new()
     {
         ["job"] = (lepton, job) => lepton.GetJobAsync(job),
+        ["ends"] = (lepton, job) => lepton.WaitForEndsAsync(job, new EndsFilter()),
         ["goodput"] = (lepton, job) => lepton.GetGoodputAsync(job),
         ["progress"] = (lepton, job) => lepton.GetProgressAsync(job),
         ["task"] = (lepton, job) => lepton.GetTaskAsync($"{job}/0"),
