@@ -1,6 +1,10 @@
 """Runs Python functions and commands on a Lepton fleet: `import lepton_orleans as lp`."""
 
+import importlib
 import sys
+from typing import TYPE_CHECKING
+
+from ._version import VERSION
 
 # A node runs the copy that travelled with the job, which no installer has checked.
 if sys.hexversion < 0x030A0000:
@@ -9,27 +13,59 @@ if sys.hexversion < 0x030A0000:
         'Ask for another with lp.job(setup={"file": "requirements.txt", "python": "3.12"}) or lp.job(python=PATH).'
     )
 
-from ._client import Client, attach
-from ._deploy import deploy, serve, service, services
-from ._errors import LeptonError, TaskFailed
-from ._files import File, Folder
-from ._goodput import Goodput
-from ._job import Job
-from ._pipeline import Pipeline
-from ._progress import Progress
-from ._results import Result, Results
-from ._run import Checkpoint, Explanation, Run
-from ._runtime import cache_dir, checkpoint_dir, log, output_dir
-from ._service import Service
-from ._service_status import ServiceStatus
-from ._space import Distribution, Halving, loguniform, randint, uniform
-from ._steps import Options, Task, run, sweep, task
-from ._sweep import Sweep
-from ._version import VERSION
+if TYPE_CHECKING:
+    from ._client import Client, attach
+    from ._deploy import deploy, serve, service, services
+    from ._errors import LeptonError, TaskFailed
+    from ._files import File, Folder
+    from ._goodput import Goodput
+    from ._job import Job
+    from ._pipeline import Pipeline
+    from ._progress import Progress
+    from ._results import Result, Results
+    from ._run import Checkpoint, Explanation, Run
+    from ._runtime import cache_dir, checkpoint_dir, log, output_dir
+    from ._service import Service
+    from ._service_status import ServiceStatus
+    from ._space import Distribution, Halving, loguniform, randint, uniform
+    from ._steps import Options, Task, run, sweep, task
+    from ._sweep import Sweep
+
+    job = Pipeline
+else:
+
+    def __getattr__(name: str) -> object:
+        """Imports a name when it is first used, so that a task does not load the client."""
+        defined = "Pipeline" if name == "job" else name
+        for module, names in _MODULES.items():
+            if defined in names:
+                return globals().setdefault(name, getattr(importlib.import_module(f"{__name__}.{module}"), defined))
+        raise AttributeError(f"module {__name__!r} has no attribute {name!r}")
+
+    def __dir__() -> list[str]:
+        return sorted({*globals(), *__all__})
+
+
+_MODULES = {
+    "_client": ("Client", "attach"),
+    "_deploy": ("deploy", "serve", "service", "services"),
+    "_errors": ("LeptonError", "TaskFailed"),
+    "_files": ("File", "Folder"),
+    "_goodput": ("Goodput",),
+    "_job": ("Job",),
+    "_pipeline": ("Pipeline",),
+    "_progress": ("Progress",),
+    "_results": ("Result", "Results"),
+    "_run": ("Checkpoint", "Explanation", "Run"),
+    "_runtime": ("cache_dir", "checkpoint_dir", "log", "output_dir"),
+    "_service": ("Service",),
+    "_service_status": ("ServiceStatus",),
+    "_space": ("Distribution", "Halving", "loguniform", "randint", "uniform"),
+    "_steps": ("Options", "Task", "run", "sweep", "task"),
+    "_sweep": ("Sweep",),
+}
 
 __version__ = VERSION
-
-job = Pipeline
 
 __all__ = [
     "Checkpoint", "Client", "Distribution", "Explanation", "File", "Folder", "Goodput", "Halving", "Job", "LeptonError",

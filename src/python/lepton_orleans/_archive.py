@@ -66,15 +66,6 @@ def _is_there(connection: Connection, server: str, path: str, residency: list[st
     return within is None or (residency is not None and set(residency) <= set(within.replace(" ", "").split(",")))
 
 
-def name_in(folder: Path, path: str | os.PathLike[str]) -> str | None:
-    """Returns the name of a path in the archive of a folder, or None if it lies outside."""
-    given = Path(os.path.abspath(path))
-    for form in (given, given.parent.resolve() / given.name, given.resolve()):
-        if form.is_relative_to(folder):
-            return form.relative_to(folder).as_posix()
-    return None
-
-
 @contextmanager
 def pack(
     folder: Path | None,

@@ -8,10 +8,10 @@ from typing import Any
 from urllib.parse import quote
 
 from . import _options, _source, _spec_file
-from ._archive import Archive, name_in, pack
+from ._archive import Archive, pack
 from ._client import Client
 from ._errors import LeptonError
-from ._files import File, Folder, StrPath
+from ._files import File, Folder, StrPath, name_in
 from ._http import Connection, Json
 from ._project import Project
 from ._run import Run

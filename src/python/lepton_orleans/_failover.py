@@ -79,11 +79,12 @@ class Failover:
             return server != self.current
 
     @contextmanager
-    def guard(self, server: str, request: Request) -> Iterator[None]:
+    def guard(self, server: str, request: Request, held_seconds: float) -> Iterator[None]:
         """Aborts the request when its server is left for being silent."""
         done = threading.Event()
 
         def watch() -> None:
+            done.wait(held_seconds)
             while not done.wait(_SLOW_SECONDS):
                 if self.leave(server) if server == self.current else not self._answers(server):
                     request.abort()

@@ -7,11 +7,15 @@ from abc import ABC, abstractmethod
 from collections.abc import Mapping
 from dataclasses import dataclass
 from pathlib import Path
+from typing import TYPE_CHECKING
 from urllib.parse import quote
 
 from ._errors import LeptonError
-from ._http import Connection, Json
 from ._runtime import scratch
+from ._types import Json
+
+if TYPE_CHECKING:
+    from ._http import Connection
 
 StrPath = str | os.PathLike[str]
 
@@ -20,7 +24,7 @@ StrPath = str | os.PathLike[str]
 class Stored:
     """The files that a region keeps under one route: the outputs of a task, or a checkpoint."""
 
-    connection: Connection
+    connection: "Connection"
     route: str
     files: Mapping[str, Json]
     # The task whose outputs these are; None for a checkpoint.
@@ -108,6 +112,15 @@ class Folder(_Item):
     @property
     def _prefix(self) -> str:
         return "" if self._name == "." else self._name + "/"
+
+
+def name_in(folder: Path, path: str | os.PathLike[str]) -> str | None:
+    """Returns the name of a path in the archive of a folder, or None if it lies outside."""
+    given = Path(os.path.abspath(path))
+    for form in (given, given.parent.resolve() / given.name, given.resolve()):
+        if form.is_relative_to(folder):
+            return form.relative_to(folder).as_posix()
+    return None
 
 
 def _below(folder: Path, name: str) -> Path:

@@ -13,17 +13,17 @@ import urllib.error
 import uuid
 from collections.abc import Callable, Iterator, Mapping
 from pathlib import Path
-from typing import IO, Any, TypeVar
+from typing import IO, TypeVar
 from urllib.parse import urlencode
 
 from ._errors import LeptonError
 from ._failover import Failover, may_go_elsewhere
 from ._settings import Settings
 from ._transport import Request, Transport
+from ._types import Json as Json
 from ._version import VERSION
 
 T = TypeVar("T")
-Json = dict[str, Any]
 Response = http.client.HTTPResponse
 
 _SILENCE_SECONDS = 120
@@ -53,6 +53,10 @@ class Connection:
 
     def get(self, path: str, **query: object) -> Json:
         return self.call("GET", path, _json, query)
+
+    def wait_for(self, path: str, seconds: int, **query: object) -> Json:
+        """A long poll, which the server holds for up to so many seconds."""
+        return self.call("GET", path, _json, {**query, "wait": seconds}, held_seconds=seconds)
 
     def send(self, method: str, path: str, body: Json | None = None, **query: object) -> Json:
         headers = {"Content-Type": "application/json"}
@@ -122,8 +126,12 @@ class Connection:
         body: bytes | IO[bytes] | None = None,
         at: str = "",
         bring: Callable[[str], None] | None = None,
+        held_seconds: float = 0,
     ) -> T:
-        """`at` binds the call to one server. `bring` takes the files of a spec to a server before it is called."""
+        """`at` binds the call to one server. `bring` takes the files of a spec to a server before it is called.
+
+        A long poll that is silent for `held_seconds` is no sign of a lost server.
+        """
         given = {k: str(v).lower() if isinstance(v, bool) else v for k, v in (query or {}).items() if v is not None}
         target = path + (f"?{urlencode(given, doseq=True)}" if given else "")
         sent = self._headers(headers or {})
@@ -138,7 +146,8 @@ class Connection:
                 sent["Content-Length"] = str(body.seek(0, os.SEEK_END))
                 body.seek(0)
             request = Request(server + target, body, sent, method=method)
-            guard = self.failover.guard(server, request) if may_move or at else contextlib.nullcontext()
+            request.keeps_connection = True
+            guard = self.failover.guard(server, request, held_seconds) if may_move or at else contextlib.nullcontext()
             try:
                 with guard, self._transport.open(request, _SILENCE_SECONDS) as response:
                     self._has_answered = True

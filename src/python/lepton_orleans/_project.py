@@ -5,9 +5,9 @@ from contextlib import AbstractContextManager
 from pathlib import Path
 from typing import Any
 
-from ._archive import SDK_FOLDER, Archive, name_in, pack
+from ._archive import SDK_FOLDER, Archive, pack
 from ._errors import LeptonError
-from ._files import StrPath
+from ._files import StrPath, name_in
 from ._http import Json
 from ._options import listed
 

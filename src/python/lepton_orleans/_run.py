@@ -183,9 +183,9 @@ class Run(Future[R]):
         files = {file["name"]: file for file in task.get("artifacts") or []}
         return Stored(self._connection, f"{self._route}/outputs", files, self.id)
 
-    def _settle(self) -> None:
-        """Completes the future of a task that has ended."""
-        task = self.info()
+    def _settle(self, task: Json | None = None, result_file: bytes | None = None) -> None:
+        """Completes the future of a task that has ended. It fetches what it is not given."""
+        task = task or self.info()
         self._last = task
         state, message, stored = task["state"], task.get("message") or "", self._stored(task)
         if state == "Cancelled" and not _FOR_A_FAILURE.search(message):
@@ -194,7 +194,7 @@ class Run(Future[R]):
         report = None
         if RESULT_FILE in stored.files:
             route = f"{stored.route}/{RESULT_FILE}"
-            report = json.loads(self._connection.call("GET", route, lambda response: response.read()))
+            report = json.loads(result_file or self._connection.call("GET", route, lambda response: response.read()))
         if state != "Succeeded":
             said = f"Task {self.step}/{self.index} ({self.id}) ended as {state}: {message}".rstrip(": ")
             trace = (report or {}).get("traceback", "")

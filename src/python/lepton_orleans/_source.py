@@ -12,9 +12,9 @@ from functools import reduce
 from pathlib import Path
 from typing import Any
 
-from ._archive import name_in
 from ._errors import LeptonError
-from ._http import Json
+from ._files import name_in
+from ._types import Json
 
 _importing: list[str] = []
 

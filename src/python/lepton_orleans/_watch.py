@@ -1,19 +1,31 @@
-"""Completes the futures of a job from a thread that polls the server."""
+"""Completes the futures of a job from a thread that waits for the ends of its tasks."""
 
+import base64
 import threading
 import time
-from collections.abc import Iterable
+from collections.abc import Iterable, Iterator
+from contextlib import contextmanager
 from typing import Any
 
 from ._errors import LeptonError
 from ._http import Connection, Json
 from ._logs import ENDED
 from ._run import Run
+from ._values import RESULT_FILE
 
 JOB_ENDED = frozenset({"Succeeded", "Failed", "Cancelled"})
 
 _EXPLAIN_SECONDS = 10
 _LONGEST_PAUSE_SECONDS = 2
+_GATHER_SECONDS_EACH = 0.005
+_LONGEST_GATHER_SECONDS = 0.5
+_PAGE = 500
+# This output stands in for those that an answer has no room for.
+_OUTPUT_LIST = "all-outputs.json"
+# Each held call takes a file descriptor, and a program may wait for thousands of jobs.
+_MOST_HELD = 64
+
+_held: set[object] = set()
 
 
 class Watch(threading.Thread):
@@ -25,17 +37,19 @@ class Watch(threading.Thread):
         self.failure: Exception | None = None
         self._connection, self._job = connection, job
         self._open = {run.id: run for run in runs}
+        self._route = f"/api/v1/jobs/{job}"
+        self._has_ends = True
+        self._cursor: str | None = None
+        self._pause = 0.1
         self._listed = 0
         self._explained: str | None = None
         self._explain_at = time.monotonic() + _EXPLAIN_SECONDS
 
     def run(self) -> None:
-        pause, is_cut_off = 0.1, False
+        is_cut_off = False
         while self._open or self.state not in JOB_ENDED:
-            time.sleep(pause)
-            pause = min(pause * 1.1, _LONGEST_PAUSE_SECONDS)
             try:
-                self._look()
+                may_go_on = self._read_ends() if self._has_ends else self._poll()
                 is_cut_off = False
             except Exception as error:
                 if not (isinstance(error, LeptonError) and error.is_transient):
@@ -45,10 +59,38 @@ class Watch(threading.Thread):
                     return
                 if not is_cut_off:
                     self._connection.say(f"still waiting for job {self._job}, but {error}")
-                is_cut_off = True
+                may_go_on, is_cut_off = False, True
+            if not may_go_on and (self._open or self.state not in JOB_ENDED):
+                time.sleep(self._pause)
+                self._pause = min(self._pause * 1.1, _LONGEST_PAUSE_SECONDS)
 
-    def _look(self) -> None:
-        progress = self._connection.get(f"/api/v1/jobs/{self._job}/progress")
+    def _read_ends(self) -> bool:
+        """Returns whether the next call may follow at once."""
+        try:
+            with _long_poll() as seconds:
+                query = {"cursor": self._cursor, "limit": _PAGE, "inline": RESULT_FILE}
+                page = self._connection.wait_for(f"{self._route}/ends", seconds, **query)
+        except LeptonError as error:
+            if error.status != 404:
+                raise
+            # A server of 0.2.0 lacks the route. If the job is gone instead, the poll says so.
+            self._has_ends = False
+            return True
+        for task in page["items"]:
+            self._settle(task["id"], *_given(task, page["contents"]))
+        # The cursor moves only now, so a failure above loses no end.
+        self._cursor, self.state = page["cursor"], page["state"]
+        if not page["items"]:
+            self._explain()
+            return seconds > 0 and not page["complete"]
+        self._explain_at = time.monotonic() + _EXPLAIN_SECONDS
+        if len(page["items"]) < _PAGE:
+            # The ends of many tasks gather for a moment, and the last few are seen at once.
+            time.sleep(min(len(self._open) * _GATHER_SECONDS_EACH, _LONGEST_GATHER_SECONDS))
+        return True
+
+    def _poll(self) -> bool:
+        progress = self._connection.get(f"{self._route}/progress")
         ended = sum(progress.get(kind, 0) for kind in ("succeeded", "failed", "cancelled", "superseded"))
         if ended > self._listed or progress["state"] in JOB_ENDED:
             tasks = [task for task in self._connection.items("/api/v1/tasks", job=self._job) if task["state"] in ENDED]
@@ -56,26 +98,46 @@ class Watch(threading.Thread):
                 self._settle(task["id"])
             self._listed = len(tasks)
         self.state = progress["state"]
-        self._explain(progress)
+        self._explain()
+        return False
 
-    def _settle(self, task: str) -> None:
+    def _settle(self, task: str, detail: Json | None = None, result_file: bytes | None = None) -> None:
+        """An end that comes twice finds no open run."""
         if run := self._open.get(task):
             try:
-                run._settle()
+                run._settle(detail, result_file)
             except Exception as error:
                 if isinstance(error, LeptonError) and error.is_transient:
                     raise
                 run._finish(error=error)
             del self._open[task]
 
-    def _explain(self, progress: Json) -> None:
-        now = time.monotonic()
-        if progress["running"] or not self._open:
-            self._explain_at = now + _EXPLAIN_SECONDS
-        elif now > self._explain_at:
-            self._explain_at = now + _EXPLAIN_SECONDS
+    def _explain(self) -> None:
+        if not self._open or time.monotonic() < self._explain_at:
+            return
+        self._explain_at = time.monotonic() + _EXPLAIN_SECONDS
+        if not self._connection.get(f"{self._route}/progress")["running"]:
             run = next(iter(self._open.values()))
             why = run.explain()
             if why.reason and why.reason != self._explained:
                 self._connection.say(f"{run.step}/{run.index} waits. {why}")
                 self._explained = why.reason
+
+
+@contextmanager
+def _long_poll() -> Iterator[int]:
+    """Yields how long the server may hold a call. Beyond a number of held calls, further ones only ask."""
+    this = object()
+    _held.add(this)
+    try:
+        yield max(1, _EXPLAIN_SECONDS) if len(_held) <= _MOST_HELD else 0
+    finally:
+        _held.discard(this)
+
+
+def _given(task: Json, contents: dict[str, str]) -> tuple[Json | None, bytes | None]:
+    """Returns the task and its result file, as far as an answer has them whole."""
+    files = {file["name"]: file["sha256"] for file in task["artifacts"]}
+    if _OUTPUT_LIST in files:
+        return None, None
+    return task, base64.b64decode(contents.get(files.get(RESULT_FILE, ""), "")) or None

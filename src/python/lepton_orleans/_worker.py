@@ -9,12 +9,11 @@ import traceback
 from pathlib import Path
 from typing import Any
 
-from ._archive import name_in
-from ._files import File, Folder
-from ._http import Json
+from ._files import File, Folder, name_in
 from ._results import read_result, read_results
 from ._runtime import output_dir
 from ._source import load
+from ._types import Json
 from ._values import RESULT_FILE, TAG, Tagged, decode, encode, parameter_value
 
 

@@ -9,9 +9,9 @@ from typing import Any, TypeVar
 
 from submitit.core import core, utils
 
-from ._archive import name_in
 from ._client import Client
 from ._errors import LeptonError
+from ._files import name_in
 from ._logs import ENDED
 from ._options import merged, spec_name
 from ._pipeline import Pipeline
