@@ -1,5 +1,7 @@
 """Files and folders as arguments and results."""
 
+from __future__ import annotations
+
 import os
 import shutil
 import tempfile
@@ -12,10 +14,9 @@ from urllib.parse import quote
 
 from ._errors import LeptonError
 from ._runtime import scratch
-from ._types import Json
 
 if TYPE_CHECKING:
-    from ._http import Connection
+    from ._http import Connection, Json
 
 StrPath = str | os.PathLike[str]
 
@@ -24,7 +25,7 @@ StrPath = str | os.PathLike[str]
 class Stored:
     """The files that a region keeps under one route: the outputs of a task, or a checkpoint."""
 
-    connection: "Connection"
+    connection: Connection
     route: str
     files: Mapping[str, Json]
     # The task whose outputs these are; None for a checkpoint.

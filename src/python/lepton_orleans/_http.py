@@ -13,17 +13,17 @@ import urllib.error
 import uuid
 from collections.abc import Callable, Iterator, Mapping
 from pathlib import Path
-from typing import IO, TypeVar
+from typing import IO, Any, TypeVar
 from urllib.parse import urlencode
 
 from ._errors import LeptonError
 from ._failover import Failover, may_go_elsewhere
 from ._settings import Settings
 from ._transport import Request, Transport
-from ._types import Json as Json
 from ._version import VERSION
 
 T = TypeVar("T")
+Json = dict[str, Any]
 Response = http.client.HTTPResponse
 
 _SILENCE_SECONDS = 120

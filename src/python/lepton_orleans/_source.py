@@ -1,5 +1,7 @@
 """A function travels by name: this module finds the name, and on the node the function."""
 
+from __future__ import annotations
+
 import importlib
 import importlib.util
 import inspect
@@ -10,11 +12,13 @@ import sysconfig
 from collections.abc import Callable
 from functools import reduce
 from pathlib import Path
-from typing import Any
+from typing import TYPE_CHECKING, Any
 
 from ._errors import LeptonError
 from ._files import name_in
-from ._types import Json
+
+if TYPE_CHECKING:
+    from ._http import Json
 
 _importing: list[str] = []
 

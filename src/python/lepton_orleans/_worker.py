@@ -1,5 +1,7 @@
 """Runs one function in a task: python -m lepton_orleans._worker CALL [STEP=PATH ...]"""
 
+from __future__ import annotations
+
 import inspect
 import itertools
 import json
@@ -7,14 +9,16 @@ import os
 import sys
 import traceback
 from pathlib import Path
-from typing import Any
+from typing import TYPE_CHECKING, Any
 
 from ._files import File, Folder, name_in
 from ._results import read_result, read_results
 from ._runtime import output_dir
 from ._source import load
-from ._types import Json
 from ._values import RESULT_FILE, TAG, Tagged, decode, encode, parameter_value
+
+if TYPE_CHECKING:
+    from ._http import Json
 
 
 def _call(call: Json, earlier: dict[str, str]) -> Any:
