@@ -1,5 +1,6 @@
 using System.Diagnostics;
 using System.Text;
+using System.Xml.Linq;
 using Lepton.Client;
 using Lepton.Client.Wire;
 using Lepton.Tests.Shared;
@@ -32,6 +33,7 @@ public sealed class PackagesTests : IDisposable
         await Squares("Lepton.Client", $"new HttpLepton(new Uri(\"{region.Server}\"))");
         await Squares("Lepton.Client.Orleans", $"new OrleansLepton(\"us-east\", \"{region.Gateway}\")");
         await AnswersAlike(region);
+        await WorksBesideTheSiloOfAnApp(region);
     }
 
     public void Dispose() => _folder.Delete(recursive: true);
@@ -70,9 +72,41 @@ public sealed class PackagesTests : IDisposable
     /// <summary>A new project with the program of the first page, which speaks to the fleet in that way.</summary>
     private async Task Squares(string package, string client)
     {
-        var folder = _folder.CreateSubdirectory(package).FullName;
-        await File.WriteAllTextAsync(Path.Combine(folder, "squares.csproj"), $$"""
-            <Project Sdk="Microsoft.NET.Sdk">
+        var folder = await NewProject(package, "Microsoft.NET.Sdk", (package, "*"));
+        var program = await File.ReadAllTextAsync(RepositoryRoot.PathOf("infra", "examples", "dotnet", "Program.cs"));
+        Assert.Contains(OverHttp, program, StringComparison.Ordinal);
+        await File.WriteAllTextAsync(
+            Path.Combine(folder, "Program.cs"), program.Replace(OverHttp, client, StringComparison.Ordinal));
+        var said = await Run("dotnet", "run", "--project", folder);
+        for (var task = 0; task < 3; task++) Assert.Contains($"/{task}: {task * task}", said, StringComparison.Ordinal);
+        Assert.EndsWith("squares: Succeeded", said.TrimEnd(), StringComparison.Ordinal);
+    }
+
+    /// <summary>The app has both packages, and grains and aliases with the same names as Lepton's.</summary>
+    private async Task WorksBesideTheSiloOfAnApp(Fleet region)
+    {
+        const string server = "Microsoft.Orleans.Server";
+        var version = XDocument.Load(RepositoryRoot.PathOf("infra", "build", "Packages.props"))
+            .Descendants("PackageVersion").Single(p => p.Attribute("Include")!.Value == server).Attribute("Version")!;
+        (string, string)[] packages = [("Lepton.Client", "*"), ("Lepton.Client.Orleans", "*"), (server, version.Value)];
+        var folder = await NewProject("own-silo", "Microsoft.NET.Sdk.Web", packages);
+        var program = RepositoryRoot.PathOf("tests", "Lepton.EndToEnd.Tests", "OwnSilo", "Program.cs");
+        File.Copy(program, Path.Combine(folder, "Program.cs"));
+
+        string[] arguments = [$"{region.Server}", region.Gateway, $"{ReservedPorts.Next()}", $"{ReservedPorts.Next()}"];
+        var said = await Run("dotnet", ["run", "--project", folder, "--", .. arguments]);
+        foreach (var way in new[] { "silo", "client", "without injection", "over HTTP" })
+        {
+            Assert.Contains($"{way}: Succeeded, hello, 0 types of Lepton", said, StringComparison.Ordinal);
+        }
+    }
+
+    private async Task<string> NewProject(string name, string sdk, params (string Id, string Version)[] packages)
+    {
+        var folder = _folder.CreateSubdirectory(name).FullName;
+        var references = packages.Select(p => $"""<PackageReference Include="{p.Id}" Version="{p.Version}" />""");
+        await File.WriteAllTextAsync(Path.Combine(folder, "app.csproj"), $$"""
+            <Project Sdk="{{sdk}}">
               <PropertyGroup>
                 <OutputType>Exe</OutputType>
                 <TargetFramework>net10.0</TargetFramework>
@@ -84,17 +118,11 @@ public sealed class PackagesTests : IDisposable
                 <RestoreSources>{{Packages}}</RestoreSources>
               </PropertyGroup>
               <ItemGroup>
-                <PackageReference Include="{{package}}" Version="*" />
+                {{string.Concat(references)}}
               </ItemGroup>
             </Project>
             """);
-        var program = await File.ReadAllTextAsync(RepositoryRoot.PathOf("infra", "examples", "dotnet", "Program.cs"));
-        Assert.Contains(OverHttp, program, StringComparison.Ordinal);
-        await File.WriteAllTextAsync(
-            Path.Combine(folder, "Program.cs"), program.Replace(OverHttp, client, StringComparison.Ordinal));
-        var said = await Run("dotnet", "run", "--project", folder);
-        for (var task = 0; task < 3; task++) Assert.Contains($"/{task}: {task * task}", said, StringComparison.Ordinal);
-        Assert.EndsWith("squares: Succeeded", said.TrimEnd(), StringComparison.Ordinal);
+        return folder;
     }
 
     /// <summary>Where the packages of others lie that the build has fetched.</summary>

@@ -175,6 +175,7 @@ internal sealed class RegionGrains : IRegionGateway, IAsyncDisposable
             if (_carrier is not null) client.AddOutgoingGrainCallFilter(_carrier);
             client.Configure<ClientConnectionOptions>(o => o.ConfigureConnection(_way.Begin));
         });
+        builder.Services.UseOnlyLeptonManifests();
         return builder.Build();
     }
 
