@@ -18,6 +18,7 @@ var root = new RootCommand("Measures Lepton: one JSON line per figure.")
     SilosVerb.Create(),
     OutageVerb.Create(),
     TrainingVerb.Create(),
+    MapVerb.Create(),
     TakeoverVerb.Create(),
     KubernetesVerb.Create(),
     RebalanceVerb.Create(),

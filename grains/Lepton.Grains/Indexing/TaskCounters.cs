@@ -52,7 +52,8 @@ internal sealed class TaskCounters(JobRow job)
         var (index, group) = (row.Task.Index, Job.Spec.GroupOf(row.Task.Index));
         var seen = group.Seen(index, row.Phase, Job.Accepted, Job.EndedAt is not null);
         if (_marks[index] == Mark.Counted) return seen.IsTerminal();
-        var hasRivals = group.Copies is not null || group.Compares is not null || group.Template.IsElasticGang;
+        var hasRivals = group.Copies is not null || group.Compares is not null || group.Template.IsElasticGang
+            || group.Template.Map is not null;
         var mark = !seen.IsTerminal() ? Mark.NotEnded
             : seen == TaskPhase.Cancelled && hasRivals && Job.EndedAt is null ? Mark.Cancelled
             : Mark.Counted;

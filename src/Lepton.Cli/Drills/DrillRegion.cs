@@ -12,6 +12,7 @@ internal sealed class DrillRegion(DrillSite site, DrillFolder folder, string pro
 {
     private readonly HttpClient _http = site.Connect(site.Http);
     private readonly Dictionary<string, Process> _running = [];
+    private readonly Dictionary<string, string[]> _commands = [];
 
     public DrillSite Site => site;
 
@@ -33,6 +34,18 @@ internal sealed class DrillRegion(DrillSite site, DrillFolder folder, string pro
         "--state", folder.PathOf("node"), "--devices", "none", "--address", "127.0.0.1",
         "--cpus", slots.ToString(CultureInfo.InvariantCulture), "--memory", $"{slots}GiB",
     ]);
+
+    /// <param name="what"><c>silo</c> or <c>agent</c>.</param>
+    public int PidOf(string what) => _running[what].Id;
+
+    /// <summary>Kills the silo or the agent with SIGKILL, and starts it again.</summary>
+    public async Task Restart(string what)
+    {
+        _running.Remove(what, out var process);
+        process!.Kill();
+        await process.WaitForExitAsync();
+        _running[what] = folder.Start($"{what}.log", _commands[what]);
+    }
 
     public async Task<bool> IsReady(CancellationToken cancel)
     {
@@ -65,5 +78,5 @@ internal sealed class DrillRegion(DrillSite site, DrillFolder folder, string pro
     }
 
     private void Start(string what, string program, string[] arguments) => _running[what] = folder.Start(
-        $"{what}.log", [.. site.Enter, .. DotnetProgram.Command(program), .. arguments]);
+        $"{what}.log", _commands[what] = [.. site.Enter, .. DotnetProgram.Command(program), .. arguments]);
 }

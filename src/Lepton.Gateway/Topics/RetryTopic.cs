@@ -163,7 +163,8 @@ internal sealed class RetryTopic(
     }
 
     private static bool RunsFunction(TaskGroup group) =>
-        group.Template.Command is [_, "-m", "lepton_orleans._worker" or "lepton_orleans._submitit_worker", ..];
+        group.Template.Command is [_, "-m", var module, ..]
+        && module is "lepton_orleans._worker" or "lepton_orleans._submitit_worker" or "lepton_orleans._map_worker";
 
     /// <summary>Results are taken over by index, so each index must mean the same task in both jobs.</summary>
     private static void RequireSameTasks(JobSpec before, JobSpec after, RetryOptions options)

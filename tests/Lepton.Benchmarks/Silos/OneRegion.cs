@@ -77,6 +77,8 @@ internal sealed class OneRegion : IAsyncDisposable
 
     public int PidOf(int silo) => _silos[silo].Pid ?? throw new InvalidOperationException($"Silo {silo} has ended.");
 
+    public int AgentPid(int agent) => _agents[agent].Pid ?? throw new InvalidOperationException("It has ended.");
+
     public Uri Http(int silo) => new($"http://127.0.0.1:{Port(silo, 2)}/");
 
     public Uri Https(int silo) => new($"https://127.0.0.1:{Port(silo, 3)}/");

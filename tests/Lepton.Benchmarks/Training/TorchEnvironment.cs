@@ -18,23 +18,7 @@ internal static class TorchEnvironment
 
     private static string In(string environment) => Path.GetFullPath(Path.Combine(environment, "bin", "torchrun"));
 
-    private static async Task<string> Installed()
-    {
-        var cache = Environment.GetEnvironmentVariable("XDG_CACHE_HOME") is [_, ..] own
-            ? own
-            : Path.Combine(Environment.GetFolderPath(Environment.SpecialFolder.UserProfile), ".cache");
-        var folder = Path.Combine(cache, "lepton-tests", "pytorch");
-        var complete = Path.Combine(folder, "complete");
-        if (File.Exists(complete)) return folder;
-        if (Directory.Exists(folder)) Directory.Delete(folder, recursive: true);
-        await Console.Error.WriteLineAsync($"Installing PyTorch into {folder}.");
-        string[] packages = ["python=3.12", "pytorch-cpu=2", "numpy"];
-        if (!await Tools.Succeeds("micromamba", ["create", "-qy", "-p", folder, "-c", "conda-forge", .. packages]))
-        {
-            throw new UsageException("micromamba could not install PyTorch. Name an environment with --torch.");
-        }
-
-        await File.WriteAllTextAsync(complete, "");
-        return folder;
-    }
+    private static async Task<string> Installed() =>
+        await CondaEnvironment.Installed("pytorch", "python=3.12", "pytorch-cpu=2", "numpy")
+        ?? throw new UsageException("micromamba could not install PyTorch. Name an environment with --torch.");
 }

@@ -44,7 +44,7 @@ internal static class TakeoverVerb
         DefaultValueFactory = _ => 3, Description = "arrays under delay; the median is told",
     }.AtLeast(1);
 
-    private static string Programs => Path.GetDirectoryName(BuiltPrograms.Cli)!;
+    internal static string Programs => Path.GetDirectoryName(BuiltPrograms.Cli)!;
 
     public static Command Create()
     {

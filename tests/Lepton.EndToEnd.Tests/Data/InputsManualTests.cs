@@ -36,6 +36,7 @@ public sealed class InputsManualTests : IAsyncDisposable
         Assert.Contains("a.txt\nold", await Says(blocks.Single(b => b.StartsWith("sh")).Trim().Split(' ')[1..]));
         Assert.Matches(@"2 \S+/b.txt", await Logs($"{await Run(specs[1])}/1"));
         await Egress_is_priced_and_limited(specs[0], specs[2]);
+        await A_map_gets_objects_one_by_one_and_the_lines_of_an_object();
         await A_web_server_is_read_and_no_redirect_followed();
         await A_second_node_reads_the_copy_when_the_original_is_gone(bucket);
         await A_changed_object_fails_by_name_until_a_whole_retry(bucket);
@@ -55,6 +56,30 @@ public sealed class InputsManualTests : IAsyncDisposable
         var never = await Lepton("submit", await Write(frugal), "--set", $"placement.regions=[{West}]");
         Assert.Contains("bringing its data to eu-west would cost", never.Error);
         await Run(frugal);
+    }
+
+    private async Task A_map_gets_objects_one_by_one_and_the_lines_of_an_object()
+    {
+        var job = await Run(Spec("Job", """
+            tasks:
+              - name: objects
+                map: {objects: s3://corpus/books/, workers: 1}
+                run:
+                  script: |
+                    while IFS=':,' read -r _ index rest; do
+                      path=${rest#*path?:?}
+                      echo "{\"index\": $index, \"result\": \"$(cat "${path%???}")\"}"
+                    done
+              - name: lines
+                map: {lines: s3://corpus/books/a.txt, workers: 1}
+                run: [sed, -u, 's/"item":/"result":/']
+            """));
+
+        Assert.Equal(["one", "two more"], await Of("objects"));
+        Assert.Equal(["one"], await Of("lines"));
+
+        async Task<IEnumerable<string?>> Of(string step) =>
+            (await Answers.MapWorkerTests.Results(_fleet.Client(East), job, step)).Select(r => (string?)r["result"]);
     }
 
     private async Task A_web_server_is_read_and_no_redirect_followed()

@@ -1,0 +1,86 @@
+using System.Text;
+using Lepton.Agent.Maps;
+using Lepton.Model;
+
+namespace Lepton.Agent.Tests.Maps;
+
+public sealed class ItemWindowTests
+{
+    [Fact]
+    public void Answers_in_any_order_are_stored_in_order()
+    {
+        var window = Holding(new(MapItems.Count), new ItemRange(5, 3));
+        Assert.Equal([5, 6, 7], Sent(window).Select(request => request.First));
+
+        Answer(window, """{"index": 7, "result": [1, 2]}""");
+        Answer(window, """{"index": 5, "result": null}""");
+
+        Assert.Equal(6, window.Oldest!.First);
+        Assert.Empty(window.TakeAnswered(withParts: false));
+        Assert.Equal("{\"index\":5,\"result\":null}\n", Text(window));
+        Answer(window, """{"index": 6, "error": "no", "details": 1}""");
+        Assert.Equal("{\"index\":6,\"error\":\"no\",\"details\":1}\n{\"index\":7,\"result\":[1, 2]}\n", Text(window));
+        Assert.True(window.IsEmpty);
+    }
+
+    [Fact]
+    public void A_failed_batch_is_repeated_item_by_item_with_the_retries()
+    {
+        var window = Holding(new(MapItems.Count) { Batch = 2, Retries = 1 }, new ItemRange(0, 2));
+        Assert.Equal(2, Assert.Single(Sent(window)).Count);
+        Answer(window, """{"index": 0, "results": [0]}""", isBatch: true);
+        Assert.Equal(2, Sent(window).Count);
+        Answer(window, """{"index": 0, "results": [0]}""", isBatch: true);
+        Answer(window, """{"index": 1, "error": "once"}""", isBatch: true);
+        Assert.Equal(1, Assert.Single(Sent(window)).First);
+        Answer(window, """{"index": 1, "error": "twice"}""", isBatch: true);
+
+        var answered = Assert.Single(window.TakeAnswered(withParts: false));
+        Assert.Equal((2, 1, "item 1: twice"), (answered.Count, Assert.Single(answered.Failed), answered.FirstError));
+    }
+
+    [Fact]
+    public void A_suspect_is_sent_while_nothing_else_is_open()
+    {
+        var window = Holding(new(MapItems.Count), new(0, 1), new(1, 1, IsSuspect: true), new(2, 2));
+
+        foreach (var index in new[] { 0, 1 })
+        {
+            Assert.Equal(index, Assert.Single(Sent(window)).First);
+            Answer(window, $$"""{"index": {{index}}, "result": 0}""");
+        }
+
+        Assert.Equal(2, Sent(window).Count);
+    }
+
+    [Theory]
+    [InlineData("""{"index": 0, "result": NaN}""", "is not one line of JSON")]
+    [InlineData("""{"index": 0, "item": 0}""", "has neither result nor error")]
+    [InlineData("""{"result": 0}""", "lacks the index")]
+    [InlineData("""{"index": 9, "result": 0}""", "no open request")]
+    public void A_wrong_answer_is_named(string line, string says)
+    {
+        var window = Holding(new(MapItems.Count), new ItemRange(0, 1));
+        Sent(window);
+
+        Assert.Contains(says, Assert.Throws<InvalidDataException>(() => Answer(window, line)).Message);
+        Assert.Null(MapLines.ReadAnswer("loading the model"u8.ToArray(), isBatch: false));
+    }
+
+    private static ItemWindow Holding(MapSpec map, params ItemRange[] leases)
+    {
+        var window = new ItemWindow(map);
+        window.Hold(leases);
+        window.Hold(leases);
+        return window;
+    }
+
+    private static List<ItemRequest> Sent(ItemWindow window) =>
+        [.. Enumerable.InfiniteSequence(0, 1).Select(_ => window.Next()).TakeWhile(next => next is not null)!];
+
+    private static void Answer(ItemWindow window, string line, bool isBatch = false) =>
+        window.Take(MapLines.ReadAnswer(Encoding.UTF8.GetBytes(line), isBatch)!);
+
+    private static string Text(ItemWindow window) =>
+        Encoding.UTF8.GetString(Assert.Single(window.TakeAnswered(withParts: true)).Lines.WrittenSpan);
+}
