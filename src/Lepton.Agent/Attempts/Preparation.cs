@@ -50,6 +50,7 @@ internal sealed class Preparation(AttemptTools tools, AttemptInputs inputs)
                 : volumes.PathOf(name) ?? Value(name, run, folder, input));
         var command = run.Template.Command.Select(Expand).ToList();
         if (run.Template.Script is { } script) command.Add(folder.WriteScript(script));
+        if (!run.IsSetupOnly) command = BatchScript.Wrap(command, folder);
         var asks = run.Template.Workdir is { } folderAsked ? Expand(folderAsked) : null;
         var variables = TaskVariables.Make(
             assignment, tools.Node, folder, restore, tools.Devices.Variables(assignment), Expand, input, tools.Limits);

@@ -6,6 +6,7 @@ namespace Lepton.Specs;
 internal sealed partial class CommonFields(Draft draft, Ledger ledger)
 {
     private const int NameChars = 63;
+    private const int ServiceNameChars = 40;
     private const long Mebibyte = 1 << 20;
 
     /// <summary>A name in the letters that jobs and secrets may have; empty if it has none of them.</summary>
@@ -17,11 +18,13 @@ internal sealed partial class CommonFields(Draft draft, Ledger ledger)
 
     public void Header(string kind, Source? name, string fallback)
     {
+        var most = kind == "Service" ? ServiceNameChars : NameChars;
         draft.Set("apiVersion", "lepton.dev/v1");
         draft.Set("kind", kind);
         var slug = new[] { name?.Text ?? "", fallback, "job" }.Select(Slug).First(text => text.Length > 0);
+        slug = slug[..Math.Min(slug.Length, most)].TrimEnd('-');
         draft.Set("name", slug, name);
-        if (name?.Text != slug) ledger.Changed(name, $"The name is {slug}: it may hold up to 63 of a-z, 0-9 and -.");
+        if (name?.Text != slug) ledger.Changed(name, $"The name is {slug}: it may hold up to {most} of a-z, 0-9 and -.");
     }
 
     public void Queue(Source? queue)

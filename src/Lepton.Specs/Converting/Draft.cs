@@ -12,7 +12,7 @@ internal sealed class Draft(Ledger ledger)
     private const string Item = "[]";
 
     private static readonly string[] s_order =
-        ["apiVersion", "kind", "name", "labels", "queue", "array", "gang", "files", "setup", "resources"];
+        ["apiVersion", "kind", "name", "labels", "queue", "array", "gang", "files", "inputs", "setup", "resources"];
 
     private static readonly SpecContext s_context = new() { BaseFolder = Path.GetFullPath("/") };
 
@@ -29,6 +29,9 @@ internal sealed class Draft(Ledger ledger)
     public static string Literal(string text) => text.Replace("${", "$${", StringComparison.Ordinal);
 
     public bool Has(string path) => entries.Exists(entry => string.Join('.', entry.Path) == path);
+
+    public bool IsText(string path, string text) =>
+        entries.Exists(entry => entry.Value.Text == text && string.Join('.', entry.Path) == path);
 
     public void Set(string path, string text, params Source?[] from) => Set(path, SpecNode.OfText(text), from);
 
@@ -129,7 +132,7 @@ internal sealed class Draft(Ledger ledger)
         foreach (var entry in refused)
         {
             if (entry.Path is ["apiVersion" or "kind" or "name" or "array" or "gang", ..]
-                or ["run", "script" or "command" or "image"])
+                or ["run", "script" or "command" or "image" or "interpreter"])
             {
                 throw new NotConvertibleException(entry.From.FirstOrDefault()?.Line ?? 0, error.Message, error.Hint);
             }

@@ -12,6 +12,9 @@ internal sealed class ForeignScript(string text, int firstLine, bool keepsLines 
 
     public string Text => text;
 
+    /// <summary>The script after changes that leave each line at its place.</summary>
+    public ForeignScript With(string changed) => new(changed, firstLine, keepsLines);
+
     public int LineOf(Match match) => firstLine + (keepsLines ? RowOf(match) : 0);
 
     public bool IsComment(Match match) => text.AsSpan(starts[RowOf(match)]).TrimStart(" \t").StartsWith('#');

@@ -13,35 +13,28 @@ internal sealed class ForeignVariables(Draft draft, Ledger ledger, Func<string, 
 {
     public const string Index = "${index}";
 
-    /// <summary>Prints the addresses of a gang's members, one in each line.</summary>
-    public const string Addresses = "echo \"$LEPTON_GANG_ADDRESSES\" | tr , '\\n'";
-
     /// <summary>Sets the variables that a script names, and those that programs read without being told.</summary>
     /// <returns>The lines that the script must begin with.</returns>
-    public List<string> Provide(ForeignScript script, Regex names, bool isShell, params string[] always)
+    public List<string> Provide(ForeignScript script, Regex names, IEnumerable<string> always)
     {
         var prelude = new List<string>();
-        var used = script.Find(names).Select(match => (Name: match.Value, Line: script.LineOf(match)))
-            .Concat(always.Select(name => (Name: name, Line: 0)));
+        var used = always.Select(name => (Name: name, Line: 0))
+            .Concat(script.Find(names).Select(match => (Name: match.Value, Line: script.LineOf(match))));
         foreach (var uses in used.GroupBy(use => use.Name, StringComparer.Ordinal))
         {
-            var value = valueOf(uses.Key);
-            var needsShell = value is not (null or Index) && value.Contains('$', StringComparison.Ordinal);
-            if (value is null || (needsShell && !isShell))
+            var lines = uses.Select(use => use.Line).Where(line => line > 0).ToList();
+            if (valueOf(uses.Key) is not { } value)
             {
-                var instead = value is null ? "" : $" In a shell it would be {value}.";
-                foreach (var (name, line) in uses)
-                {
-                    ledger.Note(line, isDropped: true, Words.Shown(name), $"Lepton does not set it.{instead}");
-                }
-
+                var shown = Words.Shown(uses.Key);
+                foreach (var line in lines) ledger.Note(line, isDropped: true, shown, "Lepton does not set it.");
                 continue;
             }
 
+            var needsShell = value != Index && value.Contains('$', StringComparison.Ordinal);
             if (needsShell) prelude.Add($"export {uses.Key}={value}");
             else draft.SetIn("run.env", uses.Key, value);
             var where = needsShell ? "The first lines of the script set it." : $"run.env sets it to {value}.";
-            if (uses.First().Line > 0) ledger.Note(uses.First().Line, isDropped: false, uses.Key, where);
+            if (lines is [var first, ..]) ledger.Note(first, isDropped: false, uses.Key, where);
         }
 
         return prelude;

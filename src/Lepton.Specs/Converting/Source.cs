@@ -32,6 +32,9 @@ internal sealed class Source
     /// <summary>Where the value begins, which may be below its name.</summary>
     public SpecMark Mark => node.Mark;
 
+    /// <summary>The value with all its parts.</summary>
+    public SpecNode Node => node;
+
     public NodeKind Kind => node.Kind;
 
     /// <summary>The letters of a scalar; null for a list, a map and a missing value.</summary>

@@ -1,4 +1,3 @@
-using System.Diagnostics;
 using System.Text;
 
 namespace Lepton.Specs.Tests;
@@ -28,13 +27,7 @@ internal sealed class Converted
     /// <summary>What the script prints with these variables of Lepton.</summary>
     public string Run(params (string Name, string Value)[] variables)
     {
-        var start = new ProcessStartInfo("bash", ["-ec", Spec.Run!.Script!]) { RedirectStandardOutput = true };
-        foreach (var entry in Spec.Run.Env ?? []) start.Environment[entry.Name] = entry.Value;
-        foreach (var (name, value) in variables) start.Environment[name] = value;
-        using var shell = Process.Start(start)!;
-        var output = shell.StandardOutput.ReadToEnd();
-        shell.WaitForExit();
-        Assert.Equal(0, shell.ExitCode);
-        return output.TrimEnd();
+        using var member = new ConvertedTask(Spec, variables);
+        return member.Output();
     }
 }

@@ -1,4 +1,5 @@
 using System.Text;
+using System.Text.RegularExpressions;
 using Lepton.Tests.Shared;
 using Lepton.Tests.Shared.Fuzzing;
 
@@ -16,9 +17,7 @@ public sealed class ConverterTests
         Assert.Equal(SpotUse.Only, spec.Spot);
         Assert.Equal("pip install torch\nsudo apt install git\n", spec.Setup!.Script);
         Assert.Equal(("$${HOME}/data", "hf-token"), (converted.Variable("DATA"), spec.Run.Secrets![0].Value));
-        Assert.Equal(
-            ["19 file_mounts./data", "22 sudo", "25 SKYPILOT_CLUSTER_INFO"],
-            converted.Dropped);
+        Assert.Equal(["22 sudo", "25 SKYPILOT_CLUSTER_INFO"], converted.Dropped);
     }
 
     [Fact]
@@ -117,6 +116,7 @@ public sealed class ConverterTests
         var blocks = File.ReadAllText(RepositoryRoot.PathOf("infra", "docs", "coming-from.md")).Split("```");
         string Block(string language) =>
             blocks.First(b => b.StartsWith(language, StringComparison.Ordinal))[language.Length..];
-        Assert.Equal(Block("yaml\n"), new Converted(Block("text\n")).Yaml);
+        var parts = Regex.Split(Block("yaml\n"), @" *# \.\.\.\n").Select(Regex.Escape);
+        Assert.Matches($@"\A{string.Join(@"(.*SLURM.*\n)+", parts)}\z", new Converted(Block("text\n")).Yaml);
     }
 }

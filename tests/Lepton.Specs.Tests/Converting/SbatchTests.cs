@@ -14,30 +14,32 @@ public sealed class SbatchTests
         Assert.Equal((8000, 32L << 30), (spec.Resources!.MilliCpu, spec.Resources.MemoryBytes));
         Assert.Equal(new AcceleratorChoice("A100", 1, 1), Assert.Single(spec.Resources.Accelerators!.Choices));
         Assert.Equal(("${index}", "fast"), (converted.Variable("SLURM_ARRAY_TASK_ID"), converted.Variable("MODE")));
-        Assert.Equal(["9 --output", "13 module", "14 SLURM_JOB_PARTITION", "15 #SBATCH --qos=high"], converted.Dropped);
+        Assert.Equal(["9 --output", "13 module", "14 SLURM_JOB_ACCOUNT", "15 #SBATCH --qos=high"], converted.Dropped);
     }
 
     [Fact]
-    public void The_tasks_of_srun_become_a_gang_that_finds_its_first_member()
+    public void Each_node_becomes_a_member_with_the_resources_of_its_tasks()
     {
-        var script = ForeignFiles.SlurmNodes.Replace("python train.py", "echo", StringComparison.Ordinal);
-        var converted = new Converted(script);
+        var converted = new Converted(ForeignFiles.SlurmNodes);
         var resources = converted.Spec.Resources!;
-        Assert.Equal((8, 6000, 16_000L << 20), (converted.Spec.Gang!.Size, resources.MilliCpu, resources.MemoryBytes));
-        Assert.Equal(1, resources.Accelerators!.Choices[0].Most);
         Assert.Equal(
-            "--head 10.0.0.1 --rank 5",
-            converted.Run(("LEPTON_GANG_ADDRESSES", "10.0.0.1,10.0.0.2"), ("LEPTON_GANG_RANK", "5")));
-        Assert.Equal(["10 srun"], converted.Dropped);
+            (2, 24_000, 64_000L << 20), (converted.Spec.Gang!.Size, resources.MilliCpu, resources.MemoryBytes));
+        Assert.Equal(4, resources.Accelerators!.Choices[0].Most);
+        Assert.Empty(converted.Dropped);
     }
 
     [Theory]
-    [InlineData("make -j4")]
-    [InlineData("# srun a\nsrun -n1 a &\nsrun --ntasks=1 b &\nwait")]
-    public void Without_srun_for_all_tasks_the_script_runs_once_with_all_cpus(string script)
+    [InlineData("-n4 -c2", "# srun a\nmake -j4", null, 8000)]
+    [InlineData("-n4 -c2", "srun a", 4, 2000)]
+    [InlineData("-n4 -c2 --gres=gpu:4", "srun a", null, 8000)]
+    [InlineData("-n4 -c2 --array=1-2", "srun a", null, 8000)]
+    [InlineData("-N2 -n4 -c2", "bash steps.sh", 2, 4000)]
+    [InlineData("-N2 -n4 -c2", "mpirun a", null, 4000)]
+    public void The_members_follow_from_the_nodes_and_from_who_starts_the_tasks(
+        string options, string script, int? members, int milliCpu)
     {
-        var spec = Script("-n 4 -c2", script).Spec;
-        Assert.Equal((null, 8000), (spec.Gang, spec.Resources!.MilliCpu));
+        var spec = Script(options, script).Spec;
+        Assert.Equal((members, milliCpu), (spec.Gang?.Size, spec.Resources!.MilliCpu));
     }
 
     [Theory]
@@ -63,12 +65,30 @@ public sealed class SbatchTests
     }
 
     [Theory]
-    [InlineData("srun echo a", "a")]
-    [InlineData("srun -u --mpi pmix -c $((1 + 1)) --export=A,B echo a -n", "a -n")]
-    [InlineData("true && X=1 srun $SRUN_ARGS --label echo srun a", "srun a")]
-    [InlineData("C='echo a'; srun $C", "a")]
-    public void Srun_goes_with_its_options_and_the_command_stays(string line, string printed) =>
-        Assert.Equal(printed, Script("-J a", line).Run());
+    [InlineData("A=(--container-image x)\nsrun \"${A[@]}\" a", "3 srun --container-image")]
+    [InlineData("srun --mpi=pmix a", "3 srun --mpi")]
+    [InlineData("/usr/bin/srun a", "3 /srun")]
+    [InlineData("scontrol show hostnames\nscontrol requeue 1", "4 scontrol")]
+    public void What_srun_and_scontrol_cannot_do_is_reported(string script, string dropped) =>
+        Assert.Equal([dropped], Script("-J a", script).Dropped);
+
+    [Fact]
+    public void A_program_finds_the_variables_that_its_script_does_not_name()
+    {
+        var converted = Script("-J Sweep --array=1-2 -c3", "env");
+        Assert.Null(converted.Spec.Run!.Interpreter);
+        var lines = converted.Run(("LEPTON_TASK_ID", "job/1")).Split('\n');
+        HashSet<string> expected =
+            ["SLURM_JOB_NAME=Sweep", "SLURM_CPUS_PER_TASK=3", "SLURM_ARRAY_TASK_COUNT=2", "SLURM_NNODES=1"];
+        Assert.Superset(expected, lines.ToHashSet());
+        Assert.Contains(lines, line => line.Split('=') is ["SLURM_JOB_ID", var id] && long.TryParse(id, out _));
+    }
+
+    [Fact]
+    public void A_script_in_another_language_gets_the_variables_too() => Assert.Equal(
+        "7",
+        new Converted("#!/usr/bin/env python3\n#SBATCH -a 3,7\nimport os\nprint(os.environ['SLURM_ARRAY_TASK_ID'])")
+            .Run(("LEPTON_INDEX", "1")));
 
     [Fact]
     public void What_the_reader_refuses_is_reported_at_its_line() =>
@@ -83,7 +103,7 @@ public sealed class SbatchTests
         Assert.Equal([dropped], Script("-J a", script).Dropped);
 
     [Theory]
-    [InlineData("-n4 --gres=gpu:1", "the gang needs 4")]
+    [InlineData("-n4 --gpus=1", "the gang needs 4")]
     [InlineData("-w a,b", "may leave some unused")]
     public void What_is_allocated_differently_has_a_note(string options, string note) =>
         Assert.Contains(note, Script(options, "srun a").Yaml, StringComparison.Ordinal);

@@ -49,7 +49,8 @@ public sealed class GpuDefaultsTests
     [InlineData("--exclusive", true)]
     [InlineData("--mem=0", true)]
     [InlineData("--exclusive=user", null)]
-    [InlineData("--exclusive --ntasks-per-node=2", null)]
+    [InlineData("--exclusive --ntasks-per-node=2", true)]
+    [InlineData("--exclusive --ntasks=2", null)]
     public void Slurm_asks_for_a_whole_node(string options, bool? isWhole) =>
         Assert.Equal(isWhole, new Converted($"#!/bin/sh\n#SBATCH {options}\nsrun a\n").Spec.Resources?.WholeNode);
 

@@ -17,7 +17,7 @@ internal static class ForeignFiles
         #SBATCH --signal=B:USR1@90
         #SBATCH --export=MODE=fast
         module load cuda
-        srun python train.py --part $SLURM_ARRAY_TASK_ID --on $SLURM_JOB_PARTITION
+        srun python train.py --part $SLURM_ARRAY_TASK_ID --on $SLURM_JOB_ACCOUNT
         #SBATCH --qos=high
         """;
 
@@ -61,6 +61,35 @@ internal static class ForeignFiles
         run: |
           head=$(echo "$SKYPILOT_NODE_IPS" | head -n1)
           torchrun --node_rank $SKYPILOT_NODE_RANK train.py $SKYPILOT_CLUSTER_INFO
+        """;
+
+    public const string SkyServe = """
+        name: chat
+        service:
+          readiness_probe:
+            path: /v1/completions
+            initial_delay_seconds: 600
+            headers:
+              X-Model: $MODEL
+            post_data:
+              model: $MODEL
+              max_tokens: 1
+          replica_policy:
+            min_replicas: 2
+            max_replicas: 4
+            target_qps_per_replica: 3
+            downscale_delay_seconds: 90
+        resources:
+          ports: 8000
+        envs:
+          MODEL: small
+        file_mounts:
+          /models:
+            source: s3://bucket/$MODEL
+            mode: COPY
+          ~/chat.json: conf/chat.json
+        run: |
+          echo /models --port 8000 --max-len 8000
         """;
 
     public const string Job = """
@@ -167,5 +196,5 @@ internal static class ForeignFiles
                           cpu: 4
         """;
 
-    public static readonly string[] All = [SlurmArray, SlurmNodes, SkyPilot, Job, PyTorchJob];
+    public static readonly string[] All = [SlurmArray, SlurmNodes, SkyPilot, SkyServe, Job, PyTorchJob];
 }

@@ -17,11 +17,9 @@ internal sealed partial class SbatchConverter(SbatchOptions options, Draft draft
     public void Convert(string name)
     {
         if (!options.HasCommands) throw new NotConvertibleException(0, "The batch script has no command.");
-        var interpreter = ShellText.InterpreterOf(options.Script.Text);
-        var isShell = interpreter?.Any(word => ShellText.IsShell(word) && Path.GetFileName(word) != "fish") ?? true;
         var commands = new SlurmCommands(options.Script, ledger);
-        var allocation = new SlurmAllocation(options, isShell && commands.StartsTasks, draft, ledger);
-        var isArray = ConvertArray(allocation.IsGang, isShell);
+        var allocation = new SlurmAllocation(options, commands, draft, ledger);
+        var isArray = ConvertArray(allocation.IsGang);
         common.Header(allocation.IsGang ? "Gang" : isArray ? "TaskArray" : "Task", options["job-name"], name);
         common.Queue(options["partition"]);
         allocation.Convert();
@@ -31,11 +29,7 @@ internal sealed partial class SbatchConverter(SbatchOptions options, Draft draft
         ConvertFolder();
         ConvertExport();
 
-        var (remaining, text) = isShell ? commands.Rewrite(allocation.IsGang) : (options.Script, options.Script.Text);
-        var variables = new ForeignVariables(draft, ledger, variable => ValueOf(variable, allocation));
-        var prelude = variables.Provide(remaining, Variable(), isShell, isArray ? [TaskId] : []);
-        var lines = text.Split('\n').Where((_, i) => !options.DirectiveLines.Contains(i + 1));
-        draft.Set("run.script", ForeignScript.WithPrelude(string.Join('\n', lines), prelude));
+        ConvertScript(commands, allocation);
         foreach (var option in options.Effective)
         {
             if (AdviceOn(option) is { } advice) ledger.Dropped(option, advice);
@@ -58,7 +52,28 @@ internal sealed partial class SbatchConverter(SbatchOptions options, Draft draft
         _ => null,
     };
 
-    private bool ConvertArray(bool isGang, bool isShell)
+    /// <summary>The commands stay as they are, so a shell expands them once, as it did under Slurm.</summary>
+    private void ConvertScript(SlurmCommands commands, SlurmAllocation allocation)
+    {
+        var interpreter = ShellText.InterpreterOf(options.Script.Text) ?? ["/bin/bash"];
+        var isShell = interpreter.Any(word => ShellText.IsShell(word) && Path.GetFileName(word) != "fish");
+        commands.Report(isShell);
+        var slurm = new SlurmVariables(options, allocation, ofArray);
+        var prelude = new ForeignVariables(draft, ledger, slurm.ValueOf)
+            .Provide(options.Script, SlurmVariables.Name(), slurm.Always());
+        if (commands.CallsSrun && allocation.Merged > 1 && !draft.Has("run.env.OMP_NUM_THREADS"))
+        {
+            draft.SetIn("run.env", "OMP_NUM_THREADS", Text(Math.Max(1, allocation.Cpus / allocation.Merged)));
+        }
+
+        List<string> before = allocation.IsGang || commands.NeedsInterpreter ? ["lepton-sbatch"] : [];
+        if (!isShell) before.AddRange(["/bin/sh", "-c", string.Join('\n', [.. prelude, "exec \"$@\""]), "sh"]);
+        if (before.Count > 0) draft.Set("run.interpreter", Draft.Texts([.. before, .. interpreter]));
+        var lines = options.Script.Text.Split('\n').Where((_, i) => !options.DirectiveLines.Contains(i + 1));
+        draft.Set("run.script", ForeignScript.WithPrelude(string.Join('\n', lines), isShell ? prelude : []));
+    }
+
+    private bool ConvertArray(bool isGang)
     {
         if (options["array"] is not { } array) return false;
         if (SlurmValues.Array(array.Text) is not var (ranges, parallelism))
@@ -75,11 +90,10 @@ internal sealed partial class SbatchConverter(SbatchOptions options, Draft draft
 
         var count = ranges.Sum(range => (long)range.Count);
         var isPlain = ranges is [{ Step: 1 }];
-        if (!isPlain && (!isShell || (ranges.Count > 1 && count > ListedIndexes)))
+        if (ranges.Count > 1 && count > ListedIndexes)
         {
             throw new NotConvertibleException(
-                array.Line, $"Indexes with gaps need a shell script, and a list has {ListedIndexes} at most.",
-                "Use one range without a step.");
+                array.Line, $"A list has at most {ListedIndexes} indexes.", "Use one range.");
         }
 
         // An index that the list names twice is one task.
@@ -161,34 +175,6 @@ internal sealed partial class SbatchConverter(SbatchOptions options, Draft draft
             else ledger.Dropped(export, $"{Words.Shown(part)}: Tasks get no variables from your shell. Use `run.env`.");
         }
     }
-
-    /// <summary>Each member of a gang counts as a node with one task, as it does for torchrun.</summary>
-    private string? ValueOf(string variable, SlurmAllocation allocation) => variable["SLURM_".Length..] switch
-    {
-        "JOB_ID" or "JOBID" =>
-            allocation.IsGang ? "\"${LEPTON_TASK_ID%/*}\"" : "\"$(echo \"$LEPTON_TASK_ID\" | tr / _)\"",
-        "ARRAY_JOB_ID" => "\"${LEPTON_TASK_ID%/*}\"",
-        "JOB_NAME" => "\"$LEPTON_JOB_NAME\"",
-        "RESTART_COUNT" => "$((LEPTON_ATTEMPT - 1))",
-        "SUBMIT_DIR" => "\"$PWD\"",
-        "CLUSTER_NAME" => "\"$LEPTON_REGION\"",
-        "_NODENAME" => "\"$LEPTON_NODE\"",
-        "PROCID" or "NODEID" => allocation.IsGang ? "\"$LEPTON_GANG_RANK\"" : "0",
-        "LOCALID" => "0",
-        "NTASKS" or "NPROCS" => Text(allocation.IsGang ? allocation.Tasks : allocation.TasksPerNode),
-        "NNODES" or "JOB_NUM_NODES" => Text(allocation.IsGang ? allocation.Tasks : 1),
-        "NTASKS_PER_NODE" => Text(allocation.IsGang ? 1 : allocation.TasksPerNode),
-        "JOB_NODELIST" or "NODELIST" => allocation.IsGang ? "\"$LEPTON_GANG_ADDRESSES\"" : "127.0.0.1",
-        "LAUNCH_NODE_IPADDR" => allocation.IsGang ? "\"${LEPTON_GANG_ADDRESSES%%,*}\"" : "127.0.0.1",
-        "CPUS_PER_TASK" => Text(allocation.CpusPerTask),
-        "CPUS_ON_NODE" or "JOB_CPUS_PER_NODE" => Text(allocation.Cpus),
-        "GPUS_ON_NODE" or "GPUS_PER_NODE" => Text(allocation.Gpus),
-        "GPUS_PER_TASK" => Text(allocation.GpusPerTask),
-        _ => ofArray.GetValueOrDefault(variable),
-    };
-
-    [GeneratedRegex(@"\bSLURMD?_[A-Z0-9_]+\b")]
-    private static partial Regex Variable();
 
     [GeneratedRegex(@"\A(?:[RB]{1,2}:)?\w+(?:@(0|[1-9][0-9]{0,4}))?\z")]
     private static partial Regex Signal();

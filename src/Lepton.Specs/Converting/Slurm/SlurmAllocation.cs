@@ -3,23 +3,28 @@ using System.Globalization;
 namespace Lepton.Specs;
 
 /// <summary>
-/// Turns what a batch script asks of its nodes into the resources of one Lepton task. If srun starts several tasks,
-/// each is a member of a gang. Otherwise the script is one task with all that its first node had.
+/// Turns what a batch script asks of its nodes into the resources of one Lepton task. Each node is a member of a gang.
+/// If the script leaves the nodes to Slurm, each task of srun is one.
 /// </summary>
 internal sealed class SlurmAllocation
 {
     private readonly SbatchOptions options;
     private readonly Draft draft;
     private readonly Ledger ledger;
+    private readonly bool isSpread;
 
-    public SlurmAllocation(SbatchOptions options, bool startsTasks, Draft draft, Ledger ledger)
+    public SlurmAllocation(SbatchOptions options, SlurmCommands commands, Draft draft, Ledger ledger)
     {
         (this.options, this.draft, this.ledger) = (options, draft, ledger);
         var (nodes, tasks, perNode) = (NodesAsked(), Positive("ntasks"), Positive("ntasks-per-node"));
         Nodes = nodes ?? (tasks is { } all && perNode is { } most ? Share(all, most) : 1);
         Tasks = tasks ?? (Nodes * (perNode ?? 1));
         TasksPerNode = Share(Tasks, Nodes);
-        IsGang = startsTasks && Tasks > 1;
+        isSpread = commands.CallsSrun && (nodes ?? perNode) is null
+            && (options["gres"] ?? options["gpus-per-node"] ?? options["array"]) is null;
+        // A file that the script calls may hold the srun. That guess must cost neither an array nor idle members.
+        var usesNodes = commands.CallsSrun || (!commands.CallsMpi && options["array"] is null);
+        Members = isSpread ? Tasks : usesNodes ? Math.Min(Nodes, Tasks) : 1;
         if (nodes is not null) Shape.Add(options["nodes"]!);
         if (tasks is not null) Shape.Add(options["ntasks"]!);
         if (perNode is not null) Shape.Add(options["ntasks-per-node"]!);
@@ -31,7 +36,9 @@ internal sealed class SlurmAllocation
 
     public long TasksPerNode { get; }
 
-    public bool IsGang { get; }
+    public long Members { get; }
+
+    public bool IsGang => Members > 1;
 
     public long CpusPerTask => Positive("cpus-per-task") ?? 1;
 
@@ -41,27 +48,26 @@ internal sealed class SlurmAllocation
     /// <summary>The GPUs of one Lepton task.</summary>
     public long Gpus { get; private set; }
 
-    /// <summary>The GPUs of one of Slurm's tasks.</summary>
-    public long GpusPerTask => Share(Gpus, Merged);
+    /// <summary>The memory of one Lepton task; null: the script names none.</summary>
+    public decimal? Bytes { get; private set; }
+
+    /// <summary>How many of Slurm's tasks one Lepton task stands for.</summary>
+    public long Merged => isSpread ? 1 : TasksPerNode;
 
     /// <summary>The options that say how many nodes and tasks there are.</summary>
     private List<Source> Shape { get; } = [];
 
     /// <summary>How many Lepton tasks share what Slurm gave to one node.</summary>
-    private long Sharing => IsGang ? TasksPerNode : 1;
-
-    /// <summary>How many of Slurm's tasks one Lepton task stands for.</summary>
-    private long Merged => IsGang ? 1 : TasksPerNode;
+    private long Sharing => isSpread ? Tasks : 1;
 
     public void Convert()
     {
-        if (IsGang) draft.Set("gang", Tasks, [.. Shape]);
+        if (IsGang) draft.Set("gang", Members, [.. Shape]);
         else ledger.Carried(Shape);
         var message = IsGang
-            ? $"A gang of {Tasks} runs the whole script, one member for each task of srun. Members may share a node, "
-                + "and each sees only its own GPUs."
-            : "No srun starts several tasks, so the script is one task with the resources of its first node. "
-                + "For MPI across nodes, see job-gangs.md.";
+            ? $"A gang has a member for each {(isSpread ? "task" : "node")}, and the first one runs the script. "
+                + "Members may share a machine. srun copies changes of the working folder between them."
+            : "The script is one task with the resources of its first node. For MPI across nodes, see job-gangs.md.";
         if (Tasks > 1 || Nodes > 1 || Positive("ntasks-per-node") > 1)
         {
             var seeFirst = $"See {Shape[0].Path}.";
@@ -95,9 +101,9 @@ internal sealed class SlurmAllocation
         (string Name, string? Text, long Times, long Among)[] ways =
         [
             ("gpus-per-task", options["gpus-per-task"]?.Text, Merged, 1),
-            ("gpus-per-node", options["gpus-per-node"]?.Text, 1, Sharing),
-            ("gres", ofGres == "gpu" ? "1" : ofGres?["gpu:".Length..], 1, Sharing),
-            ("gpus", options["gpus"]?.Text, 1, IsGang ? Tasks : Nodes),
+            ("gpus-per-node", options["gpus-per-node"]?.Text, 1, 1),
+            ("gres", ofGres == "gpu" ? "1" : ofGres?["gpu:".Length..], 1, 1),
+            ("gpus", options["gpus"]?.Text, 1, IsGang ? Members : Nodes),
         ];
         Source? taken = null;
         foreach (var (name, text, times, among) in ways)
@@ -114,7 +120,7 @@ internal sealed class SlurmAllocation
             if (model is null) draft.Set("resources.gpus", Gpus, taken);
             else draft.Set("resources.accelerators", $"{model}:{Gpus}", taken);
             var share = IsGang && count % among != 0
-                ? $"Members share no GPU. Each gets {Gpus}, so the gang needs {Gpus * Tasks}."
+                ? $"Members share no GPU. Each gets {Gpus}, so the gang needs {Gpus * Members}."
                 : $"Each task gets {Gpus} of these {count} GPUs.";
             if (among > 1) ledger.Changed(taken, share);
             if (name == "gres" && gres.Length > 1) ledger.Dropped(taken, "Only its first GPU entry is in the spec.");
@@ -153,7 +159,8 @@ internal sealed class SlurmAllocation
         foreach (var (name, times, among) in ways)
         {
             if (times == 0 || SlurmValues.Bytes(options[name]?.Text) is not { } bytes) continue;
-            new CommonFields(draft, ledger).Memory(bytes * Math.Min(times, 1_000_000) / among, options[name]);
+            Bytes = bytes * Math.Min(times, 1_000_000) / among;
+            new CommonFields(draft, ledger).Memory(Bytes.Value, options[name]);
             if (among > 1) ledger.Changed(options[name], $"The {among} tasks of a node get equal parts of it.");
             return;
         }
