@@ -85,6 +85,10 @@ public sealed class SbatchTests
     }
 
     [Fact]
+    public void A_login_shell_finds_srun() => Assert.EndsWith(
+        "found", new Converted("#!/bin/bash -l\n#SBATCH -N1\nsrun echo found").Run(), StringComparison.Ordinal);
+
+    [Fact]
     public void A_script_in_another_language_gets_the_variables_too() => Assert.Equal(
         "7",
         new Converted("#!/usr/bin/env python3\n#SBATCH -a 3,7\nimport os\nprint(os.environ['SLURM_ARRAY_TASK_ID'])")

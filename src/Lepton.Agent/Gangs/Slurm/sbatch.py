@@ -50,6 +50,7 @@ def install(members: list[Message]) -> None:
     nodes = [[ADDRESSES[member["rank"]], *member["names"]] for member in members]
     with open(os.path.join(HOME, "job.json"), "w") as file:
         json.dump({"nodes": nodes, "streams": [os.fstat(fd)[1:3] for fd in (0, 1, 2)]}, file)
+    os.environ["LEPTON_SLURM_DIR"] = HOME
     os.environ["PATH"] = f"{HOME}:{os.environ.get('PATH', os.defpath)}"
 
 

@@ -67,6 +67,9 @@ internal sealed partial class SbatchConverter(SbatchOptions options, Draft draft
         }
 
         List<string> before = allocation.IsGang || commands.NeedsInterpreter ? ["lepton-sbatch"] : [];
+        // The profile of a login shell may replace the PATH.
+        var isLogin = interpreter.Any(word => word is "--login" || (word is ['-', not '-', ..] && word.Contains('l')));
+        if (before.Count > 0 && isLogin) prelude.Add("PATH=\"$LEPTON_SLURM_DIR:$PATH\"");
         if (!isShell) before.AddRange(["/bin/sh", "-c", string.Join('\n', [.. prelude, "exec \"$@\""]), "sh"]);
         if (before.Count > 0) draft.Set("run.interpreter", Draft.Texts([.. before, .. interpreter]));
         var lines = options.Script.Text.Split('\n').Where((_, i) => !options.DirectiveLines.Contains(i + 1));

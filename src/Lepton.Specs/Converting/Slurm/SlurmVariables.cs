@@ -7,8 +7,10 @@ namespace Lepton.Specs;
 internal sealed partial class SlurmVariables(
     SbatchOptions options, SlurmAllocation allocation, IReadOnlyDictionary<string, string> ofArray)
 {
-    /// <summary>Any variable but those that only srun sets.</summary>
-    [GeneratedRegex(@"\bSLURMD?_(?!STEP_?ID\b|STEP_(?:NUM_TASKS|NUM_NODES|NODELIST|TASKS_PER_NODE)\b)[A-Z0-9_]+\b")]
+    /// <summary>Any variable but those that srun gives each task, which need no note.</summary>
+    [GeneratedRegex(
+        @"\bSLURMD?_(?!(?:(?:PROC|LOCAL|NODE|STEP_?)ID|STEP_(?:NUM_TASKS|NUM_NODES|NODELIST|TASKS_PER_NODE))\b)"
+        + @"[A-Z0-9_]+\b")]
     public static partial Regex Name();
 
     /// <summary>Programs take some variables as a sign of their option, so these are set only with it.</summary>
