@@ -24,7 +24,7 @@ internal sealed partial class CommonFields(Draft draft, Ledger ledger)
         var slug = new[] { name?.Text ?? "", fallback, "job" }.Select(Slug).First(text => text.Length > 0);
         slug = slug[..Math.Min(slug.Length, most)].TrimEnd('-');
         draft.Set("name", slug, name);
-        if (name?.Text != slug) ledger.Changed(name, $"The name is {slug}: it may hold up to {most} of a-z, 0-9 and -.");
+        if (name?.Text != slug) ledger.Changed(name, $"The name is {slug}: it holds up to {most} of a-z, 0-9 and -.");
     }
 
     public void Queue(Source? queue)

@@ -80,7 +80,7 @@ internal sealed partial class SkyPilotMounts
         return null;
     }
 
-    /// <summary>Has a group for each mount, which matches its path as a whole or as the start of a longer one.</summary>
+    /// <summary>Has a group for each mount, which matches its path, also at the start of a longer one.</summary>
     private Regex Paths()
     {
         var each = mounts.Select(mount => mount switch
