@@ -58,10 +58,13 @@ def pick(runs: lp.Results) -> object:
 def train_until_stopped(loss: float) -> float:
     """Only a loss below 1 ever returns."""
     (lp.output_dir() / "partial").write_text("so far")
-    lp.log({"loss": loss}, step=1)
-    lp.log({"loss": loss}, step=2)
-    if loss >= 1:
-        threading.Event().wait()
+    try:
+        lp.log({"loss": loss}, step=1)
+        lp.log({"loss": loss}, step=2)
+        if loss >= 1:
+            threading.Event().wait()
+    finally:
+        (lp.output_dir() / "finally").write_text("cleaned up")
     return loss
 
 

@@ -12,8 +12,11 @@ import sys
 import tempfile
 import time
 import unittest
+import zipfile
 from collections.abc import Callable
 from functools import cache
+from importlib import metadata
+from importlib.util import find_spec
 from pathlib import Path
 from typing import Any
 from unittest import mock
@@ -88,6 +91,18 @@ def fleet() -> str:
     return connection.server
 
 
+def pack_installed(name: str, folder: Path) -> None:
+    """Makes a wheel of an installed package, since tests use no package index."""
+    version, source = metadata.version(name), Path(find_spec(name).origin).parent
+    with zipfile.ZipFile(folder / f"{name}-{version}-py3-none-any.whl", "w") as wheel:
+        for path in source.rglob("*.py"):
+            wheel.write(path, path.relative_to(source.parent))
+        info = f"{name}-{version}.dist-info"
+        wheel.writestr(f"{info}/METADATA", f"Metadata-Version: 2.1\nName: {name}\nVersion: {version}\n")
+        wheel.writestr(f"{info}/WHEEL", "Wheel-Version: 1.0\nRoot-Is-Purelib: true\nTag: py3-none-any\n")
+        wheel.writestr(f"{info}/RECORD", "".join(f"{name},,\n" for name in [*wheel.namelist(), f"{info}/RECORD"]))
+
+
 class FolderTest(unittest.TestCase):
     """The test runs in an empty folder, with no settings. `said` holds what the SDK printed."""
 
@@ -120,6 +135,10 @@ class FolderTest(unittest.TestCase):
 
     def refused(self, words: str) -> Any:
         return self.assertRaisesRegex(lp.LeptonError, words)
+
+    def script(self, *command: str) -> str:
+        os.environ["PYTHONPATH"] = f"{ROOT}/src/python"
+        return self.call(sys.executable, "-B", *command)
 
     def wheel(self) -> Path:
         return self.home / self.call(sys.executable, ROOT / "src/python/packaging/wheel_backend.py", self.home).strip()

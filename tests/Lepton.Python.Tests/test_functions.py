@@ -1,11 +1,11 @@
 import json
 import math
 import os
-import sys
+import threading
 from concurrent import futures
 
 import steps
-from support import LEPTON, LIMIT, ROOT, FleetTest, FolderTest
+from support import LEPTON, LIMIT, FleetTest, FolderTest
 
 import lepton_orleans as lp
 
@@ -50,10 +50,6 @@ class FunctionTests(FleetTest):
         with self.assertRaisesRegex(lp.TaskFailed, "dependency divide"):
             second.result(LIMIT)
 
-    def script(self, *command: str) -> str:
-        os.environ["PYTHONPATH"] = f"{ROOT}/src/python"
-        return self.call(sys.executable, "-B", *command)
-
     def test_runs_a_function_of_a_script_and_of_a_package(self) -> None:
         text = "import lepton_orleans as lp\n{}\n@lp.task\ndef f(): return N\n"
         text += "if __name__ == '__main__': print(f.submit().result())"
@@ -62,9 +58,10 @@ class FunctionTests(FleetTest):
         self.put("tools/main.py", text.format("from .near import N"))
         self.assertEqual("5\n5\n", self.script("tools/my-script.py") + self.script("-m", "tools.main"))
 
-    def test_a_script_without_a_guard_submits_no_job_from_its_task(self) -> None:
-        self.put("bare.py", "import lepton_orleans as lp\n@lp.task\ndef f(): pass\nprint(f.submit().exception())")
-        self.assertIn('under: if __name__ == "__main__"', self.script("bare.py"))
+    def test_a_module_without_a_guard_submits_no_job_from_its_task(self) -> None:
+        self.put("bare.py", "import lepton_orleans as lp\n@lp.task\ndef f(): pass\nrun = f.submit()")
+        said = self.script("-c", "import bare; print(bare.run.exception())")
+        self.assertIn('under: if __name__ == "__main__"', said)
 
     def test_finds_the_set_up_says_so_and_reports_its_failure(self) -> None:
         self.put("setup.sh", "echo no compiler here; exit 3")
@@ -123,14 +120,10 @@ class FunctionTests(FleetTest):
     def test_refuses_before_it_submits(self) -> None:
         with self.assertRaisesRegex(TypeError, "double.*missing.*number"):
             steps.double.submit()
-        with self.assertRaisesRegex(TypeError, "A set cannot.*lp.File"):
-            steps.double.submit({1})
+        with self.assertRaisesRegex(TypeError, "The argument 'number' cannot be pickled.*lock.*lp.File"):
+            steps.double.submit(number=[threading.Lock()])
         with self.assertRaisesRegex(TypeError, "no option 'gpu'"):
             steps.double.options(gpu=1)
-        with self.refused("top level"):
-            lp.task(lambda: 1).submit()
-        with self.refused("32,768 fit"):
-            steps.double.submit("x" * 40_000)
         with self.refused("outside the folder"):
             steps.double.submit(lp.File(self.put("../other")))
         with self.refused("folder that travels"):

@@ -5,12 +5,12 @@ import sys
 import unittest
 from importlib.util import find_spec
 
-from support import ROOT, FolderTest
+from support import ROOT, FolderTest, pack_installed
 
 import lepton_orleans as lp
 
 SHOW = (
-    "import importlib.metadata as m, lepton_orleans as lp, os; "
+    "import importlib.metadata as m, cloudpickle, lepton_orleans as lp, os; "
     "print(m.version('lepton-orleans'), lp.__version__, os.path.exists(lp.__path__[0] + '/py.typed'))"
 )
 
@@ -18,7 +18,9 @@ SHOW = (
 @unittest.skipUnless(find_spec("pip"), "This test needs pip.")
 class InstallTests(FolderTest):
     def installed(self, what: object) -> list[str]:
-        self.call(sys.executable, "-m", "pip", "install", "--no-index", "--no-cache-dir", "--target", ".", what)
+        pack_installed("cloudpickle", self.home)
+        options = ["--no-index", "--find-links", self.home, "--no-cache-dir", "--target", "."]
+        self.call(sys.executable, "-m", "pip", "install", *options, what)
         # Without the site folders, only the standard library is there.
         return self.call(sys.executable, "-S", "-c", SHOW).split()
 

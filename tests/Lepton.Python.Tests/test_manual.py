@@ -6,26 +6,12 @@ import signal
 import subprocess
 import sys
 import unittest
-import zipfile
-from importlib import metadata
 from importlib.util import find_spec
 from pathlib import Path
 
-from support import ROOT, FolderTest, fleet
+from support import ROOT, FolderTest, fleet, pack_installed
 
 import lepton_orleans as lp
-
-
-def pack_tqdm(folder: Path) -> None:
-    """Makes a wheel of the installed tqdm, since tests use no package index."""
-    version, source = metadata.version("tqdm"), Path(find_spec("tqdm").origin).parent
-    with zipfile.ZipFile(folder / f"tqdm-{version}-py3-none-any.whl", "w") as wheel:
-        for path in source.rglob("*.py"):
-            wheel.write(path, path.relative_to(source.parent))
-        info = f"tqdm-{version}.dist-info"
-        wheel.writestr(f"{info}/METADATA", f"Metadata-Version: 2.1\nName: tqdm\nVersion: {version}\n")
-        wheel.writestr(f"{info}/WHEEL", "Wheel-Version: 1.0\nRoot-Is-Purelib: true\nTag: py3-none-any\n")
-        wheel.writestr(f"{info}/RECORD", "".join(f"{name},,\n" for name in [*wheel.namelist(), f"{info}/RECORD"]))
 
 
 @unittest.skipUnless(shutil.which("uv") and find_spec("tqdm"), "This test needs uv and tqdm.")
@@ -35,7 +21,9 @@ class ManualTests(FolderTest):
         install, packages, drive, fetch = re.findall("```sh\n(.*?)```", page, re.DOTALL)
         for name, text in re.findall(r"Save this as `(\S+)`:\s+```python\n(.*?)```", page, re.DOTALL):
             self.put(name, text)
-        pack_tqdm(self.wheel().parent)
+        self.wheel()
+        for name in ("cloudpickle", "tqdm"):
+            pack_installed(name, self.home)
         os.environ.update(LEPTON_SERVER=fleet(), PACKAGES=str(self.home), PIP_NO_INDEX="1")
         os.environ.update(PIP_FIND_LINKS=str(self.home), PATH=f"{Path(sys.executable).parent}:{os.environ['PATH']}")
         os.environ.pop("PYTHONPATH", None)

@@ -1,4 +1,5 @@
 import math
+from http import HTTPStatus
 
 import steps
 from support import LIMIT, FleetTest
@@ -13,6 +14,39 @@ class SweepTests(FleetTest):
         expected = [{"opt.lr": value, "n": 2} for value in values]
         self.assertEqual([{**one, "fixed": (1, 2)} for one in expected], [run.result(LIMIT)[1] for run in runs])
         self.assertEqual(expected, [run.params for run in runs])
+
+    def test_names_that_differ_in_case_have_their_own_values(self) -> None:
+        self.assertEqual(((), {"t": 10, "T": 1000}), steps.echo.sweep(t=[10], T=[1000]).result(LIMIT))
+        with self.refused("would both be LEPTON_GRID_T"):
+            lp.sweep("echo $LEPTON_GRID_T", {"t": [10], "T": [1000]})
+
+    def test_an_axis_holds_any_values_and_the_server_shows_labels(self) -> None:
+        values = [HTTPStatus.OK, "HTTPStatus.OK", {1}, "long" * 300]
+        with lp.job("labels") as job:
+            runs = steps.echo.sweep(x=values)
+            later = lp.task(lambda runs: [run.params["x"] for run in runs]).submit(runs)
+        again = lp.Client().attach(job.id)["echo"]
+        for found in (
+            [run.params["x"] for run in runs],
+            [run.result(LIMIT)[1]["x"] for run in again],
+            [run.params["x"] for run in again],
+            later.result(LIMIT),
+        ):
+            self.assertEqual(repr(values), repr(found))
+        labels = [run.info()["parameters"]["x"] for run in runs]
+        self.assertEqual(["HTTPStatus.OK #1", "HTTPStatus.OK", "{1}"], labels[:3])
+
+    def test_the_driver_and_a_later_step_pass_over_a_run_that_has_diverged(self) -> None:
+        report = lp.task(lambda acc, name: lp.log({"acc": acc, name: math.nan}), cpus=0.1)
+        sets = [{"acc": 0.9, "name": "valLoss"}, {"acc": 0.5, "name": "glossary"}]
+        with lp.job("diverged"):
+            runs = report.sweep(parameters=sets, maximize="acc")
+            picked = steps.pick.submit(runs)
+            other = report.sweep(parameters=[{"acc": 1, "name": "loss"}], maximize="acc")
+            report.submit(2, "other")
+        self.assertEqual((sets[1], sets[1]), (runs.best(timeout=LIMIT).params, picked.result(LIMIT)[1]))
+        with self.refused("has diverged"):
+            other.best(timeout=LIMIT)
 
     def test_the_same_seed_gives_the_same_draws(self) -> None:
         def draws(seed: int) -> list[dict]:
@@ -52,6 +86,7 @@ class SweepTests(FleetTest):
         self.assertEqual("Succeeded", job.wait(LIMIT))
         self.assertEqual((True, None), (runs[3].stopped_early, runs[3].result()))
         self.assertEqual(("so far", 0.1), (runs[3].outputs["partial"].read_text(), runs.best().result()))
+        self.assertEqual("cleaned up", runs[3].outputs["finally"].read_text())
 
     def test_sweeps_a_command_that_imports_the_sdk(self) -> None:
         self.put("bin/t.py", "import sys, lepton_orleans as lp\nlp.log({'acc': len(sys.argv[1])})")
@@ -70,7 +105,7 @@ class SweepTests(FleetTest):
             with self.subTest(keywords), self.refused(words):
                 steps.score.sweep(**keywords)
         with self.assertRaisesRegex(TypeError, "cannot vary File"):
-            steps.score.sweep(x=[lp.File("steps.py")])
+            lp.sweep("true", {"x": [lp.File("steps.py")]})
         with self.refused("both a setting of a sweep and a parameter"):
             lp.task(lambda samples: 1).sweep(samples=[1, 2])
         with self.refused("whole sweep"), lp.job("one"):

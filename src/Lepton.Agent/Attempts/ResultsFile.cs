@@ -1,5 +1,6 @@
 using System.Globalization;
 using System.Text.Json;
+using Lepton.Contracts;
 using Lepton.Model;
 
 namespace Lepton.Agent.Attempts;
@@ -30,6 +31,9 @@ internal static class ResultsFile
         json.WriteNumber("index", index);
         json.WriteString("state", result.Phase.ToString());
         json.WriteBoolean("stoppedEarly", result.StoppedEarly);
+        json.WriteBoolean(
+            "diverged",
+            result.Metrics.OrEmpty().Any(metric => metric.NonFinite is not null && MetricNames.IsLoss(metric.Name)));
         json.WriteStartObject("parameters");
         foreach (var (name, value) in result.Parameters) json.WriteString(name, value);
         json.WriteEndObject();

@@ -51,7 +51,11 @@ internal static class SweepChecks
         foreach (var same in task.ParameterNames.GroupBy(VariableNames.PartOf))
         {
             if (same.ToList() is not [var one, var other, ..]) continue;
-            if (!isNew && !same.Any(name => name.Contains('.', StringComparison.Ordinal))) continue;
+            if (!isNew && same.All(name => !name.Contains('.', StringComparison.Ordinal) && IsPlaced(name, task)))
+            {
+                continue;
+            }
+
             scope.Add(
                 task.Path.Field(task.Grid.Count > 0 ? "grid" : task.Sweep!.Random is null ? "parameters" : "random"),
                 one == other
@@ -59,6 +63,18 @@ internal static class SweepChecks
                     : $"{Words.Shown(one)} and {Words.Shown(other)} would both be LEPTON_GRID_{Words.Shown(same.Key)}.",
                 "Rename or remove one.");
         }
+    }
+
+    /// <summary>A program that gets a value by its placeholder needs no variable for it.</summary>
+    private static bool IsPlaced(string name, PlannedTask task)
+    {
+        var run = task.Work.Run;
+        IEnumerable<string?> texts =
+        [
+            run?.Args, .. run?.Command ?? [], .. run?.EntryPointArgs ?? [],
+            .. (run?.Env ?? []).Select(variable => variable.Value),
+        ];
+        return texts.Any(text => text?.Contains($"${{grid.{name}}}", StringComparison.Ordinal) == true);
     }
 
     private static void CheckSets(ValueList<ValueList<Named<string>>> sets, SpecPath path, SplitScope scope)

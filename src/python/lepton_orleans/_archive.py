@@ -15,7 +15,7 @@ from typing import IO
 
 from ._errors import LeptonError
 from ._http import Connection, Json
-from ._walk import Entry, Walk
+from ._walk import MOST_BYTES, Entry, Walk
 
 # Tasks have this folder on their PYTHONPATH, so no node needs the SDK installed.
 SDK_FOLDER = ".lepton-sdk"
@@ -66,15 +66,6 @@ def _is_there(connection: Connection, server: str, path: str, residency: list[st
     return within is None or (residency is not None and set(residency) <= set(within.replace(" ", "").split(",")))
 
 
-def name_in(folder: Path, path: str | os.PathLike[str]) -> str | None:
-    """Returns the name of a path in the archive of a folder, or None if it lies outside."""
-    given = Path(os.path.abspath(path))
-    for form in (given, given.parent.resolve() / given.name, given.resolve()):
-        if form.is_relative_to(folder):
-            return form.relative_to(folder).as_posix()
-    return None
-
-
 @contextmanager
 def pack(
     folder: Path | None,
@@ -85,6 +76,9 @@ def pack(
 ) -> Iterator[Archive]:
     """`added` holds further files for the folder of the SDK."""
     walk = Walk(folder, named, {SDK_FOLDER, *excluded}) if folder else None
+    if (size := sum(map(len, added.values()))) + (walk.size if walk else 0) > MOST_BYTES:
+        message = f"The arguments and globals take {size / 2**20:,.0f} MiB, and with the folder 1 GiB fits."
+        raise LeptonError(message, "Put large data into a bucket or a volume, and name it in inputs.", "TooLarge")
     modules = Path(__file__).parent.glob("*.py") if with_sdk else ()
     sources = {f"lepton_orleans/{path.name}": path.read_bytes() for path in modules}
     with tempfile.TemporaryFile() as file:

@@ -28,15 +28,21 @@ class Client:
     def server(self) -> str:
         return self._connection.failover.given
 
-    def attach(self, job: str) -> Job:
-        """Takes the id of a job, a unique prefix of it, or the name of an active job."""
-        return Job(self._connection, self._connection.get(f"/api/v1/jobs/{quote(job, safe='')}")["id"])
+    def attach(self, job: str, *, trust: bool = False) -> Job:
+        """Takes the id of a job, a unique prefix of it, or the name of an active job.
+
+        With `trust`, its results are unpickled even if it is of another team. That runs code of that team here.
+        """
+        found = self._connection.get(f"/api/v1/jobs/{quote(job, safe='')}")["id"]
+        if trust:
+            self._connection.trusted_jobs.add(found)
+        return Job(self._connection, found)
 
     def submit(self, spec: Mapping[str, Any], idempotency_key: str | None = None) -> Job:
         """Submits a job spec as it is."""
         return Job(self._connection, submit(self._connection, dict(spec), idempotency_key))
 
 
-def attach(job: str, client: Client | None = None) -> Job:
+def attach(job: str, client: Client | None = None, *, trust: bool = False) -> Job:
     """Finds a job from any process, also one that the command line submitted."""
-    return (client or Client()).attach(job)
+    return (client or Client()).attach(job, trust=trust)

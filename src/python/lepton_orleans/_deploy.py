@@ -7,11 +7,11 @@ from pathlib import Path
 from typing import Any
 from urllib.parse import quote
 
-from . import _options, _source, _spec_file
-from ._archive import Archive, name_in, pack
+from . import _options, _script, _spec_file
+from ._archive import Archive, pack
 from ._client import Client
 from ._errors import LeptonError
-from ._files import File, Folder, StrPath
+from ._files import File, Folder, StrPath, name_in
 from ._http import Connection, Json
 from ._project import Project
 from ._run import Run
@@ -21,7 +21,7 @@ from ._spec_file import Spec
 
 def deploy(spec: Mapping[str, Any] | StrPath, *, client: Client | None = None) -> Service:
     """Creates or updates the service of a spec or of its file. The folder that `files` names is uploaded first."""
-    _source.refuse_while_importing()
+    _script.refuse_while_importing()
     connection = (client or Client())._connection
     given = _with_uris(spec) if isinstance(spec, Mapping) else _spec_file.read(Path(spec))
     own = None if isinstance(spec, Mapping) else Path(spec)
@@ -61,7 +61,7 @@ def serve(
     client: Client | None = None,
 ) -> Service:
     """Creates or updates a service of a command, which listens on 127.0.0.1 at `$PORT`."""
-    _source.refuse_while_importing()
+    _script.refuse_while_importing()
     connection = (client or Client())._connection
     project = Project(folder, include, _options.setup_of(setup, spec))
     bounds = replicas if isinstance(replicas, int | None) else dict(zip(("min", "max"), replicas, strict=True))

@@ -1,5 +1,7 @@
 """Files and folders as arguments and results."""
 
+from __future__ import annotations
+
 import os
 import shutil
 import tempfile
@@ -7,11 +9,14 @@ from abc import ABC, abstractmethod
 from collections.abc import Mapping
 from dataclasses import dataclass
 from pathlib import Path
+from typing import TYPE_CHECKING
 from urllib.parse import quote
 
 from ._errors import LeptonError
-from ._http import Connection, Json
 from ._runtime import scratch
+
+if TYPE_CHECKING:
+    from ._http import Connection, Json
 
 StrPath = str | os.PathLike[str]
 
@@ -108,6 +113,15 @@ class Folder(_Item):
     @property
     def _prefix(self) -> str:
         return "" if self._name == "." else self._name + "/"
+
+
+def name_in(folder: Path, path: str | os.PathLike[str]) -> str | None:
+    """Returns the name of a path in the archive of a folder, or None if it lies outside."""
+    given = Path(os.path.abspath(path))
+    for form in (given, given.parent.resolve() / given.name, given.resolve()):
+        if form.is_relative_to(folder):
+            return form.relative_to(folder).as_posix()
+    return None
 
 
 def _below(folder: Path, name: str) -> Path:

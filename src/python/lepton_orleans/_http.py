@@ -35,6 +35,7 @@ class Connection:
         self.retry_seconds = retry_seconds
         self._quiet = quiet
         self._has_answered = False
+        self.trusted_jobs: set[str] = set()
         self._transport = Transport(settings.server, settings.authority)
         self.failover = Failover(settings.server, self._transport, self.say)
 

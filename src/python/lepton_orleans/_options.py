@@ -1,11 +1,15 @@
 """The options of a step, as fields of a spec."""
 
+from __future__ import annotations
+
 import re
 from collections.abc import Container, Mapping, Sequence
-from typing import Any
+from typing import TYPE_CHECKING, Any
 
 from ._errors import LeptonError
-from ._http import Json
+
+if TYPE_CHECKING:
+    from ._http import Json
 
 _PLACES = {
     "cpus": "resources.cpus",

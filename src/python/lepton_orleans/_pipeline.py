@@ -7,19 +7,21 @@ from collections.abc import Callable, Iterable, Mapping, Sequence
 from contextvars import ContextVar, Token
 from typing import Any
 
-from . import _options, _source
+from . import _options, _script
 from ._client import Client
 from ._errors import LeptonError
-from ._files import File, Folder, StrPath
+from ._files import StrPath
 from ._http import Json
 from ._job import Job, new_key, submit
 from ._project import Project
 from ._run import Run
 from ._space import Space
 from ._sweep import GOAL_LABELS, Sweep
-from ._values import TAG, Tagged, encode, parameter_text
+from ._values import TAG, Tagged, command_text, parameter_text
 
 _LONGEST_CALL = 32_768
+# A spec takes 1 MiB. Calls beyond this many characters in a job travel in its folder.
+_ROOM_FOR_CALLS = 256_000
 
 current: ContextVar[Pipeline | None] = ContextVar("lepton_pipeline", default=None)
 
@@ -45,7 +47,7 @@ class Pipeline(Job):
         dry_run: bool = False,
         client: Client | None = None,
     ) -> None:
-        _source.refuse_while_importing()
+        _script.refuse_while_importing()
         super().__init__((client or Client())._connection, None)
         _options.refuse_fields(spec, files="Give folder=...", tasks="Add steps, or use lp.Client().submit().")
         self._project = Project(folder, include, _options.setup_of(setup, spec))
@@ -56,6 +58,7 @@ class Pipeline(Job):
         header = {"apiVersion": "lepton.dev/v1", "kind": "Job", "name": name}
         self._top = _options.merged({**header, **{k: v for k, v in given.items() if v is not None}}, spec or {})
         self._tasks: list[Json] = []
+        self._room = _ROOM_FOR_CALLS
         self._goals: dict[str, dict[str, str] | None] = {}
         self._entered: Token[Pipeline | None] | None = None
 
@@ -100,6 +103,7 @@ class Pipeline(Job):
                 keepers.add(region)
 
         self._id = submit(self._connection, self.spec(), self._key or new_key(files["region"]), bring)
+        self._connection.trusted_jobs.add(self._id)
         self._watched()
 
     def _bring(self, files: Json, server: str, region: str | None) -> None:
@@ -120,13 +124,13 @@ class Pipeline(Job):
         return list(checked["residency"])
 
     def _add_command(self, command: str | Sequence[str], options: Mapping[str, Any], space: Space | None) -> Sweep[Any]:
-        def text(value: object) -> str:
-            return value if isinstance(value, str) else parameter_text(value)
+        def written(_: str, value: object) -> str:
+            return command_text(value)
 
         words = command.split() if isinstance(command, str) else [str(word) for word in command]
         program = next((word for word in words[:3] if word.endswith((".py", ".sh"))), words[0] if words else "run")
         fields = {"run": _options.program(command, options)}
-        return self._add(program.rpartition("/")[2].partition(".")[0], fields, options, space, text, [])
+        return self._add(program.rpartition("/")[2].partition(".")[0], fields, options, space, written, [])
 
     def _add_call(
         self,
@@ -136,27 +140,41 @@ class Pipeline(Job):
         options: Mapping[str, Any],
         space: Space | None,
     ) -> Sweep[Any]:
+        from ._packing import pack_call, save  # Commands need no cloudpickle.
+
         earlier: dict[str, str] = {}
-        call = _source.locate(function, self._project.folder)
-        if "file" in call:
-            self._project.name(f"{self._project.folder}/{call['file']}")
-        for key, value in (("args", list(args)), ("kwargs", kwargs)):
-            call[key] = encode(value, lambda item: self._argument(item, earlier))
+        labelled = space.labelled() if space else {}
+        own = _options.fields_of(options)
+        run_fields = _options.merged(self._top.get("run", {}), own.get("run", {}))
+        variables = [*run_fields.get("env", ()), *run_fields.get("secrets", ())]
+        call = pack_call(
+            function, args, {**kwargs, **labelled}, self._project, lambda item: self._link(item, earlier), variables
+        )
+        retry = own.get("retry", self._top.get("retry"))
+        call["noRetry"] = bool(retry) and not (isinstance(retry, Mapping) and ("on" in retry or retry.get("max") == 0))
         call["swept"] = space.names if space else []
+        call["outputs"] = _options.listed(own.get("outputs"))
         # A node expands ${...} in a command, so JSON's own escape hides the dollar sign of the user's text.
         text = json.dumps(call, separators=(",", ":")).replace("${", "\\u0024{")
-        if len(text) > _LONGEST_CALL:
-            message = f"The arguments of '{function.__name__}' take {len(text):,} characters; {_LONGEST_CALL:,} fit."
-            raise LeptonError(message, "Save the large ones to a file, and pass lp.File(path).", "TooLarge")
-        paths = [f"{step}=${{{kind}.{step}}}" for step, kind in earlier.items()]
-        fields = {"run": {"command": [self._python, "-m", "lepton_orleans._worker", text, *paths]}}
-        outputs = ["**", *_options.listed(_options.fields_of(options).get("outputs"))]
-        whole = {**options, "spec": {**(options.get("spec") or {}), "outputs": outputs}}
-        return self._add(function.__name__, fields, whole, space, parameter_text, earlier)
+        if len(text) > min(_LONGEST_CALL, self._room):
+            text = "@" + save(self._project, text.encode())
+        self._room -= len(text)
+        # Parameters come as words, since the names of variables know no case.
+        given = [f"grid.{name}=${{grid.{name}}}" for name in call["swept"]]
+        given += [f"{step}=${{{kind}.{step}}}" for step, kind in earlier.items()]
+        fields = {"run": {"command": [self._python, "-m", "lepton_orleans._worker", text, *given]}}
+        whole = {**options, "spec": {**(options.get("spec") or {}), "outputs": ["**", *call["outputs"]]}}
+        labels = {(name, id(value)): label for name, values in labelled.items() for label, value in values.items()}
 
-    def _argument(self, item: object, earlier: dict[str, str]) -> Tagged | None:
-        if isinstance(item, (File, Folder)):
-            return {TAG: "file" if isinstance(item, File) else "folder", "name": self._project.name(item.path)}
+        def written(name: str, value: object) -> str:
+            return labels.get((name, id(value))) or parameter_text(value)
+
+        step = self._add(_script.name_of(function), fields, whole, space, written, earlier)
+        for run in step:
+            run._labelled = labelled
+        return step
+
+    def _link(self, item: object, earlier: dict[str, str]) -> Tagged | None:
         if not isinstance(item, (Run, Sweep)):
             return None
         step = self._own(item)
@@ -180,7 +198,7 @@ class Pipeline(Job):
         fields: Json,
         options: Mapping[str, Any],
         space: Space | None,
-        text: Callable[[object], str],
+        text: Callable[[str, object], str],
         earlier: Iterable[str],
     ) -> Sweep[Any]:
         _options.refuse_fields(options.get("spec"), name="Give name=...")

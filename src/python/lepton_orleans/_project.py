@@ -1,15 +1,18 @@
 """The folder of a job, and the environment that its files describe."""
 
+import os
+import sys
 from collections.abc import Callable, Iterable, Mapping
 from contextlib import AbstractContextManager
 from pathlib import Path
 from typing import Any
 
-from ._archive import SDK_FOLDER, Archive, name_in, pack
+from ._archive import SDK_FOLDER, Archive, pack
 from ._errors import LeptonError
-from ._files import StrPath
+from ._files import StrPath, name_in
 from ._http import Json
 from ._options import listed
+from ._script import in_library
 
 _SETUP_FILES = ("uv.lock", "requirements.txt", "environment.yml", "environment.yaml", "setup.sh")
 
@@ -48,6 +51,18 @@ class Project:
             self._named.add(name)
             self.sent = None
         return name
+
+    def add(self, name: str, content: bytes) -> None:
+        """Adds a file to the folder of the SDK."""
+        if name not in self.added:
+            self.added[name] = content
+            self.sent = None
+
+    def import_folders(self) -> list[str]:
+        """Pickles name modules, so a task imports from the same folders of the project as this process."""
+        folders = (path for path in sys.path if os.path.isdir(path or ".") and not in_library(path))
+        names = (name_in(self.folder, path) for path in folders if self.folder)
+        return [name for name in names if name and "site-packages" not in name]
 
     def python_path(self, own: str | None) -> str:
         """A node adds `src` beside a uv.lock only if the spec sets no PYTHONPATH, so the SDK adds it itself."""

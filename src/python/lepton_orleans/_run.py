@@ -5,17 +5,18 @@ import math
 import re
 import threading
 import time
-from collections.abc import Iterator
+from collections.abc import Iterator, Mapping
 from concurrent.futures import Future
 from dataclasses import dataclass
 from typing import Any, TypeVar
 
 from . import _logs
-from ._errors import LeptonError, TaskFailed
+from ._errors import LeptonError, TaskFailed, also_as
 from ._files import File, Folder, Stored
 from ._http import Connection, Json
 from ._progress import Progress, progress_of
 from ._ranking import Facts
+from ._trust import require_trust
 from ._values import RESULT_FILE, TAG, decode, parameter_value
 
 R = TypeVar("R")
@@ -60,6 +61,8 @@ class Run(Future[R]):
         self.index = index
         self._link: tuple[Connection, str] | None = None
         self._last: Json | None = None
+        # The values of the parameters whose text is only a label, by name and label.
+        self._labelled: Mapping[str, Mapping[str, object]] = {}
         self._settling = threading.Lock()
 
     def __repr__(self) -> str:
@@ -176,7 +179,10 @@ class Run(Future[R]):
         task = task or self._summary()
         metrics = {metric["name"]: float(metric["value"]) for metric in task.get("metrics") or []}
         metrics.update({name: float(value) for name, value in (task.get("nonFiniteMetrics") or {}).items()})
-        params = {name: parameter_value(text) for name, text in (task.get("parameters") or {}).items()}
+        params = {
+            name: self._labelled.get(name, {}).get(text, parameter_value(text))
+            for name, text in (task.get("parameters") or {}).items()
+        }
         return Facts(self.index, task["state"], task.get("stoppedEarly", False), params, metrics)
 
     def _stored(self, task: Json) -> Stored:
@@ -195,14 +201,34 @@ class Run(Future[R]):
         if RESULT_FILE in stored.files:
             route = f"{stored.route}/{RESULT_FILE}"
             report = json.loads(self._connection.call("GET", route, lambda response: response.read()))
+        if not self._labelled and "params" in (report or {}):
+            values = self._optional(report, "params", stored) or {}
+            self._labelled = {name: {task["parameters"][name]: value} for name, value in values.items()}
         if state != "Succeeded":
             said = f"Task {self.step}/{self.index} ({self.id}) ended as {state}: {message}".rstrip(": ")
             trace = (report or {}).get("traceback", "")
-            self._finish(error=TaskFailed(said, self.id, state, trace, self.log(tail=20 + trace.count("\n"))))
+            failure = TaskFailed(said, self.id, state, trace, self.log(tail=20 + trace.count("\n")))
+            cause = self._optional(report, "error", stored)
+            self._finish(error=also_as(failure, cause) if isinstance(cause, Exception) else failure)
         elif report is None:
             self._finish(Folder(".", stored))
         else:
-            self._finish(decode(report.get("value"), lambda item: _KINDS[item[TAG]](item["name"], stored)))
+            self._finish(self._decode(report.get("value"), stored))
+
+    def _decode(self, value: Any, stored: Stored) -> Any:
+        job = self.id.rpartition("/")[0]
+        return decode(
+            value, lambda item: _KINDS[item[TAG]](item["name"], stored), lambda: require_trust(self._connection, job)
+        )
+
+    def _optional(self, report: Json | None, field: str, stored: Stored) -> Any:
+        """Returns None if this process may not or cannot unpickle the field."""
+        try:
+            return self._decode((report or {}).get(field), stored)
+        except LeptonError as error:
+            if error.is_transient:
+                raise
+            return None
 
     def _finish(self, value: Any = None, error: BaseException | None = None, cancelled: bool = False) -> None:
         if not self._settling.acquire(blocking=False):
@@ -210,7 +236,7 @@ class Run(Future[R]):
         if cancelled:
             super().cancel()
             self.set_running_or_notify_cancel()
-        elif error:
+        elif error is not None:
             self.set_exception(error)
         else:
             self.set_result(value)

@@ -5,6 +5,7 @@ import json
 import operator
 import os
 import shutil
+import sys
 import tempfile
 import threading
 from collections.abc import Mapping
@@ -27,6 +28,11 @@ def log(metrics: Mapping[str, SupportsFloat], step: SupportsIndex | None = None)
     if path := os.environ.get("LEPTON_METRICS_FILE"):
         with _writing, open(path, "ab", buffering=0) as file:
             file.write("".join(lines).encode())
+
+
+def say(line: str) -> None:
+    """Writes a line of the SDK into the task's log."""
+    print(f"lepton: {line}", file=sys.stderr, flush=True)
 
 
 def output_dir() -> Path:

@@ -4,20 +4,22 @@ from __future__ import annotations
 
 import functools
 import inspect
+import sys
 from collections.abc import Callable, Mapping, Sequence
 from typing import TYPE_CHECKING, Any, Generic, ParamSpec, TypedDict, TypeVar, overload
 
-from . import _options
+from . import _options, _script
 from ._errors import LeptonError
-from ._files import Folder
-from ._pipeline import Pipeline, current
-from ._run import Run
 from ._space import SETTINGS, Space
-from ._sweep import Sweep
 
 if TYPE_CHECKING:
     # Python 3.10 has no Unpack, and only type checkers need it.
     from typing_extensions import Unpack
+
+    from ._files import Folder
+    from ._pipeline import Pipeline
+    from ._run import Run
+    from ._sweep import Sweep
 
 P = ParamSpec("P")
 R = TypeVar("R")
@@ -64,6 +66,20 @@ class Task(Generic[P, R]):
     def __call__(self, *args: P.args, **kwargs: P.kwargs) -> R:
         return self.function(*args, **kwargs)
 
+    def __reduce__(self) -> str | tuple[Any, ...]:
+        """Plain pickle, as in a `Pool`, finds a function by its name, which now belongs to the task."""
+        name = getattr(self.function, "__qualname__", "")
+        named = _script.find(sys.modules.get(self.__module__), name)
+        if named is self:
+            return name
+        if isinstance(named, Task) and named.function is self.function:
+            return _with_options, (named, self._options)
+        return self._lepton_by_value()
+
+    def _lepton_by_value(self) -> tuple[Any, ...]:
+        """The SDK's pickler calls this for a task that its reader cannot find by name."""
+        return Task, (self.function, self._options)
+
     def options(self, **options: Unpack[Options]) -> Task[P, R]:
         """The same function with other options."""
         return Task(self.function, _options.merged(self._options, options))
@@ -78,7 +94,7 @@ class Task(Generic[P, R]):
         unset = inspect.signature(self.function).parameters.keys() - (values or {}).keys()
         if both := SETTINGS & keywords.keys() & unset:
             raise LeptonError(
-                f"'{min(both)}' is both a setting of a sweep and a parameter of '{self.function.__name__}'.",
+                f"'{min(both)}' is both a setting of a sweep and a parameter of '{self._called}'.",
                 f"Give the function's value in a dict before the keywords: sweep({{'{min(both)}': ...}}, ...).",
             )
         space = Space.of(values or {}, keywords)
@@ -87,13 +103,23 @@ class Task(Generic[P, R]):
 
     @property
     def _name(self) -> str:
-        return str(self._options.get("name") or self.function.__name__)
+        return str(self._options.get("name") or self._called)
+
+    @property
+    def _called(self) -> str:
+        return _script.name_of(self.function)
 
     def _check(self, args: Sequence[object], kwargs: Mapping[str, object]) -> None:
         try:
             inspect.signature(self.function).bind(*args, **kwargs)
+        except ValueError:
+            return  # Some built-in functions have no signature.
         except TypeError as error:
-            raise TypeError(f"{self.function.__name__}(): {error}") from None
+            raise TypeError(f"{self._called}(): {error}") from None
+
+
+def _with_options(named: Task[P, R], options: Mapping[str, Any]) -> Task[P, R]:
+    return Task(named.function, options)
 
 
 @overload
@@ -105,7 +131,7 @@ def task(**options: Unpack[Options]) -> Callable[[Callable[P, R]], Task[P, R]]: 
 
 
 def task(function: Callable[P, R] | None = None, /, **options: Any) -> object:
-    """Decorates a function at the top level of a file, with or without options."""
+    """Decorates a function, with or without options."""
     return Task(function, options) if function else functools.partial(Task, options=options)
 
 
@@ -127,6 +153,8 @@ def sweep(
 
 
 def _step(name: str, add: Callable[[Pipeline], Sweep[Any]]) -> Sweep[Any]:
+    from ._pipeline import Pipeline, current  # A task imports its script, and needs no client for that.
+
     if job := current.get():
         return add(job)
     with Pipeline(_options.spec_name(name)) as own:

@@ -4,8 +4,8 @@ import concurrent.futures
 from collections.abc import Iterator
 from typing import Any, Generic, TypeVar, cast
 
-from ._errors import LeptonError
-from ._ranking import best_of, goal_of
+from ._errors import LeptonError, TaskFailed
+from ._ranking import goal_of, no_best, require_goal
 from ._run import Run
 
 R = TypeVar("R")
@@ -51,16 +51,34 @@ class Sweep(Generic[R]):
     def best(
         self, *, minimize: str | None = None, maximize: str | None = None, timeout: float | None = None
     ) -> Run[R]:
-        """Waits for all runs, and returns the one that succeeded with the best last value."""
+        """Waits for all runs, and returns the one that succeeded and ranks first in `lepton compare`."""
         goal = goal_of(minimize, maximize)
         labels = {} if goal else self[0].info().get("labels") or {}
         if labels.keys() >= set(GOAL_LABELS.values()):
             goal = {key: labels[label] for key, label in GOAL_LABELS.items()}
-        if goal:
-            self.wait(timeout)
-            if all(not run.cancelled() and run.exception() for run in self):
-                self[0].result()
-        return self[best_of((run._facts() for run in self), goal).index]
+        goal = require_goal(goal)
+        self.wait(timeout)
+        if all(not run.cancelled() and isinstance(run.exception(), TaskFailed) for run in self):
+            self[0].result()
+        if best := self._first(goal["metric"], goal["goal"] == "maximize"):
+            return best
+        raise no_best([run._facts() for run in self], goal["metric"])
+
+    def _first(self, metric: str, is_highest_best: bool) -> Run[R] | None:
+        """The first run of this step in the server's ranking, unless it has failed or diverged."""
+        page = self[0]._connection.get(
+            "/api/v1/compare",
+            job=self[0].id.rpartition("/")[0],
+            filter=f"group:{self.step} state:succeeded",
+            sort=f"{'-' if is_highest_best else ''}metric.{metric}",
+            limit=1,
+        )
+        for first in page["items"]:
+            # The server calls no run the best that was stopped early. It comes first if no other has the metric.
+            is_stopped = first.get("stoppedEarly") and metric in first["metrics"] and not first.get("nonFiniteMetrics")
+            if is_stopped or first["id"] == page.get("ranking", {}).get("best"):
+                return next(run for run in self if run.id == first["id"])
+        return None
 
     def rows(self) -> list[dict[str, Any]]:
         """A row for each run as it is now: index, state, stopped_early, parameters and metrics."""

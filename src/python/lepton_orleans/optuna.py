@@ -83,7 +83,7 @@ class _Jobs:
 
     def __init__(self, task: Task[..., Any], options: Mapping[str, Any]) -> None:
         self._task, self._options = task, dict(options)
-        self._name = self._options.pop("name", task.function.__name__)
+        self._name = self._options.pop("name", task._called)
         # A client that has had an answer waits for a server that restarts, and a new one does not.
         self._options["client"] = self._options.get("client") or Client()
         self._project: Project | None = None

@@ -1,17 +1,15 @@
 """The plugin behind `submitit.AutoExecutor(folder, cluster="lepton")`. Tasks need submitit too."""
 
 import math
-import os
-import sys
 import tempfile
 from pathlib import Path
 from typing import Any, TypeVar
 
 from submitit.core import core, utils
 
-from ._archive import name_in
 from ._client import Client
 from ._errors import LeptonError
+from ._files import name_in
 from ._logs import ENDED
 from ._options import merged, spec_name
 from ._pipeline import Pipeline
@@ -147,7 +145,7 @@ class LeptonExecutor(core.Executor):
             if project.folder:
                 logs = name_in(project.folder, utils.JobPaths.get_first_id_independent_folder(self.folder))
                 project.excluded.update([logs] if logs else [])
-                command += _import_folders(project.folder)
+                command += project.import_folders()
             sweep(command, {"call": range(len(calls))}, **self._options(delayed_submissions))
         jobs: list[core.Job[Any]] = [LeptonJob(self.folder, f"{job.id}_{index}") for index in range(len(calls))]
         for one, call in zip(jobs, calls, strict=True):
@@ -176,9 +174,3 @@ class LeptonExecutor(core.Executor):
             causes = ["nodeLost", "leaseExpired", "deviceFault", "timedOut"]
             options.update(checkpoint="1m", retry={"max": self._max_num_timeout, "on": causes})
         return merged(options, given.get("options", {}))
-
-
-def _import_folders(folder: Path) -> list[str]:
-    """Pickles name modules, so the task imports from the same folders of the project as this process."""
-    names = (name_in(folder, path) for path in sys.path if os.path.isdir(path or "."))
-    return [name for name in names if name and name != "." and "site-packages" not in name]

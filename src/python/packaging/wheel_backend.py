@@ -25,6 +25,7 @@ Summary: Runs Python functions, commands and sweeps on a Lepton GPU fleet
 License: MIT
 Classifier: Typing :: Typed
 Requires-Python: >=3.10
+Requires-Dist: cloudpickle>=2.1
 Provides-Extra: optuna
 Requires-Dist: optuna>=4; extra == "optuna"
 Provides-Extra: submitit

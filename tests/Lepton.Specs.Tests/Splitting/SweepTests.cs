@@ -59,6 +59,7 @@ public sealed class SweepTests
     [InlineData("parameters: [{a: 1}, {b: 1}]", "differs from the first set by the name a")]
     [InlineData("parameters: [{a: 1}], grid: {a: [1]}", "the parameter a is given twice")]
     [InlineData("grid: {a.b: [1], a_b: [1]}", "would both be LEPTON_GRID_A_B")]
+    [InlineData("grid: {t: [10], T: [1000]}", "would both be LEPTON_GRID_T")]
     [InlineData("random: {samples: 2, parameters: {a: {loguniform: [0, 1]}}}", "bounds above 0")]
     [InlineData("random: {samples: 2, parameters: {a: {uniform: [2, 1]}}}", "the lower bound first")]
     [InlineData("random: {samples: 2, parameters: {a: {}}}", "exactly one of")]
@@ -73,6 +74,16 @@ public sealed class SweepTests
     [InlineData("setup: ../requirements.txt", "not a path within")]
     public void What_cannot_work_is_refused_by_name(string fields, string says) =>
         Assert.Contains(Read(fields).Errors, error => error.Message.Contains(says, StringComparison.Ordinal));
+
+    [Theory]
+    [InlineData("", "run: [x, '${grid.t}', '${grid.T}'],")]
+    [InlineData("run: {command: [x, '${grid.t}'], env: {STEPS: '${grid.T}'}}", "")]
+    public void Names_that_share_a_variable_are_taken_if_placeholders_tell_them_apart(string top, string run) =>
+        Assert.Empty(SpecReader.Read(
+            $"apiVersion: lepton.dev/v1\nkind: Job\nname: j\n{top}\n"
+            + $"tasks: [{{name: t, {run} grid: {{t: [1], T: [2]}}}}]",
+            SpecFormat.Yaml,
+            SpecContext.None).Errors);
 
     private static TaskGroup Group(string fields) => Read(fields).Spec!.Groups[0];
 
