@@ -90,9 +90,12 @@ class Pickler(cloudpickle.CloudPickler):  # type: ignore[misc]
         members = {}
         if issubclass(cls, enum.Enum):
             members = {one.name: _own_attributes(one) for one in cls}
-        elif vars(cls).get("__slots__"):
-            arguments[3]["__slots__"] = cls.__slots__
-            state[0].pop("__slots__", None)
+        else:
+            # These must be known when the class is made, and cloudpickle sets them later.
+            arguments[3]["__module__"] = cls.__module__
+            arguments[3].pop("__slots__", None)
+            if vars(cls).get("__slots__"):
+                arguments[3]["__slots__"] = state[0].pop("__slots__", cls.__slots__)
         name = cls.__qualname__
         script = next((key[0] for key, known in _unpickling.arrived.items() if known is cls), None)
         if script is None and cls.__module__ == "__main__" and _script.find(sys.modules["__main__"], name) is cls:

@@ -147,8 +147,9 @@ class CallPickler(Pickler):
                 self._meet(cell.cell_contents)
         outer = _script.find(module, function.__qualname__)
         if (outer is function or wrapped(outer) is function) and self.is_named(outer):
-            own = {key: getattr(function, key) for key in ("__defaults__", "__kwdefaults__")} | vars(function)
-            self._due += (Variable(function, k, v) for k, v in own.items() if v is not None and k != "__wrapped__")
+            self._holders.append(function)
+            defaults = {key: getattr(function, key) for key in ("__defaults__", "__kwdefaults__")}
+            self._due += (Variable(function, key, value) for key, value in defaults.items() if value)
 
     def _meet_import(self, imported: str, package: str, attributes: frozenset[str]) -> None:
         """An import inside a function may be relative to any package above it."""
@@ -162,7 +163,7 @@ class CallPickler(Pickler):
         is_module = isinstance(holder, types.ModuleType)
         for name, value in list(vars(holder).items()):
             is_read = name in self._attributes or (self._computes_names and not name.startswith("_"))
-            is_replaced = type(value) is types.FunctionType and value.__name__ != name
+            is_replaced = isinstance(holder, type) and type(value) is types.FunctionType and value.__name__ != name
             is_data = is_module or is_replaced or not hasattr(type(value), "__get__")
             if is_read and is_data and not name.startswith("__"):
                 yield Variable(holder, name, value)

@@ -77,7 +77,7 @@ public sealed class SweepTests
 
     [Theory]
     [InlineData("", "run: [x, '${grid.t}', '${grid.T}'],")]
-    [InlineData("run: {command: [x, '${grid.t}'], env: {STEPS: '${grid.T}'}}", "")]
+    [InlineData("run: {env: {STEPS: '${grid.T}'}}", "run: [x, '${grid.t}'],")]
     public void Names_that_share_a_variable_are_taken_if_placeholders_tell_them_apart(string top, string run) =>
         Assert.Empty(SpecReader.Read(
             $"apiVersion: lepton.dev/v1\nkind: Job\nname: j\n{top}\n"
