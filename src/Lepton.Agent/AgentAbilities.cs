@@ -8,6 +8,7 @@ internal static class AgentAbilities
 {
     public static ImmutableArray<string> All { get; } =
     [
+        Ability.BatchScript,
         Ability.DisconnectPause,
         Ability.DisconnectRun,
         Ability.EarlyStopping,

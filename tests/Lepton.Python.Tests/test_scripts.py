@@ -132,19 +132,33 @@ def train(seed=SEED): return options.lr, EPOCHS, Settings.width, seed
         self.assertEqual("((True, True, True), 'fast', True)\n", said)
 
     def test_what_cannot_be_pickled_is_refused_by_its_name(self) -> None:
-        self.module("shared.py", "import threading\nSTATE = {'lock': threading.Lock()}\ndef read(): return STATE")
         top = """
-            import shared
             LOCK, DATA = threading.Lock(), open(__file__)
             def helper(): return LOCK
             def closure(rows): return lambda: rows
-            for one in (lambda: helper(), lambda: DATA, closure(x for x in "a"), shared.read):
+            for one in (lambda: helper(), lambda: DATA, closure(x for x in "a")):
                 refusal(lp.task(one))
         """
         names = [line.partition(" cannot be pickled")[0] for line in self.driver(top).splitlines()]
         expected = ["global 'LOCK' of 'helper'", "global 'DATA' of '<lambda>'"]
-        expected += ["variable 'rows' of 'closure.<locals>.<lambda>'", "global 'STATE' of 'shared'"]
+        expected += ["variable 'rows' of 'closure.<locals>.<lambda>'"]
         self.assertEqual([f"The {name}" for name in expected], names)
+
+    def test_a_guarded_script_makes_its_lock_again_unless_the_data_beside_it_has_changed(self) -> None:
+        top = """
+            LOCK, STATE, LR = threading.Lock(), {"lock": threading.Lock(), "depth": 1}, 0.1
+            @lp.task
+            def train():
+                with LOCK, STATE["lock"]:
+                    return LR, STATE["depth"]
+        """
+        guarded = """
+            LR = 0.003
+            same(train)
+            STATE["depth"] = 2
+            print(str(train.submit().exception()).count("'__main__.STATE' cannot be pickled") > 0)
+        """
+        self.assertEqual("(0.003, 1)\nTrue\n", self.driver(top, guarded))
 
     def test_an_exception_is_caught_as_its_own_class_and_as_a_failed_task(self) -> None:
         top = """

@@ -19,7 +19,9 @@ if TYPE_CHECKING:
     from ._errors import LeptonError, TaskFailed
     from ._files import File, Folder
     from ._goodput import Goodput
+    from ._items import StoredObject, lines, objects
     from ._job import Job
+    from ._map import Map, MapProgress
     from ._pipeline import Pipeline
     from ._progress import Progress
     from ._results import Result, Results
@@ -52,7 +54,9 @@ _MODULES = {
     "_errors": ("LeptonError", "TaskFailed"),
     "_files": ("File", "Folder"),
     "_goodput": ("Goodput",),
+    "_items": ("StoredObject", "lines", "objects"),
     "_job": ("Job",),
+    "_map": ("Map", "MapProgress"),
     "_pipeline": ("Pipeline",),
     "_progress": ("Progress",),
     "_results": ("Result", "Results"),
@@ -69,7 +73,8 @@ __version__ = VERSION
 
 __all__ = [
     "Checkpoint", "Client", "Distribution", "Explanation", "File", "Folder", "Goodput", "Halving", "Job", "LeptonError",
-    "Options", "Pipeline", "Progress", "Result", "Results", "Run", "Service", "ServiceStatus", "Sweep", "Task",
-    "TaskFailed", "attach", "cache_dir", "checkpoint_dir", "deploy", "job", "log", "loguniform", "output_dir",
-    "randint", "run", "serve", "service", "services", "sweep", "task", "uniform",
+    "Map", "MapProgress", "Options", "Pipeline", "Progress", "Result", "Results", "Run", "Service", "ServiceStatus",
+    "StoredObject", "Sweep", "Task", "TaskFailed", "attach", "cache_dir", "checkpoint_dir", "deploy", "job", "lines",
+    "log", "loguniform", "objects", "output_dir", "randint", "run", "serve", "service", "services", "sweep", "task",
+    "uniform",
 ]

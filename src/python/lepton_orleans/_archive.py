@@ -71,13 +71,13 @@ def pack(
     folder: Path | None,
     named: Collection[str],
     excluded: Collection[str],
-    added: Mapping[str, bytes],
+    added: Mapping[str, bytes | Path],
     with_sdk: bool = True,
 ) -> Iterator[Archive]:
     """`added` holds further files for the folder of the SDK."""
     walk = Walk(folder, named, {SDK_FOLDER, *excluded}) if folder else None
-    if (size := sum(map(len, added.values()))) + (walk.size if walk else 0) > MOST_BYTES:
-        message = f"The arguments and globals take {size / 2**20:,.0f} MiB, and with the folder 1 GiB fits."
+    if (size := sum(map(_size, added.values()))) + (walk.size if walk else 0) > MOST_BYTES:
+        message = f"The arguments, globals and items take {size / 2**20:,.0f} MiB, and with the folder 1 GiB fits."
         raise LeptonError(message, "Put large data into a bucket or a volume, and name it in inputs.", "TooLarge")
     modules = Path(__file__).parent.glob("*.py") if with_sdk else ()
     sources = {f"lepton_orleans/{path.name}": path.read_bytes() for path in modules}
@@ -90,8 +90,9 @@ def pack(
                 _write(tar, entry)
             for name, content in sorted({**sources, **added}.items()):
                 info = tarfile.TarInfo(f"{SDK_FOLDER}/{name}")
-                info.size = len(content)
-                tar.addfile(info, io.BytesIO(content))
+                info.size = _size(content)
+                with io.BytesIO(content) if isinstance(content, bytes) else content.open("rb") as source:
+                    tar.addfile(info, source)
         file.seek(0)
         digest = hashlib.sha256()
         while chunk := file.read(1 << 20):
@@ -101,6 +102,10 @@ def pack(
             count = sum(stat.S_ISREG(entry.state.st_mode) for entry in walk.entries)
             summary = f"{count:,} file{'s' * (count != 1)} of {folder} ({walk.size / 2**20:,.1f} MiB)"
         yield Archive(file, digest.hexdigest(), walk.notes if walk else [], summary)
+
+
+def _size(content: bytes | Path) -> int:
+    return len(content) if isinstance(content, bytes) else content.stat().st_size
 
 
 def _write(tar: tarfile.TarFile, entry: Entry) -> None:

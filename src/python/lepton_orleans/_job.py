@@ -13,6 +13,7 @@ from typing import Any
 from ._errors import LeptonError
 from ._goodput import Goodput, goodput_of
 from ._http import Connection, Json
+from ._map import Map
 from ._progress import Progress, progress_of
 from ._run import Run
 from ._sweep import Sweep
@@ -65,6 +66,10 @@ class Job:
         if found := steps.get(step) or steps.get(step.replace("_", "-")):
             return found
         raise KeyError(f"Job {self.id} has no step '{step}'. It has: {', '.join(steps)}.")
+
+    def map(self, step: str | None = None) -> Map[Any]:
+        """The results of a map of this job. A job with several maps needs the name of the step."""
+        return Map(self, step and step.replace("_", "-"))
 
     def info(self) -> Json:
         """The job with its groups and its spec, as the REST API gives it."""

@@ -31,7 +31,7 @@ def load_call(call: Mapping[str, Any], follow: Follow) -> tuple[Callable[..., An
         os.environ["PYTHONPATH"] = os.pathsep.join(map(os.path.abspath, path.split(os.pathsep)))
     _script.importing.append(f"The module of '{call['function']}'")
     try:
-        main = _begin_script(call, is_needed=packed is not call["pickle"])
+        main = _begin_script(call, is_needed=packed is not call["pickle"] or "importsScript" in call)
         imported = dict(main)
         unpickler = Unpickler(packed, follow)
         function, given = unpickler.load()
@@ -83,13 +83,28 @@ def _begin_script(call: Mapping[str, Any], is_needed: bool) -> dict[str, Any]:
     return main
 
 
+def outline(value: object, depth: int = 4) -> object:
+    """The plain data in a value. An object of a library, such as a lock or a client, stands for its type alone."""
+    if value is None or isinstance(value, (str, bytes, int, float)):
+        return repr(value)
+    module = sys.modules.get(type(value).__module__)
+    is_own = module is not None and not _script.is_library(module)
+    holds_data = is_own or type(value).__name__ in ("Namespace", "SimpleNamespace")
+    parts = getattr(value, "__dict__", None) if holds_data and not isinstance(value, (Mapping, list, tuple)) else value
+    if depth and isinstance(parts, Mapping):
+        return [(outline(key, 0), outline(part, depth - 1)) for key, part in parts.items()]
+    if depth and isinstance(parts, (list, tuple)):
+        return [outline(part, depth - 1) for part in parts]
+    return type(value).__name__
+
+
 def _restore(variable: tuple[Any, str, bool, Any], call: Mapping[str, Any]) -> None:
-    """Of an object that cannot be pickled, `value` names the type, and the import must have made another."""
+    """Of an object that cannot be pickled, `value` is the outline, and the import must have made its like."""
     holder, name, is_sent, value = variable
     own = vars(holder).get(name, _MISSING)
     if not is_sent:
-        if type(own).__name__ != value:
-            message = f"'{holder.__name__}.{name}' was a {value} at the submit, which cannot be pickled."
+        if outline(own) != value:
+            message = f"'{holder.__name__}.{name}' cannot be pickled, and its import makes another value than it had."
             raise LeptonError(message, "Create it when its module is imported, or in the function.", "NotPicklable")
     elif own is not value and not (
         isinstance(holder, types.ModuleType) and is_of_node(vars(holder), name, own, value, call)

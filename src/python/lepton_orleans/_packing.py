@@ -15,7 +15,7 @@ from . import _script
 from ._archive import SDK_FOLDER
 from ._errors import LeptonError, NotPicklable
 from ._files import File, Folder, name_in
-from ._loading import PACKAGES
+from ._loading import PACKAGES, outline
 from ._pickling import CLOUDPICKLE_FOLDER
 from ._project import Project
 from ._runtime import scratch
@@ -55,7 +55,15 @@ def pack_call(
     given: tuple[Sequence[object], Mapping[str, object]] | None = (args, kwargs)
     with contextlib.suppress(NotPlain):
         call["arguments"], given = plain([list(args), dict(kwargs)], own_link), None
-    pickler = _pickle(function, given, project.folder, own_link, imports_script=False)
+    try:
+        pickler = _pickle(function, given, project.folder, own_link, imports_script=False)
+    except NotPicklable:
+        # The top level of a script with a main guard runs on the node, and makes its lock or client again.
+        file = _script.path()
+        if not (file and project.folder and name_in(project.folder, file) and _script.is_guarded()):
+            raise
+        pickler = _pickle(function, given, project.folder, own_link, imports_script=True)
+        call["importsScript"] = True
     call["pickle"] = pickler.tagged()
     script = _script.path() if pickler.uses_script else None
     inside = name_in(project.folder, script) if script and project.folder else None
@@ -65,7 +73,7 @@ def pack_call(
     if script and inside and _script.is_guarded():
         project.name(script)
         call["script"]["runs"] = True
-        if pickler.file.tell() <= _LARGEST_PORTABLE:
+        if pickler.file.tell() <= _LARGEST_PORTABLE and not pickler.imports_script:
             with contextlib.suppress(NotPicklable):
                 portable = _pickle(function, given, project.folder, own_link, imports_script=True)
                 call.update({} if portable.has_code else {"portable": portable.tagged()})
@@ -98,7 +106,7 @@ def _pickle(
             pickler.dump((function, given))
             for variable in pickler.variables():
                 is_sent = variable.key not in resources
-                value = variable.value if is_sent else type(variable.value).__name__
+                value = variable.value if is_sent else outline(variable.value)
                 pickler.dump((variable.holder, variable.name, is_sent, value))
             pickler.dump(None)
         except LeptonError:
@@ -108,7 +116,7 @@ def _pickle(
                 args, kwargs = given or ((), {})
                 arguments = [(f"The argument {key!r}", one) for key, one in (*enumerate(args, 1), *kwargs.items())]
                 raise pickler.refusal(error, [*arguments, (f"'{name_of(function)}'", function)]) from None
-            if variable.key in resources or not pickler.is_resource(variable.value):
+            if variable.key in resources or not pickler.can_be_made_again(variable.value):
                 raise pickler.refusal(error, [(str(variable), variable.value)]) from None
             resources.add(variable.key)
         else:

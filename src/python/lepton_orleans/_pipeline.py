@@ -7,12 +7,13 @@ from collections.abc import Callable, Iterable, Mapping, Sequence
 from contextvars import ContextVar, Token
 from typing import Any
 
-from . import _options, _script
+from . import _items, _options, _script
 from ._client import Client
 from ._errors import LeptonError
 from ._files import StrPath
 from ._http import Json
 from ._job import Job, new_key, submit
+from ._map import Map
 from ._project import Project
 from ._run import Run
 from ._space import Space
@@ -140,29 +141,15 @@ class Pipeline(Job):
         options: Mapping[str, Any],
         space: Space | None,
     ) -> Sweep[Any]:
-        from ._packing import pack_call, save  # Commands need no cloudpickle.
-
         earlier: dict[str, str] = {}
         labelled = space.labelled() if space else {}
         own = _options.fields_of(options)
-        run_fields = _options.merged(self._top.get("run", {}), own.get("run", {}))
-        variables = [*run_fields.get("env", ()), *run_fields.get("secrets", ())]
-        call = pack_call(
-            function, args, {**kwargs, **labelled}, self._project, lambda item: self._link(item, earlier), variables
-        )
+        call = self._pack(function, args, {**kwargs, **labelled}, own, earlier)
         retry = own.get("retry", self._top.get("retry"))
         call["noRetry"] = bool(retry) and not (isinstance(retry, Mapping) and ("on" in retry or retry.get("max") == 0))
         call["swept"] = space.names if space else []
         call["outputs"] = _options.listed(own.get("outputs"))
-        # A node expands ${...} in a command, so JSON's own escape hides the dollar sign of the user's text.
-        text = json.dumps(call, separators=(",", ":")).replace("${", "\\u0024{")
-        if len(text) > min(_LONGEST_CALL, self._room):
-            text = "@" + save(self._project, text.encode())
-        self._room -= len(text)
-        # Parameters come as words, since the names of variables know no case.
-        given = [f"grid.{name}=${{grid.{name}}}" for name in call["swept"]]
-        given += [f"{step}=${{{kind}.{step}}}" for step, kind in earlier.items()]
-        fields = {"run": {"command": [self._python, "-m", "lepton_orleans._worker", text, *given]}}
+        fields = self._program("_worker", call, earlier)
         whole = {**options, "spec": {**(options.get("spec") or {}), "outputs": ["**", *call["outputs"]]}}
         labels = {(name, id(value)): label for name, values in labelled.items() for label, value in values.items()}
 
@@ -174,7 +161,66 @@ class Pipeline(Job):
             run._labelled = labelled
         return step
 
+    def _add_map(
+        self,
+        function: Callable[..., Any],
+        items: object,
+        args: Sequence[object],
+        kwargs: Mapping[str, object],
+        options: Mapping[str, Any],
+        settings: Json,
+    ) -> Map[Any]:
+        earlier: dict[str, str] = {}
+        call = self._pack(function, args, kwargs, _options.fields_of(options), earlier)
+        source, call["items"] = self._items(items)
+        fields = {**self._program("_map_worker", call, earlier), "map": {**source, **settings, "channel": "pipes"}}
+        after = [*earlier, *([self._own(items)] if isinstance(items, (Run, Map)) else [])]
+        return Map(self, self._add(_script.name_of(function), fields, options, None, lambda *_: "", after).step)
+
+    def _items(self, items: object) -> tuple[Json, str]:
+        if isinstance(items, Map):
+            return {"results": self._own(items)}, "encoded"
+        if not isinstance(items, (Run, Sweep)):
+            return _items.fields_of(items, self._project)
+        step = self._own(items)
+        command = next(task for task in self._tasks if task["name"] == step)["run"].get("command", [])
+        if step in self._goals or command[2:3] != ["lepton_orleans._worker"]:
+            hint = "Pass it to a function that returns the items, and map over that."
+            raise LeptonError(f"{items!r} is not one call of a function.", hint)
+        command.append(f"{_items.ITEMS_FILE}=")
+        return {"jsonLines": f"${{outputs.{step}}}/{_items.ITEMS_FILE}"}, "encoded"
+
+    def _pack(
+        self,
+        function: Callable[..., Any],
+        args: Sequence[object],
+        kwargs: Mapping[str, object],
+        own: Json,
+        earlier: dict[str, str],
+    ) -> Json:
+        from ._packing import pack_call  # Commands need no cloudpickle.
+
+        run_fields = _options.merged(self._top.get("run", {}), own.get("run", {}))
+        variables = [*run_fields.get("env", ()), *run_fields.get("secrets", ())]
+        return pack_call(function, args, kwargs, self._project, lambda item: self._link(item, earlier), variables)
+
+    def _program(self, module: str, call: Json, earlier: Mapping[str, str]) -> Json:
+        from ._packing import save
+
+        # A node expands ${...} in a command, so JSON's own escape hides the dollar sign of the user's text.
+        text = json.dumps(call, separators=(",", ":")).replace("${", "\\u0024{")
+        if len(text) > min(_LONGEST_CALL, self._room):
+            text = "@" + save(self._project, text.encode())
+        self._room -= len(text)
+        # Parameters come as words, since the names of variables know no case.
+        given = [f"grid.{name}=${{grid.{name}}}" for name in call.get("swept", ())]
+        given += [f"{step}=${{{kind}.{step}}}" for step, kind in earlier.items()]
+        return {"run": {"command": [self._python, "-m", f"lepton_orleans.{module}", text, *given]}}
+
     def _link(self, item: object, earlier: dict[str, str]) -> Tagged | None:
+        if isinstance(item, Map):
+            earlier[self._own(item)] = "results"
+            return {TAG: "map", "step": item.step}
         if not isinstance(item, (Run, Sweep)):
             return None
         step = self._own(item)
@@ -186,7 +232,11 @@ class Pipeline(Job):
         earlier[step] = "outputs"
         return {TAG: "result", "step": step}
 
-    def _own(self, item: Run[Any] | Sweep[Any]) -> str:
+    def _own(self, item: Run[Any] | Sweep[Any] | Map[Any]) -> str:
+        if isinstance(item, Map):
+            if item.job is not self or item.step is None:
+                raise LeptonError(f"{item!r} belongs to another job.", "Pass iter() of it, or use one `with lp.job()`.")
+            return item.step
         step = self._steps.get(item.step)
         if step is None or not (item is step or any(item is run for run in step)):
             raise LeptonError(f"{item!r} belongs to another job.", "Pass its result(), or use one `with lp.job()`.")

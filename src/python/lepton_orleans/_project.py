@@ -1,7 +1,10 @@
 """The folder of a job, and the environment that its files describe."""
 
 import os
+import shutil
 import sys
+import tempfile
+import weakref
 from collections.abc import Callable, Iterable, Mapping
 from contextlib import AbstractContextManager
 from pathlib import Path
@@ -25,7 +28,8 @@ class Project:
         if self.folder and not self.folder.is_dir():
             raise LeptonError(f"There is no folder '{self.folder}'.")
         self.excluded: set[str] = set()
-        self.added: dict[str, bytes] = {}
+        self.added: dict[str, bytes | Path] = {}
+        self._scratch: str | None = None
         self.sent: Json | None = None
         self._named: set[str] = set()
         for path in [include] if isinstance(include, str) else include:
@@ -52,7 +56,22 @@ class Project:
             self.sent = None
         return name
 
-    def add(self, name: str, content: bytes) -> None:
+    def add_file(self, path: Path) -> str:
+        """Lets a file travel without reading it now, and returns its name on the node."""
+        if self.folder and name_in(self.folder, path):
+            return self.name(path)
+        name = f"items/{len(self.added)}"
+        self.add(name, path)
+        return f"{SDK_FOLDER}/{name}"
+
+    def scratch_file(self) -> Path:
+        """A new name in a folder that lasts as long as the project."""
+        if self._scratch is None:
+            self._scratch = tempfile.mkdtemp(prefix="lepton-")
+            weakref.finalize(self, shutil.rmtree, self._scratch, ignore_errors=True)
+        return Path(self._scratch, str(len(os.listdir(self._scratch))))
+
+    def add(self, name: str, content: bytes | Path) -> None:
         """Adds a file to the folder of the SDK."""
         if name not in self.added:
             self.added[name] = content

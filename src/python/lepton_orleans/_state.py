@@ -3,14 +3,13 @@
 A task imports these modules anew, so it lacks what the driver has changed in them. That travels beside the function.
 """
 
-import argparse
 import contextlib
 import enum
 import functools
 import sys
 import types
 from collections import deque
-from collections.abc import Iterator, Mapping
+from collections.abc import Iterator
 from dataclasses import dataclass
 from pathlib import Path
 from typing import Any
@@ -82,12 +81,10 @@ class CallPickler(Pickler):
                     given.add(variable.key)
                     yield variable
 
-    def is_resource(self, value: object) -> bool:
-        """Whether it is an object of a library, such as a lock or a client, that an import can make again."""
-        module = sys.modules.get(type(value).__module__)
-        holds_data = isinstance(value, (Mapping, list, tuple, set, argparse.Namespace, types.SimpleNamespace))
-        is_code = isinstance(value, (type, types.FunctionType, types.MethodType, functools.partial))
-        return not holds_data and not is_code and (module is None or _script.is_library(module))
+    @staticmethod
+    def can_be_made_again(value: object) -> bool:
+        """Whether the import on a node may stand in for a value that cannot be pickled, such as a lock."""
+        return not isinstance(value, (type, types.FunctionType, types.MethodType, functools.partial))
 
     def reducer_override(self, item: Any) -> Any:
         self._meet(item)

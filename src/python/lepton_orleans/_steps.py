@@ -17,12 +17,14 @@ if TYPE_CHECKING:
     from typing_extensions import Unpack
 
     from ._files import Folder
+    from ._map import Map
     from ._pipeline import Pipeline
     from ._run import Run
     from ._sweep import Sweep
 
 P = ParamSpec("P")
 R = TypeVar("R")
+T = TypeVar("T")
 
 
 class Options(TypedDict, total=False):
@@ -50,7 +52,7 @@ class Options(TypedDict, total=False):
     inputs: Mapping[str, str]
     volumes: Sequence[str]
     outputs: str | Sequence[str]
-    after: Run[Any] | Sweep[Any] | Sequence[Run[Any] | Sweep[Any]]
+    after: Run[Any] | Sweep[Any] | Map[Any] | Sequence[Run[Any] | Sweep[Any] | Map[Any]]
     spec: Mapping[str, Any]
 
 
@@ -100,6 +102,32 @@ class Task(Generic[P, R]):
         space = Space.of(values or {}, keywords)
         self._check((), dict.fromkeys([*space.fixed, *space.names]))
         return _step(self._name, lambda job: job._add_call(self.function, (), space.fixed, self._options, space))
+
+    def map(
+        self,
+        items: object,
+        /,
+        *,
+        workers: int | tuple[int, int] | None = None,
+        batch: int | None = None,
+        retries: int | None = None,
+        timeout: str | None = None,
+        args: Sequence[object] = (),
+        kwargs: Mapping[str, object] | None = None,
+    ) -> Map[Any]:
+        """Adds warm workers that call the function with each item, or with lists of up to `batch` items.
+
+        A function gets `args` and `kwargs` after the item. A class gets them once in each worker, and its instance
+        is called with the items.
+        """
+        is_class, named = isinstance(self.function, type), kwargs or {}
+        if is_class and "__call__" not in dir(self.function):
+            raise TypeError(f"{self._called} needs a method __call__, which takes the items.")
+        self._check(args if is_class else (None, *args), named)
+        size = dict(zip(("min", "max"), workers, strict=True)) if isinstance(workers, (tuple, list)) else workers
+        given = {"workers": size, "batch": batch, "retries": retries, "timeout": timeout}
+        settings = {name: value for name, value in given.items() if value is not None}
+        return _step(self._name, lambda job: job._add_map(self.function, items, args, named, self._options, settings))
 
     @property
     def _name(self) -> str:
@@ -152,7 +180,7 @@ def sweep(
     return _step(options.get("name", "sweep"), lambda job: job._add_command(command, options, space))
 
 
-def _step(name: str, add: Callable[[Pipeline], Sweep[Any]]) -> Sweep[Any]:
+def _step(name: str, add: Callable[[Pipeline], T]) -> T:
     from ._pipeline import Pipeline, current  # A task imports its script, and needs no client for that.
 
     if job := current.get():

@@ -7,17 +7,18 @@ import os
 import sys
 import traceback
 import types
-from collections.abc import Iterator, Mapping
+from collections.abc import Iterable, Iterator, Mapping
 from pathlib import Path
 from typing import Any
 
 from ._errors import LeptonError
 from ._files import File, Folder, name_in
+from ._items import ITEMS_FILE, no_files, write_items
 from ._loading import load_call
 from ._results import read_result, read_results
 from ._runtime import output_dir, say
 from ._sigterm import unwinding_at_sigterm
-from ._values import RESULT_FILE, TAG, Blob, Follow, Tagged, encode, parameter_value
+from ._values import RESULT_FILE, TAG, Blob, Follow, Tagged, decode, encode, parameter_value
 
 _LARGEST_PARAMETERS = 65_536
 
@@ -32,6 +33,9 @@ def follower(given: Mapping[str, str]) -> Follow:
                 return read_result(Path(given[item["step"]], "0"))
             case "results":
                 return read_results(Path(given[item["step"]]), item["goal"])
+            case "map":
+                with open(given[item["step"]], "rb") as lines:
+                    return [decode(json.loads(line)["result"]) for line in lines]
             case kind:
                 return (File if kind == "file" else Folder)(os.path.abspath(os.path.join(folder, item["name"])))
 
@@ -140,13 +144,28 @@ def encode_error(error: Exception) -> Any:
     return None
 
 
-def main(text: str, *pairs: str) -> int:
+def read_call(text: str) -> Any:
     """A long call lies in a file, whose path follows an @."""
-    call = json.loads(Path(text[1:]).read_bytes() if text.startswith("@") else text)
+    return json.loads(Path(text[1:]).read_bytes() if text.startswith("@") else text)
+
+
+def _keep_items(value: Any, outputs: _Outputs) -> Any:
+    """Writes the items for a later map. Returns the value, or the items of an iterator as a list."""
+    if isinstance(value, (str, bytes)) or not isinstance(value, Iterable):
+        raise LeptonError(f"A later step maps over this result, and a {type(value).__name__} has no items.")
+    value = list(value) if isinstance(value, Iterator) else value
+    with (outputs.folder / ITEMS_FILE).open("w", encoding="ascii") as file:
+        write_items(value, file, no_files)
+    return value
+
+
+def main(text: str, *pairs: str) -> int:
+    call, given = read_call(text), dict(pair.split("=", 1) for pair in pairs)
     outputs = _Outputs()
     try:
         with unwinding_at_sigterm():
-            value = _call(call, dict(pair.split("=", 1) for pair in pairs), outputs)
+            value = _call(call, given, outputs)
+            value = _keep_items(value, outputs) if ITEMS_FILE in given else value
         outputs.report(value=encode(value, outputs.link))
     except Exception as error:
         trace = traceback_of(error)

@@ -1,0 +1,107 @@
+"""The items of a map, as the fields of a spec."""
+
+from __future__ import annotations
+
+import json
+import os
+import re
+from collections.abc import Iterable
+from dataclasses import dataclass
+from pathlib import Path
+from typing import IO, TYPE_CHECKING, Any
+
+from ._errors import LeptonError, NotPicklable
+from ._files import File, Folder, StrPath
+from ._values import TAG, Link, Tagged, encode
+
+if TYPE_CHECKING:
+    from ._project import Project
+
+# A step whose result is mapped over also writes it into this output.
+ITEMS_FILE = "lepton-items.jsonl"
+
+_COMPACT = json.JSONEncoder(allow_nan=False, separators=(",", ":"))
+
+
+@dataclass(frozen=True)
+class Source:
+    """Items that workers read themselves. `field` is their field in the `map` of a spec."""
+
+    field: str
+    place: str
+
+
+@dataclass(frozen=True)
+class StoredObject:
+    """An object of a bucket, which lies at `path` while the function runs. `open()` takes it as it is."""
+
+    key: str
+    uri: str
+    size: int
+    path: Path
+
+    def __fspath__(self) -> str:
+        return str(self.path)
+
+
+def lines(file: StrPath, *, json: bool = False) -> Source:
+    """The lines of a local file or of an object such as `s3://corpus/rows.txt`, as text or parsed as JSON."""
+    return Source("jsonLines" if json else "lines", os.fspath(file))
+
+
+def objects(prefix: str) -> Source:
+    """The objects below a prefix such as `s3://corpus/books/`. The function gets a `StoredObject` for each."""
+    return Source("objects", prefix)
+
+
+def line_of(value: object, link: Link) -> str:
+    """JSON has no NaN or infinity, so a value that holds one is pickled."""
+    try:
+        return _COMPACT.encode(encode(value, link))
+    except ValueError:
+        from . import _pickling
+
+        return _COMPACT.encode(_pickling.dump_value(value, link))
+
+
+def write_items(items: Iterable[object], file: IO[str], link: Link) -> None:
+    for index, item in enumerate(items):
+        try:
+            file.write(line_of(item, link) + "\n")
+        except NotPicklable as error:
+            raise NotPicklable(f"Item {index}: {error}", code=error.code) from None
+
+
+def no_files(item: object) -> None:
+    if isinstance(item, (File, Folder)):
+        raise LeptonError(f"{item!r} cannot pass between the steps of a map.", "Pass its content, or use a bucket.")
+
+
+def fields_of(items: object, project: Project) -> tuple[dict[str, Any], str]:
+    """Returns the source in a spec, and how a worker reads each item: plain, encoded or as an object."""
+    if type(items) is int:
+        return {"count": items}, "plain"
+    if isinstance(items, range) and (items.start, items.step) == (0, 1):
+        return {"count": len(items)}, "plain"
+    if isinstance(items, Source):
+        is_remote = items.field == "objects" or re.match(r"[A-Za-z][A-Za-z0-9]+:|\$\{", items.place)
+        place = items.place if is_remote else project.add_file(_existing(items.place))
+        return {items.field: place}, "object" if items.field == "objects" else "plain"
+    if isinstance(items, (str, bytes, os.PathLike)) or not isinstance(items, Iterable):
+        raise TypeError(f"map() takes an iterable, a count, lp.lines(FILE) or lp.objects(PREFIX), not {items!r}.")
+
+    def link(item: object) -> Tagged | None:
+        if isinstance(item, (File, Folder)):
+            return {TAG: "file" if isinstance(item, File) else "folder", "name": project.name(item.path)}
+        return None
+
+    path = project.scratch_file()
+    with path.open("w", encoding="ascii") as file:
+        write_items(items, file, link)
+    return {"jsonLines": project.add_file(path)}, "encoded"
+
+
+def _existing(name: str) -> Path:
+    if not Path(name).is_file():
+        raise LeptonError(f"There is no file '{name}'.")
+    return Path(name).resolve()
