@@ -10,6 +10,13 @@ public interface ILeptonJobs
     /// </summary>
     Task<SubmitAccepted> SubmitAsync(string specJson, SubmitOptions options, CancellationToken cancel = default);
 
+    /// <summary>Stores content in the region, and returns the <c>artifact:</c> URI by which a spec names it.</summary>
+    /// <param name="content">It must be able to seek. It is read from its start, and stays open.</param>
+    /// <param name="within">The regions in which it may be stored; null: all.</param>
+    Task<string> UploadAsync(
+        Stream content, IReadOnlyList<string>? within = null, CancellationToken cancel = default) =>
+        throw new NotSupportedException($"{GetType().Name} uploads nothing.");
+
     /// <summary>Reads a spec and says what it would become, or everything that is wrong with it. Stores nothing.</summary>
     Task<SpecCheck> ValidateAsync(string specJson, CancellationToken cancel = default);
 

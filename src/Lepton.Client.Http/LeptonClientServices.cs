@@ -17,5 +17,10 @@ public static class LeptonClientServices
         services.AddSingleton<ILepton>(provider => New(provider, server, token));
 
     private static HttpLepton New(IServiceProvider provider, Uri server, string? token) =>
-        new(HttpLepton.NewHttpClient(server), provider.GetService<TimeProvider>()) { Token = token, FailsOver = true };
+        new(HttpLepton.NewHttpClient(server), provider.GetService<TimeProvider>())
+        {
+            Token = token,
+            FailsOver = true,
+            UploadClient = HttpLepton.NewHttpClient(server, HttpLepton.UploadTimeout),
+        };
 }

@@ -327,6 +327,10 @@ public sealed class ClusterLepton : ILepton
         string id, string name, long offset = 0, CancellationToken cancel = default) =>
         _topics.Outputs.OpenOutputAsync(id, name, offset, cancel);
 
+    public Task<string> UploadAsync(
+        Stream content, IReadOnlyList<string>? within = null, CancellationToken cancel = default) =>
+        throw new NotSupportedException("No grain stores artifacts. Upload with HttpLepton or OrleansLepton.");
+
     public Task<MapPage> ReadMapAsync(string id, MapQuery query, CancellationToken cancel = default) =>
         _topics.Maps.ReadMapAsync(id, query, cancel);
 

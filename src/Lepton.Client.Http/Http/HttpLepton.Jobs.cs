@@ -27,6 +27,23 @@ public sealed partial class HttpLepton
         }
     }
 
+    public async Task<string> UploadAsync(
+        Stream content, IReadOnlyList<string>? within = null, CancellationToken cancel = default)
+    {
+        // This call leaves a lost server, so the content goes where the next submit will.
+        var region = (await GetVersionAsync(cancel)).Region;
+        if (within?.Contains(region) == false)
+        {
+            throw LeptonException.Of(
+                ProblemCodes.ResidencyForbids,
+                $"The content may be in {string.Join(", ", within)} only, and this client calls {region}.",
+                "Connect to one of these regions.");
+        }
+
+        var server = Failover?.Current ?? _wire.Http.BaseAddress!;
+        return await new ArtifactUpload(_wire, UploadClient ?? _wire.Http, server).Store(content, within, cancel);
+    }
+
     public Task<SpecCheck> ValidateAsync(string specJson, CancellationToken cancel = default) =>
         Read(() => Post("api/v1/tasks:validate", specJson, null), LeptonJson.Default.SpecCheck, cancel);
 

@@ -13,6 +13,9 @@ public sealed partial class HttpLepton(HttpClient http, TimeProvider? time = nul
     /// <summary>How long an answer may take.</summary>
     public static readonly TimeSpan DefaultTimeout = TimeSpan.FromSeconds(30);
 
+    /// <summary>How long an upload may take.</summary>
+    public static readonly TimeSpan UploadTimeout = TimeSpan.FromHours(1);
+
     private static readonly TimeSpan ConnectTimeout = TimeSpan.FromSeconds(5);
 
     private readonly Retrying _wire = new(http, time ?? TimeProvider.System);
@@ -21,7 +24,7 @@ public sealed partial class HttpLepton(HttpClient http, TimeProvider? time = nul
     /// <summary>With connections of its own.</summary>
     /// <param name="server">For example <c>http://127.0.0.1:8080</c>.</param>
     public HttpLepton(Uri server)
-        : this(NewHttpClient(server)) => FailsOver = true;
+        : this(NewHttpClient(server)) => (FailsOver, UploadClient) = (true, NewHttpClient(server, UploadTimeout));
 
     /// <summary>With connections of its own, signed in.</summary>
     /// <param name="server">For example <c>https://lepton.example</c>.</param>
@@ -47,6 +50,9 @@ public sealed partial class HttpLepton(HttpClient http, TimeProvider? time = nul
 
     /// <summary>Gets one line when the client goes to another region. By default it is written to stderr.</summary>
     public Action<string>? OnFailover { get; init; } = static line => Console.Error.WriteLine($"lepton: {line}");
+
+    /// <summary>Sends uploads, which may need a longer time-out. Null: they go the way of all other calls.</summary>
+    public HttpClient? UploadClient { get; init; }
 
     internal Failover? Failover { get; init; }
 

@@ -88,6 +88,9 @@ public sealed record SpecTask([property: JsonPropertyOrder(-1)] string Name) : S
     /// <summary>What it is split by; null: it is one task.</summary>
     public SpecSplit? Split { get; init; }
 
+    /// <summary>Makes its tasks the workers of a map.</summary>
+    public SpecMap? Map { get; init; }
+
     /// <summary>Times every combination of these values.</summary>
     public Dictionary<string, IReadOnlyList<string>>? Grid { get; init; }
 

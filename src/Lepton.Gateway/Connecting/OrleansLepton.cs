@@ -57,6 +57,10 @@ public sealed class OrleansLepton(string region, string gateway, string? key) : 
         return Ask(lepton => lepton.RetryJobAsync(id, keyed, cancel), cancel);
     }
 
+    public Task<string> UploadAsync(
+        Stream content, IReadOnlyList<string>? within = null, CancellationToken cancel = default) =>
+        AskApi(lepton => lepton.UploadAsync(content, within, cancel), cancel);
+
     public Task<SpecCheck> ValidateAsync(string specJson, CancellationToken cancel = default) =>
         Ask(lepton => lepton.ValidateAsync(specJson, cancel), cancel);
 

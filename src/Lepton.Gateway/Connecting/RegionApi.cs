@@ -24,7 +24,8 @@ internal sealed class RegionApi : DelegatingHandler, IAsyncDisposable
     {
         (_way, _api) = (way, api);
         _http = new HttpClient(this) { BaseAddress = api, Timeout = HttpLepton.DefaultTimeout };
-        Lepton = new HttpLepton(_http);
+        var uploads = new HttpClient(this, disposeHandler: false) { Timeout = HttpLepton.UploadTimeout };
+        Lepton = new HttpLepton(_http) { UploadClient = uploads };
     }
 
     public ILepton Lepton { get; }
