@@ -29,6 +29,8 @@ internal static partial class Programs
 
     public static string Cli => Built("src/Lepton.Cli", "", "lepton.dll");
 
+    public static string Scoring => Path.Combine(Root, "infra/examples/scoring/bin", Flavour, "Scoring.dll");
+
     /// <summary>Sends a signal to one process that these tests started or know by their own home folder.</summary>
     /// <remarks>Threads run on after SIGSTOP until one of them takes the signal, so this waits for them.</remarks>
     public static void Signal(int pid, int signal)
