@@ -76,7 +76,7 @@ public sealed class ItemWindowTests
     }
 
     private static List<ItemRequest> Sent(ItemWindow window) =>
-        [.. Enumerable.InfiniteSequence(0, 1).Select(_ => window.Next()).TakeWhile(next => next is not null)!];
+        [.. Enumerable.InfiniteSequence(0, 1).Select(_ => window.Next()!).TakeWhile(next => next is not null)];
 
     private static void Answer(ItemWindow window, string line, bool isBatch = false) =>
         window.Take(MapLines.ReadAnswer(Encoding.UTF8.GetBytes(line), isBatch)!);

@@ -1,5 +1,6 @@
 using System.Diagnostics;
 using System.Text.Json.Nodes;
+using Lepton.Benchmarks.EndToEnd;
 using Lepton.Benchmarks.Silos;
 using Lepton.Benchmarks.Training;
 using Lepton.Tests.Shared;
@@ -82,8 +83,8 @@ internal sealed class MapSpeed(OneRegion region, Process driver)
         await driver.StandardInput.WriteLineAsync($"{tool} {items}");
         var answer = JsonNode.Parse(await driver.StandardOutput.ReadLineAsync(cancel) ?? "{}")!;
         if ((int?)answer["right"] != items) throw new InvalidOperationException($"{tool} has answered {answer}.");
-        await region.Until(
-            async () => (await region.Clients[0].ListJobsAsync(new() { Live = true }, cancel)).Items.IsEmpty, cancel);
+        var live = new Client.JobFilter { LiveOnly = true };
+        await region.Until(async () => (await region.Clients[0].ListJobsAsync(live, cancel)).Items.IsEmpty, cancel);
         return (tool, Used() - before, (double)answer["seconds"]!);
     }
 }
