@@ -53,7 +53,7 @@ internal static class LeptonCommand
         foreach (var command in (ReadOnlySpan<Command>)
             [
                 RunCommand.Create(runner), SubmitCommand.Create(runner), ValidateCommand.Create(runner), StatusCommand.Create(runner), TasksCommand.Create(runner),
-                ConvertCommand.Create(runner),
+                ConvertCommand.Create(runner), MapCommand.Create(runner),
                 JobsCommand.Create(runner), LogsCommand.Create(runner),
                 ExecCommand.Create(runner), PortForwardCommand.Create(runner), NotebookCommand.Create(runner),
                 OutputsCommand.Create(runner), DownloadCommand.Create(runner),
@@ -90,7 +90,8 @@ internal static class LeptonCommand
     {
         foreach (var error in ParseErrors.Of(parsed)) await terminal.Error.WriteLineAsync(Harmless.Text($"error: {error}"));
         await terminal.Error.WriteLineAsync($"  See {ParseErrors.PathOf(parsed.CommandResult.Command)} --help.");
-        var runsProgram = parsed.CommandResult.Command.Name is ProgramWords.Command or ExecCommand.Name;
+        var runsProgram = parsed.CommandResult.Command.Name
+            is ProgramWords.Command or ExecCommand.Name or MapCommand.Name;
         return runsProgram ? ProgramRun.OwnFailure : ExitCodes.Usage;
     }
 }

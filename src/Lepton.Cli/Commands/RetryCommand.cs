@@ -1,4 +1,5 @@
 using System.CommandLine;
+using Lepton.Cli.Maps;
 using Lepton.Cli.Output;
 using Lepton.Cli.Sending;
 using Lepton.Cli.Waiting;
@@ -61,14 +62,15 @@ internal static class RetryCommand
             var accepted = await Submitting.Judged(() => Submit(context, earlier, options));
             foreach (var note in accepted.Notes ?? []) context.Print.Note($"note: {note}");
             context.Submitted(accepted.Job);
+            var said = await SaidOfMaps(context, accepted, options) ?? Said(accepted);
             if (!parsed.GetValue(wait))
             {
                 context.Print.Data(
-                    accepted, LeptonJson.Default.SubmitAccepted, a => [a.Job], a => context.Print.Line(Said(a)));
+                    accepted, LeptonJson.Default.SubmitAccepted, a => [a.Job], a => context.Print.Line(said));
                 return ExitCodes.Done;
             }
 
-            context.Print.Note(Said(accepted));
+            context.Print.Note(said);
             context.GoesOn = accepted.Job;
             var job = await JobWait.Job(context, accepted.Job);
             context.Print.Data(
@@ -85,6 +87,24 @@ internal static class RetryCommand
         using var http = HttpLepton.NewHttpClient(context.Server, s_patience);
         var lepton = new HttpLepton(http, context.Time) { Token = context.Token, Failover = context.Failover };
         return await lepton.RetryJobAsync(id, options, context.Cancel);
+    }
+
+    /// <summary>Null if the earlier job has no map, or cannot be read now.</summary>
+    private static async Task<string?> SaidOfMaps(CommandContext context, SubmitAccepted accepted, RetryOptions options)
+    {
+        if (accepted.RetryOf is not { } id) return null;
+        try
+        {
+            var earlier = await context.Lepton.GetJobAsync(id, context.Cancel);
+            var steps = MapWords.Again(earlier, options.OnlyFailed);
+            var lines = steps.Prepend($"job {accepted.Job} accepted  {accepted.Name}");
+            return earlier.HasMap() ? string.Join('\n', lines) : null;
+        }
+        catch (Exception e) when (e is LeptonException or OperationCanceledException)
+        {
+            // The new job is accepted, so its id must be printed.
+            return null;
+        }
     }
 
     private static string Said(SubmitAccepted accepted)

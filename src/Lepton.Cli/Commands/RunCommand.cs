@@ -23,12 +23,7 @@ internal static class RunCommand
         var options = new RunOptions();
         options.AddTo(command);
         var set = Arguments.Set();
-        var detach = new Option<bool>("--detach", "-d") { Description = "Print the id of the job and go." };
-        var key = new Option<string?>("--idempotency-key")
-        {
-            Description = "Accepted once under this key, however often it is sent.",
-            HelpName = "KEY",
-        };
+        var (detach, key) = (Detach(), Key());
         command.Options.Add(set);
         command.Options.Add(detach);
         command.Options.Add(key);
@@ -37,10 +32,7 @@ internal static class RunCommand
             async (parsed, context) =>
             {
                 if (!parsed.GetValue(detach)) context.RefuseOutput("run writes what the program prints");
-                var asked = options.Read(parsed);
-                var awaited = new List<string>();
-                foreach (var typed in asked.After) awaited.Add(await WholeId(context, typed));
-                asked = asked with { After = awaited };
+                var asked = await WithWholeIds(context, options.Read(parsed));
                 var (json, sendsNothing) = await Spec(context, asked, parsed.GetValue(set) ?? []);
                 var hasInput = context.Terminal.HasInput(false);
                 if (hasInput) context.Print.Warn(InputUnread);
@@ -60,11 +52,26 @@ internal static class RunCommand
         return command;
     }
 
+    public static Option<bool> Detach() => new("--detach", "-d") { Description = "Print the id of the job and go." };
+
+    public static Option<string?> Key() => new("--idempotency-key")
+    {
+        Description = "Accepted once under this key, however often it is sent.",
+        HelpName = "KEY",
+    };
+
+    public static async Task<RunAsked> WithWholeIds(CommandContext context, RunAsked asked)
+    {
+        var awaited = new List<string>();
+        foreach (var typed in asked.After) awaited.Add(await WholeId(context, typed));
+        return asked with { After = awaited };
+    }
+
     /// <summary>
     /// What the server takes. Without files and changes it alone judges the spec: reading it here would cost time.
     /// </summary>
     public static async Task<(string Json, bool SendsNothing)> Spec(
-        CommandContext context, RunAsked asked, string[] changes)
+        CommandContext context, RunAsked asked, string[] changes, bool isToSubmit = true)
     {
         // In a folder that the node has already, the command finds its files there.
         var isUnasked = !asked.NoFiles && asked.Files is null && asked.Workdir is null;
@@ -72,16 +79,16 @@ internal static class RunCommand
         if (named.Count > 0 || (asked is { Setup: not null, Files: null, NoFiles: false }))
             asked = asked with { Files = "." };
         var json = RunSpec.Of(asked, context.Terminal.Environment).ToJsonString();
-        if (asked.Files is null && changes.Length == 0) return (json, isUnasked);
+        if (asked is { Files: null, Items: null } && changes.Length == 0) return (json, isUnasked);
         var document = SpecFile.Made(json, changes, RunSpec.InOptions);
-        var sent = await new SentFiles(context, named, isToSubmit: true).Of(document);
+        var sent = await new SentFiles(context, named, isToSubmit) { Items = asked.Items }.Of(document);
         return (SpecText.ToJson(sent), isUnasked && sent.Files is null);
     }
 
-    private static async Task<string> WholeId(CommandContext context, string typed) =>
+    public static async Task<string> WholeId(CommandContext context, string typed) =>
         (await context.Lepton.GetJobAsync(await context.JobOf(typed), context.Cancel)).Id;
 
-    private static int Leave(CommandContext context, ProgramRun run)
+    public static int Leave(CommandContext context, IFollowedRun run)
     {
         var job = run.Job;
         context.Print.Data(job, LeptonJson.Default.SubmitAccepted, a => [a.Job], a => context.Print.Line(a.Job));
@@ -89,7 +96,7 @@ internal static class RunCommand
         return ExitCodes.Done;
     }
 
-    private static async Task<int> Follow(CommandContext context, ProgramRun run)
+    public static async Task<int> Follow(CommandContext context, IFollowedRun run)
     {
         context.GoesOn = run.Job.Job;
         context.Print.Note($"{run.Job.Job} accepted  {run.Job.Name}");

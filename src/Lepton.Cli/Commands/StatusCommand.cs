@@ -1,4 +1,5 @@
 using System.CommandLine;
+using Lepton.Cli.Maps;
 using Lepton.Cli.Output;
 using Lepton.Cli.Waiting;
 using Lepton.Client;
@@ -66,7 +67,7 @@ internal static class StatusCommand
         {
             context.Print.Data(job, LeptonJson.Default.JobDetail, j => [j.Id], _ => { });
         }
-        else if (job.Tasks == 1)
+        else if (job.Tasks == 1 && !job.HasMap())
         {
             Show(context, await context.Lepton.GetTaskAsync($"{job.Id}/0", context.Cancel));
         }
@@ -178,13 +179,16 @@ internal static class StatusCommand
     private static async Task Show(CommandContext context, JobDetail job)
     {
         var age = job.EndedAt is { } end ? $"took {Words.Span(end - job.SubmittedAt)}" : $"submitted {Words.Span(context.Now - job.SubmittedAt)} ago";
-        context.Print.Line($"{JobWait.Progress(job)}  ({job.Name}, {age})");
+        context.Print.Line($"{JobWait.Progress(job)}{(job.HasMap() ? "\n" : "  ")}({job.Name}, {age})");
         Heard(context, job.LastHeardAt);
         var counts = job.LastHeardAt is null ? await Watch.Count(context, job.Id, context.Cancel) : null;
-        if (counts is { Retried: > 0 } || (counts is not null && job.EndedAt is null)) context.Print.Line(Watch.Said([counts]));
+        var whose = !job.HasMap() ? "" : job.Groups.Length == 1 ? "workers: " : "tasks and workers: ";
+        if (counts is { Retried: > 0 } || (counts is not null && job.EndedAt is null))
+            context.Print.Line(whose + Watch.Said([job.HasMap() ? counts with { SecondsLeft = null } : counts]));
         if (job.Progress?.Step is not null) ShowProgress(context, job.Progress, hasEnded: false);
         if (job.RetryOf is { } earlier) context.Print.Line($"runs {earlier} again");
-        context.Print.Table(Grids.Of(job.Groups));
+        if (job.Groups.Any(g => g.Map is null)) context.Print.Table(Grids.Of(job.Groups.Where(g => g.Map is null)));
+        if (job.HasMap()) context.Print.Table(MapWords.Table(job.Groups));
         foreach (var group in job.Groups) ShowSize(context, group.Name, group.Elastic);
         if (counts is not null && job.EndedAt is null) await ShowFetches(context, job);
         string[] wanted = TaskStates.IsJobOver(job.State) ? ["Failed", "TimedOut", "Preempted", "Rejected"] : ["Pending", "Unreachable", "Failed", "TimedOut"];

@@ -1,5 +1,6 @@
 using System.CommandLine;
 using System.Text.Json;
+using Lepton.Cli.Maps;
 using Lepton.Cli.Output;
 using Lepton.Cli.Serving;
 using Lepton.Cli.Waiting;
@@ -55,7 +56,7 @@ internal static class SubmitCommand
             if (beside is not null)
                 throw new UsageException(
                     $"{beside} cannot be used with --dry-run, which submits nothing.", "Leave one of them out.");
-            return await DryRun(context, asked);
+            return await DryRun(context, await SpecFile.ReadJson(context, asked.File, asked.Set, isToSubmit: false));
         }
 
         if (asked.Follow && !context.Print.ForPeople)
@@ -95,7 +96,7 @@ internal static class SubmitCommand
             throw;
         }
 
-        if (accepted.Tasks == 1)
+        if (accepted.Tasks == 1 && !job.HasMap())
         {
             var task = await context.Lepton.GetTaskAsync($"{accepted.Job}/0", context.Cancel);
             if (!asked.Follow) context.Print.Data(task, LeptonJson.Default.TaskDetail, t => [t.Id], t => context.Print.Line(JobWait.Progress(t)));
@@ -127,10 +128,10 @@ internal static class SubmitCommand
         return await ServiceWait.Report(context, service, asked.Wait);
     }
 
-    private static async Task<int> DryRun(CommandContext context, Asked asked)
+    public static async Task<int> DryRun(
+        CommandContext context, string json, Func<string?, string, string>? reword = null)
     {
-        var json = await SpecFile.ReadJson(context, asked.File, asked.Set, isToSubmit: false);
-        var outlook = await Submitting.Judged(() => context.Lepton.DryRunAsync(json, context.Cancel));
+        var outlook = await Submitting.Judged(() => context.Lepton.DryRunAsync(json, context.Cancel), reword);
         SpecFile.TellRemarks(context, outlook.Notes);
         context.Print.Data(outlook, LeptonJson.Default.SubmitOutlook, o => [o.Outcome], o => OutlookView.Show(context.Print, o));
         return outlook.RefusedFor is not null || outlook.Outcome == SubmitOutlook.Never ? ExitCodes.Refused : ExitCodes.Done;

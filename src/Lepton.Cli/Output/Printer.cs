@@ -68,8 +68,13 @@ internal sealed class Printer(Terminal terminal, OutputKind? asked, OutputKind u
         terminal.Out.WriteLine(Coloured(level.PadRight(LevelWidth), level) + Harmless.Text(about + lines));
     }
 
-    public void Line(string text) =>
-        terminal.Out.WriteLine(terminal.IsTerminal ? WordWrap.Hanging(Harmless.Text(text), terminal.Width) : Harmless.Text(text));
+    public void Line(string text)
+    {
+        foreach (var line in Harmless.Text(text).Split('\n'))
+        {
+            terminal.Out.WriteLine(terminal.IsTerminal ? WordWrap.Hanging(line, terminal.Width) : line);
+        }
+    }
 
     /// <summary>Progress and remarks, never data.</summary>
     public void Note(string text)

@@ -8,7 +8,7 @@ namespace Lepton.Cli.Running;
 /// <summary>
 /// A submitted program as if it ran here: what it prints comes to stdout, and its exit code is that of this process.
 /// </summary>
-internal sealed class ProgramRun(SubmitAccepted job)
+internal sealed class ProgramRun(SubmitAccepted job) : IFollowedRun
 {
     /// <summary>Exit code where it is not the program that failed.</summary>
     public const int OwnFailure = 125;
@@ -26,20 +26,17 @@ internal sealed class ProgramRun(SubmitAccepted job)
 
     private string Task => $"{job.Job}/0";
 
-    /// <summary>Whoever waits for it has asked it to end: that is no failure.</summary>
     public bool IsToEnd { get; set; }
 
-    /// <summary>How to see again what it prints.</summary>
     public string ComeBack => IsOne ? $"lepton logs -f {job.Job}" : $"lepton wait {job.Job}";
 
-    /// <summary>Prints on to the end and gives the exit code. What was printed before is not repeated.</summary>
     public Task<int> ToItsEnd(CommandContext context) => IsOne ? One(context) : Several(context);
 
     private async Task<int> One(CommandContext context)
     {
         using (var begun = CancellationTokenSource.CreateLinkedTokenSource(context.Cancel))
         {
-            var waiting = WhyItWaits(context, begun.Token);
+            var waiting = WhyItWaits(context, Task, begun.Token);
             try
             {
                 await Print(context, begun);
@@ -74,7 +71,7 @@ internal sealed class ProgramRun(SubmitAccepted job)
         }
     }
 
-    private async Task WhyItWaits(CommandContext context, CancellationToken begun)
+    public static async Task WhyItWaits(CommandContext context, string id, CancellationToken begun)
     {
         string? said = null;
         try
@@ -85,11 +82,11 @@ internal sealed class ProgramRun(SubmitAccepted job)
                 // That it begins is no error: to throw one costs a cold program as much as a request.
                 await System.Threading.Tasks.Task.Delay(pause, context.Time, begun).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
                 if (begun.IsCancellationRequested) return;
-                var task = await context.Lepton.GetTaskAsync(Task, begun);
+                var task = await context.Lepton.GetTaskAsync(id, begun);
                 if (task.State != "Pending" || task.Reason is null) continue;
                 var why = $"waits: {task.Reason}{(task.Evidence is { } evidence ? $", {evidence}" : "")}";
                 if (why == said) continue;
-                context.Print.Note(said is null ? $"{why}\n  More: lepton explain {Task}" : why);
+                context.Print.Note(said is null ? $"{why}\n  More: lepton explain {id}" : why);
                 said = why;
             }
         }
@@ -104,10 +101,14 @@ internal sealed class ProgramRun(SubmitAccepted job)
         using var logs = new JobLogs(context, job.Job) { NotesApart = true };
         await logs.Follow();
         if (TaskStates.HasSucceeded(await JobWait.End(context, job.Job))) return ExitCodes.Done;
-        var filter = new TaskFilter { Job = job.Job, States = ["Failed"], Limit = ListLimits.Longest };
+        return (await FirstFailed(context, job.Job))?.ExitCode is { } code and not 0 ? code : OwnFailure;
+    }
+
+    public static async Task<TaskSummary?> FirstFailed(CommandContext context, string id)
+    {
+        var filter = new TaskFilter { Job = id, States = ["Failed"], Limit = ListLimits.Longest };
         var failed = await context.Lepton.ListTasksAsync(filter, context.Cancel);
-        var first = failed.Items.OrderBy(t => t.Id.Length).ThenBy(t => t.Id, StringComparer.Ordinal).FirstOrDefault();
-        return first?.ExitCode is { } code and not 0 ? code : OwnFailure;
+        return failed.Items.OrderBy(t => t.Id.Length).ThenBy(t => t.Id, StringComparer.Ordinal).FirstOrDefault();
     }
 
     /// <summary>The last line has just been printed.</summary>

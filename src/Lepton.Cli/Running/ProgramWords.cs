@@ -17,7 +17,7 @@ internal static class ProgramWords
     /// <summary>The same words, with <c>--</c> before the program.</summary>
     public static IReadOnlyList<string> Marked(IReadOnlyList<string> words, Command root)
     {
-        var (at, needsTask) = (root, false);
+        var (at, needsTask, hasOwnOption) = (root, false, false);
         for (var i = 0; i < words.Count; i++)
         {
             var word = words[i];
@@ -29,11 +29,12 @@ internal static class ProgramWords
                 var known = options.FirstOrDefault(o => o.Name == word || o.Aliases.Contains(word));
                 // The parser says what is wrong with an unknown one.
                 if (known is null && !word.Contains('=', StringComparison.Ordinal)) return words;
+                hasOwnOption |= at != root && (known is null || at.Options.Contains(known));
                 if (known is not null && TakesValue(known)) i++;
             }
             else if (at == root)
             {
-                if (word is not (Command or ExecCommand.Name)) return words;
+                if (word is not (Command or ExecCommand.Name or MapCommand.Name)) return words;
                 at = root.Subcommands.Single(c => c.Name == word);
                 needsTask = word == ExecCommand.Name;
             }
@@ -43,6 +44,7 @@ internal static class ProgramWords
             }
             else
             {
+                if (!hasOwnOption && at.Subcommands.Any(c => c.Name == word)) return words;
                 return [.. words.Take(i), Dashes, .. words.Skip(i)];
             }
         }

@@ -1,3 +1,6 @@
+using System.Text.Json.Nodes;
+using Lepton.Cli.Maps;
+
 namespace Lepton.Cli.Running;
 
 /// <summary>
@@ -64,4 +67,10 @@ internal sealed record RunAsked(IReadOnlyList<string> Command)
 
     /// <summary>Ids of the jobs that must succeed first.</summary>
     public IReadOnlyList<string> After { get; init; } = [];
+
+    /// <summary>The field <c>map</c> of the step whose workers run the command.</summary>
+    public JsonObject? Map { get; init; }
+
+    /// <summary>The local file that the map names as an artifact.</summary>
+    public ItemUpload? Items { get; init; }
 }

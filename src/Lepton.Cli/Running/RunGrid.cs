@@ -26,9 +26,15 @@ internal static class RunGrid
             grid[name] = new JsonArray([.. values.Split(',').Select(value => JsonValue.Create(value.Trim()))]);
         }
 
+        AsStep(spec, "grid", grid, [.. grid.Select(axis => axis.Key)]);
+    }
+
+    /// <summary>Makes the spec a job of one step, which has this field and runs the program.</summary>
+    public static void AsStep(JsonObject spec, string field, JsonNode value, IReadOnlyList<string> axes)
+    {
         var run = spec["run"]!.AsObject();
-        var task = new JsonObject { ["name"] = spec["name"]!.DeepClone(), ["grid"] = grid };
-        task["run"] = Program(run, [.. grid.Select(axis => axis.Key)]);
+        var task = new JsonObject { ["name"] = spec["name"]!.DeepClone(), [field] = value };
+        task["run"] = Program(run, axes);
         if (spec.Remove("outputs", out var outputs)) task["outputs"] = outputs;
         if (run.Count == 0) spec.Remove("run");
         spec["kind"] = "Job";

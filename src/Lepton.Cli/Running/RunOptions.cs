@@ -99,6 +99,18 @@ internal sealed class RunOptions
         }
     }
 
+    /// <summary>Adds the command and the options that apply to the workers of a map.</summary>
+    public void AddOfWorkerTo(Command command)
+    {
+        AddTo(command);
+        foreach (var option in (ReadOnlySpan<Option>)[_outputs, _array, _gang, _grid, _steps])
+        {
+            command.Options.Remove(option);
+        }
+
+        _time.Description = "End a worker when it runs longer, such as 2h.";
+    }
+
     /// <summary>Adds the options that describe one task, for a command that brings its own program.</summary>
     public void AddOfOneTaskTo(Command command)
     {

@@ -20,6 +20,10 @@ internal static class RunSpec
         ("setup", "--setup"), ("after", "--after"), ("tasks[0].grid", "--grid"), ("tasks[0].run", "COMMAND"),
         ("tasks[0].outputs", "--outputs"), ("inputs", "--input"), ("run.args", "COMMAND"),
         ("estimate.steps", "--total-steps"), ("placement.optimize", "--optimize"),
+        ("tasks[0].map.lines", "--lines"), ("tasks[0].map.jsonLines", "--json-lines"),
+        ("tasks[0].map.objects", "--objects"), ("tasks[0].map.workers", "--workers"),
+        ("tasks[0].map.batch", "--batch"), ("tasks[0].map.retries", "--retries"),
+        ("tasks[0].map.timeout", "--item-timeout"), ("tasks[0].map.count", "--count"),
     ];
 
     /// <exception cref="UsageException">A variable or label lacks its value, or two options exclude each
@@ -40,7 +44,9 @@ internal static class RunSpec
         {
             throw asked.AreArgs
                 ? new UsageException("--args are for an image's entry point.", "Name the image with --image.")
-                : new UsageException("There is no COMMAND to run.", "For example `lepton run python train.py`.");
+                : new UsageException(
+                    "There is no COMMAND to run.",
+                    $"For example `lepton {(asked.Map is null ? "run" : "map --count 9")} python train.py`.");
         }
 
         var run = usesEntryPoint ? new() { ["args"] = List(asked.Command.Select(AsTyped)) } : Program(asked.Command);
@@ -78,6 +84,7 @@ internal static class RunSpec
         Set(spec, "after", List(asked.After));
         if (asked.Inputs.Count > 0) RunInputs.Add(spec, asked);
         if (asked.Grid.Count > 0) RunGrid.Add(spec, asked);
+        if (asked.Map is { } map) RunGrid.AsStep(spec, "map", map, []);
         return spec;
     }
 

@@ -1,4 +1,5 @@
 using System.Collections.Immutable;
+using Lepton.Cli.Maps;
 using Lepton.Cli.Output;
 using Lepton.Client;
 using Lepton.Client.Http;
@@ -30,18 +31,22 @@ internal sealed class SentFiles(CommandContext context, IReadOnlyCollection<stri
     /// <summary>A file that no folder includes.</summary>
     public string? Excluded { get; init; }
 
+    /// <summary>The items of a map, which go wherever the folders go.</summary>
+    public ItemUpload? Items { get; init; }
+
     /// <summary>The spec as a server takes it; without the folders where nothing is submitted.</summary>
     /// <exception cref="UsageException">There is no such folder, or it holds too much.</exception>
     /// <exception cref="LeptonException">No region took it.</exception>
     public async Task<JobDocument> Of(JobDocument document)
     {
-        if (!Folders(document).Any()) return document;
+        if (Items is null && !Folders(document).Any()) return document;
         for (var moves = 0; ; moves++)
         {
             var home = isToSubmit ? await Home(document) : null;
             try
             {
                 foreach (var folder in Folders(document).Distinct()) await Send(folder, home);
+                await SendItems(home);
             }
             catch (LeptonException) when (home is not null && home.Region == context.UploadRegion)
             {
@@ -75,9 +80,10 @@ internal sealed class SentFiles(CommandContext context, IReadOnlyCollection<stri
                     $"{sent.Region} was lost, and {path} has changed since its upload.");
             }
 
-            await Store(packed, next);
+            await Store(packed.Sha256, packed.Open, next);
         }
 
+        await SendItems(next);
         _keepers.Add(next.Region);
     }
 
@@ -117,9 +123,22 @@ internal sealed class SentFiles(CommandContext context, IReadOnlyCollection<stri
         }
 
         if (packed.SizeBytes > Noticeable) context.Print.Note($"sending {said} ...");
-        await Store(packed, home);
+        await Store(packed.Sha256, packed.Open, home);
         context.Print.Note($"{said} uploaded");
         _sent[path] = new InputDocument { Uri = $"artifact:{packed.Sha256}", Region = home.Region };
+    }
+
+    private async Task SendItems(Keeper? home)
+    {
+        if (Items is null) return;
+        var said = $"{Words.Bytes(Items.SizeBytes)} of items";
+        if (home is not null)
+        {
+            if (Items.SizeBytes > Noticeable) context.Print.Note($"sending {said} ...");
+            await Store(Items.Sha256, Items.Open, home);
+        }
+
+        context.Print.Note($"{said} {(home is null ? "would be " : "")}uploaded");
     }
 
     private PackedFolder Pack(string path)
@@ -147,7 +166,7 @@ internal sealed class SentFiles(CommandContext context, IReadOnlyCollection<stri
         throw new UsageException($"files: there is no folder '{path}'.", "It is looked for beside the spec file.");
     }
 
-    private async Task Store(PackedFolder packed, Keeper home)
+    private async Task Store(string sha256, Func<Stream> open, Keeper home)
     {
         using var http = RegionHttp.NewClient(_ => Task.FromResult(context.Token), s_longest);
         var region = new RegionDataClient(http, home.Server);
@@ -165,8 +184,8 @@ internal sealed class SentFiles(CommandContext context, IReadOnlyCollection<stri
 
         async Task<bool> Put(CancellationToken cancel)
         {
-            if (await region.HasArtifact(packed.Sha256, home.Within, cancel)) return false;
-            await region.PutArtifact(packed.Sha256, packed.Open(), home.Within, isPacked: true, cancel);
+            if (await region.HasArtifact(sha256, home.Within, cancel)) return false;
+            await region.PutArtifact(sha256, open(), home.Within, isPacked: true, cancel);
             return true;
         }
     }
@@ -177,8 +196,9 @@ internal sealed class SentFiles(CommandContext context, IReadOnlyCollection<stri
         var here = context.UploadRegion = (await context.Lepton.GetVersionAsync(context.Cancel)).Region;
         var answering = context.Failover.Current;
         if (document.Placement?.Residency is null) return new Keeper(here, answering, default);
+        var json = SpecText.ToJson(Without(document));
         var check = await Submitting.Judged(
-            () => context.Lepton.ValidateAsync(SpecText.ToJson(Without(document)), context.Cancel));
+            () => context.Lepton.ValidateAsync(Items?.LeftOutOf(json) ?? json, context.Cancel));
         ImmutableArray<RegionId> within = [.. (check.Residency ?? []).Select(r => new RegionId(r))];
         if (within.Contains(new RegionId(here))) return new Keeper(here, answering, within);
         var regions = await context.Lepton.ListRegionsAsync(context.Cancel);

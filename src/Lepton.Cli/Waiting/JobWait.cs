@@ -1,3 +1,4 @@
+using Lepton.Cli.Maps;
 using Lepton.Client;
 using Lepton.Client.Wire;
 
@@ -85,6 +86,7 @@ internal static class JobWait
 
     public static string Progress(JobDetail job)
     {
+        if (job.HasMap()) return MapWords.Progress(job);
         var (done, failed, cancelled) = (job.Groups.Sum(g => g.Succeeded), job.Groups.Sum(g => g.Failed), job.Groups.Sum(g => g.Cancelled));
         var bad = (failed > 0 ? $", {failed} failed" : "") + (cancelled > 0 ? $", {cancelled} cancelled" : "")
             + ((job.Groups.Sum(g => g.Superseded) ?? 0) is > 0 and var superseded ? $", {superseded} superseded" : "");

@@ -1,3 +1,4 @@
+using Lepton.Cli.Maps;
 using Lepton.Cli.Output;
 using Lepton.Client;
 using Lepton.Client.Wire;
@@ -19,6 +20,8 @@ internal sealed class Watch(CommandContext context)
     private readonly Dictionary<string, bool> _isPending = [];
     private readonly Dictionary<string, JobProgress> _counts = [];
     private readonly Dictionary<string, (long Since, TimeSpan Pause)> _rests = [];
+    private readonly Dictionary<string, MapProgress> _maps = [];
+    private readonly MapBar _bar = new();
 
     /// <summary>Whether it still waits for its start: when all do, this is what is told at the end of the time.</summary>
     public void IsPending(string id, bool isPending)
@@ -37,6 +40,15 @@ internal sealed class Watch(CommandContext context)
         var began = context.Time.GetTimestamp();
         lock (_gate)
         {
+            _maps.Remove(job.Id);
+            if (MapWords.Current(job) is { } map)
+            {
+                _maps[job.Id] = map;
+                _counts.Remove(job.Id);
+                Show();
+                return;
+            }
+
             // The last count of a job that is over stays beside those of the others.
             if (!TaskStates.IsJobOver(job.State) && _rests.TryGetValue(job.Id, out var rest) && context.Time.GetElapsedTime(rest.Since) < rest.Pause) return;
         }
@@ -47,8 +59,15 @@ internal sealed class Watch(CommandContext context)
             var pause = context.Time.GetElapsedTime(began) * Patience;
             _rests[job.Id] = (context.Time.GetTimestamp(), pause > s_shortestPause ? pause : s_shortestPause);
             if (counts is not null) _counts[job.Id] = counts;
-            if (_counts.Count > 0) context.Print.Status.Show(Said(_counts.Values));
+            Show();
         }
+    }
+
+    private void Show()
+    {
+        List<string> parts = MapWords.Sum(_maps.Values) is { } items ? [_bar.Line(items, context.Time)] : [];
+        if (_counts.Count > 0) parts.Add(Said(_counts.Values));
+        if (parts.Count > 0) context.Print.Status.Show(string.Join("; ", parts));
     }
 
     /// <summary>Null: the server is of a version that does not count.</summary>

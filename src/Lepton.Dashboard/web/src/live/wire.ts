@@ -45,6 +45,7 @@ export type MetricSeries = Schemas["MetricSeries"];
 
 export type Job = Schemas["JobSummary"];
 export type JobDetail = Schemas["JobDetail"];
+export type MapProgress = Schemas["MapProgress"];
 export type Goodput = Schemas["JobGoodput"];
 export type Incident = NonNullable<JobDetail["incidents"]>[number];
 export type Accepted = Schemas["SubmitAccepted"];

@@ -1,3 +1,4 @@
+import { useState } from "react";
 import { Link } from "../frame/address";
 import { api } from "../live/ask";
 import { useLive } from "../live/useLive";
@@ -8,6 +9,7 @@ import { Command } from "../parts/Command";
 import { Confirm } from "../parts/Confirm";
 import { Facts, Labels } from "../parts/Facts";
 import { Durability } from "../parts/Holdings";
+import { hasRunningMap, MapProgress } from "../parts/MapProgress";
 import { Stack } from "../parts/Meter";
 import { Notice } from "../parts/Notice";
 import { Progress } from "../parts/Progress";
@@ -25,9 +27,12 @@ import { TaskList } from "./Tasks";
 const isOver = (state: string) => ["Succeeded", "Failed", "Cancelled"].includes(state);
 
 export function JobPage({ id }: { id: string }) {
-  const live = useLive<JobDetail>(`${api}/jobs/${id}`, 1000, undefined, watchTasks);
+  // The items of a map advance while no task changes, so the watch does not announce them.
+  const [polls, setPolls] = useState(false);
+  const live = useLive<JobDetail>(`${api}/jobs/${id}`, 1000, undefined, polls ? undefined : watchTasks);
   const now = useNow();
   const job = live.data;
+  if (polls !== hasRunningMap(job)) setPolls(!polls);
   const goodput = useLive<Goodput>(job ? `${api}/jobs/${job.id}/goodput` : null, job?.endedAt ? 0 : 3000);
   const isOneRun = goodput.data ? goodput.data.runs === 1 : job?.tasks === 1 || job?.kind === "Gang";
   const { rank, choose, task, metrics } = useMember(isOneRun ? job : undefined);
@@ -83,6 +88,7 @@ export function JobPage({ id }: { id: string }) {
       {job.message && <div className="notice bad">{job.message}</div>}
       <Interruptions progress={progress} task={task} now={now} />
       <Vitals goodput={goodput} now={now}>
+        <MapProgress job={job} />
         {progress && <Progress of={progress} now={now} />}
         {(!isOneRun || progress?.step === undefined) && <Groups job={job} />}
         {job.groups.map(
@@ -138,6 +144,7 @@ export function JobPage({ id }: { id: string }) {
 
 function Groups({ job }: { job: JobDetail }) {
   return job.groups.map((group) => {
+    if (group.map) return null;
     const rest = group.total - group.succeeded - group.failed - group.cancelled - (group.superseded ?? 0);
     return (
       <Stack

@@ -4,6 +4,7 @@ import { api, query } from "../live/ask";
 import type { Accepted, Goodput, JobDetail } from "../live/wire";
 import { Choices } from "../parts/Choices";
 import { Confirm } from "../parts/Confirm";
+import { hasSucceeded } from "../parts/MapProgress";
 import { clock, many } from "../parts/words";
 
 const starts = [
@@ -19,7 +20,9 @@ interface Props {
 /** Offers a new job of the same spec. If only some tasks have succeeded, it also offers to run the others alone. */
 export function Retry(props: Props) {
   const { groups } = props.job;
-  const isPartial = groups.some((g) => g.succeeded > 0) && groups.some((g) => g.failed + g.cancelled > 0);
+  const isPartial =
+    groups.some((g) => (g.map ? g.map.succeeded + g.map.failed : g.succeeded) > 0) &&
+    groups.some((g) => (g.map ? !hasSucceeded(g.map) : g.failed + g.cancelled > 0));
   return (
     <>
       {isPartial && <RetryButton {...props} isOnlyFailed />}
@@ -36,24 +39,33 @@ function RetryButton({ job, goodput, isOnlyFailed }: Props & { isOnlyFailed: boo
   // A region of 0.2.0 has no goodput, and accepts only its default.
   const isExplicit = saves || resumes !== isOnlyFailed;
   const options = { failed: isOnlyFailed ? "true" : undefined, resume: isExplicit ? String(resumes) : undefined };
+  const maps = job.groups.flatMap((group) => group.map ?? []);
+  const what = maps.every(hasSucceeded) ? "tasks" : "items";
+  const isOnlyMaps = maps.length === job.groups.length;
   return (
     <Confirm
-      word={isOnlyFailed ? "Retry failed tasks" : goodput?.runs === 1 ? "Retry" : "Retry all"}
+      word={isOnlyFailed ? `Retry failed ${what}` : goodput?.runs === 1 && !maps.length ? "Retry" : "Retry all"}
       question={
         isOnlyFailed
-          ? "A new job runs the tasks that did not succeed and reuses the outputs of the others."
-          : `A new job runs ${many(job.tasks, "task")} again.`
+          ? `A new job runs the ${what} that did not succeed and reuses the outputs of the others.`
+          : `A new job runs ${isOnlyMaps ? "all items" : many(job.tasks, "task")} again.`
       }
       line={`lepton retry ${job.id}${isOnlyFailed ? " --failed" : ""}${isExplicit ? ` --${start}` : ""}`}
       method="POST"
       url={`${api}/jobs/${job.id}:retry${query(options)}`}
       done={(answer) => go(`/jobs/${(answer as Accepted).job}`)}
     >
-      <Choices name="Start" values={starts} value={start} change={choose} />
-      <p>
-        {resumes ? "A task that did not succeed resumes from its checkpoint, if it has one." : "Each task begins anew."}
-        {goodput?.checkpointAt && ` The newest checkpoint is from ${clock(goodput.checkpointAt)}.`}
-      </p>
+      {!isOnlyMaps && (
+        <>
+          <Choices name="Start" values={starts} value={start} change={choose} />
+          <p>
+            {resumes
+              ? "A task that did not succeed resumes from its checkpoint, if it has one."
+              : "Each task begins anew."}
+            {goodput?.checkpointAt && ` The newest checkpoint is from ${clock(goodput.checkpointAt)}.`}
+          </p>
+        </>
+      )}
     </Confirm>
   );
 }

@@ -1,0 +1,76 @@
+using System.CommandLine;
+using System.Globalization;
+using System.Text.Json.Nodes;
+using System.Text.RegularExpressions;
+using Lepton.Cli.Commands;
+
+namespace Lepton.Cli.Maps;
+
+/// <summary>The options of <c>lepton map</c> that fill the field <c>map</c> of its step.</summary>
+internal sealed class MapOptions
+{
+    private readonly Option<int?> _count =
+        Arguments.Number("--count", "The items are this many numbers, from 0.", 0);
+
+    private readonly Option<string?> _lines =
+        Text("--lines", "The items are the lines of a file, of a URI, or of stdin (-).", "FILE");
+
+    private readonly Option<string?> _jsonLines = Text("--json-lines", "As --lines, but each line is JSON.", "FILE");
+
+    private readonly Option<string?> _objects =
+        Text("--objects", "The items are the objects below this prefix of a store.", "PREFIX");
+
+    private readonly Option<string?> _workers = Text("--workers", "Number of workers. Default: 1:8.", "N|MIN:MAX");
+
+    private readonly Option<int?> _batch =
+        Arguments.Number("--batch", "Put up to this many items into one request.", 1);
+
+    private readonly Option<int?> _retries =
+        Arguments.Number("--retries", "How often a failed item is tried again. Default: 0.", 0);
+
+    private readonly Option<string?> _timeout =
+        Text("--item-timeout", "Kill a worker that answers nothing for this long.", "TIME");
+
+    public IEnumerable<Option> All => [_count, _lines, _jsonLines, _objects, _workers, _batch, _retries, _timeout];
+
+    /// <summary>The field, and the local file that it names as an artifact, if there is one.</summary>
+    /// <exception cref="UsageException">There is not exactly one source of items, or it cannot be read.</exception>
+    public async Task<(JsonObject Map, ItemUpload? Items)> Read(ParseResult parsed, CommandContext context)
+    {
+        var (count, objects) = (parsed.GetValue(_count), parsed.GetValue(_objects));
+        var (lines, jsonLines) = (parsed.GetValue(_lines), parsed.GetValue(_jsonLines));
+        if (new object?[] { count, lines, jsonLines, objects }.Count(source => source is not null) != 1)
+        {
+            throw new UsageException(
+                "A map needs one source of items.", "Give one of --count, --lines, --json-lines and --objects.");
+        }
+
+        var map = new JsonObject();
+        if (count is not null) map["count"] = count;
+        if (objects is not null) map["objects"] = objects;
+        if (parsed.GetValue(_workers) is { } workers) map["workers"] = Workers(workers);
+        if (parsed.GetValue(_batch) is { } batch) map["batch"] = batch;
+        if (parsed.GetValue(_retries) is { } retries) map["retries"] = retries;
+        if (parsed.GetValue(_timeout) is { } timeout) map["timeout"] = timeout;
+        if ((lines ?? jsonLines) is not { } file) return (map, null);
+
+        var isUri = Regex.IsMatch(file, "^[A-Za-z][A-Za-z0-9]+:") && !Path.Exists(file);
+        var items = isUri ? null : await ItemUpload.Of(context, file);
+        map[lines is null ? "jsonLines" : "lines"] = items?.Uri ?? file;
+        return (map, items);
+    }
+
+    private static JsonObject Workers(string text) => text.Split(':').Select(Number).ToList() switch
+    {
+        [{ } both] => new() { ["min"] = both, ["max"] = both },
+        [{ } min, { } max] => new() { ["min"] = min, ["max"] = max },
+        _ => throw new UsageException(
+            $"--workers '{text}' is not N or MIN:MAX.", "For example --workers 4 or --workers 1:16."),
+    };
+
+    private static int? Number(string text) =>
+        int.TryParse(text, NumberStyles.None, CultureInfo.InvariantCulture, out var number) ? number : null;
+
+    private static Option<string?> Text(string name, string description, string value) =>
+        new(name) { Description = description, HelpName = value };
+}
