@@ -41,7 +41,10 @@ internal static class MapCommand
                 if (items is null && context.Terminal.HasInput(false)) context.Print.Warn(InputUnread);
                 asked = asked with { Map = field, Items = items };
                 var (json, _) = await RunCommand.Spec(context, asked, parsed.GetValue(set) ?? [], isToSubmit: !isDry);
-                if (isDry) return await SubmitCommand.DryRun(context, items?.LeftOutOf(json) ?? json, RunSpec.InOptions);
+                if (isDry)
+                {
+                    return await SubmitCommand.DryRun(context, items?.LeftOutOf(json) ?? json, RunSpec.InOptions);
+                }
 
                 var accepted = await RunCommand.Submit(context, json, parsed.GetValue(key));
                 var run = new MapRun(accepted, isOrdered: !parsed.GetValue(unordered));

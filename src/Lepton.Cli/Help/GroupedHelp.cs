@@ -17,6 +17,9 @@ internal sealed class GroupedHelp(Terminal terminal) : SynchronousCommandLineAct
     public override int Invoke(ParseResult parseResult)
     {
         var command = parseResult.CommandResult.Command;
+
+        // The library would list the arguments of the parent, which a subcommand does not take.
+        foreach (var other in command.Parents.OfType<Command>().SelectMany(p => p.Arguments)) other.Hidden = true;
         if (command is not RootCommand) new HelpAction { MaxWidth = Width }.Invoke(parseResult);
         var lines = command is RootCommand
             ? Overview(command)
