@@ -137,7 +137,8 @@ internal sealed class ReplicaPlanner
 
         // A replica that only waits for room holds nothing up: the service may want more than the region has.
         var underWay = _current.Count(r => !IsGood(r) && (r.IsPlaced || r.Replaces is not null)) + _plan.Starts.Count;
-        var taken = _current.Select(r => r.Replaces).ToHashSet();
+        // A successor that has started well may have replaced another replica than the one it names.
+        var taken = _current.Where(r => !IsGood(r)).Select(r => r.Replaces).ToHashSet();
         var claims = _current.Count(r => !IsGood(r) && r.Replaces is not null);
         // What a failed successor has taken is still missing.
         var mayClaim = _row.Failures == 0 || _outdated.Count + Good >= _row.Desired;

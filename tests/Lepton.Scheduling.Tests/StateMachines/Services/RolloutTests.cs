@@ -92,6 +92,20 @@ public sealed class RolloutTests
     }
 
     [Fact]
+    public void An_update_continues_when_the_only_old_replica_left_is_the_one_that_the_new_replica_names()
+    {
+        _service.Update();
+        var first = _service.Newest;
+        _service.Tell(first, isReady: false);
+        _service.End(_service.Live.Single(replica => IsFirst(replica) && replica.Job != first.Replaces));
+
+        _service.Tell(first);
+        _service.Pass(200);
+
+        Assert.Equal(2, _service.Live.Count(replica => !IsFirst(replica)));
+    }
+
+    [Fact]
     public void A_canary_runs_beside_all_stable_replicas_until_a_person_promotes_it()
     {
         StartCanary(promoteAfter: null);
