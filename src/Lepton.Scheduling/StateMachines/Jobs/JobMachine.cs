@@ -252,6 +252,9 @@ public sealed partial class JobMachine(JobId job, RegionId self, RegionSettings 
         if (_row!.EndedAt is not null) return;
         var index = ended.Task.Index;
         _row = JobMaps.Release(_row, index, null, effects);
+
+        // An outdated activation may not know of the worker's leases, and fails at this write.
+        if (_row.Spec.GroupOf(index).Template.Map is not null && _progress!.SupersededBy(index) is null) effects.Save();
         var became = _progress!.End(ended);
         if (ended.Phase == TaskPhase.Succeeded) _outputs?.Succeeded(index);
         if (ended.HasFailedSetup) StopForSetup(ended, effects);

@@ -42,6 +42,17 @@ public sealed class JobMachineTests
     }
 
     [Fact]
+    public void Proves_by_a_write_that_it_knows_the_leases_of_a_worker_that_has_ended()
+    {
+        var template = Some.Template() with { Map = new(MapItems.Count) { Count = 10 } };
+        var job = Submitted(Specs.Submit(Specs.Group("square", 0, 2, template)));
+
+        job.Ask(Specs.Ended(0, TaskPhase.Failed));
+
+        Assert.Equal(2, job.Writes);
+    }
+
+    [Fact]
     public void Refuses_another_body_under_the_same_key_and_names_the_job()
     {
         var job = Submitted(Chain);
