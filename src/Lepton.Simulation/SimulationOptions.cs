@@ -48,6 +48,9 @@ public sealed record SimulationOptions
     /// <summary>Every world has all features together, whatever the options for single features say.</summary>
     public bool WithAll { get; init; }
 
+    /// <summary>Whether jobs have maps; null: they do under <see cref="WithAll"/>.</summary>
+    internal bool? WithMaps { get; init; }
+
     /// <summary>Makes the planted bug of a run; null = none. Only tests plant bugs.</summary>
     public Func<Sabotage>? Plant { get; init; }
 

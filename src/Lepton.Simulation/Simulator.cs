@@ -28,6 +28,7 @@ internal sealed class Simulator
         var fleet = Fleet.Draw((ulong)seed, _features.Buddies);
         if (_features.Budgets) fleet.Budgets = new((ulong)seed);
         if (_features.Pools) fleet.Pools = new((ulong)seed, fleet.Regions);
+        if (_features.Maps) fleet.Maps = new((ulong)seed);
         fleet.HasSetups = _features.Setups;
         fleet.HasHangs = _features.Sickness;
         if (_features.ShortestFirst) fleet.Use(new OrderPlan((ulong)seed, fleet));
@@ -90,6 +91,7 @@ internal sealed class Simulator
         new GangsWhole(world),
         new OneResult(world),
         new OneCopy(world),
+        new MapResults(world),
         new HardRules(world),
         new AbleAgents(world),
         new LeasesHold(world),

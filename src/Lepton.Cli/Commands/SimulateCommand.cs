@@ -48,8 +48,8 @@ internal static class SimulateCommand
         };
         var all = new Option<bool>("--all")
         {
-            Description = "Give every world all features: pools, spot, budgets, services, buddies, set-ups and "
-                + "evacuations.",
+            Description = "Give every world all features: pools, spot, budgets, services, buddies, set-ups, "
+                + "evacuations and maps.",
         };
         var command = new Command("faults", "Crash, cut and delay everything, and check that no rule is ever broken.")
         {

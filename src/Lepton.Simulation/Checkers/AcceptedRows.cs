@@ -53,10 +53,13 @@ internal sealed class AcceptedRows(VirtualWorld world, OneHolder holders) : IChe
     private void Carried(RowsCarried carried)
     {
         var (home, since) = (carried.By.Home, carried.By.HeldSince(carried.Region));
-        foreach (var value in carried.Rows.Select(row => row.Value).OfType<StoredMachine>())
+        var values = carried.Rows.Select(row => row.Value).OfType<StoredMachine>();
+
+        // A job's row counts the ranges of the same write.
+        foreach (var value in values.OrderBy(value => value.Row is not RangeRow))
         {
             if (value.Row is JobRow { Spec.Residency: { } residency } job) _residencies[job.Job] = residency;
-            var of = value.Row is JobRow own ? own.Job : ((TaskRow)value.Row).Task.Job;
+            var of = (value.Row as JobRow)?.Job ?? (value.Row as RangeRow)?.Job ?? ((TaskRow)value.Row).Task.Job;
             if (_residencies.GetValueOrDefault(of)?.Allows(carried.Region) == false)
             {
                 world.Violate(
@@ -114,7 +117,7 @@ internal sealed class AcceptedRows(VirtualWorld world, OneHolder holders) : IChe
         new[] { holding.Holder, holding.Buddy }.OfType<RegionId>().Where(region => holders.HasCopy(region, holding));
 
     private IEnumerable<StoredMachine> Stored(RegionId region, RegionId home) =>
-        from prefix in BuddyJobs.Prefixes("task", home).Concat(BuddyJobs.Prefixes("job", home))
+        from prefix in BuddyJobs.Kinds.SelectMany(kind => BuddyJobs.Prefixes(kind, home))
         from record in world.SiloOf(region).Disk.Scan(BuddyJobs.PrefixAt(region, home) + prefix)
         select record.Value;
 

@@ -105,7 +105,8 @@ internal sealed class NothingLost(IWorldView world) : IChecker
         }
 
         // A group that tolerates failures counts as whole once enough of its tasks have succeeded.
-        foreach (var group in row.Spec.Groups.Where(g => g.MinSucceeded > 0))
+        // A map needs none of its workers to succeed, and MapResults checks its items instead.
+        foreach (var group in row.Spec.Groups.Where(g => g.MinSucceeded > 0 || g.Template.Map is not null))
         {
             var good = world.Rows(row.Job.Owner, TaskRow.PrefixOf(row.Job)).Select(record => (TaskRow)record.Value.Row)
                 .Count(task => task.Phase == TaskPhase.Succeeded && group.Contains(task.Task.Index));

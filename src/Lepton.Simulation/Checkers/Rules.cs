@@ -32,6 +32,10 @@ public static class Rules
     internal const string NoStarvation = "no job starves";
     internal const string NodeFaultsAreFree = "a node's fault uses no retry";
     internal const string OnlyHangsStall = "only hung work ends as stalled";
+    internal const string OneResultPerItem = "an item has one result";
+    internal const string ResultsStay = "accepted results of items stay";
+    internal const string FencedWorkers = "no result of a fenced worker counts";
+    internal const string MapsAreWhole = "a map is done only with all its items";
     internal const string ServicesServe = "services keep serving";
     internal const string ServicesSettle = "services settle everywhere";
     internal const string UsageAddsUp = "usage is counted once";

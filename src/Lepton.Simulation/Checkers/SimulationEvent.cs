@@ -84,3 +84,6 @@ internal sealed record MachineTerminated(NodeId Node, bool ByPool) : SimulationE
 
 /// <summary>A process makes no progress from now on.</summary>
 internal sealed record ProcessHung(AttemptId Attempt) : SimulationEvent;
+
+/// <summary>The agent of a map's worker has stored a file of results, of which the job has not heard yet.</summary>
+internal sealed record ResultsStored(AttemptId Attempt, RangeResults Results) : SimulationEvent;

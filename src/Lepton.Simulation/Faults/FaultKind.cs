@@ -138,4 +138,10 @@ public enum FaultKind
 
     /// <summary>A program stops making progress, and never ends by itself.</summary>
     ProcessHung,
+
+    /// <summary>The worker of a map dies at a request, whose items are then tried one at a time.</summary>
+    ItemSuspected,
+
+    /// <summary>The worker of a map dies at a suspect item, which has then failed.</summary>
+    ItemFatal,
 }

@@ -87,6 +87,10 @@ internal static class Wording
         MirrorOpened m => $"MirrorOpened {m.Standing} at {m.Applied}",
         ShipRows m => $"ShipRows {m.Stream.Number}.{m.Number} [{string.Join(", ", m.Rows.Select(row => row.Key))}]",
         BuddyLeaseGiven m => $"BuddyLeaseGiven {m.Lease}",
+        ExchangeItems { Exchange: var ask } m => $"ExchangeItems {m.Attempt} no {ask.Number} "
+            + $"finished [{string.Join(", ", ask.Finished.Select(range => $"{range.First}+{range.Count}"))}]",
+        ItemLeases m => $"ItemLeases [{string.Join(", ", m.Held.Select(range => $"{range.First}+{range.Count}"))}]",
+        ReleaseItems m => $"ReleaseItems {m.Attempt}",
         _ => Name(message),
     };
 

@@ -192,7 +192,9 @@ internal sealed class Activation(Silo silo, Address address)
     /// <summary>The row of a buddy job is written by the mirror.</summary>
     private void Keep(RegionId home, PendingWrite write)
     {
-        var keep = new KeepRows(_gate!.HeldSince, [new KeptRow(write.Key, write.ExpectedETag, write.Value)]);
+        var carried = write.Carried.Select(
+            row => row with { ExpectedETag = silo.Disk.Read(_prefix + row.Key)?.ETag ?? 0 });
+        var keep = new KeepRows(_gate!.HeldSince, [new(write.Key, write.ExpectedETag, write.Value), .. carried]);
         silo.Call(BuddyRoutes.Mirror(silo.Region, home), keep, reply =>
         {
             if (_dead) return;

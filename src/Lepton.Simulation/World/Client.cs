@@ -136,24 +136,8 @@ internal sealed partial class Client(VirtualWorld world, int index, SkewedClock 
     }
 
     /// <summary>A call through the silo of one region to a machine of any region.</summary>
-    public void Ask(RegionId through, Message message, Address to, Action<Reply> complete)
-    {
-        var entry = world.SiloOf(through);
-        var done = false;
-        void Finish(Reply reply)
-        {
-            if (done) return;
-            done = true;
-            complete(reply);
-        }
-
-        world.Network.Send(this, entry, message, () => entry.Send(Address.Of(entry.Region), to, message, reply => world.Network.Send(entry, this, reply, () => Finish(reply))));
-        world.After(this, Timeout, () =>
-        {
-            if (done) world.Queue.Moot();
-            else Finish(new Unanswered($"no answer from {through} in time"));
-        });
-    }
+    public void Ask(RegionId through, Message message, Address to, Action<Reply> complete) =>
+        world.AskThrough(this, through, to, message, Timeout, complete);
 
     private RegionId AnyRegion() => fleet.Regions[_chance.Next(fleet.Regions.Length)];
 

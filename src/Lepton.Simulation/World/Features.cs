@@ -27,6 +27,9 @@ internal sealed class Features(int seed, SimulationOptions options)
     /// <summary>Nodes become sick, and programs hang.</summary>
     public bool Sickness => options.WithAll;
 
+    /// <summary>Some steps are maps, whose items may fail or kill their workers.</summary>
+    public bool Maps => options.WithMaps ?? options.WithAll;
+
     /// <summary>The arguments of <c>lepton simulate faults</c> that select these features.</summary>
     public string Arguments => options.WithAll ? " --all"
         : (options.WithServices ? " --services" : "") + (options.WithBuddies == true ? " --buddies" : "")

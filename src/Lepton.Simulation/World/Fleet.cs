@@ -103,6 +103,9 @@ internal sealed class Fleet
     /// <summary>Some jobs have a time-out on progress, and their programs may hang.</summary>
     public bool HasHangs { get; set; }
 
+    /// <summary>Null: no job has a map.</summary>
+    public MapPlan? Maps { get; set; }
+
     public void Use(OrderPlan orders)
     {
         var queues = Queues.IsEmpty ? [new QueueSettings { Name = QueueSettings.DefaultName }] : Queues;

@@ -99,6 +99,7 @@ internal sealed class Host : SimProcess
         var now = Now();
         foreach (var shim in _kept)
         {
+            shim.Worker?.Adopt();
             var template = shim.Run.Template;
             var (attempt, capacity, end) = (shim.Attempt, template.Demand.Capacity, EndOf(shim));
             var found = new AdoptedAttempt(
@@ -189,7 +190,12 @@ internal sealed class Host : SimProcess
 
     /// <summary>A shim tells that its process is over; an agent that is down finds it out later.</summary>
     public void ProcessEnded(VirtualShim shim) =>
-        _world.After(this, TimeSpan.TicksPerMillisecond + _chance.Next(100_000), () => With((agent, now) => agent.Ended(shim.Attempt, EndOf(shim)!, now, _fx)));
+        _world.After(this, TimeSpan.TicksPerMillisecond + _chance.Next(100_000), () =>
+        {
+            void Report() => With((agent, now) => agent.Ended(shim.Attempt, EndOf(shim)!, now, _fx));
+            if (shim.Worker is { } worker) worker.Finish(Report);
+            else Report();
+        });
 
     /// <summary>The agent finds the mark of a pause at its next look.</summary>
     public void ProcessPaused(VirtualShim shim) => _world.After(this, _chance.Next(2_500_000), () => With((agent, _) =>
@@ -337,6 +343,7 @@ internal sealed class Host : SimProcess
         }
 
         if (_kept.Find(shim => shim.Attempt == stop.Attempt) is not { Running: true } shim) return;
+        shim.Worker?.NoteStop();
         if (stop.Grace is not { } grace || grace <= TimeSpan.Zero)
         {
             shim.Kill();
@@ -374,10 +381,11 @@ internal sealed class Host : SimProcess
             _ => (AttemptEndCause.ExitNonZero, ""),
         };
         ImmutableArray<ArtifactRef> artifacts = cause == AttemptEndCause.Completed && !shim.Run.Template.Outputs.IsEmpty ? [MadeBy(shim)] : [];
-        return new AttemptEnd(cause, shim.ExitCode, shim.Signal, message, shim.StartedAt, endedAt, artifacts, [])
+        var end = new AttemptEnd(cause, shim.ExitCode, shim.Signal, message, shim.StartedAt, endedAt, artifacts, [])
         {
             IsNodeFault = shim.MetFailedDisk,
         };
+        return shim.Worker?.Judge(end) ?? end;
     }
 
     private ArtifactRef MadeBy(VirtualShim shim)

@@ -61,6 +61,14 @@ internal sealed class VirtualShim
             RunsUnleased = Policy.Then == DisconnectAction.Run,
         });
         _exit = exit;
+        if (run is { Template.Map: not null, IsSetupOnly: false } && !FailsSetup && !FailsFetch)
+        {
+            Worker = new VirtualMapWorker(world, host, this);
+            Worker.Start();
+            Watch();
+            return;
+        }
+
         if (run.Template.Replica is null) FinishAt(world.Queue.Now + (long)(seconds * TimeSpan.TicksPerSecond));
         else Serve(chance);
         Watch();
@@ -82,6 +90,9 @@ internal sealed class VirtualShim
 
     /// <summary>One of its inputs has changed since the submit.</summary>
     public bool FailsFetch { get; }
+
+    /// <summary>Null unless it answers the items of a map.</summary>
+    public VirtualMapWorker? Worker { get; }
 
     public AttemptId Attempt { get; }
 
@@ -152,7 +163,7 @@ internal sealed class VirtualShim
         _world.Count(FaultKind.ProcessResumed);
         _world.Trace.Add(TraceKind.ProcessSignalled, _host.Name, "SIGCONT", Attempt);
         _world.Emit(new ProcessResumed(_host.Node, Attempt));
-        FinishAt(_finishAt + _world.Queue.Now - _pausedAt);
+        if (Worker is null) FinishAt(_finishAt + _world.Queue.Now - _pausedAt);
         if (_isAskedOnResume) Terminate();
     }
 
@@ -226,11 +237,12 @@ internal sealed class VirtualShim
         _finishAt = at;
         _world.Queue.At(at, () =>
         {
-            if (_finishAt == at && PausedSince is null) Finish();
+            if (_finishAt == at && PausedSince is null) Finish(_exit);
         });
     }
 
-    private void Finish()
+    /// <summary>The program exits by itself. On a sick node it fails instead.</summary>
+    public void Finish(int exit)
     {
         if (!Running || IsHung) return;
         if (_hangs)
@@ -243,7 +255,7 @@ internal sealed class VirtualShim
 
         MetFailedDisk = _host.Sickness == NodeConditionKind.Disk;
         var fails = MetFailedDisk || (_host.Sickness == NodeConditionKind.Failures && !Run.IsSetupOnly);
-        End(fails ? Comparison.Different + 1 : _exit, null, "finished");
+        End(fails ? Comparison.Different + 1 : exit, null, "finished");
     }
 
     private void Watch()

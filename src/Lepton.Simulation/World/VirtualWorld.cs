@@ -222,6 +222,28 @@ internal sealed class VirtualWorld : IWorldView
         });
     }
 
+    /// <summary>A call through the silo of one region to a machine of any region.</summary>
+    public void AskThrough(
+        SimProcess from, RegionId through, Address to, Message message, long timeout, Action<Reply> complete)
+    {
+        var (entry, life, done) = (SiloOf(through), from.Life, false);
+        void Finish(Reply reply)
+        {
+            if (done || from.Life != life) return;
+            done = true;
+            complete(reply);
+        }
+
+        void Answer(Reply reply) => Network.Send(entry, from, reply, () => Finish(reply));
+
+        Network.Send(from, entry, message, () => entry.Send(Address.Of(through), to, message, Answer));
+        After(from, timeout, () =>
+        {
+            if (done) Queue.Moot();
+            else Finish(new Unanswered($"no answer from {through} in time"));
+        });
+    }
+
     TimeSpan IWorldView.Now => TimeSpan.FromTicks(Queue.Now);
 
     /// <summary>The rows of buddy jobs are those that were accepted, whoever holds them.</summary>

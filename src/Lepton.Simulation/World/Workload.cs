@@ -58,6 +58,7 @@ internal sealed class Workload(ulong seed, Fleet fleet)
         spec = fleet.Pools?.Add(spec) ?? spec;
         spec = fleet.Orders?.Add(spec) ?? spec;
         if (fleet.HasHangs) spec = VirtualWatchdog.AddTo(spec, ref _hangs);
+        spec = fleet.Maps?.Add(spec) ?? spec;
         return new ClientJob(id, InResidency(spec, owner), $"body-{number}", satisfiable);
     }
 

@@ -21,17 +21,20 @@ public sealed class AllFeaturesTests
         return result.Faults[(int)FaultKind.MachineRented] > 0 && result.Faults[(int)FaultKind.RegionEvacuated] > 0
             && rows.Exists(row => row.Key.StartsWith("usage/", StringComparison.Ordinal))
             && tasks.Exists(task => task.Replica is not null)
-            && tasks.Exists(task => task.Setup is not null);
+            && tasks.Exists(task => task.Setup is not null)
+            && rows.Exists(row => row is RangeRow);
     });
 
-    [Fact]
-    public void Seeds_that_once_found_a_fault_are_clean()
+    [Theory]
+    [InlineData(true)]
+    [InlineData(false)]     // The first seeds were found in worlds without maps.
+    public void Seeds_that_once_found_a_fault_are_clean(bool withMaps)
     {
         var seeds = File.ReadLines(Path.Combine(AppContext.BaseDirectory, "seeds", "all.txt"))
             .Where(line => line is [not '#', ..])
             .Select(line => int.Parse(line.Split(' ')[0], CultureInfo.InvariantCulture));
 
-        foreach (var result in FaultSimulation.Run(All with { Seeds = [.. seeds] }))
+        foreach (var result in FaultSimulation.Run(All with { Seeds = [.. seeds], WithMaps = withMaps }))
         {
             Assert.True(result.Clean, FaultReport.Violations(result));
         }

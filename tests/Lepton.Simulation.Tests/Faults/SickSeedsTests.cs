@@ -14,7 +14,7 @@ public sealed class SickSeedsTests
     {
         var options = new SimulationOptions
         {
-            Seeds = [], WithAll = true, Plant = () => (Sabotage)Activator.CreateInstance(bug)!,
+            Seeds = [], WithAll = true, WithMaps = false, Plant = () => (Sabotage)Activator.CreateInstance(bug)!,
         };
 
         var found = Enumerable.Range(first, 200).SelectMany(seed => new Simulator(seed, options).Run().Violations);
