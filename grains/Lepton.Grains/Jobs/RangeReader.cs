@@ -28,7 +28,8 @@ internal sealed class RangeReader(IRegionStore store, TimeProvider clock, Func<M
             var reply = await machine(ask);
             if (reply is not MapRanges known) return reply;
             var most = Math.Clamp(ask.Limit, 1, RangesAtMost);
-            var ranges = await Stored(job.Job, job.Spec.Groups.First(step => step.Name == ask.Step).First, ask, most);
+            var step = job.Spec.Groups.First(group => group.Name == ask.Step).First;
+            var ranges = await Stored(job.Job, step, ask with { Limit = most }, known.Accepted);
             if (!ranges.IsEmpty || known.IsOver || !ask.Waits || limit.IsCancellationRequested)
             {
                 return known with { Ranges = ranges, IsOver = known.IsOver && ranges.Length < most };
@@ -39,17 +40,22 @@ internal sealed class RangeReader(IRegionStore store, TimeProvider clock, Func<M
         }
     }
 
-    private async Task<ImmutableArray<RangeResults>> Stored(JobId job, int step, ReadMap ask, int most)
+    /// <summary>A takeover in the middle of a buddy's repair can leave rows that the job has never accepted.</summary>
+    private async Task<ImmutableArray<RangeResults>> Stored(JobId job, int step, ReadMap ask, int accepted)
     {
         var ranges = ImmutableArray.CreateBuilder<RangeResults>();
-        for (var at = ask.From; ranges.Count < most;)
+        for (var at = ask.From; ranges.Count < ask.Limit;)
         {
-            var stored = await store.Read(RangeRow.KeyOf(job, step, ask.IsOrdered, at), CancellationToken.None);
-            if (stored?.Value.Row is not RangeRow row) break;
+            var number = ask.IsOrdered ? (await Row(byItem: true, at))?.Twin ?? accepted : at;
+            if (number >= accepted || await Row(byItem: false, number) is not { } row) break;
+            if (ask.IsOrdered && row.Results.First != at) break;
             ranges.Add(row.Results);
             at += ask.IsOrdered ? row.Results.Count : 1;
         }
 
         return ranges.ToImmutable();
+
+        async Task<RangeRow?> Row(bool byItem, int at) =>
+            (await store.Read(RangeRow.KeyOf(job, step, byItem, at), CancellationToken.None))?.Value.Row as RangeRow;
     }
 }

@@ -43,8 +43,8 @@ public sealed class RetryGrain(IRegionStore store) : Grain, IRetryGrain
         foreach (var map in job.Maps.OrEmpty().Where(map => map.Cursor > 0 && !plan.StartsOver(map.Step)))
         {
             var (retry, step) = (new MapRetry(map), job.Spec.Groups.First(group => group.Name == map.Step));
-            var scan = new RowScan(RangeRow.PrefixOf(of, step.First, byItem: true), false);
-            await foreach (var record in rows.Scan(scan, CancellationToken.None))
+            var scan = new RowScan(RangeRow.PrefixOf(of, step.First, byItem: false), false);
+            await foreach (var record in rows.Scan(scan, CancellationToken.None).Take(map.Ranges))
             {
                 foreach (var taken in retry.TakeOver((RangeRow)record.Value.Row, to))
                 {

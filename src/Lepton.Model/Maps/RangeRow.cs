@@ -28,9 +28,14 @@ internal sealed record RangeRow(
 {
     public const string Kind = "map", Prefix = Kind + "/";
 
+    /// <summary>The number of the other row, in a row that is found by its first item.</summary>
+    [Id(5)] public int Twin { get; init; }
+
     public override string Key => KeyOf(Job, Step, byItem: Number is null, Number ?? Results.First);
 
     public override RowIndex Index => new("", false, "", "", AcceptedAt);
+
+    public RangeRow ByItem() => this with { Number = null, Twin = Number ?? Twin };
 
     public static string PrefixOf(JobId job) => $"{Prefix}{job}/";
 

@@ -70,6 +70,9 @@ internal sealed record MapRanges([property: Id(0)] MapCounts Counts, [property: 
 {
     /// <summary>The job's host reads them from the store.</summary>
     [Id(2)] public ImmutableArray<RangeResults> Ranges { get; init; } = [];
+
+    /// <summary>How many ranges the job has accepted.</summary>
+    [Id(3)] public int Accepted { get; init; }
 }
 
 /// <param name="Total">Null until a worker has counted the items.</param>

@@ -38,7 +38,7 @@ internal sealed class MapRetry(MapState earlier)
                     ? range
                     : new(first, gap - first, range.File) { Skip = (range.Skip ?? 0) + first - range.First };
                 rows.Add(row with { Job = to, Number = _ranges++, Results = part });
-                rows.Add(row with { Job = to, Number = null, Results = part });
+                rows.Add(rows[^1].ByItem());
             }
 
             if (gap < end) AddFailed(gap);

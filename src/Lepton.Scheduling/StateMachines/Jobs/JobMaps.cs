@@ -31,7 +31,7 @@ internal static class JobMaps
         foreach (var (i, range) in done.Accepted.Index())
         {
             var byNumber = new RangeRow(row.Job, step.First, map.Ranges + i, range, now.At);
-            foreach (var kept in new[] { byNumber, byNumber with { Number = null } })
+            foreach (var kept in new[] { byNumber, byNumber.ByItem() })
             {
                 effects.Carry(kept.Key, new StoredMachine(kept, []));
             }
@@ -64,7 +64,7 @@ internal static class JobMaps
         }
 
         var map = MapState.In(row.Maps, step);
-        return new MapRanges(CountsOf(row, map), map.IsOver || row.EndedAt is not null);
+        return new MapRanges(CountsOf(row, map), map.IsOver || row.EndedAt is not null) { Accepted = map.Ranges };
     }
 
     public static ImmutableArray<GroupProgress> WithCounts(JobRow row, ImmutableArray<GroupProgress> groups) =>

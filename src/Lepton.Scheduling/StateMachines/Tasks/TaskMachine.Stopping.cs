@@ -163,6 +163,7 @@ public sealed partial class TaskMachine
     private void OnMissDeadline(MissDeadline missed, CallId call, Moment now, Effects effects)
     {
         effects.Reply(call, Ack.Done);
+        if (IsLive) effects.Save();     // An outdated activation fails at this write, and the order is repeated.
         if (IsLive || _row is { Phase: var phase } && phase.IsTerminal()) return;
         var deadline = missed.Run.Template.Deadline ?? now.At;
         _row = (_row ?? NewRow(missed.Run, now)) with
