@@ -1,4 +1,5 @@
-# Agents and tasks use the node's folders, which only a privileged namespace allows. See infra/docs/kubernetes-install.md.
+# Agents and tasks use the node's folders, which only a privileged namespace allows.
+# See infra/docs/operate/kubernetes-install.md.
 apiVersion: v1
 kind: Namespace
 metadata:

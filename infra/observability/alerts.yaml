@@ -1,4 +1,5 @@
-# Rules for Prometheus. The metrics: infra/docs/monitoring.md. What happens when something breaks: infra/docs/failures.md.
+# Rules for Prometheus. The metrics: infra/docs/operate/monitoring.md.
+# What happens when something breaks: infra/docs/concepts/failures.md.
 groups:
   - name: lepton
     rules:

@@ -70,7 +70,7 @@ public sealed partial class BadArgumentsPageTests
         await Row(2, "up", "--regions", "0");
         await Row(2, "up", "--port", "80");
         await Row(2, "simulate", "faults", "--seeds", "5..1");
-        DocSection.IsTrue("infra/docs/bad-days.md", "cli", ["| the command | exit code | what it says |", "|---|--:|---|", .. rows]);
+        DocSection.IsTrue("infra/docs/reference/bad-days.md", "cli", ["| the command | exit code | what it says |", "|---|--:|---|", .. rows]);
     }
 
     [GeneratedRegex(@"\s+")]

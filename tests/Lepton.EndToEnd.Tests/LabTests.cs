@@ -36,7 +36,7 @@ public sealed partial class LabTests
     [Fact]
     public async Task Three_machines_need_the_ten_commands_of_the_manual()
     {
-        var page = (await File.ReadAllTextAsync(RepositoryRoot.PathOf("infra", "docs", "operations.md"))).ReplaceLineEndings("\n");
+        var page = (await File.ReadAllTextAsync(RepositoryRoot.PathOf("infra", "docs", "operate", "operations.md"))).ReplaceLineEndings("\n");
         var section = page[page.IndexOf("## Three machines\n", StringComparison.Ordinal)..page.IndexOf("## Install\n", StringComparison.Ordinal)];
         var blocks = Block().Matches(section).Select(b => (Kind: b.Groups[1].Value, Text: b.Groups[2].Value)).ToList();
         Assert.Equal(["yaml", "sh", "sh", "sh", "sh"], blocks.Select(b => b.Kind));

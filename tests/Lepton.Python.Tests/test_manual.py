@@ -17,7 +17,7 @@ import lepton_orleans as lp
 @unittest.skipUnless(shutil.which("uv") and find_spec("tqdm"), "This test needs uv and tqdm.")
 class ManualTests(FolderTest):
     def test_the_lines_of_from_python_work_although_the_driver_is_killed(self) -> None:
-        page = (ROOT / "infra/docs/python.md").read_text()
+        page = (ROOT / "infra/docs/get-started/python.md").read_text()
         install, packages, drive, fetch = re.findall("```sh\n(.*?)```", page, re.DOTALL)
         for name, text in re.findall(r"Save this as `(\S+)`:\s+```python\n(.*?)```", page, re.DOTALL):
             self.put(name, text)

@@ -18,7 +18,7 @@ class MapTests(FleetTest):
         return self.script("driver.py")
 
     def test_the_script_of_the_manual_prints_what_its_page_says(self) -> None:
-        page = (ROOT / "infra/docs/map-python.md").read_text()
+        page = (ROOT / "infra/docs/guides/map-python.md").read_text()
         script, printed = re.search("```python\n(.*?)```.*?```text\n(.*?)```", page, re.DOTALL).groups()
         self.put("score.py", script)
         self.assertEqual(printed, self.script("score.py"))

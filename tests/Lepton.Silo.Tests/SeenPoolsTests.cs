@@ -86,7 +86,7 @@ public sealed class SeenPoolsTests : IDisposable
         Assert.Matches("""lepton_pool_machines\{.*market="OnDemand",phase="Launched",pool="gpu".*\} 1\b""", metrics);
         Assert.Matches(@"lepton_pool_usd_per_hour\{.*\} 0\.5\b", metrics);
         Assert.Matches(@"lepton_pool_failed_launches_total\{.*\} 1\b", metrics);
-        string[] files = ["infra/observability/alerts.yaml", "infra/docs/monitoring.md"];
+        string[] files = ["infra/observability/alerts.yaml", "infra/docs/operate/monitoring.md"];
         Assert.All(
             files.SelectMany(file => Regex.Matches(File.ReadAllText(RepositoryRoot.PathOf(file)), @"lepton_pool_\w+")),
             name => Assert.Contains($"\n{name}{{", metrics, StringComparison.Ordinal));

@@ -22,7 +22,7 @@ public sealed partial class CorpusTests
         var expected = SpecCorpus.Expected();
         Assert.Equal(expected.Keys.Order(StringComparer.Ordinal), found.Keys.Order(StringComparer.Ordinal));
         Assert.All(found, f => Assert.Equal(expected[f.Key], f.Value));
-        DocSection.IsTrue("infra/docs/bad-days.md", "specs", Rows(found));
+        DocSection.IsTrue("infra/docs/reference/bad-days.md", "specs", Rows(found));
     }
 
     [Fact]

@@ -1,5 +1,5 @@
 # Amazon EKS. These values follow the documents of AWS, and were not tried there.
-# infra/docs/kubernetes-clouds.md says what the cluster needs, and how to add IAM roles.
+# infra/docs/operate/kubernetes-clouds.md says what the cluster needs, and how to add IAM roles.
 
 region:
   service:

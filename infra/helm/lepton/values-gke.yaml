@@ -1,5 +1,5 @@
 # GKE Standard. These values follow Google's documents, and were not tried there.
-# infra/docs/kubernetes-clouds.md says what the cluster needs.
+# infra/docs/operate/kubernetes-clouds.md says what the cluster needs.
 
 region:
   storage:

@@ -1,5 +1,5 @@
 # NVIDIA's GPU Operator 25.10 or later, with its default of CDI. These values follow its sources, and were not tried.
-# infra/docs/kubernetes-clouds.md explains them.
+# infra/docs/operate/kubernetes-clouds.md explains them.
 
 gpus:
   runtimeClassName: nvidia

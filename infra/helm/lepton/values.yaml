@@ -1,4 +1,4 @@
-# infra/docs/kubernetes-install.md explains the values.
+# infra/docs/operate/kubernetes-install.md explains the values.
 
 # What infra/image.sh has built, with its tag. Required.
 image: ""

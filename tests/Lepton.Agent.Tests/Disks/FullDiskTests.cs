@@ -50,7 +50,7 @@ public sealed class FullDiskTests
             Assert.Null(bench.Tools.Conditions.Of(NodeConditionKind.Disk));
             Assert.True(Lepton.Agent.Health.DiskProbe.Run(readOnly, isThorough: false)?.IsBroken);
             Assert.Equal(AttemptEndCause.Completed, (await bench.Run(bench.Assignment(["true"]))).Cause);
-            DocSection.IsTrue("infra/docs/bad-days.md", "agent", Rows(refused.Message.Replace(bench.Folder, "/var/lib/lepton-agent", StringComparison.Ordinal), ReadOnly(readOnly)));
+            DocSection.IsTrue("infra/docs/reference/bad-days.md", "agent", Rows(refused.Message.Replace(bench.Folder, "/var/lib/lepton-agent", StringComparison.Ordinal), ReadOnly(readOnly)));
         }
         finally
         {

@@ -37,7 +37,7 @@ public sealed class BadRequestsPageTests
         }
 
         Assert.Empty(server.Lepton.Submits);
-        DocSection.IsTrue("infra/docs/bad-days.md", "http", ["| the request | status | what it says |", "|---|--:|---|", .. rows]);
+        DocSection.IsTrue("infra/docs/reference/bad-days.md", "http", ["| the request | status | what it says |", "|---|--:|---|", .. rows]);
     }
 
     private static IEnumerable<(string What, Func<HttpRequestMessage> Make)> Requests()

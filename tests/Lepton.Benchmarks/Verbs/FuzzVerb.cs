@@ -29,8 +29,8 @@ internal static partial class FuzzVerb
     {
         var bounds = parse.GetValue(Seeds)!.Split("..");
         var (first, last) = (int.Parse(bounds[0], CultureInfo.InvariantCulture), int.Parse(bounds[^1], CultureInfo.InvariantCulture));
-        var pages = Directory.GetFiles(RepositoryRoot.PathOf("infra", "docs"), "job-*.md");
-        var page = string.Concat(pages.Order(StringComparer.Ordinal).Select(File.ReadAllText)).ReplaceLineEndings("\n");
+        var pages = Directory.GetFiles(RepositoryRoot.PathOf("infra", "docs"), "job-*.md", SearchOption.AllDirectories);
+        var page = string.Concat(pages.OrderBy(Path.GetFileName, StringComparer.Ordinal).Select(File.ReadAllText)).ReplaceLineEndings("\n");
         var fuzz = new SpecFuzz(SpecFuzz.Trees(SpecBlock().Matches(page).Select(m => m.Groups[1].Value)));
         var watch = Stopwatch.StartNew();
         for (var seed = first; seed <= last; seed++) fuzz.Run(seed, parse.GetValue(Cases));

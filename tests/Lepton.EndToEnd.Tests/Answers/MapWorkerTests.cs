@@ -115,7 +115,7 @@ public sealed class MapWorkerTests(SharedFleet shared)
     public async Task The_spec_of_the_manual_gives_its_squares()
     {
         var lepton = (await shared.Ready()).Client();
-        var page = await File.ReadAllTextAsync(RepositoryRoot.PathOf("infra", "docs", "map.md"));
+        var page = await File.ReadAllTextAsync(RepositoryRoot.PathOf("infra", "docs", "guides", "map.md"));
         var job = (await lepton.SubmitAsync(page.Split("```")[1]["yaml".Length..], new SubmitOptions())).Job;
 
         var squares = (await Results(lepton, job)).Select(line => (int)line["result"]!);

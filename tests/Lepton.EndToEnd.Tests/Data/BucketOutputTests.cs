@@ -100,7 +100,7 @@ public sealed class BucketOutputTests
     }
 
     private static List<string> Examples(string page) =>
-        [.. File.ReadAllText(RepositoryRoot.PathOf("infra", "docs", page)).Split("```yaml\n")[1..]
+        [.. File.ReadAllText(RepositoryRoot.PathOf("infra", "docs", "guides", page)).Split("```yaml\n")[1..]
             .Select(block => block.Split("```")[0])];
 
     private static async Task Succeeds(SiloFleet fleet, string job)

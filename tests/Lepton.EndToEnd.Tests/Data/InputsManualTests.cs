@@ -28,7 +28,7 @@ public sealed class InputsManualTests : IAsyncDisposable
         await bucket.Put("models/base.bin", "weights ");
         await bucket.Put("books/a.txt", "one");
         await bucket.Put("books/old/b.txt", "two more");
-        var page = await File.ReadAllTextAsync(RepositoryRoot.PathOf("infra", "docs", "data-inputs.md"));
+        var page = await File.ReadAllTextAsync(RepositoryRoot.PathOf("infra", "docs", "guides", "data-inputs.md"));
         var blocks = page.ReplaceLineEndings("\n").Split("```").Where((_, i) => i % 2 == 1).ToList();
         var specs = blocks.Where(block => block.StartsWith("yaml")).Select(block => block[5..]).ToList();
 

@@ -18,7 +18,7 @@ public sealed partial class FirstJobTests
         await fleet.Eventually("the region to be ready", async client =>
             (await client.ListRegionsAsync()).Items is [{ ReadyNodes: 1 }]);
 
-        var page = File.ReadAllText(RepositoryRoot.PathOf("infra", "docs", "first-job.md")).ReplaceLineEndings("\n");
+        var page = File.ReadAllText(RepositoryRoot.PathOf("infra", "docs", "get-started", "first-job.md")).ReplaceLineEndings("\n");
         var blocks = Block().Matches(page).Select(m => (Language: m.Groups[1].Value, Text: m.Groups[2].Value)).ToList();
         var folder = Directory.CreateDirectory(Path.Combine(fleet.Home, "first-job")).FullName;
         await File.WriteAllTextAsync(Path.Combine(folder, "train.py"), blocks.Single(b => b.Language == "python").Text);

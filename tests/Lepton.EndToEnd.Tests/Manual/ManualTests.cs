@@ -29,7 +29,7 @@ public sealed partial class ManualTests
         await ClientExamples.Refused(fleet.Client(), """{"apiVersion":"lepton.dev/v1","kind":"Task","name":"big","run":{"command":["/bin/true"]},"resources":{"cpus":9000}}""");
 
         if (!IsThere("curl") || !IsThere("bash")) Assert.Skip("curl or bash is not installed.");
-        var (exitCode, output) = await Bash(fleet, Script(File.ReadAllText(RepositoryRoot.PathOf("infra", "docs", "api.md")).ReplaceLineEndings("\n")));
+        var (exitCode, output) = await Bash(fleet, Script(File.ReadAllText(RepositoryRoot.PathOf("infra", "docs", "reference", "api.md")).ReplaceLineEndings("\n")));
         Assert.True(exitCode == 0, output);
         Assert.Equal("Cancelled", (await fleet.Client().Job(Id().Match(output).Groups[1].Value).WaitAsync()).State);
     }

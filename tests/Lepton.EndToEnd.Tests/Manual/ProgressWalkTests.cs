@@ -11,7 +11,7 @@ public sealed class ProgressWalkTests
     public async Task The_second_job_takes_the_faster_model_and_a_short_job_overtakes_a_long_one()
     {
         var lines = new Queue<string[]>(
-            from line in File.ReadLines(RepositoryRoot.PathOf("infra", "docs", "progress.md"))
+            from line in File.ReadLines(RepositoryRoot.PathOf("infra", "docs", "guides", "progress.md"))
             where line.StartsWith("lepton ", StringComparison.Ordinal)
             select line.Split('#')[0].Trim().Split(' ')[1..]);
         await using var fleet = new Fleet();

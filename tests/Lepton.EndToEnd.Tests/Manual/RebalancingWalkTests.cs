@@ -71,7 +71,7 @@ public sealed partial class RebalancingWalkTests
     /// <summary>Lines of the block that asks for the plan.</summary>
     private static List<string> Walk()
     {
-        var page = File.ReadAllText(RepositoryRoot.PathOf("infra", "docs", "rebalancing.md")).ReplaceLineEndings("\n");
+        var page = File.ReadAllText(RepositoryRoot.PathOf("infra", "docs", "concepts", "rebalancing.md")).ReplaceLineEndings("\n");
         var block = Block().Matches(page).Select(m => m.Groups[1].Value).Single(
             b => b.Contains("--dry-run", StringComparison.Ordinal));
         return [.. block.Split('\n', StringSplitOptions.RemoveEmptyEntries)];

@@ -36,7 +36,7 @@ public sealed class BadDaysPageTests : IDisposable
         Row("read-only disk", Path.Combine(readOnly, "region.db"), Refusal(Path.Combine(readOnly, "region.db")), "the silo does not start");
         await Damaged();
 
-        DocSection.IsTrue("infra/docs/bad-days.md", "store", ["| the day | what it says | what happens |", "|---|---|---|", .. _rows]);
+        DocSection.IsTrue("infra/docs/reference/bad-days.md", "store", ["| the day | what it says | what happens |", "|---|---|---|", .. _rows]);
     }
 
     private async Task Full(string folder)

@@ -6,7 +6,7 @@ namespace Lepton.Kubernetes.Tests.Chart;
 internal static class InstallPage
 {
     public static string Text { get; } =
-        File.ReadAllText(RepositoryRoot.PathOf("infra/docs/kubernetes-install.md")).ReplaceLineEndings("\n");
+        File.ReadAllText(RepositoryRoot.PathOf("infra/docs/operate/kubernetes-install.md")).ReplaceLineEndings("\n");
 
     /// <summary>The blocks of a language, from a heading to the end of the page.</summary>
     public static IEnumerable<string> Blocks(string language, string heading = "# ") =>

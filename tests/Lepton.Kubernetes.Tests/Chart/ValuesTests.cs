@@ -15,7 +15,8 @@ public sealed class ValuesTests
     public static TheoryData<string> Accepted() =>
     [
         "{}", Invitation, "invitationSecret: own", .. InstallPage.Blocks("yaml"),
-        .. InstallPage.BlocksOf(File.ReadAllText(RepositoryRoot.PathOf("infra/docs/kubernetes-clouds.md")), "yaml"),
+        .. InstallPage.BlocksOf(
+            File.ReadAllText(RepositoryRoot.PathOf("infra/docs/operate/kubernetes-clouds.md")), "yaml"),
         .. Directory.GetFiles(RepositoryRoot.PathOf(ChartRelease.Chart), "values-*.yaml").Select(File.ReadAllText),
         "gpus: {mode: whole, runtimeClassName: nvidia, pools: [{count: 8, nodeSelector: {a: b}}]}",
     ];

@@ -113,7 +113,7 @@ public sealed class ConverterTests
     [Fact]
     public void The_manual_shows_what_the_converter_writes()
     {
-        var blocks = File.ReadAllText(RepositoryRoot.PathOf("infra", "docs", "coming-from.md")).Split("```");
+        var blocks = File.ReadAllText(RepositoryRoot.PathOf("infra/docs/get-started/coming-from.md")).Split("```");
         string Block(string language) =>
             blocks.First(b => b.StartsWith(language, StringComparison.Ordinal))[language.Length..];
         var parts = Regex.Split(Block("yaml\n"), @" *# \.\.\.\n").Select(Regex.Escape);

@@ -37,7 +37,7 @@ public sealed class DevicesOptionTests
     [Fact]
     public void Reads_the_inventory_that_the_manual_shows()
     {
-        var page = File.ReadAllText(RepositoryRoot.PathOf("infra", "docs", "devices.md")).ReplaceLineEndings("\n");
+        var page = File.ReadAllText(RepositoryRoot.PathOf("infra", "docs", "concepts", "devices.md")).ReplaceLineEndings("\n");
         var begin = page.IndexOf("\ndevices:\n  -", StringComparison.Ordinal) + 1;
         var shown = page[begin..page.IndexOf("```", begin, StringComparison.Ordinal)];
         var errors = new List<string>();

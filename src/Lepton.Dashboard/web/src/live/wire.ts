@@ -2,7 +2,7 @@ import type { Schemas } from "../../../obj/api";
 
 /**
  * Answers of the REST API under the names of the pages. Their fields come from the API's own description, which the build
- * reads; infra/docs/api.md explains them.
+ * reads; infra/docs/reference/api.md explains them.
  */
 
 /** What the server always sends, though its description leaves it open. */

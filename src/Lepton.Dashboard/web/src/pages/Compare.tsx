@@ -121,7 +121,7 @@ function Runs({ comparison, names }: { comparison: Comparison; names: Map<string
       )}
       {metrics.length === 0 ? (
         <div className="notice">
-          No task has reported a metric yet. To report metrics from a program, see infra/docs/metrics.md.
+          No task has reported a metric yet. To report metrics from a program, see infra/docs/guides/metrics.md.
         </div>
       ) : (
         <>
