@@ -9,8 +9,7 @@ internal static class ClientExamples
 {
     public static async Task<string> JobFromStartToEnd(Uri server)
     {
-        using var http = HttpLepton.NewHttpClient(server);      // http://127.0.0.1:8080
-        var lepton = new HttpLepton(http);
+        var lepton = new HttpLepton(server);      // http://127.0.0.1:8080
 
         var job = await lepton.StartAsync(new LeptonSpec("squares")
         {
