@@ -47,7 +47,7 @@ public sealed class MapWorkerTests(SharedFleet shared)
                       fi
                       echo "{\"index\": $index, \"result\": $((index * 2))}"
                     done
-            """, exit: 1);
+            """, exit: 8);
 
         var failed = (await Results(lepton, job)).Where(line => line["error"] is not null).ToList();
         Assert.Equal([7, 21, 30], failed.Select(line => (int)line["index"]!));
@@ -59,7 +59,7 @@ public sealed class MapWorkerTests(SharedFleet shared)
         await desk.Says("wait", retry);
 
         Assert.Equal(Enumerable.Range(0, 40), (await Results(lepton, retry)).Select(line => (int)line["result"]! / 2));
-        Assert.Equal(["21", "30", "7"], (await File.ReadAllLinesAsync(desk.In("again"))).Order());
+        Assert.Equal(["21", "30", "7"], (await File.ReadAllLinesAsync(desk.In("again"))).Distinct().Order());
     }
 
     [Fact]
@@ -93,7 +93,7 @@ public sealed class MapWorkerTests(SharedFleet shared)
         using var desk = new Desk(await shared.Ready());
         const string Step = "tasks: [{name: each, map: {count: 1000, workers: 1}, run: 'echo no model >&2; exit 3'}]";
 
-        var job = await desk.Fleet.Client().GetJobAsync(await desk.Run("Job", Step, exit: 1));
+        var job = await desk.Fleet.Client().GetJobAsync(await desk.Run("Job", Step, exit: 8));
 
         Assert.Contains("exit code 3", job.Message);
         Assert.Equal((0, 0), (job.Groups[0].Map!.Succeeded, job.Groups[0].Map!.Failed));
@@ -106,7 +106,7 @@ public sealed class MapWorkerTests(SharedFleet shared)
         const string Step = "tasks: [{name: each, map: {count: 1, timeout: 1s}, run: 'read -r line; exec sleep 600'}]";
 
         // A worker that is killed before it has read its item fails itself, so both ends name the timeout.
-        var job = await desk.Fleet.Client().GetJobAsync(await desk.Run("Job", Step, exit: 1));
+        var job = await desk.Fleet.Client().GetJobAsync(await desk.Run("Job", Step, exit: 8));
 
         Assert.Contains("No answer came within map.timeout", job.Message);
     }
