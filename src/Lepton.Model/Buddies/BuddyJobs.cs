@@ -36,7 +36,7 @@ internal static class BuddyJobs
         return dot > 0 && dot < end && IsBuddyKey(id[(dot + 1)..end]) ? new RegionId(id[..dot].ToString()) : null;
     }
 
-    /// <summary>The owner of the buddy job whose job, task or range row has this key; null: it is another row.</summary>
+    /// <summary>The owner of the buddy job whose job, task or range has this key; null: it is another row.</summary>
     public static RegionId? HomeOfRow(string key) =>
         key.StartsWith("job/", StringComparison.Ordinal) ? HomeIn(key.AsSpan(4))
         : key.StartsWith("task/", StringComparison.Ordinal) ? HomeIn(key.AsSpan(5))

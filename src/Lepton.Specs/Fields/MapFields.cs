@@ -10,8 +10,8 @@ internal static class MapFields
 
     private const int BatchAtMost = 100_000;
 
-    private static readonly TextShape Source =
-        new("a file", SpecLimits.ShortChars, (text, scope) => MapSteps.IsUri(text) ? InputUris.Check(text, scope) : null);
+    private static readonly TextShape Source = new(
+        "a file", SpecLimits.ShortChars, (text, scope) => MapSteps.IsUri(text) ? InputUris.Check(text, scope) : null);
 
     private static readonly ObjectShape<WorkersDocument> Workers = new ObjectShape<WorkersDocument>(() => new())
     {

@@ -8,14 +8,14 @@ using Lepton.Tests.Shared;
 namespace Lepton.Benchmarks.Maps;
 
 /// <summary>Maps a tiny Python function with two workers of Lepton and of Dask, in turns.</summary>
-internal sealed class MapSpeed(OneRegion region, Process driver)
+internal sealed class MapSpeed(OneRegion region, Process driver, bool onlyBatches)
 {
     private const int WarmUps = 10;
 
-    /// <summary>Dask's plain map takes minutes for so many items.</summary>
+    /// <summary>Dask's plain map takes minutes for so many items, so it runs once, last.</summary>
     private const int SlowFrom = 50_000;
 
-    public static async Task Run(int[] sizes, int runs, CancellationToken cancel)
+    public static async Task Run(int[] sizes, int runs, bool onlyBatches, CancellationToken cancel)
     {
         var dask = await CondaEnvironment.Installed("dask", "python=3.12", "distributed")
             ?? throw new UsageException("micromamba could not install Dask.");
@@ -34,7 +34,7 @@ internal sealed class MapSpeed(OneRegion region, Process driver)
         try
         {
             await driver.StandardOutput.ReadLineAsync(cancel);
-            var speed = new MapSpeed(region, driver);
+            var speed = new MapSpeed(region, driver, onlyBatches);
             for (var i = 0; i < WarmUps; i++) await speed.Measure("lepton", 1_000, cancel);
             await speed.Measure("dask", 1_000, cancel);
             foreach (var items in sizes) await speed.Compare(items, runs, cancel);
@@ -53,13 +53,15 @@ internal sealed class MapSpeed(OneRegion region, Process driver)
         var samples = new List<(string Tool, double CpuMs, double Seconds)>();
         for (var run = 0; run < runs; run++)
         {
-            string[] tools = run > 0 && items >= SlowFrom ? ["lepton", "batches"] : ["lepton", "batches", "dask"];
+            var isPlain = !onlyBatches && (items < SlowFrom || run == runs - 1);
+            string[] tools = isPlain ? ["lepton", "batches", "dask"] : ["lepton", "batches"];
             foreach (var tool in tools) samples.Add(await Measure(tool, items, cancel));
         }
 
         var byTool = samples.ToLookup(sample => sample.Tool);
         foreach (var (tool, peer) in new[] { ("dask", "dask"), ("batches", "dask with batches") })
         {
+            if (!byTool.Contains(tool)) continue;
             Print("cpu_ratio", "cpu_ms", sample => sample.CpuMs);
             Print("time_ratio", "seconds", sample => sample.Seconds);
 

@@ -19,15 +19,23 @@ internal static class MapVerb
         Description = "kill workers, an agent and a silo, and lose the home region",
     };
 
+    private static readonly Option<bool> s_onlyBatches = new("--only-batches")
+    {
+        Description = "leave out Dask's plain map, which takes minutes",
+    };
+
     public static Command Create()
     {
-        var command = new Command("map", "A map beside Dask, or through faults") { s_items, s_runs, s_faults };
+        var command = new Command("map", "A map beside Dask, or through faults")
+        {
+            s_items, s_runs, s_onlyBatches, s_faults,
+        };
         command.SetAction(async (parse, cancel) =>
         {
             var (sizes, runs) = (parse.GetValue(s_items) ?? [], parse.GetValue(s_runs));
             if (sizes.Append(runs).Min() < 1) throw new UsageException("--items and --runs take 1 or more.");
             if (parse.GetValue(s_faults)) return await MapFaults.Run(sizes.FirstOrDefault(1_000_000), cancel) ? 0 : 1;
-            await MapSpeed.Run(sizes is [] ? [1_000, 100_000] : sizes, runs, cancel);
+            await MapSpeed.Run(sizes is [] ? [1_000, 100_000] : sizes, runs, parse.GetValue(s_onlyBatches), cancel);
             return 0;
         });
         return command;
