@@ -29,6 +29,7 @@ internal sealed partial class DataOperations(OpenApiDocument document)
         var data = new DataOperations(document);
         data.AddArtifacts();
         data.AddInputs();
+        data.AddMaps();
         data.AddUploads();
         data.AddAppendable("logs", "Log", "log");
         data.AddAppendable("series", "Series", "metric series");
@@ -108,6 +109,28 @@ internal sealed partial class DataOperations(OpenApiDocument document)
             ("tags?", ListOf(Text)));
         copy.RequestBody = Body(Json, step);
         Answer(copy, 200, "The name of the upload, the URL of a part, or an empty text.", Json, Text);
+    }
+
+    private void AddMaps()
+    {
+        const string Worker = $"/data/maps/{Attempt}";
+        var range = ObjectOf(("first", Integer), ("count", Integer), ("isSuspect", Flag), ("end?", Integer));
+        var file = ObjectOf(
+            ("name", Text), ("region", ObjectOf(("value", Text))), ("sha256", Text), ("sizeBytes", LongInteger),
+            ("listed?", Integer), ("listedBytes?", LongInteger), ("isExecutable?", Flag));
+        var finished = ObjectOf(("first", Integer), ("count", Integer), ("file", file), ("failed", ListOf(Integer)));
+        var exchange = Add(HttpMethod.Post, Worker, "ExchangeMapItems", "Commit a worker's results, and lease items");
+        var ask = ObjectOf(
+            ("number", LongInteger), ("items?", ObjectOf(("total", Integer), ("digest", Text))),
+            ("finished?", ListOf(finished)), ("firstError?", Text), ("isFatal?", Flag), ("leases?", Integer),
+            ("leastItems?", Integer), ("mostItems?", Integer), ("suspect?", range), ("fault?", Text));
+        exchange.RequestBody = Body(Json, ask);
+        var leases = ObjectOf(("held", ListOf(range)), ("isDrained", Flag));
+        Answer(exchange, 200, "All leases of the attempt, and whether no other item waits.", Json, leases);
+
+        var results = Add(
+            HttpMethod.Get, $"{Worker}/results/{{step}}", "ReadEarlierMap", "Read the results of an earlier map");
+        Answer(results, 200, "One JSON line for each item, in order.", Binary, Bytes);
     }
 
     private void AddUploads()

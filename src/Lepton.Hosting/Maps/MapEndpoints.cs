@@ -39,6 +39,7 @@ internal static class MapEndpoints
             throw new ArgumentException($"{running.Id} does not read the results of {step}.");
         }
 
+        http.Response.ContentType = "application/octet-stream";
         for (var next = 0; ;)
         {
             var page = await Ask<MapRanges>(running.Id.Task.Job, new ReadMap(step, IsOrdered: true, next), http);

@@ -127,6 +127,7 @@ public sealed class StatusesTests : IAsyncLifetime
     private static string Fill(string path) => path
         .Replace(":move", ":move?to=eu-west", StringComparison.Ordinal)
         .Replace("{index}", "0", StringComparison.Ordinal)
+        .Replace("{first}", "0", StringComparison.Ordinal)
         .Replace("{region}", "us-east", StringComparison.Ordinal)
         .Replace("{name}", "n01", StringComparison.Ordinal)
         .Replace("{kind}", "Job", StringComparison.Ordinal)

@@ -12,9 +12,9 @@ public sealed partial class FakeLepton
     public Func<int, Stream>? MapRanges { get; set; }
 
     public Task<MapPage> ReadMapAsync(string id, MapQuery query, CancellationToken cancel = default) =>
-        Task.FromResult(MapPages?.Invoke(query) ?? throw Missing404("map", id));
+        Task.FromResult(MapPages?.Invoke(query) ?? throw Failure ?? Missing404("map", id));
 
     public Task<Stream> OpenMapRangeAsync(
         string id, int first, string? stepName = null, CancellationToken cancel = default) =>
-        Task.FromResult(MapRanges?.Invoke(first) ?? throw Missing404("map", id));
+        Task.FromResult(MapRanges?.Invoke(first) ?? throw Failure ?? Missing404("map", id));
 }

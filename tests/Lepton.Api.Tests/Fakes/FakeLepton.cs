@@ -124,7 +124,7 @@ public sealed partial class FakeLepton : ILepton
             Items = [],
             Contents = ImmutableSortedDictionary<string, string>.Empty,
             Cursor = "next",
-            Complete = (Ends ?? throw Missing404("route", id))(filter),
+            Complete = (Ends ?? throw Failure ?? Missing404("route", id))(filter),
         });
 
     public Dictionary<(string Job, int? Task), JobGoodput> Goodput { get; } = [];

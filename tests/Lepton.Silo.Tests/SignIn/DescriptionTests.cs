@@ -24,13 +24,13 @@ public sealed class DescriptionTests(SignedInFleet fleet) : IClassFixture<Signed
     private static readonly byte[] s_output = "model"u8.ToArray();
     private static readonly string s_hash = Convert.ToHexStringLower(SHA256.HashData(s_output));
 
-    /// <summary>Without a plan, broken GPU, checkpoint, certificate, buddy, session or store, these fail.</summary>
+    /// <summary>These need a plan, broken GPU, checkpoint, certificate, buddy, session, store or worker.</summary>
     private static readonly string[] s_refusedHere =
     [
         "ApplyPlan", "GetPlan", "GetPlanInputs", "GetRepair", "Invite", "MoveTask", "MoveTaskById", "Rebalance",
         "RejectPlan", "RemoveNode", "RemoveRegion", "RepairNode", "RollBackPlan", "SignOut",
         "ReadCheckpointFile", "ReadCheckpointFileById", "ExecInTask", "ForwardTaskPort", "TakeOverRegion",
-        "PinInputs", "SignInputs", "CopyInput",
+        "PinInputs", "SignInputs", "CopyInput", "ExchangeMapItems", "ReadEarlierMap", "ReadMapRange",
         "RemoveCluster", "SignUploadPart", "CompleteUpload", "AbortUpload",
     ];
 
@@ -66,6 +66,7 @@ public sealed class DescriptionTests(SignedInFleet fleet) : IClassFixture<Signed
         await ReadAll(api);
         await ChangeAll(api);
         await UseService(api);
+        await UseMap(api);
         await api.Call("ListAudit", Admin);
         foreach (var operation in api.Operations) await api.Call(operation.Id, token: null);
 
@@ -148,6 +149,16 @@ public sealed class DescriptionTests(SignedInFleet fleet) : IClassFixture<Signed
         string[] plain =
             ["CordonNode", "DrainNode", "ResumeNode", "KeepJob", "ReleaseJob", "RetryJob", .. s_refusedHere];
         foreach (var id in plain) await api.Call(id, Admin);
+    }
+
+    private async Task UseMap(DescribedApi api)
+    {
+        const string map = """
+            {"apiVersion": "lepton.dev/v1", "kind": "Job", "name": "map", "startAfter": "2099-01-01T00:00:00Z",
+             "tasks": [{"name": "each", "map": {"count": 1}, "run": {"command": ["true"]}}]}
+            """;
+        api.Variables["id"] = (string)JsonNode.Parse(await api.Call("SubmitTask", Admin, body: JsonBody(map)))!["job"]!;
+        foreach (var id in (string[])["ReadMap", "GetJob", "CancelJob"]) await api.Call(id, Admin);
     }
 
     private async Task UseService(DescribedApi api)

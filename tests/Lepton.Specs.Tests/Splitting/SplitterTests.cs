@@ -72,7 +72,7 @@ public sealed class SplitterTests
     [InlineData("- {name: a, run: {handler: noop}, grid: {1x: [1]}}", "tasks[0].grid.1x: \"1x\" is not a grid name: a letter, then letters, digits, ., _ and -. line 6:42")]
     [InlineData(
         "- {name: a, run: {handler: noop}, priority: 3}",
-        "priority: there is no such field here. Use one of name, inputs, split, grid, parameters, random, "
+        "priority: there is no such field here. Use one of name, inputs, split, map, grid, parameters, random, "
         + "earlyStopping, minSucceeded, labels, dependsOn, run, files, setup, volumes, "
         + "resources, placement, redundancy, gang, elastic, timeLimit, deadline, startAfter, retry, preemption, "
         + "disconnect, progress, checkpoint, estimate, spot, outputsTo, outputs. line 6:35")]
