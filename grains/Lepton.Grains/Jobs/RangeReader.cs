@@ -40,17 +40,16 @@ internal sealed class RangeReader(IRegionStore store, TimeProvider clock, Func<M
         }
     }
 
-    /// <summary>A takeover in the middle of a buddy's repair can leave rows that the job has never accepted.</summary>
     private async Task<ImmutableArray<RangeResults>> Stored(JobId job, int step, ReadMap ask, int accepted)
     {
         var ranges = ImmutableArray.CreateBuilder<RangeResults>();
         for (var at = ask.From; ranges.Count < ask.Limit;)
         {
-            var number = ask.IsOrdered ? (await Row(byItem: true, at))?.Twin ?? accepted : at;
-            if (number >= accepted || await Row(byItem: false, number) is not { } row) break;
-            if (ask.IsOrdered && row.Results.First != at) break;
+            var number = ask.IsOrdered ? (await Row(byItem: true, at))?.Twin : at;
+            var row = number is null ? null : await Row(byItem: false, number.Value);
+            if (row?.NextAfter(at, ask.IsOrdered, accepted) is not { } next) break;
             ranges.Add(row.Results);
-            at += ask.IsOrdered ? row.Results.Count : 1;
+            at = next;
         }
 
         return ranges.ToImmutable();

@@ -243,7 +243,7 @@ internal sealed class MapWorker(MapSpec map, Assignment assignment, AttemptFolde
         catch (Exception lost) when (lost is OperationCanceledException or InvalidOperationException
             or InvalidDataException or IOException or StoreUnavailableException)
         {
-            // The job leases these items again.
+            folder.TellLog($"the last results were not stored, so their items run again: {lost.Message}");
         }
     }
 

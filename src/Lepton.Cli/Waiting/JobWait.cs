@@ -16,21 +16,17 @@ internal static class JobWait
         watch ??= new Watch(context);
         string? said = null;
         var isPending = true;
-        return await Polling.Until(
+        return await new EndWait(context.Lepton, context.Time).Job(
             async cancel =>
             {
                 var job = await context.Lepton.GetJobAsync(id, cancel);
                 if (isPending) watch.IsPending(id, isPending = !await HasStarted(context, job, cancel));
                 await watch.Look(job, cancel);
-                return job;
-            },
-            job =>
-            {
                 var now = Progress(job);
                 if (now != said && !context.Print.Status.IsLive) context.Print.Note(said = now);
-                return TaskStates.IsJobOver(job.State);
+                return job;
             },
-            context.Time,
+            () => SecondsToNextLook(context, isPending),
             context.Cancel);
     }
 
@@ -39,17 +35,18 @@ internal static class JobWait
     {
         watch ??= new Watch(context);
         string? said = null;
-        return await Polling.Until(
-            cancel => context.Lepton.GetTaskAsync(id, cancel),
-            task =>
+        var isPending = true;
+        return await new EndWait(context.Lepton, context.Time).Task(
+            async cancel =>
             {
+                var task = await context.Lepton.GetTaskAsync(id, cancel);
                 var now = Progress(task);
                 if (context.Print.Status.IsLive) context.Print.Status.Show(now);
                 else if (now != said) context.Print.Note(said = now);
-                watch.IsPending(id, task.State == "Pending");
-                return TaskStates.IsOver(task.State);
+                watch.IsPending(id, isPending = task.State == "Pending");
+                return task;
             },
-            context.Time,
+            () => SecondsToNextLook(context, isPending),
             context.Cancel);
     }
 
@@ -97,6 +94,10 @@ internal static class JobWait
         var more = message.Replace("failed: task ", "task ", StringComparison.Ordinal);
         return said.EndsWith(more, StringComparison.Ordinal) ? said : $"{said}: {more}";
     }
+
+    /// <summary>An end is heard at once. Looks keep the progress and the exit code of a timeout current.</summary>
+    private static int SecondsToNextLook(CommandContext context, bool isPending) =>
+        isPending || context.Print.Status.IsLive ? 1 : 5;
 
     /// <summary>A job is pending until the first of its tasks is placed.</summary>
     private static async Task<bool> HasStarted(CommandContext context, JobDetail job, CancellationToken cancel)

@@ -19,30 +19,8 @@ public readonly record struct JobHandle(ILepton Lepton, string Id)
     public TaskHandle TaskAt(int index) => new(Lepton, $"{Id}/{index}");
 
     /// <summary>Waits until the job is over, however it ended.</summary>
-    public Task<JobDetail> WaitAsync(TimeProvider? time = null, CancellationToken cancel = default)
-    {
-        var (self, serverWaits) = (this, true);
-        return Polling.Until(Look, job => TaskStates.IsJobOver(job.State), time ?? TimeProvider.System, cancel);
-
-        async Task<JobDetail> Look(CancellationToken c)
-        {
-            var job = await self.GetAsync(c);
-            if (!serverWaits || TaskStates.IsJobOver(job.State)) return job;
-            try
-            {
-                var end = new EndsFilter { Limit = 0, WaitSeconds = EndsFilter.LongestWaitSeconds };
-                if (!(await self.Lepton.WaitForEndsAsync(job.Id, end, c)).Complete) return job;
-            }
-            catch (Exception e) when (e is LeptonException or NotSupportedException)
-            {
-                // A server of 0.2.0 lacks the call, and a short timeout or a proxy may cut it. Polling always works.
-                serverWaits = false;
-                return job;
-            }
-
-            return await self.GetAsync(c);
-        }
-    }
+    public Task<JobDetail> WaitAsync(TimeProvider? time = null, CancellationToken cancel = default) =>
+        new EndWait(Lepton, time ?? TimeProvider.System).Job(GetAsync, () => EndsFilter.LongestWaitSeconds, cancel);
 
     /// <summary>Waits until the job is over, and expects that it succeeded.</summary>
     /// <exception cref="JobFailedException">It did not; it names tasks, attempts and reasons.</exception>

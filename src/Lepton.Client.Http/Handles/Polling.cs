@@ -12,9 +12,17 @@ public static class Polling
     private static readonly Backoff s_backoff =
         new(TimeSpan.FromMilliseconds(50), TimeSpan.FromSeconds(1), factor: 1.5);
 
-    public static async Task<T> Until<T>(
+    public static Task<T> Until<T>(
         Func<CancellationToken, Task<T>> ask,
         Func<T, bool> done,
+        TimeProvider time,
+        CancellationToken cancel) => Until(ask, done, null, time, cancel);
+
+    /// <param name="wait">Lets the server wait after an answer, and returns whether that replaces the pause.</param>
+    internal static async Task<T> Until<T>(
+        Func<CancellationToken, Task<T>> ask,
+        Func<T, bool> done,
+        Func<T, CancellationToken, Task<bool>>? wait,
         TimeProvider time,
         CancellationToken cancel)
     {
@@ -22,7 +30,7 @@ public static class Polling
         {
             var answer = await Retry(ask, Patience, time, cancel);
             if (done(answer)) return answer;
-            await Task.Delay(s_backoff.Pause(pauses), time, cancel);
+            if (wait is null || !await wait(answer, cancel)) await Task.Delay(s_backoff.Pause(pauses), time, cancel);
         }
     }
 

@@ -13,11 +13,8 @@ public readonly record struct TaskHandle(ILepton Lepton, string Id)
     public Task<TaskExplanation> ExplainAsync(CancellationToken cancel = default) => Lepton.ExplainAsync(Id, cancel);
 
     /// <summary>Waits until the task is over, however it ended.</summary>
-    public Task<TaskDetail> WaitAsync(TimeProvider? time = null, CancellationToken cancel = default)
-    {
-        var self = this;
-        return Polling.Until(c => self.GetAsync(c), task => TaskStates.IsOver(task.State), time ?? TimeProvider.System, cancel);
-    }
+    public Task<TaskDetail> WaitAsync(TimeProvider? time = null, CancellationToken cancel = default) =>
+        new EndWait(Lepton, time ?? TimeProvider.System).Task(GetAsync, () => EndsFilter.LongestWaitSeconds, cancel);
 
     /// <summary>The log as it grows, until the task is over.</summary>
     public IAsyncEnumerable<LogPage> FollowLogAsync(LogRead? from = null, TimeProvider? time = null, CancellationToken cancel = default) =>

@@ -61,12 +61,8 @@ internal static class InputEndpoints
     private static async Task<IResult> For(
         string job, int index, int attempt, HttpContext http, Func<RunningAttempt, Task<IResult>> answer)
     {
-        if (!JobId.TryParse(job, out var id)) throw new ArgumentException($"'{job}' is not a job id.");
-        var (services, asked) = (http.RequestServices, new AttemptId(new TaskId(id, index), attempt));
-        var store = services.GetRequiredService<IRegionStore>();
-        var self = services.GetRequiredService<RegionDirectory>().Self;
-        var running = await RunningAttempt.Find(asked, store, self, http.RequestAborted);
-        if (running is null || (http.Features.Get<MachineName>() is { } machine && !running.IsOn(machine)))
+        var asked = RunningAttempt.IdOf(job, index, attempt);
+        if (await RunningAttempt.OfCaller(asked, http) is not { } running)
         {
             return Results.Problem($"{asked} does not run on the caller.", statusCode: StatusCodes.Status404NotFound);
         }

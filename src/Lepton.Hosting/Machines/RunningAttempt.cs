@@ -1,6 +1,8 @@
 using Lepton.Contracts;
 using Lepton.Identity;
 using Lepton.Model;
+using Microsoft.AspNetCore.Http;
+using Microsoft.Extensions.DependencyInjection;
 
 namespace Lepton.Hosting;
 
@@ -19,6 +21,20 @@ internal sealed record RunningAttempt(AttemptId Id, RunSpec Run, NodeId? Node)
             GuestRow { End: null, Run: { } run } row when row.Attempt == attempt => new(attempt, run, row.Node),
             _ => null,
         };
+    }
+
+    /// <summary>The attempt that a route names.</summary>
+    public static AttemptId IdOf(string job, int index, int attempt) => JobId.TryParse(job, out var id)
+        ? new(new TaskId(id, index), attempt)
+        : throw new ArgumentException($"'{job}' is not a job id.");
+
+    /// <summary>Returns null also if the caller has a certificate that is not that of the attempt's node.</summary>
+    public static async Task<RunningAttempt?> OfCaller(AttemptId attempt, HttpContext http)
+    {
+        var self = http.RequestServices.GetRequiredService<RegionDirectory>().Self;
+        var store = http.RequestServices.GetRequiredService<IRegionStore>();
+        var running = await Find(attempt, store, self, http.RequestAborted);
+        return http.Features.Get<MachineName>() is { } machine && running?.IsOn(machine) != true ? null : running;
     }
 
     public bool IsOn(MachineName machine) => machine.Role == MachineRole.Node && $"{machine}" == Node?.ToString();

@@ -83,14 +83,9 @@ internal static class MapEndpoints
 
     private static async Task<RunningAttempt> Running(string job, int index, int attempt, HttpContext http)
     {
-        if (!JobId.TryParse(job, out var id)) throw new ArgumentException($"'{job}' is not a job id.");
-        var (services, asked) = (http.RequestServices, new AttemptId(new TaskId(id, index), attempt));
-        var self = services.GetRequiredService<RegionDirectory>().Self;
-        var store = services.GetRequiredService<IRegionStore>();
-        var running = await RunningAttempt.Find(asked, store, self, http.RequestAborted);
-        return running is not null && (http.Features.Get<MachineName>() is not { } machine || running.IsOn(machine))
-            ? running
-            : throw new InvalidOperationException($"{asked} does not run on the caller.");
+        var asked = RunningAttempt.IdOf(job, index, attempt);
+        return await RunningAttempt.OfCaller(asked, http)
+            ?? throw new InvalidOperationException($"{asked} does not run on the caller.");
     }
 
     private static async Task<T> Ask<T>(JobId job, Message message, HttpContext http)

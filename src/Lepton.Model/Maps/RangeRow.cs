@@ -35,6 +35,14 @@ internal sealed record RangeRow(
 
     public override RowIndex Index => new("", false, "", "", AcceptedAt);
 
+    /// <summary>
+    /// Where a reader continues who finds this numbered row at a position; null: the row does not count. A takeover
+    /// in the middle of a buddy's repair can leave rows that the job has never accepted.
+    /// </summary>
+    public int? NextAfter(int position, bool isOrdered, int accepted) =>
+        Number >= accepted || (isOrdered && Results.First != position) ? null
+        : position + (isOrdered ? Results.Count : 1);
+
     public RangeRow ByItem() => this with { Number = null, Twin = Number ?? Twin };
 
     public static string PrefixOf(JobId job) => $"{Prefix}{job}/";

@@ -31,7 +31,7 @@ class Result(Facts):
     """One run of a sweep that has ended. `outputs` is None unless it succeeded."""
 
     outputs: Folder | None
-    diverged: bool = field(default=False, repr=False)
+    ranks: dict[str, dict[str, float]] = field(default_factory=dict, repr=False)
 
     def result(self) -> Any:
         """Returns what the function returned; None if it was stopped early."""
@@ -51,13 +51,12 @@ class Results(list[Result]):
         return [run for run in self if run.state == "Succeeded"]
 
     def best(self, *, minimize: str | None = None, maximize: str | None = None) -> Result:
-        """A task has no key to ask the server, so its node says which runs have diverged."""
+        """The run that ranks first in `lepton compare`. A task has no key, so its node supplies the ranks."""
         goal = require_goal(goal_of(minimize, maximize) or self._goal)
-        metric, sign = goal["metric"], 1 if goal["goal"] == "minimize" else -1
-        sound = [run for run in self.succeeded() if not run.diverged]
-        if not (sound := [run for run in sound if math.isfinite(run.metrics.get(metric, math.nan))]):
+        metric, direction = goal["metric"], goal["goal"]
+        if not (ranked := [run for run in self if metric in run.ranks.get(direction, {})]):
             raise no_best(self, metric)
-        return min(sound, key=lambda run: (run.stopped_early, sign * run.metrics[metric]))
+        return min(ranked, key=lambda run: run.ranks[direction][metric])
 
     def rows(self) -> list[dict[str, Any]]:
         return [run.row() for run in self]
@@ -74,6 +73,15 @@ def _result(run: dict[str, Any]) -> Result:
     if outputs:
         with contextlib.suppress(FileNotFoundError, LeptonError):
             params.update(_read(outputs.path, "params") or {})
-    # An agent of 0.2.0 does not say which runs have diverged.
-    diverged = run.get("diverged", any("loss" in k.lower() and not math.isfinite(v) for k, v in metrics.items()))
-    return Result(run["index"], run["state"], run.get("stoppedEarly", False), params, metrics, outputs, diverged)
+    ranks = run["ranks"] if "ranks" in run else _ranks_of_older_agent(run, metrics)
+    return Result(run["index"], run["state"], run.get("stoppedEarly", False), params, metrics, outputs, ranks)
+
+
+def _ranks_of_older_agent(run: dict[str, Any], metrics: dict[str, float]) -> dict[str, dict[str, float]]:
+    """An agent of 0.2.0 supplies no ranks, so the values take their place."""
+    finite = {name: value for name, value in metrics.items() if math.isfinite(value)}
+    if run["state"] != "Succeeded" or any("loss" in name.lower() for name in metrics.keys() - finite.keys()):
+        return {}
+    signs = {"minimize": 1, "maximize": -1}
+    is_stopped = run.get("stoppedEarly", False)
+    return {goal: {k: math.inf if is_stopped else sign * v for k, v in finite.items()} for goal, sign in signs.items()}

@@ -116,12 +116,14 @@ public sealed partial class FakeLepton : ILepton
     /// <summary>Says whether a wait for ends is complete; null: the server is of 0.2.0.</summary>
     public Func<EndsFilter, bool>? Ends { get; set; }
 
+    public Func<EndsFilter, IEnumerable<TaskDetail>> Ended { get; set; } = _ => [];
+
     public Task<TaskEnds> WaitForEndsAsync(string id, EndsFilter filter, CancellationToken cancel = default) =>
         Task.FromResult(new TaskEnds
         {
             Job = id,
             State = "Active",
-            Items = [],
+            Items = [.. Ended(filter)],
             Contents = ImmutableSortedDictionary<string, string>.Empty,
             Cursor = "next",
             Complete = (Ends ?? throw Failure ?? Missing404("route", id))(filter),

@@ -22,4 +22,18 @@ public sealed class WaitTests
         Assert.Equal("us-east.01AAA", run.Lines[^1]);
         Assert.Equal(0, (await CliRun.Of(server, "wait", "us-east.01AAA", "us-east.01CCC/3")).Exit);
     }
+
+    [Fact]
+    public async Task The_server_tells_the_end_of_a_job()
+    {
+        await using var server = await ApiServer.Start();
+        server.Lepton.Jobs.Add(FakeLepton.AJob("us-east.01AAA"));
+        server.Lepton.Ends = filter =>
+        {
+            server.Lepton.Jobs[0] = FakeLepton.AJob("us-east.01AAA", filter.WaitSeconds > 0 ? "Succeeded" : "Failed");
+            return true;
+        };
+
+        Assert.Equal(0, (await CliRun.Of(server, "wait", "us-east.01AAA", "--timeout", "2m")).Exit);
+    }
 }

@@ -46,6 +46,30 @@ public sealed class JobHandleTests
         Assert.Equal(("Failed", expectedLooks), ((await Job.WaitAsync(_time)).State, looks));
     }
 
+    [Theory]
+    [InlineData(1, 1)]
+    [InlineData(50, 3)]
+    [InlineData(1_000_000, 5)]
+    public async Task A_wait_for_a_task_follows_the_ends_of_its_job_unless_they_are_many(int tasks, int expectedWaits)
+    {
+        var awaited = $"{Id}/{tasks - 1}";
+        _lepton.Tasks.Add(FakeLepton.ATask(awaited));
+        var (waits, looks) = (new List<EndsFilter>(), 0);
+        _lepton.Ends = _ => false;
+        _lepton.Ended = filter =>
+        {
+            var indexes = Enumerable.Range(0, tasks).Skip(waits.Count * filter.Limit).Take(filter.Limit);
+            waits.Add(filter);
+            return indexes.Select(index => FakeLepton.ATask($"{Id}/{index}", "Failed"));
+        };
+        _lepton.BeforeGet = () => _lepton.Tasks[0] = FakeLepton.ATask(
+            awaited, ++looks == 9 || waits.Sum(wait => wait.Limit) >= tasks ? "Failed" : "Running");
+
+        Assert.Equal("Failed", (await Job.TaskAt(tasks - 1).WaitAsync(_time)).State);
+        Assert.Equal([null, .. Enumerable.Repeat("next", expectedWaits - 1)], waits.Select(wait => wait.Cursor));
+        Assert.Equal(tasks > 100 ? 9 : expectedWaits + 1, looks);
+    }
+
     [Fact]
     public async Task Watching_gives_each_state_once_and_ends_with_the_last()
     {
