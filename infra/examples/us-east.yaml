@@ -13,9 +13,9 @@ fleet:
 times:
   nodeLease: 15s                   # right of an agent to run its tasks unheard
   heartbeatEvery: 1s
-  leaseMargin: 5s                  # clock drift and time of flight, before a node is given up
+  leaseMargin: 5s                  # clock drift and time of flight, before a node is declared lost
   delegationLease: 60s             # right of a region to run another's tasks unheard
-  outageLease: 1h                  # how long running work goes on after an orderly stop
+  outageLease: 1h                  # how long running work continues after a graceful shutdown
   regionBeatEvery: 1s
 limits:
   storeQueue: 8192                 # writes that wait for the disk; beyond, callers are told "busy"
@@ -28,9 +28,9 @@ planning:
   standbyPercent: 0                # the same as percent of the ready nodes; the larger of both counts
   repairPercent: 20                # of the nodes, and of the devices, that may be out when the region empties a node for a repair
   minimumRun: 1m                   # not preempted before; doubled each time a task was preempted
-  reserveAfter: 10s                # of waiting; then room is reserved, and others start only in front of it
-  reservations: 16                 # tasks and gangs that have room reserved at the same time; 0: none
-  loadWeight: 1                    # of other regions with room: how much their free share counts,
+  reserveAfter: 10s                # of waiting; then capacity is reserved, and others start only in front of it
+  reservations: 16                 # tasks and gangs that have capacity reserved at the same time; 0: none
+  loadWeight: 1                    # of other regions with capacity: how much their free share counts,
   priceWeight: 0                   # what a task costs there by the hour (their prices below),
   latencyWeight: 0                 # and the round trip there (links below); the data comes first
 rebalancing:                       # running work that is better off in another region

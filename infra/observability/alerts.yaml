@@ -44,7 +44,7 @@ groups:
         labels: { severity: warning }
         annotations:
           summary: "The copy of the buddy jobs of {{ $labels.home }} is {{ $value }} s behind."
-          description: "A takeover would go on from older checkpoints. Check the link to the buddy, and its disk."
+          description: "A takeover would resume from older checkpoints. Check the link to the buddy, and its disk."
       - alert: LeptonStandInHoldsJobs
         expr: max by (home, region) (lepton_buddy_awaiting_home) == 1
         for: 30m
@@ -58,7 +58,7 @@ groups:
         labels: { severity: warning }
         annotations:
           summary: "{{ $labels.team }}/{{ $labels.service }} lacks {{ $value }} replicas in {{ $labels.region }}."
-          description: "They find no room, or do not get ready. Run `lepton service status`."
+          description: "They find no capacity, or do not get ready. Run `lepton service status`."
       - alert: LeptonServiceFailing
         expr: max by (region, team, service) (lepton_service_failures) >= 3
         labels: { severity: critical }

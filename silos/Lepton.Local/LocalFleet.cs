@@ -131,7 +131,7 @@ public sealed class LocalFleet(LocalOptions options) : IAsyncDisposable
             if (await Ended(agent)) return;
             if (agent.WasRefused)
             {
-                AnsiConsole.MarkupLineInterpolated($" [red]agent {agent.Plan.Node} does not start ({agent.Epitaph()}); the fleet goes on without it[/]");
+                AnsiConsole.MarkupLineInterpolated($" [red]agent {agent.Plan.Node} does not start ({agent.Epitaph()}); the fleet continues without it[/]");
                 agent.Dispose();
                 return;
             }

@@ -41,7 +41,7 @@ internal static class OutageNotice
     {
         if (done.Until is not { } until) return "No task runs.";
         var time = until.UtcDateTime.ToString("u", CultureInfo.InvariantCulture);
-        var words = $"Running tasks go on until {time}.";
+        var words = $"Running tasks continue until {time}.";
         if (!done.Unleased.IsEmpty) words += $" Tasks on {Named(done.Unleased)} have only {shortLease}.";
         return done.UnleasedRegions.IsEmpty
             ? words

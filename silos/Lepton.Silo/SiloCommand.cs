@@ -21,7 +21,7 @@ public sealed class SiloCommand(TextWriter output, TextWriter error, Cancellatio
         var anew = new Option<bool>("--begin-anew")
         {
             Description =
-                "Start although the store began empty and others remember the region: what it held is given up, "
+                "Start although the store began empty and others remember the region: what it held is discarded, "
                 + "except for jobs that a buddy holds. Needed for one start only.",
         };
         var seat = new Option<bool>("--seat-only")
@@ -201,7 +201,7 @@ public sealed class SiloCommand(TextWriter output, TextWriter error, Cancellatio
             await error.WriteLineAsync(
                 "  Its disk may not be mounted. Mount it, or restore a backup (lepton region restore). "
                 + "If its data is lost, start it once with --begin-anew: jobs that a buddy holds come home, and "
-                + "the rest is given up.");
+                + "the rest is abandoned.");
             return SiloExit.Wrong;
         }
 

@@ -36,7 +36,7 @@ internal sealed class GlobalOptions
 
     public Option<TimeSpan?> Timeout { get; } = new("--timeout")
     {
-        Description = "Give up after this time, e.g. 30s, 5m, 1h30m.",
+        Description = "Stop waiting after this time, e.g. 30s, 5m, 1h30m.",
         HelpName = "TIME",
         Recursive = true,
         CustomParser = Durations.Parse,

@@ -62,7 +62,7 @@ internal sealed class MachineAsker(HolderGateway gateway)
     public static LeptonException Unreachable(RegionId region, string why) => LeptonException.Of(
         ProblemCodes.RegionUnreachable,
         $"Region {region} does not answer: {why}",
-        $"Wait until {region} is back, or look at `lepton regions`; other regions go on.",
+        $"Wait until {region} is back, or look at `lepton regions`; other regions continue.",
         retryAfter: s_retryAfter);
 
     /// <summary>An activation from an earlier holding refuses one message, and leaves. The next one answers.</summary>

@@ -58,8 +58,8 @@ public sealed class ElasticTests
         var attempt = Assert.Single((await client.GetTaskAsync(gaveWay[0].Id)).Attempts);
         Assert.Equal("Resized", attempt.End);
         Assert.Contains(
-            $"Preempted for {other}/0, which waits for the room.", attempt.Message, StringComparison.Ordinal);
-        Assert.Contains("only on room that nobody else waits for", (await client.ExplainAsync(gaveWay[0].Id)).Evidence, StringComparison.Ordinal);
+            $"Preempted for {other}/0, which waits for the capacity.", attempt.Message, StringComparison.Ordinal);
+        Assert.Contains("only on capacity that nobody else waits for", (await client.ExplainAsync(gaveWay[0].Id)).Evidence, StringComparison.Ordinal);
 
         await File.WriteAllTextAsync(Path.Combine(fleet.Home, "waits"), "");
         await fleet.Eventually("the array to grow again", "us-east", async c => await Running(c, sweep) == 3);

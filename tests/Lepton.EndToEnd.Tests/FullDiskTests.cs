@@ -39,7 +39,7 @@ public sealed class FullDiskTests
             Assert.Equal(HttpStatusCode.ServiceUnavailable, refused?.StatusCode);
             Assert.NotNull(refused!.Headers.RetryAfter?.Delta);
             var said = await refused.Content.ReadAsStringAsync(TestContext.Current.CancellationToken);
-            Assert.Contains("has no room", said, StringComparison.Ordinal);
+            Assert.Contains("has no space", said, StringComparison.Ordinal);
             Assert.Contains("Free space", said, StringComparison.Ordinal);
             // Everything that was acknowledged is there, and reading goes on.
             Assert.True((await fleet.Client(Region).ListJobsAsync(new JobFilter())).Items.Length > 0);

@@ -38,7 +38,7 @@ public sealed class OutageTests : IAsyncDisposable
         await CountOn(2);
 
         await StopOwner(Programs.SigTerm);
-        Assert.Contains("Running tasks go on until", _fleet.Output, StringComparison.Ordinal);
+        Assert.Contains("Running tasks continue until", _fleet.Output, StringComparison.Ordinal);
         await CountOn(Lease + 3);
         await File.WriteAllTextAsync(Path.Combine(_fleet.Home, "go"), "");
         _fleet.StartSilo(Owner);

@@ -16,6 +16,8 @@ public sealed partial class WordingTests
         Term(@"[Bb]y (its|their) word", "reports"),
         Term(@"[Pp]ass(ed|es) over", "ignored"),
         Term(@"[Pp]ieces? of work", "task"),
+        Term(@"[Oo]rderly stop", "graceful shutdown"),
+        Term(@"(?:[Hh]as|had|found|there is) (?:no )?room", "capacity, or space"),
         Term(@"[Pp]apers", "credentials, or certificate"),
     ];
 

@@ -1,5 +1,5 @@
 #!/usr/bin/env python3
-"""A training that can lose its machine at any moment and goes on elsewhere. Needs nothing but Python.
+"""A training that can lose its machine at any moment and resumes elsewhere. Needs nothing but Python.
 
     python3 train.py --steps 1000 --seconds-a-step 0.05
 

@@ -17,7 +17,7 @@ SAVE_EVERY = 500
 
 
 def restore(model, optimiser):
-    """Step to go on from; 0: there is no checkpoint."""
+    """Step to resume from; 0: there is no checkpoint."""
     try:
         with open(MANIFEST, encoding="utf-8") as file:
             manifest = json.load(file)

@@ -1,5 +1,5 @@
 #!/usr/bin/env python3
-"""PyTorch on all GPUs of a gang. It goes on from its newest checkpoint, in as many processes as there are then.
+"""PyTorch on all GPUs of a gang. It resumes from its newest checkpoint, in as many processes as there are then.
 
 torchrun starts this program once for each GPU and tells it its rank. Without torchrun it works as well, with one
 process for each member: command: [python, train_torch.py].
@@ -28,7 +28,7 @@ def save(step, model, optimiser):
 
 
 def restore(model, optimiser):
-    """All go on from what the first process finds. Returns the step; 0: there is no checkpoint."""
+    """All resume from what the first process finds. Returns the step; 0: there is no checkpoint."""
     found = [None]
     if dist.get_rank() == 0 and os.path.exists(CHECKPOINT):
         found = [torch.load(CHECKPOINT, map_location="cpu", weights_only=True)]

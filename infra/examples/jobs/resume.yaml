@@ -1,4 +1,4 @@
-# Work that may lose its machine at any moment: it saves how far it is, and goes on from there.
+# Work that may lose its machine at any moment: it saves how far it is, and resumes from there.
 apiVersion: lepton.dev/v1
 kind: Task
 name: resume

@@ -11,6 +11,6 @@ run:
   script: |
     saved=$LEPTON_CHECKPOINT_DIR/step
     step=$(cat "$saved" 2>/dev/null || echo 0)
-    echo "goes on from step $step in $LEPTON_REGION"
+    echo "resumes from step $step in $LEPTON_REGION"
     trap 'echo "$step" >"$saved"; exit 0' TERM
     while true; do step=$((step + 1)); echo "$step" >"$saved"; sleep 1; done

@@ -53,8 +53,8 @@ internal static class Placements
         }
 
         var rule = task.Attempt > 1 ? "restarted there"
-            : task.Region == outcome.Job.Owner ? "job's region had room"
-            : $"{outcome.Job.Owner} had no room";
+            : task.Region == outcome.Job.Owner ? "job's region had capacity"
+            : $"{outcome.Job.Owner} was full";
         var fetched = outcome.Tasks
             .Where(other => group.DependsOn.OrEmpty().Contains(other.Group))
             .SelectMany(other => other.Artifacts)

@@ -36,6 +36,6 @@ internal sealed class RegionCopies(AttemptTools tools, Assignment assignment)
         if (await _data.Has(sha256, Residency, cancel)) return;
         throw disk.WhyNever(assignment.Attempt, file.Length) is { } never
             ? new InvalidDataException(never)
-            : new StoreUnavailableException("other tasks take the room on the disk that their machine shares with the region", unknown: false);
+            : new StoreUnavailableException("other tasks use the space on the disk that their machine shares with the region", unknown: false);
     }
 }

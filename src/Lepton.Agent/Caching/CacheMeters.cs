@@ -13,7 +13,7 @@ internal static class CacheMeters
         Count("downloads", () => counts.Downloads, "Inputs and artifacts that the cache has fetched.");
         Count("downloaded_bytes", () => counts.DownloadedBytes, "Bytes of those downloads.");
         Count("hits", () => counts.Hits, "Reads that needed no download of their own.");
-        Count("evictions", () => counts.Evictions, "Entries that were removed for room or age.");
+        Count("evictions", () => counts.Evictions, "Entries that were removed for space or age.");
         meter.CreateObservableGauge(
             "lepton_cache_bytes", () => new Measurement<double>(cache.Bytes, tags), null, "Size of the cache.");
 

@@ -37,7 +37,7 @@ internal static class AgentCommand
             Of("--cpus", "N", "Cores offered, down to thousandths, as in 2 or 0.5. Default: all."),
             Of("--memory", "SIZE", "Memory offered, as in 4GiB or 16G. Default: all, less a reserve under systemd."),
             Of("--label", "KEY=VALUE", "A label of the machine, as in zone=a. May be given several times; zone and rack say in which failure domains it stands."),
-            Of("--taint", "KEY=VALUE:EFFECT", "Keeps tasks away that do not tolerate it, as in gpu=h100:NoSchedule (PreferNoSchedule: while others have room). May be given several times."),
+            Of("--taint", "KEY=VALUE:EFFECT", "Keeps tasks away that do not tolerate it, as in gpu=h100:NoSchedule (PreferNoSchedule: while others have capacity). May be given several times."),
             Of(
                 "--volume", "NAME=PATH",
                 "A shared file system that specs may name, as in data=/mnt/data or data=/mnt/data,ro,teams=vision+nlp. "

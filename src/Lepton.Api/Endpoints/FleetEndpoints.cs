@@ -66,7 +66,7 @@ internal static class FleetEndpoints
         api.MapDelete("/nodes/{region}/{name}", async (string region, string name, ILepton l, CancellationToken c) =>
                 Results.Json(await l.RemoveNodeAsync($"{region}/{name}", c), LeptonJson.Default.NodeRemoved))
             .WithName("RemoveNode").WithTags("fleet").WithSummary("Remove a node and revoke its certificate")
-            .WithDescription("Its agent is cut off at once. What it runs ends with its lease and goes on elsewhere.").Takes()
+            .WithDescription("Its agent is cut off at once. What it runs ends with its lease and continues elsewhere.").Takes()
             .Produces<NodeRemoved>().Fails(404, 409, 415);
         api.MapDelete("/regions/{region}", async (string region, ILepton l, CancellationToken c, bool force = false) =>
                 Results.Json(
@@ -82,7 +82,7 @@ internal static class FleetEndpoints
                 Results.Json(await l.RemoveClusterAsync(name, c), LeptonJson.Default.ClusterRemoved))
             .WithName("RemoveCluster").WithTags("fleet")
             .WithSummary("Revoke the certificates of a Kubernetes cluster's bridge and nodes")
-            .WithDescription("The region that it has joined does it. What runs there goes on elsewhere.").Takes()
+            .WithDescription("The region that it has joined does it. What runs there continues elsewhere.").Takes()
             .Produces<ClusterRemoved>().Fails(404, 409, 415);
         api.MapPost("/invitations", async (ILepton l, CancellationToken c, string kind = "node", string? region = null, string? name = null, int? seconds = null) =>
                 Results.Json(

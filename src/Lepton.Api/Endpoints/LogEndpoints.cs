@@ -32,7 +32,7 @@ internal static class LogEndpoints
         .WithSummary("A task's log, also after its node is gone")
         .WithDescription(
             "Without attempt: the newest. With limit: one page from offset, its place in the Lepton-Log-* headers. " +
-            "With follow: goes on until the attempt, or without attempt the task, is over.")
+            "With follow: continues until the attempt, or without attempt the task, is over.")
         .Takes(Parameters)
         .Produces<string>(StatusCodes.Status200OK, "text/plain")
         .Fails(404, 409);

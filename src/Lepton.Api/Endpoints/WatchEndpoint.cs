@@ -21,7 +21,7 @@ internal static class WatchEndpoint
         .WithName("Watch").WithTags("fleet").WithSummary("What happens, as it happens")
         .WithDescription(
             "Server-sent events: first a snapshot, then deltas, joined once a second. The last value wins. "
-            + "With Last-Event-ID it goes on behind that event, or begins with a snapshot where that is too long ago. "
+            + "With Last-Event-ID it continues after that event, or begins with a snapshot where that is too long ago. "
             + "The data of an event have the schema that stands under its name.")
         .Takes("region")
         .Produces<WatchEvents>(StatusCodes.Status200OK, EventStream)

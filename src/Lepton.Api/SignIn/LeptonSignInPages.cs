@@ -17,7 +17,7 @@ public static class LeptonSignInPages
         KeyCookie.Write(context, begun);
         AuditTrail.IsAbout(context, $"sign-in of {begun.Who.Name}: {begun.Who.Role} of team {begun.Who.Team}");
         return SignInPage.Write(
-            context, "Signed in", $"<p><a href=\"{SignInPage.Text(Local(to))}\">Go on as {SignInPage.Text(begun.Who.Name)}</a></p>", next: Local(to));
+            context, "Signed in", $"<p><a href=\"{SignInPage.Text(Local(to))}\">Continue as {SignInPage.Text(begun.Who.Name)}</a></p>", next: Local(to));
     }
 
     public static Task Refuse(HttpContext context, string why)

@@ -39,7 +39,7 @@ internal static class EvacuateCommand
             foreach (var warning in state.Warnings) context.Print.Warn(warning);
             if (!parsed.GetValue(dryRun))
             {
-                context.InDoubt = ("what was begun stays so.", "Repeat the command to go on.");
+                context.InDoubt = ("what was begun stays so.", "Repeat the command to continue.");
                 state = await Follow(context, state, Step);
             }
 
@@ -102,7 +102,7 @@ internal static class EvacuateCommand
         }
 
         if (state.PlainJobCount == 0) return;
-        context.Print.Line($"{Words.Count(state.PlainJobCount, "live plain job")} cannot move. Such jobs go on in "
+        context.Print.Line($"{Words.Count(state.PlainJobCount, "live plain job")} cannot move. Such jobs continue in "
             + $"other regions where they may, but only while the silo of {state.Region} runs.");
         context.Print.Table(Grids.Of(state.PlainJobs, context.Print.Wide, context.Now));
         if (state.PlainJobCount > state.PlainJobs.Length) context.Print.Note("all: lepton jobs --live");

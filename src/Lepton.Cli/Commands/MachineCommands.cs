@@ -185,7 +185,7 @@ internal static class MachineCommands
     public static Command RemoveRegion(Runner runner)
     {
         var name = new Argument<string>("name") { Description = "The region, as the fleet names it.", HelpName = "NAME" };
-        var force = new Option<bool>("--force") { Description = "Give up the jobs and files that exist only there." };
+        var force = new Option<bool>("--force") { Description = "Discard the jobs and files that exist only there." };
         var command = new Command(
             "remove", "Revoke the certificates of a region: the others stop talking to it.") { name, force };
         runner.Bind(command, async (parsed, context) =>

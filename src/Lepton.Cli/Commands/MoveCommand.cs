@@ -67,7 +67,7 @@ internal static class MoveCommand
         }
         while (filter.Cursor is not null);
         return tasks.Count > 0 ? tasks : throw LeptonException.Of(
-            ProblemCodes.Conflict, $"Nothing of {id} runs.", "Only running tasks are moved; others start where there is room.");
+            ProblemCodes.Conflict, $"Nothing of {id} runs.", "Only running tasks are moved; others start where there is capacity.");
     }
 
     private static string Said(MoveAccepted accepted)

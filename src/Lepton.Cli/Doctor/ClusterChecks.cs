@@ -14,7 +14,7 @@ internal static class ClusterChecks
 
     private static IEnumerable<Finding> Of(ClusterDetail cluster, Func<string, bool> isCurrent)
     {
-        const string Meanwhile = "Tasks go on, but new nodes cannot join and cordons are not seen.";
+        const string Meanwhile = "Tasks continue, but new nodes cannot join and cordons are not seen.";
         var bridge = $"the bridge of {cluster.Name} in {cluster.Region}";
         if (cluster.State == ClusterDetail.Silent)
         {

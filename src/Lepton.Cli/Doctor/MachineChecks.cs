@@ -65,7 +65,7 @@ internal static class MachineChecks
         null => Finding.Warn(
             "disk", $"the free space at {home} cannot be determined",
             "LEPTON_HOME may point to a file system that does not report it."),
-        < BytesNeeded and var free => Finding.Fail("disk", $"{Words.Bytes(free)} free at {home}", $"Make room: below {Words.Bytes(BytesNeeded)} a store soon refuses new work."),
+        < BytesNeeded and var free => Finding.Fail("disk", $"{Words.Bytes(free)} free at {home}", $"Free some space: below {Words.Bytes(BytesNeeded)} a store soon refuses new work."),
         < BytesWanted and var free => Finding.Warn("disk", $"{Words.Bytes(free)} free at {home}", $"Logs and artifacts grow up to their limits; {Words.Bytes(BytesWanted)} is a comfortable start."),
         { } free => Finding.Ok("disk", $"{Words.Bytes(free)} free at {home}"),
     };

@@ -33,7 +33,7 @@ internal sealed class DrillView(Printer print, TextWriter output)
         Check(verdict.AcceptedTwice, "Every task has one outcome.", "Accepted or run again after an outcome");
         Check(verdict.OutputsMissing, "Every output downloads under the old id.", "Output missing or wrong");
         Check(verdict.Restarted, "No attempt in another region started again.", "Started again in a living region");
-        Check(verdict.BegunAnew, "Every lost task went on from its checkpoint.", "Began without its checkpoint");
+        Check(verdict.BegunAnew, "Every lost task resumed from its checkpoint.", "Began without its checkpoint");
         Line(report.WaitExit == ExitCodes.Done, $"`lepton wait` at the dead address ended with {report.WaitExit}.");
         print.Line("");
         print.Line(report.HasPassed ? "The drill has passed: no work was lost." : "The drill has failed.");

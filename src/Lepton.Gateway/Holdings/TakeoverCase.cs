@@ -56,7 +56,7 @@ internal sealed record TakeoverCase(Holding Holding, IReadOnlyDictionary<RegionI
         var unheard = Seats.Voters.Regions.Count(voter => !Seats.Words.ContainsKey(voter)) >= Seats.Voters.Majority;
         var since = target == Holding.Holder || heard is null ? "" : $" after {heard:u}";
         return $"No buddy job is lost: the copy in {target} is whole"
-            + (unheard ? $", unless the silent regions went on without it{since}." : ".")
+            + (unheard ? $", unless the silent regions continued without it{since}." : ".")
             + (target == Holding.Holder ? "" : " The newest checkpoints and log lines may be missing.");
     }
 

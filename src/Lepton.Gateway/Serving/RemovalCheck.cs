@@ -27,7 +27,7 @@ internal sealed class RemovalCheck(RegionDirectory directory, MachineAsker asker
             ProblemCodes.Conflict,
             $"{leaving} was not removed. {string.Join(' ', sentences.OfType<string>())}",
             (views.Contains(null) ? "Ask again when all regions answer. " : "Let jobs finish, and get their files. ")
-            + $"To give up what is only there: lepton region remove {leaving} --force");
+            + $"To discard what is only there: lepton region remove {leaving} --force");
     }
 
     private static string? Sentence(RegionId region, RegionId leaving, RegionView? view)

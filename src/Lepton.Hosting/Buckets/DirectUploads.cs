@@ -42,7 +42,7 @@ internal sealed class DirectUploads(
     public OpenUpload Of(string id, string? node) =>
         blobs.Journal.Find(id) is { Upload: not null } upload && upload.Node == node
             ? upload
-            : throw new InvalidOperationException("The upload is not known. It may have been given up.");
+            : throw new InvalidOperationException("The upload is not known. It may have been aborted.");
 
     public async Task<SignedObject> SignPart(OpenUpload upload, PartAsk part, CancellationToken cancel)
     {

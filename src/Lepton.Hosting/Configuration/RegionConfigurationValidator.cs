@@ -30,7 +30,7 @@ public static class RegionConfigurationValidator
         c.Cluster?.Check(c, errors);
         PrivateAddress(c, errors);
         errors.Check(
-            c.Store.Postgres is null || c.Limits.StoreBytes == 0, "limits.storeBytes", c.Limits.StoreBytes, "nothing: it is PostgreSQL that has room or not");
+            c.Store.Postgres is null || c.Limits.StoreBytes == 0, "limits.storeBytes", c.Limits.StoreBytes, "nothing: PostgreSQL manages its own disk space");
         Times(c.Times, errors);
         Limits(c.Limits, errors);
         Planning(c.Planning, errors);

@@ -18,7 +18,7 @@ internal static class BudgetWords
         PendingReason.BudgetExhausted,
         $"its job has spent {TeamBudget.Usd(spending.UsdMicros)} of budget.maxUsd, "
         + $"{TeamBudget.Usd(spending.Budget.UsdMicros)}",
-        $"cancel it, and go on from its checkpoints: lepton retry {job} --failed --set budget.maxUsd=MORE");
+        $"cancel it, and resume from its checkpoints: lepton retry {job} --failed --set budget.maxUsd=MORE");
 
     public static string Left(BudgetState team, RegionId region) =>
         $"team {team.Budget.Team} has {Left(team.Budget.UsdMicros, team.SpentUsdMicros)} in {region} "

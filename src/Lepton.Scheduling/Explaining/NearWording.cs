@@ -20,7 +20,7 @@ internal static class NearWording
         var others = ledger.Nodes.Count - kept.Count;
         return new(
             term.Kind == NearKind.Near ? PendingReason.NoEligibleNode : PendingReason.SpreadImpossible,
-            $"asked {Wording.Asked(shape.Demand)} {Asked(term)}; {Wording.Count(kept.Count, "node")} of {self} {(kept.Count == 1 ? "has" : "have")} room: {Why(term, rules, shape, kept)}{(others > 0 ? $"; {Wording.Count(others, "other node")} could not take it anyway" : "")}",
+            $"asked {Wording.Asked(shape.Demand)} {Asked(term)}; {Wording.Count(kept.Count, "node")} of {self} {(kept.Count == 1 ? "has" : "have")} capacity: {Why(term, rules, shape, kept)}{(others > 0 ? $"; {Wording.Count(others, "other node")} could not take it anyway" : "")}",
             Help(term));
     }
 
@@ -83,7 +83,7 @@ internal static class NearWording
     private static string Help(NearTerm term) => term.Kind switch
     {
         NearKind.Near =>
-            "wait until such a task runs where there is room, or make it a preference (placement.affinity.mode: "
+            "wait until such a task runs where there is capacity, or make it a preference (placement.affinity.mode: "
             + "prefer)",
         NearKind.Away when term.IsTheirs => "wait until one of them ends: they ask to be alone (placement.antiAffinity)",
         NearKind.Away => "wait until one of them ends, or make it a preference (placement.antiAffinity.mode: prefer)",

@@ -119,7 +119,7 @@ internal static class OwnRegion
         {
             return new(
                 PendingReason.InsufficientCapacity,
-                $"asked {asked}; the room on {Wording.Count(c.Held.Count, "node")} of {self} is held for others: "
+                $"asked {asked}; the capacity on {Wording.Count(c.Held.Count, "node")} of {self} is held for others: "
                 + string.Join(", ", c.Held.Take(3)),
                 "wait until a task ends, give it a time limit so that it may run in front of a reservation, or allow more regions");
         }

@@ -152,7 +152,7 @@ internal sealed class ReplicaPlanner
             if (count >= _row.Desired)
             {
                 if (waiting is null || !claimsIt) break;
-                Stop(_current, waiting, "It found no room, and its successor may take that of an older replica.");
+                Stop(_current, waiting, "It found no capacity, and its successor may take that of an older replica.");
                 count--;
             }
 

@@ -43,7 +43,7 @@ internal sealed class SuccessiveHalving(EarlyStopping rule)
             : string.Create(
                 CultureInfo.InvariantCulture,
                 $"Stopped early at step {step}: {rule.Metric} {rule.ValueOf(score):G4} ranks {place} of {all.Count}, "
-                + $"and the best {kept} go on.");
+                + $"and the best {kept} continue.");
     }
 
     /// <summary>How many of the sorted scores are lower.</summary>

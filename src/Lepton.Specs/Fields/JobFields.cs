@@ -70,7 +70,7 @@ internal static class JobFields
         .Field("earlyStopping", SweepFields.EarlyStopping, d => d.EarlyStopping, (d, v) => d with { EarlyStopping = v },
             "Stops the tasks whose metric falls behind, by successive halving.")
         .Field("minSucceeded", new IntShape(1, SpecLimits.Tasks), d => d.MinSucceeded,
-            (d, v) => d with { MinSucceeded = v }, "Later steps go on if this many of the tasks succeed. Default: all.")
+            (d, v) => d with { MinSucceeded = v }, "Later steps run if this many of the tasks succeed. Default: all.")
         .AddWork();
 
     public static readonly ObjectShape<JobDocument> Job = new ObjectShape<JobDocument>(() => new())

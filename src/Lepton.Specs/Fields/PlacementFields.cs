@@ -64,7 +64,7 @@ internal static class PlacementFields
         .Field("mode", Mode,
             d => d.Mode,
             (d, v) => d with { Mode = v },
-            "prefer: where most of it is, while there is room. require: only where all of it is. Default: prefer.")
+            "prefer: where most of it is, while there is capacity. require: only where all of it is. Default: prefer.")
         .Field("maxEgressUsd", Rules.Usd, d => d.MaxEgressUsd, (d, v) => d with { MaxEgressUsd = v },
             "Leaves out each region to which bringing all data of the task, or of its array or split, costs more.");
 

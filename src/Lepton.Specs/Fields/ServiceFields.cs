@@ -82,7 +82,7 @@ internal static class ServiceFields
         .Field("maxWaiting", new IntShape(0, MostRequests), d => d.MaxWaiting, (d, v) => d with { MaxWaiting = v },
             "How many requests may wait at one silo. Default 1000.")
         .Field("drain", SpanOrZero, d => d.Drain, (d, v) => d with { Drain = v },
-            "How long open requests may go on before a replica is stopped. Default 5m.")
+            "How long open requests may continue before a replica is stopped. Default 5m.")
         .Field("route", Route, d => d.Route, (d, v) => d with { Route = v },
             "least: to the replica with the fewest open requests. prefix: prompts that begin alike stay together.")
         .Field("deadline", Span, d => d.Deadline, (d, v) => d with { Deadline = v },
@@ -101,7 +101,7 @@ internal static class ServiceFields
     private static readonly ObjectShape<UpdateDocument> Update = new ObjectShape<UpdateDocument>(() => new())
         .Field("unavailable", new IntShape(0, ServiceRules.MostReplicas), d => d.Unavailable,
             (d, v) => d with { Unavailable = v },
-            "How many replicas may stop before their successors are ready, when there is no other room. Default 1.")
+            "How many replicas may stop before their successors are ready, when there is no other capacity. Default 1.")
         .Field("steady", SpanOrZero, d => d.Steady, (d, v) => d with { Steady = v },
             "A new replica has started well when it has been ready for this long. Default 30s.")
         .Field("canary", Canary, d => d.Canary, (d, v) => d with { Canary = v },

@@ -59,7 +59,7 @@ internal static class SweepFields
             .Field("minSteps", new IntShape(1, Steps), d => d.MinSteps, (d, v) => d with { MinSteps = v },
                 "The step at which tasks are first compared. Default 1.")
             .Field("reduction", new IntShape(2, 100), d => d.Reduction, (d, v) => d with { Reduction = v },
-                "One of this many tasks goes on, and is compared again at this many times the step. Default 3.")
+                "One of this many tasks continues, and is compared again at this many times the step. Default 3.")
             .Field("maxSteps", new IntShape(2, Steps), d => d.MaxSteps, (d, v) => d with { MaxSteps = v },
                 "No task is stopped at or behind this step.");
 

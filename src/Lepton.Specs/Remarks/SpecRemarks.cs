@@ -36,7 +36,7 @@ internal static partial class SpecRemarks
         var program = at.Field("run").Field(run.Script is null ? "command" : "script");
         if (ScriptForSh(run) is { } script && BashWords.In(script) is { } word)
         {
-            notes.Add(program, $"sh may not know '{word}', and then goes on without it.", "Use bash.");
+            notes.Add(program, $"sh may not know '{word}', and then continues without it.", "Use bash.");
         }
 
         if (work.Gang is not null) Mpi(run.Script ?? string.Join(' ', run.Command ?? []), program, notes);

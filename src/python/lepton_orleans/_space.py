@@ -46,7 +46,7 @@ def randint(low: int, high: int) -> Distribution:
 
 @dataclass(frozen=True)
 class Halving:
-    """Successive halving: at `min_steps`, and each `reduction` times later, the best 1 / `reduction` go on."""
+    """Successive halving: at `min_steps`, and each `reduction` times later, the best 1 / `reduction` continue."""
 
     min_steps: int = 1
     reduction: int = 3

@@ -156,8 +156,8 @@ public sealed class FullDiskTests
         DocSection.Row(
             "full disk, a task runs",
             "nothing",
-            "it runs to its end: its lease is renewed and its exit code recorded in room that was set aside; "
-            + "its log says how much is missing once there is room"),
+            "it runs to its end: its lease is renewed and its exit code recorded in space that was set aside; "
+            + "its log says how much is missing once there is space"),
         DocSection.Row("read-only state folder", DocSection.Code("The agent of us-east/n01 cannot run: " + readOnly), "the agent leaves with exit code 1; whoever keeps it starts it again"),
         DocSection.Row("rubbish in the state folder", "nothing", "what cannot be read is removed; attempts that can be read are adopted"),
     ];

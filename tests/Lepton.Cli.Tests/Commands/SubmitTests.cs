@@ -107,7 +107,7 @@ public sealed class SubmitTests
         Assert.Equal(
             """
             train: 1 task, would be owned by us-east, queue default; nothing was submitted
-            WOULD  start: room now in us-east
+            WOULD  start: free capacity now in us-east
             REGION   NODES  FIT  START             $/H    EST. COST  REASON                REJECTED BECAUSE
             us-east  2      1    now               0.1    0.01       -                     1 asked 2 cpus, most free 1
             eu-west  3      0    in 5m (2m to 9m)  12.50  -          InsufficientCapacity  the freest has 1 cpus free

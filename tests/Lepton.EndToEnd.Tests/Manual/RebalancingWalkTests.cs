@@ -112,6 +112,6 @@ public sealed partial class RebalancingWalkTests
     [GeneratedRegex("does not answer|A later coordinator")]
     private static partial Regex Interruption();
 
-    [GeneratedRegex(@"goes on from step [1-9]\d* in (eu-west|ap-south)")]
+    [GeneratedRegex(@"resumes from step [1-9]\d* in (eu-west|ap-south)")]
     private static partial Regex GoesOn();
 }

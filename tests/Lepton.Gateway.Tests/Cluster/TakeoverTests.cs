@@ -64,7 +64,7 @@ public sealed class TakeoverTests : IRegionMembers
         Assert.Equal(["remove eu-west", "force us-east"], _done);
         Assert.Equal(("us-east", HoldingDetail.Alone), (takeover.Holding.Holder, takeover.Holding.State));
         Assert.Contains(
-            "is whole, unless the silent regions went on without it after 2026-11-23 11:55:00Z",
+            "is whole, unless the silent regions continued without it after 2026-11-23 11:55:00Z",
             takeover.Losses[0],
             StringComparison.Ordinal);
         Assert.Contains("plain jobs of eu-west", takeover.Losses[1], StringComparison.Ordinal);

@@ -74,7 +74,7 @@ public sealed class StoreConfigurationTests : IDisposable
     [InlineData("store: {postgres: Host=db}\ncluster: {redis: 'a:1', address: 0.0.0.0}", "an address of this machine")]
     [InlineData("store: {postgres: Host=db}\ncluster: {redis: 'a:1', address: 10.0.0.11}", "an https address for the region")]
     [InlineData("store: {postgres: Host=db}\ncluster: {redis: 'a:1', probeTimeout: 10ms}", "cluster.probeTimeout")]
-    [InlineData("store: {postgres: Host=db}\nlimits: {storeBytes: 1GiB}", "PostgreSQL that has room")]
+    [InlineData("store: {postgres: Host=db}\nlimits: {storeBytes: 1GiB}", "PostgreSQL manages its own disk space")]
     [InlineData("store: {postgres: 'postgres://lepton:pine-marten-7@db/lepton'}", "names and values")]
     [InlineData("store: {postgres: Host=db, Password=pine-marten-7}", "connection string")]
     [InlineData("store: {postgers: Host=db}", "Did you mean 'postgres'?")]

@@ -65,7 +65,7 @@ public sealed class BadDaysPageTests : IDisposable
             File.Delete(filler);
             Assert.NotNull(await store.Write([Some.New(Some.Node())], Cancel));
             Assert.Equal(written, (await store.List(new RowList("task/", [], null, false, 1, null), Cancel)).Total);
-            Row("full disk", path, full.Message, "new work gets 503 with Retry-After; works again without a restart when there is room");
+            Row("full disk", path, full.Message, "new work gets 503 with Retry-After; works again without a restart when there is space");
         }
 
         Directory.Delete(folder, recursive: true);
@@ -78,7 +78,7 @@ public sealed class BadDaysPageTests : IDisposable
             o.BusyTimeout = TimeSpan.FromSeconds(1);
             o.QueueBytes = 1 << 20;
         });
-        Row("second silo on the store", Db, Refusal(Db), "the second does not start, the first goes on");
+        Row("second silo on the store", Db, Refusal(Db), "the second does not start, the first continues");
         using (var other = Connect("BEGIN IMMEDIATE"))
         {
             var first = store.Write([Some.New(Some.Task(0))], Cancel);
@@ -105,7 +105,7 @@ public sealed class BadDaysPageTests : IDisposable
         Assert.NotNull(await store.Write([Some.New(Some.Task(1_000))], Cancel));
         File.Move(Db, Db + ".moved");
         var gone = await Assert.ThrowsAsync<StoreUnavailableException>(async () => await store.Write([Some.New(Some.Task(1_001))], Cancel));
-        Row("the file is gone while the silo runs", Db, gone.Message, "nothing is made anew in its place; goes on when it is back");
+        Row("the file is gone while the silo runs", Db, gone.Message, "nothing is made anew in its place; continues when it is back");
         File.Move(Db + ".moved", Db);
         Assert.NotNull(await store.Write([Some.New(Some.Task(1_002))], Cancel));
     }

@@ -45,7 +45,7 @@ public sealed class RealDiskTests
             }
         }
 
-        Assert.Contains("no room", error.Message, StringComparison.Ordinal);
+        Assert.Contains("no space", error.Message, StringComparison.Ordinal);
         Assert.Contains(path, error.Message, StringComparison.Ordinal);
         var full = await Assert.ThrowsAsync<StoreUnavailableException>(() => artifacts.Put(new MemoryStream(new byte[1 << 20]), null, Cancel));
         Assert.Contains("artifacts", full.Message, StringComparison.Ordinal);

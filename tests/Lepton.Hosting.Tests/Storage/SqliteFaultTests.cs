@@ -170,7 +170,7 @@ public sealed class SqliteFaultTests : IDisposable
             }
         }
 
-        Assert.Contains("no room", error.Message, StringComparison.Ordinal);
+        Assert.Contains("no space", error.Message, StringComparison.Ordinal);
         Assert.Contains(Db, error.Message, StringComparison.Ordinal);
         Assert.False(error.Unknown);
         Assert.Equal(etags.Count, (await store.Scan(new RowScan("task/", false), Cancel).ToList()).Count);

@@ -32,7 +32,7 @@ public sealed class SampleSummaryTests
                 " TASKS    RAN ON            TIME   WHY THERE",
                 " 2 train  eu-west, 2 nodes  4.0 s  input eu-west.csv.gz is only there",
                 " 2 train  us-east/n01       12 s   input us-east.csv.gz is only there",
-                " 1 pick   us-east/n01       2.0 s  job's region had room; fetched 100 KiB",
+                " 1 pick   us-east/n01       2.0 s  job's region had capacity; fetched 100 KiB",
                 "",
                 " Cost        $0.00025 for 18 s of allocated CPU, at regional prices",
             ],
@@ -40,9 +40,9 @@ public sealed class SampleSummaryTests
     }
 
     [Theory]
-    [InlineData("eu-west/n01", 1, "us-east had no room; fetched 50 KiB")]
+    [InlineData("eu-west/n01", 1, "us-east was full; fetched 50 KiB")]
     [InlineData("eu-west/n01", 2, "restarted there; fetched 50 KiB")]
-    [InlineData("us-east/n01", 1, "job's region had room")]
+    [InlineData("us-east/n01", 1, "job's region had capacity")]
     public void Reason_of_a_task_without_an_input_follows_where_it_ran(string node, int attempt, string why)
     {
         var pick = Ran(1, "pick", node, 5, 6) with { Attempt = attempt };

@@ -108,7 +108,7 @@ public sealed class PendingReasonTests
         var spread = Some.Template() with { Regions = [Some.East], Spread = new SpreadRule(DomainLevel.Zone, 1, 0) };
         region.Ask(Specs.Ready(Specs.Job(Specs.Group("only", 0, 3, spread))));
 
-        Says(region.Explain(Some.Task(2)), PendingReason.SpreadImpossible, "at most 1 of tasks of its group in a zone", "zone a holds 1, zone b holds 1", "2 nodes of us-east have room");
+        Says(region.Explain(Some.Task(2)), PendingReason.SpreadImpossible, "at most 1 of tasks of its group in a zone", "zone a holds 1, zone b holds 1", "2 nodes of us-east have capacity");
         Assert.Equal(("Spread", 2), (region.Explain(Some.Task(2)).Regions[0].TurnedDown[0].Filter, region.Explain(Some.Task(2)).Regions[0].TurnedDown[0].Nodes));
 
         var apart = Some.Template() with { Regions = [Some.East], AntiAffinity = [new NearRule(DomainLevel.Node, null, false)] };

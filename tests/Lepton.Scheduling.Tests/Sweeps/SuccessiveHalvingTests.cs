@@ -15,7 +15,7 @@ public sealed class SuccessiveHalvingTests
 
         Assert.Null(halving.Judge(8, [2.5]));
         Assert.Equal(
-            "Stopped early at step 1: loss 3.5 ranks 5 of 10, and the best 3 go on.", halving.Judge(9, [3.5]));
+            "Stopped early at step 1: loss 3.5 ranks 5 of 10, and the best 3 continue.", halving.Judge(9, [3.5]));
     }
 
     [Fact]

@@ -57,7 +57,7 @@ internal static class PostgresFaults
         PostgresErrorCodes.InsufficientPrivilege =>
             ($"refuses: {Text(said)}", "Let this user make a schema there: GRANT CREATE ON DATABASE"),
         PostgresErrorCodes.DiskFull =>
-            ("has no room: its disk is full", "Free space there; the region then recovers by itself"),
+            ("has no space: its disk is full", "Free space there; the region then recovers by itself"),
         PostgresErrorCodes.ReadOnlySqlTransaction =>
             ("is read-only", "It may be a replica. Name the server that takes writes"),
         PostgresErrorCodes.TooManyConnections =>

@@ -25,7 +25,7 @@ internal static class SqliteFaults
     private static (string What, string Advice) Explain(int code) => code switch
     {
         Full => (
-            "has no room: the disk is full or its size limit is reached",
+            "has no space: the disk is full or its size limit is reached",
             "Free space, shorten the retention, or raise limits.storeBytes in the file of the region; "
             + "it then recovers by itself"),
         ReadOnly or Perm => (

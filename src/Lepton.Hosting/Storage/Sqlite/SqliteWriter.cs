@@ -41,7 +41,7 @@ internal sealed class SqliteWriter : IAsyncDisposable
         if (_closing) throw Closed();
         throw new StoreUnavailableException(
             $"The store '{_file.Path}' is busy: {_queue.Reader.Count} batches of {(waiting - job.Bytes) >> 10} KiB "
-            + "wait for the disk. Try again in a moment; if this goes on, its disk is too slow.",
+            + "wait for the disk. Try again in a moment; if this continues, its disk is too slow.",
             false);
     }
 

@@ -92,7 +92,7 @@ public sealed class AccessMachine(RegionId region, RegionSettings settings) : IS
         {
             return new Refused(
                 RefusalCode.LimitReached,
-                $"There are {_keys.Count:N0} keys, and no room for more.",
+                $"There are {_keys.Count:N0} keys, which is the limit.",
                 $"Expired ones are forgotten after {ApiKey.KeptAfterExpiry.TotalDays:0} days. "
                 + "Let new ones expire earlier.");
         }

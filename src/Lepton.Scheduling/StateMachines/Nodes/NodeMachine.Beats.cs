@@ -110,7 +110,7 @@ public sealed partial class NodeMachine
             else reply.Stop.Add(
                 new StopOrder(held.Attempt, AttemptEndCause.Superseded, null)
                 {
-                    Why = $"{node} has no grant for attempt {held.Attempt}: it was given up, or region {node.Region} "
+                    Why = $"{node} has no grant for attempt {held.Attempt}: it was declared lost, or region {node.Region} "
                         + "has lost it with its store.",
                 });
             return;

@@ -25,7 +25,7 @@ public sealed class RegionApartRoomsTests
         region.Ask(Ready(Gang, 50, 2, Apart(2000, gang: 2, limit: 60)));
 
         var waits = region.Explain(new TaskId(Gang, 1));
-        Assert.Contains("room on us-east/n1, us-east/n2 is reserved for the 2 members of its gang from 2026-01-01 00:01:40Z on", waits.Evidence, StringComparison.Ordinal);
+        Assert.Contains("capacity on us-east/n1, us-east/n2 is reserved for the 2 members of its gang from 2026-01-01 00:01:40Z on", waits.Evidence, StringComparison.Ordinal);
         Assert.Equal(MachineHarness.Start.AddSeconds(100), waits.Start!.Expected);
 
         // One node has room for both of them, which does not help; what fits beside one member may use it, what would be in its way may not.
@@ -81,7 +81,7 @@ public sealed class RegionApartRoomsTests
         region.Ask(Ready(Long, 50, 2, Plain(4000, limit: 100) with { Avoid = ["us-east/n3"] }));
         _life.Runs(region);
         region.Ask(Ready(Gang, 50, 4, Plain(2000, gang: 4) with { Affinity = [new NearRule(DomainLevel.Rack, null, false)] }));
-        Assert.Contains("room on us-east/n1, us-east/n2 is reserved for the 4 members of its gang", region.Explain(new TaskId(Gang, 0)).Evidence, StringComparison.Ordinal);
+        Assert.Contains("capacity on us-east/n1, us-east/n2 is reserved for the 4 members of its gang", region.Explain(new TaskId(Gang, 0)).Evidence, StringComparison.Ordinal);
         foreach (var order in region.Dispatches().ToArray())
         {
             region.Ask(new TaskSettled(order.Run.Task, order.After + 1));

@@ -24,7 +24,7 @@ public sealed class RegionGangRoomsTests
 
         var waits = region.Explain(new TaskId(Gang, 1));
         Assert.Equal(PendingReason.InsufficientCapacity, waits.Reason);
-        Assert.Contains("room on us-east/n1, us-east/n2 is reserved for the 2 members of its gang from 2026-01-01 00:01:40Z on", waits.Evidence, StringComparison.Ordinal);
+        Assert.Contains("capacity on us-east/n1, us-east/n2 is reserved for the 2 members of its gang from 2026-01-01 00:01:40Z on", waits.Evidence, StringComparison.Ordinal);
         Assert.Equal(MachineHarness.Start.AddSeconds(100), waits.Start!.Expected);
 
         // Half of the room comes free at 40 s: only what ends before 100 s may use it.
@@ -73,7 +73,7 @@ public sealed class RegionGangRoomsTests
         Assert.Equal(3, RegionLife.Stops(region).Count);
         var waits = region.Explain(new TaskId(Gang, 2));
         Assert.Equal(PendingReason.WaitingForVictims, waits.Reason);
-        Assert.Contains("3 tasks of us-east/n1, us-east/n2 make room for the 3 members of its gang", waits.Evidence, StringComparison.Ordinal);
+        Assert.Contains("3 tasks of us-east/n1, us-east/n2 free capacity for the 3 members of its gang", waits.Evidence, StringComparison.Ordinal);
 
         var whole = RegionHarness.Confirmed(Alone).WithNodes(Some.N1, Some.N2);
         whole.Ask(Ready(Long, 10, 2, 2000));

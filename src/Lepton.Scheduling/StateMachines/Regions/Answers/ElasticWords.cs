@@ -24,8 +24,8 @@ internal sealed class ElasticWords(RegionBooks books, QueuePass pass)
         if (size == 0 || job.LastMemberOf(group.Group.GangOf(task.Index).First) is not null) return null;
         return new(
             PendingReason.GangIncomplete,
-            $"its gang runs with {size} of {range.Min} to {range.Max} members; more join on room that nobody else waits for: {WhyNot(group, task.Index, now)}",
-            "wait: the gang restarts with more members when there is such room");
+            $"its gang runs with {size} of {range.Min} to {range.Max} members; more join on capacity that nobody else waits for: {WhyNot(group, task.Index, now)}",
+            "wait: the gang restarts with more members when there is such capacity");
     }
 
     /// <summary>Elastic tasks of the jobs of these tasks.</summary>

@@ -77,6 +77,6 @@ internal sealed class GangWords(RegionBooks books, GangPass gangs, ElasticWords 
         PendingReason.GangIncomplete,
         $"{fitted} of {size} members fit {(onOneModel ? "on one model " : "")}in {_self} at the same time; "
         + "a gang starts as a whole or not at all",
-        "wait for room, or ask for fewer members, or less for each"
+        "wait for capacity, or ask for fewer members, or less for each"
         + (onOneModel ? ", or set gang.mixedModels: true" : ""));
 }

@@ -41,9 +41,9 @@ internal sealed class RoomWords(RegionBooks books, RoomKeeper keeper)
             var grace = victims.Count == 0 ? TimeSpan.Zero : victims.Max(f => f.Grace);
             return new(
                 PendingReason.WaitingForVictims,
-                $"{Wording.Count(victims.Count, "task")} of {where} make room for {whom}, with "
+                $"{Wording.Count(victims.Count, "task")} of {where} free capacity for {whom}, with "
                 + $"{Wording.Seconds(grace)} to checkpoint{names}",
-                "wait: the room is held for it");
+                "wait: the capacity is held for it");
         }
 
         var start = new DateTimeOffset(room.Start, TimeSpan.Zero);
@@ -51,7 +51,7 @@ internal sealed class RoomWords(RegionBooks books, RoomKeeper keeper)
             PendingReason.InsufficientCapacity,
             string.Create(
                 CultureInfo.InvariantCulture,
-                $"room on {where} is reserved for {whom} from {Wording.Time(start)} on, in "
+                $"capacity on {where} is reserved for {whom} from {Wording.Time(start)} on, in "
                 + $"{Wording.Seconds(start - now.At)}"),
             "wait: what starts before it does not delay it");
     }

@@ -115,7 +115,7 @@ internal sealed class LocalMoves(RegionBooks books, OrderDesk orders, RoomKeeper
         var whom = asker.Members == 1
             ? $"task {asker.Task}, which asks for {Wording.Asked(shape.Demand)}"
             : $"the gang of task {asker.Task}, {asker.Members} times {Wording.Asked(shape.Demand)}";
-        if (Carry(picture, moves, $"makes room for {whom}", now, effects) is not { } until) return;
+        if (Carry(picture, moves, $"frees capacity for {whom}", now, effects) is not { } until) return;
         var pieces = room.Nodes.CountBy(node => node).OrderBy(n => n.Key).Select(n => new Piece(n.Key, n.Value));
         keeper.Hold(asker.Task, [.. pieces], books.Desk.AmountsOf(shape), until, now);
     }

@@ -24,7 +24,7 @@ internal sealed class CheckpointGate : IGate
             $"wait until {holder} is back",
             task.Id.IsBuddy() && books.Buddies.TakeBackAt(holder) is { } at
                 ? $"if it stays silent, the task resumes from its last copied checkpoint after {Wording.Time(at)}"
-                : $"if it is lost for good, give up its checkpoints: lepton region remove {holder} --force");
+                : $"if it is lost for good, discard its checkpoints: lepton region remove {holder} --force");
     }
 
     /// <summary>The tasks of a retried job start from the checkpoints of the earlier job.</summary>

@@ -27,9 +27,9 @@ internal sealed class ElasticSizeGate : IGate
             ? new(Reason, $"{running}, and elastic.max lets {range.Max} run at a time", "wait until one of them ends")
             : new(
                 Reason,
-                $"{running}; beyond elastic.min, {range.Min}, they run only on room that nobody else waits for: "
+                $"{running}; beyond elastic.min, {range.Min}, they run only on capacity that nobody else waits for: "
                 + WhyNoSpare(books, array),
-                "wait: it starts as soon as there is such room");
+                "wait: it starts as soon as there is such capacity");
     }
 
     public static string WhyNoSpare(RegionBooks books, FreshGroup array) =>

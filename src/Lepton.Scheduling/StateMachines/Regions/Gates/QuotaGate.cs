@@ -32,7 +32,8 @@ internal sealed class QuotaGate : IGate
         if (lacking.FirstOrDefault(model => Fits(model.Shape)).Amounts is not { } asked) return null;
         if (Fits(admitted) || Words(asked) is not { } verdict) return null;
         var others = string.Join(" or ", admitted.Ways.SelectMany(way => way.Ask.Models).Distinct());
-        return verdict with { Evidence = $"{verdict.Evidence}; it may have {others}, where nothing has room for it" };
+        var evidence = $"{verdict.Evidence}; it may have {others}, where nothing has capacity for it";
+        return verdict with { Evidence = evidence };
 
         bool Fits(TaskShape some) => books.Ledger.Nodes.Any(node => Placer.Takes(some, node));
 

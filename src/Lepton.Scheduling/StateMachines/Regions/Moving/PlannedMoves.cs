@@ -192,7 +192,7 @@ internal sealed class PlannedMoves(RegionBooks books, WorkReporter reporter, Mov
                 }
 
                 stayed++;
-                why ??= $"{order.To} had no room when it came: it continued in {flight.Region}.";
+                why ??= $"{order.To} had no capacity when it came: it continued in {flight.Region}.";
             }
 
             return new MoveProgress(move, Tasks.Count, arrived, stayed, why);

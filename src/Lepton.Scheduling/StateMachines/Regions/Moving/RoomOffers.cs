@@ -58,7 +58,7 @@ internal sealed class RoomOffers(RegionBooks books, RoomKeeper keeper, GangTrial
         {
             var what = ask.Members == 1
                 ? $"No node of {_self} has {Wording.Asked(template.Demand)} free now."
-                : $"{_self} has room for {fitting} of {ask.Members} members now.";
+                : $"{_self} has capacity for {fitting} of {ask.Members} members now.";
             return new Refused(RefusalCode.DoesNotFit, what, "Try again later, or name another region.");
         }
 

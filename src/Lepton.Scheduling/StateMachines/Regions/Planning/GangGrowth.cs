@@ -85,7 +85,7 @@ internal sealed class GangGrowth(
         var amounts = books.Desk.AmountsOf(keeper.Models.Beside(first.Shape, places));
         keeper.Expect(first.Task, [.. nodes.Select(node => new Piece(node.Key, node.Value))], amounts, until, now);
         var why = $"it restarts with {best} instead of {size} members, as "
-            + (best > size ? "there is room" : "it was faster at that size");
+            + (best > size ? "there is capacity" : "it was faster at that size");
         if (orders.Stop(new StopProposal(first.Task, why, AttemptEndCause.Resized), effects) is not null) keeper.Leave(first.Task);
     }
 

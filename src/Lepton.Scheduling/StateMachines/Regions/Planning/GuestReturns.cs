@@ -83,7 +83,7 @@ internal sealed class GuestReturns(RegionBooks books, OrderDesk orders)
             : fitsNever
                 ? $"{NoNode} {_ledger.Nodes.Count} nodes of {_self} that it may use holds "
                     + $"{Wording.Asked(guest.Shape.Demand)}."
-            : $"It found no room in {_self} for {Wording.Seconds(now.At - guest.QueuedAt)}.";
+            : $"It found no capacity in {_self} for {Wording.Seconds(now.At - guest.QueuedAt)}.";
         var reason = fitsNever ? SendBackReason.NeverFits : SendBackReason.Unavailable;
         orders.SendBack(new SendBackProposal(guest.Task, why, reason), effects);
     }

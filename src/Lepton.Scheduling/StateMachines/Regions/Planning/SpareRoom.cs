@@ -9,7 +9,7 @@ namespace Lepton.Scheduling.StateMachines.Regions.Planning;
 /// <summary>Room that nobody else waits for, once a pass has seen all who wait.</summary>
 internal sealed class SpareRoom(RegionBooks books, RoomKeeper keeper)
 {
-    private const string Kept = "others wait for the room that is free";
+    private const string Kept = "others wait for the free capacity";
 
     /// <summary>Why there was none when it was last looked for, for people.</summary>
     public string Why { get; private set; } = "";
@@ -38,7 +38,7 @@ internal sealed class SpareRoom(RegionBooks books, RoomKeeper keeper)
         if (choice.IsNowhere) choice = books.Picker.PickHere(books.Ranking.Rank(shape, asker.Task, now));
         if (choice.IsNowhere)
         {
-            if (!IsKeptForOthers(shape)) return None("no room is free");
+            if (!IsKeptForOthers(shape)) return None("no capacity is free");
             keeper.NeedStandby(shape, now);
             return None(Kept);
         }

@@ -122,7 +122,7 @@ internal sealed class PutOffs(
             if (books.Flights[task].EntryIn(books.Ledger) is { } node) nodes[node.Number] = nodes.GetValueOrDefault(node.Number) + 1;
         }
 
-        var stop = new StopProposal(victim.Task, $"it leaves room to {asker.Task}, which waits for it", AttemptEndCause.Resized);
+        var stop = new StopProposal(victim.Task, $"it leaves capacity to {asker.Task}, which waits for it", AttemptEndCause.Resized);
         if (orders.Stop(stop, effects) is not null) return null;
         var shape = models.Beside(flight.Shape, books.PlacesOf(flight));
         var first = new TaskId(victim.Task.Job, gang.Members[0]);
@@ -255,7 +255,7 @@ internal sealed class PutOffs(
     {
         var stop = isSurplus
             ? new StopProposal(
-                victim.Task, $"preempted for {asker.Task}, which waits for the room", AttemptEndCause.Resized)
+                victim.Task, $"preempted for {asker.Task}, which waits for the capacity", AttemptEndCause.Resized)
             : new StopProposal(victim.Task, $"preempted for {asker.Task} of priority {asker.Priority}");
         if (!isSurplus && asker.Overtakes?.Contains(victim.Task) == true)
         {

@@ -56,7 +56,7 @@ internal sealed class ReplicaRoom(RegionBooks books)
         var flights = FlightsOf(replaced);
         foreach (var flight in flights) flight.IsPutOff = true;
         var (first, template) = (new TaskId(replaced, 0), flights[0].Template);
-        var cancel = new CancelTask(first, $"Its successor {successor} takes its room.", false, flights[0].Tenant);
+        var cancel = new CancelTask(first, $"Its successor {successor} takes its capacity.", false, flights[0].Tenant);
         effects.Send(Address.Of(first), cancel, SendMode.UntilAnswered);
         return (template.Replica?.Drain ?? default) + (template.Grace * Math.Min(2, flights.Count));
     }

@@ -25,7 +25,7 @@ public sealed class RegionLocalMovesTests
         var stop = Assert.Single(RegionLife.Stops(region));
         Assert.Equal(AttemptEndCause.Migrated, stop.Cause);
         var (from, to) = stop.Attempt.Task.Job == One ? (Some.N1, Some.N2) : (Some.N2, Some.N1);
-        var whom = $"Moved to {to}: makes room for task {new TaskId(Large, 0)}, which asks for";
+        var whom = $"Moved to {to}: frees capacity for task {new TaskId(Large, 0)}, which asks for";
         Assert.StartsWith(whom, stop.Why, StringComparison.Ordinal);
         Assert.Equal(PendingReason.WaitingForVictims, region.Explain(new TaskId(Large, 0)).Reason);
 

@@ -38,8 +38,8 @@ public sealed class ElasticArraysTests
         var said = region.Explain(new TaskId(Sweep, 1));
         Assert.Equal(PendingReason.ArrayLimit, said.Reason);
         Assert.Contains(
-            "1 task of only is in progress; beyond elastic.min, 1, they run only on room that nobody else waits for: "
-            + "no room is free",
+            "1 task of only is in progress; beyond elastic.min, 1, they run only on capacity that nobody else waits for: "
+            + "no capacity is free",
             said.Evidence, StringComparison.Ordinal);
         Assert.Null(said.Start);
     }
@@ -56,7 +56,7 @@ public sealed class ElasticArraysTests
         var stops = RegionLife.Stops(region);
         Assert.Equal(3, stops.Count);
         Assert.All(stops, s => Assert.Equal(AttemptEndCause.Resized, s.Cause));
-        Assert.All(stops, s => Assert.Matches("Preempted for us-east.other/[0-2], which waits for the room", s.Why));
+        Assert.All(stops, s => Assert.Matches("Preempted for us-east.other/[0-2], which waits for the capacity", s.Why));
         foreach (var stop in stops) Yields(region, stop);
 
         Assert.Equal([0, 1, 2], Started(region, Other));
@@ -156,7 +156,7 @@ public sealed class ElasticArraysTests
         region.Ask(Plain(1, priority: 50, milliCpu: 4000, job: new JobId(Some.East, "large")));
         region.Ask(Array(5, min: 0, max: 5));
         Assert.Empty(Started(region, Sweep));
-        Assert.Contains("others wait for the room", region.Explain(new TaskId(Sweep, 0)).Evidence, StringComparison.Ordinal);
+        Assert.Contains("others wait for the free capacity", region.Explain(new TaskId(Sweep, 0)).Evidence, StringComparison.Ordinal);
 
         region.Ask(new Withdraw(new JobId(Some.East, "large"), null));
 
@@ -171,7 +171,7 @@ public sealed class ElasticArraysTests
 
         var said = Assert.IsType<Overlays>(region.Ask(new AskOverlay([new TaskId(Sweep, 9)])));
 
-        Assert.Equal([new ElasticSize(Sweep, "only", 4, new ElasticRange(1, 8), "no room is free")], said.Sizes);
+        Assert.Equal([new ElasticSize(Sweep, "only", 4, new ElasticRange(1, 8), "no capacity is free")], said.Sizes);
     }
 
     [Fact]

@@ -67,7 +67,7 @@ public sealed class ElasticGangsTests
             s => Assert.Equal(
                 (
                     AttemptEndCause.Resized,
-                    "Stopped to start again with its gang: it restarts with 6 instead of 4 members, as there is room."),
+                    "Stopped to start again with its gang: it restarts with 6 instead of 4 members, as there is capacity."),
                 (s.Cause, s.Why)));
 
         // The room is kept for it: who comes now waits, or takes what is left.
@@ -95,7 +95,7 @@ public sealed class ElasticGangsTests
 
         var stops = RegionLife.Stops(region);
         Assert.Equal(8, stops.Count);
-        Assert.Contains("it leaves room to us-east.other/0, which waits for it", stops[0].Why, StringComparison.Ordinal);
+        Assert.Contains("it leaves capacity to us-east.other/0, which waits for it", stops[0].Why, StringComparison.Ordinal);
         foreach (var stop in stops) Yields(region, stop);
 
         Assert.Equal(3, region.Dispatches().Count(d => d.Run.Task.Job == Other));

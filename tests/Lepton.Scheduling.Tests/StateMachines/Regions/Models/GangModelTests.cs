@@ -49,7 +49,7 @@ public sealed class GangModelTests
         var gang = region.Submit(Job(members: 2));
         region.Run(30);
 
-        Assert.Contains("room on us-east/n1 is reserved", region.Why(gang));
+        Assert.Contains("capacity on us-east/n1 is reserved", region.Why(gang));
     }
 
     [Fact]

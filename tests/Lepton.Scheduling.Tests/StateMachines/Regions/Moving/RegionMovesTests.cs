@@ -172,7 +172,7 @@ public sealed class RegionMovesTests
         var region = Heard().WithNodes(Some.N1);
         var run = Some.Run(template: Some.Template(3000) with { GangSize = 2 });
         var refused = Assert.IsType<Refused>(region.Ask(new KeepRoom(new TaskId(new JobId(Some.West, "g"), 0), run, 2)));
-        Assert.Equal("us-east has room for 1 of 2 members now.", refused.Text);
+        Assert.Equal("us-east has capacity for 1 of 2 members now.", refused.Text);
         region.Ask(Specs.Ready(Specs.Job(Specs.Group("only", 0, 1, Some.Template(4000)))));
         Assert.Single(region.Dispatches());     // nothing is left of the try
     }
