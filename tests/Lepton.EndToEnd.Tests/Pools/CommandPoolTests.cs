@@ -58,6 +58,27 @@ public sealed class CommandPoolTests : IDisposable
         await _region.Until("only the silo to be left", () => Programs.OfHome(_region.Home).SequenceEqual([silo.Id]));
     }
 
+    [Fact]
+    public async Task A_map_gets_a_machine_for_its_least_workers_and_gives_it_back()
+    {
+        Assert.SkipWhen(ServerProcess.Find("jq") is null, "The examples of providers need jq.");
+        await Prepare();
+        await File.WriteAllTextAsync(_region.PathOf("boot"), "");
+        await _region.StartSilo();
+
+        var (exit, output, error) = await CommandLine.RunHere(
+            _region.Server, "map", "--count", "300", "--workers", "1:4", "--gpus", "1", "--no-files", "--",
+            "jq", "--unbuffered", "-c", "{index, result: (.item * 2)}");
+
+        Assert.True(exit == 0, error);
+        Assert.Equal(
+            Enumerable.Range(0, 300).Select(item => $$"""{"index":{{item}},"result":{{item * 2}}}"""),
+            output.Split('\n', StringSplitOptions.RemoveEmptyEntries));
+        await _region.ShortenIdleTime();
+        await _region.UntilNothingIsLeft();
+        Assert.Single(await File.ReadAllLinesAsync(_region.PathOf("machine-starts")));
+    }
+
     private List<string> Launches(string zone) =>
         [.. Calls.Where(call => call.StartsWith($"launch {zone} ", StringComparison.Ordinal))];
 

@@ -34,7 +34,7 @@ internal sealed class PoolRegion : IDisposable
         }
     }
 
-    private Uri Server => new($"http://127.0.0.1:{_ports}/");
+    public Uri Server => new($"http://127.0.0.1:{_ports}/");
 
     public string PathOf(string name) => Path.Combine(Home, name);
 

@@ -32,6 +32,19 @@ public sealed class KindsOfWorkTests(FirstRelease first)
     }
 
     [Fact]
+    public async Task The_worker_of_a_map_answers_from_a_pod()
+    {
+        var admin = await (await first.OrSkip()).Admin();
+        const string Worker = """while read -r request; do echo "$request" | sed 's/"item"/"result"/'; done""";
+
+        var results = await admin.Run(
+            "map", "--count", "3", "--workers", "1", "--image", KubernetesLab.Busybox, "--no-files", "--",
+            "sh", "-c", Worker);
+
+        Assert.Equal([.. "012".Select(item => $$"""{"index":{{item}},"result":{{item}}}""")], results.Split('\n'));
+    }
+
+    [Fact]
     public async Task A_service_in_a_pod_answers()
     {
         var release = await first.OrSkip();
