@@ -54,11 +54,11 @@ class MapTests(FleetTest):
             try:
                 list(first)
             except KeyError as error:
-                print(error.args, first.job.wait())
+                print(error.args, first.job.wait(), first.job.goodput.redone == 0)
             open(MENDED, "w").close()
             print(first.retry().job.id)
         """).splitlines()
-        self.assertEqual(["40 [5, 17] True", "(5,) Failed"], said[:2])
+        self.assertEqual(["40 [5, 17] True", "(5,) Failed True"], said[:2])
         self.assertEqual([i / 2 for i in range(40)], list(lp.attach(said[2]).map()))
 
     def test_a_pipeline_maps_over_a_result_a_file_and_a_map_and_reduces_them(self) -> None:

@@ -172,7 +172,7 @@ public sealed record TaskRow : Row
     /// <summary>The time of the attempts that were dropped from <see cref="Attempts"/>, without waiting.</summary>
     [Id(480)] internal TimeSpent? DroppedTime { get; init; }
 
-    /// <summary>Its checkpoints stay on a volume, where Lepton does not see them.</summary>
+    /// <summary>Its work is kept outside its checkpoints: on a volume, or as the results of a map.</summary>
     [Id(481)] internal bool SavesToVolume { get; init; }
 
     /// <summary>The goodput metric leaves out replicas, and all members of a gang but the first.</summary>

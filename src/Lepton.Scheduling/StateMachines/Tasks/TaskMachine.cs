@@ -160,7 +160,7 @@ public sealed partial class TaskMachine(TaskId task, RegionId self, RegionSettin
             Run = order.Run,
             Done = KeptRun.AtStart(row.Done, order.Run),
             DroppedTime = kept.Length < row.Attempts.Length ? TaskTime.WithOldest(row, now.At) : row.DroppedTime,
-            SavesToVolume = order.Run.Template.CheckpointPath is not null,
+            SavesToVolume = order.Run.Template is { CheckpointPath: not null } or { Map: not null },
             IsUnmetered = order.Run.Template.Replica is not null || order.Run.Gang?.First < task.Index,
             RegionEpoch = order.RegionEpoch,
             Order = order.Order,
