@@ -45,6 +45,13 @@ internal sealed class MapOptions
                 "A map needs one source of items.", "Give one of --count, --lines, --json-lines and --objects.");
         }
 
+        if (Directory.Exists(objects))
+        {
+            throw new UsageException(
+                "--objects takes a prefix of a store, such as s3://corpus/books/, and no local folder.",
+                "Pass the paths of its files: ls FOLDER/* | lepton map --lines - -- COMMAND");
+        }
+
         var map = new JsonObject();
         if (count is not null) map["count"] = count;
         if (objects is not null) map["objects"] = objects;

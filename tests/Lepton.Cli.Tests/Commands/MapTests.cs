@@ -64,6 +64,7 @@ public sealed class MapTests
     [Theory]
     [InlineData("cat", "one source of items")]
     [InlineData("--count 1 --objects s3://b/p/ cat", "one source of items")]
+    [InlineData("--objects . cat", "no local folder")]
     [InlineData("--count 1", "no COMMAND")]
     [InlineData("--lines absent.txt cat", "no file 'absent.txt'")]
     [InlineData("--count 1 --workers 1:x cat", "not N or MIN:MAX")]
