@@ -54,7 +54,7 @@ internal sealed class Printer(Terminal terminal, OutputKind? asked, OutputKind u
         // Whoever asks for all columns has room for them, or scrolls.
         var table = new ScreenTable(grid, Wide ? null : terminal.Width);
         table.Write(terminal.Out, colours);
-        if (table.LeftOut.Count > 0) Note($"no room for {string.Join(", ", table.LeftOut)}; all: -o wide");
+        if (table.LeftOut.Count > 0) Note($"no space for {string.Join(", ", table.LeftOut)}; all: -o wide");
     }
 
     /// <summary>
