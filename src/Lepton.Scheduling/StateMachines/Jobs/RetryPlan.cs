@@ -26,10 +26,11 @@ public sealed class RetryPlan
         _feeding = spec.Groups.SelectMany(g => g.DependsOn.OrEmpty()).ToHashSet(StringComparer.Ordinal);
         _isDone = new bool[spec.TaskCount];
 
-        // A workspace that has ended before its first attempt passes on the files that it was given.
+        // A task that has ended before its first attempt passes on the checkpoint that it was given.
         foreach (var (index, checkpoint) in spec.Earlier?.Checkpoints.AsEnumerable() ?? [])
         {
-            if (spec.GroupOf(index).Template.IsWorkspace()) _checkpoints[index] = checkpoint;
+            _checkpoints[index] = checkpoint;
+            _memberSets[index] = [new(checkpoint, Step: 0)];
         }
     }
 
@@ -41,6 +42,9 @@ public sealed class RetryPlan
     {
         var index = row.Task.Index;
         if (_spec.GroupOf(index) is { Compares: not null } or { Template.Map: not null }) return;
+        if (row.Phase != TaskPhase.Succeeded && row.Attempts.IsDefaultOrEmpty) return;
+        if (!_spec.GroupOf(index).Template.IsWorkspace()) _checkpoints.Remove(index);
+        _memberSets.Remove(index);
         if (row.Phase != TaskPhase.Succeeded)
         {
             if (row.NewestCheckpoint() is { } checkpoint) _checkpoints[index] = checkpoint;

@@ -55,6 +55,21 @@ public sealed class RetryPlanTests
         Assert.Empty(Met(s_chain, row).TakenFrom(Some.Job).Checkpoints);
     }
 
+    [Theory]
+    [InlineData(1)]
+    [InlineData(2)]
+    public void A_retry_that_never_ran_passes_on_its_checkpoints(int gangSize)
+    {
+        var given = new EarlierJob(Some.Job);
+        given = given with { Checkpoints = given.Checkpoints.Add(0, "us-east/ab").Add(1, "us-east/cd") };
+        var group = Specs.Group("train", 0, 2, Some.Template() with { GangSize = gangSize });
+        var retry = Specs.Job(group) with { Earlier = given };
+        var cancelled = Specs.TaskRow(0, TaskPhase.Cancelled) with { Attempts = [] };
+
+        Assert.Equal(given.Checkpoints, Met(retry, cancelled).TakenFrom(Some.Job).Checkpoints);
+        Assert.Empty(Met(retry, Left(0), Left(1)).TakenFrom(Some.Job).Checkpoints);
+    }
+
     [Fact]
     public void A_gang_that_is_not_whole_runs_again_as_a_whole()
     {
