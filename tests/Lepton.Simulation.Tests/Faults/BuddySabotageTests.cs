@@ -39,6 +39,14 @@ public sealed class BuddySabotageTests
 
     private static FaultRates StoresGoBack => FaultRates.None with { StoreGoesBack = true };
 
+    [Fact]
+    public void Attempts_that_remain_at_their_home_after_a_takeover_count_against_its_quotas()
+    {
+        var options = new SimulationOptions { WithBuddies = true, Rates = Cuts with { LongAttempts = 1 } };
+
+        Assert.Empty(FaultSimulation.RunSeed(4, options).Violations);
+    }
+
     [Theory]
     [MemberData(nameof(Bugs))]
     public void A_planted_bug_is_found_in_a_world_that_is_clean_without_it(string bug)

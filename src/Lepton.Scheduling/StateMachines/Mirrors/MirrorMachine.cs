@@ -27,6 +27,9 @@ internal sealed class MirrorMachine : IStateMachine
     private bool _knowsStore;
     private bool _isRepaired;
 
+    /// <summary>After a takeover, the home's region machine counts the remaining attempts from the old copy.</summary>
+    private bool _regionNeedsCopy;
+
     /// <summary>None: the region machine has not said yet that it has read the rows of this holding.</summary>
     private Epoch _regionEpoch;
 
@@ -139,7 +142,10 @@ internal sealed class MirrorMachine : IStateMachine
                 break;
             case AskSeat when reply is SeatWord word: TakeSeat(word, now, effects); break;
             case WishHolding when reply is Ack: Hurry(now); break;
-            case HoldingNews news when news.HeldSince == _book.HeldSince && news.HeldSince != Epoch.None:
+            case HoldingNews news when news.HeldSince == Epoch.None:
+                if (reply is HoldingHeard) _regionNeedsCopy = false;
+                break;
+            case HoldingNews news when news.HeldSince == _book.HeldSince:
                 if (reply is not HoldingHeard heard) Hurry(now);
                 else if (heard.RegionEpoch > _regionEpoch) _regionEpoch = heard.RegionEpoch;
                 if (reply is HoldingHeard { AttemptsAtHome: 0 }) _lessor.AdoptHomeStore(effects);
@@ -170,7 +176,7 @@ internal sealed class MirrorMachine : IStateMachine
         _shipper.Pump(now, effects);
         _isRepaired |= _book.HeldSince != Epoch.None && (_book.Partner is null || _link.IsOpen);
         if (_link.Nominates(effects) || isBeat || now.At >= _nextLook) Look(now, effects);
-        if (_receiver.Clear(effects)) effects.WakeAt(now.At);
+        if (!_regionNeedsCopy && _receiver.Clear(effects)) effects.WakeAt(now.At);
         if (_nextLook < _nextBeat) effects.WakeAt(_nextLook);
     }
 
@@ -234,6 +240,7 @@ internal sealed class MirrorMachine : IStateMachine
         }
 
         _book.Store(_book.Row with { HolderApplied = 0, Tail = [] }, effects);
+        _regionNeedsCopy = _book.Self == _book.Home && _book.HeldSince == Epoch.None;
 
         // The holder that hands over has given leases until now. It is the buddy, and counts from here.
         if (before != Epoch.None) _receiver.Begin(now, effects);
