@@ -88,13 +88,17 @@ internal sealed class ListIndex(IRegionStore store, ChangeLog changes, long most
 
     private async Task<bool> Follow(Dictionary<JobId, HashSet<int>?> changed)
     {
-        foreach (var (id, indexes) in changed)
+        // Reads one by one would fall ever further behind a flood of submits.
+        var stale = changed.Where(job => job.Value is null || Jobs.GetValueOrDefault(job.Key) is not { Tasks: null });
+        foreach (var some in stale.Chunk(ReadsAtOnce))
         {
-            var known = indexes is null ? null : Jobs.GetValueOrDefault(id);
-            if (known is { Tasks: null }) continue;
-            if (await Read(JobRow.KeyOf(id)) is not JobRow row) Jobs.Remove(id);
-            else if (known is null) Jobs[id] = new(JobFacts.Of(row));
-            else await ReadTasks(known, row, indexes!);
+            var rows = await Task.WhenAll(some.Select(job => Read(JobRow.KeyOf(job.Key))));
+            foreach (var ((id, indexes), stored) in some.Zip(rows))
+            {
+                if (stored is not JobRow row) Jobs.Remove(id);
+                else if (indexes is null || !Jobs.TryGetValue(id, out var known)) Jobs[id] = new(JobFacts.Of(row));
+                else await ReadTasks(known, row, indexes);
+            }
         }
 
         return (long)Jobs.Count * BytesOfJob <= mostBytes;

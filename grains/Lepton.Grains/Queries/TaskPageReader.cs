@@ -109,7 +109,10 @@ internal sealed class TaskPageReader
             return new TaskPage([.. items], next, _sorted.Total);
         }
 
-        return new TaskPage(_items.ToImmutable(), _more ? new TaskCursor(_items[^1].SubmittedAt, _items[^1].Task).ToString() : null, _total);
+        // The region is asked once for the whole page, because each question waits behind its other messages.
+        ImmutableArray<TaskItem> page = [.. LooksAtEveryTask ? _items : await WithOverlay([.. _items])];
+        var cursor = _more ? new TaskCursor(page[^1].SubmittedAt, page[^1].Task).ToString() : null;
+        return new TaskPage(page, cursor, _total);
     }
 
     /// <summary>All tasks of the job that match, as ranges of indexes.</summary>
@@ -148,7 +151,7 @@ internal sealed class TaskPageReader
             }
         }
 
-        _items.AddRange(await WithOverlay(window));
+        _items.AddRange(window);
     }
 
     private Task TakeMatching(JobRow job)

@@ -77,6 +77,22 @@ public sealed class IndexedListsTests
     }
 
     [Fact]
+    public async Task A_page_of_many_jobs_asks_the_region_once()
+    {
+        for (var i = 0; i < 12; i++) await PutTask(await PutJob(i), 0, TaskPhase.Pending);
+        var questions = 0;
+        var lists = new IndexedLists(new ListIndex(_store, new ChangeLog(), 1 << 20), _store, s_east, question =>
+        {
+            questions++;
+            return Region(question);
+        });
+
+        var page = await lists.Tasks(new() { Limit = 200 }, s_now);
+
+        Assert.Equal((12, 1), (page!.Items.DistinctBy(item => item.Task.Job).Count(), questions));
+    }
+
+    [Fact]
     public async Task Beyond_its_memory_the_index_leaves_lists_to_the_store()
     {
         var lists = Lists(new ChangeLog(), mostBytes: 1_000);
