@@ -59,6 +59,16 @@ internal sealed class NodeLedger
 
     public NodeEntry? Find(NodeId node) => _byId.GetValueOrDefault(node);
 
+    /// <summary>The nodes that need a repair, or are in one.</summary>
+    public HashSet<NodeEntry> InRepair { get; } = [];
+
+    public void SetRepair(NodeEntry node, NodeRepair? repair)
+    {
+        node.Repair = repair;
+        if (repair is null) InRepair.Remove(node);
+        else InRepair.Add(node);
+    }
+
     /// <summary>The picture that the store has of a node.</summary>
     public void Load(NodeRow row)
     {
@@ -71,7 +81,7 @@ internal sealed class NodeLedger
         Respecify(entry, row.Spec);
         entry.Devices.Apply(row.Devices);
         entry.LastBeat = row.ChangedAt;
-        entry.Repair = row.Repair;
+        SetRepair(entry, row.Repair);
         (entry.Conditions, entry.RecoveredAt) = (row.Conditions, row.RecoveredAt);
         foreach (var grant in row.Grants) entry.Hold(grant.Attempt, grant.Demand, grant.Devices);
         entry.Team = row.Grants.LastOrDefault()?.Tenant;
@@ -158,6 +168,7 @@ internal sealed class NodeLedger
     {
         if (Find(node) is not { Attempts: 0, Building.IsEmpty: true } entry) return;
         _byId.Remove(node);
+        InRepair.Remove(entry);
         _nodes.RemoveAt(entry.Number);
         for (var i = entry.Number; i < _nodes.Count; i++) _nodes[i].Number = i;
         Environments.Respecify(entry.Spec, null);
@@ -245,7 +256,7 @@ internal sealed class NodeLedger
         if (change.LastBeat > entry.LastBeat) entry.LastBeat = change.LastBeat;
         var (conditions, recoveredAt) = (entry.Conditions, entry.RecoveredAt);
         (entry.Conditions, entry.RecoveredAt) = (change.Conditions, change.RecoveredAt);
-        if (sinceFence > 0 || entry.Repair is not { Step: RepairStep.Draining }) entry.Repair = change.Repair;
+        if (sinceFence > 0 || entry.Repair is not { Step: RepairStep.Draining }) SetRepair(entry, change.Repair);
         entry.Cluster = change.Cluster;
         entry.RestsUntil = default;
         // A sign of life that says nothing new must not make the region plan again: what fitted nowhere still fits nowhere.

@@ -77,7 +77,7 @@ internal sealed class NodeFences(RegionBooks books, GangGate gate, Restarts rest
             {
                 node.Fenced = (fenced.NodeEpoch, fenced.Version);
                 var hasNewer = (node.Epoch, node.Version ?? 0).CompareTo(node.Fenced) > 0 && node.Version is not null;
-                if (!hasNewer) node.Repair = fenced.Repair ?? node.Repair;
+                if (!hasNewer) _ledger.SetRepair(node, fenced.Repair ?? node.Repair);
             }
         }
 

@@ -20,16 +20,15 @@ internal sealed class RepairDrains(RegionBooks books)
     /// <summary>What each node was told, and for which wish: until it says that it has heard, it is not told again.</summary>
     private readonly Dictionary<NodeId, (NodeRepair Wish, Epoch Node, bool Drains)> _told = [];
 
-    /// <remarks>Cost: O(nodes), and O(devices) only while a node waits for a decision.</remarks>
+    /// <remarks>Cost: O(repairs), and O(devices) only while a node waits for a decision.</remarks>
     public void Look(Moment now, Effects effects)
     {
-        var waiting = new List<NodeEntry>();
-        foreach (var node in _books.Ledger.NodeSpan)
+        foreach (var id in _told.Keys)
         {
-            if (node.Repair is null && _told.Count > 0) _told.Remove(node.Id);
-            if (node.Repair is not null && Waits(node)) waiting.Add(node);
+            if (_books.Ledger.Find(id)?.Repair is null) _told.Remove(id);
         }
 
+        var waiting = _books.Ledger.InRepair.Where(Waits).ToList();
         if (waiting.Count == 0) return;
         var tally = Count(now);
         foreach (var node in waiting.OrderBy(n => n.Repair!.Since).ThenBy(n => n.Id))
