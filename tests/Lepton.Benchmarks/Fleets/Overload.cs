@@ -14,7 +14,7 @@ internal sealed class Overload(FullRegion region, FleetMeasures measures, Cancel
     /// <summary>So many callers of each kind keep the silo busy without being refused.</summary>
     private const int Saturating = 16;
 
-    private const int Flooding = 2_000;
+    private const int Flooding = 6_000;
 
     private static readonly string s_spec = EndToEnd.Specs.Of("flood");
 
@@ -67,7 +67,11 @@ internal sealed class Overload(FullRegion region, FleetMeasures measures, Cancel
                 if (due - clock.Elapsed is { Ticks: > 0 } wait) await Task.Delay(wait, cancel);
                 using var answer = await send();
                 var isShed = answer is { StatusCode: HttpStatusCode.TooManyRequests, Headers.RetryAfter: not null };
-                Interlocked.Increment(ref counts[answer.IsSuccessStatusCode ? 0 : isShed ? 1 : 2]);
+                if (answer.IsSuccessStatusCode || isShed) Interlocked.Increment(ref counts[isShed ? 1 : 0]);
+                else if (Interlocked.Increment(ref counts[2]) == 1)
+                {
+                    FullRegion.Say($"A request has failed: {await answer.Content.ReadAsStringAsync(cancel)}");
+                }
             }
         }));
         return new(Rate(counts[0]), Rate(counts[1]), Rate(counts[2]));
