@@ -10,6 +10,17 @@ namespace Lepton.Specs.Tests;
 /// </summary>
 public sealed partial class CorpusTests
 {
+    /// <summary>The manual shows these common mistakes.</summary>
+    private static readonly string[] s_examples =
+    [
+        "bytes-not-utf8.yaml", "job-cycle.yaml", "job-grid-explodes.yaml", "job-placeholder-unknown.yaml",
+        "job-unknown-dependency.yaml", "large-argument-over-the-limit", "large-over-the-limit",
+        "name-env-reserved.yaml", "name-field-in-wrong-place.yaml", "name-field-near.yaml", "name-upper.yaml",
+        "number-array-too-large.yaml", "number-date-no-zone.yaml", "number-memory-unit.yaml", "number-time-bare.yaml",
+        "path-output-absolute.yaml", "shape-no-run.yaml", "yaml-anchor-and-alias.yaml", "yaml-bad-indent.yaml",
+        "yaml-tab-indent.yaml", "yaml-two-documents.yaml",
+    ];
+
     [Fact]
     public void Every_bad_text_is_refused_with_the_errors_that_are_written_down()
     {
@@ -48,7 +59,7 @@ public sealed partial class CorpusTests
     {
         yield return DocSection.Row("text", "what it says");
         yield return "|---|---|";
-        foreach (var (name, lines) in found.OrderBy(f => f.Key, StringComparer.Ordinal))
+        foreach (var (name, lines) in s_examples.Select(name => (name, found[name])))
             yield return DocSection.Row(name, DocSection.Code(lines[0]) + (lines.Length > 1 ? $" and {lines.Length - 1} more" : ""));
     }
 }

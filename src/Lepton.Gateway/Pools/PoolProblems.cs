@@ -44,7 +44,7 @@ internal static class PoolProblems
 
         if (pool.Budget is { MonthlyUsd: { } monthly } budget && (isOutOfBudget || budget.LeftUsd == 0))
         {
-            var result = budget.OnExceed == "warn" ? "goes on launching" : "launches no more machines";
+            var result = budget.OnExceed == "warn" ? "continues to launch machines" : "launches no more machines";
             yield return Problem(
                 Invariant($"Pool {name} has spent ${pool.SpentUsd:0.00} of its monthly ${monthly:0.00}, and {result}."),
                 Invariant($"Raise its budget, or wait until {budget.RenewsAt?.UtcDateTime:yyyy-MM-dd}."));

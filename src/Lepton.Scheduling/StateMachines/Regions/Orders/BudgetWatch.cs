@@ -95,7 +95,7 @@ internal sealed class BudgetWatch(RegionBooks books, OrderDesk orders)
         var then = spending.Budget.OnExceed switch
         {
             BudgetAction.Stop => "is cancelled",
-            BudgetAction.Warn => "goes on",
+            BudgetAction.Warn => "continues",
             _ => "is held",
         };
         var salt = job.Job.Key.Aggregate((uint)now.Seed, (hash, letter) => (hash * 31) + letter);
