@@ -38,6 +38,7 @@ internal static class OwnRegion
             ready++;
             devices?.AddReady(tally!);
             sum += node.Free;
+            if (ready == 1) most = node.Free;
             if (NodeFit.Covers(shape.Demand.Capacity, node.Free) > NodeFit.Covers(shape.Demand.Capacity, most)) most = node.Free;
         }
 

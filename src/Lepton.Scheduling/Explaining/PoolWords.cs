@@ -107,6 +107,16 @@ internal static class PoolWords
 
     private static Verdict NoType(Verdict nodes, TaskShape shape, RegionId self, RentBook pools)
     {
+        if (pools.All.Where(o => NodeFit.IsLargeEnough(shape, o.Node)).ToList() is [var first, ..] large
+            && large.TrueForAll(o => o.Node.Spec?.Takes(shape.Team) == false))
+        {
+            return nodes with
+            {
+                Evidence = $"{nodes.Evidence}; pool {first.Pool.Name} takes no tasks of team {shape.Team}",
+                Next = [$"ask an operator to add {shape.Team} to `teams` of that pool"],
+            };
+        }
+
         var types = pools.All.DistinctBy(o => o.Offer.Type).Take(3).Select(o => $"{o.Offer.Type} has {Has(o)}");
         var none = $"no machine type of the pools of {self} could run it ({string.Join("; ", types)})";
         var lacksTime = pools.All

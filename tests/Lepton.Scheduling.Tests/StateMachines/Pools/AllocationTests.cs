@@ -14,9 +14,8 @@ public sealed class AllocationTests
         Node = Small.Node with { UsableFor = Minutes(40) }, Allocation = new(Minutes(60), Minutes(5), Minutes(150)),
     };
 
-    private readonly PoolRig _rig =
-        new(Usual with { Types = [s_type], Budget = new() { MonthlyUsdMicros = 1_500_000 } });
     private readonly List<LaunchMachine> _launches = [];
+    private PoolRig _rig = new(Usual with { Types = [s_type], Budget = new() { MonthlyUsdMicros = 1_500_000 } });
     private string? _reason = "Slurm job 7 is pending: Priority";
 
     public AllocationTests() => _rig.Instead = Answer;
@@ -45,6 +44,42 @@ public sealed class AllocationTests
 
         Assert.Equal(["small b"], _rig.Offers);
         Assert.Equal((MachineEnd.PendingTooLong, 0), (_rig.State.Machines[0].End, _rig.State.Failures));
+    }
+
+    [Theory]
+    [InlineData(2)]
+    [InlineData(8)]
+    public void A_small_task_does_not_wait_for_the_large_allocation_of_another(int max)
+    {
+        var gpu = Gpu with { Node = Gpu.Node with { UsableFor = Minutes(40) }, Allocation = s_type.Allocation };
+        _rig = new(Usual with { Types = [s_type, gpu], Max = max }) { Instead = Answer };
+        _rig.Submit(1, Gpus(1) with { TimeLimit = Minutes(3) });
+
+        _rig.Submit(1, Some.Template() with { TimeLimit = Minutes(3) });
+        _rig.Submit(1, Some.Template() with { TimeLimit = Minutes(4) });
+
+        Assert.Equal(["gpu a", "small a"], _rig.Pass(20 * 60).Offers);
+        Assert.Equal(2, _launches.Count);
+    }
+
+    [Fact]
+    public void A_team_that_the_pool_does_not_take_is_told_so()
+    {
+        _rig = new(Usual with { Types = [s_type with { Node = s_type.Node with { Teams = [new("vision")] } }] });
+
+        var evidence = _rig.Region.Explain(_rig.Submit(1, s_training)).Evidence;
+
+        Assert.EndsWith("pool rented takes no tasks of team default", evidence, StringComparison.Ordinal);
+    }
+
+    [Fact]
+    public void A_node_without_free_cpus_is_explained_with_its_free_memory()
+    {
+        _rig.Finish(_rig.Submit(1, s_training));
+        Join(0, minutesLeft: 50);
+        _rig.Run(1, s_training);
+
+        Assert.Matches("has 0 cpus, [1-9]", _rig.Region.Explain(_rig.Submit(1, s_training)).Evidence);
     }
 
     [Fact]

@@ -89,19 +89,38 @@ internal sealed class GrowthPlan(RegionBooks books, List<Bin> bins, DateTimeOffs
 
     private void ServeTasks(Want want)
     {
-        var left = want.Tasks - FillBins(want, zone: null);
+        var unrelated = UnrelatedAllocations(want);
+        var left = want.Tasks - FillBins(want, zone: null, except: unrelated);
         var offers = left > 0 ? Offers(want).ToList() : [];
-        while (left > 0)
+        while (left > 0 && Best(offers.Where(offer => May(offer, 1)), want, left) is { } best)
         {
-            var priced = offers.Where(offer => May(offer, 1))
-                .Select(offer => (Offer: offer, Tasks: Try(() => _packing.Fill(NewBin(offer), want, left))))
-                .Where(tried => tried.Tasks > 0)
-                .Select(tried => (tried.Offer, (double)tried.Offer.UsdMicrosPerHour / tried.Tasks));
-            if (OfferRanking.Best(books.Estimator, want, priced) is not { } best) return;
             var bin = NewBin(best);
             left -= _packing.Fill(bin, want, left);
             Rent(best, [bin], isForGang: false);
         }
+
+        if (left > 0 && unrelated is not null) FillBins(want with { Tasks = left }, zone: null);
+    }
+
+    private RentableNode? Best(IEnumerable<RentableNode> offers, Want want, int tasks)
+    {
+        var priced = offers
+            .Select(offer => (Offer: offer, Tasks: Try(() => _packing.Fill(NewBin(offer), want, tasks))))
+            .Where(tried => tried.Tasks > 0)
+            .Select(tried => (tried.Offer, (double)tried.Offer.UsdMicrosPerHour / tried.Tasks));
+        return OfferRanking.Best(books.Estimator, want, priced);
+    }
+
+    /// <summary>
+    /// Matches the allocations that other tasks await, unless the want would ask for that type too. They may wait for
+    /// days, so the want counts on them last.
+    /// </summary>
+    private Func<Bin, bool>? UnrelatedAllocations(Want want)
+    {
+        var fitting = _rentable.Fitting(want.Shape);
+        if (!fitting.Any(offer => offer.IsAllocation) || Best(fitting, want, want.Tasks) is not { } own) return null;
+        return bin => bin is { Tasks: > 0, Coming.As: { IsAllocation: true, Offer: var offer } }
+            && (offer.Pool, offer.Type) != (own.Offer.Pool, own.Offer.Type);
     }
 
     /// <summary>A gang gets all machines that it lacks from one offer, beside those of that zone, or none.</summary>
@@ -157,12 +176,12 @@ internal sealed class GrowthPlan(RegionBooks books, List<Bin> bins, DateTimeOffs
 
     /// <param name="zone">Machines of pools count only in this zone; null: in any.</param>
     /// <param name="onlyThere">Machines to come do not count.</param>
-    private int FillBins(Want want, string? zone, bool onlyThere = false)
+    private int FillBins(Want want, string? zone, bool onlyThere = false, Func<Bin, bool>? except = null)
     {
         var packed = 0;
         foreach (var bin in bins)
         {
-            if (!bin.MayHold(want.Shape.Demand.Capacity, want.DeviceMilli)) continue;
+            if (!bin.MayHold(want.Shape.Demand.Capacity, want.DeviceMilli) || except?.Invoke(bin) == true) continue;
             if ((onlyThere && bin.Coming is not null) || (zone is not null && (bin.Zone ?? zone) != zone)) continue;
             if ((packed += _packing.Fill(bin, want, want.Tasks - packed)) == want.Tasks) break;
         }
