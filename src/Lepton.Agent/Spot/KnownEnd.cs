@@ -7,8 +7,8 @@ internal sealed record KnownEnd(DateTimeOffset At, TimeSpan DrainFor)
 {
     public const int DefaultDrainSeconds = 300;
 
-    /// <summary>Slurm's default time between SIGTERM and SIGKILL, when it preempts or cancels a job.</summary>
-    public static readonly TimeSpan KillWait = TimeSpan.FromSeconds(30);
+    /// <summary>By default Slurm sends SIGKILL 30 s after SIGTERM. The job's script needs time to clean up.</summary>
+    public static readonly TimeSpan KillWait = TimeSpan.FromSeconds(25);
 
     /// <summary>Slurm signals all processes of a job, so a task may end this long before its agent knows why.</summary>
     public static readonly TimeSpan SignalDelay = TimeSpan.FromSeconds(2);
