@@ -51,6 +51,7 @@ public sealed class BudgetTests
 
         await Held(await Submit(Trains + "budget: {maxUsd: 2}"));
 
+        var schedule = await lepton.ApplyScheduleAsync(Trains + "schedule: 0 0 29 2 *", Cancel);
         var ofTeam = await Submit(Trains);
         await Until("the start", async _ => (await Says("logs", ofTeam)).Contains("ready", StringComparison.Ordinal));
         await Apply("prices: [{item: cpu, usdPerHour: 7200}]\n"
@@ -58,6 +59,8 @@ public sealed class BudgetTests
         await Held(ofTeam);
         await Until("the budget", async _ => Regex.IsMatch(await Says("cost"), @"5.00 +\S+ +.0.00 +refuse"));
         var refusal = await Assert.ThrowsAsync<LeptonException>(() => Submit(Trains));
+        Assert.StartsWith("The job is refused: team default has spent", refusal.Message, StringComparison.Ordinal);
+        refusal = await Assert.ThrowsAsync<LeptonException>(() => lepton.RunScheduleAsync(schedule.Id, cancel: Cancel));
         Assert.StartsWith("The job is refused: team default has spent", refusal.Message, StringComparison.Ordinal);
         using var http = HttpLepton.NewHttpClient(fleet.Server(Region));
         var metrics = await http.GetStringAsync(new Uri("metrics", UriKind.Relative), Cancel);

@@ -52,7 +52,9 @@ internal sealed class ScheduleFinder(Caller caller, MachineAsker asker, FleetPic
         return found is { } id && await Read(id, cancel) is { Index.Live: true } row && caller.Sees(row.Spec.Tenant)
             ? row
             : throw LeptonException.Of(
-                ProblemCodes.NotFound, $"Team {of} has no schedule '{name}'.", "List them with `lepton schedules`.");
+                ProblemCodes.NotFound,
+                $"Team {of} has no schedule '{name}'.",
+                "List them with `lepton schedules`. For that of another team, add --team.");
     }
 
     public async Task<ScheduleRow?> Read(JobId id, CancellationToken cancel) =>

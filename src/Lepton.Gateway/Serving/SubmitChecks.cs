@@ -117,12 +117,19 @@ internal sealed class SubmitChecks(
     private Task Owner(Submission job, CancellationToken cancel) => owners.Require(job.Spec, HolderOf(job), cancel);
 
     /// <summary>A dry run shows this verdict in its answer, and a service gets one from each of its regions.</summary>
-    /// <remarks>A scheduled job waits for nodes that are away at its due time.</remarks>
+    /// <remarks>A scheduled job waits for nodes that are away at its due time. Only a budget refuses it.</remarks>
     private async Task Capacity(Submission job, CancellationToken cancel)
     {
-        if (job.IsDryRun || job.Spec.Service is not null || job.ScheduledBy is not null) return;
+        if (job.IsDryRun || job.Spec.Service is not null) return;
+        if (job.ScheduledBy is not null && job.Holder != job.Owner) return;
         var spec = job.HasBuddy ? BuddyChoice.Marked(job.Spec) : job.Spec;
         if (await starts.AskIfInDoubt(spec, job.Owner, cancel) is not { } outlooks) return;
+        if (job.ScheduledBy is not null)
+        {
+            var overBudget = outlooks.Tasks.Where(task => task.Reason == PendingReason.BudgetExhausted);
+            outlooks = outlooks with { Tasks = [.. overBudget] };
+        }
+
         if (NeverFits.Of(outlooks) is { } refusal) throw refusal;
         job.Note(OutlookMap.Notes(outlooks));
     }
