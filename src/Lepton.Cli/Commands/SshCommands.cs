@@ -98,8 +98,8 @@ internal static class SshCommands
         // A job's name is looked up at each connection, so an entry also finds the later jobs of a workspace.
         var task = typed.Split('/')[0] == ShortNames.Last ? await context.IdOf(typed) : typed;
         var user = await (await SshServer.Of(context, task)).User();
-        var fleet = runner.Globals.SettingsOf(parsed, context.Terminal.Environment).AsOptions();
-        string[] proxy = [.. MachineCommands.OwnProgram(), ProxyName, .. fleet, task, user, keys];
+        var settings = runner.Globals.SettingsOf(parsed, context.Terminal.Environment);
+        string[] proxy = [.. settings.ForSameFleet([.. MachineCommands.OwnProgram(), ProxyName]), task, user, keys];
         return (OpenSsh.HostOf(task), OpenSsh.Settings(task, user, keys, proxy));
     }
 }

@@ -52,12 +52,16 @@ internal sealed class SettingsOfCall(GlobalOptions globals, ParseResult parsed, 
             ? OwnerFile.Read(folder, "LEPTON_DATA")
             : null;
 
-    /// <summary>The options that lead a later call to the same fleet, even if another context is current.</summary>
-    public string[] AsOptions()
+    /// <summary>Completes a command so that it reaches the same fleet later, such as from an editor.</summary>
+    public string[] ForSameFleet(string[] command)
     {
-        if (Owner is not null) return [];
+        if (Owner is not null)
+        {
+            return ["env", $"LEPTON_DATA={Path.GetFullPath(environment("LEPTON_DATA")!)}", .. command];
+        }
+
         var context = Effective.Context(parsed, globals, environment, Read.File).Value;
-        string[] server = ["--server", $"{Server}"];
+        string[] server = [.. command, "--server", $"{Server}"];
         return Read.File.Contexts.ContainsKey(context) ? [.. server, "--context", context] : server;
     }
 

@@ -73,6 +73,15 @@ public sealed class SshTests(SshFleet fleet) : IClassFixture<SshFleet>
     }
 
     [Fact]
+    public async Task The_entry_of_a_regions_owner_works_without_the_owners_variables()
+    {
+        await fleet.SignIn("gil", "nlp");
+        await fleet.Owner.Run("lepton run -d --name own sleep 600; lepton ssh-config own >>~/.ssh/config");
+
+        Assert.Equal("own\n", await fleet.Owner.Run("env -u LEPTON_DATA ssh own.lepton printenv LEPTON_JOB_NAME"));
+    }
+
+    [Fact]
     public async Task An_idle_workspace_ends_with_its_files_kept_and_no_program_outlives_a_workspace()
     {
         var cy = await fleet.SignIn("cy", "vision");
