@@ -3,7 +3,8 @@
 import OpenAI from "openai";
 
 const [address, question, most = "200"] = process.argv.slice(2);
-const client = new OpenAI({ baseURL: `${address}v1`, apiKey: process.env.LEPTON_TOKEN ?? "none" });
+const baseURL = address.replace(/\/?$/, "/v1");
+const client = new OpenAI({ baseURL, apiKey: process.env.LEPTON_TOKEN ?? "none" });
 const stream = await client.chat.completions.create({
   model: (await client.models.list()).data[0].id,
   messages: [{ role: "user", content: question }],
