@@ -11,10 +11,18 @@ public sealed class ReadOnlyFolderTests
 
     /// <summary>Root may remove everything, so the thread touches files as another user.</summary>
     [Fact]
-    public void Folders_that_their_owner_made_read_only_are_removed()
+    public async Task Folders_that_their_owner_made_read_only_are_removed()
     {
-        var top = Path.Combine(Path.GetTempPath(), $"lepton-read-only-{Guid.NewGuid():N}");
-        var thread = new Thread(() =>
+        // The other user may be unable to enter root's own temporary folder.
+        var parent = Environment.IsPrivilegedProcess ? "/tmp" : Path.GetTempPath();
+        var top = Path.Combine(parent, $"lepton-read-only-{Guid.NewGuid():N}");
+
+        await Task.Factory.StartNew(
+            CreateAndDelete, CancellationToken.None, TaskCreationOptions.LongRunning, TaskScheduler.Default);
+
+        Assert.False(Directory.Exists(top));
+
+        void CreateAndDelete()
         {
             _ = SetFileUser(Nobody);
             var inner = Directory.CreateDirectory(Path.Combine(top, "modules", "v1"));
@@ -22,11 +30,7 @@ public sealed class ReadOnlyFolderTests
             inner.UnixFileMode = UnixFileMode.None;
             inner.Parent!.UnixFileMode = UnixFileMode.UserRead | UnixFileMode.UserExecute;
             FileCalls.DeleteFolder(Encoding.UTF8.GetBytes(top));
-        });
-        thread.Start();
-        thread.Join();
-
-        Assert.False(Directory.Exists(top));
+        }
     }
 
     [DllImport("libc", EntryPoint = "setfsuid")]
