@@ -46,6 +46,9 @@ internal static class JobMaps
     {
         if (row.EndedAt is not null || row.Spec.GroupOf(task) is not { Template.Map: not null } step) return row;
         var map = MapState.In(row.Maps, step);
+
+        // An empty map ends at its first exchange. If it were stored now, only the region would see that it is over.
+        if (map is { IsOver: true, Workers.IsEmpty: true }) return row;
         var released = ItemLedger.Release(map, task, attempt ?? ItemLedger.WorkerOf(map, task).Attempt);
         if (ReferenceEquals(released, map)) return row;
         effects.Save();
