@@ -81,6 +81,12 @@ internal sealed class Reserver(RegionBooks books, RoomKeeper keeper)
         {
             var limits = _conflicts.LimitsBeside(shape, asker.Task, now);
             if (_rooms.Improve(asker.Task, now.At.Ticks, _times, MayUse, limits)) HoldBoth(before, asker.Task);
+            if (DropOvertakers(asker, before) is { } delayed)
+            {
+                Improve(delayed);
+                return;
+            }
+
             if (Soonest(models, shape, asker, now) != shape) keeper.Leave(asker.Task);
         }
     }
@@ -94,6 +100,19 @@ internal sealed class Reserver(RegionBooks books, RoomKeeper keeper)
         number => NodeFit.CouldEverFit(shape, _ledger.Nodes[number]) && !keeper.Standby.IsHeld(number),
         members,
         _conflicts.LimitsBeside(shape, task, now));
+
+    /// <summary>Drops the reservations of later jobs behind which that of an overdue job has slipped.</summary>
+    /// <returns>The overdue job's reservation, or null if nothing was dropped.</returns>
+    private Reservation? DropOvertakers(Asker asker, Reservation before)
+    {
+        if (!_rooms.TryGet(asker.Task, out var own) || own.Start <= before.Start) return null;
+        if (books.Queue.Find(asker.Task.Job)?.Line is not { Rank: < 0 } line) return null;
+        var overtakers = before.Pieces.SelectMany(piece => _rooms.HoldersOn(piece.Node))
+            .Where(other => !_rooms.Counts(other) && books.QueueOf(other) == line.Queue
+                && _rooms.TryGet(other, out var room) && room.Start < own.Start).ToList();
+        overtakers.ForEach(keeper.Leave);
+        return overtakers.Count > 0 ? own : null;
+    }
 
     /// <summary>The model that is free first. The present one keeps a tie, and counts with its reservation.</summary>
     private TaskShape Soonest(TaskShape[] models, TaskShape present, Asker asker, Moment now) => models.Length == 1

@@ -90,10 +90,17 @@ internal sealed class Assignments(RegionBooks books, OrderDesk orders, RoomKeepe
             || nodes.Any(node => node.HeldAttempts.Any(IsLeaving));
         var isReady = nodes.All(node => node is { Phase: NodePhase.Ready, IsResting: false });
         if (isFreeing && isReady) return true;
-        if (isReady) _paused[task.Job] = now.At + s_pauseAfterFailure;
+        if (isReady) _paused[task.Job] = EndOfPause(task.Job, now);
         _open.Remove(task);
         keeper.Leave(task);
         return false;
+    }
+
+    /// <summary>A job tries again when it reaches maxWait. Otherwise a later job could preempt in its place.</summary>
+    private DateTimeOffset EndOfPause(JobId id, Moment now)
+    {
+        var end = now.At + s_pauseAfterFailure;
+        return books.Queue.Find(id) is { } job && books.OverdueAt(job) is { } at && at > now.At && at < end ? at : end;
     }
 
     private static StopProposal Restart(RunningUnit unit, Assignment to)
