@@ -7,7 +7,7 @@ from support import ROOT
 
 
 class ChartsTest(unittest.TestCase):
-    def test_charts_show_the_numbers_of_their_tables(self):
+    def test_charts_show_the_numbers_of_their_tables(self) -> None:
         charts = runpy.run_path(str(ROOT / "infra" / "charts.py"))["charts"]()
 
         self.assertEqual(2, len(charts))
