@@ -52,7 +52,12 @@ internal static class OutlookView
     {
         if (group.Outcome == SubmitOutlook.Never) return $"never start: {group.Reason}: {group.Evidence}";
         var where = string.Join(", ", group.Regions.Where(r => r.Outcome == SubmitOutlook.Starts).Select(r => r.Opinion.Region));
-        if (!group.DependsOn.IsDefaultOrEmpty) return $"wait for {string.Join(", ", group.DependsOn)}{(where.Length > 0 ? $"; capacity now in {where}" : $"; then {group.Reason}: {group.Evidence}")}";
+        if (!group.DependsOn.IsDefaultOrEmpty)
+        {
+            var afterwards = where.Length > 0 ? $"capacity now in {where}" : $"then {group.Reason}: {group.Evidence}";
+            return $"wait for {string.Join(", ", group.DependsOn)}; {afterwards}";
+        }
+
         return group.Outcome == SubmitOutlook.Starts ? $"start: free capacity now in {where}" : $"wait: {group.Reason}: {group.Evidence}";
     }
 
