@@ -21,11 +21,14 @@ internal sealed record CallerRules
     /// <summary>Where a replica serves its own metrics; null: at <c>/metrics</c>.</summary>
     [Id(4)] public string? MetricsPath { get; init; }
 
+    /// <summary>The paths that callers may use; null: all.</summary>
+    [Id(5)] public NameList? Paths { get; init; }
+
     public bool Equals(CallerRules? other) => other is not null
         && Models.AsSpan().SequenceEqual(other.Models.AsSpan())
         && Origins.AsSpan().SequenceEqual(other.Origins.AsSpan())
         && (RequestsPerMinute, TokensPerMinute) == (other.RequestsPerMinute, other.TokensPerMinute)
-        && MetricsPath == other.MetricsPath;
+        && (MetricsPath, Paths) == (other.MetricsPath, other.Paths);
 
     public override int GetHashCode() => HashCode.Combine(RequestsPerMinute, TokensPerMinute, MetricsPath);
 }

@@ -8,7 +8,7 @@ namespace Lepton.Hosting;
 internal static class PostgresSchema
 {
     /// <summary>The schema this version writes. A higher one is left alone.</summary>
-    public const int Version = 3;
+    public const int Version = 4;
 
     private static readonly TimeSpan s_pause = TimeSpan.FromMilliseconds(100);
 
@@ -93,13 +93,13 @@ internal static class PostgresSchema
         UPDATE {0}.meta SET value = '2' WHERE name = 'schema';
         """;
 
-    /// <summary>Schema 3 adds members to rows too, and shuts older silos out in the same way.</summary>
-    private const string From2To3 =
+    /// <summary>Later schemas add members to rows too, and shut older silos out in the same way.</summary>
+    private const string From2To4 =
         """
         ALTER TABLE {0}.writers DROP CONSTRAINT writers_schema;
         UPDATE {0}.writers SET epoch = 0;
-        ALTER TABLE {0}.writers ADD CONSTRAINT writers_schema CHECK (epoch = 0 OR schema = 3);
-        UPDATE {0}.meta SET value = '3' WHERE name = 'schema';
+        ALTER TABLE {0}.writers ADD CONSTRAINT writers_schema CHECK (epoch = 0 OR schema = 4);
+        UPDATE {0}.meta SET value = '4' WHERE name = 'schema';
         """;
 
     /// <summary>Waits for a server that is just starting, as it does with the machine of a silo.</summary>
@@ -145,7 +145,7 @@ internal static class PostgresSchema
         }
 
         if (version == 1) await Run(From1To2.Replace("{0}", database.Schema, StringComparison.Ordinal));
-        if (version <= 2) await Run(From2To3.Replace("{0}", database.Schema, StringComparison.Ordinal));
+        if (version < Version) await Run(From2To4.Replace("{0}", database.Schema, StringComparison.Ordinal));
         await transaction.CommitAsync(cancel).ConfigureAwait(false);
 
         async Task Run(string sql)

@@ -51,8 +51,8 @@ internal static class SqliteSchema
         COMMIT;
         """;
 
-    /// <summary>Schemas 3 and 4 have the same tables. Their rows have members that an older silo would drop.</summary>
-    private const string From2Or3To4 = "PRAGMA user_version = 4";
+    /// <summary>Later schemas have the same tables. Their rows have members that an older silo would drop.</summary>
+    private static readonly string s_raise = FormattableString.Invariant($"PRAGMA user_version = {Version}");
 
     /// <summary>Looks before it writes: an alien, newer or damaged file is refused as it is. Returns the identity of the store.</summary>
     /// <exception cref="StoreUnavailableException">Not a store that this version can take.</exception>
@@ -74,7 +74,7 @@ internal static class SqliteSchema
         Execute(db, "PRAGMA journal_mode=WAL");
         if (version < Version) UpgradeCopy.Make(db, path, version, TimeProvider.System.GetUtcNow());
         if (version == 1) Execute(db, From1To2);
-        if (version <= 3) Execute(db, From2Or3To4);
+        if (version < Version) Execute(db, s_raise);
         return Identity(db);
     }
 
