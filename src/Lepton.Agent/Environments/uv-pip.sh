@@ -8,15 +8,50 @@ is_on() { printf '%s\n' "$1" | grep -qiE '^(1|y|yes|t|true|on)$'; }
 # default NAME VALUE: exports the variable unless it is set, or the value is empty.
 default() { [ -z "$2" ] || [ -n "$(printenv "$1")" ] || export "$1=$2"; }
 
-# pip_conf KEY: prints the last value that pip's files give to a key, unless uv's own files name an index.
-pip_conf() (
-  user=${XDG_CONFIG_HOME:-${HOME:-}/.config}
+# pip_files: prints pip's configuration files in the order in which pip reads them.
+pip_files() (
   [ "${PIP_CONFIG_FILE:-}" != /dev/null ] || exit 0
-  ! grep -qsE '^ *((pip\.)?index(-url)? *=|\[\[(tool\.uv\.)?index\]\])' \
-    pyproject.toml uv.toml "$user/uv/uv.toml" /etc/uv/uv.toml "${UV_CONFIG_FILE:-}" || exit 0
-  grep -hs '' /etc/xdg/pip/pip.conf /etc/pip.conf "${HOME:-}/.pip/pip.conf" "$user/pip/pip.conf" \
-    "${PIP_CONFIG_FILE:-}" | tr -d '\r' |
-    sed -nE "/^\[/h; G; s/^ *$1 *[=:] *(.*[^ ]) *\n\[(global|install)\].*/\1/p" | tail -n 1
+  IFS=:
+  for folder in ${XDG_CONFIG_DIRS:-/etc/xdg}; do set -- "$@" "$folder/pip/pip.conf"; done
+  set -- "$@" /etc/pip.conf
+  [ -e "${PIP_CONFIG_FILE:-}" ] ||
+    set -- "$@" "${HOME:-}/.pip/pip.conf" "${XDG_CONFIG_HOME:-${HOME:-}/.config}/pip/pip.conf"
+  grep -hs '' "$@" "${PIP_CONFIG_FILE:-}" | tr -d '\r' | tr '\t' ' '
+)
+
+# pip_conf KEY: prints the value of a key. [install] overrides [global], and a later file an earlier one.
+# A line that is indented further than its key continues the value. Keys ignore case, and _ stands for -.
+pip_conf() {
+  pip_files | (
+    section='' key='' indent='' global='' install=''
+    while IFS= read -r line; do
+      spaces=${line%%[! ]*}
+      text=${line#"$spaces"}
+      text=${text%"${text##*[! ]}"}
+      case $text in '' | '#'* | ';'*) continue ;; esac
+      if [ -n "$key" ] && [ ${#spaces} -gt ${#indent} ]; then
+        value="${value:+$value }$text"
+      elif [ "${text#[[]}" != "$text" ]; then
+        section=${text%%]*}] key=''
+      else
+        key=$(printf %s "${text%%[=:]*}" | tr -d ' ' | tr '[:upper:]_' '[:lower:]-') indent=$spaces value=${text#*[=:]}
+        value=${value#"${value%%[! ]*}"}
+      fi
+      case $section${key#--} in "[global]$1") global=$value ;; "[install]$1") install=$value ;; esac
+    done
+    printf '%s\n' "${install:-$global}"
+  )
+}
+
+# uv_names_index: whether uv's own files replace the default index.
+uv_names_index() (
+  set -- pyproject.toml uv.toml "${XDG_CONFIG_HOME:-${HOME:-}/.config}/uv/uv.toml" /etc/uv/uv.toml "${UV_CONFIG_FILE:-}"
+  for each in "$@"; do
+    ! grep -qsE '^ *(pip\.)?index-url *=' "$each" || exit 0
+    grep -qsE '^ *(index *=|\[\[(tool\.uv\.)?index\]\])' "$each" || continue
+    ! grep -qE '(^|[{,]) *default *= *true' "$each" || exit 0
+  done
+  exit 1
 )
 
 # names_index FILE: whether requirements, or those that they include, name their index. For pip, that one wins.
@@ -30,13 +65,14 @@ names_index() (
 
 # use_pip_settings FILE: gives pip's settings to uv. Variables of uv win.
 use_pip_settings() {
-  [ -n "${UV_DEFAULT_INDEX:-}" ] || names_index "$1" ||
-    default UV_INDEX_URL "${PIP_INDEX_URL:-$(pip_conf 'index[-_]url')}"
-  default UV_EXTRA_INDEX_URL "${PIP_EXTRA_INDEX_URL:-}"
-  default UV_FIND_LINKS "$(printf %s "${PIP_FIND_LINKS:-}" | tr -s '[:space:]' , | sed 's/^,//; s/,$//')"
-  default UV_INSECURE_HOST "${PIP_TRUSTED_HOST:-$(pip_conf 'trusted[-_]host')}"
+  index=${PIP_INDEX_URL:-$(uv_names_index || pip_conf index-url)}
+  [ -n "${UV_DEFAULT_INDEX:-}" ] || names_index "$1" || default UV_INDEX_URL "$index"
+  default UV_EXTRA_INDEX_URL "${PIP_EXTRA_INDEX_URL:-$(names_index "$1" || pip_conf extra-index-url)}"
+  links=${PIP_FIND_LINKS:-$(pip_conf find-links)}
+  default UV_FIND_LINKS "$(printf %s "$links" | tr -s '[:space:]' , | sed 's/^,//; s/,$//')"
+  default UV_INSECURE_HOST "${PIP_TRUSTED_HOST:-$(pip_conf trusted-host)}"
   default SSL_CERT_FILE "${PIP_CERT:-$(pip_conf cert)}"
-  default SSL_CLIENT_CERT "${PIP_CLIENT_CERT:-}"
+  default SSL_CLIENT_CERT "${PIP_CLIENT_CERT:-$(pip_conf client-cert)}"
   # These count only if the task sets them. An image's constraints pin packages that a new environment lacks.
   for name in ${LEPTON_SETUP_TASK_VARIABLES:-}; do
     case $name in
@@ -51,7 +87,7 @@ use_pip_settings() {
 
 # pip_install OPTION...: runs `uv pip install`. Where uv advises an option, the last line names its variable.
 pip_install() {
-  ! is_on "${PIP_NO_INDEX:-}" || set -- --no-index "$@"
+  ! is_on "${PIP_NO_INDEX:-$(pip_conf no-index)}" || set -- --no-index "$@"
   { uv pip install "$@" 2>&1 || echo "lepton-exit $?"; } | (
     code=0 advice=
     while IFS= read -r line; do

@@ -98,9 +98,8 @@ internal static partial class SetupKey
             yield return $"secret {variable} {secret}";
         }
 
-        // Version 0.2.0 ignored these variables, so what it has built may come from another index.
-        var hasPipVariables = task.Env.Keys.Any(name => name.StartsWith("PIP_", StringComparison.Ordinal));
-        if (setup.Kind == SetupKind.Requirements && hasPipVariables) yield return "pip";
+        // Versions before 0.4.0 ignored some of pip's settings, so what they have built may come from another index.
+        if (setup.Kind == SetupKind.Requirements) yield return "pip.conf";
     }
 
     private static bool Reads(string text, string variable) =>

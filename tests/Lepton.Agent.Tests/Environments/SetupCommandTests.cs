@@ -41,6 +41,8 @@ public sealed class SetupCommandTests : IAsyncDisposable
     [InlineData("base.txt", "numpy", true)]
     [InlineData("base.txt", "--index-url file:///named", false)]
     [InlineData("uv.toml", "index-url = 'file:///named'", false)]
+    [InlineData("uv.toml", "[[index]]\nurl = 'file:///named'\ndefault = true", false)]
+    [InlineData("pyproject.toml", "[[tool.uv.index]]\nurl = 'file:///torch'\nexplicit = true", true)]
     public async Task The_index_of_pip_conf_counts_unless_the_project_names_one(string file, string text, bool counts)
     {
         Assert.SkipWhen(File.Exists("/etc/uv/uv.toml"), "This machine's settings of uv would win.");
@@ -49,6 +51,23 @@ public sealed class SetupCommandTests : IAsyncDisposable
         Write($"files/{file}", text);
 
         Assert.Equal(counts, (await Run(s_pip)).Split('\n').Contains("UV_INDEX_URL=file:///own"));
+    }
+
+    [Theory]
+    [InlineData("extra-index-url = file:///a", "^UV_EXTRA_INDEX_URL=file:///a$")]
+    [InlineData("Extra_Index_URL:\r\n\tfile:///a \n# no\n\n  file:///b", "^UV_EXTRA_INDEX_URL=file:///a file:///b$")]
+    [InlineData("  timeout = 5\n  extra-index-url=file:///a?b=c\n  a = 2", @"^UV_EXTRA_INDEX_URL=file:///a\?b=c$")]
+    [InlineData("[install]\nindex-url = file:///a\n[global]\nindex-url = file:///b", "^UV_INDEX_URL=file:///a$")]
+    [InlineData("find-links = /a\n  /b", "^UV_FIND_LINKS=/a,/b$")]
+    [InlineData("trusted-host =\n  a\n  b:8080", "^UV_INSECURE_HOST=a b:8080$")]
+    [InlineData("client-cert = /own.pem", "^SSL_CLIENT_CERT=/own.pem$")]
+    [InlineData("no-index = yes", "^uv pip install --no-index ")]
+    public async Task Each_source_of_packages_in_pip_conf_reaches_uv(string settings, string line)
+    {
+        Assert.SkipWhen(File.Exists("/etc/uv/uv.toml"), "This machine's settings of uv would win.");
+        Write(".config/pip/pip.conf", $"[global]\n{settings}");
+
+        Assert.Matches($"(?m){line}", await Run(s_pip));
     }
 
     [Theory]
