@@ -16,6 +16,7 @@ internal static class AgentAbilities
         Ability.Files,
         Ability.FirstIndex,
         Ability.GangAddress,
+        Ability.GangKey,
         Ability.Inputs,
         Ability.JobOutputs,
         Ability.Map,

@@ -23,6 +23,7 @@ internal static class SecretEndpoint
         IRegionStore store,
         RegionSettings settings,
         TaskSecrets secrets,
+        SecretKeys keys,
         CancellationToken cancel)
     {
         if (!JobId.TryParse(job, out var id)) return Problem($"'{job}' is not a job id.", StatusCodes.Status400BadRequest);
@@ -43,7 +44,7 @@ internal static class SecretEndpoint
         }
 
         var asked = run.Template.Secrets ?? System.Collections.Immutable.ImmutableSortedDictionary<string, string>.Empty;
-        var found = await secrets.Find(run.Tenant, [.. asked.Values], id.Owner, cancel);
+        var found = asked.IsEmpty ? [] : await secrets.Find(run.Tenant, [.. asked.Values], id.Owner, cancel);
         if (found.Where(secret => secret.Value is null).MinBy(secret => secret.MayComeLater) is { } lacking)
         {
             var status = lacking.MayComeLater ? StatusCodes.Status503ServiceUnavailable : StatusCodes.Status409Conflict;
@@ -52,6 +53,7 @@ internal static class SecretEndpoint
 
         var given = new SortedDictionary<string, string>(StringComparer.Ordinal);
         foreach (var (variable, secret) in asked.Keys.Zip(found)) given[variable] = secret.Value!;
+        if (BatchScripts.NeedsKey(run)) given[BatchScripts.KeyVariable] = keys.OfGang(id, run.Gang!);
         http.Response.Headers.CacheControl = "no-store";
         return Results.Json(given, DataJson.Default.SortedDictionaryStringString);
     }

@@ -1,5 +1,6 @@
 using System.Collections.Immutable;
 using System.Security.Cryptography;
+using System.Text;
 using Lepton.Contracts;
 using Lepton.Gateway;
 using Lepton.Hosting;
@@ -26,6 +27,7 @@ internal sealed class SecretKeys : BackgroundService
     private readonly Address _vault;
     private readonly ECDiffieHellman _key;
     private readonly SecretReader _self;
+    private readonly byte[] _gangSeed;
     private SecretsKnown _known = new(0, [], []);
 
     /// <exception cref="StoreUnavailableException">The key's file is unusable, or others can read it.</exception>
@@ -33,6 +35,7 @@ internal sealed class SecretKeys : BackgroundService
     {
         (_gateway, _time, _vault) = (gateway, time, Address.Vault(configuration.Id));
         _key = ReadOrMake(configuration.Folder.SecretsKey);
+        _gangSeed = HKDF.Extract(HashAlgorithmName.SHA256, _key.ExportParameters(true).D!, [.. "lepton gang key"u8]);
         _self = SecretSeal.ReaderOf(configuration.Id, _key, File.GetLastWriteTimeUtc(configuration.Folder.SecretsKey));
     }
 
@@ -41,6 +44,13 @@ internal sealed class SecretKeys : BackgroundService
 
     /// <summary>Null: it was removed, or this region has no key to it.</summary>
     public string? Open(Secret secret) => SecretSeal.Open(secret, _self.Id, _key);
+
+    /// <summary>Derives the key of one start of a gang. All silos of the region get the same.</summary>
+    public string OfGang(JobId job, GangRun gang)
+    {
+        var start = FormattableString.Invariant($"gang {job} {gang.First} {gang.Epoch} {gang.Order}");
+        return Convert.ToHexStringLower(HMACSHA256.HashData(_gangSeed, Encoding.UTF8.GetBytes(start)));
+    }
 
     /// <summary>What the region's vault holds now; null: it gives no answer.</summary>
     public async Task<SecretsKnown?> Read(CancellationToken cancel)

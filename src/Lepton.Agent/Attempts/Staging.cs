@@ -45,10 +45,16 @@ internal sealed class Staging(AttemptTools tools, TenantId team)
     /// <summary>Secrets of the task, by the variable that each becomes.</summary>
     public async Task<IReadOnlyDictionary<string, string>> Secrets(Assignment assignment, CancellationToken cancel)
     {
-        if (assignment.Run.Template.Secrets is not { Count: > 0 }) return new Dictionary<string, string>();
+        var usesGangKey = assignment.GangTakesKey && BatchScripts.NeedsKey(assignment.Run);
+        if (!usesGangKey && assignment.Run.Template.Secrets is not { Count: > 0 })
+        {
+            return new Dictionary<string, string>();
+        }
+
         try
         {
-            return await Patience.Try(Limit, c => tools.Data.Secrets(assignment.Attempt, c), cancel);
+            var secrets = await Patience.Try(Limit, c => tools.Data.Secrets(assignment.Attempt, c), cancel);
+            return usesGangKey ? secrets : secrets.Where(pair => pair.Key != BatchScripts.KeyVariable).ToDictionary();
         }
         catch (StoreUnavailableException away)
         {

@@ -16,6 +16,7 @@ internal static class Ability
     public const string Files = "files";
     public const string FirstIndex = "firstIndex";
     public const string GangAddress = "gang:address";
+    public const string GangKey = "gang:key";
     public const string Inputs = "inputs";
     public const string JobOutputs = "inputs:output";
     public const string Map = "map";
@@ -38,6 +39,7 @@ internal static class Ability
     public const string Workspace = "workspace";
 
     public const string Service = "service";
+    public const string ServicePaths = "service:paths";
     public const string ServiceProbe = "service:probe";
     public const string ServiceRules = "service:rules";
     public const string Setup = "setup";

@@ -10,7 +10,7 @@ internal static class TaskNeeds
 {
     private static readonly ImmutableArray<Need> Needs =
     [
-        new(Ability.BatchScript, task => task is { Script: not null, Command: ["lepton-sbatch", ..] }),
+        new(Ability.BatchScript, BatchScripts.IsOne),
         new(Ability.Buddy, task => task.HasBuddy, OfAgent: false),
         new(Ability.DisconnectPause, task => task.Disconnect?.Then == DisconnectAction.Pause),
         new(Ability.DisconnectRun, task => task.Disconnect?.Then == DisconnectAction.Run),

@@ -1,4 +1,5 @@
 using System.Collections.Immutable;
+using System.Text.Json.Serialization;
 using Orleans;
 
 namespace Lepton.Model;
@@ -158,6 +159,9 @@ public sealed record Assignment([property: Id(0)] AttemptId Attempt, [property: 
 
     /// <summary>Port at the first of these addresses where the members meet; 0: none.</summary>
     [Id(6)] public int GangPort { get; init; }
+
+    /// <summary>The agents of all members have <see cref="Ability.GangKey"/>.</summary>
+    [Id(720), JsonInclude] internal bool GangTakesKey { get; init; }
 }
 
 /// <summary>
@@ -173,7 +177,11 @@ public sealed record AskPlace([property: Id(0)] NodeId Node, [property: Id(1)] A
 /// <param name="Address">Of the machine; null: its agent does not say.</param>
 /// <param name="Port">Where the gang meets; 0 unless its first member is here.</param>
 [GenerateSerializer, Immutable, Alias("MeetingPlace")]
-public sealed record MeetingPlace([property: Id(0)] string? Address, [property: Id(1)] int Port) : Reply;
+public sealed record MeetingPlace([property: Id(0)] string? Address, [property: Id(1)] int Port) : Reply
+{
+    /// <summary>The node's agent has <see cref="Ability.GangKey"/>.</summary>
+    [Id(720)] internal bool TakesKey { get; init; }
+}
 
 /// <summary>Order to the agent: end this attempt. <see cref="Grace"/> null = kill at once.</summary>
 [GenerateSerializer, Immutable, Alias("StopOrder")]

@@ -36,6 +36,30 @@ public sealed class SecretsTests(SignedInFleet fleet)
     }
 
     [Fact]
+    public async Task The_members_of_a_batch_script_share_a_key_that_changes_with_each_start_and_job()
+    {
+        var machine = fleet.Services(SignedInFleet.East).GetRequiredService<IMachineKey>().Token;
+        var job = NewJob(SignedInFleet.East);
+
+        string[] keys = [await Key(job, 0, 1), await Key(job, 1, 1), await Key(job, 2, 2), await Key(null, 0, 1)];
+
+        Assert.Matches("""^{"LEPTON_GANG_KEY":"[0-9a-f]{64}"}$""", keys[0]);
+        Assert.Equal(keys[0], keys[1]);
+        Assert.Distinct(keys[1..]);
+
+        async Task<string> Key(JobId? of, int index, long start)
+        {
+            var task = new TaskId(of ?? NewJob(SignedInFleet.East), index);
+            var attempt = await Running(SignedInFleet.East, "vision", task, run => run with
+            {
+                Gang = new GangRun(0, [0, 1, 2], new Epoch(1), start),
+                Template = run.Template with { Command = ["lepton-sbatch", "sh"], Script = "true", Secrets = null },
+            });
+            return (await Ask(attempt, machine, SignedInFleet.East)).Body;
+        }
+    }
+
+    [Fact]
     public async Task Nobody_reads_it_again()
     {
         var key = await fleet.Key("submitter", "vision");
@@ -78,11 +102,15 @@ public sealed class SecretsTests(SignedInFleet fleet)
 
     private static async Task<string> Refusal(Func<Task> call) => (await Assert.ThrowsAsync<LeptonException>(call)).Code;
 
+    private static JobId NewJob(string region) =>
+        new(new(region), ApiToken.NewId().ToUpperInvariant().PadLeft(26, '0'));
+
     /// <summary>The record of a task that runs in a region, as its machine would have written it.</summary>
-    private async Task<AttemptId> Running(string region, string team)
+    private async Task<AttemptId> Running(
+        string region, string team, TaskId? given = null, Func<RunSpec, RunSpec>? change = null)
     {
         var id = new RegionId(region);
-        var task = new TaskId(new JobId(id, ApiToken.NewId().ToUpperInvariant().PadLeft(26, '0')), 0);
+        var task = given ?? new TaskId(NewJob(region), 0);
         var template = new TaskTemplate
         {
             Group = "main",
@@ -97,6 +125,7 @@ public sealed class SecretsTests(SignedInFleet fleet)
             Attempts = [new AttemptRecord(1, id, new NodeId(id, "n01"), now, null)],
             Run = new RunSpec(task, "t", new TenantId(team), template, 0, null, ImmutableSortedDictionary<string, string>.Empty, [], 50, now),
         };
+        if (change is not null) row = row with { Run = change(row.Run) };
         Assert.NotNull(await fleet.Services(region).GetRequiredService<IRegionStore>().Write([new RowWrite(row.Key, 0, new StoredMachine(row, []))], default));
         return new AttemptId(task, 1);
     }

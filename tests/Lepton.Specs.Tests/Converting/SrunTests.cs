@@ -3,6 +3,8 @@ namespace Lepton.Specs.Tests;
 /// <summary>Runs converted batch scripts with the agent's srun. Each member has a working folder of its own.</summary>
 public sealed class SrunTests
 {
+    private const string Key = "of-the-gang";
+
     private static int s_gangs;
 
     [Theory]
@@ -101,6 +103,48 @@ public sealed class SrunTests
         Assert.Equal(["143", ""], Logs("-N2", Script));
     }
 
+    [Theory]
+    [InlineData("")]
+    [InlineData("wrong")]
+    public void A_peer_without_the_key_is_not_admitted(string key)
+    {
+        var (spec, network) = (Spec("-N2", "srun -n1 -r1 touch ran"), NewNetwork());
+        using var first = Member(spec, network, 0, Key);
+        using var stranger = Member(spec, network, 1, key);
+        using var second = Member(spec, network, 1, Key);
+        first.Start();
+
+        Assert.Contains("has not admitted this one", stranger.End().Log, StringComparison.Ordinal);
+
+        Assert.Equal(["", ""], [second.Output(), first.Output()]);
+        Assert.True(File.Exists(second.PathOf("work/ran")));
+    }
+
+    [Fact]
+    public void A_member_runs_nothing_for_a_first_member_with_another_key()
+    {
+        var (spec, network) = (Spec("-N2", "srun touch ran"), NewNetwork());
+        using var stranger = Member(spec, network, 0, "wrong");
+        using var second = Member(spec, network, 1, Key);
+        stranger.Start();
+
+        Assert.Equal(1, second.End().Code);
+        Assert.False(File.Exists(second.PathOf("work/ran")));
+    }
+
+    [Fact]
+    public void The_key_reaches_neither_the_script_nor_its_steps() =>
+        Assert.Equal(["", ""], Logs("-N2", "echo $LEPTON_GANG_KEY; srun sh -c 'echo $LEPTON_GANG_KEY'"));
+
+    [Fact]
+    public void A_gang_without_a_key_runs_and_says_so()
+    {
+        var ends = Run("-N2", "srun true", key: "");
+
+        Assert.Equal([0, 0], ends.Select(end => end.Code));
+        Assert.Contains("connect without a key", ends[0].Log, StringComparison.Ordinal);
+    }
+
     private static string[] Logs(string options, string script)
     {
         var ends = Run(options, script);
@@ -108,16 +152,25 @@ public sealed class SrunTests
         return [.. ends.Select(end => end.Log)];
     }
 
+    private static JobDocument Spec(string options, string script) =>
+        new Converted($"#!/bin/bash\n#SBATCH {options}\n{script}\n").Spec;
+
     /// <summary>Each gang has loopback addresses of its own, so that all can use one port.</summary>
-    private static (int Code, string Log)[] Run(string options, string script)
+    private static string NewNetwork() =>
+        $"127.{100 + (Environment.ProcessId % 150)}.{Interlocked.Increment(ref s_gangs)}";
+
+    private static ConvertedTask Member(JobDocument spec, string network, int rank, string key) => new(
+        spec, ("LEPTON_TASK_ID", $"job/{rank}"), ("LEPTON_GANG_RANK", $"{rank}"), ("RANK", $"{rank}"),
+        ("LEPTON_GANG_ADDRESSES", string.Join(',', Ranks(spec).Select(each => $"{network}.{each + 1}"))),
+        ("LEPTON_GANG_PORT", "30499"), ("LEPTON_GANG_KEY", key), ("SECRET", $"of-{rank}"),
+        ("CUDA_VISIBLE_DEVICES", "a,b"));
+
+    private static List<int> Ranks(JobDocument spec) => [.. Enumerable.Range(0, spec.Gang?.Size ?? 1)];
+
+    private static (int Code, string Log)[] Run(string options, string script, string key = Key)
     {
-        var spec = new Converted($"#!/bin/bash\n#SBATCH {options}\n{script}\n").Spec;
-        var network = $"127.{100 + (Environment.ProcessId % 150)}.{Interlocked.Increment(ref s_gangs)}";
-        var ranks = Enumerable.Range(0, spec.Gang?.Size ?? 1).ToList();
-        var members = ranks.ConvertAll(rank => new ConvertedTask(
-            spec, ("LEPTON_TASK_ID", $"job/{rank}"), ("LEPTON_GANG_RANK", $"{rank}"), ("RANK", $"{rank}"),
-            ("LEPTON_GANG_ADDRESSES", string.Join(',', ranks.Select(each => $"{network}.{each + 1}"))),
-            ("LEPTON_GANG_PORT", "30499"), ("SECRET", $"of-{rank}"), ("CUDA_VISIBLE_DEVICES", "a,b")));
+        var (spec, network) = (Spec(options, script), NewNetwork());
+        var members = Ranks(spec).ConvertAll(rank => Member(spec, network, rank, key));
         try
         {
             members.ForEach(member => member.Start());

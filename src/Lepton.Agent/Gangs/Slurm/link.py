@@ -3,6 +3,7 @@
 from __future__ import annotations
 
 import contextlib
+import hmac
 import json
 import os
 import socket
@@ -12,6 +13,18 @@ from typing import Any
 
 Message = dict[str, Any]
 LONGEST_LINE = 1 << 24
+NONCE_BYTES = 32
+
+
+class Signer:
+    """Signs the parts of one direction of a connection. Each signature also covers all parts before it."""
+
+    def __init__(self, key: bytes) -> None:
+        self._key, self._last = key, bytes(32)
+
+    def sign(self, part: bytes) -> bytes:
+        self._last = hmac.digest(self._key, self._last + part, "sha256")
+        return self._last
 
 
 class Link:
@@ -21,20 +34,40 @@ class Link:
         self.connection = connection
         self._reader = connection.makefile("rb")
         self._writing = threading.Lock()
+        self._ours: Signer | None = None
+        self._theirs: Signer | None = None
+
+    def require_key(self, key: bytes, is_first: bool) -> None:
+        """From now on both ends sign what they send, and a wrong signature ends the loop that reads."""
+        # The nonce is a line, but no message, so a peer without a key stops instead of waiting.
+        ours, theirs = os.urandom(NONCE_BYTES).hex().encode() + b"!\n", b""
+        with contextlib.suppress(OSError):
+            self.connection.sendall(ours)
+            theirs = self._reader.readline(len(ours))
+        self._ours = Signer(hmac.digest(key, bytes([is_first]) + ours + theirs, "sha256"))
+        self._theirs = Signer(hmac.digest(key, bytes([not is_first]) + theirs + ours, "sha256"))
 
     def send(self, data: bytes = b"", **message: Any) -> None:
         """A lost connection raises nothing here, since it ends the loop that reads."""
+        parts = json.dumps({**message, "size": len(data)}).encode() + b"\n", data
         with self._writing, contextlib.suppress(OSError):
-            self.connection.sendall(json.dumps({**message, "size": len(data)}).encode() + b"\n" + data)
+            self.connection.sendall(b"".join(part + self._ours.sign(part) if self._ours else part for part in parts))
 
     def __iter__(self) -> Iterator[tuple[Message, bytes]]:
         with contextlib.suppress(OSError, ValueError, KeyError, TypeError):
             while True:
-                message = json.loads(self._reader.readline(LONGEST_LINE))
-                data = self._reader.read(message["size"])
+                message = json.loads(self._verified(self._reader.readline(LONGEST_LINE)))
+                data = self._verified(self._reader.read(message["size"]))
                 if len(data) < message.pop("size"):
                     return
                 yield message, data
+
+    def _verified(self, part: bytes) -> bytes:
+        if self._theirs:
+            expected = self._theirs.sign(part)
+            if not hmac.compare_digest(self._reader.read(len(expected)), expected):
+                raise ValueError("The peer lacks the key.")
+        return part
 
     def close(self) -> None:
         with contextlib.suppress(OSError):

@@ -5,10 +5,12 @@ Arguments: the script's interpreter with its options, and the script.
 
 from __future__ import annotations
 
+import contextlib
 import functools
 import itertools
 import json
 import os
+import queue
 import re
 import shlex
 import signal
@@ -31,6 +33,8 @@ WORK = os.path.dirname(os.path.abspath(sys.argv[-1]))
 HOME = os.path.join(WORK, ".lepton-slurm")
 JOB = os.environ.get("LEPTON_TASK_ID", "").rpartition("/")[0]
 ADDRESSES = os.environ.get("LEPTON_GANG_ADDRESSES", "127.0.0.1").split(",")
+# The key is missing while the gang has an agent or silo of 0.3.0. The script and its steps do not inherit it.
+KEY = os.fsencode(os.environ.pop("LEPTON_GANG_KEY", ""))
 stopped = threading.Event()
 
 
@@ -99,11 +103,30 @@ def gather() -> list[tuple[Message, Link]]:
     """Admits each member once, and then frees the gang's port for the script."""
     port = int(os.environ["LEPTON_GANG_PORT"])
     others: dict[int, tuple[Message, Link]] = {}
-    with socket.create_server((ADDRESSES[0] if ADDRESSES[0].startswith("127.") else "", port), backlog=4096) as server:
+    arrived: queue.Queue[tuple[Message, Link]] = queue.Queue()
+
+    def greet(link: Link) -> None:
+        link.connection.settimeout(HELLO_SECONDS)
+        if KEY:
+            link.require_key(KEY, is_first=True)
+        if first := next(iter(link), None):
+            arrived.put((first[0], link))
+        else:
+            link.close()
+
+    def accept() -> None:
+        """Each peer has a thread, so a silent one delays no member."""
         while len(others) < len(ADDRESSES) - 1:
-            link = Link(server.accept()[0])
-            link.connection.settimeout(HELLO_SECONDS)
-            member = next(iter(link), ({}, b""))[0]
+            try:
+                in_thread(greet, Link(server.accept()[0]))
+            except (OSError, RuntimeError):
+                time.sleep(0.01)
+
+    with socket.create_server((ADDRESSES[0] if ADDRESSES[0].startswith("127.") else "", port), backlog=4096) as server:
+        server.settimeout(0.2)
+        accepting = in_thread(accept)
+        while len(others) < len(ADDRESSES) - 1:
+            member, link = arrived.get()
             rank = member.get("rank")
             if member.get("job") != JOB or rank not in range(1, len(ADDRESSES)) or rank in others:
                 link.close()
@@ -111,10 +134,15 @@ def gather() -> list[tuple[Message, Link]]:
             link.connection.settimeout(None)
             link.send(**hello())
             others[member["rank"]] = member, link
+        with contextlib.suppress(OSError):
+            server.shutdown(socket.SHUT_RDWR)
+        accepting.join()
     return [others[rank] for rank in sorted(others)]
 
 
 def run_script() -> int:
+    if not KEY:
+        say("srun: The members connect without a key, because an agent or silo of this gang is older than 0.4.0.")
     others = gather()
     install([hello(), *(member for member, _ in others)])
     seen = dict(listing(WORK))
@@ -155,10 +183,12 @@ def run_steps() -> int:
         except OSError:
             time.sleep(0.2)
     seen = dict(listing(WORK))
+    if KEY:
+        link.require_key(KEY, is_first=False)
     link.send(**hello())
     first = next(iter(link), None)
     if first is None:
-        sys.exit("Connection closed by peer: the first member has not admitted this one.")
+        sys.exit("Connection closed by peer: the first member has not admitted this one, or lacks the gang's key.")
     translate = translator(first[0]["places"], places(WORK))
     mirror = Mirror(WORK, seen, link, translate)
     running: dict[int, tuple[Tasks, threading.Event]] = {}

@@ -27,7 +27,10 @@ public sealed partial class NodeMachine
     }
 
     private MeetingPlace PlaceFor(TaskId first) =>
-        new(_row?.Spec?.Address, _byTask.TryGetValue(first, out var attempt) ? _grants[attempt].Grant.GangPort : 0);
+        new(_row?.Spec?.Address, _byTask.TryGetValue(first, out var attempt) ? _grants[attempt].Grant.GangPort : 0)
+        {
+            TakesKey = Abilities.Of(_row?.Spec).Contains(Ability.GangKey),
+        };
 
     /// <summary>All members hold their grants. Each is handed out once its node knows where the others are.</summary>
     private void Meet(LiveGrant live, GangRun gang, Effects effects)
@@ -64,5 +67,6 @@ public sealed partial class NodeMachine
         GangNodes = live.GangNodes,
         GangAddresses = [.. live.GangNodes.Select(member => live.Places.GetValueOrDefault(member)?.Address ?? "")],
         GangPort = live.GangNodes.IsEmpty ? 0 : live.Places.GetValueOrDefault(live.GangNodes[0])?.Port ?? 0,
+        GangTakesKey = live.Places.Count > 0 && live.Places.Values.All(place => place.TakesKey),
     };
 }

@@ -42,6 +42,24 @@ public sealed partial class NodeMachineTests
         Assert.Equal(FirstPort, assigned.GangPort);
     }
 
+    [Theory]
+    [InlineData(true, true)]
+    [InlineData(true, false)]
+    [InlineData(false, true)]
+    public void A_gang_takes_a_key_if_the_agents_of_all_members_do(bool ours, bool theirs)
+    {
+        var node = Reachable();
+        var beat = Message(1, ++_sequence);
+        var abilities = ours ? TaskNeeds.AllOfAgents.Add(Ability.GangKey) : TaskNeeds.AllOfAgents;
+        node.Ask(beat with { Spec = beat.Spec with { Abilities = abilities } });
+        node.Ask(Member(0, Gang(0, 1)));
+        node.Answer<ConfirmGrant>(new GangComplete([Some.N1, Some.N2]));
+
+        node.Answer<AskPlace>(new MeetingPlace("10.0.0.2", 0) { TakesKey = theirs });
+
+        Assert.Equal(ours && theirs, Assert.Single(Beat(node).Assign).GangTakesKey);
+    }
+
     [Fact]
     public void The_node_of_the_first_member_tells_the_port_of_this_gang_also_after_a_restart()
     {
