@@ -90,6 +90,7 @@ internal sealed record AttemptContainer(EngineKind Kind, string Program, string 
     /// </summary>
     public async Task Removed(ILogger log)
     {
+        InputPin.Remove(Name);
         for (var told = false; ; told = true)
         {
             var said = await EngineCall.Run(Program, RemoveCommand(), s_limit, CancellationToken.None);

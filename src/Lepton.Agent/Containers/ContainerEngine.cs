@@ -68,7 +68,7 @@ internal sealed class ContainerEngine(EngineKind kind, string program, string st
     /// <summary>The command in a container of its own, as the shim starts it. The container is noted in the attempt's folder.</summary>
     public IReadOnlyList<string> Wrap(
         Assignment assignment, AttemptFolder folder, IReadOnlyList<string> command, string? workFolder,
-        IReadOnlyDictionary<string, string> variables, string? input, ContainerDevices devices,
+        IReadOnlyDictionary<string, string> variables, Runners.InputMount? input, ContainerDevices devices,
         IEnumerable<string>? secrets = null,
         TeamUser? team = null,
         IReadOnlyList<string>? shared = null,
@@ -104,7 +104,8 @@ internal sealed class ContainerEngine(EngineKind kind, string program, string st
             EnvironmentFile = environmentFile,
             LongValues = ofArgument,
             Handed = [.. secrets ?? []],
-            Mounts = Mounts(Runners.TaskMounts.Of(folder, input, shared ?? [], readOnly ?? [])),
+            Mounts = Mounts(Runners.TaskMounts.Of(folder, input, shared ?? [], readOnly ?? []), input?.Source),
+            Input = input is null ? null : (input.Source, input.Target),
             Devices = devices,
             Team = team,
             InfiniBand = InfiniBand.OfThisMachine(kind),
@@ -126,9 +127,9 @@ internal sealed class ContainerEngine(EngineKind kind, string program, string st
         }
     }
 
-    private static List<(string, bool)> Mounts(List<(string Path, bool ReadOnly)> mounts)
+    private static List<(string, bool)> Mounts(List<(string Path, bool ReadOnly)> mounts, string? source)
     {
-        if (mounts.Find(m => m.Path.Contains(',', StringComparison.Ordinal)).Path is { } comma)
+        if (mounts.Select(m => m.Path).Append(source).FirstOrDefault(path => path?.Contains(',') == true) is { } comma)
             throw new PreparationException(
                 $"'{comma}' cannot be mounted into a container: its name holds a comma. Move it.");
         return mounts;

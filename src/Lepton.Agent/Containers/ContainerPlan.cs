@@ -29,6 +29,9 @@ internal sealed record ContainerPlan(
     /// <summary>Folders and files of this machine, under the same path inside.</summary>
     public required IReadOnlyList<(string Path, bool ReadOnly)> Mounts { get; init; }
 
+    /// <summary>The one of <see cref="Mounts"/> that may come from another path of this machine.</summary>
+    public (string Source, string Target)? Input { get; init; }
+
     public ContainerDevices Devices { get; init; } = ContainerDevices.None;
 
     /// <summary>The user of the task's team, in the place of <see cref="User"/>; null: teams have no users.</summary>
@@ -78,7 +81,12 @@ internal sealed record ContainerPlan(
         arguments.AddRange(["--env-file", EnvironmentFile]);
         foreach (var (name, value) in LongValues) arguments.AddRange(["--env", $"{name}={value}"]);
         foreach (var name in Handed) arguments.AddRange(["--env", name]);
-        foreach (var (path, readOnly) in Mounts) arguments.AddRange(["--mount", $"type=bind,source={path},target={path}{(readOnly ? ",readonly" : "")}"]);
+        foreach (var (path, readOnly) in Mounts)
+        {
+            var source = readOnly && path == Input?.Target ? Input.Value.Source : path;
+            arguments.AddRange(["--mount", $"type=bind,source={source},target={path}{(readOnly ? ",readonly" : "")}"]);
+        }
+
         if (WorkFolder is not null) arguments.AddRange(["--workdir", WorkFolder]);
         AddDevices(arguments);
         if (UsesEntryPoint) arguments.AddRange([Image, .. Command]);

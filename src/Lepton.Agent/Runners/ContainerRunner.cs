@@ -21,8 +21,10 @@ internal sealed class ContainerRunner(AttemptTools tools) : IRunner
         var (assignment, folder, image) = (workload.Assignment, workload.Folder, workload.Template.Image!);
         var engine = tools.Containers ?? throw new PreparationException(
             $"The task runs in the image '{image}', and this agent runs no containers. Start it with --containers.");
-        if (workload.User is { } user) await TeamContainers.Check(workload, user);
+        if (workload.User is not null) TeamContainers.Check(workload);
         await Fetch(engine, image, cancel);
+        var name = AttemptContainer.NameOf(workload.Attempt);
+        var input = await InputMount.Of(workload, held => InputPin.Make(name, held));
 
         // An entry point expects the working folder of its image.
         var ownFolder = workload.Template is { UsesEntryPoint: true, Files: null } ? null : folder.Work;
@@ -32,7 +34,7 @@ internal sealed class ContainerRunner(AttemptTools tools) : IRunner
             workload.Command,
             workload.WorkFolder ?? ownFolder,
             workload.Variables,
-            workload.Input,
+            input,
             tools.Devices.ForContainer(assignment),
             workload.Secrets.Keys,
             workload.User,
@@ -57,6 +59,7 @@ internal sealed class ContainerRunner(AttemptTools tools) : IRunner
     public async Task Remove(AttemptId attempt, AttemptFolder folder)
     {
         if (AttemptContainer.Of(folder) is { } container) await container.Removed(tools.Log);
+        InputPin.Remove(AttemptContainer.NameOf(attempt));
         await tools.Sweeper.Gone(attempt, null);
     }
 

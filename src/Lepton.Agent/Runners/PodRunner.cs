@@ -4,7 +4,6 @@ using Lepton.Agent.Keeping;
 using Lepton.Agent.Pods;
 using Lepton.Agent.Pods.Wire;
 using Lepton.Agent.Processes;
-using Lepton.Agent.Teams;
 using Lepton.Linux;
 using Lepton.Model;
 
@@ -25,10 +24,11 @@ internal sealed class PodRunner(AttemptTools tools, PodSite site) : IRunner
 
     public async Task<StartExecution> Prepare(Workload workload, CancellationToken cancel)
     {
-        if (workload.User is { } user) await TeamContainers.CheckInput(workload, user);
+        // The node does not see what the agent's pod mounts, so nothing can be pinned.
+        var input = await InputMount.Of(workload, pin: static _ => null);
         MakeControl(workload.Folder);
         var parts = new PodWorkload(workload, site, tools);
-        var start = new PodStart(site, parts.Plan(), workload.Folder, tools.Clock);
+        var start = new PodStart(site, parts.Plan(input), workload.Folder, tools.Clock);
         var line = _waiting[workload.Attempt] = await start.Connect(cancel);
         if (line.Peer == 0) throw new PreparationException("The agent cannot see its pods. Its own needs hostPID.");
         var stat = ProcStat.Read(line.Peer) ?? throw Vanished();

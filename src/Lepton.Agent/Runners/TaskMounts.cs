@@ -6,13 +6,13 @@ namespace Lepton.Agent.Runners;
 internal static class TaskMounts
 {
     public static List<(string Path, bool ReadOnly)> Of(
-        AttemptFolder folder, string? input, IEnumerable<string> shared, IEnumerable<string> readOnly)
+        AttemptFolder folder, InputMount? input, IEnumerable<string> shared, IEnumerable<string> readOnly)
     {
         // A file must exist to be mounted.
         File.AppendAllText(folder.Metrics, "");
         string[] written = [folder.Work, folder.Out, folder.Checkpoint, folder.Metrics, .. shared];
         var read = new[] { folder.Inputs, folder.Restore }.Where(Directory.Exists).Concat(readOnly).ToList();
-        if (input?.StartsWith(folder.Home + '/', StringComparison.Ordinal) == false) read.Add(input);
+        if (input is not null) read.Add(input.Target);
         return [.. written.Union(read).Select(path => (path, !written.Contains(path)))];
     }
 }

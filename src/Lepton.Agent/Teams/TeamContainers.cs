@@ -21,7 +21,7 @@ internal static class TeamContainers
     ];
 
     /// <exception cref="PreparationException">The task asks for more than its team's user may have.</exception>
-    public static async Task Check(Workload workload, TeamUser user)
+    public static void Check(Workload workload)
     {
         // Secrets reach the container through the environment of the engine's client.
         if (workload.Secrets.Keys.FirstOrDefault(IsReadByEngine) is { } name)
@@ -29,17 +29,6 @@ internal static class TeamContainers
             throw new PreparationException(
                 $"The secret cannot be given to a container as '{name}': the container engine may read that variable "
                 + "itself. Choose another name.");
-        }
-
-        await CheckInput(workload, user);
-    }
-
-    /// <exception cref="PreparationException">The team's user may not read the input that would be mounted.</exception>
-    public static async Task CheckInput(Workload workload, TeamUser user)
-    {
-        if (workload.Input is { } input && !(await TeamUsers.Run(user, "test", "-r", input)).Ok)
-        {
-            throw new PreparationException($"The input '{input}' cannot be read by {user.Name}, the user of the team.");
         }
     }
 

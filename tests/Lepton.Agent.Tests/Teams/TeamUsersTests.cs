@@ -1,5 +1,6 @@
 using Lepton.Agent.Attempts;
 using Lepton.Agent.Containers;
+using Lepton.Agent.Runners;
 using Lepton.Agent.Teams;
 using Lepton.Agent.Tests.Kit;
 using Lepton.Model;
@@ -147,6 +148,82 @@ public sealed class TeamUsersTests
         {
             Directory.Delete(folder, recursive: true);
         }
+    }
+
+    [Theory]
+    [InlineData("data/rows")]
+    [InlineData("data")]
+    public async Task A_container_gets_the_input_that_was_checked_although_its_path_is_swapped(string name)
+    {
+        var folder = Directory.CreateTempSubdirectory("lepton-podman-").FullName;
+        using var inputs = new TeamInputs();
+        try
+        {
+            var (podman, hasInit) = await PodmanImage.MadeOrSkip(folder);
+            var swapping = Path.Combine(folder, "swapping");
+            TeamInputs.Shell($"""
+                cat >{swapping} <<'END'
+                #!/bin/sh
+                [ "$1" != run ] || (cd {inputs["own"]} && mv data was && ln -s {inputs["closed/data"]} data)
+                exec {podman} "$@"
+                END
+                chmod +x {swapping}
+                """);
+            await using var bench = new Bench(
+                containers: state => new ContainerEngine(EngineKind.Podman, swapping, state, hasInit), teams: Gate);
+            var task = Of(bench, "vision", $"busybox cat {inputs["own/data/rows"]}", template => template with
+            {
+                Image = PodmanImage.Name,
+                Demand = new Demand(new Capacity(500, 64 << 20)),
+            });
+            task = task with { Run = task.Run with { Input = new($"file://{inputs[$"own/{name}"]}", null, 4) } };
+
+            Assert.Equal("own\n", await Log(bench, task));
+            Assert.Equal("own\n", File.ReadAllText(inputs["own/was/rows"]));
+            Assert.DoesNotContain(AttemptContainer.NameOf(task.Attempt), File.ReadAllText("/proc/self/mountinfo"));
+        }
+        finally
+        {
+            Directory.Delete(folder, recursive: true);
+        }
+    }
+
+    [Theory]
+    [InlineData("fixed/rows", "", "fixed/rows")]
+    [InlineData("own/link", "", "fixed/rows")]
+    [InlineData("own/data/rows", "", "own")]
+    [InlineData("own/data/rows", "own/data", null)]
+    public async Task A_pod_mounts_only_a_path_that_no_user_can_replace(string input, string volume, string? source)
+    {
+        using var inputs = new TeamInputs();
+
+        var mount = await MountOfPod(inputs[input], volume == "" ? [] : [inputs[volume]]);
+
+        Assert.Equal(source is null ? null : inputs[source], mount?.Source);
+    }
+
+    [Theory]
+    [InlineData("closed/data/rows", "cannot be read by")]
+    [InlineData("fixed/link", "cannot be mounted safely")]
+    public async Task A_pod_is_refused_an_input_without_a_safe_path(string input, string why)
+    {
+        using var inputs = new TeamInputs();
+
+        var refused = await Assert.ThrowsAsync<PreparationException>(() => MountOfPod(inputs[input], []));
+
+        Assert.Contains(why, refused.Message, StringComparison.Ordinal);
+    }
+
+    private static async Task<InputMount?> MountOfPod(string input, string[] volumes)
+    {
+        await using var bench = new Bench(teams: Gate);
+        var (task, none) = (Of(bench, "vision", ""), new Dictionary<string, string>());
+        var workload = new Workload(task, AttemptFolder.Of(bench.Folder, task.Attempt), [], null, none, none, input)
+        {
+            User = await Gate(bench.Folder).Enter(task),
+            SharedFolders = volumes,
+        };
+        return await InputMount.Of(workload, pin: _ => null);
     }
 
     /// <summary>This gate leaves the umask alone, because all tests of the process share it.</summary>

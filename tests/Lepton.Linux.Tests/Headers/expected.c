@@ -301,9 +301,11 @@ OWN(SessionClient_Size)
 
 SAME(SetAside_KeepSize, FALLOC_FL_KEEP_SIZE)
 
-SAME(SharedMemory_NoSetuidNoDevices, MS_NOSUID | MS_NODEV)
-SAME(SharedMemory_Detach, MNT_DETACH)
-SAME(SharedMemory_Private, S_IRWXU)
+SAME(MountCalls_NoSetuidNoDevices, MS_NOSUID | MS_NODEV)
+SAME(MountCalls_Bind, MS_BIND)
+SAME(MountCalls_Recursive, MS_REC)
+SAME(MountCalls_Slave, MS_SLAVE)
+SAME(MountCalls_Detach, MNT_DETACH)
 
 SAME(Spawn_DefaultSignals, POSIX_SPAWN_SETSIGDEF)
 SAME(Spawn_SignalMask, POSIX_SPAWN_SETSIGMASK)

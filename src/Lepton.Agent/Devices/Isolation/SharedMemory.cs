@@ -10,9 +10,8 @@ namespace Lepton.Agent.Devices.Isolation;
 /// Each is a tmpfs of its own, as NCCL compares the file systems to learn who shares memory. It is mounted below
 /// <paramref name="folder"/> too, so a session finds it without entering a namespace that the task controls.
 /// </remarks>
-internal sealed partial class SharedMemory(string folder)
+internal sealed class SharedMemory(string folder)
 {
-    private const int NoSetuidNoDevices = 2 | 4, Detach = 2;
     private const string SystemPath = "/usr/bin:/bin";
     private const UnixFileMode Private = UnixFileMode.UserRead | UnixFileMode.UserWrite | UnixFileMode.UserExecute;
 
@@ -52,7 +51,7 @@ internal sealed partial class SharedMemory(string folder)
         var path = Path.Combine(folder, name);
         if (Directory.Exists(path)) return;
         Directory.CreateDirectory(path);
-        if (Mount("shm", path, "tmpfs", NoSetuidNoDevices, $"mode=1777,size={bytes}") == 0) return;
+        if (MountCalls.MountTmpfs("shm", path, $"mode=1777,size={bytes}")) return;
         var why = Marshal.GetLastPInvokeErrorMessage();
         Directory.Delete(path);
         throw new IOException($"no tmpfs can be mounted at {path}: {why}");
@@ -67,7 +66,7 @@ internal sealed partial class SharedMemory(string folder)
     public void Remove(string name)
     {
         var path = Path.Combine(folder, name);
-        _ = Unmount(path, Detach);
+        MountCalls.Remove(path);
         try
         {
             if (Directory.Exists(path)) Directory.Delete(path, recursive: true);
@@ -77,10 +76,4 @@ internal sealed partial class SharedMemory(string folder)
             // The next agent tries again, and the attempt's result does not depend on it.
         }
     }
-
-    [LibraryImport("libc", EntryPoint = "mount", SetLastError = true, StringMarshalling = StringMarshalling.Utf8)]
-    private static partial int Mount(string source, string target, string type, nuint flags, string options);
-
-    [LibraryImport("libc", EntryPoint = "umount2", StringMarshalling = StringMarshalling.Utf8)]
-    private static partial int Unmount(string target, int flags);
 }
