@@ -307,6 +307,8 @@ SAME(MountCalls_Recursive, MS_REC)
 SAME(MountCalls_Slave, MS_SLAVE)
 SAME(MountCalls_Detach, MNT_DETACH)
 
+SAME(SharedMemory_Private, S_IRWXU)
+
 SAME(Spawn_DefaultSignals, POSIX_SPAWN_SETSIGDEF)
 SAME(Spawn_SignalMask, POSIX_SPAWN_SETSIGMASK)
 SAME(Spawn_NewSession, POSIX_SPAWN_SETSID)
