@@ -79,7 +79,7 @@ internal sealed class Capabilities
         "run.interpreter", "preemption.graceSeconds", "disconnect.for", "volumes", "gang.mixedModels", "run.args",
         .. Inherited.Where(path => path.Split('.') is ["labels" or "files" or "run" or "resources" or "setup", ..]
             or ["inputs", ..] or ["placement", not ("ordered" or "spread" or "optimize"), ..]),
-        "models", "origins", "rateLimit.requests", "rateLimit.tokens", "metricsPath",
+        "models", "origins", "paths", "rateLimit.requests", "rateLimit.tokens", "metricsPath",
         "replicas.min", "replicas.max", "replicas.target", "replicas.scaleDownAfter", "ready.path", "ready.within",
         "requests.limit", "requests.wait", "requests.maxWaiting", "requests.drain", "requests.route",
         "requests.deadline", "requests.idempotent", "requests.hedgeAfter", "requests.maxBody", "update.unavailable",

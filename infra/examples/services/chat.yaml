@@ -7,4 +7,5 @@ run: [llama-server, --model, model.gguf, --port, "${port}", --parallel, "4", --c
 resources: {cpus: 1, memory: 1GiB}
 replicas: {min: 1, max: 4, target: 3}
 ready: /health
+paths: [/v1/chat/completions, /v1/completions, /v1/models]
 requests: {limit: 4, route: prefix}

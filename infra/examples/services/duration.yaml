@@ -8,4 +8,5 @@ resources: {cpus: 0.5, memory: 512MiB}
 placement: {regions: [us-east, eu-west, ap-south]}
 replicas: {min: 1, max: 2, target: 4}
 ready: /health
+paths: [/predict, /health]
 requests: {idempotent: true}

@@ -7,4 +7,5 @@ run: [python3, scorer.py]
 resources: {cpus: 0.1, memory: 64MiB}
 replicas: {min: 2, max: 8, target: 2}
 ready: /health
+paths: [/]
 requests: {deadline: 200ms, idempotent: true, hedgeAfter: 50ms}

@@ -61,6 +61,9 @@ public sealed record LeptonSpec([property: JsonPropertyOrder(-1)] string Name) :
     /// <summary>The origins whose pages may call a service.</summary>
     public IReadOnlyList<string>? Origins { get; init; }
 
+    /// <summary>The only paths of a service that callers may use. <c>/a/*</c> admits all below <c>/a/</c>.</summary>
+    public IReadOnlyList<string>? Paths { get; init; }
+
     public SpecRateLimit? RateLimit { get; init; }
 
     /// <summary>Where a replica serves its own metrics. Default: <c>/metrics</c>.</summary>

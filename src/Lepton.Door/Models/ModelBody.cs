@@ -1,4 +1,3 @@
-using System.Runtime.CompilerServices;
 using System.Text;
 using Microsoft.AspNetCore.Http;
 using Microsoft.AspNetCore.Http.Features;
@@ -6,23 +5,25 @@ using Microsoft.AspNetCore.Http.Features;
 namespace Lepton.Door;
 
 /// <summary>Holds the body of a request in memory, because its model may come last.</summary>
-/// <param name="held">The bytes that all such bodies of the silo hold.</param>
-internal sealed class ModelBody(HttpContext context, StrongBox<long> held) : IDisposable
+/// <param name="maxBody">The largest body that any service of the caller takes.</param>
+internal sealed class ModelBody(HttpContext context, BodyMemory memory, BodyOwner owner, long maxBody) : IDisposable
 {
     public const int LargestBytes = 64 << 20;
 
-    private const long AllBytes = 512L << 20;
+    /// <summary>A body of this size costs no more than its connection, so it needs no share of the memory.</summary>
     private const int FirstBytes = 16 << 10;
+
     private const string Hint = "The service's own address takes any request; `lepton service status` prints it.";
 
+    private readonly int _limit = (int)Math.Min(LargestBytes, Math.Max(FirstBytes, maxBody));
     private byte[] _bytes = [];
-    private int _length;
+    private int _length, _taken;
 
-    /// <exception cref="DoorRefusal">The body is too large or broken, or names no model.</exception>
+    /// <exception cref="DoorRefusal">The body is too large or broken, or does not name one model.</exception>
     public async ValueTask<ModelField> Read()
     {
         var request = context.Request;
-        if (request.ContentLength > LargestBytes) throw TooLarge();
+        if (request.ContentLength > _limit) throw TooLarge();
         if (context.Features.Get<IHttpMaxRequestBodySizeFeature>() is { IsReadOnly: false } limit)
         {
             limit.MaxRequestBodySize = null;
@@ -62,24 +63,25 @@ internal sealed class ModelBody(HttpContext context, StrongBox<long> held) : IDi
         context.Request.Body = new MemoryStream(_bytes, 0, _length, writable: false);
     }
 
-    public void Dispose() => Interlocked.Add(ref held.Value, -_bytes.Length);
+    public void Dispose() => memory.Release(owner, _taken);
 
     /// <summary>Memory follows the bytes that have arrived, not the announced length.</summary>
     private void Grow()
     {
-        if (_length > LargestBytes) throw TooLarge();
+        if (_length > _limit) throw TooLarge();
         // One byte more shows where the body ends.
-        var most = (int)(context.Request.ContentLength ?? LargestBytes) + 1;
+        var most = (int)(context.Request.ContentLength ?? _limit) + 1;
         var more = Math.Min(Math.Max(FirstBytes + 1, 2 * _length), most) - _length;
-        if (Interlocked.Add(ref held.Value, more) > AllBytes && _length > 0)
+        if (_length > 0)
         {
-            Interlocked.Add(ref held.Value, -more);
-            throw new DoorRefusal(503, "Busy", "This silo holds too many large requests now.", Hint);
+            _taken += memory.TryTake(owner, more) ? more : throw new DoorRefusal(
+                503, "Busy", "This silo has no more memory for large requests of this caller now.", Hint);
         }
 
         Array.Resize(ref _bytes, _length + more);
     }
 
-    private static DoorRefusal TooLarge() =>
-        new(413, "TooLarge", $"This address takes bodies of up to {LargestBytes >> 20} MiB.", Hint);
+    private DoorRefusal TooLarge() => _limit < LargestBytes
+        ? new(413, "TooLarge", $"No model of this caller takes more than {maxBody} bytes.", "Raise requests.maxBody.")
+        : new(413, "TooLarge", $"This address takes bodies of up to {LargestBytes >> 20} MiB.", Hint);
 }

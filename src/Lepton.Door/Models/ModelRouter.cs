@@ -1,4 +1,3 @@
-using System.Runtime.CompilerServices;
 using System.Text.Json.Nodes;
 using Microsoft.AspNetCore.Http;
 
@@ -16,7 +15,6 @@ internal sealed class ModelRouter(ServiceBook book, CallTools tools)
     private static readonly TimeSpan s_longestListing = TimeSpan.FromSeconds(2);
 
     private readonly DoorGuard _guard = new(tools.Region, tools.Keys);
-    private readonly StrongBox<long> _heldBytes = new();
 
     public static bool Takes(PathString path) => path.StartsWithSegments(Prefix, StringComparison.Ordinal);
 
@@ -48,7 +46,10 @@ internal sealed class ModelRouter(ServiceBook book, CallTools tools)
 
         // The body is read only if it may be for a service that allows this region.
         if (!offers.Exists(IsHere)) throw offers is [var first, ..] ? Misdirected(first) : NotFound("model");
-        using var body = new ModelBody(context, _heldBytes);
+        // A service that takes this body may have just been created.
+        if (request.ContentLength > MaxBodyOf(offers)) offers = await ListAnew(caller, context);
+        var owner = BodyOwner.Of(caller.HeaderValue, context);
+        using var body = new ModelBody(context, tools.ModelBodies, owner, MaxBodyOf(offers));
         var field = await body.Read();
         if (!offers.Exists(offer => offer.IsCalled(field.Name))) offers = await ListAnew(caller, context);
         var (route, model, _) = Choose(offers, field.Name, caller);
@@ -106,6 +107,9 @@ internal sealed class ModelRouter(ServiceBook book, CallTools tools)
         (response.ContentType, response.Headers.CacheControl) = ("application/json", "no-store");
         return response.WriteAsync(json.ToJsonString());
     }
+
+    private static long MaxBodyOf(List<Offer> offers) =>
+        offers.Select(offer => offer.Route.Definition.Rules.MaxBodyBytes).DefaultIfEmpty().Max();
 
     private bool IsHere(Offer offer) => offer.Route.Definition.Allows(tools.Region.Self);
 

@@ -8,26 +8,20 @@ internal sealed class KeptBodies
 {
     public const int LargestBytes = 1 << 20;
 
-    /// <summary>Bodies beyond this sum over all services are passed on as streams.</summary>
-    private const long AllBytes = 256L << 20;
-
-    private long _bytes;
+    /// <summary>A body beyond its caller's share of this is passed on as a stream.</summary>
+    private readonly BodyMemory _memory = new(256L << 20);
 
     /// <summary>
     /// Reads the body and hides it from the forwarder. Returns null if it is too large or its length is unknown, and
     /// an empty array if there is none. The result must be given back.
     /// </summary>
-    public async ValueTask<byte[]?> Read(HttpContext context, CancellationToken cancel)
+    public async ValueTask<byte[]?> Read(HttpContext context, BodyOwner owner, CancellationToken cancel)
     {
         var request = context.Request;
         var hasBody = context.Features.Get<IHttpRequestBodyDetectionFeature>()?.CanHaveBody == true;
         if (!hasBody || request.ContentLength == 0 || HttpMethods.IsConnect(request.Method)) return [];
         if (request.ContentLength is not (<= LargestBytes and { } length)) return null;
-        if (Interlocked.Add(ref _bytes, length) > AllBytes)
-        {
-            Interlocked.Add(ref _bytes, -length);
-            return null;
-        }
+        if (!_memory.TryTake(owner, length)) return null;
 
         // The array is not pooled: a try that was given up may still be reading it.
         var body = GC.AllocateUninitializedArray<byte>((int)length);
@@ -37,7 +31,7 @@ internal sealed class KeptBodies
         }
         catch
         {
-            GiveBack(body);
+            GiveBack(owner, body);
             throw;
         }
 
@@ -45,9 +39,9 @@ internal sealed class KeptBodies
         return body;
     }
 
-    public void GiveBack(byte[]? body)
+    public void GiveBack(BodyOwner owner, byte[]? body)
     {
-        if (body is { Length: > 0 }) Interlocked.Add(ref _bytes, -body.Length);
+        if (body is { Length: > 0 }) _memory.Release(owner, body.Length);
     }
 
     private sealed class NoBody : IHttpRequestBodyDetectionFeature

@@ -13,6 +13,9 @@ namespace Lepton.Door;
 internal sealed record CallTools(IHttpForwarder Forwarder, IDoorRegion Region, IDoorKeys? Keys, TimeProvider Time)
 {
     public KeptBodies Bodies { get; } = new();
+
+    /// <summary>The memory for the bodies that the OpenAI address reads.</summary>
+    public BodyMemory ModelBodies { get; init; } = new(512L << 20);
 }
 
 /// <summary>
@@ -72,9 +75,10 @@ internal sealed class ServiceCall(ServiceAddress address, ServiceRoute route, Se
         using var limit = _deadline is { } time ? new CancellationTokenSource(time, tools.Time) : null;
         using var link = limit is null ? default : context.RequestAborted.Register(limit.Cancel);
         var cancel = limit?.Token ?? context.RequestAborted;
+        var owner = BodyOwner.Of(address.CallerHeader, context);
         try
         {
-            _body = await tools.Bodies.Read(context, cancel);
+            _body = await tools.Bodies.Read(context, owner, cancel);
             _maySecondTry = _rules.IsIdempotent && _body is not null && !isUpgrade;
             return await Tries(context, cancel);
         }
@@ -95,7 +99,7 @@ internal sealed class ServiceCall(ServiceAddress address, ServiceRoute route, Se
         }
         finally
         {
-            tools.Bodies.GiveBack(_body);
+            tools.Bodies.GiveBack(owner, _body);
         }
     }
 

@@ -81,6 +81,7 @@ internal sealed class ServiceDoor(ServiceBook book, ServiceMeters meters, CallCh
         if (isHop)
         {
             // The first region has identified, limited and counted the caller. Without sign-in there is none.
+            AllowedPaths.Require(context, address, service.Rules);
             string? named = tools.Keys is null ? default : context.Request.Headers[Caller.Header];
             await Call(context, address with { CallerHeader = named }, route);
         }
@@ -95,6 +96,7 @@ internal sealed class ServiceDoor(ServiceBook book, ServiceMeters meters, CallCh
     /// <summary>Forwards the request of an admitted caller within its rate limit, and counts what it uses.</summary>
     private async ValueTask Forward(HttpContext context, ServiceAddress address, ServiceRoute route, Caller caller)
     {
+        AllowedPaths.Require(context, address, route.Definition.Rules);
         address = address with { CallerHeader = caller.HeaderValue };
         using var key = caller.Token is { } token
             ? new KeyWatch(tools.Time, () => _guard.IsRefused(token), context.Abort)

@@ -38,6 +38,7 @@ internal sealed class ServiceRegions(RegionDirectory directory, FleetPicture fle
         var needs = TaskNeeds.OfSilo(spec.Groups[0].Template)
             .RemoveAll(need => need is not (Ability.ServiceProbe or Ability.JobOutputs));
         if (next.IsStopped || next.Rules.NeedsAbility) needs = needs.Add(Ability.ServiceRules);
+        if (next.Rules.Callers?.Paths is not null) needs = needs.Add(Ability.ServicePaths);
         var isSame = before.Rules.Notify == next.Rules.Notify && before.Regions.SequenceEqual(next.Regions);
         foreach (var answer in await fleet.OfLately(cancel))
         {

@@ -24,6 +24,7 @@ internal sealed class SubmitChecks(
     [
         Queue,
         Secrets,
+        OpenPaths,
         Durability,
         Inputs,
         Artifacts,
@@ -63,6 +64,18 @@ internal sealed class SubmitChecks(
             $"run.secrets: team {spec.Tenant} has no secret "
             + $"'{missing[0]}'{(missing.Count > 1 ? $", and {missing.Count - 1} more are missing" : "")}.",
             $"Set it first: lepton secret set {missing[0]}");
+    }
+
+    private static Task OpenPaths(Submission job, CancellationToken cancel)
+    {
+        if (job.Spec.Service is { } service && service.Callers?.Paths is null)
+        {
+            job.Note(
+                "Callers can use every path of this service, also any that controls the program or replaces its model. "
+                + "List those that they need under `paths`, or write `paths: /*`.");
+        }
+
+        return Task.CompletedTask;
     }
 
     private async Task Durability(Submission job, CancellationToken cancel)

@@ -74,6 +74,8 @@ public sealed record JobDocument : WorkDocument
 
     internal ValueList<string>? Origins { get; init; }
 
+    internal ValueList<string>? Paths { get; init; }
+
     internal RateLimitDocument? RateLimit { get; init; }
 
     internal string? MetricsPath { get; init; }

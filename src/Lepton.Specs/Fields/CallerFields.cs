@@ -1,6 +1,6 @@
 namespace Lepton.Specs;
 
-/// <summary>The fields of a service that name its models, admit pages and limit keys.</summary>
+/// <summary>The fields of a service that name its models and paths, admit pages and limit keys.</summary>
 internal static class CallerFields
 {
     private const int MostNames = 256;
@@ -10,6 +10,8 @@ internal static class CallerFields
     private static readonly ListShape<string> Models = Names("a model's name", "models", CheckModel);
 
     private static readonly ListShape<string> Origins = Names("an origin", "origins", CheckOrigin);
+
+    private static readonly ListShape<string> Paths = Names("a path", "paths", CheckPath);
 
     private static readonly ObjectShape<RateLimitDocument> RateLimit = new ObjectShape<RateLimitDocument>(() => new())
         .Field("requests", Rate, d => d.Requests, (d, v) => d with { Requests = v }, "Requests in a minute.")
@@ -21,6 +23,8 @@ internal static class CallerFields
             "The names that the region's OpenAI address routes to this service. Its tokens are then counted.")
         .Field("origins", Origins, d => d.Origins, (d, v) => d with { Origins = v },
             "The origins whose pages may call (CORS), or * for all.")
+        .Field("paths", Paths, d => d.Paths, (d, v) => d with { Paths = v },
+            "The only paths that callers may use. One that ends with /* admits all below it. Default: all.")
         .Field("rateLimit", RateLimit, d => d.RateLimit, (d, v) => d with { RateLimit = v },
             "How much each key may use at each silo.")
         .Field("metricsPath", path, d => d.MetricsPath, (d, v) => d with { MetricsPath = v },
@@ -38,6 +42,16 @@ internal static class CallerFields
         name.All(c => char.IsAsciiLetterOrDigit(c) || c is '-' or '_' or '.' or '/' or ':' or '+')
             ? null
             : new TextProblem("is not a model's name.", "Use ASCII letters, digits and - _ . / : +");
+
+    private static TextProblem? CheckPath(string path, Scope scope) =>
+        path[0] != '/' ? new("does not begin with /.", "For example /v1/chat/completions.")
+        : path.Any(c => c is <= ' ' or > '~' or '#' or '?' or '\\')
+            ? new("is not the path of a URL.", "Leave out the query, and percent-encode other characters.")
+        : path[..^(path.EndsWith("/*", StringComparison.Ordinal) ? 1 : 0)].Contains('*', StringComparison.Ordinal)
+            ? new("has a * that is not its whole last part.", "For example /static/*.")
+        : path.Split('/').Any(part => part is "." or "..")
+            ? new("has . or .. in it.", "Name the path that it leads to.")
+        : null;
 
     private static TextProblem? CheckOrigin(string origin, Scope scope) =>
         origin == "*" || (Uri.TryCreate(origin, UriKind.Absolute, out var url) && url.Host != ""

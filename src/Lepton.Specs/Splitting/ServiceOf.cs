@@ -118,6 +118,7 @@ internal static class ServiceOf
             Requests = null,
             Models = null,
             Origins = null,
+            Paths = null,
             RateLimit = null,
             MetricsPath = null,
             Update = null,
@@ -136,6 +137,7 @@ internal static class ServiceOf
         {
             Models = [.. document.Models ?? []],
             Origins = [.. document.Origins ?? []],
+            Paths = document.Paths is { } paths ? new NameList([.. paths]) : null,
             RequestsPerMinute = document.RateLimit?.Requests,
             TokensPerMinute = document.RateLimit?.Tokens,
             MetricsPath = document.MetricsPath,

@@ -75,6 +75,10 @@ public sealed class ModelRouterTests
     [InlineData("", Own, "400 model_missing")]
     [InlineData("""{"model": 3""", Own, "400 model_missing")]
     [InlineData("""{"model": "\ud800"}""", Own, "400 model_missing")]
+    [InlineData("""{"model": "org/small", "model": "large"}""", Own, "400 bad_parameter")]
+    [InlineData("""{"model": null, "mod\u0065l": "org/small"}""", Own, "400 bad_parameter")]
+    [InlineData("""{"model": "org/small", "MODEL": "large"}""", Own, "400 bad_parameter")]
+    [InlineData("""{"model": "org/small", "n": NaN, "model": "large"}""", Own, "400 model_missing")]
     [InlineData("""{"model": "large"}""", Own, "404 model_not_found")]
     [InlineData("""{"model": "org/small"}""", "x-api-key: lep_unknown", "401 not_signed_in")]
     public async Task An_error_has_the_form_of_OpenAIs(string body, string key, string expected)
@@ -87,11 +91,53 @@ public sealed class ModelRouterTests
     }
 
     [Theory]
-    [InlineData(9 << 20, "requests.maxBody")]
-    [InlineData(ModelBody.LargestBytes + 1, "up to 64 MiB")]
-    public async Task A_chunked_body_beyond_a_limit_is_refused(int size, string says)
+    [InlineData("multipart/form-data", "bad_parameter")]
+    [InlineData("application/json", "model_missing")]
+    public async Task A_form_names_one_model_and_no_other_type_is_read_as_a_form(string type, string code)
     {
         await using var door = await Echoing();
+        using var form = new MultipartFormDataContent("edge")
+        {
+            { new StringContent("org/small"), "model" }, { new StringContent("large"), "model" },
+        };
+        form.Headers.ContentType!.MediaType = type;
+
+        Assert.Matches($"^400 .*{code}", await Text(door.Send(HttpMethod.Post, Path, form, Own)));
+    }
+
+    [Fact]
+    public async Task A_caller_whose_large_requests_stay_open_leaves_memory_to_others()
+    {
+        const int Memory = 1 << 20;
+        var rules = new ServiceRules { Callers = new() { Models = ["small"] } };
+        await using var door = await TestDoor.Start(rules, hasSignIn: true, bodies: new(Memory));
+        var (done, open) = (new TaskCompletionSource(), new List<HttpResponseMessage>());
+        await door.Add(async context =>
+        {
+            await context.Request.Body.CopyToAsync(Stream.Null);
+            context.Response.ContentType = "text/event-stream";
+            await context.Response.WriteAsync("data: a\n\n");
+            await done.Task;
+        });
+        var body = $$"""{"model": "small@nlp", "text": "{{new string('a', Memory / 5)}}"}""";
+        door.Key("lep_own", AccessRole.Viewer, "nlp");
+        door.Key("lep_admin", AccessRole.Admin, "ops");
+
+        foreach (var key in new[] { Own, Own, Own, Admin })
+        {
+            open.Add(await door.Send(HttpMethod.Post, Path, new StringContent(body), key));
+        }
+
+        done.SetResult();
+        Assert.Equal([200, 200, 503, 200], open.Select(answer => (int)answer.StatusCode));
+    }
+
+    [Theory]
+    [InlineData(9 << 20, 8 << 20, "requests.maxBody")]
+    [InlineData(ModelBody.LargestBytes + 1, 100 << 20, "up to 64 MiB")]
+    public async Task A_chunked_body_beyond_a_limit_is_refused(int size, int maxBody, string says)
+    {
+        await using var door = await Echoing(maxBody);
         var body = new byte[size];
         """{"model": "org/small"}"""u8.CopyTo(body);
 
@@ -136,9 +182,9 @@ public sealed class ModelRouterTests
         return $"{(int)answer.StatusCode} {await answer.Content.ReadAsStringAsync()}";
     }
 
-    private static async Task<TestDoor> Echoing()
+    private static async Task<TestDoor> Echoing(int maxBody = 8 << 20)
     {
-        var rules = new ServiceRules { MaxBodyBytes = 8 << 20, Callers = new() { Models = ["org/small"] } };
+        var rules = new ServiceRules { MaxBodyBytes = maxBody, Callers = new() { Models = ["org/small"] } };
         var door = await TestDoor.Start(rules, hasSignIn: true);
         door.Key("lep_own", AccessRole.Viewer, "nlp");
         door.Key("lep_admin", AccessRole.Admin, "ops");

@@ -32,13 +32,14 @@ internal sealed class TestDoor : IDoorRegion, IDoorKeys, IAsyncDisposable
     private readonly ServiceBook _book;
     private readonly WebApplication _app;
 
-    private TestDoor(string region, ServiceDefinition definition, bool hasSignIn)
+    private TestDoor(string region, ServiceDefinition definition, bool hasSignIn, BodyMemory? bodies)
     {
         (Self, Definition) = (new RegionId(region), definition);
         _book = new ServiceBook(this, _tunnels, TimeProvider.System);
         _app = Server(services => services.AddLogging().AddHttpForwarder().AddHostedService(_ => _book));
         var forwarder = _app.Services.GetRequiredService<IHttpForwarder>();
         var tools = new CallTools(forwarder, this, hasSignIn ? this : null, TimeProvider.System);
+        if (bodies is not null) tools = tools with { ModelBodies = bodies };
         Charges = new CallCharges(this, TimeProvider.System);
         _app.Use(new ServiceDoor(_book, new ServiceMeters(_meter, _book), Charges, tools).Invoke);
         _app.Run(context => context.Request.Headers.ContainsKey(TunnelProtocol.NodeHeader)
@@ -90,7 +91,8 @@ internal sealed class TestDoor : IDoorRegion, IDoorKeys, IAsyncDisposable
         ServiceRules? rules = null,
         bool hasSignIn = false,
         string region = "us-east",
-        Func<ServiceDefinition, ServiceDefinition>? change = null)
+        Func<ServiceDefinition, ServiceDefinition>? change = null,
+        BodyMemory? bodies = null)
     {
         var definition = new ServiceDefinition
         {
@@ -102,7 +104,7 @@ internal sealed class TestDoor : IDoorRegion, IDoorKeys, IAsyncDisposable
                 : rules!,
             Regions = [new("us-east"), new("eu-west"), new("eu-north")],
         };
-        var door = new TestDoor(region, change?.Invoke(definition) ?? definition, hasSignIn);
+        var door = new TestDoor(region, change?.Invoke(definition) ?? definition, hasSignIn, bodies);
         door.Key("lep_region", AccessRole.Machine, "default");
         await door._app.StartAsync();
         door.Http.BaseAddress = new Uri(door.Address, $"/services/{Service}/");

@@ -33,6 +33,23 @@ public sealed class ServiceAccessTests(SignedInFleet fleet) : IClassFixture<Sign
         }
     }
 
+    [Theory]
+    [InlineData("all", null, LetIn)]
+    [InlineData("open", "/*", LetIn)]
+    [InlineData("closed", "/predict", 403)]
+    public async Task A_service_without_paths_keeps_all_and_is_warned(string name, string? path, int status)
+    {
+        var token = (await fleet.Key("submitter", "nlp")).Token;
+
+        await using var service = await Create(token, name, path is null ? null : [path]);
+
+        Assert.Equal(path is null, service.Notes.Any(note => note.Contains("`paths`", StringComparison.Ordinal)));
+        foreach (var region in new[] { SignedInFleet.East, SignedInFleet.West })
+        {
+            await SignedInFleet.Eventually("the proxy to know", async () => await Call(name, token, region) == status);
+        }
+    }
+
     [Fact]
     public async Task Metrics_name_a_service_only_to_its_team_and_to_operators()
     {
@@ -119,21 +136,24 @@ public sealed class ServiceAccessTests(SignedInFleet fleet) : IClassFixture<Sign
     private async Task<int> Call(string name, string? key, string region = SignedInFleet.East) =>
         (await fleet.Ask(HttpMethod.Get, $"/services/nlp/{name}/", key, region: region)).Status;
 
-    private async Task<Removal> Create(string key, string name)
+    private async Task<Removal> Create(string key, string name, string[]? paths = null)
     {
         var spec = new LeptonSpec(name)
         {
             Run = new() { Command = ["true"] },
             Replicas = new(1),
+            Paths = paths,
             Requests = new() { Wait = TimeSpan.Zero },
             Placement = new() { Regions = [SignedInFleet.East, SignedInFleet.West] },
         };
-        await fleet.As(key).ApplyServiceAsync(spec.ToJson());
-        return new Removal(fleet.As(fleet.OwnerKey(SignedInFleet.East)), name);
+        var applied = await fleet.As(key).ApplyServiceAsync(spec.ToJson());
+        return new Removal(fleet.As(fleet.OwnerKey(SignedInFleet.East)), name) { Notes = applied.Notes ?? [] };
     }
 
     private sealed class Removal(ILepton admin, string name) : IAsyncDisposable
     {
+        public IReadOnlyList<string> Notes { get; init; } = [];
+
         public async ValueTask DisposeAsync() => await admin.RemoveServiceAsync(name, "nlp");
     }
 }

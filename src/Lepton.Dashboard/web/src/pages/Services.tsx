@@ -26,7 +26,8 @@ const sample = `apiVersion: lepton.dev/v1
 kind: Service
 name: hello
 run: [python3, -m, http.server, --bind, 127.0.0.1, "\${port}"]
-resources: {cpus: 0.1, memory: 64MiB}`;
+resources: {cpus: 0.1, memory: 64MiB}
+paths: [/]`;
 
 export function Services() {
   const live = useLive<Page<Service>>(`${api}/services`, 2000);
