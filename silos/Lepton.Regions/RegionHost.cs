@@ -227,6 +227,7 @@ public sealed class RegionHost : IAsyncDisposable
                 provider => ActivatorUtilities.CreateInstance<PoolHost>(provider, configuration));
         }
 
+        services.AddSingleton(new DatabaseLink(configuration.Store.IsUnverified));
         services.AddSingleton(_ => new StoreSet(configuration.Stores ?? [], configuration.Region, TimeProvider.System));
         services.AddLeptonInputs(configuration.Folder);
         services.AddLeptonBuckets(configuration.Artifacts);

@@ -35,6 +35,7 @@ public sealed class RegionGrain(GrainSetup setup, IStoreHealth? health = null)
         if (health is not null) view = view with { StoreTrouble = await health.Trouble(CancellationToken.None) };
         view = view with { Certificate = ServiceProvider.GetService<Func<RegionCertificate>>()?.Invoke() };
         view = view with { Buckets = ServiceProvider.GetService<Func<ImmutableArray<StoreReport>>>()?.Invoke() ?? [] };
+        view = view with { IsDatabaseUnverified = ServiceProvider.GetService<DatabaseLink>()?.IsUnverified == true };
         view = view with { PlainJobs = Setup.Backlog.PlainJobs };
         if (ServiceProvider.GetService<JoinedClusters>() is { } joined)
         {

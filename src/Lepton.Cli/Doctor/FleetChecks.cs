@@ -56,6 +56,7 @@ internal sealed class FleetChecks(ILepton lepton, Uri server, Func<Uri, ILepton>
             found.AddRange(CertificateChecks.All(regions, time.GetUtcNow()));
             found.AddRange(ClusterChecks.All(regions, bridge => Same(bridge, version.Version)));
             found.AddRange(BucketChecks.All(regions));
+            found.AddRange(DatabaseChecks.All(regions));
             var (voters, elections) = await Coordinator(regions, cancel);
             found.AddRange(elections);
             found.AddRange(BuddyChecks.All(regions, await lepton.Holdings(cancel), voters));

@@ -77,6 +77,9 @@ public sealed record RegionDetail
     /// <summary>Its buckets, as their last checks have found them. Absent: it has none, or has not said.</summary>
     public ImmutableArray<RegionBucket>? Stores { get; init; }
 
+    /// <summary>True: its database is on another machine, whose certificate it does not check.</summary>
+    public bool? DatabaseUnverified { get; init; }
+
     /// <summary>Who holds its buddy jobs. Absent: it has none, or the region is watched.</summary>
     public HoldingDetail? Holding { get; init; }
 

@@ -8,6 +8,8 @@ public sealed record RegionStore
     /// <summary>A connection string of PostgreSQL. Null = SQLite.</summary>
     public SecretText? Postgres { get; init; }
 
+    internal bool IsUnverified => Postgres is not null && PostgresText.IsUnverified(Postgres.Reveal());
+
     internal static RegionStore Read(SettingsMap map)
     {
         var store = new RegionStore { Postgres = SecretText.Read(map, "postgres") };

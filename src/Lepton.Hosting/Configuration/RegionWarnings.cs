@@ -15,6 +15,13 @@ public static partial class RegionWarnings
             found.Add(
                 $"dataFolder: '{configuration.DataFolder}' is a folder whose name holds {variable}: "
                 + "only shells know what that is. Rename the folder, and write it out here.");
+        if (configuration.Store.IsUnverified)
+        {
+            found.Add(
+                "store.postgres: the certificate of the database on another machine is not checked. "
+                + "Add `SSL Mode=VerifyFull`.");
+        }
+
         var queues = configuration.Queues ?? [];
         for (var i = 0; i < queues.Count; i++)
         {

@@ -419,6 +419,9 @@ public sealed record RegionView(
     /// <summary>What the checks of its buckets have found; unset = not told.</summary>
     [Id(220)] internal ImmutableArray<StoreReport> Buckets { get; init; }
 
+    /// <summary>The silo does not check the certificate of a database on another machine.</summary>
+    [Id(720)] internal bool IsDatabaseUnverified { get; init; }
+
     /// <summary>What the devices of its nodes do, where that was asked; unset = not told.</summary>
     [Id(5)] public ImmutableArray<NodeActivity> Activity { get; init; }
 

@@ -30,6 +30,19 @@ public sealed class FleetChecksTests
     }
 
     [Fact]
+    public async Task Warns_of_a_region_that_does_not_check_its_database()
+    {
+        await using var server = await ApiServer.Start();
+        server.Lepton.Regions.Add(FakeLepton.ARegion("us-east"));
+        server.Lepton.Regions.Add(FakeLepton.ARegion("eu-west") with { DatabaseUnverified = true });
+
+        var said = (await CliRun.Of(server, "doctor")).Out;
+
+        Assert.Contains("eu-west does not check the certificate", said, StringComparison.Ordinal);
+        Assert.DoesNotContain("us-east does not check", said, StringComparison.Ordinal);
+    }
+
+    [Fact]
     public void Names_what_a_buddy_lacks_and_nothing_for_one_that_is_silent()
     {
         RegionDetail[] regions =

@@ -73,6 +73,22 @@ public sealed class RegionWordsTests : IDisposable
         Assert.Contains("only shells know what that is", Assert.Single(RegionWarnings.Of(configuration)), StringComparison.Ordinal);
     }
 
+    [Theory]
+    [InlineData("Host=db.example.org", true)]
+    [InlineData("Host=db.example.org;SSL Mode=Require", true)]
+    [InlineData("Host=localhost,10.0.0.2:5433", true)]
+    [InlineData("Host=localhost.example.org", true)]
+    [InlineData("Host=db.example.org;SSL Mode=VerifyFull", false)]
+    [InlineData("Host=db.example.org;sslmode=verifyca", false)]
+    [InlineData("Host=LocalHost:5433,127.0.0.1:5434,[::1]:5435", false)]
+    [InlineData("Host=/run/postgresql", false)]
+    public void A_database_elsewhere_gives_a_warning_unless_its_certificate_is_checked(string text, bool warns)
+    {
+        var warnings = RegionWarnings.Of(Read($"store: {{postgres: \"{text}\"}}"));
+
+        Assert.Equal(warns, warnings.Any(warning => warning.Contains("VerifyFull", StringComparison.Ordinal)));
+    }
+
     [Fact]
     public void An_ordinary_file_gives_no_warning() => Assert.Empty(RegionWarnings.Of(Read("prices: [{item: cpus, usdPerHour: 1}]", "a$/data")));
 

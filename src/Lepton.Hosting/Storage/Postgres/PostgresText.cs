@@ -1,4 +1,5 @@
 using System.Data.Common;
+using System.Net;
 using Npgsql;
 
 namespace Lepton.Hosting;
@@ -39,6 +40,19 @@ internal static class PostgresText
         var text = Complete(options.ConnectionString, options.Region);
         var at = text.Host?.Contains(',', StringComparison.Ordinal) == true ? text.Host : $"{text.Host}:{text.Port}";
         return $"PostgreSQL database '{text.Database ?? text.Username ?? Environment.GetEnvironmentVariable("PGDATABASE")}' at {at}";
+    }
+
+    /// <summary>Says whether a server on another machine is trusted without a check of its certificate.</summary>
+    public static bool IsUnverified(string text)
+    {
+        var read = Complete(text, "");
+        return read.SslMode is not (SslMode.VerifyCA or SslMode.VerifyFull)
+            && !(read.Host ?? "").Split(',', StringSplitOptions.TrimEntries).All(IsLocal);
+
+        // A host that begins with / or @ is a Unix socket.
+        static bool IsLocal(string host) => host is ['/' or '@', ..]
+            || host.Split(':')[0].Equals("localhost", StringComparison.OrdinalIgnoreCase)
+            || (IPEndPoint.TryParse(host, out var end) && IPAddress.IsLoopback(end.Address));
     }
 
     /// <summary>With what the store wants where the text says nothing.</summary>
