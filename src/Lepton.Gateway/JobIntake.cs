@@ -83,7 +83,7 @@ internal sealed class JobIntake(RegionDirectory directory, TimeProvider time)
             }),
         ],
         Spec = spec.Source,
-        Residency = spec.Residency is { } residency ? [.. residency.Regions.OrEmpty().Select(r => r.Value)] : null,
+        Residency = spec.Residency.Names(),
         Notes = notes,
     };
 

@@ -132,6 +132,7 @@ internal static class WireMap
         Metrics = MetricMap.Finite(t.Metrics),
         NonFiniteMetrics = MetricMap.NonFinite(t.Metrics),
         Artifacts = Of(t.Artifacts),
+        Residency = t.Residency.Names(),
     };
 
     /// <summary>A task put together from its job, its own record if it was ever dispatched, and the live picture if it is in flight or queued.</summary>
@@ -171,6 +172,7 @@ internal static class WireMap
             Metrics = MetricMap.Finite(row?.Metrics ?? []),
             NonFiniteMetrics = MetricMap.NonFinite(row?.Metrics ?? []),
             Artifacts = Of(group.Publishes(task.Index, job.Accepted) ? end?.Artifacts ?? [] : []),
+            Residency = job.Spec.Residency.Names(),
             TakenFrom = row?.TakenFrom?.ToString(),
             PublishedTo = row?.Publication is { Failure: null } published ? published.Prefix : null,
             PublishFailure = row?.Publication?.Failure,
@@ -239,6 +241,7 @@ internal static class WireMap
             Stores = answer.View is { Buckets: { IsDefaultOrEmpty: false } buckets }
                 ? [.. buckets.Select(b => new RegionBucket { Prefix = b.Prefix, State = b.State, Message = b.Message })]
                 : null,
+            DatabaseUnverified = answer.View?.IsDatabaseUnverified == true ? true : null,
             RepairNotice = answer.View is { } shown ? RepairMap.Notice(shown) : null,
             Buddies = summary is { Buddies.IsDefaultOrEmpty: false } ? [.. summary.Buddies.Select(b => b.Value)] : null,
             SupportsBuddies = summary is null ? null : Abilities.OfSilo(summary).Contains(Ability.Buddy),

@@ -11,9 +11,12 @@ public sealed class EventGrain(IRegionStore store, RegionSettings settings) : Gr
 {
     private const int LongestPage = 500;
     private const int RowsAtATime = 1000;
+    private const int JobsKept = 4096;
 
     /// <summary>Of a key, up to the end of its time.</summary>
     private static readonly int TimeCharacters = EventRow.Prefix.Length + 19;
+
+    private readonly Dictionary<JobId, Residency?> _residencies = [];
 
     public async Task<EventPage> List(EventQuery query)
     {
@@ -39,7 +42,25 @@ public sealed class EventGrain(IRegionStore store, RegionSettings settings) : Gr
             if ((after = page.Next) is null || found.Count < page.Records.Count) break;
         }
 
-        return new EventPage(items.ToImmutable(), next, total);
+        var residencies = ImmutableArray.CreateBuilder<Residency?>(items.Count);
+        foreach (var one in items) residencies.Add(await ResidencyOf(one));
+        return new EventPage(items.ToImmutable(), next, total) { Residencies = residencies.MoveToImmutable() };
+    }
+
+    /// <summary>An event may quote a program. If its job is gone, only this region shows its text.</summary>
+    private async ValueTask<Residency?> ResidencyOf(EventRow one)
+    {
+        if (one.Job is not { } job || one.Kind is "JobSubmitted" or "JobSucceeded") return null;
+        if (_residencies.TryGetValue(job, out var known)) return known;
+        var rows = JobSource.Of(job, store, settings.Region, GrainFactory).Store;
+        if ((await rows.Read(JobRow.KeyOf(job), CancellationToken.None))?.Value.Row is not JobRow row)
+        {
+            // The end of a guest is told by its owner.
+            return job.Owner == settings.Region || job.IsBuddy() ? new([], [settings.Region]) : null;
+        }
+
+        if (_residencies.Count >= JobsKept) _residencies.Clear();
+        return _residencies[job] = row.Spec.Residency;
     }
 
     /// <summary>Newest first, and what happened at the same moment by its key.</summary>

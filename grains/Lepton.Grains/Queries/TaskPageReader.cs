@@ -259,6 +259,7 @@ internal sealed class TaskPageReader
                 NameInJob = job.Spec.NameOf(index),
                 Number = job.Spec.NumberOf(index),
                 Queue = job.Spec.Queue,
+                Residency = job.Spec.Residency,
             };
         }
 
@@ -279,6 +280,7 @@ internal sealed class TaskPageReader
             NameInJob = job.Spec.NameOf(index),
             Number = job.Spec.NumberOf(index),
             Queue = job.Spec.Queue,
+            Residency = job.Spec.Residency,
         };
     }
 }

@@ -2,7 +2,9 @@ using Lepton.Api;
 using Lepton.Api.Errors;
 using Lepton.Api.Guarding;
 using Lepton.Client;
+using Lepton.Client.Cluster;
 using Lepton.Client.Wire;
+using Lepton.Contracts;
 using Lepton.Links;
 using Lepton.Model;
 using Microsoft.AspNetCore.Builder;
@@ -55,6 +57,9 @@ internal static class SessionEndpoints
             ? new TaskId(job, task.Index)
             : throw new InvalidDataException($"'{task.Job}' is not a job id.");
         await SessionGate.Check(http, taskId, task.Queue);
+        var directory = services.GetRequiredService<RegionDirectory>();
+        var command = route == "/exec" ? "exec" : "port-forward";
+        ServedTasks.RequireServedHere(directory, task, "sessions", $"lepton {command} {task.Id}");
         var attempt = new AttemptId(taskId, task.Attempt);
         Audit(http, $"{attempt} {route}{http.Request.QueryString}", task);
 

@@ -27,6 +27,9 @@ public sealed record FleetEvent
 
     /// <summary>Its UUID.</summary>
     public string? Device { get; init; }
+
+    /// <summary>The only regions that show its text. Absent: all do.</summary>
+    public ImmutableArray<string>? Residency { get; init; }
 }
 
 /// <summary>A silo: a process that carries grains of a region.</summary>

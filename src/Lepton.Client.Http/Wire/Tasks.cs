@@ -75,6 +75,9 @@ public record TaskSummary
     /// <summary>The metrics that ended as <c>NaN</c>, <c>Infinity</c> or <c>-Infinity</c>. Absent: none.</summary>
     public ImmutableSortedDictionary<string, string>? NonFiniteMetrics { get; init; }
 
+    /// <summary>The only regions that show its messages and metrics. Absent: all do.</summary>
+    public ImmutableArray<string>? Residency { get; init; }
+
     public required ImmutableArray<TaskArtifact> Artifacts { get; init; }
 
     /// <summary>Present: its region does not answer, and this was known of it then.</summary>

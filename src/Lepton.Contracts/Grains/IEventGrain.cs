@@ -37,4 +37,8 @@ public sealed record EventQuery
 public sealed record EventPage(
     [property: Id(0)] ImmutableArray<EventRow> Items,
     [property: Id(1)] string? NextCursor,
-    [property: Id(2)] long Total);
+    [property: Id(2)] long Total)
+{
+    /// <summary>For each item, the only regions that may show its text; null: all may.</summary>
+    [Id(720)] internal ImmutableArray<Residency?> Residencies { get; init; }
+}

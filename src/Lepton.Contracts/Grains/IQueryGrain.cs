@@ -92,6 +92,8 @@ public sealed record TaskItem(
 
     [Id(310)] internal ProgressView? Progress { get; init; }
 
+    [Id(720)] internal Residency? Residency { get; init; }
+
     /// <summary>By what it is sorted.</summary>
     public TaskOrder Order => new(
         Name, Phase.ToString(), Region?.Value, SubmittedAt, StartedAt, EndedAt, LastOf,

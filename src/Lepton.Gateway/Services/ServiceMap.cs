@@ -73,8 +73,11 @@ internal sealed class ServiceMap(RegionDirectory directory, ServerSettings setti
             ChangedAt = service.ChangedAt,
             ChangedBy = service.ChangedBy,
             Regions = regions,
-            Revisions = isWhole ? [.. service.Revisions.Reverse().Select(Of)] : null,
+            Revisions = isWhole ? [.. service.Revisions.Reverse().Select(Shown)] : null,
         };
+
+        ServiceRevisionDetail Shown(ServiceRevision revision) =>
+            Of(revision) with { Failure = service.Residency.Names().Shown(directory.Self, revision.Failure) };
     }
 
     private ServiceRegion Of(ServiceDefinition service, RegionId region, RegionWord? word)
@@ -87,6 +90,7 @@ internal sealed class ServiceMap(RegionDirectory directory, ServerSettings setti
             Waits = word?.Silence,
         };
         if (word?.Status is not { } status) return known;
+        string? Shown(string? text) => service.Residency.Names().Shown(directory.Self, text);
         return known with
         {
             Revision = service.Find(status.Revision)?.Number,
@@ -95,10 +99,10 @@ internal sealed class ServiceMap(RegionDirectory directory, ServerSettings setti
             OpenRequests = status.Open,
             Traffic = TrafficOf([status]),
             UsdPerHour = Usd(status.UsdMicrosPerHour),
-            Waits = status.Waits,
+            Waits = status.Failures > 0 ? Shown(status.Waits) : status.Waits,
             Replicas = word.Whole is { } whole ? [.. whole.Replicas.Select(r => Of(service, r, whole))] : null,
             LastFailure = word.Whole?.LastFailure is { } failure
-                ? new ServiceFailure { Job = failure.Job.ToString(), Message = failure.Why, At = failure.At }
+                ? new ServiceFailure { Job = failure.Job.ToString(), Message = Shown(failure.Why)!, At = failure.At }
                 : null,
         };
     }

@@ -40,7 +40,7 @@ internal sealed class CallerTopics(ServerState state, Caller caller, SignedIn? s
 
     public MemberTopic Members => new(caller, state.Directory, state.Asker, Nodes, Settings.Members);
 
-    public GrainTopic Grains => new(caller, state.Directory, state.Grains, Peers, state.Asker);
+    public GrainTopic Grains => new(caller, state.Directory, state.Grains, Peers, state.Asker, Served);
 
     public SubmitTopic Submits => new(
         caller, state.Time, state.Asker, state.Intake, Owners, StartCheck, Buddies, Checks);
@@ -60,18 +60,18 @@ internal sealed class CallerTopics(ServerState state, Caller caller, SignedIn? s
     public TaskListTopic TaskLists => new(
         caller, state.Directory, state.Time, Ids, Peers, Own, Finder, Reader, LastKnown, Sources, Settings.Artifacts);
 
-    public ExplainTopic Explanations => new(caller, state.Time, state.Asker, Finder, Reader);
+    public ExplainTopic Explanations => new(caller, state.Directory.Self, state.Time, state.Asker, Finder, Reader);
 
     public LogTopic Logs => new(state.Time, state.Fleet, Served, Stores, Settings.Logs);
 
     public MetricTopic Metrics => new(state.Fleet, Served, Stores, Settings.Series);
 
-    public CompareTopic Comparisons => new(Stores, TaskLists, state.Asker);
+    public CompareTopic Comparisons => new(state.Directory, Stores, TaskLists, state.Asker);
 
     public OutputTopic Outputs => new(
         state.Directory, state.Asker, state.Outputs, Finder, Reader, Served, Settings.Contents);
 
-    public MapTopic Maps => new(state.Asker, Finder, Served, Settings.Contents);
+    public MapTopic Maps => new(state.Directory.Self, state.Asker, Finder, Served, Settings.Contents);
 
     public CheckpointTopic Checkpoints => new(state.Asker, Finder, Served, Settings.Contents);
 

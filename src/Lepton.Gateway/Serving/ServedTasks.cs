@@ -1,3 +1,4 @@
+using System.Collections.Immutable;
 using Lepton.Client.Wire;
 using Lepton.Contracts;
 using Lepton.Model;
@@ -30,10 +31,23 @@ internal sealed class ServedTasks(
     public void RequireServedHere(JobDescription job, TaskId task, string what, string command)
     {
         if (job.Spec.Residency is not { } residency || residency.Allows(directory.Self)) return;
-        var others = directory.Regions.Where(r => residency.Allows(r.Region));
-        throw LeptonException.Of(
+        throw Refusal(directory, $"{what} of {task}", residency.ToString(), residency.Names(), command);
+    }
+
+    /// <summary>Applies the same rule to a task as the API shows it.</summary>
+    public static void RequireServedHere(RegionDirectory directory, TaskSummary task, string what, string command)
+    {
+        if (task.Residency is not { } allowed || !task.Residency.Excludes(directory.Self)) return;
+        throw Refusal(directory, $"{what} of {task.Id}", $"{string.Join(", ", allowed)} only", allowed, command);
+    }
+
+    private static LeptonException Refusal(
+        RegionDirectory directory, string what, string where, ImmutableArray<string>? allowed, string command)
+    {
+        var others = directory.Regions.Where(r => !allowed.Excludes(r.Region));
+        return LeptonException.Of(
             ProblemCodes.ResidencyForbids,
-            $"The {what} of {task} may be in {residency}; this is {directory.Self}, which does not serve them.",
+            $"The {what} may be in {where}; this is {directory.Self}, which does not serve them.",
             $"Ask a region that may: {string.Join(", or ", others.Select(r => $"`{command} --server {r.Http}`"))}.");
     }
 }

@@ -8,7 +8,8 @@ using Lepton.Model;
 namespace Lepton.Client.Cluster;
 
 /// <summary>Puts tasks side by side with their parameters and metrics, and ranks them.</summary>
-internal sealed class CompareTopic(AttemptStores attemptStores, TaskListTopic taskLists, MachineAsker asker)
+internal sealed class CompareTopic(
+    RegionDirectory directory, AttemptStores attemptStores, TaskListTopic taskLists, MachineAsker asker)
 {
     private const string Best = "best";
 
@@ -63,6 +64,11 @@ internal sealed class CompareTopic(AttemptStores attemptStores, TaskListTopic ta
     private async Task<TaskComparison> Listed(TaskFilter filter, CancellationToken cancel)
     {
         var page = await taskLists.ListTasksAsync(filter, cancel);
+        if (filter.Job is not null && page.Items is [var first, ..])
+        {
+            ServedTasks.RequireServedHere(directory, first, "metrics", $"lepton compare {first.Job}");
+        }
+
         var items = new ComparedTask[page.Items.Length];
         var options = new ParallelOptions { MaxDegreeOfParallelism = ReadAtATime, CancellationToken = cancel };
         await Parallel.ForAsync(0, items.Length, options, async (i, c) => items[i] = await Compared(page.Items[i], c));
@@ -114,7 +120,7 @@ internal sealed class CompareTopic(AttemptStores attemptStores, TaskListTopic ta
 
     private async Task<ComparedTask> Compared(TaskSummary task, CancellationToken cancel)
     {
-        if (TaskStates.InFlight.Contains(task.State))
+        if (TaskStates.InFlight.Contains(task.State) && !task.Residency.Excludes(directory.Self))
         {
             task = MetricMap.With(task, await attemptStores.LastValues(task, cancel));
         }

@@ -32,8 +32,10 @@ internal sealed class EndsTopic(
         if (job.Spec.Residency?.Allows(directory.Self) == false) filter = filter with { Inline = [] };
         if (await asker.HolderOf(job.Job) is var holder && holder != directory.Self)
         {
-            return await peers.Ask(
+            var ends = await peers.Ask(
                 holder, (peer, c) => peer.WaitForEndsAsync($"{job.Job}", filter, c), cancel, wait + s_holderNeeds);
+            var items = ends.Items.Select(task => task with { Residency = job.Spec.Residency.Names() });
+            return ends with { Items = [.. items.Select(task => task.ShownIn(directory.Self))] };
         }
 
         var page = await Wait(job.Job, after, filter.Limit, wait, cancel);

@@ -8,13 +8,15 @@ namespace Lepton.Client.Cluster;
 /// <summary>Lists the events of the fleet.</summary>
 internal sealed class EventTopic(Caller caller, RegionDirectory directory, PeerAsker peers, OwnGrains ownGrains)
 {
-    public Task<Page<FleetEvent>> ListEventsAsync(EventFilter filter, CancellationToken cancel)
+    public async Task<Page<FleetEvent>> ListEventsAsync(EventFilter filter, CancellationToken cancel)
     {
-        if (filter.Region is { } only) return EventsOf(directory.RegionNamed(only), filter, cancel);
         var list = new MergedList<FleetEvent>(
             (region, limit, cursor, c) => EventsOf(region, filter with { Limit = limit, Cursor = cursor }, c),
             one => one.At);
-        return list.Read(directory.RegionIds(), filter.Limit, filter.Cursor, cancel);
+        var page = filter.Region is { } only
+            ? await EventsOf(directory.RegionNamed(only), filter, cancel)
+            : await list.Read(directory.RegionIds(), filter.Limit, filter.Cursor, cancel);
+        return page with { Items = [.. page.Items.Select(one => one.ShownIn(directory.Self))] };
     }
 
     private async Task<Page<FleetEvent>> EventsOf(RegionId region, EventFilter filter, CancellationToken cancel)
@@ -34,16 +36,17 @@ internal sealed class EventTopic(Caller caller, RegionDirectory directory, PeerA
             Cursor = filter.Cursor,
         };
         var page = await ownGrains.Read(g => g.GetGrain<IEventGrain>(0).List(query), filter.Cursor);
+        var events = page.Items.Select((one, i) => Of(one, page.Residencies.OrEmpty().ElementAtOrDefault(i)));
         return new Page<FleetEvent>
         {
-            Items = [.. page.Items.Select(one => caller.Shows(Of(one), ForeignTasks.Hide))],
+            Items = [.. events.Select(one => caller.Shows(one, ForeignTasks.Hide))],
             NextCursor = page.NextCursor,
             Total = page.Total,
             Truncated = page.Items.Length < page.Total,
         };
     }
 
-    private FleetEvent Of(EventRow one) => new()
+    private FleetEvent Of(EventRow one, Residency? residency) => new()
     {
         Id = one.Key[EventRow.Prefix.Length..],
         At = one.At,
@@ -55,5 +58,6 @@ internal sealed class EventTopic(Caller caller, RegionDirectory directory, PeerA
         Task = one.Task?.ToString(),
         Node = one.Node?.ToString(),
         Device = one.Device,
+        Residency = residency.Names(),
     };
 }

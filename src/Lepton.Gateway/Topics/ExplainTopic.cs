@@ -6,17 +6,18 @@ namespace Lepton.Client.Cluster;
 
 /// <summary>Explains why a task is in its present state.</summary>
 internal sealed class ExplainTopic(
-    Caller caller, TimeProvider time, MachineAsker asker, JobFinder finder, TaskReader reader)
+    Caller caller, RegionId self, TimeProvider time, MachineAsker asker, JobFinder finder, TaskReader reader)
 {
     public async Task<TaskExplanation> ExplainAsync(string id, CancellationToken cancel)
     {
         var (task, job) = await finder.Find(id, cancel);
         if (await asker.Find<Explained>(Address.Of(task.Owner), new ExplainTask(task), cancel) is { } explained)
         {
-            return caller.Shows(WireMap.Of(await ByItsHost(explained.Explanation, cancel)), ForeignTasks.Hide);
+            var whole = WireMap.Of(await ByItsHost(explained.Explanation, cancel));
+            return caller.Shows(whole.ShownIn(self, job.Spec.Residency), ForeignTasks.Hide);
         }
 
-        var now = await reader.Read(task, job, cancel);
+        var now = (await reader.Read(task, job, cancel)).ShownIn(self);
         return new TaskExplanation
         {
             Task = now.Id,

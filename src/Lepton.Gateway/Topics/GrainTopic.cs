@@ -8,7 +8,12 @@ namespace Lepton.Client.Cluster;
 
 /// <summary>Shows the state of a grain to operators.</summary>
 internal sealed class GrainTopic(
-    Caller caller, RegionDirectory directory, IGrainFactory grainFactory, PeerAsker peers, MachineAsker asker)
+    Caller caller,
+    RegionDirectory directory,
+    IGrainFactory grainFactory,
+    PeerAsker peers,
+    MachineAsker asker,
+    ServedTasks served)
 {
     public async Task<GrainDetail> GetGrainAsync(string kind, string key, string? region, CancellationToken cancel)
     {
@@ -27,6 +32,13 @@ internal sealed class GrainTopic(
                 ProblemCodes.BadParameter,
                 $"There is no kind of grain '{kind}'.",
                 $"Use one of: {string.Join(", ", Enum.GetNames<ActorKind>())}.");
+        }
+
+        if (known is ActorKind.Job or ActorKind.Task
+            && JobId.TryParse(key.Split('/')[0], out var id) && id.Owner != directory.Self
+            && await asker.Try<JobDescription>(Address.Of(id), new DescribeJob(id), cancel) is { } job)
+        {
+            served.RequireServedHere(job, new(id, 0), "records", $"lepton status {id}");
         }
 
         // Keys begin with their region: us-east, us-east/n01, us-east.01J.../0. A service is in every region.

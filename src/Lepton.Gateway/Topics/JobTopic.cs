@@ -27,7 +27,7 @@ internal sealed class JobTopic(
                 ? await asker.Try<Overlays>(Address.Of(job.Owner), new AskOverlay([new TaskId(job, 0)]), cancel)
                 : null;
             var holder = await asker.HolderOf(job);
-            return WireMap.Of(known).WithSizes(known, live?.Sizes ?? []) with
+            return Shown(known).WithSizes(known, live?.Sizes ?? []) with
             {
                 HeldBy = holder == job.Owner ? null : holder.Value,
                 Progress = await asker.ProgressOf(known, cancel),
@@ -104,7 +104,7 @@ internal sealed class JobTopic(
         var job = await finder.Describe(await ids.Job(id, cancel), cancel);
         caller.RequireQueue(job.Spec.Queue);
         if (job.IsKept is null) throw OwnerCheck.TooOld(job.Job.Owner, "keep");
-        return WireMap.Of(await asker.Ask<JobDescription>(Address.Of(job.Job), new KeepJob(keep), cancel));
+        return Shown(await asker.Ask<JobDescription>(Address.Of(job.Job), new KeepJob(keep), cancel));
     }
 
     public async Task<CancelAccepted> CancelJobAsync(string id, CancelOptions options, CancellationToken cancel)
@@ -124,6 +124,8 @@ internal sealed class JobTopic(
             Address.Of(job.Job), new CancelJob(job.Job, caller.ReasonOf(options), options.Force), cancel);
         return new CancelAccepted { Id = job.Job.ToString(), Kind = "Job", Force = options.Force };
     }
+
+    private JobDetail Shown(JobDescription job) => WireMap.Of(job).ShownIn(directory.Self, job.Spec.Residency);
 
     /// <summary>The region that owns the job finds the tasks that are in the given states now.</summary>
     private async Task<CancelAccepted> CancelTasksOf(JobId job, CancelOptions options, CancellationToken cancel)

@@ -6,6 +6,7 @@ namespace Lepton.Client.Cluster;
 
 /// <summary>Reads the progress and the results of maps.</summary>
 internal sealed class MapTopic(
+    RegionId self,
     MachineAsker asker,
     JobFinder finder,
     ServedTasks served,
@@ -29,7 +30,7 @@ internal sealed class MapTopic(
         return new MapPage
         {
             Step = step.Name,
-            Progress = ProgressOf(page.Counts),
+            Progress = ProgressOf(page.Counts).ShownIn(self, job.Spec.Residency),
             Ranges =
             [
                 .. page.Ranges.Select(r => new MapRange { First = r.First, Count = r.Count, Failed = r.Failed.Length }),

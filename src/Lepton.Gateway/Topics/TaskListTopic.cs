@@ -21,6 +21,12 @@ internal sealed class TaskListTopic(
 {
     public async Task<Page<TaskSummary>> ListTasksAsync(TaskFilter filter, CancellationToken cancel)
     {
+        var page = await Merged(filter, cancel);
+        return page with { Items = [.. page.Items.Select(task => task.ShownIn(directory.Self))] };
+    }
+
+    private async Task<Page<TaskSummary>> Merged(TaskFilter filter, CancellationToken cancel)
+    {
         if (filter.Job is { } text)
         {
             var job = await ids.Job(text, cancel);

@@ -30,12 +30,12 @@ internal sealed class TaskTopic(
             return last;
         }
 
-        if (TaskStates.InFlight.Contains(known.State))
+        if (TaskStates.InFlight.Contains(known.State) && !known.Residency.Excludes(directory.Self))
         {
             known = MetricMap.With(known, await attemptStores.LastValues(known, cancel));
         }
 
-        return caller.Shows(known, ForeignTasks.Hide);
+        return caller.Shows(known.ShownIn(directory.Self), ForeignTasks.Hide);
     }
 
     public async Task<MoveAccepted> MoveTaskAsync(string id, MoveOptions options, CancellationToken cancel)

@@ -36,6 +36,29 @@ public sealed class ResidencyTests
         Assert.All(sent.Groups, g => Assert.Equal(sent.Residency, g.Template.Residency));
     }
 
+    [Theory]
+    [InlineData("eu-west", false)]
+    [InlineData("us-east", true)]
+    public async Task Incidents_and_the_errors_of_maps_are_shown_only_inside(string allowed, bool isShown)
+    {
+        var job = FakeFleet.AJob(phase: JobPhase.Failed);
+        var attempt = new AttemptId(new(job.Job, 0), 1);
+        var incident = new Incident(1, FakeFleet.Noon, attempt, 0, null, AttemptEndCause.ExitNonZero, "row");
+        _fleet.Put(job with
+        {
+            Spec = job.Spec with { Residency = new([allowed], [new(allowed)]) },
+            Groups = [job.Groups[0] with { Map = new(1, 0, 1) { FirstError = "row" } }],
+            Incidents = [incident with { LastLines = "row" }],
+        });
+
+        var shown = await _fleet.Client().GetJobAsync(job.Job.ToString());
+
+        var only = Assert.Single(shown.Incidents!.Value);
+        string?[] texts = [only.Message, only.LastLines.FirstOrDefault(), shown.Groups[0].Map!.FirstError];
+        Assert.All(texts, text => Assert.Equal(isShown, text == "row"));
+        Assert.Equal("ExitNonZero", only.Cause);
+    }
+
     [Fact]
     public async Task A_repeat_meets_the_same_owner_whoever_answers_that_day()
     {

@@ -28,6 +28,14 @@ internal sealed class PlayedNode : IAsyncDisposable
         _held = _held with { Phase = TaskPhase.Stopping, End = end };
     }
 
+    public void Fail(string lastLine, MetricValue metric)
+    {
+        var (quote, now) = ($"; its last line: {lastLine}", DateTimeOffset.UtcNow);
+        var end = new AttemptEnd(
+            AttemptEndCause.ExitNonZero, 1, null, $"exit code 1{quote}", _held!.StartedAt, now, [], [metric]);
+        _held = _held with { Phase = TaskPhase.Stopping, End = end with { LogQuote = quote } };
+    }
+
     public async ValueTask DisposeAsync()
     {
         _pace.Dispose();

@@ -67,12 +67,5 @@ public sealed class SessionGuardTests(SignedInFleet fleet) : IClassFixture<Signe
         answer.Status == status && answer.Body.Contains(why, StringComparison.Ordinal), $"Not '{why}': {answer}");
 
     private Task<(int Status, string Body)> Open(string path, string token, string region, string? origin = null) =>
-        fleet.Ask(HttpMethod.Get, path, token, region: region, and: request =>
-        {
-            request.Headers.Add("Connection", "Upgrade");
-            request.Headers.Add("Upgrade", "websocket");
-            request.Headers.Add("Sec-WebSocket-Version", "13");
-            request.Headers.Add("Sec-WebSocket-Key", Convert.ToBase64String(new byte[16]));
-            if (origin is not null) request.Headers.Add("Origin", origin);
-        });
+        fleet.OpenSession(path, token, region, origin);
 }

@@ -119,6 +119,17 @@ public sealed class SignedInFleet : IAsyncLifetime, ICollectionFixture<SignedInF
         return ((int)answer.StatusCode, await answer.Content.ReadAsStringAsync());
     }
 
+    public Task<(int Status, string Body)> OpenSession(
+        string path, string token, string region, string? origin = null) =>
+        Ask(HttpMethod.Get, path, token, region: region, and: request =>
+        {
+            request.Headers.Add("Connection", "Upgrade");
+            request.Headers.Add("Upgrade", "websocket");
+            request.Headers.Add("Sec-WebSocket-Version", "13");
+            request.Headers.Add("Sec-WebSocket-Key", Convert.ToBase64String(new byte[16]));
+            if (origin is not null) request.Headers.Add("Origin", origin);
+        });
+
     /// <summary>Asks again while a region is too slow to answer.</summary>
     public async Task<(int Status, string Body)> Answered(HttpMethod method, string path, string token, string region)
     {

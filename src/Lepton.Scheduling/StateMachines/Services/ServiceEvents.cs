@@ -54,7 +54,8 @@ internal readonly struct ServiceEvents(ServiceRow row, RegionId self, Moment now
         var text = Invariant($"Revision {number} of service {Definition.Service} {what}");
         var kind = $"Service{char.ToUpperInvariant(type[0])}{type[1..]}";
         if (cause is null) Tell(kind, $"{text}.", EventLevel.Info, job: null);
-        else Tell(kind, $"{text}: {cause}", EventLevel.Warning, job: null);
+        // The cause may quote the program, and every region shows an event that names no job.
+        else Tell(kind, Definition.Residency is null ? $"{text}: {cause}" : $"{text}.", EventLevel.Warning, job: null);
 
         effects.Drop((_, sent) => sent is CallServiceWebhook older && older.Type == type);
         foreach (var name in Definition.Rules.Notify?.Names ?? [])
