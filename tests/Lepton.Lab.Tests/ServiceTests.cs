@@ -1,4 +1,5 @@
 using Lepton.Lab.Tests.Kit;
+using Lepton.Tests.Shared;
 
 namespace Lepton.Lab.Tests;
 
@@ -23,13 +24,20 @@ public abstract class ServiceTests(MachineLab lab, int version) : MachineTest(la
     [Fact]
     public async Task A_node_of_the_last_release_is_upgraded_and_loses_no_task()
     {
-        const string Commit = "22f46593";
-        (await Lab.Script("release", Commit)).Checked();
-        await Node.Run($"apt-get remove -qq lepton; test ! -e {Unit}");
-        await Node.Until("! ls /sys/fs/cgroup/system.slice/lepton-tasks-*");
-        await Node.Run("rm -r /var/lib/lepton/node");
-        await Node.Run($"DOTNET_ROOT=/mnt/{Commit}/dotnet /mnt/{Commit}/app/lepton {await Node.JoinArguments()}");
-        await Node.Until("journalctl _PID=$(systemctl show --value -p MainPID lepton-agent) | grep 'region answers'");
+        await JoinWith(LastRelease.Commit);
+        var jobs = await BeginBoth(Sleeps);
+
+        await Node.Run("sudo apt-get install -qq /mnt/lepton_*_amd64.deb; sudo lepton node upgrade-service");
+
+        Assert.StartsWith("/opt/lepton/", await Node.Run($"readlink /proc/{await Node.AgentPid()}/exe"));
+        foreach (var job in jobs) await job.RunsItsFirstAttempt();
+        await Begin();
+    }
+
+    [Fact]
+    public async Task A_node_of_0_2_0_is_upgraded_and_keeps_its_tasks_and_their_limits()
+    {
+        await JoinWith("22f46593");
 
         // Together they take more than a new node offers.
         var jobs = await BeginBoth(Sleeps, "--memory 1400MiB");
@@ -95,10 +103,15 @@ public abstract class ServiceTests(MachineLab lab, int version) : MachineTest(la
         Assert.Equal("inactive", (await Node.Try("systemctl is-active lepton-us-east")).Out);
         await Node.Until("journalctl -u lepton-us-east | grep 'us-east: stopping'");
     }
+
+    /// <summary>Replaces the node's agent with that of an earlier release.</summary>
+    private async Task JoinWith(string commit)
+    {
+        (await Lab.Script("release", commit)).Checked();
+        await Node.Run($"apt-get remove -qq lepton; test ! -e {Unit}");
+        await Node.Until("! ls /sys/fs/cgroup/system.slice/lepton-tasks-*");
+        await Node.Run("rm -r /var/lib/lepton/node");
+        await Node.Run($"DOTNET_ROOT=/mnt/{commit}/dotnet /mnt/{commit}/app/lepton {await Node.JoinArguments()}");
+        await Node.Until("journalctl _PID=$(systemctl show --value -p MainPID lepton-agent) | grep 'region answers'");
+    }
 }
-
-[Collection("Debian 12")]
-public sealed class ServiceTestsOnDebian12(MachineLab lab) : ServiceTests(lab, 12);
-
-[Collection("Debian 13")]
-public sealed class ServiceTestsOnDebian13(MachineLab lab) : ServiceTests(lab, 13);

@@ -8,7 +8,7 @@ namespace Lepton.EndToEnd.Tests.Releases;
 [MachinesTier]
 public sealed class FleetUpgradeTests : IAsyncDisposable
 {
-    private const string NewField = "progress: {timeout: 1h}";
+    private const string NewField = "\npaths: [/]";
 
     private const string Service = """
         apiVersion: lepton.dev/v1
@@ -47,8 +47,8 @@ public sealed class FleetUpgradeTests : IAsyncDisposable
         await EndJobs(ended, "short");
         await ReadEverything(running, ended);
         var refusal = await Assert.ThrowsAsync<LeptonException>(
-            () => Submit(fleet.At(East), East, East, "new", NewField));
-        Assert.Contains("a buddy of us-east, lacks the ability progress", refusal.Message, StringComparison.Ordinal);
+            () => fleet.At(East).ApplyServiceAsync(Service + NewField));
+        Assert.Contains("service:paths", refusal.Message, StringComparison.Ordinal);
 
         // Each version takes over the jobs of the other, and gives them back.
         foreach (var home in Regions)
@@ -62,7 +62,8 @@ public sealed class FleetUpgradeTests : IAsyncDisposable
 
         await fleet.Upgrade(West);
         await fleet.Upgrade(Witness);
-        await Begin(East, East, West, "new", NewField);
+        await fleet.Ask(East, c => c.ApplyServiceAsync(Service + NewField));
+        await Begin(East, East, West, "new");
         await fleet.Settle();
 
         Assert.Equal(replicas, await Replicas());
@@ -76,15 +77,15 @@ public sealed class FleetUpgradeTests : IAsyncDisposable
     private Task<string[]> BeginJobs(string name) =>
         Task.WhenAll(from owner in Regions from place in Regions select Begin(Other(owner), owner, place, name));
 
-    private async Task<string> Begin(string server, string owner, string place, string name, string more = "")
+    private async Task<string> Begin(string server, string owner, string place, string name)
     {
-        var job = await _fleet.Ask(server, c => Submit(c, owner, place, name, more));
+        var job = await _fleet.Ask(server, c => Submit(c, owner, place, name));
         lock (_jobs) _jobs.Add(job);
         await _fleet.Eventually($"{job} to run", server, async c => (await c.GetProgressAsync(job)).Running == 1);
         return job;
     }
 
-    private async Task<string> Submit(ILepton client, string owner, string place, string name, string more)
+    private async Task<string> Submit(ILepton client, string owner, string place, string name)
     {
         var spec = $$"""
             apiVersion: lepton.dev/v1
@@ -94,7 +95,6 @@ public sealed class FleetUpgradeTests : IAsyncDisposable
             placement: {regions: [{{place}}]}
             checkpoint: {every: 10s}
             outputs: [id]
-            {{more}}
             run:
               - sh
               - -c

@@ -2,15 +2,72 @@ using Lepton.Model;
 
 namespace Lepton.Hosting.Tests;
 
-/// <summary>Compares the rows that 0.2.0 introduced with what <c>stores/make.sh</c> asked of that release.</summary>
+/// <summary>Compares the rows that releases introduced with what <c>stores/make.sh</c> asked of them.</summary>
 internal sealed class ReleasedRows(List<Row> rows, string region, string buddy)
 {
+    /// <summary>Checks what 0.2.0 introduced.</summary>
     public void AssertValues() => Assert.Multiple(
         () => AssertBuddyJob(region, buddy),
         () => AssertBuddyJob(buddy, region),
         AssertPool,
         AssertServices,
         AssertLedger);
+
+    /// <summary>Also checks what 0.3.0 introduced.</summary>
+    public void AssertAllValues() => Assert.Multiple(
+        AssertValues,
+        () => AssertMap("squares", JobPhase.Failed, answered: 100),
+        () => AssertMap("half", JobPhase.Active, answered: 50),
+        AssertSchedules,
+        AssertSpeeds,
+        AssertGuests);
+
+    private void AssertMap(string name, JobPhase phase, int answered)
+    {
+        var job = One<JobRow>(row => row.Spec.Name == $"{name}-{region}");
+        var map = Assert.Single(job.Maps);
+        Assert.Equal((phase, "square", 100), (job.Phase, map.Step, map.Items!.Total));
+        Assert.Equal((answered - 1, 1, "item 7: unlucky"), (map.Succeeded, map.Failed, map.FirstError));
+        Assert.Equal(map.Cursor - answered, map.Workers.SelectMany(worker => worker.Leases).Sum(lease => lease.Count));
+
+        foreach (var order in rows.OfType<RangeRow>().Where(row => row.Job == job.Job).ToLookup(r => r.Number is null))
+        {
+            var items = order.SelectMany(row => Enumerable.Range(row.Results.First, row.Results.Count));
+            Assert.Equal(Enumerable.Range(0, answered), items.Order());
+        }
+
+        Assert.Equal(2 * map.Ranges, rows.OfType<RangeRow>().Count(row => row.Job == job.Job));
+    }
+
+    private void AssertSchedules()
+    {
+        var nightly = One<ScheduleRow>(row => row.Spec.Name == $"nightly-{region}");
+        Assert.Equal(
+            (SchedulePhase.Paused, "30 2 * * *", "Europe/Berlin", "admin"),
+            (nightly.Phase, nightly.Rule.Cron, nightly.Rule.TimeZone, nightly.ChangedBy));
+        var run = Assert.Single(nightly.Runs);
+        Assert.Equal(JobPhase.Succeeded, One<JobRow>(row => row.Job == run.Job).Phase);
+
+        var yearly = One<ScheduleRow>(row => row.Spec.Name == $"yearly-{region}");
+        Assert.Equal((SchedulePhase.Active, "0 0 1 7 *"), (yearly.Phase, yearly.Rule.Cron));
+    }
+
+    /// <summary>The program sleeps for half a second at each step.</summary>
+    private void AssertSpeeds()
+    {
+        var speeds = One<SpeedRow>(row => row.Kind.Contains($"trains-{region}", StringComparison.Ordinal));
+        var sample = Assert.Single(speeds.Samples, sample => !sample.IsRunTime);
+        Assert.StartsWith("H100", sample.On.Model, StringComparison.Ordinal);
+        Assert.InRange(Math.Exp(sample.LogRate), 1, 3);
+    }
+
+    private void AssertGuests()
+    {
+        var guests = rows.OfType<GuestRow>().Where(row => row.Run?.JobName == $"abroad-{buddy}").ToList();
+        Assert.Equal([GuestPhase.Waiting, GuestPhase.Waiting, GuestPhase.Leased], guests.Select(g => g.Phase).Order());
+        Assert.All(guests, guest => Assert.Equal(buddy, guest.Attempt.Task.Owner.Value));
+        Assert.All(guests, guest => Assert.Equal("sleep 1800", guest.Run!.Template.Setup!.Script));
+    }
 
     private void AssertBuddyJob(string home, string copiedTo)
     {

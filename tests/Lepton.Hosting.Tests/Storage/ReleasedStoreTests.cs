@@ -22,6 +22,9 @@ public sealed class ReleasedStoreTests : IDisposable
         .. s_kinds, nameof(CoordinatorRow), nameof(MirrorRow), nameof(PoolRow), nameof(ServiceRow), nameof(UsageRow),
     ];
 
+    private static readonly string[] s_kindsWithMaps =
+        [.. s_laterKinds, nameof(RangeRow), nameof(ScheduleRow), nameof(SpeedRow)];
+
     private readonly TempFolder _folder = new();
     private readonly string _region = PostgresStores.NewRegion();
 
@@ -66,6 +69,7 @@ public sealed class ReleasedStoreTests : IDisposable
     [Theory, IntegrationTier]
     [InlineData("0.1.0", "(silo, epoch, last_group, alone)", "")]
     [InlineData("0.2.0", "(silo, epoch, last_group, alone, schema)", ", 2")]
+    [InlineData("0.3.0", "(silo, epoch, last_group, alone, schema)", ", 3")]
     public async Task The_migration_shuts_out_older_silos_that_run_or_start_but_no_newer_one(
         string release, string columns, string schema)
     {
@@ -110,6 +114,36 @@ public sealed class ReleasedStoreTests : IDisposable
 
         var rows = await AssertWhole(store, "eu-west", count, s_laterKinds, grants: 3);
         new ReleasedRows(rows, "eu-west", "us-east").AssertValues();
+    }
+
+    [Fact]
+    public async Task The_store_of_0_3_0_on_SQLite_keeps_maps_schedules_speeds_and_waiting_guests()
+    {
+        var file = _folder["region.db"];
+        File.Copy(Kept("0.3.0.db"), file);
+        Assert.Equal(4, StoreCopy.SchemaOf(file));
+        var count = CountRows(file);
+
+        await using var store = new SqliteRegionStore(new SqliteStoreOptions { Path = file }, Codecs.Machines);
+
+        // Only eu-west has led this fleet.
+        string[] kinds = [.. s_kindsWithMaps.Except([nameof(CoordinatorRow)])];
+        var rows = await AssertWhole(store, "us-east", count, kinds, grants: 5);
+        new ReleasedRows(rows, "us-east", "eu-west").AssertAllValues();
+        Assert.Equal(4, StoreCopy.SchemaOf(Assert.Single(UpgradeCopy.All(file))));
+    }
+
+    [Fact, IntegrationTier]
+    public async Task The_store_of_0_3_0_on_PostgreSQL_keeps_maps_schedules_speeds_and_waiting_guests()
+    {
+        await using var admin = await LoadDump("0.3.0");
+        Assert.Equal("3", await Ask(admin, $"SELECT value FROM {Schema}.meta WHERE name = 'schema'"));
+        var count = (long)(await Ask(admin, $"SELECT count(*) FROM {Schema}.rows"))!;
+
+        await using var store = await PostgresStores.Open(_region);
+
+        var rows = await AssertWhole(store, "eu-west", count, s_kindsWithMaps, grants: 5);
+        new ReleasedRows(rows, "eu-west", "us-east").AssertAllValues();
     }
 
     private static long CountRows(string file)

@@ -1,16 +1,16 @@
 #!/usr/bin/env bash
 # Has a release write the stores that the tests keep: us-east on SQLite, eu-west on PostgreSQL. ap-south only votes.
-#   bash make.sh CHECKOUT VERSION      CHECKOUT is the release, built; run as root, with ports 27300 to 27342 free
+#   bash make.sh COMMIT VERSION      run as root, with ports 27300 to 27342 free
 set -eu
-release=$(realpath "$1") out=$(realpath "$(dirname "$0")")/$2 work=$(mktemp -d)
-built=bin/Release/net10.0
+root=$(realpath "$(dirname "$0")/../../..") out=$(realpath "$(dirname "$0")")/$2
+app=$(bash "$root/infra/testing/release.sh" "$1")/app work=$(mktemp -d)
 postgres=$(dirname "$(find /usr/lib/postgresql -name initdb | sort -V | tail -1)")
 database=(--host 127.0.0.1 --port 27330 --username lepton)
 regions=(us-east eu-west ap-south) silos=() agents=()
 export XDG_CONFIG_HOME=$work/config XDG_STATE_HOME=$work/state
 
 as_postgres() { setpriv --reuid postgres --clear-groups -- "$postgres/$1" "${@:2}"; }
-lepton() { "$release/src/Lepton.Cli/$built/lepton" "$@"; }
+lepton() { dotnet "$app/lepton.dll" "$@"; }
 soon() { for _ in $(seq 300); do "$@" >/dev/null 2>&1 && return; sleep 1; done; "$@"; }
 finish() {
   kill "${agents[@]}" "${silos[@]}" 2>/dev/null || true
@@ -29,6 +29,26 @@ submit() {
   lepton submit spec.yaml "${@:3}"
 }
 
+# map NAME LAST [OPTION...] squares 100 numbers. Item 7 fails, and the worker hangs after the item LAST.
+map() {
+  submit "$1" Job "${@:3}" <<END
+placement: {regions: [$region]}
+tasks:
+  - name: square
+    map: {count: 100, workers: 1}
+    resources: {cpus: 0.25, memory: 64MiB}
+    run:
+      interpreter: python3
+      script: |
+        import json, sys, time
+        for line in sys.stdin:
+            index = json.loads(line)["index"]
+            time.sleep(1800 if index > $2 else 0)
+            answer = {"error": "unlucky"} if index == 7 else {"result": index * index}
+            print(json.dumps({"index": index, **answer}), flush=True)
+END
+}
+
 cd "$work" && chmod 755 . && install -d -o postgres postgres
 as_postgres initdb --no-sync -U lepton -A trust -E UTF8 --locale C -D postgres >/dev/null
 as_postgres pg_ctl start -s -D postgres -o '-p 27330 -c listen_addresses=127.0.0.1 -c unix_socket_directories='
@@ -41,7 +61,7 @@ region: $region
 dataFolder: $region
 siloPort: 2731$i
 signIn: {required: true}
-times: {nodeLease: 60s}
+times: {nodeLease: 60s, delegationLease: 30m}
 https: {listen: "127.0.0.1:2734$i"}
 fleet:
   - region: $region
@@ -55,8 +75,8 @@ prices: [{item: cpu, usdPerHour: 0.036}, {item: H100, usdPerHour: 3.6}, {item: L
 pools:
   - name: rented
     provider:
-      command: $work/release/infra/examples/pools/local.sh
-      arguments: [$work/machines, $work/release/src/Lepton.Agent/$built/Lepton.Agent, --team-isolation, none]
+      command: $work/local.sh
+      arguments: [$work/machines, $work/app/local/agent/Lepton.Agent, --team-isolation, none]
     max: 1
     idleFor: 1h
     avoidFor: 1h
@@ -64,10 +84,10 @@ pools:
 END
 done
 echo 'store: {postgres: "Host=127.0.0.1;Port=27330;Database=postgres;Username=lepton"}' >>eu-west.yaml
-ln -s "$release" release && mkdir machines && touch machines/sold-out-a
+ln -s "$app" "$root/infra/examples/pools/local.sh" . && mkdir machines && touch machines/sold-out-a
 
 silo() {
-  "$release/silos/Lepton.Silo/$built/Lepton.Silo" "${regions[$1]}.yaml" "${@:2}" &
+  dotnet "$app/local/silo/Lepton.Silo.dll" "${regions[$1]}.yaml" "${@:2}" &
   silos+=($!)
   soon curl -f "http://127.0.0.1:2730$1/healthz"
 }
@@ -79,7 +99,7 @@ silo 1 --join "$(lepton region invite eu-west -o name)"
 silo 2 --join "$(lepton region invite ap-south -o name)"
 for i in 0 1; do
   soon lepton whoami --server "http://127.0.0.1:2730$i"
-  "$release/src/Lepton.Agent/$built/Lepton.Agent" --name n01 --state "agent-$i" --cpus 8 --memory 16GiB \
+  dotnet "$app/local/agent/Lepton.Agent.dll" --name n01 --state "agent-$i" --cpus 8 --memory 16GiB \
     --join "$(lepton node invite --server "http://127.0.0.1:2730$i" -o name)" --devices emulated:2xH100 \
     --address 127.0.0.1 --label zone=a --team-isolation none 2>"agent-$i.log" &
   agents+=($!)
@@ -125,11 +145,44 @@ run: exec python3 -m http.server --bind 127.0.0.1 "\$PORT"
 replicas: {min: 1, max: 3, target: 5}
 placement: {regions: [$region]}
 END
-  submit gang Gang <<<"run: {script: sleep 600}"$'\n'"gang: 2"$'\n'"placement: {regions: [$region]}"
+  submit trains Task --wait <<END
+run:
+  script: for step in \$(seq 20); do echo "loss 0.5 \$step" >>"\$LEPTON_METRICS_FILE"; sleep 0.5; done
+resources: {accelerators: H100}
+placement: {regions: [$region]}
+END
+  map squares 99 --wait || true
+  submit nightly Task <<END
+schedule: {cron: "30 2 * * *", timeZone: Europe/Berlin}
+run: {script: echo night}
+placement: {regions: [$region]}
+END
+  lepton schedule run "nightly-$region" && lepton wait last
+  lepton schedule pause "nightly-$region"
+  submit yearly Task <<<$'run: {script: echo year}\nschedule: {cron: "0 0 1 7 *"}'
+  submit gang Gang <<<"run: {script: sleep 1800}"$'\n'"gang: 2"$'\n'"placement: {regions: [$region]}"
 done
 
 running() { [ "$(lepton tasks --state Running -o name | wc -l)" = 6 ]; }
 soon running
+
+# One guest builds an environment that never gets ready, and the others wait for it.
+for i in 0 1; do
+  region=${regions[i]} other=${regions[1 - i]} LEPTON_SERVER=http://127.0.0.1:2730$i
+  map half 49
+  submit abroad TaskArray <<END
+array: 3
+setup: {script: sleep 1800}
+run: {script: sleep 1}
+placement: {regions: [$other]}
+END
+done
+
+begun() {
+  lepton status "half-$1" -o json | jq -e '.groups[0].map.succeeded == 49' &&
+    lepton tasks --job "abroad-$1" --state Running -o name | grep .
+}
+for region in us-east eu-west; do soon begun "$region"; done
 for i in 0 1; do lepton node cordon "${regions[i]}/n01" --reason maintenance; done
 for i in 0 1; do
   region=${regions[i]} LEPTON_SERVER=http://127.0.0.1:2730$i
