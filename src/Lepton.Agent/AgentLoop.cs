@@ -3,6 +3,7 @@ using System.Threading.Channels;
 using Lepton.Agent.Attempts;
 using Lepton.Agent.Cluster;
 using Lepton.Agent.Devices;
+using Lepton.Agent.Lifecycle;
 using Lepton.Agent.Link;
 using Lepton.Model;
 using Lepton.Scheduling.Shell;

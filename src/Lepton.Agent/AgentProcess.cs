@@ -1,13 +1,14 @@
 using System.Reflection;
 using System.Runtime.InteropServices;
-using Lepton.Agent.Attempts;
 using Lepton.Agent.Cluster;
 using Lepton.Agent.Containers;
 using Lepton.Agent.Devices;
 using Lepton.Agent.Devices.Telemetry;
 using Lepton.Agent.Disks;
 using Lepton.Agent.Gangs;
+using Lepton.Agent.Health;
 using Lepton.Agent.Keeping;
+using Lepton.Agent.Lifecycle;
 using Lepton.Agent.Link;
 using Lepton.Agent.Logs;
 using Lepton.Agent.Options;
@@ -114,7 +115,7 @@ internal static class AgentProcess
         if (engine?.Kind == EngineKind.Podman && CdiNames.Missing(devices.Picture.CudaUuids, CdiNames.Folders) is { Count: > 0 } unnamed)
             DeviceEvents.NotInCdi(log, string.Join(", ", unnamed));
         var cacheLimits = Caching.CacheLimits.Of(options.StateFolder, options.CacheSize, options.KeepFree);
-        var tools = new AttemptTools(
+        var parts = new AgentParts(
             options.Node,
             options.StateFolder,
             clock,
@@ -150,8 +151,8 @@ internal static class AgentProcess
             Ports = ports.Count,
             Repairs = options.Repairs.Kinds,
             Abilities = pods is null ? AgentAbilities.With(IsInPath) : AgentAbilities.OfPods,
-            Environments = tools.Environments.Keys(),
-            CachedInputs = tools.Cache.Keys,
+            Environments = parts.Environments.Keys(),
+            CachedInputs = parts.Cache.Keys,
             Teams = teams.Only,
             TeamIsolation = teams.Isolation,
         };
@@ -161,7 +162,7 @@ internal static class AgentProcess
         var parent = new ParentWatch(options.UntilParentExits, exits);
         using var handsOver = new CancellationTokenSource();
         using var ends = new CancellationTokenSource();
-        var checks = tools.Checks = new(options.Checks, options.StateFolder, tools.Conditions, ends.Token)
+        var checks = parts.Checks = new(options.Checks, options.StateFolder, parts.Conditions, ends.Token)
         {
             Devices = () => devices.Picture.Devices,
         };
@@ -194,14 +195,14 @@ internal static class AgentProcess
                 : host!.IsIdle && !(deadline.Until > clock.GetUtcNow()) ? AgentExit.Orphaned
                 : null,
         };
-        var engineWatch = engine is null ? null : new EngineWatch(engine, tools.Conditions, clock, log);
+        var engineWatch = engine is null ? null : new EngineWatch(engine, parts.Conditions, clock, log);
         if (engineWatch is not null) await engineWatch.Check(CancellationToken.None);
-        tools.Environments.Changed = loop.HasEnvironments;
-        tools.Cache.Changed = loop.HasInputs;
-        host = new AttemptHost(tools, loop);
+        parts.Environments.Changed = loop.HasEnvironments;
+        parts.Cache.Changed = loop.HasInputs;
+        host = parts.NewHost(loop);
         power?.IsIdle = () => !host.Live.Any(run => PowerOffWatch.KeepsOn(options.Node, run.Task, run.IsPaused));
         var disk = options.KeepFree is null ? null : new AttemptDisk(host, options.StateFolder);
-        if (disk is not null) tools.SharedDisk = new SharedDisk(disk);
+        if (disk is not null) parts.SharedDisk = new SharedDisk(disk);
         var adopted = await loop.Adopt(host);
         await keeper;       // an agent that could start nothing is given nothing
         devices.Begin(loop, bare);
@@ -215,9 +216,10 @@ internal static class AgentProcess
             },
             () => loop.IsCutOff,
             HandOver);
-        Health.HealthWatch.Start(tools, host, loop, ends.Token);
+        new HealthWatch(parts.Conditions, parts.Probes, checks, keepers, log)
+            .Start(loop.SetCondition, host.EndForNode, () => host.IsIdle, ends.Token);
         if (options.KeepFree is { } free) BackgroundTask.Supervise(new DiskWatch(disk!, free, log).Run, ends.Token);
-        BackgroundTask.Supervise(tools.Cache.Watch, ends.Token);
+        BackgroundTask.Supervise(parts.Cache.Watch, ends.Token);
         BackgroundTask.Supervise(enforced.Watch, ends.Token);
         if (engineWatch is not null) BackgroundTask.Supervise(engineWatch.Run, ends.Token);
         var notices = options.SpotNotice is { } asked ? new NoticeWatch(asked, TimeProvider.System, log) : null;
@@ -228,8 +230,8 @@ internal static class AgentProcess
         }
 
         await using var metrics = await MetricsEndpoint.Start(options.MetricsPort, devices, options.Node, log);
-        metrics.Show(tools.Cache, options.Node);
-        var routes = new TunnelRoutes(tools.Replicas, host.SessionsOf);
+        metrics.Show(parts.Cache, options.Node);
+        var routes = new TunnelRoutes(parts.Replicas, host.SessionsOf);
         await using var tunnels = dialer =
             new TunnelDialer(options.Node, way.Tunnels, routes.Serve, loggers, isWanted: false);
         AgentEvents.Begins(log, options.Node, options.Capacity, adopted);
@@ -241,7 +243,7 @@ internal static class AgentProcess
         var exit = await loop.Run(host);
         if (exit == AgentExit.HandedOver) host.HandOver();
         await ends.CancelAsync();
-        if (exit != AgentExit.HandedOver) await Task.WhenAny(Cleaned(host, tools), Task.Delay(s_waitForCleaning));
+        if (exit != AgentExit.HandedOver) await Task.WhenAny(Cleaned(host, parts), Task.Delay(s_waitForCleaning));
         AgentEvents.Ends(log, options.Node, exit);
         return exit == AgentExit.Replaced ? Replaced : 0;
 
@@ -268,11 +270,11 @@ internal static class AgentProcess
         }
     }
 
-    private static async Task Cleaned(AttemptHost host, AttemptTools tools)
+    private static async Task Cleaned(AttemptHost host, AgentParts parts)
     {
         await host.Drained();
-        await tools.LeftLogs.Settled(CancellationToken.None);       // what does not arrive now the next agent brings
-        if (tools.LeftSeries is { } series) await series.Settled(CancellationToken.None);
+        await parts.LeftLogs.Settled(CancellationToken.None);       // what does not arrive now the next agent brings
+        if (parts.LeftSeries is { } series) await series.Settled(CancellationToken.None);
     }
 
     private static PodSite Pods(AgentOptions options, DeadlineFile deadline, BootClock clock, ILogger log) =>

@@ -1,6 +1,5 @@
 using System.Globalization;
 using System.Text;
-using Lepton.Agent.Keeping;
 
 namespace Lepton.Agent;
 

@@ -1,5 +1,3 @@
-using Lepton.Agent.Keeping;
-
 namespace Lepton.Agent;
 
 /// <summary>Files that appear by rename only, so that nobody ever reads half of one.</summary>

@@ -1,5 +1,5 @@
 using System.Text;
-using Lepton.Agent.Keeping;
+using Lepton.Agent;
 
 namespace Lepton.PodGuard;
 

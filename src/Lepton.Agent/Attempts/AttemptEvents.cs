@@ -18,21 +18,12 @@ internal static partial class AttemptEvents
     [LoggerMessage(104, LogLevel.Error, "The end of {Attempt} could not be written; it is reported all the same")]
     public static partial void EndNotWritten(ILogger log, AttemptId attempt, Exception why);
 
-    [LoggerMessage(105, LogLevel.Warning, "Processes of {Attempts} were killed and do not end; their resources stay taken")]
-    public static partial void DoNotEnd(ILogger log, string attempts);
-
     [LoggerMessage(
         106, LogLevel.Critical, "Work on an attempt failed; its resources stay taken until the agent is started again")]
     public static partial void Stuck(ILogger log, Exception why);
 
     [LoggerMessage(107, LogLevel.Warning, "Folder {Folder} cannot be removed. Remove it by hand")]
     public static partial void FolderStays(ILogger log, string folder, Exception why);
-
-    [LoggerMessage(
-        108, LogLevel.Error,
-        "The processes of ended attempts could not all be looked for; this is repeated until it works. "
-        + "The limit of open files may be too low")]
-    public static partial void SweepFailed(ILogger log, Exception why);
 
     [LoggerMessage(109, LogLevel.Warning, "Container {Container} cannot be removed ({Why}); its resources stay taken until it can")]
     public static partial void ContainerStays(ILogger log, string container, string why);

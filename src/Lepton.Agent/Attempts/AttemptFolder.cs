@@ -1,8 +1,6 @@
 using System.Globalization;
 using System.Text;
-using Lepton.Agent.Data;
 using Lepton.Agent.Keeping;
-using Lepton.Agent.Teams;
 using Lepton.Linux;
 using Lepton.Model;
 
@@ -64,6 +62,9 @@ internal sealed class AttemptFolder(string path)
 
     /// <summary>The folders that are the task's own: links in one may lead into another.</summary>
     public IReadOnlyList<string> OfTask => [Out, Work, Checkpoint, Inputs, Restore];
+
+    /// <summary>The folders of the task belong to the user of its team.</summary>
+    public bool IsOfTeam => FileRights.User == 0 && FileCalls.StateOf(Work) is { Owner: > 0 };
 
     public string Pid => In(PidName);
 
@@ -143,7 +144,7 @@ internal sealed class AttemptFolder(string path)
     public void Delete()
     {
         ReleaseTaskPath();
-        if (TeamFolders.IsOfTeam(this)) TeamFolders.Remove(path);
+        if (IsOfTeam) FolderRemoval.OfTeam(path);
         if (Directory.Exists(path)) Remove(path);
     }
 
@@ -164,13 +165,13 @@ internal sealed class AttemptFolder(string path)
     /// <summary>Removes what the task wrote, but for its log; folders stay.</summary>
     public void GiveBack()
     {
-        var isOfTeam = TeamFolders.IsOfTeam(this);
+        var isOfTeam = IsOfTeam;
         foreach (var folder in new[] { Out, Checkpoint, Inputs, Restore, Work })
         {
             try
             {
                 if (!Directory.Exists(folder)) continue;
-                if (isOfTeam) TeamFolders.Remove(folder);
+                if (isOfTeam) FolderRemoval.OfTeam(folder);
                 else Remove(folder);
                 Directory.CreateDirectory(folder);
             }

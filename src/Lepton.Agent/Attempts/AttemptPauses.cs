@@ -1,12 +1,12 @@
 using System.Globalization;
-using Lepton.Agent.Runners;
+using Lepton.Agent.Keeping;
 using Lepton.Model;
 
 namespace Lepton.Agent.Attempts;
 
 /// <summary>Carries out the pauses of one attempt, and reports each once, whoever began it.</summary>
 internal sealed class AttemptPauses(
-    AttemptId attempt, AttemptFolder folder, AttemptTools tools, IAttemptReports reports)
+    AttemptId attempt, AttemptFolder folder, DeadlineFile deadline, TimeProvider clock, IAttemptReports reports)
 {
     private const string TotalName = "paused.total";
 
@@ -56,7 +56,7 @@ internal sealed class AttemptPauses(
     public async Task Resume(TimeSpan total)
     {
         if (_execution is not { } execution) return;
-        lock (_gate) (_isReported, ResumedAt) = (true, tools.Clock.GetUtcNow());
+        lock (_gate) (_isReported, ResumedAt) = (true, clock.GetUtcNow());
         Keep(total);
 
         // An agent that stood still since the region's answer may have lost the lease again.
@@ -66,7 +66,7 @@ internal sealed class AttemptPauses(
         Look();
     }
 
-    private bool HasLease => tools.Deadline.Until > tools.Clock.GetUtcNow();
+    private bool HasLease => deadline.Until > clock.GetUtcNow();
 
     private void Keep(TimeSpan total)
     {

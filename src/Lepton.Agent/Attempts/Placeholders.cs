@@ -1,10 +1,16 @@
+using System.Globalization;
 using System.Text;
+using Lepton.Model;
 
 namespace Lepton.Agent.Attempts;
 
 /// <summary>Fills <c>${name}</c> in; <c>$${</c> is a plain <c>${</c>.</summary>
 internal static class Placeholders
 {
+    /// <summary>The index that the task reads: an array may count from another number than 0.</summary>
+    public static string IndexOf(RunSpec run) =>
+        (run.Template.FirstIndex + run.IndexInGroup).ToString(CultureInfo.InvariantCulture);
+
     /// <exception cref="PreparationException">Unknown name, or no closing brace.</exception>
     public static string Expand(string text, Func<string, string?> value)
     {

@@ -1,10 +1,10 @@
 using System.Text.Json;
 using Lepton.Agent.Attempts;
 using Lepton.Agent.Data;
-using Lepton.Agent.Metrics;
 using Lepton.Contracts;
 using Lepton.Linux;
 using Lepton.Model;
+using Microsoft.Extensions.Logging;
 
 namespace Lepton.Agent.Checkpoints;
 
@@ -13,7 +13,13 @@ namespace Lepton.Agent.Checkpoints;
 /// was ended before its time. One set is on its way at a time; what is due meanwhile waits for the next look.
 /// </summary>
 internal sealed class AttemptCheckpoints(
-    AttemptTools tools, Assignment assignment, AttemptFolder folder, RunMetrics? metrics = null)
+    Assignment assignment,
+    AttemptFolder folder,
+    RegionId region,
+    CheckpointSender sender,
+    CheckpointWrites writes,
+    TimeProvider clock,
+    ILogger log)
 {
     /// <summary>Sets in a row that are not kept before the log of the task says so.</summary>
     private const int FailuresToTell = 3;
@@ -33,15 +39,10 @@ internal sealed class AttemptCheckpoints(
     private KeptCheckpoint? _last;
 
     /// <summary>The outputs and metrics that came with the restored checkpoint.</summary>
-    public EarlierResults Earlier => field ??= EarlierResults.Read(assignment, folder, tools.Node.Region);
+    public EarlierResults Earlier => sender.Earlier;
 
     /// <summary>When the program wrote the newest set that is kept; null: it has written none.</summary>
     public DateTimeOffset? WrittenAt { get; private set; }
-
-    private CheckpointSender Sender =>
-        field ??= new(tools, assignment, folder) { Results = () => (Earlier, metrics?.Values ?? []) };
-
-    private CheckpointWrites Writes => field ??= new(tools, assignment, folder);
 
     private TimeSpan? Every => assignment.Run.Template.CheckpointEvery;
 
@@ -54,7 +55,7 @@ internal sealed class AttemptCheckpoints(
         }
         catch (Exception failure) when (IsOfSet(failure))
         {
-            AttemptEvents.CheckpointWaits(tools.Log, assignment.Attempt, failure);
+            AttemptEvents.CheckpointWaits(log, assignment.Attempt, failure);
         }
     }
 
@@ -64,16 +65,16 @@ internal sealed class AttemptCheckpoints(
     {
         if (Every is not { } every) return;
         var look = LookEvery(assignment);
-        var dueAt = DueAfter(tools.Clock.GetUtcNow(), every);
+        var dueAt = DueAfter(clock.GetUtcNow(), every);
         var failures = 0;
         while (await Passed(look, over))
         {
             try
             {
-                var now = tools.Clock.GetUtcNow();
+                var now = clock.GetUtcNow();
                 if (Look(now) is not { } set || !IsWhole(set, now) || now < dueAt) continue;
                 dueAt = DueAfter(now, every);
-                _last = await Sender.Send(set, _quiet.Since, over);
+                _last = await sender.Send(set, _quiet.Since, over);
                 _known = set.Parts;
                 WrittenAt = _last.SavedAt;
                 failures = 0;
@@ -85,10 +86,10 @@ internal sealed class AttemptCheckpoints(
             }
             catch (Exception failure) when (IsOfSet(failure) || failure is StoreUnavailableException)
             {
-                AttemptEvents.CheckpointWaits(tools.Log, assignment.Attempt, failure);
+                AttemptEvents.CheckpointWaits(log, assignment.Attempt, failure);
                 if (failure is InvalidDataException or StoreUnavailableException && ++failures == FailuresToTell)
                     folder.TellLog($"checkpoints are not kept now: {failure.Message}");
-                dueAt = tools.Clock.GetUtcNow() + (look * 2);
+                dueAt = clock.GetUtcNow() + (look * 2);
             }
         }
     }
@@ -96,21 +97,21 @@ internal sealed class AttemptCheckpoints(
     /// <summary>Watches whether a member of a gang saves after it was asked to stop.</summary>
     public void WatchStop(AttemptEndCause cause, Task exited, IAttemptReports reports)
     {
-        if (assignment.Run.Gang is not null) BackgroundTask.Observe(Writes.WatchStop(cause, exited, reports));
+        if (assignment.Run.Gang is not null) BackgroundTask.Observe(writes.WatchStop(cause, exited, reports));
     }
 
     /// <summary>Keeps the last set, and names it in the attempt's end.</summary>
-    public async Task<AttemptEnd> AddTo(AttemptEnd end, bool isOrderly)
+    public async Task<AttemptEnd> AddTo(AttemptEnd end, bool isOrderly, CancellationToken cancel)
     {
-        var (set, note) = await KeepLast(isOrderly, end.EndedAt, tools.KeepingIsOver.Token);
-        if (set is not null && assignment.Run.Gang is not null) Sender.KeepOnNode();
+        var (set, note) = await KeepLast(isOrderly, end.EndedAt, cancel);
+        if (set is not null && assignment.Run.Gang is not null) sender.KeepOnNode();
         return end with
         {
             CheckpointRef = set?.Reference,
             CheckpointStep = set?.Step ?? 0,
             CheckpointContent = set?.Content,
             CheckpointWrittenAt = WrittenAt,
-            SavedToVolume = await Writes.OnVolumeSince((end.StartedAt ?? end.EndedAt) - s_startIsSeenWithin),
+            SavedToVolume = await writes.OnVolumeSince((end.StartedAt ?? end.EndedAt) - s_startIsSeenWithin),
             Message = note is null ? end.Message : end.Message.Length == 0 ? note : $"{end.Message}; {note}",
         };
     }
@@ -132,12 +133,12 @@ internal sealed class AttemptCheckpoints(
                 // Outputs that were written after the set belong to it too.
                 var hasOutputs = !assignment.Run.Template.Outputs.IsDefaultOrEmpty;
                 if (!hasOutputs) return (_last, null);
-                return (await Sender.Renew(endedAt, cancel) ?? await Sender.Send(set, endedAt, cancel), null);
+                return (await sender.Renew(endedAt, cancel) ?? await sender.Send(set, endedAt, cancel), null);
             }
 
             if (!isOrderly && WhyHalf(set, endedAt) is { } half)
                 return (_last, $"its last checkpoint is not used: {half}");
-            var sent = await Sender.Send(set, endedAt, cancel);
+            var sent = await sender.Send(set, endedAt, cancel);
             WrittenAt = set.WrittenAt;
             return (sent, null);
         }
@@ -145,7 +146,7 @@ internal sealed class AttemptCheckpoints(
             when (IsOfSet(failure) || failure is StoreUnavailableException or OperationCanceledException)
         {
             var why = cancel.IsCancellationRequested
-                ? $"the agent had to leave before region '{tools.Node.Region}' had all of it"
+                ? $"the agent had to leave before region '{region}' had all of it"
                 : failure.Message;
             return (_last, $"the checkpoint was not kept: {why}");
         }
@@ -167,7 +168,7 @@ internal sealed class AttemptCheckpoints(
 
     private async Task<bool> Passed(TimeSpan pause, CancellationToken over)
     {
-        await Task.Delay(pause, tools.Clock, over).ContinueWith(static _ => { }, TaskScheduler.Default);
+        await Task.Delay(pause, clock, over).ContinueWith(static _ => { }, TaskScheduler.Default);
         return !over.IsCancellationRequested;
     }
 
@@ -211,7 +212,7 @@ internal sealed class AttemptCheckpoints(
 
         const string Half = "it was being written when the program ended";
         if (Every is not null) return _whole is not null && set.Parts.SequenceEqual(_whole) ? null : Half;
-        var ended = DateTimeOffset.UtcNow - (tools.Clock.GetUtcNow() - endedAt);       // as the clock of files has it
+        var ended = DateTimeOffset.UtcNow - (clock.GetUtcNow() - endedAt);       // as the clock of files has it
         var newest = set.Parts.Max(p => p.State.ChangedAt);
         var changed = DateTimeOffset.UnixEpoch + TimeSpan.FromMicroseconds(newest / 1000);
         return ended - changed < _quiet.Needed ? Half : null;

@@ -1,4 +1,3 @@
-using Lepton.Agent.Attempts;
 using Lepton.Linux;
 
 namespace Lepton.Agent.Checkpoints;

@@ -1,9 +1,11 @@
 using System.Collections.Concurrent;
-using System.Collections.Immutable;
 using System.Security.Cryptography;
 using System.Text;
 using Lepton.Agent.Attempts;
+using Lepton.Agent.Caching;
 using Lepton.Agent.Data;
+using Lepton.Agent.Metrics;
+using Lepton.Agent.Transfers;
 using Lepton.Contracts;
 using Lepton.Linux;
 using Lepton.Model;
@@ -13,20 +15,25 @@ using Microsoft.Win32.SafeHandles;
 namespace Lepton.Agent.Checkpoints;
 
 /// <summary>Brings sets to the region: each file by its content, so that only what changed travels.</summary>
-internal sealed class CheckpointSender(AttemptTools tools, Assignment assignment, AttemptFolder folder)
+internal sealed class CheckpointSender(
+    Assignment assignment,
+    AttemptFolder folder,
+    RegionId region,
+    IRegionData data,
+    RegionCopies copies,
+    DataCache cache,
+    RunMetrics metrics)
 {
     private const int AtATime = 4;
 
-    private readonly RegionCopies _copies = new(tools, assignment);
-    private readonly IRegionData _data = tools.Data.For(assignment.Run.Tenant);
+    private readonly IRegionData _data = data.For(assignment.Run.Tenant);
     private readonly ConcurrentDictionary<string, (FileState State, ArtifactRef Kept)> _sent = [];
     private OutputsSoFar? _outputs;
     private CheckpointIndex? _index;
     private bool _wasOvertaken;
 
-    /// <summary>What the attempt has inherited, and what it has reported so far.</summary>
-    public Func<(EarlierResults Earlier, ImmutableArray<MetricValue> Metrics)> Results { get; init; } =
-        static () => (EarlierResults.None, []);
+    /// <summary>The outputs and metrics that came with the restored checkpoint.</summary>
+    public EarlierResults Earlier => field ??= EarlierResults.Read(assignment, folder, region);
 
     private Residency? Residency => assignment.Run.Template.Residency;
 
@@ -70,7 +77,7 @@ internal sealed class CheckpointSender(AttemptTools tools, Assignment assignment
     /// <summary>Leaves the files of the newest set that was sent in the node's cache.</summary>
     public void KeepOnNode()
     {
-        var local = new LocalCheckpoint(tools.Cache, assignment.Run.Tenant, new(folder.Checkpoint, folder.OfTask));
+        var local = new LocalCheckpoint(cache, assignment.Run.Tenant, new(folder.Checkpoint, folder.OfTask));
         foreach (var file in _index?.Files ?? [])
         {
             if (!_sent.TryGetValue(file.Name, out var sent)) continue;
@@ -80,16 +87,16 @@ internal sealed class CheckpointSender(AttemptTools tools, Assignment assignment
 
     private async Task<KeptCheckpoint> SendIndex(CheckpointIndex set, DateTimeOffset savedAt, CancellationToken cancel)
     {
-        _outputs ??= new(assignment, folder, (name, path, stop) => Patiently(c => _copies.Put(name, path, c), stop));
-        var outputs = await _outputs.Send(Results().Earlier, cancel);
-        var metrics = Results().Metrics;
-        var whole = outputs.Count + metrics.Length == 0
+        _outputs ??= new(assignment, folder, (name, path, stop) => Patiently(c => copies.Put(name, path, c), stop));
+        var outputs = await _outputs.Send(Earlier, cancel);
+        var values = metrics.Values;
+        var whole = outputs.Count + values.Length == 0
             ? set
-            : set with { Outputs = outputs, Metrics = metrics, Task = assignment.Attempt.Task.Index };
+            : set with { Outputs = outputs, Metrics = values, Task = assignment.Attempt.Task.Index };
         var index = Encoding.UTF8.GetBytes(AgentJson.Write(whole));
         var reference = await Patiently(c => _data.PutCheckpoint(index, Residency, c), cancel);
         _index = set;
-        var name = CheckpointIndex.Reference(tools.Node.Region, reference.Sha256);
+        var name = CheckpointIndex.Reference(region, reference.Sha256);
         var hashes = string.Concat(set.Files.Select(file => file.Sha256).Distinct().Order(StringComparer.Ordinal));
         return new KeptCheckpoint(name, savedAt, set.Step, set.Files.Count, set.Files.Sum(f => f.SizeBytes))
         {
@@ -101,7 +108,7 @@ internal sealed class CheckpointSender(AttemptTools tools, Assignment assignment
     {
         if (_sent.TryGetValue(part.Name, out var before) && before.State == part.State
             && await Patiently(c => _data.Has(before.Kept.Sha256, Residency, c), cancel)) return before.Kept;
-        var kept = await Patiently(c => _copies.Put(part.Name, FileCalls.PathOf(held), c), cancel);
+        var kept = await Patiently(c => copies.Put(part.Name, FileCalls.PathOf(held), c), cancel);
         if (FileCalls.StateOf(held) != part.State) throw Changed(part);
         if (part.Sha256 is { } said && !string.Equals(said, kept.Sha256, StringComparison.OrdinalIgnoreCase))
             throw new InvalidDataException($"'{part.Name}' is not what the manifest says it is");
@@ -124,7 +131,7 @@ internal sealed class CheckpointSender(AttemptTools tools, Assignment assignment
         call,
         cancel,
         static failure => failure is StoreUnavailableException,
-        () => tools.IsInOutage(assignment));
+        copies.IsInOutage);
 
     /// <summary>The files of a set, held so that their content stays though their names may go.</summary>
     private sealed class HeldFiles : IDisposable

@@ -5,7 +5,8 @@ using Lepton.Model;
 namespace Lepton.Agent.Checkpoints;
 
 /// <summary>Tells whether a program writes to its checkpoint folder, which may be on a volume.</summary>
-internal sealed class CheckpointWrites(AttemptTools tools, Assignment assignment, AttemptFolder folder)
+internal sealed class CheckpointWrites(
+    Assignment assignment, AttemptFolder folder, IReadOnlyList<Volume> volumes, TimeProvider clock)
 {
     private const int EntriesAtMost = 100_000;
 
@@ -17,7 +18,7 @@ internal sealed class CheckpointWrites(AttemptTools tools, Assignment assignment
     private static readonly EnumerationOptions s_below =
         new() { RecurseSubdirectories = true, AttributesToSkip = FileAttributes.ReparsePoint };
 
-    private readonly string? _onVolume = TaskVolumes.CheckpointFolder(tools.Volumes, assignment.Run);
+    private readonly string? _onVolume = TaskVolumes.CheckpointFolder(volumes, assignment.Run);
 
     /// <summary>Null if the task has no checkpoints on a volume, or the volume does not answer.</summary>
     public async Task<bool?> OnVolumeSince(DateTimeOffset since) => _onVolume is null ? null : await Since(since);
@@ -39,7 +40,7 @@ internal sealed class CheckpointWrites(AttemptTools tools, Assignment assignment
     public async Task WatchStop(AttemptEndCause cause, Task exited, IAttemptReports reports)
     {
         // The times of files are coarse, and a save may have begun just before the stop.
-        var since = tools.Clock.GetUtcNow() - TimeSpan.FromMilliseconds(20);
+        var since = clock.GetUtcNow() - TimeSpan.FromMilliseconds(20);
         while (cause == AttemptEndCause.Preempted && await Since(since) == false)
         {
             await exited.WaitAsync(s_lookEvery).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
@@ -56,7 +57,7 @@ internal sealed class CheckpointWrites(AttemptTools tools, Assignment assignment
 
     private async Task<bool?> Since(DateTimeOffset since)
     {
-        var byFileClock = (TimeProvider.System.GetUtcNow() - (tools.Clock.GetUtcNow() - since)).UtcDateTime;
+        var byFileClock = (TimeProvider.System.GetUtcNow() - (clock.GetUtcNow() - since)).UtcDateTime;
         try
         {
             return await Task.Run(() => Entries().Any(one => one.LastWriteTimeUtc >= byFileClock)).WaitAsync(s_limit);

@@ -1,6 +1,5 @@
 using System.Collections.Immutable;
 using Lepton.Agent.Attempts;
-using Lepton.Agent.Data;
 using Lepton.Contracts;
 using Lepton.Model;
 
@@ -20,35 +19,6 @@ internal sealed record EarlierResults(ImmutableArray<ArtifactRef> Outputs, IRead
         var outputs = (index.Outputs ?? []).Select(
             f => new ArtifactRef(f.Name, region, f.Sha256, f.SizeBytes) { IsExecutable = f.IsExecutable });
         return new([.. outputs], index.Metrics ?? []);
-    }
-
-    /// <summary>Copies the outputs from another region to the agent's, so that the task needs only that one.</summary>
-    /// <exception cref="PreparationException">A file cannot be had.</exception>
-    public async Task Bring(AttemptTools tools, Assignment assignment, AttemptFolder folder, CancellationToken cancel)
-    {
-        var (from, _) = CheckpointIndex.ParseReference(assignment.Run.RestoreFrom!, tools.Node.Region);
-        if (from == tools.Node.Region) return;
-        var limit = TimeSpan.FromMinutes(2);
-        var (source, copies) = (new ArtifactSource(tools.Data, limit), new RegionCopies(tools, assignment));
-        var path = Path.Combine(folder.Path, "earlier-output");
-        foreach (var output in Outputs.DistinctBy(output => output.Sha256))
-        {
-            var what = $"output '{output.Name}' of an earlier attempt";
-            await source.Fetch(output.Sha256, from, path, what, cancel);
-            try
-            {
-                await Patience.Try(limit, c => copies.Put(output.Name, path, c), cancel);
-            }
-            catch (StoreUnavailableException away)
-            {
-                throw new PreparationException($"The {what} cannot be kept: {away.Message}", away)
-                {
-                    MayWorkLater = true,
-                };
-            }
-
-            File.Delete(path);
-        }
     }
 
     /// <summary>The outputs that no later file replaces, by its name or by a folder on its path.</summary>

@@ -4,6 +4,7 @@ using System.Security.Authentication;
 using System.Security.Cryptography.X509Certificates;
 using System.Text.Json;
 using k8s;
+using Lepton.Agent.Options;
 using Lepton.Agent.Pods;
 using Lepton.Identity;
 using Lepton.Kubernetes.Bridge;

@@ -1,6 +1,5 @@
 using System.Text.Json;
 using k8s;
-using Lepton.Agent.Link;
 using Lepton.Agent.Options;
 using Lepton.Identity;
 using Lepton.Kubernetes;

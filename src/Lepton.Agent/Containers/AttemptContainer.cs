@@ -1,4 +1,6 @@
 using Lepton.Agent.Attempts;
+using Lepton.Agent.Keeping;
+using Lepton.Agent.Processes;
 using Lepton.Model;
 using Microsoft.Extensions.Logging;
 
@@ -37,7 +39,7 @@ internal sealed record AttemptContainer(EngineKind Kind, string Program, string 
         if (Mark is not null) WholeFile.Write(signal, SignalScript.Of(Quoted(Mark)));
         WholeFile.Write(
             folder.KillScript, $"exec </dev/null >/dev/null 2>&1\n/bin/sh {Quoted(signal)} KILL\nexec {remove}\n");
-        WholeFile.Write(Path.Combine(folder.Path, PauseScript.Name), PauseScript.Of(Quoted(Program), Quoted(Name)));
+        WholeFile.Write(Path.Combine(folder.Path, PauseMark.ScriptName), PauseScript.Of(Quoted(Program), Quoted(Name)));
         WholeFile.Write(Path.Combine(folder.Path, FileName), AgentJson.Write(this));
     }
 
@@ -69,7 +71,7 @@ internal sealed record AttemptContainer(EngineKind Kind, string Program, string 
     /// <param name="client">The process group of the engine's client.</param>
     public async Task Pause(AttemptFolder folder, int client)
     {
-        var script = Path.Combine(folder.Path, PauseScript.Name);
+        var script = Path.Combine(folder.Path, PauseMark.ScriptName);
         if (!File.Exists(script)) Note(folder);     // An agent of 0.1.0 wrote no such script.
         await EngineCall.Run("/bin/sh", [script, Keeping.Frame.Text(client)], s_limit, CancellationToken.None);
     }

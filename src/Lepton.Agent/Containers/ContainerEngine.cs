@@ -1,5 +1,7 @@
 using Lepton.Agent.Attempts;
+using Lepton.Agent.Devices.Grants;
 using Lepton.Agent.Devices.Isolation;
+using Lepton.Agent.Processes;
 using Lepton.Agent.Teams;
 using Lepton.Model;
 using Microsoft.Extensions.Logging;
@@ -68,7 +70,7 @@ internal sealed class ContainerEngine(EngineKind kind, string program, string st
     /// <summary>The command in a container of its own, as the shim starts it. The container is noted in the attempt's folder.</summary>
     public IReadOnlyList<string> Wrap(
         Assignment assignment, AttemptFolder folder, IReadOnlyList<string> command, string? workFolder,
-        IReadOnlyDictionary<string, string> variables, Runners.InputMount? input, ContainerDevices devices,
+        IReadOnlyDictionary<string, string> variables, InputMount? input, ContainerDevices devices,
         IEnumerable<string>? secrets = null,
         TeamUser? team = null,
         IReadOnlyList<string>? shared = null,
@@ -104,7 +106,7 @@ internal sealed class ContainerEngine(EngineKind kind, string program, string st
             EnvironmentFile = environmentFile,
             LongValues = ofArgument,
             Handed = [.. secrets ?? []],
-            Mounts = Mounts(Runners.TaskMounts.Of(folder, input, shared ?? [], readOnly ?? []), input?.Source),
+            Mounts = Mounts(TaskMounts.Of(folder, input?.Target, shared ?? [], readOnly ?? []), input?.Source),
             Input = input is null ? null : (input.Source, input.Target),
             Devices = devices,
             Team = team,

@@ -1,5 +1,6 @@
 using System.Globalization;
-using Lepton.Agent.Teams;
+using Lepton.Agent.Attempts;
+using Lepton.Agent.Devices.Grants;
 using Lepton.Model;
 
 namespace Lepton.Agent.Containers;
@@ -112,16 +113,4 @@ internal sealed record ContainerPlan(
         // Client and daemon of MPS share memory.
         if (Devices.MpsPipes is { } pipes) arguments.AddRange(["--ipc", "host", "--mount", $"type=bind,source={pipes},target={pipes}"]);
     }
-}
-
-/// <summary>Granted devices as a container is given them.</summary>
-/// <param name="Uuids">GPUs and MIG instances of the NVIDIA driver.</param>
-/// <param name="Files">Device files of declared devices.</param>
-/// <param name="MpsPipes">Pipe folder of the MPS daemon it goes through; null: none.</param>
-internal sealed record ContainerDevices(IReadOnlyList<string> Uuids, IReadOnlyList<string> Files, string? MpsPipes)
-{
-    public static ContainerDevices None { get; } = new([], [], null);
-
-    /// <summary>The driver's device files that <see cref="Uuids"/> need.</summary>
-    public IReadOnlyList<string> DriverFiles { get; init; } = [];
 }

@@ -13,8 +13,6 @@ namespace Lepton.Agent.Containers;
 /// </remarks>
 internal static class PauseScript
 {
-    public const string Name = "pause";
-
     /// <param name="engine">The engine's program, quoted for a shell.</param>
     /// <param name="container">The container's name, quoted for a shell.</param>
     public static string Of(string engine, string container) => $$$"""

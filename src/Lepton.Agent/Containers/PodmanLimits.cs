@@ -1,3 +1,5 @@
+using Lepton.Agent.Processes;
+
 namespace Lepton.Agent.Containers;
 
 /// <summary>

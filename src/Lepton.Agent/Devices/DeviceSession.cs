@@ -1,6 +1,5 @@
 using System.Collections.Immutable;
 using Lepton.Agent.Attempts;
-using Lepton.Agent.Containers;
 using Lepton.Agent.Devices.Grants;
 using Lepton.Agent.Devices.Isolation;
 using Lepton.Agent.Devices.Sources;

@@ -1,5 +1,5 @@
 using Lepton.Agent.Attempts;
-using Lepton.Agent.Containers;
+using Lepton.Agent.Devices.Grants;
 using Lepton.Agent.Metrics;
 using Lepton.Agent.Processes;
 using Lepton.Model;

@@ -1,6 +1,6 @@
 using System.Collections.Immutable;
 using System.Text;
-using Lepton.Agent.Teams;
+using Lepton.Agent.Attempts;
 using Lepton.Linux;
 using Lepton.Model;
 
@@ -126,7 +126,7 @@ internal sealed class EnvironmentStore(string stateFolder, TimeProvider time)
         // A folder of the time before teams had users belongs to root, and the team could not work in it.
         if (user is not null && FileCalls.StateOf(folder) is { } state && state.Owner != user.Id)
         {
-            TeamFolders.Remove(folder);
+            FolderRemoval.OfTeam(folder);
         }
 
         Directory.CreateDirectory(folder);
@@ -141,7 +141,7 @@ internal sealed class EnvironmentStore(string stateFolder, TimeProvider time)
         {
             try
             {
-                TeamFolders.Remove(folder);
+                FolderRemoval.OfTeam(folder);
             }
             catch (IOException)
             {

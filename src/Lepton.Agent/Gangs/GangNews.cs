@@ -1,4 +1,4 @@
-using Lepton.Agent.Attempts;
+using Lepton.Agent.Keeping;
 using Lepton.Model;
 
 namespace Lepton.Agent.Gangs;
@@ -10,12 +10,13 @@ namespace Lepton.Agent.Gangs;
 internal static class GangNews
 {
     /// <summary>How long a failure of this member may be due to another one; zero: it is alone.</summary>
-    public static TimeSpan Within(Assignment assignment, AttemptTools tools)
+    /// <param name="fixedTime">Replaces the time that follows from the lease.</param>
+    public static TimeSpan Within(Assignment assignment, DeadlineFile deadline, TimeSpan? fixedTime)
     {
         if (assignment.Run.Gang is not { Members.Length: > 1 }) return TimeSpan.Zero;
-        if (tools.GangNewsWithin is { } known) return known;
+        if (fixedTime is { } known) return known;
         // A silent machine is given up after its lease and a margin. What happens here is known by the next beats.
         var isOnOne = assignment.GangNodes.OrEmpty().Distinct().Count() <= 1;
-        return isOnOne ? tools.Deadline.Length / 2 : tools.Deadline.Length * 2;
+        return isOnOne ? deadline.Length / 2 : deadline.Length * 2;
     }
 }

@@ -7,22 +7,29 @@ using Lepton.Model;
 namespace Lepton.Agent.Health;
 
 /// <summary>Decides whether the failure of an attempt is its node's fault.</summary>
-internal sealed class AttemptHealth(Assignment assignment, AttemptFolder folder, AttemptTools tools)
+/// <param name="checks">Checks the node before a gang and after its failure; null: nothing is checked.</param>
+internal sealed class AttemptHealth(
+    Assignment assignment,
+    AttemptFolder folder,
+    string stateFolder,
+    NodeProbes probes,
+    NodeChecks? checks,
+    TimeProvider clock) : IAttemptHook
 {
     /// <summary>An attempt whose folder holds less has not filled a disk by staging its files.</summary>
     private const long FewBytes = 1 << 20;
 
     /// <summary>The end of a gang's member whose node fails its checks; null: it may start.</summary>
-    public async Task<AttemptEnd?> BeforeStart(CancellationToken stopped) =>
-        await FailedChecks(CheckTimes.BeforeGang, stopped) is { } why
-            ? AttemptEnd.Bare(AttemptEndCause.NotStarted, why, tools.Clock.GetUtcNow()) with { IsNodeFault = true }
+    public async Task<AttemptEnd?> BeforeStart(CancellationToken cancel) =>
+        await FailedChecks(CheckTimes.BeforeGang, cancel) is { } why
+            ? AttemptEnd.Bare(AttemptEndCause.NotStarted, why, clock.GetUtcNow()) with { IsNodeFault = true }
             : null;
 
     /// <summary>The end of an attempt that the agent could not prepare, start or follow.</summary>
     public async Task<AttemptEnd> OfException(Exception failure, bool hasStarted)
     {
         var cause = failure is KeeperLostException ? AttemptEndCause.NodeLost : AttemptEndCause.Internal;
-        var end = AttemptEnd.Bare(cause, DiskTrouble.Explained(failure, tools.StateFolder), tools.Clock.GetUtcNow());
+        var end = AttemptEnd.Bare(cause, DiskTrouble.Explained(failure, stateFolder), clock.GetUtcNow());
         switch (failure)
         {
             case PreparationException { InnerException: NoRoomException { IsOfReplicas: true } }:
@@ -35,7 +42,7 @@ internal sealed class AttemptHealth(Assignment assignment, AttemptFolder folder,
                 return Excused(end, hasStarted: true);
         }
 
-        if (tools.Probes.Disk(isThorough: true) is { } disk)
+        if (probes.Disk(isThorough: true) is { } disk)
         {
             if (HasFilled(disk)) return end;
             end = Excused(end, hasStarted);
@@ -43,7 +50,7 @@ internal sealed class AttemptHealth(Assignment assignment, AttemptFolder folder,
             return isCertain ? end with { ProgramCause = null } : end;
         }
 
-        if (!hasStarted && failure is not PreparationException && await tools.Probes.Processes() is { } why)
+        if (!hasStarted && failure is not PreparationException && await probes.Processes() is { } why)
         {
             return Excused(end, hasStarted) with { Message = why, ProgramCause = null };
         }
@@ -53,35 +60,37 @@ internal sealed class AttemptHealth(Assignment assignment, AttemptFolder folder,
     }
 
     /// <summary>Judges the end of a program that has run.</summary>
-    /// <param name="isNodeFault">The runner knows that the node was at fault.</param>
-    public async Task<AttemptEnd> Judge(AttemptEnd end, bool isNodeFault, DateTimeOffset startedAt)
+    public async Task<AttemptEnd> Ended(AttemptEnd end, EndedExecution execution, CancellationToken cancel)
     {
-        if (isNodeFault && end.Cause is AttemptEndCause.NodeLost or AttemptEndCause.Internal)
+        if (execution.WasEndedForDisk) return end;
+        if (execution.Seen.IsNodeFault && end.Cause is AttemptEndCause.NodeLost or AttemptEndCause.Internal)
         {
             return Excused(end, hasStarted: true);
         }
 
-        end = JudgeDisk(end, startedAt);
+        end = JudgeDisk(end, execution.StartedAt);
 
         // A program that cannot fork or load its libraries shows only an exit code.
         if (end.Cause is AttemptEndCause.ExitNonZero or AttemptEndCause.SetupFailed
-            && await tools.Probes.Processes() is { } shortage)
+            && await probes.Processes() is { } shortage)
         {
             return Excused(Saying(end, shortage), hasStarted: true);
         }
 
         var hasFailed = end.Cause is AttemptEndCause.ExitNonZero or AttemptEndCause.Stalled || IsFollower(end);
-        return hasFailed && await FailedChecks(CheckTimes.AfterFailure, tools.KeepingIsOver.Token) is { } why
+        return hasFailed && await FailedChecks(CheckTimes.AfterFailure, cancel) is { } why
             ? Excused(Saying(end, why), hasStarted: true)
             : end;
     }
+
+    public bool HadDiskFault(DateTimeOffset startedAt) => probes.DiskSince(startedAt) is not null;
 
     /// <summary>Blames a failure on the disk, unless the attempt has filled it.</summary>
     public AttemptEnd JudgeDisk(AttemptEnd end, DateTimeOffset startedAt)
     {
         var hasFailed = end.Cause is AttemptEndCause.ExitNonZero or AttemptEndCause.Internal
             or AttemptEndCause.SetupFailed or AttemptEndCause.NodeLost or AttemptEndCause.Stalled;
-        if (!(hasFailed || IsFollower(end)) || tools.Probes.DiskSince(startedAt) is not { } disk) return end;
+        if (!(hasFailed || IsFollower(end)) || probes.DiskSince(startedAt) is not { } disk) return end;
         return HasFilled(disk)
             ? Saying(end, "The task's own files have filled the disk. Write less, or use a node with a larger disk.")
             : Excused(Saying(end, disk.Message), hasStarted: true) with { MayHaveFilledDisk = disk.IsFull };
@@ -103,18 +112,18 @@ internal sealed class AttemptHealth(Assignment assignment, AttemptFolder folder,
 
     /// <summary>The member on a faulty node often hangs, and another one fails first.</summary>
     private bool IsFollower(AttemptEnd end) => end is { IsNodeFault: false, Cause: not AttemptEndCause.Completed }
-        && tools.Checks?.FollowsFailure(assignment.Attempt) == true;
+        && checks?.FollowsFailure(assignment.Attempt) == true;
 
     /// <summary>Whether the attempt's folder takes at least half of the full disk.</summary>
     private bool HasFilled(DiskFault disk) => disk.IsFull && DiskUse.Below(folder.Home) >= disk.TotalBytes / 2;
 
     private async Task<string?> FailedChecks(CheckTimes time, CancellationToken cancel)
     {
-        if (assignment.Run is not { Gang: not null, IsSetupOnly: false } || tools.Checks is null) return null;
+        if (assignment.Run is not { Gang: not null, IsSetupOnly: false } || checks is null) return null;
         try
         {
             var devices = assignment.Devices.OrEmpty().Select(grant => grant.Uuid);
-            return await tools.Checks.ForGang(time, [.. devices]).WaitAsync(cancel);
+            return await checks.ForGang(time, [.. devices]).WaitAsync(cancel);
         }
         catch (OperationCanceledException)
         {

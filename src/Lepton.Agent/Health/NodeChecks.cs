@@ -1,5 +1,5 @@
 using System.Collections.Immutable;
-using Lepton.Agent.Containers;
+using Lepton.Agent.Processes;
 using Lepton.Model;
 
 namespace Lepton.Agent.Health;

@@ -1,11 +1,19 @@
-using Lepton.Agent.Attempts;
+using Lepton.Agent.Environments;
+using Lepton.Agent.Keeping;
 using Lepton.Agent.Processes;
 using Lepton.Model;
 
 namespace Lepton.Agent.Health;
 
 /// <summary>Raises and clears the conditions of a node that cannot write, or cannot start a process.</summary>
-internal sealed class NodeProbes(AttemptTools tools)
+/// <param name="keepers">Null: tasks run in pods, so the agent need not be able to start a process.</param>
+internal sealed class NodeProbes(
+    NodeId node,
+    string stateFolder,
+    NodeConditions conditions,
+    EnvironmentStore environments,
+    Keepers? keepers,
+    TimeProvider clock)
 {
     private const int RoundsPerThoroughProbe = 30;
 
@@ -24,12 +32,12 @@ internal sealed class NodeProbes(AttemptTools tools)
     public async Task Run(Action endAttempts, CancellationToken stop)
     {
         using var timer = new PeriodicTimer(s_every);
-        tools.Environments.Reclaim();
+        environments.Reclaim();
         for (var round = 1L; await timer.WaitForNextTickAsync(stop); round++)
         {
             var fault = Disk(isThorough: round % RoundsPerThoroughProbe == 0);
-            if (fault is { IsFull: true }) tools.Environments.Reclaim();
-            if (fault is { IsBroken: true } && fault.Folder == tools.StateFolder) endAttempts();
+            if (fault is { IsFull: true }) environments.Reclaim();
+            if (fault is { IsBroken: true } && fault.Folder == stateFolder) endAttempts();
             if (_cannotStart) await Processes();
         }
     }
@@ -39,10 +47,10 @@ internal sealed class NodeProbes(AttemptTools tools)
     {
         lock (_gate)
         {
-            isThorough |= tools.Conditions.Of(NodeConditionKind.Disk) is not null;
-            var fault = DiskProbe.Run(tools.StateFolder, isThorough);
-            if (fault is not null) _last = (fault, tools.Clock.GetUtcNow());
-            tools.Conditions.Set(NodeConditionKind.Disk, fault?.Message);
+            isThorough |= conditions.Of(NodeConditionKind.Disk) is not null;
+            var fault = DiskProbe.Run(stateFolder, isThorough);
+            if (fault is not null) _last = (fault, clock.GetUtcNow());
+            conditions.Set(NodeConditionKind.Disk, fault?.Message);
             return fault;
         }
     }
@@ -53,7 +61,7 @@ internal sealed class NodeProbes(AttemptTools tools)
         if (Disk(isThorough: false) is { } present) return present;
         lock (_gate)
         {
-            var now = tools.Clock.GetUtcNow();
+            var now = clock.GetUtcNow();
             return _last is var (fault, at) && at >= startedAt && now - at < s_remembered ? fault : null;
         }
     }
@@ -61,18 +69,18 @@ internal sealed class NodeProbes(AttemptTools tools)
     /// <summary>Starts a shell that forks, as a task is started. Returns why that fails, or null.</summary>
     public async Task<string?> Processes()
     {
-        if (tools.Pods is not null) return null;
-        var task = new TaskId(new JobId(tools.Node.Region, "probe"), Environment.ProcessId);
+        if (keepers is null) return null;
+        var task = new TaskId(new JobId(node.Region, "probe"), Environment.ProcessId);
         var attempt = new AttemptId(task, Interlocked.Increment(ref _processes));
-        var folder = Path.Combine(tools.StateFolder, "keeper");
+        var folder = Path.Combine(stateFolder, "keeper");
         var launch = new Launch(
             attempt, folder, folder, ["/bin/sh", "-c", "(:) && :"], new Dictionary<string, string>(), TimeSpan.Zero);
         string? why = null;
         try
         {
-            var process = await tools.Keepers.Start(launch).WaitAsync(s_startWithin);
+            var process = await keepers.Start(launch).WaitAsync(s_startWithin);
             await process.Exited.WaitAsync(s_startWithin);
-            tools.Keepers.Forget([attempt]);
+            keepers.Forget([attempt]);
             if (process.End is { Code: > 0 and var code, LeaseRanOut: false }) why = CannotStart($"exit code {code}");
         }
         catch (Exception failure)
@@ -83,7 +91,7 @@ internal sealed class NodeProbes(AttemptTools tools)
         lock (_gate)
         {
             _cannotStart = why is not null;
-            tools.Conditions.Set(NodeConditionKind.Processes, why, nameof(NodeProbes));
+            conditions.Set(NodeConditionKind.Processes, why, nameof(NodeProbes));
         }
 
         return why;

@@ -1,3 +1,5 @@
+using Lepton.Agent.Processes;
+
 namespace Lepton.Agent.Keeping;
 
 /// <summary>
@@ -35,7 +37,7 @@ internal sealed class Guard(string stateFolder)
     }
 
     /// <summary>What the container engine's program finds its daemon by.</summary>
-    private static IEnumerable<string> Engine() => Containers.ClientVariables.Make().Where(v => v.Key != "PATH").Select(v => $"{v.Key}={v.Value}");
+    private static IEnumerable<string> Engine() => ClientVariables.Make().Where(v => v.Key != "PATH").Select(v => $"{v.Key}={v.Value}");
 
     private static string Script()
     {

@@ -1,4 +1,3 @@
-using Lepton.Agent.Containers;
 using Lepton.Agent.Processes;
 using Lepton.Model;
 
@@ -140,7 +139,7 @@ internal sealed partial class KeeperBook
         {
             kept.FrozenAt = lease.Until;
             new PauseMark(kept.Folder).Set();
-            if (kept.Client is not null) RunScript(kept, PauseScript.Name);
+            if (kept.Client is not null) RunScript(kept, PauseMark.ScriptName);
         }
 
         due.RemoveAll(kept => kept.Client is not null);

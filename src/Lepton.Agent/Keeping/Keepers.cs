@@ -40,7 +40,7 @@ internal sealed class Keepers : IDisposable
     public TimeSpan LookAfter { get; init; } = SilentKeeper.LookAfter;
 
     /// <summary>The cgroup that a new keeper runs in; null: the agent's.</summary>
-    public Devices.Isolation.AttemptCgroup? Group { get; init; }
+    public AttemptCgroup? Group { get; init; }
 
     /// <summary>Of all keepers that it talks to.</summary>
     public IEnumerable<int> Processes => _links.Select(l => l.Pid);

@@ -12,6 +12,9 @@ internal sealed class PauseMark(string folder)
 {
     public const string Name = "paused";
 
+    /// <summary>The script beside the mark that pauses a container.</summary>
+    public const string ScriptName = "pause";
+
     public bool IsSet => File.Exists(Paused) || File.Exists(Resuming);
 
     /// <summary>How long ago the mark was set; null: it is not set.</summary>

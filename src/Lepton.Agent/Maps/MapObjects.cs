@@ -1,5 +1,4 @@
 using System.Text.Json;
-using Lepton.Agent.Attempts;
 using Lepton.Agent.Caching;
 using Lepton.Agent.Data;
 using Lepton.Contracts;
@@ -9,7 +8,8 @@ namespace Lepton.Agent.Maps;
 
 /// <summary>Fetches the objects of a map just before its worker gets them, and removes them afterwards.</summary>
 /// <param name="folder">The task can read it, and cannot write to it.</param>
-internal sealed class MapObjects(AttemptTools tools, Assignment assignment, ItemFile items, string folder)
+internal sealed class MapObjects(
+    Assignment assignment, IRegionData data, RangedDownload downloads, ItemFile items, string folder)
 {
     /// <summary>Fetches side by side. Returns for each item its JSON, or why it cannot be had.</summary>
     /// <exception cref="StoreUnavailableException">The store or the region does not answer.</exception>
@@ -42,10 +42,10 @@ internal sealed class MapObjects(AttemptTools tools, Assignment assignment, Item
     private async Task<string?> Try(IReadOnlyCollection<KeyValuePair<int, ListedObject>> some, CancellationToken cancel)
     {
         foreach (var (index, _) in some) MapPipes.MakeReadable(FolderOf(index));
-        var data = tools.Data.For(assignment.Run.Tenant);
+        var ofTeam = data.For(assignment.Run.Tenant);
         try
         {
-            var fetch = new ObjectFetch(data, assignment.Attempt, tools.Downloads, folder, static _ => { });
+            var fetch = new ObjectFetch(ofTeam, assignment.Attempt, downloads, folder, static _ => { });
             await fetch.Fetch(some.Select(one => (PathOf(one), one.Value.Stored)).ToAsyncEnumerable(), cancel);
             return null;
         }

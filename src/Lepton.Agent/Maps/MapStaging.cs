@@ -2,6 +2,7 @@ using System.Runtime.CompilerServices;
 using System.Text.Json;
 using Lepton.Agent.Attempts;
 using Lepton.Agent.Data;
+using Lepton.Agent.Transfers;
 using Lepton.Contracts;
 using Lepton.Linux;
 using Lepton.Model;
@@ -10,7 +11,8 @@ namespace Lepton.Agent.Maps;
 
 /// <summary>Brings the items of a map, and the results of earlier maps, to the node.</summary>
 /// <remarks>It runs before the attempt's folders are handed to a team's user, who could replace a file.</remarks>
-internal sealed class MapStaging(AttemptTools tools, Assignment assignment, AttemptFolder folder, Staging staging)
+internal sealed class MapStaging(
+    Assignment assignment, AttemptFolder folder, Staging staging, AttemptInputs inputs, IRegionData data)
 {
     public static string ResultsOf(string step, AttemptFolder folder) =>
         $"{Staging.GroupFolder(step, folder)}.results.jsonl";
@@ -23,7 +25,7 @@ internal sealed class MapStaging(AttemptTools tools, Assignment assignment, Atte
             try
             {
                 var (attempt, path) = (assignment.Attempt, ResultsOf(step, folder));
-                await Patience.Try(staging.Limit, c => tools.Data.FetchMapResults(attempt, step, path, c), cancel);
+                await Patience.Try(staging.Limit, c => data.FetchMapResults(attempt, step, path, c), cancel);
             }
             catch (Exception failure) when (failure is StoreUnavailableException or InvalidDataException
                 or InvalidOperationException)
@@ -36,11 +38,12 @@ internal sealed class MapStaging(AttemptTools tools, Assignment assignment, Atte
         }
     }
 
-    /// <param name="input">The staged artifact or object that holds the items; null: they are elsewhere.</param>
+    /// <param name="input">The staged artifact or object of the task; null: it has none.</param>
     /// <exception cref="InvalidDataException">No worker can read the items.</exception>
     public async Task<ItemFile> OpenItems(MapSpec map, string? input, CancellationToken cancel)
     {
         if (map.Items == MapItems.Count) return new(map.Count);
+        input ??= inputs.PathOf(MapSpec.FileInput);
         var file = new ItemFile(folder.Path);
         try
         {

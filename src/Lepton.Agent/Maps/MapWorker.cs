@@ -1,14 +1,21 @@
 using Lepton.Agent.Attempts;
 using Lepton.Agent.Data;
-using Lepton.Agent.Runners;
+using Lepton.Agent.Transfers;
 using Lepton.Contracts;
 using Lepton.Model;
 
 namespace Lepton.Agent.Maps;
 
 /// <summary>Leases items from the job for one attempt, and brings their results back range by range.</summary>
-internal sealed class MapWorker(MapSpec map, Assignment assignment, AttemptFolder folder, AttemptTools tools)
-    : IDisposable
+internal sealed class MapWorker(
+    MapSpec map,
+    Assignment assignment,
+    AttemptFolder folder,
+    MapStaging staging,
+    IRegionData data,
+    RegionCopies copies,
+    RangedDownload downloads,
+    TimeProvider clock) : IAttemptHook, IDisposable
 {
     private const string Adopted = "The worker starts again, because its agent was restarted.";
 
@@ -43,20 +50,19 @@ internal sealed class MapWorker(MapSpec map, Assignment assignment, AttemptFolde
     }
 
     /// <summary>The folder that the program reads beside its own.</summary>
-    public string Folder => Path.Combine(folder.Home, "map");
-
-    public static MapWorker? Of(Assignment assignment, AttemptFolder folder, AttemptTools tools) =>
-        assignment.Run is { IsSetupOnly: false, Template.Map: { } map } ? new(map, assignment, folder, tools) : null;
+    private string Folder => Path.Combine(folder.Home, "map");
 
     /// <summary>A worker that comes too late loads no model.</summary>
     /// <exception cref="PreparationException">The job does not answer.</exception>
-    public async Task<bool> IsNeeded(CancellationToken cancel)
+    public async Task<AttemptEnd?> Admit(CancellationToken cancel)
     {
         try
         {
             var attempt = assignment.Attempt;
-            var leases = await Patience.Try(s_exitWithin, c => tools.Data.ExchangeItems(attempt, new(0), c), cancel);
-            return !leases.IsDrained;
+            var leases = await Patience.Try(s_exitWithin, c => data.ExchangeItems(attempt, new(0), c), cancel);
+            return leases.IsDrained
+                ? AttemptEnd.Bare(AttemptEndCause.Completed, "No items were left.", clock.GetUtcNow())
+                : null;
         }
         catch (Exception away) when (away is StoreUnavailableException or InvalidOperationException)
         {
@@ -64,14 +70,12 @@ internal sealed class MapWorker(MapSpec map, Assignment assignment, AttemptFolde
         }
     }
 
-    /// <summary>Reads the items and makes the pipes. Returns the command to run.</summary>
-    public async Task<List<string>> Prepare(
-        MapStaging staging, string? input, List<string> command, IDictionary<string, string> variables,
-        CancellationToken cancel)
+    /// <summary>Reads the items and makes the pipes.</summary>
+    public async Task Prepare(WorkloadDraft draft, CancellationToken cancel)
     {
         try
         {
-            _items = await staging.OpenItems(map, input, cancel);
+            _items = await staging.OpenItems(map, draft.Input, cancel);
         }
         catch (InvalidDataException wrong)
         {
@@ -81,19 +85,20 @@ internal sealed class MapWorker(MapSpec map, Assignment assignment, AttemptFolde
         }
 
         var pipes = new MapPipes(Folder);
-        pipes.Make(variables);
-        _objects = map.Items == MapItems.Objects ? new(tools, assignment, _items, Folder) : null;
-        _channel = new(map, _items, _objects, pipes, folder, tools.Clock);
-        return map.UsesPipes ? command : MapPipes.AsStdio(command);
+        pipes.Make(draft.Variables);
+        _objects = map.Items == MapItems.Objects ? new(assignment, data, downloads, _items, Folder) : null;
+        _channel = new(map, _items, _objects, pipes, folder, clock);
+        draft.ReadOnlyFolders.Add(Folder);
+        if (!map.UsesPipes) draft.Wrappers.AddRange(MapPipes.AsStdio([]));
     }
 
-    /// <param name="kill">Ends the program at once.</param>
-    public void Start(IExecution execution, Action<AttemptEndCause, string> kill)
+    public void Started(RunningAttempt attempt)
     {
+        var execution = attempt.Execution;
         if (_channel is null)
         {
             _ending = Ending.LeasesLost;
-            if (!execution.Exited.IsCompleted) kill(AttemptEndCause.Internal, Adopted);
+            if (!execution.Exited.IsCompleted) attempt.Stop(AttemptEndCause.Internal, null, Adopted);
             return;
         }
 
@@ -102,7 +107,7 @@ internal sealed class MapWorker(MapSpec map, Assignment assignment, AttemptFolde
         {
             if (await Feed(_channel, execution) is not var (ending, why) || _exited.IsCancellationRequested) return;
             _ending = ending;
-            kill(AttemptEndCause.Internal, why);
+            attempt.Stop(AttemptEndCause.Internal, null, why);
         });
     }
 
@@ -169,14 +174,14 @@ internal sealed class MapWorker(MapSpec map, Assignment assignment, AttemptFolde
         try
         {
             await channel.Ready.WaitAsync(_exited.Token);
-            var (since, hasRemarked) = (tools.Clock.GetTimestamp(), false);
+            var (since, hasRemarked) = (clock.GetTimestamp(), false);
             while (channel.Failure is null)
             {
-                var time = tools.Clock.GetElapsedTime(since);
+                var time = clock.GetElapsedTime(since);
                 var answered = channel.Use(window => window.TakeAnswered(withParts: time >= s_commitEvery));
                 if (answered.Count > 0 || _exchanges == 0)
                 {
-                    since = tools.Clock.GetTimestamp();
+                    since = clock.GetTimestamp();
                     _size.Measure(answered.Sum(a => a.Count), answered.Sum(a => (long)a.Lines.WrittenCount), time);
                     _answered.AddRange(answered);
                     var leases = await Commit(_size.Ask(new(0)), _exited.Token);
@@ -254,7 +259,7 @@ internal sealed class MapWorker(MapSpec map, Assignment assignment, AttemptFolde
         foreach (var part in _answered)
         {
             await File.WriteAllBytesAsync(path, part.Lines.WrittenMemory, cancel);
-            var file = await Patiently(c => new RegionCopies(tools, assignment).Put("results.jsonl", path, c), cancel);
+            var file = await Patiently(c => copies.Put("results.jsonl", path, c), cancel);
             finished.Add(new(part.First, part.Count, file) { Failed = [.. part.Failed] });
             _objects?.Remove(part.First, part.Count);
         }
@@ -269,7 +274,7 @@ internal sealed class MapWorker(MapSpec map, Assignment assignment, AttemptFolde
     private async Task<ItemLeases> Send(ItemExchange exchange, CancellationToken cancel)
     {
         _unanswered = exchange;
-        var leases = await Patiently(c => tools.Data.ExchangeItems(assignment.Attempt, exchange, c), cancel);
+        var leases = await Patiently(c => data.ExchangeItems(assignment.Attempt, exchange, c), cancel);
         _unanswered = null;
         return leases;
     }

@@ -2,7 +2,6 @@ using System.Collections.Immutable;
 using System.Net;
 using Lepton.Agent.Containers;
 using Lepton.Agent.Devices;
-using Lepton.Agent.Link;
 using Lepton.Agent.Repairs;
 using Lepton.Agent.Teams;
 using Lepton.Model;
@@ -59,7 +58,7 @@ internal sealed record AgentOptions
     public Pods.PodOptions? Pods { get; init; }
 
     /// <summary>How a bridge admits it; null: none does. Until it has, node and membership are unknown.</summary>
-    public Cluster.ClusterOptions? Cluster { get; init; }
+    public ClusterOptions? Cluster { get; init; }
 
     /// <summary>Port on 127.0.0.1 for probes; null: none is opened.</summary>
     public int? HealthPort { get; init; }

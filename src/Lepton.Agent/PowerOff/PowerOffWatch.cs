@@ -1,4 +1,4 @@
-using Lepton.Agent.Containers;
+using Lepton.Agent.Processes;
 using Lepton.Model;
 using Microsoft.Extensions.Logging;
 

@@ -78,7 +78,7 @@ internal sealed class TreeSweeper : IAsyncDisposable
             }
             if (open.Count > 0 && TimeProvider.System.GetElapsedTime(since) > s_patienceBeforeWarning)
             {
-                Attempts.AttemptEvents.DoNotEnd(_log, string.Join(", ", open.Select(w => w.Attempt)));
+                SweepEvents.DoNotEnd(_log, string.Join(", ", open.Select(w => w.Attempt)));
                 since = TimeProvider.System.GetTimestamp();
             }
             while (_wanted.Reader.TryRead(out var next)) open.Add(next);
@@ -96,7 +96,7 @@ internal sealed class TreeSweeper : IAsyncDisposable
         }
         catch (Exception failure)
         {
-            if (!failing) Attempts.AttemptEvents.SweepFailed(_log, failure);
+            if (!failing) SweepEvents.SweepFailed(_log, failure);
             failing = true;
             return null;
         }

@@ -1,5 +1,5 @@
-using Lepton.Agent.Containers;
 using Lepton.Agent.Devices;
+using Lepton.Agent.Processes;
 using Lepton.Model;
 using Microsoft.Extensions.Logging;
 

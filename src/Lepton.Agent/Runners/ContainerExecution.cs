@@ -1,14 +1,24 @@
 using Lepton.Agent.Attempts;
 using Lepton.Agent.Containers;
+using Lepton.Agent.Keeping;
 using Lepton.Agent.Processes;
 using Lepton.Model;
+using Microsoft.Extensions.Logging;
 
 namespace Lepton.Agent.Runners;
 
 /// <summary>A command in a container. The engine asks, pauses and removes it.</summary>
 internal sealed class ContainerExecution(
-    AttemptTools tools, Assignment assignment, AttemptFolder folder, IAttemptProcess client, AttemptContainer container)
-    : KeptExecution(tools, assignment, folder, client, new ContainerStop(container, client, assignment.Attempt).Ask)
+    Assignment assignment,
+    AttemptFolder folder,
+    IAttemptProcess client,
+    AttemptContainer container,
+    TreeSweeper sweeper,
+    TaskLimits limits,
+    BootClock clock,
+    ILogger log)
+    : KeptExecution(
+        assignment, folder, client, limits, clock, new ContainerStop(container, client, assignment.Attempt).Ask)
 {
     /// <summary>The exit code of an engine's client that has failed by itself.</summary>
     private const int EngineFailure = 125;
@@ -29,8 +39,8 @@ internal sealed class ContainerExecution(
         var hasLostDaemon = container.HasLostDaemon();
 
         // The engine's helpers carry the attempt's mark, so they must finish their work before the sweep.
-        await container.Removed(Tools.Log);
-        await Tools.Sweeper.Gone(Attempt, Session);
+        await container.Removed(log);
+        await sweeper.Gone(Attempt, Session);
         var recorded = Recorded();
         var hasLostEngine = hasLostDaemon || (recorded.Code == EngineFailure && state switch
         {

@@ -1,8 +1,11 @@
 using Lepton.Agent.Attempts;
 using Lepton.Agent.Containers;
+using Lepton.Agent.Devices;
+using Lepton.Agent.Health;
 using Lepton.Agent.Processes;
 using Lepton.Agent.Teams;
 using Lepton.Model;
+using Microsoft.Extensions.Logging;
 
 namespace Lepton.Agent.Runners;
 
@@ -10,16 +13,23 @@ namespace Lepton.Agent.Runners;
 /// Runs a command in a container, whose engine's client runs under the keeper. The keeper enforces the lease by scripts
 /// in the attempt's folder that call the engine, and its guard does so when the keeper is dead too.
 /// </summary>
-internal sealed class ContainerRunner(AttemptTools tools) : IRunner
+/// <param name="containers">Null: this agent runs no images.</param>
+internal sealed class ContainerRunner(
+    KeptSessions sessions,
+    ContainerEngine? containers,
+    IAttemptDevices devices,
+    NodeConditions conditions,
+    TreeSweeper sweeper,
+    TaskLimits limits,
+    BootClock clock,
+    ILogger log) : IRunner
 {
-    private readonly KeptSessions _sessions = new(tools);
-
     public bool Runs(TaskTemplate template) => template.Image is not null;
 
     public async Task<StartExecution> Prepare(Workload workload, CancellationToken cancel)
     {
         var (assignment, folder, image) = (workload.Assignment, workload.Folder, workload.Template.Image!);
-        var engine = tools.Containers ?? throw new PreparationException(
+        var engine = containers ?? throw new PreparationException(
             $"The task runs in the image '{image}', and this agent runs no containers. Start it with --containers.");
         if (workload.User is not null) TeamContainers.Check(workload);
         await Fetch(engine, image, cancel);
@@ -35,16 +45,17 @@ internal sealed class ContainerRunner(AttemptTools tools) : IRunner
             workload.WorkFolder ?? ownFolder,
             workload.Variables,
             input,
-            tools.Devices.ForContainer(assignment),
+            devices.ForContainer(assignment),
             workload.Secrets.Keys,
             workload.User,
             workload.SharedFolders,
             workload.ReadOnlyFolders,
-            tools.Limits.Of(assignment));
+            limits.Of(assignment));
         var container = AttemptContainer.Of(folder)!;
-        var launch = _sessions.LaunchOf(workload, folder.Work, command, OfClient(workload)) with { IsClient = true };
+        var launch = sessions.LaunchOf(workload, folder.Work, command, OfClient(workload)) with { IsClient = true };
         return async () =>
-            new ContainerExecution(tools, assignment, folder, await tools.Keepers.Start(launch), container)
+            new ContainerExecution(
+                assignment, folder, await sessions.Start(launch), container, sweeper, limits, clock, log)
             {
                 OomKillsBefore = OomKills.Recent(),
             };
@@ -52,19 +63,19 @@ internal sealed class ContainerRunner(AttemptTools tools) : IRunner
 
     /// <summary>The folder names the engine, so an agent that was given none still finds the container.</summary>
     public IExecution? Find(Assignment assignment, AttemptFolder folder) =>
-        AttemptContainer.Of(folder) is { } container && _sessions.Find(assignment, folder) is { } client
-            ? new ContainerExecution(tools, assignment, folder, client, container)
+        AttemptContainer.Of(folder) is { } container && sessions.Find(assignment, folder) is { } client
+            ? new ContainerExecution(assignment, folder, client, container, sweeper, limits, clock, log)
             : null;
 
     public async Task Remove(AttemptId attempt, AttemptFolder folder)
     {
-        if (AttemptContainer.Of(folder) is { } container) await container.Removed(tools.Log);
+        if (AttemptContainer.Of(folder) is { } container) await container.Removed(log);
         InputPin.Remove(AttemptContainer.NameOf(attempt));
-        await tools.Sweeper.Gone(attempt, null);
+        await sweeper.Gone(attempt, null);
     }
 
     public Task RemoveStrays(IEnumerable<AttemptId> known) =>
-        tools.Containers?.RemoveStrays(known.Select(AttemptContainer.NameOf).ToHashSet(), tools.Log)
+        containers?.RemoveStrays(known.Select(AttemptContainer.NameOf).ToHashSet(), log)
         ?? Task.CompletedTask;
 
     private async Task Fetch(ContainerEngine engine, string image, CancellationToken cancel)
@@ -75,7 +86,7 @@ internal sealed class ContainerRunner(AttemptTools tools) : IRunner
         }
         catch (PreparationException fault) when (fault.IsNodeFault)
         {
-            tools.Conditions.Set(NodeConditionKind.Engine, fault.Message);
+            conditions.Set(NodeConditionKind.Engine, fault.Message);
             throw;
         }
     }

@@ -7,10 +7,11 @@ namespace Lepton.Agent.Runners;
 
 /// <summary>What processes and containers share: a session under a keeper, and the mark of a pause.</summary>
 internal abstract class KeptExecution(
-    AttemptTools tools,
     Assignment assignment,
     AttemptFolder folder,
     IAttemptProcess process,
+    TaskLimits limits,
+    BootClock clock,
     Func<Task<bool>>? askToStop = null) : IExecution
 {
     private readonly Lock _gate = new();
@@ -27,7 +28,7 @@ internal abstract class KeptExecution(
     public long? OomKillsBefore { get; init; }
 
     public DateTimeOffset? StartedAt => Session.BootId == ProcessIdentity.ThisBoot
-        ? tools.Clock.At(TimeSpan.FromSeconds((double)Session.StartTicks / ProcStat.TicksPerSecond))
+        ? clock.At(TimeSpan.FromSeconds((double)Session.StartTicks / ProcStat.TicksPerSecond))
         : null;
 
     public ProcessIdentity Session => process.Identity;
@@ -40,11 +41,9 @@ internal abstract class KeptExecution(
     {
         get
         {
-            lock (_gate) return tools.Clock.GetUtcNow() - _mark.Age ?? _frozenAt;
+            lock (_gate) return clock.GetUtcNow() - _mark.Age ?? _frozenAt;
         }
     }
-
-    protected AttemptTools Tools => tools;
 
     protected AttemptId Attempt => assignment.Attempt;
 
@@ -55,7 +54,7 @@ internal abstract class KeptExecution(
     protected ProcessTree Tree => new(Session, Attempt.ToString());
 
     protected string MemoryLimit => FormattableString.Invariant(
-        $"{tools.Limits.Of(assignment).MemoryBytes / 1048576.0:0.#} MiB");
+        $"{limits.Of(assignment).MemoryBytes / 1048576.0:0.#} MiB");
 
     public Task Pause() => InTurn(async () =>
     {
@@ -63,7 +62,7 @@ internal abstract class KeptExecution(
         _mark.Set();
         await Freeze();
         _mark.Set();
-        lock (_gate) _frozenAt ??= tools.Clock.GetUtcNow();
+        lock (_gate) _frozenAt ??= clock.GetUtcNow();
     });
 
     public Task Resume() => InTurn(async () =>

@@ -6,7 +6,7 @@ using Lepton.Model;
 namespace Lepton.Agent.Runners;
 
 /// <summary>Starts and finds sessions under a keeper, for the runners that use one.</summary>
-internal sealed class KeptSessions(AttemptTools tools)
+internal sealed class KeptSessions(Keepers keepers, ExitWatch exits, DeadlineFile deadline, TimeProvider clock)
 {
     /// <summary>Describes a session for the keeper, with what the end of the lease does to it.</summary>
     public Launch LaunchOf(
@@ -20,17 +20,19 @@ internal sealed class KeptSessions(AttemptTools tools)
             Disconnect = workload.Assignment.Run.Disconnect,
         };
 
+    public Task<IAttemptProcess> Start(Launch launch) => keepers.Start(launch);
+
     /// <summary>The session of an earlier agent; null: none was started.</summary>
     public IAttemptProcess? Find(Assignment assignment, AttemptFolder folder)
     {
-        if (tools.Keepers.Find(assignment.Attempt) is { } kept) return kept;
+        if (keepers.Find(assignment.Attempt) is { } kept) return kept;
         if (ProcessIdentity.Read(folder.Pid) is not { } identity) return null;
         if (!identity.Lives(assignment.Attempt)) return ProcessHandle.Ended(identity);
 
         // Without its keeper nobody would learn the exit code, so the task is asked to end. A shim still records it.
         return SessionRecord.IsKept(folder.Pid)
-            ? ProcessHandle.EndWithoutKeeper(identity, tools.Exits, folder.Path, assignment.Run.Template.Grace)
-            : ProcessHandle.Follow(identity, tools.Exits, isShim: true);
+            ? ProcessHandle.EndWithoutKeeper(identity, exits, folder.Path, assignment.Run.Template.Grace)
+            : ProcessHandle.Follow(identity, exits, isShim: true);
     }
 
     /// <summary>
@@ -39,9 +41,9 @@ internal sealed class KeptSessions(AttemptTools tools)
     /// </summary>
     public TimeSpan LeaseGrace(TaskTemplate template)
     {
-        var now = tools.Clock.GetUtcNow();
-        var left = (tools.Deadline.Until ?? now) - now;
-        var third = (left < tools.Deadline.Length ? left : tools.Deadline.Length) / 3;
+        var now = clock.GetUtcNow();
+        var left = (deadline.Until ?? now) - now;
+        var third = (left < deadline.Length ? left : deadline.Length) / 3;
         if (third < TimeSpan.Zero) third = TimeSpan.Zero;
         return template.Grace < third ? template.Grace : third;
     }

@@ -11,7 +11,13 @@ namespace Lepton.Agent.Runners;
 
 /// <summary>A command in a pod. Its guard carries out the orders, and writes the end down.</summary>
 internal sealed class PodExecution(
-    AttemptTools tools, PodSite site, Assignment assignment, AttemptFolder folder, AttemptPod pod) : IExecution
+    Assignment assignment,
+    AttemptFolder folder,
+    AttemptPod pod,
+    PodSite site,
+    ExitWatch exits,
+    TaskLimits limits,
+    BootClock clock) : IExecution
 {
     private const int Killed = 128 + Native.SigKill;
 
@@ -27,15 +33,15 @@ internal sealed class PodExecution(
     public long? OomKillsBefore { get; init; }
 
     public DateTimeOffset? StartedAt =>
-        Session.BootId == ProcessIdentity.ThisBoot ? tools.Clock.At(pod.StartedAt) : null;
+        Session.BootId == ProcessIdentity.ThisBoot ? clock.At(pod.StartedAt) : null;
 
     public ProcessIdentity Session => pod.Guard!.Value;
 
-    public Task Exited { get; } = GuardProcess.Exit(pod.Guard!.Value, tools.Exits);
+    public Task Exited { get; } = GuardProcess.Exit(pod.Guard!.Value, exits);
 
     public string? ExitRecord => GuardEnd.Read(_control) is null ? null : Path.Combine(_control, GuardWords.EndFile);
 
-    public DateTimeOffset? PausedSince => tools.Clock.GetUtcNow() - new PauseMark(_control).Age;
+    public DateTimeOffset? PausedSince => clock.GetUtcNow() - new PauseMark(_control).Age;
 
     /// <summary>A pod that cannot be paused is ended, because it must not compute without a lease.</summary>
     public async Task Pause()
@@ -135,7 +141,7 @@ internal sealed class PodExecution(
         AttemptEndCause.OutOfMemory,
         code,
         FormattableString.Invariant(
-            $"killed by the kernel in its pod: more than {tools.Limits.Of(assignment).MemoryBytes >> 20}")
+            $"killed by the kernel in its pod: more than {limits.Of(assignment).MemoryBytes >> 20}")
         + " MiB of memory were used. Ask for more memory.");
 
     private bool Has(string mark) => File.Exists(Path.Combine(_control, mark));
@@ -148,7 +154,7 @@ internal sealed class PodExecution(
 
     private async Task<bool> HasExited(TimeSpan within)
     {
-        await Exited.WaitAsync(within, tools.Clock).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
+        await Exited.WaitAsync(within, clock).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
         return Exited.IsCompleted;
     }
 

@@ -1,9 +1,11 @@
 using System.Collections.Concurrent;
 using Lepton.Agent.Attempts;
+using Lepton.Agent.Devices;
 using Lepton.Agent.Keeping;
 using Lepton.Agent.Pods;
 using Lepton.Agent.Pods.Wire;
 using Lepton.Agent.Processes;
+using Lepton.Agent.Teams;
 using Lepton.Linux;
 using Lepton.Model;
 
@@ -13,7 +15,14 @@ namespace Lepton.Agent.Runners;
 /// Runs each command in a pod on the agent's own node. The guard, the pod's first process, enforces the lease. Agent
 /// and guard talk through a socket, so the API server is needed only to create and delete pods.
 /// </summary>
-internal sealed class PodRunner(AttemptTools tools, PodSite site) : IRunner
+internal sealed class PodRunner(
+    PodSite site,
+    KeptSessions sessions,
+    NodeId node,
+    IAttemptDevices devices,
+    ExitWatch exits,
+    TaskLimits limits,
+    BootClock clock) : IRunner
 {
     /// <summary>A guard exits when its first connection closes before the order to start.</summary>
     private readonly ConcurrentDictionary<AttemptId, GuardLine> _waiting = [];
@@ -27,8 +36,8 @@ internal sealed class PodRunner(AttemptTools tools, PodSite site) : IRunner
         // The node does not see what the agent's pod mounts, so nothing can be pinned.
         var input = await InputMount.Of(workload, pin: static _ => null);
         MakeControl(workload.Folder);
-        var parts = new PodWorkload(workload, site, tools);
-        var start = new PodStart(site, parts.Plan(input), workload.Folder, tools.Clock);
+        var parts = new PodWorkload(workload, site, node, devices, limits);
+        var start = new PodStart(site, parts.Plan(input), workload.Folder, clock);
         var line = _waiting[workload.Attempt] = await start.Connect(cancel);
         if (line.Peer == 0) throw new PreparationException("The agent cannot see its pods. Its own needs hostPID.");
         var stat = ProcStat.Read(line.Peer) ?? throw Vanished();
@@ -44,7 +53,7 @@ internal sealed class PodRunner(AttemptTools tools, PodSite site) : IRunner
     {
         if (AttemptPod.Of(folder) is not { Guard: not null } pod) return null;
         site.Janitor.Keep(pod.Name);
-        return new PodExecution(tools, site, assignment, folder, pod);
+        return new PodExecution(assignment, folder, pod, site, exits, limits, clock);
     }
 
     public async Task Remove(AttemptId attempt, AttemptFolder folder)
@@ -54,7 +63,7 @@ internal sealed class PodRunner(AttemptTools tools, PodSite site) : IRunner
         if (pod.Guard is { } guard)
         {
             GuardProcess.Kill(guard);
-            await GuardProcess.Exit(guard, tools.Exits);
+            await GuardProcess.Exit(guard, exits);
         }
 
         site.Janitor.Release(pod.Name);
@@ -76,7 +85,7 @@ internal sealed class PodRunner(AttemptTools tools, PodSite site) : IRunner
         {
             try
             {
-                var answer = line!.Ask(parts.Order(new KeptSessions(tools).LeaseGrace(workload.Template)));
+                var answer = line!.Ask(parts.Order(sessions.LeaseGrace(workload.Template)));
                 if (answer.Verb == GuardWords.Refused) throw new PreparationException(answer[GuardWords.Why]);
                 if (answer.Verb != GuardWords.Done) throw Vanished();
             }
@@ -86,7 +95,7 @@ internal sealed class PodRunner(AttemptTools tools, PodSite site) : IRunner
             }
         }
 
-        return new PodExecution(tools, site, workload.Assignment, workload.Folder, pod)
+        return new PodExecution(workload.Assignment, workload.Folder, pod, site, exits, limits, clock)
         {
             OomKillsBefore = OomKills.Recent(),
         };

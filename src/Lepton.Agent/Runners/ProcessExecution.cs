@@ -1,5 +1,6 @@
 using Lepton.Agent.Attempts;
 using Lepton.Agent.Devices.Isolation;
+using Lepton.Agent.Keeping;
 using Lepton.Agent.Processes;
 using Lepton.Model;
 
@@ -7,16 +8,22 @@ namespace Lepton.Agent.Runners;
 
 /// <summary>A command that runs as a process of the machine. It is paused by SIGSTOP.</summary>
 internal sealed class ProcessExecution(
-    AttemptTools tools, Assignment assignment, AttemptFolder folder, IAttemptProcess process)
-    : KeptExecution(tools, assignment, folder, process)
+    Assignment assignment,
+    AttemptFolder folder,
+    IAttemptProcess process,
+    CgroupTree? cgroups,
+    Confinement? confinement,
+    TreeSweeper sweeper,
+    TaskLimits limits,
+    BootClock clock) : KeptExecution(assignment, folder, process, limits, clock)
 {
     public override async Task<ExecutionEnd> Collect()
     {
-        var group = Tools.Cgroups?.Of(Attempt);
+        var group = cgroups?.Of(Attempt);
         group?.Kill();
 
         // A keeper that reports the end has seen every process of the attempt end.
-        if (Process.End is null) await Tools.Sweeper.Gone(Attempt, Session);
+        if (Process.End is null) await sweeper.Gone(Attempt, Session);
         var recorded = Recorded();
         var end = Judged(recorded, exit => Killed(exit, group));
         if (end.Cause == AttemptEndCause.ExitNonZero && group?.ReachedThreadLimit is { } threads)
@@ -25,7 +32,7 @@ internal sealed class ProcessExecution(
             end = end with { Message = $"{note}; {end.Message}" };
         }
 
-        Tools.Confinement?.Leave(Attempt);
+        confinement?.Leave(Attempt);
         group?.Remove();
         return end with
         {

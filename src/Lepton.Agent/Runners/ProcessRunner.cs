@@ -1,4 +1,6 @@
 using Lepton.Agent.Attempts;
+using Lepton.Agent.Devices.Isolation;
+using Lepton.Agent.Keeping;
 using Lepton.Agent.Processes;
 using Lepton.Model;
 
@@ -8,11 +10,16 @@ namespace Lepton.Agent.Runners;
 /// Runs a command as a process of the machine, in a session of its own. The keeper enforces the lease, and its guard
 /// does so when the keeper is dead too.
 /// </summary>
-internal sealed class ProcessRunner(AttemptTools tools) : IRunner
+internal sealed class ProcessRunner(
+    KeptSessions sessions,
+    NodeId node,
+    CgroupTree? cgroups,
+    Confinement? confinement,
+    TreeSweeper sweeper,
+    TaskLimits limits,
+    BootClock clock) : IRunner
 {
     private const string Delegation = "Check that the agent's control group is still delegated to it.";
-
-    private readonly KeptSessions _sessions = new(tools);
 
     public bool Runs(TaskTemplate template) => template.Image is null;
 
@@ -25,37 +32,38 @@ internal sealed class ProcessRunner(AttemptTools tools) : IRunner
             folder = workload.Folder.Work;
         }
 
-        var launch = _sessions.LaunchOf(workload, folder, await InGroup(workload, command, cancel), variables);
+        var launch = sessions.LaunchOf(workload, folder, await InGroup(workload, command, cancel), variables);
         return async () =>
-            new ProcessExecution(tools, workload.Assignment, workload.Folder, await tools.Keepers.Start(launch))
-            {
-                OomKillsBefore = OomKills.Recent(),
-            };
+            Execution(workload.Assignment, workload.Folder, await sessions.Start(launch), OomKills.Recent());
     }
 
     public IExecution? Find(Assignment assignment, AttemptFolder folder)
     {
-        if (_sessions.Find(assignment, folder) is not { } process) return null;
-        tools.Cgroups?.Adopt(assignment.Attempt, tools.Limits.Of(assignment));
-        tools.Confinement?.Adopt(assignment);
-        return new ProcessExecution(tools, assignment, folder, process);
+        if (sessions.Find(assignment, folder) is not { } process) return null;
+        cgroups?.Adopt(assignment.Attempt, limits.Of(assignment));
+        confinement?.Adopt(assignment);
+        return Execution(assignment, folder, process, null);
     }
 
     public async Task Remove(AttemptId attempt, AttemptFolder folder)
     {
-        var group = tools.Cgroups?.Of(attempt);
+        var group = cgroups?.Of(attempt);
         group?.Kill();
-        await tools.Sweeper.Gone(attempt, null);
-        tools.Confinement?.Leave(attempt);
+        await sweeper.Gone(attempt, null);
+        confinement?.Leave(attempt);
         group?.Remove();
     }
 
     /// <summary>A process has a folder from before its start, so only its shared memory can be left.</summary>
     public Task RemoveStrays(IEnumerable<AttemptId> known)
     {
-        tools.Confinement?.RemoveStrays();
+        confinement?.RemoveStrays();
         return Task.CompletedTask;
     }
+
+    private ProcessExecution Execution(
+        Assignment assignment, AttemptFolder folder, IAttemptProcess process, long? oomKills) =>
+        new(assignment, folder, process, cgroups, confinement, sweeper, limits, clock) { OomKillsBefore = oomKills };
 
     private static IReadOnlyDictionary<string, string> WithSecrets(Workload workload)
     {
@@ -80,7 +88,7 @@ internal sealed class ProcessRunner(AttemptTools tools) : IRunner
         Workload workload, IReadOnlyList<string> command, CancellationToken cancel)
     {
         var demand = workload.Template.Demand;
-        if (tools.Cgroups is not { } groups)
+        if (cgroups is null)
         {
             return demand.Isolation.HasFlag(IsolationAbilities.Cgroup)
                 ? throw new PreparationException(
@@ -90,10 +98,10 @@ internal sealed class ProcessRunner(AttemptTools tools) : IRunner
 
         try
         {
-            var limits = tools.Limits.Of(workload.Assignment);
-            command = groups.Make(workload.Attempt, limits).Wrap(command);
-            if (tools.Confinement is not { } confinement) return command;
-            await confinement.Enter(workload, tools.Node, limits.MemoryBytes, cancel);
+            var allowed = limits.Of(workload.Assignment);
+            command = cgroups.Make(workload.Attempt, allowed).Wrap(command);
+            if (confinement is null) return command;
+            await confinement.Enter(workload, node, allowed.MemoryBytes, cancel);
             return confinement.Wrap(workload.Assignment, command);
         }
         catch (Exception refused) when (refused is IOException or UnauthorizedAccessException)

@@ -1,6 +1,7 @@
 using Lepton.Agent.Devices;
 using Lepton.Agent.Devices.Isolation;
 using Lepton.Agent.Options;
+using Lepton.Agent.Processes;
 using Lepton.Linux;
 using Lepton.Model;
 using Microsoft.Extensions.Logging;

@@ -1,6 +1,6 @@
 using System.Net.Sockets;
 using System.Text;
-using Lepton.Agent.Containers;
+using Lepton.Agent.Processes;
 
 namespace Lepton.Agent.Services;
 

@@ -3,6 +3,7 @@ using System.Diagnostics;
 using System.Security.Cryptography;
 using System.Text;
 using Lepton.Agent.Devices.Isolation;
+using Lepton.Agent.Processes;
 
 namespace Lepton.Agent.Services;
 

@@ -1,81 +1,100 @@
+using System.Globalization;
 using Lepton.Agent.Attempts;
-using Lepton.Agent.Processes;
 using Lepton.Agent.Sessions;
 using Lepton.Model;
 
 namespace Lepton.Agent.Serving;
 
 /// <summary>The part of an attempt that serves: its port, its probe, and the drain before its stop.</summary>
-internal sealed class AttemptServing : IDisposable
+internal sealed class AttemptServing(
+    ReplicaSpec spec,
+    Assignment assignment,
+    AttemptFolder folder,
+    LocalReplicas replicas,
+    TimeProvider clock,
+    IAttemptReports reports) : IAttemptHook, IDisposable
 {
-    private readonly AttemptId _attempt;
-    private readonly ReplicaSpec _spec;
-    private readonly AttemptTools _tools;
-    private readonly IAttemptReports _reports;
-    private readonly ReplicaPort _port;
-    private readonly LocalReplica _replica;
     private readonly CancellationTokenSource _over = new();
+    private ReplicaPort? _port;
+    private LocalReplica? _replica;
 
-    private AttemptServing(Assignment assignment, ReplicaPort port, AttemptTools tools, IAttemptReports reports)
+    private AttemptId Attempt => assignment.Attempt;
+
+    private string Port => _port!.Number.ToString(CultureInfo.InvariantCulture);
+
+    public Task Reserve(Reservation reservation, CancellationToken cancel)
     {
-        (_attempt, _spec, _port, _tools) = (assignment.Attempt, assignment.Run.Template.Replica!, port, tools);
-        _replica = tools.Replicas.Add(_attempt, port.Number, isReady => reports.Ready(_attempt, isReady));
-        _reports = reports;
-        Serves = assignment.Run.IndexInGroup == 0;
+        if (assignment.Run.IsSetupOnly) return Task.CompletedTask;
+        Open(ReplicaPort.Take(folder));
+        reservation.Placeholders["port"] = Port;
+        return Task.CompletedTask;
     }
 
-    public int Port => _port.Number;
+    public Task Prepare(WorkloadDraft draft, CancellationToken cancel)
+    {
+        draft.Variables["LEPTON_ROOT_PATH"] = $"/services/{assignment.Run.Tenant}/{spec.Service}";
+        if (_port is null) return Task.CompletedTask;
+        draft.Variables["LEPTON_PORT"] = Port;
+        draft.Variables.TryAdd("PORT", Port);
+        return Task.CompletedTask;
+    }
 
-    /// <summary>All members of a gang get a port, so that one command fits all. Only the first is asked.</summary>
-    private bool Serves { get; }
+    public void Adopt()
+    {
+        if (ReplicaPort.Find(folder) is { } port) Open(port);
+    }
 
-    /// <summary>Returns null for an attempt that is no replica.</summary>
-    public static AttemptServing? Of(
-        Assignment assignment, AttemptFolder folder, bool isAdopted, AttemptTools tools, IAttemptReports reports) =>
-        assignment.Run is { Template.Replica: not null, IsSetupOnly: false }
-        && (isAdopted ? ReplicaPort.Find(folder) : ReplicaPort.Take(folder)) is { } port
-            ? new AttemptServing(assignment, port, tools, reports)
-            : null;
+    /// <summary>All members of a gang get a port, so that one command fits all. Only the first is probed.</summary>
+    public void Started(RunningAttempt attempt)
+    {
+        if (_replica is null || assignment.Run.IndexInGroup != 0) return;
+        BackgroundTask.Observe(Watch(_replica, attempt));
+    }
+
+    /// <summary>Ends new requests at once. The stop waits for the open ones, or until their time is over.</summary>
+    /// <remarks>A replica that is broken has no use for that time.</remarks>
+    public Task? Stopping(AttemptEndCause cause)
+    {
+        if (_replica?.Close() is not { } empty) return null;
+        BackgroundTask.Observe(_over.CancelAsync());
+        var isWell = cause is AttemptEndCause.Cancelled or AttemptEndCause.Preempted or AttemptEndCause.Superseded;
+        return isWell ? empty.WaitAsync(spec.Drain, clock) : Task.CompletedTask;
+    }
+
+    public Task Exited()
+    {
+        Dispose();
+        return Task.CompletedTask;
+    }
+
+    public void Release() => Dispose();
+
+    /// <summary>The token source stays usable, as a stop may still arrive. It holds no timer.</summary>
+    public void Dispose()
+    {
+        if (_port is null) return;
+        replicas.Remove(Attempt);
+        _over.Cancel();
+        _port.Dispose();
+    }
+
+    private void Open(ReplicaPort port) =>
+        (_port, _replica) = (port, replicas.Add(Attempt, port.Number, isReady => reports.Ready(Attempt, isReady)));
 
     /// <summary>Probes the replica until it fails or is stopped.</summary>
-    public async Task Watch(ProcessTree tree, Action<string> failed)
+    private async Task Watch(LocalReplica replica, RunningAttempt attempt)
     {
-        if (!Serves) return;
-        var ports = new TaskPorts(_attempt.Task, tree);
+        var ports = new TaskPorts(Attempt.Task, attempt.Tree);
         var probe = new ReplicaProbe(
-            _replica, _spec, ReplicaProbe.Client, () => ports.TakesLoopback(Port), _tools.Clock);
+            replica, spec, ReplicaProbe.Client, () => ports.TakesLoopback(replica.Port), clock);
         try
         {
-            failed(await probe.Run(seen => _reports.Probed(_attempt, seen), _over.Token));
+            var why = await probe.Run(seen => reports.Probed(Attempt, seen), _over.Token);
+            attempt.Stop(AttemptEndCause.TimedOut, assignment.Run.Template.Grace, why);
         }
         catch (OperationCanceledException)
         {
             // The attempt is ending.
         }
-    }
-
-    /// <summary>
-    /// Ends new requests at once, and calls back when the open ones have ended or their time is over.
-    /// </summary>
-    /// <remarks>A replica that is broken has no use for that time.</remarks>
-    public async Task Drain(AttemptEndCause cause, Action drained)
-    {
-        var empty = _replica.Close();
-        BackgroundTask.Observe(_over.CancelAsync());
-        var isWell = cause is AttemptEndCause.Cancelled or AttemptEndCause.Preempted or AttemptEndCause.Superseded;
-        if (isWell)
-        {
-            await empty.WaitAsync(_spec.Drain, _tools.Clock).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
-        }
-
-        drained();
-    }
-
-    /// <summary>The token source stays usable, as a stop may still arrive. It holds no timer.</summary>
-    public void Dispose()
-    {
-        _tools.Replicas.Remove(_attempt);
-        _over.Cancel();
-        _port.Dispose();
     }
 }

@@ -7,7 +7,10 @@ using Lepton.Model;
 namespace Lepton.Agent.Sessions;
 
 /// <summary>The sessions of one attempt. Their commands are gone before the attempt's end is reported.</summary>
-internal sealed class AttemptSessions(Assignment assignment, AttemptFolder folder, AttemptTools tools)
+/// <param name="newPlanner">Makes the planner of one session.</param>
+internal sealed class AttemptSessions(
+    Assignment assignment, AttemptFolder folder, Func<SessionPlanner> newPlanner, ExitWatch exits, bool isInPod)
+    : IAttemptHook
 {
     private readonly Lock _gate = new();
     private readonly HashSet<SessionProcess> _commands = [];
@@ -23,8 +26,12 @@ internal sealed class AttemptSessions(Assignment assignment, AttemptFolder folde
 
     public void Follow(IExecution execution) => _execution = execution;
 
+    public void Poll() => Save();
+
+    public Task Exited() => End();
+
     /// <summary>Leaves on disk what a later agent needs for sessions. Short tasks end before this is called.</summary>
-    public void Save()
+    private void Save()
     {
         lock (_gate)
         {
@@ -39,7 +46,7 @@ internal sealed class AttemptSessions(Assignment assignment, AttemptFolder folde
     {
         Running();
         Save();
-        return new SessionPlanner(assignment, folder, tools).Plan(asked, _workload, () => Running(), cancel);
+        return newPlanner().Plan(asked, _workload, () => Running(), cancel);
     }
 
     /// <exception cref="SessionRefusedException">The command could not be started.</exception>
@@ -48,7 +55,7 @@ internal sealed class AttemptSessions(Assignment assignment, AttemptFolder folde
         SessionProcess command;
         lock (_gate)
         {
-            command = SessionProcess.Start(launch, asked, Running().Session.Pid, tools.Exits);
+            command = SessionProcess.Start(launch, asked, Running().Session.Pid, exits);
             _commands.Add(command);
         }
 
@@ -66,7 +73,7 @@ internal sealed class AttemptSessions(Assignment assignment, AttemptFolder folde
         var tree = new ProcessTree(execution.Session, assignment.Attempt.ToString());
         return _ports ??= new TaskPorts(assignment.Attempt.Task, tree)
         {
-            Network = tools.Pods is null ? TaskPorts.OwnNetwork : $"/proc/{execution.Session.Pid}/net",
+            Network = isInPod ? $"/proc/{execution.Session.Pid}/net" : TaskPorts.OwnNetwork,
             NewSocket = execution.NewSocket,
         };
     }

@@ -1,6 +1,6 @@
 using System.Net.Sockets;
 using System.Runtime.InteropServices;
-using Lepton.Agent.Teams;
+using Lepton.Agent.Attempts;
 using Lepton.Links;
 
 namespace Lepton.Agent.Sessions;

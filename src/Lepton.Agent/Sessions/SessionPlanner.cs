@@ -1,11 +1,12 @@
 using System.Security.Cryptography;
 using Lepton.Agent.Attempts;
 using Lepton.Agent.Containers;
+using Lepton.Agent.Devices.Isolation;
 using Lepton.Agent.Environments;
 using Lepton.Agent.Pods;
 using Lepton.Agent.Pods.Wire;
-using Lepton.Agent.Runners;
-using Lepton.Agent.Teams;
+using Lepton.Agent.Processes;
+using Lepton.Agent.Transfers;
 using Lepton.Links;
 using Lepton.Model;
 
@@ -22,7 +23,14 @@ internal sealed record SessionLaunch(
     TeamUser? User);
 
 /// <summary>Wraps a caller's command so that it runs as the task's own command does.</summary>
-internal sealed class SessionPlanner(Assignment assignment, AttemptFolder folder, AttemptTools tools)
+internal sealed class SessionPlanner(
+    Assignment assignment,
+    AttemptFolder folder,
+    Staging staging,
+    PodSite? site,
+    CgroupTree? cgroups,
+    Confinement? confinement,
+    TimeProvider clock)
 {
     private const string Marker = "LEPTON_SESSION_ID";
 
@@ -47,16 +55,16 @@ internal sealed class SessionPlanner(Assignment assignment, AttemptFolder folder
         if (assignment.Run.Template.Setup is not null) command = SetupCommand.Enter(command);
         var own = new Dictionary<string, string> { [Marker] = _id };
         if (asked.Terminal is not null) own["TERM"] = asked.Term ?? "xterm";
-        if (tools.Pods is { } pods) return InPod(pods, command, own, asked);
+        if (site is { } pods) return InPod(pods, command, own, asked);
         if (assignment.Run.Template.Image is null) return await OfProcess(command, own, workload, cancel);
 
         var container = AttemptContainer.Of(folder) ?? throw new SessionRefusedException("The task has no container.");
         // A task counts as running while its engine still makes the container.
-        var since = tools.Clock.GetTimestamp();
+        var since = clock.GetTimestamp();
         while (await container.Inspect() is not { IsRunning: true })
         {
             requireRunning();
-            if (tools.Clock.GetElapsedTime(since) > s_waitForContainer)
+            if (clock.GetElapsedTime(since) > s_waitForContainer)
             {
                 throw new SessionRefusedException("The task's container does not run yet.", "Try again.");
             }
@@ -85,8 +93,8 @@ internal sealed class SessionPlanner(Assignment assignment, AttemptFolder folder
             start = "/";
         }
 
-        if (tools.Cgroups?.Of(assignment.Attempt) is { Exists: true } group) command = group.Wrap(command);
-        command = tools.Confinement?.Wrap(assignment, command) ?? command;
+        if (cgroups?.Of(assignment.Attempt) is { Exists: true } group) command = group.Wrap(command);
+        command = confinement?.Wrap(assignment, command) ?? command;
         return new SessionLaunch(command, variables, start, $"{Marker}={_id}", setting.User);
     }
 
@@ -118,7 +126,6 @@ internal sealed class SessionPlanner(Assignment assignment, AttemptFolder folder
     {
         try
         {
-            var staging = new Staging(tools, assignment.Run.Tenant) { Home = assignment.Attempt.Task.Owner };
             return await staging.Secrets(assignment, cancel);
         }
         catch (PreparationException missing)

@@ -1,6 +1,4 @@
 using Lepton.Agent.Attempts;
-using Lepton.Agent.Runners;
-using Lepton.Agent.Teams;
 
 namespace Lepton.Agent.Sessions;
 

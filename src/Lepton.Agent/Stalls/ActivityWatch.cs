@@ -9,7 +9,7 @@ namespace Lepton.Agent.Stalls;
 /// <summary>Watches the steps and checkpoint files of a running attempt, and reports its activity.</summary>
 /// <remarks>A checkpoint counts when it is written, because its upload may come much later.</remarks>
 internal sealed class ActivityWatch(
-    Assignment assignment, AttemptFolder folder, AttemptTools tools, IAttemptReports reports)
+    Assignment assignment, AttemptFolder folder, CheckpointWrites writes, TimeProvider clock, IAttemptReports reports)
 {
     /// <summary>A large folder is listed less often: the pause is this many times as long as a listing.</summary>
     private const int PauseFactor = 20;
@@ -17,14 +17,14 @@ internal sealed class ActivityWatch(
     private static readonly TimeSpan s_shortestPause = TimeSpan.FromMilliseconds(500);
     private static readonly TimeSpan s_pauseOnVolume = TimeSpan.FromSeconds(2);
 
-    private readonly ActivityMeter _meter = new(assignment.Run.Template, tools.Clock.GetUtcNow());
+    private readonly ActivityMeter _meter = new(assignment.Run.Template, clock.GetUtcNow());
     private IReadOnlyList<CheckpointPart>? _files = assignment.Run.RestoreFrom is null ? [] : null;
     private DateTimeOffset _listAt;
     private long _stepChanges;
     private Task<DateTime?>? _volumeListing;
     private DateTime? _volumeWrittenAt;
 
-    private DateTimeOffset Now => tools.Clock.GetUtcNow();
+    private DateTimeOffset Now => clock.GetUtcNow();
 
     public void Observe(StepMeter steps, AttemptPauses pauses)
     {
@@ -48,7 +48,7 @@ internal sealed class ActivityWatch(
     {
         var run = assignment.Run;
         if (run.Template.Progress is null || run.Task.Index > run.Gang?.Members[0]) return false;
-        if (Now >= _listAt) _volumeListing ??= Task.Run(new CheckpointWrites(tools, assignment, folder).Newest);
+        if (Now >= _listAt) _volumeListing ??= Task.Run(writes.Newest);
         if (_volumeListing is not { IsCompletedSuccessfully: true, Result: var newest }) return false;
         var before = _volumeWrittenAt;
         (_volumeWrittenAt, _volumeListing, _listAt) = (newest ?? before, null, Now + s_pauseOnVolume);

@@ -1,8 +1,8 @@
 using System.Net.Sockets;
 using System.Text;
 using Lepton.Agent.Attempts;
-using Lepton.Agent.Runners;
 using Lepton.Agent.Sessions;
+using Lepton.Agent.Transfers;
 using Lepton.Links;
 using Lepton.Model;
 
@@ -10,8 +10,9 @@ namespace Lepton.Agent.Stalls;
 
 /// <summary>Runs <c>progress.onStall</c> as a session of a stalled attempt, and then kills the attempt.</summary>
 /// <remarks>There is no SIGTERM: a hung program cannot save, and half a gang must not.</remarks>
+/// <param name="dumpLimit">How long the command may run.</param>
 internal sealed class StallDump(
-    Assignment assignment, AttemptFolder folder, AttemptTools tools, AttemptSessions sessions)
+    Assignment assignment, AttemptFolder folder, AttemptSessions sessions, Staging staging, TimeSpan dumpLimit)
 {
     private const int MostBytes = 1 << 20;
 
@@ -24,7 +25,7 @@ internal sealed class StallDump(
         {
             folder.TellLog("the attempt is stalled: it has had no new step or checkpoint for too long");
             if (assignment.Run.Template.Progress is not { OnStall: { IsDefaultOrEmpty: false } command }) return;
-            using var limit = new CancellationTokenSource(tools.DumpLimit);
+            using var limit = new CancellationTokenSource(dumpLimit);
             var outcome = await Run(new ExecRequest(command, HasInput: false, null, null), limit.Token);
             folder.TellLog($"progress.onStall {outcome}");
             await Task.WhenAny(execution.Exited, Task.Delay(s_linger));
@@ -42,7 +43,6 @@ internal sealed class StallDump(
             if (folder.Secrets.Count == 0)
             {
                 // An agent that has adopted the attempt does not know yet what to mask.
-                var staging = new Staging(tools, assignment.Run.Tenant) { Home = assignment.Attempt.Task.Owner };
                 folder.Secrets = [.. (await staging.Secrets(assignment, limit)).Values];
             }
 
@@ -54,7 +54,7 @@ internal sealed class StallDump(
         }
         catch (OperationCanceledException)
         {
-            return $"was killed after {tools.DumpLimit.TotalSeconds:0} s";
+            return $"was killed after {dumpLimit.TotalSeconds:0} s";
         }
         catch (Exception refused) when (refused is SessionRefusedException or PreparationException)
         {

@@ -1,5 +1,4 @@
 using Lepton.Agent.Attempts;
-using Lepton.Agent.Runners;
 
 namespace Lepton.Agent.Teams;
 

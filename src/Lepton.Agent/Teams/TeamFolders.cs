@@ -1,4 +1,3 @@
-using System.Diagnostics;
 using System.Text;
 using Lepton.Agent.Attempts;
 using Lepton.Agent.Caching;
@@ -34,7 +33,7 @@ internal static class TeamFolders
         }
 
         foreach (var entry in Directory.GetFileSystemEntries(stateFolder).Except(passed)) FileRights.MakePrivate(entry);
-        foreach (var folder in AttemptFolder.All(stateFolder).Where(folder => !IsOfTeam(folder)))
+        foreach (var folder in AttemptFolder.All(stateFolder).Where(folder => !folder.IsOfTeam))
         {
             FileRights.MakePrivate(folder.Path);
         }
@@ -64,23 +63,6 @@ internal static class TeamFolders
 
         FileRights.Give(Encoding.UTF8.GetBytes(folder.Home), 0, user.Group);
         SetMode(folder.Path, ForGroup);
-    }
-
-    public static bool IsOfTeam(AttemptFolder folder) =>
-        FileRights.User == 0 && FileCalls.StateOf(folder.Work) is { Owner: > 0 };
-
-    /// <summary>
-    /// Removes a folder in which another task of the team may still swap a folder for a link. Unlike .NET, rm works by
-    /// descriptors, so no such link leads it out.
-    /// </summary>
-    /// <exception cref="IOException">Something stays.</exception>
-    public static void Remove(string path)
-    {
-        var start = new ProcessStartInfo("/bin/rm", ["-rf", "--", path]) { RedirectStandardError = true };
-        using var rm = Process.Start(start)!;
-        var said = rm.StandardError.ReadToEnd();
-        rm.WaitForExit();
-        if (rm.ExitCode != 0) throw new IOException(said.Split('\n')[0]);
     }
 
     /// <param name="hasCached">Files of the cache may lie below it. They stay root's, and so unchanged.</param>

@@ -2,7 +2,7 @@ using System.Collections.Immutable;
 using System.Security.Cryptography;
 using System.Text;
 using Lepton.Agent.Attempts;
-using Lepton.Agent.Containers;
+using Lepton.Agent.Processes;
 using Lepton.Identity;
 using Lepton.Linux;
 using Lepton.Model;

@@ -1,6 +1,7 @@
 using System.Collections.Immutable;
 using System.Globalization;
-using Lepton.Agent.Containers;
+using Lepton.Agent.Attempts;
+using Lepton.Agent.Processes;
 
 namespace Lepton.Agent.Teams;
 

@@ -67,7 +67,7 @@ internal sealed record TaskVolumes(IReadOnlyList<Volume> All, string? Checkpoint
     }
 
     private static string WithIndex(string path, RunSpec run) =>
-        path.Replace("${index}", TaskVariables.IndexOf(run), StringComparison.Ordinal);
+        path.Replace("${index}", Placeholders.IndexOf(run), StringComparison.Ordinal);
 
     /// <summary>A mount point without its mount would take checkpoints that no other node finds.</summary>
     private static bool IsMounted(string path) => Directory.Exists(path)

@@ -10,8 +10,6 @@ internal sealed class SkewedClock(TimeSpan offset, int driftPerMillion)
 
     public TimeSpan Offset => offset;
 
-    public int DriftPerMillion => driftPerMillion;
-
     /// <summary>local = start + offset + now * (1 + drift).</summary>
     public DateTimeOffset At(long now) =>
         Start.AddTicks(now + offset.Ticks + (now / 1_000_000 * driftPerMillion) + (now % 1_000_000 * driftPerMillion / 1_000_000));

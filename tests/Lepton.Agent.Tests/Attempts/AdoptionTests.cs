@@ -22,7 +22,7 @@ public sealed class AdoptionTests : IAsyncDisposable
         await Within.Line(_bench.InTask(assignment.Attempt, "work/ready"));
         await Within.So(() => _bench.Data.Log(assignment.Attempt) == "one\n", "the first line has reached the region");
 
-        var host = new AttemptHost(_bench.Tools, _second);
+        var host = _bench.Parts.NewHost(_second);
         await host.Recover((a, s, e) => _adopted.Add((a, s, e)));
         await File.WriteAllTextAsync(_bench.InTask(assignment.Attempt, "work/go"), "");
         var end = await _second.HasEnded(assignment.Attempt);
@@ -63,7 +63,7 @@ public sealed class AdoptionTests : IAsyncDisposable
         var assignment = _bench.Assignment(["sh", "-c", "exit 9"]);
         var end = await _bench.Run(assignment);
 
-        await new AttemptHost(_bench.Tools, _second).Recover((a, s, e) => _adopted.Add((a, s, e)));
+        await _bench.Parts.NewHost(_second).Recover((a, s, e) => _adopted.Add((a, s, e)));
 
         var found = Assert.Single(_adopted);
         Assert.Equal(end with { Artifacts = [], Metrics = [] }, found.End! with { Artifacts = [], Metrics = [] });

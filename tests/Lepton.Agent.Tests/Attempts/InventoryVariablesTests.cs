@@ -1,4 +1,5 @@
 using Lepton.Agent.Attempts;
+using Lepton.Agent.Lifecycle;
 using Lepton.Agent.Tests.Kit;
 
 namespace Lepton.Agent.Tests.Attempts;
@@ -15,7 +16,7 @@ public sealed class InventoryVariablesTests
         Directory.CreateDirectory(folder.Path);
         var inventory = new Dictionary<string, string> { ["XLA_FLAGS"] = "usual", ["TPU_VISIBLE_CHIPS"] = "0" };
 
-        var made = TaskVariables.Make(assignment, bench.Tools.Node, folder, null, inventory, text => text, null);
+        var made = TaskVariables.Make(assignment, bench.Parts.Node, folder, null, inventory, text => text, null);
 
         Assert.Equal(("own", "0"), (made["XLA_FLAGS"], made["TPU_VISIBLE_CHIPS"]));
         Assert.Equal(

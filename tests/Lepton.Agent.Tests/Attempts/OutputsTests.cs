@@ -1,6 +1,6 @@
 using System.Text;
-using Lepton.Agent.Attempts;
 using Lepton.Agent.Disks;
+using Lepton.Agent.Lifecycle;
 using Lepton.Agent.Tests.Disks;
 using Lepton.Agent.Tests.Kit;
 using Lepton.Contracts;
@@ -158,7 +158,7 @@ public sealed class OutputsTests : IAsyncDisposable
     {
         var assignment = Assignment("head -c 3145728 /dev/zero >model.bin; echo s >small.txt", "model.bin,small.txt");
         var disk = new FakeDisk { Others = 998 << 20, Files = { [assignment.Attempt] = 1 << 20 } };
-        _bench.Tools.SharedDisk = new SharedDisk(disk);
+        _bench.Parts.SharedDisk = new SharedDisk(disk);
 
         var end = await _bench.Run(assignment);
 
@@ -198,7 +198,7 @@ public sealed class OutputsTests : IAsyncDisposable
         var other = _bench.NewAttempt();
         var disk = new FakeDisk { Others = 990 << 20, Files = { [other] = 9 << 20 } };
         disk.Looked = () => disk.Files.Clear();     // it ends
-        _bench.Tools.SharedDisk = new SharedDisk(disk);
+        _bench.Parts.SharedDisk = new SharedDisk(disk);
 
         var end = await _bench.Run(assignment);
 

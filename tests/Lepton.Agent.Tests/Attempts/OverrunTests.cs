@@ -1,6 +1,6 @@
 using Lepton.Agent.Attempts;
-using Lepton.Agent.Containers;
 using Lepton.Agent.Devices;
+using Lepton.Agent.Devices.Grants;
 using Lepton.Agent.Processes;
 using Lepton.Agent.Tests.Kit;
 using Lepton.Model;
@@ -20,7 +20,7 @@ public sealed class OverrunTests
         var devices = new Strict(pipes);
         await using var bench = new Bench(devices: devices);
         var grace = TimeSpan.FromMinutes(10);
-        var host = new AttemptHost(bench.Tools with { MpsGrace = grace }, bench.Reports);
+        var host = (bench.Parts with { MpsGrace = grace }).NewHost(bench.Reports);
         var assignment = bench.Assignment(["sh", "-c", Program], t => t with { Grace = grace });
         host.Start(assignment);
         await Within.Line(bench.InTask(assignment.Attempt, "work/ready"));

@@ -150,7 +150,7 @@ public sealed class SpareFoldersTests : IAsyncDisposable
     public async Task What_a_task_reports_from_a_used_folder_arrives()
     {
         await using var bench = new Bench(new LogLimits { LookEvery = TimeSpan.FromMinutes(1) });
-        var host = new AttemptHost(bench.Tools with { Spares = new SpareFolders(bench.Folder, _time) }, bench.Reports);
+        var host = (bench.Parts with { Spares = new SpareFolders(bench.Folder, _time) }).NewHost(bench.Reports);
         string[] quiet = ["true"], reports = ["sh", "-c", "echo loss 0.5 1 >$LEPTON_METRICS_FILE; echo said"];
         foreach (var command in new[] { quiet, quiet, quiet, reports, quiet, quiet })
         {

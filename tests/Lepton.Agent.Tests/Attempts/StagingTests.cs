@@ -2,6 +2,7 @@ using System.Formats.Tar;
 using System.Text;
 using Lepton.Agent.Attempts;
 using Lepton.Agent.Tests.Kit;
+using Lepton.Agent.Transfers;
 using Lepton.Contracts;
 using Lepton.Model;
 
@@ -146,7 +147,11 @@ public sealed class StagingTests : IAsyncDisposable
     [Fact]
     public async Task An_input_whose_region_is_away_is_asked_for_again_and_then_waited_for()
     {
-        var staging = new Staging(_bench.Tools, TenantId.Default) { Limit = TimeSpan.Zero, Home = s_other };
+        var staging = new Staging(_bench.Data, _bench.Parts.Cache, TenantId.Default)
+        {
+            Limit = TimeSpan.Zero,
+            Home = s_other,
+        };
         _bench.Data.FetchFails = new StoreUnavailableException("It is away.", unknown: false);
         var input = new InputRef($"artifact:{_bench.Data.Keep("x")}", null, 1);
 

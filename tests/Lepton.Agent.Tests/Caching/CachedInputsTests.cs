@@ -1,6 +1,7 @@
 using Lepton.Agent.Attempts;
 using Lepton.Agent.Tests.Data;
 using Lepton.Agent.Tests.Kit;
+using Lepton.Agent.Transfers;
 using Lepton.Contracts;
 using Lepton.Model;
 
@@ -94,7 +95,7 @@ public sealed class CachedInputsTests : IAsyncLifetime
 
         Assert.Equal(AttemptEndCause.Internal, end.Cause);
         Assert.Contains(why, end.Message, StringComparison.Ordinal);
-        Assert.Equal(0, _bench.Tools.Cache.Bytes);
+        Assert.Equal(0, _bench.Parts.Cache.Bytes);
     }
 
     [Fact]
@@ -104,7 +105,7 @@ public sealed class CachedInputsTests : IAsyncLifetime
 
         var output = await Output(_bench.Assignment(["cat", "${input}"], run: run => run with { Input = artifact }));
 
-        Assert.Equal(("rows", 0), (output, _bench.Tools.Cache.Bytes));
+        Assert.Equal(("rows", 0), (output, _bench.Parts.Cache.Bytes));
     }
 
     [Fact]
@@ -147,7 +148,7 @@ public sealed class CachedInputsTests : IAsyncLifetime
         await Read("vision", "d/same", "old");
 
         Assert.Equal("d new\nweights", await Read(team, "d/same", "new"));
-        Assert.Equal((asked, 20 << 20), (_web.Asked.Count, _bench.Tools.Cache.Bytes));
+        Assert.Equal((asked, 20 << 20), (_web.Asked.Count, _bench.Parts.Cache.Bytes));
     }
 
     private Assignment Reading(string script, PinnedInput input, Func<RunSpec, RunSpec>? run = null) =>

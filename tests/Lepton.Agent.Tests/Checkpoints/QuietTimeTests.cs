@@ -1,5 +1,4 @@
 using Lepton.Agent.Checkpoints;
-using Lepton.Agent.Data;
 using Lepton.Linux;
 
 namespace Lepton.Agent.Tests.Checkpoints;

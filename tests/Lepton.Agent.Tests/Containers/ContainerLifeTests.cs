@@ -2,6 +2,8 @@ using System.Collections.Immutable;
 using System.Globalization;
 using Lepton.Agent.Attempts;
 using Lepton.Agent.Containers;
+using Lepton.Agent.Devices.Grants;
+using Lepton.Agent.Lifecycle;
 using Lepton.Agent.Processes;
 using Lepton.Agent.Tests.Kit;
 using Lepton.Model;
@@ -133,7 +135,7 @@ public sealed class ContainerLifeTests : IAsyncDisposable
         await _bench.Reports.HasStarted(assignment.Attempt);
         await Within.Line(_bench.InTask(assignment.Attempt, "work/up"));
         var (second, adopted) = (new Reports(), new List<Assignment>());
-        var host = new AttemptHost(_bench.Tools with { Containers = null }, second);
+        var host = (_bench.Parts with { Containers = null }).NewHost(second);
         await host.Recover((a, _, _) => adopted.Add(a));
         Assert.Single(_engine.Names);
 
@@ -156,7 +158,7 @@ public sealed class ContainerLifeTests : IAsyncDisposable
         await Within.Line(_bench.InTask(assignment.Attempt, "work/up"));
 
         var (second, host) = (new Reports(), (AttemptHost?)null);
-        host = new AttemptHost(_bench.Tools, second);
+        host = _bench.Parts.NewHost(second);
         await host.Recover((_, _, _) => { });
 
         Assert.Equal(["lepton-of-another", AttemptContainer.NameOf(assignment.Attempt)], _engine.Names);
@@ -286,8 +288,8 @@ public sealed class ContainerLifeTests : IAsyncDisposable
         _engine.Says("""{"host": {"cgroupVersion": "v2", "cgroupControllers": ["cpu", "memory"]}}""");
         Assert.Null(await Probe(_engine.Program));
         _engine.Says("""["name=seccomp,profile=builtin","name=rootless"]""");
-        Assert.Null(await _bench.Tools.Containers!.Probe(TestContext.Current.CancellationToken));
-        Assert.Equal("0:0", _bench.Tools.Containers.User);
+        Assert.Null(await _bench.Parts.Containers!.Probe(TestContext.Current.CancellationToken));
+        Assert.Equal("0:0", _bench.Parts.Containers.User);
 
         Task<string?> Probe(string program) => new ContainerEngine(EngineKind.Podman, program, _bench.Folder, true)
             .Probe(TestContext.Current.CancellationToken);

@@ -1,4 +1,5 @@
 using Lepton.Agent.Containers;
+using Lepton.Agent.Devices.Grants;
 using Lepton.Model;
 
 namespace Lepton.Agent.Tests.Containers;

@@ -16,7 +16,7 @@ public sealed class EngineOutageTests : IAsyncDisposable
         _bench = new Bench(containers: _engine.Of);
     }
 
-    private string? Condition => _bench.Tools.Conditions.Of(NodeConditionKind.Engine);
+    private string? Condition => _bench.Parts.Conditions.Of(NodeConditionKind.Engine);
 
     public async ValueTask DisposeAsync()
     {
@@ -57,8 +57,8 @@ public sealed class EngineOutageTests : IAsyncDisposable
     [Fact]
     public async Task The_condition_follows_the_engine()
     {
-        var tools = _bench.Tools;
-        var watch = new EngineWatch(tools.Containers!, tools.Conditions, tools.Clock, tools.Log);
+        var parts = _bench.Parts;
+        var watch = new EngineWatch(parts.Containers!, parts.Conditions, parts.Clock, parts.Log);
         foreach (var isDown in (bool[])[true, false, true, false])
         {
             _engine.IsDown(isDown);

@@ -1,4 +1,4 @@
-using Lepton.Agent.Containers;
+using Lepton.Agent.Devices.Grants;
 using Lepton.Agent.Devices.Isolation;
 
 namespace Lepton.Agent.Tests.Containers;

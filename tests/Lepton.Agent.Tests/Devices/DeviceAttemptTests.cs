@@ -1,4 +1,3 @@
-using Lepton.Agent.Attempts;
 using Lepton.Agent.Processes;
 using Lepton.Agent.Tests.Kit;
 using Lepton.Cuda.Tests.Fakes;
@@ -159,7 +158,7 @@ public sealed class DeviceAttemptTests
         await next.Open();
         next.Begin(kit.News, SessionKit.Bare);
         var second = new Reports();
-        var host = new AttemptHost(bench.Tools with { Devices = next }, second);
+        var host = (bench.Parts with { Devices = next }).NewHost(second);
 
         await host.Recover((_, _, _) => { });
         await Within.So(() => next.Holds.All.Any(h => h.Meter.SoFar().BusySeconds > before), "metering goes on from where it was");

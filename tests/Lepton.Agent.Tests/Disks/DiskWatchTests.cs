@@ -1,4 +1,5 @@
 using Lepton.Agent.Disks;
+using Lepton.Agent.Lifecycle;
 using Lepton.Agent.Tests.Kit;
 using Lepton.Model;
 using Microsoft.Extensions.Logging.Abstractions;

@@ -45,9 +45,9 @@ public sealed class FullDiskTests
             Assert.Contains("is full. Free space", end.Message, StringComparison.Ordinal);
 
             File.Delete(filler);
-            Assert.NotNull(bench.Tools.Conditions.Of(NodeConditionKind.Disk));
-            bench.Tools.Probes.Disk(isThorough: false);
-            Assert.Null(bench.Tools.Conditions.Of(NodeConditionKind.Disk));
+            Assert.NotNull(bench.Parts.Conditions.Of(NodeConditionKind.Disk));
+            bench.Parts.Probes.Disk(isThorough: false);
+            Assert.Null(bench.Parts.Conditions.Of(NodeConditionKind.Disk));
             Assert.True(Lepton.Agent.Health.DiskProbe.Run(readOnly, isThorough: false)?.IsBroken);
             Assert.Equal(AttemptEndCause.Completed, (await bench.Run(bench.Assignment(["true"]))).Cause);
             DocSection.IsTrue("infra/docs/reference/bad-days.md", "agent", Rows(refused.Message.Replace(bench.Folder, "/var/lib/lepton-agent", StringComparison.Ordinal), ReadOnly(readOnly)));
@@ -81,7 +81,7 @@ public sealed class FullDiskTests
         Assert.Contains("fetched: The disk of this machine is full", meanwhile.Message, StringComparison.Ordinal);
         Assert.Contains("the disk of this node is too full", before.Message, StringComparison.Ordinal);
         Assert.True(meanwhile.IsNodeFault && before is { IsNodeFault: true, ProgramCause: AttemptEndCause.Internal });
-        Assert.Equal(0, bench.Tools.Cache.Bytes);
+        Assert.Equal(0, bench.Parts.Cache.Bytes);
         File.Delete(filler);
         bench.Data.Sign = web.Sign;
         Assert.Equal(AttemptEndCause.Completed, (await Run()).Cause);
@@ -103,8 +103,8 @@ public sealed class FullDiskTests
 
         bench.Host.Forget(task.Attempt);
         await bench.Host.Drained();
-        bench.Tools.Environments.Reclaim();
-        Assert.Null(bench.Tools.Probes.Disk(isThorough: true));
+        bench.Parts.Environments.Reclaim();
+        Assert.Null(bench.Parts.Probes.Disk(isThorough: true));
     }
 
     [Fact]

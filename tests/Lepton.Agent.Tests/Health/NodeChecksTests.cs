@@ -11,7 +11,7 @@ public sealed class NodeChecksTests : IAsyncDisposable
 
     private string Fixed => Path.Combine(_bench.Folder, "fixed");
 
-    private NodeConditions Conditions => _bench.Tools.Conditions;
+    private NodeConditions Conditions => _bench.Parts.Conditions;
 
     public ValueTask DisposeAsync() => _bench.DisposeAsync();
 
@@ -156,7 +156,7 @@ public sealed class NodeChecksTests : IAsyncDisposable
         Assert.True(end is { Cause: AttemptEndCause.NotStarted, IsNodeFault: true, ProgramCause: null }, end.Message);
         Assert.Equal(end.Message, Conditions.Of(NodeConditionKind.Processes));
         obstacle.Delete();
-        await _bench.Tools.Probes.Processes();
+        await _bench.Parts.Probes.Processes();
         Assert.Null(Conditions.Of(NodeConditionKind.Processes));
         Assert.False((await _bench.Run(_bench.Assignment(["no-such-program"]))).IsNodeFault);
     }
@@ -175,7 +175,7 @@ public sealed class NodeChecksTests : IAsyncDisposable
     }
 
     private NodeChecks Use(NodeCheck check) =>
-        _bench.Tools.Checks = new([check], _bench.Folder, Conditions, TestContext.Current.CancellationToken)
+        _bench.Parts.Checks = new([check], _bench.Folder, Conditions, TestContext.Current.CancellationToken)
         {
             Links = Links(),
             Devices = () => [Gpu("a"), Gpu("b")],

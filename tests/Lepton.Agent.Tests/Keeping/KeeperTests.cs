@@ -1,3 +1,4 @@
+using Lepton.Agent.Keeping;
 using Lepton.Agent.Processes;
 using Lepton.Agent.Tests.Kit;
 using Lepton.Model;

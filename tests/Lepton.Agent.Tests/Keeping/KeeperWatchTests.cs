@@ -1,5 +1,4 @@
 using System.Net.Sockets;
-using Lepton.Agent.Attempts;
 using Lepton.Agent.Keeping;
 using Lepton.Agent.Processes;
 using Lepton.Agent.Tests.Kit;

@@ -5,6 +5,7 @@ using Lepton.Agent.Containers;
 using Lepton.Agent.Devices;
 using Lepton.Agent.Devices.Isolation;
 using Lepton.Agent.Keeping;
+using Lepton.Agent.Lifecycle;
 using Lepton.Agent.Logs;
 using Lepton.Agent.Processes;
 using Lepton.Agent.Teams;
@@ -24,7 +25,7 @@ internal sealed class Bench : IAsyncDisposable
 
     public Bench(LogLimits? logs = null, IAttemptDevices? devices = null, Func<string, CgroupTree>? cgroups = null, string? below = null, Func<string, ContainerEngine>? containers = null, TimeSpan? gangNews = null,
         Func<string, TeamGate>? teams = null,
-        Func<AttemptTools, Lepton.Agent.Pods.PodSite>? pods = null,
+        Func<AgentParts, Lepton.Agent.Pods.PodSite>? pods = null,
         long? cacheSize = null)
     {
         Folder = below is null ? Directory.CreateTempSubdirectory("lepton-agent-").FullName : Directory.CreateDirectory(Path.Combine(below, $"lepton-agent-{Guid.NewGuid().ToString("N")[..6]}")).FullName;
@@ -32,7 +33,7 @@ internal sealed class Bench : IAsyncDisposable
         Deadline.Renew(Clock.GetUtcNow() + TimeSpan.FromMinutes(10));
         Sweeper = new TreeSweeper(Exits, NullLogger.Instance);
         Keepers = new Keepers(Folder, Exits);
-        Tools = new AttemptTools(
+        Parts = new AgentParts(
             new NodeId(FakeRegionData.Region, "n01"), Folder, Clock, Deadline, Keepers, Exits, Sweeper, Data,
             logs ?? new LogLimits { LookEvery = TimeSpan.FromMilliseconds(20) }, NullLogger.Instance)
         {
@@ -42,9 +43,9 @@ internal sealed class Bench : IAsyncDisposable
             GangNewsWithin = gangNews,
             Cache = new(Folder, CacheLimits.Of(Folder, cacheSize) with { SpareBytes = 0 }, Clock, NullLogger.Instance),
         };
-        if (teams is not null) Tools = Tools with { Teams = teams(Folder) };
-        if (pods is not null) Tools = Tools with { Pods = pods(Tools) };
-        Host = new AttemptHost(Tools, Reports);
+        if (teams is not null) Parts = Parts with { Teams = teams(Folder) };
+        if (pods is not null) Parts = Parts with { Pods = pods(Parts) };
+        Host = Parts.NewHost(Reports);
     }
 
     public string Folder { get; }
@@ -63,7 +64,7 @@ internal sealed class Bench : IAsyncDisposable
 
     public Reports Reports { get; } = new();
 
-    public AttemptTools Tools { get; }
+    public AgentParts Parts { get; }
 
     public AttemptHost Host { get; }
 
@@ -152,7 +153,7 @@ internal sealed class Bench : IAsyncDisposable
         if (_heldGuard is { } guard) Native.Kill(guard, Native.SigCont);
         await Within.Limit(Task.WhenAll(_attempts.Select(a => Sweeper.Gone(a, null))), "the last process of the test to end");
         await Within.Limit(Host.Drained(), "the host to finish what it has begun");
-        await Tools.Cache.Synced.ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
+        await Parts.Cache.Synced.ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
         Keepers.Dispose();
         await Within.So(() => Keepers.Processes.All(pid => ProcStat.Read(pid) is not { IsLiving: true }), "the keeper to end, having nothing to do");
         await Sweeper.DisposeAsync();

@@ -1,7 +1,9 @@
 using System.Collections.Immutable;
 using Lepton.Agent.Attempts;
+using Lepton.Agent.Checkpoints;
 using Lepton.Agent.Environments;
 using Lepton.Agent.Health;
+using Lepton.Agent.Lifecycle;
 using Lepton.Agent.Serving;
 using Lepton.Agent.Teams;
 using Lepton.Agent.Tests.Kit;
@@ -39,7 +41,7 @@ public sealed class EffectOrderTests : IAsyncDisposable
         });
         _folder = AttemptFolder.Of(_bench.Folder, _task.Attempt);
         _world = new RecordedWorld(_timeline, _bench.Data, _bench.Reports);
-        var tools = _bench.Tools with
+        var parts = _bench.Parts with
         {
             Teams = new TeamGate([], TeamIsolation.Exclusive, null),
             Environments = new(_bench.Folder, _bench.Clock)
@@ -51,14 +53,14 @@ public sealed class EffectOrderTests : IAsyncDisposable
             Data = _world,
         };
         NodeCheck check = new("touch", ["touch", InState("checked")]) { When = CheckTimes.BeforeGang };
-        tools.Checks = new([check], _bench.Folder, tools.Conditions, CancellationToken.None);
-        _host = new AttemptHost(tools, _world);
+        parts.Checks = new([check], _bench.Folder, parts.Conditions, CancellationToken.None);
+        _host = parts.NewHost(_world);
 
-        _timeline.Facts["replica"] = () => tools.Replicas.Find(_task.Attempt.ToString()) is not null;
-        _timeline.Facts["team"] = () => KeepsOthersOut(tools.Teams);
+        _timeline.Facts["replica"] = () => parts.Replicas.Find(_task.Attempt.ToString()) is not null;
+        _timeline.Facts["team"] = () => KeepsOthersOut(parts.Teams);
         _timeline.Facts["inputs"] = () => File.Exists(InAttempt("inputs"));
         _timeline.Facts["restored"] = () => File.Exists(InAttempt("restore/weights"));
-        _timeline.Facts["environment"] = () => IsInUse(tools.Environments);
+        _timeline.Facts["environment"] = () => IsInUse(parts.Environments);
         _timeline.Facts["pipes"] = () => Directory.Exists(InAttempt("map"));
         _timeline.Facts["checked"] = () => File.Exists(InState("checked"));
         _timeline.Facts["end"] = () => _folder.ReadEnd() is not null;

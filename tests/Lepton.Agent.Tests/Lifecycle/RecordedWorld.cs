@@ -1,8 +1,8 @@
 using System.Collections.Immutable;
 using Lepton.Agent.Attempts;
-using Lepton.Agent.Containers;
 using Lepton.Agent.Data;
 using Lepton.Agent.Devices;
+using Lepton.Agent.Devices.Grants;
 using Lepton.Agent.Processes;
 using Lepton.Agent.Tests.Kit;
 using Lepton.Model;

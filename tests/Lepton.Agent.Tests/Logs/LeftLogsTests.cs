@@ -28,7 +28,7 @@ public sealed class LeftLogsTests
 
         await Within.So(() => bench.Data.IsComplete(attempt), "the log is whole");
         Assert.Equal("begin\nthe reason\n", bench.Data.Log(attempt));
-        await bench.Tools.LeftLogs.Settled(CancellationToken.None);
+        await bench.Parts.LeftLogs.Settled(CancellationToken.None);
         Assert.Empty(Directory.GetFiles(Path.Combine(bench.Folder, "logs")));
     }
 

@@ -1,6 +1,7 @@
 using System.Collections.Concurrent;
 using System.Collections.Immutable;
 using Lepton.Agent.Attempts;
+using Lepton.Agent.Lifecycle;
 using Lepton.Agent.Tests.Kit;
 using Lepton.Model;
 using Lepton.Scheduling.StateMachines.Agents;
@@ -227,7 +228,7 @@ public sealed class AgentLoopTests : IAsyncDisposable
     public async Task What_an_earlier_agent_left_keeps_its_own_grace()
     {
         var orders = new OrdersOnly();
-        var machine = new AgentMachine(_bench.Tools.Node, 1, s_spec, s_settings);
+        var machine = new AgentMachine(_bench.Parts.Node, 1, s_spec, s_settings);
         var loop = new AgentLoop(machine, _link, _bench.Deadline.Renew, _bench.Clock, NullLogger.Instance);
         var running = _bench.Assignment(["sleep", "600"], t => t with { Grace = TimeSpan.FromMinutes(7) });
         _bench.Host.Start(running);
@@ -245,9 +246,9 @@ public sealed class AgentLoopTests : IAsyncDisposable
 
     private void Begin()
     {
-        var machine = new AgentMachine(_bench.Tools.Node, 1, s_spec, s_settings);
+        var machine = new AgentMachine(_bench.Parts.Node, 1, s_spec, s_settings);
         var loop = _loop = new AgentLoop(machine, _link, _bench.Deadline.Renew, _bench.Clock, _said);
-        var host = new AttemptHost(_bench.Tools, loop);
+        var host = _bench.Parts.NewHost(loop);
         _running = Task.Run(async () =>
         {
             await loop.Adopt(host);

@@ -1,4 +1,5 @@
 using Lepton.Agent.Attempts;
+using Lepton.Agent.Keeping;
 using Lepton.Agent.Processes;
 using Lepton.Agent.Tests.Kit;
 

@@ -34,5 +34,5 @@ public sealed class PodmanRunnerTests : RunnerContract
         template with { Image = PodmanImage.Name, Demand = new Demand(new Capacity(500, 64 << 20)) };
 
     private protected override bool IsFrozen() =>
-        Bench.Tools.Containers!.ContainerOf(Attempt).Inspect().GetAwaiter().GetResult() is { Status: "paused" };
+        Bench.Parts.Containers!.ContainerOf(Attempt).Inspect().GetAwaiter().GetResult() is { Status: "paused" };
 }

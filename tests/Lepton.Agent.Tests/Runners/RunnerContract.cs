@@ -2,7 +2,6 @@ using System.Globalization;
 using Lepton.Agent.Attempts;
 using Lepton.Agent.Keeping;
 using Lepton.Agent.Processes;
-using Lepton.Agent.Runners;
 using Lepton.Agent.Tests.Kit;
 using Lepton.Model;
 
@@ -35,7 +34,7 @@ public abstract class RunnerContract : IAsyncLifetime
     {
         GC.SuppressFinalize(this);
         if (_bench is null) return;
-        if (_execution is not null) await new RunnerSet(Bench.Tools).For(_assignment).Remove(Attempt, Folder);
+        if (_execution is not null) await Bench.Parts.NewRunners().For(_assignment).Remove(Attempt, Folder);
         _later.ForEach(keepers => keepers.Dispose());
         await _bench.DisposeAsync();
     }
@@ -93,7 +92,7 @@ public abstract class RunnerContract : IAsyncLifetime
         _assignment = Bench.Assignment(["/bin/true"], OfRunner);
         Folder.Create(_assignment);
 
-        Assert.Null(new RunnerSet(Bench.Tools).For(_assignment).Find(_assignment, Folder));
+        Assert.Null(Bench.Parts.NewRunners().For(_assignment).Find(_assignment, Folder));
     }
 
     [Fact]
@@ -222,9 +221,9 @@ public abstract class RunnerContract : IAsyncLifetime
             ["/bin/sh", "-c", script], template => change(OfRunner(template) with { Grace = TimeSpan.Zero }));
         Folder.Create(_assignment);
         var cancel = TestContext.Current.CancellationToken;
-        using var inputs = new AttemptInputs(Bench.Tools, _assignment, Folder);
-        var workload = await new Preparation(Bench.Tools, inputs).Prepare(_assignment, Folder, cancel);
-        var start = await new RunnerSet(Bench.Tools).For(_assignment).Prepare(workload, cancel);
+        var runner = Bench.Parts.NewRunners().For(_assignment);
+        using var run = Bench.Parts.NewRun(_assignment, Folder, runner, Bench.Reports);
+        var start = await run.Prepare(cancel);
         _execution = await start();
         await Within.Line(InWork("up"));
         return _execution;
@@ -265,7 +264,7 @@ public abstract class RunnerContract : IAsyncLifetime
         var keepers = new Keepers(Bench.Folder, Bench.Exits);
         _later.Add(keepers);
         await keepers.Join();
-        var runner = new RunnerSet(Bench.Tools with { Keepers = keepers }).For(_assignment);
+        var runner = (Bench.Parts with { Keepers = keepers }).NewRunners().For(_assignment);
         return Assert.IsAssignableFrom<IExecution>(runner.Find(_assignment, Folder));
     }
 }

@@ -1,5 +1,4 @@
 using System.Text;
-using Lepton.Agent.Attempts;
 using Lepton.Agent.Processes;
 using Lepton.Agent.Tests.Kit;
 using Lepton.Links;
@@ -50,7 +49,7 @@ public abstract class SessionContract : IAsyncLifetime
         var expected = $"green hush {attempt.Task}\nup\n";
         Assert.Equal(expected, await Desk.Output(attempt, script));
 
-        var next = new AttemptHost(Bench.Tools, new Reports());
+        var next = Bench.Parts.NewHost(new Reports());
         await next.Recover((_, _, _) => { });
         await using var later = await SessionDesk.Of(next);
 

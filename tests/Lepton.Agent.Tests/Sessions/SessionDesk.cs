@@ -1,7 +1,7 @@
 using System.Net;
 using System.Net.WebSockets;
 using System.Text;
-using Lepton.Agent.Attempts;
+using Lepton.Agent.Lifecycle;
 using Lepton.Agent.Serving;
 using Lepton.Agent.Tests.Kit;
 using Lepton.Agent.Tunnels;

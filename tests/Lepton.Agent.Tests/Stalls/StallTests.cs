@@ -1,4 +1,4 @@
-using Lepton.Agent.Attempts;
+using Lepton.Agent.Lifecycle;
 using Lepton.Agent.Tests.Kit;
 using Lepton.Model;
 
@@ -35,7 +35,7 @@ public sealed class StallTests : IAsyncDisposable
     [InlineData("no-such-program", 600, "progress.onStall ended with exit code 127")]
     public async Task A_dump_is_bounded_and_cannot_keep_the_attempt(string command, int seconds, string logged)
     {
-        var host = new AttemptHost(_bench.Tools with { DumpLimit = TimeSpan.FromSeconds(seconds) }, _bench.Reports);
+        var host = (_bench.Parts with { DumpLimit = TimeSpan.FromSeconds(seconds) }).NewHost(_bench.Reports);
         var attempt = await Start(host, "sleep 600", s_policy with { OnStall = [.. command.Split(' ')] });
 
         host.Stop(attempt, AttemptEndCause.Stalled, TimeSpan.Zero);
@@ -48,7 +48,7 @@ public sealed class StallTests : IAsyncDisposable
     public async Task A_checkpoint_on_a_volume_is_progress()
     {
         var volume = Directory.CreateDirectory(Path.Combine(_bench.Folder, "volume", "run")).Parent!.FullName;
-        var host = new AttemptHost(_bench.Tools with { Volumes = [new("data", volume, true, [])] }, _bench.Reports);
+        var host = (_bench.Parts with { Volumes = [new("data", volume, true, [])] }).NewHost(_bench.Reports);
         var assignment = _bench.Assignment(
             ["sh", "-c", "while sleep 0.1; do echo state >$CHECKPOINT_DIR/state; done"],
             task => task with { Progress = s_policy, Volumes = ["data"], CheckpointPath = "data/run" });

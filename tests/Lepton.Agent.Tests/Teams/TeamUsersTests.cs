@@ -1,6 +1,5 @@
 using Lepton.Agent.Attempts;
 using Lepton.Agent.Containers;
-using Lepton.Agent.Runners;
 using Lepton.Agent.Teams;
 using Lepton.Agent.Tests.Kit;
 using Lepton.Model;

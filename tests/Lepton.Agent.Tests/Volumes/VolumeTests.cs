@@ -1,5 +1,5 @@
-using Lepton.Agent.Attempts;
 using Lepton.Agent.Containers;
+using Lepton.Agent.Lifecycle;
 using Lepton.Agent.Tests.Kit;
 using Lepton.Agent.Tests.Runners;
 using Lepton.Agent.Volumes;
@@ -85,7 +85,7 @@ public sealed class VolumeTests : IDisposable
     }
 
     private static AttemptHost Host(Bench bench, params string[] volumes) =>
-        new(bench.Tools with { Volumes = Volume.Parse(volumes, bench.Folder, []) }, bench.Reports);
+        (bench.Parts with { Volumes = Volume.Parse(volumes, bench.Folder, []) }).NewHost(bench.Reports);
 
     private string Mounted(string name, string more = "")
     {

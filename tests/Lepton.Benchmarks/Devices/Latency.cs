@@ -1,8 +1,8 @@
 using System.Diagnostics;
 using Lepton.Agent;
-using Lepton.Agent.Attempts;
 using Lepton.Agent.Devices;
 using Lepton.Agent.Devices.Sources;
+using Lepton.Agent.Lifecycle;
 using Lepton.Model;
 using Lepton.Scheduling.StateMachines.Agents;
 using Microsoft.Extensions.Logging.Abstractions;

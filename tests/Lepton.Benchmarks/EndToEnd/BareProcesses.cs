@@ -1,4 +1,5 @@
 using System.Diagnostics;
+using Lepton.Agent;
 using Lepton.Agent.Keeping;
 
 namespace Lepton.Benchmarks.EndToEnd;

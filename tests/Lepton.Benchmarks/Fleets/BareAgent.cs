@@ -1,7 +1,7 @@
 using System.Collections.Concurrent;
 using System.Collections.Immutable;
 using Lepton.Agent;
-using Lepton.Agent.Attempts;
+using Lepton.Agent.Lifecycle;
 using Lepton.Agent.Link;
 using Lepton.Agent.Tunnels;
 using Lepton.Identity;

@@ -26,6 +26,9 @@ public sealed class LayersTests
         Assert.True(faults.Count == 0, string.Join('\n', faults));
     }
 
+    [Fact]
+    public void The_agent_has_no_back_edge() => Assert.Empty(ProjectLayers.All["Lepton.Agent"].BackEdges);
+
     [Theory]
     [InlineData("using P.High; namespace P.Low; class A { Top? top; }", "Top")]
     [InlineData("namespace P.Low; class A { int size = High.Top.Size; }", "Top")]

@@ -10,6 +10,18 @@ internal sealed record ProjectLayers(string[] Order, string[] BackEdges)
 
     public static readonly Dictionary<string, ProjectLayers> All = new()
     {
+        ["Lepton.Agent"] = new(
+            [
+                Others, "Processes", "StateLock.cs", "ParentWatch.cs", "Keeping", "Data", "Logs",
+                "Attempts",
+                "Disks", "Spot", "PowerOff", "Environments", "Gangs", "Metrics", "Caching", "Devices", "Teams",
+                "Transfers", "Maps", "Pods", "Repairs", "Volumes", "Checkpoints", "Health", "Containers", "Runners",
+                "Sessions", "Serving", "Stalls",
+                "Options", "Services", "Cluster", "Tunnels", "Link",
+                "Lifecycle",
+                "AgentLoop.cs", "AgentParts.cs", "AttemptWiring.cs", "AgentProcess.cs", "Bridge", "Program.cs",
+            ],
+            []),
         ["Lepton.Hosting"] = new(
             [
                 "Blobs", "Artifacts", "Storage", "Silos", "Logs", "Retention", "Configuration", "Federation",

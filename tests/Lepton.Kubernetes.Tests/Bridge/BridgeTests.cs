@@ -4,6 +4,7 @@ using k8s;
 using k8s.Models;
 using Lepton.Agent.Bridge;
 using Lepton.Agent.Cluster;
+using Lepton.Agent.Options;
 using Lepton.Agent.Pods;
 using Lepton.Client;
 using Lepton.Client.Wire;

@@ -1,4 +1,5 @@
 using System.Globalization;
+using Lepton.Agent.Processes;
 using Lepton.Model;
 
 namespace Lepton.Agent.Devices.Isolation;

@@ -1,4 +1,4 @@
-using Lepton.Agent.Runners;
+using Lepton.Agent.Attempts;
 using Lepton.Model;
 
 namespace Lepton.Agent.Devices.Isolation;

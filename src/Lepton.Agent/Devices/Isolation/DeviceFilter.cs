@@ -1,5 +1,4 @@
 using System.Runtime.InteropServices;
-using Lepton.Agent.Keeping;
 
 namespace Lepton.Agent.Devices.Isolation;
 

@@ -1,6 +1,5 @@
 using System.Runtime.InteropServices;
-using Lepton.Agent.Containers;
-using Lepton.Agent.Services;
+using Lepton.Agent.Processes;
 using Lepton.Linux;
 
 namespace Lepton.Agent.Devices.Isolation;
@@ -34,7 +33,8 @@ internal sealed class SharedMemory(string folder)
             if (OperatingSystem.IsLinux()) Directory.CreateDirectory(folder, Private);
             Make(Name, 1);
             var command = Wrap(Name, ["true"]);
-            var call = await EngineCall.Run(command[0], command.Skip(1), Systemd.CallLimit, CancellationToken.None);
+            var limit = TimeSpan.FromSeconds(30);
+            var call = await EngineCall.Run(command[0], command.Skip(1), limit, CancellationToken.None);
             Remove(Name);
             return call.Ok ? null : call.Why;
         }

@@ -1,4 +1,5 @@
 using Lepton.Agent.Devices.Isolation;
+using Lepton.Agent.Processes;
 using Lepton.Agent.Tests.Kit;
 using Lepton.Model;
 
@@ -29,7 +30,7 @@ public sealed class CgroupTreeTests
     {
         await using var bench = new Bench(cgroups: Tree);
         var assignment = bench.Assignment(["sh", "-c", "echo $$ >mine; echo \"$0\"", "an argument with $signs"], t => t with { Demand = new Demand(new Capacity(1500, 64L << 20)) });
-        var group = bench.Tools.Cgroups!.Of(assignment.Attempt);
+        var group = bench.Parts.Cgroups!.Of(assignment.Attempt);
 
         var end = await bench.Run(assignment);
 
@@ -55,7 +56,7 @@ public sealed class CgroupTreeTests
 
         var parent = await desk.Output(task.Attempt, "echo $PPID");
 
-        Assert.Equal(parent.Trim(), Read(bench.Tools.Cgroups!.Of(task.Attempt), "cgroup.procs"));
+        Assert.Equal(parent.Trim(), Read(bench.Parts.Cgroups!.Of(task.Attempt), "cgroup.procs"));
     }
 
     [Fact]
@@ -63,7 +64,7 @@ public sealed class CgroupTreeTests
     {
         await using var bench = new Bench(cgroups: Tree);
         var assignment = bench.Assignment(["sh", "-c", "kill -KILL $$"], t => t with { Demand = new Demand(new Capacity(100, 64L << 20)) });
-        var group = bench.Tools.Cgroups!.Of(assignment.Attempt);
+        var group = bench.Parts.Cgroups!.Of(assignment.Attempt);
         Directory.CreateDirectory(group.Path);
         await File.WriteAllTextAsync(Path.Combine(group.Path, "memory.events"), "low 0\nhigh 0\noom 1\noom_kill 1\noom_group_kill 1\n", TestContext.Current.CancellationToken);
 
@@ -80,7 +81,7 @@ public sealed class CgroupTreeTests
     {
         await using var bench = new Bench(cgroups: Tree);
         var assignment = bench.Assignment(["false"]);
-        var group = Directory.CreateDirectory(bench.Tools.Cgroups!.Of(assignment.Attempt).Path);
+        var group = Directory.CreateDirectory(bench.Parts.Cgroups!.Of(assignment.Attempt).Path);
         await File.WriteAllTextAsync(Path.Combine(group.FullName, file), events);
 
         Assert.Contains(said, (await bench.Run(assignment)).Message, StringComparison.Ordinal);

@@ -1,6 +1,5 @@
 using Lepton.Agent.Attempts;
 using Lepton.Agent.Devices.Isolation;
-using Lepton.Agent.Runners;
 using Lepton.Agent.Tests.Kit;
 using Lepton.Model;
 
@@ -22,9 +21,9 @@ public sealed class ConfinementTests : IAsyncDisposable
         };
         confinement.Adopt(Member(2, "c", start: 1).Assignment);
 
-        var first = confinement.Enter(Member(0, "a"), _bench.Tools.Node, 1, default);
+        var first = confinement.Enter(Member(0, "a"), _bench.Parts.Node, 1, default);
         Assert.False(first.IsCompleted);
-        await Task.WhenAll(first, confinement.Enter(Member(1, "b"), _bench.Tools.Node, 1, default));
+        await Task.WhenAll(first, confinement.Enter(Member(1, "b"), _bench.Parts.Node, 1, default));
 
         Assert.Equal(["ab", "ab"], allowed.Values);
         confinement.Leave(Member(1, "b").Attempt);
@@ -49,7 +48,7 @@ public sealed class ConfinementTests : IAsyncDisposable
         {
             Attempt = new(new TaskId(new JobId(new RegionId("r"), "j"), index), 1),
             Devices = [new(device, default, 1000, 0)],
-            GangNodes = [_bench.Tools.Node, _bench.Tools.Node],
+            GangNodes = [_bench.Parts.Node, _bench.Parts.Node],
         };
         var none = new Dictionary<string, string>();
         return new(assignment, AttemptFolder.Of("/state", assignment.Attempt), [], null, none, none, null);

@@ -1,0 +1,129 @@
+using System.Diagnostics.CodeAnalysis;
+using Lepton.Agent.Attempts;
+using Lepton.Agent.Checkpoints;
+using Lepton.Agent.Environments;
+using Lepton.Agent.Gangs;
+using Lepton.Agent.Health;
+using Lepton.Agent.Lifecycle;
+using Lepton.Agent.Logs;
+using Lepton.Agent.Maps;
+using Lepton.Agent.Metrics;
+using Lepton.Agent.Runners;
+using Lepton.Agent.Serving;
+using Lepton.Agent.Sessions;
+using Lepton.Agent.Stalls;
+using Lepton.Agent.Teams;
+using Lepton.Agent.Transfers;
+using Lepton.Model;
+
+namespace Lepton.Agent;
+
+/// <summary>Builds the host, the runners and the parts of each attempt. It lists the runners and the hooks.</summary>
+internal static class AttemptWiring
+{
+    public static AttemptHost NewHost(this AgentParts parts, IAttemptReports reports) => new(
+        parts.StateFolder,
+        parts.NewRunners(),
+        (assignment, folder, runner) => parts.NewRun(assignment, folder, runner, reports),
+        parts.Pods,
+        parts.Keepers,
+        parts.Spares,
+        parts.LeftLogs,
+        parts.LeftSeries,
+        parts.KeepingIsOver,
+        parts.Clock,
+        parts.Log);
+
+    public static RunnerSet NewRunners(this AgentParts parts)
+    {
+        var (devices, sweeper, limits, clock) = (parts.Devices, parts.Sweeper, parts.Limits, parts.Clock);
+        var kept = new KeptSessions(parts.Keepers, parts.Exits, parts.Deadline, clock);
+        if (parts.Pods is { } site)
+        {
+            return new(new PodRunner(site, kept, parts.Node, devices, parts.Exits, limits, clock));
+        }
+
+        return new(
+            new ProcessRunner(kept, parts.Node, parts.Cgroups, parts.Confinement, sweeper, limits, clock),
+            new ContainerRunner(kept, parts.Containers, devices, parts.Conditions, sweeper, limits, clock, parts.Log));
+    }
+
+    [SuppressMessage("Reliability", "CA2000", Justification = "The run disposes its hooks.")]
+    public static AttemptRun NewRun(
+        this AgentParts parts, Assignment assignment, AttemptFolder folder, IRunner runner, IAttemptReports reports)
+    {
+        var (attempt, task) = (assignment.Attempt, assignment.Run.Template);
+        var (node, state, data, clock) = (parts.Node, parts.StateFolder, parts.Data, parts.Clock);
+        var staging = new Staging(data, parts.Cache, assignment.Run.Tenant)
+        {
+            Home = attempt.Task.Owner,
+            IsMounted = task.Image is not null,
+        };
+        var inputs = new AttemptInputs(assignment, folder, node, state, parts.Cache, data, parts.Downloads)
+        {
+            Progress = progress => reports.Fetches(attempt, progress),
+        };
+        var maps = new MapStaging(assignment, folder, staging, inputs, data);
+        var copies = new RegionCopies(assignment, data, parts.SharedDisk, parts.Deadline, clock);
+        var metrics = new RunMetrics(folder, clock, task);
+        var health = new AttemptHealth(assignment, folder, state, parts.Probes, parts.Checks, clock);
+        var sessions = new AttemptSessions(
+            assignment,
+            folder,
+            () => new(assignment, folder, staging, parts.Pods, parts.Cgroups, parts.Confinement, clock),
+            parts.Exits,
+            isInPod: parts.Pods is not null);
+
+        // Each stage runs in this order. TeamHook stays last: once it has given the folders to the team's user, the
+        // task's team could replace a file that another hook writes.
+        var hooks = new AttemptHooks(
+            task.Replica is { } replica
+                ? new AttemptServing(replica, assignment, folder, parts.Replicas, clock, reports)
+                : null,
+            new EnvironmentHook(assignment, parts.Environments, () => parts.Devices.CudaVersion),
+            inputs,
+            task.Map is { } map && !assignment.Run.IsSetupOnly
+                ? new MapWorker(map, assignment, folder, maps, data, copies, parts.Downloads, clock)
+                : null,
+            health,
+            sessions,
+            new GangPortHook(assignment),
+            new TeamHook(assignment, folder, parts.Teams));
+
+        var restore = new CheckpointRestore(assignment, folder, node.Region, staging, copies);
+        var sender = new CheckpointSender(assignment, folder, node.Region, data, copies, parts.Cache, metrics);
+        var writes = new CheckpointWrites(assignment, folder, parts.Volumes, clock);
+        var checkpoints = new AttemptCheckpoints(assignment, folder, node.Region, sender, writes, clock, parts.Log);
+        var pauses = new AttemptPauses(attempt, folder, parts.Deadline, clock, reports);
+        var output = new LogShipper(attempt, folder.Log, data, parts.LeftLogs.Budget, parts.LogLimits);
+        var series = parts.LeftSeries?.ShipperOf(attempt, folder.Series);
+        var log = new AttemptLog(attempt, folder, output, series, parts.LogLimits, parts.LastWords, parts.Log);
+        var preparation = new Preparation(
+            assignment, folder, hooks, node, parts.Volumes, parts.Devices, parts.Limits, staging, inputs, maps,
+            restore);
+        var monitor = new AttemptMonitor(
+            assignment, folder, hooks, metrics, log, pauses, checkpoints,
+            () => new(assignment, folder, writes, clock, reports), parts.Processes, clock, reports);
+        return new AttemptRun(
+            assignment,
+            folder,
+            runner,
+            hooks,
+            preparation,
+            monitor,
+            log,
+            new GrantedDevices(assignment, folder, parts.Devices, parts.MpsGrace),
+            checkpoints,
+            new Outputs(assignment, folder, copies, node, state),
+            health,
+            pauses,
+            sessions,
+            new StallDump(assignment, folder, sessions, staging, parts.DumpLimit),
+            parts.Spares,
+            () => GangNews.Within(assignment, parts.Deadline, parts.GangNewsWithin),
+            clock,
+            parts.Log,
+            reports,
+            parts.KeepingIsOver.Token);
+    }
+}

@@ -1,0 +1,16 @@
+namespace Lepton.Agent.Attempts;
+
+/// <summary>The folders and files of the node that a container or pod sees, each under its own path.</summary>
+internal static class TaskMounts
+{
+    public static List<(string Path, bool ReadOnly)> Of(
+        AttemptFolder folder, string? input, IEnumerable<string> shared, IEnumerable<string> readOnly)
+    {
+        // A file must exist to be mounted.
+        File.AppendAllText(folder.Metrics, "");
+        string[] written = [folder.Work, folder.Out, folder.Checkpoint, folder.Metrics, .. shared];
+        var read = new[] { folder.Inputs, folder.Restore }.Where(Directory.Exists).Concat(readOnly).ToList();
+        if (input is not null) read.Add(input);
+        return [.. written.Union(read).Select(path => (path, !written.Contains(path)))];
+    }
+}

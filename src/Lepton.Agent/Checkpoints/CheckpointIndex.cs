@@ -1,0 +1,48 @@
+using System.Text.Json.Serialization;
+using Lepton.Model;
+
+namespace Lepton.Agent.Checkpoints;
+
+/// <summary>
+/// A checkpoint in the artifact store: all files of the task's checkpoint folder that its manifest names, and the manifest itself, last.
+/// The reference that travels with the attempt is <c>region/sha256</c> of this index.
+/// The region's retention reads the hashes of <c>files</c> and <c>outputs</c>, so that the files stay as long as the
+/// index.
+/// </summary>
+internal sealed record CheckpointIndex(long Step, IReadOnlyList<CheckpointFile> Files)
+{
+    /// <summary>What lies behind them is among the files too, so agents that know no links restore copies.</summary>
+    public IReadOnlyList<CheckpointLink>? Links { get; init; }
+
+    /// <summary>The declared outputs that the task had written by then. They lie in the region of the index.</summary>
+    public IReadOnlyList<CheckpointFile>? Outputs { get; init; }
+
+    /// <summary>The last value of each metric that the task had reported by then.</summary>
+    public IReadOnlyList<MetricValue>? Metrics { get; init; }
+
+    /// <summary>The index of the task that wrote outputs and metrics. An elastic gang shares one checkpoint.</summary>
+    public int? Task { get; init; }
+
+    public static string Reference(RegionId region, string sha256) => $"{region}/{sha256}";
+
+    /// <summary>Reads <c>region/sha256</c>, or a bare hash that lies in the region asked.</summary>
+    public static (RegionId Region, string Sha256) ParseReference(string reference, RegionId own)
+    {
+        var slash = reference.LastIndexOf('/');
+        return slash < 0 ? (own, reference) : (new RegionId(reference[..slash]), reference[(slash + 1)..]);
+    }
+}
+
+/// <summary>One file of a checkpoint.</summary>
+/// <param name="Name">Its path below the folder.</param>
+/// <param name="Sha256">Of its content.</param>
+/// <param name="SizeBytes">Its length.</param>
+/// <param name="WrittenAt">In nanoseconds since 1970. Null: not known.</param>
+internal sealed record CheckpointFile(string Name, string Sha256, long SizeBytes, long? WrittenAt = null)
+{
+    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingDefault)]
+    public bool IsExecutable { get; init; }
+}
+
+/// <summary>A symbolic link within a checkpoint. Both names are paths below the folder.</summary>
+internal sealed record CheckpointLink(string Name, string Target);

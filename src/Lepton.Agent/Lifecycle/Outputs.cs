@@ -1,0 +1,223 @@
+using System.Collections.Immutable;
+using Lepton.Agent.Attempts;
+using Lepton.Agent.Checkpoints;
+using Lepton.Agent.Data;
+using Lepton.Agent.Transfers;
+using Lepton.Contracts;
+using Lepton.Linux;
+using Lepton.Model;
+
+namespace Lepton.Agent.Lifecycle;
+
+/// <summary>
+/// Keeps what an attempt left in its output folder, however it ended. What its spec declares and is not there fails an
+/// attempt that exited with 0 as <see cref="AttemptEndCause.Internal"/>: "exit non-zero" would be a lie, and such an
+/// end is not retried by default. What is there is kept all the same.
+/// </summary>
+internal sealed class Outputs(
+    Assignment assignment, AttemptFolder folder, RegionCopies copies, NodeId node, string stateFolder)
+{
+    /// <summary>Files sent at a time.</summary>
+    private const int AtATime = 4;
+
+    /// <summary>Sentences about single files in one message.</summary>
+    private const int ToldAtMost = 5;
+
+    /// <summary>How long a region that answers heartbeats may refuse files before they are given up.</summary>
+    private static readonly TimeSpan s_patience = TimeSpan.FromMinutes(5);
+
+    private OutputFiles _files = OutputFiles.None;
+    private IReadOnlyList<string> _fromWork = [];
+    private IReadOnlyList<string> _unsent = [];
+    private IReadOnlyList<ArtifactRef> _inherited = [];
+    private IReadOnlyList<string> _shrunk = [];
+    private bool _isResult;
+
+    private ImmutableArray<string> Declared =>
+        assignment.Run.Template.Outputs is { IsDefault: false } declared ? declared : [];
+
+    /// <summary>
+    /// The processes of a gang have one result, and the first of them writes it: so do PyTorch's and those of MPI.
+    /// </summary>
+    private bool MayLack => assignment.Run.Gang is { } gang && gang.Members[0] != assignment.Attempt.Task.Index;
+
+    /// <summary>Sees what is there, and tells the log of what will not be kept.</summary>
+    /// <param name="isEmpty">Nobody has touched the output folder. What the spec declares is looked for all the same.</param>
+    /// <param name="earlier">What earlier attempts wrote. It counts unless a later file has the same name.</param>
+    public void Look(bool isEmpty, EarlierResults earlier)
+    {
+        if (isEmpty && Declared.IsEmpty) return;
+        _files = Choose();
+        _fromWork = WorkOutputs.Adopt(folder, _files.Lacking);
+        if (_fromWork.Count > 0) _files = Choose();
+        if (!earlier.Outputs.IsEmpty) Inherit(earlier);
+        folder.AddToLog([.. _files.Missing, .. Notes()]);
+    }
+
+    /// <summary>The end with everything that could be kept.</summary>
+    /// <param name="end">How the attempt ended.</param>
+    /// <param name="cancel">The time for keeping is over.</param>
+    public async Task<AttemptEnd> Keep(AttemptEnd end, CancellationToken cancel)
+    {
+        _isResult = end.Cause is AttemptEndCause.Completed or AttemptEndCause.StoppedEarly;
+        var (kept, lost) = _files.Names.Count == 0 ? ([], []) : await Send(new Sending(_files.Names.Count), cancel);
+        if (_inherited.Count > 0) kept = [.. kept.Concat(_inherited).OrderBy(a => a.Name, StringComparer.Ordinal)];
+        if (kept.Length > OutputList.InRecordAtMost) kept = await WithList(kept, lost, cancel);
+        var isDone = end.Cause == AttemptEndCause.Completed;
+        List<string> failures = isDone ? [.. _files.Missing, .. lost] : lost;
+        var notes = isDone && _files.Missing.Count > 0 ? [] : Notes();       // what is missing tells what is there, too
+        string[] said = [end.Message, .. failures, .. notes];
+        return end with
+        {
+            Cause = isDone && failures.Count > 0 ? AttemptEndCause.Internal : end.Cause,
+            Message = string.Join("; ", said.Where(s => s.Length > 0)),
+            Artifacts = kept,
+        };
+    }
+
+    /// <summary>Lets what the region did not take in time stay on this machine. Says where; null: nothing.</summary>
+    public string? SetAside() =>
+        _unsent.Count > 0 && UnsentOutputs.SetAside(stateFolder, folder, _unsent) is { } at
+            ? $"outputs that were not sent stay on {node} for {UnsentOutputs.Days} days, in {at}"
+            : null;
+
+    private void Inherit(EarlierResults earlier)
+    {
+        var (own, files) = (_files.Names.ToHashSet(StringComparer.Ordinal), new TaskFolder(folder.Out, folder.OfTask));
+        _inherited = earlier.Beside(_files.Names);
+        _shrunk = [.. earlier.Outputs.Where(o => own.Contains(o.Name) && IsShorter(files, o)).Select(o => o.Name)];
+        FolderEntry[] all = [.. files.Read(), .. _inherited.Select(o => new FolderEntry(o.Name))];
+        _files = _files with { Missing = OutputFiles.Choose(all, Declared, MayLack).Missing };
+    }
+
+    private static bool IsShorter(TaskFolder files, ArtifactRef earlier)
+    {
+        try
+        {
+            return files.StateOf(earlier.Name).SizeBytes < earlier.SizeBytes;
+        }
+        catch (IOException)
+        {
+            return false;
+        }
+    }
+
+    private OutputFiles Choose() =>
+        OutputFiles.Choose(new TaskFolder(folder.Out, folder.OfTask).Read(), Declared, MayLack);
+
+    private async Task<(ImmutableArray<ArtifactRef> Kept, List<string> Lost)> Send(
+        Sending sending, CancellationToken cancel)
+    {
+        var names = _files.Names;
+        var folderNow = new TaskFolder(folder.Out, folder.OfTask);
+        string? gaveUp = null;
+        try
+        {
+            var options = new ParallelOptions { MaxDegreeOfParallelism = AtATime, CancellationToken = cancel };
+            await Parallel.ForEachAsync(Enumerable.Range(0, names.Count), options, async (i, c) =>
+            {
+                try
+                {
+                    using var held = folderNow.Hold(names[i], out var state);
+                    var sent = await Put(names[i], FileCalls.PathOf(held), c);
+                    sending.Kept[i] = sent with { IsExecutable = state.IsExecutable };
+                }
+                catch (Exception failure) when (IsOfThisFile(failure))
+                {
+                    sending.Lose($"output '{OutputFiles.Shown(names[i])}' could not be kept: {failure.Message}");
+                }
+            });
+        }
+        catch (OperationCanceledException) when (cancel.IsCancellationRequested)
+        {
+            gaveUp = "the attempt had to end before the region had them";
+        }
+        catch (StoreUnavailableException away)
+        {
+            gaveUp = away.Message;
+        }
+
+        var kept = sending.Kept.OfType<ArtifactRef>().ToImmutableArray();
+        var lost = sending.Lost.Take(ToldAtMost).ToList();
+        var more = sending.Lost.Count - ToldAtMost;
+        if (more > 0) lost.Add($"{more} more outputs could not be kept");
+        var which = kept.Length == 0 ? "the" : $"{names.Count - kept.Length} of {names.Count}";
+        if (gaveUp is not null) lost.Add($"{which} outputs could not be kept: {gaveUp}");
+        if (gaveUp is not null) _unsent = [.. names.Where((_, i) => sending.Kept[i] is null)];
+        return (kept, lost);
+    }
+
+    /// <summary>
+    /// So many names do not fit a record: they go into an artifact, which it names behind the first of them.
+    /// </summary>
+    private async Task<ImmutableArray<ArtifactRef>> WithList(
+        ImmutableArray<ArtifactRef> kept, List<string> lost, CancellationToken cancel)
+    {
+        var patterns = Declared.Select(p => new OutputPattern(p)).ToList();
+        var first = kept.OrderByDescending(a => patterns.Exists(p => p.Names(a.Name)));
+        var shown = first.Take(OutputList.InRecordAtMost - 1).ToImmutableArray();
+        var file = Path.Combine(folder.Path, OutputList.Name);
+        try
+        {
+            await File.WriteAllBytesAsync(file, OutputList.Write(kept), cancel);
+            var list = await Put(OutputList.Name, file, cancel);
+            var onlyListed = kept.Sum(a => a.SizeBytes) - shown.Sum(a => a.SizeBytes);
+            return [.. shown, list with { Listed = kept.Length, ListedBytes = onlyListed }];
+        }
+        catch (Exception failure)
+            when (IsOfThisFile(failure) || failure is OperationCanceledException or StoreUnavailableException)
+        {
+            lost.Add($"the list of all {kept.Length} outputs could not be kept: {failure.Message}");
+            _unsent = [.. _files.Names.Except(shown.Select(a => a.Name))];
+            return shown;
+        }
+    }
+
+    private Task<ArtifactRef> Put(string name, string path, CancellationToken cancel) => Patience.Try(
+        s_patience,
+        c => _isResult ? copies.PutResult(name, path, c) : copies.Put(name, path, c),
+        cancel,
+        static failure => failure is StoreUnavailableException,
+        copies.IsInOutage);
+
+    /// <summary>Others may be kept all the same.</summary>
+    private static bool IsOfThisFile(Exception failure) =>
+        failure is InvalidDataException or IOException or UnauthorizedAccessException;
+
+    /// <summary>What the user should know though nothing went wrong.</summary>
+    private IEnumerable<string> Notes()
+    {
+        if (_fromWork.Count > 0)
+            yield return $"kept from the working folder, as LEPTON_OUTPUT_DIR has none: {OutputFiles.Listing(_fromWork)}";
+        if (_shrunk.Count > 0)
+            yield return $"shorter files replace those of an earlier attempt: {OutputFiles.Listing(_shrunk)}";
+        foreach (var passed in _files.Passed.Take(ToldAtMost)) yield return $"{passed}, and is not kept";
+        var more = _files.Passed.Count - ToldAtMost;
+        if (more > 0) yield return $"{more} more entries in the output folder are not files, and are not kept";
+        if (_files.Unnamed is { Count: > 0 } unnamed)
+        {
+            var (files, them) = unnamed.Count == 1 ? ("1 file", "it") : ($"{unnamed.Count} files", "them");
+            var are = unnamed.Count == 1 ? "is" : "are";
+            yield return $"{files} in the output folder {are} not kept, as 'outputs' does not name {them}: "
+                + OutputFiles.Listing(unnamed);
+        }
+
+        if (_files.Names.Where(RawName.HasBytes).ToList() is { Count: > 0 } raw)
+            yield return $"names that are not UTF-8 are written with \\xHH for a byte: {OutputFiles.Listing(raw)}";
+    }
+
+    /// <summary>What has become of each file so far.</summary>
+    private sealed class Sending(int count)
+    {
+        private readonly Lock _gate = new();
+
+        public ArtifactRef?[] Kept { get; } = new ArtifactRef?[count];
+
+        public List<string> Lost { get; } = [];
+
+        public void Lose(string why)
+        {
+            lock (_gate) Lost.Add(why);
+        }
+    }
+}

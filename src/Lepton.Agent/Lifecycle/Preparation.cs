@@ -1,0 +1,101 @@
+using Lepton.Agent.Attempts;
+using Lepton.Agent.Checkpoints;
+using Lepton.Agent.Devices;
+using Lepton.Agent.Gangs;
+using Lepton.Agent.Keeping;
+using Lepton.Agent.Maps;
+using Lepton.Agent.Transfers;
+using Lepton.Agent.Volumes;
+using Lepton.Model;
+
+namespace Lepton.Agent.Lifecycle;
+
+/// <summary>Makes an assignment ready to run: folders, staged files, placeholders filled in, environment.</summary>
+/// <remarks>Hooks take part twice: before the downloads, and after them.</remarks>
+internal sealed class Preparation(
+    Assignment assignment,
+    AttemptFolder folder,
+    AttemptHooks hooks,
+    NodeId node,
+    IReadOnlyList<Volume> nodeVolumes,
+    IAttemptDevices devices,
+    TaskLimits limits,
+    Staging staging,
+    AttemptInputs inputs,
+    MapStaging maps,
+    CheckpointRestore checkpoint)
+{
+    /// <exception cref="PreparationException">It cannot run as asked; the message is for the user.</exception>
+    public async Task<Workload> Prepare(CancellationToken cancel)
+    {
+        var run = assignment.Run;
+        if (run.Template is { Command.IsDefaultOrEmpty: true, UsesEntryPoint: false })
+            throw new PreparationException("The task has no command.");
+        var reserved = await hooks.Reserve(cancel);
+        var volumes = await TaskVolumes.Open(nodeVolumes, run, reserved.User, cancel);
+        await StageInputs(reserved, cancel);
+        if (run.Template.Files is { } files) await staging.Files(files, folder, cancel);
+        await staging.Upstream(run, folder, cancel);
+        SingleOutputs.Link(run, folder);
+        await maps.FetchResults(cancel);
+        var input = run.Input is { Version: null } asked
+            ? await staging.Input(asked, folder, cancel)
+            : run.IsSetupOnly ? null : inputs.PathOf("");
+        var restore = await checkpoint.Run(cancel);
+        if (run.RestoreNote is { } note) folder.AddToLog([note]);
+        var secrets = await staging.Secrets(assignment, cancel);
+        folder.Secrets = [.. secrets.Values];
+        if (secrets.Count > 0) LogPipe.MarkSecrets(folder.Path);
+
+        string Expand(string text) => Placeholders.Expand(
+            text,
+            name => reserved.Placeholders.GetValueOrDefault(name)
+                ?? (name == "checkpoint" ? volumes.Checkpoint : volumes.PathOf(name))
+                ?? Value(name, run, input));
+        var command = run.Template.Command.Select(Expand).ToList();
+        if (run.Template.Script is { } script) command.Add(folder.WriteScript(script));
+        if (!run.IsSetupOnly) command = BatchScript.Wrap(command, folder);
+        var asks = run.Template.Workdir is { } folderAsked ? Expand(folderAsked) : null;
+        var variables = TaskVariables.Make(
+            assignment, node, folder, restore, devices.Variables(assignment), Expand, input, limits);
+        volumes.AddTo(variables, run.Template);
+
+        var draft = new WorkloadDraft(command, variables, input, reserved.User);
+        await hooks.Prepare(draft, cancel);
+        return new Workload(assignment, folder, [.. draft.Wrappers, .. draft.Command], asks, variables, secrets, input)
+        {
+            User = reserved.User,
+            SharedFolders = [.. draft.SharedFolders, .. volumes.Paths(areWritable: true)],
+            ReadOnlyFolders = [.. volumes.Paths(areWritable: false), .. draft.ReadOnlyFolders],
+        };
+    }
+
+    /// <summary>Does all the work of a set-up attempt whose task has no environment.</summary>
+    public async Task FetchOnly(CancellationToken cancel) => await StageInputs(await hooks.Reserve(cancel), cancel);
+
+    private Task StageInputs(Reservation reserved, CancellationToken cancel) =>
+        inputs.Stage(staging, isReadOnly: staging.IsMounted || reserved.User is not null, cancel);
+
+    private string? Value(string name, RunSpec run, string? input)
+    {
+        // A build belongs to no single task, and runs no command that could read these.
+        if (run.IsSetupOnly) return "";
+        if (name.StartsWith("results.", StringComparison.Ordinal))
+        {
+            var step = name["results.".Length..];
+            return run.Template.ReadsMaps?.Contains(step) == true
+                ? MapStaging.ResultsOf(step, folder)
+                : ResultsFile.Write(step, run, folder);
+        }
+
+        if (name == "input") return input ?? throw new PreparationException("'${input}' is used, but the task has no input.");
+        if (name.StartsWith("inputs.", StringComparison.Ordinal)) return inputs.PathOf(name["inputs.".Length..]);
+        if (name == "key") return run.Input?.Key;
+        if (name == "index") return Placeholders.IndexOf(run);
+        if (name == "checkpoint") return folder.Checkpoint;
+        if (name.StartsWith("grid.", StringComparison.Ordinal)) return run.Grid?.GetValueOrDefault(name["grid.".Length..]);
+        if (!name.StartsWith("outputs.", StringComparison.Ordinal)) return null;
+        var group = name["outputs.".Length..];
+        return !run.Upstream.IsDefaultOrEmpty && run.Upstream.Any(u => u.Group == group) ? Staging.GroupFolder(group, folder) : null;
+    }
+}

@@ -1,0 +1,29 @@
+using System.Text.RegularExpressions;
+using Lepton.Agent.Attempts;
+using Lepton.Model;
+
+namespace Lepton.Agent.Transfers;
+
+/// <summary>Lets a spec leave out the folder <c>0</c> below the outputs of a single task.</summary>
+/// <remarks>Only names that the spec uses so get a link. A program that lists the folder sees no new entry.</remarks>
+internal static class SingleOutputs
+{
+    public static void Link(RunSpec run, AttemptFolder folder)
+    {
+        foreach (var group in run.Upstream.OrEmpty().GroupBy(output => output.Group))
+        {
+            if (group.ToList() is not [{ IndexInGroup: 0, Artifacts.IsEmpty: false }]) continue;
+            var (top, text) = (Staging.GroupFolder(group.Key, folder), SpecWords.Of(run.Template));
+            foreach (var entry in new DirectoryInfo(Path.Combine(top, "0")).EnumerateFileSystemInfos())
+            {
+                if (entry.Name == "0" || !IsUsedWithoutIndex(entry.Name, text)) continue;
+                File.CreateSymbolicLink(Path.Combine(top, entry.Name), Path.Combine("0", entry.Name));
+            }
+        }
+    }
+
+    private static bool IsUsedWithoutIndex(string name, string text) => text.Contains(name, StringComparison.Ordinal)
+        && !text.Contains($"*/{name}", StringComparison.Ordinal)
+        && !text.Contains($"0/{name}", StringComparison.Ordinal)
+        && Regex.IsMatch(text, $@"(^|[^\w.-]){Regex.Escape(name)}($|[^\w.-])", RegexOptions.NonBacktracking);
+}
