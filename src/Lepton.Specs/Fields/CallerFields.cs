@@ -20,15 +20,17 @@ internal static class CallerFields
 
     public static ObjectShape<JobDocument> AddCallers(this ObjectShape<JobDocument> shape, TextShape path) => shape
         .Field("models", Models, d => d.Models, (d, v) => d with { Models = v },
-            "The names that the region's OpenAI address routes to this service. Its tokens are then counted.")
+            "The names that the region's OpenAI address routes to this service. Its tokens are then counted.",
+            Places.Service)
         .Field("origins", Origins, d => d.Origins, (d, v) => d with { Origins = v },
-            "The origins whose pages may call (CORS), or * for all.")
+            "The origins whose pages may call (CORS), or * for all.", Places.Service)
         .Field("paths", Paths, d => d.Paths, (d, v) => d with { Paths = v },
-            "The only paths that callers may use. One that ends with /* admits all below it. Default: all.")
+            "The only paths that callers may use. One that ends with /* admits all below it. Default: all.",
+            Places.Service)
         .Field("rateLimit", RateLimit, d => d.RateLimit, (d, v) => d with { RateLimit = v },
-            "How much each key may use at each silo.")
+            "How much each key may use at each silo.", Places.Service)
         .Field("metricsPath", path, d => d.MetricsPath, (d, v) => d with { MetricsPath = v },
-            "Where a replica serves its own metrics to Prometheus. Default /metrics.");
+            "Where a replica serves its own metrics to Prometheus. Default /metrics.", Places.Service);
 
     private static ListShape<string> Names(string one, string several, Func<string, Scope, TextProblem?> check) =>
         new(new TextShape(one, SpecLimits.ShortChars, check), 1, MostNames, several)

@@ -32,6 +32,8 @@ internal sealed class FilesShape : Shape<InputDocument>
     public override SpecNode Write(InputDocument value) =>
         value.Region is null ? SpecNode.OfText(value.Uri) : Sent.Write(value);
 
+    public override IEnumerable<string>? Paths(SpecPlace place) => Sent.Paths(place);
+
     public override JsonObject Schema(SchemaScope scope) =>
         new() { ["anyOf"] = new JsonArray(Sent.Schema(scope), Folder.Schema(scope)) };
 

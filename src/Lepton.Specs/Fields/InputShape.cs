@@ -15,11 +15,13 @@ internal sealed class InputShape : Shape<InputDocument>
             + "an absolute path (file://./path: beside the spec file, when submitted by the CLI), or artifact: and a "
             + "SHA-256. Outside a split also output:TASK:PATH, a file or folder that another job has written.")
         .Field("region", Rules.Region, d => d.Region, (d, v) => d with { Region = v },
-            "Where it is stored. A file with a region is read only there: its tasks run in that region.")
+            "Where it is stored. A file with a region is read only there: its tasks run in that region.",
+            Places.Job | Places.JobTask)
         .Field("size", Rules.InputSize, d => d.SizeBytes, (d, v) => d with { SizeBytes = v },
-            "Size, such as 412GiB; counts when the data would have to move.")
+            "Size, such as 412GiB; counts when the data would have to move.", Places.None)
         .Field("sizeGiB", new DecimalShape("a number of GiB", 0, SpecLimits.InputBytes >> 30), _ => null,
-            (d, v) => d with { SizeBytes = (long)(v * BytesPerGiB) }, "Size as a number of GiB; another way to write size.");
+            (d, v) => d with { SizeBytes = (long)(v * BytesPerGiB) }, "Size as a number of GiB; another way to write size.",
+            Places.None);
 
     public override bool TryRead(SpecNode node, Scope scope, [MaybeNullWhen(false)] out InputDocument value)
     {
@@ -29,6 +31,8 @@ internal sealed class InputShape : Shape<InputDocument>
     }
 
     public override SpecNode Write(InputDocument value) => Full.Write(value);
+
+    public override IEnumerable<string>? Paths(SpecPlace place) => Full.Paths(place);
 
     public override JsonObject Schema(SchemaScope scope) =>
         new() { ["anyOf"] = new JsonArray(Full.Schema(scope), InputUris.Shape.Schema(scope)) };

@@ -84,10 +84,12 @@ internal static class JobFields
         .Field("priority", new IntShape(0, 100), d => d.Priority, (d, v) => d with { Priority = v },
             "0 to 100, higher first. Default 50.")
         .Field("durability", DurabilityWords, d => d.Durability, (d, v) => d with { Durability = v },
-            "buddy: a second region keeps the job and takes it over. Default: buddy if the region names buddies.")
-        .Field("after", AfterFields.Shape, d => d.After, (d, v) => d with { After = v }, "Jobs that must end first.")
+            "buddy: a second region keeps the job and takes it over. Default: buddy if the region names buddies.",
+            Places.Header)
+        .Field("after", AfterFields.Shape, d => d.After, (d, v) => d with { After = v }, "Jobs that must end first.",
+            Places.Header)
         .Field("schedule", ScheduleFields.Shape, d => d.Schedule, (d, v) => d with { Schedule = v },
-            "Submits the job at each due time of a cron expression.")
+            "Submits the job at each due time of a cron expression.", Places.Header)
         .Field(
             "notify",
             new ListShape<string>(Rules.Name, 1, 8, "webhooks") { Unique = true, Single = ListShape<string>.One },
@@ -95,13 +97,14 @@ internal static class JobFields
             (d, v) => d with { Notify = v },
             "Webhooks of the region file, by name, that hear of a job's stalls and end, or a service's updates.")
         .Field("parallelism", new IntShape(1, SpecLimits.Tasks), d => d.Parallelism,
-            (d, v) => d with { Parallelism = v }, "How many tasks of a Job run at a time, over all regions.")
-        .Field("array", Array, d => d.Array, (d, v) => d with { Array = v }, "Size of a TaskArray.")
+            (d, v) => d with { Parallelism = v }, "How many tasks of a Job run at a time, over all regions.",
+            Places.Job)
+        .Field("array", Array, d => d.Array, (d, v) => d with { Array = v }, "Size of a TaskArray.", Places.TaskArray)
         .Field("inputs", Inputs, d => d.Inputs, (d, v) => d with { Inputs = v },
             "Objects and prefixes by name, which tasks find as ${inputs.NAME}. In a Job also lists to split by.")
         .AddWork()
         .AddService()
         .Field("tasks", new ListShape<TaskDocument>(Task, 1, SpecLimits.Groups, "tasks"),
             d => d.Tasks, (d, v) => d with { Tasks = v },
-            "The tasks of the job.");
+            "The tasks of the job.", Places.Job);
 }

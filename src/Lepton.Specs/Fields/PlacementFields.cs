@@ -60,7 +60,8 @@ internal static class PlacementFields
     private static readonly ObjectShape<DataLocalityDocument> DataLocality =
         new ObjectShape<DataLocalityDocument>(() => new())
         .Field("inputs", new ListShape<DataDocument>(Data, 0, SpecLimits.DataPlaces, "inputs"),
-            d => d.Inputs, (d, v) => d with { Inputs = v }, "Data that the task reads itself, and where it is stored.")
+            d => d.Inputs, (d, v) => d with { Inputs = v }, "Data that the task reads itself, and where it is stored.",
+            inherit: Inheritance.UnlessEmpty)
         .Field("mode", Mode,
             d => d.Mode,
             (d, v) => d with { Mode = v },
@@ -72,13 +73,14 @@ internal static class PlacementFields
         .Field("regions", Regions(Rules.Region, "regions"), d => d.Regions, (d, v) => d with { Regions = v },
             "Regions the task may run in; absent or empty: all.")
         .Field("ordered", Rules.Flag, d => d.Ordered, (d, v) => d with { Ordered = v },
-            "The list of regions is a preference.")
+            "The list of regions is a preference.", Places.Batch)
         .Field("residency", Regions(Rules.RegionPattern, "regions"),
-            d => d.Residency, (d, v) => d with { Residency = v }, "The only regions in which the job may be: spec, rows, tasks, artifacts and logs. Regions, their residency labels, or patterns of both; of a job as a whole.")
+            d => d.Residency, (d, v) => d with { Residency = v }, "The only regions in which the job may be: spec, rows, tasks, artifacts and logs. Regions, their residency labels, or patterns of both; of a job as a whole.",
+            Places.Header | Places.Service)
         .Field("avoid", Regions(Rules.RegionOrNode, "regions and nodes"), d => d.Avoid, (d, v) => d with { Avoid = v },
             "Regions, or nodes as region/name, the task must not run on.")
         .Field("nodeSelector", Labels("labels"), d => d.NodeSelector, (d, v) => d with { NodeSelector = v },
-            "Labels a node must carry.")
+            "Labels a node must carry.", inherit: Inheritance.Join)
         .Field("constraints", new ListShape<ConstraintDocument>(Constraint, 0, SpecLimits.Labels, "constraints"),
             d => d.Constraints,
             (d, v) => d with { Constraints = v }, "Conditions on attributes of the node.")
@@ -89,12 +91,12 @@ internal static class PlacementFields
         .Field("antiAffinity", NearRules("anti-affinities"), d => d.AntiAffinity, (d, v) => d with { AntiAffinity = v },
             "Tasks to be away from.")
         .Field("spread", Spread, d => d.Spread, (d, v) => d with { Spread = v },
-            "Over how many failure domains different tasks are spread.")
+            "Over how many failure domains different tasks are spread.", Places.Batch, inherit: Inheritance.Whole)
         .Field("dataLocality", DataLocality, d => d.DataLocality, (d, v) => d with { DataLocality = v },
             "Data the task should be near to.")
         .Field("optimize", new EnumShape<PlacementGoal>(("time", PlacementGoal.Time), ("cost", PlacementGoal.Cost)),
             d => d.Optimize, (d, v) => d with { Optimize = v },
-            "Whether placement minimizes the time or the cost of the whole work. Default time.");
+            "Whether placement minimizes the time or the cost of the whole work. Default time.", Places.Batch);
 
     public static MapShape<string> Labels(string what) =>
         new(Rules.LabelName, Rules.LabelValue, SpecLimits.Labels, what, sorted: true);

@@ -29,12 +29,12 @@ internal static class PolicyFields
 
     public static readonly ObjectShape<PreemptionDocument> Preemption = new ObjectShape<PreemptionDocument>(() => new())
         .Field("preemptible", Rules.Flag, d => d.Preemptible, (d, v) => d with { Preemptible = v },
-            "May be preempted by a task of higher priority.")
+            "May be preempted by a task of higher priority.", Places.Batch)
         .Field("graceSeconds", new IntShape(0, SpecLimits.GraceSeconds),
             d => d.GraceSeconds, (d, v) => d with { GraceSeconds = v },
             "Seconds between the stop request and the kill. Default 10.")
         .Field("maxMoves", new IntShape(0, 1_000), d => d.MaxMoves, (d, v) => d with { MaxMoves = v },
-            "How often it may be preempted or moved to another region, at most.");
+            "How often it may be preempted or moved to another region, at most.", Places.Batch);
 
     private static readonly EnumShape<OnDisconnect> Then =
         new(("pause", OnDisconnect.Pause), ("run", OnDisconnect.Run), ("stop", OnDisconnect.Stop));
@@ -44,7 +44,7 @@ internal static class PolicyFields
         Short = ShortForm.Of("then", "string", "For example {then: pause, for: 24h}."),
     }
         .Field("then", Then, d => d.Then, (d, v) => d with { Then = v },
-            "What a running task does when its lease ends. Default pause.")
+            "What a running task does when its lease ends. Default pause.", Places.Batch)
         .Field("for", Rules.DisconnectFor, d => d.For, (d, v) => d with { For = v },
             "How long it stays paused, or runs on, before it is stopped. Default 24h.");
 
@@ -67,12 +67,13 @@ internal static class PolicyFields
         .Field("speed", Speeds, d => d.Speed, (d, v) => d with { Speed = v },
             "Relative speed by GPU model, until it is measured. runtime is the duration at speed 1.")
         .Field("gpuUtil", new DecimalShape("a share", 0, 1), d => d.GpuUtil, (d, v) => d with { GpuUtil = v },
-            "Estimated GPU utilization.");
+            "Estimated GPU utilization.", Places.None);
 
     public static readonly ObjectShape<BudgetDocument> Budget =
         new ObjectShape<BudgetDocument>(() => new(), "maxUsd")
         .Field("maxUsd", Rules.Usd, d => d.MaxUsd, (d, v) => d with { MaxUsd = v }, "Total cost.")
-        .Field("maxHourlyUsd", Rules.Usd, d => d.MaxHourlyUsd, (d, v) => d with { MaxHourlyUsd = v }, "Cost per hour.")
+        .Field("maxHourlyUsd", Rules.Usd, d => d.MaxHourlyUsd, (d, v) => d with { MaxHourlyUsd = v }, "Cost per hour.",
+            Places.None)
         .Field("onExceed",
             new EnumShape<OnExceed>(
                 ("hold", OnExceed.Hold), ("spot", OnExceed.Spot), ("stop", OnExceed.Stop), ("warn", OnExceed.Warn)),
@@ -83,8 +84,10 @@ internal static class PolicyFields
     {
         Short = new(RunFields.Command, ["string", "array"], "For example {command: [numdiff, -r, \"1e-6\"]}."),
     }
-        .With(RunFields.Shape, d => d.Run, (d, v) => d with { Run = v })
-        .Field("resources", ResourceFields.Shape, d => d.Resources, (d, v) => d with { Resources = v },
+        .With(RunFields.Shape.Only("command", "script", "interpreter", "image", "workdir", "env", "secrets"),
+            d => d.Run, (d, v) => d with { Run = v })
+        .Field("resources", ResourceFields.Shape.Only("cpus", "memory"),
+            d => d.Resources, (d, v) => d with { Resources = v },
             "What a comparison is given. Default: 1 core and 512MiB.");
 
     public static readonly ObjectShape<RedundancyDocument> Redundancy = new ObjectShape<RedundancyDocument>(() => new())
@@ -105,10 +108,11 @@ internal static class PolicyFields
     }
         .Field("size", new IntShape(1, 100_000), d => d.Size, (d, v) => d with { Size = v }, "Members: tasks that start together or not at all, and start again together.")
         .Field("minAvailable", new IntShape(1, 100_000), d => d.MinAvailable, (d, v) => d with { MinAvailable = v },
-            "Members that are enough to start: the same as elastic.min.")
+            "Members that are enough to start: the same as elastic.min.", Places.Batch)
         .Field("mixedModels", Rules.Flag, d => d.MixedModels, (d, v) => d with { MixedModels = v },
             "Members may run on different GPU models. Default false.")
-        .Field("sameRegion", Rules.Flag, d => d.SameRegion, (d, v) => d with { SameRegion = v }, "All in one region.");
+        .Field("sameRegion", Rules.Flag, d => d.SameRegion, (d, v) => d with { SameRegion = v }, "All in one region.",
+            Places.Batch);
 
     public static readonly ObjectShape<ElasticDocument> Elastic = new ObjectShape<ElasticDocument>(() => new())
     {
@@ -125,10 +129,11 @@ internal static class PolicyFields
         .Field("max", new IntShape(1, SpecLimits.Tasks), d => d.Max, (d, v) => d with { Max = v },
             "Up to this many tasks run while no other work waits for the capacity. Default: all.")
         .Field("sizes", new ListShape<int>(new IntShape(1, 100_000), 1, 1_000, "sizes") { Unique = true },
-            d => d.Sizes, (d, v) => d with { Sizes = v }, "The only sizes at which a gang runs. Default: all.")
+            d => d.Sizes, (d, v) => d with { Sizes = v }, "The only sizes at which a gang runs. Default: all.",
+            Places.Gang | Places.JobTask)
         .Field("batch", new EnumShape<BatchScope>(("global", BatchScope.Global), ("perMember", BatchScope.PerMember)),
             d => d.Batch, (d, v) => d with { Batch = v },
-            "Which batch size stays the same when a gang is resized. Default perMember.");
+            "Which batch size stays the same when a gang is resized. Default perMember.", Places.Gang | Places.JobTask);
 
     public static readonly EnumShape<SpotUse> Spot =
         new(("allow", SpotUse.Allow), ("only", SpotUse.Only), ("never", SpotUse.Never));

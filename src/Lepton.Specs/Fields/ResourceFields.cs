@@ -16,7 +16,7 @@ internal static class ResourceFields
             "Devices by model and number: H100:8, {H100: 8}, H100:4..8, any_of or ordered with a list of these. GPU, TPU and FPGA stand for any model.")
         .Field("gpus", new GpusShape(), d => d.HasNoGpus ? new AcceleratorsDocument() : null,
             (d, v) => v.Choices.Count == 0 ? d with { HasNoGpus = true } : d with { Accelerators = v },
-            "GPUs of any model, by number; another way to write accelerators: GPU:1.")
+            "GPUs of any model, by number; another way to write accelerators: GPU:1.", inherit: Inheritance.Never)
         .Field("gpuMemory", Rules.CardMemory, d => d.GpuMemoryBytes, (d, v) => d with { GpuMemoryBytes = v },
             "Memory of each device, at least: 80GB as cards are sold, or 40GiB; with a fraction: the memory the task is given.")
         .Field("fraction", new DecimalShape("a share of one GPU", 0.001m, 1),

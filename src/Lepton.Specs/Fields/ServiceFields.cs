@@ -112,12 +112,16 @@ internal static class ServiceFields
 
     public static ObjectShape<JobDocument> AddService(this ObjectShape<JobDocument> shape) => shape
         .Field("replicas", Replicas, d => d.Replicas, (d, v) => d with { Replicas = v },
-            "How many replicas each region runs.")
-        .Field("ready", Ready, d => d.Ready, (d, v) => d with { Ready = v }, "When a replica takes requests.")
-        .Field("requests", Routing, d => d.Requests, (d, v) => d with { Requests = v }, "How requests reach replicas.")
+            "How many replicas each region runs.", Places.Service)
+        .Field("ready", Ready, d => d.Ready, (d, v) => d with { Ready = v }, "When a replica takes requests.",
+            Places.Service)
+        .Field("requests", Routing, d => d.Requests, (d, v) => d with { Requests = v }, "How requests reach replicas.",
+            Places.Service)
         .AddCallers(Path)
-        .Field("update", Update, d => d.Update, (d, v) => d with { Update = v }, "How replicas are replaced.")
-        .Field("access", Access, d => d.Access, (d, v) => d with { Access = v }, "Who may call. Default team.");
+        .Field("update", Update, d => d.Update, (d, v) => d with { Update = v }, "How replicas are replaced.",
+            Places.Service)
+        .Field("access", Access, d => d.Access, (d, v) => d with { Access = v }, "Who may call. Default team.",
+            Places.Service);
 
     private static UnitShape<TimeSpan> SpanFrom(TimeSpan least) => new(
         "a duration", "30s", DurationText.TryParse, DurationText.Format, DurationText.Guess,

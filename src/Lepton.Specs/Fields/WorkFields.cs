@@ -3,55 +3,69 @@ namespace Lepton.Specs;
 /// <summary>The fields of one task, added to the table of whatever they stand in.</summary>
 internal static class WorkFields
 {
+    /// <summary>The fields that a job and its tasks have in common.</summary>
+    public static readonly ObjectShape<WorkDocument> Shape =
+        new ObjectShape<WorkDocument>(() => new TaskDocument()).AddWork();
+
     public static ObjectShape<T> AddWork<T>(this ObjectShape<T> shape)
         where T : WorkDocument => shape
         .Field("labels", PlacementFields.Labels("labels"),
-            d => d.Labels, (d, v) => (T)(d with { Labels = v }), "Labels to find the tasks by.")
+            d => d.Labels, (d, v) => (T)(d with { Labels = v }), "Labels to find the tasks by.",
+            inherit: Inheritance.Join)
         .Field("dependsOn", new ListShape<string>(Rules.Short, 0, SpecLimits.Groups, "tasks") { Unique = true, Single = ListShape<string>.One },
             d => d.DependsOn,
-            (d, v) => (T)(d with { DependsOn = v }), "Tasks of the same job that must have succeeded before.")
-        .Field("run", RunFields.Shape, d => d.Run, (d, v) => (T)(d with { Run = v }), "What is executed.")
+            (d, v) => (T)(d with { DependsOn = v }), "Tasks of the same job that must have succeeded before.",
+            Places.JobTask)
+        .Field("run", RunFields.Shape, d => d.Run, (d, v) => (T)(d with { Run = v }), "What is executed.",
+            inherit: Inheritance.Run)
         .Field("files", new FilesShape(), d => d.Files, (d, v) => (T)(d with { Files = v }),
             "Files that the task finds in its working folder: artifact: and the SHA-256 of a tar file. The command line also takes a folder, and sends it.")
         .Field("setup", SetupFields.Shape, d => d.Setup, (d, v) => (T)(d with { Setup = v }),
-            "The environment that the command runs in. Each node builds it once.")
+            "The environment that the command runs in. Each node builds it once.", inherit: Inheritance.Whole)
         .Field("volumes", VolumeFields.Names, d => d.Volumes, (d, v) => (T)(d with { Volumes = v }),
             "Shared file systems that the task uses, by name. It runs only on nodes that have them.")
         .Field("resources", ResourceFields.Shape,
-            d => d.Resources, (d, v) => (T)(d with { Resources = v }), "Resources that the task requests.")
+            d => d.Resources, (d, v) => (T)(d with { Resources = v }), "Resources that the task requests.",
+            inherit: Inheritance.Resources)
         .Field("placement", PlacementFields.Shape,
             d => d.Placement, (d, v) => (T)(d with { Placement = v }), "Where the task may run.")
         .Field("redundancy", PolicyFields.Redundancy,
-            d => d.Redundancy, (d, v) => (T)(d with { Redundancy = v }), "Copies of the task.")
-        .Field("gang", PolicyFields.Gang, d => d.Gang, (d, v) => (T)(d with { Gang = v }), "Tasks that start together.")
+            d => d.Redundancy, (d, v) => (T)(d with { Redundancy = v }), "Copies of the task.",
+            Places.Task | Places.TaskArray | Places.JobTask)
+        .Field("gang", PolicyFields.Gang, d => d.Gang, (d, v) => (T)(d with { Gang = v }), "Tasks that start together.",
+            Places.Gang | Places.JobTask | Places.Service)
         .Field("elastic", PolicyFields.Elastic, d => d.Elastic, (d, v) => (T)(d with { Elastic = v }),
-            "How many of its tasks run at a time.")
+            "How many of its tasks run at a time.", Places.TaskArray | Places.Gang | Places.JobTask)
         .Field("timeLimit", Rules.Duration,
-            d => d.TimeLimit, (d, v) => (T)(d with { TimeLimit = v }), "An attempt that runs longer is ended: 6h, 3h40m, 30s.")
+            d => d.TimeLimit, (d, v) => (T)(d with { TimeLimit = v }), "An attempt that runs longer is ended: 6h, 3h40m, 30s.",
+            Places.Batch)
         .Field("deadline", Rules.Timestamp,
-            d => d.Deadline, (d, v) => (T)(d with { Deadline = v }), "When the task must have ended.")
+            d => d.Deadline, (d, v) => (T)(d with { Deadline = v }), "When the task must have ended.", Places.Batch)
         .Field("startAfter", Rules.Timestamp, d => d.StartAfter, (d, v) => (T)(d with { StartAfter = v }),
-            "The task is not started before: ISO 8601 with a zone, 2026-11-23T20:00:00Z.")
+            "The task is not started before: ISO 8601 with a zone, 2026-11-23T20:00:00Z.", Places.Batch)
         .Field("retry", PolicyFields.Retry,
-            d => d.Retry, (d, v) => (T)(d with { Retry = v }), "When a failed attempt is retried.")
+            d => d.Retry, (d, v) => (T)(d with { Retry = v }), "When a failed attempt is retried.", Places.Batch)
         .Field("preemption", PolicyFields.Preemption,
             d => d.Preemption, (d, v) => (T)(d with { Preemption = v }), "How the task may be preempted.")
         .Field("disconnect", PolicyFields.Disconnect,
-            d => d.Disconnect, (d, v) => (T)(d with { Disconnect = v }), "What it does while its region is silent.")
+            d => d.Disconnect, (d, v) => (T)(d with { Disconnect = v }), "What it does while its region is silent.",
+            inherit: Inheritance.Disconnect)
         .Field("progress", ProgressFields.Shape, d => d.Progress, (d, v) => (T)(d with { Progress = v }),
-            "Ends an attempt that has no new step or checkpoint for too long.")
+            "Ends an attempt that has no new step or checkpoint for too long.", Places.Work)
         .Field("checkpoint", PolicyFields.Checkpoint,
-            d => d.Checkpoint, (d, v) => (T)(d with { Checkpoint = v }), "How the task saves its progress.")
+            d => d.Checkpoint, (d, v) => (T)(d with { Checkpoint = v }), "How the task saves its progress.",
+            Places.Work)
         .Field("estimate", PolicyFields.Estimate,
-            d => d.Estimate, (d, v) => (T)(d with { Estimate = v }), "Estimates for the task.")
+            d => d.Estimate, (d, v) => (T)(d with { Estimate = v }), "Estimates for the task.", Places.Batch)
         .Field("budget", PolicyFields.Budget,
-            d => d.Budget, (d, v) => (T)(d with { Budget = v }), "What the job may cost.")
+            d => d.Budget, (d, v) => (T)(d with { Budget = v }), "What the job may cost.", Places.Header)
         .Field("spot", PolicyFields.Spot,
-            d => d.Spot, (d, v) => (T)(d with { Spot = v }), "Whether the task runs on spot nodes.")
+            d => d.Spot, (d, v) => (T)(d with { Spot = v }), "Whether the task runs on spot nodes.", Places.Batch)
         .Field("outputsTo", new TextShape("a prefix in a store", SpecLimits.ShortChars),
             d => d.OutputsTo, (d, v) => (T)(d with { OutputsTo = v }),
-            "Where the outputs are published when the task has succeeded: s3://results/${job}/${index}/.")
+            "Where the outputs are published when the task has succeeded: s3://results/${job}/${index}/.", Places.Work)
         .Field("outputs", new ListShape<string>(Rules.Output, 0, SpecLimits.Outputs, "outputs") { Unique = true, Single = ListShape<string>.One },
             d => d.Outputs,
-            (d, v) => (T)(d with { Outputs = v }), "Names or globs below the output folder that are kept as artifacts.");
+            (d, v) => (T)(d with { Outputs = v }), "Names or globs below the output folder that are kept as artifacts.",
+            Places.Work);
 }

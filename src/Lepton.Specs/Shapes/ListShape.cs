@@ -56,6 +56,8 @@ internal sealed class ListShape<T>(Shape<T> item, int least, int most, string wh
 
     public override SpecNode Write(ValueList<T> value) => SpecNode.OfList(value.Select(item.Write));
 
+    public override IEnumerable<string>? Paths(SpecPlace place) => item.Paths(place);
+
     public override JsonObject Schema(SchemaScope scope)
     {
         var schema = new JsonObject { ["type"] = "array", ["items"] = item.Schema(scope), ["maxItems"] = most };

@@ -39,6 +39,8 @@ internal sealed class MapShape<T>(Shape<string> name, Shape<T> entry, int most, 
     public override SpecNode Write(ValueList<Named<T>> value) =>
         SpecNode.OfMap(value.Select(e => new SpecField(e.Name, default, entry.Write(e.Value))));
 
+    public override IEnumerable<string>? Paths(SpecPlace place) => entry.Paths(place);
+
     public override JsonObject Schema(SchemaScope scope) => new()
     {
         ["type"] = "object",

@@ -25,17 +25,39 @@ internal sealed class ObjectShape<T>(Func<T> create, params string[] required) :
     /// <summary>Names that other systems have for a field and that can mean nothing else.</summary>
     public IReadOnlyDictionary<string, string>? Aliases { get; init; }
 
-    public ObjectShape<T> Field<TValue>(string name, Shape<TValue> shape, Func<T, TValue?> get, Func<T, TValue, T> set, string description)
-        where TValue : class => Add(new ClassField<T, TValue>(name, shape, get, set, description));
+    /// <param name="places">Where the field is supported; by default wherever its parent is.</param>
+    /// <param name="inherit">
+    /// Makes a task's value from the job's and its own. By default its own replaces the job's, and a map of known
+    /// fields is merged field by field.
+    /// </param>
+    public ObjectShape<T> Field<TValue>(
+        string name, Shape<TValue> shape, Func<T, TValue?> get, Func<T, TValue, T> set, string description,
+        Places places = Places.All, Func<TValue?, TValue?, TValue?>? inherit = null)
+        where TValue : class => Add(new ClassField<T, TValue>(name, shape, get, set, description, places, inherit));
 
-    public ObjectShape<T> Field<TValue>(string name, Shape<TValue> shape, Func<T, TValue?> get, Func<T, TValue, T> set, string description)
-        where TValue : struct => Add(new StructField<T, TValue>(name, shape, get, set, description));
+    public ObjectShape<T> Field<TValue>(
+        string name, Shape<TValue> shape, Func<T, TValue?> get, Func<T, TValue, T> set, string description,
+        Places places = Places.All)
+        where TValue : struct => Add(new StructField<T, TValue>(name, shape, get, set, description, places));
+
+    /// <summary>The same table for another parent, below which only these of its fields are supported.</summary>
+    public ObjectShape<T> Only(params string[] names)
+    {
+        var copy = new ObjectShape<T>(create, required) { Check = Check, Short = Short, Aliases = Aliases };
+        foreach (var field in fields)
+        {
+            var places = names.Contains(field.Name) ? field.Places : Places.None;
+            copy.Add(new PartField<T, T>(field, static owner => owner, static (_, owner) => owner, places));
+        }
+
+        return copy;
+    }
 
     /// <summary>All fields of another table, which are read into a part of the document.</summary>
     public ObjectShape<T> With<TPart>(ObjectShape<TPart> part, Func<T, TPart> get, Func<T, TPart, T> set)
         where TPart : notnull
     {
-        foreach (var field in part.fields) Add(new PartField<T, TPart>(field, get, set));
+        foreach (var field in part.fields) Add(new PartField<T, TPart>(field, get, set, field.Places));
         return this;
     }
 
@@ -74,6 +96,23 @@ internal sealed class ObjectShape<T>(Func<T> create, params string[] required) :
         }
 
         return SpecNode.OfMap(written);
+    }
+
+    /// <summary>The fields of a table with a place of its own are not counted at the place of its parent.</summary>
+    public override IEnumerable<string>? Paths(SpecPlace place) => Place is null ? FieldPaths(place) : null;
+
+    public IEnumerable<string> FieldPaths(SpecPlace place) => fields
+        .Where(field => field.Places.HasFlag((Places)(1 << (int)place)))
+        .SelectMany(field => field.Paths(place)?.Select(path => $"{field.Name}.{path}") ?? [field.Name]);
+
+    public override T Merge(T job, T task)
+    {
+        foreach (var field in fields)
+        {
+            if (field.Places.HasFlag(Places.Job | Places.JobTask)) task = field.Inherit(job, task);
+        }
+
+        return task;
     }
 
     public override JsonObject Schema(SchemaScope scope)

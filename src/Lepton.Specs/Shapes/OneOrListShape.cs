@@ -19,6 +19,8 @@ internal sealed class OneOrListShape<T>(ObjectShape<T> item, int most, string wh
 
     public override SpecNode Write(ValueList<T> value) => value.Count == 1 ? item.Write(value[0]) : list.Write(value);
 
+    public override IEnumerable<string>? Paths(SpecPlace place) => item.Paths(place);
+
     public override JsonObject Schema(SchemaScope scope)
     {
         var schema = item.Schema(scope);

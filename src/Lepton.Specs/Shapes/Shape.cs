@@ -26,4 +26,10 @@ internal abstract class Shape<T>
     public abstract SpecNode Write(T value);
 
     public abstract JsonObject Schema(SchemaScope scope);
+
+    /// <summary>The paths of the supported fields below this value; null: it has no fields.</summary>
+    public virtual IEnumerable<string>? Paths(SpecPlace place) => null;
+
+    /// <summary>What a task gets when both it and its job give a value. By default it keeps its own.</summary>
+    public virtual T Merge(T job, T task) => task;
 }
