@@ -36,8 +36,8 @@ internal sealed class Submission(JobSpec spec, ImmutableArray<string>? notes, Re
     /// <summary>Reads the specs that a service or schedule has so far, oldest first; null for a job.</summary>
     public Func<Task<IEnumerable<JobSpec>>>? KeptRevisions { get; init; }
 
-    /// <summary>Asks whether the job was accepted before under the same idempotency key.</summary>
-    public Func<Task<bool>>? IsRepeat { get; set; }
+    /// <summary>Reads the completed spec that was accepted before under the same idempotency key, or null.</summary>
+    public Func<Task<JobSpec?>> AcceptedBefore { get; set; } = () => Task.FromResult<JobSpec?>(null);
 
     /// <summary>It is false if the set-ups are resolved already, or if a dry run lacks their files.</summary>
     public bool ResolvesSetups { get; set; } = true;

@@ -99,7 +99,13 @@ internal sealed class SubmitChecks(
     /// <summary>A repeated submit meets the pins of the first, whatever the stores hold now.</summary>
     private async Task Inputs(Submission job, CancellationToken cancel)
     {
-        if (!InputPinning.IsNeeded(job.Spec) || (job.IsRepeat is { } isRepeat && await isRepeat())) return;
+        if (!InputPinning.IsNeeded(job.Spec)) return;
+        if (await job.AcceptedBefore() is { } first)
+        {
+            job.Note(InputNotes.Of(first, withPrices: false));
+            return;
+        }
+
         (job.Spec, var notes) = await inputs.Pin(job, HolderOf(job), cancel);
         job.Note(notes);
     }

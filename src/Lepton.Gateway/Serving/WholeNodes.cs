@@ -13,13 +13,20 @@ internal sealed class WholeNodes(FleetPicture fleet, StartCheck starts)
     public async Task Resolve(Submission job, CancellationToken cancel)
     {
         if (!job.Spec.Groups.Any(group => group.Template.TakesWholeNode) || job.HasNodeSizes) return;
-        if (job.IsRepeat is { } isRepeat && await isRepeat()) return;
+        var sized = await job.AcceptedBefore() ?? await SizeAll(job, cancel);
+        job.Note(sized.Groups.Where(group => group.Template.TakesWholeNode)
+            .Select(group => $"Task {group.Name} takes a whole node: {group.Template.Demand}."));
+    }
+
+    private async Task<JobSpec> SizeAll(Submission job, CancellationToken cancel)
+    {
         var regions = (await fleet.Now(cancel)).Where(region => region.View is not null).ToList();
-        foreach (var (index, group) in job.Spec.Groups.Index().Where(one => one.Item.Template.TakesWholeNode))
+        foreach (var (index, _) in job.Spec.Groups.Index().Where(one => one.Item.Template.TakesWholeNode))
         {
             job.Spec = await Sized(job, index, regions, cancel);
-            job.Note($"Task {group.Name} takes a whole node: {job.Spec.Groups[index].Template.Demand}.");
         }
+
+        return job.Spec;
     }
 
     /// <summary>The regions judge each size, because they know taints, labels, quotas and the size of a gang.</summary>

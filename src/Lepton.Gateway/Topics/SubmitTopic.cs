@@ -29,14 +29,14 @@ internal sealed class SubmitTopic(
         var job = new Submission(spec, notes, owner) { Text = specJson };
         JobId? id = null;
         async Task<JobId> Id() => id ??= await buddies.IdOf(message.Job, job.HasBuddy, sent is not null, cancel);
-        job.IsRepeat = async () => sent is not null && await asker.KnowsJob(await Id(), cancel);
+        job.AcceptedBefore = async () => sent is null ? null : await SpecOf(await Id(), cancel);
         try
         {
             await checks.Run(job, cancel);
         }
         catch (LeptonException refusal) when (refusal.Code != ProblemCodes.NotAllowed)
         {
-            if (!await job.IsRepeat()) throw;
+            if (await job.AcceptedBefore() is null) throw;
         }
 
         var chosen = await Id();
@@ -130,8 +130,11 @@ internal sealed class SubmitTopic(
 
     /// <summary>Another version of Lepton may have stored the same spec under this key with other formatting.</summary>
     private async Task<bool> IsOfSameSpec(SubmitJob message, CancellationToken cancel) =>
-        await asker.Try<JobDescription>(Address.Of(message.Job), new DescribeJob(message.Job), cancel) is { } known
-            && SpecText.IsSame(WithoutUpload(known.Spec), WithoutUpload(message.Spec));
+        await SpecOf(message.Job, cancel) is { } known
+            && SpecText.IsSame(WithoutUpload(known), WithoutUpload(message.Spec));
+
+    private async Task<JobSpec?> SpecOf(JobId job, CancellationToken cancel) =>
+        (await asker.Try<JobDescription>(Address.Of(job), new DescribeJob(job), cancel))?.Spec;
 
     /// <summary>A client that repeats a submit in another region uploads the same folder there.</summary>
     private static string WithoutUpload(JobSpec spec) =>

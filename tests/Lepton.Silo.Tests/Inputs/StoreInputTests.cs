@@ -76,6 +76,7 @@ public sealed class StoreInputTests(StoreRegion region) : IClassFixture<StoreReg
         var named = await NamedArtifacts.Read(region.Get<IRegionStore>(), region.Get<RegionArtifacts>(), Cancel);
 
         Assert.Equal((1, 5, first), (first.Count, first.SizeBytes, second));
+        Assert.Contains("input a is 1 object of 5 B in us-east.", (await region.Accepted(Inputs, "key")).Notes ?? []);
         Assert.Equal(ArtifactStanding.Live, named.StandingOf(first.Manifest!.Sha256));
         Assert.Equal([first.Manifest], BuddyFiles.Of(new SubmitJob(new(new("us-east"), "j"), job, "")).ToArray());
     }

@@ -60,11 +60,13 @@ public sealed class StoreRegion : IAsyncLifetime
     /// <summary>Submits a task of the team default.</summary>
     internal async Task<JobSpec> Submit(string fields, string? key = null)
     {
-        var spec = $"apiVersion: lepton.dev/v1\nkind: Task\nname: t\nrun: {{command: [a]}}\n{fields}";
-        Assert.True(JobId.TryParse((await Get<ILepton>().SubmitAsync(spec, new SubmitOptions(key))).Job, out var job));
+        Assert.True(JobId.TryParse((await Accepted(fields, key)).Job, out var job));
         var told = await Get<IRegionGateway>().Ask(Address.Of(job), new DescribeJob(job), CancellationToken.None);
         return Assert.IsType<JobDescription>(told).Spec;
     }
+
+    internal Task<Client.Wire.SubmitAccepted> Accepted(string fields, string? key) => Get<ILepton>().SubmitAsync(
+        $"apiVersion: lepton.dev/v1\nkind: Task\nname: t\nrun: {{command: [a]}}\n{fields}", new SubmitOptions(key));
 
     /// <summary>The record of an attempt that runs on a node, as its machine would have written it.</summary>
     internal async Task<AttemptId> Running(JobSpec job, string node, string team = "default")
