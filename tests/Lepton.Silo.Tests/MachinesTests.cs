@@ -128,6 +128,14 @@ public sealed class MachinesTests : IAsyncLifetime
 
         // A node that holds nothing has nothing to bring.
         Assert.Equal(HttpStatusCode.Forbidden, await Put("output"));
+
+        // A lost node may bring the outputs of an attempt that has completed, and read nothing.
+        var expired = new Grant(mine, Capacity.Zero, new Epoch(1), DateTimeOffset.UtcNow, null, false, TimeSpan.Zero);
+        await Write(new NodeRow { Node = s_n01, Epoch = new Epoch(1), Phase = NodePhase.Lost, Expired = [expired] });
+        Assert.Equal(HttpStatusCode.OK, await Put("late output"));
+        using var read = await n01.GetAsync(DataRoutes.ArtifactPath(Hash("input")), Cancel);
+        Assert.Equal(HttpStatusCode.Forbidden, read.StatusCode);
+
         await Write(new NodeRow { Node = s_n01, Epoch = new Epoch(1), Phase = NodePhase.Ready, Grants = [new Grant(mine, Capacity.Zero, new Epoch(1), DateTimeOffset.UtcNow, null, false, TimeSpan.Zero)] });
         Assert.Equal(HttpStatusCode.OK, await Put("output"));
         foreach (var (path, expected) in new (string, HttpStatusCode)[]
@@ -351,8 +359,12 @@ public sealed class MachinesTests : IAsyncLifetime
         }
     }
 
-    private async Task Write(Row row) =>
-        Assert.NotNull(await _region.Services.GetRequiredService<IRegionStore>().Write([new RowWrite(row.Key, 0, new StoredMachine(row, []))], Cancel));
+    private async Task Write(Row row)
+    {
+        var store = _region.Services.GetRequiredService<IRegionStore>();
+        var version = (await store.Read(row.Key, Cancel))?.ETag ?? 0;
+        Assert.NotNull(await store.Write([new RowWrite(row.Key, version, new StoredMachine(row, []))], Cancel));
+    }
 
     private HttpClient Client(Papers papers) =>
         new MachineHttp(() => papers, _ => new MachineName(MachineRole.Region, "us-east")).NewClient(new SocketsHttpHandler(), Address, TimeSpan.FromMinutes(1));

@@ -62,8 +62,15 @@ internal sealed class NodeReach(
 
         var sha256 = route["sha256"] as string;
         if (sha256 is null && !IsUpload(http.Request)) return $"{node} may not ask which files a team has.";
-        var held = (await store.Read(NodeRow.KeyOf(node), cancel))?.Value.Row is NodeRow row ? row.Grants.OrEmpty() : [];
-        if (held.IsEmpty) return $"Nothing runs on {node}, so it has no files to bring or to fetch.";
+        var row = (await store.Read(NodeRow.KeyOf(node), cancel))?.Value.Row as NodeRow;
+        var held = row?.Grants.OrEmpty() ?? [];
+
+        // An attempt that completed while its node was lost still uploads its outputs.
+        if (held.IsEmpty && row is not { Expired.IsDefaultOrEmpty: false })
+        {
+            return $"Nothing runs on {node}, so it has no files to bring or to fetch.";
+        }
+
         if (sha256 is null || HttpMethods.IsPut(http.Request.Method) || IsQuestion(http.Request)) return null;
         return await IsGiven(held, sha256, cancel) ? null : $"Nothing that runs on {node} was given artifact {sha256} to read.";
     }

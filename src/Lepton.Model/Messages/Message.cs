@@ -78,6 +78,9 @@ public sealed record Stale([property: Id(0)] string What, [property: Id(1)] long
 {
     [Id(3)] public StaleNumber Number { get; init; }
 
+    /// <summary>In reply to a second end of an attempt: when the attempt ran, by the end that counts.</summary>
+    [Id(790)] internal (DateTimeOffset From, DateTimeOffset Until)? Ran { get; init; }
+
     /// <summary>The sender belongs to an older activation of its region. Older versions say so in <see cref="What"/> only.</summary>
     public bool IsRegionEpoch => Number == StaleNumber.RegionEpoch || (Number == StaleNumber.Other && What == RegionEpochWords);
 

@@ -95,6 +95,9 @@ public sealed record AgentAttempt(
 
     /// <summary>Null until its program reports a step.</summary>
     [Id(310)] internal StepProgress? Progress { get; init; }
+
+    /// <summary>Its command has exited by itself. The end follows when the outputs are uploaded.</summary>
+    [Id(790)] internal bool HasExited { get; init; }
 }
 
 /// <summary>

@@ -192,4 +192,7 @@ public sealed record StopMember([property: Id(0)] AttemptId Attempt, [property: 
 
     /// <summary>Another member's spot node was taken back.</summary>
     [Id(221)] internal bool IsSpotNotice { get; init; }
+
+    /// <summary>The waiting task that is to get its capacity; null: it stops for another reason.</summary>
+    [Id(790)] internal TaskId? For { get; init; }
 }

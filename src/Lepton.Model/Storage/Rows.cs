@@ -328,6 +328,9 @@ public sealed record NodeRow : Row
     /// <summary>The hold to restore after an evacuation; null: no evacuation has drained the node.</summary>
     [Id(260)] internal PriorHold? BeforeEvacuation { get; init; }
 
+    /// <summary>Grants that were released when the node was lost. Their attempts may have completed.</summary>
+    [Id(790)] internal ImmutableArray<Grant> Expired { get; init; }
+
     /// <summary>How a node goes on whose store has gone back: it refuses what its region ordered before.</summary>
     public NodeRow Behind(Epoch regionEpoch) => this with
     {

@@ -32,7 +32,8 @@ internal sealed class OneResult(IWorldView world) : IChecker
                 break;
             case RowWritten { After.Value.Row: TaskRow row } written:
                 var before = written.Before?.Value.Row as TaskRow;
-                if (row.Current is { End: { } end } newest && (before?.Attempt != row.Attempt || before.Current?.End is null)) Recorded(row, newest.Number, end);
+                var isNew = before?.Attempt != row.Attempt || before.Current?.End?.Cause != row.Current?.End?.Cause;
+                if (isNew && row.Current is { End: { } end } newest) Recorded(row, newest.Number, end);
                 if (row.Phase.IsTerminal() && before?.Phase.IsTerminal() != true) Accepted(row);
                 break;
         }

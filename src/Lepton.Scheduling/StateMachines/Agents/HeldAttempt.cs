@@ -97,6 +97,7 @@ internal sealed class HeldAttempt(AttemptId attempt, Epoch nodeEpoch, Capacity d
         Rungs = Rungs,
         IsReady = IsReady && End is null && StopCause is null,
         Probe = Probe,
+        HasExited = HasExited && StopCause is null,
     };
 
     public void Report(ImmutableArray<MetricValue> values)

@@ -84,4 +84,7 @@ internal sealed class LiveGrant(Grant grant, RunSpec? run, bool restored)
         StartedAt is not null && End is null && !StaysPaused && Grant is { StopAsked: null, PauseAsked: false };
 
     public bool IsFenced => Grant.StopAsked == Fence;
+
+    /// <summary>The node has ended it without a word from the agent, which may know another outcome.</summary>
+    public bool HasExpired => IsFenced && End?.Cause == AttemptEndCause.LeaseExpired && !NeverHandedOut;
 }

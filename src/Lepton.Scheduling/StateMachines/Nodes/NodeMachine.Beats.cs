@@ -69,6 +69,7 @@ public sealed partial class NodeMachine
         var reply = new ReplyParts { OffersLongLease = _longLease.IsOfferedTo(beat, now) };
         if (reply.OffersLongLease) HaltUncovered(effects);
         FreeStuck(beat, now, effects);
+        Expired.Hear(beat, effects);
         foreach (var attempt in beat.Attempts) Listed(attempt, beat, reply, now, effects);
         foreach (var live in _grants.Values)
         {
@@ -104,7 +105,9 @@ public sealed partial class NodeMachine
     /// <summary>The agent holds this attempt.</summary>
     private void Listed(AgentAttempt held, AgentBeat beat, ReplyParts reply, Moment now, Effects effects)
     {
-        if (!_grants.TryGetValue(held.Attempt, out var live) || held.NodeEpoch < live.Grant.NodeEpoch)
+        var live = _grants.GetValueOrDefault(held.Attempt);
+        if (Expired.Awaits(held, live, beat.Spec, now, effects)) return;
+        if (live is null || held.NodeEpoch < live.Grant.NodeEpoch)
         {
             if (held.End is not null) reply.Forget.Add(held.Attempt);
             else reply.Stop.Add(

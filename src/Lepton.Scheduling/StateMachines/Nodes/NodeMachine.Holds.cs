@@ -97,6 +97,7 @@ public sealed partial class NodeMachine
         _ when _row.Repair is { Step: RepairStep.Draining } || _row.RepairRun is { Outcome: null } => NodePhase.Draining,
         NodeHold.Cordoned => NodePhase.Cordoned,
         _ when _news.Cluster is { Closed: not null } => NodePhase.Cordoned,
+        _ when Expired.AreAwaited => NodePhase.Joining,
         _ => _startsNothing ? NodePhase.Suspect : NodePhase.Ready,
     };
 

@@ -46,6 +46,7 @@ public sealed partial class NodeMachine
         var wasHeardSinceOutage = _beats > 0 && _lastBeat >= _silence.RegionBackAt;
         _row = _row with { LongLeaseUntil = null, IsLostByOwnFault = wasHeardSinceOutage };
         _news.SetSilent(false);
+        Expired.Lose();
         effects.Save();
         foreach (var live in _grants.Values.Where(live => live.End is null))
         {
@@ -195,10 +196,11 @@ public sealed partial class NodeMachine
         live.End is not null || live.StaysPaused || _longLease.Covers(live.Grant);
 
     /// <summary>Marks the end of a lease that a region's outage caused, and not the node's own silence.</summary>
+    /// <remarks>An attempt that lost its lease before it started counts as such too, and so uses no retry.</remarks>
     private AttemptEnd WithOutage(LiveGrant live, AttemptEnd end)
     {
         var isOutage = live.Grant.GrantedAt <= _silence.RegionBackAt || live.Grant.PauseAsked
-            || live.Grant.StopAsked == AttemptEndCause.LeaseExpired;
+            || live.Grant.StopAsked == AttemptEndCause.LeaseExpired || (end.StartedAt ?? live.StartedAt) is null;
         return end.Cause == AttemptEndCause.LeaseExpired && isOutage ? end with { IsOutage = true } : end;
     }
 }

@@ -35,6 +35,8 @@ public sealed partial class NodeMachine(NodeId node, RegionSettings settings) : 
     private DateTimeOffset _lastBeat;
     private ImmutableArray<DeviceLoad> _loads = [];
 
+    private ExpiredAttempts Expired => field ??= new(node, settings, _meter);
+
     public Address Self { get; } = Address.Of(node);
 
     public string RowKey { get; } = NodeRow.KeyOf(node);
@@ -49,7 +51,7 @@ public sealed partial class NodeMachine(NodeId node, RegionSettings settings) : 
                 if (!live.SimplyRuns) return false;
             }
 
-            return !_leaving && _lettingGo.Count == 0;
+            return !_leaving && _lettingGo.Count == 0 && !Expired.AreAwaited;
         }
     }
 
@@ -65,6 +67,7 @@ public sealed partial class NodeMachine(NodeId node, RegionSettings settings) : 
         Turns = _devices.Turns,
         Uses = _devices.Uses,
         RegionNodes = _pace.RegionNodes,
+        Expired = Expired.Stored,
     };
 
     public void Restore(Row? own, IReadOnlyList<Row> scanned, Moment now, Effects effects)
@@ -78,6 +81,7 @@ public sealed partial class NodeMachine(NodeId node, RegionSettings settings) : 
         _pace.Hear(stored.RegionNodes);
         _devices.Restore(stored, now.At);
         _meter.Restore(stored, now, effects);
+        Expired.Restore(stored);
         foreach (var grant in stored.Grants) Add(new LiveGrant(grant, null, restored: true));
         if (phase == NodePhase.Lost)
         {
@@ -132,7 +136,14 @@ public sealed partial class NodeMachine(NodeId node, RegionSettings settings) : 
     {
         switch (sent)
         {
+            case AttemptEnded ended when Expired.TakeAnswer(ended, effects): break;
             case AttemptEnded ended when _grants.TryGetValue(ended.Attempt, out var live) && live.End is not null:
+                // An earlier activation has reported the real end, and died before it charged the attempt.
+                if (reply is Stale { Ran: var (from, until) })
+                {
+                    live.End = live.End with { StartedAt = from, EndedAt = until };
+                }
+
                 OnEndTold(live, now, effects);
                 break;
             case ConfirmGrant confirm when _grants.TryGetValue(confirm.Attempt, out var live) && live.End is null:
@@ -186,7 +197,8 @@ public sealed partial class NodeMachine(NodeId node, RegionSettings settings) : 
         if (IsOnSpot(live)) end = end with { WasOnSpot = true };
 
         // Of a process that was lost nobody else knows when it began, and what it held has its price.
-        end = WithUsage(live, end with { StartedAt = end.StartedAt ?? live.StartedAt });
+        var startedAt = end.StartedAt ?? live.StartedAt ?? live.Grant.Report?.StartedAt;
+        end = WithUsage(live, end with { StartedAt = startedAt });
         live.End = end = _meter.WithEgress(live, live.Stalls.Complete(end), effects);
         var ended = new AttemptEnded(live.Grant.Attempt, end, node) { Report = live.Grant.Report };
         effects.Send(Address.Of(live.Grant.Attempt.Task, node.Region), ended, SendMode.UntilAnswered);
@@ -218,6 +230,7 @@ public sealed partial class NodeMachine(NodeId node, RegionSettings settings) : 
         _taken -= live.Grant.Demand;
         _meter.Close(live, _row!.Spec, wasLast: _grants.Count == 0, now, effects);
         _devices.GiveBack(live.Grant, live.End!.Cause, now.At);
+        if (live.HasExpired) Expired.Add(live.Grant);
 
         // What never began may be offered here again under the same number (a guest's attempt); everything else is over for good.
         if (live.End!.Cause != AttemptEndCause.NotStarted) _over.Add(attempt);

@@ -98,6 +98,15 @@ internal sealed class NodeMeter(NodeId node, RegionSettings settings)
         Plan(now.At + (wasLast ? settings.HeartbeatEvery : every), effects);
     }
 
+    /// <summary>Corrects the charges of a grant that was closed before its real end was known.</summary>
+    public void Correct(LiveGrant closed, NodeSpec? spec, Moment now, Effects effects)
+    {
+        if (settings.ChargeEvery is null) return;
+        ChargeUntil(closed, closed.End!.StartedAt, closed.End.EndedAt, spec, now);
+        Plan(now.At + settings.HeartbeatEvery, effects);
+        effects.Save();
+    }
+
     public void Tick(IEnumerable<LiveGrant> grants, NodeSpec? spec, NodePace pace, Moment now, Effects effects)
     {
         if (_next > now.At) effects.WakeAt(_next.Value);

@@ -15,6 +15,12 @@ public sealed partial class GuestMachine
             return;
         }
 
+        if (row.End is { StartedAt: not null } first && SecondEnds.IsOfLostAgent(ended.End) && first != ended.End)
+        {
+            effects.Reply(call, SecondEnds.Refusal(ended, first, row.Attempt.Number));
+            return;
+        }
+
         effects.Reply(call, Ack.Done);      // leaves only when the row is durable
         if (ended.End.Cause == AttemptEndCause.NotStarted)
         {

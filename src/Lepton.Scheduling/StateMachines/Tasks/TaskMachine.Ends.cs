@@ -39,6 +39,14 @@ public sealed partial class TaskMachine
         {
             OnUnknownEnd(ended, call, effects);
         }
+        else if (_row is not null && SecondEnds.Counts(_row, ended))
+        {
+            AcceptLate(ended, call, now, effects);
+        }
+        else if (EarlierEnd(ended) is { StartedAt: not null } first && SecondEnds.IsOfLostAgent(ended.End))
+        {
+            effects.Reply(call, SecondEnds.Refusal(ended, first, _row!.Attempt));
+        }
         else if (_row?.Current is not { } current
             || ended.Attempt.Number != current.Number
             || (IsLive && IsElsewhere(ended.Node)))
@@ -59,8 +67,25 @@ public sealed partial class TaskMachine
         {
             // One outcome only: if it ended otherwise before, this does not count. Whoever reports is also who keeps the news of the end alive:
             // it is let go only when they were told, be its own report the same or not.
-            WhenTold(call, IsSame(current.End!, ended.End) ? Ack.Done : new Stale("attempt", ended.Attempt.Number, current.Number), effects);
+            var isRepeat = IsSame(current.End!, ended.End);
+            WhenTold(call, isRepeat ? Ack.Done : SecondEnds.Refusal(ended, current.End!, current.Number), effects);
         }
+    }
+
+    /// <summary>The end of that attempt, if a newer one has followed it.</summary>
+    private AttemptEnd? EarlierEnd(AttemptEnded ended) => ended.Attempt.Number < _row?.Attempt
+        ? _row.Attempts.FirstOrDefault(one => one.Number == ended.Attempt.Number && one.Node == ended.Node)?.End
+        : null;
+
+    /// <summary>Takes back the cost of the expired attempt, and ends it again.</summary>
+    private void AcceptLate(AttemptEnded ended, CallId call, Moment now, Effects effects)
+    {
+        var expired = _row!.Current!;
+        _row = _row with { SpentUsdMicros = _row.SpentUsdMicros - CostOf(expired) };
+        var egress = Math.Max(ended.End.EgressUsdMicros, expired.End!.EgressUsdMicros);
+        effects.Drop(static (_, sent) => sent is TaskWaits);
+        EndAttempt(ended.End with { EgressUsdMicros = egress }, ended.Node, null, SendMode.Owed, now, effects);
+        WhenTold(call, Ack.Done, effects);
     }
 
     /// <param name="verdict">Null if the job has none: the member is then judged alone.</param>

@@ -59,12 +59,13 @@ public sealed partial class NodeMachineTests
         var reply = Beat(node, Held(started: true));
         Assert.Null(Assert.Single(reply.Stop).Grace);
         Assert.Equal(2, reply.NodeEpoch.Value);
-        Beat(node, Held(end: Some.End()));
+        var killed = Some.End(AttemptEndCause.LeaseExpired, null);
+        Beat(node, Held(end: killed));
         var ended = node.Answer<AttemptEnded>(Ack.Done).End;
         Assert.Equal(AttemptEndCause.LeaseExpired, ended.Cause);      // the first word counts
         Assert.Equal(Held(started: true).StartedAt, ended.StartedAt);
 
-        Assert.Equal(Some.Attempt(), Assert.Single(Beat(node, Held(end: Some.End())).Forget));
+        Assert.Equal(Some.Attempt(), Assert.Single(Beat(node, Held(end: killed)).Forget));
         Assert.IsType<Granted>(node.Ask(Offer(index: 1)));
     }
 

@@ -193,7 +193,7 @@ public sealed partial class TaskMachineTests
     }
 
     [Fact]
-    public void A_silent_region_loses_its_attempt_and_its_late_result_does_not_count()
+    public void A_silent_region_loses_its_attempt_and_its_result_does_not_count_after_the_next_is_placed()
     {
         var task = Task();
         task.Ask(Some.DispatchTo(Some.West));
@@ -204,9 +204,22 @@ public sealed partial class TaskMachineTests
         Assert.Equal(AttemptEndCause.LeaseExpired, waits.Cause);
         Assert.Equal(0, waits.Retries);
         Assert.DoesNotContain(task.Stored!.Owed, owed => owed.Body is GuestOffer);
-        Assert.IsType<Stale>(task.Ask(new AttemptEnded(Some.Attempt(), Some.End(), Some.W1)));
         Assert.IsType<Stale>(task.Ask(new AttemptStarted(Some.Attempt(), Some.W1, task.Now)));
         Assert.Equal(new Dispatched(Some.Attempt(2)), task.Ask(Some.Dispatch(order: 2)));
+        Assert.IsType<Stale>(task.Ask(new AttemptEnded(Some.Attempt(), Some.End(), Some.W1)));
+    }
+
+    [Fact]
+    public void The_result_of_a_silent_region_counts_while_the_task_waits()
+    {
+        var task = Task();
+        task.Ask(Some.DispatchTo(Some.West));
+        task.Ask(new DelegationLost(Some.Task(), Some.West));
+
+        task.Post(new AttemptEnded(Some.Attempt(), Some.End(), Some.W1));
+
+        Assert.Equal(TaskPhase.Succeeded, task.Waiting<TaskEnded>().Phase);
+        Assert.DoesNotContain(task.Stored!.Owed, owed => owed.Body is TaskWaits);
     }
 
     [Fact]
