@@ -3,16 +3,18 @@ using Lepton.Scheduling.Placement;
 
 namespace Lepton.Simulation.Checkers;
 
-/// <summary>No region stops a task, rents a machine or asks the coordinator for capacity for held work.</summary>
+/// <summary>No region starts held work, or stops a task, rents a machine or asks the coordinator for it.</summary>
 /// <remarks>
 /// A region hears of events late. So this checks the holds that it must know: start times, parallelism and elastic
-/// minimums from the specs, and a used-up team budget that it has acknowledged.
+/// minimums from the specs, and a used-up team budget that it has acknowledged. A start time holds by the region's own
+/// clock, until some region has ordered a task of that group. So guests and buddy jobs are judged like all others.
 /// </remarks>
 internal sealed class NothingForHeldWork(IWorldView world) : IChecker
 {
     private readonly BudgetsHold _budgets = new(world);
     private readonly Dictionary<JobId, JobSpec> _jobs = [];
     private readonly HashSet<(RegionId Region, TaskId Task)> _guests = [];
+    private readonly HashSet<(JobId Job, int First)> _begun = [];
 
     public void Observe(SimulationEvent happened)
     {
@@ -22,11 +24,20 @@ internal sealed class NothingForHeldWork(IWorldView world) : IChecker
             case MessageArrived { Message: SubmitJob submit }:
                 _jobs[submit.Job] = submit.Spec;
                 break;
+            case OrderGiven { Order.Run.Task: var task } given when IsEarly(task, given.At):
+                Violate($"{task} is started, and its start time has not come.", task.ToString());
+                break;
+            case OrderGiven { Order: var order }:
+                Begin(order.Run.Task);
+                break;
+            case MessageArrived { Message: Dispatch order }:
+                Begin(order.Run.Task);      // An outdated activation may have given it.
+                break;
             case RowWritten { After.Value.Row: GuestRow guest } written:
                 _guests.Add((written.Region, guest.Attempt.Task));
                 break;
-            case CapacitySought { By: StopMember stop } sought:
-                Judge(stop, sought.Region, sought.At);
+            case CapacitySought { By: StopMember { For: { } task } stop } sought when IsEarly(task, sought.At):
+                Violate($"{stop.Attempt} is stopped for {task}, whose start time has not come.", task.ToString());
                 break;
             case CapacitySought { By: Growth growth } sought:
                 Judge(growth, sought.Region, sought.At);
@@ -41,39 +52,34 @@ internal sealed class NothingForHeldWork(IWorldView world) : IChecker
     {
     }
 
+    private static long SizeOf(Demand demand) =>
+        demand.NeedsDevices ? Peer.DeviceMilli(demand) : demand.Capacity.MilliCpu;
+
     /// <summary>The most tasks of a job that may wait for capacity at a time, in some of its groups.</summary>
-    private static int MayWait(JobSpec spec, DateTimeOffset at, Func<Demand, bool> counts)
+    private int MayWait(JobId job, DateTimeOffset at, Func<Demand, bool> counts)
     {
-        var tasks = spec.Groups.Where(group => !IsEarly(group, at) && counts(group.Template.Demand)).Sum(
+        var spec = _jobs[job];
+        var tasks = spec.Groups.Where(group => !IsEarly(job, group, at) && counts(group.Template.Demand)).Sum(
             group => group.Template is { IsGang: false, Elastic: { } range } ? Math.Max(1, range.Min) : group.Count);
         return spec.Parallelism > 0 ? Math.Min(spec.Parallelism, tasks) : tasks;
     }
 
-    /// <summary>A buddy job may have started by the clock of another holder.</summary>
-    private static bool IsEarly(TaskGroup group, DateTimeOffset at) =>
-        !group.Template.HasBuddy && group.Template.StartAfter > at;
-
-    private static long SizeOf(Demand demand) =>
-        demand.NeedsDevices ? Peer.DeviceMilli(demand) : demand.Capacity.MilliCpu;
-
-    /// <summary>A stopped task is told for whom it stops.</summary>
-    private void Judge(StopMember stop, RegionId region, DateTimeOffset at)
+    private void Begin(TaskId task)
     {
-        foreach (var word in stop.Why.Split(' ', ','))
-        {
-            if (TaskId.TryParse(word, out var task) && task.Owner == region
-                && _jobs.TryGetValue(task.Job, out var spec) && IsEarly(spec.GroupOf(task.Index), at))
-            {
-                Violate($"{stop.Attempt} is stopped for {task}, whose start time has not come.", word);
-            }
-        }
+        if (_jobs.TryGetValue(task.Job, out var spec)) _begun.Add((task.Job, spec.GroupOf(task.Index).First));
     }
+
+    private bool IsEarly(TaskId task, DateTimeOffset at) =>
+        _jobs.TryGetValue(task.Job, out var spec) && IsEarly(task.Job, spec.GroupOf(task.Index), at);
+
+    private bool IsEarly(JobId job, TaskGroup group, DateTimeOffset at) =>
+        group.Template.StartAfter > at && !_begun.Contains((job, group.First));
 
     private void Judge(Growth growth, RegionId region, DateTimeOffset at)
     {
         var wanted = growth.Wanted.Sum(machines => machines.Count);
         var most = _budgets.HeldFor(region, at) is not null ? 0
-            : JobsOf(region).Sum(spec => MayWait(spec, at, _ => true)) + _guests.Count(g => g.Region == region);
+            : JobsOf(region).Sum(job => MayWait(job, at, _ => true)) + _guests.Count(g => g.Region == region);
         if (wanted <= most) return;
         Violate($"{region} wants {wanted} machines, and at most {most} tasks may start there.", region.Value);
     }
@@ -89,15 +95,14 @@ internal sealed class NothingForHeldWork(IWorldView world) : IChecker
         foreach (var alike in waiting.GroupBy(work => (work.What.Queue, Size: work.What.Milli / work.What.Members)))
         {
             var told = alike.Sum(work => work.Pieces * work.What.Members);
-            var most = JobsOf(region).Where(spec => spec.Queue == alike.Key.Queue)
-                .Sum(spec => MayWait(spec, at, demand => SizeOf(demand) == alike.Key.Size));
+            var most = JobsOf(region).Where(job => _jobs[job].Queue == alike.Key.Queue)
+                .Sum(job => MayWait(job, at, demand => SizeOf(demand) == alike.Key.Size));
             if (told <= most) continue;
             Violate($"{region} tells the coordinator of {told} waiting tasks, and {most} may start.", region.Value);
         }
     }
 
-    private IEnumerable<JobSpec> JobsOf(RegionId owner) =>
-        _jobs.Where(job => job.Key.Owner == owner).Select(job => job.Value);
+    private IEnumerable<JobId> JobsOf(RegionId owner) => _jobs.Keys.Where(job => job.Owner == owner);
 
     private void Violate(string text, string entity) => world.Violate(Rules.NothingForHeldWork, text, entity);
 }

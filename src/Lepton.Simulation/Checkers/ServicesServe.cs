@@ -6,8 +6,14 @@ namespace Lepton.Simulation.Checkers;
 /// A service stays within its residency and its bounds, loses no acknowledged change, and gives a replica that serves
 /// up for an update only when one that really answers has taken over.
 /// </summary>
+/// <remarks>
+/// Beyond <c>max</c>, a revision may have one outlier, and as many unready replicas as it should have ready ones. An
+/// unready replica gets no replacement beyond <c>max</c> before it has failed its probe for 10 s.
+/// </remarks>
 internal sealed class ServicesServe(IWorldView world) : IChecker
 {
+    private static readonly TimeSpan s_unready = TimeSpan.FromSeconds(10);
+
     private readonly HashSet<JobId> _answered = [];
     private readonly List<ServiceDefined> _acknowledged = [];
     private readonly HashSet<ServiceDefinition> _stored = new(ReferenceEqualityComparer.Instance);
@@ -28,6 +34,7 @@ internal sealed class ServicesServe(IWorldView world) : IChecker
             case RowWritten { After.Value.Row: ServiceRow after } written:
                 _stored.Add(after.Definition);
                 Check(written.Region, after);
+                CheckMax(written.Region, after, written.Before?.Value.Row as ServiceRow);
                 if (written.Before?.Value.Row is ServiceRow before) Check(written.Region, before, after);
                 break;
             default: break;
@@ -52,13 +59,23 @@ internal sealed class ServicesServe(IWorldView world) : IChecker
         var (service, live) = (row.Definition, row.Replicas.Where(replica => !replica.IsStopping).ToList());
         if (!service.Allows(region) && service.Revisions.Length > 0) Broken(region, service, "keeps its spec");
         if (!RunsIn(service, region) && live.Count > 0) Broken(region, service, "runs replicas, and must not");
-        var current = live.Count(replica =>
-            replica.Revision == row.Revision && replica is { LeavesSince: null, UnreadySince: null, IsOutlier: false });
-        if (current > service.Rules.Max) Broken(region, service, $"runs {current} of at most {service.Rules.Max}");
         if (live.Find(replica => replica.IsReady && !_answered.Contains(replica.Job)) is { } mute)
         {
             Broken(region, service, $"takes {mute.Job} for ready, which has never answered");
         }
+    }
+
+    private void CheckMax(RegionId region, ServiceRow row, ServiceRow? before)
+    {
+        var (service, live) = (row.Definition, row.Replicas.Where(replica => !replica.IsStopping).ToList());
+        var outliers = live.Count(replica => replica.IsOutlier);
+        if (outliers > 1) Broken(region, service, $"replaces {outliers} outliers at once");
+        var current = live.FindAll(r => r.Revision == row.Revision && r is { LeavesSince: null, IsOutlier: false });
+        var started = current.Find(replica => before?.Replicas.Any(old => old.Job == replica.Job) == false);
+        var unready = current.Count(replica =>
+            replica.UnreadySince is { } since && !(started?.CreatedAt - since < s_unready));
+        var most = service.Rules.Max + Math.Min(unready, Math.Min(row.Desired, service.Rules.Max));
+        if (current.Count > most) Broken(region, service, $"runs {current.Count} of at most {most}");
     }
 
     private void Check(RegionId region, ServiceRow before, ServiceRow after)

@@ -42,6 +42,9 @@ internal sealed record OrderGiven(Dispatch Order, DateTimeOffset At) : Simulatio
 /// <param name="At">By the clock of the region.</param>
 internal sealed record CapacitySought(RegionId Region, Message By, DateTimeOffset At) : SimulationEvent;
 
+/// <summary>An activation of a region has let out the order to drain a node for a repair.</summary>
+internal sealed record DrainDecided(DecideRepair Decision) : SimulationEvent;
+
 /// <summary>The client was told that its job is accepted.</summary>
 internal sealed record JobAcknowledged(JobId Job, JobSpec Spec, string BodyHash) : SimulationEvent;
 

@@ -229,6 +229,7 @@ internal sealed class Activation(Silo silo, Address address)
         {
             if (silo.CrashesHere(FaultKind.CrashBeforeSend)) return;
             if (send.Body is StopMember) Sought(send.Body);
+            if (send.Body is DecideRepair { HeldUp: null } drain) _world.Emit(new DrainDecided(drain));
             var number = send.Number;
             if (send.Body is Dispatch order && number > _newestOrder) Ordered(order, number);
             silo.Send(address, send.To, send.Body, reply =>

@@ -1,4 +1,3 @@
-using System.Globalization;
 using Lepton.Model;
 using Lepton.Simulation.Faults;
 using Lepton.Simulation.Faults.Planted;
@@ -15,36 +14,18 @@ public sealed class AllFeaturesTests
         new() { WithAll = true, WithMaps = false, WithSchedules = false };
 
     [Fact]
-    public void Features_meet_in_one_world_and_break_no_rule() => Assert.Contains(Enumerable.Range(1, 20), seed =>
+    public void Every_world_is_clean_and_in_some_all_features_meet()
     {
-        var simulator = new Simulator(seed, All);
-        var result = simulator.Run();
-        Assert.True(result.Clean, FaultReport.Violations(result));
-        var rows = simulator.World.Silos.SelectMany(silo => silo.Disk.Scan("")).Select(one => one.Value.Row).ToList();
-        var tasks = rows.OfType<JobRow>().SelectMany(job => job.Spec.Groups).Select(group => group.Template).ToList();
-        return result.Faults[(int)FaultKind.MachineRented] > 0 && result.Faults[(int)FaultKind.RegionEvacuated] > 0
-            && rows.Exists(row => row.Key.StartsWith("usage/", StringComparison.Ordinal))
-            && tasks.Exists(task => task.Replica is not null)
-            && tasks.Exists(task => task.Setup is not null)
-            && rows.Exists(row => row is ScheduleRow)
-            && rows.Exists(row => row is RangeRow);
-    });
-
-    [Theory]
-    [InlineData(true, true)]
-    [InlineData(true, false)]
-    [InlineData(false, false)]     // The first seeds were found in worlds without maps and schedules.
-    public void Seeds_that_once_found_a_fault_are_clean(bool withMaps, bool withSchedules)
-    {
-        var seeds = File.ReadLines(Path.Combine(AppContext.BaseDirectory, "seeds", "all.txt"))
-            .Where(line => line is [not '#', ..])
-            .Select(line => int.Parse(line.Split(' ')[0], CultureInfo.InvariantCulture));
-
-        var options = All with { Seeds = [.. seeds], WithMaps = withMaps, WithSchedules = withSchedules };
-        foreach (var result in FaultSimulation.Run(options))
+        var seeds = Enumerable.Range(1, 20).Union(KeptSeed.In("all.txt").Select(kept => kept.Seed));
+        var worldsWithAll = 0;
+        foreach (var simulator in seeds.Select(seed => new Simulator(seed, All)))
         {
+            var result = simulator.Run();
             Assert.True(result.Clean, FaultReport.Violations(result));
+            if (HasAllFeatures(simulator, result)) worldsWithAll++;
         }
+
+        Assert.NotEqual(0, worldsWithAll);
     }
 
     [Fact]
@@ -53,5 +34,17 @@ public sealed class AllFeaturesTests
         var result = FaultSimulation.RunSeed(1, All with { Plant = () => new GivesNoReason() });
 
         Assert.Contains("--seeds 1 --all", FaultReport.Violations(result), StringComparison.Ordinal);
+    }
+
+    private static bool HasAllFeatures(Simulator simulator, SeedResult result)
+    {
+        var rows = simulator.World.Silos.SelectMany(silo => silo.Disk.Scan("")).Select(one => one.Value.Row).ToList();
+        var tasks = rows.OfType<JobRow>().SelectMany(job => job.Spec.Groups).Select(group => group.Template).ToList();
+        return result.Faults[(int)FaultKind.MachineRented] > 0 && result.Faults[(int)FaultKind.RegionEvacuated] > 0
+            && rows.Exists(row => row.Key.StartsWith("usage/", StringComparison.Ordinal))
+            && tasks.Exists(task => task.Replica is not null)
+            && tasks.Exists(task => task.Setup is not null)
+            && rows.Exists(row => row is ScheduleRow)
+            && rows.Exists(row => row is RangeRow);
     }
 }

@@ -15,6 +15,16 @@ public sealed class SabotageTests
     public void A_plan_for_held_work_is_found() =>
         AssertFound(() => new PlansForHeldWork(), Rules.NothingForHeldWork, seeds: 60);
 
+    [Theory]
+    [InlineData(false)]
+    [InlineData(true)]
+    public void A_start_before_its_time_is_found(bool ofBuddyJobs) => AssertFound(
+        () => new IgnoresStartTimes(ofBuddyJobs), Rules.NothingForHeldWork, seeds: 60, buddies: ofBuddyJobs);
+
+    [Fact]
+    public void Unready_replicas_without_a_bound_are_found() =>
+        AssertFound(() => new KeepsUnreadyReplicas(), Rules.ServicesServe, seeds: 20, services: true);
+
     [Fact]
     public void A_machine_rented_for_held_work_is_found() =>
         AssertFound(() => new RentsForHeldWork(), Rules.NothingForHeldWork, seeds: 20, budgets: true, pools: true);
@@ -262,7 +272,7 @@ public sealed class SabotageTests
 
     private static void AssertFound(
         Func<Sabotage> plant, string rule, int seeds, FaultRates? rates = null, bool services = false,
-        bool budgets = false, bool pools = false, int steps = 10_000)
+        bool budgets = false, bool pools = false, int steps = 10_000, bool buddies = false)
     {
         var bug = plant().GetType().Name;
         var last = LastFoundBy(bug);
@@ -275,6 +285,7 @@ public sealed class SabotageTests
             WithServices = services,
             WithBudgets = budgets,
             WithPools = pools,
+            WithBuddies = buddies,
             StepsAtLeast = steps,
             QuietBound = TimeSpan.FromSeconds(60),
         };

@@ -1,6 +1,7 @@
-using System.Globalization;
+using System.Text.RegularExpressions;
 using Lepton.Simulation.Faults;
 using Lepton.Simulation.Reports;
+using Lepton.Tests.Shared;
 
 namespace Lepton.Simulation.Tests.Faults;
 
@@ -12,7 +13,7 @@ public sealed class SeedsTests
     [Fact]
     public void Every_seed_that_once_found_something_is_clean_and_stays_so()
     {
-        var seeds = Found();
+        var seeds = KeptSeed.In("faults.txt").ConvertAll(kept => kept.Seed);
         Assert.True(seeds.Count > 10);
 
         var options = new SimulationOptions { CompareEvery = 0, WithBuddies = false };
@@ -59,26 +60,30 @@ public sealed class SeedsTests
         foreach (var result in FaultSimulation.Run(options)) AssertClean(result);
     }
 
-    [Theory]
-    [InlineData(51)]        // Another region has no node left for a set-up that fails.
-    [InlineData(76)]        // A gang fits nowhere without the node on which its set-up has failed.
-    [InlineData(136)]       // A task's room is reserved for its second choice of devices.
-    public void Seeds_in_which_work_once_waited_for_ever_are_clean(int seed) =>
-        AssertClean(FaultSimulation.RunSeed(FaultRates.PlainSeeds + seed, new() { WithBuddies = false }));
+    [Fact]
+    public void Seeds_with_buddies_that_once_found_something_are_clean() => Assert.All(
+        KeptSeed.In("buddies.txt"),
+        kept => AssertClean(FaultSimulation.RunSeed(kept.Seed, new() { WithBuddies = true })));
 
+    /// <summary>New messages change what a seed draws, so only a fixed scenario keeps meeting its fault.</summary>
     [Theory]
-    [InlineData(863)]       // A guest starts under a new lease while the order to take it back is on its way.
-    [InlineData(1527)]      // A store goes back, and the jobs come home from a holder whose clock is ahead.
-    public void Seeds_with_buddies_that_once_found_something_are_clean(int seed) =>
-        AssertClean(FaultSimulation.RunSeed(seed, new() { WithBuddies = true }));
+    [InlineData("faults.txt")]
+    [InlineData("buddies.txt")]
+    [InlineData("all.txt")]
+    public void Each_kept_seed_names_a_fixed_scenario(string file)
+    {
+        string[] folders = ["Lepton.Scheduling.Tests", "Lepton.Simulation.Tests/Checkers"];
+        var tests = folders.Select(folder => RepositoryRoot.PathOf("tests", folder))
+            .SelectMany(folder => Directory.EnumerateFiles(folder, "*Tests*.cs", SearchOption.AllDirectories))
+            .SelectMany(source => Regex.Matches(File.ReadAllText(source), @"public void (\w+)\("))
+            .Select(match => match.Groups[1].Value)
+            .Append("(the simulator's own fault)")
+            .ToHashSet();
+
+        Assert.All(KeptSeed.In(file), kept => Assert.True(
+            kept.Scenarios.Count > 0 && tests.IsSupersetOf(kept.Scenarios),
+            $"Seed {kept.Seed} of tests/seeds/{file} names no existing test. Name one on an indented line below it."));
+    }
 
     private static void AssertClean(SeedResult result) => Assert.True(result.Clean, FaultReport.Violations(result));
-
-    // The copy beside the tests: the compiler's own idea of where sources lie is a placeholder in reproducible builds.
-    private static List<int> Found() =>
-    [
-        .. File.ReadLines(Path.Combine(AppContext.BaseDirectory, "seeds", "faults.txt"))
-            .Where(line => line.Length > 0 && line[0] != '#')
-            .Select(line => int.Parse(line.Split(' ', 2)[0], CultureInfo.InvariantCulture)),
-    ];
 }

@@ -114,6 +114,41 @@ public sealed class RegionSetupTests
         Assert.All(region.Dispatches(), order => Assert.True(order.Run is { IsSetupOnly: true, Gang: null }));
     }
 
+    [Fact]
+    public void A_gang_that_fits_nowhere_without_the_node_of_a_failed_build_is_given_up()
+    {
+        var region = Region(1, Some.N1, Some.N2);
+        Submit(region, 2, Task with { GangSize = 2 });
+        var (first, second) = (region.Dispatches()[0], region.Dispatches()[1]);
+        region.AnswerDispatches();
+
+        Says(region, first.Node!.Value, 1, Key);
+        Ends(region, first.Run.Task.Index, AttemptEndCause.SetUp, first.Node.Value);
+        Ends(region, second.Run.Task.Index, AttemptEndCause.SetupFailed, second.Node!.Value);
+
+        Assert.Equal(second.Run.Task, region.Waiting<GiveUpSetup>().Attempt.Task);
+    }
+
+    [Fact]
+    public void A_build_is_given_up_when_the_other_region_has_no_node_left_for_it()
+    {
+        var region = RegionHarness.Confirmed();
+        var west = RegionHarness.Summary(Some.West);
+        region.Ask(new RegionBeat(west with { Abilities = TaskNeeds.All, NodeAbilities = [TaskNeeds.All] }));
+        Submit(region, 1);
+        foreach (var (attempt, cause) in new[] { (1, AttemptEndCause.SetUp), (2, AttemptEndCause.SetupFailed) })
+        {
+            region.AnswerDispatches(attempt);
+            Ends(region, 0, cause, Some.W1, attempt);
+        }
+
+        Assert.False(region.HasWaiting<GiveUpSetup>());
+        region.AnswerDispatches(attempt: 3);
+        region.Ask(RegionHarness.Waits(0, 3, refusedBy: Some.West) with { SentBackFor = SendBackReason.NeverFits });
+
+        Assert.Equal(Some.Attempt(3), region.Waiting<GiveUpSetup>().Attempt);
+    }
+
     private static void Submit(MachineHarness region, int tasks, TaskTemplate? task = null, JobId? job = null)
     {
         var group = new TaskGroup("main", 0, tasks, task ?? Task, [], [], []);

@@ -53,7 +53,7 @@ internal sealed class GangGate(RegionBooks books)
         Break(gone, $"task {gone.Task.Index} of its gang {how}", effects);
     }
 
-    public void Break(Flight lost, string why, Effects effects)
+    public void Break(Flight lost, string why, Effects effects, TaskId? preemptor = null)
     {
         lost.Broken = true;
         foreach (var index in lost.Gang!.Members)
@@ -64,12 +64,12 @@ internal sealed class GangGate(RegionBooks books)
             member.Broken = true;
             member.HasSpotNotice = lost.HasSpotNotice;
             member.BrokenBy = $"Stopped to start again with its gang: {why}.";
-            StopMember(member, effects);
+            StopMember(member, effects, preemptor);
         }
     }
 
     /// <summary>Told when its number is known; before that it cannot have passed the gate.</summary>
-    public void StopMember(Flight member, Effects effects)
+    public void StopMember(Flight member, Effects effects, TaskId? preemptor = null)
     {
         if (member.Attempt == 0) return;
         var why = member.BrokenBy ?? "Stopped to start again with its gang.";
@@ -77,6 +77,7 @@ internal sealed class GangGate(RegionBooks books)
         {
             Cause = member.StopCause,
             IsSpotNotice = member.HasSpotNotice,
+            For = preemptor,
         };
         effects.Send(Address.Of(member.Task, _self), stop, SendMode.UntilAnswered);
     }

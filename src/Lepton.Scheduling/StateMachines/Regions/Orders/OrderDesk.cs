@@ -95,7 +95,8 @@ internal sealed class OrderDesk(RegionBooks books, GangGate gate)
         flight.IsPutOff = true;
         var attempt = new AttemptId(flight.Task, flight.Attempt);
         var words = $"{char.ToUpperInvariant(stop.Why[0])}{stop.Why[1..]}.";
-        effects.Send(Address.Of(flight.Task, _self), new StopMember(attempt, words) { Cause = stop.Cause }, SendMode.UntilAnswered);
+        var order = new StopMember(attempt, words) { Cause = stop.Cause, For = stop.For };
+        effects.Send(Address.Of(flight.Task, _self), order, SendMode.UntilAnswered);
         return null;
     }
 
@@ -419,7 +420,7 @@ internal sealed class OrderDesk(RegionBooks books, GangGate gate)
         }
 
         foreach (var member in members) (member.IsPutOff, member.StopCause) = (true, stop.Cause);
-        _gate.Break(flight, stop.Why, effects);
+        _gate.Break(flight, stop.Why, effects, stop.For);
         return null;
     }
 

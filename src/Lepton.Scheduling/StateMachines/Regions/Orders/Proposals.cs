@@ -37,6 +37,9 @@ internal readonly record struct StopProposal(
 {
     /// <summary>It also stops a task that is not preemptible.</summary>
     public bool IsForced { get; init; }
+
+    /// <summary>The waiting task that is to get its capacity; null: it stops for another reason.</summary>
+    public TaskId? For { get; init; }
 }
 
 /// <summary>Give a waiting task of another region back to that region.</summary>

@@ -47,7 +47,7 @@ internal sealed class MachineReplacement(RegionBooks books, RoomKeeper keeper, O
             foreach (var victim in search.Victims(lack.Want, nodes) ?? [])
             {
                 var why = $"preempted for {task}, which needs another machine of the full pool {pool}";
-                orders.Stop(new StopProposal(victim, why), effects);
+                orders.Stop(new StopProposal(victim, why) { For = task }, effects);
             }
 
             return;

@@ -123,7 +123,7 @@ internal sealed class PutOffs(
         }
 
         var stop = new StopProposal(victim.Task, $"it leaves capacity to {asker.Task}, which waits for it", AttemptEndCause.Resized);
-        if (orders.Stop(stop, effects) is not null) return null;
+        if (orders.Stop(stop with { For = asker.Task }, effects) is not null) return null;
         var shape = models.Beside(flight.Shape, books.PlacesOf(flight));
         var first = new TaskId(victim.Task.Job, gang.Members[0]);
         return new Smaller(first, [.. nodes.Select(node => new Piece(node.Key, node.Value))], _desk.AmountsOf(shape));
@@ -263,6 +263,7 @@ internal sealed class PutOffs(
             foreach (var member in books.MembersOf(books.Flights[victim.Task])) member.YieldsToOwnQueue = true;
         }
 
+        stop = stop with { For = asker.Task };
         if (!books.Flights[victim.Task].Broken && orders.Stop(stop, effects) is not null) return TimeSpan.Zero;
         if (victim.Members.Count == 0) return books.Flights[victim.Task].Grace;
         var longest = TimeSpan.Zero;

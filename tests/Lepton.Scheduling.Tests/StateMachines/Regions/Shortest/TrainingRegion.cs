@@ -1,3 +1,4 @@
+using System.Collections.Immutable;
 using Lepton.Model;
 using Lepton.Scheduling.StateMachines.Regions;
 
@@ -29,6 +30,9 @@ internal sealed class TrainingRegion
     public RegionSettings Settings { get; }
 
     public MachineHarness Region { get; }
+
+    /// <summary>What a node says of its devices from now on; default: nothing.</summary>
+    public ImmutableArray<DeviceState> DeviceNews { get; set; }
 
     public int LinesSeen => _machine.LinesSeen;
 
@@ -146,6 +150,9 @@ internal sealed class TrainingRegion
     {
         var (_, version) = _nodes[node] = (_nodes[node].Model, _nodes[node].Version + 1);
         Region.Ask(new NodeChanged(
-            node, Some.Epoch1, version, NodePhase.Ready, null, false, [.. added], [.. freed], Region.Now));
+            node, Some.Epoch1, version, NodePhase.Ready, null, false, [.. added], [.. freed], Region.Now)
+        {
+            Devices = DeviceNews,
+        });
     }
 }

@@ -59,7 +59,8 @@ internal sealed class Assignments(RegionBooks books, OrderDesk orders, RoomKeepe
         foreach (var victim in assignment.Victims)
         {
             foreach (var member in victim.Members) member.YieldsToOwnQueue = true;
-            orders.Stop(new StopProposal(victim.First.Task, $"preempted for {who.Task}, {why}"), effects);
+            var stop = new StopProposal(victim.First.Task, $"preempted for {who.Task}, {why}") { For = who.Task };
+            orders.Stop(stop, effects);
         }
 
         if (who.Running is { } running)
