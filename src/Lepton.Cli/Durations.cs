@@ -11,6 +11,15 @@ internal static class Durations
     /// <summary>Reads how far a report looks back.</summary>
     public static TimeSpan? ParseAge(ArgumentResult result) => Parse(result, longestDays: 36_500);
 
+    /// <summary>Reads a time with its zone, or a duration from now.</summary>
+    /// <exception cref="UsageException">The text is neither.</exception>
+    public static DateTimeOffset PointInTime(string option, string text, DateTimeOffset now) =>
+        SettingsText.TryParseTimestamp(text, out var at) ? at
+        : SettingsText.TryParse(text, out var ahead) && ahead < DateTimeOffset.MaxValue - now ? now + ahead
+        : throw new UsageException(
+            $"{option} '{text}' is neither a time with a zone nor a duration.",
+            "For example 2027-03-01T08:00Z, 2027-03-01T09:00+01:00 or 36h.");
+
     private static TimeSpan? Parse(ArgumentResult result, int longestDays)
     {
         var text = result.Tokens[0].Value;

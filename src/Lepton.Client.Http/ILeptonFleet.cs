@@ -61,6 +61,18 @@ public interface ILeptonFleet
         throw new NotSupportedException($"{GetType().Name} knows no deadline for a drain.");
 
     /// <summary>
+    /// Drains a node at a set time. Until then it takes only tasks that end in time or keep checkpoints. The deadline
+    /// counts from that time, and resuming the node cancels the drain.
+    /// </summary>
+    Task<NodeHeld> ScheduleDrainAsync(
+        string id,
+        DateTimeOffset at,
+        TimeSpan? deadline = null,
+        string? reason = null,
+        CancellationToken cancel = default) =>
+        throw new NotSupportedException($"{GetType().Name} cannot schedule a drain.");
+
+    /// <summary>
     /// Lets the agent of a node reset the GPUs that wait for it, or restart its machine, by the command in that machine's own file. Answers once the
     /// order is durable.
     /// </summary>

@@ -218,6 +218,14 @@ public sealed class ClusterLepton : ILepton
         string id, TimeSpan deadline, string? reason = null, CancellationToken cancel = default) =>
         _topics.Nodes.DrainNodeAsync(id, deadline, reason, cancel);
 
+    public Task<NodeHeld> ScheduleDrainAsync(
+        string id,
+        DateTimeOffset at,
+        TimeSpan? deadline = null,
+        string? reason = null,
+        CancellationToken cancel = default) =>
+        _topics.Nodes.ScheduleDrainAsync(id, at, deadline, reason, cancel);
+
     public Task<NodeRepairRun> RepairNodeAsync(string id, CancellationToken cancel = default) =>
         _topics.Nodes.RepairNodeAsync(id, cancel);
 

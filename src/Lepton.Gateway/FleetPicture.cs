@@ -30,6 +30,9 @@ internal sealed class FleetPicture(MachineAsker asker, RegionDirectory directory
     public async Task<IReadOnlyList<RegionAnswer>> OfLately(CancellationToken cancel) =>
         _picture is { } known && time.GetUtcNow() - known.At < Recent ? known.Answers : await Now(cancel);
 
+    /// <summary>Makes the next decision ask the regions, because the settings of one have changed.</summary>
+    public void Expire() => _picture = null;
+
     /// <summary>When a region was last heard of; null: never.</summary>
     public DateTimeOffset? HeardAt(RegionId region) => _last.TryGetValue(region, out var last) ? last.HeardAt : null;
 

@@ -15,14 +15,15 @@ internal sealed class JobIntake(RegionDirectory directory, TimeProvider time)
     /// <summary>Endpoint part of the scope of an idempotency key.</summary>
     public const string Endpoint = "tasks";
 
-    /// <summary>The spec as a job of the caller's team.</summary>
+    /// <summary>The spec as a job of the caller and the caller's team.</summary>
     /// <exception cref="LeptonException">Every error of the spec, with its place.</exception>
     public (JobSpec Spec, ImmutableArray<string>? Notes) Read(
         string text, Caller caller, ImmutableArray<string> changes = default)
     {
         var result = SpecReader.Read(text, SpecFormat.Detect, Context with { Overrides = changes.OrEmpty() });
-        if (result.Spec is { } spec) return (spec with { Tenant = caller.Team }, result.Notes.IsEmpty ? null : [.. result.Notes.Select(n => n.Text)]);
-        throw Invalid(result.Errors);
+        if (result.Spec is not { } spec) throw Invalid(result.Errors);
+        spec = spec with { Tenant = caller.Team, User = caller.Name };
+        return (spec, result.Notes.IsEmpty ? null : [.. result.Notes.Select(n => n.Text)]);
     }
 
     /// <summary>Reads a spec again, with the objects that were found for its splits.</summary>

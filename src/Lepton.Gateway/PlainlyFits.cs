@@ -25,6 +25,7 @@ internal static class PlainlyFits
             if (!template.NodeSelector.IsEmpty || !template.Constraints.IsDefaultOrEmpty) return false;
             var open = fleet.Where(r => QueueOf(r, spec.Queue) is { } queue && !IsBeyond(queue, template.Demand)
                 && IsAmong(spec.Tenant, queue.Teams)
+                && queue.Limits?.Refuse(spec.Priority, template, spec.Queue, r.Region) is null
                 && (template is { Preemptible: true, MaxMoves: not 0 } || queue.Ceilings.IsEmpty));
             if (!HasNode(template, spec.Tenant, open)) return false;
         }

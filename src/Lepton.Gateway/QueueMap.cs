@@ -6,7 +6,7 @@ namespace Lepton.Client.Cluster;
 /// <summary>Queues as the API tells them.</summary>
 internal static class QueueMap
 {
-    public const string Fifo = "fifo", ShortestFirst = "shortestFirst";
+    public const string Fifo = "fifo", ShortestFirst = "shortestFirst", UserTurns = "userTurns";
 
     public static QueueDetail Of(RegionId region, QueueState queue) => new()
     {
@@ -17,7 +17,11 @@ internal static class QueueMap
         Share = queue.Share,
         RecentShare = queue.RecentShare > 0 ? queue.RecentShare : null,
         Waiting = queue.Waiting,
-        Order = queue.MaxWait is null ? Fifo : ShortestFirst,
+        Order = queue.HasUserTurns ? UserTurns : queue.MaxWait is null ? Fifo : ShortestFirst,
+        MaxPriority = queue.Limits?.MaxPriority,
+        MaxGraceSeconds = queue.Limits?.MaxGrace?.TotalSeconds,
+        MaxTimeLimitSeconds = queue.Limits?.MaxTimeLimit?.TotalSeconds,
+        AllowNonPreemptible = queue.Limits is { RefusesNonPreemptible: true } ? false : null,
         MaxWaitSeconds = queue.MaxWait?.TotalSeconds,
         OldestWaitingSince = queue.OldestSince,
         Amounts = [.. queue.Holdings.Select(Of)],

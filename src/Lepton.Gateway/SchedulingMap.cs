@@ -35,7 +35,12 @@ internal static class SchedulingMap
         Parent = queue.Parent,
         Weight = queue.Weight,
         Reclaim = queue.Reclaim.ToString(),
-        Order = queue.Order == QueueOrder.ShortestFirst ? QueueMap.ShortestFirst : QueueMap.Fifo,
+        Order = queue.Order switch
+        {
+            QueueOrder.ShortestFirst => QueueMap.ShortestFirst,
+            QueueOrder.UserTurns => QueueMap.UserTurns,
+            _ => QueueMap.Fifo,
+        },
         MaxWaitSeconds = queue.MaxWait?.TotalSeconds,
         PreemptsLowerPriority = queue.PreemptsLowerPriority,
         Quotas = [.. queue.Quotas.OrEmpty().Select(Of)],

@@ -27,6 +27,7 @@ internal static class WireMap
         State = j.Phase.ToString(),
         Tasks = j.Tasks,
         Priority = j.Priority,
+        User = j.User,
         SubmittedAt = j.SubmittedAt,
         EndedAt = j.EndedAt,
     };
@@ -67,6 +68,7 @@ internal static class WireMap
         State = j.Phase.ToString(),
         Tasks = j.Spec.TaskCount,
         Priority = j.Spec.Priority,
+        User = j.Spec.User,
         SubmittedAt = j.SubmittedAt,
         EndedAt = j.EndedAt,
         Kind = j.Spec.Kind,
@@ -111,6 +113,7 @@ internal static class WireMap
         Name = t.Name,
         Group = t.Group,
         Queue = t.Queue,
+        User = t.User,
         State = t.Phase.ToString(),
         Reason = t.Reason?.ToString(),
         Evidence = Said(t.Evidence),
@@ -180,6 +183,7 @@ internal static class WireMap
             Owner = task.Owner.Value,
             Queue = job.Spec.Queue,
             Priority = job.Spec.Priority,
+            User = job.Spec.User,
             Labels = job.Spec.Labels.SetItems(group.Template.Labels),
             Attempts = row is null || row.Attempts.IsDefault ? [] : [.. row.Attempts.Select(a => Of(a, live, row))],
         };
@@ -295,6 +299,7 @@ internal static class WireMap
         TeamIsolation = n.TeamIsolation.ToString(),
         Spot = n.IsSpot ? true : null,
         DrainsAt = n.DrainsAt,
+        DrainReason = n.DrainReason,
     };
 
     private static JobWebhook WebhookOf(string name, JobDescription job) => job.Webhooks?.GetValueOrDefault(name) switch

@@ -28,6 +28,7 @@ class ScheduleTests(FleetTest):
         self.assertEqual("Succeeded", second.info()["state"])
         self.assertEqual([second.id, first.id], [job.id for job in nightly.jobs()[:2]])
         self.assertEqual(("Paused", []), (nightly.state, nightly.next_times))
+        self.assertEqual(("local", "local"), (nightly.user, second.user))
         nightly.resume()
         self.assertIn(f"{nightly.next_times[0]:%z}", ("+0100", "+0200"))
         self.assertEqual(["nightly"], [one.name for one in lp.schedules()])

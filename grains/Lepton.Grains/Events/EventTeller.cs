@@ -104,6 +104,18 @@ internal sealed class EventTeller
             yield return About(node, now, kind, EventLevel.Info, $"Node {node.Node} {does}{why}");
         }
 
+        if (node.ScheduledDrain is { } drain && drain != before.ScheduledDrain)
+        {
+            var why = string.IsNullOrEmpty(drain.Reason) ? "." : $": {drain.Reason}";
+            yield return About(
+                node, now, "NodeDrainScheduled", EventLevel.Info, $"Node {node.Node} drains at {drain.At:u}{why}");
+        }
+        else if (before.ScheduledDrain is not null && node is { ScheduledDrain: null, Hold: NodeHold.None })
+        {
+            yield return About(
+                node, now, "NodeDrainCancelled", EventLevel.Info, $"The drain of node {node.Node} is cancelled.");
+        }
+
         if (node.Repair != before.Repair && RepairEvent.Of(node, before.Repair) is var (repairKind, level, text))
         {
             yield return About(node, now, repairKind, level, text);

@@ -13,7 +13,10 @@ internal sealed record JobFacts(JobItem Item, TenantId Team, string Queue, Resid
     {
         var spec = row.Spec;
         return new(
-            new(row.Job, spec.Name, row.Phase, spec.TaskCount, row.SubmittedAt, row.EndedAt, spec.Priority),
+            new(row.Job, spec.Name, row.Phase, spec.TaskCount, row.SubmittedAt, row.EndedAt, spec.Priority)
+            {
+                User = spec.User,
+            },
             spec.Tenant,
             spec.Queue,
             spec.Residency,
@@ -50,6 +53,7 @@ internal sealed record JobFacts(JobItem Item, TenantId Team, string Queue, Resid
         "state" => term.Allows(Item.Phase.ToString()),
         "name" => term.Allows(Item.Name),
         "queue" => term.Allows(Queue),
+        "user" => term.Allows(Item.User),
         "owner" => term.Allows(Item.Job.Owner.Value),
         "allowed" => MayBeIn(term),
         "label" => term.Allows([.. Groups.SelectMany(group => group.LabelTexts)]),

@@ -260,6 +260,7 @@ internal sealed class TaskPageReader
                 Number = job.Spec.NumberOf(index),
                 Queue = job.Spec.Queue,
                 Residency = job.Spec.Residency,
+                User = job.Spec.User,
             };
         }
 
@@ -281,6 +282,7 @@ internal sealed class TaskPageReader
             Number = job.Spec.NumberOf(index),
             Queue = job.Spec.Queue,
             Residency = job.Spec.Residency,
+            User = job.Spec.User,
         };
     }
 }

@@ -7,12 +7,13 @@ namespace Lepton.Grains.Queries;
 internal static class TaskTerms
 {
     /// <summary>True: a job's own row says it, the same for all its tasks.</summary>
-    public static bool IsOfJob(ListTerm term) => term.Key is "queue" or "owner" or "job" or "allowed";
+    public static bool IsOfJob(ListTerm term) => term.Key is "queue" or "owner" or "job" or "allowed" or "user";
 
     /// <summary>False: no task of the job can stay in the list.</summary>
     public static bool MayHold(ListTerm term, JobFacts job) => term.Key switch
     {
         "queue" => term.Allows(job.Queue),
+        "user" => term.Allows(job.Item.User),
         "owner" => term.Allows(job.Item.Job.Owner.Value),
         "job" => term.Allows(job.Id, job.Item.Name),
         "allowed" => job.MayBeIn(term),

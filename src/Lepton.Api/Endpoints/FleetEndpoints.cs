@@ -50,8 +50,10 @@ internal static class FleetEndpoints
             .WithName("DrainNode").WithTags("fleet")
             .WithSummary("Place nothing new on a node; running tasks are preempted and resume elsewhere")
             .WithDescription(
-                $"{HoldLasts} With a deadline, such as 2h, tasks that are not preemptible may finish until then.")
-            .Takes("reason", "deadline")
+                $"{HoldLasts} With a deadline, such as 2h, tasks that are not preemptible may finish until then. "
+                + "With at, a time with its zone, the drain begins then. Until then the node takes only tasks that "
+                + "end in time or keep checkpoints, and resuming it cancels the drain.")
+            .Takes("reason", "deadline", "at")
             .Produces<NodeHeld>().Fails(404, 409, 415);
         MapHold(api, "resume", NodeAction.Resume, "Let a node take work again");
         api.MapPost("/nodes/{region}/{name}:repair", async (string region, string name, ILepton l, CancellationToken c) =>
@@ -142,14 +144,21 @@ internal static class FleetEndpoints
 
     private static async Task<IResult> Drain(
         string region, string name, ILepton lepton, CancellationToken cancel, string? reason = null,
-        string? deadline = null)
+        string? deadline = null, string? at = null)
     {
         var id = $"{region}/{name}";
-        var held = Deadline(deadline) is { } time
-            ? lepton.DrainNodeAsync(id, time, reason, cancel)
+        var held = at is not null ? lepton.ScheduleDrainAsync(id, Start(at), Deadline(deadline), reason, cancel)
+            : Deadline(deadline) is { } time ? lepton.DrainNodeAsync(id, time, reason, cancel)
             : lepton.HoldNodeAsync(id, NodeAction.Drain, reason, cancel);
         return Results.Json(await held, LeptonJson.Default.NodeHeld);
     }
+
+    private static DateTimeOffset Start(string text) => SettingsText.TryParseTimestamp(text, out var at)
+        ? at
+        : throw LeptonException.Of(
+            ProblemCodes.BadParameter,
+            $"at '{text}' is not a time with a zone.",
+            "Write it as 2027-03-01T08:00:00Z. In an address, a + is written %2B.");
 
     /// <summary>Reads the deadline of a drain.</summary>
     public static TimeSpan? Deadline(string? text) => text is null ? null

@@ -15,7 +15,8 @@ internal static class JobEndpoints
     {
         api.MapGet("/jobs", List)
             .WithName("ListJobs").WithTags("jobs").WithSummary("Jobs, newest first, paged")
-            .Takes("name", "state", "label", "queue", "live", "id", "owner", "filter", "sort", "limit", "cursor")
+            .Takes(
+                "name", "state", "label", "queue", "user", "live", "id", "owner", "filter", "sort", "limit", "cursor")
             .Produces<Page<JobSummary>>().Fails();
         api.MapGet("/jobs/{id}", async (string id, ILepton l, CancellationToken c) =>
                 Results.Json(await l.GetJobAsync(Answers.Id(id), c), LeptonJson.Default.JobDetail))
@@ -60,6 +61,7 @@ internal static class JobEndpoints
         string? state = null,
         [FromQuery(Name = "label")] string[]? labels = null,
         string? queue = null,
+        string? user = null,
         bool? live = null,
         string? id = null,
         string? owner = null,
@@ -74,6 +76,7 @@ internal static class JobEndpoints
             States = Filters.States(state, TaskStates.OfJobs),
             Labels = Filters.Labels(labels ?? []),
             Queue = queue,
+            User = user,
             LiveOnly = live ?? false,
             IdPrefix = id,
             Owner = owner,

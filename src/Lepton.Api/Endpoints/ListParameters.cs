@@ -33,6 +33,9 @@ internal class SortedListParameters : ListParameters
 /// <summary>What lists of tasks take.</summary>
 internal sealed class TaskListParameters : SortedListParameters
 {
+    public static readonly string[] Names =
+        ["job", "name", "queue", "user", "state", "region", "label", "owner", "filter", "sort", "limit", "cursor"];
+
     [FromQuery(Name = "job")]
     public string? Job { get; init; }
 
@@ -41,6 +44,9 @@ internal sealed class TaskListParameters : SortedListParameters
 
     [FromQuery(Name = "queue")]
     public string? Queue { get; init; }
+
+    [FromQuery(Name = "user")]
+    public string? User { get; init; }
 
     [FromQuery(Name = "state")]
     public string? State { get; init; }
@@ -57,6 +63,7 @@ internal sealed class TaskListParameters : SortedListParameters
         Job = Job,
         JobName = Name,
         Queue = Queue,
+        User = User,
         States = Filters.States(State, TaskStates.All),
         Region = Region,
         Labels = Filters.Labels(Labels ?? []),

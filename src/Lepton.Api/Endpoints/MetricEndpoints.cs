@@ -26,7 +26,7 @@ internal static class MetricEndpoints
             .WithName("CompareTasks").WithTags("tasks").WithSummary("Tasks side by side: their parameters, and the last value of each metric")
             .WithDescription(
                 "sort=best ranks them as `lepton compare` does. With format=csv it is a table for a spreadsheet.")
-            .Takes("job", "name", "queue", "state", "region", "label", "owner", "filter", "sort", "limit", "cursor", "format")
+            .Takes([.. TaskListParameters.Names, "format"])
             .Produces<TaskComparison>().Fails(404, 409);
     }
 

@@ -18,7 +18,7 @@ internal static class TaskEndpoints
         MapMoves(api);
         api.MapGet("/tasks", List)
             .WithName("ListTasks").WithTags("tasks").WithSummary("Tasks, newest first, paged")
-            .Takes("job", "name", "queue", "state", "region", "label", "owner", "filter", "sort", "limit", "cursor")
+            .Takes(TaskListParameters.Names)
             .Produces<Page<TaskSummary>>().Fails(404, 409);
         api.MapGet("/tasks/{job}/{index:int}", (string job, int index, ILepton l, CancellationToken c) => Get(Answers.Id(job, index), l, c))
             .WithName("GetTask").WithTags("tasks").WithSummary("One task with its attempts").Takes()

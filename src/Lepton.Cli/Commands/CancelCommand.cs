@@ -26,31 +26,35 @@ internal static class CancelCommand
         var wait = new Option<bool>("--wait") { Description = "Wait until everything has ended." };
         var command = new Command("cancel", "Ask jobs or tasks to end, by their ids or by filters.") { ids };
         filters.AddTo(command);
+        var users = new UserOptions();
+        users.AddTo(command);
         foreach (var option in (ReadOnlySpan<Option>)[reason, force, wait]) command.Options.Add(option);
-        runner.Bind(command, (parsed, context) =>
+        runner.Bind(command, async (parsed, context) =>
         {
             var asked = new Asked(
                 parsed.GetValue(ids) ?? [],
-                Chosen(parsed, filters),
+                Chosen(parsed, filters, await users.Read(parsed, context)),
                 new CancelOptions(parsed.GetValue(reason), parsed.GetValue(force)) { States = filters.States(parsed) },
                 parsed.GetValue(wait));
-            return Run(context, new ErrorPrinter(context.Terminal, parsed.GetValue(runner.Globals.Verbose)), asked);
+            var errors = new ErrorPrinter(context.Terminal, parsed.GetValue(runner.Globals.Verbose));
+            return await Run(context, errors, asked);
         });
         return command;
     }
 
     /// <summary>Null where no filter chooses jobs.</summary>
-    private static JobFilter? Chosen(ParseResult parsed, Filters filters)
+    private static JobFilter? Chosen(ParseResult parsed, Filters filters, string? user)
     {
         var filter = new JobFilter
         {
             Name = filters.Name(parsed),
             Queue = filters.Queue(parsed),
+            User = user,
             Labels = filters.Labels(parsed),
             LiveOnly = true,
             Limit = ListLimits.Longest,
         };
-        return filter.Name is null && filter.Queue is null && filter.Labels.IsEmpty ? null : filter;
+        return filter is { Name: null, Queue: null, User: null, Labels.IsEmpty: true } ? null : filter;
     }
 
     private static async Task<int> Run(CommandContext context, ErrorPrinter errors, Asked asked)
@@ -108,7 +112,7 @@ internal static class CancelCommand
         if (asked.Jobs is null && asked.Options.States.IsEmpty)
         {
             throw new UsageException(
-                "Which jobs?", "Give their ids, or choose them by --name, --label, --queue or --state.");
+                "Which jobs?", "Give their ids, or choose them by --name, --label, --queue, --mine or --state.");
         }
 
         var filter = asked.Jobs ?? new JobFilter { LiveOnly = true, Limit = ListLimits.Longest };
@@ -117,6 +121,7 @@ internal static class CancelCommand
         {
             var page = await context.Lepton.ListJobsAsync(filter, context.Cancel);
             ids.AddRange(page.Items.Select(j => j.Id));
+            if (filter.Cursor is null) context.Print.Missing(page);
             filter = filter with { Cursor = page.NextCursor };
         }
         while (filter.Cursor is not null);

@@ -16,6 +16,8 @@ internal static class JobsCommand
         var (filter, sort) = (Arguments.Filter(), Arguments.Sort());
         var command = new Command("jobs", "List jobs, newest first.");
         filters.AddTo(command);
+        var users = new UserOptions();
+        users.AddTo(command);
         foreach (var option in (ReadOnlySpan<Option>)[live, filter, sort, owner, limit, cursor]) command.Options.Add(option);
         runner.Bind(command, async (parsed, context) =>
         {
@@ -26,6 +28,7 @@ internal static class JobsCommand
                     States = filters.States(parsed),
                     Labels = filters.Labels(parsed),
                     Queue = filters.Queue(parsed),
+                    User = await users.Read(parsed, context),
                     LiveOnly = parsed.GetValue(live),
                     Owner = parsed.GetValue(owner),
                     Filter = parsed.GetValue(filter),

@@ -18,7 +18,7 @@ internal static class NodeCommand
             runner, "drain", NodeAction.Drain,
             "Place nothing new on it; running tasks get their grace period and continue elsewhere. "
             + "No retry is counted."),
-        Of(runner, "resume", NodeAction.Resume, "Let it take work again."),
+        Of(runner, "resume", NodeAction.Resume, "Let it take work again, and cancel a scheduled drain."),
         RepairCommand.Create(runner),
     };
 
@@ -39,21 +39,41 @@ internal static class NodeCommand
             HelpName = "TIME",
             CustomParser = Durations.Parse,
         };
+        var at = new Option<string?>("--at")
+        {
+            Description = "Begin at this time, such as 2027-03-01T08:00Z, or after this long, such as 36h. "
+                + "Until then, place only tasks that end in time or keep checkpoints.",
+            HelpName = "TIME",
+        };
         var command = new Command(word, description) { name };
         if (action != NodeAction.Resume) command.Options.Add(reason);
         if (action == NodeAction.Drain) command.Options.Add(deadline);
+        if (action == NodeAction.Drain) command.Options.Add(at);
         runner.Bind(command, async (parsed, context) =>
         {
+            var start = action == NodeAction.Drain && parsed.GetValue(at) is { } text
+                ? Durations.PointInTime(at.Name, text, context.Now)
+                : (DateTimeOffset?)null;
             var node = await context.NodeOf(parsed.GetRequiredValue(name));
             var why = action == NodeAction.Resume ? null : parsed.GetValue(reason);
-            var held = action == NodeAction.Drain && parsed.GetValue(deadline) is { } time
+            var held = start is { } then
+                ? await context.Lepton.ScheduleDrainAsync(node, then, parsed.GetValue(deadline), why, context.Cancel)
+                : action == NodeAction.Drain && parsed.GetValue(deadline) is { } time
                 ? await context.Lepton.DrainNodeAsync(node, time, why, context.Cancel)
                 : await context.Lepton.HoldNodeAsync(node, action, why, context.Cancel);
             context.Print.Data(
                 held,
                 LeptonJson.Default.NodeHeld,
                 h => [h.Id],
-                h => context.Print.Line($"{h.Id} {(h.Hold == "None" ? "resumed" : h.Hold.ToLowerInvariant())}: {h.State}, {h.Attempts} attempt{(h.Attempts == 1 ? "" : "s")} on it"));
+                h => context.Print.Line(Summary(h, start is not null)));
+            if (held.DrainsAt is { } begins)
+            {
+                context.Print.Note(start is null
+                    ? $"Its drain at {begins:u} is still scheduled."
+                    : "Until then it takes only tasks that end in time or keep checkpoints.");
+                context.Print.Note($"To cancel the drain: lepton node resume {held.Id}");
+            }
+
             if (held.Deadline is { } until)
             {
                 context.Print.Note($"Tasks that are not preemptible may run until {until.ToUniversalTime():u}.");
@@ -62,5 +82,13 @@ internal static class NodeCommand
             return ExitCodes.Done;
         });
         return command;
+    }
+
+    private static string Summary(NodeHeld node, bool isScheduled)
+    {
+        var what = isScheduled && node.DrainsAt is { } at ? $"drains at {at:u}"
+            : node.Hold == "None" ? "resumed"
+            : node.Hold.ToLowerInvariant();
+        return $"{node.Id} {what}: {node.State}, {node.Attempts} attempt{(node.Attempts == 1 ? "" : "s")} on it";
     }
 }

@@ -21,6 +21,11 @@ internal static class NodesCommand
             context.Print.Data(page, LeptonJson.Default.PageNodeDetail, p => p.Items.Select(n => n.Id), p => context.Print.Table(Grids.Of(p.Items, context.Print.Wide, context.Now)));
             foreach (var line in ConditionWords.Of(page.Items)) context.Print.Note(line);
             foreach (var line in RepairWords.Of(page.Items)) context.Print.Note(line);
+            foreach (var node in page.Items.Where(one => one.DrainReason is not null))
+            {
+                context.Print.Note($"{node.Id} drains at {node.DrainsAt:u}: {node.DrainReason}");
+            }
+
             if (TeamWords.NotApart(page.Items) is { } open
                 && (await context.Lepton.GetVersionAsync(context.Cancel)).SignIn == true)
             {

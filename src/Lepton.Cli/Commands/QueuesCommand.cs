@@ -20,6 +20,7 @@ internal static class QueuesCommand
                 LeptonJson.Default.PageQueueDetail,
                 p => p.Items.Select(queue => queue.Name).Distinct(),
                 p => context.Print.Table(Table(p.Items, context.Now, context.Print.Wide)));
+            foreach (var line in QueueLimitWords.Of(page.Items)) context.Print.Note(line);
             context.Print.Rest(page, "queues");
             return ExitCodes.Done;
         });
@@ -29,7 +30,7 @@ internal static class QueuesCommand
     private static Grid Table(IReadOnlyList<QueueDetail> queues, DateTimeOffset now, bool isWide)
     {
         string[] more = isWide ? ["WEIGHT", "SHARE", "RECENT", "COHORT", "TEAMS"] : [];
-        var showsOrder = queues.Any(queue => queue.MaxWaitSeconds is not null);
+        var showsOrder = queues.Any(queue => queue.Order is not (null or "fifo"));
         if (showsOrder) more = ["ORDER", .. more];
         var grid = new Grid(["QUEUE", "REGION", "WAITING", "OLDEST", "DEVICES", "CPUS", "MEMORY", "BORROWED", .. more])
         {

@@ -14,9 +14,12 @@ internal static class ScheduleCommands
     {
         var team = ServiceCommands.Team();
         var command = new Command("schedules", "List schedules with their next times.") { team };
+        var users = new UserOptions();
+        users.AddTo(command);
         runner.Bind(command, async (parsed, context) =>
         {
             var page = await context.Lepton.ListSchedulesAsync(parsed.GetValue(team), context.Cancel);
+            page = await users.Filter(page, one => one.User, parsed, context);
             context.Print.Data(page, LeptonJson.Default.PageScheduleDetail, p => p.Items.Select(s => s.Name), p =>
             {
                 if (p.Items.Length > 0) context.Print.Table(ScheduleView.List(p.Items));

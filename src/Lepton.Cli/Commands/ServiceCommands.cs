@@ -15,9 +15,12 @@ internal static class ServiceCommands
     {
         var team = Team();
         var command = new Command("services", "List services.") { team };
+        var users = new UserOptions();
+        users.AddTo(command);
         runner.Bind(command, async (parsed, context) =>
         {
             var page = await context.Lepton.ListServicesAsync(parsed.GetValue(team), context.Cancel);
+            page = await users.Filter(page, one => one.Owner, parsed, context);
             context.Print.Data(page, LeptonJson.Default.PageServiceDetail, p => p.Items.Select(s => s.Name), p =>
             {
                 if (p.Items.Length > 0) context.Print.Table(ServiceView.List(p.Items));

@@ -22,12 +22,16 @@ internal static class StatusCommand
         };
         var goodput = new Option<bool>("--goodput") { Description = "Show only how it has spent its time." };
         var command = new Command("status", "Show a job, a task or the fleet.") { id, watch, goodput };
+        var users = new UserOptions();
+        users.AddTo(command);
         runner.Bind(command, (parsed, context) => (parsed.GetValue(id), parsed.GetValue(watch)) switch
         {
+            ({ }, _) when users.AreGiven(parsed) => throw new UsageException(
+                "--mine and --user filter the jobs of the fleet, so they take no id.", "Use `lepton status --mine`."),
             ({ } text, false) when parsed.GetValue(goodput) => Goodput(context, text),
             _ when parsed.GetValue(goodput) => throw new UsageException(
                 "--goodput needs the id of a job or task, and cannot watch.", "Use `lepton status ID --goodput`."),
-            (null, false) => Fleet(context),
+            (null, false) => Fleet(context, users, parsed),
             (null, true) =>
                 throw new UsageException("--watch needs the id of a job or task.", "Use `lepton status ID --watch`."),
             ({ } text, var on) => One(context, text, on),
@@ -104,6 +108,7 @@ internal static class StatusCommand
         context.Print.Line(
             $"{JobWait.Progress(task)}  ({Words.Name(Words.WholeName(task))}, {age}, "
             + $"requests {Words.Asked(task.Demand)})");
+        ShowUser(context, task.User);
         if (task.Parameters is { IsEmpty: false } parameters) context.Print.Line($"with {string.Join(", ", parameters.Select(p => $"{p.Key}={p.Value}"))}");
         Heard(context, task.LastHeardAt);
         ShowProgress(context, task.Progress, hasEnded: task.EndedAt is not null);
@@ -131,6 +136,11 @@ internal static class StatusCommand
         if (task.PublishedTo is { } prefix) context.Print.Line($"outputs are in {prefix}");
         if (task.PublishFailure is { } failure) context.Print.Line($"outputs were not published: {failure}");
         if (task.State == "Pending") context.Print.Note($"why: lepton explain {task.Id}");
+    }
+
+    private static void ShowUser(CommandContext context, string? user)
+    {
+        if (Words.IsUser(user)) context.Print.Line($"user: {user}");
     }
 
     private static void ShowProgress(CommandContext context, WorkProgress? progress, bool hasEnded)
@@ -180,6 +190,7 @@ internal static class StatusCommand
     {
         var age = job.EndedAt is { } end ? $"took {Words.Span(end - job.SubmittedAt)}" : $"submitted {Words.Span(context.Now - job.SubmittedAt)} ago";
         context.Print.Line($"{JobWait.Progress(job)}{(job.HasMap() ? "\n" : "  ")}({job.Name}, {age})");
+        ShowUser(context, job.User);
         Heard(context, job.LastHeardAt);
         var counts = job.LastHeardAt is null ? await Watch.Count(context, job.Id, context.Cancel) : null;
         var whose = !job.HasMap() ? "" : job.Groups.Length == 1 ? "workers: " : "tasks and workers: ";
@@ -210,8 +221,15 @@ internal static class StatusCommand
         }
     }
 
-    private static async Task<int> Fleet(CommandContext context)
+    private static async Task<int> Fleet(CommandContext context, UserOptions users, ParseResult parsed)
     {
+        if (users.AreGiven(parsed) && !context.Print.ForPeople)
+        {
+            throw new UsageException(
+                "This output has only regions, so it cannot filter by user.", "Use `lepton jobs --live --mine`.");
+        }
+
+        var user = await users.Read(parsed, context);
         var regions = await context.Lepton.ListRegionsAsync(context.Cancel);
         if (!context.Print.ForPeople)
         {
@@ -221,10 +239,13 @@ internal static class StatusCommand
 
         context.Print.Table(Grids.Of(regions.Items, context.Print.Wide));
         HoldingWords.Show(context.Print, regions.Items, await context.Lepton.Holdings(context.Cancel));
-        var jobs = await context.Lepton.ListJobsAsync(new JobFilter { LiveOnly = true, Limit = LiveJobsShown }, context.Cancel);
+        var live = new JobFilter { LiveOnly = true, Limit = LiveJobsShown, User = user };
+        var jobs = await context.Lepton.ListJobsAsync(live, context.Cancel);
         context.Print.Line("");
-        if (jobs.Items.IsEmpty) context.Print.Line("No job is alive. Submit one: lepton submit FILE");
+        var whose = user is null ? "" : $" of {user}";
+        if (jobs.Items.IsEmpty) context.Print.Line($"No job{whose} is alive. Submit one: lepton submit FILE");
         else context.Print.Table(Grids.Of(jobs.Items, context.Print.Wide, context.Now));
+        if (user is not null) context.Print.Missing(jobs);
         if (jobs.Truncated) context.Print.Note(FormattableString.Invariant($"{jobs.Items.Length} of {jobs.Total:N0} live jobs; all: lepton jobs --live"));
         return ExitCodes.Done;
     }

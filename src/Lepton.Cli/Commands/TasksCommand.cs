@@ -17,6 +17,8 @@ internal static class TasksCommand
         var (filter, sort) = (Arguments.Filter(), Arguments.Sort());
         var command = new Command("tasks", "List tasks, newest first.") { job };
         filters.AddTo(command);
+        var users = new UserOptions();
+        users.AddTo(command);
         foreach (var option in (ReadOnlySpan<Option>)[region, filter, sort, owner, limit, cursor]) command.Options.Add(option);
         runner.Bind(command, async (parsed, context) =>
         {
@@ -28,6 +30,7 @@ internal static class TasksCommand
                     Labels = filters.Labels(parsed),
                     JobName = filters.Name(parsed),
                     Queue = filters.Queue(parsed),
+                    User = await users.Read(parsed, context),
                     Region = parsed.GetValue(region),
                     Owner = parsed.GetValue(owner),
                     Filter = parsed.GetValue(filter),

@@ -12,6 +12,18 @@ internal sealed class Grid(params string[] columns)
     /// <summary>Columns that a narrow screen can do without, the first of them first.</summary>
     public IReadOnlyList<string> Spare { get; init; } = [];
 
+    /// <summary>Returns the table with a column of users after the names, if it has anybody to show.</summary>
+    /// <param name="users">The user of each row.</param>
+    public Grid WithUsers(IEnumerable<string?> users)
+    {
+        var all = users.ToList();
+        if (!all.Exists(Words.IsUser)) return this;
+        var at = Array.IndexOf(columns, "NAME") + 1;
+        var grid = new Grid([.. columns[..at], "USER", .. columns[at..]]) { Spare = [.. Spare, "USER"] };
+        foreach (var (row, user) in _rows.Zip(all)) grid.Add([.. row[..at], user, .. row[at..]]);
+        return grid;
+    }
+
     /// <summary>A row; null shows as a dash.</summary>
     public Grid Add(params string?[] cells)
     {

@@ -25,7 +25,7 @@ internal static class Grids
             grid.Add(cells);
         }
 
-        return grid;
+        return grid.WithUsers(tasks.Select(task => task.User));
     }
 
     public static Grid Of(IEnumerable<JobSummary> jobs, bool wide, DateTimeOffset now)
@@ -44,7 +44,7 @@ internal static class Grids
             grid.Add(cells);
         }
 
-        return grid;
+        return grid.WithUsers(jobs.Select(job => job.User));
     }
 
     public static Grid Of(IEnumerable<JobGroup> groups)

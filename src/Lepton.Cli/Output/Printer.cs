@@ -101,17 +101,20 @@ internal sealed class Printer(Terminal terminal, OutputKind? asked, OutputKind u
     /// <summary>What a list leaves out, and how to see it.</summary>
     public void Rest<T>(Page<T> page, string what)
     {
-        if (page.Missing is { IsDefaultOrEmpty: false } missing)
-        {
-            foreach (var region in missing)
-            {
-                var heard = region.LastHeardAt is { } at ? $"; last seen {Words.Span(time.GetUtcNow() - at)} ago" : "";
-                Note($"{region.Region} is missing: {region.Why.TrimEnd('.')}{heard}");
-            }
-        }
-
+        Missing(page);
         if (page.NextCursor is not null) Note(FormattableString.Invariant($"{page.Items.Length:N0} of {page.Total:N0} {what} shown; next: --cursor {page.NextCursor}"));
         else if (page.Total == 0) Note($"no {what}");
+    }
+
+    /// <summary>Names the regions that a list lacks.</summary>
+    public void Missing<T>(Page<T> page)
+    {
+        if (page.Missing is not { IsDefaultOrEmpty: false } missing) return;
+        foreach (var region in missing)
+        {
+            var heard = region.LastHeardAt is { } at ? $"; last seen {Words.Span(time.GetUtcNow() - at)} ago" : "";
+            Note($"{region.Region} is missing: {region.Why.TrimEnd('.')}{heard}");
+        }
     }
 
     private string Coloured(string text, string level) => !colours ? text : level switch

@@ -16,7 +16,7 @@ internal static class ScheduleView
             grid.Add(one.Name, one.Team, one.State, one.Cron, one.TimeZone, next, last);
         }
 
-        return grid;
+        return grid.WithUsers(schedules.Select(one => one.User));
     }
 
     public static void Summary(Printer print, ScheduleDetail schedule, DateTimeOffset now)
@@ -35,6 +35,7 @@ internal static class ScheduleView
     {
         Summary(print, schedule, now);
         print.Line($"rules    overlap {schedule.Overlap}, missed {schedule.Missed}, durability {schedule.Durability}");
+        if (Words.IsUser(schedule.User)) print.Line($"user     {schedule.User}");
         print.Line($"changed  {Words.Span(now - schedule.ChangedAt)} ago by {schedule.ChangedBy}");
         print.Line($"id       {schedule.Id}");
         if (!schedule.Runs.IsEmpty) print.Line("");

@@ -90,4 +90,7 @@ internal static class Words
     /// <summary>The name of a task with that of its job: <c>sweep/train/1</c>.</summary>
     public static string WholeName(TaskSummary task) =>
         task.NameInJob is { } name ? $"{task.Name.Split('/')[0]}/{name}" : task.Name;
+
+    /// <summary>Whether a user is worth showing. Without sign-in, everybody is <c>local</c>.</summary>
+    public static bool IsUser(string? user) => user is not (null or "" or "local");
 }

@@ -28,7 +28,7 @@ internal static class ServiceView
                 service.Address);
         }
 
-        return grid;
+        return grid.WithUsers(services.Select(service => service.Owner));
     }
 
     public static string Summary(ServiceDetail service)
@@ -61,6 +61,7 @@ internal static class ServiceView
     {
         print.Line(Summary(service));
         Addresses(print, service);
+        if (Words.IsUser(service.Owner)) print.Line($"user      {service.Owner}");
         print.Line($"access    {service.Access} ({(service.Access == "owner" ? service.Owner : service.Team)})");
         print.Line($"replicas  {service.Min} to {service.Max} in each region, {service.Target} open requests each");
         Canary(print, service);

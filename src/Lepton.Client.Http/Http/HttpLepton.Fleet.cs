@@ -88,6 +88,19 @@ public sealed partial class HttpLepton
         return Hold(query.With("reason", reason).ToString(), cancel);
     }
 
+    public Task<NodeHeld> ScheduleDrainAsync(
+        string id,
+        DateTimeOffset at,
+        TimeSpan? deadline = null,
+        string? reason = null,
+        CancellationToken cancel = default)
+    {
+        var query = new Query($"api/v1/nodes/{Query.Segments(id)}:drain")
+            .With("at", at.UtcDateTime.ToString("O", System.Globalization.CultureInfo.InvariantCulture))
+            .With("deadline", deadline is { } time ? Seconds(time) : null);
+        return Hold(query.With("reason", reason).ToString(), cancel);
+    }
+
     private Task<NodeHeld> Hold(string path, CancellationToken cancel)
     {
         return Read(

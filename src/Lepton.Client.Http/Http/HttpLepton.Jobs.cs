@@ -108,6 +108,7 @@ public sealed partial class HttpLepton
             .With("name", filter.Name)
             .With("state", string.Join(',', filter.States))
             .With("queue", filter.Queue)
+            .With("user", filter.User)
             .With("live", filter.LiveOnly)
             .With("id", filter.IdPrefix)
             .With("owner", filter.Owner)

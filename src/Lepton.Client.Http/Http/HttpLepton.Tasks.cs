@@ -30,6 +30,7 @@ public sealed partial class HttpLepton
             .With("state", string.Join(',', filter.States))
             .With("name", filter.JobName)
             .With("queue", filter.Queue)
+            .With("user", filter.User)
             .With("region", filter.Region)
             .With("owner", filter.Owner)
             .With("filter", filter.Filter)

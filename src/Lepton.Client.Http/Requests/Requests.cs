@@ -71,6 +71,9 @@ public sealed record JobFilter
 
     public string? Queue { get; init; }
 
+    /// <summary>The person or key that made the job, in any case; <c>*</c> stands for any characters.</summary>
+    public string? User { get; init; }
+
     /// <summary>Words as people type them above a list: <c>state:running model:H100</c>.</summary>
     public string? Filter { get; init; }
 
@@ -95,6 +98,9 @@ public sealed record TaskFilter
     public string? JobName { get; init; }
 
     public string? Queue { get; init; }
+
+    /// <summary>The person or key that made the job, in any case; <c>*</c> stands for any characters.</summary>
+    public string? User { get; init; }
 
     /// <summary>Region a task runs in or ran in last.</summary>
     public string? Region { get; init; }

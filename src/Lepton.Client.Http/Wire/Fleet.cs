@@ -193,8 +193,11 @@ public sealed record NodeDetail
     /// <summary>True if its provider may take it back. Absent: it is no spot node.</summary>
     public bool? Spot { get; init; }
 
-    /// <summary>When its tasks are preempted because its allocation ends. Absent: it has no known end.</summary>
+    /// <summary>When its allocation ends or its scheduled drain begins. Absent: it has no known end.</summary>
     public DateTimeOffset? DrainsAt { get; init; }
+
+    /// <summary>The reason that was given for its scheduled drain.</summary>
+    public string? DrainReason { get; init; }
 
     /// <summary>Absent: it is no node of a Kubernetes cluster.</summary>
     public NodeClusterDetail? Cluster { get; init; }
@@ -278,6 +281,9 @@ public sealed record NodeHeld
 
     /// <summary>When a drain stops the tasks that are not preemptible; null: it spares none.</summary>
     public DateTimeOffset? Deadline { get; init; }
+
+    /// <summary>When its scheduled drain begins; null: none is scheduled.</summary>
+    public DateTimeOffset? DrainsAt { get; init; }
 }
 
 /// <summary>The server that answers.</summary>

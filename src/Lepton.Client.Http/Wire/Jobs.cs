@@ -86,6 +86,9 @@ public record JobSummary
     /// <summary>Present: its region does not answer, and this was known of it then.</summary>
     public DateTimeOffset? LastHeardAt { get; init; }
 
+    /// <summary>The person or key that made it. Absent if it was submitted before version 0.4.0.</summary>
+    public string? User { get; init; }
+
     /// <summary>The sum over its unfinished groups. Absent: it has ended, or nothing is known.</summary>
     public WorkProgress? Progress { get; init; }
 }

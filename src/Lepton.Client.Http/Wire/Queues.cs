@@ -34,11 +34,23 @@ public sealed record QueueDetail
     /// <summary>The only teams whose tasks run in it; empty: all. Absent if the region is of version 0.1.0.</summary>
     public ImmutableArray<string>? Teams { get; init; }
 
-    /// <summary><c>fifo</c> or <c>shortestFirst</c>.</summary>
+    /// <summary><c>fifo</c>, <c>shortestFirst</c> or <c>userTurns</c>.</summary>
     public string? Order { get; init; }
 
     /// <summary>With <c>shortestFirst</c>, the wait after which a job goes first.</summary>
     public double? MaxWaitSeconds { get; init; }
+
+    /// <summary>The highest priority that it takes. Each limit includes those of its cohorts; absent: none.</summary>
+    public int? MaxPriority { get; init; }
+
+    /// <summary>The longest grace period that it takes.</summary>
+    public double? MaxGraceSeconds { get; init; }
+
+    /// <summary>The longest time limit that it takes, and that of tasks which name none.</summary>
+    public double? MaxTimeLimitSeconds { get; init; }
+
+    /// <summary>False if it refuses work that cannot be preempted. Absent: it takes such work.</summary>
+    public bool? AllowNonPreemptible { get; init; }
 }
 
 /// <summary>

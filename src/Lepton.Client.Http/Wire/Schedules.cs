@@ -12,6 +12,9 @@ public sealed record ScheduleDetail
 
     public required string Team { get; init; }
 
+    /// <summary>The person or key that made it, and so its jobs. Absent if that was before version 0.4.0.</summary>
+    public string? User { get; init; }
+
     /// <summary>Active, Paused or Removed.</summary>
     public required string State { get; init; }
 

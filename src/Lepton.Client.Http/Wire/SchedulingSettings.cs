@@ -37,7 +37,7 @@ public sealed record QueueRules
 
     public required ImmutableArray<QuotaRule> Quotas { get; init; }
 
-    /// <summary><c>fifo</c> or <c>shortestFirst</c>. Absent: <c>fifo</c>.</summary>
+    /// <summary><c>fifo</c>, <c>shortestFirst</c> or <c>userTurns</c>. Absent: <c>fifo</c>.</summary>
     public string? Order { get; init; }
 
     /// <summary>With <c>shortestFirst</c>, the wait after which a job goes first. Absent: the default.</summary>

@@ -74,6 +74,7 @@ public sealed record ServiceDetail
     /// <summary><c>team</c>, <c>owner</c> or <c>anybody</c>.</summary>
     public required string Access { get; init; }
 
+    /// <summary>The person or key that made it. Its replicas have this as their user.</summary>
     public required string Owner { get; init; }
 
     /// <summary>The least number of replicas in each of its regions.</summary>

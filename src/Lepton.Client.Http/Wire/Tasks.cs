@@ -27,6 +27,9 @@ public record TaskSummary
     /// <summary>Empty: its region is of an earlier version and does not tell.</summary>
     public virtual string Queue { get; init; } = "";
 
+    /// <summary>The person or key that made its job. Absent if that was submitted before version 0.4.0.</summary>
+    public string? User { get; init; }
+
     /// <summary>Pending, Leased, Starting, Running, ... see <see cref="TaskStates"/>.</summary>
     public required string State { get; init; }
 

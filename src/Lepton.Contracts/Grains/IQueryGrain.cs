@@ -49,7 +49,10 @@ public sealed record TaskQuery
     [Id(11)] internal RegionId? Apart { get; init; }
 
     public static readonly IReadOnlyList<string> TermKeys =
-        ["state", "job", "name", "group", "queue", "region", "node", "model", "reason", "owner", "label", "param", "allowed"];
+    [
+        "state", "job", "name", "group", "queue", "region", "node", "model", "reason", "owner", "label", "param",
+        "allowed", "user",
+    ];
 }
 
 /// <summary>One task in a list, the stored record and the live picture put together.</summary>
@@ -93,6 +96,9 @@ public sealed record TaskItem(
     [Id(310)] internal ProgressView? Progress { get; init; }
 
     [Id(720)] internal Residency? Residency { get; init; }
+
+    /// <summary>See <see cref="JobSpec.User"/>.</summary>
+    [Id(721)] internal string? User { get; init; }
 
     /// <summary>By what it is sorted.</summary>
     public TaskOrder Order => new(
@@ -159,7 +165,8 @@ public sealed record JobQuery
     /// <remarks>At the stand-in this asks for those jobs, and at that region for all but those.</remarks>
     [Id(11)] internal RegionId? Apart { get; init; }
 
-    public static readonly IReadOnlyList<string> TermKeys = ["state", "name", "queue", "owner", "label", "allowed"];
+    public static readonly IReadOnlyList<string> TermKeys =
+        ["state", "name", "queue", "owner", "label", "allowed", "user"];
 
     public static readonly IReadOnlyList<string> SortKeys = ["submitted", "ended", "name", "state", "tasks", "priority"];
 }
@@ -174,6 +181,9 @@ public sealed record JobItem(
     [property: Id(5)] DateTimeOffset? EndedAt,
     [property: Id(6)] int Priority)
 {
+    /// <summary>See <see cref="JobSpec.User"/>.</summary>
+    [Id(720)] internal string? User { get; init; }
+
     public SortValue By(ListSort sort) => sort.Key switch
     {
         "submitted" => new SortValue(SubmittedAt),

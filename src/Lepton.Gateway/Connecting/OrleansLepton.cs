@@ -170,6 +170,14 @@ public sealed class OrleansLepton(string region, string gateway, string? key) : 
         string id, TimeSpan deadline, string? reason = null, CancellationToken cancel = default) =>
         Ask(lepton => lepton.DrainNodeAsync(id, deadline, reason, cancel), cancel);
 
+    public Task<NodeHeld> ScheduleDrainAsync(
+        string id,
+        DateTimeOffset at,
+        TimeSpan? deadline = null,
+        string? reason = null,
+        CancellationToken cancel = default) =>
+        Ask(lepton => lepton.ScheduleDrainAsync(id, at, deadline, reason, cancel), cancel);
+
     public Task<NodeRepairRun> RepairNodeAsync(string id, CancellationToken cancel = default) =>
         Ask(lepton => lepton.RepairNodeAsync(id, cancel), cancel);
 

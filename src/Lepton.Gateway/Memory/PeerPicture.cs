@@ -24,7 +24,7 @@ internal sealed record PeerPicture(string Region, DateTimeOffset HeardAt, Immuta
     public ImmutableArray<JobSummary> Find(JobFilter filter)
     {
         if (!filter.Labels.IsEmpty || filter.Queue is not null) return [];
-        var terms = FilterText.Terms(filter.Filter, JobQuery.TermKeys);
+        var terms = filter.Terms();
         var found = AllJobs.Where(job =>
             (filter.Name is null || job.Name == filter.Name)
             && (!filter.LiveOnly || !TaskStates.IsJobOver(job.State))
@@ -38,7 +38,7 @@ internal sealed record PeerPicture(string Region, DateTimeOffset HeardAt, Immuta
     public ImmutableArray<TaskSummary> Find(TaskFilter filter, string? job, DateTimeOffset now)
     {
         if (!filter.Labels.IsEmpty) return [];
-        var terms = FilterText.Terms(filter.Filter, TaskQuery.TermKeys);
+        var terms = filter.Terms();
         var found = AllTasks.Where(task =>
             (job is null || task.Job == job)
             && (filter.JobName is null || task.Name.Split('/')[0] == filter.JobName)
@@ -62,6 +62,7 @@ internal sealed record PeerPicture(string Region, DateTimeOffset HeardAt, Immuta
         ListTerm.Anywhere => term.Allows(job.Name, job.Id),
         "state" => term.Allows(job.State),
         "name" => term.Allows(job.Name),
+        UserFilter.Key => term.Allows(job.User),
         "owner" => term.Allows(Region),
         _ => false,
     };
@@ -72,6 +73,7 @@ internal sealed record PeerPicture(string Region, DateTimeOffset HeardAt, Immuta
         "state" => term.Allows(task.State),
         "job" => term.Allows(task.Job, task.Name),
         "name" => term.Allows(task.Name),
+        UserFilter.Key => term.Allows(task.User),
         "group" => term.Allows(task.Group),
         "queue" => term.Allows(task.Queue),
         "region" => term.Allows(task.Region),

@@ -35,6 +35,7 @@ internal static class ScheduleMap
             },
             ChangedAt = row.ChangedAt,
             ChangedBy = row.ChangedBy,
+            User = row.Spec.User,
             Spec = row.Spec.Source is "" ? null : row.Spec.Source,
         };
     }

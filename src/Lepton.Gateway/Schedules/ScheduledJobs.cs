@@ -59,6 +59,10 @@ internal sealed class ScheduledJobs(
     }
 
     /// <exception cref="LeptonException">The job's spec is not valid in the fleet as it is now.</exception>
-    public JobSpec SpecAt(JobSpec schedule, DateTimeOffset due) => intake.Read(
-        ScheduledSpecs.JobText(schedule, due, directory.RegionIds()), caller with { Team = schedule.Tenant }).Spec;
+    public JobSpec SpecAt(JobSpec schedule, DateTimeOffset due) =>
+        intake.Read(ScheduledSpecs.JobText(schedule, due, directory.RegionIds()), caller).Spec with
+        {
+            Tenant = schedule.Tenant,
+            User = schedule.User,
+        };
 }

@@ -36,7 +36,7 @@ internal sealed class CallerTopics(ServerState state, Caller caller, SignedIn? s
 
     public NodeListTopic NodeLists => new(caller, state.Directory, state.Time, state.Fleet);
 
-    public NodeTopic Nodes => new(state.Directory, state.Asker, Settings.Members);
+    public NodeTopic Nodes => new(state.Directory, state.Time, state.Asker, Settings.Members);
 
     public MemberTopic Members => new(caller, state.Directory, state.Asker, Nodes, Settings.Members);
 
@@ -101,7 +101,8 @@ internal sealed class CallerTopics(ServerState state, Caller caller, SignedIn? s
     public ScheduledJobs ScheduledJobs => new(
         caller, state.Directory, state.Time, state.Asker, state.Intake, Checks, Buddies);
 
-    public SettingsTopic RegionSettings => new(caller, state.Directory, state.Asker, Peers, Settings.RegionSettings);
+    public SettingsTopic RegionSettings => new(
+        caller, state.Directory, state.Asker, Peers, state.Fleet, Settings.RegionSettings);
 
     public WatchTopic Watch => new(caller, state.Directory, state.Hub);
 

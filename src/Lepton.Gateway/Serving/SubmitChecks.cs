@@ -27,6 +27,7 @@ internal sealed class SubmitChecks(
         OpenPaths,
         Durability,
         Inputs,
+        Limits,
         Artifacts,
         Setups,
         BuddySettings,
@@ -109,6 +110,10 @@ internal sealed class SubmitChecks(
         (job.Spec, var notes) = await inputs.Pin(job, HolderOf(job), cancel);
         job.Note(notes);
     }
+
+    /// <summary>This follows the inputs, because pinning a split reads the spec anew.</summary>
+    private Task Limits(Submission job, CancellationToken cancel) =>
+        new LimitCheck(fleet).Require(job, HolderOf(job), cancel);
 
     /// <summary>An unchanged retry and a scheduled job keep the right to the artifacts that were accepted.</summary>
     private async Task Artifacts(Submission job, CancellationToken cancel)

@@ -31,8 +31,8 @@ internal sealed class JobListTopic(
     {
         if (source.At != directory.Self)
         {
-            return await peers.Ask(
-                source.At, (peer, c) => peer.ListJobsAsync(filter with { Owner = source.Filter }, c), cancel);
+            return await UserFilter.AskPeer(source.Name, filter.Terms(), filter.Cursor, () => peers.Ask(
+                source.At, (peer, c) => peer.ListJobsAsync(filter with { Owner = source.Filter }, c), cancel));
         }
 
         var query = new JobQuery
@@ -45,7 +45,7 @@ internal sealed class JobListTopic(
             Team = caller.ShownTeam(),
             IdPrefix = filter.IdPrefix,
             Apart = source.Apart,
-            Terms = FilterText.Terms(filter.Filter, JobQuery.TermKeys),
+            Terms = filter.Terms(),
             Sort = FilterText.Sort(filter.Sort, JobQuery.SortKeys),
             Limit = filter.Limit,
             Cursor = filter.Cursor,

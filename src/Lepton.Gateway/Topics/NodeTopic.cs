@@ -5,7 +5,8 @@ using Lepton.Model;
 namespace Lepton.Client.Cluster;
 
 /// <summary>Cordons, drains, resumes and repairs nodes.</summary>
-internal sealed class NodeTopic(RegionDirectory directory, MachineAsker asker, IRegionMembers? members)
+internal sealed class NodeTopic(
+    RegionDirectory directory, TimeProvider time, MachineAsker asker, IRegionMembers? members)
 {
     private const int LongestReason = 200;
 
@@ -22,6 +23,24 @@ internal sealed class NodeTopic(RegionDirectory directory, MachineAsker asker, I
         return await Apply(id, NodeAction.Drain, reason, deadline, cancel);
     }
 
+    public async Task<NodeHeld> ScheduleDrainAsync(
+        string id, DateTimeOffset at, TimeSpan? deadline, string? reason, CancellationToken cancel)
+    {
+        RequireDeadline(deadline);
+        var (now, start) = (time.GetUtcNow(), at.ToUniversalTime());
+        if (start > now && start - now <= s_longestDeadline)
+        {
+            return await Apply(id, NodeAction.Drain, reason, deadline, cancel, start);
+        }
+
+        throw LeptonException.Of(
+            ProblemCodes.BadParameter,
+            start <= now
+                ? $"The time {start:u} has passed; it is {now:u}."
+                : $"The time {start:u} is more than {s_longestDeadline.Days} days ahead.",
+            "Name another time, or leave it out to drain the node now.");
+    }
+
     /// <exception cref="LeptonException">A drain cannot have this deadline.</exception>
     public static void RequireDeadline(TimeSpan? deadline)
     {
@@ -35,7 +54,12 @@ internal sealed class NodeTopic(RegionDirectory directory, MachineAsker asker, I
     }
 
     private async Task<NodeHeld> Apply(
-        string id, NodeAction action, string? reason, TimeSpan? deadline, CancellationToken cancel)
+        string id,
+        NodeAction action,
+        string? reason,
+        TimeSpan? deadline,
+        CancellationToken cancel,
+        DateTimeOffset? at = null)
     {
         var node = directory.NodeNamed(id);
         if (reason?.Length > LongestReason)
@@ -52,15 +76,16 @@ internal sealed class NodeTopic(RegionDirectory directory, MachineAsker asker, I
             NodeAction.Drain => NodeHold.Draining,
             _ => NodeHold.None,
         };
-        var row = await Hold(node, hold, hold == NodeHold.None ? null : reason, cancel, deadline);
+        var row = await Hold(node, hold, hold == NodeHold.None ? null : reason, cancel, deadline, at: at);
         return new NodeHeld
         {
             Id = node.ToString(),
             Hold = row.Hold.ToString(),
             State = row.Phase.ToString(),
             Attempts = row.Grants.Length,
-            Reason = row.HoldReason,
-            Deadline = row.DrainDeadline,
+            Reason = at is null ? row.HoldReason : reason,
+            Deadline = at is null ? row.DrainDeadline : at + deadline,
+            DrainsAt = row.ScheduledDrain?.At,
         };
     }
 
@@ -99,7 +124,8 @@ internal sealed class NodeTopic(RegionDirectory directory, MachineAsker asker, I
         string? reason,
         CancellationToken cancel,
         TimeSpan? deadline = null,
-        PriorHold? beforeEvacuation = null)
+        PriorHold? beforeEvacuation = null,
+        DateTimeOffset? at = null)
     {
         for (var round = 1; ; round++)
         {
@@ -121,11 +147,20 @@ internal sealed class NodeTopic(RegionDirectory directory, MachineAsker asker, I
                     "Upgrade it, or cordon the node and drain it later.");
             }
 
+            if (at is not null && !known.SchedulesDrains)
+            {
+                throw LeptonException.Of(
+                    ProblemCodes.Conflict,
+                    $"Region {node.Region} runs a version that cannot schedule a drain.",
+                    "Upgrade it, or drain the node when the time has come.");
+            }
+
             try
             {
                 var order = new HoldNode(node, hold, known.Row.HoldNumber + 1, reason)
                 {
                     Deadline = deadline,
+                    At = at,
                     BeforeEvacuation = beforeEvacuation,
                 };
                 return (await asker.Ask<NodeDescription>(Address.Of(node), order, cancel)).Row;

@@ -106,7 +106,7 @@ internal sealed class RetryTopic(
             spec = spec with { After = null };
         }
 
-        return new Submission(spec with { Tenant = stored.Tenant }, notes, earlier.Job.Owner)
+        return new Submission(spec with { Tenant = stored.Tenant, User = caller.Name }, notes, earlier.Job.Owner)
         {
             RetryOf = earlier.Job,
             IsUnchanged = options.Changes.IsDefaultOrEmpty,

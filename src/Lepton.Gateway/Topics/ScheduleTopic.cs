@@ -45,7 +45,7 @@ internal sealed class ScheduleTopic(
 
         // The checked templates name the files to keep. Each job lists the objects of a split for itself.
         var groups = spec.Groups.Zip(job.Spec.Groups, (read, pinned) => read with { Template = pinned.Template });
-        spec = spec with { Groups = [.. groups] };
+        spec = spec with { Groups = [.. groups], Priority = job.Spec.Priority };
         var id = JobIds.FromKey(job.Owner, spec.Tenant, Endpoint, spec.Name);
         if (job.HasBuddy) job.Note(await buddies.Prepare(new SubmitJob(id = id.AsBuddy(), spec, ""), cancel));
         return await Change(id, null, spec, cancel) with { Notes = job.Notes };
@@ -125,7 +125,7 @@ internal sealed class ScheduleTopic(
 
     private static JobSpec InPlaceOf(ScheduleRow old, JobSpec spec) =>
         spec.WantsBuddy != !old.Id.IsBuddy() && spec.Residency?.Allows(old.Id.Owner) != false
-            ? spec with { WantsBuddy = old.Id.IsBuddy() }
+            ? spec with { WantsBuddy = old.Id.IsBuddy(), User = old.Spec.User ?? spec.User }
             : throw LeptonException.Of(
                 ProblemCodes.Conflict,
                 $"An update cannot change the durability of schedule {spec.Name}, or move it out of {old.Id.Owner}.",

@@ -8,9 +8,21 @@ namespace Lepton.Client.Cluster;
 
 /// <summary>Changes the settings of a running region.</summary>
 internal sealed class SettingsTopic(
-    Caller caller, RegionDirectory directory, MachineAsker asker, PeerAsker peers, IRegionSettings? regionSettings)
+    Caller caller,
+    RegionDirectory directory,
+    MachineAsker asker,
+    PeerAsker peers,
+    FleetPicture fleet,
+    IRegionSettings? regionSettings)
 {
     public async Task<SettingsChange> ApplySettingsAsync(string file, bool dryRun, CancellationToken cancel)
+    {
+        var change = await Apply(file, dryRun, cancel);
+        fleet.Expire();
+        return change;
+    }
+
+    private async Task<SettingsChange> Apply(string file, bool dryRun, CancellationToken cancel)
     {
         if (!caller.IsOperator)
         {

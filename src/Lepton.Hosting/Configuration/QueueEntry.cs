@@ -38,13 +38,27 @@ public sealed record QueueEntry
     /// <summary>What its tasks do when their lease ends; left out = as its parent says, else they pause.</summary>
     public DisconnectEntry? Disconnect { get; init; }
 
-    /// <summary>The order of its jobs of equal priority: fifo (default) or shortestFirst.</summary>
+    /// <summary>The order of its jobs of equal priority: fifo (default), shortestFirst or userTurns.</summary>
     public string? Order { get; init; }
 
     /// <summary>With shortestFirst, the wait after which a job goes first. Default 6h; 1s to 365d.</summary>
     public TimeSpan? MaxWait { get; init; }
 
+    /// <summary>The highest priority of its jobs, 0 to 100. A cohort's limits hold for all its queues.</summary>
+    public int? MaxPriority { get; init; }
+
+    /// <summary>The longest grace period of its tasks, in whole seconds; 0s to 1h.</summary>
+    public TimeSpan? MaxGrace { get; init; }
+
+    /// <summary>The longest time limit of its tasks, and that of those which name none; 1s to 365d.</summary>
+    public TimeSpan? MaxTimeLimit { get; init; }
+
+    /// <summary>False refuses services, and tasks that forbid or limit their preemption; left out = true.</summary>
+    public bool? AllowNonPreemptible { get; init; }
+
     internal bool IsShortestFirst => Order == "shortestFirst";
+
+    internal bool HasUserTurns => Order == "userTurns";
 
     internal static QueueEntry Read(SettingsMap map)
     {
@@ -61,6 +75,10 @@ public sealed record QueueEntry
             Copies = map.Whole("copies"),
             Order = map.Text("order"),
             MaxWait = map.Time("maxWait"),
+            MaxPriority = map.Whole("maxPriority"),
+            MaxGrace = map.Time("maxGrace"),
+            MaxTimeLimit = map.Time("maxTimeLimit"),
+            AllowNonPreemptible = map.Flag("allowNonPreemptible"),
             Idle = map.Map("idle") is { } idle ? IdleEntry.Read(idle) : null,
             Disconnect = map.Map("disconnect") is { } disconnect ? DisconnectEntry.Read(disconnect) : null,
         };
@@ -78,8 +96,12 @@ public sealed record QueueEntry
         PreemptsLowerPriority = Preempt == "lowerPriority",
         Teams = [.. Teams.Select(team => new TenantId(team))],
         Copies = Copies ?? 0,
-        Order = IsShortestFirst ? QueueOrder.ShortestFirst : QueueOrder.Fifo,
+        Order = IsShortestFirst ? QueueOrder.ShortestFirst : HasUserTurns ? QueueOrder.UserTurns : QueueOrder.Fifo,
         MaxWait = MaxWait,
+        MaxPriority = MaxPriority,
+        MaxGrace = MaxGrace,
+        MaxTimeLimit = MaxTimeLimit,
+        RefusesNonPreemptible = AllowNonPreemptible == false,
         Idle = Idle?.ToSettings(),
         Disconnect = Disconnect?.ToSettings(),
     };

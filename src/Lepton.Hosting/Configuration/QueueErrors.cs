@@ -26,6 +26,7 @@ internal static class QueueErrors
             queue.Idle?.Check($"{at}.idle", errors);
             queue.Disconnect?.Check($"{at}.disconnect", errors);
             Quotas(queue, at, errors);
+            Limits(queue, at, errors);
         }
 
         for (var i = 0; i < queues.Count; i++) Parent(queues[i], byName, $"queues[{i}].parent", errors);
@@ -34,12 +35,27 @@ internal static class QueueErrors
         errors.Check(queues.Count == 0 || queues.Any(q => !isCohort.Contains(q.Name)), "queues", queues.Count, "at least one entry that is nobody's parent: jobs wait in such queues only");
     }
 
+    private static void Limits(QueueEntry queue, string at, RegionConfigurationValidator.Found errors)
+    {
+        var priority = queue.MaxPriority;
+        errors.Check(priority is null or (>= 0 and <= 100), $"{at}.maxPriority", priority, "0 to 100");
+        if (queue.MaxGrace is { } grace)
+        {
+            var isWhole = grace.Ticks % TimeSpan.TicksPerSecond == 0;
+            errors.Check(isWhole, $"{at}.maxGrace", SettingsText.Of(grace), "whole seconds");
+            errors.Range(grace, TimeSpan.Zero, TimeSpan.FromHours(1), $"{at}.maxGrace");
+        }
+
+        if (queue.MaxTimeLimit is not { } limit) return;
+        errors.Range(limit, TimeSpan.FromSeconds(1), TimeSpan.FromDays(365), $"{at}.maxTimeLimit");
+    }
+
     private static void Order(QueueEntry queue, bool isCohort, string at, RegionConfigurationValidator.Found errors)
     {
         const string OnQueues = "none on a cohort: set it on each of its queues";
-        var isKnown = queue.Order is null or "fifo" || queue.IsShortestFirst;
+        var isKnown = queue.Order is null or "fifo" || queue.IsShortestFirst || queue.HasUserTurns;
         if (isCohort) errors.Check(queue.Order is null, $"{at}.order", queue.Order, OnQueues);
-        else errors.Check(isKnown, $"{at}.order", queue.Order, "fifo or shortestFirst");
+        else errors.Check(isKnown, $"{at}.order", queue.Order, "fifo, shortestFirst or userTurns");
         if (queue.MaxWait is not { } wait) return;
         var wanted = isCohort ? OnQueues : "none, or order: shortestFirst";
         errors.Check(queue.IsShortestFirst && !isCohort, $"{at}.maxWait", SettingsText.Of(wait), wanted);

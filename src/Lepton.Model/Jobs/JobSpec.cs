@@ -7,6 +7,8 @@ namespace Lepton.Model;
 [GenerateSerializer, Immutable, Alias("JobSpec")]
 public sealed record JobSpec
 {
+    internal const int DefaultPriority = 50;
+
     [Id(0)] public required string Kind { get; init; }
 
     [Id(1)] public required string Name { get; init; }
@@ -18,7 +20,7 @@ public sealed record JobSpec
     [Id(4)] public string Queue { get; init; } = "default";
 
     /// <summary>0 to 100, higher first.</summary>
-    [Id(5)] public int Priority { get; init; } = 50;
+    [Id(5)] public int Priority { get; init; } = DefaultPriority;
 
     /// <summary>The split, in topological order; indexes of the groups follow one another from 0.</summary>
     [Id(6)] public required ImmutableArray<TaskGroup> Groups { get; init; }
@@ -55,6 +57,9 @@ public sealed record JobSpec
 
     /// <summary>When jobs are submitted from this spec; null: it describes a single job.</summary>
     [Id(690)] internal ScheduleRule? Schedule { get; init; }
+
+    /// <summary>The person or key that made it, as the server knows them. Null before version 0.4.0.</summary>
+    [Id(720)] internal string? User { get; init; }
 
     public int TaskCount => Groups.IsDefaultOrEmpty ? 0 : Groups[^1].End;
 

@@ -263,6 +263,9 @@ public sealed record NodeDescription([property: Id(0)] NodeRow Row, [property: I
 {
     /// <summary>False from a region of 0.1.0, which would pass over <see cref="HoldNode.Deadline"/>.</summary>
     [Id(2)] public bool TakesDeadline { get; init; }
+
+    /// <summary>False from a region of 0.3.0, which would ignore <see cref="HoldNode.At"/> and drain at once.</summary>
+    [Id(720)] internal bool SchedulesDrains { get; init; }
 }
 
 /// <summary>
@@ -282,6 +285,9 @@ public sealed record HoldNode(
 
     /// <summary>See <see cref="NodeRow.BeforeEvacuation"/>.</summary>
     [Id(260)] internal PriorHold? BeforeEvacuation { get; init; }
+
+    /// <summary>When the drain begins; null: now. Until then the node keeps its hold.</summary>
+    [Id(720)] internal DateTimeOffset? At { get; init; }
 }
 
 /// <summary>The hold that a node had before an evacuation drained it.</summary>

@@ -52,6 +52,11 @@ public sealed record QueueState(
 
     /// <summary>The bound on waiting if the queue puts short work first; else null.</summary>
     [Id(310)] internal TimeSpan? MaxWait { get; init; }
+
+    /// <summary>Its limits, with those of its cohorts. Null if the region is of version 0.3.0 or older.</summary>
+    [Id(720)] internal QueueLimits? Limits { get; init; }
+
+    [Id(721)] internal bool HasUserTurns { get; init; }
 }
 
 /// <summary>What a queue holds of one kind of resource, in the units of <see cref="QuotaSettings"/>.</summary>

@@ -214,6 +214,9 @@ public sealed record NodeChanged(
 
     /// <summary>When the node last returned from a repair, a condition or a loss of its own.</summary>
     [Id(421)] internal DateTimeOffset? RecoveredAt { get; init; }
+
+    /// <summary>See <see cref="NodeRow.ScheduledDrain"/>.</summary>
+    [Id(720)] internal ScheduledDrain? ScheduledDrain { get; init; }
 }
 
 [GenerateSerializer, Immutable, Alias("WantFull")]
@@ -368,8 +371,11 @@ public sealed record NodeView(
 
     [Id(221)] internal bool IsSpot { get; init; }
 
-    /// <summary>See <see cref="NodeSpec.DrainsAt"/>.</summary>
+    /// <summary>When its allocation ends or its scheduled drain begins, whichever is first.</summary>
     [Id(690)] internal DateTimeOffset? DrainsAt { get; init; }
+
+    /// <summary>The reason of its scheduled drain.</summary>
+    [Id(720)] internal string? DrainReason { get; init; }
 
     /// <summary>What its Kubernetes cluster does with it; null: it is in none.</summary>
     [Id(110)] internal ClusterLoad? Cluster { get; init; }
@@ -478,6 +484,9 @@ public sealed record QueueView([property: Id(0)] string Name, [property: Id(1)] 
 {
     /// <summary>The only teams whose tasks run in it; empty: all.</summary>
     [Id(2)] internal ImmutableArray<TenantId> Teams { get; init; } = [];
+
+    /// <summary>Its limits, with those of its cohorts. Null if the region is of version 0.3.0 or older.</summary>
+    [Id(720)] internal QueueLimits? Limits { get; init; }
 }
 
 /// <summary>The most of one kind of resource, in the units of <see cref="QuotaSettings"/>.</summary>

@@ -11,4 +11,7 @@ public enum QueueOrder
 
     /// <summary>The job with the least remaining work goes first, and may preempt longer ones.</summary>
     ShortestFirst,
+
+    /// <summary>Users take turns, one task or gang each. The oldest job of each user goes first.</summary>
+    UserTurns,
 }

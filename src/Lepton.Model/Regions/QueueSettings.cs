@@ -95,5 +95,17 @@ public sealed record QueueSettings
     /// <summary>With <see cref="QueueOrder.ShortestFirst"/>, the wait after which a job goes first; null: 6h.</summary>
     [Id(301)] public TimeSpan? MaxWait { get; init; }
 
+    /// <summary>The highest priority of its jobs; null: no limit. A cohort's limits hold for all its queues.</summary>
+    [Id(720)] public int? MaxPriority { get; init; }
+
+    /// <summary>The longest grace period of its tasks; null: no limit.</summary>
+    [Id(721)] public TimeSpan? MaxGrace { get; init; }
+
+    /// <summary>The longest time limit of its tasks, and that of those which name none; null: no limit.</summary>
+    [Id(722)] public TimeSpan? MaxTimeLimit { get; init; }
+
+    /// <summary>Whether it refuses services, and tasks that forbid or limit their preemption.</summary>
+    [Id(723)] public bool RefusesNonPreemptible { get; init; }
+
     internal bool IsOpenTo(TenantId team) => Teams.IsDefaultOrEmpty || Teams.Contains(team);
 }

@@ -331,6 +331,9 @@ public sealed record NodeRow : Row
     /// <summary>Grants that were released when the node was lost. Their attempts may have completed.</summary>
     [Id(790)] internal ImmutableArray<Grant> Expired { get; init; }
 
+    /// <summary>A drain that has not begun yet; null: none is scheduled.</summary>
+    [Id(720)] internal ScheduledDrain? ScheduledDrain { get; init; }
+
     /// <summary>How a node goes on whose store has gone back: it refuses what its region ordered before.</summary>
     public NodeRow Behind(Epoch regionEpoch) => this with
     {

@@ -11,6 +11,8 @@ namespace Lepton.Model;
 [GenerateSerializer, Immutable, Alias("TaskTemplate")]
 public sealed record TaskTemplate
 {
+    internal static readonly TimeSpan DefaultGrace = TimeSpan.FromSeconds(10);
+
     [Id(0)] public required string Group { get; init; }
 
     /// <summary>Program and arguments; never passed through a shell.</summary>
@@ -37,7 +39,7 @@ public sealed record TaskTemplate
     [Id(8)] public TimeSpan? TimeLimit { get; init; }
 
     /// <summary>Time between the ask to stop (SIGTERM, checkpoint) and the kill.</summary>
-    [Id(9)] public TimeSpan Grace { get; init; } = TimeSpan.FromSeconds(10);
+    [Id(9)] public TimeSpan Grace { get; init; } = DefaultGrace;
 
     [Id(10)] public RetryPolicy Retry { get; init; } = RetryPolicy.Default;
 
@@ -292,6 +294,9 @@ public sealed record RunSpec(
 
     /// <summary>What its earlier attempts have achieved; null: nothing.</summary>
     [Id(300)] internal WorkDone? Done { get; init; }
+
+    /// <summary>See <see cref="JobSpec.User"/>.</summary>
+    [Id(720)] internal string? User { get; init; }
 
     /// <summary>What the attempt does without a lease.</summary>
     internal DisconnectPolicy Disconnect => Template.Disconnect ?? QueueDisconnect ?? DisconnectPolicy.Default;

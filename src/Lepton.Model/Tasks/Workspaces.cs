@@ -8,5 +8,12 @@ internal static class Workspaces
 {
     public const string Label = "lepton.dev/workspace";
 
+    /// <summary>The grace period that the command line gives workspaces and notebooks by default.</summary>
+    public static readonly TimeSpan Grace = TimeSpan.FromSeconds(60);
+
     public static bool IsWorkspace(this TaskTemplate task) => task.Labels.ContainsKey(Label);
+
+    /// <summary>Whether the task is a workspace or a notebook.</summary>
+    /// <remarks>Its checkpoint has its files but not its kernels, so it makes no restart cheaper.</remarks>
+    public static bool IsInteractive(this TaskTemplate task) => task.Labels.ContainsKey("lepton.dev/interactive");
 }

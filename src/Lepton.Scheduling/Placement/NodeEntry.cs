@@ -49,6 +49,12 @@ internal sealed class NodeEntry(NodeId id)
     /// <summary>The node is a machine of a pool.</summary>
     public bool IsRented { get; private set; }
 
+    public ScheduledDrain? ScheduledDrain { get; set; }
+
+    /// <summary>When its allocation ends or its scheduled drain begins, whichever is first.</summary>
+    public DateTimeOffset? DrainsAt =>
+        Spec?.DrainsAt < ScheduledDrain?.At ? Spec!.DrainsAt : ScheduledDrain?.At ?? Spec?.DrainsAt;
+
     /// <summary>The time until it drains, as of the last pass; null: it has no known end.</summary>
     public TimeSpan? TimeLeft { get; set; }
 

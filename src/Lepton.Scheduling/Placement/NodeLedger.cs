@@ -79,6 +79,7 @@ internal sealed class NodeLedger
         LostOrBack++;
         entry.IsRemoved = row.Hold == NodeHold.Removed;
         Respecify(entry, row.Spec);
+        Schedule(entry, row.ScheduledDrain);
         entry.Devices.Apply(row.Devices);
         entry.LastBeat = row.ChangedAt;
         SetRepair(entry, row.Repair);
@@ -185,7 +186,7 @@ internal sealed class NodeLedger
         _mayEnd = false;
         foreach (var node in _nodes)
         {
-            if (node.Spec?.DrainsAt is not { } end || node.TimeLeft <= TimeSpan.Zero) continue;
+            if (node.DrainsAt is not { } end || node.TimeLeft <= TimeSpan.Zero) continue;
             (node.TimeLeft, _mayEnd) = (end - now, true);
             Changed(node, opens: false);
         }
@@ -251,6 +252,7 @@ internal sealed class NodeLedger
         entry.Phase = change.Phase;
         entry.IsRemoved = change.IsRemoved;
         Respecify(entry, change.Spec);
+        Schedule(entry, change.ScheduledDrain);
         entry.Devices.Apply(change.Devices);
         entry.Devices.Apply(change.Quiet, change.Mute);
         if (change.LastBeat > entry.LastBeat) entry.LastBeat = change.LastBeat;
@@ -283,7 +285,21 @@ internal sealed class NodeLedger
         // After a restart each node repeats the spec that was read from its row.
         if (before?.Equals(spec) == true || !entry.Respecify(spec)) return;
         Environments.Respecify(before, spec!);
-        if (spec!.DrainsAt is { } end) (entry.TimeLeft, _mayEnd) = (end - _timedAt, true);
+        Retime(entry);
+    }
+
+    private void Schedule(NodeEntry entry, ScheduledDrain? drain)
+    {
+        if (entry.ScheduledDrain == drain) return;
+        entry.ScheduledDrain = drain;
+        Retime(entry);
+        Changed(entry, opens: true);
+    }
+
+    private void Retime(NodeEntry entry)
+    {
+        entry.TimeLeft = entry.DrainsAt - _timedAt ?? entry.Spec?.UsableFor;
+        _mayEnd |= entry.DrainsAt is not null;
         Respecified++;
     }
 

@@ -18,7 +18,7 @@ internal sealed class LineClasses
 
     private static readonly TimeSpan ReviewEvery = TimeSpan.FromSeconds(10);
 
-    private readonly Dictionary<string, OfQueue> _queues = new(StringComparer.Ordinal);
+    private readonly Dictionary<string, Dictionary<string, Lane>> _queues = new(StringComparer.Ordinal);
     private readonly PriorityQueue<QueueLine, DateTimeOffset> _timers = new();
     private readonly List<QueueLine> _late = [];
     private readonly List<QueueLine[]> _review = [];
@@ -33,6 +33,9 @@ internal sealed class LineClasses
 
     /// <summary>Ranks a line. It returns null for the lines of a FIFO queue.</summary>
     public Func<QueueLine, LineRank?> RankOf { get; set; } = static _ => null;
+
+    /// <summary>The queues that give their users turns. Each of their users has a lane of classes.</summary>
+    public Dictionary<string, UserTurns> Turns { get; } = new(StringComparer.Ordinal);
 
     /// <summary>When the next line may begin to start, or is too late for it.</summary>
     public DateTimeOffset? Next => _timers.TryPeek(out _, out var at) ? at : null;
@@ -91,7 +94,18 @@ internal sealed class LineClasses
     /// <param name="queue">Its name.</param>
     /// <param name="anyway">Lines that are looked at whatever became of those that look the same.</param>
     public LineWalk Walk(string queue, IEnumerable<QueueLine> anyway) =>
-        new(_queues.TryGetValue(queue, out var of) ? of.Classes : [], anyway.Concat(_late).Where(line => line.Queue == queue));
+        new(_queues.GetValueOrDefault(queue)?.Values.SelectMany(lane => lane.Classes) ?? [], Also(queue, anyway));
+
+    /// <summary>Like <see cref="Walk"/>, with one walk for each user who has something that can start.</summary>
+    public IEnumerable<(string User, LineWalk Walk)> WalkByUser(string queue, IEnumerable<QueueLine> anyway)
+    {
+        var also = Also(queue, anyway).ToLookup(line => line.Lane, StringComparer.Ordinal);
+        return from lane in _queues.GetValueOrDefault(queue) ?? []
+               select (lane.Key, new LineWalk(lane.Value.Classes, also[lane.Key]));
+    }
+
+    private IEnumerable<QueueLine> Also(string queue, IEnumerable<QueueLine> anyway) =>
+        anyway.Concat(_late).Where(line => line.Queue == queue);
 
     /// <summary>The line is gone.</summary>
     public void Forget(QueueLine line)
@@ -102,7 +116,11 @@ internal sealed class LineClasses
 
     private void Leave(QueueLine line)
     {
-        if (line.Class is { } former) _queues[line.Queue].Remove(former, line);
+        if (line.Class is not { } former) return;
+        var lanes = _queues[line.Queue];
+        var lane = lanes[line.Lane];
+        lane.Remove(former, line);
+        if (lane.IsEmpty && line.Lane.Length > 0) lanes.Remove(line.Lane);
         line.Class = null;
     }
 
@@ -115,20 +133,26 @@ internal sealed class LineClasses
             return;
         }
 
-        if (!_queues.TryGetValue(line.Queue, out var queue)) _queues.Add(line.Queue, queue = new OfQueue());
-
         var look = LookOf(line, runTimes, out var start, out var deadline);
         var rank = RankOf(line);
-        if (line.Rank != (rank?.Value ?? 0)) Leave(line);
-        line.Rank = rank?.Value ?? 0;
+        var lane = Turns.ContainsKey(line.Queue) ? line.User : "";
+        if (line.Rank != (rank?.Value ?? 0) || line.Lane != lane || start > now) Leave(line);
+        (line.Rank, line.Lane) = (rank?.Value ?? 0, lane);
         if (rank?.Until is { } until) SetTimer(line, until);
 
         // Lines come in the order of their length, so a later one cannot backfill where an earlier one could not.
         if (rank is not null && look is { } own) look = own with { TimeLimit = null, ExpectedRun = null, RunsAs = "" };
-        queue.Put(line, look, waits: start > now);
+        if (start <= now) LaneOf(line).Put(line, look);
         if (start > now) SetTimer(line, start);
         else if (deadline > now) SetTimer(line, deadline.Value);
         else if (deadline is not null) _late.Add(line);
+    }
+
+    private Lane LaneOf(QueueLine line)
+    {
+        if (!_queues.TryGetValue(line.Queue, out var lanes)) _queues.Add(line.Queue, lanes = []);
+        if (!lanes.TryGetValue(line.Lane, out var lane)) lanes.Add(line.Lane, lane = new Lane());
+        return lane;
     }
 
     private void SetTimer(QueueLine line, DateTimeOffset at)
@@ -168,24 +192,24 @@ internal sealed class LineClasses
         };
     }
 
-    /// <summary>The classes of one queue; those without a line are forgotten.</summary>
-    private sealed class OfQueue
+    /// <summary>The classes of one queue, or of one user in it; those without a line are forgotten.</summary>
+    private sealed class Lane
     {
         private readonly Dictionary<LineLook, LineClass> _alike = [];
         private readonly LineClass _each = new(null);
 
         public IEnumerable<LineClass> Classes => _alike.Values.Prepend(_each);
 
-        public void Put(QueueLine line, LineLook? look, bool waits)
+        public bool IsEmpty => _alike.Count == 0 && _each.Lines.Count == 0;
+
+        public void Put(QueueLine line, LineLook? look)
         {
             if (line.Class is { } former)
             {
-                if (!waits && former.Look == look) return;
+                if (former.Look == look) return;
                 Remove(former, line);
-                line.Class = null;
             }
 
-            if (waits) return;
             var of = _each;
             if (look is { } known && !_alike.TryGetValue(known, out of!)) _alike.Add(known, of = new LineClass(known));
             of.Lines.Put(line.Order, line);

@@ -25,12 +25,21 @@ internal sealed class LineWalk
         foreach (var key in _anyway.Keys) _next.Enqueue(null, key);
     }
 
-    /// <summary>The next line and the class that it belongs to.</summary>
-    public bool TryNext([NotNullWhen(true)] out QueueLine? line, [NotNullWhen(true)] out LineClass? ofClass)
+    /// <summary>The walk pauses before the first line of a lower priority.</summary>
+    public int LowestPriority { get; set; } = int.MinValue;
+
+    /// <summary>The place of the line that would be looked at next; null at the end.</summary>
+    public QueueKey? Peek()
     {
         if (_last is { Class: { } former, Key: var at } && !_closed.Contains(former)) Push(former, at);
         _last = null;
-        while (_next.TryDequeue(out var next, out var key))
+        return _next.TryPeek(out _, out var key) ? key : null;
+    }
+
+    /// <summary>The next line and the class that it belongs to.</summary>
+    public bool TryNext([NotNullWhen(true)] out QueueLine? line, [NotNullWhen(true)] out LineClass? ofClass)
+    {
+        while (Peek()?.Priority >= LowestPriority && _next.TryDequeue(out var next, out var key))
         {
             if (next is null)
             {

@@ -1,7 +1,7 @@
 namespace Lepton.Scheduling.Queueing;
 
 /// <summary>What waits of one job: tasks with a history first, by index, then the fresh ones.</summary>
-internal sealed class QueueLine(QueueKey key, string queue, LineClasses classes)
+internal sealed class QueueLine(QueueKey key, string queue, string? user, LineClasses classes)
 {
     private static readonly SortedDictionary<int, WaitingTask> None = [];
 
@@ -17,6 +17,17 @@ internal sealed class QueueLine(QueueKey key, string queue, LineClasses classes)
     public QueueKey Order => key with { Rank = Rank };
 
     public string Queue => queue;
+
+    /// <summary>Who made its job. Jobs that record nobody count as those of one user, whose name is empty.</summary>
+    public string User => user ?? "";
+
+    /// <summary>The lane of its class: its user in a queue with turns, else empty.</summary>
+    public string Lane { get; set; } = "";
+
+    /// <summary>How many of its tasks start in one turn: a gang starts as a whole.</summary>
+    public int TasksPerTurn => Math.Max(
+        1,
+        Own?.Groups[0].Group.Template.GangSize ?? Again.Values.FirstOrDefault()?.Run?.Gang?.Members.Length ?? 1);
 
     /// <summary>Null for another region's job: then only guests wait here.</summary>
     public QueuedJob? Own { get; set; }

@@ -145,6 +145,7 @@ internal sealed class QueuedJob
             restoreFrom ?? Spec.Earlier?.Checkpoints.GetValueOrDefault(index))
         {
             Queue = Spec.Queue,
+            User = Spec.User,
             IsExtraCopy = group.Group.Compares is not null
                 || (group.Group.Copies is not null && group.Group.CopiesOf(index).First != index),
         };

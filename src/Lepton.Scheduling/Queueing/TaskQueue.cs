@@ -55,7 +55,7 @@ internal sealed class TaskQueue(ImmutableArray<RegionId> fleet)
         if (job.IsElastic) _elastic.Add(job.Key, job);
         if (job.Spending is not null) _budgeted.Add(job.Key, job);
         if (job.Spot is not null) _spotDeadlines.Add(job.Key, job);
-        var line = Line(spec.Queue, job.Key);
+        var line = Line(spec.Queue, job.Key, spec.User);
         (line.Own, job.Line) = (job, line);
         line.Change();
         return job;
@@ -79,7 +79,7 @@ internal sealed class TaskQueue(ImmutableArray<RegionId> fleet)
     {
         TakeAgain(waiting.Task);
         _again.Add(waiting.Task, waiting);
-        Line(waiting.Queue, waiting.Key).Put(waiting);
+        Line(waiting.Queue, waiting.Key, waiting.Run?.User).Put(waiting);
         Find(waiting.Task.Job)?.Move(waiting.Task.Index, TaskPlace.Again);
     }
 
@@ -97,15 +97,42 @@ internal sealed class TaskQueue(ImmutableArray<RegionId> fleet)
     public int? PositionOf(TaskId task, string queue, QueueKey key)
     {
         if (LinesOf(queue) is not { } lines || !lines.TryGet(key, out var line)) return null;
-        var ahead = Ahead(queue, line.Order);
-        if (line.Again.ContainsKey(task.Index)) return ahead + line.Again.Keys.Count(i => i < task.Index) + 1;
+        if (line.Again.ContainsKey(task.Index)) return Behind(line.Again.Keys.Count(i => i < task.Index));
         if (line.Own is not { } job || !job.Has(task.Index) || job.PlaceOf(task.Index) != TaskPlace.Fresh) return null;
-        return ahead + line.Again.Count + job.Groups.Sum(g => g.CountBefore(task.Index)) + 1;
+        return Behind(line.Again.Count + job.Groups.Sum(g => g.CountBefore(task.Index)));
+
+        int Behind(int inLine) => Ahead(queue, line.Order, line.User, inLine) + 1;
     }
 
     /// <summary>Tasks of a queue that come before a place in it. Cost: O(jobs of the queue).</summary>
-    public int Ahead(string queue, QueueKey key) =>
-        LinesOf(queue)?.Rows.Where(line => line.Order.CompareTo(key) < 0).Sum(line => line.Count) ?? 0;
+    /// <param name="inLine">The tasks of the job at this place that come before.</param>
+    public int Ahead(string queue, QueueKey key, string? user, int inLine = 0)
+    {
+        var lines = LinesOf(queue)?.Rows ?? [];
+        return TurnsOf(queue)?.Ahead(lines, key, user ?? "", inLine)
+            ?? (inLine + lines.Where(line => line.Order.CompareTo(key) < 0).Sum(line => line.Count));
+    }
+
+    /// <summary>The turns of a queue's users; null if it has another order.</summary>
+    public UserTurns? TurnsOf(string queue) => _classes.Turns.GetValueOrDefault(queue);
+
+    /// <summary>Whether two tasks wait in one queue with turns, and the first is of a user who goes earlier.</summary>
+    public bool HasEarlierTurn(TaskId task, TaskId other) =>
+        LineOf(task) is { } first && LineOf(other) is { } second && first.Queue == second.Queue
+        && TurnsOf(first.Queue)?.GoesBefore(first, second) == true;
+
+    /// <summary>Takes in which queues give their users turns.</summary>
+    public void TakeOrders(ImmutableArray<QueueSettings> queues)
+    {
+        var wanted = queues.OrEmpty().Where(queue => queue.Order == QueueOrder.UserTurns).Select(queue => queue.Name);
+        var changed = wanted.ToHashSet(StringComparer.Ordinal);
+        changed.SymmetricExceptWith(_classes.Turns.Keys);
+        foreach (var queue in changed.Order(StringComparer.Ordinal))
+        {
+            if (!_classes.Turns.Remove(queue)) _classes.Turns.Add(queue, new UserTurns());
+            foreach (var line in LinesOf(queue)?.Rows ?? []) line.Change();
+        }
+    }
 
     /// <summary>The lines of a queue by priority and age; null if it has none.</summary>
     public SortedRows<QueueKey, QueueLine>? LinesOf(string queue) => _queues.GetValueOrDefault(queue);
@@ -129,14 +156,22 @@ internal sealed class TaskQueue(ImmutableArray<RegionId> fleet)
     /// <param name="anyway">Tasks whose lines are given even when others that look the same had no chance.</param>
     public LineWalk Walk(string queue, IEnumerable<TaskId> anyway) => _classes.Walk(queue, anyway.Select(LineOf).OfType<QueueLine>());
 
+    /// <summary>Serves a queue in its order, for one pass: its lines in one walk, or its users in turns.</summary>
+    /// <param name="serve">Places the tasks of a walk, one in each step.</param>
+    public IEnumerable<TaskId> Serve(
+        string queue, IEnumerable<TaskId> anyway, Func<LineWalk, IEnumerable<TaskId>> serve) =>
+        TurnsOf(queue) is { } turns
+            ? turns.Serve([.. _classes.WalkByUser(queue, anyway.Select(LineOf).OfType<QueueLine>())], serve)
+            : serve(Walk(queue, anyway));
+
     private QueueLine? LineOf(TaskId task) => Find(task.Job)?.Line
         ?? (Find(task) is { } guest && _queues.TryGetValue(guest.Queue, out var lines) && lines.TryGet(guest.Key, out var line) ? line : null);
 
-    private QueueLine Line(string queue, QueueKey key)
+    private QueueLine Line(string queue, QueueKey key, string? user)
     {
         if (!_queues.TryGetValue(queue, out var lines)) _queues.Add(queue, lines = new SortedRows<QueueKey, QueueLine>());
         if (lines.TryGet(key, out var known)) return known;
-        var line = new QueueLine(key, queue, _classes);
+        var line = new QueueLine(key, queue, user, _classes);
         lines.Put(key, line);
         return line;
     }

@@ -11,7 +11,7 @@ internal static class ServiceOf
     public const string Label = "lepton.dev/service";
 
     /// <summary>It lies above the default of jobs, so that batch work gives way.</summary>
-    private const int Priority = 80;
+    public const int Priority = 80;
 
     private const int LongestName = 40;
     private const int CanaryRequests = 20;

@@ -57,6 +57,12 @@ class Job:
         return str(self.info()["state"])
 
     @property
+    def user(self) -> str | None:
+        """The person or key that made it; None if it was submitted before version 0.4.0."""
+        user = self.info().get("user")
+        return None if user is None else str(user)
+
+    @property
     def steps(self) -> Mapping[str, Sweep[Any]]:
         self._watched()
         return dict(self._steps)

@@ -18,6 +18,7 @@ class Schedule:
     def __init__(self, connection: Connection, detail: Json) -> None:
         self.name: str = detail["name"]
         self.team: str = detail["team"]
+        self.user: str | None = detail.get("user")
         self._connection = connection
         self._route = f"{ROUTE}/{quote(detail['id'], safe='')}"
 

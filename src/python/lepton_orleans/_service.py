@@ -24,6 +24,7 @@ class Service:
     def __init__(self, connection: Connection, detail: Json) -> None:
         self.name: str = detail["name"]
         self.team: str = detail["team"]
+        self.user: str | None = detail.get("owner") or None
         self.address: str = detail["address"]
         self._connection = connection
         self._changed: Json | None = None

@@ -99,7 +99,7 @@ public sealed class OpenApiTests
         await using var server = await ApiServer.Start();
         var list = (await Document(server)).GetProperty("paths").GetProperty("/api/v1/tasks").GetProperty("get").GetProperty("parameters");
         Assert.Equal(
-            ["cursor", "filter", "job", "label", "limit", "name", "owner", "queue", "region", "sort", "state"],
+            ["cursor", "filter", "job", "label", "limit", "name", "owner", "queue", "region", "sort", "state", "user"],
             list.EnumerateArray().Select(p => p.GetProperty("name").GetString()).Order());
     }
 }

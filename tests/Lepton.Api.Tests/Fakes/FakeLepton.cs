@@ -315,6 +315,10 @@ public sealed partial class FakeLepton : ILepton
             Deadline = DateTimeOffset.UnixEpoch + deadline,
         };
 
+    public async Task<NodeHeld> ScheduleDrainAsync(
+        string id, DateTimeOffset at, TimeSpan? deadline, string? reason, CancellationToken cancel) =>
+        await HoldNodeAsync(id, NodeAction.Resume, reason, cancel) with { DrainsAt = at, Deadline = at + deadline };
+
     /// <summary>What a repair answers at first, and when it is asked for again.</summary>
     public Queue<NodeRepairRun> Repairs { get; } = [];
 

@@ -9,6 +9,9 @@ internal sealed class Peer(params JobItem[] jobs) : ILepton
 {
     public bool Down { get; set; }
 
+    /// <summary>It refuses a filter by user, as version 0.3.0 does.</summary>
+    public bool KnowsNoUsers { get; init; }
+
     public int PageSize { get; init; } = 500;
 
     public IReadOnlyList<TaskSummary> Tasks { get; init; } = [];
@@ -28,6 +31,7 @@ internal sealed class Peer(params JobItem[] jobs) : ILepton
     public Task<Page<JobSummary>> ListJobsAsync(JobFilter filter, CancellationToken cancel = default)
     {
         LastJobs = filter;
+        RefuseUsers(filter.User, filter.Filter);
         if (Down) throw LeptonException.Of(ProblemCodes.ServerUnreachable, "no answer");
         var found = jobs.Where(j => j.Job.ToString().StartsWith(filter.IdPrefix ?? "", StringComparison.Ordinal) && (filter.Name ?? j.Name) == j.Name).Select(Lepton.Client.Cluster.WireMap.Of).ToList();
         var skip = int.Parse(filter.Cursor ?? "0", System.Globalization.CultureInfo.InvariantCulture);
@@ -39,8 +43,15 @@ internal sealed class Peer(params JobItem[] jobs) : ILepton
     public Task<Page<TaskSummary>> ListTasksAsync(TaskFilter filter, CancellationToken cancel = default)
     {
         LastTasks = filter;
+        RefuseUsers(filter.User, filter.Filter);
         if (Down) throw LeptonException.Of(ProblemCodes.ServerUnreachable, "no answer");
         return Task.FromResult(new Page<TaskSummary> { Items = [.. Tasks], Total = 42, Truncated = true });
+    }
+
+    private void RefuseUsers(string? user, string? words)
+    {
+        if (!KnowsNoUsers || (user is null && words?.Contains("user:", StringComparison.Ordinal) != true)) return;
+        throw LeptonException.Of(ProblemCodes.BadParameter, "Query parameter 'user' is not known here.");
     }
 
     public Task<SubmitOutlook> DryRunAsync(string specJson, CancellationToken cancel = default) => throw new NotSupportedException();

@@ -23,6 +23,13 @@ internal sealed class EndsInTime : IFilter
     public static bool IsTooShort(TaskShape shape, NodeEntry node) =>
         node.TimeLeft is { } left && !(left > TimeSpan.Zero && shape.TimeNeeded <= left);
 
+    /// <summary>Whether only a scheduled drain keeps the task from the node, which may be resumed after it.</summary>
+    public static bool WaitsForMaintenance(TaskShape shape, NodeEntry node) =>
+        node is { ScheduledDrain: not null, Spec.DrainsAt: null } && IsTooShort(shape, node)
+        && NodeFit.IsLargeEnough(shape, node)
+        && PlacementPolicies.PlainFilters.TakeWhile(filter => filter is not Ready)
+            .All(filter => filter is EndsInTime || !filter.TurnsDown(shape, node));
+
     public bool TurnsDown(TaskShape shape, NodeEntry node) => IsTooShort(shape, node);
 
     public FilterWords Words(TaskShape shape) => shape.TimeNeeded switch

@@ -41,6 +41,10 @@ internal sealed class QueueDesk
             ? null
             : $"Queue {settings.Name} of {region} takes tasks of {string.Join(", ", settings.Teams)} only.";
 
+    /// <summary>Why a queue takes no guest like this one, by its teams or its limits; null: it does.</summary>
+    public string? WhyClosed(int queue, RunSpec run, RegionId region) => WhyClosed(queue, run.Tenant, region)
+        ?? Tree.LimitsOf(queue).Refuse(run.Priority, run.Template, run.Queue, region)?.Text;
+
     /// <summary>
     /// Other queues, under other numbers: whoever was charged has to be charged anew, and nobody may keep
     /// <see cref="Tree"/>, <see cref="Quotas"/> or <see cref="Shares"/> of before.
@@ -72,6 +76,7 @@ internal sealed class QueueDesk
         [.. Enumerable.Range(0, Quotas.Kinds).Where(kind => Quotas.IsMetered(queue, kind)).Select(kind => new QueueCeiling(Kinds.NameOf(kind), Quotas.Ceiling(queue, kind)))])
     {
         Teams = Tree.SettingsOf(queue).Teams,
+        Limits = Tree.LimitsOf(queue),
     };
 
     /// <summary>What a task of this shape counts as; worked out once per shape, as soon as a node has said what the model is that it names.</summary>

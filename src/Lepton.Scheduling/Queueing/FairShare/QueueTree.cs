@@ -65,6 +65,10 @@ internal sealed class QueueTree
         return null;
     }
 
+    /// <summary>The strictest limits of a queue and the cohorts above it.</summary>
+    public QueueLimits LimitsOf(int node) =>
+        node > Root ? QueueLimits.Of(SettingsOf(node)).And(LimitsOf(ParentOf(node))) : QueueLimits.None;
+
     /// <summary>The bound on waiting of a queue that puts short work first; null for any other.</summary>
     public TimeSpan? MaxWaitOf(int queue) => queue > Root && SettingsOf(queue) is { Order: QueueOrder.ShortestFirst } of
         ? of.MaxWait ?? DefaultMaxWait

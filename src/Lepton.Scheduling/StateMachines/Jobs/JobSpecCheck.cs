@@ -7,7 +7,15 @@ internal static class JobSpecCheck
 {
     /// <summary>Null when the region offers the job's team the queue, webhooks and stores that it names.</summary>
     public static Refused? Unserved(JobId job, JobSpec spec, RegionSettings settings) =>
-        Closed(spec, settings) ?? JobWebhooks.Unlisted(spec, settings) ?? JobOutputs.Unlisted(job, spec, settings);
+        Closed(spec, settings) ?? BeyondLimits(spec, settings)
+        ?? JobWebhooks.Unlisted(spec, settings) ?? JobOutputs.Unlisted(job, spec, settings);
+
+    /// <summary>The owner checks the limits too, because a region of 0.3.0 passes a submit on without them.</summary>
+    /// <remarks>A service that was accepted keeps its replicas when the limits become stricter.</remarks>
+    private static Refused? BeyondLimits(JobSpec spec, RegionSettings settings) =>
+        spec.Groups is [{ Template.Replica: not null }]
+            ? null
+            : QueueLimits.Of(spec.Queue, settings.Queues).Refuse(spec, settings.Region);
 
     /// <summary>Null when the queue takes the job: its team may use it, and its tasks run in as many copies as it demands.</summary>
     public static Refused? Closed(JobSpec spec, RegionSettings settings)

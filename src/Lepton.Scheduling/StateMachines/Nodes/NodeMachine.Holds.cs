@@ -18,10 +18,19 @@ public sealed partial class NodeMachine
                 : new Refused(RefusalCode.Conflict, $"The pool of node {node} is giving its machine back.");
         }
 
-        var isRepeat = wish.Number == _row.HoldNumber && wish.Hold == _row.Hold;
+        var isRepeat = wish.Number == _row.HoldNumber
+            && (wish.At is not null && _row.ScheduledDrain is { } known ? wish.At == known.At : wish.Hold == _row.Hold);
         if (!isRepeat && wish.Number != _row.HoldNumber + 1) return new Stale("hold", wish.Number, _row.HoldNumber + 1);
-        if (!isRepeat)
+        if (!isRepeat && wish.At is { } at)
         {
+            _row = _row with { HoldNumber = wish.Number, ScheduledDrain = new(at, wish.Deadline, wish.Reason) };
+            _news.Touch();
+        }
+        else if (!isRepeat)
+        {
+            // The end of an evacuation resumes the node too, and must not cancel its maintenance.
+            var isResumed = wish.Hold == NodeHold.None && _row.BeforeEvacuation is null;
+            if (isResumed || wish.Hold == NodeHold.Removed) _row = _row with { ScheduledDrain = null };
             _row = _row with { Hold = wish.Hold, HoldNumber = wish.Number, HoldReason = wish.Reason };
             _row = _row with { BeforeEvacuation = wish.BeforeEvacuation };
             _row = _row with { DrainDeadline = wish.Hold == NodeHold.Draining ? now.At + wish.Deadline : null };
@@ -32,6 +41,7 @@ public sealed partial class NodeMachine
 
         // A repeat, too: an older activation may answer from what it remembers, but it cannot write.
         effects.Save();
+        WatchScheduledDrain(now, effects);
         if (_row.Hold == NodeHold.Draining) Drain(now, effects);
         return Describe();
     }
@@ -77,8 +87,28 @@ public sealed partial class NodeMachine
         if (isBeforeDeadline) effects.WakeAt(_row.DrainDeadline!.Value);
     }
 
+    private void WatchScheduledDrain(Moment now, Effects effects)
+    {
+        if (_row?.ScheduledDrain is not { } drain) return;
+        if (now.At < drain.At)
+        {
+            effects.WakeAt(drain.At);
+            return;
+        }
+
+        _row = _row with { ScheduledDrain = null };
+        _news.Touch();
+        effects.Save();
+        if (_row.Hold == NodeHold.Removed) return;
+        _row = _row with { Hold = NodeHold.Draining, HoldReason = drain.Reason, BeforeEvacuation = null };
+        _row = _row with { DrainDeadline = drain.At + drain.Deadline };
+        TurnIfHeard(now);
+        Drain(now, effects);
+    }
+
     private void WatchDrainDeadline(Moment now, Effects effects)
     {
+        WatchScheduledDrain(now, effects);
         if (_row is { Hold: NodeHold.Draining, DrainDeadline: not null }) Drain(now, effects);
     }
 

@@ -178,7 +178,7 @@ public sealed partial class NodeMachine(NodeId node, RegionSettings settings) : 
         _grants.GetValueOrDefault(attempt)?.Reporter.Acknowledged(sent);
 
     private Reply Describe() => Row is NodeRow row
-        ? new NodeDescription(row, _loads) { TakesDeadline = true }
+        ? new NodeDescription(row, _loads) { TakesDeadline = true, SchedulesDrains = true }
         : NeverHeardOf();
 
     private Refused NeverHeardOf() => new(RefusalCode.NotFound, $"Node {node} is not known.", "Start its agent.");

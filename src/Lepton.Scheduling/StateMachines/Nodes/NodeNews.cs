@@ -100,6 +100,7 @@ internal sealed class NodeNews
             Repair = row.Repair,
             Conditions = row.Conditions,
             RecoveredAt = row.RecoveredAt,
+            ScheduledDrain = row.ScheduledDrain,
             IsSilent = IsSilent,
             Cluster = Cluster,
             Runs = _full || _runs ? RunsOf(grants) : default,

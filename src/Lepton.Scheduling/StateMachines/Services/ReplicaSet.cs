@@ -36,6 +36,8 @@ internal static class ReplicaSet
             };
             row = row with { Replicas = row.Replicas.Add(replica) };
             var submit = ReplicaJobs.Submit(replica, revision, row.Definition.Rules);
+            var user = row.Definition.Owner is "" ? null : row.Definition.Owner;
+            submit = submit with { Spec = submit.Spec with { User = user } };
             effects.Send(Address.Of(replica.Job), submit, SendMode.Owed);
         }
 

@@ -9,15 +9,21 @@ interface Me {
   key?: string;
 }
 
-/** Whom the server takes this browser for, and the way out. */
-export function Me() {
+/** Whom the server takes this browser for; undefined while nobody is signed in. */
+export function useMe(): Me | undefined {
   const [me, setMe] = useState<Me>();
   useEffect(() => {
     const stop = new AbortController();
     ask<Me>(`${api}/me`, stop.signal).then(setMe, () => undefined); // an older server does not say
     return () => stop.abort();
   }, []);
-  if (!me?.key) return null;
+  return me?.key ? me : undefined;
+}
+
+/** The name of who is signed in, and the way out. */
+export function Me() {
+  const me = useMe();
+  if (!me) return null;
   const leave = async () => {
     await fetch("/sign-out", { method: "POST" });
     location.assign("/sign-in");

@@ -8,6 +8,7 @@ import { Panel, Title } from "../parts/Card";
 import { Command } from "../parts/Command";
 import { Confirm } from "../parts/Confirm";
 import { Facts, Labels } from "../parts/Facts";
+import { userFact } from "../parts/Users";
 import { Durability } from "../parts/Holdings";
 import { hasRunningMap, MapProgress } from "../parts/MapProgress";
 import { Stack } from "../parts/Meter";
@@ -110,6 +111,7 @@ export function JobPage({ id }: { id: string }) {
               Id: <code>{job.id}</code>,
               Queue: <Link href="/queues">{job.queue}</Link>,
               Priority: job.priority,
+              User: userFact(job.user),
               Durability: <Durability job={job} />,
               Submitted: clock(job.submittedAt),
               Ended: job.endedAt && clock(job.endedAt),

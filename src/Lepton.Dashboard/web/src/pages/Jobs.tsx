@@ -58,6 +58,7 @@ export function Jobs() {
         columns={columns}
         id={(job) => job.id}
         isOver={isOver}
+        userOf={(job) => job.user}
         cells={(job, tick) => (
           <>
             <td>

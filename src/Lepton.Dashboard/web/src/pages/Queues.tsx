@@ -6,6 +6,7 @@ import { Panel, Title } from "../parts/Card";
 import { Command } from "../parts/Command";
 import { Meter } from "../parts/Meter";
 import { Empty, Notice } from "../parts/Notice";
+import { QueueRules } from "../parts/QueueRules";
 import { Table } from "../parts/Table";
 import { useNow } from "../parts/useNow";
 import { bytes, cores, count, duration, figure, since } from "../parts/words";
@@ -43,6 +44,7 @@ export function Queues() {
                     {queue.maxWaitSeconds !== undefined && (
                       <div className="muted">shortest first, max. wait {duration(queue.maxWaitSeconds * 1000)}</div>
                     )}
+                    <QueueRules of={queue} />
                   </td>
                   <td className="number">
                     <Link href={`/tasks${query({ state: "pending", filter: `queue:${queue.name}` })}`}>

@@ -30,6 +30,7 @@ export function SchedulePage({ id }: { id: string }) {
               State: <StateChip state={schedule.state} />,
               Waiting: schedule.message,
               Team: schedule.team,
+              User: schedule.user,
               Cron: <code>{schedule.cron}</code>,
               "Time zone": schedule.timeZone,
               "Next times": schedule.nextTimes[0] && schedule.nextTimes.map((t) => <div key={t}>{zonedTime(t)}</div>),

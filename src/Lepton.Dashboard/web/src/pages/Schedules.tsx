@@ -7,6 +7,7 @@ import { Command } from "../parts/Command";
 import { Empty, Missing, Notice } from "../parts/Notice";
 import { StateChip } from "../parts/StateChip";
 import { Table } from "../parts/Table";
+import { useUsers } from "../parts/Users";
 import { zonedTime } from "../parts/words";
 
 const columns = ["Schedule", "Team", "State", "Cron", "Time zone", "Next time", "Last run"].map((title) => ({ title }));
@@ -23,6 +24,7 @@ export function Schedules() {
 }
 
 function List({ of }: { of: Schedule[] }) {
+  const users = useUsers();
   if (of.length === 0) {
     return (
       <Empty>
@@ -30,10 +32,11 @@ function List({ of }: { of: Schedule[] }) {
       </Empty>
     );
   }
+  const shown = of.filter((schedule) => users.includes(schedule.user));
   return (
-    <Panel title="Schedules">
-      <Table name="Schedules" columns={columns}>
-        {of.map(({ nextTimes: [next], runs: [last], ...schedule }) => (
+    <Panel title="Schedules" extra={users.choices}>
+      <Table name="Schedules" columns={[...columns, ...users.columns]}>
+        {shown.map(({ nextTimes: [next], runs: [last], ...schedule }) => (
           <tr key={schedule.id}>
             <td>
               <Link href={`/schedules/${schedule.id}`}>{schedule.name}</Link>
@@ -48,6 +51,7 @@ function List({ of }: { of: Schedule[] }) {
             <td>{schedule.timeZone}</td>
             <td className="long narrow">{schedule.message ?? (next && zonedTime(next))}</td>
             <td>{last && <StateChip state={last.jobState ?? last.outcome} />}</td>
+            {users.cell(schedule.user)}
           </tr>
         ))}
       </Table>

@@ -7,6 +7,7 @@ import { Command } from "../parts/Command";
 import { Notice } from "../parts/Notice";
 import { ServiceChip } from "../parts/StateChip";
 import { Table } from "../parts/Table";
+import { useUsers } from "../parts/Users";
 import { count } from "../parts/words";
 import { pageOf } from "../services/names";
 import { price, TrafficCells, trafficColumns } from "../services/Traffic";
@@ -41,10 +42,12 @@ export function Services() {
 }
 
 function List({ of }: { of: Service[] }) {
+  const users = useUsers();
+  const shown = of.filter((service) => users.includes(service.owner));
   return (
-    <Panel title="Services" text="Services, with the traffic of the last minute">
-      <Table name="Services" columns={columns}>
-        {of.map((service) => (
+    <Panel title="Services" text="Services, with the traffic of the last minute" extra={users.choices}>
+      <Table name="Services" columns={[...columns, ...users.columns]}>
+        {shown.map((service) => (
           <tr key={pageOf(service)}>
             <td>
               <Link href={pageOf(service)}>{service.name}</Link>
@@ -65,6 +68,7 @@ function List({ of }: { of: Service[] }) {
                 .map(({ region, state }) => (state === "Unreachable" ? `${region} (does not answer)` : region))
                 .join(", ")}
             </td>
+            {users.cell(service.owner)}
           </tr>
         ))}
       </Table>

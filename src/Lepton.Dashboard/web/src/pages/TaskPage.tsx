@@ -9,6 +9,7 @@ import { Command } from "../parts/Command";
 import { Confirm } from "../parts/Confirm";
 import { DeviceCurves, isOfDevice } from "../parts/DeviceCurves";
 import { Facts, Labels } from "../parts/Facts";
+import { userFact } from "../parts/Users";
 import { HostCurves } from "../parts/HostCurves";
 import { LastHeard } from "../parts/LastHeard";
 import { Meter } from "../parts/Meter";
@@ -229,6 +230,7 @@ function About({ task }: { task: TaskDetail }) {
           ),
           Queue: <Link href="/queues">{task.queue}</Link>,
           Priority: task.priority,
+          User: userFact(task.user),
           Submitted: clock(task.submittedAt),
           Grain: <Link href={`/grains/task/${task.id}`}>stored state and memory</Link>,
           "Reused from": task.takenFrom && <Link href={`/tasks/${task.takenFrom}`}>{task.takenFrom}</Link>,

@@ -40,6 +40,7 @@ export function TaskList({ job }: { job?: string }) {
       columns={taskColumns(inJob)}
       id={(task) => task.id}
       isOver={(task) => isOver(task.state)}
+      userOf={inJob ? undefined : (task) => task.user}
       cells={(task, tick) => <TaskCells task={task} tick={tick} inJob={inJob} />}
       none={
         <>

@@ -12,6 +12,7 @@ import { LongTable } from "./LongTable";
 import { Empty, Missing, Notice } from "./Notice";
 import type { Column } from "./Table";
 import { type Ticks, useTicks } from "./useTicks";
+import { useUsers } from "./Users";
 import { many } from "./words";
 
 interface Props<T> {
@@ -30,6 +31,8 @@ interface Props<T> {
   cells: (item: T, inMore: ReactNode) => ReactNode;
   id: (item: T) => string;
   isOver: (item: T) => boolean;
+  /** Who made it. Without this, the list has no column of users. */
+  userOf?: ((item: T) => string | undefined) | undefined;
   none: ReactNode;
   extra?: ReactNode;
 }
@@ -40,12 +43,15 @@ export function ListPanel<T>(props: Props<T>) {
   const [filters, change] = useFilters();
   const [state, filter] = [filters.get("state") ?? "", filters.get("filter") ?? ""];
   const order = filters.get("sort") ?? props.firstOrder;
-  const rows = useRows<T>(`${url}${query({ ...own, state, filter, sort: order === props.firstOrder ? own?.sort : order })}`, watchTasks);
+  const users = useUsers();
+  const sort = order === props.firstOrder ? own?.sort : order;
+  const rows = useRows<T>(`${url}${query({ ...own, state, filter, user: users.chosen, sort })}`, watchTasks);
   const ticks = useTicks();
-  const isFiltered = state !== "" || filter !== "";
+  const isFiltered = state !== "" || filter !== "" || users.chosen !== "";
   const line = [
     props.line,
     state && `--state ${state}`,
+    users.option,
     filter && `--filter ${quoted(filter)}`,
     order !== props.firstOrder && `--sort=${order}`,
   ];
@@ -58,6 +64,7 @@ export function ListPanel<T>(props: Props<T>) {
     >
       <div className="filters" role="search">
         <Choices name="State" values={props.states} value={state} change={(value) => change({ state: value })} />
+        {props.userOf && users.choices}
         <FilterBox
           value={filter}
           change={(value) => change({ filter: value })}
@@ -65,7 +72,7 @@ export function ListPanel<T>(props: Props<T>) {
           error={rows.error}
         />
         {isFiltered && (
-          <button type="button" className="quiet" onClick={() => change({ state: null, filter: null })}>
+          <button type="button" className="quiet" onClick={() => change({ state: null, filter: null, user: null })}>
             Clear
           </button>
         )}
@@ -82,21 +89,24 @@ export function ListPanel<T>(props: Props<T>) {
         <LongTable
           name={title}
           rows={rows}
-          columns={columns}
+          columns={props.userOf ? [...columns, ...users.columns] : columns}
           order={{ sort: order, change: (sort) => change({ sort: sort === props.firstOrder ? null : sort }) }}
           id={id}
-          cells={(item) =>
-            cells(
-              item,
-              <input
-                type="checkbox"
-                aria-label={`Select ${id(item)}`}
-                disabled={props.isOver(item)}
-                checked={ticks.has(id(item))}
-                onChange={() => ticks.turn(id(item))}
-              />,
-            )
-          }
+          cells={(item) => (
+            <>
+              {cells(
+                item,
+                <input
+                  type="checkbox"
+                  aria-label={`Select ${id(item)}`}
+                  disabled={props.isOver(item)}
+                  checked={ticks.has(id(item))}
+                  onChange={() => ticks.turn(id(item))}
+                />,
+              )}
+              {props.userOf && users.cell(props.userOf(item))}
+            </>
+          )}
         />
       )}
     </Panel>

@@ -1,6 +1,6 @@
 import { memo } from "react";
 import type { Device, Node } from "../live/wire";
-import { bytes, cores, duration, percent } from "./words";
+import { bytes, clock, cores, duration, percent } from "./words";
 
 /** What the colour of a device says. */
 export const shades = {
@@ -65,6 +65,7 @@ export const NodeCard = memo(function NodeCard({
       <span className="names">
         <span>{name}</span> <span>{note}</span>
       </span>
+      {node.drainsAt && <small>drains {clock(node.drainsAt)}</small>}
       {node.devices.length > 0 ? (
         <span className="cells">
           {node.devices.map((device) => (

@@ -20,13 +20,14 @@ import { wholeName } from "./taskWords";
 const holds = {
   cordon: "No new tasks will be placed on the node. Running tasks continue.",
   drain: "No new tasks will be placed on the node. Running tasks get their grace period and restart elsewhere.",
-  resume: "The node will accept tasks again.",
+  resume: "The node will accept tasks again, and a scheduled drain is cancelled.",
 };
 
 /** One machine: its devices and who holds them, and what can be done with it. */
 export function NodePanel({ node }: { node: Node }) {
   const isHeld = node.state === "Cordoned" || node.state === "Draining";
-  const actions = node.state === "NoAgent" ? [] : isHeld ? (["resume"] as const) : (["cordon", "drain"] as const);
+  const others = node.drainsAt ? (["cordon", "drain", "resume"] as const) : (["cordon", "drain"] as const);
+  const actions = node.state === "NoAgent" ? [] : isHeld ? (["resume"] as const) : others;
   const isSilent = ["Unreachable", "Lost"].includes(node.state) || (node.state === "Suspect" && !node.conditions);
   return (
     <>
@@ -54,6 +55,13 @@ export function NodePanel({ node }: { node: Node }) {
           <div className="notice wait">
             {node.state === "Unreachable" ? "Its region does not answer" : "Its agent does not answer"}:{" "}
             <LastHeard at={node.lastHeardAt ?? node.lastBeat} />. This is its last reported state.
+          </div>
+        )}
+        {node.drainsAt && (
+          <div className="notice wait">
+            This node drains at {clock(node.drainsAt)}
+            {node.drainReason && ` (${node.drainReason})`}. Until then it takes only tasks that end in time or keep
+            checkpoints.
           </div>
         )}
         {node.cluster?.reason && <div className="notice wait">This node starts nothing: {node.cluster.reason}.</div>}

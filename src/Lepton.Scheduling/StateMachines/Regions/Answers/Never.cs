@@ -1,6 +1,7 @@
 using Lepton.Model;
 using Lepton.Scheduling.Explaining;
 using Lepton.Scheduling.Placement;
+using Lepton.Scheduling.Placement.Filters;
 using Lepton.Scheduling.Queueing.FairShare;
 using Lepton.Scheduling.Shell;
 using Lepton.Scheduling.StateMachines.Regions.Books;
@@ -17,7 +18,8 @@ internal sealed class Never(RegionBooks books, Conflicts conflicts)
     private readonly Conflicts _conflicts = conflicts;
 
     /// <summary>
-    /// Doubt speaks for the task: a node that has not told what it is or has, or no node beside those it avoids.
+    /// Doubt speaks for the task: a node that has not told what it is or has, one that may return from maintenance, or
+    /// no node beside those it avoids.
     /// </summary>
     public bool IsInDoubt(TaskShape shape)
     {
@@ -26,7 +28,7 @@ internal sealed class Never(RegionBooks books, Conflicts conflicts)
         {
             if (shape.AvoidedNodes.Contains(node.Id) || (node.IsGone && !_ledger.Rentable.IsEmpty)) continue;
             if (node.Spec is not { } spec || node.Total == Capacity.Zero
-                || (shape.NeedsDevices && spec.DevicesFault is not null))
+                || (shape.NeedsDevices && spec.DevicesFault is not null) || EndsInTime.WaitsForMaintenance(shape, node))
             {
                 return true;
             }

@@ -5,7 +5,7 @@ using Lepton.Scheduling.StateMachines.Regions.Books;
 
 namespace Lepton.Scheduling.StateMachines.Regions.Answers;
 
-/// <summary>Adds to the explanation of a waiting task its place in a queue that puts short work first.</summary>
+/// <summary>Adds to the explanation of a waiting task its place in a queue that is not FIFO.</summary>
 internal static class OrderWords
 {
     public static Reply AddTo(Reply reply, RegionBooks books, Moment now)
@@ -13,6 +13,11 @@ internal static class OrderWords
         if (reply is not Explained { Explanation: { Phase: TaskPhase.Pending } said }) return reply;
         var isForCapacity = said.Reason is PendingReason.BehindInQueue or PendingReason.InsufficientCapacity
             or PendingReason.Fragmented or PendingReason.GangIncomplete or PendingReason.QuotaExceeded;
+        if (isForCapacity && books.QueueOf(said.Task) is var queue && books.Queue.TurnsOf(queue) is not null)
+        {
+            return new Explained(said with { Evidence = $"{said.Evidence}; the users of queue {queue} take turns" });
+        }
+
         if (!isForCapacity || books.Queue.Find(said.Task.Job) is not { Line: { } line } job) return reply;
         if (books.OverdueAt(job) is not { } at) return reply;
         var shorter = books.Queue.LinesOf(line.Queue)!.Rows.Count(other =>

@@ -106,7 +106,7 @@ internal sealed class OutlookWriter(
         var rank = _books.MaxWaitOf(spec.Queue) is null ? 0 : kinds.Sum(kind =>
             _ranks.Size(WorkOf(spec, kind.Group.Template), kind.Shape, now)
             * ((double)kind.Tasks / Math.Max(1, kind.Group.Template.GangSize)));
-        return _queue.Ahead(spec.Queue, new QueueKey(spec.Priority, now.At, _books.Nobody) { Rank = rank });
+        return _queue.Ahead(spec.Queue, new QueueKey(spec.Priority, now.At, _books.Nobody) { Rank = rank }, spec.User);
     }
 
     private List<Kind> KindsOf(JobSpec spec)
@@ -157,6 +157,13 @@ internal sealed class OutlookWriter(
         if (!never && _desk.WhyClosed(_desk.Find(spec.Queue), spec.Tenant, _self) is { } closed)
         {
             (verdict, never) = (new(PendingReason.Misconfigured, closed.TrimEnd('.'), "name another queue"), true);
+        }
+
+        if (!never
+            && _desk.Tree.LimitsOf(_desk.Find(spec.Queue)).Refuse(spec.Priority, template, spec.Queue, _self) is { } no)
+        {
+            var remedy = char.ToLowerInvariant(no.Hint![0]) + no.Hint[1..^1];
+            (verdict, never) = (new(PendingReason.Misconfigured, no.Text.TrimEnd('.'), remedy), true);
         }
 
         if (!never && _verdicts.QuotaVerdict(shape, spec.Queue) is { } quota)

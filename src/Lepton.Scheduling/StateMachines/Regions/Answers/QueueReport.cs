@@ -45,6 +45,8 @@ internal sealed class QueueReport(RegionBooks books)
             Teams = tree.SettingsOf(queue).Teams.OrEmpty(),
             RecentShare = _desk.Shares.RecentShareOf(queue),
             MaxWait = tree.MaxWaitOf(queue),
+            Limits = tree.LimitsOf(queue),
+            HasUserTurns = _queue.TurnsOf(name) is not null,
         };
     }
 

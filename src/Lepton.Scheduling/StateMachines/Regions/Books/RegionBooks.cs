@@ -24,6 +24,7 @@ internal sealed class RegionBooks
         Peers = new PeerBook(settings);
         Buddies = new BuddyBook(self, settings, Peers);
         Queue = new TaskQueue(settings.Fleet);
+        Queue.TakeOrders(settings.Queues);
         Desk = new QueueDesk(settings.Queues);
         Admission = new Admission(Desk, Ledger);
         Usage = new UsageNews(Desk, Admission);
@@ -151,6 +152,7 @@ internal sealed class RegionBooks
         Picker.Weigh();
         Ledger.Rentable.Take(Self, Buddies.IsStandIn ? [] : next.Pools);
         Flights.ChangeQueues(next.Queues, QueueOf);
+        Queue.TakeOrders(next.Queues);
         Peers.Freed();      // what had no chance may have one
     }
 

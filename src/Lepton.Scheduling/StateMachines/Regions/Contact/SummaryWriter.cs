@@ -94,7 +94,8 @@ internal sealed class SummaryWriter(RegionBooks books, RunningWork work)
             Teams = node.Spec?.Teams.OrEmpty() ?? [],
             TeamIsolation = node.Spec?.TeamIsolation ?? TeamIsolation.None,
             IsSpot = node.Spec?.IsSpot == true,
-            DrainsAt = node.Spec?.DrainsAt,
+            DrainsAt = node.DrainsAt,
+            DrainReason = node.ScheduledDrain?.Reason,
             Taints = node.Spec is { Taints.IsDefault: false } spec ? spec.Taints : [],
         };
     }

@@ -30,6 +30,7 @@ internal sealed class Restorer(RegionBooks books, Recounting recounting)
         var done = scanned.OfType<TaskRow>().Where(t => t is { Phase: TaskPhase.Succeeded, StoppedEarly: null })
             .OrderBy(t => t.EndedAt);
         LearnFrom(done, jobs.ToDictionary(j => j.Job, j => j.Spec));
+        foreach (var job in jobs) RecallTurns(job.Spec, tasks[job.Job]);
         foreach (var job in jobs.Where(j => j.EndedAt is null)) RestoreJob(job, [.. tasks[job.Job]], now);
         foreach (var guest in scanned.OfType<GuestRow>()) RestoreGuest(guest, now);
     }
@@ -62,6 +63,12 @@ internal sealed class Restorer(RegionBooks books, Recounting recounting)
                 KeptRun.Whole(row.Done, end)!.Value,
                 end.EndedAt);
         }
+    }
+
+    private void RecallTurns(JobSpec spec, IEnumerable<TaskRow> tasks)
+    {
+        if (_queue.TurnsOf(spec.Queue) is not { } turns) return;
+        foreach (var attempt in tasks.SelectMany(task => task.Attempts)) turns.Recall(spec.User, attempt.LeasedAt);
     }
 
     private void RestoreJob(JobRow row, IReadOnlyList<TaskRow> tasks, Moment now)
@@ -217,6 +224,7 @@ internal sealed class Restorer(RegionBooks books, Recounting recounting)
         if (row is { Phase: GuestPhase.Leased, Node: { } node })
         {
             var run = row.ForSetup is { } capacity ? row.Run.ForSetup(capacity) : row.Run;
+            _queue.TurnsOf(run.Queue)?.Recall(run.User, row.AcceptedAt);
             _flights.Recall(new Flight
             {
                 Task = row.Attempt.Task,

@@ -30,7 +30,7 @@ internal sealed class RoomOffers(RegionBooks books, RoomKeeper keeper, GangTrial
                 RefusalCode.NotFound, $"Region {_self} has no queue {run.Queue}; its queues are {_desk.Names}.");
         }
 
-        if (_desk.WhyClosed(queue, run.Tenant, _self) is { } closed) return new Refused(RefusalCode.NotAllowed, closed);
+        if (_desk.WhyClosed(queue, run, _self) is { } closed) return new Refused(RefusalCode.NotAllowed, closed);
         var plain = ask.Task.Owner == _self
             ? TaskShape.Of(template, run.Input, _settings.Fleet).OfTeam(run.Tenant)
             : TaskShape.OfGuest(run, _self);

@@ -260,6 +260,7 @@ internal sealed class OrderDesk(RegionBooks books, GangGate gate)
         var before = _queue.TakeAgain(task);
         var isGuest = before?.Run is not null;
         var run = before?.Run ?? job!.RunOf(task.Index, before?.RestoreFrom);
+        if (!isSetup) _queue.TurnsOf(run.Queue)?.Started(run.User, now.At);
         if (start.Gang is not null) run = run with { Gang = start.Gang with { IsJudgedByJob = true } };
         if (!isGuest && run.Template.IsGang)
         {

@@ -31,10 +31,10 @@ internal sealed class GuestReturns(RegionBooks books, OrderDesk orders)
     public void SendBack(WaitingTask guest, string why, Effects effects) =>
         orders.SendBack(new SendBackProposal(guest.Task, why), effects);
 
-    /// <summary>Sends a guest back if its queue is kept for other teams here, whatever its owner allows.</summary>
+    /// <summary>Sends a guest back if the teams or the limits of its queue here exclude it.</summary>
     public bool SendsBackStranger(WaitingTask guest, int queue, Effects effects)
     {
-        if (_desk.WhyClosed(queue, guest.Run!.Tenant, _self) is not { } why) return false;
+        if (_desk.WhyClosed(queue, guest.Run!, _self) is not { } why) return false;
         SendBack(guest, why, effects);
         return true;
     }

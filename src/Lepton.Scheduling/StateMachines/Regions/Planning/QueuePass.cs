@@ -42,6 +42,7 @@ internal sealed class QueuePass
     private readonly ArrayGrowth _growth;
     private readonly GangGrowth _gangGrowth;
     private readonly TeamTurns _teams;
+    private readonly TurnPrecedence _precedence;
     private readonly SetupPass _setups;
     private readonly SpotWaits _spot;
     private readonly SpotReturns _toSpot;
@@ -74,6 +75,7 @@ internal sealed class QueuePass
         _targets = new MoveTargets(books, keeper);
         var spare = new SpareRoom(books, keeper);
         _teams = new TeamTurns(books);
+        _precedence = new TurnPrecedence(books, keeper);
         _setups = new SetupPass(books, orders, keeper, _budget);
         _spot = new SpotWaits(books, keeper);
         _toSpot = new SpotReturns(books, orders, keeper);
@@ -125,11 +127,10 @@ internal sealed class QueuePass
             if (_desk.Find(name) is var queue && queue < 0) continue;
             _turns.Add(
                 queue,
-                Serve(
-                    _queue.Walk(name, _keeper.Rooms.All.Select(room => room.Key)),
-                    queue,
-                    now,
-                    effects).GetEnumerator());
+                _queue.Serve(
+                    name,
+                    _keeper.Rooms.All.Select(room => room.Key),
+                    lines => Serve(lines, queue, now, effects)).GetEnumerator());
             _desk.Shares.SetActive(queue, true);
         }
 
@@ -316,6 +317,11 @@ internal sealed class QueuePass
         }
 
         if (choice.IsNowhere && hasQuota) choice = _keeper.ChooseBestHeld(shape, asker, now);
+        if (choice.IsNowhere && hasQuota && _precedence.OpensNodeFor(shape, asker))
+        {
+            return Choose(asked, asker, refusers, now, effects);
+        }
+
         if (!choice.IsNowhere && _keeper.HeldFor(asker.Task) is null
             && _books.Regions.Better(shape, asker, [choice], 1, refusers, now) is { } better)
         {

@@ -86,7 +86,7 @@ internal sealed class PoolDesk(RegionBooks books, RoomKeeper keeper, OrderDesk o
     private RetireNode? Unwanted(RentedMachine machine) => _ledger.Find(IdOf(machine)) switch
     {
         { Attempts: > 0 } => null,
-        { TimeLeft.Ticks: <= 0 } => new(IdOf(machine), MachineEnd.WallTime),
+        { TimeLeft.Ticks: <= 0, ScheduledDrain: null } => new(IdOf(machine), MachineEnd.WallTime),
         { ReplacedFor: not null } => new(IdOf(machine), MachineEnd.Replaced),
         _ => books.Tenure.Row.IsEvacuated ? new(IdOf(machine), MachineEnd.Evacuated) : null,
     };
