@@ -1,3 +1,4 @@
+using System.Text.Json.Nodes;
 using Lepton.Client;
 using Lepton.Client.Wire;
 
@@ -54,17 +55,35 @@ public sealed class KillTests
 
         Assert.Equal("Succeeded", (await fleet.Client().GetJobAsync(job)).State);
         await AssertOneOutcomeEach(fleet, job);
-
-        // On a slow machine the next agent may come after the lease. Only then may finished work run again.
-        var expired = new HashSet<string>();
-        for (var index = 0; index < 6; index++)
-        {
-            var task = await fleet.Client().GetTaskAsync($"{job}/{index}");
-            if (task.Attempts[0].End == "LeaseExpired") expired.Add($"end {index} 1");
-        }
-
-        File.WriteAllLines(journal, File.ReadAllLines(journal).Where(line => !expired.Contains(line)));
         AssertNoOverlap(journal);
+    }
+
+    [Fact]
+    public async Task A_task_that_finished_while_its_node_was_lost_does_not_run_again()
+    {
+        const string Region = "us-east";
+        await using var fleet = new SiloFleet(Region);
+        fleet.ShortenLease("15s");
+        fleet.StartSilo(Region);
+        fleet.StartAgent(Region);
+        await fleet.Eventually("a node", Region, async c => (await c.ListRegionsAsync()).Items[0].ReadyNodes > 0);
+        var (client, journal) = (fleet.Client(Region), Path.Combine(fleet.Home, "journal"));
+        var spec = JsonNode.Parse(Waiters("late", 1, journal, Region))!;
+        spec["run"]!["command"]![4] = $"{spec["run"]!["command"]![4]}; echo done >$LEPTON_OUTPUT_DIR/result";
+        spec["outputs"] = new JsonArray("result");
+        var task = $"{(await client.SubmitAsync(spec.ToJsonString(), new SubmitOptions())).Job}/0";
+        await fleet.Eventually("the task to run", Region, async c => (await c.GetTaskAsync(task)).State == "Running");
+
+        await fleet.KillAgent(Region);
+        await Go(journal);
+        await fleet.Eventually("the lease to expire", Region, async c =>
+            (await c.GetTaskAsync(task)).Attempts[^1].End == "LeaseExpired");
+        fleet.StartAgent(Region);
+        await fleet.Eventually("its success", Region, async c => (await c.GetTaskAsync(task)).State == "Succeeded");
+
+        AssertNoOverlap(journal);
+        using var result = new StreamReader((await client.OpenOutputAsync(task, "result")).Content);
+        Assert.Equal("done\n", await result.ReadToEndAsync());
     }
 
     [Fact]

@@ -38,11 +38,15 @@ public sealed class NewNodesTests : IAsyncDisposable
             _fleet.Server(Region), "run", "-d", "--whole-node", "--gpus", "1", "sleep", "600");
 
         Assert.True(exit == 0, error);
-
-        // A slow silo makes the command repeat its submit, and the answer to a repeat has no notes.
-        Assert.Matches("takes a whole node|was accepted before", error);
+        Assert.Contains("takes a whole node", error, StringComparison.Ordinal);
         await _fleet.Eventually("the node to be full", Region, async client => (await Nodes(client)).Items.Any(
             node => node.Allocated == node.Total && node.Devices is [{ Granted: 1 }, { Granted: 1 }]));
+
+        const string Spec = "apiVersion: lepton.dev/v1\nkind: Task\nname: twice\nrun: id\nresources: {wholeNode: true}";
+        var first = await _fleet.Client(Region).SubmitAsync(Spec, new SubmitOptions("twice"));
+        var repeat = await _fleet.Client(Region).SubmitAsync(Spec, new SubmitOptions("twice"));
+        Assert.True(repeat.Replayed);
+        Assert.Contains(Assert.Single(first.Notes!.Value, note => note.Contains("a whole node")), repeat.Notes!.Value);
     }
 
     private static Task<Page<NodeDetail>> Nodes(ILepton client) => client.ListNodesAsync(new NodeFilter());

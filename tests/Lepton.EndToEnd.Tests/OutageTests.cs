@@ -62,12 +62,12 @@ public sealed class OutageTests : IAsyncDisposable
         ]);
 
     /// <summary>Each task adds a byte to a file every second, and succeeds only if its output arrives.</summary>
-    /// <remarks>A cold silo may miss the short lease before a task starts. Only one attempt may have started.</remarks>
+    /// <remarks>A cold silo may miss the short lease before a task starts, which uses no retry.</remarks>
     private string Spec() => """
         apiVersion: lepton.dev/v1
         kind: Job
         name: outage
-        retry: {max: 10}
+        retry: {max: 0}
         resources: {cpus: 0.5, memory: 64MiB}
         tasks:
 

@@ -29,6 +29,15 @@ internal sealed class SiloFleet : IAsyncDisposable
 
     public string Home { get; }
 
+    /// <summary>Replaces the lease in each region's file, for a test that waits for a node's loss.</summary>
+    public void ShortenLease(string lease)
+    {
+        foreach (var file in _members.Select(FileOf))
+        {
+            File.WriteAllText(file, File.ReadAllText(file).Replace("nodeLease: 2m", $"nodeLease: {lease}"));
+        }
+    }
+
     /// <summary>What each agent offers.</summary>
     public string[] NodeSize { get; init; } = ["--cpus", "2", "--memory", "1GiB"];
 
@@ -46,6 +55,9 @@ internal sealed class SiloFleet : IAsyncDisposable
     public Uri Server(string region) => new($"http://127.0.0.1:{Http(region)}");
 
     public string FileOf(string region) => Path.Combine(Home, $"{region}.yaml");
+
+    /// <summary>A folder for one of the tests that share this fleet.</summary>
+    public string NewFolder() => Directory.CreateDirectory(Path.Combine(Home, $"{Guid.NewGuid():N}")).FullName;
 
     public Process Silo(string region) => _silos[region];
 
@@ -154,7 +166,7 @@ internal sealed class SiloFleet : IAsyncDisposable
                 $"  - {{region: {member}, gateway: \"127.0.0.1:{Gateway(member)}\", http: \"http://127.0.0.1:{Http(member)}/\"}}\n");
         }
 
-        // No test of these fleets waits for a node to be given up, and a machine that stalls must not lose one.
+        // A machine that stalls must not lose a node.
         return text.Append("times: {nodeLease: 2m}\n").ToString();
     }
 
