@@ -100,6 +100,15 @@ precompile() {
   fi
 }
 
+# Tests of mixed versions would build the last release themselves, and starve the fleets beside them.
+last_release() {
+  local commit
+  commit=$(sed -n 's/.* Commit = "\([0-9a-f]*\)".*/\1/p' tests/Shared/LastRelease.cs)
+  step "$results" last-release env DOTNET_TieredPGO=0 bash infra/testing/release.sh "$commit" ||
+    say "The last release could not be built. Its tests need a clone with the whole git history."
+  report_step "$results" last-release
+}
+
 # give_up STEP MESSAGE
 give_up() {
   wait
@@ -111,11 +120,17 @@ give_up() {
 
 say "Building ${#projects[@]} of the test projects. A first build takes a few minutes."
 [[ ${#words[@]} != 0 || $tier == machines ]] || lint &
+releasing=()
+if uses_machine && references 'Shared/LastRelease\.cs' "${projects[@]}"; then
+  last_release &
+  releasing=($!)
+fi
 # Waiting for a job in the background lets the traps run at once.
 build &
 wait $! || give_up build "The build failed."
 cat "$results/build.log"
 report_step "$results" build
+for job in "${releasing[@]}"; do wait "$job"; done
 
 if [[ $tier == machines && -z ${LEPTON_TEST_RELEASE:-} ]]; then
   export LEPTON_TEST_RELEASE=$scratch/release
@@ -138,6 +153,8 @@ fi
   [ "$jobs" = 1 ] || niceness=5 lane "$(nproc)" "${fillers[@]}" &
   if [ "$tier" = all ]; then
     ! starts_programs "${waiting[@]}" || precompile
+    # The agent's tests wait for most of their time, so they run beside the fleets too.
+    [[ $jobs == 1 || " ${projects[*]} " != *" Lepton.Agent.Tests "* ]] || lane 1 Lepton.Agent.Tests &
     [[ " ${waiting[*]} " != *" Lepton.EndToEnd.Tests "* ]] || lane "$jobs" Lepton.EndToEnd.Tests
   fi
   lanes=$((jobs < 4 ? jobs : 3))

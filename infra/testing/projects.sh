@@ -124,7 +124,7 @@ run_project() {
   if ! is_python "$name"; then
     command+=("tests/$name/bin/Release/net10.0/$name" "${options[@]}")
   elif python=$(command -v "${LEPTON_TEST_PYTHON:-python3}"); then
-    command+=("$python" -B "tests/$name/run.py" --result-xml "$1/results/$name.xml")
+    command+=("$python" -B "tests/$name/run.py" --result-xml "$1/results/$name.xml" --lanes $((${jobs:?} > 1 ? 2 : 1)))
   else
     command+=(bash -c 'printf "%s\n" "$@"' bash "[SKIP] There is no python3.")
     command+=("$name Total: 1, Errors: 0, Failed: 0, Skipped: 1, Not Run: 0,")

@@ -9,7 +9,7 @@ namespace Lepton.EndToEnd.Tests;
 
 /// <summary>Bad texts and bad callers against the silo's own process and the real command line: refused in words, nothing stored, and everybody else goes on.</summary>
 [IntegrationTier]
-public sealed partial class BadInputTests
+public sealed partial class BadInputTests(SharedRegion.NoNode region) : IClassFixture<SharedRegion.NoNode>
 {
     private const string Region = "us-east";
     private const string Good = """{"apiVersion": "lepton.dev/v1", "kind": "Task", "name": "good", "run": {"handler": "noop"}}""";
@@ -17,7 +17,7 @@ public sealed partial class BadInputTests
     [Fact]
     public async Task Every_kept_text_is_refused_and_nothing_is_stored()
     {
-        await using var fleet = await Silo();
+        var fleet = await region.Ready();
         using var http = new HttpClient { BaseAddress = fleet.Server(Region) };
         Assert.NotEmpty(SpecCorpus.Names);
         foreach (var name in SpecCorpus.Names) await IsRefusedByTheServer(http, name);
@@ -118,7 +118,7 @@ public sealed partial class BadInputTests
     [InlineData("Transfer-Encoding: chunked")]
     public async Task Endless_body_gets_413_before_it_ends(string length)
     {
-        await using var fleet = await Silo();
+        var fleet = await region.Ready();
         var server = fleet.Server(Region);
         using var limit = new CancellationTokenSource(Fleet.Patience);
         using var caller = await RawHttp.Open(server);

@@ -5,7 +5,8 @@ namespace Lepton.EndToEnd.Tests;
 
 /// <summary>Copies of an array whose results a program compares, as real processes.</summary>
 [IntegrationTier]
-public sealed class ComparedCopiesTests
+[Collection(nameof(SharedRegion.ThreeNodes))]
+public sealed class ComparedCopiesTests(SharedRegion.ThreeNodes region)
 {
     /// <summary>Two nodes differ in the last digit, as devices do. The third one calculates wrongly, and is the first to be done.</summary>
     private const string Energies = """
@@ -26,19 +27,15 @@ public sealed class ComparedCopiesTests
     [Fact]
     public async Task Results_that_differ_in_the_last_digit_agree_and_a_wrong_one_is_outvoted()
     {
-        await using var fleet = new SiloFleet("us-east");
-        fleet.StartSilo("us-east");
-        foreach (var node in new[] { "n01", "n02", "n03" }) fleet.StartAgent("us-east", node, []);
-        await fleet.Eventually("all nodes to be ready", "us-east", async c =>
-            (await c.ListNodesAsync(new NodeFilter())).Items.Count(n => n.State == "Ready") == 3);
-
+        var fleet = await region.Ready();
+        var home = fleet.NewFolder();
         var client = fleet.Client("us-east");
-        var spec = Energies.Replace("HOME", fleet.Home, StringComparison.Ordinal);
+        var spec = Energies.Replace("HOME", home, StringComparison.Ordinal);
         var job = (await client.SubmitAsync(spec, new SubmitOptions())).Job;
         await fleet.Eventually("all copies to run", "us-east", async c => (await TasksOf(c, job)).Count(t => t.State == "Running") == 6);
-        await File.WriteAllTextAsync(Path.Combine(fleet.Home, "begin"), "");
+        await File.WriteAllTextAsync(Path.Combine(home, "begin"), "");
         await fleet.Eventually("the wrong copies to be over", "us-east", async c => (await TasksOf(c, job)).Count(t => t.State == "Running") == 4);
-        await File.WriteAllTextAsync(Path.Combine(fleet.Home, "go"), "");
+        await File.WriteAllTextAsync(Path.Combine(home, "go"), "");
         await fleet.Eventually("the job to end", "us-east", async c => TaskStates.IsJobOver((await c.GetJobAsync(job)).State));
 
         var ended = await client.GetJobAsync(job);

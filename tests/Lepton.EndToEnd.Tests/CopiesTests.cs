@@ -5,7 +5,8 @@ namespace Lepton.EndToEnd.Tests;
 
 /// <summary>Copies of one task in different regions, as real processes.</summary>
 [IntegrationTier]
-public sealed class CopiesTests
+[Collection(nameof(SharedRegion.ThreeNodes))]
+public sealed class CopiesTests(SharedRegion.ThreeNodes shared)
 {
     /// <summary>It runs until a file is there, so that the test says when a result may come.</summary>
     private const string TwoRegions = """
@@ -61,20 +62,17 @@ public sealed class CopiesTests
     [Fact]
     public async Task The_result_of_a_majority_counts_though_one_copy_was_spoilt()
     {
-        await using var fleet = new SiloFleet("us-east");
-        fleet.StartSilo("us-east");
-        foreach (var node in new[] { "n01", "n02", "n03" }) fleet.StartAgent("us-east", node, []);
-        await fleet.Eventually("all nodes to be ready", "us-east", async c => (await c.ListNodesAsync(new NodeFilter())).Items.Count(n => n.State == "Ready") == 3);
-
+        var fleet = await shared.Ready();
+        var home = fleet.NewFolder();
         var client = fleet.Client("us-east");
-        var spec = Voted.Replace("HOME", fleet.Home, StringComparison.Ordinal);
+        var spec = Voted.Replace("HOME", home, StringComparison.Ordinal);
         var job = (await client.SubmitAsync(spec, new SubmitOptions())).Job;
         await fleet.Eventually("all copies to run", "us-east", async c =>
             (await TasksOf(c, job)).Count(t => t.State == "Running") == 3);
-        await File.WriteAllTextAsync(Path.Combine(fleet.Home, "begin"), "");
+        await File.WriteAllTextAsync(Path.Combine(home, "begin"), "");
         await fleet.Eventually("the spoilt copy to be over, and nothing to count", "us-east", async c =>
             (await TasksOf(c, job)).Count(t => t.State == "Running") == 2 && (await TasksOf(c, job)).All(t => t.Artifacts.IsEmpty));
-        await File.WriteAllTextAsync(Path.Combine(fleet.Home, "go"), "");
+        await File.WriteAllTextAsync(Path.Combine(home, "go"), "");
         await fleet.Eventually("the job to end", "us-east", async c => TaskStates.IsJobOver((await c.GetJobAsync(job)).State));
 
         var ended = await client.GetJobAsync(job);

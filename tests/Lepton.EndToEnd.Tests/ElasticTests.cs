@@ -5,7 +5,7 @@ namespace Lepton.EndToEnd.Tests;
 
 /// <summary>Elastic tasks on a real node: they take what is free, give way to whoever waits, and take it again.</summary>
 [IntegrationTier]
-public sealed class ElasticTests
+public sealed class ElasticTests(SharedRegion.OneNode region) : IClassFixture<SharedRegion.OneNode>
 {
     private const string Sweep = """
         {
@@ -38,14 +38,11 @@ public sealed class ElasticTests
     [Fact]
     public async Task An_array_grows_gives_way_to_a_task_that_waits_and_grows_again()
     {
-        await using var fleet = new SiloFleet("us-east");
-        fleet.StartSilo("us-east");
-        fleet.StartAgent("us-east");
-        await fleet.Eventually("the node to be ready", "us-east", async c => (await c.ListNodesAsync(new NodeFilter())).Items.Any(n => n.State == "Ready"));
-
+        var fleet = await region.Ready();
+        var home = fleet.NewFolder();
         var client = fleet.Client("us-east");
         async Task<string> Submit(string spec) =>
-            (await client.SubmitAsync(spec.Replace("HOME", fleet.Home, StringComparison.Ordinal), new SubmitOptions())).Job;
+            (await client.SubmitAsync(spec.Replace("HOME", home, StringComparison.Ordinal), new SubmitOptions())).Job;
         var sweep = await Submit(Sweep);
         await fleet.Eventually("the array to take all that is free", "us-east", async c => await Running(c, sweep) == 3);
         Assert.Equal((3, 1, 3), await SizeOf(client, sweep));
@@ -61,9 +58,9 @@ public sealed class ElasticTests
             $"Preempted for {other}/0, which waits for the capacity.", attempt.Message, StringComparison.Ordinal);
         Assert.Contains("only on capacity that nobody else waits for", (await client.ExplainAsync(gaveWay[0].Id)).Evidence, StringComparison.Ordinal);
 
-        await File.WriteAllTextAsync(Path.Combine(fleet.Home, "waits"), "");
+        await File.WriteAllTextAsync(Path.Combine(home, "waits"), "");
         await fleet.Eventually("the array to grow again", "us-east", async c => await Running(c, sweep) == 3);
-        await File.WriteAllTextAsync(Path.Combine(fleet.Home, "sweep"), "");
+        await File.WriteAllTextAsync(Path.Combine(home, "sweep"), "");
         await fleet.Eventually("the array to end", "us-east", async c => TaskStates.IsJobOver((await c.GetJobAsync(sweep)).State));
         Assert.Equal("Succeeded", (await client.GetJobAsync(sweep)).State);
     }
@@ -71,14 +68,11 @@ public sealed class ElasticTests
     [Fact]
     public async Task A_gang_begins_again_with_the_size_that_there_is_room_for()
     {
-        await using var fleet = new SiloFleet("us-east");
-        fleet.StartSilo("us-east");
-        fleet.StartAgent("us-east");
-        await fleet.Eventually("the node to be ready", "us-east", async c => (await c.ListNodesAsync(new NodeFilter())).Items.Any(n => n.State == "Ready"));
-
+        var fleet = await region.Ready();
+        var home = fleet.NewFolder();
         var client = fleet.Client("us-east");
         async Task<string> Submit(string spec) =>
-            (await client.SubmitAsync(spec.Replace("HOME", fleet.Home, StringComparison.Ordinal), new SubmitOptions())).Job;
+            (await client.SubmitAsync(spec.Replace("HOME", home, StringComparison.Ordinal), new SubmitOptions())).Job;
         var gang = await Submit(Gang);
         await fleet.Eventually("as many members to run as fit", "us-east", async c => await Running(c, gang) == 3);
         Assert.Equal((3, 1, 4), await SizeOf(client, gang));
@@ -86,13 +80,13 @@ public sealed class ElasticTests
         var other = await Submit(Waits);
         await fleet.Eventually("the other task to get its room", "us-east", async c => await Running(c, other) == 1);
         await fleet.Eventually("the gang to go on with one member", "us-east", async c => await Running(c, gang) == 1);
-        await File.WriteAllTextAsync(Path.Combine(fleet.Home, "waits"), "");
+        await File.WriteAllTextAsync(Path.Combine(home, "waits"), "");
         await fleet.Eventually("the gang to grow again", "us-east", async c => await Running(c, gang) == 3);
-        await File.WriteAllTextAsync(Path.Combine(fleet.Home, "train"), "");
+        await File.WriteAllTextAsync(Path.Combine(home, "train"), "");
         await fleet.Eventually("the gang to end", "us-east", async c => TaskStates.IsJobOver((await c.GetJobAsync(gang)).State));
 
         Assert.Equal("Succeeded", (await client.GetJobAsync(gang)).State);
-        Assert.Equal(["3", "1", "3"], await File.ReadAllLinesAsync(Path.Combine(fleet.Home, "sizes")));
+        Assert.Equal(["3", "1", "3"], await File.ReadAllLinesAsync(Path.Combine(home, "sizes")));
         var spared = Assert.Single(await TasksOf(client, gang), t => t.State != "Succeeded");
         Assert.Equal(("Superseded", "Not needed: its gang ended with 3 of 4 members."), (spared.State, (await client.GetTaskAsync(spared.Id)).Message));
     }

@@ -11,8 +11,8 @@ public sealed class LongestFirst : ITestCollectionOrderer
 {
     private static readonly Type[] s_longest =
     [
-        typeof(LabTests), typeof(SeveralSilosTests), typeof(KillTests), typeof(PackagesTests), typeof(DrillTests),
-        typeof(BadInputTests),
+        typeof(Releases.FleetUpgradeTests), typeof(LabTests), typeof(SeveralSilosTests), typeof(KillTests),
+        typeof(PackagesTests), typeof(DrillTests), typeof(BadInputTests),
     ];
 
     public IReadOnlyCollection<T> OrderTestCollections<T>(IReadOnlyCollection<T> testCollections)

@@ -109,6 +109,30 @@ public sealed class TestCommandTests : IDisposable
         Assert.False(File.Exists(At("installed")));
     }
 
+    [Theory]
+    [InlineData("22f46593", "--all")]
+    [InlineData("")]
+    public async Task Builds_the_last_release_before_the_tests_that_need_it(string built, params string[] options)
+    {
+        Put("tests/Shared/LastRelease.cs", "private const string Commit = \"22f46593\";");
+        Put("infra/testing/release.sh", "echo \"$1\" >release");
+        Project("Store", "../Shared/LastRelease.cs", Passes, "cat release >seen");
+        await Run(options);
+        Assert.Equal(built, File.ReadAllText(At("seen")).Trim());
+    }
+
+    [Fact]
+    public async Task The_tests_of_the_agent_run_beside_those_of_fleets()
+    {
+        // Each project ends only when the other one has begun.
+        static string Meets(string own, string other) =>
+            $": >{own}; timeout 180 sh -c 'until [ -e {other} ]; do timeout 0.1 tail -f /dev/null; done; :'";
+        Project("Agent", "../Shared/PodmanImage.cs", Passes, Meets("agent", "fleets"));
+        Project("EndToEnd", "../Shared/Servers/*.cs", Passes, Meets("fleets", "agent"));
+        var (output, _, exit) = await Run("--all", "Agent", "EndToEnd");
+        Assert.Equal(("6 passed, 0 failed, 0 skipped", 0), (output[^1], exit));
+    }
+
     [Fact]
     public async Task A_project_that_hangs_is_ended_as_a_failure()
     {

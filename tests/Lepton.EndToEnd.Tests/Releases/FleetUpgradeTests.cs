@@ -5,7 +5,7 @@ using static Lepton.EndToEnd.Tests.Releases.MixedFleet;
 namespace Lepton.EndToEnd.Tests.Releases;
 
 /// <summary>A fleet of the last release is upgraded region by region while buddy jobs and a service run.</summary>
-[MachinesTier]
+[IntegrationTier]
 public sealed class FleetUpgradeTests : IAsyncDisposable
 {
     private const string NewField = "\npaths: [/]";

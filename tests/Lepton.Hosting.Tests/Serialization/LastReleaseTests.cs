@@ -10,7 +10,7 @@ using Orleans;
 namespace Lepton.Hosting.Tests;
 
 /// <summary>The last release reads the rows and messages of this version, and writes them back.</summary>
-[MachinesTier]
+[IntegrationTier]
 public sealed class LastReleaseTests : IDisposable
 {
     private const int SamplesPerType = 20;
