@@ -24,6 +24,7 @@ internal static class QueueMap
         AllowNonPreemptible = queue.Limits is { RefusesNonPreemptible: true } ? false : null,
         MaxWaitSeconds = queue.MaxWait?.TotalSeconds,
         OldestWaitingSince = queue.OldestSince,
+        Warning = queue.Warning,
         Amounts = [.. queue.Holdings.Select(Of)],
         Teams = queue.Teams.IsDefault ? null : [.. queue.Teams.Select(team => team.Value)],
     };
@@ -36,5 +37,11 @@ internal static class QueueMap
         FleetQuota = held.Fleet,
         Most = held.Most,
         Borrowed = held.Borrowed,
+        Borrowers = held.Borrowers.IsDefaultOrEmpty ? null : [.. held.Borrowers.Select(Of)],
+    };
+
+    private static QueueBorrower Of(QuotaBorrower borrower) => new()
+    {
+        Queue = borrower.Queue, Amount = borrower.Amount, ReturnsWithinSeconds = borrower.ReturnsWithin?.TotalSeconds,
     };
 }

@@ -26,6 +26,7 @@ internal static class SchedulingMap
         Order = queue.Order == QueueMap.ShortestFirst ? QueueOrder.ShortestFirst : QueueOrder.Fifo,
         MaxWait = queue.MaxWaitSeconds is { } seconds ? TimeSpan.FromSeconds(seconds) : null,
         PreemptsLowerPriority = queue.PreemptsLowerPriority,
+        FairSharePreemption = queue.FairSharePreemption == true,
         Quotas = [.. queue.Quotas.Select(q => new QuotaSettings(q.Kind, q.Nominal, q.BorrowLimit, q.LendLimit))],
     };
 
@@ -43,6 +44,7 @@ internal static class SchedulingMap
         },
         MaxWaitSeconds = queue.MaxWait?.TotalSeconds,
         PreemptsLowerPriority = queue.PreemptsLowerPriority,
+        FairSharePreemption = queue.FairSharePreemption ? true : null,
         Quotas = [.. queue.Quotas.OrEmpty().Select(Of)],
     };
 

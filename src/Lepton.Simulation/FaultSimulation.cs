@@ -1,4 +1,5 @@
 using Lepton.Simulation.Checkers;
+using Lepton.Simulation.Sharing;
 
 namespace Lepton.Simulation;
 
@@ -18,6 +19,11 @@ public static class FaultSimulation
     public static SeedResult RunSeed(int seed, SimulationOptions options)
     {
         var result = new Simulator(seed, options).Run();
+        if (options is { WithAll: true, Plant: null } && result.Clean)
+        {
+            result = result with { Violations = SharingSimulation.Run(seed) };
+        }
+
         if (options.CompareEvery <= 0 || seed % options.CompareEvery != 0 || !result.Clean) return result;
         var again = new Simulator(seed, options).Run();
         return again.TraceHash == result.TraceHash && again.Steps == result.Steps ? result : result with

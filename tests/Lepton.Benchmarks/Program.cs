@@ -14,6 +14,7 @@ var root = new RootCommand("Measures Lepton: one JSON line per figure.")
     QueueVerb.Create(),
     BacklogVerb.Create(),
     PassVerb.Create(),
+    SharingVerb.Create(),
     FailoverVerb.Create(),
     SilosVerb.Create(),
     OutageVerb.Create(),

@@ -21,6 +21,8 @@ internal static class QueuesCommand
                 p => p.Items.Select(queue => queue.Name).Distinct(),
                 p => context.Print.Table(Table(p.Items, context.Now, context.Print.Wide)));
             foreach (var line in QueueLimitWords.Of(page.Items)) context.Print.Note(line);
+            var loans = LoanWords.Of(page.Items, (kind, amount) => $"{Text(kind, amount)} {NameOf(kind)}");
+            foreach (var line in loans) context.Print.Note(line);
             context.Print.Rest(page, "queues");
             return ExitCodes.Done;
         });

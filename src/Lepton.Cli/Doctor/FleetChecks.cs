@@ -60,7 +60,7 @@ internal sealed class FleetChecks(ILepton lepton, Uri server, Func<Uri, ILepton>
             var (voters, elections) = await Coordinator(regions, cancel);
             found.AddRange(elections);
             found.AddRange(BuddyChecks.All(regions, await lepton.Holdings(cancel), voters));
-            var queues = regions.Length > 1 ? (await lepton.ListQueuesAsync(null, cancel)).Items : [];
+            var queues = (await lepton.ListQueuesAsync(null, cancel)).Items;
             found.AddRange(BuddyChecks.Settings(regions, queues));
             found.AddRange(QueueChecks.All(queues));
             found.AddRange(Nodes(await lepton.ListNodesAsync(new NodeFilter { Limit = MostNodes }, cancel), version));

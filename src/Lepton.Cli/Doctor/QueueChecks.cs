@@ -2,13 +2,19 @@ using Lepton.Client.Wire;
 
 namespace Lepton.Cli.Doctor;
 
-/// <summary>Whether regions that have a queue of the same name agree on its teams and its fleet quota.</summary>
+/// <summary>Whether quotas are guaranteed, and regions agree on a queue's teams and its fleet quota.</summary>
 internal static class QueueChecks
 {
     private const string Help = "Write the queue alike in the files of all regions, and apply them.";
 
-    public static IEnumerable<Finding> All(IEnumerable<QueueDetail> queues)
+    public static IEnumerable<Finding> All(IReadOnlyList<QueueDetail> queues)
     {
+        foreach (var same in queues.Where(queue => queue.Warning is not null).GroupBy(queue => queue.Warning!))
+        {
+            var regions = string.Join(", ", same.Select(queue => queue.Region).Distinct());
+            yield return Finding.Warn("queues", $"{regions}: {same.Key}", "Change the region file, and apply it.");
+        }
+
         foreach (var alike in queues.GroupBy(queue => queue.Name))
         {
             var teams = alike.Where(queue => queue.Teams is not null).GroupBy(TeamsOf).ToList();

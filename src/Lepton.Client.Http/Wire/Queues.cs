@@ -31,6 +31,9 @@ public sealed record QueueDetail
 
     public required ImmutableArray<QueueAmount> Amounts { get; init; }
 
+    /// <summary>Why nothing guarantees its quota, or that of its cohort; absent: something does.</summary>
+    public string? Warning { get; init; }
+
     /// <summary>The only teams whose tasks run in it; empty: all. Absent if the region is of version 0.1.0.</summary>
     public ImmutableArray<string>? Teams { get; init; }
 
@@ -74,4 +77,21 @@ public sealed record QueueAmount
 
     /// <summary>What it holds beyond its own quota.</summary>
     public required long Borrowed { get; init; }
+
+    /// <summary>The five largest queues that borrow this kind while it has unused quota; absent: none does.</summary>
+    public ImmutableArray<QueueBorrower>? Borrowers { get; init; }
+}
+
+/// <summary>A queue that borrows quota which another queue could reclaim.</summary>
+public sealed record QueueBorrower
+{
+    public required string Queue { get; init; }
+
+    /// <summary>What it holds beyond its own quota, in the units of <see cref="QueueAmount"/>.</summary>
+    public required long Amount { get; init; }
+
+    /// <summary>
+    /// How long its tasks take at most to stop if the lender submits work now. Absent: they may run to their end.
+    /// </summary>
+    public double? ReturnsWithinSeconds { get; init; }
 }

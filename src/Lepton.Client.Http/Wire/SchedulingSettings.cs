@@ -35,6 +35,9 @@ public sealed record QueueRules
 
     public required bool PreemptsLowerPriority { get; init; }
 
+    /// <summary>True for a cohort whose borrowers preempt each other towards their weights.</summary>
+    public bool? FairSharePreemption { get; init; }
+
     public required ImmutableArray<QuotaRule> Quotas { get; init; }
 
     /// <summary><c>fifo</c>, <c>shortestFirst</c> or <c>userTurns</c>. Absent: <c>fifo</c>.</summary>

@@ -3,7 +3,7 @@ using Lepton.Model;
 
 namespace Lepton.Client.Cluster;
 
-/// <summary>Finds quotas for a kind or model of device that no node has. They limit nothing.</summary>
+/// <summary>Finds quotas that limit nothing, as no node has their device, and those that nothing guarantees.</summary>
 internal static class QuotaWarnings
 {
     /// <returns>Null if there are none.</returns>
@@ -21,6 +21,7 @@ internal static class QuotaWarnings
                where !there.Exists(device => ModelName.Is(device.Kind, kind) || ModelName.Is(device.Model, kind))
                select $"queue {queue.Name}: the quota for '{quota.Kind}' limits nothing, as no node of "
                    + $"{settings.Region} has such a device. Its nodes have: {names}.",
+            .. QuotaGuarantees.Warnings(settings, [.. devices]).Select(one => one.Warning),
         ];
         return warnings.IsEmpty ? null : warnings;
     }

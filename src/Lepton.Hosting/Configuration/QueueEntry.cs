@@ -24,6 +24,9 @@ public sealed record QueueEntry
     /// <summary>Whom of its own it may put off for a task of higher priority: lowerPriority (default), never.</summary>
     public string Preempt { get; init; } = "lowerPriority";
 
+    /// <summary>True lets the queues below a cohort preempt each other's borrowed work by their weights.</summary>
+    public bool? FairSharePreemption { get; init; }
+
     /// <summary>The only teams that may submit to it; left out = all.</summary>
     public IReadOnlyList<string> Teams { get; init; } = [];
 
@@ -71,6 +74,7 @@ public sealed record QueueEntry
             Quotas = [.. (map.Maps("quotas") ?? []).Select(QuotaEntry.Read)],
             Reclaim = map.Text("reclaim") ?? "any",
             Preempt = map.Text("preempt") ?? "lowerPriority",
+            FairSharePreemption = map.Flag("fairSharePreemption"),
             Teams = map.Texts("teams") ?? [],
             Copies = map.Whole("copies"),
             Order = map.Text("order"),
@@ -94,6 +98,7 @@ public sealed record QueueEntry
         Quotas = [.. Quotas.GroupBy(q => q.Name, StringComparer.OrdinalIgnoreCase).Select(alike => QuotaEntry.Counting([.. alike]).ToSettings(region, fleet))],
         Reclaim = Enum.Parse<ReclaimPolicy>(Reclaim, ignoreCase: true),
         PreemptsLowerPriority = Preempt == "lowerPriority",
+        FairSharePreemption = FairSharePreemption == true,
         Teams = [.. Teams.Select(team => new TenantId(team))],
         Copies = Copies ?? 0,
         Order = IsShortestFirst ? QueueOrder.ShortestFirst : HasUserTurns ? QueueOrder.UserTurns : QueueOrder.Fifo,

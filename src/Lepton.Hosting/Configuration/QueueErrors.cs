@@ -32,6 +32,13 @@ internal static class QueueErrors
         for (var i = 0; i < queues.Count; i++) Parent(queues[i], byName, $"queues[{i}].parent", errors);
         var isCohort = queues.Select(q => q.Parent).ToHashSet(StringComparer.Ordinal);
         foreach (var (i, queue) in queues.Index()) Order(queue, isCohort.Contains(queue.Name), $"queues[{i}]", errors);
+        foreach (var (i, queue) in queues.Index().Where(one => one.Item.FairSharePreemption is not null))
+        {
+            var (at, value) =
+                ($"queues[{i}].fairSharePreemption", queue.FairSharePreemption == true ? "true" : "false");
+            errors.Check(isCohort.Contains(queue.Name), at, value, "none on a queue: set it on its cohort");
+        }
+
         errors.Check(queues.Count == 0 || queues.Any(q => !isCohort.Contains(q.Name)), "queues", queues.Count, "at least one entry that is nobody's parent: jobs wait in such queues only");
     }
 

@@ -50,6 +50,9 @@ public sealed record QueueState(
     /// <summary>The part of <see cref="Share"/> that stands for past usage.</summary>
     [Id(8)] internal double RecentShare { get; init; }
 
+    /// <summary>Why nothing guarantees its quota, or that of its cohort; null if something does.</summary>
+    [Id(420)] internal string? Warning { get; init; }
+
     /// <summary>The bound on waiting if the queue puts short work first; else null.</summary>
     [Id(310)] internal TimeSpan? MaxWait { get; init; }
 
@@ -72,4 +75,13 @@ public sealed record QueueHolding(
 {
     /// <summary>The fleet's quota, of which <see cref="Quota"/> is this region's share; null: none.</summary>
     [Id(5)] internal long? Fleet { get; init; }
+
+    /// <summary>The queues that borrow this kind while it has unused quota. Unset if there are none.</summary>
+    [Id(420)] internal ImmutableArray<QuotaBorrower> Borrowers { get; init; }
 }
+
+/// <summary>A queue that holds more of a kind than its quota.</summary>
+/// <param name="ReturnsWithin">How long its tasks take at most to stop for the lender; null if they do not.</param>
+[GenerateSerializer, Immutable, Alias("QuotaBorrower")]
+internal sealed record QuotaBorrower(
+    [property: Id(0)] string Queue, [property: Id(1)] long Amount, [property: Id(2)] TimeSpan? ReturnsWithin);

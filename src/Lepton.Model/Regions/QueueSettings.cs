@@ -75,6 +75,11 @@ public sealed record QueueSettings
     /// <summary>Whether its tasks of higher priority may put off its tasks of lower priority.</summary>
     [Id(5)] public bool PreemptsLowerPriority { get; init; } = true;
 
+    /// <summary>
+    /// Whether the queues below this cohort preempt each other's borrowed work towards their weights.
+    /// </summary>
+    [Id(420)] public bool FairSharePreemption { get; init; }
+
     /// <summary>The only teams that may submit to it; empty = all.</summary>
     [Id(6)] public ImmutableArray<TenantId> Teams { get; init; } = [];
 

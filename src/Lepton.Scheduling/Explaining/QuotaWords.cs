@@ -1,3 +1,4 @@
+using System.Collections.Immutable;
 using System.Globalization;
 using Lepton.Model;
 using Lepton.Scheduling.Placement;
@@ -17,14 +18,16 @@ internal static class QuotaWords
             PendingReason.QuotaExceeded,
             $"asked {Amount(desk, never, asked[never])}; queue {desk.Tree.NameOf(queue)} of {region} may never hold more than {Amount(desk, never, ceiling)}, borrowed quota included",
             ceiling > 0 ? $"ask at most {Amount(desk, never, ceiling)}" : "submit it to another queue",
-            "allow other regions, or raise the quota");
+            "allow other regions, or ask an operator to raise the quota");
     }
 
     /// <summary>Null when the queue may take it now.</summary>
     public static Verdict? Judge(QueueDesk desk, int queue, long[] asked, RegionId region)
     {
         if (Never(desk, queue, asked, region) is { } beyond) return beyond;
-        if (desk.Quotas.Shortage(queue, asked) is not (var kind and >= 0)) return null;
+        if (desk.Quotas.HasUnused(queue, asked)) return null;
+        var kind = Enumerable.Range(0, asked.Length).First(
+            one => asked[one] > Math.Max(0, desk.Quotas.Unused(queue, one)));
         var held = desk.Quotas.HeldBy(queue, kind);
         var free = Math.Max(0, desk.Quotas.Available(queue, kind));
         var next = new List<string> { "wait until a task of the queue ends" };
@@ -37,8 +40,34 @@ internal static class QuotaWords
             [.. next]);
     }
 
+    /// <summary>Why a task waits although its queue's own quota would hold it; null if nothing is lent.</summary>
+    /// <param name="borrowersOf">The queues that borrow a kind from this one.</param>
+    public static Verdict? OfLender(
+        QueueDesk desk, int queue, long[] asked, RegionId region, Func<int, ImmutableArray<QuotaBorrower>> borrowersOf)
+    {
+        var quotas = desk.Quotas;
+        var lacking = Enumerable.Range(0, asked.Length)
+            .Where(one => asked[one] > Math.Max(0, quotas.Unused(queue, one))).ToList();
+        if (lacking.Exists(one => quotas.HeldBy(queue, one) + asked[one] > quotas.NominalOf(queue, one))) return null;
+        if (lacking is not [var kind, ..] || borrowersOf(kind) is not [_, ..] borrowers) return null;
+        var within = borrowers.Any(one => one.ReturnsWithin is null) ? null : borrowers.Max(one => one.ReturnsWithin);
+        var reclaim = desk.Tree.SettingsOf(queue).Reclaim;
+        return new(
+            PendingReason.InsufficientCapacity,
+            $"asked {Amount(desk, kind, asked[kind])}; queue {desk.Tree.NameOf(queue)} of {region} holds "
+            + $"{Amount(desk, kind, quotas.HeldBy(queue, kind))} of its "
+            + $"{Amount(desk, kind, quotas.NominalOf(queue, kind))}, and has lent the rest: "
+            + string.Join(", ", borrowers.Select(one => $"queue {one.Queue} borrows {Amount(desk, kind, one.Amount)}")),
+            within is { } time
+                ? $"wait: if it fits once borrowers leave, they stop for it within {Wording.Seconds(time)}"
+                : reclaim == ReclaimPolicy.LowerPriority
+                    ? "wait until borrowing tasks end: the queue reclaims only from lower priorities"
+                    : "wait until borrowing tasks end");
+    }
+
     /// <summary>Why a firm task waits although its queue could borrow; null: that is not the reason.</summary>
-    public static Verdict? OfFirm(QueueDesk desk, TaskShape shape, int queue, long[] asked, RegionId region)
+    public static Verdict? OfFirm(
+        QueueDesk desk, TaskShape shape, int queue, long[] asked, RegionId region, bool isReplica)
     {
         var firm = desk.QuotasOf(shape);
         if (desk.Quotas.NeverFits(queue, asked) >= 0 || !firm.LacksFirmQuota(queue, asked)) return null;
@@ -49,7 +78,10 @@ internal static class QuotaWords
             $"asked {Amount(desk, kind, asked[kind])}; tasks that cannot be preempted do not borrow, and in queue "
             + $"{desk.Tree.NameOf(queue)} of {region} they hold {Amount(desk, kind, firm.HeldBy(queue, kind))} of "
             + Amount(desk, kind, firm.Ceiling(queue, kind)),
-            "let it be preempted (preemption.preemptible, preemption.maxMoves), or raise the quota");
+            isReplica
+                ? "ask an operator to raise the quota"
+                : "let it be preempted (preemption.preemptible, preemption.maxMoves), or ask an operator to raise "
+                    + "the quota");
     }
 
     /// <summary>A quantity with its unit: cores, bytes or devices.</summary>

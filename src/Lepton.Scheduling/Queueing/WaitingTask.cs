@@ -39,9 +39,6 @@ internal sealed record WaitingTask
     /// <summary>What its attempts have achieved; null: nothing.</summary>
     public WorkDone? Done { get; init; }
 
-    /// <summary>How often it was put off for others.</summary>
-    public int TimesPutOff { get; init; }
-
     /// <summary>How many of its newest attempts in a row have built an environment.</summary>
     public int Setups { get; init; }
 

@@ -30,6 +30,11 @@ public static class Rules
     internal const string HomesReturn = "regions take their jobs home";
     internal const string EvacuationsHold = "an evacuated region starts nothing";
     internal const string NoStarvation = "no job starves";
+    internal const string QuotaIsGuaranteed = "work within its quota starts in time";
+    internal const string PriorityIsGuaranteed = "higher priority starts in time";
+    internal const string NoOvertaking = "no job is overtaken for ever";
+    internal const string PreemptionsStop = "preemptions stop under constant demand";
+    internal const string NoNeedlessVictim = "no victim is stopped without need";
     internal const string NodeFaultsAreFree = "a node's fault uses no retry";
     internal const string OnlyHangsStall = "only hung work ends as stalled";
     internal const string OneResultPerItem = "an item has one result";

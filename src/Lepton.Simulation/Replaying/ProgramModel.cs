@@ -21,6 +21,9 @@ internal sealed record ProgramModel(double Steps, Func<Allocation, double> Rate)
     /// <summary>False if the program writes no checkpoint, whatever its spec says.</summary>
     public bool WritesCheckpoints { get; init; } = true;
 
+    /// <summary>It uses its whole grace period even if it keeps no checkpoint.</summary>
+    public bool UsesGrace { get; init; }
+
     public long CheckpointBytes { get; init; }
 
     /// <summary>A program whose rate does not depend on the number of nodes.</summary>

@@ -48,7 +48,7 @@ internal sealed class Replay
     /// <summary>The jobs that have arrived, in the recorded order.</summary>
     public IReadOnlyList<ReplayedJob> Jobs => _jobs.Values;
 
-    private DateTimeOffset Now => _fleet.Now;
+    public DateTimeOffset Now => _fleet.Now;
 
     private RecordedJob? NextJob => _jobs.Count < _work.Jobs.Length ? _work.Jobs[_jobs.Count] : null;
 
@@ -72,10 +72,26 @@ internal sealed class Replay
     }
 
     /// <summary>Changes the settings as <c>lepton region apply</c> does.</summary>
-    public void Apply(TunedSettings settings)
+    public void Apply(TunedSettings settings) => Apply(settings.Into(_region));
+
+    public void Apply(RegionSettings settings)
     {
-        _region = settings.Into(_region);
-        _fleet.Tell(_region.Region, new TakeSettings(_region));
+        if (settings.Region == _region.Region) _region = settings;
+        _fleet.Tell(settings.Region, new TakeSettings(settings));
+    }
+
+    /// <summary>
+    /// Like <see cref="RunUntil"/>, and the clock reaches that time even if nothing happens any more.
+    /// </summary>
+    public void AdvanceTo(DateTimeOffset until, CancellationToken cancel)
+    {
+        RunUntil(until, cancel);
+        _fleet.Now = until;
+    }
+
+    public void Cordon(NodeId node, bool isCordoned)
+    {
+        if (_nodes.Cordon(node, isCordoned, Now) is { } change) _fleet.Tell(node.Region, change);
     }
 
     private DateTimeOffset? Next()
@@ -109,7 +125,7 @@ internal sealed class Replay
         StopMember stop => Stop(stop),
         SendBack back => Return(back),
         ClaimOwnership => new SeatState(Epoch.None, []),
-        GroupsEnded => Ack.Done,
+        GroupsEnded or CheckDelegation or CheckGuest => Ack.Done,
         _ => throw new InvalidOperationException($"A replay has no answer to {message.GetType().Name}."),
     };
 
@@ -163,10 +179,13 @@ internal sealed class Replay
         }
     }
 
-    private Ack Stop(StopMember stop)
+    /// <summary>Stops an attempt as an order of its region does.</summary>
+    public Ack Stop(StopMember stop)
     {
         if (Find(stop.Attempt) is not { Stop: null } attempt) return Ack.Done;
-        var end = attempt is { On: not [], Task.KeepsCheckpoints: true } ? Now + attempt.Task.Template.Grace : Now;
+        var usesGrace = attempt.On is not [] && (attempt.Task.KeepsCheckpoints || attempt.Task.Program.UsesGrace);
+        var end = usesGrace ? Now + attempt.Task.Template.Grace : Now;
+        (attempt.StoppedAt, attempt.StoppedBecause) = (Now, stop.Why);
         if (end >= attempt.EndsAt) return Ack.Done;
         attempt.Stop = stop.Cause;
         EndAt(attempt, end);

@@ -42,5 +42,11 @@ internal sealed class ReplayedAttempt(ReplayedTask task, AttemptId id, RegionId 
     /// <summary>Why a region has told it to stop; null if none has.</summary>
     public AttemptEndCause? Stop { get; set; }
 
+    /// <summary>When it was told to stop.</summary>
+    public DateTimeOffset? StoppedAt { get; set; }
+
+    /// <summary>The reason that its region gave for that.</summary>
+    public string? StoppedBecause { get; set; }
+
     public double StepAt(DateTimeOffset time) => task.Checkpoint.Step + (Rate * (time - WorksFrom).TotalSeconds);
 }

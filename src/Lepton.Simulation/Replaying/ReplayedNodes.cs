@@ -11,6 +11,7 @@ internal sealed class ReplayedNodes(ImmutableArray<(NodeId Id, NodeSpec Spec)> n
 
     private readonly Dictionary<NodeId, long> _versions = nodes.ToDictionary(node => node.Id, _ => 1L);
     private readonly Dictionary<NodeId, NodeSpec> _specs = nodes.ToDictionary();
+    private readonly HashSet<NodeId> _cordoned = [];
 
     public IEnumerable<NodeChanged> Join(DateTimeOffset now) => nodes.Select(node =>
     {
@@ -20,6 +21,10 @@ internal sealed class ReplayedNodes(ImmutableArray<(NodeId Id, NodeSpec Spec)> n
             Devices = [.. spec.Devices.Select(d => new DeviceState(d.Uuid, DevicePhase.Healthy, s_epoch, now, null))],
         };
     });
+
+    /// <returns>Null if the node is in that state already.</returns>
+    public NodeChanged? Cordon(NodeId node, bool isCordoned, DateTimeOffset now) =>
+        (isCordoned ? _cordoned.Add(node) : _cordoned.Remove(node)) ? Change(node, [], [], now) : null;
 
     public NodeChanged Grant(ReplayedAttempt attempt, DateTimeOffset now) =>
         Change(attempt.Node, [attempt.Grant!], [], now);
@@ -45,5 +50,7 @@ internal sealed class ReplayedNodes(ImmutableArray<(NodeId Id, NodeSpec Spec)> n
 
     private NodeChanged Change(
         NodeId node, ImmutableArray<Held> added, ImmutableArray<AttemptId> freed, DateTimeOffset now) =>
-        new(node, s_epoch, ++_versions[node], NodePhase.Ready, null, false, added, freed, now);
+        new(node, s_epoch, ++_versions[node], PhaseOf(node), null, false, added, freed, now);
+
+    private NodePhase PhaseOf(NodeId node) => _cordoned.Contains(node) ? NodePhase.Cordoned : NodePhase.Ready;
 }

@@ -62,4 +62,25 @@ public sealed class CostAndQueuesTests
             (await CliRun.Of(server, "queues", "--region", "us-east")).Out);
         Assert.Equal("night\n", (await CliRun.Of(server, "queues", "-o", "name")).Out);
     }
+
+    [Fact]
+    public async Task Queues_name_who_borrows_from_a_lender()
+    {
+        await using var server = await ApiServer.Start();
+        var lent = new QueueAmount
+        {
+            Kind = "H100", Held = 0, Quota = 8000, Borrowed = 0,
+            Borrowers =
+            [
+                new() { Queue = "cv", Amount = 6000, ReturnsWithinSeconds = 30 }, new() { Queue = "qa", Amount = 2000 },
+            ],
+        };
+        server.Lepton.Queues.Add(
+            new() { Name = "nlp", Region = "us-east", Weight = 1, Share = 0, Waiting = 0, Amounts = [lent] });
+
+        Assert.Equal(
+            "nlp in us-east lends: cv borrows 6 H100 (back within 30s of a submit), "
+            + "qa borrows 2 H100 (back when its tasks end)\n",
+            (await CliRun.Of(server, "queues")).Err);
+    }
 }

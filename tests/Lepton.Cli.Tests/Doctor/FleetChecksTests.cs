@@ -58,6 +58,17 @@ public sealed class FleetChecksTests
         Assert.Equal("eu-west, a buddy of us-east, lacks queue nlp, webhook chat", finding.Message);
     }
 
+    [Fact]
+    public void A_quota_without_a_guarantee_is_one_warning_for_all_regions()
+    {
+        QueueDetail[] queues = [Queue("us-east", "nlp"), Queue("eu-west", "nlp")];
+
+        var finding = Assert.Single(QueueChecks.All([.. queues.Select(queue => queue with { Warning = "why" })]));
+
+        Assert.Equal("us-east, eu-west: why", finding.Message);
+        Assert.Empty(QueueChecks.All(queues));
+    }
+
     private static QueueDetail Queue(string region, string name) =>
         new() { Region = region, Name = name, Weight = 1, Share = 0, Waiting = 0, Amounts = [] };
 }

@@ -109,6 +109,7 @@ public sealed class RegionConfigurationTests
     [InlineData("""{ "name": "a", "reclaim": "some" }""", "queues[0].reclaim")]
     [InlineData("""{ "name": "a", "preempt": "all" }""", "queues[0].preempt")]
     [InlineData("""{ "name": "a", "order": "lifo" }""", "queues[0].order")]
+    [InlineData("""{ "name": "a", "fairSharePreemption": true }""", "queues[0].fairSharePreemption")]
     [InlineData("""{ "name": "a", "maxWait": "1h" }""", "queues[0].maxWait")]
     [InlineData("""{ "name": "a", "maxPriority": 101 }""", "queues[0].maxPriority")]
     [InlineData("""{ "name": "a", "maxGrace": "2h" }""", "queues[0].maxGrace")]

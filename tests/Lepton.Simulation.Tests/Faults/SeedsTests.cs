@@ -40,10 +40,17 @@ public sealed class SeedsTests
             Assert.True(result.Jobs > 0 && result.Attempts > 0, FaultReport.Line(result));
         }
 
-        foreach (var kind in Enum.GetValues<FaultKind>().Where(kind => kind < FaultKind.MachineRented))
+        // New messages change what a seed draws, so a rare kind of fault may need further seeds.
+        var unseen = Enum.GetValues<FaultKind>().Where(kind => kind < FaultKind.MachineRented).ToList();
+        unseen.RemoveAll(kind => results.Exists(result => result.Faults[(int)kind] > 0));
+        for (var seed = Usual + 1; unseen.Count > 0 && seed <= 2 * Usual; seed++)
         {
-            Assert.True(results.Sum(r => r.Faults[(int)kind]) > 0, $"No fault of kind {kind} in {Usual} seeds.");
+            var result = FaultSimulation.RunSeed(seed, new SimulationOptions());
+            AssertClean(result);
+            unseen.RemoveAll(kind => result.Faults[(int)kind] > 0);
         }
+
+        Assert.Empty(unseen);
     }
 
     [Fact]

@@ -70,7 +70,8 @@ internal sealed class Admission(QueueDesk desk, NodeLedger ledger)
             .OrderBy(all => desk.QuotasOf(shape).NeverFits(queue, all.Amounts) >= 0);
 
     /// <summary>How many such tasks have quota now on the model that has most, and what each is charged.</summary>
-    public (int Tasks, long[] Each) Headroom(TaskShape shape, int queue)
+    /// <param name="withReserved">Counts reserved quota as free.</param>
+    public (int Tasks, long[] Each) Headroom(TaskShape shape, int queue, bool withReserved = false)
     {
         var (choices, quotas) = (ChoicesOf(shape, queue), desk.QuotasOf(shape));
         var best = Of(choices.Length == 0 ? desk.AmountsOf(shape) : choices[0].Amounts);
@@ -86,12 +87,19 @@ internal sealed class Admission(QueueDesk desk, NodeLedger ledger)
             long tasks = int.MaxValue;
             for (var kind = 0; kind < each.Length; kind++)
             {
-                if (each[kind] > 0) tasks = Math.Clamp(quotas.Available(queue, kind) / each[kind], 0, tasks);
+                if (each[kind] == 0) continue;
+                var free = withReserved ? quotas.Unused(queue, kind) : quotas.Available(queue, kind);
+                tasks = Math.Clamp(free / each[kind], 0, tasks);
             }
 
             return ((int)tasks, each);
         }
     }
+
+    /// <summary>What so many tasks are charged, once for each model that they could get.</summary>
+    public IEnumerable<long[]> Charges(TaskShape shape, int queue, int members) => ChoicesOf(shape, queue)
+        .Select(choice => choice.Amounts).DefaultIfEmpty(desk.AmountsOf(shape))
+        .Select(each => Amounts.Times(each, members));
 
     private ModelChoice[] ChoicesOf(TaskShape shape, int queue) =>
         shape.NeedsDevices && Quotas.MetersDevices(queue) ? _choices.Of(shape) : [];

@@ -74,6 +74,10 @@ internal sealed class QueueTree
         ? of.MaxWait ?? DefaultMaxWait
         : null;
 
+    /// <summary>Whether a cohort, or one above it, lets borrowers preempt each other.</summary>
+    public bool PreemptsForFairShare(int cohort) =>
+        cohort > Root && (SettingsOf(cohort).FairSharePreemption || PreemptsForFairShare(ParentOf(cohort)));
+
     public bool IsQueue(int node) => node != Root && _count[node] == 0;
 
     public QueueSettings SettingsOf(int node) => _settings[node]!;
@@ -108,6 +112,14 @@ internal sealed class QueueTree
         if (sideA == sideB) return false;
         while (_parent[sideA] != _parent[sideB]) (sideA, sideB) = (_parent[sideA], _parent[sideB]);
         return true;
+    }
+
+    /// <summary>A queue and its cohorts, up to and without the one that it shares with another queue.</summary>
+    public IEnumerable<int> Below(int queue, int other)
+    {
+        var last = Fork(queue, other, out var side, out _) ? side : queue;
+        for (; queue != last; queue = ParentOf(queue)) yield return queue;
+        yield return last;
     }
 
     private int DepthOf(int node)

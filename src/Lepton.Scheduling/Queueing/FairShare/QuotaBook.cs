@@ -30,11 +30,20 @@ internal sealed class QuotaBook
     /// What is charged here is charged there too.
     /// </param>
     public QuotaBook(QueueTree tree, ResourceKinds kinds, QuotaBook? all = null)
+        : this(tree, all, kinds) => Planned = new QuotaBook(tree, all?.Planned, kinds);
+
+    private QuotaBook(QueueTree tree, QuotaBook? all, ResourceKinds kinds)
     {
-        (_tree, _all) = (tree, all);
+        (_tree, _all, Planned) = (tree, all, this);
         for (var node = 1; node < tree.Count; node++)
         {
             foreach (var quota in tree.SettingsOf(node).Quotas.OrEmpty()) kinds.NumberOf(quota.Kind);
+        }
+
+        // Fair-share preemption counts devices that have no quota too.
+        if (Enumerable.Range(1, tree.Count - 1).Any(tree.PreemptsForFairShare))
+        {
+            foreach (var kind in Enum.GetNames<DeviceKind>()) kinds.NumberOf(kind);
         }
 
         _kinds = kinds.Count;
@@ -51,6 +60,15 @@ internal sealed class QuotaBook
     /// <summary>Kinds with a quota anywhere; kinds known later have none.</summary>
     public int Kinds => _kinds;
 
+    /// <summary>
+    /// The same book once stopping tasks have left and reserved quota is taken. What is charged here is charged there
+    /// too.
+    /// </summary>
+    public QuotaBook Planned { get; }
+
+    /// <summary>Some kind has a quota for this node.</summary>
+    public bool MetersAny(int node) => _metered.AsSpan(_tree.TopOf(node) * _kinds, _kinds).Contains(true);
+
     public bool IsMetered(int node, int kind) => kind < _kinds && _metered[(_tree.TopOf(node) * _kinds) + kind];
 
     /// <summary>Some kind or model of device has a quota for this node.</summary>
@@ -61,10 +79,25 @@ internal sealed class QuotaBook
 
     public long HeldBy(int node, int kind) => kind < _kinds ? _held[(node * _kinds) + kind] : 0;
 
-    /// <summary>How much more of a kind a node can take now.</summary>
-    public long Available(int node, int kind) => IsMetered(node, kind)
-        ? Math.Min(Available(node, kind, _taken), _all?.Available(node, kind) ?? Unlimited)
+    /// <summary>How much more of a kind a node can take now, beside what is reserved.</summary>
+    public long Available(int node, int kind) =>
+        Planned == this ? Unused(node, kind) : Math.Min(Unused(node, kind), Planned.Unused(node, kind));
+
+    /// <summary>How much more of a kind a node could take now if nothing were reserved.</summary>
+    public long Unused(int node, int kind) => IsMetered(node, kind)
+        ? Math.Min(Available(node, kind, _taken), _all?.Unused(node, kind) ?? Unlimited)
         : Unlimited;
+
+    /// <summary>Whether the queue could take what is asked now if nothing were reserved.</summary>
+    public bool HasUnused(int queue, ReadOnlySpan<long> asked)
+    {
+        for (var kind = 0; kind < Math.Min(asked.Length, _kinds); kind++)
+        {
+            if (asked[kind] > 0 && asked[kind] > Unused(queue, kind)) return false;
+        }
+
+        return true;
+    }
 
     /// <summary>Firm tasks would have to borrow for what is asked, which no preemption can change.</summary>
     public bool LacksFirmQuota(int queue, ReadOnlySpan<long> asked)
@@ -109,25 +142,37 @@ internal sealed class QuotaBook
     /// <summary>What a node holds beyond the nominal quota of everything below it, in a kind; 0 when it holds no more.</summary>
     public long BorrowedBy(int node, int kind) => IsMetered(node, kind) ? Math.Max(0, HeldBy(node, kind) - NominalOf(node, kind)) : 0;
 
-    /// <summary>
-    /// How far a node is over its nominal quota, as a share of what its top cohort has, in its worst kind; negative when it is under in all of them.
-    /// <paramref name="change"/> is added to what it holds first.
-    /// </summary>
-    // over(node) = max over kinds k of (held[k] + sign * change[k] - nominal[k]) / (all[k] * weight)
-    public double Over(int node, ReadOnlySpan<long> change, int sign)
+    /// <summary>Whether a node would be above its nominal quota in a kind that is asked.</summary>
+    public bool WouldBorrow(int node, ReadOnlySpan<long> asked)
     {
-        var worst = double.NegativeInfinity;
-        var top = _tree.TopOf(node) * _kinds;
-        for (var kind = 0; kind < _kinds; kind++)
+        for (var kind = 0; kind < Math.Min(asked.Length, _kinds); kind++)
         {
-            if (!_metered[top + kind]) continue;
-            var more = kind < change.Length ? sign * change[kind] : 0;
-            var over = _held[(node * _kinds) + kind] + more - _entitled[(node * _kinds) + kind];
-            worst = Math.Max(worst, over / (Math.Max(1.0, _entitled[top + kind]) * _tree.WeightOf(node)));
+            if (asked[kind] == 0 || !IsMetered(node, kind)) continue;
+            if (HeldBy(node, kind) + asked[kind] > NominalOf(node, kind)) return true;
         }
 
-        return worst;
+        return false;
     }
+
+    /// <summary>Whether a node's nominal quota holds what is asked, if nothing else of it runs.</summary>
+    public bool Owns(int node, long[] asked) =>
+        Enumerable.Range(0, asked.Length).All(kind => !IsMetered(node, kind) || asked[kind] <= NominalOf(node, kind));
+
+    /// <summary>Whether a queue and all its cohorts below the one that it shares with another would borrow.</summary>
+    public bool WouldBorrowAcross(int queue, int other, long[] asked) =>
+        _tree.Below(queue, other).All(node => WouldBorrow(node, asked));
+
+    /// <summary>Whether a queue and all its cohorts below the one that it shares with another borrow a kind.</summary>
+    public bool BorrowsAcross(int queue, int other, int kind) =>
+        _tree.Below(queue, other).All(node => BorrowedBy(node, kind) > 0);
+
+    /// <summary>Whether a queue, or a cohort below the one that it shares with another, has unused quota.</summary>
+    public bool LendsAcross(int queue, int other, int kind) =>
+        _tree.Below(queue, other).Any(node => HeldBy(node, kind) < NominalOf(node, kind));
+
+    /// <summary>What a node would hold beyond its quota with so much more, as a share of a total, by weight.</summary>
+    public double BorrowedShare(int node, int kind, long more, long total) =>
+        Math.Max(0, HeldBy(node, kind) + more - NominalOf(node, kind)) / (Math.Max(1.0, total) * _tree.WeightOf(node));
 
     private void Read(int node, ResourceKinds kinds)
     {
@@ -176,6 +221,12 @@ internal sealed class QuotaBook
     private void Add(int queue, ReadOnlySpan<long> amounts, int sign)
     {
         _all?.Add(queue, amounts, sign);
+        AddHere(queue, amounts, sign);
+        if (Planned != this) Planned.AddHere(queue, amounts, sign);
+    }
+
+    private void AddHere(int queue, ReadOnlySpan<long> amounts, int sign)
+    {
         for (var kind = 0; kind < Math.Min(amounts.Length, _kinds); kind++)
         {
             var moved = sign * amounts[kind];

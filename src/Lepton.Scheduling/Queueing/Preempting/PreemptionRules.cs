@@ -3,57 +3,59 @@ using Lepton.Scheduling.Queueing.FairShare;
 
 namespace Lepton.Scheduling.Queueing.Preempting;
 
-/// <summary>Who may put whom off. The rules are strict orders, so that no two tasks put each other off.</summary>
+/// <summary>Decides which single tasks a preemptor may consider, from when on, and in which order.</summary>
 /// <remarks>
-/// Within a queue: higher priority puts off lower. Between queues of a cohort: a queue that stays within its own quota takes it back from one that
-/// borrows, while the borrower is left no worse than the taker: over(taker with the task) ≤ over(borrower without the victims) &lt; over(borrower
-/// with them). Each such step makes the list of all overs, largest first, smaller: there is no way back.
+/// Within a queue, higher priority preempts lower. What may be taken from other queues depends on the whole set of
+/// victims, and is decided by <see cref="Reclaim"/>.
 /// </remarks>
-internal class PreemptionRules(QueueTree tree, QuotaBook quotas, TimeSpan minimumRun)
+internal class PreemptionRules(QueueTree tree, TimeSpan minimumRun)
 {
-    /// <summary>Whether one task may be thought of as a victim; what a set of victims leaves is asked of <see cref="Leaves"/>.</summary>
-    public virtual bool MayPutOff(Preemptor preemptor, RunningTask victim, DateTimeOffset now)
+    /// <summary>Whether priority and policies allow it. Protection and quotas are not considered.</summary>
+    public virtual bool MayPreempt(Preemptor preemptor, RunningTask victim)
     {
         if (victim.Task.Job == preemptor.Replaces) return true;
-        if (victim.MayBePutOff && preemptor.Overtakes?.Contains(victim.Task) == true) return true;
-        if (!victim.MayBePutOff || (victim.Queue == preemptor.Queue && victim.Priority >= preemptor.Priority))
+        if (!victim.IsPreemptible) return false;
+        var settings = tree.SettingsOf(preemptor.Queue);
+        var isLower = victim.Priority < preemptor.Priority;
+        if (victim.Queue != preemptor.Queue)
         {
-            return false;
+            return !preemptor.KeepsToOwnQueue && tree.TopOf(victim.Queue) == tree.TopOf(preemptor.Queue)
+                && (settings.Reclaim == ReclaimPolicy.Any || (settings.Reclaim != ReclaimPolicy.Never && isLower));
         }
 
-        if (!preemptor.IsUrgent && !victim.IsOldEnough(now, minimumRun)) return false;
-        return victim.Queue == preemptor.Queue ? tree.SettingsOf(preemptor.Queue).PreemptsLowerPriority : MayReclaim(preemptor, victim);
+        return !preemptor.OnlyReclaims && (preemptor.Overtakes?.Contains(victim.Task) == true
+            || (isLower && (settings.PreemptsLowerPriority || victim.HeldFrom is not null)));
     }
 
-    private bool MayReclaim(Preemptor preemptor, RunningTask victim)
-    {
-        var policy = tree.SettingsOf(preemptor.Queue).Reclaim;
-        if (policy == ReclaimPolicy.Never || (policy == ReclaimPolicy.LowerPriority && victim.Priority >= preemptor.Priority)) return false;
-        if (!tree.Fork(preemptor.Queue, victim.Queue, out var own, out var other) || tree.ParentOf(own) == QueueTree.Root) return false;
-        return quotas.Over(own, preemptor.Amounts, 1) <= 0 && quotas.Over(other, [], 1) > 0;
-    }
+    /// <summary>The time from which a victim has run long enough to be stopped.</summary>
+    public DateTimeOffset ProtectedUntil(Preemptor preemptor, RunningTask victim) => victim.HeldFrom
+        ?? (preemptor.IsUrgent || preemptor.Overtakes?.Contains(victim.Task) == true
+            ? DateTimeOffset.MinValue
+            : victim.StartedAt + minimumRun);
 
-    /// <summary>
-    /// Whether a set of victims that was taken out of the quotas leaves every borrower no worse than the taker. Victims of the same queue always do.
-    /// </summary>
-    public bool Leaves(Preemptor preemptor, IReadOnlyList<RunningTask> victims)
-    {
-        Span<long> freed = stackalloc long[quotas.Kinds];
-        for (var i = 0; i < victims.Count; i++)
-        {
-            if (victims[i].Queue == preemptor.Queue || victims[i].Task.Job == preemptor.Replaces) continue;
-            if (!tree.Fork(preemptor.Queue, victims[i].Queue, out var own, out var other)) return false;
-            freed.Clear();
-            foreach (var victim in victims)
-            {
-                if (victim.Queue == preemptor.Queue || !tree.Fork(preemptor.Queue, victim.Queue, out _, out var side) || side != other) continue;
-                for (var kind = 0; kind < freed.Length && kind < victim.Amounts.Length; kind++) freed[kind] += victim.Amounts[kind];
-            }
+    /// <summary>Orders victims, lowest first: by their kind, their queue's share, idleness, and priority.</summary>
+    public static long RankOf(VictimKind kind, RunningTask victim) =>
+        ((long)kind << 56) | (victim.IsIdle || victim.HeldFrom is not null ? 0L : 1L << 16)
+        | (ushort)Math.Clamp(victim.Priority, 0, ushort.MaxValue);
 
-            var without = quotas.Over(other, [], 1);
-            if (!(quotas.Over(own, preemptor.Amounts, 1) <= without && without < quotas.Over(other, freed, 1))) return false;
-        }
+    /// <summary>Adds to a rank what the victim's queue borrows, from 0 to 1. A larger share goes first.</summary>
+    public static long WithShare(long rank, double share) =>
+        rank | ((long)((1 - Math.Clamp(share, 0, 1)) * int.MaxValue) << 24);
+}
 
-        return true;
-    }
+/// <summary>The kinds of victim, in the order in which they are taken.</summary>
+internal enum VictimKind
+{
+    /// <summary>Elastic tasks of another queue, beyond their minimum and beyond their queue's quota.</summary>
+    BorrowedSurplus,
+
+    Borrower,
+
+    /// <summary>Other elastic tasks beyond their minimum.</summary>
+    Surplus,
+
+    LowerPriority,
+
+    /// <summary>The replica that the preemptor replaces.</summary>
+    Predecessor,
 }

@@ -2,7 +2,7 @@ using Lepton.Model;
 
 namespace Lepton.Scheduling.Queueing.Preempting;
 
-/// <summary>Something that runs, as a preemptor sees it: a task, or a whole gang, which is put off as a whole or not at all.</summary>
+/// <summary>A possible victim: a task, a whole gang, or the capacity that is held for a waiting one.</summary>
 internal sealed record RunningTask
 {
     public required TaskId Task { get; init; }
@@ -21,17 +21,23 @@ internal sealed record RunningTask
     /// <summary>Since when its newest kept checkpoint was whole; null: none is known.</summary>
     public DateTimeOffset? SavedAt { get; init; }
 
-    /// <summary>How often it was put off before: each time doubles the time for which it is left alone.</summary>
-    public int TimesPutOff { get; init; }
+    /// <summary>Its spec lets it be preempted. Otherwise it can only stop as surplus.</summary>
+    public bool IsPreemptible { get; init; } = true;
 
-    /// <summary>May be put off at all, and was not told to stop yet.</summary>
-    public bool MayBePutOff { get; init; } = true;
+    /// <summary>Its devices have computed nothing for a while.</summary>
+    public bool IsIdle { get; init; }
+
+    /// <summary>Set if it has not started, and only holds capacity: the time at which its own victims stop.</summary>
+    public DateTimeOffset? HeldFrom { get; init; }
 
     /// <summary>
-    /// Shared by all tasks of an elastic array: some of them give way to anybody, whatever else holds for them. Null: it
+    /// Shared by all tasks of an elastic array: some of them give way to other work, whatever their priority. Null: it
     /// is of none.
     /// </summary>
     public Surplus? Surplus { get; init; }
+
+    /// <summary>The members that an elastic gang needs at least; null for anything else.</summary>
+    public int? MinimumMembers { get; init; }
 
     /// <summary>It may still go as one beyond the minimum.</summary>
     public bool IsSpare => Members.Count == 0 && Surplus is { IsLeft: true };
@@ -42,16 +48,8 @@ internal sealed record RunningTask
     /// <summary>The members of a gang, each on its node with its own amounts; empty: it is a single task.</summary>
     public IReadOnlyList<RunningTask> Members { get; init; } = [];
 
-    public bool IsOn(int node)
-    {
-        if (Members.Count == 0) return Node == node;
-        for (var m = 0; m < Members.Count; m++)
-        {
-            if (Members[m].Node == node) return true;
-        }
-
-        return false;
-    }
+    /// <summary>The members of a gang, or the task itself.</summary>
+    public IReadOnlyList<RunningTask> Parts => Members.Count == 0 ? [this] : Members;
 
     // lost = time since its newest checkpoint
     // none is known: lost = time since it started, less whole intervals of checkpoints
@@ -66,16 +64,5 @@ internal sealed record RunningTask
         }
 
         return CheckpointEvery is { Ticks: > 0 } every ? TimeSpan.FromTicks(ran.Ticks % every.Ticks) : ran;
-    }
-
-    /// <summary>minimum(n) = first * 2^n: what was put off n times runs that much longer before it can be again.</summary>
-    public bool IsOldEnough(DateTimeOffset now, TimeSpan minimumRun)
-    {
-        for (var m = 0; m < Members.Count; m++)
-        {
-            if (!Members[m].IsOldEnough(now, minimumRun)) return false;
-        }
-
-        return Members.Count > 0 || now - StartedAt >= TimeSpan.FromTicks((long)Math.Min(TimeSpan.MaxValue.Ticks / 2, minimumRun.Ticks * (double)(1L << Math.Min(TimesPutOff, 30))));
     }
 }

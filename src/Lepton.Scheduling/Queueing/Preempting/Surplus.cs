@@ -1,13 +1,16 @@
 namespace Lepton.Scheduling.Queueing.Preempting;
 
 /// <summary>
-/// What runs beyond the minimum of one elastic task. So many of those that run, whichever, give way to anybody who waits.
+/// What runs beyond the minimum of one elastic task. So many of those that run, whichever, give way to other work.
 /// A gang is listed twice: as a whole, and by members that may go.
 /// </summary>
 internal sealed class Surplus
 {
     /// <summary>How many run beyond the minimum and were not told to stop yet.</summary>
     public int Count { get; set; }
+
+    /// <summary>A gang keeps its size until then, except against a queue that reclaims its quota.</summary>
+    public DateTimeOffset From { get; init; }
 
     /// <summary>How many are thought of as gone.</summary>
     public int Taken { get; private set; }

@@ -1,296 +1,375 @@
 using System.Collections.Immutable;
-using Lepton.Model;
 using Lepton.Scheduling.Queueing.FairShare;
-using Lepton.Scheduling.Queueing.Reserving;
 
 namespace Lepton.Scheduling.Queueing.Preempting;
 
-/// <summary>Finds the cheapest tasks and gangs to end so that another one fits: least work lost, then fewest, then the youngest.</summary>
+/// <summary>Finds the tasks and gangs to stop so that a preemptor fits, and then the same for equal ones.</summary>
 /// <remarks>
-/// Input: what runs, what is free per node, the rules. Output: nodes and the victims, or nothing. A set is good when the node has the room (for a
-/// gang: all nodes together have it for every member) and the queue the quota once they are gone. Searched exactly, by branch and bound over the
-/// candidates in the order of their cost, while the steps last; after that the best found so far counts, less whom it does not need.
-/// Cost: O(running log running + nodes with candidates × steps); meant for one preemptor at a time.
-/// What runs beyond the minimum of an elastic task costs next to nothing and needs no right: the rules are asked about the other victims only.
-/// With rules about failure domains each set that has the room is also asked whether all members may stand there: O(nodes × rules) more.
-/// Limits: <see cref="CandidatesPerNode"/>, <see cref="CandidatesOfGang"/>, <see cref="StepsPerNode"/>, <see cref="StepsInAll"/>.
+/// A task is tried on the nodes that look cheapest. A gang is tried on single nodes, in each rack, in each zone and in
+/// the whole region, and gets the smallest domain that costs no more victims. Each try builds a set greedily, without
+/// a limit on its size, and then spares every victim that is not needed. Among few candidates all sets are tried too.
+/// Cost: O(running log running + nodes) to begin, O(tasks of a few nodes) for each task, and O(candidates × levels)
+/// for a gang. The quotas are changed during a search and restored at its end.
 /// </remarks>
-internal sealed class VictimSearch(QueueTree tree, QuotaBook quotas, PreemptionRules rules)
+internal sealed class VictimSearch
 {
-    /// <summary>Enough to search 12 candidates of a node to the end.</summary>
-    private const int StepsPerNode = 8_192;
-    private const int StepsInAll = 200_000;
-    private const int CandidatesPerNode = 64;
-    private const int CandidatesOfGang = 256;
+    /// <summary>Among so many candidates all sets are tried.</summary>
+    private const int FewCandidates = 12;
 
-    /// <summary>Of the work that is lost with surplus, so much counts: it goes first, and of it what loses least.</summary>
-    private const double SurplusWeight = 1e-6;
+    /// <summary>After so many steps, a search that has found a set stops trying all sets.</summary>
+    private const int ExactSteps = 20_000;
 
-    private readonly List<Candidate> _eligible = [];
-    private readonly List<Candidate> _candidates = [];
-    private readonly HashSet<int> _touched = [];
-    private readonly List<(RunningTask Task, bool IsSurplus)> _chosen = [];
-    private readonly List<RunningTask> _byRight = [];
-    private readonly HashSet<TaskId> _bestSurplus = [];
-    private readonly List<RunningTask> _best = [];
-    private readonly Dictionary<int, long[]> _free = [];
-    private readonly List<(int Node, long[] Free)> _order = [];
-    private readonly List<(int Node, int Room)> _room = [];
-    private readonly List<Piece> _placed = [];
-    private int _pieces;
-    private double _bestCost;
-    private int _bestNode;
-    private int _steps;
+    /// <summary>The number of suitable nodes among which the cheapest is chosen.</summary>
+    private const int NodesCompared = 8;
 
-    /// <param name="IsByRight">The rules of the queues let it be put off; else it can only go as surplus.</param>
-    private readonly record struct Candidate(double Cost, RunningTask Task, bool IsByRight);
+    private readonly QueueTree _tree;
+    private readonly QuotaBook _quotas;
+    private readonly Preemptor _preemptor;
+    private readonly Reclaim _reclaim;
+    private readonly VictimSet _set;
+    private readonly List<VictimCandidate> _candidates;
+    private readonly Dictionary<int, Site> _byNode;
+    private readonly List<Site> _sites;
+    private readonly PriorityQueue<(Site Site, int Version), (VictimCost Cost, int Node)> _promising = new();
+    private readonly bool _hasOwnAndOthers;
+    private Found? _best;
+    private bool _takesOnlyOwn;
+    private long _exactUntil;
+    private int _firstLeft;
 
-    /// <param name="preemptor">Who wants room.</param>
-    /// <param name="running">Everything that runs in the region.</param>
-    /// <param name="nodes">Nodes it could run on, by number, with what is free there now.</param>
-    /// <param name="totals">All there is of each kind: work lost counts by the share of it that is held.</param>
-    /// <param name="now">For how long the candidates have run.</param>
-    public Victims? Find(
-        Preemptor preemptor, IReadOnlyList<RunningTask> running, IReadOnlyList<(int Node, long[] Free)> nodes, ReadOnlySpan<long> totals, DateTimeOffset now)
+    /// <param name="quotas">The quotas once stopping tasks have left and held capacity is taken.</param>
+    /// <param name="sites">The nodes on which the preemptor could run.</param>
+    /// <param name="totals">All there is of each kind.</param>
+    /// <param name="match">See <see cref="VictimSet"/>.</param>
+    public VictimSearch(
+        QueueTree tree, QuotaBook quotas, PreemptionRules rules, Preemptor preemptor,
+        IReadOnlyList<RunningTask> running, List<Site> sites, long[] totals, DateTimeOffset now,
+        Func<Site, int>? match = null)
     {
-        (_bestCost, _bestNode) = (double.PositiveInfinity, -1);
-        _best.Clear();
-        _bestSurplus.Clear();
+        (_tree, _quotas, _preemptor) = (tree, quotas, preemptor);
         preemptor.Limits?.At(now.Ticks);
-        Gather(preemptor, running, totals, now);
-        var shortOfQuota = quotas.Shortage(preemptor.Queue, preemptor.Amounts) >= 0;
-        return preemptor.Pieces > 1 ? Together(preemptor, nodes, shortOfQuota) : OnOne(preemptor, nodes, shortOfQuota);
-    }
-
-    /// <summary>Work lost if a task or gang ends now: seconds × the largest share of any kind that it holds, summed over its members.</summary>
-    public static double CostOf(RunningTask task, ReadOnlySpan<long> totals, DateTimeOffset now)
-    {
-        var cost = 0.0;
-        for (var m = 0; m < task.Members.Count; m++) cost += CostOf(task.Members[m], totals, now);
-        if (task.Members.Count > 0) return cost;
-        var share = 0.0;
-        for (var kind = 0; kind < task.Amounts.Length && kind < totals.Length; kind++)
+        _byNode = sites.ToDictionary(site => site.Node);
+        _reclaim = new Reclaim(tree, quotas, preemptor, Lacking(sites, match), totals);
+        _set = new VictimSet(quotas, preemptor, _reclaim, _byNode, match);
+        _candidates = VictimCandidates.Of(preemptor, running, rules, _reclaim, totals, now);
+        foreach (var candidate in _candidates)
         {
-            if (totals[kind] > 0) share = Math.Max(share, (double)task.Amounts[kind] / totals[kind]);
-        }
-
-        return task.WorkLost(now).TotalSeconds * share;
-    }
-
-    private Victims? OnOne(Preemptor preemptor, IReadOnlyList<(int Node, long[] Free)> nodes, bool shortOfQuota)
-    {
-        var steps = StepsInAll;
-        foreach (var (node, free) in nodes)
-        {
-            if (steps <= 0) break;
-            if (!shortOfQuota && !_touched.Contains(node)) continue;
-            Narrow(preemptor, CandidatesPerNode, node, shortOfQuota);
-            Begin(preemptor, [(node, free)]);
-            _steps = Math.Min(StepsPerNode, steps);
-            steps -= _steps;
-            Search(preemptor, node, 0, 0);
-            steps += Math.Max(0, _steps);
-        }
-
-        return _bestNode < 0 ? null : Found([new Piece(_bestNode, 1)]);
-    }
-
-    /// <summary>Whoever is put off for a gang is put off for all of its members, or nobody is.</summary>
-    private Victims? Together(Preemptor preemptor, IReadOnlyList<(int Node, long[] Free)> nodes, bool shortOfQuota)
-    {
-        Begin(preemptor, nodes);
-        Narrow(preemptor, CandidatesOfGang, null, shortOfQuota);
-        _steps = StepsInAll;
-        Search(preemptor, 0, 0, 0);
-        if (_bestNode < 0) return null;
-        foreach (var victim in _best) Choose(preemptor, victim, _bestSurplus.Contains(victim.Task));
-        foreach (var (cost, task, _) in Enumerable.Reverse(_candidates))
-        {
-            if (!_best.Contains(task)) continue;
-            var isSurplus = _bestSurplus.Contains(task.Task);
-            PutBack(preemptor, task);
-            if (IsEnough(preemptor) && rules.Leaves(preemptor, _byRight))
+            for (var i = 0; i < candidate.Parts.Count; i++)
             {
-                _best.Remove(task);
-                _bestSurplus.Remove(task.Task);
-                _bestCost -= isSurplus ? cost * SurplusWeight : cost;
-            }
-            else
-            {
-                Choose(preemptor, task, isSurplus);
+                var on = _byNode.GetValueOrDefault(candidate.Parts[i].Node)?.Candidates;
+                if (on is not null && (on.Count == 0 || on[^1] != candidate)) on.Add(candidate);
             }
         }
 
-        var pieces = Places(preemptor, nodes);
-        foreach (var victim in _best) PutBack(preemptor, victim);
-        return Found(pieces);
+        _sites = sites.FindAll(site => !site.IsReserved || site.Candidates.Count > 0);
+        foreach (var site in _sites) Look(site);
+        _hasOwnAndOthers = _candidates.Exists(IsOwn) && !_candidates.TrueForAll(IsOwn);
+        _set.Steps += (running.Count / 4) + (_candidates.Count * 2) + sites.Count;
     }
 
-    private Victims Found(ImmutableArray<Piece> pieces) =>
-        new(pieces, [.. _best], _bestCost) { Surplus = _bestSurplus.ToImmutableHashSet() };
+    /// <summary>The work done so far, in visits of a task or a node.</summary>
+    public long Steps => _set.Steps;
 
-    private ImmutableArray<Piece> Places(Preemptor preemptor, IReadOnlyList<(int Node, long[] Free)> nodes)
+    /// <summary>The cheapest set for the next preemptor; null if there is none.</summary>
+    public Victims? Find()
     {
-        if (preemptor.Limits is not null)
-        {
-            _placed.Clear();
-            MayStand(preemptor, _placed);
-            return [.. _placed];
-        }
-
-        var pieces = ImmutableArray.CreateBuilder<Piece>();
-        var left = preemptor.Pieces;
-        foreach (var (node, _) in nodes)
-        {
-            if (left == 0 || Math.Min(left, PiecesOf(preemptor, _free[node])) is not (> 0 and var here)) continue;
-            pieces.Add(new Piece(node, here));
-            left -= here;
-        }
-
-        return pieces.ToImmutable();
+        (_best, _exactUntil) = (null, _set.Steps + ExactSteps);
+        _reclaim.Review();
+        if (_candidates.Count > FewCandidates && !InEachMode(CanFreeQuota)) return null;
+        var onNode = OnOneNode();
+        if (_preemptor.Pieces == 1) return (_best = onNode)?.Victims;
+        Found?[] levels =
+        [
+            onNode,
+            InDomains(_sites.Where(site => site.Rack >= 0).GroupBy(site => (site.Zone, site.Rack))),
+            InDomains(_sites.Where(site => site.Zone >= 0).GroupBy(site => site.Zone)),
+            InDomains([_sites]),
+        ];
+        if (levels.Min(found => found?.Victims.Cost) is not { } least) return null;
+        _best = Array.Find(levels, found => found?.Victims.Cost is { } cost
+            && cost.ReadyAt <= least.ReadyAt && cost.Rank <= least.Rank && cost.Size <= least.Size * (1 + 1e-9));
+        return _best!.Victims;
     }
 
-    /// <summary>Whether the rules about failure domains let all members stand where the room is.</summary>
-    private bool MayStand(Preemptor preemptor, List<Piece>? into)
+    /// <summary>Takes the set that was found last, and its capacity. The caller changes the quotas.</summary>
+    public void Commit()
     {
-        if (preemptor.Limits is not { } limits) return true;
-        _room.Clear();
-        foreach (var (node, free) in _order)
+        var touched = new HashSet<int>();
+        foreach (var victim in _best!.Chosen)
         {
-            if (PiecesOf(preemptor, free) is > 0 and var room) _room.Add((node, room));
+            victim.IsTaken = true;
+            if (victim.Task.Surplus is { } surplus) surplus.Count--;
+            foreach (var part in victim.Parts) Change(part.Node, part.Amounts, 1);
         }
 
-        _steps -= _room.Count / 16;
-        return limits.Place(preemptor.Pieces, _room, into);
-    }
+        foreach (var piece in _best.Victims.Pieces) Change(piece.Node, _preemptor.Each, -piece.Count);
+        foreach (var node in touched) Look(_byNode[node]);
+        while (_firstLeft < _candidates.Count && _candidates[_firstLeft].IsTaken) _firstLeft++;
 
-    private void Begin(Preemptor preemptor, IEnumerable<(int Node, long[] Free)> nodes)
-    {
-        _free.Clear();
-        _order.Clear();
-        _chosen.Clear();
-        _byRight.Clear();
-        _pieces = 0;
-        foreach (var (node, free) in nodes)
+        void Change(int node, long[] amounts, int times)
         {
-            long[] copy = [.. free];
-            _free.Add(node, copy);
-            _order.Add((node, copy));
-            _pieces += PiecesOf(preemptor, copy);
+            if (!_byNode.TryGetValue(node, out var site)) return;
+            Amounts.Add(site.Free, amounts, times);
+            touched.Add(node);
         }
     }
 
-    private void Gather(Preemptor preemptor, IReadOnlyList<RunningTask> running, ReadOnlySpan<long> totals, DateTimeOffset now)
+    private bool IsOwn(VictimCandidate candidate) => candidate.Task.Queue == _preemptor.Queue;
+
+    /// <summary>The kinds of which the nodes have too little.</summary>
+    private bool[] Lacking(List<Site> sites, Func<Site, int>? match)
     {
-        _eligible.Clear();
-        _touched.Clear();
-        for (var i = 0; i < running.Count; i++)
+        var (each, members) = (_preemptor.Each, _preemptor.Pieces);
+        bool[] Kinds(Func<int, bool> lacks) => [.. each.Select((amount, kind) => amount > 0 && lacks(kind))];
+        long Fitting(Site site, int kind) =>
+            Math.Clamp(site.Free.ElementAtOrDefault(kind) / each[kind], 0, members);
+
+        var lacking = Kinds(kind => sites.Sum(site => Fitting(site, kind)) < members);
+        if (lacking.Contains(true)) return lacking;
+
+        // Each kind is free somewhere, but perhaps not beside the others, or not on suitable devices.
+        var counted = sites.ConvertAll(site => (Site: site, Pieces: Amounts.Fitting(each, site.Free, members)));
+        if (counted.Sum(one => (long)one.Pieces) < members)
         {
-            var isByRight = !preemptor.TakesSurplusOnly && rules.MayPutOff(preemptor, running[i], now);
-            if (!isByRight && !running[i].IsSpare) continue;
-            _eligible.Add(new Candidate(CostOf(running[i], totals, now), running[i], isByRight));
-            _touched.Add(running[i].Node);
-            foreach (var member in running[i].Members) _touched.Add(member.Node);
+            return Kinds(kind => sites.Exists(site => Fitting(site, kind) < members));
         }
 
-        _eligible.Sort(static (a, b) =>
+        List<(int Node, int Pieces)> matched =
+        [
+            .. counted.Where(one => one.Pieces > 0)
+                .Select(one => (one.Site.Node, Math.Min(one.Pieces, match?.Invoke(one.Site) ?? members))),
+        ];
+        var isBlocked = matched.Sum(one => (long)one.Pieces) < members
+            || _preemptor.Limits?.Place(members, matched, null) == false;
+        var hasDevices = each.Skip(ResourceKinds.Memory + 1).Any(amount => amount > 0);
+        return Kinds(kind => isBlocked && (kind > ResourceKinds.Memory || !hasDevices));
+    }
+
+    /// <summary>Estimates what it costs to free a site for the whole preemptor, by sums alone.</summary>
+    private void Look(Site site)
+    {
+        _set.Measure(site);
+        site.Version++;
+        var (free, cost) = (site.Free.ToArray(), default(VictimCost));
+        using var candidates = site.Candidates.GetEnumerator();
+        while (Amounts.Fitting(_preemptor.Each, free, _preemptor.Pieces) < _preemptor.Pieces)
         {
-            var bySurplus = (b.Task.Surplus is not null).CompareTo(a.Task.Surplus is not null);
-            if (bySurplus != 0) return bySurplus;
-            var byCost = a.Cost.CompareTo(b.Cost);
-            if (byCost != 0) return byCost;
-            var youngest = b.Task.StartedAt.CompareTo(a.Task.StartedAt);
-            return youngest != 0 ? youngest : a.Task.Task.CompareTo(b.Task.Task);
+            if (!candidates.MoveNext()) return;
+            if (candidates.Current.IsTaken) continue;
+            cost = cost.Plus(candidates.Current.Cost);
+            foreach (var part in candidates.Current.Parts)
+            {
+                if (part.Node == site.Node) Amounts.Add(free, part.Amounts, 1);
+            }
+        }
+
+        _promising.Enqueue((site, site.Version), (cost, site.Node));
+    }
+
+    /// <summary>
+    /// Victims of other queues need a right that the preemptor may lack, so its own are also tried alone.
+    /// </summary>
+    private bool InEachMode(Func<bool> attempt)
+    {
+        _takesOnlyOwn = false;
+        var succeeded = attempt();
+        _takesOnlyOwn = true;
+        return (_hasOwnAndOthers && attempt()) | succeeded;
+    }
+
+    private bool CanFreeQuota()
+    {
+        _set.PlaceAmong([]);
+        Complete(() => _set.HasQuota && _set.IsAllowed);
+        var can = _set.HasQuota && _set.IsAllowed;
+        _set.Truncate(0);
+        return can;
+    }
+
+    /// <summary>A node on which nothing was found is not tried again: later preemptors have no more rights.</summary>
+    private Found? OnOneNode()
+    {
+        _best = null;
+        var suitable = new List<((Site, int), (VictimCost, int))>();
+        while (suitable.Count < NodesCompared && _best?.Chosen.Count != 0
+            && _promising.TryDequeue(out var next, out var estimate))
+        {
+            if (next.Version == next.Site.Version && Solve([next.Site])) suitable.Add((next, estimate));
+        }
+
+        _promising.EnqueueRange(suitable);
+        return _best;
+    }
+
+    private Found? InDomains(IEnumerable<IEnumerable<Site>> domains)
+    {
+        _best = null;
+        foreach (var domain in domains) Solve([.. domain]);
+        return _best;
+    }
+
+    /// <summary>Offers the sets that let the preemptor start on these sites; false if it finds none.</summary>
+    private bool Solve(List<Site> scope)
+    {
+        _set.PlaceAmong(scope);
+        var few = _candidates.Count <= FewCandidates ? _candidates
+            : scope.Sum(site => site.Candidates.Count) > FewCandidates ? null
+            : [.. scope.SelectMany(site => site.Candidates).Distinct()];
+        return InEachMode(() =>
+        {
+            var found = Greedy(scope, isFrugal: false) || Greedy(scope, isFrugal: true);
+            return few is not null && (!found || _set.Steps < _exactUntil) ? Branch(few, 0, found) | found : found;
         });
     }
 
-    /// <summary>What runs elsewhere helps only where quota is short, and then only in the same tree of quotas.</summary>
-    private void Narrow(Preemptor preemptor, int most, int? node, bool shortOfQuota)
+    /// <summary>Frees one site after the other, each time the one that costs least for each member.</summary>
+    /// <param name="isFrugal">Takes as little as possible, for when queues borrow little, and ignores the cost.</param>
+    private bool Greedy(List<Site> scope, bool isFrugal)
     {
-        _candidates.Clear();
-        foreach (var candidate in _eligible)
+        var next = new PriorityQueue<Site, (VictimCost Cost, int Gain, int Node)>();
+        if (scope.Count == 1) next.Enqueue(scope[0], default);
+        else if (!_set.HasNodes) scope.ForEach(Weigh);
+        while (!_set.HasNodes && next.TryDequeue(out var site, out _))
         {
-            var helps = (node is { } one ? candidate.Task.IsOn(one) : IsOnAny(candidate.Task)) || (shortOfQuota && tree.TopOf(candidate.Task.Queue) == tree.TopOf(preemptor.Queue));
-            if (helps && _candidates.Count < most) _candidates.Add(candidate);
+            if (Free(site, isFrugal) > 0) Weigh(site);
+        }
+
+        var found = _set.HasNodes && Finish();
+        _set.Truncate(0);
+        return found;
+
+        void Weigh(Site site)
+        {
+            var before = _set.Chosen.Count;
+            if (_set.HasNodes || Free(site, isFrugal) is not (> 0 and var gain)) return;
+            var cost = _set.Chosen.Skip(before).Aggregate(default(VictimCost), (sum, one) => sum.Plus(one.Cost));
+            _set.Truncate(before);
+            var each = isFrugal
+                ? new(0, 0, cost.Size / gain, 0)
+                : cost with { WorkLost = cost.WorkLost / gain, Count = 0 };
+            next.Enqueue(site, (each, -gain, site.Node));
         }
     }
 
-    private bool IsOnAny(RunningTask task) => task.Members.Count == 0 ? _free.ContainsKey(task.Node) : task.Members.Any(m => _free.ContainsKey(m.Node));
-
-    private void Search(Preemptor preemptor, int node, int from, double cost)
+    /// <summary>
+    /// Chooses victims on a site for at least one more member, and for more if their rank is no higher.
+    /// </summary>
+    /// <returns>How many more members fit.</returns>
+    private int Free(Site site, bool isFrugal)
     {
-        if (_steps-- <= 0 || !IsBetter(cost, _chosen.Count)) return;
-        if (IsEnough(preemptor) && rules.Leaves(preemptor, _byRight))
+        var (before, gained, kept) = (_set.Pieces, _set.Pieces, _set.Chosen.Count);
+        (long, long)? limit = null;
+        var candidates = isFrugal ? [.. site.Candidates.OrderByDescending(one => one.Cost.Size)] : site.Candidates;
+        foreach (var candidate in candidates)
         {
-            (_bestCost, _bestNode) = (cost, node);
-            _best.Clear();
-            _bestSurplus.Clear();
-            foreach (var (task, isSurplus) in _chosen)
+            var level = (candidate.Cost.ReadyAt, candidate.Cost.Rank);
+            if (_set.HasNodes || (limit is { } most && (isFrugal || level.CompareTo(most) > 0))) break;
+            if (!TryAdd(candidate) || _set.Pieces == gained) continue;
+            (gained, kept) = (_set.Pieces, _set.Chosen.Count);
+            limit ??= level;
+        }
+
+        _set.Truncate(kept);
+        return Math.Min(gained, _preemptor.Pieces) - before;
+    }
+
+    /// <summary>Tries all subsets of the candidates from an index on, beside those that are chosen.</summary>
+    /// <param name="isBounded">Skips sets that cost no less than the best one.</param>
+    private bool Branch(List<VictimCandidate> candidates, int from, bool isBounded)
+    {
+        if (isBounded && _set.Cost.CompareTo(_best!.Victims.Cost) >= 0) return false;
+        if (_set.IsEnough || (_set.HasNodes && candidates != _candidates)) return Finish();
+        var found = false;
+        for (var i = from; i < candidates.Count; i++)
+        {
+            if (!TryAdd(candidates[i])) continue;
+            found |= Branch(candidates, i + 1, isBounded || found);
+            _set.Truncate(_set.Chosen.Count - 1);
+        }
+
+        return found;
+    }
+
+    private bool TryAdd(VictimCandidate candidate) => (!_takesOnlyOwn || IsOwn(candidate)) && _set.TryAdd(candidate);
+
+    /// <summary>Completes the chosen victims to a set without needless ones, offers it, and restores them.</summary>
+    private bool Finish()
+    {
+        List<VictimCandidate> before = [.. _set.Chosen];
+        Complete(() => _set.IsEnough);
+        var isEnough = _set.IsEnough;
+        if (isEnough)
+        {
+            Spare();
+            if (_best is null || _set.Cost.CompareTo(_best.Victims.Cost) < 0) _best = Offer();
+        }
+
+        _set.Truncate(0);
+        before.ForEach(_set.Add);
+        return isEnough;
+    }
+
+    /// <summary>Adds victims on any node that return quota, or that a rule about neighbours counts.</summary>
+    private void Complete(Func<bool> isEnough)
+    {
+        for (var i = _firstLeft; i < _candidates.Count && !isEnough();)
+        {
+            var lacking = _quotas.Shortage(_preemptor.Queue, _preemptor.Amounts);
+            var (isAllowed, keepsLimits) = (_set.IsAllowed, !_set.HasNodes || _set.KeepsLimits(null));
+            bool Helps(VictimCandidate one) => lacking >= 0 ? Returns(one)
+                : !keepsLimits
+                    ? _set.IsInScope(one) || one.Parts.Any(part => _preemptor.Limits!.RulesOf(part.Task) != 0)
+                : !isAllowed && IsOwn(one);
+
+            var first = i;
+            while (i < _candidates.Count && !(Helps(_candidates[i]) && TryAdd(_candidates[i]))) i++;
+            _set.Steps += (i - first) / 4;
+
+            // Another need may be met by candidates that were passed.
+            var needChanged = i < _candidates.Count
+                && (lacking >= 0 ? _set.HasQuota : !keepsLimits && _set.KeepsLimits(null));
+            i = needChanged ? _firstLeft : i + 1;
+        }
+    }
+
+    /// <summary>Whether a candidate holds quota of a kind that the preemptor's queue lacks now.</summary>
+    private bool Returns(VictimCandidate candidate)
+    {
+        var (victim, asked) = (candidate.Task, _preemptor.Amounts);
+        if (!candidate.IsAvailable || _tree.TopOf(victim.Queue) != _tree.TopOf(_preemptor.Queue)) return false;
+        for (var kind = 0; kind < Math.Min(asked.Length, victim.Amounts.Length); kind++)
+        {
+            if (asked[kind] == 0 || victim.Amounts[kind] == 0) continue;
+            if (asked[kind] > _quotas.Available(_preemptor.Queue, kind)) return true;
+        }
+
+        return false;
+    }
+
+    /// <summary>Removes each victim without which the set is still enough, the most expensive first.</summary>
+    private void Spare()
+    {
+        for (var count = int.MaxValue; _set.Chosen.Count < count;)
+        {
+            count = _set.Chosen.Count;
+            foreach (var victim in _set.Chosen.OrderByDescending(one => one.Order).ToList())
             {
-                _best.Add(task);
-                if (isSurplus) _bestSurplus.Add(task.Task);
+                _set.Remove(victim);
+                if (!_set.IsEnough) _set.Add(victim);
             }
-
-            return;
         }
+    }
 
-        for (var i = from; i < _candidates.Count; i++)
+    private Found Offer()
+    {
+        var chosen = _set.Chosen.OrderBy(one => one.Order).ToList();
+        return new(chosen, new Victims(_set.Places(), chosen.ConvertAll(one => one.Task), _set.Cost)
         {
-            var (more, task, isByRight) = _candidates[i];
-            var isSurplus = task.IsSpare;
-            if (!isSurplus && (!isByRight || IsGoneInPart(task))) continue;
-            Choose(preemptor, task, isSurplus);
-            Search(preemptor, node, i + 1, cost + (isSurplus ? more * SurplusWeight : more));
-            PutBack(preemptor, task);
-        }
+            Each = _preemptor.Each,
+            Quota = _preemptor.Amounts,
+            Surplus = chosen.Where(one => one.IsSurplus).Select(one => one.Task.Task).ToImmutableHashSet(),
+        });
     }
 
-    private bool IsBetter(double cost, int count) => cost < _bestCost || (cost == _bestCost && count < _best.Count);
-
-    private bool IsEnough(Preemptor preemptor) => _pieces >= preemptor.Pieces && quotas.Shortage(preemptor.Queue, preemptor.Amounts) < 0 && MayStand(preemptor, null);
-
-    private static int PiecesOf(Preemptor preemptor, long[] free) =>
-        Amounts.Fitting(preemptor.Each, free, preemptor.Pieces);
-
-    /// <summary>Takes a candidate out of the quotas and off its nodes.</summary>
-    private void Choose(Preemptor preemptor, RunningTask victim, bool isSurplus)
-    {
-        FreeAll(preemptor, victim, 1);
-        quotas.Release(victim.Queue, victim.Amounts);
-        _chosen.Add((victim, isSurplus));
-        if (isSurplus) victim.Surplus!.TryTake();
-        else _byRight.Add(victim);
-        if (victim is { Members.Count: > 0, Surplus: { } parts }) parts.IsGone = true;
-    }
-
-    /// <summary>A gang is not put off as a whole when some of its members were chosen.</summary>
-    private static bool IsGoneInPart(RunningTask task) => task is { Members.Count: > 0, Surplus.Taken: > 0 };
-
-    /// <summary>The quotas are charged back exactly.</summary>
-    private void PutBack(Preemptor preemptor, RunningTask victim)
-    {
-        FreeAll(preemptor, victim, -1);
-        quotas.Charge(victim.Queue, victim.Amounts);
-        var at = _chosen.Count - 1;
-        while (!ReferenceEquals(_chosen[at].Task, victim)) at--;
-        if (_chosen[at].IsSurplus) victim.Surplus!.PutBack();
-        else _byRight.RemoveAt(_byRight.LastIndexOf(victim));
-        _chosen.RemoveAt(at);
-        if (victim is { Members.Count: > 0, Surplus: { } parts }) parts.IsGone = false;
-    }
-
-    private void FreeAll(Preemptor preemptor, RunningTask victim, int sign)
-    {
-        if (victim.Members.Count == 0) Free(preemptor, victim, sign);
-        for (var m = 0; m < victim.Members.Count; m++) Free(preemptor, victim.Members[m], sign);
-    }
-
-    private void Free(Preemptor preemptor, RunningTask part, int sign)
-    {
-        if (preemptor.Limits is { } limits) limits.Move(part.Node, limits.RulesOf(part.Task), -sign);
-        if (!_free.TryGetValue(part.Node, out var free)) return;
-        _pieces -= PiecesOf(preemptor, free);
-        for (var kind = 0; kind < Math.Min(free.Length, part.Amounts.Length); kind++) free[kind] += sign * part.Amounts[kind];
-        _pieces += PiecesOf(preemptor, free);
-    }
+    private sealed record Found(List<VictimCandidate> Chosen, Victims Victims);
 }

@@ -18,7 +18,6 @@ internal sealed class YieldCount(QueueTree tree, QuotaBook quotas, PreemptionRul
     public ImmutableArray<Yielding> Of(IEnumerable<(RunningTask Task, string Device, Capacity Capacity, long DeviceMilli)> running, DateTimeOffset now)
     {
         int[] queues = [.. tree.Queues];
-        var nothing = new long[quotas.Kinds];
         var sums = new SortedDictionary<(int Above, int Queue, string Device), (Capacity Capacity, long Milli)>();
         foreach (var (task, device, capacity, milli) in running)
         {
@@ -27,9 +26,15 @@ internal sealed class YieldCount(QueueTree tree, QuotaBook quotas, PreemptionRul
 
             void Count(int queue)
             {
-                var toAll = task.Surplus is not null;
-                if (!toAll && !rules.MayPutOff(new Preemptor(queue, int.MaxValue, nothing), task, now)) return;
-                var above = toAll || rules.MayPutOff(new Preemptor(queue, int.MinValue, nothing), task, now) ? -1 : task.Priority;
+                var isForeign = task.Queue != queue && tree.TopOf(task.Queue) == tree.TopOf(queue);
+                var reclaims = isForeign && IsLent(queue, task);
+                var toAll = task.Surplus is not null && (!isForeign || !IsOwned(task));
+                var (highest, lowest) =
+                    (new Preemptor(queue, int.MaxValue, []), new Preemptor(queue, int.MinValue, []));
+                var isPreemptible = (reclaims || task.Queue == queue) && rules.MayPreempt(highest, task)
+                    && rules.ProtectedUntil(highest, task) <= now;
+                if (!toAll && !isPreemptible) return;
+                var above = toAll || rules.MayPreempt(lowest, task) ? -1 : task.Priority;
                 var sum = sums.GetValueOrDefault((above, queue, device));
                 sums[(above, queue, device)] = (sum.Capacity + capacity, sum.Milli + milli);
             }
@@ -37,4 +42,14 @@ internal sealed class YieldCount(QueueTree tree, QuotaBook quotas, PreemptionRul
 
         return [.. sums.Take(Limit).Select(s => new Yielding(tree.NameOf(s.Key.Queue), s.Key.Above, s.Key.Device, s.Value.Capacity, s.Value.Milli))];
     }
+
+    /// <summary>Whether a task holds a kind that its queue borrows, and of which a queue has unused quota.</summary>
+    private bool IsLent(int queue, RunningTask task) => Metered(task).Any(kind =>
+        quotas.BorrowsAcross(task.Queue, queue, kind) && quotas.LendsAcross(queue, task.Queue, kind));
+
+    private bool IsOwned(RunningTask task) =>
+        Metered(task).Any() && Metered(task).All(kind => quotas.BorrowedBy(task.Queue, kind) == 0);
+
+    private IEnumerable<int> Metered(RunningTask task) => Enumerable.Range(0, task.Amounts.Length)
+        .Where(kind => task.Amounts[kind] > 0 && quotas.IsMetered(task.Queue, kind));
 }

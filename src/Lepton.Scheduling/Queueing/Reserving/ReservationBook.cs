@@ -33,10 +33,19 @@ internal sealed class ReservationBook<THolder>(int kinds)
     private readonly List<Piece> _placed = [];
     private int[] _counts = [];
 
+    /// <summary>The holders that the one whose reservation is being improved outranks.</summary>
+    private Func<THolder, bool>? _ignores;
+
     /// <summary>Moments at which several pieces are looked for together: the first at which anything changes on any node.</summary>
     private const int MostTimes = 256;
 
     public int Count => _all.Count;
+
+    /// <summary>How many of them are held, and not merely reserved.</summary>
+    public int Held { get; private set; }
+
+    /// <summary>Whether the first holder goes before the second, even if the second has reserved earlier.</summary>
+    public Func<THolder, THolder, bool> Outranks { get; init; } = static (_, _) => false;
 
     /// <summary>Grows whenever a reservation is given up or moved, so that somebody may fit who did not before.</summary>
     public long Loosened { get; private set; }
@@ -47,26 +56,12 @@ internal sealed class ReservationBook<THolder>(int kinds)
     /// </summary>
     public void BeginPass() => _confirmed.Clear();
 
-    /// <summary>The last one whose holder's turn has not come in this pass.</summary>
-    public bool TryLast([MaybeNullWhen(false)] out THolder holder)
-    {
-        for (var i = _all.Count - 1; i >= 0; i--)
-        {
-            var (key, room) = _all.GetAt(i);
-            if (room.IsHeld || _confirmed.Contains(key)) continue;
-            holder = key;
-            return true;
-        }
-
-        holder = default;
-        return false;
-    }
-
     public void Clear()
     {
         _all.Clear();
         _byNode.Clear();
         _confirmed.Clear();
+        Held = 0;
     }
 
     /// <summary>When somebody could start without delaying any reservation; null when nobody knows.</summary>
@@ -114,8 +109,10 @@ internal sealed class ReservationBook<THolder>(int kinds)
         if (!_all.TryGetValue(holder, out var old) || old.IsHeld) return false;
         var at = _all.IndexOf(holder);
         Remove(holder, old);
+        _ignores = other => Outranks(holder, other);
         var found = Earliest(old.Amounts, old.Count, old.Duration, now, times, mayUse, limits, all: true);
         var isBetter = found is { } f && (f.Start < old.Start || old.Start < now || !StillHolds(old, now, times, mayUse, limits));
+        _ignores = null;
         var next = isBetter ? old with { Pieces = found!.Value.Pieces, Start = found.Value.Start } : old;
         _all.Insert(at, holder, next);
         Bind(holder, next);
@@ -155,7 +152,7 @@ internal sealed class ReservationBook<THolder>(int kinds)
             if (self is not null && holder.Equals(self)) continue;
             var other = _all[holder];
             if (own is not null && !other.IsHeld && IsAhead(self!, holder) && WaitsFor(own, other, node, now, times)) continue;
-            if (!respectAll && !other.IsHeld && !_confirmed.Contains(holder)) continue;
+            if (!Counts(holder) && (!respectAll || (own is not null && Outranks(self!, holder)))) continue;
             _profile.Take(Math.Max(now, other.Start), Late(other, now), other.Amounts, other.CountOn(node));
         }
 
@@ -273,7 +270,7 @@ internal sealed class ReservationBook<THolder>(int kinds)
         foreach (var holder in HoldersOn(node))
         {
             var other = _all[holder];
-            if (!all && !other.IsHeld && !_confirmed.Contains(holder)) continue;
+            if (!other.IsHeld && !_confirmed.Contains(holder) && (!all || _ignores?.Invoke(holder) == true)) continue;
             _profile.Take(Math.Max(now, other.Start), Late(other, now), other.Amounts, other.CountOn(node));
         }
 
@@ -287,6 +284,7 @@ internal sealed class ReservationBook<THolder>(int kinds)
     private void Put(THolder holder, Reservation reservation)
     {
         _all.Add(holder, reservation);
+        if (reservation.IsHeld) Held++;
         Bind(holder, reservation);
     }
 
@@ -302,6 +300,7 @@ internal sealed class ReservationBook<THolder>(int kinds)
     private void Remove(THolder holder, Reservation known)
     {
         Loosened++;
+        if (known.IsHeld) Held--;
         _all.Remove(holder);
         _confirmed.Remove(holder);
         foreach (var piece in known.Pieces)

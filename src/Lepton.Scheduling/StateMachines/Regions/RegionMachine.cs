@@ -192,7 +192,7 @@ public sealed class RegionMachine : IStateMachine
                     Replicas = _replicas.Write(ask.Replicas, now),
                 });
                 return;
-            case AskQueues: effects.Reply(call, _queues.Write()); return;
+            case AskQueues: effects.Reply(call, _queues.Write(now)); return;
             case AskWaiting: effects.Reply(call, _waiting.Write(now)); return;
             case AskOverlay ask: effects.Reply(call, _explanations.Overlay(ask, now)); return;
             case AskFlights: effects.Reply(call, _explanations.Flights(now)); return;

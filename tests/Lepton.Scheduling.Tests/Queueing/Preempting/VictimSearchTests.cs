@@ -45,10 +45,9 @@ public sealed class VictimSearchTests
         var preemptor = new Preemptor(1, 5, [4, 0]);
 
         Assert.Null(bench.Find(preemptor, [Task(1, 0, 1, 5, [4, 0], 10)], (0, [0, 0])));
-        Assert.Null(bench.Find(preemptor, [Task(1, 0, 1, 1, [4, 0], 4)], (0, [0, 0])));
-        Assert.NotNull(bench.Find(preemptor, [Task(1, 0, 1, 1, [4, 0], 5)], (0, [0, 0])));
-        Assert.Null(bench.Find(preemptor, [Task(1, 0, 1, 1, [4, 0], 19, putOff: 2)], (0, [0, 0])));
-        Assert.NotNull(bench.Find(preemptor, [Task(1, 0, 1, 1, [4, 0], 20, putOff: 2)], (0, [0, 0])));
+        var young = bench.Find(preemptor, [Task(1, 0, 1, 1, [4, 0], 4)], (0, [0, 0]));
+        Assert.Equal(Now.AddMinutes(1).UtcTicks, young!.Cost.ReadyAt);
+        Assert.Equal(0, bench.Find(preemptor, [Task(1, 0, 1, 1, [4, 0], 5)], (0, [0, 0]))!.Cost.ReadyAt);
         Assert.Null(bench.Find(preemptor, [Task(1, 0, 1, 1, [4, 0], 10, may: false)], (0, [0, 0])));
     }
 
@@ -65,51 +64,53 @@ public sealed class VictimSearchTests
     }
 
     [Fact]
-    public void Agrees_with_trying_every_set() => Gen.Select(Running.Array[0, 6], Gen.Int[2, 4], Gen.Int[0, 3], Gen.Long[1, 5].Array[2]).Sample((tasks, queue, priority, asked) =>
+    public void Takes_an_unprotected_victim_then_an_idle_one_then_the_lowest_priority()
     {
-        var running = tasks.Select((t, i) => Task(i + 1, t.Node, t.Queue, t.Priority, t.Amounts, (int)(Now - t.StartedAt).TotalMinutes, t.CheckpointEvery)).ToArray();
-        var bench = new Bench(Queues);
-        bench.Charge(running);
-        (int Node, long[] Free)[] nodes = [(0, FreeOf(0)), (1, FreeOf(1))];
-        var preemptor = new Preemptor(queue, priority, asked);
-        var isShort = bench.Quotas.Shortage(queue, asked) >= 0;
-        (double Cost, int Count)? best = null;
-        for (var set = 1; set < 1 << running.Length; set++)
-        {
-            var victims = running.Where((_, i) => (set & (1 << i)) != 0).ToArray();
-            if (!victims.All(v => bench.Rules.MayPutOff(preemptor, v, Now))) continue;
-            foreach (var victim in victims) bench.Quotas.Release(victim.Queue, victim.Amounts);
-            var legal = bench.Quotas.Shortage(queue, asked) < 0 && bench.Rules.Leaves(preemptor, victims)
-                && nodes.Any(n => victims.All(v => isShort || v.Node == n.Node)        // whoever goes makes room, or gives quota back
-                    && asked.Select((a, k) => a <= n.Free[k] + victims.Where(v => v.Node == n.Node).Sum(v => v.Amounts[k])).All(ok => ok));
-            foreach (var victim in victims) bench.Quotas.Charge(victim.Queue, victim.Amounts);
-            var cost = victims.Sum(v => VictimSearch.CostOf(v, Totals, Now));
-            if (legal && (best is null || cost < best.Value.Cost - 1e-9 || (cost < best.Value.Cost + 1e-9 && victims.Length < best.Value.Count))) best = (cost, victims.Length);
-        }
+        var (bench, preemptor) = (new Bench(TimeSpan.FromMinutes(5), Trees.Queue("q")), new Preemptor(1, 9, [4, 0]));
+        RunningTask[] running =
+        [
+            Task(1, 0, 1, 8, [4, 0], minutes: 50) with { IsIdle = true },
+            Task(2, 0, 1, 1, [4, 0], minutes: 40),
+            Task(3, 0, 1, 2, [4, 0], minutes: 10),
+            Task(4, 0, 1, 0, [4, 0], minutes: 1),
+        ];
 
-        if (nodes.Any(n => asked[0] <= n.Free[0] && asked[1] <= n.Free[1]) && bench.Quotas.Shortage(queue, asked) < 0) return;      // nobody need go
-        var found = bench.Search.Find(preemptor, running, nodes, Totals, Now);
+        var first = Enumerable.Range(0, 4).Select(gone => bench.Find(preemptor, running[gone..], (0, [0, 0])));
 
-        Assert.Equal(best is null, found is null);
-        if (found is null) return;
-        Assert.InRange(found.Cost, best!.Value.Cost - 1e-9, best.Value.Cost + 1e-9);
-        Assert.Equal(best.Value.Count, found.Tasks.Count);
-        foreach (var q in bench.Tree.Queues) Assert.Equal(running.Where(r => r.Queue == q).Sum(r => r.Amounts[0]), bench.Quotas.HeldBy(q, 0));
+        Assert.Equal([1, 2, 3, 4], first.Select(found => Assert.Single(found!.Tasks).Task.Index));
+    }
 
-        long[] FreeOf(int node) => [.. Enumerable.Range(0, 2).Select(k => Math.Max(0, 4 - running.Where(r => r.Node == node).Sum(r => r.Amounts[k])))];
-    }, iter: 1000);
+    [Fact]
+    public void Frees_a_node_of_more_tasks_than_it_could_try_in_all_sets()
+    {
+        var bench = new Bench(Trees.Queue("q"));
+        RunningTask[] running = [.. Enumerable.Range(0, 600).Select(i => Task(i, i % 3, 1, 1, [1, 0], 10 + (i % 7)))];
+
+        var found = bench.Find(new Preemptor(1, 5, [200, 0]), running, (0, [0, 0]), (1, [0, 0]), (2, [0, 0]));
+
+        Assert.Equal(200, found!.Tasks.Count(task => task.Node == Assert.Single(found.Pieces).Node));
+        Assert.Equal(200, found.Tasks.Count);
+    }
+
+    [Fact]
+    public void Agrees_with_trying_every_set() => Gen
+        .Select(Running.Array[0, 6], Gen.Int[2, 4], Gen.Int[0, 3], Gen.Long[1, 5].Array[2])
+        .Sample(
+            (tasks, queue, priority, asked) => AssertCheapest(
+                [.. tasks.Select((task, i) => task with { Task = Some.Task(i) })], new(queue, priority, asked), Right),
+            iter: 1000);
 
     [Fact]
     public void Never_lets_tasks_put_each_other_off_for_ever() => Gen.Select(Running.Array[2, 9], Gen.Int[0, 100]).Sample((tasks, seed) =>
-        Assert.InRange(Evictions(tasks, seed, (tree, quotas) => new PreemptionRules(tree, quotas, TimeSpan.Zero)), 0, 60));
+        Assert.InRange(Evictions(tasks, seed, tree => new PreemptionRules(tree, TimeSpan.Zero)), 0, 60));
 
     [Fact]
     public void Catches_planted_rules_that_let_equals_put_each_other_off()
     {
         RunningTask[] three = [Task(1, 0, 2, 1, [3, 0], 10), Task(2, 0, 2, 1, [3, 0], 10), Task(3, 0, 2, 1, [3, 0], 10)];
 
-        Assert.InRange(Evictions(three, 1, (tree, quotas) => new PreemptionRules(tree, quotas, TimeSpan.Zero)), 0, 0);
-        Assert.True(Evictions(three, 1, (tree, quotas) => new EqualsToo(tree, quotas)) > 60);
+        Assert.InRange(Evictions(three, 1, tree => new PreemptionRules(tree, TimeSpan.Zero)), 0, 0);
+        Assert.True(Evictions(three, 1, tree => new EqualsToo(tree)) > 60);
     }
 
     /// <summary>Tasks, and gangs of two on two nodes or one, against a preemptor of one to three members.</summary>
@@ -131,16 +132,23 @@ public sealed class VictimSearchTests
         {
             PreemptionRules rules = mistake switch
             {
-                "never takes back what a queue has lent" => new NeverReclaims(bench.Tree, bench.Quotas),
-                "takes from queues that borrow nothing" => new TakesFromAll(bench.Tree, bench.Quotas),
-                "puts off equals" => new EqualsToo(bench.Tree, bench.Quotas),
+                "never takes back what a queue has lent" => new NeverReclaims(bench.Tree),
+                "puts off equals" => new EqualsToo(bench.Tree),
                 _ => bench.Rules,
             };
             var half = Math.Max(1, preemptor.Pieces / 2);
             var asks = mistake == "is content with half a gang" ? new Preemptor(preemptor.Queue, preemptor.Priority, [.. preemptor.Each.Select(e => e * half)], half) : preemptor;
-            var found = new VictimSearch(bench.Tree, bench.Quotas, rules).Find(asks, running, nodes, Totals, Now);
+
+            // A queue that seems to hold more than it does seems to borrow.
+            int[] inflated = mistake == "takes from queues that borrow nothing"
+                ? [.. bench.Tree.Queues.Except([asks.Queue])]
+                : [];
+            var quotas = inflated.Length == 0 ? bench.Quotas : new QuotaBook(bench.Tree, new ResourceKinds());
+            foreach (var queue in inflated) quotas.Charge(queue, [2, 0]);
+            foreach (var task in inflated.Length == 0 ? [] : running) quotas.Charge(task.Queue, task.Amounts);
+            var found = Search(bench.Tree, quotas, rules, asks, running, nodes);
             if (mistake != "ends one more than it must" || found is null || running.Except(found.Tasks).FirstOrDefault() is not { } more) return found;
-            return found with { Tasks = [.. found.Tasks, more], Cost = found.Cost + VictimSearch.CostOf(more, Totals, Now) };
+            return found with { Tasks = [.. found.Tasks, more] };
         }),
         iter: 20_000));
 
@@ -160,7 +168,7 @@ public sealed class VictimSearchTests
 
     [Fact]
     public void Never_lets_tasks_and_gangs_put_each_other_off_for_ever() => Gen.Select(Running.Array[2, 9], Gen.Int[0, 100]).Sample((tasks, seed) =>
-        Assert.InRange(Evictions(Units(tasks), seed, (tree, quotas) => new PreemptionRules(tree, quotas, TimeSpan.Zero)), 0, 60));
+        Assert.InRange(Evictions(Units(tasks), seed, tree => new PreemptionRules(tree, TimeSpan.Zero)), 0, 60));
 
     [Fact]
     public void Catches_planted_rules_that_let_equal_gangs_put_each_other_off()
@@ -168,11 +176,21 @@ public sealed class VictimSearchTests
         RunningTask[] two = [.. new[] { 1, 3 }.Select(i => Gang(Task(i, 0, 2, 1, [3, 0], 10), Task(i + 1, 1, 2, 1, [3, 0], 10)))];
         for (var i = 0; i < two.Length; i++) two[i] = two[i] with { Queue = 2 };
 
-        Assert.Equal(0, Evictions(two, 1, (tree, quotas) => new PreemptionRules(tree, quotas, TimeSpan.Zero)));
-        Assert.True(Evictions(two, 1, (tree, quotas) => new EqualsToo(tree, quotas)) > 60);
+        Assert.Equal(0, Evictions(two, 1, tree => new PreemptionRules(tree, TimeSpan.Zero)));
+        Assert.True(Evictions(two, 1, tree => new EqualsToo(tree)) > 60);
     }
 
-    private static Victims? Right(Bench bench, Preemptor preemptor, RunningTask[] running, (int Node, long[] Free)[] nodes) => bench.Search.Find(preemptor, running, nodes, Totals, Now);
+    private static Victims? Right(
+        Bench bench, Preemptor preemptor, RunningTask[] running, (int Node, long[] Free)[] nodes) =>
+        Search(bench.Tree, bench.Quotas, bench.Rules, preemptor, running, nodes);
+
+    private static Victims? Search(
+        QueueTree tree, QuotaBook quotas, PreemptionRules rules, Preemptor preemptor,
+        IReadOnlyList<RunningTask> running, (int Node, long[] Free)[] nodes)
+    {
+        List<Site> sites = [.. nodes.Select(node => new Site(node.Node, [.. node.Free]))];
+        return new VictimSearch(tree, quotas, rules, preemptor, running, sites, Totals, Now).Find();
+    }
 
     /// <summary>Brute force: what a search finds on two nodes costs as much as the cheapest of all sets that the rules allow, and holds every member.</summary>
     private static void AssertCheapest(
@@ -192,24 +210,24 @@ public sealed class VictimSearchTests
 
         var isShort = bench.Quotas.Shortage(preemptor.Queue, preemptor.Amounts) >= 0;
         if (!isShort && Holds([])) return;       // nobody need go
-        double? best = null;
-        for (var set = 1; set < 1 << running.Length; set++)
-        {
-            var victims = running.Where((_, i) => (set & (1 << i)) != 0).ToArray();
-            if (!victims.All(v => bench.Rules.MayPutOff(preemptor, v, Now))) continue;
-            foreach (var victim in victims) bench.Quotas.Release(victim.Queue, victim.Amounts);
-            var legal = bench.Quotas.Shortage(preemptor.Queue, preemptor.Amounts) < 0 && bench.Rules.Leaves(preemptor, victims) && Holds(victims) && Helps(victims);
-            foreach (var victim in victims) bench.Quotas.Charge(victim.Queue, victim.Amounts);
-            var cost = victims.Sum(v => VictimSearch.CostOf(v, Totals, Now));
-            if (legal && (best is null || cost < best - 1e-9)) best = cost;
-        }
+        var enough = Enumerable.Range(1, (1 << running.Length) - 1)
+            .Select(set => running.Where((_, i) => (set & (1 << i)) != 0).ToArray()).Where(IsEnough).ToList();
 
         var found = find(bench, preemptor, running, nodes);
 
-        Assert.Equal(best is null, found is null);
+        Assert.Equal(enough.Count == 0, found is null);
         foreach (var q in bench.Tree.Queues) Assert.Equal(running.Where(r => r.Queue == q).Sum(r => r.Amounts[0]), bench.Quotas.HeldBy(q, 0));
         if (found is null) return;
-        Assert.InRange(found.Cost, best!.Value - 1e-9, best.Value + 1e-9);
+        Assert.True(IsEnough([.. found.Tasks]));
+        Assert.DoesNotContain(
+            found.Tasks, spared => found.Tasks.Count > 1 && IsEnough([.. found.Tasks.Except([spared])]));
+        var (cheapest, cost) = (enough.Min(CostOf), CostOf([.. found.Tasks]));
+        Assert.Equal((cheapest.IsOwn, cheapest.Priority), (cost.IsOwn, cost.Priority));
+
+        // A gang may lose more work to be on one node, but no more capacity.
+        var isCompact = preemptor.Pieces > 1 && found.Pieces.Length == 1 && enough.Exists(set =>
+            CostOf(set).Lost <= cheapest.Lost + 1e-3 && SizeOf([.. found.Tasks]) <= SizeOf(set) + 1e-9);
+        if (!isCompact) Assert.Equal(cheapest.Lost, cost.Lost, 1e-3);
         Assert.Equal(preemptor.Pieces, found.Pieces.Sum(p => p.Count));
         foreach (var piece in found.Pieces) Assert.InRange(piece.Count, 1, MayOn(piece.Node, [.. found.Tasks]));
 
@@ -219,8 +237,35 @@ public sealed class VictimSearchTests
             0,
             (int)Enumerable.Range(0, 2).Min(k => (nodes[node].Free[k] + gone.Sum(v => On(v, node, k))) / preemptor.Each[k]));
         bool Holds(RunningTask[] gone) => MayOn(0, gone) + MayOn(1, gone) >= preemptor.Pieces;
-        bool Helps(RunningTask[] gone) =>        // whoever goes makes room, or gives quota back
-            isShort || preemptor.Pieces > 1 || nodes.Any(n => MayOn(n.Node, gone) > 0 && gone.All(g => g.IsOn(n.Node)));
+        double SizeOf(RunningTask[] gone) => gone.Sum(one => VictimCandidates.Measure(one, Totals, Now).Size);
+
+        // Borrowers go before the queue's own tasks, then low priority before high, then the least work lost.
+        (bool IsOwn, int Priority, double Lost) CostOf(RunningTask[] gone) =>
+            gone.Max(one => (IsOwn: one.Queue == preemptor.Queue, one.Priority)) is var (isOwn, priority)
+                ? (isOwn, priority, gone.Sum(one => VictimCandidates.Measure(one, Totals, Now).WorkLost))
+                : default;
+
+        // Only cpus have a quota here, and all queues are siblings.
+        bool IsEnough(RunningTask[] gone)
+        {
+            long Held(int queue) => running.Except(gone).Where(one => one.Queue == queue).Sum(one => one.Amounts[0]);
+            if (!Holds(gone) || bench.Tree.Queues.Sum(Held) + preemptor.Amounts[0] > 8) return false;
+            return gone.GroupBy(one => one.Queue).All(of => of.Key == preemptor.Queue
+                ? of.All(one => one.Priority < preemptor.Priority)
+                : LacksCpus()
+                    && Held(preemptor.Queue) + preemptor.Amounts[0] <= bench.Quotas.NominalOf(preemptor.Queue, 0)
+                    && Held(of.Key) + of.Max(one => one.Amounts[0]) > bench.Quotas.NominalOf(of.Key, 0));
+        }
+
+        bool LacksCpus()
+        {
+            long Fitting(int node, int kind) =>
+                Math.Min(preemptor.Pieces, nodes[node].Free[kind] / preemptor.Each[kind]);
+            if (isShort || Fitting(0, 0) + Fitting(1, 0) < preemptor.Pieces) return true;
+            if (Fitting(0, 1) + Fitting(1, 1) < preemptor.Pieces) return false;
+            return Math.Min(Fitting(0, 0), Fitting(0, 1)) + Math.Min(Fitting(1, 0), Fitting(1, 1)) >= preemptor.Pieces
+                || Math.Min(Fitting(0, 0), Fitting(1, 0)) < preemptor.Pieces;
+        }
     }
 
     /// <summary>Each third task takes a second member with it: gangs of two, with the same queue and priority.</summary>
@@ -240,10 +285,9 @@ public sealed class VictimSearchTests
         unit.Members.Count > 0 ? unit.Members.Where(m => m.Node == node).Sum(m => m.Amounts[kind]) : unit.Node == node ? unit.Amounts[kind] : 0;
 
     /// <summary>Two nodes of 4 and tasks that never end: each waits, starts, or puts others off. How often somebody was put off, 200 at most.</summary>
-    private static int Evictions(RunningTask[] tasks, int seed, Func<QueueTree, QuotaBook, PreemptionRules> rules)
+    private static int Evictions(RunningTask[] tasks, int seed, Func<QueueTree, PreemptionRules> rules)
     {
         var bench = new Bench(Queues);
-        var search = new VictimSearch(bench.Tree, bench.Quotas, rules(bench.Tree, bench.Quotas));
         var waiting = tasks.Select((t, i) => (Index: i, Work: t)).OrderBy(t => (t.Index * 7919) ^ seed).Select(t => t.Work with { Task = Some.Task(10 * t.Index) }).ToList();
         var (running, evictions) = (new List<RunningTask>(), 0);
         for (var progress = true; progress && evictions < 200;)
@@ -257,7 +301,11 @@ public sealed class VictimSearchTests
                 var places = bench.Quotas.Shortage(task.Queue, task.Amounts) >= 0 ? [] : Places(nodes, preemptor.Each, members);
                 if (places.Count == 0)
                 {
-                    if (search.Find(preemptor, running, nodes, Totals, Now) is not { } found) continue;
+                    if (Search(bench.Tree, bench.Quotas, rules(bench.Tree), preemptor, running, nodes) is not { } found)
+                    {
+                        continue;
+                    }
+
                     foreach (var victim in found.Tasks)
                     {
                         running.Remove(victim);
@@ -290,7 +338,8 @@ public sealed class VictimSearchTests
     }
 
     private static RunningTask Task(
-        int index, int node, int queue, int priority, long[] amounts, int minutes, TimeSpan? checkpoint = null, int putOff = 0, bool may = true) => new()
+        int index, int node, int queue, int priority, long[] amounts, int minutes, TimeSpan? checkpoint = null,
+            bool may = true) => new()
         {
             Task = Some.Task(index),
             Node = node,
@@ -298,24 +347,20 @@ public sealed class VictimSearchTests
             Priority = priority,
             StartedAt = Now.AddMinutes(-minutes),
             CheckpointEvery = checkpoint,
-            TimesPutOff = putOff,
-            MayBePutOff = may,
+            IsPreemptible = may,
             Amounts = amounts,
         };
 
-    private sealed class EqualsToo(QueueTree tree, QuotaBook quotas) : PreemptionRules(tree, quotas, TimeSpan.Zero)
+    private sealed class EqualsToo(QueueTree tree) : PreemptionRules(tree, TimeSpan.Zero)
     {
-        public override bool MayPutOff(Preemptor preemptor, RunningTask victim, DateTimeOffset now) => victim.Queue == preemptor.Queue && victim.Priority <= preemptor.Priority;
+        public override bool MayPreempt(Preemptor preemptor, RunningTask victim) =>
+            victim.Queue == preemptor.Queue && victim.Priority <= preemptor.Priority;
     }
 
-    private sealed class NeverReclaims(QueueTree tree, QuotaBook quotas) : PreemptionRules(tree, quotas, TimeSpan.Zero)
+    private sealed class NeverReclaims(QueueTree tree) : PreemptionRules(tree, TimeSpan.Zero)
     {
-        public override bool MayPutOff(Preemptor preemptor, RunningTask victim, DateTimeOffset now) => victim.Queue == preemptor.Queue && base.MayPutOff(preemptor, victim, now);
-    }
-
-    private sealed class TakesFromAll(QueueTree tree, QuotaBook quotas) : PreemptionRules(tree, quotas, TimeSpan.Zero)
-    {
-        public override bool MayPutOff(Preemptor preemptor, RunningTask victim, DateTimeOffset now) => true;
+        public override bool MayPreempt(Preemptor preemptor, RunningTask victim) =>
+            victim.Queue == preemptor.Queue && base.MayPreempt(preemptor, victim);
     }
 
     private sealed class Bench
@@ -329,8 +374,7 @@ public sealed class VictimSearchTests
         {
             Tree = Trees.Tree(queues);
             Quotas = new QuotaBook(Tree, new ResourceKinds());
-            Rules = new PreemptionRules(Tree, Quotas, minimumRun);
-            Search = new VictimSearch(Tree, Quotas, Rules);
+            Rules = new PreemptionRules(Tree, minimumRun);
         }
 
         public QueueTree Tree { get; }
@@ -338,8 +382,6 @@ public sealed class VictimSearchTests
         public QuotaBook Quotas { get; }
 
         public PreemptionRules Rules { get; }
-
-        public VictimSearch Search { get; }
 
         public int Queue(string name) => Tree.Find(name);
 
@@ -351,7 +393,7 @@ public sealed class VictimSearchTests
         public Victims? Find(Preemptor preemptor, RunningTask[] running, params (int Node, long[] Free)[] nodes)
         {
             Charge(running);
-            var found = Search.Find(preemptor, running, nodes, Totals, Now);
+            var found = Search(Tree, Quotas, Rules, preemptor, running, nodes);
             foreach (var task in running) Quotas.Release(task.Queue, task.Amounts);
             return found;
         }

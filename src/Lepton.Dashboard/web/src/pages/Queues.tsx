@@ -20,6 +20,7 @@ const columns = [
   { title: "Allocated" },
   { title: "Quota" },
   { title: "Borrowed" },
+  { title: "Lent to" },
 ];
 
 export function Queues() {
@@ -80,6 +81,16 @@ export function Queues() {
                       .map((a) => `${amount(a, a.borrowed)} ${unit(a)}`)
                       .join(", ")}
                   </td>
+                  <td>
+                    {queue.amounts.flatMap((a) =>
+                      (a.borrowers ?? []).map((borrower) => (
+                        <div key={`${a.kind} ${borrower.queue}`}>
+                          {borrower.queue}: {amount(a, borrower.amount)} {unit(a)}
+                          <div className="muted">{returnOf(borrower)}</div>
+                        </div>
+                      )),
+                    )}
+                  </td>
                 </tr>
               ))}
           </Table>
@@ -125,6 +136,9 @@ function Starving({ queues }: { queues: Queue[] }) {
     </div>
   );
 }
+
+const returnOf = ({ returnsWithinSeconds: seconds }: NonNullable<QueueAmount["borrowers"]>[number]) =>
+  seconds === undefined ? "back when its tasks end" : `back within ${duration(seconds * 1000)} of a submit`;
 
 /** CPU in thousandths of a core, memory in bytes, devices in thousandths. */
 const amount = (of: QueueAmount, n: number) => (of.kind === "memory" ? bytes(n) : cores({ milliCpu: n }));

@@ -78,8 +78,10 @@ internal sealed class Explanations(
             }
             else if (_neighbours.PendingShape(task) is { } shape)
             {
+                using var view = _books.SeenBy(task, shape, now);
                 var waiting = _queue.Find(task);
                 var verdict = _verdicts.Held(task, waiting, now)
+                    ?? (keeper.PreemptionOf(task) is null ? null : _roomWords.RoomVerdict(task, now))
                     ?? OfGang(task, shape, now) ?? Judge(shape, task, judged, now);
                 overlays.Add(
                     new Overlay(
@@ -119,6 +121,7 @@ internal sealed class Explanations(
         if (_flights.TryGetValue(task, out var flight)) return new Explained(InFlight(flight, now));
         if (_neighbours.PendingShape(task) is { } shape)
         {
+            using var view = _books.SeenBy(task, shape, now);
             var waiting = _queue.Find(task);
             if (_rooms.Count > 0 && _roomWords.RoomVerdict(task, now) is { } made
                 && _verdicts.Held(task, waiting, now) is null)
@@ -133,7 +136,7 @@ internal sealed class Explanations(
                 _ledger,
                 _peers,
                 now.At,
-                _verdicts.QuotaVerdict(shape, _books.QueueOf(task)),
+                QuotaVerdict(task, shape, now),
                 () => start?.Expected,
                 _books.Refusals.Standing(waiting, now),
                 _books.QueueOf(task),
@@ -202,6 +205,9 @@ internal sealed class Explanations(
             "It may have ended. Check its status.");
     }
 
+    private Verdict? QuotaVerdict(TaskId task, TaskShape shape, Moment now) => _verdicts.QuotaVerdict(
+        shape, _books.QueueOf(task), _queue.Find(task.Job)?.Spec.Groups[0].Template.Replica is not null, now);
+
     /// <summary>A gang to which the region is closed does not wait for capacity.</summary>
     private Verdict? OfGang(TaskId task, TaskShape shape, Moment now) =>
         _books.Admission.IsClosedTo(shape)
@@ -250,7 +256,7 @@ internal sealed class Explanations(
                 _ledger,
                 _peers,
                 now.At,
-                _verdicts.QuotaVerdict(shape, _books.QueueOf(task)),
+                QuotaVerdict(task, shape, now),
                 () => start?.Expected,
                 _books.Refusals.Standing(_queue.Find(task), now),
                 _books.QueueOf(task),
@@ -382,18 +388,19 @@ internal sealed class Explanations(
     {
         var queue = _books.QueueOf(task);
         var refusals = _books.Refusals.Standing(_queue.Find(task), now);
-        if (refusals.IsEmpty && judged.TryGetValue((shape, queue), out var known)) return known;
+        var isAlike = refusals.IsEmpty && !_books.ReservedQuota.IsFor(task);
+        if (isAlike && judged.TryGetValue((shape, queue), out var known)) return known;
         var (dominant, _) = Explainer.Judge(
             shape,
             _self,
             _ledger,
             _peers,
             now.At,
-            _verdicts.QuotaVerdict(shape, queue),
+            QuotaVerdict(task, shape, now),
             () => _roomWords.StartOf(shape, task, null, now)?.Expected,
             refusals,
             queue);
         var verdict = _verdicts.OnItsWay(dominant, now);
-        return refusals.IsEmpty ? judged[(shape, queue)] = verdict : verdict;
+        return isAlike ? judged[(shape, queue)] = verdict : verdict;
     }
 }

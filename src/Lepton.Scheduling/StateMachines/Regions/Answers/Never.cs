@@ -44,7 +44,8 @@ internal sealed class Never(RegionBooks books, Conflicts conflicts)
     {
         if (_desk.Find(queue) is var number and >= 0
             && books.Admission.Beyond(shape, number, size) is { } asked
-            && (QuotaWords.Never(_desk, number, asked, _self) ?? QuotaWords.OfFirm(_desk, shape, number, asked, _self))
+            && (QuotaWords.Never(_desk, number, asked, _self)
+                ?? QuotaWords.OfFirm(_desk, shape, number, asked, _self, false))
                 is { } quota)
         {
             return quota with { Evidence = $"{quota.Evidence}; all {size} members start together" };

@@ -166,7 +166,7 @@ internal sealed class OutlookWriter(
             (verdict, never) = (new(PendingReason.Misconfigured, no.Text.TrimEnd('.'), remedy), true);
         }
 
-        if (!never && _verdicts.QuotaVerdict(shape, spec.Queue) is { } quota)
+        if (!never && _verdicts.QuotaVerdict(shape, spec.Queue, template.Replica is not null, now) is { } quota)
         {
             never = _books.Admission.Beyond(shape, _desk.Find(spec.Queue)) is not null
                 || _books.Usage.Of(spec.Tenant) is { Holds: true, Budget.OnExceed: BudgetAction.Refuse };

@@ -2,23 +2,36 @@ using System.Collections.Immutable;
 using Lepton.Model;
 using Lepton.Scheduling.Queueing;
 using Lepton.Scheduling.Queueing.FairShare;
+using Lepton.Scheduling.Shell;
 using Lepton.Scheduling.StateMachines.Regions.Books;
 
 namespace Lepton.Scheduling.StateMachines.Regions.Answers;
 
 /// <summary>How the queues stand: what waits in each, what it holds, and whose turn it is.</summary>
-/// <remarks>Cost: O(jobs that wait). Changes nothing.</remarks>
+/// <remarks>Cost: O(jobs that wait), and with quotas O(devices + running tasks). Changes nothing.</remarks>
 internal sealed class QueueReport(RegionBooks books)
 {
     private readonly TaskQueue _queue = books.Queue;
     private readonly QueueDesk _desk = books.Desk;
 
-    public QueueStates Write()
+    public QueueStates Write(Moment now)
     {
+        var loans = new Loans(books, now.At);
+        var warnings = books.Settings.Queues.OrEmpty().All(queue => queue.Quotas.IsDefaultOrEmpty) ? [] : Warnings();
         var waiting = _queue.Queues.ToDictionary(q => q.Key, q => Count(q.Value.Rows), StringComparer.Ordinal);
-        return new QueueStates(
-            [.. _desk.Tree.Queues.Select(queue => State(queue, waiting)).OrderBy(q => q.Name, StringComparer.Ordinal)]);
+        var states = _desk.Tree.Queues.Select(
+            queue => State(queue, waiting, loans) with { Warning = WarningOf(queue) });
+        return new QueueStates([.. states.OrderBy(q => q.Name, StringComparer.Ordinal)]);
+
+        string? WarningOf(int node) => node == QueueTree.Root
+            ? null
+            : warnings.GetValueOrDefault(_desk.Tree.NameOf(node)) ?? WarningOf(_desk.Tree.ParentOf(node));
     }
+
+    private Dictionary<string, string> Warnings() => QuotaGuarantees.Warnings(
+        books.Settings,
+        [.. books.Ledger.Nodes.Where(node => !node.IsGone).SelectMany(node => (node.Spec?.Devices ?? []).OrEmpty())])
+        .ToDictionary(StringComparer.Ordinal);
 
     private static (int Tasks, DateTimeOffset? Oldest) Count(IEnumerable<QueueLine> lines)
     {
@@ -33,14 +46,14 @@ internal sealed class QueueReport(RegionBooks books)
         return (tasks, oldest);
     }
 
-    private QueueState State(int queue, Dictionary<string, (int Tasks, DateTimeOffset? Oldest)> waiting)
+    private QueueState State(int queue, Dictionary<string, (int Tasks, DateTimeOffset? Oldest)> waiting, Loans loans)
     {
         var tree = _desk.Tree;
         var name = tree.NameOf(queue);
         var (tasks, oldest) = waiting.GetValueOrDefault(name);
         var parent = tree.ParentOf(queue) is var above && above == QueueTree.Root ? null : tree.NameOf(above);
         return new QueueState(
-            name, parent, tree.WeightOf(queue), _desk.Shares.ShareOf(queue), tasks, oldest, Holdings(queue))
+            name, parent, tree.WeightOf(queue), _desk.Shares.ShareOf(queue), tasks, oldest, Holdings(queue, loans))
         {
             Teams = tree.SettingsOf(queue).Teams.OrEmpty(),
             RecentShare = _desk.Shares.RecentShareOf(queue),
@@ -50,7 +63,7 @@ internal sealed class QueueReport(RegionBooks books)
         };
     }
 
-    private ImmutableArray<QueueHolding> Holdings(int queue)
+    private ImmutableArray<QueueHolding> Holdings(int queue, Loans loans)
     {
         var (kinds, quotas) = (_desk.Kinds, _desk.Quotas);
         return
@@ -58,6 +71,7 @@ internal sealed class QueueReport(RegionBooks books)
             .. from kind in Enumerable.Range(0, kinds.Count)
                let isMetered = quotas.IsMetered(queue, kind)
                where isMetered || !kinds.IsModel(kind)     // a model is told only where a quota names it
+               where isMetered || kind <= ResourceKinds.Memory || !IsAbsent(kind)
                select new QueueHolding(
                    kinds.NameOf(kind),
                    isMetered ? quotas.HeldBy(queue, kind) : _desk.Shares.HeldBy(queue, kind),
@@ -67,7 +81,11 @@ internal sealed class QueueReport(RegionBooks books)
                {
                    Fleet = _desk.Tree.SettingsOf(queue).Quotas.OrEmpty()
                        .FirstOrDefault(quota => kinds.NumberOf(quota.Kind) == kind)?.Fleet,
+                   Borrowers = loans.Of(queue, kind) is [_, ..] borrowers ? borrowers : default,
                },
         ];
+
+        // Fair-share preemption makes the quotas count every kind of device, also those that no node has.
+        bool IsAbsent(int kind) => kind < quotas.Kinds && (kind >= _desk.Totals.Length || _desk.Totals[kind] == 0);
     }
 }

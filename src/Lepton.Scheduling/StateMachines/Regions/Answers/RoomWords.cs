@@ -33,15 +33,21 @@ internal sealed class RoomWords(RegionBooks books, RoomKeeper keeper)
         if (GangOf(task).Any(books.RestartPlaces.ByGang.ContainsKey)) return null;
         if (room.IsHeld)
         {
-            var victims = _flights.Values
-                .Where(f => f.IsPutOff && f.Node is { } at && _keeper.IsOn(room, at))
-                .OrderBy(f => f.Task)
-                .ToList();
+            var preemption = GangOf(task).Prepend(task).Select(_keeper.PreemptionOf).FirstOrDefault(
+                one => one is not null);
+            var victims = (preemption?.Victims.Where(f => _flights.Find(f.Task) == f).ToList() is [_, ..] own
+                ? own
+                : _flights.Values.Where(f => f.IsLeaving && f.Node is { } at && _keeper.IsOn(room, at)))
+                .OrderBy(f => f.Task).ToList();
             var names = victims.Count > 0 ? $": {string.Join(", ", victims.Take(3).Select(f => f.Task))}" : "";
             var grace = victims.Count == 0 ? TimeSpan.Zero : victims.Max(f => f.Grace);
+            var lenders = victims.Where(f => f.Amounts is not null).Select(f => _desk.Tree.NameOf(f.Queue))
+                .Where(queue => queue != books.QueueOf(task)).Distinct().Order(StringComparer.Ordinal).ToList();
+            var of = lenders.Count > 0 ? $" in queue {string.Join(", ", lenders)}" : "";
+            var from = preemption?.StopAt is { } stop ? $" after their minimumRun, at {Wording.Time(stop)}" : "";
             return new(
                 PendingReason.WaitingForVictims,
-                $"{Wording.Count(victims.Count, "task")} of {where} free capacity for {whom}, with "
+                $"{Wording.Count(victims.Count, "task")}{of} of {where} free capacity for {whom}{from}, with "
                 + $"{Wording.Seconds(grace)} to checkpoint{names}",
                 "wait: the capacity is held for it");
         }

@@ -58,14 +58,15 @@ internal sealed class Verdicts(RegionBooks books, NodeFences fences, QueuePass p
     }
 
     /// <summary>What holds a shape in this region only; null if nothing does.</summary>
-    public Verdict? QuotaVerdict(TaskShape shape, string queue) =>
-        StartGates.Closing(_books, shape)?.Explain(_books, shape) ?? QuotaGate.Explain(_books, shape, queue);
+    public Verdict? QuotaVerdict(TaskShape shape, string queue, bool isReplica, Moment now) =>
+        StartGates.Closing(_books, shape)?.Explain(_books, shape)
+        ?? ReservedQuotaGate.Explain(_books, shape, queue) ?? QuotaGate.Explain(_books, shape, queue, isReplica, now);
 
     public Verdict? NoSuchQueue(string queue) => _desk.Find(queue) >= 0 ? null : new(
         PendingReason.Misconfigured,
         $"region {_self} has no queue {queue}; it has {Wording.Count(_desk.Tree.Queues.Count(), "queue")}: "
         + $"{_desk.Names}",
-        "submit it to one of these, or configure the queue");
+        "submit it to one of these, or ask an operator to add the queue");
 
     /// <summary>
     /// No region could ever run it, and nothing that is not known yet could change that: this comes before whatever

@@ -121,9 +121,6 @@ internal sealed class Flight
     /// <summary>When the first checkpoint of this attempt was whole; null if that is unknown.</summary>
     public DateTimeOffset? FirstSavedAt { get; set; }
 
-    /// <summary>It was preempted for the order of its own queue, which earns it no longer minimum run time.</summary>
-    public bool YieldsToOwnQueue { get; set; }
-
     public TimeSpan Grace => Template.Grace;
 
     /// <summary>It may be stopped for others, or moved, and has not been as often as its spec allows.</summary>
@@ -161,6 +158,9 @@ internal sealed class Flight
 
     /// <summary>It was told to make room.</summary>
     public bool IsPutOff { get; set; }
+
+    /// <summary>It is stopping, or chosen to stop. Set by <see cref="FlightBook.SetLeaving"/> only.</summary>
+    public bool IsLeaving { get; set; }
 
     /// <summary>People were told that its devices have done nothing since then.</summary>
     public DateTimeOffset? IdleTold { get; set; }
@@ -206,7 +206,6 @@ internal sealed class Flight
             StartedAt = started,
             CheckpointEvery = CheckpointEvery,
             SavedAt = SavedAt,
-            TimesPutOff = Before?.TimesPutOff ?? 0,
             Amounts = Amounts!,
         };
     }

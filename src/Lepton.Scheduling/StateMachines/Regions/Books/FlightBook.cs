@@ -28,6 +28,9 @@ internal sealed class FlightBook(
     /// <summary>How many are in this region.</summary>
     public int Here { get; private set; }
 
+    /// <summary>Grows whenever a task begins or ceases to count as leaving.</summary>
+    public long LeavingChanges { get; private set; }
+
     public Flight this[TaskId task] => flights[task];
 
     public IReadOnlyDictionary<TaskId, Flight> ByTask => flights;
@@ -79,7 +82,9 @@ internal sealed class FlightBook(
     public Flight? Take(TaskId task)
     {
         ledger.Unoffer(task);
-        if (!flights.Remove(task, out var flight)) return null;
+        if (Find(task) is not { } flight) return null;
+        SetLeaving(flight, false);
+        flights.Remove(task);
         if (flight.Region == self) Here--;
         neighbours.Near.Leave(task);
         if (flight.IsSetup) EndSetup(flight);
@@ -88,6 +93,17 @@ internal sealed class FlightBook(
         peers.Find(flight.Region)?.TakeBack(flight.Shape.Demand);
         peers.Freed();
         return flight;
+    }
+
+    /// <summary>Counts a task's capacity and quota as about to be free, or no longer so.</summary>
+    public void SetLeaving(Flight flight, bool isLeaving)
+    {
+        if (flight.IsLeaving == isLeaving || Find(flight.Task) != flight) return;
+        flight.IsLeaving = isLeaving;
+        LeavingChanges++;
+        if (flight.Amounts is not { } amounts) return;
+        if (isLeaving) desk.QuotasOf(flight.Shape).Planned.Release(flight.Queue, amounts);
+        else desk.QuotasOf(flight.Shape).Planned.Charge(flight.Queue, amounts);
     }
 
     /// <summary>The region has other queues: what runs here counts in that of the same name, if there is one.</summary>
@@ -136,5 +152,6 @@ internal sealed class FlightBook(
         var place = new Choice(flight.EntryIn(ledger), null, flight.Devices);
         (flight.Queue, flight.Amounts) = (queue, desk.Granted(flight.Shape, place));
         desk.Charge(queue, flight.Shape, flight.Amounts);
+        if (flight.IsLeaving) desk.QuotasOf(flight.Shape).Planned.Release(queue, flight.Amounts);
     }
 }

@@ -41,6 +41,7 @@ internal sealed class RegionBooks
         (Failures, BadNodes) = (new FailureBook(this), new BadNodes(this));
         Neighbours = new NeighbourBook(self, Ledger, Queue, flights, BadNodes);
         Flights = new FlightBook(self, flights, Ledger, Peers, Desk, Neighbours);
+        ReservedQuota = new QuotaReservations(Desk, Admission, Flights);
         Ledger.Rentable.Take(self, Buddies.IsStandIn ? [] : settings.Pools);
     }
 
@@ -72,6 +73,8 @@ internal sealed class RegionBooks
 
     /// <summary>What the quotas let a task have.</summary>
     public Admission Admission { get; }
+
+    public QuotaReservations ReservedQuota { get; }
 
     public UsageNews Usage { get; }
 
@@ -151,8 +154,10 @@ internal sealed class RegionBooks
         Peers.Settings = next;
         Picker.Weigh();
         Ledger.Rentable.Take(Self, Buddies.IsStandIn ? [] : next.Pools);
+        var before = Desk.Tree;
         Flights.ChangeQueues(next.Queues, QueueOf);
         Queue.TakeOrders(next.Queues);
+        ReservedQuota.ChangeQueues(before);
         Peers.Freed();      // what had no chance may have one
     }
 

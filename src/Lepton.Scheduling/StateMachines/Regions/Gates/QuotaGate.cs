@@ -15,18 +15,23 @@ internal sealed class QuotaGate : IGate
 
     public Allowance Allows(RegionBooks books, in Candidate task, Moment now) =>
         books.Desk.Find(task.Queue) is >= 0 and var queue
-            ? new(books.Admission.Headroom(task.Shape, queue).Tasks)
+            ? new(books.Admission.Headroom(task.Shape, queue, withReserved: true).Tasks)
             : Allowance.Unlimited;
 
-    public Verdict Explain(RegionBooks books, in Candidate task, Moment now) => Explain(books, task.Shape, task.Queue)!;
+    public Verdict Explain(RegionBooks books, in Candidate task, Moment now) =>
+        Explain(books, task.Shape, task.Queue, task.Group?.Group.Template.Replica is not null, now)!;
 
     /// <summary>Returns null if the quota is not what keeps the shape from a node.</summary>
-    public static Verdict? Explain(RegionBooks books, TaskShape shape, string queue)
+    public static Verdict? Explain(RegionBooks books, TaskShape shape, string queue, bool isReplica, Moment now)
     {
         if (books.Desk.Find(queue) is not (var number and >= 0)) return null;
+        var loans = new Loans(books, now.At);
         var admitted = books.Admission.Admit(shape, number);
         var lacking = books.Admission.Lacking(shape, number);
-        if (admitted is null) return Words(lacking.First().Amounts);
+        if (admitted is null)
+        {
+            return lacking.Select(model => Words(model.Amounts)).FirstOrDefault(words => words is not null);
+        }
 
         // It has quota for some models: the quota holds it up only where all that is free is of the others.
         if (lacking.FirstOrDefault(model => Fits(model.Shape)).Amounts is not { } asked) return null;
@@ -37,7 +42,8 @@ internal sealed class QuotaGate : IGate
 
         bool Fits(TaskShape some) => books.Ledger.Nodes.Any(node => Placer.Takes(some, node));
 
-        Verdict? Words(long[] amounts) => QuotaWords.OfFirm(books.Desk, shape, number, amounts, books.Self)
+        Verdict? Words(long[] amounts) => QuotaWords.OfFirm(books.Desk, shape, number, amounts, books.Self, isReplica)
+            ?? QuotaWords.OfLender(books.Desk, number, amounts, books.Self, kind => loans.Of(number, kind))
             ?? QuotaWords.Judge(books.Desk, number, amounts, books.Self);
     }
 }

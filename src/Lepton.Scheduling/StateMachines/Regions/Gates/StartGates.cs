@@ -23,6 +23,7 @@ internal static class StartGates
         new EvacuationGate(),
         new TeamBudgetGate(),
         new QuotaGate(),
+        new ReservedQuotaGate(),
     ];
 
     private static readonly GateKinds[] s_kinds = [.. s_all.Select(gate => gate.Kind)];

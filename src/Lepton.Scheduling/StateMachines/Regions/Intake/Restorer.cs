@@ -202,9 +202,6 @@ internal sealed class Restorer(RegionBooks books, Recounting recounting)
                 RestoreFrom = row.NewestCheckpoint(),
                 Copied = CheckpointCopies.Usable(row),
                 Steps = job.GroupOf(index).Group.Template.IsGang ? CheckpointStep.Of(row) : default,
-                TimesPutOff = _books.MaxWaitOf(job.Spec.Queue) is null
-                    ? row.Attempts.Count(a => a.End is { Cause: AttemptEndCause.Preempted, IsFollower: false })
-                    : 0,
                 MovesLeft = MovesLeft(job.GroupOf(index).Group.Template, row),
             });
         }

@@ -67,7 +67,6 @@ internal sealed class TaskNews(RegionBooks books, OrderDesk orders, JobIntake jo
         if (_queue.Find(task) is { } known && known.LastAttempt >= waits.LastAttempt.Number) return Ack.Done;
         ImmutableArray<Refusal> refusals = [];
         var done = waits.Done;
-        var putOff = waits is { Cause: AttemptEndCause.Preempted, IsFollower: false } ? 1 : 0;
         var movesLeft = job.GroupOf(task.Index).Group.Template.MaxMoves;
         if (_flights.TryGetValue(task, out var flight))
         {
@@ -79,8 +78,6 @@ internal sealed class TaskNews(RegionBooks books, OrderDesk orders, JobIntake jo
 
             if (waits.ReplicasFillCache) new ReplicaRoom(_books).ReplaceForCache(task, effects);
             if (!flight.IsSetup) _books.Serve(job, now.At, begins: false);
-            if (flight.YieldsToOwnQueue) putOff = 0;
-            putOff += flight.Before?.TimesPutOff ?? 0;
             movesLeft = flight.Template.MaxMoves;
             if (waits.Cause == AttemptEndCause.NotStarted)
             {
@@ -125,7 +122,6 @@ internal sealed class TaskNews(RegionBooks books, OrderDesk orders, JobIntake jo
             Copied = waits.Copied,
             SavedBytes = flight?.SavedBytes ?? 0,
             Refusals = refusals,
-            TimesPutOff = putOff,
             Setups = waits.Setups,
             FetchedOn = waits.Cause == AttemptEndCause.SetUp ? waits.Node : null,
             MovesLeft = movesLeft,

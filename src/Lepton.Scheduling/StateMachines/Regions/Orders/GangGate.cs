@@ -62,6 +62,7 @@ internal sealed class GangGate(RegionBooks books)
             if (_atGate.Remove(task, out var call)) effects.Reply(call, new Stale("gang", lost.Attempt, lost.Attempt));
             if (!_flights.TryGetValue(task, out var member) || !lost.Gang.IsSameStart(member.Gang)) continue;
             member.Broken = true;
+            _flights.SetLeaving(member, true);
             member.HasSpotNotice = lost.HasSpotNotice;
             member.BrokenBy = $"Stopped to start again with its gang: {why}.";
             StopMember(member, effects, preemptor);

@@ -93,6 +93,7 @@ internal sealed class OrderDesk(RegionBooks books, GangGate gate)
         if (flight.Gang is { } gang) return StopGang(flight, gang, stop, effects);
         if (WhyNotStop(flight, stop) is { } kept) return kept;
         flight.IsPutOff = true;
+        _flights.SetLeaving(flight, true);
         var attempt = new AttemptId(flight.Task, flight.Attempt);
         var words = $"{char.ToUpperInvariant(stop.Why[0])}{stop.Why[1..]}.";
         var order = new StopMember(attempt, words) { Cause = stop.Cause, For = stop.For };
@@ -362,7 +363,7 @@ internal sealed class OrderDesk(RegionBooks books, GangGate gate)
         if (!shape.Allows(_self)) return NotAllowed(task, _self);
         if (start.Place.Node is not { } node) return new Refused(RefusalCode.Invalid, $"No place is named for {task}.");
         var queue = start.By.Queue;
-        if (queue >= 0 && _desk.Quotas.Shortage(queue, _desk.Granted(shape, start.Place)) >= 0)
+        if (queue >= 0 && !_desk.Quotas.HasUnused(queue, _desk.Granted(shape, start.Place)))
         {
             var name = _desk.Tree.NameOf(queue);
             return new Refused(RefusalCode.LimitReached, $"Queue {name} has no quota left for {task}.");

@@ -5,28 +5,46 @@ using Lepton.Scheduling.Shell;
 using Lepton.Scheduling.StateMachines.Regions.Books;
 using Lepton.Scheduling.StateMachines.Regions.Gates;
 using Lepton.Scheduling.StateMachines.Regions.Orders;
+using Lepton.Scheduling.StateMachines.Regions.Rooms;
 
 namespace Lepton.Scheduling.StateMachines.Regions.Planning;
 
 /// <summary>
 /// Elastic arrays that have their minimum: after a pass, more of their tasks start on room that nobody else waits for. The
-/// array that has least beyond its minimum goes first.
+/// array that has least beyond its minimum goes first. Within their queue's quota they start before others borrow, and
+/// reclaim it.
 /// </summary>
 /// <remarks>Cost: O(elastic jobs) for a pass, and for each start what a task of a queue costs.</remarks>
-internal sealed class ArrayGrowth(RegionBooks books, OrderDesk orders, SpareRoom spare)
+internal sealed class ArrayGrowth(RegionBooks books, OrderDesk orders, RoomKeeper keeper, SpareRoom spare)
 {
     private readonly Dictionary<FreshGroup, HashSet<TaskShape>> _fitNowhere = [];
+
+    /// <summary>The tasks of the array in turn for which capacity is held. They count as started.</summary>
+    private int _held;
+    private bool _isWithinQuota;
 
     public void Run(PassBudget budget, Moment now, Effects effects)
     {
         books.StalledArrays.Clear();
-        if (books.Queue.Elastic.Count == 0) return;
+        _isWithinQuota = false;
+        if (books.Queue.Elastic.Count > 0) Grow(static _ => true, budget, now, effects);
+    }
+
+    /// <summary>Grows the arrays of some queues as far as their own quota reaches.</summary>
+    public void WithinQuota(Func<int, bool> queues, PassBudget budget, Moment now, Effects effects)
+    {
+        _isWithinQuota = true;
+        Grow(queue => queue >= 0 && books.Desk.Quotas.MetersAny(queue) && queues(queue), budget, now, effects);
+    }
+
+    private void Grow(Func<int, bool> queues, PassBudget budget, Moment now, Effects effects)
+    {
         var next = new PriorityQueue<FreshGroup, (int Surplus, int Order)>();
         foreach (var job in books.Queue.Elastic)
         {
             foreach (var array in job.Groups)
             {
-                if (!array.HasMinimum || job.IsWithdrawn) continue;
+                if (!array.HasMinimum || job.IsWithdrawn || !queues(books.Desk.Find(job.Spec.Queue))) continue;
                 next.Enqueue(array, (array.UnderWay - array.Elastic!.Min, next.Count));
             }
         }
@@ -46,13 +64,14 @@ internal sealed class ArrayGrowth(RegionBooks books, OrderDesk orders, SpareRoom
         var (job, template) = (array.Owner, array.Group.Template);
         if (books.Desk.Find(job.Spec.Queue) is not (>= 0 and var queue)) return false;
         if (!_fitNowhere.TryGetValue(array, out var skip)) _fitNowhere.Add(array, skip = []);
+        _held = 0;
         foreach (var task in job.Line!.Again.Values)
         {
             if (!array.Group.Contains(task.Task.Index) || skip.Contains(task.Shape.Plain)) continue;
             if (Holding(new(array, task.Task.Index, task), now) is not null) continue;
             var asker = books.RunTimes.AskerOf(task, template, queue, now);
             if (Start(array, books.Neighbours.Among(task), asker, now, effects)) return true;
-            skip.Add(task.Shape.Plain);
+            if (!IsHeld(asker)) skip.Add(task.Shape.Plain);
         }
 
         for (var index = array.Next(0, skip); index >= 0; index = array.Next(index + 1, skip))
@@ -64,19 +83,54 @@ internal sealed class ArrayGrowth(RegionBooks books, OrderDesk orders, SpareRoom
             }
 
             var shape = books.Neighbours.Among(array.ShapeOf(index), job.Spec.Tenant, job.Job, template);
-            if (Start(array, shape, books.RunTimes.AskerOf(array, index, queue, now), now, effects)) return true;
-            skip.Add(shape.Plain);
+            var asker = books.RunTimes.AskerOf(array, index, queue, now);
+            if (Start(array, shape, asker, now, effects)) return true;
+            if (!IsHeld(asker)) skip.Add(shape.Plain);
         }
 
         return false;
     }
 
     private IGate? Holding(Candidate task, Moment now) =>
-        StartGates.Holding(books, task with { IsSurplus = true }, now);
+        StartGates.Holding(books, task with { IsSurplus = true, AheadInGroup = _held, AheadInJob = _held }, now);
+
+    private bool IsHeld(in Asker asker)
+    {
+        if (!keeper.IsHold(asker.Task)) return _isWithinQuota && keeper.HoldsLater(asker.Task);
+        _held++;
+        return true;
+    }
+
+    /// <summary>Finds a place that is held for the task or within its quota, and else reclaims one.</summary>
+    private Choice FindOwned(TaskShape shape, Asker asker, Moment now, Effects effects)
+    {
+        var (queue, isHeld) = (asker.Queue, keeper.IsHold(asker.Task));
+        if (!shape.Allows(books.Self) || (!isHeld && keeper.Unplaced.HasAnyOf(queue))) return Choice.Nowhere;
+        var choice = Choice.Nowhere;
+        if (books.Admission.Admit(shape, queue) is { } admitted)
+        {
+            choice = books.Picker.PickHere(books.Ranking.Rank(admitted, asker.Task, now));
+            if (keeper.MustKeepApart(choice)) choice = keeper.PassBy(choice, admitted, asker, now);
+            if (choice.IsNowhere && isHeld) choice = keeper.ChooseHeld(admitted, asker, now, onlyMine: true);
+        }
+
+        if (choice.Node is not { } node)
+        {
+            if (isHeld || keeper.Searches.HasBorrowers(queue)) keeper.Reclaim(shape, asker, now, effects);
+            return choice;
+        }
+
+        var borrows = books.Desk.Quotas.WouldBorrow(queue, books.Desk.Granted(shape, choice));
+        if (!isHeld && (borrows || keeper.Unplaced.OwnerWaitsFor(node))) return Choice.Nowhere;
+        keeper.Leave(asker.Task);
+        return choice;
+    }
 
     private bool Start(FreshGroup array, TaskShape shape, in Asker asker, Moment now, Effects effects)
     {
-        var choice = spare.Find(shape, asker, now);
+        if (!_isWithinQuota && keeper.IsHold(asker.Task)) return false;
+        using var view = books.ReservedQuota.SeenBy(asker, shape, now.At);
+        var choice = _isWithinQuota ? FindOwned(shape, asker, now, effects) : spare.Find(shape, asker, now);
         if (choice.IsNowhere) books.StalledArrays[array] = spare.Why;
         var start = new StartProposal(asker, choice) { IsSurplus = true };
         return !choice.IsNowhere && orders.Start(start, now, effects) is null;

@@ -37,7 +37,8 @@ internal sealed class GangPass(
     MoveTargets targets,
     SpareRoom spare,
     TeamTurns teams,
-    ShortestFirst shortest)
+    ShortestFirst shortest,
+    OwnersFirst owners)
 {
     private readonly RegionId _self = books.Self;
     private readonly Tenure _tenure = books.Tenure;
@@ -100,6 +101,9 @@ internal sealed class GangPass(
             if (early?.DiffersWithin(group) == false) continue;
             for (var first = group.Group.First; first < group.Group.End; first += size)
             {
+                var (name, least) = (new TaskId(line.Own!.Job, first), group.Group.Template.GangLeast);
+                while (owners.MustWait(name, queue, group.ShapeOf(first), least, now)) yield return name;
+                HasNoChance = false;
                 if (!Collect(group, first, now)) continue;
                 if (_deadlines.HasMissed(group.Group.Template, now))
                 {
@@ -111,7 +115,7 @@ internal sealed class GangPass(
                     continue;
                 }
 
-                if (PlaceOwn(line.Own!, first, queue, now, effects)) yield return new TaskId(line.Own!.Job, first);
+                if (PlaceOwn(line.Own!, first, queue, now, effects)) yield return name;
             }
         }
 
@@ -119,6 +123,8 @@ internal sealed class GangPass(
         var guests = line.Again.Count == 0 ? [] : line.Again.Values.Where(w => w.Run?.Gang is not null).ToArray();
         foreach (var guest in guests)
         {
+            var members = guest.Run!.Gang!.Members.Length;
+            while (owners.MustWait(guest.Task, queue, guest.Shape, members, now)) yield return guest.Task;
             if (PlaceGuests(line, guest, queue, now, effects)) yield return guest.Task;
         }
     }
@@ -184,6 +190,7 @@ internal sealed class GangPass(
             Members = _least,
         };
         if (_members[0].Before is { } waited) asker = asker with { Since = waited.QueuedAt };
+        using var view = books.ReservedQuota.SeenBy(asker, shape, now.At);
         var target = _members[0].Before?.MoveTo;
         var moved = Math.Max(_least, _members.Count(m => m.Before?.MoveTo == target));
         var preferred = target is { } to
@@ -209,12 +216,12 @@ internal sealed class GangPass(
                     Array.Find(models, one => books.Admission.Admit(one, queue, Tried.Count + 1) is not null);
                 var isByQuota = admitted is null;
                 _short[name] = new GangTry(Tried.Count, _least, isByQuota) { OnOneModel = models[0] != shape };
-                _keeper.AskForRoom(shape, ForAll(shape, asker), shortest.WithVictims(asker), now, effects);
+                var isHeld = _keeper.AskForRoom(shape, ForAll(shape, asker), shortest.WithVictims(asker), now, effects);
                 peer = _keeper.PickYielding(shape, asker, RefusersOfMembers(now), now)
                     ?? _picker.PickRenting(shape, _least, !isByQuota, RefusersOfMembers(now), now.At);
-                if (peer is null && admitted is not null) teams.Await(admitted, _least, now);
-                HasNoChance = peer is null && shape.Neighbours is null or { IsStill: true }
-                    && (!_keeper.MayAskForRoom(shape) || shortest.HasSeenEnough(asker));
+                if (peer is null && (admitted is not null || isHeld)) teams.Await(admitted ?? shape, _least, now);
+                HasNoChance = peer is null && !isHeld && shape.Neighbours is null or { IsStill: true }
+                    && (!_keeper.MayAskForRoom(shape, queue) || shortest.HasSeenEnough(asker));
                 if (peer is null) return false;
             }
 
@@ -255,8 +262,7 @@ internal sealed class GangPass(
             if (shortest.Assignments.IsWorthWaiting(asker.Task, now)) return null;
         }
 
-        Tried.Clear();
-        return !shortest.KeepsQuotaFrom(shape, asker) && TryHere(shape, asker, now);
+        return TryHere(shape, asker, now);
     }
 
     /// <summary>A region that is faster or cheaper than the tried places, or has one model where they mix.</summary>
@@ -337,6 +343,7 @@ internal sealed class GangPass(
             Members = _members.Count,
         };
         var shape = _neighbours.Among(guest);
+        using var view = books.ReservedQuota.SeenBy(asker, shape, now.At);
         if (TryHere(shape, asker, now)) return Start(guest.Task.Job, asker, null, null, now, effects);
         _chances.MissAmong(shape);
         _keeper.AskForRoom(shape, ForAll(shape, asker), asker, now, effects);

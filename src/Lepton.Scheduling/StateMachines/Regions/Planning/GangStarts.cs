@@ -49,6 +49,7 @@ internal sealed class GangStarts(RegionBooks books, OrderDesk orders, RoomKeeper
             group.ShapeOf(begun.First), begun.Job.Spec.Tenant, begun.Job.Job, group.Group.Template);
         shape = keeper.Models.Beside(shape, begun.Places);
         var asker = begun.By;
+        using var view = books.ReservedQuota.SeenBy(asker, shape, now.At);
         while (begun.Places.Count < begun.Members.Count)
         {
             var choice = books.Admission.Admit(shape, asker.Queue) is { } admitted

@@ -72,6 +72,8 @@ internal sealed class GuestReturns(RegionBooks books, OrderDesk orders)
         var fitsNever = beyondQuota || !_books.CouldEverFitHere(guest.Shape);
         var members = guest.Run!.Gang?.Members.Length ?? 1;
         if (!fitsNever && _ledger.Rentable.Awaited.ContainsKey((guest.Shape.Plain, members))) return;
+        var first = new TaskId(guest.Task.Job, guest.Run.Gang?.Members[0] ?? guest.Task.Index);
+        if (!fitsNever && _books.ReservedQuota.AwaitsVictims(first)) return;
         var until = guest.QueuedAt + _settings.DelegationLease;
         if (!fitsNever && (guest.Run!.Input?.IsFile() == true || now.At < until))
         {

@@ -47,6 +47,7 @@ internal sealed class QueuePass
     private readonly SpotWaits _spot;
     private readonly SpotReturns _toSpot;
     private readonly ShortestFirst _shortest;
+    private readonly OwnersFirst _owners;
     private readonly SortedDictionary<int, IEnumerator<TaskId>> _turns = [];
 
     /// <summary>
@@ -59,7 +60,7 @@ internal sealed class QueuePass
     /// </summary>
     private bool _hasNoChance;
 
-    /// <summary>What elastic tasks run beyond their minimum gives way: the next task that looks the same may ask, too.</summary>
+    /// <summary>Capacity is held for the task that was looked at last: the next equal one may ask, too.</summary>
     private bool _mayAskOn;
 
     public QueuePass(RegionBooks books, OrderDesk orders, RoomKeeper keeper)
@@ -80,9 +81,11 @@ internal sealed class QueuePass
         _spot = new SpotWaits(books, keeper);
         _toSpot = new SpotReturns(books, orders, keeper);
         _shortest = new ShortestFirst(books, orders, keeper);
+        _owners = new OwnersFirst(books);
         _gangs = new GangPass(
-            books, orders, keeper, _budget, _deadlines, _chances, _returns, _targets, spare, _teams, _shortest);
-        _growth = new ArrayGrowth(books, orders, spare);
+            books, orders, keeper, _budget, _deadlines, _chances, _returns, _targets, spare, _teams, _shortest,
+            _owners);
+        _growth = new ArrayGrowth(books, orders, keeper, spare);
         _gangGrowth = new GangGrowth(books, orders, keeper, spare, _shortest);
     }
 
@@ -120,6 +123,7 @@ internal sealed class QueuePass
         _teams.BeginPass();
         _chances.BeginCounting();
         _turns.Clear();
+        _owners.BeginPass();
         _keptApart.Clear();
         LinesSeen = 0;
         foreach (var (name, _) in _queue.Queues)
@@ -138,7 +142,17 @@ internal sealed class QueuePass
         // pass.
         while (_budget.Left > 0 && _desk.Shares.Next is var next && next >= 0)
         {
-            if (!_turns[next].MoveNext()) _desk.Shares.SetActive(next, false);
+            if (_turns[next].MoveNext() && !_owners.IsWaiting(next))
+            {
+                _keeper.Reserver.Started(next);
+                continue;
+            }
+
+            _desk.Shares.SetActive(next, false);
+            if (_desk.Tree.TopOf(next) is var top && top != next && !_desk.Shares.IsActive(top))
+            {
+                Lend(top, now, effects);
+            }
         }
 
         _setups.Release();
@@ -154,7 +168,24 @@ internal sealed class QueuePass
         _agenda.PlanAt = _budget.Left == 0 || _chances.HaveNeighboursMoved ? now.At : _agenda.Next;
     }
 
-    /// <summary>A queue's turn: its lines in order, one step per task that was placed.</summary>
+    /// <summary>
+    /// Lets the next borrowers of a cohort take their turns, after elastic arrays have used their quota.
+    /// </summary>
+    private void Lend(int top, Moment now, Effects effects)
+    {
+        if (_owners.ServesOwners(top) && _queue.Elastic.Count > 0)
+        {
+            _setups.Release();
+            _growth.WithinQuota(
+                queue => _desk.Tree.TopOf(queue) == top && !_owners.IsWaiting(queue), _budget, now, effects);
+        }
+
+        _owners.Resume(top);
+    }
+
+    /// <summary>
+    /// A queue's turn: its lines in order, one step per task that was placed or must wait for owners.
+    /// </summary>
     private IEnumerable<TaskId> Serve(LineWalk lines, int queue, Moment now, Effects effects)
     {
         var skip = new HashSet<TaskShape>();
@@ -169,7 +200,7 @@ internal sealed class QueuePass
                 // Its place may go to another task of the job, whose object lies there.
                 while (_queue.Find(task.Task) is not null)
                 {
-                    if (PlaceAgain(task, queue, now, effects))
+                    if (_owners.MustWait(task.Task, queue, task.Shape, 1, now) || PlaceAgain(task, queue, now, effects))
                     {
                         yield return task.Task;
                         continue;
@@ -192,9 +223,11 @@ internal sealed class QueuePass
                 for (var index = group.Next(0, skip); index >= 0; index = group.Next(index + 1, skip))
                 {
                     if (_budget.Left == 0) yield break;
+                    var fresh = new TaskId(job.Job, index);
+                    while (_owners.MustWait(fresh, queue, group.ShapeOf(index), 1, now)) yield return fresh;
                     if (PlaceFresh(job, group, index, queue, skip, now, effects))
                     {
-                        yield return new TaskId(job.Job, index);
+                        yield return fresh;
                         if (job.PlaceOf(index) == TaskPlace.Fresh) index--;
                     }
                     else if (ofClass.Look is not null && _hasNoChance) lines.Close(ofClass);
@@ -228,6 +261,7 @@ internal sealed class QueuePass
 
         var asker = _runTimes.AskerOf(task, template, queue, now);
         var shape = _neighbours.Among(task);
+        using var view = _books.ReservedQuota.SeenBy(asker, shape, now.At);
         var refusers = _refusals.Of(task, now);
         if (job is not null) refusers = refusers.AddRange(_refusals.ClosedTo(task.Queue, job.Spec.Tenant));
         var room = _setups.Prepare(shape, asker);
@@ -267,6 +301,7 @@ internal sealed class QueuePass
         if (beside.Length > 0 && _keptApart.Contains((group.ShapeOf(index), beside))) return false;
         var shape = _neighbours.Among(group.ShapeOf(index), job.Spec.Tenant, job.Job, group.TemplateOf(index));
         var asker = _runTimes.AskerOf(group, index, queue, now);
+        using var view = _books.ReservedQuota.SeenBy(asker, shape, now.At);
         var room = _setups.Prepare(shape, asker);
         var closed = _refusals.ClosedTo(job.Spec.Queue, job.Spec.Tenant);
         var choice = ChooseBesideBuilds(shape, asker, closed, now, effects);
@@ -275,8 +310,9 @@ internal sealed class QueuePass
         if (choice.IsNowhere && _setups.FetchAhead(job, shape, asker, now, effects)) return true;
 
         // Within a pass nothing becomes free. Copies of another task may still stand where these must not.
+        if (_mayAskOn || _keeper.HoldsLater(asker.Task)) return false;
         if (beside.Length > 0) _keptApart.Add((shape.Plain, beside));
-        else if (!_mayAskOn) skip.Add(shape.Plain);
+        else skip.Add(shape.Plain);
         return false;
     }
 
@@ -346,8 +382,9 @@ internal sealed class QueuePass
         }
 
         if (!choice.IsNowhere) _keeper.Leave(asker.Task);
-        else if (hasQuota) _teams.Await(shape, 1, now);
-        _hasNoChance = choice.IsNowhere && !isKeptApart && shape.Neighbours is null && !_keeper.MayAskForRoom(shape);
+        else if (hasQuota || _mayAskOn) _teams.Await(shape, 1, now);
+        _hasNoChance = choice.IsNowhere && !isKeptApart && !_mayAskOn && shape.Neighbours is null
+            && !_keeper.MayAskForRoom(shape, asker.Queue);
         return choice;
     }
 

@@ -2,6 +2,7 @@ using Lepton.Model;
 using Lepton.Scheduling.Placement;
 using Lepton.Scheduling.Placement.Filters;
 using Lepton.Scheduling.Placement.Renting;
+using Lepton.Scheduling.Shell;
 using Lepton.Scheduling.StateMachines.Regions.Books;
 
 namespace Lepton.Scheduling.StateMachines.Regions.Pools;
@@ -62,6 +63,7 @@ internal sealed class GrowthPlan(RegionBooks books, List<Bin> bins, DateTimeOffs
     private void Serve(Want want)
     {
         var (before, who) = (_packing.Count, (want.Shape.Plain, want.Members));
+        using var view = books.SeenBy(want.First ?? new(books.Nobody, 0), want.Shape, new Moment(now, 0));
         if (want.IsGang) ServeGang(want);
         else ServeTasks(want);
         if (_packing.Count == before) NoteShortfall(want);

@@ -14,7 +14,7 @@ namespace Lepton.Scheduling.StateMachines.Regions.Pools;
 internal sealed class ReplacementSearch(
     RegionBooks books, RoomKeeper keeper, List<Want> wants, HashSet<string> needed, Moment now)
 {
-    private readonly PreemptionRules _rules = new(books.Desk.Tree, books.Desk.Quotas, books.Settings.MinimumRun);
+    private readonly PreemptionRules _rules = keeper.Searches.Rules;
     private ILookup<NodeId?, Flight>? _flights;
     private Dictionary<TaskId, RunningTask>? _preemptible;
 
@@ -49,7 +49,7 @@ internal sealed class ReplacementSearch(
         foreach (var flight in nodes.SelectMany(On).Where(flight => !flight.IsPutOff && !flight.Broken))
         {
             if (flight.Queue != want.Queue || !_preemptible.TryGetValue(flight.Task, out var victim)) return null;
-            if (!_rules.MayPutOff(preemptor, victim, now.At)) return null;
+            if (!_rules.MayPreempt(preemptor, victim) || _rules.ProtectedUntil(preemptor, victim) > now.At) return null;
             victims.Add(victim.Task);
         }
 

@@ -98,7 +98,7 @@ internal sealed class NodeTimes(
 
         void Take(TaskId task)
         {
-            if (flights.TryGetValue(task, out var flight) && (flight.IsPutOff || flight.Broken)) return;
+            if (flights.TryGetValue(task, out var flight) && flight.IsLeaving) return;
             Amounts.Add(free, flight?.Amounts ?? Tried.GetValueOrDefault(task, []), -1);
         }
     }

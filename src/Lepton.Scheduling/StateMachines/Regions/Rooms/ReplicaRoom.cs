@@ -54,7 +54,12 @@ internal sealed class ReplicaRoom(RegionBooks books)
     public TimeSpan Replace(JobId replaced, TaskId successor, Effects effects)
     {
         var flights = FlightsOf(replaced);
-        foreach (var flight in flights) flight.IsPutOff = true;
+        foreach (var flight in flights)
+        {
+            flight.IsPutOff = true;
+            books.Flights.SetLeaving(flight, true);
+        }
+
         var (first, template) = (new TaskId(replaced, 0), flights[0].Template);
         var cancel = new CancelTask(first, $"Its successor {successor} takes its capacity.", false, flights[0].Tenant);
         effects.Send(Address.Of(first), cancel, SendMode.UntilAnswered);

@@ -1,5 +1,6 @@
 using Lepton.Model;
 using Lepton.Scheduling.Placement;
+using Lepton.Scheduling.Queueing.FairShare;
 using Lepton.Scheduling.Queueing.Reserving;
 using Lepton.Scheduling.Shell;
 using Lepton.Scheduling.StateMachines.Regions.Books;
@@ -16,13 +17,42 @@ internal sealed class Reserver(RegionBooks books, RoomKeeper keeper)
     private readonly ReservationBook<TaskId> _rooms = keeper.Rooms;
     private readonly NodeTimes _times = keeper.Times;
     private readonly Conflicts _conflicts = keeper.Conflicts;
+
+    /// <summary>The first reservation of each queue in this pass. Each queue gets one, whatever the limit.</summary>
+    private Dictionary<int, First> _firsts = [];
+    private Dictionary<int, First> _firstsBefore = [];
+    private readonly HashSet<TaskId> _overdue = [];
     private DateTimeOffset _improveAt;
     private bool _improves;
     private int _countAtBegin;
 
+    /// <summary>Some reservation binds all queues from the start of the pass, because its job was overtaken.</summary>
+    public bool HasOverdue => _overdue.Count > 0;
+
+    /// <summary>Notes that a queue has started a task, perhaps one behind its first reservation.</summary>
+    public void Started(int queue)
+    {
+        if (_firsts.Count > 0 && _firsts.TryGetValue(queue, out var first))
+        {
+            _firsts[queue] = first with { IsOvertaken = true };
+        }
+    }
+
     public void Begin(Moment now)
     {
         _countAtBegin = _rooms.Count;
+        (_firsts, _firstsBefore) = (_firstsBefore, _firsts);
+        _firsts.Clear();
+
+        // Queues that go earlier take reserved capacity. Its own queue would then start only smaller tasks for ever.
+        _overdue.Clear();
+        foreach (var first in _firstsBefore.Values)
+        {
+            if (!first.IsOvertaken || first.Promised >= now.At.Ticks || !_rooms.TryGet(first.Task, out _)) continue;
+            _rooms.Keep(first.Task);
+            _overdue.Add(first.Task);
+        }
+
         _improves = now.At >= _improveAt;
         if (_improves || _rooms.Count == 0) _improveAt = now.At + s_improveEvery;
     }
@@ -56,8 +86,12 @@ internal sealed class Reserver(RegionBooks books, RoomKeeper keeper)
 
         if (old is null || (old.Count == asker.Members && !_rooms.TryGet(asker.Task, out _)))
         {
-            if (_rooms.Count >= books.Settings.Reservations && _rooms.TryLast(out var last)) keeper.Leave(last);
-            if (_rooms.Count >= books.Settings.Reservations) return;
+            if (_rooms.Count - _rooms.Held >= books.Settings.Reservations)
+            {
+                if (LastThatMayGo(asker.Queue) is { } last) keeper.Leave(last);
+                else if (_firsts.ContainsKey(asker.Queue)) return;
+            }
+
             shape = Soonest(models, shape, asker, now);
             var duration = asker.Bound?.Ticks ?? CapacityProfile.Never;
             var (amounts, limits) = (books.Desk.AmountsOf(shape), _conflicts.LimitsBeside(shape, asker.Task, now));
@@ -68,6 +102,18 @@ internal sealed class Reserver(RegionBooks books, RoomKeeper keeper)
                 keeper.HoldBack(room);
                 books.Foretold.Say(asker.Task, new DateTimeOffset(room.Start, TimeSpan.Zero), now.At);
             }
+        }
+
+        if (_rooms.TryGet(asker.Task, out var own))
+        {
+            var known = _firstsBefore.TryGetValue(asker.Queue, out var first) && first.Task == asker.Task;
+            var isOwned = books.Desk.Quotas.Owns(asker.Queue, Amounts.Times(own.Amounts, own.Count));
+            if (!_firsts.TryGetValue(asker.Queue, out var ahead) || (isOwned && !ahead.IsOwned))
+            {
+                _firsts[asker.Queue] = known ? first : new(asker.Task, own.Start, isOwned, false);
+            }
+
+            if (own != old) DropOutranked(asker.Task, own);
         }
 
         books.Agenda.WakeFor(now.At + RoomKeeper.SearchEvery);
@@ -91,6 +137,34 @@ internal sealed class Reserver(RegionBooks books, RoomKeeper keeper)
         }
     }
 
+    /// <summary>Whether a task goes before an older reservation: by priority, or as the owner of the quota.</summary>
+    public bool Outranks(TaskId task, TaskId holder)
+    {
+        var queue = books.QueueOf(task);
+        if (queue == books.QueueOf(holder)) return books.PriorityOf(task) > books.PriorityOf(holder);
+        return books.Desk.Find(queue) is >= 0 and var number && books.Desk.Quotas.MetersAny(number)
+            && _rooms.TryGet(holder, out var theirs)
+            && books.Neighbours.PendingShape(task) is { } shape
+            && YieldsTo(holder, theirs, number, books.Desk.AmountsOf(shape));
+    }
+
+    /// <summary>Whether a reservation needs borrowed quota, while a request of the same cohort needs none.</summary>
+    public bool YieldsTo(TaskId holder, Reservation reservation, int queue, long[] amounts)
+    {
+        var (tree, quotas) = (books.Desk.Tree, books.Desk.Quotas);
+        if (!quotas.MetersAny(queue) || books.Desk.Find(books.QueueOf(holder)) is not (>= 0 and var theirs))
+        {
+            return false;
+        }
+
+        var reserved = Amounts.Times(reservation.Amounts, reservation.Count);
+
+        // An overtaken job counts as an owner if only later tasks of its own queue make it borrow.
+        if (_overdue.Contains(holder) && quotas.Owns(theirs, reserved)) return false;
+        return tree.TopOf(theirs) == tree.TopOf(queue) && !quotas.WouldBorrowAcross(queue, theirs, amounts)
+            && quotas.WouldBorrowAcross(theirs, queue, reserved);
+    }
+
     /// <summary>When so many tasks could start without delaying a reservation; null if that is unknown.</summary>
     public long? When(TaskShape shape, TaskId task, int members, TimeSpan? bound, Moment now) => _rooms.When(
         books.Desk.AmountsOf(shape),
@@ -100,6 +174,25 @@ internal sealed class Reserver(RegionBooks books, RoomKeeper keeper)
         number => NodeFit.CouldEverFit(shape, _ledger.Nodes[number]) && !keeper.Standby.IsHeld(number),
         members,
         _conflicts.LimitsBeside(shape, task, now));
+
+    /// <summary>The newest reservation whose turn has not come, unless it is the only one of another queue.</summary>
+    private TaskId? LastThatMayGo(int queue)
+    {
+        var counts = _rooms.All.Where(room => !room.Value.IsHeld).CountBy(
+            room => books.QueueOf(room.Key)).ToDictionary();
+        return _rooms.Unconfirmed.Cast<TaskId?>().LastOrDefault(task =>
+            books.QueueOf(task!.Value) is var name && (counts[name] > 1 || name == books.Desk.Tree.NameOf(queue)));
+    }
+
+    /// <summary>
+    /// Drops the older reservations on a task's nodes that it outranks. They reserve again behind it.
+    /// </summary>
+    private void DropOutranked(TaskId task, Reservation own)
+    {
+        var outranked = own.Pieces.SelectMany(piece => _rooms.HoldersOn(piece.Node))
+            .Where(other => !_rooms.Counts(other) && _rooms.IsAhead(other, task) && Outranks(task, other));
+        foreach (var other in outranked.ToList()) keeper.Leave(other);
+    }
 
     /// <summary>Drops the reservations of later jobs behind which that of an overdue job has slipped.</summary>
     /// <returns>The overdue job's reservation, or null if nothing was dropped.</returns>
@@ -135,4 +228,10 @@ internal sealed class Reserver(RegionBooks books, RoomKeeper keeper)
         keeper.HoldBack(before);
         if (_rooms.TryGet(task, out var room)) keeper.HoldBack(room);
     }
+
+    /// <param name="Promised">The ticks at which its first reservation was to begin.</param>
+    /// <param name="IsOwned">
+    /// Its queue's own quota could hold it. Such a job counts before one that must borrow.
+    /// </param>
+    private readonly record struct First(TaskId Task, long Promised, bool IsOwned, bool IsOvertaken);
 }

@@ -3,7 +3,6 @@ using Lepton.Model;
 using Lepton.Scheduling.Placement;
 using Lepton.Scheduling.Placement.Neighbours;
 using Lepton.Scheduling.Queueing.FairShare;
-using Lepton.Scheduling.Queueing.Preempting;
 using Lepton.Scheduling.Queueing.Reserving;
 using Lepton.Scheduling.Shell;
 using Lepton.Scheduling.StateMachines.Regions.Books;
@@ -18,16 +17,17 @@ namespace Lepton.Scheduling.StateMachines.Regions.Rooms;
 /// </summary>
 internal sealed class RoomKeeper
 {
-    /// <summary>
-    /// Pause between searches for better room, and after a pass that searched for somebody to put off.
-    /// </summary>
+    /// <summary>Pause between searches for better room.</summary>
     public static readonly TimeSpan SearchEvery = TimeSpan.FromSeconds(1);
 
     /// <summary>Kinds of resource that reservations look at.</summary>
     private const int ReservedKinds = 32;
 
-    /// <summary>Tasks for which room is looked for in one pass: the first ones that find none.</summary>
+    /// <summary>Tasks for which a reservation is tried in one pass. Preemption does not count here.</summary>
     private const int AsksPerPass = 64;
+
+    /// <summary>So many tasks of each queue may ask even if other queues have used up the asks of the pass.</summary>
+    private const int AsksPerQueue = 4;
 
     /// <summary>Nodes passed by for one task before it waits for the next pass.</summary>
     private const int PassedBy = 16;
@@ -41,16 +41,20 @@ internal sealed class RoomKeeper
     private readonly Neighbourhood _near;
     private readonly FlightBook _flights;
     private readonly RegionPicker _picker;
-    private readonly ReservationBook<TaskId> _rooms = new(ReservedKinds);
+    private readonly ReservationBook<TaskId> _rooms;
     private readonly NodeTimes _times;
     private readonly Conflicts _conflicts;
     private readonly StandbyKeeper _standby;
     private readonly RunningWork _work;
-    private readonly PutOffs _putOffs;
+    private readonly Preemptions _preemptions;
+    private readonly QuotaReserver _quota;
     private readonly Unplaced _unplaced;
 
-    /// <summary>Until when nodes are kept for tasks for which others were put off.</summary>
-    private readonly Dictionary<TaskId, DateTimeOffset> _holds = [];
+    /// <summary>Until when nodes and quota are held for tasks that are about to start.</summary>
+    private readonly SortedDictionary<TaskId, (DateTimeOffset Until, Preemption? Preemption)> _holds = [];
+
+    /// <summary>The highest index of each job that had a hold when the pass began.</summary>
+    private readonly Dictionary<JobId, int> _lastHeld = [];
 
     /// <summary>
     /// Shapes that found no room in front of reservations in this pass, and until when they would have run: who runs
@@ -61,6 +65,7 @@ internal sealed class RoomKeeper
     /// <summary>Tasks that run elsewhere and are about to come: room is kept for them though they do not wait here.</summary>
     private readonly HashSet<TaskId> _expected = [];
     private readonly List<(TaskShape Shape, Asker Asker)> _unserved = [];
+    private readonly Dictionary<int, int> _asksOf = [];
     private int _asks;
     private int _roomsLayout = -1;
     private bool _holdsBack;
@@ -70,15 +75,16 @@ internal sealed class RoomKeeper
         (_books, _self, _agenda, _ledger) = (books, books.Self, books.Agenda, books.Ledger);
         (_desk, _neighbours, _near, _flights) = (books.Desk, books.Neighbours, books.Near, books.Flights);
         _picker = books.Picker;
+        _rooms = new(ReservedKinds) { Outranks = (first, second) => Reserver!.Outranks(first, second) };
         _times = new NodeTimes(_ledger, _desk, books.Flights.ByTask);
         _unplaced = new Unplaced(books);
         _conflicts = new Conflicts(books, _rooms, _times);
         Models = new GangModels(books, _conflicts);
         _standby = new StandbyKeeper(books, _conflicts);
         Reserver = new Reserver(books, this);
-        var (search, yields) = Rules();
-        _work = new RunningWork(books) { Counting = yields };
-        _putOffs = new PutOffs(books, orders, _rooms, _conflicts, _times, _work, Models) { Search = search };
+        _work = new RunningWork(books);
+        _preemptions = new Preemptions(books, orders, this);
+        _quota = new QuotaReserver(books, this);
     }
 
     public ReservationBook<TaskId> Rooms => _rooms;
@@ -97,7 +103,11 @@ internal sealed class RoomKeeper
 
     public Unplaced Unplaced => _unplaced;
 
-    public VictimSearch Search => _putOffs.Search;
+    public PreemptionSearches Searches => _preemptions.Searches;
+
+    /// <summary>The waiting tasks for which others are preempted.</summary>
+    public IEnumerable<(TaskId Task, Preemption Preemption)> Preemptions =>
+        _holds.Where(hold => hold.Value.Preemption is not null).Select(hold => (hold.Key, hold.Value.Preemption!));
 
     /// <summary>Those who asked for room in the newest pass, and for whom nobody is put off.</summary>
     public IReadOnlyList<(TaskShape Shape, Asker Asker)> Unserved => _unserved;
@@ -110,15 +120,19 @@ internal sealed class RoomKeeper
     /// <summary>The region has other queues or settings. Reservations stay.</summary>
     public void Renew()
     {
-        (_putOffs.Search, _work.Counting) = Rules();
+        // Preemptions know their queue by its number. Their tasks ask again, and then wait for the same victims.
+        foreach (var (task, _) in Preemptions.ToList()) Leave(task);
+        _preemptions.Renew();
+        _quota.Forget();
         _standby.Renew();
         _holdsBack = true;      // nodes that were on standby are looked at once more
     }
 
     public void Begin(Moment now)
     {
-        _putOffs.Begin(now);
         _asks = AsksPerPass;
+        _asksOf.Clear();
+        _lastHeld.Clear();
         _standby.BeginPass();
         _turnedAway.Clear();
         _unserved.Clear();
@@ -126,6 +140,7 @@ internal sealed class RoomKeeper
         if (_roomsLayout != _ledger.Layout)     // nodes have other numbers now
         {
             _rooms.Clear();
+            foreach (var task in _holds.Keys.ToList()) Leave(task);
             _standby.Renumber();
         }
 
@@ -133,13 +148,21 @@ internal sealed class RoomKeeper
         _rooms.BeginPass();
         foreach (var (task, _) in _rooms.All.ToArray())
         {
-            var isLate = _holds.TryGetValue(task, out var until) && until <= now.At;
+            var isLate = _holds.TryGetValue(task, out var hold) && hold.Until <= now.At;
             var isExpected = _expected.Contains(task);
             if (isLate && !isExpected) ForgetStops(task);
             if (isLate || (!isExpected && _neighbours.PendingShape(task) is null)) Leave(task);
         }
 
+        foreach (var (task, (until, preemption)) in _holds)
+        {
+            _lastHeld[task.Job] = task.Index;
+            _agenda.WakeFor(preemption?.ReviewAt > now.At ? preemption.ReviewAt.Value : until);
+        }
+
         Reserver.Begin(now);
+        _quota.Begin(now);
+        _preemptions.Begin(now);
         if (_rooms.Count == 0 && _standby.IsOff && !_holdsBack) return;
         _standby.Choose();
         _holdsBack = false;
@@ -157,7 +180,15 @@ internal sealed class RoomKeeper
 
     public void Leave(TaskId task)
     {
-        _holds.Remove(task);
+        if (_holds.Count > 0 && _holds.Remove(task, out var hold))
+        {
+            _books.ReservedQuota.Release(task);
+            foreach (var victim in hold.Preemption?.Victims ?? [])
+            {
+                _flights.SetLeaving(victim, victim.IsPutOff || victim.Broken);
+            }
+        }
+
         _expected.Remove(task);
         if (!_rooms.TryGet(task, out var room)) return;
         _rooms.Release(task);
@@ -167,6 +198,24 @@ internal sealed class RoomKeeper
     /// <summary>Whether a task's nodes are held for an imminent start, and not merely reserved.</summary>
     public bool IsHold(TaskId task) => _holds.ContainsKey(task);
 
+    /// <summary>Whether a later task of the same job has a hold, so that a pass must not skip it.</summary>
+    public bool HoldsLater(TaskId task) => _lastHeld.Count > 0 && _lastHeld.GetValueOrDefault(task.Job) > task.Index;
+
+    public Preemption? PreemptionOf(TaskId task) => _holds.GetValueOrDefault(task).Preemption;
+
+    /// <summary>Ends the holds of equal tasks that are due for review, and those that count on their victims.</summary>
+    public void LeaveDue(PreemptionRequest request, Moment now)
+    {
+        var due = Preemptions.Where(
+            one => one.Preemption.ReviewAt <= now.At && one.Preemption.Request == request).ToList();
+        if (due.Exists(one => one.Preemption.StopAt is not null))
+        {
+            due.AddRange(Preemptions.Where(one => one.Preemption.Victims.Count == 0));
+        }
+
+        foreach (var (task, _) in due) Leave(task);
+    }
+
     /// <summary>Keeps room for a task that runs elsewhere and is about to come.</summary>
     public void Expect(TaskId task, ImmutableArray<Piece> pieces, long[] amounts, DateTimeOffset until, Moment now)
     {
@@ -175,13 +224,21 @@ internal sealed class RoomKeeper
         _expected.Add(task);
     }
 
-    /// <summary>Keeps nodes for somebody who waits, while others leave them.</summary>
-    public void Hold(TaskId task, ImmutableArray<Piece> pieces, long[] amounts, DateTimeOffset until, Moment now)
+    /// <summary>Keeps nodes and quota for somebody who waits, while others leave them.</summary>
+    public void Hold(
+        TaskId task, ImmutableArray<Piece> pieces, long[] amounts, DateTimeOffset until, Moment now,
+        Preemption? preemption = null)
     {
         Leave(task);
         _rooms.Hold(task, pieces, amounts, CapacityProfile.Never, now.At.Ticks);
-        _holds[task] = until;
-        if (_rooms.TryGet(task, out var room)) HoldBack(room);
+        _holds[task] = (until, preemption);
+        _agenda.WakeFor(preemption?.ReviewAt ?? until);
+        if (!_rooms.TryGet(task, out var room)) return;
+        HoldBack(room);
+        var shape = _neighbours.PendingShape(task) ?? _flights.Find(task)?.Shape;
+        if (shape is null || _desk.Find(_books.QueueOf(task)) is not (>= 0 and var queue)) return;
+        var quota = preemption?.Found.Quota ?? Amounts.Times(amounts, room.Count);
+        _books.ReservedQuota.Add(new(task, queue, shape, quota) { Victims = preemption?.Victims ?? [] });
     }
 
     /// <summary>The capacity that was freed or is kept for a task; null if it has at most a reservation.</summary>
@@ -205,19 +262,22 @@ internal sealed class RoomKeeper
         var end = Conflicts.EndOf(asker, now);
         var mine = _rooms.TryGet(asker.Task, out var room);
         if (onlyMine && !mine) return Choice.Nowhere;
-        var isPlain = !mine && !asker.LostItsPlace && !_near.IsOn;
-        if (isPlain && _turnedAway.TryGetValue(shape, out var before) && before.Loosened == _rooms.Loosened
-            && before.End <= end)
-        {
-            return Choice.Nowhere;
-        }
 
+        // A task for which others were preempted looks at its own nodes, and at the rest like any other task.
+        var preemption = mine && _holds.Count > 0 ? PreemptionOf(asker.Task) : null;
+        var isPlain = (!mine || preemption is not null) && !onlyMine && !asker.LostItsPlace && !_near.IsOn;
+        var isTurnedAway = isPlain && _turnedAway.TryGetValue(shape, out var before)
+            && before.Loosened == _rooms.Loosened && before.End <= end;
+        if (isTurnedAway && !mine) return Choice.Nowhere;
         var keepers = _conflicts.KeptFrom(shape, asker, end, now);
         var amounts = _desk.AmountsOf(shape);
         var site = shape.Neighbours is { IsStill: true, Site: { CountsHeld: true } settled } ? settled : null;
         var best = Choice.Nowhere;
-        foreach (var node in _ledger.Nodes)
+        var own = preemption is null ? 0 : room!.Pieces.Length;
+        var count = own + (isTurnedAway || (own > 0 && onlyMine) ? 0 : _ledger.Nodes.Count);
+        for (var i = 0; i < count; i++)
         {
+            var node = _ledger.Nodes[i < own ? room!.Pieces[i].Node : i - own];
             if (node.HeldFor is null || (_standby.IsHeld(node.Number) && !asker.LostItsPlace)
                 || !node.Free.Fits(shape.Demand.Capacity) || (on is not null && node.Id != on))
             {
@@ -229,7 +289,10 @@ internal sealed class RoomKeeper
 
             // Its own room may be for another choice of devices than its first.
             var asked = isMine ? room!.Amounts : amounts;
-            if (!_rooms.Admits(node.Number, asked, now.At.Ticks, end, _times, asker.Task, isMine)) continue;
+            var fits = preemption is null || !isMine
+                ? _rooms.Admits(node.Number, asked, now.At.Ticks, end, _times, asker.Task, isMine)
+                : FitsBesideHolds(node, asker.Task, asked);
+            if (!fits) continue;
             if (!_conflicts.MayStandOn(node, keepers)) continue;
             var choice = _picker.PickHeld(shape, node);
             if (choice.IsNowhere) continue;
@@ -237,10 +300,29 @@ internal sealed class RoomKeeper
             if (best.IsNowhere || OrderOf(choice).CompareTo(OrderOf(best)) < 0) best = choice;
         }
 
-        if (isPlain && best.IsNowhere) _turnedAway[shape] = (_rooms.Loosened, end);
+        if (isPlain && !isTurnedAway && best.IsNowhere) _turnedAway[shape] = (_rooms.Loosened, end);
         return best;
 
         ((int, int)?, float?) OrderOf(Choice place) => (place.WayOf(shape)?.Order, -site?.Score(place.Node!));
+    }
+
+    /// <summary>Other holds on the node count only as far as their own victims do not cover them.</summary>
+    private bool FitsBesideHolds(NodeEntry node, TaskId task, long[] asked)
+    {
+        var free = _times.FreeOn(node);
+        foreach (var holder in _rooms.HoldersOn(node.Number))
+        {
+            if (holder == task || !_rooms.TryGet(holder, out var room) || !room.IsHeld) continue;
+            long[] needed = [.. Amounts.Times(room.Amounts, room.CountOn(node.Number))];
+            foreach (var victim in PreemptionOf(holder)?.Victims ?? [])
+            {
+                if (victim.Node == node.Id && victim.IsLeaving) Amounts.Add(needed, victim.Amounts!, -1);
+            }
+
+            Amounts.Add(free, Array.ConvertAll(needed, amount => Math.Max(0, amount)), -1);
+        }
+
+        return Amounts.Fitting(asked, free, 1) == 1;
     }
 
     public bool MustKeepApart(Choice choice) => choice.Node is not null && _near.IsOn && _rooms.Count > 0;
@@ -272,7 +354,7 @@ internal sealed class RoomKeeper
 
     /// <summary>A region that is full and would put others off for tasks for which nobody is put off here.</summary>
     public Peer? PickYielding(TaskShape shape, Asker asker, ImmutableArray<RegionId> refusers, Moment now) =>
-        _holds.ContainsKey(asker.Task) || shape.PinnedTo is not null
+        (IsHold(asker.Task) && PreemptionOf(asker.Task)?.StopAt is null) || shape.PinnedTo is not null
         || _books.KeepsFailing(asker.Task, asker.Members) ? null
         : _picker.PickYielding(
             shape, asker.Members, new Claim(_desk.Tree.NameOf(asker.Queue), asker.Priority), refusers, now.At);
@@ -291,7 +373,13 @@ internal sealed class RoomKeeper
         return StartGates.Allows(_books, candidate, now).IsHeld;
     }
 
-    public bool MayAskForRoom(TaskShape shape) => _asks > 0 && shape.Allows(_self) && _books.CouldEverFitHere(shape);
+    public bool MayAskForRoom(TaskShape shape, int queue) =>
+        (_asks > 0 || _asksOf.GetValueOrDefault(queue) < AsksPerQueue) && MayBeHere(shape);
+
+    /// <summary>Reclaims quota for a task beyond the minimum of its array. True if capacity is held for it.</summary>
+    public bool Reclaim(TaskShape shape, Asker asker, Moment now, Effects effects) =>
+        MayBeHere(shape) && !_books.Admission.IsClosedTo(shape) && !_books.KeepsFailing(asker.Task, 1)
+        && _preemptions.For(shape, asker, onlyReclaims: true, now, effects);
 
     /// <summary>A task that nobody is put off for still gets a node on standby when no other would ever do.</summary>
     public void NeedStandby(TaskShape shape, Moment now) => _standby.Need(shape, 1, now);
@@ -300,34 +388,49 @@ internal sealed class RoomKeeper
     /// It found no room anywhere: others are put off for it, or the first room there will be is kept for it.
     /// </summary>
     /// <param name="admitted">What of it its queue has quota for; null: nothing.</param>
-    /// <returns>
-    /// True when work beyond the minimum of elastic tasks gives way: there may be more of it for the next one that asks.
-    /// </returns>
+    /// <returns>True when capacity is held for it: more may be freed for the next one that asks.</returns>
     public bool AskForRoom(TaskShape asked, TaskShape? admitted, Asker asker, Moment now, Effects effects)
     {
         if (_books.Admission.IsClosedTo(asked)) return false;
         var models = NoteUnplaced(asked, admitted, asker, now);
-        if (!MayAskForRoom(admitted ?? asked)) return false;
+        if (!MayBeHere(admitted ?? asked)) return false;
         var kept = models.Length > 1 && _rooms.TryGet(asker.Task, out var own)
             ? Array.Find(models, model => Models.IsFor(own, model))
             : null;
         var (shape, hasQuota) = (kept ?? models.FirstOrDefault(asked), models.Length > 0);
-        if (hasQuota) _standby.Need(shape, asker.Members, now);
-        _asks--;
-        if (_holds.ContainsKey(asker.Task)) return _putOffs.HaveSurplus;
+        var mayAsk = MayAskForRoom(admitted ?? asked, asker.Queue) || _rooms.TryGet(asker.Task, out _);
+        if (hasQuota && mayAsk) _standby.Need(shape, asker.Members, now);
         var mayStopOthers = !_books.KeepsFailing(asker.Task, asker.Members);
-        if (mayStopOthers && _putOffs.For(asked, asker, now, effects) is { } made)
+        var isHeld = mayStopOthers ? _preemptions.For(asked, asker, false, now, effects) : IsHold(asker.Task);
+
+        // Moving other tasks may help sooner than victims that are still protected.
+        var waits = !isHeld || PreemptionOf(asker.Task)?.StopAt is not null;
+        if (waits && mayAsk && mayStopOthers && hasQuota && now.At - asker.Since >= Settings.ReserveAfter
+            && _unserved.Count < AsksPerPass)
         {
-            DropReservations(made.Pieces);
-            Hold(asker.Task, made.Pieces, made.Amounts, made.Until, now);
-            foreach (var gang in made.Smaller) Expect(gang.First, gang.Pieces, gang.Amounts, made.Until, now);
-            return _putOffs.HaveSurplus;
+            _unserved.Add((shape, asker));
         }
 
-        if (mayStopOthers && hasQuota && now.At - asker.Since >= Settings.ReserveAfter) _unserved.Add((shape, asker));
-        if (hasQuota && Settings.Reservations > 0) Reserver.Reserve(asked, shape, models, asker, now);
+        if (isHeld) return true;
+        if (mayAsk)
+        {
+            (_asks, _asksOf[asker.Queue]) = (_asks - 1, _asksOf.GetValueOrDefault(asker.Queue) + 1);
+            if (hasQuota && Settings.Reservations > 0) Reserver.Reserve(asked, shape, models, asker, now);
+        }
+
+        // Tasks that backfill may take its quota for a while. It keeps its nodes if they return that in time.
+        var quotaAt = mayStopOthers ? _quota.Reserve(asked, asker, hasQuota, now) : null;
+        if (!hasQuota && _rooms.TryGet(asker.Task, out var reserved) && quotaAt <= reserved.Start)
+        {
+            var model = Array.Find(
+                Models.Awaited(asked, asker.Queue, asker.Members, now), one => Models.IsFor(reserved, one));
+            Reserver.Reserve(asked, model ?? asked, (model ?? asked).Alone, asker, now);
+        }
+
         return false;
     }
+
+    private bool MayBeHere(TaskShape shape) => shape.Allows(_self) && _books.CouldEverFitHere(shape);
 
     /// <summary>Notes the models that a task or gang waits for, and returns those for which it has quota.</summary>
     private TaskShape[] NoteUnplaced(TaskShape asked, TaskShape? admitted, Asker asker, Moment now)
@@ -363,12 +466,6 @@ internal sealed class RoomKeeper
         }
     }
 
-    private (VictimSearch Search, YieldCount Yields) Rules()
-    {
-        var rules = new PreemptionRules(_desk.Tree, _desk.Quotas, Settings.MinimumRun);
-        return (new(_desk.Tree, _desk.Quotas, rules), new(_desk.Tree, _desk.Quotas, rules));
-    }
-
     private void HoldBack(NodeEntry node)
     {
         var holders = _rooms.HoldersOn(node.Number);
@@ -391,6 +488,12 @@ internal sealed class RoomKeeper
     private void ForgetStops(TaskId preemptor)
     {
         if (!_rooms.TryGet(preemptor, out var room)) return;
-        foreach (var flight in _flights.Values) flight.IsPutOff &= flight.Node is not { } at || !IsOn(room, at);
+        var stopped = PreemptionOf(preemptor)?.Victims
+            ?? [.. _flights.Values.Where(flight => flight.IsPutOff && flight.Node is { } at && IsOn(room, at))];
+        foreach (var flight in stopped)
+        {
+            flight.IsPutOff = false;
+            _flights.SetLeaving(flight, flight.Broken);
+        }
     }
 }

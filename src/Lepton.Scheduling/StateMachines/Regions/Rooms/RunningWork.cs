@@ -16,11 +16,11 @@ internal sealed class RunningWork(RegionBooks books)
     private readonly PeerBook _peers = books.Peers;
     private readonly FlightBook _flights = books.Flights;
 
-    /// <summary>Counts by the rules of the queues as they are.</summary>
-    public required YieldCount Counting { get; set; }
+    private YieldCount Counting =>
+        new(books.Desk.Tree, books.Desk.Quotas, new(books.Desk.Tree, books.Settings.MinimumRun));
 
     /// <summary>What could be put off: everything that holds a node here and was not told to stop yet.</summary>
-    /// <param name="now">Elastic gangs that may change their size by then are listed by members, too; null: none is.</param>
+    /// <param name="now">Null: elastic gangs are not listed by their members, and nothing counts as idle.</param>
     public List<RunningTask> Running(Moment? now = null)
     {
         var running = new List<RunningTask>(_flights.Values.Count);
@@ -37,18 +37,27 @@ internal sealed class RunningWork(RegionBooks books)
             }
             else if (AsVictim(flight, elastic is null ? null : ArrayOf(flight) is { } array ? elastic[array] : null) is { } task)
             {
-                running.Add(task);
+                running.Add(IsIdle(flight, now) ? task with { IsIdle = true } : task);
             }
         }
 
         foreach (var members in gangs.Values)
         {
-            var surplus = now is { } moment ? SurplusOf(members, moment) : null;
-            if (AsVictim(members) is { } gang) running.Add(surplus is null ? gang : gang with { Surplus = surplus });
+            var surplus = now is null ? null : SurplusOf(members);
+            if (AsVictim(members) is { } gang)
+            {
+                running.Add(gang with
+                {
+                    Surplus = surplus,
+                    IsIdle = members.TrueForAll(one => IsIdle(one, now)),
+                    MinimumMembers = surplus is null ? null : members.Count - surplus.Count,
+                });
+            }
+
             if (surplus is null) continue;
             foreach (var member in members)
             {
-                if (AsVictim(member, surplus) is { } part) running.Add(part with { MayBePutOff = false });
+                if (AsVictim(member, surplus) is { } part) running.Add(part with { IsPreemptible = false });
             }
         }
 
@@ -71,6 +80,10 @@ internal sealed class RunningWork(RegionBooks books)
             Peer.DeviceMilli(each.Flight.Shape.Demand))),
         now.At);
 
+    private bool IsIdle(Flight flight, Moment? now) =>
+        now is { At: var at } && flight.EntryIn(_ledger)?.Devices.HasQuiet == true
+        && at - DevicesAtWork.Of(flight, _ledger, at)?.IdleSince >= DeviceActivity.IdleAfter;
+
     /// <summary>What each elastic array runs beyond its minimum, less what was told to stop.</summary>
     private Dictionary<FreshGroup, Surplus> SurplusNow()
     {
@@ -82,17 +95,17 @@ internal sealed class RunningWork(RegionBooks books)
 
         foreach (var flight in _flights.Values)
         {
-            if ((flight.IsPutOff || flight.Broken) && ArrayOf(flight) is { } array) surplus[array].Count--;
+            if (flight.IsLeaving && ArrayOf(flight) is { } array) surplus[array].Count--;
         }
 
         return surplus;
     }
 
-    /// <summary>What an elastic gang has beyond its minimum; null: nothing, or it keeps its size for now.</summary>
-    private Surplus? SurplusOf(List<Flight> members, Moment now) =>
+    /// <summary>What an elastic gang has beyond its minimum; null: nothing.</summary>
+    private Surplus? SurplusOf(List<Flight> members) =>
         members[0].Template.IsElasticGang && ElasticGang.TryRead(books, members, out var gang)
-            && members.Count > gang.Range.Min && gang.MayResizeAt <= now.At
-            ? new Surplus { Count = members.Count - gang.Range.Min }
+            && members.Count > gang.Range.Min && !members.Exists(one => one.IsLeaving)
+            ? new Surplus { Count = members.Count - gang.Range.Min, From = gang.MayResizeAt }
             : null;
 
     /// <summary>The elastic array of an own task; null: it is of none.</summary>
@@ -103,11 +116,11 @@ internal sealed class RunningWork(RegionBooks books)
 
     private RunningTask? AsVictim(Flight flight, Surplus? surplus = null)
     {
-        if (flight.Attempt == 0 || flight.IsPutOff || flight.Broken) return null;
+        if (flight.Attempt == 0 || flight.IsLeaving) return null;
         if (!flight.Preemptible && surplus is null) return null;
         if (flight.Amounts is null || flight.EntryIn(_ledger) is not { } entry) return null;
         var victim = flight.AsVictim(entry.Number);
-        return surplus is null ? victim : victim with { Surplus = surplus, MayBePutOff = flight.Preemptible };
+        return surplus is null ? victim : victim with { Surplus = surplus, IsPreemptible = flight.Preemptible };
     }
 
     /// <summary>The members that are not over; null when one of them may not be put off.</summary>
@@ -136,7 +149,6 @@ internal sealed class RunningWork(RegionBooks books)
         {
             StartedAt = parts.Max(p => p.StartedAt),
             SavedAt = parts.Exists(p => p.SavedAt is null) ? null : parts.Min(p => p.SavedAt),
-            TimesPutOff = parts.Max(p => p.TimesPutOff),
             Amounts = sum,
             Members = parts,
         };

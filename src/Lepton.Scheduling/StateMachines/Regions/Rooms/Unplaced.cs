@@ -47,6 +47,15 @@ internal sealed class Unplaced(RegionBooks books)
         return _wanted[node.Number] = false;
     }
 
+    /// <summary>Whether a task of this queue waits.</summary>
+    public bool HasAnyOf(int queue) => _all.Count > KindsLimit || _all.Keys.Any(waiting => waiting.Queue == queue);
+
+    /// <summary>Whether a task that has its quota waits for this node, and would not have to borrow.</summary>
+    public bool OwnerWaitsFor(NodeEntry node) => _all.Any(waiting => waiting.Value is { } shape
+        && NodeFit.CouldEverFit(shape, node)
+        && books.Admission.Charges(shape, waiting.Key.Queue, waiting.Key.Members)
+            .Any(amounts => !books.Desk.Quotas.WouldBorrow(waiting.Key.Queue, amounts)));
+
     /// <summary>Whether another queue waited for one of these nodes in the previous pass.</summary>
     public bool OtherQueueWaitsFor(NodeEntry[] nodes, int queue) => _before.Exists(other =>
         other.Queue != queue && other.Asked.Allows(books.Self)

@@ -1,8 +1,6 @@
 using Lepton.Model;
 using Lepton.Scheduling.Explaining;
 using Lepton.Scheduling.Placement;
-using Lepton.Scheduling.Queueing.FairShare;
-using Lepton.Scheduling.Queueing.Preempting;
 using Lepton.Scheduling.Queueing.Reserving;
 using Lepton.Scheduling.Shell;
 using Lepton.Scheduling.StateMachines.Regions.Books;
@@ -19,6 +17,7 @@ internal sealed class QueueAdvice(RegionBooks books, RoomKeeper keeper, ChangeTr
     public IEnumerable<Change> Changes(Wish wish, Moment now)
     {
         var queues = books.Desk.Tree.Queues
+            .Where(queue => Accepts(queue, wish))
             .Select(books.Desk.Tree.NameOf)
             .Where(name => name != wish.Queue)
             .Order(StringComparer.Ordinal);
@@ -35,9 +34,9 @@ internal sealed class QueueAdvice(RegionBooks books, RoomKeeper keeper, ChangeTr
             yield break;
         }
 
-        var raises = books.Admission.Claims(shape, number).Select(claim => LowestPriority(wish, claim, number, now));
-        if (raises.FirstOrDefault(change => change is not null) is { } raise) yield return raise;
-        if (wish.Members > 1 || books.Admission.Admit(shape, number) is not { } admitted) yield break;
+        if (keeper.IsNumbered && LowestPriority(wish, shape, number, now) is { } raise) yield return raise;
+        if (wish.Members > 1 || wish.Template.Replica is not null) yield break;
+        if (books.Admission.Admit(shape, number) is not { } admitted) yield break;
         long longest = 0;
         foreach (var node in books.Ledger.Nodes.Where(n => n.HeldFor is not null && !keeper.Standby.IsHeld(n.Number)))
         {
@@ -62,6 +61,11 @@ internal sealed class QueueAdvice(RegionBooks books, RoomKeeper keeper, ChangeTr
         }
     }
 
+    /// <summary>Whether a submit of the request to a queue would be accepted.</summary>
+    private bool Accepts(int queue, Wish wish) => books.Desk.Tree.SettingsOf(queue) is var settings
+        && settings.IsOpenTo(wish.Tenant) && (settings.Copies == 0 || settings.Name == wish.Queue)
+        && books.Desk.Tree.LimitsOf(queue).Refuse(wish.Priority, wish.Template, settings.Name, books.Self) is null;
+
     /// <summary>The lowest priority at which others of its queue would be put off for it.</summary>
     private Change? LowestPriority(Wish wish, TaskShape shape, int queue, Moment now)
     {
@@ -70,25 +74,13 @@ internal sealed class QueueAdvice(RegionBooks books, RoomKeeper keeper, ChangeTr
             .Where(r => r.Queue == queue && r.Priority >= wish.Priority && r.Priority < 100)
             .Select(r => r.Priority + 1)
             .Distinct()
+            .Where(priority => Accepts(queue, wish with { Priority = priority }))
             .Order();
         foreach (var priority in priorities)
         {
-            var nodes = books.Ledger.Nodes
-                .Where(
-                    n => n.Phase == NodePhase.Ready
-                        && !n.IsResting && n.HeldFor is null && NodeFit.CouldEverFit(shape, n))
-                .Select(n => (n.Number, keeper.Times.FreeOn(n)))
-                .ToList();
-            var amounts = Amounts.Times(books.Desk.AmountsOf(shape), wish.Members);
-            var preemptor = new Preemptor(queue, priority, amounts, wish.Members)
-            {
-                Limits = keeper.Conflicts.LimitsBeside(shape, wish.Task, now),
-            };
-            if (keeper.Search.Find(preemptor, running, nodes, books.Desk.Totals, now.At) is not { Tasks.Count: > 0 } found)
-            {
-                continue;
-            }
-
+            var asker = new Asker(
+                wish.Task, queue, priority, default, null, null, now.At, false) { Members = wish.Members };
+            if (keeper.Searches.Try(shape, asker, now) is not { Tasks.Count: > 0, Cost.ReadyAt: 0 } found) continue;
             var where = string.Join(", ", found.Pieces.Take(3).Select(p => books.Ledger.Nodes[p.Node].Id));
             return new(
                 Change.Part(100, 100 - (priority - wish.Priority)) + Change.Priority,

@@ -22,9 +22,8 @@ internal sealed class AssignmentSearch(RegionBooks books, RoomKeeper keeper, Mod
     /// <summary>The work done so far, in visits of a node.</summary>
     public long Steps { get; set; }
 
-    /// <param name="promised">Quota that other jobs of the queue are about to take, less what is being freed.</param>
     /// <returns>Null if nothing fits, or running work should stay as it is.</returns>
-    public Assignment? Find(Applicant who, long[] promised, Moment now)
+    public Assignment? Find(Applicant who, Moment now)
     {
         var all = options.Of(who.Shape);
         var cost = new AllocationCost(books, who, all, ranks.Left(who.Work, now));
@@ -42,7 +41,7 @@ internal sealed class AssignmentSearch(RegionBooks books, RoomKeeper keeper, Mod
         {
             Steps += StepsPerNode;
             if (option.Preference > preference || bound >= least) continue;
-            if (!capacities.TryGetValue(option, out var free)) capacities[option] = free = Read(option, who, promised);
+            if (!capacities.TryGetValue(option, out var free)) capacities[option] = free = Read(option, who);
             foreach (var found in Try(who, option, size, free, cost))
             {
                 if (found.Cost < least) (best, least, preference) = (found, found.Cost, option.Preference);
@@ -90,7 +89,7 @@ internal sealed class AssignmentSearch(RegionBooks books, RoomKeeper keeper, Mod
         return found;
     }
 
-    private ModelCapacity Read(ModelOption option, Applicant who, long[] promised)
+    private ModelCapacity Read(ModelOption option, Applicant who)
     {
         Steps += (long)StepsPerNode * option.Nodes.Length;
         var free = new OrderedDictionary<int, long[]>();
@@ -103,10 +102,9 @@ internal sealed class AssignmentSearch(RegionBooks books, RoomKeeper keeper, Mod
         var quota = new long[option.Amounts.Length];
         for (var kind = 0; kind < quota.Length; kind++)
         {
-            quota[kind] = Math.Min(long.MaxValue / 2, books.Desk.Quotas.Available(who.Queue, kind));
+            quota[kind] = Math.Min(long.MaxValue / 2, books.Desk.Quotas.Planned.Available(who.Queue, kind));
         }
 
-        Amounts.Add(quota, promised, -1);
         var capacity = new ModelCapacity(books, option.Amounts, free, quota);
         if (who.Running is { } running) capacity.Release(running);
         return capacity;

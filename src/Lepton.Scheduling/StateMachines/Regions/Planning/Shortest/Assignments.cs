@@ -1,5 +1,4 @@
 using Lepton.Model;
-using Lepton.Scheduling.Queueing.FairShare;
 using Lepton.Scheduling.Shell;
 using Lepton.Scheduling.StateMachines.Regions.Books;
 using Lepton.Scheduling.StateMachines.Regions.Orders;
@@ -14,12 +13,12 @@ internal sealed class Assignments(RegionBooks books, OrderDesk orders, RoomKeepe
     /// <summary>The search counts devices and does not match them, so a job may not fit what was freed.</summary>
     private static readonly TimeSpan s_pauseAfterFailure = TimeSpan.FromMinutes(10);
 
-    private readonly Dictionary<TaskId, (Assignment Assignment, int Queue, DateTimeOffset Until)> _open = [];
+    private readonly Dictionary<TaskId, (Assignment Assignment, DateTimeOffset Until)> _open = [];
     private readonly Dictionary<JobId, DateTimeOffset> _paused = [];
 
     public void BeginPass(Moment now)
     {
-        foreach (var (task, (_, _, until)) in _open)
+        foreach (var (task, (_, until)) in _open)
         {
             if (IsHeld(task)) books.Agenda.WakeFor(until);
             else _open.Remove(task);
@@ -36,20 +35,6 @@ internal sealed class Assignments(RegionBooks books, OrderDesk orders, RoomKeepe
     /// <summary>Whether the job recently did not fit what was freed for it. Nothing is stopped for it then.</summary>
     public bool IsPaused(JobId job) => _paused.ContainsKey(job);
 
-    /// <summary>The quota that the open assignments of a queue will take, less what their victims still hold.</summary>
-    public long[] Promised(int queue)
-    {
-        var sum = new long[books.Desk.Kinds.Count];
-        foreach (var (task, (assignment, of, _)) in _open)
-        {
-            if (of != queue || !IsHeld(task)) continue;
-            Amounts.Add(sum, assignment.Option.Amounts, assignment.Members);
-            foreach (var member in Stopping(assignment)) Amounts.Add(sum, member.Amounts ?? [], -1);
-        }
-
-        return sum;
-    }
-
     /// <summary>Without a hold, ordinary placement picks the nodes by topology and fragmentation.</summary>
     public bool NeedsHold(Assignment assignment) => assignment.Victims.Count > 0 || keeper.Rooms.Count > 0
         || assignment.Pieces.Any(piece => books.Ledger.Nodes[piece.Node].HeldAttempts.Any(IsLeaving));
@@ -58,7 +43,6 @@ internal sealed class Assignments(RegionBooks books, OrderDesk orders, RoomKeepe
     {
         foreach (var victim in assignment.Victims)
         {
-            foreach (var member in victim.Members) member.YieldsToOwnQueue = true;
             var stop = new StopProposal(victim.First.Task, $"preempted for {who.Task}, {why}") { For = who.Task };
             orders.Stop(stop, effects);
         }
@@ -74,7 +58,7 @@ internal sealed class Assignments(RegionBooks books, OrderDesk orders, RoomKeepe
         keeper.DropReservations(assignment.Pieces);
         if (who.Running is null) keeper.Hold(who.Task, assignment.Pieces, assignment.Option.Amounts, until, now);
         else keeper.Expect(who.Task, assignment.Pieces, assignment.Option.Amounts, until, now);
-        _open[who.Task] = (assignment, who.Queue, until);
+        _open[who.Task] = (assignment, until);
         books.Agenda.WakeFor(until);
     }
 
@@ -120,7 +104,7 @@ internal sealed class Assignments(RegionBooks books, OrderDesk orders, RoomKeepe
     public bool IsHeld(TaskId task) => keeper.Rooms.TryGet(task, out var room) && room.IsHeld;
 
     private bool IsLeaving(AttemptId attempt) =>
-        books.Flights.Find(attempt.Task) is not { IsPutOff: false, Broken: false } flight
+        books.Flights.Find(attempt.Task) is not { IsLeaving: false } flight
         || attempt.Number <= flight.After;
 
     private IEnumerable<Flight> Stopping(Assignment assignment) => assignment.Victims

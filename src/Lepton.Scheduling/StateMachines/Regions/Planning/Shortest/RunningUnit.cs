@@ -49,7 +49,7 @@ internal sealed record RunningUnit(List<Flight> Members, Workload Work, RestartP
 
         return [.. units.OrderBy(unit => (-unit.First.Priority, unit.Rank, unit.First.Task))];
 
-        bool MayStop(Flight flight) => flight is { Attempt: > 0, IsPutOff: false, Broken: false, Superseded: false }
+        bool MayStop(Flight flight) => flight is { Attempt: > 0, IsLeaving: false, Superseded: false }
             && flight.Template.YieldsToShorter() && flight.EntryIn(books.Ledger) is { Phase: NodePhase.Ready };
     }
 }

@@ -105,7 +105,7 @@ internal sealed class ShortestFirst
             var order = (-unit.First.Priority, unit.Rank);
             if (line is not null && order.CompareTo((-line.Key.Priority, line.Rank)) > 0) break;
             if (turn.Next == 0 || turn.Running[turn.Next - 1].First.Task.Job != unit.First.Task.Job) turn.Behind--;
-            if (MaySearch && !unit.First.IsPutOff) Reconsider(unit, turn, effects);
+            if (MaySearch && !unit.First.IsLeaving) Reconsider(unit, turn, effects);
         }
 
         if (line?.Own?.UnderWay == 0) turn.Behind--;
@@ -114,11 +114,7 @@ internal sealed class ShortestFirst
     /// <summary>The place of a single task, or nowhere if it must wait. Null leaves it to ordinary placement.</summary>
     public Choice? Choose(TaskShape shape, in Asker asker, ImmutableArray<RegionId> refusers, Effects effects)
     {
-        if (Assign(shape, asker, 1, refusers, effects) is not { } assigned)
-        {
-            return KeepsQuotaFrom(shape, asker) ? _books.Picker.Pick(shape, refusers, _now.At, here: false) : null;
-        }
-
+        if (Assign(shape, asker, 1, refusers, effects) is not { } assigned) return null;
         var choice = Choice.Nowhere;
         if (_books.Admission.Admit(assigned.Option.Narrow(shape), asker.Queue) is { } admitted)
         {
@@ -141,7 +137,11 @@ internal sealed class ShortestFirst
         if (_turns.Count == 0 || !_turns.TryGetValue(asker.Queue, out var turn)) return null;
         if (Assignments.Of(asker.Task) is { } open) return open.Members <= most ? open : null;
         if (!MaySearch || turn.Searches >= SearchesPerPass || !IsPlanned(asker.Task, shape)) return null;
-        if (_books.Queue.Find(asker.Task.Job)?.Line is not { } line || turn.QuotaIsKept) return null;
+        if (_books.Queue.Find(asker.Task.Job)?.Line is not { } line || _books.ReservedQuota.HasFirst(asker.Queue))
+        {
+            return null;
+        }
+
         turn.Searches++;
         if (_keeper.IsBeyondLimit(asker.Task, _now)) return null;
         if (_books.Picker.PickElsewhere(shape, asker.Members, refusers, _now.At, true) is not null) return null;
@@ -151,7 +151,7 @@ internal sealed class ShortestFirst
         if (mayPreempt && !Assignments.IsPaused(asker.Task.Job)) turn.LastMayPreempt = asker.Task;
         var victims = mayPreempt ? VictimsOf(turn, asker.Task, asker.Priority, line.Rank) : [];
         var who = new Applicant(asker.Task, asker.Queue, asker.Priority, shape, work, sizes, turn.Behind, victims);
-        if (_search.Find(who, Assignments.Promised(asker.Queue), _now) is not { } found) return null;
+        if (_search.Find(who, _now) is not { } found) return null;
         var all = Amounts.Times(found.Option.Amounts, found.Members);
         if (_books.Desk.QuotasOf(shape).LacksFirmQuota(asker.Queue, all)) return null;
 
@@ -164,25 +164,6 @@ internal sealed class ShortestFirst
         if (_books.Regions.HasBetter(shape, asker, found.Option, size, refusers, _now)) return null;
         if (Assignments.NeedsHold(found)) Assignments.Open(who, found, Why(line.Rank), _now, effects);
         return found;
-    }
-
-    /// <summary>Whether work without an assignment must leave the queue's free quota to a job ahead of it.</summary>
-    public bool KeepsQuotaFrom(TaskShape shape, in Asker asker)
-    {
-        if (_turns.Count == 0 || !_turns.TryGetValue(asker.Queue, out var turn)) return false;
-        if (_books.Admission.Admit(shape, asker.Queue, asker.Members) is null)
-        {
-            turn.QuotaIsKept |= _books.Queue.Find(asker.Task.Job)?.Line?.Rank < 0 && shape.Allows(_books.Self)
-                && !_books.Admission.IsClosedTo(shape) && _books.CouldEverFitHere(shape)
-                && _books.Admission.Beyond(shape, asker.Queue, asker.Members) is null
-                && _books.Desk.Quotas.HeldBy(asker.Queue, ResourceKinds.Cpu) > 0;
-            return false;
-        }
-
-        var all = Assignments.Promised(asker.Queue);
-        if (turn.QuotaIsKept || Array.TrueForAll(all, amount => amount <= 0)) return turn.QuotaIsKept;
-        Amounts.Add(all, _books.Desk.AmountsOf(shape), asker.Members);
-        return _books.Desk.Quotas.Shortage(asker.Queue, all) >= 0;
     }
 
     /// <summary>Lets overdue work that can get no assignment, such as a gang on mixed models, preempt too.</summary>
@@ -216,7 +197,7 @@ internal sealed class ShortestFirst
         if (!turn.Preempts || Assignments.IsPaused(task.Job)) return [];
         _search.Steps += turn.Running.Count;
         return [.. Enumerable.Reverse(turn.Running).Where(unit => unit.First.Priority == priority
-            && unit.Rank > Math.Max(rank, -1) && unit.First.Task.Job != task.Job && !unit.First.IsPutOff)];
+            && unit.Rank > Math.Max(rank, -1) && unit.First.Task.Job != task.Job && !unit.First.IsLeaving)];
     }
 
     /// <summary>Work with rules about its neighbours, or that belongs in another region, is only ordered.</summary>
@@ -233,7 +214,12 @@ internal sealed class ShortestFirst
     private void Reconsider(RunningUnit unit, Turn turn, Effects effects)
     {
         var first = unit.First;
-        if (_books.Queue.Find(first.Task.Job) is not { IsWithdrawn: false } || turn.QuotaIsKept) return;
+        if (_books.Queue.Find(first.Task.Job) is not { IsWithdrawn: false }
+            || _books.ReservedQuota.HasFirst(first.Queue))
+        {
+            return;
+        }
+
         if (_books.AllocationOf(first) is null || first.Template.MaxMoves == 1) return;
         if (Assignments.IsPaused(first.Task.Job)) return;
         if (first.Progress is null && unit.Work.Done.Progress is not null) return;
@@ -248,7 +234,7 @@ internal sealed class ShortestFirst
         {
             Running = unit,
         };
-        if (_search.Find(who, Assignments.Promised(first.Queue), _now) is not { } found) return;
+        if (_search.Find(who, _now) is not { } found) return;
         Assignments.Open(who, found, Why(unit.Rank), _now, effects);
     }
 
@@ -269,8 +255,5 @@ internal sealed class ShortestFirst
 
         /// <summary>The last applicant that was allowed to preempt.</summary>
         public TaskId? LastMayPreempt { get; set; }
-
-        /// <summary>An overdue job waits for quota that other jobs of the queue hold.</summary>
-        public bool QuotaIsKept { get; set; }
     }
 }

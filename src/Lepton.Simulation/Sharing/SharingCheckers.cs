@@ -1,0 +1,149 @@
+using Lepton.Model;
+using Lepton.Simulation.Checkers;
+
+namespace Lepton.Simulation.Sharing;
+
+/// <summary>Checks what must happen between the queues of a region without faults.</summary>
+internal sealed class SharingCheckers(SharingWorld world, SharingHistory history)
+{
+    /// <summary>What the manual allows beyond <c>minimumRun</c> and one grace period.</summary>
+    public static readonly TimeSpan Margin = TimeSpan.FromSeconds(20);
+
+    private readonly ReferenceSearch _reference = new(world);
+    private readonly TimeSpan _bound = world.Work.Region.MinimumRun + SharingWorld.LongestGrace + Margin;
+
+    public IEnumerable<(string Rule, DateTimeOffset At, string Message)> Violations() =>
+        LateStarts().Concat(world.IsEndless ? LatePreemptions() : Overtakings()).Concat(NeedlessVictims());
+
+    /// <summary>
+    /// The first unit of a queue starts within the bound if borrowers or lower priorities are in its way.
+    /// </summary>
+    private IEnumerable<(string, DateTimeOffset, string)> LateStarts()
+    {
+        var since = new Dictionary<(TaskId Unit, string Rule), DateTimeOffset>();
+        foreach (var at in history.Changes)
+        {
+            foreach (var ((unit, rule), from) in since.Where(one => at - one.Value > _bound).Take(1))
+            {
+                yield return (rule, at, $"{unit} could start by preemption from {Seconds(from)}, and still waits.");
+                yield break;
+            }
+
+            // What is stopping belongs to the unit for which it stops, which the reference does not know.
+            var (running, waiting) = (history.RunningAt(at), history.WaitingAt(at));
+            var firsts = waiting.DistinctBy(unit => unit.Queue).ToList();
+            var next = new Dictionary<(TaskId, string), DateTimeOffset>();
+            foreach (var unit in firsts)
+            {
+                // Another queue's work within its quota may have reserved idle nodes.
+                var hasRivals = waiting.Exists(other => other.Queue != unit.Queue && IsOwner(other, running));
+
+                // Such work also goes before a unit that has to borrow, whatever its priority.
+                var ahead = running.Select(run => run.Unit)
+                    .Where(other => !other.IsPreemptible || other.Spec.Priority >= unit.Spec.Priority);
+                var yields = hasRivals
+                    && _reference.HeldBy(unit.Queue, ahead) + unit.Gpus > _reference.NominalOf(unit.Queue);
+                var rule = _reference.FitsByQuota(unit, running, usesEmptyNodes: !hasRivals) ? Rules.QuotaIsGuaranteed
+                    : !yields && _reference.FitsByPriority(unit, running) ? Rules.PriorityIsGuaranteed
+                    : null;
+                if (rule is not null) next[(unit.Id, rule)] = since.GetValueOrDefault((unit.Id, rule), at);
+            }
+
+            since = next;
+        }
+    }
+
+    /// <summary>
+    /// Whether a unit is within the quota of its queue or a lower cohort, or was overtaken within it.
+    /// </summary>
+    private bool IsOwner(WorkUnit unit, List<UnitRun> running)
+    {
+        if (unit.Gpus <= _reference.NominalOf(unit.Queue) && running.Exists(run =>
+            run.Unit.Queue == unit.Queue && run.Unit.Order.CompareTo(unit.Order) > 0))
+        {
+            return true;
+        }
+
+        for (var level = Find(unit.Queue); level.Parent is { } parent; level = Find(parent))
+        {
+            var held = _reference.HeldBy(level.Name, running.Select(run => run.Unit));
+            if (held + unit.Gpus <= _reference.NominalOf(level.Name)) return true;
+        }
+
+        return false;
+    }
+
+    private QueueSettings Find(string queue) => world.Queues.First(one => one.Name == queue);
+
+    /// <summary>Later units stop passing the first unit of their queue that its quota could hold.</summary>
+    /// <remarks>
+    /// They may pass while what ran at its arrival ends, and what backfills ends, with time to spare.
+    /// </remarks>
+    private IEnumerable<(string, DateTimeOffset, string)> Overtakings()
+    {
+        var firstSince = new Dictionary<string, (WorkUnit Unit, DateTimeOffset At)>();
+        foreach (var at in history.Changes)
+        {
+            // Work of higher priority may take the capacity that is reserved for a unit.
+            var started = history.Runs.Where(run => run.From == at).ToList();
+            var highest = started.Select(run => run.Unit.Spec.Priority).DefaultIfEmpty().Max();
+            var firsts = history.WaitingAt(at).DistinctBy(unit => unit.Queue)
+                .Where(unit => unit.Gpus <= _reference.NominalOf(unit.Queue) && unit.Spec.Priority >= highest);
+            firstSince = firsts.ToDictionary(
+                unit => unit.Queue,
+                unit => firstSince.TryGetValue(unit.Queue, out var known) && known.Unit == unit ? known : (unit, at));
+            foreach (var run in started)
+            {
+                if (!firstSince.TryGetValue(run.Unit.Queue, out var first)) continue;
+                if (at - first.At <= SharingWorld.LongestRun * 4 || run.Unit.Order.CompareTo(first.Unit.Order) < 0)
+                {
+                    continue;
+                }
+
+                var text = $"{run.Unit.Id} overtakes {first.Unit.Id}, first in its queue since {Seconds(first.At)}.";
+                yield return (Rules.NoOvertaking, at, text);
+                yield break;
+            }
+        }
+    }
+
+    private IEnumerable<(string, DateTimeOffset, string)> LatePreemptions() => history.Runs
+        .Where(run => run.StoppedAt > SharingWorld.LastSubmit + (_bound * 6)).Take(1)
+        .Select(run => (
+            Rules.PreemptionsStop,
+            run.StoppedAt!.Value,
+            $"{run.Unit.Id} is preempted, although nothing was submitted or has ended since "
+            + $"{Seconds(SharingWorld.LastSubmit)}."));
+
+    /// <summary>
+    /// A victim was needless if it could have run beside everything that started in the time that followed.
+    /// </summary>
+    private IEnumerable<(string, DateTimeOffset, string)> NeedlessVictims()
+    {
+        foreach (var victim in history.Runs)
+        {
+            if (victim.StoppedAt is not { } at || at + _bound > SharingWorld.End) continue;
+            var running = history.Runs.Where(run => run.From <= at && at < run.To).ToList();
+            var started = history.Runs
+                .Where(run => run.From > at && run.From <= at + _bound && run.Unit != victim.Unit).ToList();
+            var stopped = running.FindAll(run => run.StoppedAt == at);
+
+            // Each start is judged by itself. What the victims of a later one leave over is not known to it.
+            if (stopped.Exists(other => other.Reason != victim.Reason && other.Unit.Gpus > victim.Unit.Gpus)) continue;
+            started.RemoveAll(run => stopped.Exists(other => other.Unit == run.Unit));
+
+            // A queue's own victim may be needed only so that the queue may take the others.
+            var entitles = started.Exists(run => run.Unit.Queue == victim.Unit.Queue)
+                && stopped.Exists(other => other.Unit.Queue != victim.Unit.Queue);
+            if (entitles || !_reference.Coexist([victim, .. running.Where(run => !(run.StoppedAt <= at)), .. started]))
+            {
+                continue;
+            }
+
+            yield return (Rules.NoNeedlessVictim, at, $"{victim.Unit.Id} is preempted, and nothing needs its GPUs.");
+            yield break;
+        }
+    }
+
+    private static string Seconds(DateTimeOffset at) => $"second {(long)(at - SharingWorld.Start).TotalSeconds}";
+}
