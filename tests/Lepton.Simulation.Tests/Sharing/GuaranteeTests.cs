@@ -143,6 +143,21 @@ public sealed class GuaranteeTests
         Assert.Equal((0, 2), (jobs[0].Running, jobs[1].Running));
     }
 
+    [Theory]
+    [InlineData(100, 100)]
+    [InlineData(50, 300)]
+    public void A_task_preempts_and_reserves_for_a_smaller_alternative(int priority, int within)
+    {
+        DeviceAsk[] asks = [new() { Models = ["H100"], Count = 4 }, new() { Models = ["A100"], Count = 2 }];
+
+        var jobs = new Cohort(new QueueSettings { Name = "a", Parent = "all" }).Nodes(1, 4).Nodes(1, 2, "A100")
+            .Job(0, "a", 1, 4, 100).Job(1, "a", 2, seconds: i => 200 + (i * 30))
+            .Job(2, "a", 1, 1, priority, change: task => task with { Demand = task.Demand with { Asks = [.. asks] } })
+            .Job(3, "a", 200, seconds: i => 100 + (i % 3 * 35)).After(1000);
+
+        Assert.InRange(jobs[2].Wait, 0, within);
+    }
+
     [Fact]
     public void An_elastic_job_keeps_and_reclaims_the_quota_of_its_queue()
     {

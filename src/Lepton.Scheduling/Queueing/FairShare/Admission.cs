@@ -37,7 +37,7 @@ internal sealed class Admission(QueueDesk desk, NodeLedger ledger)
     public IEnumerable<TaskShape> Claims(TaskShape shape, int queue)
     {
         var choices = ChoicesOf(shape, queue);
-        if (choices.Length == 0) return [shape];
+        if (choices.Length == 0) return BySize(shape);
         return choices
             .GroupBy(c => (Model: HasQuota(c, queue) ? c.Way.Ask.Models[0] : null, c.Kind, c.Amounts[c.Kind]))
             .Select(alike => shape.Only([.. alike.Select(choice => choice.Way)]));
@@ -100,6 +100,12 @@ internal sealed class Admission(QueueDesk desk, NodeLedger ledger)
     public IEnumerable<long[]> Charges(TaskShape shape, int queue, int members) => ChoicesOf(shape, queue)
         .Select(choice => choice.Amounts).DefaultIfEmpty(desk.AmountsOf(shape))
         .Select(each => Amounts.Times(each, members));
+
+    /// <summary>Splits alternatives of different sizes, as a shape counts as its largest one.</summary>
+    public static TaskShape[] BySize(TaskShape shape) => shape.Ways.Length > 1
+        && shape.Ways.GroupBy(way => (way.Ask.Kind, way.Ask.Count * way.Ask.ShareMilli)).ToList() is [_, _, ..] sizes
+        ? [.. sizes.Select(alike => shape.Only([.. alike]))]
+        : shape.Alone;
 
     private ModelChoice[] ChoicesOf(TaskShape shape, int queue) =>
         shape.NeedsDevices && Quotas.MetersDevices(queue) ? _choices.Of(shape) : [];

@@ -67,6 +67,13 @@ internal sealed class Reserver(RegionBooks books, RoomKeeper keeper)
             return;
         }
 
+        if (models.Length == 1 && Admission.BySize(shape) is [var preferred, _, ..] sizes)
+        {
+            _rooms.TryGet(asker.Task, out var present);
+            models = sizes;
+            shape = Array.Find(sizes, size => present is not null && keeper.Models.IsFor(present, size)) ?? preferred;
+        }
+
         var keepers = _conflicts.KeptFrom(shape, asker, CapacityProfile.Never, now);
         if (!ReferenceEquals(shape, asked)) LeaveWhenUnfit(asker.Task, shape);
         if (_rooms.TryGet(asker.Task, out var reserved) && _times.IsBlockedByReplicas(reserved))
