@@ -153,8 +153,8 @@ fi
   [ "$jobs" = 1 ] || niceness=5 lane "$(nproc)" "${fillers[@]}" &
   if [ "$tier" = all ]; then
     ! starts_programs "${waiting[@]}" || precompile
-    # The agent's tests wait for most of their time, so they run beside the fleets too.
-    [[ $jobs == 1 || " ${projects[*]} " != *" Lepton.Agent.Tests "* ]] || lane 1 Lepton.Agent.Tests &
+    # The agent's tests run beside the fleets too. On two cores they would starve them.
+    [[ $jobs -lt 4 || " ${projects[*]} " != *" Lepton.Agent.Tests "* ]] || lane 1 Lepton.Agent.Tests &
     [[ " ${waiting[*]} " != *" Lepton.EndToEnd.Tests "* ]] || lane "$jobs" Lepton.EndToEnd.Tests
   fi
   lanes=$((jobs < 4 ? jobs : 3))

@@ -122,8 +122,10 @@ public sealed class TestCommandTests : IDisposable
     }
 
     [Fact]
-    public async Task The_tests_of_the_agent_run_beside_those_of_fleets()
+    public async Task The_tests_of_the_agent_run_beside_those_of_fleets_on_four_cores()
     {
+        Put("bin/nproc", "echo 4");
+
         // Each project ends only when the other one has begun.
         static string Meets(string own, string other) =>
             $": >{own}; timeout 180 sh -c 'until [ -e {other} ]; do timeout 0.1 tail -f /dev/null; done; :'";
