@@ -40,18 +40,24 @@ public sealed class SeedsTests
             Assert.True(result.Jobs > 0 && result.Attempts > 0, FaultReport.Line(result));
         }
 
-        // New messages change what a seed draws, so a rare kind of fault may need further seeds.
-        var unseen = Enum.GetValues<FaultKind>().Where(kind => kind < FaultKind.MachineRented).ToList();
-        unseen.RemoveAll(kind => results.Exists(result => result.Faults[(int)kind] > 0));
-        for (var seed = Usual + 1; unseen.Count > 0 && seed <= 2 * Usual; seed++)
+        // A witness is lost too rarely to count on it here, so the next test sees to that.
+        var kinds = Enum.GetValues<FaultKind>().Except([FaultKind.WitnessEmptied]);
+        foreach (var kind in kinds.Where(kind => kind < FaultKind.MachineRented))
         {
-            var result = FaultSimulation.RunSeed(seed, new SimulationOptions());
-            AssertClean(result);
-            unseen.RemoveAll(kind => result.Faults[(int)kind] > 0);
+            Assert.True(results.Sum(r => r.Faults[(int)kind]) > 0, $"No fault of kind {kind} in {Usual} seeds.");
         }
-
-        Assert.Empty(unseen);
     }
+
+    [Fact]
+    public void Seeds_with_frequent_changes_of_the_fleet_are_clean_and_lose_a_witness() =>
+        Assert.Contains(true, Enumerable.Range(1, Usual).Select(seed =>
+        {
+            var rates = FaultRates.Draw((ulong)seed) with { FleetChangeEvery = TimeSpan.FromSeconds(2) };
+            var options = new SimulationOptions { Rates = rates, StepsAtLeast = 40_000, WithBuddies = false };
+            var result = FaultSimulation.RunSeed(seed, options);
+            AssertClean(result);
+            return result.Faults[(int)FaultKind.WitnessEmptied] > 0;
+        }));
 
     [Fact]
     public void Seeds_with_environments_and_early_stopping_are_clean()
