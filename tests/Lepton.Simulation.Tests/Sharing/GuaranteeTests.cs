@@ -151,7 +151,8 @@ public sealed class GuaranteeTests
         DeviceAsk[] asks = [new() { Models = ["H100"], Count = 4 }, new() { Models = ["A100"], Count = 2 }];
 
         var jobs = new Cohort(new QueueSettings { Name = "a", Parent = "all" }).Nodes(1, 4).Nodes(1, 2, "A100")
-            .Job(0, "a", 1, 4, 100).Job(1, "a", 2, seconds: i => 200 + (i * 30), change: Limited)
+            .Job(0, "a", 1, 4, 100, change: task => task with { TimeLimit = TimeSpan.FromHours(10) })
+            .Job(1, "a", 2, seconds: i => 200 + (i * 30), change: Limited)
             .Job(2, "a", 1, 1, priority, change: task => task with { Demand = task.Demand with { Asks = [.. asks] } })
             .Job(3, "a", 200, seconds: i => 100 + (i % 3 * 35), change: Limited).After(1000);
 
