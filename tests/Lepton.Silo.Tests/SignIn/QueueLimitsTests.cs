@@ -40,9 +40,11 @@ public sealed class QueueLimitsTests(SignedInFleet fleet) : IClassFixture<Signed
     private static Task<SettingsChange> Limit(HttpLepton api, string limits) => api.ApplySettingsAsync(
         $"region: {East}\nqueues: [{{name: all, {limits}}}, {{name: default, parent: all, order: userTurns}}]");
 
-    private static async Task Refused(Task call) => Assert.Equal(
-        "Queue default of us-east has maxPriority 40, and the priority is 90.",
-        (await Assert.ThrowsAsync<LeptonException>(() => call)).Message);
+    /// <summary>A region that has not yet seen a new limit passes on the owner's words, with a preface.</summary>
+    private static async Task Refused(Task call) => Assert.Contains(
+        "Queue default of us-east has maxPriority 40, and the priority is 90",
+        (await Assert.ThrowsAsync<LeptonException>(() => call)).Message,
+        StringComparison.Ordinal);
 
     private static async Task<string> Ended(HttpLepton api, string spec)
     {
