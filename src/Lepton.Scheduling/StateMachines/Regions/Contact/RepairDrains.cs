@@ -92,7 +92,7 @@ internal sealed class RepairDrains(RegionBooks books)
         var tally = new Tally(0, 0, 0, 0, null);
         foreach (var node in _books.Ledger.Nodes)
         {
-            if (node.Spec is null || node.IsGone) continue;
+            if (node.Spec is null || node.IsRemoved) continue;
             var removed = node.LastBeat + RemovedAfter;
             if (node.Phase == NodePhase.Lost && removed <= now.At) continue;
             if (node.Phase == NodePhase.Lost && (tally.NextRemoved is null || removed < tally.NextRemoved)) tally = tally with { NextRemoved = removed };

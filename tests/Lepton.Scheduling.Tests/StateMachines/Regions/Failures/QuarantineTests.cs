@@ -89,6 +89,16 @@ public sealed class QuarantineTests
         Assert.Contains("2 of 5 nodes would be out", _region.Region.Told[^1].Text);
     }
 
+    [Fact]
+    public void A_removed_node_that_seems_to_join_after_a_restart_does_not_raise_the_limit()
+    {
+        _region.Say(4, news => news with { Phase = NodePhase.Joining, IsRemoved = true });
+        var wish = new NodeRepair(RepairStep.Wanted, DeviceRepair.Reboot, "XID 79.", MachineHarness.Start);
+        _region.Say(1, news => news with { Repair = wish });
+
+        Assert.Contains("1 of 4 nodes would be out", _region.Region.Waiting<DecideRepair>().HeldUp);
+    }
+
     [Theory]
     [InlineData(true)]
     [InlineData(false)]
