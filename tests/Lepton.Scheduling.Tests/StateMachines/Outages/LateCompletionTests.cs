@@ -140,6 +140,20 @@ public sealed class LateCompletionTests
     }
 
     [Fact]
+    public void A_late_copy_of_an_offer_does_not_charge_its_attempt_again()
+    {
+        _task.Ask(Some.Dispatch());
+        _task.Ask(new AttemptEnded(Some.Attempt(), s_completed, Some.N1));
+        Beat();
+        _node.Ask(new Offer(Some.Attempt(), Some.Run(), Some.Epoch1));
+
+        _node.Ask(new StopAttempt(Some.Attempt(), AttemptEndCause.LeaseExpired, false));
+        Relay();
+
+        Assert.Equal(0, ChargedSeconds());
+    }
+
+    [Fact]
     public void A_guest_tells_such_a_node_when_the_attempt_ran()
     {
         var guest = new MachineHarness(() => new GuestMachine(Some.Task(), Some.West, Some.Settings(Some.West)));
