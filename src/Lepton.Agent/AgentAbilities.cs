@@ -9,6 +9,7 @@ internal static class AgentAbilities
     public static ImmutableArray<string> All { get; } =
     [
         Ability.BatchScript,
+        Ability.CheckpointFolder,
         Ability.DisconnectPause,
         Ability.DisconnectRun,
         Ability.EarlyStopping,

@@ -91,6 +91,8 @@ internal sealed class AgentLoop : IAttemptReports, IDeviceNews
     public void Paused(AttemptId attempt, DateTimeOffset since) =>
         Post((_, fx) => _machine.Paused(attempt, since, fx));
 
+    public void Saving(AttemptId attempt, SaveReport? report) => Post((_, fx) => _machine.Saving(attempt, report, fx));
+
     public void NeedsGrace(AttemptId attempt) => Post((_, _) => _machine.NeedsGrace(attempt));
 
     public void Exited(AttemptId attempt) => Post((_, _) => _machine.Exited(attempt));

@@ -1,6 +1,7 @@
 using System.Diagnostics.CodeAnalysis;
 using Lepton.Agent.Attempts;
 using Lepton.Agent.Checkpoints;
+using Lepton.Agent.Devices;
 using Lepton.Agent.Environments;
 using Lepton.Agent.Gangs;
 using Lepton.Agent.Health;
@@ -82,6 +83,8 @@ internal static class AttemptWiring
                 : null,
             new EnvironmentHook(assignment, parts.Environments, () => parts.Devices.CudaVersion),
             inputs,
+            new ProgressDetectionHook(assignment, folder),
+            new DeviceIndexHook(assignment, node, parts.Devices, parts.Confinement),
             task.Map is { } map && !assignment.Run.IsSetupOnly
                 ? new MapWorker(map, assignment, folder, maps, data, copies, parts.Downloads, clock)
                 : null,
@@ -90,10 +93,13 @@ internal static class AttemptWiring
             new GangPortHook(assignment),
             new TeamHook(assignment, folder, parts.Teams));
 
-        var restore = new CheckpointRestore(assignment, folder, node.Region, staging, copies);
-        var sender = new CheckpointSender(assignment, folder, node.Region, data, copies, parts.Cache, metrics);
+        folder.CheckpointInWork = task.CheckpointFolder is ['/', ..] ? null : task.CheckpointFolder;
+        var saves = new CheckpointFolder(folder);
+        var restore = new CheckpointRestore(assignment, folder, saves, node.Region, staging, copies);
+        var sender = new CheckpointSender(assignment, folder, saves, node.Region, data, copies, parts.Cache, metrics);
         var writes = new CheckpointWrites(assignment, folder, parts.Volumes, clock);
-        var checkpoints = new AttemptCheckpoints(assignment, folder, node.Region, sender, writes, clock, parts.Log);
+        var checkpoints = new AttemptCheckpoints(
+            assignment, saves, node.Region, sender, writes, new(attempt, folder, reports), clock, parts.Log);
         var pauses = new AttemptPauses(attempt, folder, parts.Deadline, clock, reports);
         var output = new LogShipper(attempt, folder.Log, data, parts.LeftLogs.Budget, parts.LogLimits);
         var series = parts.LeftSeries?.ShipperOf(attempt, folder.Series);
@@ -103,7 +109,7 @@ internal static class AttemptWiring
             restore);
         var monitor = new AttemptMonitor(
             assignment, folder, hooks, metrics, log, pauses, checkpoints,
-            () => new(assignment, folder, writes, clock, reports), parts.Processes, clock, reports);
+            () => new(assignment, saves, writes, clock, reports), parts.Processes, clock, reports);
         return new AttemptRun(
             assignment,
             folder,

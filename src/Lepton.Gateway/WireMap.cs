@@ -349,6 +349,7 @@ internal static class WireMap
         PausedSeconds = PausedSeconds(a, a.End?.Paused ?? (live?.Attempt == a.Number ? live.Paused : default)),
         Checkpoint = a.Checkpoints.IsDefaultOrEmpty ? null : CheckpointMap.Of(a.Checkpoints[^1].Reference, row),
         RestoredFrom = a.RestoredFrom is { } from ? CheckpointMap.Of(from, row) : null,
+        StartedOver = a.StartedOver ? true : null,
         Usage = DeviceMap.Of(a.End?.Usage),
         LogBytes = a.End?.LogBytes,
     };

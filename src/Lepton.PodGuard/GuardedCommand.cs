@@ -1,4 +1,5 @@
 using Lepton.Agent;
+using Lepton.Agent.Bars;
 using Lepton.Agent.Keeping;
 using Lepton.Agent.Pods.Wire;
 using Lepton.Agent.Processes;
@@ -113,7 +114,7 @@ internal sealed class GuardedCommand(string control, Lease lease)
         if (!Directory.Exists(order.Folder)) return $"The working folder '{order.Folder}' is not in the image.";
         GuardEnd.SetAside(control);
         var mask = order.Secrets.Count == 0 ? null : new SecretMask(order.Secrets);
-        _pipe = LogPump.Shared.Follow(LogPipe.Make(control, mask));
+        _pipe = LogPump.Shared.Follow(LogPipe.Make(control, mask, new BarFilter(control, Native.BootTime).Take));
         if (_pipe is null || !Mark(GuardWords.StartedFile)) return "The agent's state folder takes no more files.";
 
         // A command opens the pipe again when it writes to /dev/stderr. The folder keeps others away.

@@ -38,6 +38,7 @@ internal sealed class Simulator
         _world = new VirtualWorld((ulong)seed, rates, options.Plant?.Invoke() ?? Sabotage.None, Checkers, fleet)
         {
             ReportsProgress = _features.ShortestFirst,
+            MembersQuit = _features.MembersQuit,
             TraceLines = options.TraceLines,
         };
         _schedules = _features.Schedules ? new ScheduleUsers(_world) : null;

@@ -19,6 +19,7 @@ var root = new RootCommand("Measures Lepton: one JSON line per figure.")
     SilosVerb.Create(),
     OutageVerb.Create(),
     TrainingVerb.Create(),
+    FrameworksVerb.Create(),
     MapVerb.Create(),
     TakeoverVerb.Create(),
     KubernetesVerb.Create(),

@@ -50,7 +50,7 @@ public sealed class DeviceTests : IDisposable
         var had = (await client.SubmitAsync(
             Task("had", $"""
             "accelerators": "H100:1", "isolation": {asked}
-            """, $"echo $CUDA_VISIBLE_DEVICES >{_folder}/seen"), new SubmitOptions())).Job;
+            """, $"echo $LEPTON_DEVICES >{_folder}/seen"), new SubmitOptions())).Job;
         await Over(fleet, had);
         Assert.Equal("Succeeded", (await client.GetJobAsync(had)).State);
         Assert.Contains((await File.ReadAllTextAsync(Path.Combine(_folder, "seen"), TestContext.Current.CancellationToken)).Trim(), node.Devices.Select(d => d.Uuid));

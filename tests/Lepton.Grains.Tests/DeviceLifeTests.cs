@@ -108,7 +108,10 @@ public sealed class DeviceLifeTests
         var template = new TaskTemplate
         {
             Group = "work",
-            Command = ["sh", "-c", "echo $CUDA_VISIBLE_DEVICES >>$SHARED/$LEPTON_INDEX; while [ ! -e $SHARED/go ]; do sleep 0.1; done"],
+            Command =
+            [
+                "sh", "-c", "echo $LEPTON_DEVICES >>$SHARED/$LEPTON_INDEX; until [ -e $SHARED/go ]; do sleep 0.1; done",
+            ],
             Env = System.Collections.Immutable.ImmutableSortedDictionary<string, string>.Empty.Add("SHARED", agent.In("")),
             Demand = new Demand(new Capacity(100, 1 << 20)) { Asks = [new DeviceAsk { Models = ["H100"] }] },
             Grace = TimeSpan.FromSeconds(1),

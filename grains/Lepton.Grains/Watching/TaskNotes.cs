@@ -33,6 +33,7 @@ internal sealed class TaskNotes(TimeProvider time)
             case TaskProgressed report: Add(report.Attempt.Task); break;
             case TaskRuns runs: Add(runs.Attempt.Task); break;
             case TaskSettled settled: Add(settled.Task); break;
+            case MemberExited exited: Add(exited.Attempt.Task); break;
             case TaskWaits waits: Add(waits.LastAttempt.Task); break;
             case JobReady or Withdraw or JobClosed or NodeChanged { Runs.IsDefaultOrEmpty: false }:
                 _hasMore = true;

@@ -41,7 +41,15 @@ internal sealed class AttemptFolder(string path)
     public string Inputs => AtHome("in");
 
     /// <summary>CHECKPOINT_DIR.</summary>
-    public string Checkpoint => AtHome(CheckpointName);
+    public string Checkpoint => CheckpointInWork is { } own
+        ? System.IO.Path.GetFullPath(System.IO.Path.Combine(Work, own))
+        : DefaultCheckpoint;
+
+    public string DefaultCheckpoint => AtHome(CheckpointName);
+
+    /// <summary>The program's own checkpoint folder, if that is below the working folder.</summary>
+    /// <remarks>It is no link to the default folder, because programs remove and recreate it.</remarks>
+    public string? CheckpointInWork { get; set; }
 
     /// <summary>RESTORE_FROM.</summary>
     public string Restore => AtHome("restore");
@@ -61,10 +69,13 @@ internal sealed class AttemptFolder(string path)
     public string Log => In(LogName);
 
     /// <summary>The folders that are the task's own: links in one may lead into another.</summary>
-    public IReadOnlyList<string> OfTask => [Out, Work, Checkpoint, Inputs, Restore];
+    public IReadOnlyList<string> OfTask => [Out, Work, DefaultCheckpoint, Inputs, Restore];
 
     /// <summary>The folders of the task belong to the user of its team.</summary>
     public bool IsOfTeam => FileRights.User == 0 && FileCalls.StateOf(Work) is { Owner: > 0 };
+
+    /// <summary>The folder that the agent shares with the guard of a pod.</summary>
+    public string PodControl => In("pod");
 
     public string Pid => In(PidName);
 
@@ -115,7 +126,7 @@ internal sealed class AttemptFolder(string path)
     /// Has the task, which is over, reported nothing and written no file? False also where nobody knows.
     /// </summary>
     public bool HasNoResults() => Seal is { Files: { } files } seal && files.AreIn(FileCalls.StateOf(path))
-        && seal.IsWhole(path, OutName) && seal.IsWhole(path, WorkName);
+        && seal.IsWhole(path);
 
     /// <summary>The folders that every task has.</summary>
     public static void Make(string path)
@@ -166,7 +177,7 @@ internal sealed class AttemptFolder(string path)
     public void GiveBack()
     {
         var isOfTeam = IsOfTeam;
-        foreach (var folder in new[] { Out, Checkpoint, Inputs, Restore, Work })
+        foreach (var folder in new[] { Out, DefaultCheckpoint, Inputs, Restore, Work })
         {
             try
             {

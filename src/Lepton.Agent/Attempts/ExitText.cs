@@ -12,7 +12,7 @@ internal static partial class ExitText
 {
     private const int TailBytes = 4 * 1024;
     private const int LineAtMost = 200;
-    private const int NotFound = 127, NotExecutable = 126;
+    private const int NotFound = 127, NotExecutable = 126, Aborted = 128 + 6;
 
     /// <summary>What shells, loaders and launchers write when they cannot run something.</summary>
     private static readonly string[] s_aboutRunning =
@@ -29,7 +29,9 @@ internal static partial class ExitText
         var lines = LastLines(logFile);
         if (exit is NotFound or NotExecutable) return NotRun(exit, program, lines);
         var what = SignalOf(exit) is { } signal ? $"killed by signal {signal} ({NameOf(signal)})" : $"exit code {exit}";
-        if (TorchrunText.WhyFailed(Tail(logFile, TorchrunText.TailBytes)) is { } why) return $"{what}; {Harmless(why)}";
+        var tail = Tail(logFile, TorchrunText.TailBytes);
+        if (TorchrunText.WhyFailed(tail) is { } why) return $"{what}; {Harmless(why)}";
+        if (exit == Aborted && TorchrunText.Abort(tail.Split('\n')) is { } text) lines = [Harmless(text)];
         return what + Quote(lines);
     }
 

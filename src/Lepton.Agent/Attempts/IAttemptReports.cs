@@ -50,6 +50,11 @@ internal interface IAttemptReports
     /// <summary>The region has a new set of its checkpoint files.</summary>
     void Saved(AttemptId attempt, KeptCheckpoint checkpoint);
 
+    /// <summary>Its checkpoint folder has more than the region; null: it has not.</summary>
+    void Saving(AttemptId attempt, SaveReport? report)
+    {
+    }
+
     /// <summary>The attempt is frozen since then. Each pause is reported once.</summary>
     void Paused(AttemptId attempt, DateTimeOffset since);
 

@@ -11,4 +11,7 @@ internal sealed class PreparationException(string message, Exception? inner = nu
 
     /// <summary>The checkpoint that it was to go on from is not whole any more: an earlier one may be.</summary>
     public bool CheckpointIsDamaged { get; init; }
+
+    /// <summary>Another member of its gang meets the same fault, and only that one can mend it.</summary>
+    public bool WaitsForGang { get; init; }
 }

@@ -1,3 +1,5 @@
+using Lepton.Model;
+
 namespace Lepton.Agent.Attempts;
 
 /// <summary>The folders and files of the node that a container or pod sees, each under its own path.</summary>
@@ -8,9 +10,13 @@ internal static class TaskMounts
     {
         // A file must exist to be mounted.
         File.AppendAllText(folder.Metrics, "");
-        string[] written = [folder.Work, folder.Out, folder.Checkpoint, folder.Metrics, .. shared];
+        string[] written = [folder.Work, folder.Out, folder.DefaultCheckpoint, folder.Metrics, .. shared];
         var read = new[] { folder.Inputs, folder.Restore }.Where(Directory.Exists).Concat(readOnly).ToList();
         if (input is not null) read.Add(input);
         return [.. written.Union(read).Select(path => (path, !written.Contains(path)))];
     }
+
+    /// <summary>The checkpoint folder and its path in the image; null unless the spec names such a path.</summary>
+    public static (string Source, string Target)? CheckpointOf(TaskTemplate task, AttemptFolder folder) =>
+        task.CheckpointFolder is ['/', ..] target ? (folder.DefaultCheckpoint, target) : null;
 }

@@ -26,8 +26,20 @@ internal static class TorchrunText
         if (printed < 0 || Entry(lines, table, "rank")?.Split(' ')[0] is not { } rank) return null;
         // PyTorch marks the lines of a process that has joined its group.
         var own = lines.Take(printed).ToList();
-        var why = Exception(own, $"[rank{rank}]: ") ?? Exception(own, "") ?? Entry(lines, table, "traceback");
+        var why = Exception(own, $"[rank{rank}]: ") ?? Abort(own) ?? Exception(own, "")
+            ?? Entry(lines, table, "traceback");
         return why is null ? null : $"the process of rank {rank} failed with {why}";
+    }
+
+    /// <summary>What NCCL's watchdog or another C++ exception has printed before it aborted the process.</summary>
+    public static string? Abort(IEnumerable<string> lines)
+    {
+        const string Watchdog = "Watchdog caught", What = "what():";
+        return (From(Watchdog) ?? From(What)?[What.Length..]) is { } text ? PrintedLine.Newest(text) : null;
+
+        string? From(string mark) => lines.LastOrDefault(l => l.Contains(mark, StringComparison.Ordinal)) is { } line
+            ? line[line.IndexOf(mark, StringComparison.Ordinal)..]
+            : null;
     }
 
     /// <summary>The last exception that was printed behind such a mark: the first line that is not indented.</summary>

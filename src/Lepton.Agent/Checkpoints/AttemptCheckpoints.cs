@@ -1,8 +1,6 @@
 using System.Text.Json;
 using Lepton.Agent.Attempts;
-using Lepton.Agent.Data;
 using Lepton.Contracts;
-using Lepton.Linux;
 using Lepton.Model;
 using Microsoft.Extensions.Logging;
 
@@ -10,75 +8,82 @@ namespace Lepton.Agent.Checkpoints;
 
 /// <summary>
 /// Keeps the checkpoints of one attempt: whole sets while it runs, as often as its spec says, and the last one when it
-/// was ended before its time. One set is on its way at a time; what is due meanwhile waits for the next look.
+/// has ended. One set is on its way at a time; what is due meanwhile waits for the next look.
 /// </summary>
 internal sealed class AttemptCheckpoints(
     Assignment assignment,
-    AttemptFolder folder,
+    CheckpointFolder files,
     RegionId region,
     CheckpointSender sender,
     CheckpointWrites writes,
+    SaveReports reports,
     TimeProvider clock,
     ILogger log)
 {
     /// <summary>Sets in a row that are not kept before the log of the task says so.</summary>
     private const int FailuresToTell = 3;
 
+    /// <summary>A larger file that keeps changing is a save that takes its time.</summary>
+    private const long SmallFileBytes = 16 << 20;
+
     private static readonly TimeSpan s_startIsSeenWithin = TimeSpan.FromMilliseconds(500);
-    private static readonly TimeSpan s_shortestLook = TimeSpan.FromMilliseconds(100);
-    private static readonly TimeSpan s_longestLook = TimeSpan.FromSeconds(2.5);
+    private static readonly TimeSpan s_lookPerFile = TimeSpan.FromMicroseconds(200);
+    private static readonly TimeSpan s_firstSearch = TimeSpan.FromSeconds(5);
+    private static readonly TimeSpan s_changingAtMost = TimeSpan.FromSeconds(30);
 
     /// <summary>
     /// A file that stays open for writing so long without a change is no set under way, but some log.
     /// </summary>
     private static readonly TimeSpan s_openAtLeast = TimeSpan.FromMinutes(10);
 
-    private readonly QuietTime _quiet = new(LookEvery(assignment) * 2);
-    private IReadOnlyList<CheckpointPart>? _known;
-    private IReadOnlyList<CheckpointPart>? _whole;
+    private DateTimeOffset _startedAt;
+    private DateTimeOffset _lookedAt;
+    private CheckpointSet? _sent;
+    private WholeSet? _whole;
     private KeptCheckpoint? _last;
+    private AtSignal? _signal;
+    private DateTimeOffset? _writtenAt;
 
     /// <summary>The outputs and metrics that came with the restored checkpoint.</summary>
     public EarlierResults Earlier => sender.Earlier;
 
-    /// <summary>When the program wrote the newest set that is kept; null: it has written none.</summary>
-    public DateTimeOffset? WrittenAt { get; private set; }
-
     private TimeSpan? Every => assignment.Run.Template.CheckpointEvery;
 
-    /// <summary>What lies in the folder now was restored: it is no news.</summary>
-    public void BeginRestored()
-    {
-        try
-        {
-            _known = CheckpointSet.Read(folder)?.Parts;
-        }
-        catch (Exception failure) when (IsOfSet(failure))
-        {
-            AttemptEvents.CheckpointWaits(log, assignment.Attempt, failure);
-        }
-    }
+    private bool IsMember => assignment.Run.Gang is not null;
+
+    /// <summary>Often enough to see the pauses between the files of a set.</summary>
+    private TimeSpan LookEvery =>
+        TimeSpan.FromSeconds(Every is { } every ? Math.Clamp(every.TotalSeconds / 40, 0.1, 0.25) : 0.5);
+
+    private SaveWatch Watch => field ??= new(files.Restored.Parts, _startedAt, LookEvery * 2);
+
+    public void Begin(DateTimeOffset startedAt) => _startedAt = _lookedAt = startedAt;
 
     /// <summary>Sends sets until the attempt is over.</summary>
-    /// <param name="kept">Is told of each that the region has.</param>
-    public async Task WhileRunning(Action<KeptCheckpoint> kept, CancellationToken over)
+    public async Task WhileRunning(CancellationToken over)
     {
         if (Every is not { } every) return;
-        var look = LookEvery(assignment);
-        var dueAt = DueAfter(clock.GetUtcNow(), every);
-        var failures = 0;
-        while (await Passed(look, over))
+        var (dueAt, searchAt) = (DueAfter(clock.GetUtcNow(), every), clock.GetUtcNow() + s_firstSearch);
+        var (failures, count) = (0, 0);
+        while (await Passed(LookEvery + (s_lookPerFile * count), over))
         {
             try
             {
-                var now = clock.GetUtcNow();
-                if (Look(now) is not { } set || !IsWhole(set, now) || now < dueAt) continue;
+                var set = Look(files.Read());
+                var now = _lookedAt;
+                count = set.Parts.Count + set.Logs.Count;
+                if (now >= searchAt && ExpectsSave(set))
+                {
+                    searchAt = now + s_firstSearch + ((now - _startedAt) / 10);
+                    reports.FindSavesElsewhere();
+                }
+
+                if (!IsWhole(set, now) || (IsKnown(set) && !HasNewState(set))) continue;
+                _whole = new(set, IsKnown(set) ? now : Watch.ChangedAt, Watch.Save);
+                if (now < dueAt) continue;
                 dueAt = DueAfter(now, every);
-                _last = await sender.Send(set, _quiet.Since, over);
-                _known = set.Parts;
-                WrittenAt = _last.SavedAt;
-                failures = 0;
-                kept(_last);
+                reports.Kept(await Send(_whole, null, over));
+                (_writtenAt, failures) = (_last!.SavedAt, 0);
             }
             catch (OperationCanceledException) when (over.IsCancellationRequested)
             {
@@ -88,83 +93,129 @@ internal sealed class AttemptCheckpoints(
             {
                 AttemptEvents.CheckpointWaits(log, assignment.Attempt, failure);
                 if (failure is InvalidDataException or StoreUnavailableException && ++failures == FailuresToTell)
-                    folder.TellLog($"checkpoints are not kept now: {failure.Message}");
-                dueAt = clock.GetUtcNow() + (look * 2);
+                    reports.NotKept(CheckpointProblem.UploadFails, failure.Message);
+                dueAt = clock.GetUtcNow() + (LookEvery * 2);
             }
         }
     }
 
-    /// <summary>Watches whether a member of a gang saves after it was asked to stop.</summary>
-    public void WatchStop(AttemptEndCause cause, Task exited, IAttemptReports reports)
+    /// <summary>Notes what is being written before the signal, and watches whether a gang member then saves.</summary>
+    public void WatchStop(AttemptEndCause cause, Task exited, IAttemptReports grace)
     {
-        if (assignment.Run.Gang is not null) BackgroundTask.Observe(writes.WatchStop(cause, exited, reports));
-    }
-
-    /// <summary>Keeps the last set, and names it in the attempt's end.</summary>
-    public async Task<AttemptEnd> AddTo(AttemptEnd end, bool isOrderly, CancellationToken cancel)
-    {
-        var (set, note) = await KeepLast(isOrderly, end.EndedAt, cancel);
-        if (set is not null && assignment.Run.Gang is not null) sender.KeepOnNode();
-        return end with
+        if (IsMember) BackgroundTask.Observe(writes.WatchStop(cause, exited, grace));
+        _signal = new(DateTimeOffset.UtcNow, [], []);
+        try
         {
-            CheckpointRef = set?.Reference,
-            CheckpointStep = set?.Step ?? 0,
-            CheckpointContent = set?.Content,
-            CheckpointWrittenAt = WrittenAt,
-            SavedToVolume = await writes.OnVolumeSince((end.StartedAt ?? end.EndedAt) - s_startIsSeenWithin),
-            Message = note is null ? end.Message : end.Message.Length == 0 ? note : $"{end.Message}; {note}",
-        };
+            _signal = _signal with { Parts = files.Read().Parts };
+            _signal.Open.AddRange(_signal.Parts.Except((_whole?.Set ?? files.Restored).Parts).Where(files.IsOpen));
+        }
+        catch (Exception failure) when (IsOfSet(failure))
+        {
+            AttemptEvents.CheckpointWaits(log, assignment.Attempt, failure);
+        }
     }
 
-    /// <summary>
-    /// The newest set that is kept once nothing writes any more; null: there is none. The note says why a later one is
-    /// not.
-    /// </summary>
-    /// <param name="isOrderly">The program ended by itself after it was asked to: what it left is whole.</param>
-    /// <param name="cancel">The time for keeping is over.</param>
-    public async Task<(KeptCheckpoint? Set, string? Note)> KeepLast(
-        bool isOrderly, DateTimeOffset endedAt, CancellationToken cancel)
+    /// <summary>Tells the log, before it is closed, if the program has saved outside its folder.</summary>
+    public void FindSavesElsewhere()
     {
         try
         {
-            if (CheckpointSet.Read(folder) is not { } set) return (_last, null);
-            if (_known is not null && set.Parts.SequenceEqual(_known))
-            {
-                // Outputs that were written after the set belong to it too.
-                var hasOutputs = !assignment.Run.Template.Outputs.IsDefaultOrEmpty;
-                if (!hasOutputs) return (_last, null);
-                return (await sender.Renew(endedAt, cancel) ?? await sender.Send(set, endedAt, cancel), null);
-            }
+            if (Every is not null && ExpectsSave(files.Read())) reports.FindSavesElsewhere();
+        }
+        catch (Exception failure) when (IsOfSet(failure))
+        {
+            AttemptEvents.CheckpointWaits(log, assignment.Attempt, failure);
+        }
+    }
 
-            if (!isOrderly && WhyHalf(set, endedAt) is { } half)
-                return (_last, $"its last checkpoint is not used: {half}");
-            var sent = await sender.Send(set, endedAt, cancel);
-            WrittenAt = set.WrittenAt;
-            return (sent, null);
+    /// <summary>Keeps the last set, and names it in the attempt's end.</summary>
+    /// <param name="isOrderly">The command has exited by itself, with 0 or after it was asked to.</param>
+    /// <param name="cancel">The time for keeping is over.</param>
+    public async Task<AttemptEnd> AddTo(AttemptEnd end, bool isOrderly, CancellationToken cancel)
+    {
+        string? note;
+        var (before, isSuccess) = (_last, end.Cause == AttemptEndCause.Completed);
+        try
+        {
+            note = await KeepLast(end, isOrderly, cancel) is { } why ? $"its last checkpoint is not used: {why}" : null;
         }
         catch (Exception failure)
             when (IsOfSet(failure) || failure is StoreUnavailableException or OperationCanceledException)
         {
-            var why = cancel.IsCancellationRequested
+            note = "the checkpoint was not kept: " + (cancel.IsCancellationRequested
                 ? $"the agent had to leave before region '{region}' had all of it"
-                : failure.Message;
-            return (_last, $"the checkpoint was not kept: {why}");
+                : failure.Message);
+
+            // The program's own folder holds its result, which is lost with the attempt.
+            var isResultLost = isSuccess && assignment.Run.Template.CheckpointFolder is not null;
+            if (isResultLost) end = end with { Cause = AttemptEndCause.Internal };
         }
-    }
 
-    /// <summary>The members of a gang upload at the same moments, so that they keep sets of the same steps.</summary>
-    private DateTimeOffset DueAfter(DateTimeOffset now, TimeSpan every) =>
-        assignment.Run.Gang is null ? now + every : now + every - TimeSpan.FromTicks(now.UtcTicks % every.Ticks);
-
-    /// <summary>Often enough to see the pauses between the files of a set.</summary>
-    private static TimeSpan LookEvery(Assignment assignment)
-    {
-        var part = (assignment.Run.Template.CheckpointEvery ?? TimeSpan.FromSeconds(20)) / 40;
-        return part < s_shortestLook ? s_shortestLook : part > s_longestLook ? s_longestLook : part;
+        if (_last is not null && IsMember && !isSuccess) sender.KeepOnNode();
+        var lastSet = note is not null ? new SetEnd(null, Watch.IncompleteSince ?? end.EndedAt, WasChanged: true)
+            : new SetEnd(null, end.EndedAt, WasChanged: false);
+        if (note is not null && _last == before) lastSet = reports.Change ?? lastSet;
+        return end with
+        {
+            CheckpointRef = _last?.Reference,
+            CheckpointStep = _last?.Step ?? 0,
+            CheckpointContent = _last?.Content,
+            CheckpointWrittenAt = _writtenAt,
+            CheckpointSave = _last?.Save,
+            LastSet = IsMember ? lastSet with { Reference = _writtenAt is null ? null : _last?.Reference } : null,
+            SavedToVolume = isSuccess
+                ? null
+                : await writes.OnVolumeSince((end.StartedAt ?? end.EndedAt) - s_startIsSeenWithin),
+            Message = note is null ? end.Message : end.Message.Length == 0 ? note : $"{end.Message}; {note}",
+        };
     }
 
     private static bool IsOfSet(Exception failure) =>
         failure is InvalidDataException or IOException or UnauthorizedAccessException or JsonException;
+
+    /// <summary>Sends the newest complete set. Returns why a later one is not complete.</summary>
+    private async Task<string?> KeepLast(AttemptEnd end, bool isOrderly, CancellationToken cancel)
+    {
+        var task = assignment.Run.Template;
+        var isResult = end.Cause == AttemptEndCause.Completed && !task.IsWorkspace();
+        var set = isResult ? files.ReadAll() : files.Read();
+        if (set is { Parts: [], Logs: [], Manifest: null }) return null;
+        if (IsKnown(Look(set)))
+        {
+            // Outputs and logs that were written after the set belong to it too.
+            var hasMore = (!task.Outputs.IsDefaultOrEmpty && !isResult) || NewLogs(set, isResult).Any();
+            var isSet = set.Parts.Count > 0 || isResult || (_last is null && task.CheckpointFolder is null);
+            if (!hasMore || !(isSet || HasNewState(set))) return null;
+            await Send(new(set, end.EndedAt, _last?.Save), end.Cause, cancel);
+            return null;
+        }
+
+        var save = new InterruptedSave(files, Watch, _signal, isOrderly, end.ExitCode is 0 or 128 + Native.SigTerm);
+        var why = isResult || (isOrderly && set.Manifest is not null) ? null
+            : set.Manifest is null ? save.Why(set, end.EndedAt, Every)
+            : set.NewerThanManifest is { } newer ? $"'{newer}' was written to after its manifest"
+            : null;
+        Watch.Pause();
+        var last = why is null ? new WholeSet(set, end.EndedAt, Watch.Save) : _whole;
+        if (last is null || IsKnown(last.Set) || last.Set.Parts.Except(set.Parts).Any()) return why;
+        await Send(last, end.Cause, cancel);
+        _writtenAt = last.Set.WrittenAt;
+        return why;
+    }
+
+    private async Task<KeptCheckpoint> Send(WholeSet whole, AttemptEndCause? ended, CancellationToken cancel)
+    {
+        var kept = await sender.Send(whole.Set, whole.SavedAt, ended, cancel);
+        var save = IsMember && whole is { Set.Manifest: null, Save: { } time }
+            ? time with { Previous = reports.Change }
+            : null;
+        _sent = whole.Set;
+        return _last = kept with { Save = save };
+    }
+
+    /// <summary>The members of a gang upload at the same moments, so that they keep sets of the same steps.</summary>
+    private DateTimeOffset DueAfter(DateTimeOffset now, TimeSpan every) =>
+        IsMember ? now + every - TimeSpan.FromTicks(now.UtcTicks % every.Ticks) : now + every;
 
     private async Task<bool> Passed(TimeSpan pause, CancellationToken over)
     {
@@ -172,49 +223,58 @@ internal sealed class AttemptCheckpoints(
         return !over.IsCancellationRequested;
     }
 
-    /// <summary>Null: there is no set that the region does not know.</summary>
-    private CheckpointSet? Look(DateTimeOffset now)
+    /// <summary>The times of files follow the wall clock, so only their age counts.</summary>
+    private CheckpointSet Look(CheckpointSet set)
     {
-        if (CheckpointSet.Read(folder) is not { } set) return null;
-        _quiet.Look(set.Parts, now);
-        return _known is not null && set.Parts.SequenceEqual(_known) ? null : set;
+        var now = clock.GetUtcNow();
+        var age = DateTimeOffset.UtcNow - set.Parts.Select(part => part.ChangedAt).DefaultIfEmpty().Max();
+        var changedAt = age < TimeSpan.Zero ? now : age < now - _lookedAt ? now - age : _lookedAt;
+        _lookedAt = now;
+        if (!Watch.Look(set.Parts, changedAt)) return set;
+        Watch.Pattern.Ignore(set.Logs);
+        if (IsMember && set.Manifest is null)
+        {
+            reports.Changed(IsKnown(set) ? null : new SetEnd(_last?.Reference, changedAt, WasChanged: true));
+        }
+
+        return set;
     }
+
+    /// <summary>Other members of a gang than the first often save nothing, or to a temporary folder.</summary>
+    private bool ExpectsSave(CheckpointSet set) => set.Parts.Count == 0 && _last is null
+        && assignment.Run is { Resumes: false, Template.CheckpointPath: null } run
+        && !run.Template.IsWorkspace() && !(run.Task.Index > run.Gang?.First);
+
+    /// <summary>Whether the region has these files, or there are none.</summary>
+    private bool IsKnown(CheckpointSet set) => set switch
+    {
+        { Parts: [], Manifest: null } => true,
+        { Manifest: not null } when _sent is null => assignment.Run.Resumes && set.Parts.All(files.IsRestored),
+        _ => set.Parts.SequenceEqual((_sent ?? files.Restored).Parts),
+    };
+
+    private IEnumerable<CheckpointPart> NewLogs(CheckpointSet set, bool withTrackers = false) =>
+        set.Logs.Except((_sent ?? files.Restored).Logs).Where(one => withTrackers || !LogFiles.IsOfTracker(one.Name));
+
+    /// <summary>Some programs resume from the results that they append to a file. It then outweighs the rest.</summary>
+    private bool HasNewState(CheckpointSet set) => !IsMember
+        && NewLogs(set).Where(one => assignment.Run.Template.CheckpointFolder is null || !LogFiles.HasLogName(one.Name))
+            .Sum(one => one.State.SizeBytes) > set.Parts.Sum(part => part.State.SizeBytes);
 
     private bool IsWhole(CheckpointSet set, DateTimeOffset now)
     {
         if (set.Manifest is not null) return set.NewerThanManifest is null;
-        if (!_quiet.IsOver(now)) return false;
-        if (_whole is not null && set.Parts.SequenceEqual(_whole)) return true;
         var forGood = Every * 10 > s_openAtLeast ? Every * 10 : s_openAtLeast;
-        if (now - _quiet.Since <= forGood && IsBeingWritten(set)) return false;
-        _whole = set.Parts;
-        return true;
-    }
-
-    private bool IsBeingWritten(CheckpointSet set)
-    {
-        var files = new TaskFolder(folder.Checkpoint, folder.OfTask);
-        return set.Parts.Any(part =>
+        if (Watch.IsComplete(now, part => now - Watch.ChangedAt <= forGood && files.IsOpen(part))) return true;
+        if (now - Watch.IncompleteSince > s_changingAtMost && Watch.Writing.OrderBy(part => part.ChangedAt)
+            .LastOrDefault() is { Name: { } name, State.SizeBytes: < SmallFileBytes })
         {
-            using var held = files.Hold(part.Name, out _);
-            using var open = FileCalls.OpenToRead(FileCalls.PathOf(held));
-            return FileCalls.IsBeingWritten(open);
-        });
-    }
-
-    /// <summary>Why the program may have been ended in the middle of a set; null: it was not.</summary>
-    private string? WhyHalf(CheckpointSet set, DateTimeOffset endedAt)
-    {
-        if (set.Manifest is not null)
-        {
-            return set.NewerThanManifest is { } newer ? $"'{newer}' was written to after its manifest" : null;
+            var why = $"'{OutputFiles.Shown(name)}' keeps changing or stays open. Write it to another folder";
+            reports.NotKept(CheckpointProblem.NeverComplete, why);
         }
 
-        const string Half = "it was being written when the program ended";
-        if (Every is not null) return _whole is not null && set.Parts.SequenceEqual(_whole) ? null : Half;
-        var ended = DateTimeOffset.UtcNow - (clock.GetUtcNow() - endedAt);       // as the clock of files has it
-        var newest = set.Parts.Max(p => p.State.ChangedAt);
-        var changed = DateTimeOffset.UnixEpoch + TimeSpan.FromMicroseconds(newest / 1000);
-        return ended - changed < _quiet.Needed ? Half : null;
+        return false;
     }
+
+    private sealed record WholeSet(CheckpointSet Set, DateTimeOffset SavedAt, SaveTime? Save);
 }

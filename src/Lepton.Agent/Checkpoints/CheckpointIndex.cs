@@ -23,6 +23,15 @@ internal sealed record CheckpointIndex(long Step, IReadOnlyList<CheckpointFile> 
     /// <summary>The index of the task that wrote outputs and metrics. An elastic gang shares one checkpoint.</summary>
     public int? Task { get; init; }
 
+    /// <summary>See <see cref="CheckpointFolder.Removed"/>. Older files in them are not restored.</summary>
+    public IReadOnlyDictionary<string, long>? Removed { get; init; }
+
+    /// <summary>How far the program had come when it saved; null if it reported no steps.</summary>
+    public StepProgress? Progress { get; init; }
+
+    /// <summary>A manifest is the only file without a time.</summary>
+    public bool HasManifest => Files is [.., { Name: CheckpointSet.ManifestName, WrittenAt: null }];
+
     public static string Reference(RegionId region, string sha256) => $"{region}/{sha256}";
 
     /// <summary>Reads <c>region/sha256</c>, or a bare hash that lies in the region asked.</summary>
@@ -42,6 +51,10 @@ internal sealed record CheckpointFile(string Name, string Sha256, long SizeBytes
 {
     [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingDefault)]
     public bool IsExecutable { get; init; }
+
+    /// <summary>See <see cref="FileOrigin.Inherited"/>.</summary>
+    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingDefault)]
+    public bool IsInherited { get; init; }
 }
 
 /// <summary>A symbolic link within a checkpoint. Both names are paths below the folder.</summary>

@@ -9,6 +9,7 @@ using Lepton.Agent.Transfers;
 using Lepton.Contracts;
 using Lepton.Linux;
 using Lepton.Model;
+using Lepton.Scheduling.Estimation;
 using Lepton.Scheduling.StateMachines.Agents;
 using Microsoft.Win32.SafeHandles;
 
@@ -18,6 +19,7 @@ namespace Lepton.Agent.Checkpoints;
 internal sealed class CheckpointSender(
     Assignment assignment,
     AttemptFolder folder,
+    CheckpointFolder own,
     RegionId region,
     IRegionData data,
     RegionCopies copies,
@@ -40,7 +42,9 @@ internal sealed class CheckpointSender(
     /// <exception cref="InvalidDataException">It changed while it was read, or is not what its manifest
     /// says.</exception>
     /// <exception cref="StoreUnavailableException">The region does not take it now.</exception>
-    public async Task<KeptCheckpoint> Send(CheckpointSet set, DateTimeOffset savedAt, CancellationToken cancel)
+    /// <param name="ended">How the program has ended; null while it runs.</param>
+    public async Task<KeptCheckpoint> Send(
+        CheckpointSet set, DateTimeOffset savedAt, AttemptEndCause? ended, CancellationToken cancel)
     {
         var files = new CheckpointFile[set.Parts.Count];
         using var held = new HeldFiles(new TaskFolder(folder.Checkpoint, folder.OfTask), set.Parts);
@@ -53,26 +57,39 @@ internal sealed class CheckpointSender(
             files[i] = new CheckpointFile(part.Name, kept.Sha256, kept.SizeBytes, part.State.WrittenAt)
             {
                 IsExecutable = part.State.IsExecutable,
+                IsInherited = own.IsInherited(part),
             };
         });
 
         // A change may be the rest of this set. Twice in a row it is a program that saves faster than its sets travel,
         // and then the files count as they are held.
         var wasOvertaken = _wasOvertaken;
-        _wasOvertaken = !set.IsStill(folder);
+        _wasOvertaken = ended is null && set.Manifest is null && !own.Read().Parts.SequenceEqual(set.Parts);
         if (_wasOvertaken && !wasOvertaken) throw new InvalidDataException("it changed while it was read");
+        var hashes = files.Select(file => file.Sha256).ToList();
+        files = [.. files, .. await SendLogs(set.Logs, cancel)];
+        if (set.Parts.Count == 0) hashes.AddRange(files.Select(file => file.Sha256));
         if (set.Manifest is { } manifest)
         {
             var kept = await SendText(CheckpointSet.ManifestName, manifest, cancel);
             files = [.. files, new CheckpointFile(CheckpointSet.ManifestName, kept.Sha256, kept.SizeBytes)];
+            hashes.Add(kept.Sha256);
         }
 
-        return await SendIndex(new CheckpointIndex(set.Step, files) { Links = links }, savedAt, cancel);
+        var isAlone = assignment.Run.Gang is null;
+        var index = new CheckpointIndex(set.Step, files)
+        {
+            Links = links,
+            Removed = isAlone ? null : own.Removed(),
+            Progress = set.Parts.All(own.IsRestored) ? Earlier.Progress : ProgressAt(set.WrittenAt ?? savedAt),
+        };
+        var content = Encoding.UTF8.GetBytes(string.Concat(hashes.Distinct().Order(StringComparer.Ordinal)));
+        var name = await SendIndex(index, hasOutputs: !(isAlone && ended == AttemptEndCause.Completed), cancel);
+        return new KeptCheckpoint(name, savedAt, set.Step, files.Length, files.Sum(file => file.SizeBytes))
+        {
+            Content = Convert.ToHexStringLower(SHA256.HashData(content), 0, 8),
+        };
     }
-
-    /// <summary>Sends the newest set again with the outputs and metrics of now. Null: no set was sent.</summary>
-    public async Task<KeptCheckpoint?> Renew(DateTimeOffset savedAt, CancellationToken cancel) =>
-        _index is null ? null : await SendIndex(_index, savedAt, cancel);
 
     /// <summary>Leaves the files of the newest set that was sent in the node's cache.</summary>
     public void KeepOnNode()
@@ -85,29 +102,67 @@ internal sealed class CheckpointSender(
         }
     }
 
-    private async Task<KeptCheckpoint> SendIndex(CheckpointIndex set, DateTimeOffset savedAt, CancellationToken cancel)
+    private async Task<string> SendIndex(CheckpointIndex set, bool hasOutputs, CancellationToken cancel)
     {
         _outputs ??= new(assignment, folder, (name, path, stop) => Patiently(c => copies.Put(name, path, c), stop));
-        var outputs = await _outputs.Send(Earlier, cancel);
+        var outputs = hasOutputs ? await _outputs.Send(Earlier, cancel) : [];
         var values = metrics.Values;
-        var whole = outputs.Count + values.Length == 0
+        var whole = outputs.Count + values.Length == 0 && set.Progress is null
             ? set
             : set with { Outputs = outputs, Metrics = values, Task = assignment.Attempt.Task.Index };
         var index = Encoding.UTF8.GetBytes(AgentJson.Write(whole));
         var reference = await Patiently(c => _data.PutCheckpoint(index, Residency, c), cancel);
         _index = set;
-        var name = CheckpointIndex.Reference(region, reference.Sha256);
-        var hashes = string.Concat(set.Files.Select(file => file.Sha256).Distinct().Order(StringComparer.Ordinal));
-        return new KeptCheckpoint(name, savedAt, set.Step, set.Files.Count, set.Files.Sum(f => f.SizeBytes))
-        {
-            Content = Convert.ToHexStringLower(SHA256.HashData(Encoding.UTF8.GetBytes(hashes)), 0, 8),
-        };
+        return CheckpointIndex.Reference(region, reference.Sha256);
     }
+
+    private StepProgress? ProgressAt(DateTimeOffset at) =>
+        metrics.Steps?.Progress is { } now ? now with { Step = KeptRun.StepAt(at, now) ?? 0 } : null;
+
+    /// <summary>A log may grow during its upload, so a copy is sent.</summary>
+    private async Task<List<CheckpointFile>> SendLogs(IReadOnlyList<CheckpointPart> logs, CancellationToken cancel)
+    {
+        var (files, copy) = (new List<CheckpointFile>(), Path.Combine(folder.Path, "checkpoint-log"));
+        foreach (var log in logs)
+        {
+            try
+            {
+                if (await Known(log, cancel) is not { } kept)
+                {
+                    using var held = new TaskFolder(folder.Checkpoint, folder.OfTask).Hold(log.Name, out _);
+                    using var open = FileCalls.OpenToRead(FileCalls.PathOf(held));
+                    await using (var source = new FileStream(open, FileAccess.Read))
+                    await using (var target = File.Create(copy))
+                    {
+                        await source.CopyToAsync(target, cancel);
+                        target.SetLength(Math.Min(target.Length, log.State.SizeBytes));
+                    }
+
+                    _sent[log.Name] = (log.State, kept = await Patiently(c => copies.Put(log.Name, copy, c), cancel));
+                }
+
+                files.Add(new CheckpointFile(log.Name, kept.Sha256, kept.SizeBytes, log.State.WrittenAt));
+            }
+            catch (FileNotFoundException)
+            {
+                // The program has rotated its log.
+            }
+            finally
+            {
+                File.Delete(copy);
+            }
+        }
+
+        return files;
+    }
+
+    private async Task<ArtifactRef?> Known(CheckpointPart part, CancellationToken cancel) =>
+        _sent.TryGetValue(part.Name, out var before) && before.State == part.State
+        && await Patiently(c => _data.Has(before.Kept.Sha256, Residency, c), cancel) ? before.Kept : null;
 
     private async Task<ArtifactRef> Send(CheckpointPart part, SafeFileHandle held, CancellationToken cancel)
     {
-        if (_sent.TryGetValue(part.Name, out var before) && before.State == part.State
-            && await Patiently(c => _data.Has(before.Kept.Sha256, Residency, c), cancel)) return before.Kept;
+        if (await Known(part, cancel) is { } known) return known;
         var kept = await Patiently(c => copies.Put(part.Name, FileCalls.PathOf(held), c), cancel);
         if (FileCalls.StateOf(held) != part.State) throw Changed(part);
         if (part.Sha256 is { } said && !string.Equals(said, kept.Sha256, StringComparison.OrdinalIgnoreCase))

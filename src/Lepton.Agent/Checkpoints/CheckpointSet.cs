@@ -7,7 +7,11 @@ namespace Lepton.Agent.Checkpoints;
 
 /// <summary>One file of a set as it was when it was looked at.</summary>
 /// <param name="Sha256">What the task's manifest says of it; null: nothing.</param>
-internal readonly record struct CheckpointPart(string Name, FileState State, string? Sha256 = null);
+internal readonly record struct CheckpointPart(string Name, FileState State, string? Sha256 = null)
+{
+    /// <summary>When its content or name last changed, by the wall clock.</summary>
+    public DateTimeOffset ChangedAt => DateTimeOffset.UnixEpoch.AddTicks(State.ChangedAt / TimeSpan.NanosecondsPerTick);
+}
 
 /// <summary>
 /// The checkpoint that lies in the folder of a task. With a <c>manifest.json</c>, which the task writes last, by rename
@@ -24,6 +28,9 @@ internal sealed record CheckpointSet(long Step, IReadOnlyList<CheckpointPart> Pa
     /// <summary>A file that was written to after the manifest is of a later set; null: none is.</summary>
     public string? NewerThanManifest { get; private init; }
 
+    /// <summary>Files that are kept with the set as far as they are written, and never hold it up.</summary>
+    public IReadOnlyList<CheckpointPart> Logs { get; init; } = [];
+
     /// <summary>When its newest file was written; null: it has none.</summary>
     public DateTimeOffset? WrittenAt => Parts.Count == 0
         ? null
@@ -37,18 +44,17 @@ internal sealed record CheckpointSet(long Step, IReadOnlyList<CheckpointPart> Pa
         var files = new TaskFolder(folder.Checkpoint, folder.OfTask);
         var manifest = Path.Combine(folder.Checkpoint, ManifestName);
         if (File.Exists(manifest) && Read(files, manifest) is { } named) return named;
-        var names = files.Read().Where(e => e.Why is null).Select(e => e.Name).Order(StringComparer.Ordinal);
-        var parts = names.Select(n => new CheckpointPart(n, files.StateOf(n))).ToList();
-        if (parts.Count > FilesAtMost) throw TooMany(parts.Count);
-        return parts.Count == 0 ? null : new CheckpointSet(0, parts, null);
+        return AllFiles(folder) is { Count: > 0 } parts ? new CheckpointSet(0, parts, null) : null;
     }
 
-    /// <summary>
-    /// Does it still belong together? What a manifest names does, though the task has gone on and removed it: its files
-    /// are held meanwhile. Else the folder must be as it was.
-    /// </summary>
-    public bool IsStill(AttemptFolder folder) =>
-        Manifest is not null || (Read(folder) is { Manifest: null } now && now.Parts.SequenceEqual(Parts));
+    /// <summary>Every file in the folder, by name.</summary>
+    public static List<CheckpointPart> AllFiles(AttemptFolder folder)
+    {
+        var files = new TaskFolder(folder.Checkpoint, folder.OfTask);
+        var names = files.Read().Where(e => e.Why is null).Select(e => e.Name).Order(StringComparer.Ordinal);
+        var parts = names.Select(n => new CheckpointPart(n, files.StateOf(n))).ToList();
+        return parts.Count > FilesAtMost ? throw TooMany(parts.Count) : parts;
+    }
 
     /// <summary>Null: it is a manifest of something else, and a file like any other.</summary>
     private static CheckpointSet? Read(TaskFolder files, string manifest)

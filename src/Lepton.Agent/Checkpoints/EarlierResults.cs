@@ -11,6 +11,9 @@ internal sealed record EarlierResults(ImmutableArray<ArtifactRef> Outputs, IRead
 {
     public static readonly EarlierResults None = new([], []);
 
+    /// <inheritdoc cref="CheckpointIndex.Progress"/>
+    public StepProgress? Progress { get; init; }
+
     public static EarlierResults Read(Assignment assignment, AttemptFolder folder, RegionId region)
     {
         if (assignment.Run.RestoreFrom is null || !File.Exists(folder.RestoreIndex)) return None;
@@ -18,7 +21,7 @@ internal sealed record EarlierResults(ImmutableArray<ArtifactRef> Outputs, IRead
         if (index?.Task != assignment.Attempt.Task.Index) return None;
         var outputs = (index.Outputs ?? []).Select(
             f => new ArtifactRef(f.Name, region, f.Sha256, f.SizeBytes) { IsExecutable = f.IsExecutable });
-        return new([.. outputs], index.Metrics ?? []);
+        return new([.. outputs], index.Metrics ?? []) { Progress = index.Progress };
     }
 
     /// <summary>The outputs that no later file replaces, by its name or by a folder on its path.</summary>

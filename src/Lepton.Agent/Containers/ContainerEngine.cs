@@ -108,6 +108,7 @@ internal sealed class ContainerEngine(EngineKind kind, string program, string st
             Handed = [.. secrets ?? []],
             Mounts = Mounts(TaskMounts.Of(folder, input?.Target, shared ?? [], readOnly ?? []), input?.Source),
             Input = input is null ? null : (input.Source, input.Target),
+            Checkpoint = TaskMounts.CheckpointOf(task, folder),
             Devices = devices,
             Team = team,
             InfiniBand = InfiniBand.OfThisMachine(kind),

@@ -33,6 +33,9 @@ internal sealed record ContainerPlan(
     /// <summary>The one of <see cref="Mounts"/> that may come from another path of this machine.</summary>
     public (string Source, string Target)? Input { get; init; }
 
+    /// <inheritdoc cref="TaskMounts.CheckpointOf"/>
+    public (string Source, string Target)? Checkpoint { get; init; }
+
     public ContainerDevices Devices { get; init; } = ContainerDevices.None;
 
     /// <summary>The user of the task's team, in the place of <see cref="User"/>; null: teams have no users.</summary>
@@ -88,6 +91,7 @@ internal sealed record ContainerPlan(
             arguments.AddRange(["--mount", $"type=bind,source={source},target={path}{(readOnly ? ",readonly" : "")}"]);
         }
 
+        if (Checkpoint is var (saves, at)) arguments.AddRange(["--mount", $"type=bind,source={saves},target={at}"]);
         if (WorkFolder is not null) arguments.AddRange(["--workdir", WorkFolder]);
         AddDevices(arguments);
         if (UsesEntryPoint) arguments.AddRange([Image, .. Command]);

@@ -34,7 +34,10 @@ internal sealed class TaskFolder(string path, IReadOnlyList<string> within)
         _throughLinks = 0;
         var entries = new List<FolderEntry>();
         using var top = FileCalls.Hold(_path);
-        if (!top.IsInvalid) Read(top, _path, "", [Identity(top)], throughLink: false, entries);
+
+        // A task can replace a folder below its working folder by a link.
+        if (top.IsInvalid || (!within.Contains(path) && Problem(top, out _) is not null)) return entries;
+        Read(top, _path, "", [Identity(top)], throughLink: false, entries);
         return entries;
     }
 

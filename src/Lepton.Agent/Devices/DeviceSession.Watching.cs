@@ -192,6 +192,7 @@ internal sealed partial class DeviceSession
         _painted = (inventory, error, ofCluster);
         var declared = _settings.Devices.Declared.AddRange(ofCluster.All);
         var listed = inventory is null ? [] : DeviceList.Of(inventory);
+        _busOrder = BusOrder.Of(listed, inventory is { Unreadable.IsEmpty: true });
         listed = _settings.Visible?.Among(listed) ?? listed;
         var driven = _picture.Devices.Where(d => !_picture.Declared.ContainsKey(d.Uuid)).ToImmutableArray();
         _listed.UnionWith(listed.Select(d => d.Uuid));

@@ -26,6 +26,8 @@ internal sealed partial class DeviceSession : IAttemptDevices, IAsyncDisposable
     private readonly AutoResetEvent _poke = new(false);
     private readonly TroubledDevices _troubled;
     private volatile DevicePicture _picture = DevicePicture.Empty;
+    private volatile BusOrder _busOrder = BusOrder.Unknown;
+    private volatile bool _hasTrouble;
     private IDeviceNews? _news;
     private volatile ClusterDevices _ofCluster;
     private NodeSpec? _bare;
@@ -45,6 +47,11 @@ internal sealed partial class DeviceSession : IAttemptDevices, IAsyncDisposable
     public DevicePicture Picture => _picture;
 
     public string? CudaVersion => _picture.CudaVersion;
+
+    /// <summary>CUDA may skip a GPU that is in trouble, which would shift the indexes of the others.</summary>
+    public BusOrder BusOrder => _settings.ShowsUuids ? BusOrder.Unknown
+        : _hasTrouble ? _busOrder with { IsComplete = false }
+        : _busOrder;
 
     /// <summary>Who holds what.</summary>
     public HoldBook Holds { get; }
@@ -97,6 +104,7 @@ internal sealed partial class DeviceSession : IAttemptDevices, IAsyncDisposable
     public void Troubled(ImmutableArray<DeviceState> devices)
     {
         _troubled.Are(devices);
+        _hasTrouble = !devices.IsDefaultOrEmpty;
         if (_news is null || _driver.IsWanted || !_settings.Devices.Nvml || devices.IsDefaultOrEmpty || !devices.Any(IsOfADriver)) return;
         // This machine has had devices of a driver: its library may come back, as after an upgrade.
         _driver.WantAgain();

@@ -11,6 +11,9 @@ internal sealed record DeviceSettings
     /// <summary>The only devices of the driver that are offered; null: all are.</summary>
     public VisibleDevices? Visible { get; init; }
 
+    /// <summary>CUDA_VISIBLE_DEVICES always holds UUIDs.</summary>
+    public bool ShowsUuids { get; init; }
+
     /// <summary>What the device plugin of a Kubernetes cluster offers at the agent's start.</summary>
     public ImmutableArray<DeclaredDevice> OfCluster { get; init; } = [];
 

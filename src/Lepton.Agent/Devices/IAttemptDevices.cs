@@ -12,6 +12,9 @@ internal interface IAttemptDevices
     /// <summary>The newest CUDA version that the driver supports; null: it is not known.</summary>
     string? CudaVersion => null;
 
+    /// <summary>The GPUs that tasks may be shown by index.</summary>
+    BusOrder BusOrder => BusOrder.Unknown;
+
     /// <summary>What a task is told of its devices; also of none.</summary>
     /// <exception cref="PreparationException">A granted device is not one of this machine.</exception>
     IReadOnlyDictionary<string, string> Variables(Assignment assignment);

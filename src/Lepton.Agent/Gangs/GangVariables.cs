@@ -1,4 +1,5 @@
 using System.Globalization;
+using System.Text.Json;
 using Lepton.Agent.Attempts;
 using Lepton.Model;
 
@@ -8,6 +9,12 @@ namespace Lepton.Agent.Gangs;
 internal sealed class GangVariables
 {
     private const string OfMpi = "OMPI_COMM_WORLD_";
+
+    private const string ContainersApart = "members in containers on one node talk through the network, without "
+        + "NVLink. Use one member with all GPUs of a node";
+
+    /// <summary>Linux starts no program with a variable of more than 128 KiB.</summary>
+    private const int LongestValue = 120_000;
 
     /// <summary>Of Open MPI before and since version 5, MPICH and Intel MPI.</summary>
     private static readonly string[] s_hostFiles =
@@ -55,7 +62,7 @@ internal sealed class GangVariables
         yield return ("LEPTON_GANG_PORT", Text(Port));
     }
 
-    /// <summary>Names of PyTorch, torchrun, MPI, NCCL and Gloo. What a spec says of them goes first.</summary>
+    /// <summary>Names of PyTorch, JAX, TensorFlow, MPI, NCCL and Gloo. What a spec says of them goes first.</summary>
     public IEnumerable<(string Name, string Value)> OfLibraries(AttemptFolder folder)
     {
         if (Port == 0) yield break;
@@ -79,8 +86,19 @@ internal sealed class GangVariables
         yield return ("LOCAL_RANK", "0");
         yield return ($"{OfMpi}SIZE", Text(_size));
         yield return ($"{OfMpi}RANK", Text(_rank));
-        yield return ($"{OfMpi}LOCAL_SIZE", Text(localSize));
-        yield return ($"{OfMpi}LOCAL_RANK", Text(localRank));
+
+        // The ranks below a launcher would inherit one local rank, which DeepSpeed refuses.
+        if (devices > 1) yield return ("JAX_LOCAL_DEVICE_IDS", string.Join(',', Enumerable.Range(0, devices)));
+        if (devices <= 1) yield return ($"{OfMpi}LOCAL_SIZE", Text(localSize));
+        if (devices <= 1) yield return ($"{OfMpi}LOCAL_RANK", Text(localRank));
+        foreach (var variable in OfJaxAndTensorFlow()) yield return variable;
+        if (_assignment.Run.Template.Image is not null && devices > 0 && _localSize > 1)
+        {
+            // NCCL fails if it cannot open the GPUs of another rank on the same host.
+            yield return ("NCCL_HOSTID", _assignment.Attempt.ToString());
+            folder.AddToLog([ContainersApart]);
+        }
+
         var hosts = folder.WriteHosts(addresses);
         foreach (var name in s_hostFiles) yield return (name, hosts);
         foreach (var variable in _size > 1 ? MpiAlone.Variables(folder) : []) yield return variable;
@@ -88,6 +106,25 @@ internal sealed class GangVariables
         yield return ("NCCL_SOCKET_IFNAME", $"={network}");
         yield return ("GLOO_SOCKET_IFNAME", network);
     }
+
+    private IEnumerable<(string Name, string Value)> OfJaxAndTensorFlow()
+    {
+        var (addresses, ports) = (_assignment.GangAddresses, _assignment.MemberPorts.OrEmpty());
+        yield return ("JAX_COORDINATOR_ADDRESS", Endpoint(addresses[0], Port));
+        yield return ("JAX_NUM_PROCESSES", Text(_size));
+        yield return ("JAX_PROCESS_ID", Text(_rank));
+
+        // JAX reads Open MPI's size and rank if this variable exists. Open MPI takes an empty one as unset.
+        yield return ("OMPI_MCA_orte_hnp_uri", "");
+        if (ports.Length != _size || ports.Contains(0)) yield break;
+        var cluster = new { Worker = addresses.Zip(ports, Endpoint) };
+        var config = JsonSerializer.Serialize(
+            new { Cluster = cluster, Task = new { Type = "worker", Index = _rank } }, JsonSerializerOptions.Web);
+        if (config.Length <= LongestValue) yield return ("TF_CONFIG", config);
+    }
+
+    private static string Endpoint(string address, int port) =>
+        address.Contains(':', StringComparison.Ordinal) ? $"[{address}]:{Text(port)}" : $"{address}:{Text(port)}";
 
     private static string Text(int number) => number.ToString(CultureInfo.InvariantCulture);
 }

@@ -86,7 +86,8 @@ internal sealed partial class KeeperBook(Lease lease, Audience audience)
         }
         var log = Path.Combine(kept.Folder, "log");
         var mask = frame["secrets"] is { Length: > 0 } secrets ? new SecretMask(secrets.Split('\0')) : null;
-        var pipe = LogPump.Shared.Follow(LogPipe.Make(kept.Folder, mask));
+        var bars = new Bars.BarFilter(kept.Folder, Native.BootTime);
+        var pipe = LogPump.Shared.Follow(LogPipe.Make(kept.Folder, mask, bars.Take));
         var output = pipe is null && mask is not null ? LogPipe.Nowhere : log;
         if (output != log) Complain(log, "this log is left out, as no named pipe could be made to hide secrets in it");
         var before = StartTimes.Now;

@@ -4,6 +4,9 @@ using System.Text;
 
 namespace Lepton.Agent.Keeping;
 
+/// <summary>Returns what a log gets of a piece of output.</summary>
+internal delegate ReadOnlySpan<byte> LogFilter(ReadOnlySpan<byte> output, bool isLast);
+
 /// <summary>
 /// The named pipe that an attempt prints to; what comes out of it is added to the log. A task that held the log itself
 /// would empty it with <c>echo > /dev/stderr</c>.
@@ -50,6 +53,8 @@ internal sealed unsafe partial class LogPipe
 
     private SecretMask? Mask { get; init; }
 
+    private LogFilter? Filter { get; init; }
+
     /// <summary>
     /// Only the keeper knows the secrets of an attempt. Whoever takes its pipe over finds this mark, adds the mark's
     /// words to the log, and keeps nothing more.
@@ -68,22 +73,22 @@ internal sealed unsafe partial class LogPipe
     public static bool MakeNamedPipe(string path) => MakeCall(path, ForOwner) == 0;
 
     /// <summary>For an attempt that is about to start. Null: the file system makes no pipe.</summary>
-    public static LogPipe? Make(string folder, SecretMask? mask = null)
+    public static LogPipe? Make(string folder, SecretMask? mask = null, LogFilter? filter = null)
     {
         var path = System.IO.Path.Combine(folder, Name);
         var log = System.IO.Path.Combine(folder, LogName);
-        return Open(path, log, mask) ?? (MakeCall(path, ForOwner) == 0 ? Open(path, log, mask) : null);
+        return Open(path, log, mask, filter) ?? (MakeCall(path, ForOwner) == 0 ? Open(path, log, mask, filter) : null);
     }
 
     /// <summary>For an attempt whose keeper is gone. Null: it has no pipe, or the guard was faster.</summary>
-    public static LogPipe? TakeOver(string folder)
+    public static LogPipe? TakeOver(string folder, LogFilter? filter = null)
     {
         var taken = System.IO.Path.Combine(folder, TakenName);
         if (RenameCall(System.IO.Path.Combine(folder, Name), taken) != 0) return null;
         var log = System.IO.Path.Combine(folder, LogName);
         var hasSecrets = File.Exists(System.IO.Path.Combine(folder, SecretsName));
         if (hasSecrets) Native.Append(log, LeftOut);
-        return Open(taken, hasSecrets ? Nowhere : log, null);
+        return Open(taken, hasSecrets ? Nowhere : log, null, filter);
     }
 
     /// <summary>Adds one chunk of what waits to the log. False: nothing waited.</summary>
@@ -115,7 +120,7 @@ internal sealed unsafe partial class LogPipe
         {
             var chunks = 0;
             while (chunks < LastChunks && Copy()) chunks++;
-            if (Mask is not null) Keep(Mask.Take([], isLast: true));
+            Keep(Mask is null ? [] : Mask.Take([], isLast: true), isLast: true);
             TellLoss();
             _isClosed = true;
             Native.Close(Descriptor);
@@ -124,7 +129,7 @@ internal sealed unsafe partial class LogPipe
         }
     }
 
-    private static LogPipe? Open(string path, string log, SecretMask? mask)
+    private static LogPipe? Open(string path, string log, SecretMask? mask, LogFilter? filter)
     {
         var descriptor = OpenCall(path, BothWays | DoNotWait | CloseOnExec, 0);
         if (descriptor < 0) return null;
@@ -134,13 +139,15 @@ internal sealed unsafe partial class LogPipe
             return null;
         }
 
-        var pipe = new LogPipe(path, descriptor, log) { TaskEnd = taskEnd, Mask = mask };
+        var pipe = new LogPipe(path, descriptor, log) { TaskEnd = taskEnd, Mask = mask, Filter = filter };
         pipe.Append([]);        // the agent adds its remarks only to a log that is there
         return pipe;
     }
 
-    private void Keep(ReadOnlySpan<byte> bytes)
+    private void Keep(ReadOnlySpan<byte> bytes, bool isLast = false)
     {
+        if (Filter is not null) bytes = Filter(bytes, isLast);
+        if (bytes.IsEmpty) return;
         var written = TellLoss() ? Append(bytes) : 0;
         _lostBytes += bytes.Length - written;
     }

@@ -43,7 +43,9 @@ internal sealed class ProcessHandle : IAttemptProcess
     public static ProcessHandle EndWithoutKeeper(
         ProcessIdentity identity, IExitWatch watch, string? folder, TimeSpan grace)
     {
-        var pipe = folder is null ? null : LogPump.Shared.Follow(LogPipe.TakeOver(folder));
+        var pipe = folder is null
+            ? null
+            : LogPump.Shared.Follow(LogPipe.TakeOver(folder, new Bars.BarFilter(folder, Native.BootTime).Take));
         var process = Follow(identity, watch, isShim: false);
         BackgroundTask.Observe(process.AskUnlessPaused(folder is null ? null : new PauseMark(folder), grace));
         process.Exited = process.Exited.ContinueWith(_ => LogPump.Shared.Finish(pipe), TaskScheduler.Default);

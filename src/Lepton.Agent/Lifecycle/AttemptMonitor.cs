@@ -43,15 +43,16 @@ internal sealed class AttemptMonitor(
     public void Begin(ProcessTree tree, DateTimeOffset startedAt)
     {
         _host = new HostMeter(processes, tree, assignment.Run.Template.Image is not null, startedAt);
+        checkpoints.Begin(startedAt);
         metrics.Inherit(checkpoints.Earlier.Metrics);
-        metrics.Steps = new StepMeter(startedAt);
+        metrics.Steps = new ProgressMeter(startedAt, checkpoints.Earlier.Progress);
     }
 
     /// <summary>Completes when the command has exited, and nothing is being sent.</summary>
     public async Task Follow(IExecution execution, IHeldDevices devices)
     {
         using var over = new CancellationTokenSource();
-        var saving = checkpoints.WhileRunning(saved => reports.Saved(Attempt, saved), over.Token);
+        var saving = checkpoints.WhileRunning(over.Token);
         long? measuredAt = null;
         var activity = newActivityWatch();
         while (!execution.Exited.IsCompleted)

@@ -90,7 +90,6 @@ internal sealed class AttemptRun(
             return await Unstarted(Stopped(null, null));        // whatever went wrong, it was not wanted any more
         }
 
-        if (assignment.Run.RestoreFrom is not null) checkpoints.BeginRestored();
         if (await Refusal() is { } refusal) return await Unstarted(refusal);
         var execution = await start();
         pauses.Follow(execution);
@@ -220,9 +219,8 @@ internal sealed class AttemptRun(
         if (failure is not PreparationException) AttemptEvents.Failed(logger, Attempt, failure);
         var end = await health.OfException(failure, hasStarted: _execution is not null);
         end = end with { CheckpointIsDamaged = isDamaged && !end.IsNodeFault };
-        // All members of an elastic gang read the set of the first, and only that one knows the set before.
-        var follows = assignment.Run.Template.IsElasticGang && GangVariables.Of(assignment) is { IsFirst: false };
-        if (isDamaged && follows && await IsStoppedWithItsGang()) end = Stopped(null, null);
+        var follows = failure is PreparationException { WaitsForGang: true };
+        if (follows && await IsStoppedWithItsGang()) end = Stopped(null, null);
         await runner.Remove(Attempt, folder);
         await devices.Release(end.EndedAt);
         return end;
@@ -306,10 +304,11 @@ internal sealed class AttemptRun(
         var isStopped = _stop is not null;
         var end = await Judged(seen, isStopped, startedAt) with { EndedAt = endedAt };
         if (!_tookTheDisk) outputs.Look(hasNoResults, checkpoints.Earlier);
+        if (!_tookTheDisk && MayResume(end.Cause)) checkpoints.FindSavesElsewhere();
         var logBytes = log.Complete(leaving);
 
         // After an end for disk space its files are gone, and a copy in the region would take the same space again.
-        if (!_tookTheDisk) end = await WithResults(end, seen, isStopped, startedAt);
+        if (!_tookTheDisk) end = await WithResults(end, seen, isStopped, startedAt, hasNoResults);
         return await hooks.Finish(end with { LogBytes = await logBytes });
     }
 
@@ -328,7 +327,7 @@ internal sealed class AttemptRun(
 
     /// <summary>Uploads the checkpoint first, because the next attempt begins with it, and then the outputs.</summary>
     private async Task<AttemptEnd> WithResults(
-        AttemptEnd end, ExecutionEnd seen, bool isStopped, DateTimeOffset startedAt)
+        AttemptEnd end, ExecutionEnd seen, bool isStopped, DateTimeOffset startedAt, bool hasNoResults)
     {
         var exit = seen.ExitCode;
         var isOrderly = ExitText.SignalOf(exit) is null && (exit == 0 || (exit is not null && isStopped));
@@ -340,6 +339,12 @@ internal sealed class AttemptRun(
             && end.Cause is AttemptEndCause.Completed or AttemptEndCause.Cancelled);
         if (isContinued) end = await checkpoints.AddTo(end, isOrderly, leaving);
         end = await WithOutputs(end);
+        if (!isContinued && end.Cause == AttemptEndCause.Completed && !hasNoResults)
+        {
+            using var keeping = CancellationTokenSource.CreateLinkedTokenSource(leaving, _hurried.Token);
+            return await checkpoints.AddTo(end, isOrderly, keeping.Token);
+        }
+
         if (exit != 0 || isStopped || !MayResume(end.Cause)) return end;
         if (_stop is null) end = health.JudgeDisk(end, startedAt);
 

@@ -11,6 +11,8 @@ namespace Lepton.Agent.Lifecycle;
 /// <summary>The environment of a task: a clean base, what its spec asks for, and what the agent tells it.</summary>
 internal static class TaskVariables
 {
+    private const string WandbRun = "WANDB_RUN_ID";
+
     /// <summary>What a task gets of the agent's own environment; nothing else leaks.</summary>
     private static readonly (string Name, string? Value)[] s_base = Array.ConvertAll(
         ["PATH", "HOME", "USER", "LANG", "LC_ALL", "TZ", "TMPDIR", "DOTNET_ROOT"],
@@ -35,8 +37,14 @@ internal static class TaskVariables
         if (restoreFolder is not null) variables[VariableNames.RestoreFolder] = variables[VariableNames.OwnRestoreFolder] = restoreFolder;
         var gang = GangVariables.Of(assignment);
         foreach (var (name, value) in gang?.OfLibraries(folder) ?? []) variables[name] = value;
+        if (HasOneRun(run.Template))
+        {
+            (variables[WandbRun], variables["WANDB_RESUME"]) = ($"{run.Task.Job.Key}-{run.Task.Index}", "allow");
+        }
+
         // The spec has the last word on all of these.
         foreach (var (name, value) in run.Template.Env) variables[Checked(name)] = expand(value);
+        if (run.Template.Env.GetValueOrDefault(WandbRun) == "") variables.Remove(WandbRun);
         foreach (var (name, value) in devices)
         {
             if (!run.Template.Env.ContainsKey(name) || ShowsDevices(name)) variables[name] = value;
@@ -69,6 +77,10 @@ internal static class TaskVariables
             variables["LEPTON_CHECKPOINT_EVERY"] = every.TotalSeconds.ToString("0.###", CultureInfo.InvariantCulture);
         return variables;
     }
+
+    /// <summary>Whether all attempts of the task continue one run of Weights &amp; Biases.</summary>
+    private static bool HasOneRun(TaskTemplate task) =>
+        task is { Replica: null, Map: null } && !task.IsInteractive() && !task.Env.ContainsKey(WandbRun);
 
     /// <summary>Numeric libraries would start a thread for each core of the machine.</summary>
     private static long Threads(Assignment assignment, long cores)

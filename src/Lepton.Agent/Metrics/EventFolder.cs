@@ -4,7 +4,7 @@ using Lepton.Linux;
 
 namespace Lepton.Agent.Metrics;
 
-/// <summary>The TensorBoard event files that a task writes into its output folder or its working folder.</summary>
+/// <summary>The TensorBoard event files that a task writes into its output, checkpoint or working folder.</summary>
 /// <param name="declared">The outputs of the task's spec.</param>
 internal sealed class EventFolder(
     AttemptFolder folder, IEnumerable<string> declared, CurveNames names, TimeProvider time)
@@ -12,6 +12,7 @@ internal sealed class EventFolder(
     public const int FilesAtMost = 256;
 
     private const int DepthAtMost = 6;
+    private const int EntriesSearched = 2_000;
 
     /// <summary>To look for new files costs more than to look into known ones.</summary>
     private static readonly TimeSpan s_lookEvery = TimeSpan.FromSeconds(5);
@@ -54,10 +55,28 @@ internal sealed class EventFolder(
 
         // A working folder may hold a data set, so only some of its folders are searched.
         var tops = s_usual.Union(declared.Select(pattern => pattern.Split('/')[0]));
-        var inWork = tops.SelectMany(top => Below(Path.Combine(folder.Work, top)));
-        Add(folder.Work, inWork.Where(path => FileCalls.StateOf(path)?.WrittenAt >= folder.BeganAt), gone);
+        var inWork = tops.Select(top => Path.Combine(folder.Work, top)).Concat(NestedRuns());
+        if (folder.CheckpointInWork is not null) inWork = inWork.Append(folder.Checkpoint);
+        Add(folder.Work, inWork.SelectMany(Below).Distinct().Where(IsOfAttempt), gone);
+        Add(folder.DefaultCheckpoint, Below(folder.DefaultCheckpoint).Where(IsOfAttempt), gone);
         Add(folder.Out, Below(folder.Out), gone);
     }
+
+    /// <summary>Hugging Face's Trainer writes to <c>runs</c> below its output folder.</summary>
+    private IEnumerable<string> NestedRuns()
+    {
+        var options = new EnumerationOptions
+        {
+            RecurseSubdirectories = true,
+            MaxRecursionDepth = 1,
+            AttributesToSkip = FileAttributes.ReparsePoint | FileAttributes.Hidden,
+        };
+        if (!Directory.Exists(folder.Work)) return [];
+        return new DirectoryInfo(folder.Work).EnumerateFileSystemInfos("*", options).Take(EntriesSearched)
+            .OfType<DirectoryInfo>().Select(found => Path.Combine(found.FullName, "runs"));
+    }
+
+    private bool IsOfAttempt(string path) => FileCalls.StateOf(path)?.WrittenAt >= folder.BeganAt;
 
     /// <remarks>A file of the same name in the other folder is a copy, and one that is gone was moved.</remarks>
     private void Add(string top, IEnumerable<string> paths, List<EventFile> gone)

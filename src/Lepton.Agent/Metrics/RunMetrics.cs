@@ -1,6 +1,9 @@
 using System.Collections.Immutable;
 using System.Globalization;
+using System.Text;
 using Lepton.Agent.Attempts;
+using Lepton.Agent.Bars;
+using Lepton.Linux;
 using Lepton.Model;
 using Lepton.Scheduling.Estimation;
 using Lepton.Scheduling.Sweeps;
@@ -23,6 +26,7 @@ internal sealed class RunMetrics
     private readonly AttemptFolder _folder;
     private readonly TimeProvider _time;
     private readonly bool _hasSecrets;
+    private readonly bool _readsBars;
     private readonly MetricsFile _file;
     private readonly EventFolder _events;
     private readonly SeriesFile _series;
@@ -33,10 +37,12 @@ internal sealed class RunMetrics
     private Dictionary<string, long>? _before;
     private ImmutableArray<MetricValue> _values = [];
     private string? _dropped;
+    private BarProgress? _bar;
 
     public RunMetrics(AttemptFolder folder, TimeProvider time, TaskTemplate? template = null)
     {
         (_folder, _time, _hasSecrets) = (folder, time, template?.Secrets is { Count: > 0 });
+        _readsBars = template is not null && ProgressDetectionHook.Applies(template);
         _file = new(folder.Metrics);
         _series = new(folder.Series);
         if (template?.EarlyStopping is { } rule) (_rule, _rungs) = (rule, new RungScores(rule));
@@ -44,7 +50,7 @@ internal sealed class RunMetrics
     }
 
     /// <summary>Gets each point that is read; null until the program has started.</summary>
-    public StepMeter? Steps { get; set; }
+    public ProgressMeter? Steps { get; set; }
 
     /// <summary>The last value of each name. Any thread may read it.</summary>
     public ImmutableArray<MetricValue> Values => _values;
@@ -73,6 +79,11 @@ internal sealed class RunMetrics
         var (now, changed) = (_time.GetUtcNow(), false);
         _file.Read((point, behind) => changed |= Take(point, now, behind > _before.GetValueOrDefault(Lines)));
         _events.Read((file, point, behind) => changed |= Take(point, now, behind > _before.GetValueOrDefault(file.Path)), isLast);
+        if (_readsBars && (BarIn(_folder.Path) ?? BarIn(_folder.PodControl)) is { Moves: > 0 } bar && bar != _bar)
+        {
+            Steps?.Detect((_bar = bar).Bar, bar.Step, bar.Total);
+        }
+
         if (!changed) return false;
         _values = [.. _last.Values];
         _series.Repeat(_values);
@@ -94,6 +105,15 @@ internal sealed class RunMetrics
     public IReadOnlyList<string> Remarks() => _file.Unknown is null && _dropped is null && !_events.HasTooMany
         ? []
         : [.. AllRemarks().Where(_told.Add)];
+
+    private static BarProgress? BarIn(string folder)
+    {
+        var path = Path.Combine(folder, BarProgress.FileName);
+        if (FileCalls.StateOf(path)?.Kind != FileKind.File) return null;
+        using var file = FileCalls.OpenToRead(path);
+        Span<byte> line = stackalloc byte[128];
+        return BarProgress.Parse(Encoding.ASCII.GetString(line[..RandomAccess.Read(file, line, 0)]));
+    }
 
     private IEnumerable<string> AllRemarks()
     {
@@ -122,6 +142,12 @@ internal sealed class RunMetrics
 
     private bool Take(MetricPoint point, DateTimeOffset now, bool isNew)
     {
+        if (point.Name == ProgressDetectionHook.MetricName)
+        {
+            Steps?.Detect(long.MaxValue, point.Step, (long)point.Value);
+            return false;
+        }
+
         if (point.Name.Length <= NameLengthAtMost) Steps?.Take(point.Name, point.Value, point.Step, point.At);
         var isFull = _last.Count >= MetricValue.NamesKept && !_last.ContainsKey(point.Name);
         if (isFull || point.Name.Length > NameLengthAtMost)

@@ -66,6 +66,7 @@ internal static class AgentCommand
                 "--devices", "WHICH",
                 "Devices offered beside the CPU: auto (the NVIDIA driver's, if there is one; the default), none, emulated:8xH100,2xA100 (never beside real ones), "
                 + "inventory:FILE (declared ones; may be given beside auto)."),
+            Of("--cuda-ids", "FORM", "How CUDA_VISIBLE_DEVICES names whole GPUs: index (default) or uuid."),
             Of("--visible-devices", "LIST", "The only GPUs offered: indexes or UUIDs with commas, or none."),
             Of("--nvml-library", "FILE", "libnvidia-ml.so.1 to use. Default: $LEPTON_NVML_LIBRARY, else as the loader finds it."),
             Of("--cuda-library", "FILE", "libcuda.so.1 for context checks. Default: $LEPTON_CUDA_LIBRARY, else as the loader finds it."),

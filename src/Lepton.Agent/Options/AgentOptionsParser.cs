@@ -61,6 +61,9 @@ internal static class AgentOptionsParser
                 Devices = cluster is { HasWholeGpus: false }
                     ? DevicesOption.None
                     : reading.Devices(hasBridge ? pods?.Node ?? "" : $"{node.Region}-{node.Name}"),
+                ShowsUuids = reading.Has("cuda-ids")
+                    && reading.Required(
+                        "cuda-ids", ids => ids is "index" or "uuid" ? ids : null, "index or uuid") == "uuid",
                 Visible = reading.Has("visible-devices")
                     ? reading.Required("visible-devices", VisibleDevices.Parse, VisibleDevices.Expected)
                     : null,

@@ -36,6 +36,7 @@ internal sealed class PodRunner(
         // The node does not see what the agent's pod mounts, so nothing can be pinned.
         var input = await InputMount.Of(workload, pin: static _ => null);
         MakeControl(workload.Folder);
+        if (workload.Template.SkipsProgressDetection) Bars.BarFilter.TurnOff(workload.Folder.PodControl);
         var parts = new PodWorkload(workload, site, node, devices, limits);
         var start = new PodStart(site, parts.Plan(input), workload.Folder, clock);
         var line = _waiting[workload.Attempt] = await start.Connect(cancel);

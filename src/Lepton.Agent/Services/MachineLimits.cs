@@ -55,7 +55,10 @@ internal sealed partial class MachineLimits(AgentOptions options, ILogger log) :
         return new Confinement(noMounts is null ? shared : null, (attempt, granted) =>
         {
             if (noFilter is null) DeviceFilter.Attach(Cgroups!.Of(attempt).Path, rules.For(devices(), granted));
-        });
+        })
+        {
+            HidesOtherGpus = own => noFilter is null && rules.For(devices(), own).Contains(DeviceRules.DenyGpus),
+        };
     }
 
     /// <summary>Starts the scope again whenever somebody has stopped it.</summary>

@@ -9,7 +9,8 @@ namespace Lepton.Agent.Stalls;
 /// <summary>Watches the steps and checkpoint files of a running attempt, and reports its activity.</summary>
 /// <remarks>A checkpoint counts when it is written, because its upload may come much later.</remarks>
 internal sealed class ActivityWatch(
-    Assignment assignment, AttemptFolder folder, CheckpointWrites writes, TimeProvider clock, IAttemptReports reports)
+    Assignment assignment, CheckpointFolder folder, CheckpointWrites writes, TimeProvider clock,
+    IAttemptReports reports)
 {
     /// <summary>A large folder is listed less often: the pause is this many times as long as a listing.</summary>
     private const int PauseFactor = 20;
@@ -18,7 +19,7 @@ internal sealed class ActivityWatch(
     private static readonly TimeSpan s_pauseOnVolume = TimeSpan.FromSeconds(2);
 
     private readonly ActivityMeter _meter = new(assignment.Run.Template, clock.GetUtcNow());
-    private IReadOnlyList<CheckpointPart>? _files = assignment.Run.RestoreFrom is null ? [] : null;
+    private IReadOnlyList<CheckpointPart>? _files = assignment.Run.Resumes ? null : [];
     private DateTimeOffset _listAt;
     private long _stepChanges;
     private Task<DateTime?>? _volumeListing;
@@ -26,7 +27,7 @@ internal sealed class ActivityWatch(
 
     private DateTimeOffset Now => clock.GetUtcNow();
 
-    public void Observe(StepMeter steps, AttemptPauses pauses)
+    public void Observe(ProgressMeter steps, AttemptPauses pauses)
     {
         var hasSaved = assignment.Run.Template.CheckpointPath is null ? HasNewFiles() : HasWrittenToVolume();
         var hasAdvanced = hasSaved || steps.Changes != _stepChanges;
@@ -61,7 +62,8 @@ internal sealed class ActivityWatch(
         if (assignment.Run.Template is { Progress: null, CheckpointEvery: null } || now < _listAt) return false;
         try
         {
-            _files = CheckpointSet.Read(folder)?.Parts ?? [];
+            var set = folder.Read();
+            _files = [.. set.Parts, .. set.Logs.Where(log => !LogFiles.HasLogName(log.Name))];
         }
         catch (Exception failure)
             when (failure is InvalidDataException or IOException or UnauthorizedAccessException or JsonException)

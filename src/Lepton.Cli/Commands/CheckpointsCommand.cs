@@ -84,5 +84,5 @@ internal static class CheckpointsCommand
     private static LeptonException None(TaskCheckpoints saved) => LeptonException.Of(
         ProblemCodes.NotFound,
         $"Task {saved.Task} has no checkpoint, or none with that id.",
-        "A task saves them into CHECKPOINT_DIR; with checkpoint.every they are kept while it runs.");
+        "Name the folder in which the program saves with checkpoint.folder, or save into CHECKPOINT_DIR.");
 }

@@ -66,6 +66,7 @@ internal static class ExplainCommand
         }
 
         if (said.Start is { } start) context.Print.Line($"START  {When(start, said.EvaluatedAt)}");
+        else if (said.Reason == "InsufficientCapacity") context.Print.Line("START  unknown");
         for (var i = 0; i < said.Next.Length; i++) context.Print.Line($"{(i == 0 ? "NEXT" : "    ")}   {said.Next[i]}");
     }
 

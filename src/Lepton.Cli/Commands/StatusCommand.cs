@@ -174,8 +174,9 @@ internal static class StatusCommand
 
     private static void ShowCheckpoints(CommandContext context, TaskAttempt attempt)
     {
+        var began = attempt.StartedOver is true ? "did not resume" : "resumed";
         if (attempt.RestoredFrom is { } from)
-            context.Print.Line($"attempt {attempt.Number} resumed from {Words.Of(from, context.Now)}");
+            context.Print.Line($"attempt {attempt.Number} {began} from {Words.Of(from, context.Now)}");
         if (attempt.PausedSeconds is { } seconds)
         {
             var time = Words.Span(TimeSpan.FromSeconds(seconds));

@@ -40,6 +40,7 @@ internal static class GoodputLines
         var shown = parts.Where(part => showsZeros || part.Seconds > 0);
         Print("  ", string.Join(", ", shown.Select(part => $"{part.Name} {Span(part.Seconds)}")));
         if (goodput.CheckpointAt is { } saved) Print("", $"last checkpoint: {Words.Span(context.Now - saved)} ago");
+        foreach (var warning in goodput.Warnings ?? []) Print("", $"warning: {warning}");
         if (goodput.Advice is not { } advice) return;
         var group = goodput.Runs > 1 ? $" for {advice.Group}" : "";
         var current = advice.CurrentSeconds is { } every ? $" (now {Span(every)})" : "";

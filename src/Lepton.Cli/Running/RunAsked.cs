@@ -30,6 +30,8 @@ internal sealed record RunAsked(IReadOnlyList<string> Command)
 
     public string? Steps { get; init; }
 
+    public string? CheckpointFolder { get; init; }
+
     public string? Optimize { get; init; }
 
     public string? Image { get; init; }

@@ -157,6 +157,9 @@ public abstract record SpecWork
 
     public SpecCheckpoint? Checkpoint { get; init; }
 
+    /// <summary>Whether progress is read from progress bars and from Lightning. Default: true.</summary>
+    public bool? DetectProgress { get; init; }
+
     public SpecProgress? Progress { get; init; }
 
     public SpecEstimate? Estimate { get; init; }

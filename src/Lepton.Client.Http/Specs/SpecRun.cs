@@ -84,6 +84,12 @@ public sealed record SpecCheckpoint
 
     /// <summary>A volume's name and a folder on it, where checkpoints stay.</summary>
     public string? Path { get; init; }
+
+    /// <summary>The folder in which the program saves. Its saves are uploaded, and restored there.</summary>
+    public string? Folder { get; init; }
+
+    /// <summary>Each member of a gang gets back only the files that it has written.</summary>
+    public bool? OwnFilesOnly { get; init; }
 }
 
 /// <summary>Ends an attempt that has no new step or checkpoint for too long.</summary>

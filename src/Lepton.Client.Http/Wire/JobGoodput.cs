@@ -1,3 +1,5 @@
+using System.Collections.Immutable;
+
 namespace Lepton.Client.Wire;
 
 /// <summary>How a job has spent its wall time. The six parts add up to it.</summary>
@@ -40,6 +42,9 @@ public sealed record JobGoodput
 
     /// <summary>When the newest checkpoint was saved. Absent if none is known.</summary>
     public DateTimeOffset? CheckpointAt { get; init; }
+
+    /// <summary>Why no checkpoint is kept, or a task did not resume from its newest. Absent if all is well.</summary>
+    public ImmutableArray<string>? Warnings { get; init; }
 
     /// <summary>Absent if the job uses no checkpoints, or has not run yet.</summary>
     public CheckpointAdvice? Advice { get; init; }

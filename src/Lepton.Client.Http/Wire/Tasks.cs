@@ -177,6 +177,9 @@ public sealed record TaskAttempt
     /// <summary>The checkpoint that it went on from; absent: it began anew.</summary>
     public TaskCheckpoint? RestoredFrom { get; init; }
 
+    /// <summary>True if the program began from step 0 despite that checkpoint; otherwise absent.</summary>
+    public bool? StartedOver { get; init; }
+
     /// <summary>What it used of its devices; absent when it held none, or goes on.</summary>
     public DeviceUsage? Usage { get; init; }
 

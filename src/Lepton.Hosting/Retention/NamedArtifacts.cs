@@ -158,6 +158,7 @@ internal sealed class NamedArtifacts
         AddNamedInputs(run.Template, standing);
         foreach (var upstream in run.Upstream.OrEmpty()) await AddAll(upstream.Artifacts, standing, cancel);
         await AddCheckpoint(run.RestoreFrom, standing, cancel);
+        foreach (var set in run.GangSets ?? []) await AddCheckpoint(set, standing, cancel);
     }
 
     private async Task Add(AttemptEnd? end, ArtifactStanding standing, CancellationToken cancel)

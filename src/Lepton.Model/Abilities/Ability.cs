@@ -9,6 +9,7 @@ internal static class Ability
     public const string BatchScript = "interpreter:sbatch";
     public const string Buddy = "durability:buddy";
     public const string Budget = "budget";
+    public const string CheckpointFolder = "checkpoint:folder";
     public const string DisconnectPause = "disconnect:pause";
     public const string DisconnectRun = "disconnect:run";
     public const string EarlyStopping = "earlyStopping";

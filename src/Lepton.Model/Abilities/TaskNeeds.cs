@@ -12,6 +12,7 @@ internal static class TaskNeeds
     [
         new(Ability.BatchScript, BatchScripts.IsOne),
         new(Ability.Buddy, task => task.HasBuddy, OfAgent: false),
+        new(Ability.CheckpointFolder, task => task.CheckpointFolder is not null),
         new(Ability.DisconnectPause, task => task.Disconnect?.Then == DisconnectAction.Pause),
         new(Ability.DisconnectRun, task => task.Disconnect?.Then == DisconnectAction.Run),
         new(Ability.EarlyStopping, task => task.EarlyStopping is not null),

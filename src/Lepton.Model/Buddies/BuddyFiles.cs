@@ -12,7 +12,7 @@ internal static class BuddyFiles
     {
         SubmitJob submit => [.. Of(submit.Spec, submit.Job.Owner)],
         ChangeSchedule { Spec: { } spec } change => [.. Of(spec, change.Id.Owner)],
-        AttemptEnded ended => ended.End.Artifacts.OrEmpty(),
+        AttemptEnded ended => Results(ended.End),
         ExchangeItems ask => [.. ask.Exchange.Finished.Select(range => range.File)],
         _ => [],
     };
@@ -22,7 +22,7 @@ internal static class BuddyFiles
     {
         JobRow job when write.ExpectedETag == 0 => Of(job),
         ScheduleRow schedule => Of(schedule),
-        TaskRow task => (task.Current?.End?.Artifacts.OrEmpty() ?? []).Concat(Copied(task)),
+        TaskRow task => Results(task.Current?.End).Concat(Copied(task)),
         RangeRow range => [range.Results.File],
         _ => [],
     };
@@ -32,7 +32,7 @@ internal static class BuddyFiles
     {
         JobRow job => Of(job.Spec, job.Job.Owner).Concat(job.Spec.Earlier?.Checkpoints.Values.Select(Set) ?? []),
         ScheduleRow { Phase: not SchedulePhase.Removed } schedule => Of(schedule.Spec, schedule.Id.Owner),
-        TaskRow task => task.Attempts.OrEmpty().SelectMany(a => a.End?.Artifacts.OrEmpty() ?? []).Concat(Copied(task)),
+        TaskRow task => task.Attempts.OrEmpty().SelectMany(a => Results(a.End)).Concat(Copied(task)),
         RangeRow range => [range.Results.File],
         _ => [],
     };
@@ -48,6 +48,12 @@ internal static class BuddyFiles
     }
 
     public static bool IsSet(ArtifactRef file) => file is { Name: SetName, Listed: 1 };
+
+    /// <summary>The checkpoint folder at a success holds the final model.</summary>
+    private static ImmutableArray<ArtifactRef> Results(AttemptEnd? end) =>
+        end is { Cause: AttemptEndCause.Completed, CheckpointRef: { } last }
+            ? end.Artifacts.OrEmpty().Add(Set(last))
+            : end?.Artifacts.OrEmpty() ?? [];
 
     private static IEnumerable<ArtifactRef> Copied(TaskRow task) =>
         task.CopiedCheckpoints.OrEmpty().Select(set => Set(set.Reference));

@@ -72,6 +72,7 @@ internal static class BuddyRoutes
         TaskWaits waits => waits.LastAttempt.Task.Job,
         TaskSettled settled => settled.Task.Job,
         GangReady ready => ready.Attempt.Task.Job,
+        MemberExited exited => exited.Attempt.Task.Job,
         ExplainTask ask => ask.Task.Job,
         MoveTask move => move.Task.Job,
         AskOverlay { Tasks: [var first, ..] } => first.Job,
@@ -81,5 +82,5 @@ internal static class BuddyRoutes
     /// <summary>Only the machines of one holder say this to each other, so it never reaches the next holder.</summary>
     private static bool IsInternal(Message message) => message is Dispatch or StopMember or DelegationLost
         or MissDeadline or GiveUpSetup or CancelTask or CheckDelegation or TaskEnded or JudgeRungs or GroupsEnded
-        or CallWebhook or PublishOutputs or JudgeGang or AskMemberEnd or TaskStalled or ReleaseItems;
+        or CallWebhook or PublishOutputs or JudgeGang or AskMemberEnd or TaskStalled or ReleaseItems or SettleMember;
 }

@@ -1,3 +1,4 @@
+using System.Collections.Immutable;
 using Orleans;
 
 namespace Lepton.Model;
@@ -12,6 +13,8 @@ internal sealed record GoodputView(
     [Id(3)] public DateTimeOffset? CheckpointAt { get; init; }
 
     [Id(4)] public IntervalAdvice? Advice { get; init; }
+
+    [Id(810)] public ImmutableArray<string> Warnings { get; init; }
 }
 
 /// <summary>The advised checkpoint interval of a group and the inputs of its formula, in seconds.</summary>

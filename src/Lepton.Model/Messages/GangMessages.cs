@@ -51,9 +51,32 @@ internal sealed record GangVerdict(
     [Id(9)] public bool UsesSharedRetry { get; init; }
 
     [Id(10)] public GangRestart? Restart { get; init; }
+
+    /// <summary>What the failure says about the checkpoint of the task <see cref="RestoredBy"/>.</summary>
+    [Id(810)] public RestoreVerdict Restore { get; init; }
+
+    [Id(811)] public int RestoredBy { get; init; }
 }
 
 /// <summary>Tells a region when a failed gang starts again.</summary>
 /// <param name="FaultyNode">The node whose fault it was; null if the program has failed.</param>
 [GenerateSerializer, Immutable, Alias("GangRestart")]
 internal sealed record GangRestart([property: Id(0)] DateTimeOffset At, [property: Id(1)] NodeId? FaultyNode);
+
+/// <summary>A node tells its region that it stops an attempt, so that the rest of its gang stops too.</summary>
+[GenerateSerializer, Immutable, Alias("MemberEvicted")]
+internal sealed record MemberEvicted([property: Id(0)] AttemptId Attempt, [property: Id(1)] bool IsSpotNotice)
+    : Message;
+
+/// <summary>A member tells its region that it has exited with 0, and waits for a <see cref="SettleMember"/>.</summary>
+/// <param name="Run">What the region learns from the attempt.</param>
+[GenerateSerializer, Immutable, Alias("MemberExited")]
+internal sealed record MemberExited(
+    [property: Id(0)] AttemptId Attempt, [property: Id(1)] GangRun Gang, [property: Id(2)] TaskSettled Run) : Message
+{
+    public const string Why = "It has exited with 0, and succeeds when the other members of its gang have ended.";
+}
+
+/// <summary>A region tells a member that has exited with 0 whether it has succeeded or starts again.</summary>
+[GenerateSerializer, Immutable, Alias("SettleMember")]
+internal sealed record SettleMember([property: Id(0)] AttemptId Attempt, [property: Id(1)] bool Restarts) : Message;

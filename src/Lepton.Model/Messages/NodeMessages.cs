@@ -98,6 +98,12 @@ public sealed record AgentAttempt(
 
     /// <summary>Its command has exited by itself. The end follows when the outputs are uploaded.</summary>
     [Id(790)] internal bool HasExited { get; init; }
+
+    /// <summary>Null while its checkpoint folder holds what the region has.</summary>
+    [Id(810)] internal SaveReport? Saving { get; init; }
+
+    /// <summary>Whether the agent stops it for a spot notice or for its own stop; null if for neither.</summary>
+    [Id(811)] internal bool? LeavesForNotice { get; init; }
 }
 
 /// <summary>
@@ -163,6 +169,9 @@ public sealed record Assignment([property: Id(0)] AttemptId Attempt, [property: 
     /// <summary>Port at the first of these addresses where the members meet; 0: none.</summary>
     [Id(6)] public int GangPort { get; init; }
 
+    /// <summary>A port for each member of its gang, by rank; 0 for a member whose node has given it none.</summary>
+    [Id(810)] internal ImmutableArray<int> MemberPorts { get; init; }
+
     /// <summary>The agents of all members have <see cref="Ability.GangKey"/>.</summary>
     [Id(720), JsonInclude] internal bool GangTakesKey { get; init; }
 }
@@ -184,6 +193,9 @@ public sealed record MeetingPlace([property: Id(0)] string? Address, [property: 
 {
     /// <summary>The node's agent has <see cref="Ability.GangKey"/>.</summary>
     [Id(720)] internal bool TakesKey { get; init; }
+
+    /// <summary>The ports of the job's gang members on this node, by task index.</summary>
+    [Id(810)] internal ImmutableArray<(int Index, int Port)> MemberPorts { get; init; }
 }
 
 /// <summary>Order to the agent: end this attempt. <see cref="Grace"/> null = kill at once.</summary>

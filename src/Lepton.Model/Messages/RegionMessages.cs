@@ -46,6 +46,9 @@ public sealed record TaskWaits(
     /// <summary>The checkpoints of a gang member, newest first; unset for other tasks.</summary>
     [Id(7)] internal ImmutableArray<CheckpointStep> Steps { get; init; }
 
+    /// <summary>When a gang member had each of its checkpoints without a manifest.</summary>
+    [Id(810)] internal ImmutableArray<SetSpan> Spans { get; init; }
+
     /// <summary>See <see cref="TaskRow.RaisedMemory"/>.</summary>
     [Id(8)] internal long RaisedMemory { get; init; }
 

@@ -77,6 +77,8 @@ public sealed record AttemptStarted(
     /// <summary>Only the progress is new.</summary>
     [Id(311)] internal bool IsRepeat { get; init; }
 
+    [Id(810)] internal CheckpointProblem CheckpointProblem { get; init; }
+
     /// <summary>The time of its last progress while it is stalled; otherwise null.</summary>
     [Id(400)] internal DateTimeOffset? StalledSince { get; init; }
 

@@ -202,6 +202,9 @@ public sealed record Grant(
     /// <summary>Port of this machine where the members of its gang meet; 0: it is not the first member of one.</summary>
     [Id(8)] public int GangPort { get; init; }
 
+    /// <summary>The port at which another member of a gang than the first may listen; 0: it has none.</summary>
+    [Id(810)] internal int MemberPort { get; init; }
+
     /// <summary>Null until its agent reports its activity.</summary>
     [Id(460)] internal StallState? Stall { get; init; }
 

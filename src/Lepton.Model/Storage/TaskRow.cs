@@ -63,6 +63,21 @@ public sealed record AttemptRecord(
 
     [Id(242)] internal DateTimeOffset? StartedAt { get; init; }
 
+    /// <summary>Is equal for the attempts of one start of a gang; 0 for other attempts.</summary>
+    [Id(810)] internal long GangStart { get; init; }
+
+    /// <summary><see cref="RestoredFrom"/> is the set of another member of its elastic gang.</summary>
+    [Id(811)] internal bool HasForeignSet { get; init; }
+
+    /// <summary>See <see cref="RunSpec.IsSetupOnly"/>.</summary>
+    [Id(812)] internal bool IsSetupOnly { get; init; }
+
+    /// <summary>See <see cref="RunSpec.RestoreNote"/>. Only the first member of a gang stores it.</summary>
+    [Id(813)] internal string? RestoreNote { get; init; }
+
+    /// <summary>See <see cref="StepProgress.StartedOver"/>.</summary>
+    internal bool StartedOver => Timing is { StartedOver: true } || End?.Progress is { StartedOver: true };
+
     internal long HourlyUsdMicros => Rate?.UsdMicrosPerHour ?? (IsOnSpot ? SpotUsdMicrosPerHour : UsdMicrosPerHour);
 
     /// <summary>The time from which the attempt is charged; null: it is not known to have run.</summary>
@@ -189,20 +204,27 @@ public sealed record TaskRow : Row
 
     public AttemptRecord? Current => Attempts.IsDefaultOrEmpty ? null : Attempts[^1];
 
+    /// <summary>It has exited with 0, which is a success only if its gang does not start again.</summary>
+    internal bool AwaitsGang => Phase == TaskPhase.Stopping && Current?.End is not null;
+
     /// <summary>The metrics of the newest attempt that has ended. They include those of earlier attempts.</summary>
     internal ImmutableArray<MetricValue> Metrics =>
         (Current?.End ?? (Attempts.OrEmpty() is [.., var before, _] ? before.End : null))?.Metrics.OrEmpty() ?? [];
 
     /// <summary>
     /// References of the sets that its attempts left or began from, newest first.
-    /// A set that a later attempt has found damaged is left out.
+    /// A set that a later attempt has found damaged, or has rejected, is left out.
     /// </summary>
     public IEnumerable<string> CheckpointsNewestFirst()
     {
         var damaged = ImmutableList<string?>.Empty;
+        var isCleared = false;
         foreach (var attempt in Attempts.OrEmpty().Reverse())
         {
-            if (attempt.End is { CheckpointIsDamaged: true }) damaged = damaged.Add(attempt.RestoredFrom);
+            isCleared |= attempt.End?.Restore == RestoreVerdict.Cleared;
+            if (isCleared && attempt.End?.Restore != RestoreVerdict.Rejected) continue;
+            if (attempt.End is { DiscardsCheckpoint: true } && !isCleared) damaged = damaged.Add(attempt.RestoredFrom);
+            isCleared = false;
             if (attempt.End?.CheckpointRef is { } last && !damaged.Contains(last)) yield return last;
             foreach (var set in attempt.Checkpoints.OrEmpty().Reverse())
             {

@@ -203,6 +203,17 @@ public sealed record AttemptEnd(
     /// <summary>How long it was stalled, including a stall that lasted until its end. Pauses are left out.</summary>
     [Id(401)] internal TimeSpan Stalled { get; init; }
 
+    /// <summary>See <see cref="KeptCheckpoint.Save"/>.</summary>
+    [Id(810), JsonInclude] internal SaveTime? CheckpointSave { get; init; }
+
+    /// <summary>Until when the folder of a gang member held its last uploaded set.</summary>
+    [Id(811), JsonInclude] internal SetEnd? LastSet { get; init; }
+
+    [Id(812)] internal RestoreVerdict Restore { get; init; }
+
+    /// <summary>No later attempt resumes from the checkpoint that this one was given.</summary>
+    internal bool DiscardsCheckpoint => CheckpointIsDamaged || Restore == RestoreVerdict.Rejected;
+
     /// <summary>How long the attempt computed; null: it never began.</summary>
     internal TimeSpan? RunTime => EndedAt - StartedAt - Paused;
 

@@ -19,4 +19,9 @@ internal sealed record AttemptTiming
 
     /// <summary>See <see cref="AttemptStarted.StalledSince"/>.</summary>
     [Id(4)] public DateTimeOffset? StalledSince { get; init; }
+
+    [Id(810)] public CheckpointProblem CheckpointProblem { get; init; }
+
+    /// <summary>See <see cref="StepProgress.StartedOver"/>.</summary>
+    [Id(811)] public bool StartedOver { get; init; }
 }

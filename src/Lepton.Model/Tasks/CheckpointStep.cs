@@ -16,7 +16,7 @@ internal readonly record struct CheckpointStep([property: Id(0)] string Referenc
     {
         var steps = new Dictionary<string, long>(StringComparer.Ordinal);
         var abandoned = new HashSet<string>(StringComparer.Ordinal);
-        foreach (var attempt in row.Attempts.OrEmpty())
+        foreach (var attempt in row.Attempts.OrEmpty().Where(one => one is { IsSetupOnly: false, WasSetup: false }))
         {
             var from = attempt.RestoredFrom is { } began ? steps.GetValueOrDefault(began) : -1;
             abandoned.UnionWith(steps.Where(set => set.Value > from).Select(set => set.Key));

@@ -30,6 +30,9 @@ public sealed record KeptCheckpoint(
 
     /// <summary>How long the attempt had been stalled when the set was saved.</summary>
     [Id(481)] internal TimeSpan Stalled { get; init; }
+
+    /// <summary>Null unless a gang member has saved it without a manifest.</summary>
+    [Id(810)] internal SaveTime? Save { get; init; }
 }
 
 /// <summary>Sets in the order in which they were written.</summary>

@@ -18,6 +18,7 @@ internal static class SetupRuns
         Input = FetchesObjectFirst(run.Template, run.Input) ? run.Input : null,
         RestoreFrom = null,
         RestoreNote = null,
+        GangSets = null,
         Template = run.Template with
         {
             Demand = new Demand(capacity) { Isolation = run.Template.Demand.Isolation & WithoutDevices },
@@ -26,6 +27,7 @@ internal static class SetupRuns
             TimeLimit = null,
             ExpectedRun = null,
             CheckpointEvery = null,
+            CheckpointFolder = null,
             Outputs = [],
             Workdir = null,
             Script = null,

@@ -17,12 +17,19 @@ internal sealed record StepProgress([property: Id(0)] long Step, [property: Id(1
     /// <summary>The time from the start of the attempt to its first step.</summary>
     [Id(4)] public TimeSpan? Startup { get; init; }
 
+    /// <summary>The program counts from its first step, although it was given a checkpoint of a later one.</summary>
+    [Id(810)] public bool StartedOver { get; init; }
+
+    /// <summary>A total that was reported before does not hold, such as that of a bar which then repeated.</summary>
+    [Id(811)] public bool HasNoTotal { get; init; }
+
     /// <summary>Fills in what an earlier report knew, because a restarted agent measures anew.</summary>
     public StepProgress After(StepProgress? earlier) => earlier is null ? this : this with
     {
-        Total = Total ?? earlier.Total,
+        Total = HasNoTotal ? null : Total ?? earlier.Total,
         StepsPerSecond = StepsPerSecond ?? earlier.StepsPerSecond,
         Startup = Startup ?? earlier.Startup,
+        StartedOver = StartedOver || earlier.StartedOver,
     };
 }
 

@@ -86,13 +86,11 @@ public sealed class JobTally
     private TimeSpan? Left()
     {
         var running = _groups.Sum(g => g.Running.Count);
-        var known = _groups.Where(g => g.Usual is not null).ToList();
-        if (running == 0 || known.Count == 0) return null;
-        var average = TimeSpan.FromTicks((long)known.Average(g => g.Usual!.Value.Ticks));
+        if (running == 0) return null;
         var (work, longest) = (TimeSpan.Zero, TimeSpan.Zero);
-        foreach (var group in _groups)
+        foreach (var group in _groups.Where(g => g.Waiting + g.Running.Count > 0))
         {
-            var each = group.Usual ?? average;
+            if (group.Usual is not { } each) return null;
             work += each * group.Waiting;
             foreach (var rest in group.Running.Where(ran => ran < each).Select(ran => each - ran))
             {
@@ -101,6 +99,7 @@ public sealed class JobTally
             }
         }
 
+        if (work == TimeSpan.Zero) return null;
         return work / running > longest ? work / running : longest;
     }
 

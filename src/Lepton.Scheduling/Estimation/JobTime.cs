@@ -8,6 +8,7 @@ internal sealed class JobTime
 {
     private const int RowsRead = 1000;
     private const int MembersRead = 64;
+    private const int WarningsShown = 5;
 
     /// <summary>Steps of the golden ratio keep the sample out of step with the axes of a grid.</summary>
     private const double GoldenRatio = 1.618033988749895;
@@ -58,10 +59,14 @@ internal sealed class JobTime
             var weight = (double)runs / sample.Length;
             var attempts = own.SelectMany(run => run).SelectMany(row => row.Attempts.OrEmpty()).ToList();
             var saved = attempts.Max(SavedAt);
+            var warnings = from run in own
+                           from text in CheckpointWarnings.Of(run, @group.Template, now)
+                           select isOneRun || _task is not null ? text : $"task {run[0].Task.Index}: {text}";
             view = view with
             {
                 Time = view.Time.Plus(time, weight),
                 Runs = view.Runs + runs,
+                Warnings = [.. view.Warnings.OrEmpty().Concat(warnings).Take(WarningsShown)],
                 RunsRead = view.RunsRead + sample.Length,
                 CheckpointAt = saved > view.CheckpointAt ? saved : view.CheckpointAt ?? saved,
             };

@@ -15,9 +15,9 @@ internal static class KeptRun
     public static TimeSpan After(TimeSpan before, AttemptRecord attempt, AttemptEnd end)
     {
         // How far the checkpoint before a damaged one had come is not stored.
-        if (end.CheckpointIsDamaged) return TimeSpan.Zero;
+        if (end.DiscardsCheckpoint) return TimeSpan.Zero;
         if (end.StartedAt is not { } started || IsSetup(end)) return before;
-        var hasResumed = attempt.RestoredFrom is not null;
+        var hasResumed = attempt.RestoredFrom is not null && !(attempt with { End = end }).StartedOver;
         if (!hasResumed) before = TimeSpan.Zero;
         return before + Of((SavedAt(attempt, end) ?? started) - started - Paused(attempt, end), hasResumed);
     }
@@ -30,7 +30,7 @@ internal static class KeptRun
     /// <param name="heard">The attempt's last message, which stands in for what the end of a lost node lacks.</param>
     public static WorkDone? After(TaskRow row, AttemptEnd end, AttemptStarted? heard, Allocation? on)
     {
-        if (end.CheckpointIsDamaged) return Lost(row.Done);
+        if (end.DiscardsCheckpoint) return Lost(row.Done);
         var attempt = row.Current!;
         var set = attempt.Checkpoints.OrEmpty().LastOrDefault();
         var startedAt = end.StartedAt ?? heard?.StartedAt ?? StartOf(attempt);
@@ -38,6 +38,8 @@ internal static class KeptRun
 
         var before = row.Done ?? WorkDone.None;
         var report = end.Progress?.After(heard?.Progress) ?? heard?.Progress ?? set?.Progress;
+        if (report is { StartedOver: true }) (before, report) = (Lost(before)!, report with { StartedOver = false });
+
         // Checkpoints on a volume are not seen, so they are taken to keep everything.
         var saved = row.Run?.Template.CheckpointPath is null ? SavedAt(attempt, end) : end.EndedAt;
         var nearest = saved <= set?.SavedAt ? set.Progress?.After(report) ?? report : report;
@@ -73,7 +75,8 @@ internal static class KeptRun
 
     /// <summary>The time to the first step counts only once.</summary>
     public static TimeSpan Sum(WorkDone before, TimeSpan ran, StepProgress? report) =>
-        before.Kept + Positive(before.Kept > TimeSpan.Zero && report?.Startup is { } startup ? ran - startup : ran);
+        report is { StartedOver: true } ? Positive(ran)
+        : before.Kept + Positive(before.Kept > TimeSpan.Zero && report?.Startup is { } startup ? ran - startup : ran);
 
     /// <summary>Adds what the task has heard of the attempt, because the end of a lost node will lack it.</summary>
     public static AttemptRecord WithTiming(this AttemptRecord attempt, AttemptStarted? heard, DateTimeOffset? grantedAt)
@@ -90,6 +93,8 @@ internal static class KeptRun
                 Startup = heard.Progress?.Startup ?? timing.Startup,
                 Stalled = heard.Stalled > timing.Stalled ? heard.Stalled : timing.Stalled,
                 StalledSince = heard.StalledSince,
+                CheckpointProblem = heard.CheckpointProblem,
+                StartedOver = timing.StartedOver || heard.Progress is { StartedOver: true },
             },
         };
     }
@@ -121,7 +126,7 @@ internal static class KeptRun
     public static TimeSpan Paused(AttemptRecord attempt, AttemptEnd end) =>
         end.Paused > attempt.Paused ? end.Paused : attempt.Paused;
 
-    private static long? StepAt(DateTimeOffset? at, StepProgress? report)
+    public static long? StepAt(DateTimeOffset? at, StepProgress? report)
     {
         if (at is null || report is null) return null;
         var later = Positive(report.At - at.Value).TotalSeconds * (report.StepsPerSecond ?? 0);

@@ -16,13 +16,17 @@ internal sealed class StepMeter(DateTimeOffset startedAt)
     private readonly OrderedDictionary<string, StepSeries> _series = new(StringComparer.Ordinal);
     private StepSeries? _leader;
     private DateTimeOffset? _interruptedAt;
-    private long? _total;
 
     /// <summary>Null until a metric has a step.</summary>
     public StepProgress? Progress { get; private set; }
 
     /// <summary>How often a metric has had another step than in its line before.</summary>
     public long Changes { get; private set; }
+
+    /// <summary>The first step of the metric that <see cref="Progress"/> follows.</summary>
+    public long? FirstStep => _leader?.First;
+
+    public long? Total { get; private set; }
 
     /// <param name="at">When the point was written; null if its file does not say.</param>
     public void Take(string name, double value, long step, DateTimeOffset? at = null)
@@ -32,7 +36,7 @@ internal sealed class StepMeter(DateTimeOffset startedAt)
         if (name == TotalName || name.EndsWith("/" + TotalName, StringComparison.Ordinal))
         {
             name = TotalName;
-            if (value is >= 1 and <= MostSteps) _total = (long)value;
+            if (value is >= 1 and <= MostSteps) Total = (long)value;
         }
 
         if (step is <= 0 or > MostSteps) return;
@@ -69,7 +73,7 @@ internal sealed class StepMeter(DateTimeOffset startedAt)
         if (_leader is null) return null;
         var report = new StepProgress(_leader.Step, _leader.At < Progress?.At ? Progress.At : _leader.At)
         {
-            Total = _total,
+            Total = Total,
             StepsPerSecond = _leader.Rate,
             Startup = Progress?.Startup ?? _leader.Startup,
         };

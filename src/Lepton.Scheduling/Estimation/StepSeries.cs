@@ -16,6 +16,8 @@ internal sealed class StepSeries(DateTimeOffset startedAt)
     private long _stride;
     private int _lowerReads;
 
+    public long First => _first.Step;
+
     public long Step { get; private set; }
 
     /// <summary>The step of the last line, which is lower than <see cref="Step"/> if the counter went back.</summary>

@@ -59,7 +59,8 @@ internal static class TaskTime
             var time = new AttemptTime(attempt, row.Task.Owner, until);
             if (time.HasStarted && !row.SavesToVolume)
             {
-                sum = sum.RolledBackTo(attempt.RestoredFrom is { } from ? keptBy.GetValueOrDefault(from, sum.Kept) : 0);
+                var from = attempt.StartedOver ? null : attempt.RestoredFrom;
+                sum = sum.RolledBackTo(from is null ? 0 : keptBy.GetValueOrDefault(from, sum.Kept));
             }
 
             if (i >= count) continue;

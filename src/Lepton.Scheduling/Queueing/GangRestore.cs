@@ -3,25 +3,45 @@ using Lepton.Model;
 
 namespace Lepton.Scheduling.Queueing;
 
-/// <summary>The checkpoints from which the members of a gang resume: those of the newest step that all have.</summary>
-/// <param name="References">One for each member; null: it begins anew.</param>
+/// <summary>The checkpoints from which the members of a gang resume: those of the newest save that all have.</summary>
+/// <param name="References">The set of each rank; null: it has none.</param>
 /// <param name="Note">Why the members may be at different steps, or begin anew; null: they are at one step.</param>
-internal sealed record GangRestore(IReadOnlyList<string?> References, string? Note = null)
+internal sealed record GangRestore(ImmutableArray<string?> References, string? Note = null)
 {
-    public static GangRestore Of(QueuedJob job, IReadOnlyList<(int Index, WaitingTask? Before)> members)
+    /// <summary>The sets have no steps, so together they are the content of one folder.</summary>
+    private bool IsOneFolder { get; init; }
+
+    /// <summary>Gives the run of a member its checkpoint.</summary>
+    public RunSpec ApplyTo(RunSpec run, int rank) => run with
     {
-        // An elastic gang changes its size, so every member reads the set of the first.
-        if (job.GroupOf(members[0].Index).Group.Template.IsElasticGang)
+        // A member that joins an elastic gang reads the set of the first.
+        RestoreFrom = References.ElementAtOrDefault(rank) ?? (run.Template.IsElasticGang ? References[0] : null),
+        RestoreNote = Note,
+        GangSets = IsOneFolder && run.Template is { RestoresOwnFiles: false, GangSize: > 1 }
+            && References.Any(set => set is not null) ? References : null,
+    };
+
+    /// <param name="first">The index of the gang's first task.</param>
+    public static GangRestore Of(QueuedJob job, int first)
+    {
+        var template = job.GroupOf(first).Group.Template;
+        return Of([.. Enumerable.Range(first, template.GangSize).Select(SetsOf)], template.IsElasticGang);
+
+        MemberSets SetsOf(int index)
         {
-            return new([.. Enumerable.Repeat(job.CheckpointOf(members[0].Index, members[0].Before), members.Count)]);
+            var before = job.Line?.Again.GetValueOrDefault(index);
+            var given = job.PlaceOf(index) == TaskPlace.Settled ? null : job.CheckpointOf(index, before);
+            if (before is { Steps.IsDefault: true, RestoreFrom: { } own }) return new([new(own, 0)], default);
+            return before is { Steps: { IsDefault: false } steps } && !(steps.IsEmpty && before.Spans.IsDefault)
+                ? new MemberSets(steps, before.Spans)
+                : MemberSets.Given(given);
         }
+    }
 
-        return Of([.. members.Select(SetsOf)]);
-
-        ImmutableArray<CheckpointStep> SetsOf((int Index, WaitingTask? Before) member) =>
-            member.Before is { Steps: { IsDefault: false } steps } ? steps
-            : job.CheckpointOf(member.Index, member.Before) is { } reference ? [new CheckpointStep(reference, 0)]
-            : [];
+    public static GangRestore Of(IReadOnlyList<MemberSets> members, bool isElastic)
+    {
+        if (members.All(member => member.HasTimes)) return ByTime(members) with { IsOneFolder = true };
+        return isElastic ? new([members[0].Newest]) : Of([.. members.Select(member => member.Steps)]);
     }
 
     /// <param name="members">The sets of each member, newest first.</param>
@@ -34,7 +54,7 @@ internal sealed record GangRestore(IReadOnlyList<string?> References, string? No
         if (savers.Count < members.Count && savers.TrueForAll(sets => sets is [{ Step: > 0 }]))
         {
             const string Anew = "the gang begins anew, as not all of its members had saved their first checkpoint";
-            return new(new string?[members.Count], Anew);
+            return new([.. new string?[members.Count]], Anew);
         }
 
         if (savers.TrueForAll(sets => sets[0].Step == 0))
@@ -54,5 +74,30 @@ internal sealed record GangRestore(IReadOnlyList<string?> References, string? No
         var note = FormattableString.Invariant(
             $"the members have no checkpoint of a common step. Each resumes from its newest: steps {least} to {most}");
         return newest with { Note = note };
+    }
+
+    private static GangRestore ByTime(IReadOnlyList<MemberSets> members)
+    {
+        var newest = new GangRestore([.. members.Select(member => member.Newest)]);
+        var starts = members[0].Spans.OrEmpty().Reverse().DistinctBy(span => span.Start).ToList();
+        if (starts.Count == 0 || members.Count == 1) return newest;
+        var hasSaved = false;
+        foreach (var start in starts)
+        {
+            var spans = members.Take(start.Members > 0 ? start.Members : members.Count)
+                .Select(member => member.UsableIn(start.Start)).ToList();
+            if (CommonSave.Find(spans) is { } sets) return new([.. sets]);
+            var saves = spans.Select(own => own.Where(span => span.Save is not null).ToList()).ToList();
+            hasSaved |= saves.Exists(own => own.Count > 0);
+
+            // To go back further would lose several saves.
+            if (!saves.Exists(own => own.DistinctBy(span => span.Save!.BeganAt).Count() > 1)) continue;
+            const string Apart = "the members have no checkpoint of a common save, so each resumes from its newest";
+            return new(newest.References[..spans.Count], Apart);
+        }
+
+        ImmutableArray<string?> given = [.. members.Select(member => member.GivenIn(starts[0].Start))];
+        const string Anew = "the gang begins anew, as not all of its members had completed their first save";
+        return new(given, hasSaved && given.All(set => set is null) ? Anew : null);
     }
 }

@@ -85,6 +85,9 @@ internal sealed class QueuedJob
         }
     }
 
+    /// <summary>The last exit of each task that is, or was, <see cref="TaskPlace.Exited"/>.</summary>
+    public Dictionary<int, MemberExit> Exits => field ??= [];
+
     /// <summary>What those of its tasks read that compare copies.</summary>
     public ComparedResults Compared => _compared ??= new ComparedResults();
 

@@ -22,4 +22,7 @@ internal enum TaskPlace : byte
 
     /// <summary>Taken out of the queue, and it has a record: its job ends it.</summary>
     Stopping,
+
+    /// <summary>It has exited with 0 while other members of its gang still run.</summary>
+    Exited,
 }

@@ -56,6 +56,9 @@ internal sealed record WaitingTask
     /// <summary>The checkpoints of a gang member, newest first; unset for other tasks.</summary>
     public ImmutableArray<CheckpointStep> Steps { get; set; }
 
+    /// <summary>See <see cref="TaskWaits.Spans"/>.</summary>
+    public ImmutableArray<SetSpan> Spans { get; init; }
+
     /// <summary>Of a buddy job, the checkpoints that are in two regions, newest first.</summary>
     public ImmutableArray<CheckpointStep> Copied { get; set; }
 

@@ -27,6 +27,9 @@ internal sealed class Features(int seed, SimulationOptions options)
     /// <summary>Nodes become sick, and programs hang.</summary>
     public bool Sickness => options.WithAll;
 
+    /// <summary>Members of gangs exit with 0 when a peer goes.</summary>
+    public bool MembersQuit => options.WithAll;
+
     /// <summary>Some steps are maps, whose items may fail or kill their workers.</summary>
     public bool Maps => options.WithMaps ?? options.WithAll;
 

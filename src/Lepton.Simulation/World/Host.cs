@@ -76,6 +76,8 @@ internal sealed class Host : SimProcess
 
     public int ProcessesStarted { get; private set; }
 
+    public IReadOnlyList<VirtualShim> Shims => _kept;
+
     public int Running => _kept.Count(shim => shim.Running);
 
     public void Start()

@@ -314,5 +314,20 @@ internal sealed class VirtualShim
         if (exit == 0 && Run.Template.Setup is { } setup) _host.Built(setup.Key);
         if (exit == 0) _host.Fetched(Run);
         if (!Vanished) _host.ProcessEnded(this);
+        if (exit != 0 && _world.MembersQuit && Run.Gang is { } gang && gang.Order % 2 == 0) HangUp(gang);
+    }
+
+    /// <summary>The workers of half of all gangs exit with 0 when they lose a peer, as those of MPI may.</summary>
+    private void HangUp(GangRun gang)
+    {
+        var peers = _world.Hosts.SelectMany(host => host.Shims).Where(
+            peer => peer.Attempt.Task.Job == Attempt.Task.Job && gang.IsSameStart(peer.Run.Gang));
+        foreach (var peer in peers.Where(peer => peer.Run.Template is { Replica: null, Setup: null }))
+        {
+            _world.Queue.After(TimeSpan.TicksPerMillisecond, () =>
+            {
+                if (peer is { PausedSince: null, FailsFetch: false }) peer.Finish(0);
+            });
+        }
     }
 }

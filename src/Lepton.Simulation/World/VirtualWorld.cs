@@ -127,6 +127,9 @@ internal sealed class VirtualWorld : IWorldView
     /// <summary>Whether processes write metrics with steps.</summary>
     public bool ReportsProgress { get; init; }
 
+    /// <summary>See <see cref="Features.MembersQuit"/>.</summary>
+    public bool MembersQuit { get; init; }
+
     public IReadOnlyList<Violation> Violations => _violations;
 
     public IReadOnlyList<int> FaultCounts => _faultCounts;

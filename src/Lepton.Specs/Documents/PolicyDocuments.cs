@@ -43,6 +43,10 @@ public sealed record CheckpointDocument
     public TimeSpan? Every { get; init; }
 
     public string? Path { get; init; }
+
+    public string? Folder { get; init; }
+
+    public bool? OwnFilesOnly { get; init; }
 }
 
 /// <summary>What the author expects of the task.</summary>

@@ -45,6 +45,8 @@ public abstract record WorkDocument
 
     public CheckpointDocument? Checkpoint { get; init; }
 
+    public bool? DetectProgress { get; init; }
+
     public EstimateDocument? Estimate { get; init; }
 
     public BudgetDocument? Budget { get; init; }

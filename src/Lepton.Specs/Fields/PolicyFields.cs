@@ -55,7 +55,11 @@ internal static class PolicyFields
         .Field("every", Rules.Duration, d => d.Every, (d, v) => d with { Every = v },
             "Interval at which the task is expected to write checkpoints.")
         .Field("path", Rules.Short, d => d.Path, (d, v) => d with { Path = v },
-            "A volume's name and a folder on it. Checkpoints stay there, and are not copied.");
+            "A volume's name and a folder on it. Checkpoints stay there, and are not copied.")
+        .Field("folder", Rules.Short, d => d.Folder, (d, v) => d with { Folder = v },
+            "The folder in which the program saves. Its saves are uploaded, and restored there.")
+        .Field("ownFilesOnly", Rules.Flag, d => d.OwnFilesOnly, (d, v) => d with { OwnFilesOnly = v },
+            "Each member of a gang gets back only the files that it has written.");
 
     private static readonly MapShape<decimal> Speeds =
         new(Rules.Short, new DecimalShape("a relative speed", 0.001m, 1_000_000), 64, "GPU models", sorted: true);

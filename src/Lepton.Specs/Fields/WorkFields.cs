@@ -52,6 +52,8 @@ internal static class WorkFields
             inherit: Inheritance.Disconnect)
         .Field("progress", ProgressFields.Shape, d => d.Progress, (d, v) => (T)(d with { Progress = v }),
             "Ends an attempt that has no new step or checkpoint for too long.", Places.Work)
+        .Field("detectProgress", Rules.Flag, d => d.DetectProgress, (d, v) => (T)(d with { DetectProgress = v }),
+            "Reads progress from progress bars and from Lightning. Default true.", Places.Batch)
         .Field("checkpoint", PolicyFields.Checkpoint,
             d => d.Checkpoint, (d, v) => (T)(d with { Checkpoint = v }), "How the task saves its progress.",
             Places.Work)

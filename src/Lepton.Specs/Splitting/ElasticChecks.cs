@@ -76,7 +76,7 @@ internal static class ElasticChecks
         if (min < 1) scope.Add(least, "is 0, and a gang has at least one member.", "Use 1.");
         if (min > gang.Size) TooMany(least, min, gang.Size, "members are in the gang", scope);
         if (min >= gang.Size) return;
-        if (task.Work.Checkpoint?.Every is null)
+        if (CheckpointFolders.IntervalOf(task.Work) is null)
         {
             scope.Add(
                 least,

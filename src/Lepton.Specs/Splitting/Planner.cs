@@ -106,6 +106,7 @@ internal sealed class Planner(JobDocument document, SplitScope scope, StoreInput
         if (string.Equals(task.Work.Run?.Handler, "noop", StringComparison.OrdinalIgnoreCase)) CheckNoop(task);
         SetupOf.Check(task, scope);
         VolumesOf.Check(task, scope);
+        CheckpointFolders.Check(task, scope);
         MemoryGrowthOf.Check(task, scope);
         SpotOf.Check(task, scope);
         SweepChecks.Check(task, scope);

@@ -20,6 +20,7 @@ _PLACES = {
     "time_limit": "timeLimit",
     "retry": "retry",
     "checkpoint": "checkpoint.every",
+    "checkpoint_folder": "checkpoint.folder",
     "progress": "progress",
     "spot": "spot",
     "env": "run.env",

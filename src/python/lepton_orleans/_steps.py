@@ -39,6 +39,7 @@ class Options(TypedDict, total=False):
     time_limit: str
     retry: int | Mapping[str, Any]
     checkpoint: str
+    checkpoint_folder: str
     progress: str | Mapping[str, Any]
     spot: str
     env: Mapping[str, str]

@@ -76,4 +76,12 @@ public sealed class TorchrunTextTests
     [InlineData(OfBoth)]
     [InlineData("Root Cause (first observed failure):\n")]
     public void Other_logs_are_none_of_it(string log) => Assert.Null(TorchrunText.WhyFailed(log));
+
+    [Theory]
+    [InlineData("  what():  [PG 0 Rank 1] [Rank 1] ", "Watchdog caught collective operation timeout: WorkNCCL(7)")]
+    [InlineData("  what():  ", "CUDA error: an illegal memory access was encountered")]
+    public void An_abort_in_native_code_is_told_by_its_exception(string before, string cause) => Assert.EndsWith(
+        $"failed with {cause}",
+        TorchrunText.WhyFailed($"{before}{cause}\nframe #0: c10::Error::Error\n{Table}"),
+        StringComparison.Ordinal);
 }

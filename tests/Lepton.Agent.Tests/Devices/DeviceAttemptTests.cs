@@ -18,7 +18,7 @@ public sealed class DeviceAttemptTests
         var granted = Sleeping(bench, "env | sort", SessionKit.Grant("GPU-2", mebibytes: 100), SessionKit.Grant("GPU-0", mebibytes: 200));
         await bench.Run(granted);
         var log = bench.Data.Log(granted.Attempt);
-        Assert.Contains("CUDA_VISIBLE_DEVICES=GPU-2,GPU-0\n", log, StringComparison.Ordinal);
+        Assert.Contains("CUDA_VISIBLE_DEVICES=2,0\n", log, StringComparison.Ordinal);
         Assert.Contains("NVIDIA_VISIBLE_DEVICES=GPU-2,GPU-0\n", log, StringComparison.Ordinal);
         Assert.Contains("CUDA_DEVICE_ORDER=PCI_BUS_ID\n", log, StringComparison.Ordinal);
         Assert.Contains("LEPTON_DEVICES=GPU-2,GPU-0\n", log, StringComparison.Ordinal);

@@ -26,6 +26,7 @@ public sealed class GangVariablesTests : IAsyncDisposable
             GangNodes = [s_n1, s_n2, s_n1, s_n2],
             GangAddresses = ["10.0.0.1", "127.0.0.1", "10.0.0.1", "127.0.0.1"],
             GangPort = port,
+            MemberPorts = [port, 30_601, 30_502, 30_602],
         };
         var end = await _bench.Run(assignment);
         Assert.True(end.Cause == AttemptEndCause.Completed, end.Message);
@@ -46,12 +47,35 @@ public sealed class GangVariablesTests : IAsyncDisposable
                 "OMPI_COMM_WORLD_SIZE=4", "OMPI_COMM_WORLD_RANK=2", "OMPI_COMM_WORLD_LOCAL_RANK=1",
                 "LEPTON_GANG_ADDRESSES=10.0.0.1,127.0.0.1,10.0.0.1,127.0.0.1", "LEPTON_GANG_PORT=30501",
                 "LEPTON_GANG_LOCAL_RANK=1",
+                "JAX_COORDINATOR_ADDRESS=10.0.0.1:30501", "OMPI_MCA_orte_hnp_uri=", "WANDB_RESUME=allow",
+                """TF_CONFIG={"cluster":{"worker":["10.0.0.1:30501","127.0.0.1:30601","10.0.0.1:30502","127"""
+                    + """.0.0.1:30602"]},"task":{"type":"worker","index":2}}""",
                 "LEPTON_GANG_NODES=n01,n02,n01,n02",
             ])
         {
             var (name, value) = (expected.Split('=')[0], expected.Split('=')[1]);
             Assert.Equal((name, value), (name, found.GetValueOrDefault(name)));
         }
+    }
+
+    [Fact]
+    public void Ranks_below_a_launcher_inherit_no_local_rank_and_containers_count_as_hosts()
+    {
+        var plain = _bench.Assignment(["env"], t => t with { Image = "localhost/a" });
+        var me = plain.Attempt.Task.Index;
+        var assignment = plain with
+        {
+            Run = plain.Run with { Gang = new(me, [me, me + 1], new Epoch(1), 1) },
+            Devices = [Devices.SessionKit.Grant("GPU-0"), Devices.SessionKit.Grant("GPU-1")],
+            GangNodes = [s_n1, s_n1],
+            GangAddresses = ["127.0.0.1", "127.0.0.1"],
+            GangPort = 30_501,
+        };
+
+        var found = Agent.Gangs.GangVariables.Of(assignment)!.OfLibraries(new(_bench.Folder)).ToDictionary();
+
+        Assert.DoesNotContain("OMPI_COMM_WORLD_LOCAL_RANK", found.Keys);
+        Assert.Equal(("0,1", $"{plain.Attempt}"), (found["JAX_LOCAL_DEVICE_IDS"], found["NCCL_HOSTID"]));
     }
 
     [Fact]

@@ -10,6 +10,9 @@ public sealed class DockerRunnerTests : RunnerContract
 {
     private readonly FakeEngine _engine = new("img");
 
+    /// <summary>The fake engine runs its commands on this machine's own file system.</summary>
+    private protected override bool HasMounts => false;
+
     public override async ValueTask DisposeAsync()
     {
         await base.DisposeAsync();

@@ -26,6 +26,8 @@ public abstract class RunnerContract : IAsyncLifetime
 
     private protected AttemptId Attempt => _assignment.Attempt;
 
+    private protected virtual bool HasMounts => OfRunner(Bench.Assignment(["true"]).Run.Template).Image is not null;
+
     private AttemptFolder Folder => AttemptFolder.Of(Bench.Folder, Attempt);
 
     public async ValueTask InitializeAsync() => _bench = await NewBench();
@@ -51,6 +53,20 @@ public abstract class RunnerContract : IAsyncLifetime
         Assert.Equal((cause, code), (end.Cause, end.ExitCode));
         Assert.Contains("last words", await File.ReadAllTextAsync(Folder.Log), StringComparison.Ordinal);
         Assert.Empty(Marked());
+    }
+
+    [Fact]
+    public async Task Gives_the_program_its_own_checkpoint_folder_and_reads_its_bar()
+    {
+        var own = HasMounts ? "/var/saves" : "saves";
+        var script = $"echo 7 >{own}/model; printf '\\r 40%%|####  | 4/10 [00:04<00:06]'; echo up >up";
+
+        await Ended(await Start(script, template => template with { CheckpointFolder = own }));
+
+        var saves = own == "saves" ? InWork(own) : Folder.Checkpoint;
+        Assert.Equal("7\n", await File.ReadAllTextAsync(Path.Combine(saves, "model")));
+        var bar = Assert.Single(Directory.GetFiles(Folder.Path, "bar", SearchOption.AllDirectories));
+        Assert.Equal(["4", "10"], (await File.ReadAllTextAsync(bar)).Split(' ')[1..3]);
     }
 
     [Fact]

@@ -32,6 +32,17 @@ public sealed class ProbeVerdictTests
     public void The_granted_gpu_must_open(string log, bool hasDriver, string level) =>
         Assert.Equal(level, GpuProbes.Opens("gpu", Printed(log), hasDriver).Level);
 
+    [Fact]
+    public void An_index_must_open_the_granted_GPU()
+    {
+        Assert.Null(GpuProbes.Index("gpu", Printed("opened=1")));
+        Assert.Equal("ok", Of("GPU-a"));
+        Assert.Equal("fail", Of("GPU-b"));
+
+        static string Of(string found) =>
+            GpuProbes.Index("gpu", Printed($"index=1\ngranted=GPU-a\nfound={found}"))!.Level;
+    }
+
     [Theory]
     [InlineData(1, 0, "ok")]
     [InlineData(1, 1, "fail")]

@@ -40,6 +40,33 @@ public sealed class InterruptedWorkTests(SharedFleet shared)
         Assert.Equal(2, (await desk.Fleet.Client().GetTaskAsync(job)).Metrics.Length);
     }
 
+    [Fact]
+    public async Task A_gang_moves_whole_and_with_all_files_although_a_member_has_exited_with_0()
+    {
+        using var desk = new Desk(await shared.Ready());
+        var job = await desk.Submit("Gang", """
+            gang: 2
+            checkpoint: {folder: out, every: 1s}
+            placement: {regions: [eu-west, ap-south], ordered: true}
+            run:
+              script: |
+                [ -z "$RESTORE_FROM" ] || { echo "found:" $(ls out) "of $WORLD_SIZE"; echo 2 >out/final; exit; }
+                echo 1 >out/shard-$RANK
+                [ $RANK = 1 ] || exec sleep 600
+            """);
+        await desk.Fleet.Eventually("a checkpoint and an exit", async client =>
+            (await client.GetTaskAsync($"{job}/0")).Attempts is [.., { Checkpoint: not null }]
+            && await client.GetTaskAsync($"{job}/1") is { State: "Stopping", Attempts: [.., { End: "Completed" }] });
+
+        var from = (await desk.Fleet.Client().GetTaskAsync($"{job}/0")).Region!;
+        await desk.Says("move", job, from == "eu-west" ? "ap-south" : "eu-west");
+        await desk.Says("wait", job);
+        await desk.Says("checkpoints", $"{job}/0", "--download", desk.In("got"));
+
+        Assert.Contains("found: shard-0 shard-1 of 2", await desk.Says("logs", $"{job}/1"), StringComparison.Ordinal);
+        Assert.Equal("2\n", await File.ReadAllTextAsync(desk.In("got/final")));
+    }
+
     [Theory]
     [InlineData("2")]
     [InlineData("{size: 3, minAvailable: 2}")]
@@ -56,7 +83,6 @@ public sealed class InterruptedWorkTests(SharedFleet shared)
                 [ $RANK != 0 ] || save 100
                 mkdir -p '{desk.In("up")}'$WORLD_SIZE/$RANK
                 [ $RANK = 1 ] || exec sleep 600
-                # A member that started after the crash would succeed, and the gang could not restart.
                 until [ $(ls '{desk.In("up")}'$WORLD_SIZE | wc -l) = $WORLD_SIZE ]; do sleep 0.1; done
                 touch '{desk.In("crashed")}'; echo 'bad sample'; exit 7
             """);

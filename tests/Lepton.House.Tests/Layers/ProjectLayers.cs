@@ -12,7 +12,7 @@ internal sealed record ProjectLayers(string[] Order, string[] BackEdges)
     {
         ["Lepton.Agent"] = new(
             [
-                Others, "Processes", "StateLock.cs", "ParentWatch.cs", "Keeping", "Data", "Logs",
+                Others, "Processes", "StateLock.cs", "ParentWatch.cs", "Bars", "Keeping", "Data", "Logs",
                 "Attempts",
                 "Disks", "Spot", "PowerOff", "Environments", "Gangs", "Metrics", "Caching", "Devices", "Teams",
                 "Transfers", "Maps", "Pods", "Repairs", "Volumes", "Checkpoints", "Health", "Containers", "Runners",

@@ -36,6 +36,16 @@ public sealed class AllFeaturesTests
         Assert.Contains("--seeds 1 --all", FaultReport.Violations(result), StringComparison.Ordinal);
     }
 
+    [Fact]
+    public void A_restart_of_a_part_of_a_gang_is_found()
+    {
+        var planted = All with { Seeds = [.. Enumerable.Range(1, 40)], Plant = () => new RestartsPartOfGang() };
+
+        var found = FaultSimulation.Run(planted).First(result => !result.Clean);
+
+        Assert.Contains(" began without task ", found.Violations[0].Message, StringComparison.Ordinal);
+    }
+
     private static bool HasAllFeatures(Simulator simulator, SeedResult result)
     {
         var rows = simulator.World.Silos.SelectMany(silo => silo.Disk.Scan("")).Select(one => one.Value.Row).ToList();

@@ -6,7 +6,8 @@ namespace Lepton.Agent.Devices.Grants;
 
 /// <summary>What a task is told of its devices, in variables. A task without devices is told in so many words that it has none.</summary>
 /// <remarks>
-/// UUIDs only: CUDA numbers devices fastest first and the driver by bus, so a number means two things. An empty CUDA_VISIBLE_DEVICES shows CUDA no device;
+/// <see cref="DeviceIndexHook"/> may replace the UUIDs for CUDA.
+/// An empty CUDA_VISIBLE_DEVICES shows CUDA no device;
 /// <c>void</c> tells a container runtime to add none. Emulated devices have no place in either: nothing real may be opened under their name.
 /// </remarks>
 internal static class DeviceVariables

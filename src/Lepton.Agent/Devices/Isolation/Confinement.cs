@@ -19,6 +19,9 @@ internal sealed class Confinement(SharedMemory? memory, Action<AttemptId, IReadO
     /// <summary>How long a member waits for the others, so that their GPUs are open when its driver starts.</summary>
     public TimeSpan WaitForPeers { get; init; } = TimeSpan.FromSeconds(10);
 
+    /// <summary>Whether a task with these devices can open no other GPU.</summary>
+    public Func<IReadOnlySet<string>, bool> HidesOtherGpus { get; init; } = _ => false;
+
     /// <summary>Confines an attempt whose cgroup exists.</summary>
     /// <exception cref="IOException">The kernel refuses it.</exception>
     public async Task Enter(Workload workload, NodeId node, long memoryBytes, CancellationToken cancel)

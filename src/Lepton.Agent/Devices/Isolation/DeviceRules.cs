@@ -22,6 +22,8 @@ internal sealed class DeviceRules(string proc, Func<string, DeviceNumber?> numbe
     private DevicePicture? _read;
     private Dictionary<string, DeviceNumber> _capabilities = [];
 
+    public static DeviceRule DenyGpus => new(false, NvidiaMajor, 0, LastGpuMinor);
+
     public List<DeviceRule> For(DevicePicture picture, IReadOnlySet<string> granted)
     {
         lock (_gate)
@@ -34,7 +36,7 @@ internal sealed class DeviceRules(string proc, Func<string, DeviceNumber?> numbe
             // A GPU whose file is not known may be any of the driver's, so only the declared files of others close.
             var areKnown = own.Zip(files).All(pair =>
                 pair.First.Kind != DeviceKind.Gpu || pair.Second.Any(file => file.Major == NvidiaMajor));
-            if (areKnown) rules.Add(new(false, NvidiaMajor, 0, LastGpuMinor));
+            if (areKnown) rules.Add(DenyGpus);
             if (areKnown && _capabilities.Values is { Count: > 0 } mig)
             {
                 rules.Add(new(false, mig.First().Major, mig.Min(file => file.Minor), mig.Max(file => file.Minor)));

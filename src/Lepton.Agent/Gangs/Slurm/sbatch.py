@@ -25,7 +25,10 @@ from link import Link, Message, in_thread, relay_address, say
 from tasks import Tasks, exit_code, hold_sigterm, release_signals
 
 # These count members, not tasks of srun, and Slurm does not set them.
-GANG_VARIABLE = re.compile(r"(NODE_|GROUP_|LOCAL_)?RANK|(LOCAL_)?WORLD_SIZE|(PET|OMPI_COMM_WORLD)_\w+")
+GANG_VARIABLE = re.compile(
+    r"(NODE_|GROUP_|LOCAL_)?RANK|(LOCAL_)?WORLD_SIZE|(PET|OMPI_COMM_WORLD)_\w+|OMPI_MCA_orte_hnp_uri|TF_CONFIG"
+    r"|JAX_(NUM_PROCESSES|PROCESS_ID|LOCAL_DEVICE_IDS)"
+)
 HELLO_SECONDS = 30
 STOP_NEWS_SECONDS = 10
 

@@ -15,8 +15,19 @@ internal static class GpuProbes
         printf 'files=%s\nallowed=%s\nopened=%s\n' $files $allowed $opened
         if [ -n "$CUDA_VISIBLE_DEVICES" ] && command -v nvidia-smi >/dev/null; then
             listed=$(nvidia-smi -L 2>&1)
-            case $listed in *"$CUDA_VISIBLE_DEVICES"*) ;; *) echo "unlisted=$listed" ;; esac
+            case $listed in *"$LEPTON_DEVICES"*) ;; *) echo "unlisted=$listed" ;; esac
         fi
+        case $CUDA_VISIBLE_DEVICES in [0-9]*)
+            by=CUDA
+            found=$(python3 -c 'import ctypes, uuid
+        cuda, raw = ctypes.CDLL("libcuda.so.1"), ctypes.create_string_buffer(16)
+        error = cuda.cuInit(0) or cuda.cuDeviceGetUuid(raw, 0)
+        print("no GPU (error %d)" % error if error else "GPU-%s" % uuid.UUID(bytes=raw.raw))' 2>/dev/null) || {
+                by=nvidia-smi
+                found=$(nvidia-smi -i "$CUDA_VISIBLE_DEVICES" --query-gpu=uuid --format=csv,noheader 2>/dev/null)
+            }
+            printf 'index=%s\ngranted=%s\nfound=%s\nby=%s\n' "$CUDA_VISIBLE_DEVICES" "$LEPTON_DEVICES" "$found" $by
+        esac
         """;
 
     private const string OfDriver = "Run `nvidia-smi` on the node, and check that every user may open /dev/nvidia*. "
@@ -40,6 +51,18 @@ internal static class GpuProbes
             ? Finding.Fail(check, "a task cannot open the GPU that it was granted", OfDriver)
             : Finding.Skip(check, "the node's GPUs are declared, and no NVIDIA driver answers for them");
     }
+
+    /// <summary>Null if the task was given no index.</summary>
+    public static Finding? Index(string check, ProbeResult probe) => (probe["index"], probe["found"]) switch
+    {
+        (null, _) => null,
+        (_, null or "") =>
+            Finding.Skip(check, "the task has neither python3 with CUDA nor nvidia-smi to test its index"),
+        var (index, found) when found == probe["granted"] =>
+            Finding.Ok(check, $"index {index} is the granted GPU, according to {probe["by"]}"),
+        var (index, found) => Finding.Fail(
+            check, $"index {index} opens {found}, not {probe["granted"]}", "Start the agent with --cuda-ids uuid."),
+    };
 
     public static Finding NoOther(string check, ProbeResult granted, ProbeResult without)
     {

@@ -77,6 +77,7 @@ internal sealed class NodeProbes(ProbeJobs jobs, ProbePlan plan, NodeDetail node
         });
         var without = await Run($"{prefix}no-gpu", GpuProbes.Script, image, _ => { });
         _found.Add(GpuProbes.Opens(check, granted, hasDriver: node.DriverVersion is not null));
+        if (GpuProbes.Index($"{check}-index", granted) is { } index) _found.Add(index);
         _found.Add(GpuProbes.NoOther($"{check}-isolation", granted, without));
     }
 

@@ -35,6 +35,7 @@ internal sealed class ReservationBook<THolder>(int kinds)
 
     /// <summary>The holders that the one whose reservation is being improved outranks.</summary>
     private Func<THolder, bool>? _ignores;
+    private Func<THolder, bool>? _hides;
 
     /// <summary>Moments at which several pieces are looked for together: the first at which anything changes on any node.</summary>
     private const int MostTimes = 256;
@@ -67,6 +68,19 @@ internal sealed class ReservationBook<THolder>(int kinds)
     /// <summary>When somebody could start without delaying any reservation; null when nobody knows.</summary>
     public long? When(long[] amounts, long duration, long now, INodeTimes times, Func<int, bool> mayUse, int pieces = 1, DomainLimits? limits = null) =>
         Earliest(amounts, pieces, duration, now, times, mayUse, limits, all: true)?.Start;
+
+    /// <summary>When a holder could start on its reserved nodes, by what is known now of the work there.</summary>
+    public long? WhenReserved(THolder holder, long now, INodeTimes times, DomainLimits? limits)
+    {
+        var own = _all[holder];
+        var nodes = own.Pieces.Select(piece => piece.Node).ToHashSet();
+        _hides = other => !IsAhead(other, holder);
+        var start = When(own.Amounts, own.Duration, now, times, nodes.Contains, own.Count, limits);
+        _hides = null;
+
+        // Only the reservation's own time accounts for the other holders that it must be apart from.
+        return limits is not null && start < own.Start ? own.Start : start;
+    }
 
     /// <summary>In the order in which they were given.</summary>
     public IEnumerable<KeyValuePair<THolder, Reservation>> All => _all;
@@ -271,6 +285,7 @@ internal sealed class ReservationBook<THolder>(int kinds)
         {
             var other = _all[holder];
             if (!other.IsHeld && !_confirmed.Contains(holder) && (!all || _ignores?.Invoke(holder) == true)) continue;
+            if (_hides?.Invoke(holder) == true) continue;
             _profile.Take(Math.Max(now, other.Start), Late(other, now), other.Amounts, other.CountOn(node));
         }
 

@@ -109,6 +109,14 @@ public sealed partial class AgentMachine
         Hurry(fx);
     }
 
+    /// <summary>The node hears at once of a save that has begun, because the machine may be lost during it.</summary>
+    internal void Saving(AttemptId attempt, SaveReport? report, AgentEffects fx)
+    {
+        if (!_held.TryGetValue(attempt, out var held) || held.End is not null) return;
+        held.Saving = report;
+        Hurry(fx);
+    }
+
     /// <summary>The attempt is frozen, whoever froze it. The node hears of it at once.</summary>
     internal void Paused(AttemptId attempt, DateTimeOffset since, AgentEffects fx)
     {

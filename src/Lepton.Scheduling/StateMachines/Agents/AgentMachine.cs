@@ -107,8 +107,9 @@ public sealed partial class AgentMachine(NodeId node, long incarnation, NodeSpec
         _tellStartBy = null;
         _lastBeatWasFarewell = IsLeaving && _held.Count == 0;
         var offered = _conditions.Restrict(_spec);
+        bool? forNotice = IsLeaving ? _notice is not null : null;
         return new AgentBeat(
-            node, incarnation, ++_sequence, offered, [.. _held.Values.Select(held => held.ToBeat())], IsLeaving)
+            node, incarnation, ++_sequence, offered, [.. _held.Values.Select(one => one.ToBeat(forNotice))], IsLeaving)
         {
             Signals = _signals.Waiting,
             Loads = _loads,

@@ -79,7 +79,10 @@ internal sealed class HeldAttempt(AttemptId attempt, Epoch nodeEpoch, Capacity d
     /// <summary>A process may exist: its resources are in use.</summary>
     public bool IsAlive => Waiting is null && End is null;
 
-    public AgentAttempt ToBeat() => new(
+    public SaveReport? Saving { get; set; }
+
+    /// <param name="leavesForNotice">Null unless the agent is leaving.</param>
+    public AgentAttempt ToBeat(bool? leavesForNotice) => new(
         attempt,
         nodeEpoch,
         End is not null || StopCause is not null ? TaskPhase.Stopping : StartedAt is null ? TaskPhase.Starting : TaskPhase.Running,
@@ -97,6 +100,8 @@ internal sealed class HeldAttempt(AttemptId attempt, Epoch nodeEpoch, Capacity d
         Rungs = Rungs,
         IsReady = IsReady && End is null && StopCause is null,
         Probe = Probe,
+        Saving = Saving,
+        LeavesForNotice = StopCause == AttemptEndCause.Preempted && !HasExited ? leavesForNotice : null,
         HasExited = HasExited && StopCause is null,
     };
 

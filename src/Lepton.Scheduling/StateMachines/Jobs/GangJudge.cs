@@ -52,9 +52,12 @@ internal static class GangJudge
 
         var first = ends[rank].Row!;
         var attempt = first.Current!;
+        var (restoredBy, restore) = RestoreFailures.Judge(rows, attempt.End!);
         verdict = verdict with
         {
             First = first.Task.Index,
+            Restore = restore,
+            RestoredBy = restoredBy,
             FollowsThaw = rows.Exists(row => row.Current?.WasThawedBefore(attempt.End!.EndedAt) == true),
 
             // A member that has succeeded never runs again.

@@ -16,7 +16,7 @@ public sealed class RetryPlan
     private readonly bool[] _isDone;
     private readonly SortedDictionary<int, ImmutableArray<ArtifactRef>> _outputs = [];
     private readonly SortedDictionary<int, string> _checkpoints = [];
-    private readonly Dictionary<int, ImmutableArray<CheckpointStep>> _memberSets = [];
+    private readonly Dictionary<int, MemberSets> _memberSets = [];
     private readonly Dictionary<int, TaskResult> _results = [];
 
     /// <param name="spec">Of the job that is over.</param>
@@ -30,7 +30,7 @@ public sealed class RetryPlan
         foreach (var (index, checkpoint) in spec.Earlier?.Checkpoints.AsEnumerable() ?? [])
         {
             _checkpoints[index] = checkpoint;
-            _memberSets[index] = [new(checkpoint, Step: 0)];
+            _memberSets[index] = MemberSets.Given(checkpoint);
         }
     }
 
@@ -44,11 +44,10 @@ public sealed class RetryPlan
         if (_spec.GroupOf(index) is { Compares: not null } or { Template.Map: not null }) return;
         if (row.Phase != TaskPhase.Succeeded && row.Attempts.IsDefaultOrEmpty) return;
         if (!_spec.GroupOf(index).Template.IsWorkspace()) _checkpoints.Remove(index);
-        _memberSets.Remove(index);
+        if (_spec.GroupOf(index).Template.IsGang) _memberSets[index] = new(CheckpointStep.Of(row), SetSpan.Of(row));
         if (row.Phase != TaskPhase.Succeeded)
         {
             if (row.NewestCheckpoint() is { } checkpoint) _checkpoints[index] = checkpoint;
-            if (_spec.GroupOf(index).Template.IsGang) _memberSets[index] = CheckpointStep.Of(row);
             return;
         }
 
@@ -73,8 +72,9 @@ public sealed class RetryPlan
             {
                 var needed = group.LastNeeded(first, Accepted) is { } last ? last - first + 1 : group.Template.GangSize;
                 var members = _isDone.AsSpan(first, needed);
-                if (members.Contains(false)) members.Clear();
-                if (!group.Template.IsElasticGang) MatchSteps(first, needed);
+                if (!members.Contains(false)) continue;
+                members.Clear();
+                MatchSets(first, group.Template);
             }
         }
 
@@ -126,13 +126,14 @@ public sealed class RetryPlan
         }
     }
 
-    private void MatchSteps(int first, int size)
+    private void MatchSets(int first, TaskTemplate template)
     {
-        var sets = Enumerable.Range(first, size).Select(index => _memberSets.GetValueOrDefault(index, []));
-        var restore = GangRestore.Of([.. sets]);
+        var (size, none) = (template.GangSize, MemberSets.Given(null));
+        var sets = Enumerable.Range(first, size).Select(index => _memberSets.GetValueOrDefault(index, none));
+        var restore = GangRestore.Of([.. sets], template.IsElasticGang);
         for (var member = 0; member < size; member++)
         {
-            if (restore.References[member] is { } reference) _checkpoints[first + member] = reference;
+            if (restore.References.ElementAtOrDefault(member) is { } set) _checkpoints[first + member] = set;
             else _checkpoints.Remove(first + member);
         }
     }

@@ -49,6 +49,11 @@ internal sealed class LiveGrant(Grant grant, RunSpec? run, bool restored)
     /// <summary>What the region was last told of the fetch of its inputs.</summary>
     public FetchProgress? FetchTold { get; set; }
 
+    /// <summary>What the last beat said of a gang member's checkpoint folder, in case the node is lost.</summary>
+    public SetEnd? LastSet { get; set; }
+
+    public bool IsEvictionTold { get; set; }
+
     public RunReporter Reporter => field ??= new(this);
 
     public StallTracker Stalls => field ??= new(this);

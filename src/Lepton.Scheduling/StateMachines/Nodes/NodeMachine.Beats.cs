@@ -140,6 +140,12 @@ public sealed partial class NodeMachine
             var pace = new ReportPace(_pace.ProgressEvery(_grants.Count), _pace.ReturnWithin);
             if (live.Reporter.Observe(held, node, IsOnSpot(live), pace, now, effects)) _news.RunsChanged();
             live.Usage = held.Usage;
+            if (live.Run is not { Gang: null })
+            {
+                live.LastSet = held.Saving?.Change ?? new SetEnd(held.Checkpoint?.Reference, now.At, WasChanged: false);
+                if (held.LeavesForNotice is { } isSpotNotice) TellEviction(live, isSpotNotice, effects);
+            }
+
             if (held.Fetch != live.FetchTold)
             {
                 live.FetchTold = held.Fetch;

@@ -13,23 +13,36 @@ public sealed partial class NodeMachine
     private int _portsGiven;
 
     /// <summary>Stored with the grant, so that it holds as long as the gang runs.</summary>
-    private int PortFor(RunSpec run)
+    /// <remarks>Few programs use the ports of other members, so a first member takes one if no other is left.</remarks>
+    private int PortFor(RunSpec run) => run.Gang?.Members[0] == run.Task.Index
+        ? FreePort(sparesMembers: true) ?? FreePort(sparesMembers: false) ?? 0
+        : 0;
+
+    private int MemberPortFor(RunSpec run) =>
+        run.Gang?.Members[0] < run.Task.Index ? FreePort(sparesMembers: true) ?? 0 : 0;
+
+    private int? FreePort(bool sparesMembers)
     {
-        if (run.Gang is not { } gang || gang.Members[0] != run.Task.Index) return 0;
-        if (_row!.Spec is not { Ports: > 0 } spec) return 0;
-        for (var tried = 0; tried < spec.Ports; tried++)
+        for (var tried = 0; _row!.Spec is { } spec && tried < spec.Ports; tried++)
         {
             var port = spec.FirstPort + (_portsGiven++ % spec.Ports);
-            if (_grants.Values.All(live => live.Grant.GangPort != port)) return port;
+            var grants = _grants.Values.Select(live => live.Grant);
+            if (!grants.Any(held => held.GangPort == port || (sparesMembers && held.MemberPort == port))) return port;
         }
 
-        return 0;
+        return null;
     }
 
     private MeetingPlace PlaceFor(TaskId first) =>
         new(_row?.Spec?.Address, _byTask.TryGetValue(first, out var attempt) ? _grants[attempt].Grant.GangPort : 0)
         {
             TakesKey = Abilities.Of(_row?.Spec).Contains(Ability.GangKey),
+            MemberPorts =
+            [
+                .. from live in _grants.Values
+                   where live.Grant.Attempt.Task.Job == first.Job
+                   select (live.Grant.Attempt.Task.Index, Math.Max(live.Grant.GangPort, live.Grant.MemberPort)),
+            ],
         };
 
     /// <summary>All members hold their grants. Each is handed out once its node knows where the others are.</summary>
@@ -60,6 +73,16 @@ public sealed partial class NodeMachine
         effects.HintAgent();
     }
 
+    /// <summary>A replica is left out, because it finishes its open requests with all members.</summary>
+    private void TellEviction(LiveGrant live, bool isSpotNotice, Effects effects)
+    {
+        if (live is not { IsEvictionTold: false, Grant: { StopAsked: null, Service: null } }) return;
+        if (live.Run is { Gang: null } || live.NeverHandedOut) return;
+        live.IsEvictionTold = true;
+        var evicted = new MemberEvicted(live.Grant.Attempt, isSpotNotice);
+        effects.Send(Address.Of(node.Region), evicted, SendMode.UntilAnswered);
+    }
+
     private static Assignment Assigned(LiveGrant live, RunSpec run) =>
         new(live.Grant.Attempt, live.Grant.NodeEpoch, run)
     {
@@ -67,6 +90,12 @@ public sealed partial class NodeMachine
         GangNodes = live.GangNodes,
         GangAddresses = [.. live.GangNodes.Select(member => live.Places.GetValueOrDefault(member)?.Address ?? "")],
         GangPort = live.GangNodes.IsEmpty ? 0 : live.Places.GetValueOrDefault(live.GangNodes[0])?.Port ?? 0,
+        MemberPorts = run.Gang is not { } gang ? default :
+        [
+            .. live.GangNodes.Zip(gang.Members, (at, index) =>
+                live.Places.GetValueOrDefault(at)?.MemberPorts.OrEmpty()
+                    .FirstOrDefault(m => m.Index == index).Port ?? 0),
+        ],
         GangTakesKey = live.Places.Count > 0 && live.Places.Values.All(place => place.TakesKey),
     };
 }

@@ -141,6 +141,7 @@ public sealed partial class NodeMachine
             if (sparesReplicas && live.Grant.Service is not null && !live.NeverHandedOut) continue;
             if (onlyPreemptible && live.Grant.IsPreemptible != true && !live.NeverHandedOut) continue;
             if (live.Grant.StopAsked is null) live.StopWhy ??= why;
+            TellEviction(live, isSpotNotice: false, effects);
             AskToStop(live, AttemptEndCause.Preempted, false, effects);
             if (live.NeverHandedOut) End(live, AttemptEnd.Bare(AttemptEndCause.NotStarted, $"{why} Attempt {live.Grant.Attempt} had not begun.", now.At), effects);
         }

@@ -35,6 +35,7 @@ public sealed partial class NodeMachine
         {
             Devices = offer.Devices,
             GangPort = PortFor(offer.Run),
+            MemberPort = MemberPortFor(offer.Run),
             Tenant = offer.Run.Tenant,
             OnDisconnect = offer.Run.Disconnect.Then,
             DisconnectFor = offer.Attempt.Task.IsBuddy() ? offer.Run.Disconnect.For : default,

@@ -199,6 +199,11 @@ public sealed partial class NodeMachine(NodeId node, RegionSettings settings) : 
 
         // Of a process that was lost nobody else knows when it began, and what it held has its price.
         var startedAt = end.StartedAt ?? live.StartedAt ?? live.Grant.Report?.StartedAt;
+        if (end.Cause is AttemptEndCause.NodeLost or AttemptEndCause.LeaseExpired)
+        {
+            end = end with { LastSet = end.LastSet ?? live.LastSet };
+        }
+
         end = WithUsage(live, end with { StartedAt = startedAt });
         live.End = end = _meter.WithEgress(live, live.Stalls.Complete(end), effects);
         var ended = new AttemptEnded(live.Grant.Attempt, end, node) { Report = live.Grant.Report };

@@ -67,6 +67,7 @@ internal sealed class RunReporter(LiveGrant live)
     {
         var hasReport = live.Grant.Report is not null;
         return _repeats || (_told is null && !hasReport) || live.Grant.Stall?.StalledSince != _told?.StalledSince
+            || (held.Saving?.Problem ?? default) != (_told?.CheckpointProblem ?? default)
             || (held.Paused > (_told?.Paused ?? TimeSpan.Zero) && (activatesTask || !hasReport));
     }
 
@@ -79,6 +80,7 @@ internal sealed class RunReporter(LiveGrant live)
             IsOnSpot = isOnSpot,
             Progress = held.Progress,
             IsRepeat = !isNews,
+            CheckpointProblem = held.Saving?.Problem ?? default,
             StalledSince = live.Grant.Stall?.StalledSince,
             Stalled = live.Grant.Stall?.Stalled ?? TimeSpan.Zero,
         };

@@ -158,7 +158,7 @@ public sealed class RegionMachine : IStateMachine
         _books.Peers.Restart(now.At);
         _leases.Restore(now);
         _books.Estimator.Steps.Restore(scanned.OfType<SpeedRow>());
-        new Restorer(_books, _recounting).Read(_held.Restore(scanned), now);
+        new Restorer(_books, _recounting).Read(_held.Restore(scanned), now, effects);
         _buddyLeases.Restore();
         foreach (var ledger in scanned.OfType<UsageRow>()) _books.Usage.Hear(ledger.Totals);
         _budgets.Follow(now, effects);
@@ -216,7 +216,8 @@ public sealed class RegionMachine : IStateMachine
         // Nobody repeats these once they are acknowledged, and they are kept in memory only. The write is the proof
         // that this activation is the newest: an older one that still lives cannot write, and its callers repeat to the
         // one that counts.
-        if (message is JobReady or Withdraw or JobClosed or TaskWaits or TaskSettled or GuestWaits or GangReady)
+        if (message is JobReady or Withdraw or JobClosed or TaskWaits or TaskSettled or GuestWaits or GangReady
+            or MemberExited)
         {
             effects.Save();
         }
@@ -231,6 +232,11 @@ public sealed class RegionMachine : IStateMachine
                 _stalls.Settling(settled.Task, now, effects);
                 effects.Reply(call, _tasks.TakeSettled(settled, now, effects));
                 break;
+            case MemberExited exited:
+                _stalls.Settling(exited.Attempt.Task, now, effects);
+                effects.Reply(call, _tasks.TakeExited(exited, now, effects));
+                break;
+            case MemberEvicted evicted: effects.Reply(call, _gate.TakeEvicted(evicted, effects)); break;
             case ActivityChanged report: effects.Reply(call, _stalls.Take(report, now, effects)); break;
             case TaskFetches fetches: effects.Reply(call, _tasks.TakeFetches(fetches)); break;
             case TaskRuns runs: effects.Reply(call, _tasks.TakeRuns(runs)); break;

@@ -86,6 +86,7 @@ internal readonly record struct AttemptOutcome(TaskPhase Phase, int Retries, Dat
         var resumes = retry.Renews && end.Cause == AttemptEndCause.ExitNonZero && gang is { CanResume: true };
         resumes |= retry.IsImplicit && end is { Cause: AttemptEndCause.ExitNonZero, Signal: not null }
             && row.Run?.Template.Map is not null;
+        resumes |= retry.IsImplicit && end.Restore is RestoreVerdict.Suspected or RestoreVerdict.Rejected;
         var retryable = (retry.Covers(end.Cause) || resumes) && !isLate;
         if (retryable && used < retry.Max)
         {

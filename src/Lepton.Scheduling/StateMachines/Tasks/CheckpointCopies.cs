@@ -16,7 +16,7 @@ internal struct CheckpointCopies
     public static ImmutableArray<CheckpointStep> Usable(TaskRow row) => row.CopiedCheckpoints.IsDefaultOrEmpty
         ? default
         : row.CopiedCheckpoints.RemoveAll(set => row.Attempts.Any(
-            attempt => attempt.End is { CheckpointIsDamaged: true } && attempt.RestoredFrom == set.Reference));
+            attempt => attempt.End is { DiscardsCheckpoint: true } && attempt.RestoredFrom == set.Reference));
 
     /// <summary>Leaves out the sets that are newer than the one that an attempt goes back to.</summary>
     public static ImmutableArray<CheckpointStep> Before(RunSpec run, ImmutableArray<CheckpointStep> copied) =>

@@ -24,6 +24,7 @@ internal sealed class HeldEnd(RegionSettings settings)
     /// <summary>The end that a member stores under a verdict.</summary>
     public static AttemptEnd Judged(AttemptEnd end, int index, GangVerdict verdict)
     {
+        if (verdict.RestoredBy == index) end = end with { Restore = verdict.Restore };
         if (verdict.First == index)
         {
             // An agent of 0.2.0 turns a failure that it has not reported yet into the stop that follows.

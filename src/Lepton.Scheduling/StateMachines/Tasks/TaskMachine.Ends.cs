@@ -41,7 +41,8 @@ public sealed partial class TaskMachine
         }
         else if (_row is not null && SecondEnds.Counts(_row, ended))
         {
-            AcceptLate(ended, call, now, effects);
+            EndAgain(ended.End, ended.Node, now, effects);
+            WhenTold(call, Ack.Done, effects);
         }
         else if (EarlierEnd(ended) is { StartedAt: not null } first && SecondEnds.IsOfLostAgent(ended.End))
         {
@@ -77,15 +78,14 @@ public sealed partial class TaskMachine
         ? _row.Attempts.FirstOrDefault(one => one.Number == ended.Attempt.Number && one.Node == ended.Node)?.End
         : null;
 
-    /// <summary>Takes back the cost of the expired attempt, and ends it again.</summary>
-    private void AcceptLate(AttemptEnded ended, CallId call, Moment now, Effects effects)
+    /// <summary>Takes back the cost of the ended attempt, and ends it again.</summary>
+    private void EndAgain(AttemptEnd end, NodeId? node, Moment now, Effects effects)
     {
-        var expired = _row!.Current!;
-        _row = _row with { SpentUsdMicros = _row.SpentUsdMicros - CostOf(expired) };
-        var egress = Math.Max(ended.End.EgressUsdMicros, expired.End!.EgressUsdMicros);
-        effects.Drop(static (_, sent) => sent is TaskWaits);
-        EndAttempt(ended.End with { EgressUsdMicros = egress }, ended.Node, null, SendMode.Owed, now, effects);
-        WhenTold(call, Ack.Done, effects);
+        var ended = _row!.Current!;
+        _row = _row with { SpentUsdMicros = _row.SpentUsdMicros - CostOf(ended) };
+        var egress = Math.Max(end.EgressUsdMicros, ended.End!.EgressUsdMicros);
+        effects.Drop(static (_, sent) => sent is TaskWaits or MemberExited);
+        EndAttempt(end with { EgressUsdMicros = egress }, node, null, SendMode.Owed, now, effects);
     }
 
     /// <param name="verdict">Null if the job has none: the member is then judged alone.</param>
@@ -131,8 +131,16 @@ public sealed partial class TaskMachine
         // The end carries the cost, and a task that has ended must owe nothing.
         if (_row!.Current is { RecordsStart: true }) effects.Drop(static (_, message) => message is TaskRuns);
         _gate.Close(effects);
+        if (row.Run?.Gang is null) end = end with { Restore = RestoreFailures.Judge(row, end) };
         var metrics = MetricValue.Merged(row.Metrics, end.Metrics);
         var kept = end with { Artifacts = end.Artifacts.OrEmpty(), Metrics = metrics };
+        if (end.Cause == AttemptEndCause.Completed && row is { AwaitsGang: false, CancelAsked: false }
+            && row.Run is { Gang: { Members.Length: > 1 } gang, Template.Replica: null })
+        {
+            AwaitGang(WithEnd(current, kept, node), gang, effects);
+            return;
+        }
+
         var ended = AttemptOutcome.Renewed(WithEnd(current, kept, node), verdict);
         var outcome = AttemptOutcome.Of(ended, kept, settings, now.At, verdict);
         var over = outcome.Phase.IsTerminal();
@@ -172,6 +180,7 @@ public sealed partial class TaskMachine
             ended.NewestCheckpoint())
         {
             Steps = row.Run is { Template.IsGang: true } or { IsSetupOnly: true } ? CheckpointStep.Of(ended) : default,
+            Spans = SetSpan.Of(ended),
             RaisedMemory = _row.RaisedMemory,
             SentBackFor = end.SentBackFor,
             IsFollower = end.IsFollower,
@@ -190,16 +199,32 @@ public sealed partial class TaskMachine
         effects.Send(Address.Of(self), waits, SendMode.Owed);
     }
 
+    /// <summary>Stores the exit, which frees the member's resources, and leaves its outcome to the region.</summary>
+    private void AwaitGang(TaskRow exited, GangRun gang, Effects effects)
+    {
+        _row = exited with
+        {
+            Phase = TaskPhase.Stopping,
+            Message = MemberExited.Why,
+            SpentUsdMicros = exited.SpentUsdMicros + CostOf(exited.Current!),
+            IsPartialRun = KeptRun.IsPartial(exited.Done, exited.Run),
+        };
+        effects.Save();
+        _heldEnd?.Close(_row, effects);
+        effects.Send(Address.Of(self), new MemberExited(new(task, _row.Attempt), gang, Settled()), SendMode.Owed);
+    }
+
     private void Tell(SendMode mode, Effects effects)
     {
         (_telling, _jobTold, _regionTold, _owesEnd) = (true, false, false, mode == SendMode.Owed || _beganOver);
         effects.Send(Address.Of(task.Job), _row!.AsEnded(), mode);
-        var settled = new TaskSettled(task)
-        {
-            HasFailedSetup = _row!.HasFailedSetup, SpentUsdMicros = _row.SpentUsdMicros, IsPartial = _row.IsPartialRun,
-        };
-        effects.Send(Address.Of(self), settled.WithRun(_row.Done, _row.Current?.End), mode);
+        effects.Send(Address.Of(self), Settled(), mode);
     }
+
+    private TaskSettled Settled() => new TaskSettled(task)
+    {
+        HasFailedSetup = _row!.HasFailedSetup, SpentUsdMicros = _row.SpentUsdMicros, IsPartial = _row.IsPartialRun,
+    }.WithRun(_row.Done, _row.Current?.End);
 
     private void OnTold(ref bool told, Effects effects)
     {

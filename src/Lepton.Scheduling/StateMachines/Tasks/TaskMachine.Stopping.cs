@@ -11,6 +11,12 @@ public sealed partial class TaskMachine
         effects.Reply(call, Ack.Done);
         if (_row is { Phase: var phase } && phase.IsTerminal()) return;
         var message = string.IsNullOrEmpty(cancel.Reason) ? "Cancelled on request." : cancel.Reason;
+        if (_row is { AwaitsGang: true })
+        {
+            EndAgain(_row.Current!.End!, null, now, effects);
+            return;
+        }
+
         if (!IsLive)
         {
             CancelWaiting(cancel, message, now, effects);
@@ -71,17 +77,28 @@ public sealed partial class TaskMachine
         SendStop(AttemptEndCause.StoppedEarly, effects);
     }
 
+    private void OnSettleMember(SettleMember order, CallId call, Moment now, Effects effects)
+    {
+        if (!AcknowledgesEnded(order.Attempt, call, effects)) return;
+        if (_row is not { AwaitsGang: true, Current.End: { } end } || _row.Attempt != order.Attempt.Number) return;
+        const string Why = "It exited with 0, but another member did not finish, so the whole gang starts again.";
+        if (order.Restarts) end = end with { Cause = AttemptEndCause.Preempted, IsFollower = true, Message = Why };
+        EndAgain(end, null, now, effects);
+    }
+
+    /// <summary>Answers an order about an ended attempt. Returns false if this activation is outdated.</summary>
+    private bool AcknowledgesEnded(AttemptId attempt, CallId call, Effects effects)
+    {
+        if (Replies.IsUnheardOf(call, attempt.Number, _row?.Attempt ?? 0, settings, effects)) return false;
+        var isOutdated = IsLive && attempt.Number == _row!.Attempt;
+        effects.Reply(call, isOutdated ? new Busy(settings.ResendFirst) : Ack.Done);
+        if (isOutdated) effects.StartOver();
+        return !isOutdated;
+    }
+
     private void OnGiveUpSetup(GiveUpSetup order, CallId call, Moment now, Effects effects)
     {
-        if (Replies.IsUnheardOf(call, order.Attempt.Number, _row?.Attempt ?? 0, settings, effects)) return;
-        if (IsLive && order.Attempt.Number == _row!.Attempt)
-        {
-            effects.Reply(call, new Busy(settings.ResendFirst));        // The region has heard of a newer record.
-            effects.StartOver();
-            return;
-        }
-
-        effects.Reply(call, Ack.Done);
+        if (!AcknowledgesEnded(order.Attempt, call, effects)) return;
         if (_row is not { Phase: TaskPhase.Pending } row || row.Attempt != order.Attempt.Number) return;
         var failure = row.Current?.End?.Cause == AttemptEndCause.SetupFailed
             ? row.Message
@@ -163,8 +180,8 @@ public sealed partial class TaskMachine
     private void OnMissDeadline(MissDeadline missed, CallId call, Moment now, Effects effects)
     {
         effects.Reply(call, Ack.Done);
-        if (IsLive) effects.Save();     // An outdated activation fails at this write, and the order is repeated.
-        if (IsLive || _row is { Phase: var phase } && phase.IsTerminal()) return;
+        if (IsUndecided) effects.Save();     // An outdated activation fails at this write, and the order is repeated.
+        if (IsUndecided || _row is { Phase: var phase } && phase.IsTerminal()) return;
         var deadline = missed.Run.Template.Deadline ?? now.At;
         _row = (_row ?? NewRow(missed.Run, now)) with
         {

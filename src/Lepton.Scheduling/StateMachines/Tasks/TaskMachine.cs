@@ -53,6 +53,8 @@ public sealed partial class TaskMachine(TaskId task, RegionId self, RegionSettin
 
     private bool IsLive => _row is { Phase: var phase, Current.End: null } && !phase.IsTerminal();
 
+    private bool IsUndecided => IsLive || _row is { AwaitsGang: true };
+
     public void Restore(Row? own, IReadOnlyList<Row> scanned, Moment now, Effects effects)
     {
         _row = (TaskRow?)own;
@@ -81,6 +83,7 @@ public sealed partial class TaskMachine(TaskId task, RegionId self, RegionSettin
             case MissDeadline missed: OnMissDeadline(missed, call, now, effects); break;
             case DelegationLost lost: OnDelegationLost(lost, call, now, effects); break;
             case StopMember stop: OnStopMember(stop, call, effects); break;
+            case SettleMember order: OnSettleMember(order, call, now, effects); break;
             case AskMemberEnd ask: OnAskMemberEnd(ask, call, effects); break;
             case CheckDelegation check: OnCheckDelegation(check, call, effects); break;
             case StillWanted wanted: OnStillWanted(wanted, call, now, effects); break;
@@ -116,7 +119,7 @@ public sealed partial class TaskMachine(TaskId task, RegionId self, RegionSettin
 
     private void OnDispatch(Dispatch order, CallId call, Moment now, Effects effects)
     {
-        if (order.After > (_row?.Attempt ?? 0) || (IsLive && order.After == _row!.Attempt))
+        if (order.After > (_row?.Attempt ?? 0) || (IsUndecided && order.After == _row!.Attempt))
         {
             effects.Reply(call, new Busy(settings.ResendFirst));        // the region was told of an end that this activation has not read
             effects.StartOver();
@@ -153,6 +156,10 @@ public sealed partial class TaskMachine(TaskId task, RegionId self, RegionSettin
                 RecordsStart = order.Rate is not null || order.Region != self,
                 Foretold = order.Foretold,
                 RestoredFrom = order.Run.RestoreFrom,
+                RestoreNote = order.Run.Gang?.First == task.Index ? order.Run.RestoreNote : null,
+                HasForeignSet = order.Run.RestoreFrom != order.Run.OwnSet,
+                GangStart = order.Run.Gang is { } start ? (start.Epoch.Value << 40) + start.Order : 0,
+                IsSetupOnly = order.Run.IsSetupOnly,
                 Members = order.Run is { Template.IsElasticGang: true, Gang: { } gang } ? gang.Members.Length : 0,
             }),
             NotBefore = default,
@@ -204,7 +211,8 @@ public sealed partial class TaskMachine(TaskId task, RegionId self, RegionSettin
         if (sameEpoch && order.Order == row.Order) return null;
         if (sameEpoch && order.Order < row.Order) return new Stale("order", order.Order, row.Order);
         if (row.CancelAsked) return new Refused(RefusalCode.AlreadyEnded, $"Task {task} is being cancelled.");
-        return IsLive ? new Refused(RefusalCode.StillRunning, $"Attempt {row.Attempt} of task {task} has not ended.") : null;
+        if (!IsUndecided) return null;
+        return new Refused(RefusalCode.StillRunning, $"Attempt {row.Attempt} of task {task} has not ended.");
     }
 
     private TaskRow NewRow(RunSpec run, Moment now) => new()
@@ -301,7 +309,8 @@ public sealed partial class TaskMachine(TaskId task, RegionId self, RegionSettin
         var stored = _row.Current.Timing;
         var hasStallNews = started.StalledSince != stored?.StalledSince
             || started.Stalled > (stored?.Stalled ?? default);
-        if (hasStallNews) Store(_row.Current, effects);
+        var hasCheckpointNews = started.CheckpointProblem != (stored?.CheckpointProblem ?? default);
+        if (hasStallNews || hasCheckpointNews) Store(_row.Current, effects);
     }
 
     private void OnProgress(AttemptStarted news, Effects effects)
@@ -312,9 +321,13 @@ public sealed partial class TaskMachine(TaskId task, RegionId self, RegionSettin
             effects.Send(Address.Of(task.Job), new TaskStalled(news.Attempt, since), SendMode.UntilAnswered);
         }
 
-        _heard = (_heard ?? news) with { StalledSince = news.StalledSince, Stalled = news.Stalled };
+        _heard = (_heard ?? news) with
+        {
+            StalledSince = news.StalledSince, Stalled = news.Stalled, CheckpointProblem = news.CheckpointProblem,
+        };
         if (news.Progress is not { } report || report.At < _heard.Progress?.At) return;
         _heard = news with { Progress = report.After(_heard.Progress) };
+        if (report.StartedOver && !_row.Current.StartedOver) Store(_row.Current, effects);
         var progressed = new TaskProgressed(news.Attempt, report) { StalledSince = news.StalledSince };
         effects.Send(Address.Of(self), progressed, SendMode.Once);
     }

@@ -94,6 +94,27 @@ public sealed class RegionProgressTests
         Assert.Equal(new ProgressView(Report, Start.AddSeconds(300)), OfJob);
     }
 
+    [Fact]
+    public void A_start_is_unknown_until_the_work_before_it_reports_its_progress()
+    {
+        Run(2, Some.Template(4000));
+        Assert.Null(_region.Explain(Some.Task(1)).Start);
+
+        Tell(0, Report);
+
+        Assert.Equal(Start.AddSeconds(300), _region.Explain(Some.Task(1)).Start!.Expected);
+    }
+
+    [Fact]
+    public void The_last_task_of_an_array_runs_alone()
+    {
+        Run(3, Some.Template(2000));
+
+        foreach (var index in new[] { 0, 1 }) Tell(index, Report);
+
+        Assert.Equal(Start.AddSeconds(300 + 500), OfJob!.End);
+    }
+
     private Reply? Tell(int index, StepProgress report) =>
         _region.Ask(new TaskProgressed(Some.Attempt(1, index), report));
 

@@ -25,6 +25,9 @@ internal sealed class GangWorld
 
     public MachineHarness[] Tasks { get; }
 
+    /// <summary>Each start gets the checkpoint that its task has named.</summary>
+    public bool Resumes { get; init; }
+
     public JobRow Row => Job.RowAs<JobRow>();
 
     public int Retries => Tasks.Sum(task => task.RowAs<TaskRow>().Retries);
@@ -46,6 +49,7 @@ internal sealed class GangWorld
         foreach (var rank in gang.Members)
         {
             var run = Some.Run(rank, _template) with { Gang = _template.IsGang ? gang : null };
+            if (Resumes && _attempt > 1) run = run with { RestoreFrom = Waits(rank).RestoreFrom };
             Assert.IsType<Dispatched>(Tasks[rank].Ask(new Dispatch(run, Some.East, Node(rank), Some.Epoch1, _attempt)));
         }
 

@@ -99,13 +99,14 @@ public sealed class IncidentTests
     }
 
     [Fact]
-    public void A_gang_with_a_member_that_has_succeeded_is_not_restarted_by_default()
+    public void A_gang_restarts_whole_although_members_had_exited_with_0()
     {
         _gang.Save(10);
         _gang.Report(1, _gang.End(AttemptEndCause.Completed));
         _gang.Report(2, _gang.End(AttemptEndCause.Completed));
         _gang.Report(0, _gang.Crash());
 
-        Assert.Equal(JobPhase.Failed, _gang.Row.Phase);
+        Assert.Equal((JobPhase.Active, 0), (_gang.Row.Phase, _gang.Row.Succeeded));
+        Assert.True(Assert.Single(_gang.Row.Incidents) is { Rank: 0, Restarted: true });
     }
 }

@@ -44,7 +44,7 @@ function Scope({ of }: { of: Goodput }) {
   );
 }
 
-function Checkpoint({ of: { checkpointAt, advice, runs }, now }: { of: Goodput; now: number }) {
+function Checkpoint({ of: { checkpointAt, advice, runs, warnings }, now }: { of: Goodput; now: number }) {
   return (
     <>
       <Facts
@@ -54,6 +54,7 @@ function Checkpoint({ of: { checkpointAt, advice, runs }, now }: { of: Goodput; 
           Advised: advice && span(advice.intervalSeconds) + (runs > 1 ? ` for ${advice.group}` : ""),
         }}
       />
+      {warnings?.map((text) => <p key={text} role="alert"><b>Warning:</b> {text}</p>)}
       {advice && (
         <small>
           {advice.failuresObserved ? "For" : "Assumes"} a failure every {span(advice.secondsBetweenFailures)}

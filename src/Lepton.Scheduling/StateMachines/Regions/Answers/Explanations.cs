@@ -185,6 +185,11 @@ internal sealed class Explanations(
                     now.At));
         }
 
+        if (_queue.Find(task.Job) is { } own && own.Has(task.Index) && own.PlaceOf(task.Index) == TaskPlace.Exited)
+        {
+            return new Explained(new(task, TaskPhase.Stopping, null, MemberExited.Why, [], [], null, now.At));
+        }
+
         if (_queue.Find(task.Job) is { } job && job.Has(task.Index) && RegionBooks.IsWithdrawn(job, task.Index))
         {
             var place = job.PlaceOf(task.Index);

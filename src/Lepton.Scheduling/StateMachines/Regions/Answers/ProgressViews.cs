@@ -86,8 +86,23 @@ internal static class ProgressViews
         {
             Step = steps.Step + (each * (units - open.Count)), Total = total + (each * (units - reporting)),
         };
-        var together = (steps.Total - steps.Step) / steps.StepsPerSecond;
-        return WithStall(View(steps, allRun || left is null || left > together ? left : together, now), open);
+        return WithStall(View(steps, allRun || left is null ? left : WithWaiting(open, each, now), now), open);
+    }
+
+    /// <summary>The seconds until the last task ends, if each waiting one follows the next that ends.</summary>
+    private static double? WithWaiting(List<ProgressView?> open, long stepsOfEach, Moment now)
+    {
+        if (open.Average(view => view?.Steps?.StepsPerSecond) is not (> 0 and var rate)) return null;
+        var startup = open.Average(view => view?.Steps?.Startup?.TotalSeconds) ?? 0;
+        var running = open.Select(view => (view?.End - now.At)?.TotalSeconds).OfType<double>();
+        var ends = new PriorityQueue<double, double>(running.Select(end => (end, end)));
+        foreach (var steps in open.Where(view => view?.End is null).Select(view => view?.Steps))
+        {
+            var end = ends.Dequeue() + startup + (Math.Max(0, steps?.Total - steps?.Step ?? stepsOfEach) / rate);
+            ends.Enqueue(end, end);
+        }
+
+        return ends.UnorderedItems.Max(item => item.Priority);
     }
 
     /// <summary>A sum has no estimated end while one of its parts is stalled.</summary>

@@ -111,18 +111,25 @@ internal sealed class RoomWords(RegionBooks books, RoomKeeper keeper)
             ? _keeper.Models.Admitted(shape, queue, members, now)
             : shape.Alone;
         if (models.Length == 0) return null;
+        var holders = GangOf(task).Prepend(task);
         DateTimeOffset? At(double stretch)
         {
             _times.Stretch = stretch;
-            var start = models.Min(model => _keeper.Reserver.When(model, task, members, bound, now));
+            var start = RoomOf(task) is { IsHeld: false }
+                ? _rooms.WhenReserved(
+                    holders.First(one => _rooms.TryGet(one, out _)), now.At.Ticks, _times,
+                    _keeper.Conflicts.LimitsOf(shape, task, now))
+                : models.Min(model => _keeper.Reserver.When(model, task, members, bound, now));
             _times.Stretch = 1;
             return start is { } ticks ? new DateTimeOffset(ticks, TimeSpan.Zero) : null;
         }
 
-        var expected = RoomOf(task) is { IsHeld: false } room
-            ? new DateTimeOffset(Math.Max(room.Start, now.At.Ticks), TimeSpan.Zero)
-            : At(1);
-        if (expected is not { } at) return null;
+        // A reservation may rest on a guess, or be older than the progress that has been reported since.
+        _times.KnownBound = flight => RunTimes.BoundOf(
+            flight.Template, flight.Learns is { } key ? RunTimes.OfClass(books.RunTimes.Predict(key, now.At)) : null);
+        var known = At(1);
+        _times.KnownBound = null;
+        if (known is not { } at) return null;
         var (early, late) = (At(0.5) ?? at, At(2) ?? at);
         return new StartEstimate(early < at ? early : at, at, late > at ? late : at);
     }

@@ -135,6 +135,9 @@ internal sealed class Flight
     /// <summary>The newest report of this attempt. The first member of a gang has that of the gang.</summary>
     public StepProgress? Progress { get; set; }
 
+    /// <summary>When it ends according to <see cref="Progress"/>; null if that has no total or no rate.</summary>
+    public DateTimeOffset? ReportedEnd { get; set; }
+
     /// <summary>The index of the task that has sent <see cref="Progress"/>.</summary>
     public int? Reporter { get; set; }
 

@@ -41,14 +41,18 @@ internal sealed class RunTimes(TaskQueue queue)
 
     /// <summary>
     /// How long it runs at most, as far as anybody knows: its limit, else what nine of ten runs like it took, else what
-    /// its submitter expects.
+    /// its submitter expects, else what other work with its request took.
     /// </summary>
     public static TimeSpan? BoundOf(TaskTemplate template, RunTimeEstimate? estimate)
     {
         var slowest = Math.Clamp(template.Speed?.ByModel?.Values.DefaultIfEmpty(1).Min() ?? 1, 0.01, 1);
-        var learned = estimate?.High ?? (template.ExpectedRun / slowest);
+        var learned = OfClass(estimate)?.High ?? (template.ExpectedRun / slowest) ?? estimate?.High;
         return template.TimeLimit is { } limit && (learned is null || limit < learned) ? limit : learned;
     }
+
+    /// <summary>Leaves out an estimate that rests on other programs. Users are never shown those.</summary>
+    public static RunTimeEstimate? OfClass(RunTimeEstimate? estimate) =>
+        estimate is { Basis: <= EstimateBasis.SameClass } ? estimate : null;
 
     /// <summary>A task with a history, or a guest, that asks for a place.</summary>
     public Asker AskerOf(WaitingTask task, TaskTemplate template, int queue, Moment now)

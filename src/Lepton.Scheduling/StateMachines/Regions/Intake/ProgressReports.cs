@@ -22,8 +22,11 @@ internal static class ProgressReports
         var (flight, index) = (books.LeaderOf(member), member.Task.Index);
         var before = flight.Progress;
         if (flight.IsSetup || index > flight.Reporter || (index == flight.Reporter && report.At < before?.At)) return;
-        report = report.After(before) with { Total = report.Total ?? before?.Total ?? flight.Done?.Progress?.Total };
+        report = report.After(before);
+        if (report is { Total: null, HasNoTotal: false }) report = report with { Total = flight.Done?.Progress?.Total };
         (flight.Progress, flight.Reporter) = (report, index);
+        var left = ((report.Total ?? flight.Template.Speed?.Steps) - report.Step) / report.StepsPerSecond;
+        flight.ReportedEnd = left is >= 0 and < int.MaxValue ? report.At.AddSeconds(left.Value) : null;
         if (before?.StepsPerSecond is null && report.StepsPerSecond is not null) books.Agenda.PlanSoon(now, effects);
 
         // Once the first member has ended, the others would count the run again.

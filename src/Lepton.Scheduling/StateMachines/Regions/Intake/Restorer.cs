@@ -5,6 +5,7 @@ using Lepton.Scheduling.Queueing;
 using Lepton.Scheduling.Shell;
 using Lepton.Scheduling.StateMachines.Jobs;
 using Lepton.Scheduling.StateMachines.Regions.Books;
+using Lepton.Scheduling.StateMachines.Regions.Orders;
 using Lepton.Scheduling.StateMachines.Tasks;
 
 namespace Lepton.Scheduling.StateMachines.Regions.Intake;
@@ -22,7 +23,7 @@ internal sealed class Restorer(RegionBooks books, Recounting recounting)
     private readonly SortedDictionary<TaskId, Guest> _guests = books.Guests;
     private readonly Recounting _recounting = recounting;
 
-    public void Read(IReadOnlyList<Row> scanned, Moment now)
+    public void Read(IReadOnlyList<Row> scanned, Moment now, Effects effects)
     {
         foreach (var node in scanned.OfType<NodeRow>()) _ledger.Load(node);
         var tasks = scanned.OfType<TaskRow>().ToLookup(t => t.Task.Job);
@@ -33,6 +34,10 @@ internal sealed class Restorer(RegionBooks books, Recounting recounting)
         foreach (var job in jobs) RecallTurns(job.Spec, tasks[job.Job]);
         foreach (var job in jobs.Where(j => j.EndedAt is null)) RestoreJob(job, [.. tasks[job.Job]], now);
         foreach (var guest in scanned.OfType<GuestRow>()) RestoreGuest(guest, now);
+        foreach (var exited in scanned.OfType<TaskRow>().Where(task => task.AwaitsGang))
+        {
+            if (_queue.Find(exited.Task.Job) is { } job) GangExits.Decide(job, exited.Task.Index, effects);
+        }
     }
 
     /// <summary>
@@ -179,6 +184,11 @@ internal sealed class Restorer(RegionBooks books, Recounting recounting)
         {
             job.Move(index, TaskPlace.Stopping);
         }
+        else if (row.AwaitsGang)
+        {
+            job.Exits[index] = new MemberExit(new AttemptId(row.Task, row.Attempt), row.Run!.Gang!);
+            job.Move(index, TaskPlace.Exited);
+        }
         else
         {
             if (row.Current?.End?.Cause == AttemptEndCause.SetupFailed) _books.Setups.Unjudged.Add(row.Task);
@@ -202,6 +212,7 @@ internal sealed class Restorer(RegionBooks books, Recounting recounting)
                 RestoreFrom = row.NewestCheckpoint(),
                 Copied = CheckpointCopies.Usable(row),
                 Steps = job.GroupOf(index).Group.Template.IsGang ? CheckpointStep.Of(row) : default,
+                Spans = SetSpan.Of(row),
                 MovesLeft = MovesLeft(job.GroupOf(index).Group.Template, row),
             });
         }

@@ -64,6 +64,8 @@ internal sealed class TaskNews(RegionBooks books, OrderDesk orders, JobIntake jo
         }
 
         if (job.PlaceOf(task.Index) == TaskPlace.Settled) return Ack.Done;
+        var exit = job.PlaceOf(task.Index) == TaskPlace.Exited ? job.Exits[task.Index] : null;
+        if (exit?.Attempt.Number > waits.LastAttempt.Number) return Ack.Done;
         if (_queue.Find(task) is { } known && known.LastAttempt >= waits.LastAttempt.Number) return Ack.Done;
         ImmutableArray<Refusal> refusals = [];
         var done = waits.Done;
@@ -119,6 +121,7 @@ internal sealed class TaskNews(RegionBooks books, OrderDesk orders, JobIntake jo
             Done = done,
             RestoreFrom = waits.RestoreFrom,
             Steps = waits.Steps,
+            Spans = waits.Spans,
             Copied = waits.Copied,
             SavedBytes = flight?.SavedBytes ?? 0,
             Refusals = refusals,
@@ -127,6 +130,32 @@ internal sealed class TaskNews(RegionBooks books, OrderDesk orders, JobIntake jo
             MovesLeft = movesLeft,
             MoveTo = _books.Moves.Take(task, now.At) ?? host,
         });
+        GangExits.Decide(job, task.Index, effects);
+        _agenda.PlanSoon(now, effects);
+        return Ack.Done;
+    }
+
+    public Reply TakeExited(MemberExited exited, Moment now, Effects effects)
+    {
+        var (task, number) = (exited.Attempt.Task, exited.Attempt.Number);
+        if (_jobs.IsUnsure(task.Job)) return new Busy(_settings.ResendFirst);
+        if (_queue.Find(task.Job) is not { } job || RegionBooks.IsWithdrawn(job, task.Index))
+        {
+            effects.Send(Address.Of(task), new SettleMember(exited.Attempt, Restarts: false), SendMode.UntilAnswered);
+            return Ack.Done;
+        }
+
+        var flight = _flights.Find(task);
+        var isOld = job.PlaceOf(task.Index) == TaskPlace.Settled || number <= flight?.After || number < flight?.Attempt
+            || number <= _queue.Find(task)?.LastAttempt || _flights.Missed.Contains(task)
+            || number <= job.Exits.GetValueOrDefault(task.Index)?.Attempt.Number;
+        if (isOld) return Ack.Done;
+        Learn(flight is { Broken: true } ? exited.Run with { Ran = null } : exited.Run, now, effects);
+        _queue.TakeAgain(task);
+        _orders.End(task, effects, isOver: true);
+        job.Exits[task.Index] = new MemberExit(exited.Attempt, exited.Gang);
+        job.Move(task.Index, TaskPlace.Exited);
+        GangExits.Decide(job, task.Index, effects);
         _agenda.PlanSoon(now, effects);
         return Ack.Done;
     }
@@ -145,17 +174,7 @@ internal sealed class TaskNews(RegionBooks books, OrderDesk orders, JobIntake jo
             _guests.Remove(task);
         }
 
-        if (_flights.Find(task) is { } ended)
-        {
-            _books.Failures.Settled(ended, settled.Cause, now.At);
-            if (settled.MayRestart) _books.RestartPlaces.Keep(_books, ended, new(now.At, null), now.At);
-            var whole = settled.IsPartial ? null : settled.Ran;
-            if (settled.Progress is { } last) ProgressReports.Record(_books, ended, last, now, effects);
-            _books.SpeedRecorder.Settled(ended, whole, now, effects);
-        }
-
-        _queue.Find(task.Job)?.Spending?.Hear(task.Index, settled.SpentUsdMicros);
-        if (settled.Ran is not null) _near.Complete(task);
+        Learn(settled, now, effects);
         if (_flights.Find(task) is { Template.IsElasticGang: true, Gang: { } gang } && task.Owner == _self)
         {
             _queue.Find(task.Job)?.SettleGang(gang.First, gang.Members[^1]);
@@ -169,12 +188,34 @@ internal sealed class TaskNews(RegionBooks books, OrderDesk orders, JobIntake jo
         if (_queue.Find(task.Job) is { } job && job.Has(task.Index))
         {
             _books.Serve(job, now.At, begins: false);
+            if (job.PlaceOf(task.Index) == TaskPlace.Exited && job.GroupOf(task.Index).Template.IsElasticGang)
+            {
+                job.SettleGang(job.Exits[task.Index].Gang.First, job.Exits[task.Index].Gang.Members[^1]);
+            }
+
             job.Move(task.Index, TaskPlace.Settled);
+            GangExits.Decide(job, task.Index, effects);
             _recounting.RecountSoon(job, now, effects);
         }
 
         _agenda.PlanSoon(now, effects);
         return Ack.Done;
+    }
+
+    private void Learn(TaskSettled settled, Moment now, Effects effects)
+    {
+        var task = settled.Task;
+        if (_flights.Find(task) is { } ended)
+        {
+            _books.Failures.Settled(ended, settled.Cause, now.At);
+            if (settled.MayRestart) _books.RestartPlaces.Keep(_books, ended, new(now.At, null), now.At);
+            var whole = settled.IsPartial ? null : settled.Ran;
+            if (settled.Progress is { } last) ProgressReports.Record(_books, ended, last, now, effects);
+            _books.SpeedRecorder.Settled(ended, whole, now, effects);
+        }
+
+        _queue.Find(task.Job)?.Spending?.Hear(task.Index, settled.SpentUsdMicros);
+        if (settled.Ran is not null) _near.Complete(task);
     }
 
     public Ack TakeSaved(TaskSaved saved, Moment now, Effects effects)

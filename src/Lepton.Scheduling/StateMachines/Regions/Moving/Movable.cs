@@ -58,6 +58,9 @@ internal sealed class Movable(RegionBooks books)
     {
         var since = flight.SavedAt ?? flight.StartedAt ?? now.At;
         if (since >= now.At) return TimeSpan.Zero;
+
+        // A program with its own folder saves as seldom as it likes.
+        if (flight.Template.CheckpointFolder is not null) return now.At - since;
         return flight.CheckpointEvery is { } every && now.At - since > every ? every : now.At - since;
     }
 }

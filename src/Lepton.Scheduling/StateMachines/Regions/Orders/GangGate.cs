@@ -53,7 +53,21 @@ internal sealed class GangGate(RegionBooks books)
         Break(gone, $"task {gone.Task.Index} of its gang {how}", effects);
     }
 
-    public void Break(Flight lost, string why, Effects effects, TaskId? preemptor = null)
+    /// <summary>Frameworks save with all ranks at once, so the others get their signal now.</summary>
+    public Ack TakeEvicted(MemberEvicted evicted, Effects effects)
+    {
+        if (_flights.Find(evicted.Attempt.Task) is { Gang: not null, Broken: false } flight
+            && flight.Attempt == evicted.Attempt.Number)
+        {
+            flight.HasSpotNotice = evicted.IsSpotNotice;
+            Break(flight, $"task {flight.Task.Index} of its gang has to leave {flight.Node}", effects, isStopped: true);
+        }
+
+        return Ack.Done;
+    }
+
+    /// <param name="isStopped">The node of the lost member stops it already.</param>
+    public void Break(Flight lost, string why, Effects effects, TaskId? preemptor = null, bool isStopped = false)
     {
         lost.Broken = true;
         foreach (var index in lost.Gang!.Members)
@@ -65,7 +79,7 @@ internal sealed class GangGate(RegionBooks books)
             _flights.SetLeaving(member, true);
             member.HasSpotNotice = lost.HasSpotNotice;
             member.BrokenBy = $"Stopped to start again with its gang: {why}.";
-            StopMember(member, effects, preemptor);
+            if (member != lost || !isStopped) StopMember(member, effects, preemptor);
         }
     }
 

@@ -263,11 +263,7 @@ internal sealed class OrderDesk(RegionBooks books, GangGate gate)
         var run = before?.Run ?? job!.RunOf(task.Index, before?.RestoreFrom);
         if (!isSetup) _queue.TurnsOf(run.Queue)?.Started(run.User, now.At);
         if (start.Gang is not null) run = run with { Gang = start.Gang with { IsJudgedByJob = true } };
-        if (!isGuest && run.Template.IsGang)
-        {
-            run = run with { RestoreFrom = start.RestoreFrom, RestoreNote = start.RestoreNote };
-        }
-
+        if (!isGuest && start.Restore is { } restore) run = restore.ApplyTo(run, task.Index - run.Gang!.First);
         if (!isGuest && before?.MovesLeft is { } left)
         {
             run = run with { Template = run.Template with { MaxMoves = Math.Max(0, left) } };
@@ -333,7 +329,7 @@ internal sealed class OrderDesk(RegionBooks books, GangGate gate)
             AttemptsBehind = _tenure.Row.AttemptsBehind,
             HeldSince = !isGuest && task.IsBuddy() ? books.Buddies.HeldSince : Epoch.None,
             Devices = choice.Devices.OrEmpty(),
-            ExpectedRun = isSetup ? null : estimate?.Median ?? run.Template.ExpectedRun,
+            ExpectedRun = isSetup ? null : RunTimes.OfClass(estimate)?.Median ?? run.Template.ExpectedRun,
             Foretold = isSetup ? null : books.Foretold.Take(task),
         };
         order = HourlyPrice.Priced(order, choice, shape, books.Settings, hasBudget: job?.Spending is not null);

@@ -1,5 +1,6 @@
 using Lepton.Model;
 using Lepton.Scheduling.Placement;
+using Lepton.Scheduling.Queueing;
 using Lepton.Scheduling.StateMachines.Regions.Books;
 
 namespace Lepton.Scheduling.StateMachines.Regions.Orders;
@@ -13,11 +14,8 @@ internal readonly record struct StartProposal(Asker By, Choice Place, GangRun? G
     /// <summary>It runs beyond the minimum of its elastic array, as long as nobody else waits for the room.</summary>
     public bool IsSurplus { get; init; }
 
-    /// <summary>The checkpoint that a member of an own gang goes on from.</summary>
-    public string? RestoreFrom { get; init; }
-
-    /// <summary>What the member's log says about that choice.</summary>
-    public string? RestoreNote { get; init; }
+    /// <summary>The checkpoint from which an own gang resumes.</summary>
+    public GangRestore? Restore { get; init; }
 
     /// <summary>Room was reserved or freed for it on that node, and a build without devices would lose it.</summary>
     public bool HasRoomThere { get; init; }

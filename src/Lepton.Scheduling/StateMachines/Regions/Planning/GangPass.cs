@@ -239,7 +239,7 @@ internal sealed class GangPass(
         _short.Remove(name);
         _members.RemoveRange(_least, _members.Count - _least);
         var gang = new GangRun(first, [.. _members.Select(m => m.Index)], _tenure.Epoch, _orders.NextOrder);
-        return Start(job.Job, asker, gang, GangRestore.Of(job, _members), now, effects);
+        return Start(job.Job, asker, gang, GangRestore.Of(job, first), now, effects);
     }
 
     /// <summary>Tries the gang here as the order of its queue says. Null: it waits for tasks to stop.</summary>
@@ -302,7 +302,7 @@ internal sealed class GangPass(
         {
             var member = asker with { Task = new TaskId(job, _members[m].Index), Members = 1 };
             var start = new StartProposal(member, Tried[m], gang) { HasRoomThere = hasRoom };
-            _starts.Add(start with { RestoreFrom = restore?.References[m], RestoreNote = restore?.Note });
+            _starts.Add(start with { Restore = restore });
         }
 
         var isOrdered = _orders.Start(CollectionsMarshal.AsSpan(_starts), now, effects) is null;

@@ -57,6 +57,6 @@ internal static class GangRestarts
 
     private static bool IsWanted(RegionBooks books, TaskId first, GangRun gang) => first.Owner != books.Self
         || (books.Queue.Find(first.Job) is { IsWithdrawn: false } job
-            && job.PlaceOf(first.Index) is TaskPlace.InFlight or TaskPlace.Again
+            && job.PlaceOf(first.Index) is TaskPlace.InFlight or TaskPlace.Again or TaskPlace.Exited
             && !books.KeepsFailing(first, gang.Members.Length));
 }

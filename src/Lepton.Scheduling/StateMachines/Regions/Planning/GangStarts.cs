@@ -71,13 +71,13 @@ internal sealed class GangStarts(RegionBooks books, OrderDesk orders, RoomKeeper
         keeper.Leave(begun.By.Task);
         var gang = new GangRun(
             begun.First, [.. begun.Members.Take(size).Select(m => m.Index)], books.Tenure.Epoch, orders.NextOrder);
-        var restoreFrom = begun.Job.CheckpointOf(begun.Members[0].Index, begun.Members[0].Before);
+        var restore = GangRestore.Of(begun.Job, begun.First);
         _starts.Clear();
         for (var m = 0; m < size; m++)
         {
             var member = begun.By with { Task = new TaskId(begun.Job.Job, begun.Members[m].Index), Members = 1 };
             var start = new StartProposal(member, begun.Places[m], gang);
-            _starts.Add(start with { RestoreFrom = restoreFrom, HasRoomThere = hasRoom });
+            _starts.Add(start with { Restore = restore, HasRoomThere = hasRoom });
         }
 
         begun.Trial.Refund();

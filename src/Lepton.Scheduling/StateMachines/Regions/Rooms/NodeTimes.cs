@@ -26,6 +26,9 @@ internal sealed class NodeTimes(
     /// <summary>Run times are multiplied by this: 1, or less and more for the ends of an error bar.</summary>
     public double Stretch { get; set; } = 1;
 
+    /// <summary>While it is set, work without progress ends within the bound that this returns, or never.</summary>
+    public Func<Flight, TimeSpan?>? KnownBound { get; set; }
+
     /// <summary>Members of a gang that have a place on the ledger and are not under way yet.</summary>
     public Dictionary<TaskId, long[]> Tried { get; } = [];
 
@@ -153,13 +156,22 @@ internal sealed class NodeTimes(
         }
     }
 
-    /// <summary>When something that runs here will have ended, by its bound.</summary>
+    /// <summary>When something that runs here will have ended, by its progress or else its bound.</summary>
     public long EndOf(Flight flight, long now)
     {
         var started = Math.Min(now, (flight.StartedAt ?? flight.Since).Ticks);
         if (flight.IsPutOff) return now + flight.Grace.Ticks;
         if (NeverEnds(flight)) return CapacityProfile.Never;
-        if (flight.Bound is { } bound && started + (long)(bound.Ticks * Stretch) is var end && end > now) return end;
+        var limit = started + flight.Template.TimeLimit?.Ticks is { } last && last > now ? last : CapacityProfile.Never;
+        var leader = flight.Gang is { } gang ? flights.GetValueOrDefault(new(flight.Task.Job, gang.First)) : flight;
+        if (leader is { StalledSince: null, ReportedEnd.UtcTicks: var reported } && reported > now - Least)
+        {
+            return Math.Min(limit, now + (long)(Math.Max(TimeSpan.TicksPerSecond, reported - now) * Stretch));
+        }
+
+        var known = KnownBound is null ? flight.Bound : KnownBound(flight);
+        if (known is { } bound && started + (long)(bound.Ticks * Stretch) is var end && end > now) return end;
+        if (KnownBound is not null) return limit;
         return now + (long)(Math.Max(Least, now - started) * Stretch);
     }
 }

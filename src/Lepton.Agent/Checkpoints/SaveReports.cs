@@ -1,0 +1,66 @@
+using System.Text.RegularExpressions;
+using Lepton.Agent.Attempts;
+using Lepton.Model;
+
+namespace Lepton.Agent.Checkpoints;
+
+/// <summary>Tells the region and the task's log what stands between a program's saves and a checkpoint.</summary>
+internal sealed partial class SaveReports(AttemptId attempt, AttemptFolder folder, IAttemptReports reports)
+{
+    private const int EntriesSearched = 10_000;
+
+    private static readonly EnumerationOptions s_below = new()
+    {
+        RecurseSubdirectories = true,
+        MaxRecursionDepth = 5,
+        AttributesToSkip = FileAttributes.ReparsePoint | FileAttributes.Hidden,
+    };
+
+    private static readonly SaveReport s_nothing = new(null, CheckpointProblem.None);
+
+    private SaveReport _told = s_nothing;
+
+    /// <inheritdoc cref="SaveReport.Change"/>
+    public SetEnd? Change => _told.Change;
+
+    /// <param name="change">Null if the folder holds the uploaded set again.</param>
+    public void Changed(SetEnd? change) => Tell(_told with { Change = change is null ? null : Change ?? change });
+
+    public void Kept(KeptCheckpoint set)
+    {
+        reports.Saved(attempt, set);
+        Tell(s_nothing);
+    }
+
+    public void NotKept(CheckpointProblem problem, string why)
+    {
+        if (problem == _told.Problem) return;
+        folder.TellLog($"checkpoints are not kept now: {why}");
+        Tell(_told with { Problem = problem });
+    }
+
+    /// <summary>Looks for a save in the working folder, while the checkpoint folder is empty.</summary>
+    public void FindSavesElsewhere()
+    {
+        if (_told.Problem != CheckpointProblem.None || folder.BeganAt is not { } began) return;
+        var since = DateTime.UnixEpoch.AddTicks(began / TimeSpan.NanosecondsPerTick);
+        var save = new DirectoryInfo(folder.Work).EnumerateFileSystemInfos("*", s_below).Take(EntriesSearched)
+            .FirstOrDefault(file => file is FileInfo && SaveName().IsMatch(file.Name) && file.LastWriteTimeUtc >= since
+                && !file.FullName.StartsWith(folder.Checkpoint + "/", StringComparison.Ordinal));
+        if (save is null) return;
+        var name = OutputFiles.Shown(Path.GetRelativePath(folder.Work, save.FullName));
+        var top = name.Split('/') is [var first, _, ..] ? first : ".";
+        NotKept(
+            CheckpointProblem.SavedElsewhere,
+            $"the checkpoint folder is empty, and the program has saved '{name}'. Set checkpoint.folder: {top}");
+    }
+
+    private void Tell(SaveReport report)
+    {
+        if (report != _told) reports.Saving(attempt, report == s_nothing ? null : report);
+        _told = report;
+    }
+
+    [GeneratedRegex(@"\.(pth?|safetensors|distcp|h5|keras|msgpack)$|ckpt|^checkpoint(?!.*\.pyc?$)|model\.bin$")]
+    private static partial Regex SaveName();
+}

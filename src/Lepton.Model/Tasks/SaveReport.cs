@@ -1,0 +1,36 @@
+using Orleans;
+
+namespace Lepton.Model;
+
+/// <summary>Why a running attempt has no new checkpoint. Its log has the details.</summary>
+[GenerateSerializer, Alias("CheckpointProblem")]
+internal enum CheckpointProblem
+{
+    None,
+    SavedElsewhere,
+    NeverComplete,
+    UploadFails,
+}
+
+/// <summary>What an agent knows of a checkpoint folder beyond its last upload.</summary>
+/// <param name="Change">The first change of a gang member's folder since that upload.</param>
+[GenerateSerializer, Immutable, Alias("SaveReport")]
+internal sealed record SaveReport([property: Id(0)] SetEnd? Change, [property: Id(1)] CheckpointProblem Problem);
+
+/// <summary>Until when a checkpoint folder is known to have held a set.</summary>
+/// <param name="Reference">Null stands for what the folder held at the start of the attempt.</param>
+/// <param name="WasChanged">The next save began then. Otherwise the attempt ended, or was last heard of.</param>
+[GenerateSerializer, Immutable, Alias("SetEnd")]
+internal sealed record SetEnd(
+    [property: Id(0)] string? Reference, [property: Id(1)] DateTimeOffset At, [property: Id(2)] bool WasChanged);
+
+/// <summary>When a gang member began a save without a manifest. The members' sets are matched by this.</summary>
+/// <param name="Interval">The time since the save before began, or else since the start of the attempt.</param>
+/// <param name="IsFirst">The attempt had not saved before.</param>
+[GenerateSerializer, Immutable, Alias("SaveTime")]
+internal sealed record SaveTime(
+    [property: Id(0)] DateTimeOffset BeganAt, [property: Id(1)] TimeSpan Interval, [property: Id(2)] bool IsFirst)
+{
+    /// <summary>The end of the set that was uploaded before this one.</summary>
+    [Id(3)] public SetEnd? Previous { get; init; }
+}

@@ -1,0 +1,64 @@
+using Lepton.Model;
+
+namespace Lepton.Scheduling.Estimation;
+
+/// <summary>Says when a task or gang keeps no checkpoint or did not resume from its newest, and what to do.</summary>
+internal static class CheckpointWarnings
+{
+    private const string NameFolder = "Set checkpoint.folder to the folder in which the program saves.";
+
+    /// <summary>A program that has saved nothing for so long, and for three intervals, gets a warning.</summary>
+    private static readonly TimeSpan s_firstSaveWithin = TimeSpan.FromMinutes(10);
+
+    /// <param name="members">The rows of a gang in the order of ranks, or the row of one task.</param>
+    public static IEnumerable<string> Of(IReadOnlyList<TaskRow> members, TaskTemplate template, DateTimeOffset now)
+    {
+        if (members is not [{ SavesToVolume: false, Current: { } current } first, ..]) yield break;
+        var attempts = members.SelectMany(row => row.Attempts).ToList();
+        if (attempts.FindLast(attempt => attempt.StartedOver) is { } again)
+        {
+            yield return $"attempt {again.Number} began from step 0 although its checkpoint was restored. Make the "
+                + "program load the newest checkpoint in its folder when it starts.";
+        }
+
+        if (attempts.FindLast(attempt => attempt.End?.Restore >= RestoreVerdict.Rejected) is { } failed)
+        {
+            yield return failed.End!.Restore == RestoreVerdict.Rejected
+                ? $"the program failed twice at its start with the checkpoint given to attempt {failed.Number}, so "
+                    + "the previous checkpoint is used."
+                : $"attempt {failed.Number} failed at its start with the previous checkpoint too, so the newest is "
+                    + "used again. Look for the cause in the log.";
+        }
+
+        if (current.RestoreNote is { } note) yield return $"{note}.";
+        var problem = members.Max(row => row.Current is { End: null } live ? live.Timing?.CheckpointProblem : null);
+        if (Words(problem) is { } why)
+        {
+            yield return $"no checkpoint is being kept: {why}";
+        }
+        else if (current.End is null && now - KeptRun.StartOf(current) is var ran && ran > s_firstSaveWithin
+            && ran > template.CheckpointEvery * 3 && !members.Any(row => row.CheckpointsNewestFirst().Any()))
+        {
+            yield return $"no checkpoint is being kept: the checkpoint folder is still empty. {NameFolder}";
+        }
+        else if (attempts.TrueForAll(attempt => attempt.RestoredFrom is null) && current.RestoreNote is null
+            && first.Attempts[..^1].LastOrDefault(attempt => HasTrained(attempt, template)) is { } lost)
+        {
+            var remedy = template.CheckpointFolder is null ? NameFolder : "Let the program save more often.";
+            yield return $"attempt {lost.Number} left no checkpoint, so the task began from step 0 again. {remedy}";
+        }
+    }
+
+    private static bool HasTrained(AttemptRecord attempt, TaskTemplate template) =>
+        attempt is { IsSetupOnly: false, End: { StartedAt: not null } end }
+        && (template.CheckpointEvery is not null || end.Progress is not null);
+
+    private static string? Words(CheckpointProblem? problem) => problem switch
+    {
+        CheckpointProblem.SavedElsewhere => $"the program saves outside its checkpoint folder. {NameFolder}",
+        CheckpointProblem.NeverComplete =>
+            "a file in the checkpoint folder keeps changing. The log names it. Write it to another folder.",
+        CheckpointProblem.UploadFails => "its upload fails. The log has the cause.",
+        _ => null,
+    };
+}

@@ -1,0 +1,47 @@
+using Lepton.Model;
+
+namespace Lepton.Scheduling.Queueing;
+
+/// <summary>Finds the newest save of a gang without manifests for which every member's part is kept.</summary>
+/// <remarks>
+/// Two sets belong to one save if they began less than half an interval apart, which tolerates clock errors.
+/// A member without such a set keeps its older one if it evidently took no part in the save.
+/// </remarks>
+internal static class CommonSave
+{
+    /// <summary>A member that has not begun to write so long after the others takes no part in their save.</summary>
+    private static readonly TimeSpan s_longestDelay = TimeSpan.FromMinutes(1);
+
+    /// <summary>Returns the set of each member; null if this start has no such save.</summary>
+    /// <param name="members">The usable spans of each member in one start of the gang, oldest first.</param>
+    public static string?[]? Find(IReadOnlyList<IReadOnlyList<SetSpan>> members)
+    {
+        var saves = members.SelectMany(spans => spans).Select(span => span.Save).OfType<SaveTime>();
+        foreach (var save in saves.OrderByDescending(save => save.BeganAt))
+        {
+            var parts = members.Select(spans => PartOf(save, spans)).TakeWhile(part => part is not null).ToList();
+
+            // The first member of an elastic gang carries the files of those that have left, from its next save on.
+            if (parts.Count < members.Count || parts[0] is { Members: > 0, Save: null, Reference: not null }) continue;
+            return [.. parts.Select(part => part!.Reference)];
+        }
+
+        return null;
+    }
+
+    /// <param name="save">The part of the save that began last.</param>
+    private static SetSpan? PartOf(SaveTime save, IReadOnlyList<SetSpan> spans)
+    {
+        if (spans.LastOrDefault(span => !(span.Save?.BeganAt > save.BeganAt)) is not { } held) return null;
+        var (half, earlier) = (save.Interval / 2, save.BeganAt - held.Save?.BeganAt);
+        if (earlier <= half && earlier <= held.Save!.Interval / 2) return held;
+
+        var unchangedFor = held.Until - save.BeganAt;
+        if (held.WasChanged) return unchangedFor >= half ? held : null;
+        if (unchangedFor >= half || unchangedFor >= s_longestDelay || held.Reference is null) return held;
+
+        // The member ended soon, so only the save before shows whether it takes part.
+        var tookPart = save.IsFirst ? held.Save is null : earlier < save.Interval + half;
+        return !tookPart && unchangedFor > -half ? held : null;
+    }
+}

@@ -1,0 +1,7 @@
+using Lepton.Model;
+
+namespace Lepton.Scheduling.Queueing;
+
+/// <summary>An attempt of a gang member that has exited with 0.</summary>
+/// <param name="IsDecided">The member was told whether that is its success.</param>
+internal sealed record MemberExit(AttemptId Attempt, GangRun Gang, bool IsDecided = false);

@@ -1,0 +1,158 @@
+using System.Globalization;
+using System.Text;
+using System.Text.RegularExpressions;
+using Lepton.Benchmarks.Training;
+using Lepton.Client;
+using Lepton.Client.Wire;
+using Lepton.Tests.Shared;
+
+namespace Lepton.Benchmarks.Frameworks;
+
+/// <summary>One job of an example in <c>infra/examples/frameworks</c>, with one member on each agent.</summary>
+internal sealed partial class FrameworkRun(
+    FrameworkFleet fleet, string framework, int members, CancellationToken cancel)
+{
+    private string _job = "";
+
+    /// <summary>The hash of the final weights, as each member has printed it.</summary>
+    public List<string> Weights { get; } = [];
+
+    /// <summary>The step at which each later attempt of each member has started, by its own output.</summary>
+    public List<int> Restarts { get; } = [];
+
+    /// <summary>The error of the end that was estimated at half time, as a share of the true rest.</summary>
+    public double? EtaError { get; private set; }
+
+    public async Task Undisturbed()
+    {
+        await Submit(secondsPerStep: 0.15);
+        (DateTimeOffset At, DateTimeOffset End)? estimate = null;
+        await Until("its end", tasks =>
+        {
+            if (tasks[0].Progress is { EstimatedEnd: { } end } progress && progress.Step * 2 >= progress.TotalSteps)
+            {
+                estimate ??= (DateTimeOffset.UtcNow, end);
+            }
+
+            return tasks.All(task => task.State == "Succeeded");
+        });
+        var ended = (await Members())[0].Attempts[^1].EndedAt!.Value;
+        if (estimate is var (at, expected)) EtaError = (expected - ended).Duration() / (ended - at);
+        await ReadLogs();
+    }
+
+    public async Task Disturbed()
+    {
+        await Submit(secondsPerStep: 0.3);
+        await Interrupt("Preempted", (task, ended) => Preempt(RegionOf(task), ended));
+        await Interrupt("Preempted", async (task, ended) =>
+        {
+            await fleet.Lepton.HoldNodeAsync(task.Node!, NodeAction.Drain, cancel: cancel);
+            await ended();
+            await fleet.Lepton.HoldNodeAsync(task.Node!, NodeAction.Resume, cancel: cancel);
+        });
+        await Interrupt("LeaseExpired", (task, ended) => fleet.Lose(task.Node!, ended));
+        await Interrupt("Migrated", async (task, ended) =>
+        {
+            var other = FrameworkFleet.Regions.Single(region => region != RegionOf(task));
+            await fleet.UntilReady();
+            await fleet.Run("move", _job, other);
+            await ended();
+            await Until($"its start in {other}", tasks => RegionOf(tasks[^1]) == other);
+        });
+        await SetPace(0);
+        await Until("its end", tasks => tasks.All(task => task.State == "Succeeded"));
+        await ReadLogs();
+    }
+
+    /// <summary>Prints the end of each attempt's log, and frees the nodes.</summary>
+    public async Task Abandon()
+    {
+        if (_job == "") return;
+        foreach (var task in await Members())
+        {
+            foreach (var attempt in task.Attempts)
+            {
+                var log = string.Join('\n', (await Log(task, attempt)).Split('\n').TakeLast(25));
+                await Console.Error.WriteLineAsync(
+                    $"{task.Id} #{attempt.Number} {attempt.End} {attempt.Message}\n{log}");
+            }
+        }
+
+        await fleet.Lepton.CancelJobAsync(_job, new CancelOptions(Force: true), cancel);
+    }
+
+    private static string RegionOf(TaskDetail task) => task.Attempts[^1].Region;
+
+    private Task SetPace(double seconds) =>
+        File.WriteAllTextAsync(fleet.PaceFile, seconds.ToString(CultureInfo.InvariantCulture), cancel);
+
+    private async Task Submit(double secondsPerStep)
+    {
+        await SetPace(secondsPerStep);
+        await fleet.UntilReady();
+        var spec = RepositoryRoot.PathOf("infra", "examples", "frameworks", $"{framework}.yaml");
+        string[] size = framework == "keras" ? [] : ["--set", $"gang.size={members}"];
+        _job = await fleet.Run(["submit", spec, "-o", "name", "--set", $"run.env.PACE_FILE={fleet.PaceFile}", .. size]);
+    }
+
+    /// <summary>Work is preempted only after a minute, so the training is slowed down meanwhile.</summary>
+    private async Task Preempt(string region, Func<Task> ended)
+    {
+        await SetPace(0.8);
+        await fleet.Run("run", "-d", "--no-files", "--gang", "2", "--priority", "90", "--region", region, "--", "true");
+        await ended();
+        await SetPace(0.3);
+    }
+
+    /// <summary>Causes a fault at the last member, once the running attempt has a checkpoint.</summary>
+    private async Task Interrupt(string cause, Func<TaskDetail, Func<Task>, Task> fault)
+    {
+        await Until("a checkpoint", tasks => tasks.All(task => task.State == "Running")
+            && tasks[0].Attempts[^1] is { End: null, Checkpoint: not null });
+        var hit = (await Members())[^1];
+        var at = hit.Attempts.Length - 1;
+        await fault(hit, () => Until($"an end as {cause}", tasks => tasks[^1].Attempts[at].End is not null));
+        var end = (await Members())[^1].Attempts[at];
+        await Console.Error.WriteLineAsync($"{framework} on {members}: {end.End} on {hit.Node}. {end.Message}");
+        if (end.End != cause) throw new TrainingFailedException($"An attempt has ended as {end.End}, not as {cause}.");
+    }
+
+    private Task<TaskDetail[]> Members() =>
+        Task.WhenAll(Enumerable.Range(0, members).Select(rank => fleet.Lepton.GetTaskAsync($"{_job}/{rank}", cancel)));
+
+    private Task Until(string what, Func<TaskDetail[], bool> holds) => fleet.Until(what, async () =>
+    {
+        var tasks = await Members();
+        return holds(tasks) || (tasks.All(task => task.EndedAt is not null)
+            ? throw new TrainingFailedException($"It has ended before {what}: {tasks[0].State}.")
+            : false);
+    });
+
+    private async Task ReadLogs()
+    {
+        foreach (var task in await Members())
+        {
+            var logs = await Task.WhenAll(task.Attempts.Select(attempt => Log(task, attempt)));
+            var starts = logs.Select(log => Start().Match(log)).Where(start => start.Success).ToList();
+            if (starts.Count == 0 || starts.Exists(start => start.Groups[2].Value != $"{members}"))
+            {
+                throw new TrainingFailedException($"{task.Id} has not always run with {members} ranks.");
+            }
+
+            Restarts.AddRange(
+                starts.Skip(1).Select(start => int.Parse(start.Groups[1].Value, CultureInfo.InvariantCulture)));
+            Weights.AddRange(Hash().Matches(logs[^1]).Select(hash => hash.Value));
+        }
+    }
+
+    private async Task<string> Log(TaskDetail task, TaskAttempt attempt) => attempt.StartedAt is null
+        ? ""
+        : Encoding.UTF8.GetString((await fleet.Lepton.ReadLogAsync(task.Id, new(attempt.Number), cancel)).Bytes.Span);
+
+    [GeneratedRegex(@"starts at step (\d+) with (\d+) ranks")]
+    private static partial Regex Start();
+
+    [GeneratedRegex("weights [0-9a-f]{64}")]
+    private static partial Regex Hash();
+}

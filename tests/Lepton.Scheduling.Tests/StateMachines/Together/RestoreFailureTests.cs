@@ -1,0 +1,32 @@
+using Lepton.Model;
+using Lepton.Scheduling.Estimation;
+
+namespace Lepton.Scheduling.Tests.StateMachines.Together;
+
+public sealed class RestoreFailureTests
+{
+    [Theory]
+    [InlineData(0)]
+    [InlineData(2)]
+    public void A_set_that_kills_the_program_twice_gives_way_unless_the_one_before_does_too(int size)
+    {
+        var world = new GangWorld(size) { Resumes = true };
+        foreach (var step in (int[])[100, 200])
+        {
+            world.Start().Save(step);
+            for (var i = 0; i < world.Tasks.Length; i++) world.Report(i, world.End(AttemptEndCause.Preempted));
+        }
+
+        Assert.Equal(("us-east/2", ""), Crash());
+        Assert.Equal(("us-east/1", "so the previous checkpoint is used."), Crash());
+        Assert.Equal(("us-east/2", "so the newest is used again. Look for the cause in the log."), Crash());
+
+        (string Set, string Warning) Crash()
+        {
+            world.Start().Fail(world.Tasks.Length - 1, world.Crash("EOFError"));
+            var rows = world.Tasks.Select(task => task.RowAs<TaskRow>()).ToList();
+            var warnings = string.Concat(CheckpointWarnings.Of(rows, Some.Template(), world.Job.Now));
+            return (rows[0].CheckpointsNewestFirst().First(), warnings.Split(", ")[^1]);
+        }
+    }
+}
