@@ -17,6 +17,9 @@ internal sealed record SetSpan(
     [property: Id(4)] DateTimeOffset Until,
     [property: Id(5)] bool WasChanged)
 {
+    /// <summary>The program has exited with 0 by itself, so it had nothing more to save.</summary>
+    [Id(6)] public bool HasCompleted { get; init; }
+
     /// <summary>The spans of a member, oldest first. Unset if it is of no gang, or its sets have no times.</summary>
     public static ImmutableArray<SetSpan> Of(TaskRow row)
     {
@@ -51,7 +54,10 @@ internal sealed record SetSpan(
             {
                 var known = ends.Find(one => one.Reference == (save is null ? null : reference));
                 var (until, wasChanged) = known is null ? (seenAt, hasNext) : (known.At, known.WasChanged);
-                return new(attempt.GangStart, attempt.Members, reference, save, until, wasChanged);
+                return new(attempt.GangStart, attempt.Members, reference, save, until, wasChanged)
+                {
+                    HasCompleted = attempt.End is { Cause: AttemptEndCause.Completed },
+                };
             }
         }
 

@@ -42,6 +42,6 @@ internal static class CommonSave
 
         // The member ended soon, so only the save before shows whether it takes part.
         var tookPart = save.IsFirst ? held.Save is null : earlier < save.Interval + half;
-        return !tookPart && unchangedFor > -half ? held : null;
+        return !tookPart && (held.HasCompleted || unchangedFor > -half) ? held : null;
     }
 }

@@ -4,7 +4,10 @@ using Lepton.Scheduling.Queueing;
 namespace Lepton.Scheduling.Tests.Queueing;
 
 /// <summary>A member is written as the seconds at which its saves began, and that of its end.</summary>
-/// <remarks>A save in brackets was not uploaded. An end with '!' is the start of a save that was cut off.</remarks>
+/// <remarks>
+/// A save in brackets was not uploaded. An end with '!' is the start of a save that was cut off, and one with '.' is
+/// an exit with 0.
+/// </remarks>
 public sealed class CommonSaveTests
 {
     [Theory]
@@ -17,6 +20,8 @@ public sealed class CommonSaveTests
     [InlineData("100 200 201", "201", "200 -")]
     [InlineData("100 200 300 301", "5 301", "300 5")]
     [InlineData("300 301", "5 300", "300 5")]
+    [InlineData("300 301", "5 6.", "300 5")]
+    [InlineData("100 200 230", "101 150.", "100 101")]
     [InlineData("100 130 130", "101 132 132", "130 132")]
     [InlineData("100 130", "101!", "- -", "begins anew")]
     [InlineData("100 (200) 300 400!", "(100) 200 (300) 400 410", "300 400", "no checkpoint of a common save")]
@@ -67,7 +72,7 @@ public sealed class CommonSaveTests
     private static string Names(GangRestore restore) => string.Join(' ', restore.References.Select(set => set ?? "-"));
 
     private static DateTimeOffset At(string word) =>
-        MachineHarness.Start.AddSeconds(int.Parse(word.Trim('(', ')', '!'), null));
+        MachineHarness.Start.AddSeconds(int.Parse(word.Trim('(', ')', '!', '.'), null));
 
     private static AttemptRecord Attempt(string history)
     {
@@ -86,7 +91,8 @@ public sealed class CommonSaveTests
         }
 
         change ??= new(last, At(words[^1]), history[^1] == '!');
-        return attempt with { End = Some.End(AttemptEndCause.Preempted) with { LastSet = change } };
+        var cause = history[^1] == '.' ? AttemptEndCause.Completed : AttemptEndCause.Preempted;
+        return attempt with { End = Some.End(cause) with { LastSet = change } };
     }
 
     private static MemberSets Sets(params AttemptRecord[] attempts)
