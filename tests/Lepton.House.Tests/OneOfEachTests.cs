@@ -24,10 +24,10 @@ public sealed class OneOfEachTests
     public void Pauses_grow_by_Backoff() =>
         OnlyIn(@"Lepton\.Scheduling", @"(?i)(pause|delay|backoff) \*(=| (2|1\.5|\(1 <<|Math\.))");
 
-    /// <summary>Converters read the formats of other schedulers.</summary>
+    /// <summary>Converters read the formats of other schedulers, and BarFrame the decimal counts of tqdm.</summary>
     [Fact]
     public void Units_are_read_by_SizeText_and_DurationText() =>
-        OnlyIn("Specs/(Units|Converting)", @"(?i)""Gi?B?"" (or|=>)|""KMGT|""smhd|['""]h['""] =>|\(\?<h>");
+        OnlyIn("Specs/(Units|Converting)|BarFrame", @"(?i)""Gi?B?"" (or|=>)|""KMGT|""smhd|['""]h['""] =>|\(\?<h>");
 
     /// <summary>The exceptions read what .NET, a container engine, Kubernetes or sbatch says.</summary>
     [Fact]
