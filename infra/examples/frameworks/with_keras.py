@@ -10,7 +10,7 @@ model = keras.Sequential([keras.Input((4,)), keras.layers.Dense(1)])
 model.compile(optimizer="adam", loss="mse")
 notes = keras.callbacks.LambdaCallback(
     on_train_begin=lambda _: tiny.say_start(int(model.optimizer.iterations.numpy()), 1),
-    on_train_batch_begin=lambda *_: tiny.compute(),
+    on_train_batch_begin=lambda *_, **__: tiny.compute(),
 )
 callbacks = [keras.callbacks.BackupAndRestore("out"), keras.callbacks.TensorBoard("logs"), notes]
 model.fit(rows, rows[:, 0], batch_size=8, epochs=tiny.STEPS // tiny.SAVE_EVERY, shuffle=False, callbacks=callbacks)

@@ -9,17 +9,17 @@ from lightning.pytorch.callbacks import ModelCheckpoint
 
 
 class Regression(lightning.LightningModule):
-    def __init__(self):
+    def __init__(self) -> None:
         super().__init__()
         self.line = torch.nn.Linear(4, 1)
 
-    def configure_optimizers(self):
+    def configure_optimizers(self) -> torch.optim.Optimizer:
         return torch.optim.Adam(self.parameters())
 
-    def on_train_start(self):
+    def on_train_start(self) -> None:
         tiny.say_start(self.global_step, self.trainer.world_size)
 
-    def training_step(self, batch):
+    def training_step(self, batch: torch.Tensor) -> torch.Tensor:
         tiny.compute()
         return torch.nn.functional.mse_loss(self.line(batch), batch[:, :1])
 
