@@ -12,21 +12,17 @@ internal sealed class GangsWhole(IWorldView world) : IChecker
     private readonly Dictionary<AttemptId, GangRun> _starts = [];
     private readonly Dictionary<(JobId Job, int Index, Epoch Epoch, long Order), AttemptId> _members = [];
     private readonly HashSet<AttemptId> _granted = [];
-    private readonly Dictionary<AttemptId, int> _sizes = [];
-    private readonly HashSet<TaskId> _succeeded = [];
+    private readonly Dictionary<AttemptId, (RegionId Store, int Size)> _gangs = [];
 
     public void Observe(SimulationEvent happened)
     {
         switch (happened)
         {
-            case RowWritten { After.Value.Row: TaskRow { Run.Gang: { } gang } row }:
+            case RowWritten { After.Value.Row: TaskRow { Run.Gang: { } gang } row } written:
                 var attempt = new AttemptId(row.Task, row.Attempt);
                 _starts[attempt] = gang;
-                _sizes[attempt] = row.Run.Template.GangSize;
+                _gangs[attempt] = (written.Region, row.Run.Template.GangSize);
                 _members[(row.Task.Job, row.Task.Index, gang.Epoch, gang.Order)] = attempt;
-                break;
-            case RowWritten { After.Value.Row: TaskRow { Phase: TaskPhase.Succeeded } done }:
-                _succeeded.Add(done.Task);
                 break;
             case RowWritten { After.Value.Row: NodeRow node }:
                 foreach (var grant in node.Grants) _granted.Add(grant.Attempt);
@@ -52,10 +48,12 @@ internal sealed class GangsWhole(IWorldView world) : IChecker
 
     private void RequireAll(ProcessStarted started, GangRun start)
     {
-        var task = started.Attempt.Task;
-        var left = Enumerable.Range(start.First, _sizes[started.Attempt])
-            .Except(start.Members).Where(index => _succeeded.Contains(new TaskId(task.Job, index))).ToList();
+        var (task, (store, size)) = (started.Attempt.Task, _gangs[started.Attempt]);
+        var left = Enumerable.Range(start.First, size).Except(start.Members).Where(HasSucceeded).ToList();
         if (left.Count == 0) return;
         world.Violate(Rules.GangsWhole, $"{started.Attempt} began without task {left[0]} of its gang.", $"{task}");
+
+        bool HasSucceeded(int index) => world.Read(store, TaskRow.KeyOf(new TaskId(task.Job, index)))
+            is { Value.Row: TaskRow { Phase: TaskPhase.Succeeded } };
     }
 }
