@@ -79,6 +79,7 @@ internal sealed partial class FrameworkRun(
             }
         }
 
+        if ((await Members()).All(task => task.EndedAt is not null)) return;
         await fleet.Lepton.CancelJobAsync(_job, new CancelOptions(Force: true), cancel);
     }
 
