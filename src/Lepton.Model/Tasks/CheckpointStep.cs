@@ -15,22 +15,30 @@ internal readonly record struct CheckpointStep([property: Id(0)] string Referenc
     public static ImmutableArray<CheckpointStep> Of(TaskRow row)
     {
         var steps = new Dictionary<string, long>(StringComparer.Ordinal);
-        var abandoned = new HashSet<string>(StringComparer.Ordinal);
+        var abandonedFor = new Dictionary<string, long>(StringComparer.Ordinal);
         foreach (var attempt in row.Attempts.OrEmpty().Where(one => one is { IsSetupOnly: false, WasSetup: false }))
         {
             var from = attempt.RestoredFrom is { } began ? steps.GetValueOrDefault(began) : -1;
-            abandoned.UnionWith(steps.Where(set => set.Value > from).Select(set => set.Key));
+            foreach (var (later, _) in steps.Where(set => set.Value > from))
+            {
+                abandonedFor.TryAdd(later, from);
+
+                // The gang has only tried the earlier step, and none of its members has saved since.
+                var wasTrial = attempt.End?.Restore >= RestoreVerdict.Cleared && abandonedFor[later] == from;
+                if (wasTrial) abandonedFor.Remove(later);
+            }
+
             if (attempt.End is { CheckpointRef: { } last } end) Saved(last, end.CheckpointStep);
             foreach (var set in attempt.Checkpoints.OrEmpty()) Saved(set.Reference, set.Step);
         }
 
-        var usable = row.CheckpointsNewestFirst().Except(abandoned).Take(SetsKept);
+        var usable = row.CheckpointsNewestFirst().Except(abandonedFor.Keys).Take(SetsKept);
         return [.. usable.Select(reference => new CheckpointStep(reference, steps.GetValueOrDefault(reference)))];
 
         void Saved(string reference, long step)
         {
             steps[reference] = step;
-            abandoned.Remove(reference);
+            abandonedFor.Remove(reference);
         }
     }
 }

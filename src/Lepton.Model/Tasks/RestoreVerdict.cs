@@ -16,4 +16,7 @@ internal enum RestoreVerdict
 
     /// <summary>The program fails with the checkpoint before too, so the rejected one is used again.</summary>
     Cleared,
+
+    /// <summary>That has happened to another member of its gang.</summary>
+    PeerCleared,
 }

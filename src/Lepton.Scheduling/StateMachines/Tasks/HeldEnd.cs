@@ -25,6 +25,7 @@ internal sealed class HeldEnd(RegionSettings settings)
     public static AttemptEnd Judged(AttemptEnd end, int index, GangVerdict verdict)
     {
         if (verdict.RestoredBy == index) end = end with { Restore = verdict.Restore };
+        else if (verdict.Restore == RestoreVerdict.Cleared) end = end with { Restore = RestoreVerdict.PeerCleared };
         if (verdict.First == index)
         {
             // An agent of 0.2.0 turns a failure that it has not reported yet into the stop that follows.

@@ -25,7 +25,7 @@ internal sealed class GangWorld
 
     public MachineHarness[] Tasks { get; }
 
-    /// <summary>Each start gets the checkpoint that its task has named.</summary>
+    /// <summary>Each start gets the checkpoint that the first task has named.</summary>
     public bool Resumes { get; init; }
 
     public JobRow Row => Job.RowAs<JobRow>();
@@ -49,7 +49,7 @@ internal sealed class GangWorld
         foreach (var rank in gang.Members)
         {
             var run = Some.Run(rank, _template) with { Gang = _template.IsGang ? gang : null };
-            if (Resumes && _attempt > 1) run = run with { RestoreFrom = Waits(rank).RestoreFrom };
+            if (Resumes && _attempt > 1) run = run with { RestoreFrom = Waits(0).RestoreFrom };
             Assert.IsType<Dispatched>(Tasks[rank].Ask(new Dispatch(run, Some.East, Node(rank), Some.Epoch1, _attempt)));
         }
 
@@ -61,8 +61,9 @@ internal sealed class GangWorld
         foreach (var machine in Tasks.Append(Job)) machine.Pass(time);
     }
 
-    public void Save(long step, string? content = null) => Tasks[0].Ask(new CheckpointKept(
-        Some.Attempt(_attempt), Node(0), new($"us-east/{_attempt}", Job.Now, step, 1, 1) { Content = content }));
+    public void Save(long step, string? content = null, int rank = 0) => Tasks[rank].Ask(new CheckpointKept(
+        Some.Attempt(_attempt, rank), Node(rank),
+        new($"us-east/{_attempt}", Job.Now, step, 1, 1) { Content = content }));
 
     public void Thaw(int rank) => Tasks[rank].Ask(
         new AttemptStarted(Some.Attempt(_attempt, rank), Node(rank), Job.Now) { Paused = TimeSpan.FromMinutes(1) });

@@ -13,13 +13,16 @@ public sealed class RestoreFailureTests
         var world = new GangWorld(size) { Resumes = true };
         foreach (var step in (int[])[100, 200])
         {
-            world.Start().Save(step);
+            world.Start();
+            for (var i = 0; i < world.Tasks.Length; i++) world.Save(step, rank: i);
             for (var i = 0; i < world.Tasks.Length; i++) world.Report(i, world.End(AttemptEndCause.Preempted));
         }
 
         Assert.Equal(("us-east/2", ""), Crash());
         Assert.Equal(("us-east/1", "so the previous checkpoint is used."), Crash());
         Assert.Equal(("us-east/2", "so the newest is used again. Look for the cause in the log."), Crash());
+        Assert.All(
+            world.Tasks, task => Assert.Contains(new("us-east/2", 200), CheckpointStep.Of(task.RowAs<TaskRow>())));
 
         (string Set, string Warning) Crash()
         {
