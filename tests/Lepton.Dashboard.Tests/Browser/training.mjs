@@ -12,6 +12,7 @@ retry: {max: 0}
 run:
   script: |
     case $LEPTON_TASK_ID in */1) exec sleep 3600 ;; esac
+    printf 'redrawn\\r'
     echo "begins at $(cat "$CHECKPOINT_DIR/step" 2>/dev/null || echo 0)"
     printf 'total_steps 500\\nloss 0.9 1\\nloss 0.2 440\\n' >>"$LEPTON_METRICS_FILE"
     echo 440 >"$CHECKPOINT_DIR/step"
@@ -56,5 +57,6 @@ await look(async (open, check) => {
     await press("Retry");
     await panel("Details").getByText("Retry of").waitFor();
     await panel("Log").getByText(`begins at ${step}`).waitFor();
+    check(!(await panel("Log").innerText()).includes("redrawn"), "the log shows a line that was drawn over");
   }
 });

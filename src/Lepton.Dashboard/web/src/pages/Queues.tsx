@@ -86,7 +86,7 @@ export function Queues() {
                       (a.borrowers ?? []).map((borrower) => (
                         <div key={`${a.kind} ${borrower.queue}`}>
                           {borrower.queue}: {amount(a, borrower.amount)} {unit(a)}
-                          <div className="muted">{returnOf(borrower)}</div>
+                          <div className="muted wraps">{returnOf(borrower)}</div>
                         </div>
                       )),
                     )}

@@ -6,6 +6,9 @@ import { LastHeard } from "./LastHeard";
 import { Trouble } from "./Notice";
 import { count } from "./words";
 
+/** A progress bar redraws its line after a carriage return. A search still finds the earlier drawings. */
+const lastDrawing = (line: string) => line.slice(line.trimEnd().lastIndexOf("\r") + 1);
+
 /** A task's log as it is written. It follows the end until somebody scrolls up. */
 export function LogView({ task, attempts }: { task: string; attempts: number }) {
   const [attempt, setAttempt] = useState<number>();
@@ -15,7 +18,7 @@ export function LogView({ task, attempts }: { task: string; attempts: number }) 
   const log = useLog(task, attempt);
   const box = useRef<HTMLPreElement>(null);
   const lines = find ? (log?.text ?? "").split("\n").filter((line) => line.toLowerCase().includes(find.toLowerCase())) : undefined;
-  const text = lines?.join("\n") ?? log?.text;
+  const text = lines?.join("\n") ?? log?.text.split("\n").map(lastDrawing).join("\n");
 
   useLayoutEffect(() => {
     if (follows && box.current) box.current.scrollTop = box.current.scrollHeight;
