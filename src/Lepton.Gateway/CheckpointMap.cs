@@ -24,8 +24,14 @@ internal static class CheckpointMap
                 };
             }
 
-            if (attempt.End is { } end && end.CheckpointRef == reference)
-                return new TaskCheckpoint { Reference = reference, Attempt = attempt.Number, SavedAt = end.EndedAt };
+            if (attempt.End is not { } end || end.CheckpointRef != reference) continue;
+            return new TaskCheckpoint
+            {
+                Reference = reference,
+                Attempt = attempt.Number,
+                SavedAt = end.EndedAt,
+                Step = end.CheckpointStep == 0 ? null : end.CheckpointStep,
+            };
         }
 
         return new TaskCheckpoint { Reference = reference };

@@ -81,7 +81,11 @@ internal sealed class CheckpointSender(
         {
             Links = links,
             Removed = isAlone ? null : own.Removed(),
-            Progress = set.Parts.All(own.IsRestored) ? Earlier.Progress : ProgressAt(set.WrittenAt ?? savedAt),
+
+            // A set that is sent again keeps its progress, and so its reference.
+            Progress = _index?.Files.SequenceEqual(files) == true ? _index.Progress
+                : set.Parts.All(own.IsRestored) ? Earlier.Progress
+                : ProgressAt(set.WrittenAt ?? savedAt),
         };
         var content = Encoding.UTF8.GetBytes(string.Concat(hashes.Distinct().Order(StringComparer.Ordinal)));
         var name = await SendIndex(index, hasOutputs: !(isAlone && ended == AttemptEndCause.Completed), cancel);
