@@ -87,7 +87,9 @@ internal sealed class ServicesServe(IWorldView world) : IChecker
         // A replica that has ceased to be ready in the same write is no fault of the update.
         var isGivenUp = served.Exists(old => old.Revision != after.Revision && after.Replicas.Any(
             now => now.Job == old.Job && now is { IsStopping: true, IsReady: true, LeavesSince: null }));
-        var left = served.Concat(after.Replicas.Where(replica => replica.IsReady))
+        var ceased = after.Replicas.Where(now => now.UnreadySince is not null
+            && !before.Replicas.Any(old => old.Job == now.Job && old.UnreadySince == now.UnreadySince));
+        var left = served.Concat(ceased).Concat(after.Replicas.Where(replica => replica.IsReady))
             .Select(replica => replica.Job)
             .Distinct()
             .Count(job => !stopped.Contains(job));
