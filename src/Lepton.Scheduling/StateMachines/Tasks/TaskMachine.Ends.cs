@@ -135,7 +135,7 @@ public sealed partial class TaskMachine
         var metrics = MetricValue.Merged(row.Metrics, end.Metrics);
         var kept = end with { Artifacts = end.Artifacts.OrEmpty(), Metrics = metrics };
         if (end.Cause == AttemptEndCause.Completed && row is { AwaitsGang: false, CancelAsked: false }
-            && row.Run is { Gang: { Members.Length: > 1 } gang, Template.Replica: null })
+            && row.Run?.Gang is { Members.Length: > 1 } gang)
         {
             AwaitGang(WithEnd(current, kept, node), gang, effects);
             return;

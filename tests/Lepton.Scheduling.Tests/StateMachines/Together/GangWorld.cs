@@ -13,9 +13,9 @@ internal sealed class GangWorld
     private int _attempt;
 
     /// <param name="size">0 makes a single task.</param>
-    public GangWorld(int size = 3, RetryPolicy? retry = null, string? volume = null)
+    public GangWorld(int size = 3, RetryPolicy? retry = null, string? volume = null, ReplicaSpec? replica = null)
     {
-        _template = Some.Template(retry: retry) with { GangSize = size, CheckpointPath = volume };
+        _template = Some.Template(retry: retry) with { GangSize = size, CheckpointPath = volume, Replica = replica };
         Tasks = [.. Enumerable.Range(0, Math.Max(1, size)).Select(
             rank => Machine(() => new TaskMachine(Some.Task(rank), Some.East, Some.Settings())))];
         Job.Ask(Specs.Submit(Specs.Group("main", 0, Tasks.Length, _template)));

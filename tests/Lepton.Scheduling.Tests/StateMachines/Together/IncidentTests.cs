@@ -99,6 +99,16 @@ public sealed class IncidentTests
     }
 
     [Fact]
+    public void A_member_of_a_replica_that_exits_with_0_awaits_its_gang_too()
+    {
+        var gang = new GangWorld(replica: new("chat", null, TimeSpan.FromMinutes(1))).Start();
+
+        gang.Report(1, gang.End(AttemptEndCause.Completed));
+
+        Assert.True(gang.Tasks[1].RowAs<TaskRow>().AwaitsGang);
+    }
+
+    [Fact]
     public void A_gang_restarts_whole_although_members_had_exited_with_0()
     {
         _gang.Save(10);
