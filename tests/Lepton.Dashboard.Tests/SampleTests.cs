@@ -1,3 +1,4 @@
+using System.Text.Json.Nodes;
 using Lepton.Client;
 using Lepton.EndToEnd.Tests;
 
@@ -23,7 +24,11 @@ public sealed class SampleTests
              "run": {"command": ["/bin/true"]}, "resources": {"cpus": 0.5, "memory": "64MiB"}}
             """,
             new SubmitOptions());
-        var sample = (await client.SubmitAsync(SmallSample.Spec(Programs.SampleFolder), new SubmitOptions())).Job;
+
+        // A first run has no history, so the page of estimates needs a declared one.
+        var spec = JsonNode.Parse(SmallSample.Spec(Programs.SampleFolder))!;
+        spec["tasks"]![1]!["estimate"] = new JsonObject { ["runtime"] = "20s" };
+        var sample = (await client.SubmitAsync(spec.ToJsonString(), new SubmitOptions())).Job;
         await fleet.Eventually("the sample to succeed", async c => (await c.GetJobAsync(sample)).State == "Succeeded");
         await BrowserScript.Run("pages", fleet.Server, [sample, waits.Job, sample]);
     }
