@@ -59,6 +59,8 @@ report_total() {
   done
   printf '%-55s %4s s wall\n' total "$SECONDS"
   [[ $skipped == 0 || $2 == allowed ]] || say "A skipped test fails the run where CI is true."
+  # The log of a failed project is long, so the first lines of its failures are repeated here.
+  grep -ahs -A 5 '\[FAIL\]$' "$1"/*.log | cut -c 1-240 | head -n 42 >&2
   [ -z "$broken" ] || say "Failed:$broken"
   echo "$passed passed, $failed failed, $skipped skipped"
   [ -z "$broken" ] && [ "$passed" -gt 0 ]
