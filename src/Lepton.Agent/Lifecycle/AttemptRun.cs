@@ -282,7 +282,11 @@ internal sealed class AttemptRun(
         lock (_gate)
         {
             _execution = execution;
-            if (_stop is not null) StopExecution(_stop.Grace);
+            if (_stop is not null)
+            {
+                checkpoints.WatchStop(_stop.Cause, execution.Exited, reports);
+                StopExecution(_stop.Grace);
+            }
         }
 
         monitor.Begin(running.Tree, startedAt);

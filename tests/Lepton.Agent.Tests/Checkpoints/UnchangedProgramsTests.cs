@@ -51,7 +51,8 @@ public sealed class UnchangedProgramsTests : IAsyncDisposable
     public async Task A_launcher_that_exits_by_itself_does_not_make_half_a_save_count(string rank, int exit)
     {
         var whole = await Run("mkdir out/1; echo old >out/1/model; echo old >out/1/state; touch -r out out/1/*");
-        var script = $"trap 'exit {exit}' TERM; ({rank}; echo r >ready; exec sleep 600) & wait";
+        var script = $"trap 'exit {exit}' TERM; ({rank}; echo r >ready; exec sleep 600) & "
+            + "while :; do sleep 0.05; done";
         var attempt = Assign(script, Alone(whole), isWatched: false);
         _bench.Host.Start(attempt);
         await Within.Line(_bench.InTask(attempt.Attempt, "work/ready"));
