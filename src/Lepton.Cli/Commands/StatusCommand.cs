@@ -146,7 +146,9 @@ internal static class StatusCommand
     private static void ShowProgress(CommandContext context, WorkProgress? progress, bool hasEnded)
     {
         if (progress is null) return;
-        context.Print.Line($"progress: {ProgressWords.Line(progress, context.Now, hasEnded)}");
+        var line = ProgressWords.Line(progress, context.Now, hasEnded);
+        if (line.Length > 0) context.Print.Line($"progress: {line}");
+        if (progress.CheckpointTransfer is { } transfer) context.Print.Line(ProgressWords.Line(transfer));
     }
 
     private static void ShowDevices(CommandContext context, TaskDetail task)
