@@ -61,9 +61,20 @@ internal sealed class PrefetchBook(RegionBooks books)
     public PrefetchState? StateOf(TaskId leader)
     {
         if (Find(leader) is null) return null;
-        var all = _all.Values.Where(one => one.Leader == leader).Select(one => one.State).ToList();
+        var members = _all.Values.Where(one => one.Leader == leader).ToList();
+        var all = members.ConvertAll(one => one.State);
         var first = all.Find(one => one.Phase == PrefetchPhase.Failed) ?? all.MinBy(one => one.Phase);
-        return first is null ? null : first with { Progress = FetchProgress.Sum(all.Select(one => one.Progress)) };
+
+        // Members on one node that restore the same files share one download.
+        var downloads = from one in members
+                        where one.State.Progress is not null
+                        group one.State.Progress! by one.Order.Restore.GangSets is null ? one : (object)one.Node
+                        into same
+                        select same.MaxBy(part => part.Bytes)! with
+                        {
+                            BytesPerSecond = same.Sum(part => part.BytesPerSecond),
+                        };
+        return first is null ? null : first with { Progress = FetchProgress.Sum(downloads) };
     }
 
     public IEnumerable<CheckpointProfile> ProfilesOf(Asker asker) =>
