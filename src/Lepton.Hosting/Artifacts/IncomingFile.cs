@@ -4,7 +4,7 @@ using Lepton.Contracts;
 
 namespace Lepton.Hosting;
 
-/// <summary>A large artifact that arrives in parallel ranges. It is hashed, and can be read, as it arrives.</summary>
+/// <summary>A large artifact that arrives in parallel ranges. It can be read as it arrives.</summary>
 /// <remarks>Each byte is written once, so the hash is that of the file, whatever a sender repeats.</remarks>
 internal sealed class IncomingFile : IDisposable
 {
@@ -22,7 +22,8 @@ internal sealed class IncomingFile : IDisposable
     private readonly FileStream _pages;
     private readonly Action<int> _count;
     private Task _hashing = Task.CompletedTask;
-    private int _hashed;
+    private int _written, _hashed;
+    private volatile bool _isFollowed;
 
     /// <param name="boot">What was written in another boot of the machine is dropped.</param>
     /// <param name="count">Hears of each write.</param>
@@ -88,6 +89,7 @@ internal sealed class IncomingFile : IDisposable
     {
         HashAhead();
         await _hashing;
+        await HashUpTo(_file.Ranges);
         return Convert.ToHexStringLower(_hash.GetCurrentHash());
     }
 
@@ -97,6 +99,7 @@ internal sealed class IncomingFile : IDisposable
     {
         try
         {
+            _isFollowed = true;
             return new Follower(this, Open(), download);
         }
         catch (FileNotFoundException)
@@ -132,14 +135,24 @@ internal sealed class IncomingFile : IDisposable
         async Task After(Task earlier)
         {
             await earlier.ConfigureAwait(ConfigureAwaitOptions.ForceYielding);
-            for (; _hashed < _file.Ranges && _file.Missing(_hashed) is var (from, to) && from == to; _hashed++)
+            for (; _written < _file.Ranges && _file.Missing(_written) is var (from, to) && from == to; _written++)
             {
-                await _folder.Run(() => _file.Hash(_hashed, _hash));
-                DurableFile.StartWriting(_pages, _hashed * RangeRoutes.RangeBytes, RangeRoutes.RangeBytes);
+                // A reader checks the hash itself, so the CPU serves it first.
+                if (!_isFollowed) await HashUpTo(_written + 1);
+                DurableFile.StartWriting(_pages, _written * RangeRoutes.RangeBytes, RangeRoutes.RangeBytes);
                 DurableFile.Uncache(_pages, to - CachedBytes);
             }
         }
     }
+
+    private ValueTask HashUpTo(int range) => _folder.Run(() =>
+    {
+        for (; _hashed < range; _hashed++)
+        {
+            _file.Hash(_hashed, _hash);
+            DurableFile.Uncache(_pages, (_hashed * RangeRoutes.RangeBytes) - CachedBytes);
+        }
+    });
 
     /// <summary>Waits until the byte at this offset is there, and returns how many follow it in its range.</summary>
     private async ValueTask<long> Available(long offset, Task download, CancellationToken cancel)
