@@ -31,7 +31,6 @@ internal static class GoodputMap
         IntervalSeconds = advice.Interval,
         CurrentSeconds = spec.Groups.First(group => group.Name == advice.Group).Template.CheckpointEvery?.TotalSeconds,
         SaveSeconds = advice.Save,
-        SaveMeasured = advice.IsSaveMeasured ? true : null,
         SecondsBetweenFailures = advice.BetweenFailures,
         FailuresObserved = advice.IsObserved,
     };

@@ -174,14 +174,10 @@ internal sealed class AttemptFolder(string path)
     }
 
     /// <summary>Removes what the task wrote, but for its log; folders stay.</summary>
-    public void GiveBack() => Empty(Out, DefaultCheckpoint, Inputs, Restore, Work);
-
-    public void RemoveRestored() => Empty(Restore);
-
-    private void Empty(params string[] folders)
+    public void GiveBack()
     {
         var isOfTeam = IsOfTeam;
-        foreach (var folder in folders)
+        foreach (var folder in new[] { Out, DefaultCheckpoint, Inputs, Restore, Work })
         {
             try
             {

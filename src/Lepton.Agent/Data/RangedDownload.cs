@@ -49,8 +49,7 @@ internal sealed class RangedDownload(HttpMessageInvoker? http = null)
     {
         var identity = $"{Boot} {download.Name} {download.Version} {download.Sha256}";
         if (download.AcceptsGzip) identity += " gzip";
-        var (part, size) = (download.PartPath ?? path + ".part", download.SizeBytes);
-        using var file = new PartFile(part, size, RangeBytes, identity, made => Native.Allocate(made, size));
+        using var file = new PartFile(download.PartPath ?? path + ".part", download.SizeBytes, RangeBytes, identity);
         download.Progress?.Invoke(file.FilledBytes);
         using var hash = download.Sha256 is null ? null : IncrementalHash.CreateHash(HashAlgorithmName.SHA256);
         try
@@ -63,7 +62,7 @@ internal sealed class RangedDownload(HttpMessageInvoker? http = null)
                 throw new WrongContentException($"What came as {download.Name} has the hash {got}.");
             }
 
-            file.Complete(whole => AtomicFile.Commit(whole, path, AtomicFile.Options.NoSync));
+            file.MoveTo(path);
         }
         catch (Exception failure) when (failure is DownloadRefusedException or IOException)
         {

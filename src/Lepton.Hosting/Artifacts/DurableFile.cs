@@ -20,11 +20,10 @@ internal static partial class DurableFile
     }
 
     /// <summary>Lets the disk begin with what was written from an offset on, so that the last sync is short.</summary>
-    public static void StartWriting(FileStream file, long from, long count = 0)
+    public static void StartWriting(FileStream file, long from)
     {
         const uint Write = 2;
-        if (!OperatingSystem.IsLinux()) return;
-        _ = SyncFileRange((int)file.SafeFileHandle.DangerousGetHandle(), from, count, Write);
+        if (OperatingSystem.IsLinux()) _ = SyncFileRange((int)file.SafeFileHandle.DangerousGetHandle(), from, 0, Write);
     }
 
     /// <summary>Frees the cached pages before an offset that have reached the disk.</summary>

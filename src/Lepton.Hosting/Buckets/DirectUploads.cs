@@ -24,10 +24,7 @@ internal sealed class DirectUploads(
         UploadAsk ask, (AttemptId Id, RunSpec Spec)? run, string? node, ArtifactNotes notes, CancellationToken cancel)
     {
         var isAllowed = notes.Within.IsDefault || notes.Within.Contains(directory.Self);
-
-        // The ranges of one file must all reach the same silo.
-        var throughSilo = new UploadPlan(null, TakesRanges: !options.IsShared);
-        if (!isAllowed || ask.SizeBytes < 1 || ask.SizeBytes > options.MaxArtifactBytes) return throughSilo;
+        if (!isAllowed || ask.SizeBytes < 1 || ask.SizeBytes > options.MaxArtifactBytes) return new UploadPlan(null);
         var id = UploadJournal.NewId(time.GetUtcNow());
         var output = run is var (attempt, spec) ? AsOutput(id, attempt, spec, ask.Name) : null;
         foreach (var (store, upload) in new[] { output, AsArtifact(id) }.OfType<(CheckedStore, OpenUpload)>())
@@ -38,7 +35,7 @@ internal sealed class DirectUploads(
             return new UploadPlan(id, upload.Attempt is not null);
         }
 
-        return throughSilo;
+        return new UploadPlan(null);
     }
 
     /// <exception cref="InvalidOperationException">The node has no such upload.</exception>

@@ -10,7 +10,6 @@ internal enum CheckpointProblem
     SavedElsewhere,
     NeverComplete,
     UploadFails,
-    UploadLags,
 }
 
 /// <summary>What an agent knows of a checkpoint folder beyond its last upload.</summary>

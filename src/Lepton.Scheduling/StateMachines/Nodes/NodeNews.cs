@@ -120,8 +120,6 @@ internal sealed class NodeNews
             .Select(live => (live.Grant.Attempt, live.Grant.Report!)),
     ];
 
-    private static Held HeldBy(Grant grant) => new(grant.Attempt, grant.Demand)
-    {
-        Devices = grant.Devices, Team = grant.Tenant, IsReleased = grant.ReleasedAt is not null,
-    };
+    private static Held HeldBy(Grant grant) =>
+        new(grant.Attempt, grant.Demand) { Devices = grant.Devices, Team = grant.Tenant };
 }

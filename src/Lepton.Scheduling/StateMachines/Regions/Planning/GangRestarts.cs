@@ -19,10 +19,9 @@ internal static class GangRestarts
         if (gangs.Count == 0) return;
         foreach (var (first, (gang, members, dueAt)) in gangs.ToList())
         {
-            if (keeper.Prefetcher.IsPlaced(first)
-                || (books.Flights.Find(first) is { } flight && !gang.IsSameStart(flight.Gang)))
+            if (books.Flights.Find(first) is { } flight && !gang.IsSameStart(flight.Gang))
             {
-                gangs.Remove(first);        // The start has released or replaced the hold.
+                gangs.Remove(first);        // The start has released the hold.
                 continue;
             }
 

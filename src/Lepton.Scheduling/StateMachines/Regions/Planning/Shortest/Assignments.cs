@@ -44,18 +44,17 @@ internal sealed class Assignments(RegionBooks books, OrderDesk orders, RoomKeepe
         foreach (var victim in assignment.Victims)
         {
             var stop = new StopProposal(victim.First.Task, $"preempted for {who.Task}, {why}") { For = who.Task };
-            orders.AtSave.Stop(stop, now, effects);
+            orders.Stop(stop, effects);
         }
 
         if (who.Running is { } running)
         {
-            orders.AtSave.Stop(Restart(running, assignment), now, effects);
+            orders.Stop(Restart(running, assignment), effects);
             assignment.Victims.Add(running);
         }
 
         var grace = assignment.Victims.Select(unit => unit.First.Grace).Append(who.Work.Template.Grace).Max();
-        var stopsBy = assignment.Victims.Max(unit => unit.First.StopsBy) ?? now.At;
-        var until = stopsBy + grace + (books.Settings.NodeLease * 2);
+        var until = now.At + grace + (books.Settings.NodeLease * 2);
         keeper.DropReservations(assignment.Pieces);
         if (who.Running is null) keeper.Hold(who.Task, assignment.Pieces, assignment.Option.Amounts, until, now);
         else keeper.Expect(who.Task, assignment.Pieces, assignment.Option.Amounts, until, now);
@@ -109,6 +108,5 @@ internal sealed class Assignments(RegionBooks books, OrderDesk orders, RoomKeepe
         || attempt.Number <= flight.After;
 
     private IEnumerable<Flight> Stopping(Assignment assignment) => assignment.Victims
-        .SelectMany(unit => unit.Members)
-        .Where(member => !member.IsReleased && books.Flights.Find(member.Task) == member);
+        .SelectMany(unit => unit.Members).Where(member => books.Flights.Find(member.Task) == member);
 }

@@ -4,7 +4,7 @@ using System.Security.Cryptography;
 using System.Text;
 using Microsoft.Win32.SafeHandles;
 
-namespace Lepton.Contracts;
+namespace Lepton.Agent.Data;
 
 /// <summary>A file that is filled in ranges. A journal beside it says how many bytes of each range are there.</summary>
 /// <remarks>Neither is synced, so the journal holds only for the boot in which it was written.</remarks>
@@ -20,9 +20,8 @@ internal sealed class PartFile : IDisposable
     private readonly SafeFileHandle? _journal;
 
     /// <param name="identity">Names the content and the boot. What was written under another one is dropped.</param>
-    /// <param name="allocate">Reserves the space of a new file.</param>
     /// <exception cref="IOException">The disk has no room for the whole file.</exception>
-    public PartFile(string path, long sizeBytes, long rangeBytes, string identity, Action<SafeFileHandle>? allocate)
+    public PartFile(string path, long sizeBytes, long rangeBytes, string identity)
     {
         (_path, SizeBytes, _rangeBytes) = (path, sizeBytes, rangeBytes);
         _filled = new long[Math.Max(1, (sizeBytes + rangeBytes - 1) / rangeBytes)];
@@ -37,7 +36,7 @@ internal sealed class PartFile : IDisposable
             if (_journal is null) return;
             RandomAccess.SetLength(_journal, 0);
             RandomAccess.Write(_journal, [.. mark, .. MemoryMarshal.AsBytes(_filled.AsSpan())], 0);
-            allocate?.Invoke(_file);
+            Native.Allocate(_file, sizeBytes);
             RandomAccess.SetLength(_file, sizeBytes);
         }
         catch
@@ -98,10 +97,9 @@ internal sealed class PartFile : IDisposable
         ArrayPool<byte>.Shared.Return(buffer);
     }
 
-    /// <param name="move">Gets the path of the whole file, and gives it its name.</param>
-    public void Complete(Action<string> move)
+    public void MoveTo(string path)
     {
-        move(_path);
+        AtomicFile.Commit(_path, path, AtomicFile.Options.NoSync);
         if (_journal is not null) File.Delete(JournalPath);
     }
 
