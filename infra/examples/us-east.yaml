@@ -19,7 +19,7 @@ times:
   regionBeatEvery: 1s
 limits:
   storeQueue: 8192                 # writes that wait for the disk; beyond, callers are told "busy"
-  artifactBytes: 64GiB             # of one artifact
+  artifactBytes: 1TiB              # of one artifact
   logBytesPerAttempt: 8MiB
   inbox: 10000                     # messages one machine of the region holds unhandled
   assignmentsPerPass: 2000

@@ -22,6 +22,7 @@ internal static class AgentAbilities
         Ability.JobOutputs,
         Ability.Map,
         Ability.MemoryGrowth,
+        Ability.Prefetch,
         Ability.Progress,
         Ability.Results,
         Ability.Script,

@@ -93,6 +93,13 @@ internal sealed class AgentLoop : IAttemptReports, IDeviceNews
 
     public void Saving(AttemptId attempt, SaveReport? report) => Post((_, fx) => _machine.Saving(attempt, report, fx));
 
+    public void Released(AttemptId attempt, ProgramExit exit) => Post((_, fx) => _machine.Released(attempt, exit, fx));
+
+    public void SaveCompleted(AttemptId attempt, CompletedSave save) =>
+        Post((_, fx) => _machine.SaveCompleted(attempt, save, fx));
+
+    public void Prefetched(PrefetchState state) => Post((_, fx) => _machine.Prefetched(state, fx));
+
     public void NeedsGrace(AttemptId attempt) => Post((_, _) => _machine.NeedsGrace(attempt));
 
     public void Exited(AttemptId attempt) => Post((_, _) => _machine.Exited(attempt));
@@ -217,6 +224,8 @@ internal sealed class AgentLoop : IAttemptReports, IDeviceNews
                 case Scheduling.StateMachines.Agents.StopAttempt stop: host.Stop(stop.Attempt, stop.Cause, stop.Grace); break;
                 case PauseAttempt pause: host.Pause(pause.Attempt); break;
                 case ResumeAttempt resume: host.Resume(resume.Attempt, resume.Paused); break;
+                case StartPrefetch prefetch: host.Prefetches?.Start(prefetch.Order); break;
+                case EndPrefetch prefetch: host.Prefetches?.End(prefetch.Task); break;
                 case KeepUntil keep: host.KeepUntil(keep.Until); break;
                 case ForgetAttempt: host.Forget(Forgotten(ref i)); break;
                 case RenewDeadline renew: RenewDeadline(renew); break;

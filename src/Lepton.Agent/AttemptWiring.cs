@@ -26,6 +26,7 @@ internal static class AttemptWiring
         parts.StateFolder,
         parts.NewRunners(),
         (assignment, folder, runner) => parts.NewRun(assignment, folder, runner, reports),
+        new(parts.StateFolder, parts.Node.Region, parts.Cache, parts.Data, parts.Clock, reports),
         parts.Pods,
         parts.Keepers,
         parts.Spares,
@@ -95,8 +96,10 @@ internal static class AttemptWiring
 
         folder.CheckpointInWork = task.CheckpointFolder is ['/', ..] ? null : task.CheckpointFolder;
         var saves = new CheckpointFolder(folder);
-        var restore = new CheckpointRestore(assignment, folder, saves, node.Region, staging, copies);
-        var sender = new CheckpointSender(assignment, folder, saves, node.Region, data, copies, parts.Cache, metrics);
+        var restore = new CheckpointRestore(
+            assignment, folder, saves, node, staging, copies, parts.Cache, clock, reports);
+        var sender = new CheckpointSender(
+            assignment, folder, saves, node.Region, data, copies, parts.Cache, metrics, clock, reports);
         var writes = new CheckpointWrites(assignment, folder, parts.Volumes, clock);
         var checkpoints = new AttemptCheckpoints(
             assignment, saves, node.Region, sender, writes, new(attempt, folder, reports), clock, parts.Log);

@@ -89,6 +89,20 @@ internal static partial class Native
         return LinkCall(WorkingFolder, path, WorkingFolder, name, FollowLinks) == 0;
     }
 
+    /// <summary>Whether copies of files in this folder share their blocks (reflinks).</summary>
+    public static bool SharesBlocks(string folder)
+    {
+        const nuint FiClone = 0x40049409;
+        using var source = NewFile();
+        using var copy = NewFile();
+        RandomAccess.Write(source, [0], 0);
+        return Control(copy, FiClone, source) == 0;
+
+        Microsoft.Win32.SafeHandles.SafeFileHandle NewFile() => File.OpenHandle(
+            Path.Combine(folder, $".{Guid.NewGuid():N}"),
+            FileMode.CreateNew, FileAccess.ReadWrite, FileShare.None, FileOptions.DeleteOnClose);
+    }
+
     /// <summary>Negative: there is no such process.</summary>
     [LibraryImport("libc", EntryPoint = "getpgid")]
     public static partial int GroupOf(int pid);
@@ -110,6 +124,9 @@ internal static partial class Native
 
     [LibraryImport("libc", EntryPoint = "renameat2", StringMarshalling = StringMarshalling.Utf8)]
     private static partial int RenameAt(int fromFolder, string from, int toFolder, string to, RenameOnto flags);
+
+    [LibraryImport("libc", EntryPoint = "ioctl")]
+    private static partial int Control(SafeHandle file, nuint request, SafeHandle argument);
 
     [LibraryImport("libc", EntryPoint = "fsync")]
     private static partial int SyncCall(int fd);

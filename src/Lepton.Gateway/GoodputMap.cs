@@ -31,6 +31,7 @@ internal static class GoodputMap
         IntervalSeconds = advice.Interval,
         CurrentSeconds = spec.Groups.First(group => group.Name == advice.Group).Template.CheckpointEvery?.TotalSeconds,
         SaveSeconds = advice.Save,
+        SaveMeasured = advice.IsSaveMeasured ? true : null,
         SecondsBetweenFailures = advice.BetweenFailures,
         FailuresObserved = advice.IsObserved,
     };

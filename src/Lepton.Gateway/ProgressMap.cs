@@ -20,6 +20,13 @@ internal static class ProgressMap
         LastStepAt = view.Steps?.At,
         EstimatedEnd = view.End,
         StalledSince = view.StalledSince,
+        CheckpointTransfer = view.Transfer is not { } transfer ? null : new()
+        {
+            Direction = transfer.Kind == TransferKind.CheckpointUpload ? "Upload" : "Download",
+            Bytes = transfer.Bytes,
+            TotalBytes = transfer.TotalBytes,
+            BytesPerSecond = transfer.BytesPerSecond > 0 ? Math.Round(transfer.BytesPerSecond) : null,
+        },
     };
 
     /// <summary>The last report of an attempt that has ended.</summary>

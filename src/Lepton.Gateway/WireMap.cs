@@ -268,6 +268,7 @@ internal static class WireMap
     {
         To = peer.Region.Value,
         IsCut = peer.IsSilent,
+        MegabitPerSecond = peer.MegabitPerSecond is { } rate ? Math.Round(rate, 1) : null,
         RoundTripMs = peer.RoundTrip is { } time ? Math.Round(time.TotalMilliseconds, 1) : null,
         AgeSeconds = peer.HeardAt is { } at ? Math.Round(Math.Max(0, (now - at).TotalSeconds), 1) : null,
         TasksSent = peer.TasksSent,

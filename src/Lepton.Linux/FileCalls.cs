@@ -27,6 +27,9 @@ public readonly record struct FileState(
     /// <summary>The id of the user who owns it.</summary>
     internal uint Owner { get; init; }
 
+    /// <summary>How many names it has.</summary>
+    internal uint Links { get; init; }
+
     internal bool IsExecutable => Mode.HasFlag(UnixFileMode.UserExecute);
 
     /// <summary>The same content: a name or a right that changed makes it no other file.</summary>
@@ -57,7 +60,7 @@ public static unsafe partial class FileCalls
     private const int NoFollowX64 = 0x20000, NoFollowArm64 = 0x8000;
 
     // These are the size and the offsets of struct statx.
-    private const int StateBytes = 256, OwnerAt = 20, ModeAt = 28, InodeAt = 32, SizeAt = 40;
+    private const int StateBytes = 256, LinksAt = 16, OwnerAt = 20, ModeAt = 28, InodeAt = 32, SizeAt = 40;
     private const int ChangedAt = 96, WrittenAt = 112, MajorAt = 136, MinorAt = 140, NanosecondsAt = 8;
 
     /// <summary>O_NOFOLLOW, whose number depends on the processor.</summary>
@@ -240,6 +243,7 @@ public static unsafe partial class FileCalls
     {
         Mode = (UnixFileMode)(*(ushort*)(state + ModeAt) & 0xFFF),
         Owner = *(uint*)(state + OwnerAt),
+        Links = *(uint*)(state + LinksAt),
     };
 
     private static long Time(byte* at) => (*(long*)at * 1_000_000_000) + *(uint*)(at + NanosecondsAt);

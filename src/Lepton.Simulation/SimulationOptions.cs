@@ -54,6 +54,9 @@ public sealed record SimulationOptions
     /// <summary>Whether schedules submit jobs; null: only in worlds with all features.</summary>
     internal bool? WithSchedules { get; init; }
 
+    /// <summary>Whether checkpoints are large; null: only in worlds with all features.</summary>
+    internal bool? WithTransfers { get; init; }
+
     /// <summary>Makes the planted bug of a run; null = none. Only tests plant bugs.</summary>
     public Func<Sabotage>? Plant { get; init; }
 

@@ -39,6 +39,7 @@ internal sealed class Simulator
         {
             ReportsProgress = _features.ShortestFirst,
             MembersQuit = _features.MembersQuit,
+            HasTransfers = _features.Transfers,
             TraceLines = options.TraceLines,
         };
         _schedules = _features.Schedules ? new ScheduleUsers(_world) : null;
@@ -111,6 +112,7 @@ internal sealed class Simulator
         new VoterLists(world),
         new StalePlans(world),
         new NewestCheckpoint(world),
+        new WholeCheckpoints(world),
         new StaysPut(world),
         new NothingForHeldWork(world),
         new ElasticSizes(world),

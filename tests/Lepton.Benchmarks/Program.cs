@@ -20,6 +20,7 @@ var root = new RootCommand("Measures Lepton: one JSON line per figure.")
     OutageVerb.Create(),
     TrainingVerb.Create(),
     FrameworksVerb.Create(),
+    TransferVerb.Create(),
     MapVerb.Create(),
     TakeoverVerb.Create(),
     KubernetesVerb.Create(),

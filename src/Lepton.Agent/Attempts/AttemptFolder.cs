@@ -174,10 +174,14 @@ internal sealed class AttemptFolder(string path)
     }
 
     /// <summary>Removes what the task wrote, but for its log; folders stay.</summary>
-    public void GiveBack()
+    public void GiveBack() => Empty(Out, DefaultCheckpoint, Inputs, Restore, Work);
+
+    public void RemoveRestored() => Empty(Restore);
+
+    private void Empty(params string[] folders)
     {
         var isOfTeam = IsOfTeam;
-        foreach (var folder in new[] { Out, DefaultCheckpoint, Inputs, Restore, Work })
+        foreach (var folder in folders)
         {
             try
             {

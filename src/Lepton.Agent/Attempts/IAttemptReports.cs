@@ -27,7 +27,7 @@ internal interface IAttemptReports
     {
     }
 
-    /// <summary>So much of its inputs has come; null: it does not fetch any more.</summary>
+    /// <summary>So far is the transfer of its inputs or checkpoint; null: it is over.</summary>
     void Fetches(AttemptId attempt, FetchProgress? progress)
     {
     }
@@ -60,6 +60,21 @@ internal interface IAttemptReports
 
     /// <summary>The command has exited. The end follows when its outputs are uploaded.</summary>
     void Exited(AttemptId attempt)
+    {
+    }
+
+    /// <summary>Nothing of the attempt lives, and its uploads take a while.</summary>
+    void Released(AttemptId attempt, ProgramExit exit)
+    {
+    }
+
+    /// <summary>Its program has completed a save, which the region does not have yet.</summary>
+    void SaveCompleted(AttemptId attempt, CompletedSave save)
+    {
+    }
+
+    /// <summary>The download of a checkpoint for a coming attempt has advanced or ended.</summary>
+    void Prefetched(PrefetchState state)
     {
     }
 

@@ -10,11 +10,17 @@ internal sealed class CacheFolder(string stateFolder, string boot)
     /// <summary>A smaller entry is fetched again after a reboot, which is cheaper than a sync of each.</summary>
     private const long SyncedFrom = 1 << 20;
 
+    private const string TrashName = ".removed";
+
     public string Root { get; } = In(stateFolder);
 
     public static string In(string stateFolder) => Path.Combine(stateFolder, "data-cache");
 
-    private string Trash => Path.Combine(Root, ".removed");
+    /// <summary>A new path for temporary files. The next agent removes what is left there.</summary>
+    public static string NewScratch(string stateFolder) =>
+        Path.Combine(In(stateFolder), TrashName, Guid.NewGuid().ToString("N"));
+
+    private string Trash => Path.Combine(Root, TrashName);
 
     private string BootFile => Path.Combine(Root, ".boot");
 

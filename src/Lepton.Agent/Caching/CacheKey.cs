@@ -1,4 +1,5 @@
 using System.Globalization;
+using System.Security.Cryptography;
 using System.Text;
 using Lepton.Model;
 
@@ -16,6 +17,17 @@ internal readonly record struct CacheKey(string Name, long Bytes)
     public static CacheKey OfArtifact(TenantId team, string sha256, long sizeBytes) => sha256.All(char.IsAsciiHexDigit)
         ? new($"{FolderOf(team)}/artifact-{sha256}", Math.Max(0, sizeBytes))
         : throw new InvalidDataException($"'{sha256}' is no SHA-256.");
+
+    /// <summary>A copy of an artifact that one task will take out of the cache.</summary>
+    public static CacheKey OfCopy(TenantId team, TaskId task, string sha256, int number, long sizeBytes)
+    {
+        var hash = SHA256.HashData(Encoding.UTF8.GetBytes(FormattableString.Invariant($"{task} {sha256} {number}")));
+        var name = FormattableString.Invariant($"{FolderOf(team)}/copy-{Convert.ToHexStringLower(hash)}-{sizeBytes}");
+        return new(name, sizeBytes);
+    }
+
+    /// <summary>Such a copy leaves the cache soon, and its sync would delay the start of its task.</summary>
+    public static bool IsCopy(string path) => Path.GetFileName(path).StartsWith("copy-", StringComparison.Ordinal);
 
     /// <summary>Only large named inputs are of the kind that the node reports.</summary>
     public static CacheKey Of(TenantId team, PinnedInput input)

@@ -2,6 +2,7 @@ using System.Collections.Immutable;
 using Lepton.Agent.Disks;
 using Lepton.Agent.Processes;
 using Lepton.Contracts;
+using Lepton.Linux;
 using Lepton.Model;
 using Microsoft.Extensions.Logging;
 
@@ -30,6 +31,7 @@ internal sealed class DataCache
     private readonly ILogger _log;
     private long _bytes;
     private long _usedBytes;
+    private bool? _sharesBlocks;
 
     /// <param name="boot">Names this boot of the machine; null: the kernel is asked.</param>
     public DataCache(string stateFolder, CacheLimits limits, TimeProvider time, ILogger log, string? boot = null)
@@ -51,6 +53,14 @@ internal sealed class DataCache
 
     /// <summary>Completes when all that was fetched so far would outlast a reboot.</summary>
     public Task Synced { get; private set; } = Task.CompletedTask;
+
+    /// <summary>What is free on the disk, or could be made free.</summary>
+    public long RoomBytes => _limits.FreeBytes() + Bytes - _usedBytes - _limits.FloorBytes;
+
+    public long DiskBytes => new DriveInfo(Path.GetDirectoryName(_folder.Root)!).TotalSize;
+
+    /// <summary>Whether a copy of a file takes neither space nor time.</summary>
+    public bool SharesBlocks => _sharesBlocks ??= Native.SharesBlocks(Path.GetDirectoryName(_folder.Root)!);
 
     private long Unlinked => _sources.Keys.Sum(entry => entry.Bytes);
 
@@ -120,6 +130,40 @@ internal sealed class DataCache
         {
             entry.Turn.Release();
         }
+    }
+
+    /// <summary>Moves a whole file out of the cache. Returns false if it is absent or in use.</summary>
+    /// <param name="isOwn">Only the caller's task ever holds it.</param>
+    public bool TakeOut(CacheKey key, string path, bool isOwn)
+    {
+        lock (_gate)
+        {
+            if (Find(key.Name) is not { IsWhole: true } entry || (entry.Users > 0 && !isOwn)) return false;
+            if (FileCalls.StateOf(entry.Path) is not { Links: 1 } || !Native.Rename(entry.Path, path)) return false;
+            File.Delete(entry.SyncedMark);
+            entry.IsWhole = false;
+            if (entry.Users == 0) Remove(entry);
+            return true;
+        }
+    }
+
+    /// <summary>Renames a sealed file into the cache, which takes no space. An entry that is there stays.</summary>
+    /// <param name="move">Moves the file to the path, or returns false.</param>
+    public void MoveIn(CacheKey key, Func<string, bool> move)
+    {
+        lock (_gate)
+        {
+            if (Find(key.Name) is not null || key.Bytes > _limits.SizeBytes) return;
+            var entry = new CacheEntry(PathOf(key.Name), key.Bytes) { IsWhole = true };
+            _folder.Begin(entry);
+            CacheFolder.Delete(entry.Work);
+            if (move(entry.Path)) Use(Add(entry));
+        }
+    }
+
+    public bool Has(CacheKey key)
+    {
+        lock (_gate) return Find(key.Name) is not null;
     }
 
     /// <summary>Links the files of a new entry that others have already, and only then evicts for it.</summary>
@@ -213,7 +257,8 @@ internal sealed class DataCache
             entry.IsWhole = true;
             if (CacheKey.ReportOf(entry.Path) is { } key) _reportable[entry] = key;
             if (_reportable.ContainsKey(entry)) Report();
-            if (CacheFolder.IsLarge(entry)) Synced = Synced.ContinueWith(_ => Sync(entry), TaskScheduler.Default);
+            var needsSync = CacheFolder.IsLarge(entry) && !CacheKey.IsCopy(entry.Path);
+            if (needsSync) Synced = Synced.ContinueWith(_ => Sync(entry), TaskScheduler.Default);
         }
 
         if (what is null) return;

@@ -20,7 +20,13 @@ internal static class HandOut
     public static void Copy(string from, string to)
     {
         File.Copy(from, to, overwrite: true);
-        if (OperatingSystem.IsLinux()) File.SetUnixFileMode(to, ReadOnly | UnixFileMode.UserWrite);
+        Unseal(to);
+    }
+
+    /// <summary>Lets a task write to a file that is no longer the cache's.</summary>
+    public static void Unseal(string path)
+    {
+        if (OperatingSystem.IsLinux()) File.SetUnixFileMode(path, ReadOnly | UnixFileMode.UserWrite);
     }
 
     /// <param name="isReadOnly">The task can neither write to the file nor change its mode: a link will do.</param>

@@ -8,7 +8,7 @@ namespace Lepton.Agent.Checkpoints;
 
 /// <summary>
 /// Keeps the checkpoints of one attempt: whole sets while it runs, as often as its spec says, and the last one when it
-/// has ended. One set is on its way at a time; what is due meanwhile waits for the next look.
+/// has ended. The folder is also watched while a set is being uploaded.
 /// </summary>
 internal sealed class AttemptCheckpoints(
     Assignment assignment,
@@ -38,10 +38,11 @@ internal sealed class AttemptCheckpoints(
 
     private DateTimeOffset _startedAt;
     private DateTimeOffset _lookedAt;
-    private CheckpointSet? _sent;
-    private WholeSet? _whole;
-    private KeptCheckpoint? _last;
+    private DateTimeOffset _completedAt;
+    private bool _hasChanged;
+    private bool _isContinued;
     private AtSignal? _signal;
+    private DateTimeOffset? _stoppedAt;
     private DateTimeOffset? _writtenAt;
 
     /// <summary>The outputs and metrics that came with the restored checkpoint.</summary>
@@ -55,9 +56,26 @@ internal sealed class AttemptCheckpoints(
     private TimeSpan LookEvery =>
         TimeSpan.FromSeconds(Every is { } every ? Math.Clamp(every.TotalSeconds / 40, 0.1, 0.25) : 0.5);
 
-    private SaveWatch Watch => field ??= new(files.Restored.Parts, _startedAt, LookEvery * 2);
+    private SaveWatch Watch => field ??= new(files.Restored.Parts, _startedAt, LookEvery * 2)
+    {
+        Paused = continues =>
+        {
+            foreach (var snapshot in Uploads.Unsent) snapshot.WasContinued ??= continues;
+        },
+    };
 
-    public void Begin(DateTimeOffset startedAt) => _startedAt = _lookedAt = startedAt;
+    private CheckpointUploads Uploads { get; } = new(sender, reports, assignment.Run.Gang is not null);
+
+    private KeptCheckpoint? Last => Uploads.Last;
+
+    public void Begin(DateTimeOffset startedAt) => _startedAt = _lookedAt = _completedAt = startedAt;
+
+    /// <summary>Lets go of all files. Those from which the task will resume stay in the node's cache.</summary>
+    public void End()
+    {
+        Uploads.Close();
+        if (_isContinued) sender.KeepOnNode();
+    }
 
     /// <summary>Sends sets until the attempt is over.</summary>
     public async Task WhileRunning(CancellationToken over)
@@ -78,16 +96,16 @@ internal sealed class AttemptCheckpoints(
                     reports.FindSavesElsewhere();
                 }
 
-                if (!IsWhole(set, now) || (IsKnown(set) && !HasNewState(set))) continue;
-                _whole = new(set, IsKnown(set) ? now : Watch.ChangedAt, Watch.Save);
-                if (now < dueAt) continue;
+                if (IsWhole(set, now)) Hold(set, now);
+                (var hasChanged, _hasChanged) = (_hasChanged, false);
+                if (await Uploads.Collect(hasChanged)) (_writtenAt, failures) = (Last!.SavedAt, 0);
+                if (now < dueAt || !Uploads.MayStart) continue;
                 dueAt = DueAfter(now, every);
-                reports.Kept(await Send(_whole, null, over));
-                (_writtenAt, failures) = (_last!.SavedAt, 0);
+                Uploads.Start(over);
             }
             catch (OperationCanceledException) when (over.IsCancellationRequested)
             {
-                return;
+                break;
             }
             catch (Exception failure) when (IsOfSet(failure) || failure is StoreUnavailableException)
             {
@@ -97,17 +115,19 @@ internal sealed class AttemptCheckpoints(
                 dueAt = clock.GetUtcNow() + (LookEvery * 2);
             }
         }
+
+        if (Uploads.Running is { } upload) await upload.ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
     }
 
     /// <summary>Notes what is being written before the signal, and watches whether a gang member then saves.</summary>
     public void WatchStop(AttemptEndCause cause, Task exited, IAttemptReports grace)
     {
         if (IsMember) BackgroundTask.Observe(writes.WatchStop(cause, exited, grace));
-        _signal = new(DateTimeOffset.UtcNow, [], []);
+        (_signal, _stoppedAt) = (new(DateTimeOffset.UtcNow, [], []), clock.GetUtcNow());
         try
         {
             _signal = _signal with { Parts = files.Read().Parts };
-            _signal.Open.AddRange(_signal.Parts.Except((_whole?.Set ?? files.Restored).Parts).Where(files.IsOpen));
+            _signal.Open.AddRange(_signal.Parts.Except((Uploads.Newest ?? files.Restored).Parts).Where(files.IsOpen));
         }
         catch (Exception failure) when (IsOfSet(failure))
         {
@@ -134,7 +154,7 @@ internal sealed class AttemptCheckpoints(
     public async Task<AttemptEnd> AddTo(AttemptEnd end, bool isOrderly, CancellationToken cancel)
     {
         string? note;
-        var (before, isSuccess) = (_last, end.Cause == AttemptEndCause.Completed);
+        var (before, isSuccess) = (Last, end.Cause == AttemptEndCause.Completed);
         try
         {
             note = await KeepLast(end, isOrderly, cancel) is { } why ? $"its last checkpoint is not used: {why}" : null;
@@ -151,18 +171,24 @@ internal sealed class AttemptCheckpoints(
             if (isResultLost) end = end with { Cause = AttemptEndCause.Internal };
         }
 
-        if (_last is not null && IsMember && !isSuccess) sender.KeepOnNode();
+        var profile = Last?.Profile
+            ?? (assignment.Run.Resumes ? new(files.Restored.Parts.Sum(part => part.State.SizeBytes)) : null);
+        _isContinued = !isSuccess && profile is not null && (IsMember || CheckpointProfile.IsLarge(profile.Bytes));
+        var grace = note is null ? null : GraceNeeded(end, isOrderly);
+        if (grace is not null) note += $". Set preemption.graceSeconds: {grace}";
         var lastSet = note is not null ? new SetEnd(null, Watch.IncompleteSince ?? end.EndedAt, WasChanged: true)
             : new SetEnd(null, end.EndedAt, WasChanged: false);
-        if (note is not null && _last == before) lastSet = reports.Change ?? lastSet;
+        if (note is not null && Last == before) lastSet = reports.Change ?? lastSet;
         return end with
         {
-            CheckpointRef = _last?.Reference,
-            CheckpointStep = _last?.Step ?? 0,
-            CheckpointContent = _last?.Content,
+            Checkpoint = profile is null ? null : profile with { Restore = files.RestoreTime },
+            GraceSecondsNeeded = grace,
+            CheckpointRef = Last?.Reference,
+            CheckpointStep = Last?.Step ?? 0,
+            CheckpointContent = Last?.Content,
             CheckpointWrittenAt = _writtenAt,
-            CheckpointSave = _last?.Save,
-            LastSet = IsMember ? lastSet with { Reference = _writtenAt is null ? null : _last?.Reference } : null,
+            CheckpointSave = Last?.Save,
+            LastSet = IsMember ? lastSet with { Reference = _writtenAt is null ? null : Last?.Reference } : null,
             SavedToVolume = isSuccess
                 ? null
                 : await writes.OnVolumeSince((end.StartedAt ?? end.EndedAt) - s_startIsSeenWithin),
@@ -178,15 +204,28 @@ internal sealed class AttemptCheckpoints(
     {
         var task = assignment.Run.Template;
         var isResult = end.Cause == AttemptEndCause.Completed && !task.IsWorkspace();
-        var set = isResult ? files.ReadAll() : files.Read();
+        CheckpointSet set;
+        try
+        {
+            set = isResult ? files.ReadAll() : files.Read();
+        }
+        catch (Exception failure) when (IsOfSet(failure) && !isResult)
+        {
+            // A manifest may name files that the program has just removed.
+            if (await SendHeld(end, cancel)) return failure.Message;
+            throw;
+        }
+
+        if (set is { Parts: [], Manifest: null } && !isResult && await SendHeld(end, cancel)) return null;
         if (set is { Parts: [], Logs: [], Manifest: null }) return null;
         if (IsKnown(Look(set)))
         {
             // Outputs and logs that were written after the set belong to it too.
             var hasMore = (!task.Outputs.IsDefaultOrEmpty && !isResult) || NewLogs(set, isResult).Any();
-            var isSet = set.Parts.Count > 0 || isResult || (_last is null && task.CheckpointFolder is null);
+            var isSet = set.Parts.Count > 0 || isResult || (Last is null && task.CheckpointFolder is null);
             if (!hasMore || !(isSet || HasNewState(set))) return null;
-            await Send(new(set, end.EndedAt, _last?.Save), end.Cause, cancel);
+            using var again = sender.Snapshot(set, end.EndedAt, Last?.Save, null, isFinal: true);
+            await Uploads.Send(again, end.Cause, cancel);
             return null;
         }
 
@@ -196,22 +235,62 @@ internal sealed class AttemptCheckpoints(
             : set.NewerThanManifest is { } newer ? $"'{newer}' was written to after its manifest"
             : null;
         Watch.Pause();
-        var last = why is null ? new WholeSet(set, end.EndedAt, Watch.Save) : _whole;
-        if (last is null || IsKnown(last.Set) || last.Set.Parts.Except(set.Parts).Any()) return why;
-        await Send(last, end.Cause, cancel);
-        _writtenAt = last.Set.WrittenAt;
-        return why;
+        if (why is not null)
+        {
+            await SendHeld(end, cancel);
+            return why;
+        }
+
+        using var last = sender.Snapshot(set, end.EndedAt, Watch.Save, TimeToSave(set), isFinal: true);
+        await Uploads.Send(last, end.Cause, cancel);
+        _writtenAt = set.WrittenAt;
+        return null;
     }
 
-    private async Task<KeptCheckpoint> Send(WholeSet whole, AttemptEndCause? ended, CancellationToken cancel)
+    /// <summary>Sends the newest set that was complete while the program ran. Returns false if none is left.</summary>
+    private async Task<bool> SendHeld(AttemptEnd end, CancellationToken cancel)
     {
-        var kept = await sender.Send(whole.Set, whole.SavedAt, ended, cancel);
-        var save = IsMember && whole is { Set.Manifest: null, Save: { } time }
-            ? time with { Previous = reports.Change }
-            : null;
-        _sent = whole.Set;
-        return _last = kept with { Save = save };
+        var held = Uploads.Unsent.FirstOrDefault(one => one.WasContinued != true && !sender.HasLost(one));
+        if (held is null || IsKnown(held.Set)) return false;
+        await Uploads.Send(held, end.Cause, cancel);
+        _writtenAt = held.Set.WrittenAt;
+        return true;
     }
+
+    /// <summary>Takes a snapshot of a complete set, unless it is held or uploaded already.</summary>
+    private void Hold(CheckpointSet set, DateTimeOffset now)
+    {
+        var isSave = !IsKnown(set) && Uploads.Newest?.Parts.SequenceEqual(set.Parts) != true;
+        if (!isSave && (Uploads.Running is not null || !IsKnown(set) || !HasNewState(set))) return;
+        if (!isSave && Uploads.Unsent.Any(one => one.Set.Parts.Count > set.Parts.Count)) return;
+        var savedAt = isSave ? Watch.ChangedAt : now;
+        var snapshot = sender.Snapshot(set, savedAt, Watch.Save, TimeToSave(set), isFinal: false);
+        if (set.Manifest is not null || Watch.Pattern.IsKnown) snapshot.WasContinued = false;
+        Uploads.Add(snapshot);
+        if (!isSave || savedAt <= _completedAt) return;
+        reports.Completed(new(savedAt, savedAt - _completedAt));
+        _completedAt = savedAt;
+    }
+
+    /// <summary>The time from the first to the last write of the newest save; null if that was not seen.</summary>
+    private TimeSpan? TimeToSave(CheckpointSet set) =>
+        Every is null || set.Manifest is not null ? null : Watch.ChangedAt - Watch.Save?.BeganAt;
+
+    /// <summary>The grace period to set, if the program was still saving when its own ran out.</summary>
+    private int? GraceNeeded(AttemptEnd end, bool isOrderly)
+    {
+        var grace = assignment.Run.Template.Grace;
+        if (isOrderly || _stoppedAt is not { } at || end.EndedAt - at < grace * 0.9 || !HasWrittenSince(at))
+        {
+            return null;
+        }
+
+        var seconds = Math.Max(3 * grace.TotalSeconds, 2 * Last?.Profile?.Save?.TotalSeconds ?? 0);
+        return (int)Math.Min(Math.Ceiling(Math.Max(1, seconds) / 10) * 10, TimeSpan.SecondsPerHour);
+    }
+
+    /// <summary>The times of files are coarse.</summary>
+    private bool HasWrittenSince(DateTimeOffset at) => Watch.ChangedAt > at - s_startIsSeenWithin;
 
     /// <summary>The members of a gang upload at the same moments, so that they keep sets of the same steps.</summary>
     private DateTimeOffset DueAfter(DateTimeOffset now, TimeSpan every) =>
@@ -219,7 +298,8 @@ internal sealed class AttemptCheckpoints(
 
     private async Task<bool> Passed(TimeSpan pause, CancellationToken over)
     {
-        await Task.Delay(pause, clock, over).ContinueWith(static _ => { }, TaskScheduler.Default);
+        var passed = Task.Delay(pause, clock, over);
+        await Task.WhenAny(passed, Uploads.Running is { IsCompleted: false } upload ? upload : passed);
         return !over.IsCancellationRequested;
     }
 
@@ -231,17 +311,19 @@ internal sealed class AttemptCheckpoints(
         var changedAt = age < TimeSpan.Zero ? now : age < now - _lookedAt ? now - age : _lookedAt;
         _lookedAt = now;
         if (!Watch.Look(set.Parts, changedAt)) return set;
+        _hasChanged = true;
+        foreach (var snapshot in Uploads.Unsent) snapshot.ChangedAt ??= changedAt;
         Watch.Pattern.Ignore(set.Logs);
         if (IsMember && set.Manifest is null)
         {
-            reports.Changed(IsKnown(set) ? null : new SetEnd(_last?.Reference, changedAt, WasChanged: true));
+            reports.Changed(IsKnown(set) ? null : new SetEnd(Last?.Reference, changedAt, WasChanged: true));
         }
 
         return set;
     }
 
     /// <summary>Other members of a gang than the first often save nothing, or to a temporary folder.</summary>
-    private bool ExpectsSave(CheckpointSet set) => set.Parts.Count == 0 && _last is null
+    private bool ExpectsSave(CheckpointSet set) => set.Parts.Count == 0 && Last is null
         && assignment.Run is { Resumes: false, Template.CheckpointPath: null } run
         && !run.Template.IsWorkspace() && !(run.Task.Index > run.Gang?.First);
 
@@ -249,12 +331,14 @@ internal sealed class AttemptCheckpoints(
     private bool IsKnown(CheckpointSet set) => set switch
     {
         { Parts: [], Manifest: null } => true,
-        { Manifest: not null } when _sent is null => assignment.Run.Resumes && set.Parts.All(files.IsRestored),
-        _ => set.Parts.SequenceEqual((_sent ?? files.Restored).Parts),
+        { Manifest: not null } when Uploads.Sent is null =>
+            assignment.Run.Resumes && set.Parts.All(files.IsRestored),
+        _ => set.Parts.SequenceEqual((Uploads.Sent ?? files.Restored).Parts),
     };
 
     private IEnumerable<CheckpointPart> NewLogs(CheckpointSet set, bool withTrackers = false) =>
-        set.Logs.Except((_sent ?? files.Restored).Logs).Where(one => withTrackers || !LogFiles.IsOfTracker(one.Name));
+        set.Logs.Except((Uploads.Sent ?? files.Restored).Logs)
+            .Where(one => withTrackers || !LogFiles.IsOfTracker(one.Name));
 
     /// <summary>Some programs resume from the results that they append to a file. It then outweighs the rest.</summary>
     private bool HasNewState(CheckpointSet set) => !IsMember
@@ -275,6 +359,4 @@ internal sealed class AttemptCheckpoints(
 
         return false;
     }
-
-    private sealed record WholeSet(CheckpointSet Set, DateTimeOffset SavedAt, SaveTime? Save);
 }

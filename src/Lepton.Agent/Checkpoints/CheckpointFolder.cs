@@ -29,16 +29,26 @@ internal sealed class CheckpointFolder(AttemptFolder folder)
     public CheckpointSet Restored =>
         field ??= Split(new(0, [.. Initial.Keys.OrderBy(part => part.Name, StringComparer.Ordinal)], null));
 
+    /// <summary>All restored files with their hashes, also those of other members.</summary>
+    public IEnumerable<CheckpointPart> Hashed =>
+        InitialParts.Where(file => file.Sha256 is not null).Select(file => file.Part with { Sha256 = file.Sha256 });
+
+    public TimeSpan RestoreTime { get; set; }
+
     private string InitialFile => Path.Combine(folder.Path, "checkpoint-files.json");
 
-    private Dictionary<CheckpointPart, FileOrigin> Initial => field ??=
-        (File.Exists(InitialFile) ? AgentJson.Read<InitialPart[]>(File.ReadAllText(InitialFile)) ?? [] : [])
-        .ToDictionary(file => file.Part, file => file.Origin);
+    private InitialPart[] InitialParts => field ??=
+        File.Exists(InitialFile) ? AgentJson.Read<InitialPart[]>(File.ReadAllText(InitialFile)) ?? [] : [];
+
+    private Dictionary<CheckpointPart, FileOrigin> Initial =>
+        field ??= InitialParts.ToDictionary(file => file.Part, file => file.Origin);
 
     /// <summary>Stores what lies in the folder before the command starts.</summary>
-    public void Record(IReadOnlyDictionary<string, FileOrigin> restored)
+    public void Record(IReadOnlyDictionary<string, (FileOrigin Origin, string? Sha256)> restored)
     {
-        var files = CheckpointSet.AllFiles(folder).Select(p => new InitialPart(p, restored.GetValueOrDefault(p.Name)));
+        var files = from part in CheckpointSet.AllFiles(folder)
+                    let known = restored.GetValueOrDefault(part.Name)
+                    select new InitialPart(part, known.Origin, known.Sha256);
         WholeFile.Write(InitialFile, AgentJson.Write(files.ToArray()));
     }
 
@@ -112,5 +122,5 @@ internal sealed class CheckpointFolder(AttemptFolder folder)
         return read(open);
     }
 
-    private sealed record InitialPart(CheckpointPart Part, FileOrigin Origin);
+    private sealed record InitialPart(CheckpointPart Part, FileOrigin Origin, string? Sha256 = null);
 }

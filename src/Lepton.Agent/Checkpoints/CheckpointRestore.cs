@@ -1,4 +1,5 @@
 using Lepton.Agent.Attempts;
+using Lepton.Agent.Caching;
 using Lepton.Agent.Data;
 using Lepton.Agent.Transfers;
 using Lepton.Contracts;
@@ -12,11 +13,14 @@ internal sealed class CheckpointRestore(
     Assignment assignment,
     AttemptFolder folder,
     CheckpointFolder files,
-    RegionId region,
+    NodeId node,
     Staging staging,
-    RegionCopies copies)
+    RegionCopies copies,
+    DataCache cache,
+    TimeProvider clock,
+    IAttemptReports reports)
 {
-    private const int IndexesAtATime = 8;
+    private readonly RegionId _region = node.Region;
 
     /// <summary>Returns the folder of the restored checkpoint; null: the attempt has none.</summary>
     /// <exception cref="PreparationException">A file cannot be had.</exception>
@@ -26,15 +30,15 @@ internal sealed class CheckpointRestore(
         if (folder.CheckpointInWork is null && !run.Resumes) return null;
         if (folder.CheckpointInWork is { } own and not ".") MakeWay(folder.Work, own);
         Directory.CreateDirectory(folder.Checkpoint);
-        var merged = MergedSets.Of(await Sets(cancel));
-        if (merged.Files.Exists(file => file.From.Origin != FileOrigin.Own)) RequireSpace(merged);
-        var restores = merged.Files.Count > 0 || run.RestoreFrom is not null;
-        if (restores) await LayOut(merged, cancel);
+        var began = clock.GetTimestamp();
+        var merged = await Restore(cancel);
+        files.RestoreTime = clock.GetElapsedTime(began);
         files.Record(merged.Files.ToDictionary(
             one => one.File.Name,
-            one => one.From.Origin == FileOrigin.Own && one.File.IsInherited ? FileOrigin.Inherited : one.From.Origin));
-        if (run.RestoreFrom is { } set && RegionOf(set) != region) await BringOutputs(RegionOf(set), cancel);
-        return restores ? folder.Restore : null;
+            one => (one.From.Origin == FileOrigin.Own && one.File.IsInherited ? FileOrigin.Inherited : one.From.Origin,
+                (string?)one.File.Sha256)));
+        if (run.RestoreFrom is { } set && RegionOf(set) != _region) await BringOutputs(RegionOf(set), cancel);
+        return Directory.Exists(folder.Restore) ? folder.Restore : null;
     }
 
     /// <summary>Removes the files and links of the job that stand where a restored file belongs.</summary>
@@ -46,51 +50,28 @@ internal sealed class CheckpointRestore(
         }
     }
 
-    private RegionId RegionOf(string reference) => CheckpointIndex.ParseReference(reference, region).Region;
+    private RegionId RegionOf(string reference) => CheckpointIndex.ParseReference(reference, _region).Region;
 
-    /// <summary>The first member keeps the files of the members that an elastic gang has lost.</summary>
-    private async Task<List<MemberSet>> Sets(CancellationToken cancel)
+    private async Task<MergedSets> Restore(CancellationToken cancel)
     {
-        var run = assignment.Run;
-        List<MemberSet> alone = run.RestoreFrom is { } given
-            ? [new(given, await Index(given, folder.RestoreIndex, cancel), FileOrigin.Own)]
-            : [];
-        if (run is not { GangSets: { } references, Gang: { } gang }) return alone;
-        if (alone is [{ Index.HasManifest: true }]) return alone;
-        var (sets, own) = (new MemberSet?[references.Length], run.Task.Index - gang.First);
-        var options = new ParallelOptions { MaxDegreeOfParallelism = IndexesAtATime, CancellationToken = cancel };
-        await Parallel.ForAsync(0, sets.Length, options, async (rank, stop) =>
+        var neighbours = Math.Max(0, assignment.GangNodes.OrEmpty().Count(other => other == node) - 1);
+        var spec = RestoreSpec.Of(assignment.Run, neighbours);
+        try
         {
-            if (references[rank] is not { } set) return;
-            var path = $"{folder.RestoreIndex}.{rank}";
-            var origin = rank == own ? FileOrigin.Own
-                : own == 0 && rank >= gang.Members.Length ? FileOrigin.Inherited
-                : FileOrigin.Other;
-            sets[rank] = new(set, set == run.RestoreFrom ? alone[0].Index : await Index(set, path, stop), origin);
-            File.Delete(path);
-        });
-        return sets.Any(set => set is { Index.HasManifest: true }) ? alone : [.. sets.OfType<MemberSet>()];
-    }
-
-    private async Task<CheckpointIndex> Index(string reference, string path, CancellationToken cancel)
-    {
-        var (from, sha256) = CheckpointIndex.ParseReference(reference, region);
-        await Fetching(reference, staging.Artifacts.Fetch(sha256, from, path, $"checkpoint '{reference}'", cancel));
-        return AgentJson.Read<CheckpointIndex>(await File.ReadAllTextAsync(path, cancel)) ?? throw Damaged(
-            reference, $"The checkpoint '{reference}' cannot be read. It may not have been written by an agent.");
-    }
-
-    private void RequireSpace(MergedSets merged)
-    {
-        var neighbours = assignment.GangNodes.OrEmpty().CountBy(node => node).Select(node => node.Value);
-        var bytes = merged.Files.Sum(one => one.File.SizeBytes);
-        var needed = 2 * bytes * neighbours.DefaultIfEmpty(1).Min();
-        var disk = new DriveInfo(folder.Work);
-        if (needed <= disk.TotalSize && bytes <= disk.AvailableFreeSpace) return;
-        throw new PreparationException(
-            $"The checkpoint of the whole gang has {bytes >> 20} MiB, and needs {needed >> 20} MiB on this node, which "
-            + $"has {disk.AvailableFreeSpace >> 20} MiB free. If each member reads only its own files, set "
-            + "checkpoint.ownFilesOnly. Otherwise keep the checkpoints on a volume, with checkpoint.path.");
+            var merged = await new RestoreSets(spec, _region, staging.Artifacts, folder.RestoreIndex).Read(cancel);
+            if (merged.Files.Count == 0 && spec.Set is null) return merged;
+            using var staged = new StagedSet(spec, merged, _region, cache, staging.Artifacts);
+            var meter = new TransferMeter(
+                TransferKind.CheckpointDownload, clock, progress => reports.Fetches(assignment.Attempt, progress));
+            if (staged.IsLarge) await staged.Stage(meter, cancel);
+            else if (spec.GangSets is not null) staged.RequireSpace(staged.Bytes);
+            await LayOut(merged, staged, cancel);
+            return merged;
+        }
+        catch (DamagedSetException damaged)
+        {
+            throw Damaged(damaged.Reference, damaged.Message, damaged.InnerException);
+        }
     }
 
     /// <summary>
@@ -99,43 +80,41 @@ internal sealed class CheckpointRestore(
     /// which they were written, and get their times: many programs resume from the newest one.
     /// Then come manifest and links.
     /// </summary>
-    private async Task LayOut(MergedSets merged, CancellationToken cancel)
+    private async Task LayOut(MergedSets merged, StagedSet staged, CancellationToken cancel)
     {
         Directory.CreateDirectory(folder.Restore);
-        var linked = merged.Links.Select(link => link.Name).ToHashSet(StringComparer.Ordinal);
-        foreach (var (file, (set, _, _)) in merged.Files.OrderBy(one => one.File.WrittenAt ?? long.MaxValue))
+        var (isLarge, hasOwnFolder) = (staged.IsLarge, assignment.Run.Template.CheckpointFolder is not null);
+        foreach (var (file, set) in merged.Plain())
         {
-            if (CheckpointLinks.Above(file.Name).Any(linked.Contains)) continue;
             var path = Staging.Inside(folder.Restore, file.Name);
-            var what = $"file '{file.Name}' of checkpoint '{set}'";
-            var artifact = new ArtifactRef(file.Name, RegionOf(set), file.Sha256, file.SizeBytes);
-            await Fetching(set, staging.Cached.Put(artifact, path, false, what, cancel));
-            if (file.IsExecutable) FileRights.MakeExecutable(path);
-            if (file.WrittenAt is { } at) File.SetLastWriteTimeUtc(path, DateTime.UnixEpoch.AddTicks(at / 100));
+            Directory.CreateDirectory(Path.GetDirectoryName(path)!);
+            if (!(isLarge && staged.TakeOut(file, path, isSecond: false)))
+            {
+                await DamagedSetException.Watch(set, staged.Fetch(file, set, path, null, cancel));
+            }
+
             var writable = Staging.Inside(folder.Checkpoint, file.Name);
             MakeWay(folder.Checkpoint, Path.GetRelativePath(folder.Checkpoint, writable));
             Directory.CreateDirectory(Path.GetDirectoryName(writable)!);
-            File.Copy(path, writable, overwrite: true);         // its time, too
+
+            // A program with its own folder does not read the other one, so both may have the same files.
+            var isThere = hasOwnFolder ? Native.Link(path, writable) : isLarge && staged.TakeOut(file, writable, true);
+            if (!isThere) File.Copy(path, writable, overwrite: true);
+            var writtenAt = file.WrittenAt is { } at
+                ? DateTime.UnixEpoch.AddTicks(at / 100)
+                : File.GetLastWriteTimeUtc(path);
+            foreach (var copy in (string[])[path, writable])
+            {
+                if (file.IsExecutable) FileRights.MakeExecutable(copy);
+                File.SetLastWriteTimeUtc(copy, writtenAt);
+            }
+
             FileCalls.Name(folder.Restore, file.Name);
             FileCalls.Name(folder.Checkpoint, file.Name);
         }
 
         foreach (var link in merged.Links) MakeWay(folder.Checkpoint, link.Name);
         foreach (var top in new[] { folder.Restore, folder.Checkpoint }) Link(top, merged.Links);
-    }
-
-    private async Task Fetching(string reference, Task fetch)
-    {
-        try
-        {
-            await fetch;
-        }
-        catch (PreparationException lost) when (
-            lost.InnerException is FileNotFoundException or WrongContentException
-                or InvalidDataException { InnerException: WrongContentException })
-        {
-            throw Damaged(reference, lost.Message, lost.InnerException);
-        }
     }
 
     /// <summary>The owner of a damaged set gives up its save, and so does the first member that has saved.</summary>
@@ -164,7 +143,7 @@ internal sealed class CheckpointRestore(
     private async Task BringOutputs(RegionId from, CancellationToken cancel)
     {
         var path = Path.Combine(folder.Path, "earlier-output");
-        foreach (var output in EarlierResults.Read(assignment, folder, region).Outputs.DistinctBy(one => one.Sha256))
+        foreach (var output in EarlierResults.Read(assignment, folder, _region).Outputs.DistinctBy(one => one.Sha256))
         {
             var what = $"output '{output.Name}' of an earlier attempt";
             await staging.Artifacts.Fetch(output.Sha256, from, path, what, cancel);

@@ -11,7 +11,6 @@ using Lepton.Linux;
 using Lepton.Model;
 using Lepton.Scheduling.Estimation;
 using Lepton.Scheduling.StateMachines.Agents;
-using Microsoft.Win32.SafeHandles;
 
 namespace Lepton.Agent.Checkpoints;
 
@@ -24,48 +23,65 @@ internal sealed class CheckpointSender(
     IRegionData data,
     RegionCopies copies,
     DataCache cache,
-    RunMetrics metrics)
+    RunMetrics metrics,
+    TimeProvider clock,
+    IAttemptReports reports)
 {
-    private const int AtATime = 4;
-
     private readonly IRegionData _data = data.For(assignment.Run.Tenant);
     private readonly ConcurrentDictionary<string, (FileState State, ArtifactRef Kept)> _sent = [];
+    private readonly HashSet<string> _overwritten = new(StringComparer.Ordinal);
     private OutputsSoFar? _outputs;
     private CheckpointIndex? _index;
-    private bool _wasOvertaken;
+    private bool _knowsRestored;
 
     /// <summary>The outputs and metrics that came with the restored checkpoint.</summary>
     public EarlierResults Earlier => field ??= EarlierResults.Read(assignment, folder, region);
 
     private Residency? Residency => assignment.Run.Template.Residency;
 
+    /// <summary>Holds a complete set until it is sent.</summary>
+    /// <param name="isFinal">The program has ended, so nothing is overwritten any more.</param>
+    public SetSnapshot Snapshot(
+        CheckpointSet set, DateTimeOffset savedAt, SaveTime? save, TimeSpan? took, bool isFinal) =>
+        new(set, folder, isFinal ? [] : _overwritten)
+        {
+            SavedAt = savedAt,
+            Save = save,
+            Took = took,
+            Removed = assignment.Run.Gang is null ? null : own.Removed(),
+            Progress = set.Parts.All(own.IsRestored) ? Earlier.Progress : ProgressAt(set.WrittenAt ?? savedAt),
+        };
+
+    /// <summary>Whether the program has overwritten a file of the set before it was uploaded.</summary>
+    public bool HasLost(SetSnapshot snapshot) => snapshot.Set.Parts.IntersectBy(snapshot.Overwritten, part => part.Name)
+        .Any(part => _sent.GetValueOrDefault(part.Name).State != part.State);
+
+    /// <summary>Later snapshots copy the files that the program has overwritten during this upload.</summary>
+    public void LearnFrom(SetSnapshot failed) => _overwritten.UnionWith(failed.Overwritten);
+
     /// <exception cref="InvalidDataException">It changed while it was read, or is not what its manifest
     /// says.</exception>
     /// <exception cref="StoreUnavailableException">The region does not take it now.</exception>
     /// <param name="ended">How the program has ended; null while it runs.</param>
-    public async Task<KeptCheckpoint> Send(
-        CheckpointSet set, DateTimeOffset savedAt, AttemptEndCause? ended, CancellationToken cancel)
+    public async Task<KeptCheckpoint> Send(SetSnapshot snapshot, AttemptEndCause? ended, CancellationToken cancel)
     {
+        var (set, began) = (snapshot.Set, clock.GetTimestamp());
         var files = new CheckpointFile[set.Parts.Count];
-        using var held = new HeldFiles(new TaskFolder(folder.Checkpoint, folder.OfTask), set.Parts);
-        var links = CheckpointLinks.Of(set, folder.Checkpoint);
-        var options = new ParallelOptions { MaxDegreeOfParallelism = AtATime, CancellationToken = cancel };
-        await Parallel.ForEachAsync(Enumerable.Range(0, files.Length), options, async (i, c) =>
+        KnowRestored();
+        var changed = _index is null && !assignment.Run.Resumes ? 0
+            : set.Parts.Where(p => _sent.GetValueOrDefault(p.Name).State != p.State).Sum(p => p.State.SizeBytes);
+        var meter = new TransferMeter(
+            TransferKind.CheckpointUpload, clock, progress => reports.Fetches(assignment.Attempt, progress));
+        await meter.Run([.. Enumerable.Range(0, files.Length)], i => set.Parts[i].State.SizeBytes, async (i, one, c) =>
         {
-            var part = set.Parts[i];
-            var kept = await Send(part, held.Files[i], c);
+            var (part, kept) = (set.Parts[i], await Send(snapshot, i, one, c));
             files[i] = new CheckpointFile(part.Name, kept.Sha256, kept.SizeBytes, part.State.WrittenAt)
             {
                 IsExecutable = part.State.IsExecutable,
                 IsInherited = own.IsInherited(part),
             };
-        });
+        }, cancel);
 
-        // A change may be the rest of this set. Twice in a row it is a program that saves faster than its sets travel,
-        // and then the files count as they are held.
-        var wasOvertaken = _wasOvertaken;
-        _wasOvertaken = ended is null && set.Manifest is null && !own.Read().Parts.SequenceEqual(set.Parts);
-        if (_wasOvertaken && !wasOvertaken) throw new InvalidDataException("it changed while it was read");
         var hashes = files.Select(file => file.Sha256).ToList();
         files = [.. files, .. await SendLogs(set.Logs, cancel)];
         if (set.Parts.Count == 0) hashes.AddRange(files.Select(file => file.Sha256));
@@ -79,31 +95,46 @@ internal sealed class CheckpointSender(
         var isAlone = assignment.Run.Gang is null;
         var index = new CheckpointIndex(set.Step, files)
         {
-            Links = links,
-            Removed = isAlone ? null : own.Removed(),
+            Links = snapshot.Links,
+            Removed = snapshot.Removed,
 
             // A set that is sent again keeps its progress, and so its reference.
-            Progress = _index?.Files.SequenceEqual(files) == true ? _index.Progress
-                : set.Parts.All(own.IsRestored) ? Earlier.Progress
-                : ProgressAt(set.WrittenAt ?? savedAt),
+            Progress = _index?.Files.SequenceEqual(files) == true ? _index.Progress : snapshot.Progress,
         };
         var content = Encoding.UTF8.GetBytes(string.Concat(hashes.Distinct().Order(StringComparer.Ordinal)));
         var name = await SendIndex(index, hasOutputs: !(isAlone && ended == AttemptEndCause.Completed), cancel);
-        return new KeptCheckpoint(name, savedAt, set.Step, files.Length, files.Sum(file => file.SizeBytes))
+        var bytes = files.Sum(file => file.SizeBytes);
+        return new KeptCheckpoint(name, snapshot.SavedAt, set.Step, files.Length, bytes)
         {
+            Profile = new(bytes)
+            {
+                ChangedBytes = changed,
+                Save = snapshot.Took,
+                Upload = clock.GetElapsedTime(began),
+                Restore = own.RestoreTime,
+            },
             Content = Convert.ToHexStringLower(SHA256.HashData(content), 0, 8),
         };
     }
 
-    /// <summary>Leaves the files of the newest set that was sent in the node's cache.</summary>
+    /// <summary>Leaves the files that were sent or restored, and are unchanged, in the node's cache.</summary>
     public void KeepOnNode()
     {
+        KnowRestored();
         var local = new LocalCheckpoint(cache, assignment.Run.Tenant, new(folder.Checkpoint, folder.OfTask));
-        foreach (var file in _index?.Files ?? [])
+        if (assignment.Run.Template.CheckpointFolder is not null) folder.RemoveRestored();
+        foreach (var (name, (state, kept)) in _sent) local.Keep(name, state, kept.Sha256);
+    }
+
+    /// <summary>A restored file need not be hashed again.</summary>
+    private void KnowRestored()
+    {
+        foreach (var (name, state, sha256) in _knowsRestored ? [] : own.Hashed)
         {
-            if (!_sent.TryGetValue(file.Name, out var sent)) continue;
-            BackgroundTask.Observe(local.Keep(file.Name, sent.State, sent.Kept.Sha256));
+            _sent[name] = (state, new(name, region, sha256!, state.SizeBytes));
         }
+
+        _knowsRestored = true;
     }
 
     private async Task<string> SendIndex(CheckpointIndex set, bool hasOutputs, CancellationToken cancel)
@@ -164,18 +195,19 @@ internal sealed class CheckpointSender(
         _sent.TryGetValue(part.Name, out var before) && before.State == part.State
         && await Patiently(c => _data.Has(before.Kept.Sha256, Residency, c), cancel) ? before.Kept : null;
 
-    private async Task<ArtifactRef> Send(CheckpointPart part, SafeFileHandle held, CancellationToken cancel)
+    private async Task<ArtifactRef> Send(
+        SetSnapshot snapshot, int index, TransferMeter.FileMeter meter, CancellationToken cancel)
     {
+        var part = snapshot.Set.Parts[index];
         if (await Known(part, cancel) is { } known) return known;
-        var kept = await Patiently(c => copies.Put(part.Name, FileCalls.PathOf(held), c), cancel);
-        if (FileCalls.StateOf(held) != part.State) throw Changed(part);
+        snapshot.RequireUnchanged(index);
+        var kept = await Patiently(c => copies.Put(part.Name, snapshot.PathOf(index), c, meter), cancel);
+        snapshot.RequireUnchanged(index);
         if (part.Sha256 is { } said && !string.Equals(said, kept.Sha256, StringComparison.OrdinalIgnoreCase))
             throw new InvalidDataException($"'{part.Name}' is not what the manifest says it is");
         _sent[part.Name] = (part.State, kept);
         return kept;
     }
-
-    private static InvalidDataException Changed(CheckpointPart part) => new($"'{part.Name}' changed while it was read");
 
     /// <summary>What is sent is what was read, though the task may have written another one meanwhile.</summary>
     private async Task<ArtifactRef> SendText(string name, byte[] content, CancellationToken cancel)
@@ -191,29 +223,4 @@ internal sealed class CheckpointSender(
         cancel,
         static failure => failure is StoreUnavailableException,
         copies.IsInOutage);
-
-    /// <summary>The files of a set, held so that their content stays though their names may go.</summary>
-    private sealed class HeldFiles : IDisposable
-    {
-        public HeldFiles(TaskFolder folder, IReadOnlyList<CheckpointPart> parts)
-        {
-            try
-            {
-                foreach (var part in parts)
-                {
-                    Files.Add(folder.Hold(part.Name, out var state));
-                    if (state != part.State) throw Changed(part);
-                }
-            }
-            catch
-            {
-                Dispose();
-                throw;
-            }
-        }
-
-        public List<SafeFileHandle> Files { get; } = [];
-
-        public void Dispose() => Files.ForEach(static file => file.Dispose());
-    }
 }

@@ -6,6 +6,19 @@ internal sealed record MemberSet(string Reference, CheckpointIndex Index, FileOr
 /// <summary>The content that one shared folder would have after the members of a gang saved these sets.</summary>
 internal sealed record MergedSets(List<(CheckpointFile File, MemberSet From)> Files, List<CheckpointLink> Links)
 {
+    /// <summary>The files that are not behind a link, in the order in which they were written.</summary>
+    public List<(CheckpointFile File, string Set)> Plain()
+    {
+        var linked = Links.Select(link => link.Name).ToHashSet(StringComparer.Ordinal);
+        return
+        [
+            .. from one in Files
+               where !CheckpointLinks.Above(one.File.Name).Any(linked.Contains)
+               orderby one.File.WrittenAt ?? long.MaxValue
+               select (one.File, one.From.Reference),
+        ];
+    }
+
     /// <summary>Of files with one name, the member's own wins, and then that of the lowest rank.</summary>
     /// <param name="sets">In the order of ranks.</param>
     public static MergedSets Of(IReadOnlyList<MemberSet> sets)

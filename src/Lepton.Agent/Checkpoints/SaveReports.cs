@@ -26,10 +26,20 @@ internal sealed partial class SaveReports(AttemptId attempt, AttemptFolder folde
     /// <param name="change">Null if the folder holds the uploaded set again.</param>
     public void Changed(SetEnd? change) => Tell(_told with { Change = change is null ? null : Change ?? change });
 
-    public void Kept(KeptCheckpoint set)
+    public void Completed(CompletedSave save) => reports.SaveCompleted(attempt, save);
+
+    /// <param name="change">The first change of a member's folder after this set.</param>
+    /// <param name="lags">A newer set waits already.</param>
+    public void Kept(KeptCheckpoint set, SetEnd? change, bool lags)
     {
         reports.Saved(attempt, set);
-        Tell(s_nothing);
+        Tell(new(change, lags && _told.Problem == CheckpointProblem.UploadLags ? _told.Problem : default));
+    }
+
+    /// <summary>The program has completed a save while the one before is still being uploaded.</summary>
+    public void Lags()
+    {
+        if (_told.Problem == CheckpointProblem.None) Tell(_told with { Problem = CheckpointProblem.UploadLags });
     }
 
     public void NotKept(CheckpointProblem problem, string why)

@@ -36,6 +36,9 @@ internal sealed class SaveWatch
 
     public DateTimeOffset ChangedAt => _quiet.Since;
 
+    /// <summary>Hears at each pause whether the files that were written belong to the save before.</summary>
+    public Action<bool>? Paused { get; init; }
+
     /// <summary>The first change since the last complete save; null if there is none.</summary>
     public DateTimeOffset? IncompleteSince { get; private set; }
 
@@ -77,7 +80,9 @@ internal sealed class SaveWatch
     {
         if (_writingSince is not { } began) return;
         var written = Writing.ToList();
-        if (Pattern.Take(written) || Save is null || (_wasComplete && written.Count > 0))
+        var repeats = Pattern.Take(written);
+        Paused?.Invoke(!repeats && written.Count > 0);
+        if (repeats || Save is null || (_wasComplete && written.Count > 0))
         {
             Save = new SaveTime(began, began - (Save?.BeganAt ?? _startedAt), IsFirst: Save is null);
         }

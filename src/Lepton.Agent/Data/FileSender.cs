@@ -1,4 +1,3 @@
-using System.Security.Cryptography;
 using Lepton.Contracts;
 using Lepton.Linux;
 using Lepton.Model;
@@ -24,6 +23,8 @@ internal sealed class FileSender(RegionDataClient region)
     /// <summary>The attempt, if the file is an output that is to be published.</summary>
     public AttemptId? OutputOf { get; init; }
 
+    public TransferMeter.FileMeter? Meter { get; init; }
+
     /// <exception cref="IOException">The file cannot be read, or is written to all the time.</exception>
     /// <exception cref="InvalidDataException">The region does not take it.</exception>
     public async Task<StoredArtifact> Send(string path, Residency? residency, CancellationToken cancel)
@@ -42,7 +43,7 @@ internal sealed class FileSender(RegionDataClient region)
                 : await new UploadClient(region, within).Begin(new UploadAsk(size, Name, OutputOf?.ToString()), cancel);
             if (plan is not null && (plan.Id is not null || size >= Huge))
             {
-                var large = new LargeFileSender(region, within);
+                var large = new LargeFileSender(region, within) { Meter = Meter, SendsRanges = plan.TakesRanges };
                 var sent = plan.Id is null
                     ? await large.ToSilo(file, size, await Shrinks(content, cancel), cancel)
                     : await large.ToBucket(plan, file, size, cancel);
@@ -51,7 +52,7 @@ internal sealed class FileSender(RegionDataClient region)
                 throw new InvalidDataException($"what arrived was not the file, {Tries} times");
             }
 
-            var sha256 = Convert.ToHexStringLower(await SHA256.HashDataAsync(content, cancel));
+            var sha256 = await StreamHash.Sha256(content, cancel);
             var isLarge = content.Length >= Large;
             if (isLarge && await region.HasArtifact(sha256, within, cancel))
                 return new StoredArtifact(sha256, content.Length);
@@ -59,7 +60,9 @@ internal sealed class FileSender(RegionDataClient region)
             content.Position = 0;
             try
             {
-                return await region.PutArtifact(sha256, content, within, isPacked, cancel);
+                var stored = await region.PutArtifact(sha256, content, within, isPacked, cancel);
+                Meter?.Moved(size);
+                return stored;
             }
             catch (InvalidDataException) when (isPacked || FileCalls.StateOf(file.SafeFileHandle) != before)
             {

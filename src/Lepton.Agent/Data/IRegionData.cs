@@ -11,6 +11,9 @@ internal interface IRegionData
     /// <summary>The same, for a job of this team: it has what is stored so.</summary>
     IRegionData For(TenantId team) => this;
 
+    /// <summary>The same, for one file of a checkpoint. It may be read from the bucket of another region.</summary>
+    IRegionData For(TransferMeter.FileMeter meter) => this;
+
     /// <summary>Stores a file under its SHA-256, for a job of this residency; null: it may be anywhere.</summary>
     Task<ArtifactRef> Put(string name, string path, Residency? residency, CancellationToken cancel);
 

@@ -67,6 +67,7 @@ internal sealed class RangeReader(
 
         (from, to) = Judge(answer, from, to);
         url.HasWorked = true;
+        using var thread = TransferThread.For(to - from);
         await Receive(answer, from, to, stalled, cancel);
         return true;
     }

@@ -49,7 +49,8 @@ internal sealed class RangedDownload(HttpMessageInvoker? http = null)
     {
         var identity = $"{Boot} {download.Name} {download.Version} {download.Sha256}";
         if (download.AcceptsGzip) identity += " gzip";
-        using var file = new PartFile(download.PartPath ?? path + ".part", download.SizeBytes, RangeBytes, identity);
+        var (part, size) = (download.PartPath ?? path + ".part", download.SizeBytes);
+        using var file = new PartFile(part, size, RangeBytes, identity, made => Native.Allocate(made, size));
         download.Progress?.Invoke(file.FilledBytes);
         using var hash = download.Sha256 is null ? null : IncrementalHash.CreateHash(HashAlgorithmName.SHA256);
         try
@@ -62,7 +63,7 @@ internal sealed class RangedDownload(HttpMessageInvoker? http = null)
                 throw new WrongContentException($"What came as {download.Name} has the hash {got}.");
             }
 
-            file.MoveTo(path);
+            file.Complete(whole => AtomicFile.Commit(whole, path, AtomicFile.Options.NoSync));
         }
         catch (Exception failure) when (failure is DownloadRefusedException or IOException)
         {

@@ -48,14 +48,18 @@ internal sealed class RegionData : IRegionData, IDisposable
     }
 
     /// <summary>On the connections of another one, which closes them.</summary>
-    private RegionData(RegionData all, TenantId team)
+    private RegionData(RegionData all, TenantId? team)
     {
         (_region, _address, _logs) = (all._region, all._address, all._logs);
         (_logHttp, _artifactHttp) = (all._logHttp, all._artifactHttp);
         _artifacts = new RegionDataClient(_artifactHttp, _address) { Team = team };
     }
 
+    private TransferMeter.FileMeter? Meter { get; init; }
+
     public IRegionData For(TenantId team) => new RegionData(this, team);
+
+    public IRegionData For(TransferMeter.FileMeter meter) => new RegionData(this, _artifacts.Team) { Meter = meter };
 
     public Task<ArtifactRef> Put(string name, string path, Residency? residency, CancellationToken cancel) =>
         Send(null, name, path, residency, cancel);
@@ -78,7 +82,8 @@ internal sealed class RegionData : IRegionData, IDisposable
     public async Task Fetch(string sha256, RegionId from, string path, CancellationToken cancel)
     {
         if (File.Exists(path)) return;       // whole, or it would not have this name
-        if (await new BucketReader(new UploadClient(_artifacts), sha256, from).Fetch(path, cancel) is not { } content)
+        var download = new ArtifactDownload(new(_artifacts), _artifactHttp, _address, sha256, from, Meter);
+        if (await download.Fetch(path, cancel) is not { } content)
         {
             if (File.Exists(path)) return;
             throw new FileNotFoundException(
@@ -90,8 +95,9 @@ internal sealed class RegionData : IRegionData, IDisposable
         await using (var file = new FileStream(part, FileMode.Create, FileAccess.ReadWrite, FileShare.Read | FileShare.Delete, 0, FileOptions.Asynchronous))
         {
             await Receive(content, file, cancel);
+            Meter?.Moved(file.Length);
             file.Position = 0;
-            var got = Convert.ToHexStringLower(await SHA256.HashDataAsync(file, cancel));
+            var got = await StreamHash.Sha256(file, cancel);
             if (!string.Equals(got, sha256, StringComparison.OrdinalIgnoreCase))
                 throw new WrongContentException($"What came as artifact {sha256} has the hash {got}.");
         }
@@ -142,7 +148,7 @@ internal sealed class RegionData : IRegionData, IDisposable
     private async Task<ArtifactRef> Send(
         AttemptId? outputOf, string name, string path, Residency? residency, CancellationToken cancel)
     {
-        var sender = new FileSender(_artifacts) { Name = name, OutputOf = outputOf };
+        var sender = new FileSender(_artifacts) { Name = name, OutputOf = outputOf, Meter = Meter };
         var stored = await sender.Send(path, residency, cancel);
         return new ArtifactRef(name, _region, stored.Sha256, stored.SizeBytes);
     }

@@ -1,5 +1,6 @@
 using System.Collections.Concurrent;
 using Lepton.Agent.Attempts;
+using Lepton.Agent.Checkpoints;
 using Lepton.Agent.Keeping;
 using Lepton.Agent.Logs;
 using Lepton.Agent.Pods;
@@ -17,6 +18,7 @@ internal sealed class AttemptHost(
     string stateFolder,
     RunnerSet runners,
     Func<Assignment, AttemptFolder, IRunner, AttemptRun> newRun,
+    CheckpointPrefetches prefetches,
     PodSite? pods,
     Keepers keepers,
     SpareFolders spares,
@@ -30,6 +32,8 @@ internal sealed class AttemptHost(
     private readonly ConcurrentDictionary<AttemptId, AttemptFolder> _folders = [];
     private readonly ConcurrentDictionary<Task, bool> _background = [];
     private readonly Dictionary<AttemptId, DateTimeOffset?> _pausedSince = [];
+
+    public CheckpointPrefetches Prefetches => prefetches;
 
     /// <summary>Does no attempt run that is not over?</summary>
     public bool IsIdle => _runs.Values.All(run => run.IsOver);

@@ -7,6 +7,7 @@ using Lepton.Agent.Runners;
 using Lepton.Agent.Sessions;
 using Lepton.Agent.Stalls;
 using Lepton.Model;
+using Lepton.Scheduling.StateMachines.Tasks;
 using Microsoft.Extensions.Logging;
 
 namespace Lepton.Agent.Lifecycle;
@@ -44,6 +45,8 @@ internal sealed class AttemptRun(
 {
     /// <summary>For sending outputs, where others wait for the capacity or a person wants the end now.</summary>
     private static readonly TimeSpan s_keepInHurry = TimeSpan.FromSeconds(30);
+
+    private static readonly TimeSpan s_releaseAfter = TimeSpan.FromMilliseconds(500);
 
     private readonly Lock _gate = new();
     private readonly CancellationTokenSource _stopped = new();
@@ -199,6 +202,7 @@ internal sealed class AttemptRun(
         try
         {
             folder.SaveEnd(end);
+            checkpoints.End();
             folder.ReleaseTaskPath();
         }
         catch (Exception failure) when (failure is IOException or UnauthorizedAccessException)
@@ -307,6 +311,7 @@ internal sealed class AttemptRun(
 
         var isStopped = _stop is not null;
         var end = await Judged(seen, isStopped, startedAt) with { EndedAt = endedAt };
+        using var release = ReleaseSoon(end);
         if (!_tookTheDisk) outputs.Look(hasNoResults, checkpoints.Earlier);
         if (!_tookTheDisk && MayResume(end.Cause)) checkpoints.FindSavesElsewhere();
         var logBytes = log.Complete(leaving);
@@ -315,6 +320,16 @@ internal sealed class AttemptRun(
         if (!_tookTheDisk) end = await WithResults(end, seen, isStopped, startedAt, hasNoResults);
         return await hooks.Finish(end with { LogBytes = await logBytes });
     }
+
+    /// <summary>Lets others have the devices unless the end follows at once. A failed gang restarts on them.</summary>
+    private ITimer? ReleaseSoon(AttemptEnd end) =>
+        assignment.Devices.IsDefaultOrEmpty || (assignment.Run.Gang is not null && end.IsFailure())
+            ? null
+            : TimeProvider.System.CreateTimer(
+                _ => reports.Released(Attempt, new(end.EndedAt, end.Cause)),
+                null,
+                s_releaseAfter,
+                Timeout.InfiniteTimeSpan);
 
     private async Task<AttemptEnd> Judged(ExecutionEnd seen, bool isStopped, DateTimeOffset startedAt)
     {

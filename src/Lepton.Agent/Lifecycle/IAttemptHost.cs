@@ -1,4 +1,5 @@
 using Lepton.Agent.Attempts;
+using Lepton.Agent.Checkpoints;
 using Lepton.Model;
 
 namespace Lepton.Agent.Lifecycle;
@@ -6,6 +7,9 @@ namespace Lepton.Agent.Lifecycle;
 /// <summary>Runs attempts; what becomes of them goes to <see cref="IAttemptReports"/>. No call waits.</summary>
 internal interface IAttemptHost
 {
+    /// <summary>Null if the host runs no programs.</summary>
+    CheckpointPrefetches? Prefetches => null;
+
     void Start(Assignment assignment);
 
     /// <summary>Asks an attempt to end with this cause; null grace = at once.</summary>

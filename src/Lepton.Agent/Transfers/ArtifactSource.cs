@@ -12,6 +12,8 @@ internal sealed class ArtifactSource(IRegionData data, TimeSpan limit)
     /// <summary>An artifact that arrives with a wrong hash this often is damaged at its source.</summary>
     private const int WrongContents = 3;
 
+    public ArtifactSource For(TransferMeter.FileMeter meter) => new(data.For(meter), limit);
+
     /// <param name="what">Names the file in the message of a failure.</param>
     public async Task Fetch(string sha256, RegionId from, string path, string what, CancellationToken cancel)
     {

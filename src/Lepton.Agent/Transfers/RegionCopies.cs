@@ -1,4 +1,3 @@
-using System.Security.Cryptography;
 using Lepton.Agent.Data;
 using Lepton.Agent.Disks;
 using Lepton.Agent.Keeping;
@@ -22,10 +21,11 @@ internal sealed class RegionCopies(
 
     /// <exception cref="StoreUnavailableException">The region does not take it now.</exception>
     /// <exception cref="InvalidDataException">It never will.</exception>
-    public async Task<ArtifactRef> Put(string name, string path, CancellationToken cancel)
+    public async Task<ArtifactRef> Put(
+        string name, string path, CancellationToken cancel, TransferMeter.FileMeter? meter = null)
     {
         if (sharedDisk is { } disk) await RequireRoom(disk, path, cancel);
-        return await _data.Put(name, path, Residency, cancel);
+        return await (meter is null ? _data : _data.For(meter)).Put(name, path, Residency, cancel);
     }
 
     /// <summary>Brings an output of an attempt that has done its work, so that it may be published.</summary>
@@ -39,7 +39,7 @@ internal sealed class RegionCopies(
         await using var file = new FileStream(FileCalls.OpenToRead(path), FileAccess.Read, bufferSize: 0);
         if (disk.HasRoomFor(file.Length)) return;
         // What the region has already takes no room.
-        var sha256 = Convert.ToHexStringLower(await SHA256.HashDataAsync(file, cancel));
+        var sha256 = await StreamHash.Sha256(file, cancel);
         if (await _data.Has(sha256, Residency, cancel)) return;
         throw disk.WhyNever(assignment.Attempt, file.Length) is { } never
             ? new InvalidDataException(never)

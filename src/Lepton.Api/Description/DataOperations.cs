@@ -53,7 +53,10 @@ internal sealed partial class DataOperations(OpenApiDocument document)
         Header(get, "Lepton-Region", "The region that asks for a copy of its own.");
         Header(get, "Lepton-Direct", "An artifact in a bucket is answered with this header, a url and sizeBytes.");
         Answer(get, 200, "The content, compressed if the caller accepts br or gzip and that pays.", Binary, Bytes);
-        Answer(get, 206, "The requested range, not compressed.", Binary, Bytes);
+        Query(get, "ranges", Flag, "The caller checks the hash, and asks for a large artifact in ranges.");
+        Query(get, "anyBucket", Flag, "With Lepton-Direct, a url of another region's bucket will do.");
+        Answer(get, 204, "With ranges: the artifact is large, and the header Lepton-Size has its size.");
+        Answer(get, 206, "The requested range. It is compressed only with ranges.", Binary, Bytes);
         get.Responses!["416"] = Error("Range Not Satisfiable", hasBody: true);
 
         var put = Add(HttpMethod.Put, Artifact, "PutArtifact", "Upload an artifact");
@@ -143,12 +146,19 @@ internal sealed partial class DataOperations(OpenApiDocument document)
 
         var begin = Add(HttpMethod.Post, "/data/uploads", "BeginUpload", "Begin a node's upload to a bucket");
         begin.RequestBody = Body(Json, ObjectOf(("sizeBytes", LongInteger), ("name", Text), ("attempt?", Text)));
-        var plan = ObjectOf(("id?", Text), ("isOutput", Flag));
+        var plan = ObjectOf(("id?", Text), ("isOutput", Flag), ("takesRanges?", Flag));
         Answer(begin, 200, "The upload. Without an id, the file goes through the silo.", Json, plan);
 
         var part = Add(HttpMethod.Post, $"{Upload}/parts", "SignUploadPart", "Sign a part of an upload");
         part.RequestBody = Body(Json, ObjectOf(("number", Integer), ("md5", Text)));
         Answer(part, 200, "Where to PUT the part.", Json, ObjectOf(("url", Text), ("sizeBytes", LongInteger)));
+
+        var range = Add(HttpMethod.Post, $"{Upload}/ranges", "UploadRange", "Upload a range of a large artifact");
+        Query(range, "size", LongInteger, "The size of the whole file.").Required = true;
+        Query(range, "offset", LongInteger, "Where the body belongs. Without it, the answer tells what is missing.");
+        range.RequestBody = Body(Binary, Bytes);
+        var state = ObjectOf(("missing", ListOf(LongInteger)), ("stored?", stored));
+        Answer(range, 200, "The offsets at which ranges of 8 MiB continue, or the stored artifact.", Json, state);
 
         var complete = Add(HttpMethod.Post, Upload, "CompleteUpload", "Complete an upload");
         var proof = ObjectOf(("state", ListOf(LongInteger)), ("tail", Text));

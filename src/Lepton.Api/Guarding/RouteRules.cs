@@ -160,6 +160,7 @@ internal static class RouteRules
         POST    data/uploads/{id}                                   machine
         DELETE  data/uploads/{id}                                   machine
         POST    data/uploads/{id}/parts                             machine
+        POST    data/uploads/{id}/ranges                            machine
         POST    data/teams/{team}/artifacts                         machine
         POST    data/teams/{team}/inputs                            machine
         POST    data/inputs/{job}/{index:int}/{attempt:int}         machine

@@ -146,7 +146,9 @@ internal static class StatusCommand
     private static void ShowProgress(CommandContext context, WorkProgress? progress, bool hasEnded)
     {
         if (progress is null) return;
-        context.Print.Line($"progress: {ProgressWords.Line(progress, context.Now, hasEnded)}");
+        var line = ProgressWords.Line(progress, context.Now, hasEnded);
+        if (line.Length > 0) context.Print.Line($"progress: {line}");
+        if (progress.CheckpointTransfer is { } transfer) context.Print.Line(ProgressWords.Line(transfer));
     }
 
     private static void ShowDevices(CommandContext context, TaskDetail task)
@@ -198,6 +200,7 @@ internal static class StatusCommand
         if (counts is { Retried: > 0 } || (counts is not null && job.EndedAt is null))
             context.Print.Line(whose + Watch.Said([job.HasMap() ? counts with { SecondsLeft = null } : counts]));
         if (job.Progress?.Step is not null) ShowProgress(context, job.Progress, hasEnded: false);
+        else if (job.Progress?.CheckpointTransfer is { } transfer) context.Print.Line(ProgressWords.Line(transfer));
         if (job.RetryOf is { } earlier) context.Print.Line($"runs {earlier} again");
         if (job.Groups.Any(g => g.Map is null)) context.Print.Table(Grids.Of(job.Groups.Where(g => g.Map is null)));
         if (job.HasMap()) context.Print.Table(MapWords.Table(job.Groups));

@@ -47,7 +47,7 @@ internal static class GoodputLines
         Print("", $"advised checkpoint interval{group}: {Span(advice.IntervalSeconds)}{current}");
         Print("  ", $"for a failure every {Span(advice.SecondsBetweenFailures)} "
             + $"({(advice.FailuresObserved ? "observed" : "assumed")}) and {Span(advice.SaveSeconds)} to save "
-            + "(estimated)");
+            + (advice.SaveMeasured == true ? "(measured)" : "(estimated)"));
 
         void Print(string indent, string text)
         {

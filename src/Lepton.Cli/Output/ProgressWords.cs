@@ -25,6 +25,16 @@ internal static class ProgressWords
         return string.Join(", ", parts.OfType<string>());
     }
 
+    /// <summary>"checkpoint upload: 1.2 GiB of 2 GiB, 95 MiB/s, 8s left".</summary>
+    public static string Line(CheckpointTransfer transfer)
+    {
+        var (done, all) = (transfer.Bytes, transfer.TotalBytes);
+        var rest = transfer.BytesPerSecond is >= 1024 and var rate
+            ? $", {Words.Bytes((long)rate)}/s, {Words.Span(TimeSpan.FromSeconds((all - done) / rate))} left"
+            : "";
+        return $"checkpoint {transfer.Direction.ToLowerInvariant()}: {Words.Bytes(done)} of {Words.Bytes(all)}{rest}";
+    }
+
     /// <summary>The cells PROGRESS, RATE and LEFT.</summary>
     public static string?[] Cells(WorkProgress? progress, DateTimeOffset now) =>
         progress is null ? new string?[3] : [Done(progress), Rate(progress, "/s", "s/step"), Left(progress, now)];

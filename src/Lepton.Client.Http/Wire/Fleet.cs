@@ -122,6 +122,9 @@ public sealed record RegionLink
     /// <summary>From a beat to its answer, of late; absent: none was answered.</summary>
     public double? RoundTripMs { get; init; }
 
+    /// <summary>The measured rate of checkpoints on their way there; absent before the first large one.</summary>
+    public double? MegabitPerSecond { get; init; }
+
     /// <summary>Since the other region was last heard of; absent: never.</summary>
     public double? AgeSeconds { get; init; }
 

@@ -64,6 +64,9 @@ public sealed record CheckpointAdvice
     /// <summary>The time that one save takes, estimated from the checkpoint's size.</summary>
     public required double SaveSeconds { get; init; }
 
+    /// <summary>True if the time to save was measured, and not estimated from the size.</summary>
+    public bool? SaveMeasured { get; init; }
+
     public required double SecondsBetweenFailures { get; init; }
 
     /// <summary>False if the group has had no failure, so that a typical rate of node faults is assumed.</summary>

@@ -23,4 +23,23 @@ public sealed record WorkProgress
 
     /// <summary>The time of its last progress while it is stalled. A job is stalled if one of its tasks is.</summary>
     public DateTimeOffset? StalledSince { get; init; }
+
+    /// <summary>Absent unless a large checkpoint is being transferred.</summary>
+    public CheckpointTransfer? CheckpointTransfer { get; init; }
+}
+
+/// <summary>How far the transfer of a checkpoint is.</summary>
+public sealed record CheckpointTransfer
+{
+    /// <summary><c>Upload</c> from the node that wrote it, or <c>Download</c> to the one that resumes.</summary>
+    public required string Direction { get; init; }
+
+    /// <summary>The bytes that have arrived, or were there before.</summary>
+    public required long Bytes { get; init; }
+
+    /// <summary>The size of the checkpoint.</summary>
+    public required long TotalBytes { get; init; }
+
+    /// <summary>The recent rate; absent while nothing arrives.</summary>
+    public double? BytesPerSecond { get; init; }
 }

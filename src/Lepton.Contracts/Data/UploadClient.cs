@@ -48,25 +48,42 @@ internal sealed class UploadClient(RegionDataClient region, ImmutableArray<Regio
         return Post(UploadRoutes.Unnamed, body, DataJson.Default.StoredArtifact, cancel);
     }
 
-    /// <summary>Gives an artifact's content or its place in a bucket; neither if no region has it.</summary>
-    public async Task<(Stream? Content, SignedObject? Place)> Open(
-        string sha256, RegionId from, bool isDoubted, CancellationToken cancel)
+    public Task<RangeUpload> Ranges(string id, long size, CancellationToken cancel) =>
+        Post(RangesPath(id, size), new ByteArrayContent([]), UploadJson.Default.RangeUpload, cancel);
+
+    /// <summary>Sends the rest of one range, which begins at this offset.</summary>
+    public Task PutRange(string id, long size, long offset, Stream content, bool isPacked, CancellationToken cancel)
     {
-        var path = $"{DataRoutes.ArtifactPath(sha256)}?from={Uri.EscapeDataString(from.Value)}";
+        HttpContent body = isPacked ? new PackedContent(content) : new StreamContent(content, 256 << 10);
+        var path = FormattableString.Invariant($"{RangesPath(id, size)}&offset={offset}");
+        return Post(path, body, UploadJson.Default.RangeUpload, cancel);
+    }
+
+    public static string PathOf(string sha256, RegionId from) =>
+        $"{DataRoutes.ArtifactPath(sha256)}?from={Uri.EscapeDataString(from.Value)}&{RangeRoutes.InRanges}";
+
+    public async Task<ArtifactAnswer> Open(
+        string sha256, RegionId from, bool isDoubted, bool takesAnyBucket, CancellationToken cancel)
+    {
+        var path = PathOf(sha256, from) + (takesAnyBucket ? $"&{RangeRoutes.AnyBucket}" : "");
         var direct = (UploadRoutes.DirectHeader, isDoubted ? UploadRoutes.Doubted : "yes");
         var answer = await region.Send(HttpMethod.Get, path, null, cancel, allowMissing: true, direct);
         var isPlace = answer.Headers.Contains(UploadRoutes.DirectHeader);
-        if (!isPlace && answer.StatusCode != HttpStatusCode.NotFound)
+        var isRemote = answer.Headers.Contains(RangeRoutes.RemoteHeader);
+        if (!isPlace && answer.StatusCode == HttpStatusCode.OK)
         {
-            return (await answer.Content.ReadAsStreamAsync(cancel), null);
+            return new(await answer.Content.ReadAsStreamAsync(cancel), null, null, isRemote);
         }
 
         using (answer)
         {
-            if (!isPlace) return default;
-            return (null, await RegionDataClient.Body(answer, UploadJson.Default.SignedObject, cancel));
+            var place = isPlace ? await RegionDataClient.Body(answer, UploadJson.Default.SignedObject, cancel) : null;
+            return new(null, place, RangeRoutes.SizeIn(answer), isRemote);
         }
     }
+
+    private static string RangesPath(string id, long size) =>
+        FormattableString.Invariant($"{UploadRoutes.Uploads}/{id}/ranges?size={size}");
 
     private static ByteArrayContent Json<T>(T value, JsonTypeInfo<T> type) =>
         new(JsonSerializer.SerializeToUtf8Bytes(value, type));

@@ -25,7 +25,8 @@ internal sealed record UploadAsk(long SizeBytes, string Name, string? Attempt);
 
 /// <param name="Id">Null: the file goes through the silo.</param>
 /// <param name="IsOutput">It goes to the task's own store, even if the region has the content.</param>
-internal sealed record UploadPlan(string? Id, bool IsOutput = false);
+/// <param name="TakesRanges">The silo takes the file by <see cref="RangeRoutes.Upload"/>.</param>
+internal sealed record UploadPlan(string? Id, bool IsOutput = false, bool TakesRanges = false);
 
 internal sealed record PartAsk(int Number, string Md5);
 
@@ -43,4 +44,5 @@ internal sealed record UploadEnd(ContentProof Proof, string[] Tags);
 [JsonSerializable(typeof(PartAsk))]
 [JsonSerializable(typeof(SignedObject))]
 [JsonSerializable(typeof(UploadEnd))]
+[JsonSerializable(typeof(RangeUpload))]
 internal sealed partial class UploadJson : JsonSerializerContext;

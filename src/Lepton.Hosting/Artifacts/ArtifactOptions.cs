@@ -6,8 +6,8 @@ public sealed class ArtifactOptions
     /// <summary>Data folder of the region; artifacts lie in <c>artifacts/</c> under it. No default.</summary>
     public string Root { get; set; } = "";
 
-    /// <summary>Largest artifact in bytes; a larger one is refused. Default 64 GiB; at least 1.</summary>
-    public long MaxArtifactBytes { get; set; } = 64L << 30;
+    /// <summary>Largest artifact in bytes; a larger one is refused. Default 1 TiB; at least 1.</summary>
+    public long MaxArtifactBytes { get; set; } = 1L << 40;
 
     /// <summary>Tries in a row that bring not one byte before a fetch gives up. Default 5; 1 to 100.</summary>
     public int FetchTries { get; set; } = 5;
@@ -20,6 +20,9 @@ public sealed class ArtifactOptions
 
     /// <summary>Other processes keep artifacts there too: what they are just writing is left alone. Default false.</summary>
     public bool IsShared { get; set; }
+
+    /// <summary>The most Mbit/s that are sent to a region, by its name.</summary>
+    internal Dictionary<string, double> LinkLimits { get; init; } = [];
 
     /// <summary>Every error in these options; empty = fine.</summary>
     public IReadOnlyList<string> Errors()

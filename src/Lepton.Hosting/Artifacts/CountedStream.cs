@@ -1,7 +1,7 @@
 namespace Lepton.Hosting;
 
 /// <summary>Tells how many bytes are read from a stream, which it owns.</summary>
-internal sealed class CountedStream(Stream inner, Action<int> count) : Stream
+internal class CountedStream(Stream inner, Action<int> count) : Stream
 {
     public override bool CanRead => true;
 

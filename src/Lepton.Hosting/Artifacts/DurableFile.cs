@@ -20,10 +20,11 @@ internal static partial class DurableFile
     }
 
     /// <summary>Lets the disk begin with what was written from an offset on, so that the last sync is short.</summary>
-    public static void StartWriting(FileStream file, long from)
+    public static void StartWriting(FileStream file, long from, long count = 0)
     {
         const uint Write = 2;
-        if (OperatingSystem.IsLinux()) _ = SyncFileRange((int)file.SafeFileHandle.DangerousGetHandle(), from, 0, Write);
+        if (!OperatingSystem.IsLinux()) return;
+        _ = SyncFileRange((int)file.SafeFileHandle.DangerousGetHandle(), from, count, Write);
     }
 
     /// <summary>Frees the cached pages before an offset that have reached the disk.</summary>

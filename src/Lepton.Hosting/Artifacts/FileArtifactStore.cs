@@ -10,8 +10,6 @@ namespace Lepton.Hosting;
 /// </summary>
 public sealed class FileArtifactStore : IArtifactStore, IHasRegionArtifacts, IDisposable
 {
-    private readonly ArtifactDownloads _downloads;
-
     /// <exception cref="ArgumentException">Options out of range; the message lists every error.</exception>
     /// <exception cref="StoreUnavailableException">The folder cannot be made.</exception>
     public FileArtifactStore(
@@ -21,7 +19,7 @@ public sealed class FileArtifactStore : IArtifactStore, IHasRegionArtifacts, IDi
     }
 
     internal FileArtifactStore(RegionArtifacts local, RegionDirectory regions, HttpArtifactFetcher fetcher) =>
-        (Local, _downloads) = (local, new ArtifactDownloads(local, regions, fetcher));
+        (Local, Downloads) = (local, new ArtifactDownloads(local, regions, fetcher));
 
     /// <summary>Size of everything kept, in bytes.</summary>
     public long TotalBytes => Local.TotalBytes;
@@ -29,6 +27,8 @@ public sealed class FileArtifactStore : IArtifactStore, IHasRegionArtifacts, IDi
     RegionArtifacts IHasRegionArtifacts.Local => Local;
 
     internal RegionArtifacts Local { get; }
+
+    internal ArtifactDownloads Downloads { get; }
 
     public Task<(string Sha256, long SizeBytes)> Put(
         Stream content, string? expectedSha256, CancellationToken cancel) =>
@@ -40,7 +40,8 @@ public sealed class FileArtifactStore : IArtifactStore, IHasRegionArtifacts, IDi
 
     public Task<Stream?> Open(string sha256, CancellationToken cancel) => Local.Open(sha256, cancel);
 
-    public Task<Stream> Fetch(ArtifactRef artifact, CancellationToken cancel) => _downloads.Fetch(artifact, cancel);
+    public Task<Stream> Fetch(ArtifactRef artifact, CancellationToken cancel) =>
+        Downloads.Fetch(artifact, false, cancel);
 
     public void NoteCheckpoint(string sha256) =>
         Local.NoteCheckpoint(sha256, CancellationToken.None).AsTask().GetAwaiter().GetResult();
@@ -54,7 +55,7 @@ public sealed class FileArtifactStore : IArtifactStore, IHasRegionArtifacts, IDi
 
     public void Dispose()
     {
-        _downloads.Dispose();
+        Downloads.Dispose();
         Local.Dispose();
     }
 }

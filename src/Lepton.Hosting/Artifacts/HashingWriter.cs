@@ -12,15 +12,13 @@ internal sealed class HashingWriter(IBlobStore blobs, long limit, Action<int>? c
 
     public long Length { get; private set; }
 
+    public static InvalidDataException TooLarge(long limit) =>
+        new($"The content is larger than {limit} bytes. Split it, or raise Artifacts.MaxArtifactBytes.");
+
     /// <exception cref="InvalidDataException">Larger than the limit.</exception>
     public async ValueTask Write(ReadOnlyMemory<byte> bytes, CancellationToken cancel)
     {
-        if (Length + bytes.Length > limit)
-        {
-            throw new InvalidDataException(
-                $"The content is larger than {limit} bytes. Split it, or raise Artifacts.MaxArtifactBytes.");
-        }
-
+        if (Length + bytes.Length > limit) throw TooLarge(limit);
         var writing = _upload.Write(bytes, cancel);
         _hash.AppendData(bytes.Span);
         await writing;

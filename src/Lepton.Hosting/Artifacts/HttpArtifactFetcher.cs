@@ -1,3 +1,4 @@
+using System.Buffers;
 using System.Collections.Immutable;
 using System.Net;
 using System.Net.Http.Headers;
@@ -15,6 +16,9 @@ public sealed class HttpArtifactFetcher : IDisposable
 {
     private const int BufferBytes = 128 << 10;
     private const int LongestPauseFactor = 16;
+
+    /// <summary>One connection carries about 50 MB/s at 80 ms, so these fill 10 Gbit/s.</summary>
+    private const int RangesAtOnce = 32;
 
     private readonly ArtifactOptions _options;
     private readonly TimeProvider _time;
@@ -47,29 +51,117 @@ public sealed class HttpArtifactFetcher : IDisposable
     public void Dispose() => _http.Dispose();
 
     /// <summary>Fills <paramref name="target"/> with the artifact. Returns what the other region notes of it.</summary>
+    /// <param name="takesRanges">Of a large artifact only the size is returned, and nothing is written.</param>
     /// <exception cref="InvalidDataException">It is not what was asked for, or may not be in the region that asks.</exception>
-    internal async Task<ArtifactNotes> Download(
-        ArtifactRef artifact, Uri region, RegionId self, HashingWriter target, CancellationToken cancel,
-        bool isPatient = true)
+    internal async Task<(ArtifactNotes Notes, long? LargeBytes)> Download(
+        ArtifactRef artifact, Uri region, RegionId self, HashingWriter target, bool takesRanges, bool isPatient,
+        CancellationToken cancel)
     {
-        ArtifactNotes notes;
-        var source = new Uri(region, DataRoutes.ArtifactPath(artifact.Sha256));
-        var failures = 0;
+        var source = new Source(artifact, new Uri(region, DataRoutes.ArtifactPath(artifact.Sha256)), self);
+        (ArtifactNotes Notes, long? LargeBytes) found = default;
+        await Repeat(source, () => target.Length, isPatient, Continue, cancel);
+        if (found.LargeBytes is null) RequireHash(artifact, region, target.Hash(), target.Length);
+        return found;
+
+        // One connection brings the rest, or breaks.
+        Task Continue() => Request(
+            source,
+            target.Length > 0 ? new(target.Length, null) : null,
+            takesRanges && target.Length == 0,
+            async (answer, notes, read) =>
+            {
+                found = (notes, RangeRoutes.SizeIn(answer));
+                if (answer.StatusCode == HttpStatusCode.RequestedRangeNotSatisfiable)
+                {
+                    // Maybe it broke after the last byte. Who asks by hash alone does not know the size.
+                    if (target.Length == (answer.Content.Headers.ContentRange?.Length ?? artifact.SizeBytes)) return;
+                }
+
+                Check(answer, source.Address, artifact);
+                if (target.Length > 0 && !ContinuesAt(answer, target.Length)) await target.Restart();
+                using var buffer = MemoryPool<byte>.Shared.Rent(BufferBytes);
+                while (await read(buffer.Memory) is var count and > 0)
+                {
+                    await target.Write(buffer.Memory[..count], cancel);
+                }
+            },
+            cancel);
+    }
+
+    /// <summary>Downloads what a large artifact lacks, over many connections.</summary>
+    internal Task Download(ArtifactRef artifact, Uri region, RegionId self, IncomingFile file, CancellationToken cancel)
+    {
+        var source = new Source(artifact, new Uri(region, DataRoutes.ArtifactPath(artifact.Sha256)), self);
+        var options = new ParallelOptions { MaxDegreeOfParallelism = RangesAtOnce, CancellationToken = cancel };
+        return Parallel.ForEachAsync(file.Missing, options, async (offset, stop) =>
+            await Repeat(source, () => file.RestAt(offset).From, true, () => Continue(offset, stop), stop));
+
+        Task Continue(long offset, CancellationToken stop)
+        {
+            var (from, to) = file.RestAt(offset);
+            return Request(source, new(from, to - 1), true, Fill, stop);
+
+            async Task Fill(HttpResponseMessage answer, ArtifactNotes notes, Func<Memory<byte>, Task<int>> read)
+            {
+                Check(answer, source.Address, artifact);
+                if (ContinuesAt(answer, from)) await file.Fill(from, read);
+                if (file.RestAt(offset).From < to) throw new BrokenTransferException("A range is incomplete.", null);
+            }
+        }
+    }
+
+    /// <summary>Asks a region for a signed URL of its bucket; null if it gives none, for whatever reason.</summary>
+    internal async Task<SignedObject?> Sign(string sha256, Uri region, RegionId self, CancellationToken cancel)
+    {
+        using var request = new HttpRequestMessage(HttpMethod.Get, new Uri(region, DataRoutes.ArtifactPath(sha256)));
+        request.Headers.Add(DataRoutes.RegionHeader, self.Value);
+        request.Headers.Add(UploadRoutes.DirectHeader, "yes");
+        request.Headers.Range = new RangeHeaderValue(0, 0);
+        using var limit = CancellationTokenSource.CreateLinkedTokenSource(cancel);
+        limit.CancelAfter(_options.FetchStall);
+        try
+        {
+            using var answer = await _http.SendAsync(request, HttpCompletionOption.ResponseHeadersRead, limit.Token);
+            return answer.Headers.Contains(UploadRoutes.DirectHeader)
+                ? await RegionDataClient.Body(answer, UploadJson.Default.SignedObject, limit.Token)
+                : null;
+        }
+        catch (Exception e) when (e is HttpRequestException or OperationCanceledException or StoreUnavailableException)
+        {
+            cancel.ThrowIfCancellationRequested();
+            return null;
+        }
+    }
+
+    internal static void RequireHash(ArtifactRef artifact, Uri region, string hash, long bytes)
+    {
+        if (hash == artifact.Sha256) return;
+        throw new InvalidDataException(
+            $"{region} sent {bytes} bytes with SHA-256 {hash}, expected was {artifact.Sha256}. The copy "
+            + $"was removed here. The file in region {artifact.Region} may be damaged. "
+            + "Rerun the task that produces it.",
+            new WrongContentException($"Its hash is {hash}."));
+    }
+
+    private async Task Repeat(
+        Source source, Func<long> arrived, bool isPatient, Func<Task> request, CancellationToken cancel)
+    {
+        var (failures, artifact) = (0, source.Artifact);
         while (true)
         {
-            var before = target.Length;
+            var before = arrived();
             try
             {
-                notes = await Continue(source, artifact, self, target, cancel);
-                break;
+                await request();
+                return;
             }
             catch (Exception e) when (e is BrokenTransferException || (e is OperationCanceledException && !cancel.IsCancellationRequested))
             {
-                failures = target.Length > before ? 1 : failures + 1;
-                if (failures >= _options.FetchTries || (!isPatient && target.Length == 0))
+                failures = arrived() > before ? 1 : failures + 1;
+                if (failures >= _options.FetchTries || (!isPatient && arrived() == 0))
                 {
                     throw new StoreUnavailableException(
-                        $"Artifact '{artifact.Name}' does not come from {source}: {target.Length} bytes after "
+                        $"Artifact '{artifact.Name}' does not come from {source.Address}: {arrived()} bytes after "
                         + $"{failures} tries without progress. {e.Message.TrimEnd('.')}. "
                         + $"Region {artifact.Region} may be down or unreachable. Try again later.",
                         false,
@@ -80,17 +172,6 @@ public sealed class HttpArtifactFetcher : IDisposable
             var backoff = new Backoff(_options.FetchPause, _options.FetchPause * LongestPauseFactor);
             await Task.Delay(backoff.Pause(failures - 1), _time, cancel);
         }
-
-        if (target.Hash() is var hash && hash != artifact.Sha256)
-        {
-            throw new InvalidDataException(
-                $"{source} sent {target.Length} bytes with SHA-256 {hash}, expected was {artifact.Sha256}. The copy "
-                + $"was removed here. The file in region {artifact.Region} may be damaged. "
-                + "Rerun the task that produces it.",
-                new WrongContentException($"Its hash is {hash}."));
-        }
-
-        return notes;
     }
 
     private static SocketsHttpHandler NewHandler()
@@ -103,40 +184,35 @@ public sealed class HttpArtifactFetcher : IDisposable
         return handler;
     }
 
-    /// <summary>One connection: from where the file ends now to the end, or to where it breaks.</summary>
-    private async Task<ArtifactNotes> Continue(
-        Uri source, ArtifactRef artifact, RegionId self, HashingWriter target, CancellationToken cancel)
+    /// <summary>Makes one request, which ends when nothing has arrived for a while.</summary>
+    private async Task Request(
+        Source source, RangeHeaderValue? range, bool takesRanges, Receive receive, CancellationToken cancel)
     {
-        using var request = new HttpRequestMessage(HttpMethod.Get, source);
+        var (artifact, address, self) = source;
+        using var request = new HttpRequestMessage(
+            HttpMethod.Get, takesRanges ? new Uri(address, $"?{RangeRoutes.InRanges}") : address);
         request.Headers.Add(DataRoutes.RegionHeader, self.Value);
-        if (target.Length > 0) request.Headers.Range = new RangeHeaderValue(target.Length, null);
+        request.Headers.Range = range;
         using var stall = CancellationTokenSource.CreateLinkedTokenSource(cancel);
-        using var timer = _time.CreateTimer(_ => stall.Cancel(), null, _options.FetchStall, Timeout.InfiniteTimeSpan);
+        await using var timer =
+            _time.CreateTimer(_ => stall.Cancel(), null, _options.FetchStall, Timeout.InfiniteTimeSpan);
         using var answer = await Network(() => _http.SendAsync(request, HttpCompletionOption.ResponseHeadersRead, stall.Token));
         var within = WithinNotes.Of(Said(answer, DataRoutes.WithinHeader));
         var notes = new ArtifactNotes(within, TeamNotes.Of(Said(answer, DataRoutes.TeamHeader)));
         if (answer is { StatusCode: HttpStatusCode.Forbidden, Headers.RetryAfter: not null })
             throw new BrokenTransferException($"The certificate of {self} has expired and is not renewed yet.", null);
-        if (answer.StatusCode == HttpStatusCode.Forbidden || !(within.IsDefault || within.Contains(self))) throw Forbidden(artifact, within, self);
-        if (answer.StatusCode == HttpStatusCode.RequestedRangeNotSatisfiable)
+        if (!(within.IsDefault || within.Contains(self))) throw Forbidden(artifact, within, self);
+        if (answer.StatusCode == HttpStatusCode.Forbidden)
         {
-            // Maybe it broke after the last byte. Who asks by hash alone does not know the size: the answer tells it.
-            var size = answer.Content.Headers.ContentRange?.Length ?? artifact.SizeBytes;
-            if (target.Length == size) return notes;
+            throw new BrokenTransferException("The answer was 403. Check the address and any proxy before it.", null);
         }
-
-        Check(answer, source, artifact);
-        if (target.Length > 0 && !ContinuesAt(answer, target.Length)) await target.Restart();
 
         await using var body = await Network(() => answer.Content.ReadAsStreamAsync(stall.Token));
-        var buffer = new byte[BufferBytes];
-        while (await Network(() => body.ReadAsync(buffer, stall.Token).AsTask()) is var count and > 0)
+        await receive(answer, notes, buffer =>
         {
-            await target.Write(buffer.AsMemory(0, count), cancel);
             timer.Change(_options.FetchStall, Timeout.InfiniteTimeSpan);
-        }
-
-        return notes;
+            return Network(() => body.ReadAsync(buffer, stall.Token).AsTask());
+        });
     }
 
     private static string? Said(HttpResponseMessage answer, string header) =>
@@ -144,7 +220,7 @@ public sealed class HttpArtifactFetcher : IDisposable
 
     private static InvalidDataException Forbidden(ArtifactRef artifact, ImmutableArray<RegionId> within, RegionId self) => new(
         $"Artifact '{artifact.Name}' ({artifact.Sha256}) of region {artifact.Region} may be in "
-        + $"{(within.IsDefault ? "other regions" : WithinNotes.Words(within))} only, not in {self}. "
+        + $"{WithinNotes.Words(within)} only, not in {self}. "
         + "Run the task that reads it in a region of that residency (placement.residency).");
 
     private static void Check(HttpResponseMessage answer, Uri source, ArtifactRef artifact)
@@ -178,6 +254,10 @@ public sealed class HttpArtifactFetcher : IDisposable
             throw new BrokenTransferException(e.Message, e);      // InvalidDataException: compressed bytes that break off
         }
     }
+
+    private delegate Task Receive(HttpResponseMessage answer, ArtifactNotes notes, Func<Memory<byte>, Task<int>> read);
+
+    private sealed record Source(ArtifactRef Artifact, Uri Address, RegionId Self);
 
     /// <summary>The way broke, not the content: worth another try.</summary>
     private sealed class BrokenTransferException(string message, Exception? inner) : Exception(message, inner);

@@ -29,12 +29,20 @@ internal sealed class RegionArtifacts : IDisposable
     public RegionArtifacts(IBlobStore blobs, ArtifactOptions options, RegionDirectory regions, TimeProvider time)
     {
         (_blobs, _maxBytes, _self, _time) = (blobs, options.MaxArtifactBytes, regions.Self, time);
+        Incoming = blobs.Folder is { } folder ? new(folder, this, options, time) : null;
+        LinkLimits = options.LinkLimits.ToDictionary(link => link.Key, link => new LinkLimit(link.Value, time));
         _totalBytes = blobs.List(CancellationToken.None).ToBlockingEnumerable().Sum(blob => blob.KeptBytes);
         _meter.CreateObservableGauge(
             "lepton.artifacts.bytes", () => TotalBytes, "By", "Size of all artifacts of the region.");
         _meter.CreateObservableCounter(
             "lepton.artifacts.moved.bytes", () => MovedBytes, "By", "Bytes of artifacts that have passed this silo.");
     }
+
+    /// <summary>Null if the store takes no file in ranges.</summary>
+    public IncomingFiles? Incoming { get; }
+
+    /// <summary>The capped links, by the name of the region that they lead to.</summary>
+    public IReadOnlyDictionary<string, LinkLimit> LinkLimits { get; }
 
     public long MovedBytes => Interlocked.Read(ref _movedBytes);
 
@@ -45,13 +53,7 @@ internal sealed class RegionArtifacts : IDisposable
         Stream content, string? expectedSha256, ArtifactNotes notes, CancellationToken cancel)
     {
         if (expectedSha256 is not null) Sha256Hex.Require(expectedSha256);
-        if (!notes.Within.IsDefault && !notes.Within.Contains(_self))
-        {
-            throw new InvalidDataException(
-                $"Artifact {expectedSha256 ?? "content"} may be in {WithinNotes.Words(notes.Within)} only; "
-                + $"this is {_self}, which keeps nothing of it. Send it to a region that may keep it.");
-        }
-
+        RequireAllowed(notes, expectedSha256);
         await using var writer = BeginPut();
         using (var buffer = MemoryPool<byte>.Shared.Rent(BufferBytes))
         {
@@ -72,6 +74,17 @@ internal sealed class RegionArtifacts : IDisposable
         await Commit(writer, notes);
         return (hash, writer.Length);
     }
+
+    /// <exception cref="InvalidDataException">Its residency excludes this region.</exception>
+    public void RequireAllowed(ArtifactNotes notes, string? sha256)
+    {
+        if (notes.Within.IsDefault || notes.Within.Contains(_self)) return;
+        throw new InvalidDataException(
+            $"Artifact {sha256 ?? "content"} may be in {WithinNotes.Words(notes.Within)} only; "
+            + $"this is {_self}, which keeps nothing of it. Send it to a region that may keep it.");
+    }
+
+    public void Count(int bytes) => Interlocked.Add(ref _movedBytes, bytes);
 
     public HashingWriter BeginPut() => new(_blobs, _maxBytes, Count);
 
@@ -197,10 +210,14 @@ internal sealed class RegionArtifacts : IDisposable
 
     public IAsyncEnumerable<string> Checkpoints(CancellationToken cancel) => _blobs.Notes.Checkpoints(cancel);
 
-    public void Dispose() => _meter.Dispose();
+    public void Dispose()
+    {
+        _meter.Dispose();
+        Incoming?.Dispose();
+    }
 
     /// <summary>A source that breaks is the sender's failure, not the store's.</summary>
-    private static async ValueTask<int> ReadSource(Stream content, Memory<byte> buffer, CancellationToken cancel)
+    public static async ValueTask<int> ReadSource(Stream content, Memory<byte> buffer, CancellationToken cancel)
     {
         try
         {
@@ -226,8 +243,6 @@ internal sealed class RegionArtifacts : IDisposable
             await _blobs.Notes.AddTeams(sha256, notes.Teams, cancel);
         }
     }
-
-    private void Count(int bytes) => Interlocked.Add(ref _movedBytes, bytes);
 
     private SemaphoreSlim TurnOf(string sha256) => _turns[Convert.ToByte(sha256[..2], 16) % _turns.Length];
 }

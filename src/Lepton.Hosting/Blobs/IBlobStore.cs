@@ -8,6 +8,9 @@ internal interface IBlobStore
 {
     IBlobNotes Notes { get; }
 
+    /// <summary>The folder in which new blobs are files; null if the store has none.</summary>
+    BlobFolder? Folder => null;
+
     /// <summary>Starts a blob whose hash is not known yet.</summary>
     IBlobUpload BeginPut();
 

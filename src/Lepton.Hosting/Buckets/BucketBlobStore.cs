@@ -23,6 +23,10 @@ internal sealed class BucketBlobStore(FolderBlobStore local, RegionBuckets bucke
 
     public IBlobNotes Notes => local.Notes;
 
+    public BlobFolder Folder => local.Folder;
+
+    public bool HasBucket => buckets.Own is not null;
+
     public void Dispose() => _gate.Dispose();
 
     public IBlobUpload BeginPut() => local.BeginPut();

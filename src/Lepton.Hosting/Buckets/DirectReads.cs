@@ -6,6 +6,9 @@ namespace Lepton.Hosting;
 /// <summary>Lets nodes read artifacts straight from buckets, and judges the copies that they find wrong.</summary>
 internal sealed class DirectReads(BucketBlobStore blobs, RegionArtifacts artifacts)
 {
+    /// <summary>Whether the region keeps its own large artifacts in a bucket.</summary>
+    public bool HasBucket => blobs.HasBucket;
+
     /// <summary>Returns null if the artifact is in the folder, or nowhere.</summary>
     public async Task<SignedObject?> Sign(string sha256, CancellationToken cancel) =>
         await blobs.Find(sha256, cancel) is { IsInBucket: true } && await blobs.Locate(sha256, cancel) is { } found

@@ -24,7 +24,10 @@ internal sealed class DirectUploads(
         UploadAsk ask, (AttemptId Id, RunSpec Spec)? run, string? node, ArtifactNotes notes, CancellationToken cancel)
     {
         var isAllowed = notes.Within.IsDefault || notes.Within.Contains(directory.Self);
-        if (!isAllowed || ask.SizeBytes < 1 || ask.SizeBytes > options.MaxArtifactBytes) return new UploadPlan(null);
+
+        // The ranges of one file must all reach the same silo.
+        var throughSilo = new UploadPlan(null, TakesRanges: !options.IsShared);
+        if (!isAllowed || ask.SizeBytes < 1 || ask.SizeBytes > options.MaxArtifactBytes) return throughSilo;
         var id = UploadJournal.NewId(time.GetUtcNow());
         var output = run is var (attempt, spec) ? AsOutput(id, attempt, spec, ask.Name) : null;
         foreach (var (store, upload) in new[] { output, AsArtifact(id) }.OfType<(CheckedStore, OpenUpload)>())
@@ -35,7 +38,7 @@ internal sealed class DirectUploads(
             return new UploadPlan(id, upload.Attempt is not null);
         }
 
-        return new UploadPlan(null);
+        return throughSilo;
     }
 
     /// <exception cref="InvalidOperationException">The node has no such upload.</exception>

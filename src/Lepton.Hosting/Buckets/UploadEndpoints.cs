@@ -1,3 +1,5 @@
+using System.Security.Cryptography;
+using System.Text;
 using System.Text.Json;
 using System.Text.Json.Serialization.Metadata;
 using Lepton.Contracts;
@@ -18,6 +20,9 @@ internal sealed class UploadEndpoints(DirectUploads uploads, IRegionStore store,
         group.MapPost(UploadRoutes.Uploads, (HttpContext http, CancellationToken stop) => Of(http).Begin(http, stop));
         group.MapPost(UploadRoutes.Parts, (string id, HttpContext http) => Of(http).SignPart(id, http));
         group.MapPost(UploadRoutes.Upload, (string id, HttpContext http) => Of(http).Complete(id, http));
+        group.MapPost(
+            RangeRoutes.Upload,
+            (string id, long size, long? offset, HttpContext http) => Of(http).Ranges(id, size, offset, http));
         group.MapDelete(UploadRoutes.Upload, (string id, HttpContext http) => Of(http).Abort(id, http));
     }
 
@@ -57,12 +62,40 @@ internal sealed class UploadEndpoints(DirectUploads uploads, IRegionStore store,
         }
 
         var stored = await uploads.Complete(upload, end, NotesOf(http), http.RequestAborted);
-        if (upload.Node is { } node && http.RequestServices.GetService<BroughtContent>() is { } brought)
+        await NoteBrought(stored, http);
+        return Results.Json(stored, DataJson.Default.StoredArtifact);
+    }
+
+    private async Task<IResult> Ranges(string id, long size, long? offset, HttpContext http)
+    {
+        if (size < RangeRoutes.LargeBytes || offset < 0 || offset >= size)
         {
-            await brought.Note(new NodeId(directory.Self, node), stored.Sha256);
+            throw new ArgumentException("The file must have 16 MiB or more, and the offset must lie in it.");
         }
 
-        return Results.Json(stored, DataJson.Default.StoredArtifact);
+        var (artifacts, notes) = (http.RequestServices.GetRequiredService<RegionArtifacts>(), NotesOf(http));
+        artifacts.RequireAllowed(notes, null);
+        var name = SHA256.HashData(Encoding.UTF8.GetBytes($"{NodeOf(http)} {FileCaller.Of(http)?.Team} {id}"));
+        var file = artifacts.Incoming!.Open($"upload-{Convert.ToHexStringLower(name)}", size);
+        var state = new RangeUpload(offset is null ? [.. file.Missing] : []);
+        if (offset is { } at)
+        {
+            await using var body = ArtifactEndpoints.Unpacked(http.Request);
+            await file.Fill(at, buffer => RegionArtifacts.ReadSource(body, buffer, http.RequestAborted).AsTask());
+        }
+        else if (state.Missing.Length == 0)
+        {
+            state = state with { Stored = new(await artifacts.Incoming.Store(file, notes, null), size) };
+            await NoteBrought(state.Stored, http);
+        }
+
+        return Results.Json(state, UploadJson.Default.RangeUpload);
+    }
+
+    private async Task NoteBrought(StoredArtifact stored, HttpContext http)
+    {
+        if (NodeOf(http) is not { } node || http.RequestServices.GetService<BroughtContent>() is not { } all) return;
+        await all.Note(new NodeId(directory.Self, node), stored.Sha256);
     }
 
     private async Task<IResult> Abort(string id, HttpContext http)

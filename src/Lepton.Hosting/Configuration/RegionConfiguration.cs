@@ -160,6 +160,8 @@ public sealed record RegionConfiguration
     public ArtifactOptions ToArtifacts() => new()
     {
         Root = Folder.ArtifactRoot, MaxArtifactBytes = Limits.ArtifactBytes, IsShared = Cluster is not null,
+        LinkLimits = (Links ?? []).Where(link => link.MaxMegabitPerSecond is not null)
+            .ToDictionary(link => link.To, link => link.MaxMegabitPerSecond!.Value),
     };
 
     public LogOptions ToLogs() => new()
@@ -289,8 +291,8 @@ public sealed record RegionLimits
     /// <summary>Batches that wait for the disk; beyond, callers are told "busy". Default 8,192; 1 to 1,000,000.</summary>
     public int StoreQueue { get; init; } = 8_192;
 
-    /// <summary>Largest artifact. Default 64 GiB; 1 MiB or more.</summary>
-    public long ArtifactBytes { get; init; } = 64L << 30;
+    /// <summary>Largest artifact. Default 1 TiB; 1 MiB or more.</summary>
+    public long ArtifactBytes { get; init; } = 1L << 40;
 
     /// <summary>
     /// Bytes kept of one attempt's log: of a longer one the beginning and the end. Default 8 MiB; 2 MiB or more.
@@ -327,4 +329,8 @@ public sealed record PriceEntry(string Item, decimal UsdPerHour, decimal? SpotUs
 }
 
 /// <summary>The way to another region.</summary>
-public sealed record LinkEntry(string To, double RoundTripMs, double MegabitPerSecond, decimal EgressUsdPerGb);
+public sealed record LinkEntry(string To, double RoundTripMs, double MegabitPerSecond, decimal EgressUsdPerGb)
+{
+    /// <summary>The most that a silo sends there of artifacts and checkpoints; null: no limit.</summary>
+    public double? MaxMegabitPerSecond { get; init; }
+}

@@ -207,6 +207,7 @@ public static partial class RegionConfigurationFile
         map.Require("to", "eu-west").Require("roundTripMs", "80").Require("megabitPerSecond", "1000").Require("egressUsdPerGb", "0.02");
         var link = new LinkEntry(
             map.Text("to") ?? "", (double)(map.Number("roundTripMs") ?? 0), (double)(map.Number("megabitPerSecond") ?? 1), map.Number("egressUsdPerGb") ?? 0);
+        link = link with { MaxMegabitPerSecond = (double?)map.Number("maxMegabitPerSecond") };
         map.Done();
         return link;
     }

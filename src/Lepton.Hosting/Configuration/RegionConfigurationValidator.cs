@@ -239,6 +239,8 @@ public static class RegionConfigurationValidator
             errors.Check(links.Take(i).All(l => l.To != link.To), $"{at}.to", link.To, "each region once");
             errors.Check(link.RoundTripMs is >= 0 and <= 60_000, $"{at}.roundTripMs", link.RoundTripMs, "0 to 60,000 ms");
             errors.Check(link.MegabitPerSecond is > 0 and <= 10_000_000, $"{at}.megabitPerSecond", link.MegabitPerSecond, "more than 0, up to 10,000,000 Mbit/s");
+            var limit = link.MaxMegabitPerSecond ?? 1;
+            errors.Check(limit is >= 1 and <= 10_000_000, $"{at}.maxMegabitPerSecond", limit, "1 to 10,000,000 Mbit/s");
             errors.Check(link.EgressUsdPerGb is >= 0 and <= 1_000, $"{at}.egressUsdPerGb", link.EgressUsdPerGb, "0 to 1,000 USD");
         }
     }

@@ -7,18 +7,18 @@ using Lepton.Model;
 using Microsoft.AspNetCore.Http;
 using Microsoft.AspNetCore.Http.Features;
 using Microsoft.Extensions.DependencyInjection;
-using Microsoft.Net.Http.Headers;
 
 namespace Lepton.Hosting;
 
-/// <summary>
-/// Artifacts by hash. A whole artifact is sent compressed when the caller takes Brotli or gzip and the content gives way; a range, which is
-/// how a broken transfer goes on, is always sent as it is.
-/// </summary>
+/// <summary>Artifacts by hash.</summary>
 internal static class ArtifactEndpoints
 {
     /// <param name="from">Region that is asked first when it is not here; null = only what is here.</param>
-    public static async Task<IResult> Get(string sha256, string? from, HttpContext context, IArtifactStore artifacts, CancellationToken cancel)
+    /// <param name="ranges">See <see cref="RangeRoutes.InRanges"/>.</param>
+    /// <param name="anyBucket">See <see cref="RangeRoutes.AnyBucket"/>.</param>
+    public static async Task<IResult> Get(
+        string sha256, string? from, bool? ranges, bool? anyBucket, HttpContext context, IArtifactStore artifacts,
+        CancellationToken cancel)
     {
         var caller = FileCaller.Of(context);
         // What a team does not have is not there for it, nor brought from elsewhere.
@@ -27,12 +27,27 @@ internal static class ArtifactEndpoints
         var direct = context.Request.Headers[UploadRoutes.DirectHeader].FirstOrDefault();
         var reads = direct is null ? null : context.RequestServices.GetService<DirectReads>();
         if (reads is not null && direct == UploadRoutes.Doubted) await reads.Judge(sha256, cancel);
-        var content = await artifacts.Open(sha256, cancel) ?? (from is null ? null : await FetchFrom(from, sha256, artifacts, cancel));
-        if (content is null) return Missing(sha256);
+
         // A region that shows a certificate is the one that it says, whatever it writes.
         var machine = context.Features.Get<MachineName>();
         var certified = machine is { Role: not MachineRole.Node } region ? region.Region : null;
         var asking = certified ?? context.Request.Headers[DataRoutes.RegionHeader].FirstOrDefault();
+        var content = await artifacts.Open(sha256, cancel);
+        if (content is null && from is not null)
+        {
+            // The source has checked the residency for this region only, so no other gets anything unfinished.
+            var downloads = asking is null && ranges == true ? (artifacts as FileArtifactStore)?.Downloads : null;
+            context.Response.Headers[RangeRoutes.RemoteHeader] = "yes";
+            if (anyBucket == true && reads is { HasBucket: true } && downloads is not null
+                && await downloads.Sign(sha256, new RegionId(from), cancel) is { } far)
+            {
+                return Signed(far, context);
+            }
+
+            content = await FetchFrom(from, sha256, artifacts, downloads, cancel);
+        }
+
+        if (content is null) return Missing(sha256);
         if (await Within(artifacts, sha256, cancel) is { IsDefault: false } within)
         {
             context.Response.Headers[DataRoutes.WithinHeader] = WithinNotes.Header(within);
@@ -52,27 +67,18 @@ internal static class ArtifactEndpoints
             context.Response.Headers[DataRoutes.TeamHeader] = TeamNotes.Header(teams);
         }
 
-        if (reads is not null && HttpMethods.IsGet(context.Request.Method)
+        // Only what passes the silo can be capped.
+        var limit = (artifacts as IHasRegionArtifacts)?.Local.LinkLimits.GetValueOrDefault(asking ?? "");
+        if (reads is not null && limit is null && HttpMethods.IsGet(context.Request.Method)
             && await reads.Sign(sha256, cancel) is { } at)
         {
             await content.DisposeAsync();
-            context.Response.Headers.CacheControl = "no-store";
-            context.Response.Headers[UploadRoutes.DirectHeader] = "yes";
-            return Results.Json(at, UploadJson.Default.SignedObject);
+            return Signed(at, context);
         }
 
-        var isForAll = caller?.Only is null;
+        var isForAll = caller?.Only is null && ranges != true;
         context.Response.Headers.CacheControl = isForAll ? "public, max-age=31536000, immutable" : "no-store";
-        context.Response.Headers.Vary = HeaderNames.AcceptEncoding;
-        if (HttpMethods.IsGet(context.Request.Method)
-            && context.Request.Headers.Range.Count == 0
-            && Accepted(context.Request) is { } encoding
-            && await IsWorthwhile(content, cancel))
-        {
-            return new CompressedResult(content, encoding);
-        }
-
-        return Results.Stream(content, "application/octet-stream", entityTag: new EntityTagHeaderValue($"\"{sha256}\""), enableRangeProcessing: true);
+        return await ArtifactBody.Of(content, sha256, ranges == true, limit, context);
     }
 
     public static async Task<IResult> Put(
@@ -137,7 +143,7 @@ internal static class ArtifactEndpoints
         IArtifactStore artifacts, string sha256, CancellationToken cancel) =>
         artifacts is IHasRegionArtifacts ours ? ours.Local.Within(sha256, cancel) : new(artifacts.Within(sha256));
 
-    private static Stream Unpacked(HttpRequest request) => request.Headers.ContentEncoding.ToString() switch
+    public static Stream Unpacked(HttpRequest request) => request.Headers.ContentEncoding.ToString() switch
     {
         "" or "identity" => request.Body,
         Packing.Encoding => new BrotliStream(request.Body, CompressionMode.Decompress, leaveOpen: true),
@@ -146,11 +152,13 @@ internal static class ArtifactEndpoints
             $"The encoding '{other}' is not known here. Send it as br, gzip or as it is."),
     };
 
-    private static async Task<Stream?> FetchFrom(string from, string sha256, IArtifactStore artifacts, CancellationToken cancel)
+    private static async Task<Stream?> FetchFrom(
+        string from, string sha256, IArtifactStore artifacts, ArtifactDownloads? passingOn, CancellationToken cancel)
     {
         try
         {
-            return await artifacts.Fetch(new ArtifactRef(sha256, new RegionId(from), sha256, 0), cancel);
+            var artifact = new ArtifactRef(sha256, new RegionId(from), sha256, 0);
+            return await (passingOn?.Fetch(artifact, true, cancel) ?? artifacts.Fetch(artifact, cancel));
         }
         catch (FileNotFoundException)
         {
@@ -165,35 +173,10 @@ internal static class ArtifactEndpoints
     private static IResult Missing(string sha256) => Results.Problem(
         $"Artifact {sha256} is not here. It may have expired.", statusCode: StatusCodes.Status404NotFound);
 
-    private static string? Accepted(HttpRequest request)
+    private static IResult Signed(SignedObject place, HttpContext context)
     {
-        var accepted = request.GetTypedHeaders().AcceptEncoding;
-        return accepted.Any(a => a.Value == "br" && a.Quality != 0) ? "br" : accepted.Any(a => a.Value == "gzip" && a.Quality != 0) ? "gzip" : null;
-    }
-
-    private static async Task<bool> IsWorthwhile(Stream content, CancellationToken cancel)
-    {
-        var sample = new byte[Packing.SampleBytes];
-        var count = await content.ReadAtLeastAsync(sample, sample.Length, throwOnEndOfStream: false, cancel);
-        content.Position = 0;
-        return Packing.IsWorthwhile(sample.AsSpan(0, count));
-    }
-
-    /// <summary>A stream packed on its way out; its length is not known before.</summary>
-    private sealed class CompressedResult(Stream content, string encoding) : IResult
-    {
-        public async Task ExecuteAsync(HttpContext httpContext)
-        {
-            var response = httpContext.Response;
-            response.ContentType = "application/octet-stream";
-            response.Headers.ContentEncoding = encoding;
-            await using (content)
-            await using (Stream packed = encoding == "br"
-                ? new BrotliStream(response.Body, CompressionLevel.Fastest, leaveOpen: true)
-                : new GZipStream(response.Body, CompressionLevel.Fastest, leaveOpen: true))
-            {
-                await content.CopyToAsync(packed, httpContext.RequestAborted);
-            }
-        }
+        context.Response.Headers.CacheControl = "no-store";
+        context.Response.Headers[UploadRoutes.DirectHeader] = "yes";
+        return Results.Json(place, UploadJson.Default.SignedObject);
     }
 }

@@ -64,6 +64,12 @@ internal sealed class NodeReach(
         if (sha256 is null && !IsUpload(http.Request)) return $"{node} may not ask which files a team has.";
         var row = (await store.Read(NodeRow.KeyOf(node), cancel))?.Value.Row as NodeRow;
         var held = row?.Grants.OrEmpty() ?? [];
+        var isRead = sha256 is not null && HttpMethods.IsGet(http.Request.Method);
+        foreach (var order in isRead ? row?.Prefetches.OrEmpty() ?? [] : [])
+        {
+            var named = await Named(order.Number, peek => NamedArtifacts.Of(order.Restore, peek, cancel));
+            if (named.StandingOf(sha256!) == ArtifactStanding.Live) return null;
+        }
 
         // An attempt that completed while its node was lost still uploads its outputs.
         if (held.IsEmpty && row is not { Expired.IsDefaultOrEmpty: false })
@@ -100,10 +106,18 @@ internal sealed class NodeReach(
     {
         if (_given.TryGetValue(attempt, out NamedArtifacts? known)) return known;
         if (await RunOf(attempt, cancel) is not { } run) return null;
+        return await Named(attempt, peek => NamedArtifacts.Of(run, peek, cancel));
+    }
+
+    private async ValueTask<NamedArtifacts> Named(
+        object key, Func<Func<string, CancellationToken, Task<byte[]?>>, Task<NamedArtifacts>> read)
+    {
+        if (_given.TryGetValue(key, out NamedArtifacts? known)) return known!;
         var isWhole = true;
-        var named = await NamedArtifacts.Of(run, Peek, cancel);
+        var named = await read(Peek);
         // An index that is not here yet is the first thing that the node asks for.
-        if (isWhole) _given.Set(attempt, named, new MemoryCacheEntryOptions { Size = 1 + named.Hashes.Count, SlidingExpiration = s_unused });
+        var options = new MemoryCacheEntryOptions { Size = 1 + named.Hashes.Count, SlidingExpiration = s_unused };
+        if (isWhole) _given.Set(key, named, options);
         return named;
 
         async Task<byte[]?> Peek(string index, CancellationToken stop)

@@ -88,6 +88,7 @@ internal static class RegionSpeech
         [typeof(ConfirmGrant)] = (m, speaker) => ((ConfirmGrant)m).Node.Region == speaker,
         [typeof(AttemptStarted)] = (m, speaker) => ((AttemptStarted)m).Node.Region == speaker,
         [typeof(CheckpointKept)] = (m, speaker) => ((CheckpointKept)m).Node.Region == speaker,
+        [typeof(TaskFetches)] = (m, speaker) => ((TaskFetches)m).Host == speaker,
         [typeof(ExchangeItems)] = (m, speaker) => ((ExchangeItems)m).Region == speaker,
         [typeof(RungsReached)] = (m, speaker) => ((RungsReached)m).Node.Region == speaker,
         [typeof(AttemptEnded)] = (m, speaker) => m is AttemptEnded ended && (ended.Node is { } node ? node.Region == speaker : ended.End.Cause != AttemptEndCause.Completed),

@@ -150,6 +150,15 @@ internal sealed class NamedArtifacts
         return named;
     }
 
+    /// <summary>What a prefetch reads.</summary>
+    public static async Task<NamedArtifacts> Of(
+        RestoreSpec restore, Func<string, CancellationToken, Task<byte[]?>> peek, CancellationToken cancel)
+    {
+        var named = new NamedArtifacts(peek);
+        foreach (var set in restore.References) await named.AddCheckpoint(set, ArtifactStanding.Live, cancel);
+        return named;
+    }
+
     private async Task Add(RunSpec? run, ArtifactStanding standing, CancellationToken cancel)
     {
         if (run is null) return;

@@ -27,6 +27,7 @@ internal static class Ability
     public const string MinSucceeded = "minSucceeded";
     public const string Notify = "notify";
     public const string OutputsTo = "outputsTo";
+    public const string Prefetch = "checkpoint:prefetch";
     public const string Progress = "progress";
     public const string Results = "results";
     public const string Schedule = "schedule";

@@ -2,10 +2,33 @@ using Orleans;
 
 namespace Lepton.Model;
 
-/// <summary>How much of an attempt's inputs its node has.</summary>
+[GenerateSerializer, Alias("TransferKind")]
+internal enum TransferKind
+{
+    Inputs,
+    CheckpointDownload,
+    CheckpointUpload,
+}
+
+/// <summary>How far a transfer of a task's files is.</summary>
 [GenerateSerializer, Immutable, Alias("FetchProgress")]
 internal sealed record FetchProgress([property: Id(0)] long Bytes, [property: Id(1)] long TotalBytes)
 {
+    [Id(820)] public TransferKind Kind { get; init; }
+
+    /// <summary>0 if it is not known.</summary>
+    [Id(821)] public double BytesPerSecond { get; init; }
+
+    /// <summary>Adds up the transfers of the same kind as the first; null if there is none.</summary>
+    public static FetchProgress? Sum(IEnumerable<FetchProgress?> parts) => parts.Aggregate(
+        (FetchProgress?)null,
+        (sum, part) => sum is null || part?.Kind != sum.Kind ? sum ?? part : sum with
+        {
+            Bytes = sum.Bytes + part.Bytes,
+            TotalBytes = sum.TotalBytes + part.TotalBytes,
+            BytesPerSecond = sum.BytesPerSecond + part.BytesPerSecond,
+        });
+
     public override string ToString()
     {
         var (unit, name) = TotalBytes >= 1L << 30 ? (1L << 30, "GiB") : (1L << 20, "MiB");
@@ -13,8 +36,14 @@ internal sealed record FetchProgress([property: Id(0)] long Bytes, [property: Id
     }
 }
 
-/// <summary>Node to its region: this attempt fetches its inputs. For the picture only.</summary>
+/// <summary>A node to its region, and that to a guest's owner: this attempt transfers files.</summary>
 /// <param name="Progress">Null: it has ceased to.</param>
 [GenerateSerializer, Immutable, Alias("TaskFetches")]
 internal sealed record TaskFetches(
-    [property: Id(0)] AttemptId Attempt, [property: Id(1)] FetchProgress? Progress) : Message;
+    [property: Id(0)] AttemptId Attempt, [property: Id(1)] FetchProgress? Progress) : Message
+{
+    [Id(820)] internal CompletedSave? LastSave { get; init; }
+
+    /// <summary>The region that passes it on to the owner.</summary>
+    [Id(821)] internal RegionId? Host { get; init; }
+}

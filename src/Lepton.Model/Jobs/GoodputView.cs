@@ -24,4 +24,7 @@ internal sealed record IntervalAdvice(
     [property: Id(1)] double Interval,
     [property: Id(2)] double Save,
     [property: Id(3)] double BetweenFailures,
-    [property: Id(4)] bool IsObserved);
+    [property: Id(4)] bool IsObserved)
+{
+    [Id(820)] internal bool IsSaveMeasured { get; init; }
+}

@@ -20,6 +20,9 @@ public sealed record MoveTask(
 {
     /// <summary>The model that it is to get there; null: any that it asks for.</summary>
     [Id(350)] internal string? Model { get; init; }
+
+    /// <summary>The task is stopped at its next save.</summary>
+    [Id(820)] internal bool WaitsForSave { get; init; }
 }
 
 /// <summary>It saves what it has done and stops; then it goes on in the other region.</summary>
@@ -46,8 +49,21 @@ public sealed record KeepRoom(
 {
     /// <summary>A plan has weighed the move against the work that waits in the receiver.</summary>
     [Id(350)] internal bool IsPlanned { get; init; }
+
+    /// <summary>The newest checkpoint of each member, to download while they still run.</summary>
+    [Id(820)] internal ImmutableArray<string?> CopyAhead { get; init; }
+
+    /// <summary>The capacity was asked for before, and is needed for longer.</summary>
+    [Id(821)] internal bool IsRenewal { get; init; }
+
+    /// <summary>The task has a large checkpoint, or waits for a save.</summary>
+    [Id(822)] internal bool MayTakeLong { get; init; }
 }
 
 /// <summary>Nobody else is given this room until then.</summary>
 [GenerateSerializer, Immutable, Alias("RoomKept")]
-public sealed record RoomKept([property: Id(0)] DateTimeOffset Until) : Reply;
+public sealed record RoomKept([property: Id(0)] DateTimeOffset Until) : Reply
+{
+    /// <summary>Null if nothing is copied ahead.</summary>
+    [Id(820)] internal PrefetchState? CopyAhead { get; init; }
+}

@@ -104,6 +104,11 @@ public sealed record AgentAttempt(
 
     /// <summary>Whether the agent stops it for a spot notice or for its own stop; null if for neither.</summary>
     [Id(811)] internal bool? LeavesForNotice { get; init; }
+
+    /// <summary>Set while it only uploads.</summary>
+    [Id(820)] internal ProgramExit? Released { get; init; }
+
+    [Id(821)] internal CompletedSave? LastSave { get; init; }
 }
 
 /// <summary>
@@ -151,6 +156,8 @@ public sealed record AgentBeat(
 
     /// <summary>Null: the machine is no node of a Kubernetes cluster.</summary>
     [Id(110)] internal ClusterLoad? Cluster { get; init; }
+
+    [Id(820)] internal ImmutableArray<PrefetchState> Prefetches { get; init; }
 }
 
 /// <summary>Work for the agent: start this attempt.</summary>
@@ -255,6 +262,9 @@ public sealed record LeaseReply(
 
     /// <summary>How long the agents of a large region may need to connect again after an outage.</summary>
     [Id(92)] internal TimeSpan ReturnWithin { get; init; }
+
+    /// <summary>All prefetches that are wanted. The agent ends any other.</summary>
+    [Id(820)] internal ImmutableArray<Prefetch> Prefetches { get; init; }
 }
 
 /// <summary>To a node: tell me your record. Replies <see cref="NodeDescription"/> or <see cref="Refused"/> (NotFound).</summary>

@@ -89,6 +89,8 @@ public sealed record TaskWaits(
 
     /// <summary>What the task's attempts have achieved; null: nothing.</summary>
     [Id(300)] internal WorkDone? Done { get; init; }
+
+    [Id(820)] internal CheckpointProfile? Checkpoint { get; init; }
 }
 
 /// <summary>Task to its region: I am over.</summary>
@@ -143,6 +145,8 @@ public sealed record TaskSaved([property: Id(0)] AttemptId Attempt, [property: I
 {
     /// <summary>What the kept checkpoint weighs.</summary>
     [Id(2)] public long SizeBytes { get; init; }
+
+    [Id(820)] internal KeptCheckpoint? Set { get; init; }
 }
 
 /// <summary>Guest record to its region: place this attempt of another region's task. Repeated until acknowledged.</summary>
@@ -173,6 +177,9 @@ public sealed record Held([property: Id(0)] AttemptId Attempt, [property: Id(1)]
 
     /// <summary>The team whose task it is; null: an earlier version granted it.</summary>
     [Id(3)] internal TenantId? Team { get; init; }
+
+    /// <summary>See <see cref="Grant.ReleasedAt"/>.</summary>
+    [Id(820)] internal bool IsReleased { get; init; }
 }
 
 /// <summary>Node to its region: what I am and hold. <see cref="Full"/>: everything; else changes since <c>Version - 1</c>.</summary>
@@ -411,6 +418,9 @@ public sealed record PeerView([property: Id(0)] RegionId Region, [property: Id(1
 
     /// <summary>Tasks that were sent there and have not ended.</summary>
     [Id(5)] public int TasksSent { get; init; }
+
+    /// <summary>The measured rate of transfers to that region.</summary>
+    [Id(820)] internal double? MegabitPerSecond { get; init; }
 }
 
 [GenerateSerializer, Immutable, Alias("RegionView")]

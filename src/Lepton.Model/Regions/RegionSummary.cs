@@ -81,6 +81,9 @@ public sealed record RegionSummary(
 
     /// <summary>What those machines cost together.</summary>
     [Id(262)] internal long RentUsdMicrosPerHour { get; init; }
+
+    /// <summary>Unset from a region of 0.3.0.</summary>
+    [Id(820)] internal ImmutableArray<LinkRate> LinkRates { get; init; }
 }
 
 /// <summary>All devices of a region that look the same to a task. Free: on ready nodes, healthy.</summary>

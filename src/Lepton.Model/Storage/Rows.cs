@@ -244,6 +244,9 @@ public sealed record Grant(
     [Id(140)] internal ImmutableArray<Transfer> Transfers { get; init; }
 
     [Id(141)] internal double EgressUsdMicros { get; init; }
+
+    /// <summary>Since then the attempt only uploads, and the grant has no resources.</summary>
+    [Id(820)] internal DateTimeOffset? ReleasedAt { get; init; }
 }
 
 /// <summary>A node: what it has and every grant it has given and not got back.</summary>
@@ -337,6 +340,9 @@ public sealed record NodeRow : Row
     /// <summary>A drain that has not begun yet; null: none is scheduled.</summary>
     [Id(720)] internal ScheduledDrain? ScheduledDrain { get; init; }
 
+    /// <summary>The node may read these checkpoints without an attempt.</summary>
+    [Id(820)] internal ImmutableArray<Prefetch> Prefetches { get; init; }
+
     /// <summary>How a node goes on whose store has gone back: it refuses what its region ordered before.</summary>
     public NodeRow Behind(Epoch regionEpoch) => this with
     {
@@ -401,6 +407,10 @@ public sealed record RegionRow : Row
 
     /// <summary>What counts against its nodes, oldest first.</summary>
     [Id(400)] internal ImmutableArray<NodeStrikes> Strikes { get; init; }
+
+    [Id(820)] internal ImmutableArray<LinkRate> LinkRates { get; init; }
+
+    [Id(821)] internal ImmutableArray<PendingMove> Moves { get; init; }
 
     /// <summary>Epochs and attempts left out when the store has gone back: nobody counts what was used since.</summary>
     public const int Skipped = 1_000;

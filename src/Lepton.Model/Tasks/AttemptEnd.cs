@@ -211,6 +211,12 @@ public sealed record AttemptEnd(
 
     [Id(812)] internal RestoreVerdict Restore { get; init; }
 
+    /// <summary>Null if the attempt has neither restored nor saved a checkpoint.</summary>
+    [Id(820), JsonInclude] internal CheckpointProfile? Checkpoint { get; init; }
+
+    /// <summary>The grace period to set, if the program was killed while it saved.</summary>
+    [Id(821), JsonInclude] internal int? GraceSecondsNeeded { get; init; }
+
     /// <summary>No later attempt resumes from the checkpoint that this one was given.</summary>
     internal bool DiscardsCheckpoint => CheckpointIsDamaged || Restore == RestoreVerdict.Rejected;
 

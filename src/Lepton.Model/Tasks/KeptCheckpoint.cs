@@ -33,6 +33,9 @@ public sealed record KeptCheckpoint(
 
     /// <summary>Null unless a gang member has saved it without a manifest.</summary>
     [Id(810)] internal SaveTime? Save { get; init; }
+
+    /// <summary>Null from an agent of 0.3.0.</summary>
+    [Id(820)] internal CheckpointProfile? Profile { get; init; }
 }
 
 /// <summary>Sets in the order in which they were written.</summary>

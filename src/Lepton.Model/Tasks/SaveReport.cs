@@ -10,6 +10,7 @@ internal enum CheckpointProblem
     SavedElsewhere,
     NeverComplete,
     UploadFails,
+    UploadLags,
 }
 
 /// <summary>What an agent knows of a checkpoint folder beyond its last upload.</summary>

@@ -52,6 +52,8 @@ internal sealed record ProgressView([property: Id(0)] StepProgress? Steps, [prop
 {
     /// <summary>See <see cref="AttemptStarted.StalledSince"/>.</summary>
     [Id(460)] public DateTimeOffset? StalledSince { get; init; }
+
+    [Id(820)] internal FetchProgress? Transfer { get; init; }
 }
 
 /// <summary>The devices that a task or a whole gang runs on.</summary>

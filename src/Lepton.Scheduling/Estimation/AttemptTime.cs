@@ -81,7 +81,11 @@ internal sealed class AttemptTime
     private bool IsFailure() => _end.IsFollower || _end.Cause switch
     {
         AttemptEndCause.Cancelled or AttemptEndCause.Superseded => false,
-        AttemptEndCause.Preempted or AttemptEndCause.Migrated or AttemptEndCause.Resized or AttemptEndCause.TimedOut =>
+
+        // Lepton's own stops say nothing of how often the work fails.
+        AttemptEndCause.Migrated or AttemptEndCause.Resized => false,
+        AttemptEndCause.Preempted when !_end.IsSpotNotice => false,
+        AttemptEndCause.Preempted or AttemptEndCause.TimedOut =>
             _end.CheckpointWrittenAt is not { } at || at <= LastSet?.SavedAt || _end.EndedAt - at > s_finalSave,
         _ => true,
     };

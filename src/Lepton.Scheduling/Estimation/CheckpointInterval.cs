@@ -12,11 +12,15 @@ internal static class CheckpointInterval
     private const double SaveSecondsWithoutSize = 10;
 
     /// <param name="bytes">The largest checkpoint of a member; null if no size is known.</param>
-    public static IntervalAdvice Advise(string group, TimeSpent time, int nodes, long? bytes)
+    /// <param name="measured">The longest time that a member took for its last save.</param>
+    public static IntervalAdvice Advise(string group, TimeSpent time, int nodes, long? bytes, TimeSpan? measured = null)
     {
-        var save = Math.Max(1, bytes / SavedBytesPerSecond ?? SaveSecondsWithoutSize);
+        var save = Math.Max(1, measured?.TotalSeconds ?? bytes / SavedBytesPerSecond ?? SaveSecondsWithoutSize);
         var between = time.Failures > 0 ? time.Computed / time.Failures : NodeSecondsPerFault / Math.Max(1, nodes);
-        return new IntervalAdvice(group, Math.Max(1, Daly(save, between)), save, between, time.Failures > 0);
+        return new IntervalAdvice(group, Math.Max(1, Daly(save, between)), save, between, time.Failures > 0)
+        {
+            IsSaveMeasured = measured is not null,
+        };
     }
 
     /// <summary>Daly's refinement of Young's square root, which also holds when failures are frequent.</summary>

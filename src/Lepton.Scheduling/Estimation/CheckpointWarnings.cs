@@ -30,9 +30,20 @@ internal static class CheckpointWarnings
                     + "used again. Look for the cause in the log.";
         }
 
+        if (attempts.FindLast(attempt => attempt.End?.GraceSecondsNeeded is not null) is { } killed)
+        {
+            yield return $"attempt {killed.Number} was killed while it saved. Set preemption.graceSeconds: "
+                + $"{killed.End!.GraceSecondsNeeded}.";
+        }
+
         if (current.RestoreNote is { } note) yield return $"{note}.";
         var problem = members.Max(row => row.Current is { End: null } live ? live.Timing?.CheckpointProblem : null);
-        if (Words(problem) is { } why)
+        if (problem == CheckpointProblem.UploadLags)
+        {
+            yield return "uploads lag behind saves, so some saves are skipped, and a lost node costs more work. "
+                + "Save less often, or give the region a bucket for its artifacts.";
+        }
+        else if (Words(problem) is { } why)
         {
             yield return $"no checkpoint is being kept: {why}";
         }

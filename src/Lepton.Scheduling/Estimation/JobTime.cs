@@ -77,7 +77,12 @@ internal sealed class JobTime
             var bytes = attempts.SelectMany(attempt => attempt.Checkpoints.OrEmpty()).Max(set => (long?)set.SizeBytes);
             var nodes = own.Max(run => run.DistinctBy(row => row.Current?.Node ?? (object)row.Task).Count());
             nodes = nodes * SizeOf(group) / sample[0].Length;
-            view = view with { Advice = CheckpointInterval.Advise(group.Name, time, nodes, bytes) };
+            var profiles = own.SelectMany(run => run).Select(CheckpointProfile.Of).ToList();
+            var advice = CheckpointInterval.Advise(group.Name, time, nodes, bytes, profiles.Max(one => one?.Save));
+
+            // Saves that follow each other faster than they are uploaded protect nothing more.
+            var upload = profiles.Max(one => one?.Upload)?.TotalSeconds ?? 0;
+            view = view with { Advice = advice with { Interval = Math.Max(advice.Interval, upload) } };
         }
 
         return view;

@@ -265,6 +265,7 @@ internal sealed class NodeLedger
         var opens = before.Epoch != entry.Epoch || before.Version is null || before.Phase != entry.Phase || before.RestsUntil != default
             || change.Full || change.Spec is not null || !change.Devices.IsDefaultOrEmpty || !change.Freed.IsDefaultOrEmpty
             || entry.Cluster?.TakenDevices < cluster?.TakenDevices || (entry.Cluster is null && cluster is not null)
+            || change.Added.Any(static held => held.IsReleased)
             || entry.Free.MilliCpu > before.Free.MilliCpu || entry.Free.MemoryBytes > before.Free.MemoryBytes;
         var differs = before.Repair != entry.Repair || cluster != entry.Cluster || wasGone != entry.IsGone
             || recoveredAt != entry.RecoveredAt || !conditions.SequenceEqual(entry.Conditions);

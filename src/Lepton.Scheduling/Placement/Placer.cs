@@ -123,6 +123,11 @@ internal sealed class Placer
         if (shape.Spot != SpotChoice.Never && node.Spec?.IsSpot != true) wish -= PlacementPolicies.FullPrice;
         if (node.IsRented) wish -= Rent(shape, node);
         wish -= NodeRisk.Of(shape, node);
+        if (shape.CheckpointNodes is { IsDefault: false } nodes && !nodes.Contains(node.Id))
+        {
+            wish -= PlacementPolicies.Unbuilt;
+        }
+
         if (shape.Environment is { } key) wish -= Lack(node, key);
         return shape.Inputs.IsEmpty ? wish : wish - LackOfInputs(shape, node);
     }

@@ -42,6 +42,7 @@ internal sealed class TaskShape : IEquatable<TaskShape>
         Pinned = other.Pinned;
         Routes = other.Routes;
         Risk = other.Risk;
+        CheckpointNodes = other.CheckpointNodes;
         TimeNeeded = other.TimeNeeded;
         (Spot, MixesModels) = (other.Spot, other.MixesModels);
         _key = $"{other._key}|{key}";
@@ -110,6 +111,9 @@ internal sealed class TaskShape : IEquatable<TaskShape>
 
     public ImmutableArray<NodeId> AvoidedNodes { get; private init; }
 
+    /// <summary>The nodes that have its checkpoint; unset if that does not matter.</summary>
+    public ImmutableArray<NodeId> CheckpointNodes { get; private init; }
+
     /// <summary>The nodes that it takes last; null: none.</summary>
     public NodeRisk? Risk { get; private init; }
 
@@ -170,6 +174,11 @@ internal sealed class TaskShape : IEquatable<TaskShape>
 
     /// <summary>The same task, which takes some nodes last.</summary>
     public TaskShape With(NodeRisk risk) => new(this, risk.ToString()) { Risk = risk };
+
+    /// <summary>The same task, which prefers these nodes.</summary>
+    public TaskShape WithCheckpointOn(ImmutableArray<NodeId> nodes) => Neighbours is null
+        ? new(this, $"checkpoint on {string.Join(',', nodes)}") { CheckpointNodes = nodes }
+        : Plain.WithCheckpointOn(nodes).Among(Neighbours);
 
     /// <summary>The same task, which takes none of these nodes.</summary>
     public TaskShape Avoiding(ImmutableArray<NodeId> nodes) =>

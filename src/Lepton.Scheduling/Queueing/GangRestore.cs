@@ -9,7 +9,7 @@ namespace Lepton.Scheduling.Queueing;
 internal sealed record GangRestore(ImmutableArray<string?> References, string? Note = null)
 {
     /// <summary>The sets have no steps, so together they are the content of one folder.</summary>
-    private bool IsOneFolder { get; init; }
+    public bool IsOneFolder { get; init; }
 
     /// <summary>Gives the run of a member its checkpoint.</summary>
     public RunSpec ApplyTo(RunSpec run, int rank) => run with

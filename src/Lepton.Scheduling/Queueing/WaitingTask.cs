@@ -50,8 +50,8 @@ internal sealed record WaitingTask
 
     public string? RestoreFrom { get; set; }
 
-    /// <summary>The size of the checkpoint that its last attempt kept; 0 if that is unknown.</summary>
-    public long SavedBytes { get; init; }
+    /// <summary>Null if it has no checkpoint, or nothing is known of that.</summary>
+    public CheckpointProfile? Checkpoint { get; init; }
 
     /// <summary>The checkpoints of a gang member, newest first; unset for other tasks.</summary>
     public ImmutableArray<CheckpointStep> Steps { get; set; }

@@ -62,7 +62,14 @@ internal sealed record ProcessStarted(NodeId Node, AttemptId Attempt, Capacity D
 
     /// <summary>It only builds its environment.</summary>
     public bool IsSetupOnly { get; init; }
+
+    public string? RestoredFrom { get; init; }
 }
+
+/// <summary>A program has saved a large checkpoint, which its region does not have yet.</summary>
+internal sealed record UploadNeeded(string Reference) : SimulationEvent;
+
+internal sealed record UploadCompleted(string Reference) : SimulationEvent;
 
 /// <summary>A process is gone. <see cref="ExitCode"/> null: it was killed.</summary>
 internal sealed record ProcessEnded(NodeId Node, AttemptId Attempt, int? ExitCode) : SimulationEvent;

@@ -144,4 +144,10 @@ public enum FaultKind
 
     /// <summary>The worker of a map dies at a suspect item, which has then failed.</summary>
     ItemFatal,
+
+    /// <summary>The upload or the download of a large checkpoint fails.</summary>
+    TransferFailed,
+
+    /// <summary>A node downloads a large checkpoint before its task starts.</summary>
+    CheckpointPrefetched,
 }

@@ -37,6 +37,9 @@ public abstract class Sabotage
     /// <summary>Shims run on past their deadline.</summary>
     internal virtual bool ShimsIgnoreTheirDeadline => false;
 
+    /// <summary>Agents report a checkpoint as kept before it is uploaded.</summary>
+    internal virtual bool KeepsBeforeUpload => false;
+
     /// <summary>Something durable has changed.</summary>
     internal virtual void Written(Disk disk, StoredRecord? before, StoredRecord after)
     {

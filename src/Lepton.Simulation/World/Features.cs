@@ -36,6 +36,9 @@ internal sealed class Features(int seed, SimulationOptions options)
     /// <summary>Schedules submit jobs, and their users pause, resume and update them.</summary>
     public bool Schedules => options.WithSchedules ?? options.WithAll;
 
+    /// <summary>Checkpoints are large, so their transfers take time and fail.</summary>
+    public bool Transfers => options.WithTransfers ?? options.WithAll;
+
     /// <summary>The arguments of <c>lepton simulate faults</c> that select these features.</summary>
     public string Arguments => options.WithAll ? " --all"
         : (options.WithServices ? " --services" : "") + (options.WithBuddies == true ? " --buddies" : "")

@@ -57,8 +57,14 @@ internal sealed class Host : SimProcess
     /// <summary>The release of its present agent. Each start may bring another one.</summary>
     public AgentRelease Release { get; private set; } = AgentRelease.Current;
 
+    private ImmutableArray<string> Abilities => _world.HasTransfers && Release == AgentRelease.Current
+        ? Release.Abilities.Add(Ability.Prefetch)
+        : Release.Abilities;
+
+    private VirtualDownloads Downloads => field ??= new(_world, this);
+
     private NodeSpec Spec =>
-        _spec with { Devices = Devices.Listed, AgentVersion = Release.Version, Abilities = Release.Abilities }
+        _spec with { Devices = Devices.Listed, AgentVersion = Release.Version, Abilities = Abilities }
         with { IsSpot = IsSpot, Environments = [.. _environments], CachedInputs = [.. _inputs] };
 
     /// <summary>All machines of a pool have one image, with the current release.</summary>
@@ -188,6 +194,8 @@ internal sealed class Host : SimProcess
     public void Observed(AttemptId attempt, AttemptActivity activity) =>
         With((agent, _) => agent.Observed(attempt, activity, _fx));
 
+    public void Tell(Action<AgentMachine, AgentEffects> news) => With((agent, _) => news(agent, _fx));
+
     public void Hint() => With((agent, now) => agent.Hinted(now, _fx));
 
     /// <summary>A shim tells that its process is over; an agent that is down finds it out later.</summary>
@@ -196,6 +204,7 @@ internal sealed class Host : SimProcess
         {
             void Report() => With((agent, now) => agent.Ended(shim.Attempt, EndOf(shim)!, now, _fx));
             if (shim.Worker is { } worker) worker.Finish(Report);
+            else if (shim.Uploads is { } uploads) uploads.Finish(EndOf(shim)!, Report);
             else Report();
         });
 
@@ -260,7 +269,9 @@ internal sealed class Host : SimProcess
                 case RenewDeadline renew: Renew(renew); break;
                 case PauseAttempt pause: ShimOf(pause.Attempt)?.Pause(); break;
                 case ResumeAttempt resume: ShimOf(resume.Attempt)?.Resume(resume.Paused); break;
-                case KeepUntil: break;      // keeping takes no time here
+                case StartPrefetch prefetch: Downloads.Start(prefetch.Order); break;
+                case EndPrefetch prefetch: Downloads.End(prefetch.Task); break;
+                case KeepUntil: break;
                 case Remark: break;
                 case ForgetAttempt forget: _kept.RemoveAll(shim => shim.Attempt == forget.Attempt && !shim.Running); break;
                 default: throw new NotSupportedException($"The world knows no effect {effect.GetType().Name}.");
@@ -386,6 +397,9 @@ internal sealed class Host : SimProcess
         var end = new AttemptEnd(cause, shim.ExitCode, shim.Signal, message, shim.StartedAt, endedAt, artifacts, [])
         {
             IsNodeFault = shim.MetFailedDisk,
+            CheckpointRef = shim.Uploads?.Last?.Reference,
+            CheckpointStep = shim.Uploads?.Last?.Step ?? 0,
+            Checkpoint = shim.Uploads?.Last?.Profile,
         };
         return shim.Worker?.Judge(end) ?? end;
     }

@@ -58,6 +58,7 @@ internal sealed class VirtualShim
         {
             Abilities = host.Release.Abilities,
             IsSetupOnly = run.IsSetupOnly,
+            RestoredFrom = run.RestoreFrom,
             RunsUnleased = Policy.Then == DisconnectAction.Run,
         });
         _exit = exit;
@@ -73,7 +74,13 @@ internal sealed class VirtualShim
         else Serve(chance);
         Watch();
         var next = StepOf(run.RestoreFrom) + 1;
-        if (run.Template.CheckpointEvery is { } every) _world.Queue.After(every.Ticks, () => Save(every, next));
+        var large = host.Release == AgentRelease.Current ? VirtualUploads.IntervalOf(world, run) : null;
+        if (large is not null) Uploads = new(world, host, this);
+        if ((large ?? run.Template.CheckpointEvery) is { } every)
+        {
+            _world.Queue.After(every.Ticks, () => Save(every, next));
+        }
+
         var reports = world.ReportsProgress && host.Release == AgentRelease.Current && run.Template.Replica is null;
         if (reports && !run.IsSetupOnly) new VirtualTraining(world, host, this).Start(seconds);
         if (run is not { Template.Progress: not null, IsSetupOnly: false }) return;
@@ -93,6 +100,9 @@ internal sealed class VirtualShim
 
     /// <summary>Null unless it answers the items of a map.</summary>
     public VirtualMapWorker? Worker { get; }
+
+    /// <summary>Null unless its checkpoints are large.</summary>
+    public VirtualUploads? Uploads { get; }
 
     public AttemptId Attempt { get; }
 
@@ -287,7 +297,7 @@ internal sealed class VirtualShim
         End(null, 9, "its deadline has passed");
     }
 
-    /// <summary>The program has written a whole checkpoint, and the agent has brought it to the region.</summary>
+    /// <summary>The program has written a whole checkpoint. The region has a small one at once.</summary>
     private void Save(TimeSpan every, int step)
     {
         if (!Running)
@@ -300,8 +310,14 @@ internal sealed class VirtualShim
             System.Globalization.CultureInfo.InvariantCulture,
             $"{_host.Node.Region}/{Attempt.ToString().Replace('/', '-')}:{step}");
         var kept = new KeptCheckpoint(reference, _host.Clock.At(_world.Queue.Now), step, 1, 1 << 20);
-        if (Attempt.Task.IsBuddy()) _world.SiloOf(_host.Node.Region).Disk.Files.Add(BuddyFiles.Set(reference).Sha256);
-        if (PausedSince is null && !IsHung) _host.Saved(Attempt, kept);
+        var files = _world.SiloOf(_host.Node.Region).Disk.Files;
+        if (Uploads is null && Attempt.Task.IsBuddy()) files.Add(BuddyFiles.Set(reference).Sha256);
+        if (PausedSince is null && !IsHung)
+        {
+            if (Uploads is null) _host.Saved(Attempt, kept);
+            else Uploads.Add(kept, every);
+        }
+
         _world.Queue.After(every.Ticks, () => Save(every, step + 1));
     }
 

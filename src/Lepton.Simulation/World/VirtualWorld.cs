@@ -130,6 +130,9 @@ internal sealed class VirtualWorld : IWorldView
     /// <summary>See <see cref="Features.MembersQuit"/>.</summary>
     public bool MembersQuit { get; init; }
 
+    /// <summary>See <see cref="Features.Transfers"/>.</summary>
+    public bool HasTransfers { get; init; }
+
     public IReadOnlyList<Violation> Violations => _violations;
 
     public IReadOnlyList<int> FaultCounts => _faultCounts;

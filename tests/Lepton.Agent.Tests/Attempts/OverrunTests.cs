@@ -33,7 +33,7 @@ public sealed class OverrunTests
         Assert.Equal(saved, WholeFile.Line(bench.InTask(assignment.Attempt, "work/saved")));
     }
 
-    private sealed class Strict(string? pipes) : IAttemptDevices
+    internal sealed class Strict(string? pipes) : IAttemptDevices
     {
         public TaskCompletionSource<Action<string>> Overrun { get; } = new(TaskCreationOptions.RunContinuationsAsynchronously);
 

@@ -98,14 +98,23 @@ public sealed class AttemptCheckpointsTests : IAsyncDisposable
     }
 
     [Fact]
-    public async Task The_log_tells_of_a_file_that_is_always_written_over_while_it_travels()
+    public async Task A_file_that_is_always_written_over_while_it_travels_is_kept_from_a_copy()
     {
         var attempt = Begin("exec sleep 600");
         await _bench.Reports.HasStarted(attempt);
         _bench.Data.WhilePut = () => Native.Append(_bench.InTask(attempt, "checkpoint/state"), "more");
         await File.WriteAllTextAsync(_bench.InTask(attempt, "checkpoint/state"), "first");
 
-        const string Told = "[lepton: checkpoints are not kept now: 'state' changed while it was read]\n";
+        Assert.Matches("^first(more)+$", await Next((await Saved(attempt, 1)).Reference, "cat state; rm state"));
+    }
+
+    [Fact]
+    public async Task The_log_tells_why_uploads_keep_failing()
+    {
+        _bench.Data.WhilePut = () => throw new InvalidDataException("it is too large");
+        var attempt = Begin("echo 7 >state; exec sleep 600");
+
+        const string Told = "[lepton: checkpoints are not kept now: it is too large]\n";
         await Within.So(() => _bench.Data.Log(attempt) == Told, "the log to say so");
 
         Assert.Empty(_bench.Reports.Checkpoints(attempt));

@@ -53,6 +53,9 @@ internal sealed class FakeRegionData : IRegionData
     /// <summary>Completes when the first slow artifact has begun.</summary>
     public Task SlowPut => _slowPut.Task;
 
+    /// <summary>Uploads wait for this.</summary>
+    public Task Gate { get; set; } = Task.CompletedTask;
+
     /// <summary>What happens while an artifact travels.</summary>
     public Action? WhilePut { get; set; }
 
@@ -115,6 +118,7 @@ internal sealed class FakeRegionData : IRegionData
         Interlocked.Increment(ref _asked);
         Check();
         WhilePut?.Invoke();
+        await Gate.WaitAsync(cancel);
         if (Slow)
         {
             _slowPut.TrySetResult();

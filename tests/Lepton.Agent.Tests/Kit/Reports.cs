@@ -36,6 +36,22 @@ internal sealed class Reports : IAttemptReports
 
     public void Fetches(AttemptId attempt, FetchProgress? progress) => Progress[attempt] = progress;
 
+    public ConcurrentQueue<ProgramExit> Exits { get; } = [];
+
+    public void Released(AttemptId attempt, ProgramExit exit) => Exits.Enqueue(exit);
+
+    public ConcurrentQueue<CompletedSave> Saves { get; } = [];
+
+    public void SaveCompleted(AttemptId attempt, CompletedSave save) => Saves.Enqueue(save);
+
+    public CheckpointProblem? Problem { get; private set; }
+
+    public void Saving(AttemptId attempt, SaveReport? report) => Problem = report?.Problem;
+
+    public PrefetchState? Prefetch { get; private set; }
+
+    public void Prefetched(PrefetchState state) => Prefetch = state;
+
     public ConcurrentQueue<AttemptId> NeedingGrace { get; } = [];
 
     public void NeedsGrace(AttemptId attempt) => NeedingGrace.Enqueue(attempt);

@@ -37,6 +37,8 @@ internal static partial class Proc
             fields.Length > 17 && int.TryParse(fields[17], out var threads) ? threads : 0);
     }
 
+    public static long PeakResident(int pid) => KiB(Text(pid, "status"), "VmHWM:");
+
     /// <summary>Bytes of all files below a folder.</summary>
     public static long FolderBytes(string folder)
     {

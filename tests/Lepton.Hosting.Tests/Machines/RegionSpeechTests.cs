@@ -13,10 +13,11 @@ public sealed class RegionSpeechTests
     private static readonly Type[] s_inside =
     [
         typeof(AddKey), typeof(NoteKeyUses), typeof(RevokeKey), typeof(AgentBeat), typeof(AskPlace), typeof(CancelTask), typeof(CheckDelegation), typeof(CheckGuest), typeof(ClaimOwnership), typeof(DelegationLost),
+        typeof(Prefetch), typeof(PrefetchEnded), typeof(StopAtSave),
         typeof(ReleaseItems), typeof(MemberEvicted), typeof(MemberExited), typeof(SettleMember),
         typeof(Dispatch), typeof(FenceNode), typeof(GangReady), typeof(GroupsEnded), typeof(GuestWaits), typeof(JobClosed), typeof(JobReady), typeof(MissDeadline),
         typeof(NodeChanged), typeof(Offer), typeof(OwnerLost), typeof(SendBack), typeof(StopAttempt), typeof(StopMember), typeof(StoreBehind), typeof(TaskEnded),
-        typeof(TaskFetches), typeof(BeatDelta), typeof(AskFlights), typeof(TaskProgressed), typeof(AskSpeedScores),
+        typeof(BeatDelta), typeof(AskFlights), typeof(TaskProgressed), typeof(AskSpeedScores),
         typeof(TaskRuns), typeof(TaskSaved), typeof(TaskSettled), typeof(TaskWaits), typeof(Withdraw),
         typeof(DecideRepair), typeof(TakeSettings), typeof(JudgeGang), typeof(AskMemberEnd),
         typeof(AnnounceOutage), typeof(ExtendLease), typeof(AwaitAgent), typeof(PauseGuest),

@@ -17,11 +17,19 @@ internal sealed class LargeFileSender(RegionDataClient region, ImmutableArray<Re
 
     private readonly UploadClient _uploads = new(region, within);
 
+    public TransferMeter.FileMeter? Meter { get; init; }
+
+    /// <summary>See <see cref="UploadPlan.TakesRanges"/>.</summary>
+    public bool SendsRanges { get; init; }
+
     /// <summary>Returns null if the file has to be sent again.</summary>
     public async Task<StoredArtifact?> ToBucket(UploadPlan plan, FileStream file, long size, CancellationToken cancel)
     {
         var id = plan.Id!;
-        var parts = new PartUpload(file.SafeFileHandle, size, (n, md5, stop) => _uploads.SignPart(id, n, md5, stop));
+        var parts = new PartUpload(file.SafeFileHandle, size, (n, md5, stop) => _uploads.SignPart(id, n, md5, stop))
+        {
+            Sent = bytes => Meter?.Moved(bytes),
+        };
         using var needless = CancellationTokenSource.CreateLinkedTokenSource(cancel);
         var (sending, isComplete) = (parts.Send(needless.Token), false);
         try
@@ -57,12 +65,18 @@ internal sealed class LargeFileSender(RegionDataClient region, ImmutableArray<Re
         await using var second = new FileStream(FileCalls.OpenToRead(path), FileAccess.Read, bufferSize: 0);
         await using var content = new FirstBytes(second, size);
         using var needless = CancellationTokenSource.CreateLinkedTokenSource(cancel);
-        var sending = _uploads.PutUnnamed(content, isPacked, needless.Token);
+        var sending = SendsRanges
+            ? new RangedUpload(_uploads, file.SafeFileHandle, size, isPacked, Meter).Send(needless.Token)
+            : _uploads.PutUnnamed(content, isPacked, needless.Token);
         try
         {
             var sha256 = await Task.Run(() => Hash(file, size, cancel), cancel);
             if (!sending.IsCompleted && await region.HasArtifact(sha256, within, cancel)) return new(sha256, size);
             return await sending is var stored && stored.Sha256 == sha256 ? stored : null;
+        }
+        catch (WrongPartException)
+        {
+            return null;
         }
         finally
         {

@@ -28,6 +28,9 @@ internal sealed class PartUpload(SafeFileHandle file, long size, PartSigner sign
     /// <summary>How long a part is tried again after its first failure.</summary>
     public TimeSpan Limit { get; init; } = TimeSpan.FromSeconds(30);
 
+    /// <summary>Hears the size of each part that has arrived.</summary>
+    public Action<long>? Sent { get; init; }
+
     /// <summary>Completes when the whole file is hashed, which may be long before it is sent, or never.</summary>
     public Task<ContentProof> Hashed => _hashed.Task;
 
@@ -49,8 +52,10 @@ internal sealed class PartUpload(SafeFileHandle file, long size, PartSigner sign
     {
         var (url, start) = (await sign(index + 1, Convert.ToBase64String(md5), cancel), index * _partBytes);
         var count = Math.Min(_partBytes, size - start);
-        return await PartSender.Put(
+        var tag = await PartSender.Put(
             url, (buffer, offset) => RandomAccess.Read(file, buffer, start + offset), count, md5, cancel);
+        Sent?.Invoke(count);
+        return tag;
     }
 
     private async IAsyncEnumerable<(int Index, byte[] Md5)> Parts([EnumeratorCancellation] CancellationToken cancel)

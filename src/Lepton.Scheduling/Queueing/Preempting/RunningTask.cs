@@ -21,6 +21,9 @@ internal sealed record RunningTask
     /// <summary>Since when its newest kept checkpoint was whole; null: none is known.</summary>
     public DateTimeOffset? SavedAt { get; init; }
 
+    /// <summary>What a restart would spend on its checkpoint.</summary>
+    public TimeSpan TransferTime { get; init; }
+
     /// <summary>Its spec lets it be preempted. Otherwise it can only stop as surplus.</summary>
     public bool IsPreemptible { get; init; } = true;
 

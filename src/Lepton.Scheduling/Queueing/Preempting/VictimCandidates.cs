@@ -116,6 +116,6 @@ internal static class VictimCandidates
             if (totals[kind] > 0) size = Math.Max(size, (double)task.Amounts[kind] / totals[kind]);
         }
 
-        return (task.WorkLost(now).TotalSeconds * size, size);
+        return ((task.WorkLost(now) + task.TransferTime).TotalSeconds * size, size);
     }
 }

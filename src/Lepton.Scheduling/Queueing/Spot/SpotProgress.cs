@@ -17,6 +17,14 @@ internal sealed class SpotProgress
             ? new SpotProgress()
             : null;
 
+    /// <summary>The longest time that a restart of one of its tasks spends on the checkpoint.</summary>
+    public TimeSpan TransferTime { get; private set; }
+
+    public void Hear(CheckpointProfile? checkpoint)
+    {
+        if (checkpoint?.RestartTime > TransferTime) TransferTime = checkpoint.RestartTime;
+    }
+
     /// <summary>Takes in <see cref="TaskRow.KeptRun"/>.</summary>
     public void Hear(int index, TimeSpan kept) => _kept[index] = kept;
 

@@ -39,6 +39,12 @@ internal sealed record PauseAttempt(AttemptId Attempt) : AgentEffect;
 /// <summary>Thaw this attempt, and keep the length of all its pauses for the next agent.</summary>
 internal sealed record ResumeAttempt(AttemptId Attempt, TimeSpan Paused) : AgentEffect;
 
+/// <summary>Download this checkpoint, and report to <see cref="AgentMachine.Prefetched"/>.</summary>
+internal sealed record StartPrefetch(Prefetch Order) : AgentEffect;
+
+/// <summary>Stop the prefetch of this task. Its files stay until the cache needs their space.</summary>
+internal sealed record EndPrefetch(TaskId Task) : AgentEffect;
+
 /// <summary>The outcome is in safe hands: delete what is kept of this attempt.</summary>
 public sealed record ForgetAttempt(AttemptId Attempt) : AgentEffect;
 

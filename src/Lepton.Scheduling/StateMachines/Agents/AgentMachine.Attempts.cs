@@ -27,6 +27,28 @@ public sealed partial class AgentMachine
         if (_held.TryGetValue(attempt, out var held)) held.HasExited = true;
     }
 
+    /// <summary>The attempt only uploads now. A failed gang keeps its devices, because it restarts on them.</summary>
+    internal void Released(AttemptId attempt, ProgramExit exit, AgentEffects fx)
+    {
+        if (_held.GetValueOrDefault(attempt) is not { End: null, StuckAt: null, Devices.IsEmpty: false } held) return;
+        held.Released = exit with { Cause = held.StopCause ?? exit.Cause };
+        Hurry(fx);
+    }
+
+    /// <summary>The program has completed a save, for which a stop may be waiting.</summary>
+    internal void SaveCompleted(AttemptId attempt, CompletedSave save, AgentEffects fx)
+    {
+        if (_held.GetValueOrDefault(attempt) is not { End: null } held) return;
+        var before = held.LastSave;
+        held.LastSave = save.Interval > CompletedSave.WorthWaiting ? save : null;
+        if (held.LastSave != before) Hurry(fx);
+    }
+
+    internal void Prefetched(PrefetchState state, AgentEffects fx)
+    {
+        if (_prefetches.Take(state)) Hurry(fx);
+    }
+
     /// <summary>A stopped member of a gang is not stuck, so it keeps its whole grace.</summary>
     internal void NeedsGrace(AttemptId attempt)
     {
@@ -203,7 +225,7 @@ public sealed partial class AgentMachine
         foreach (var held in _held.Values)
         {
             if (!held.IsAlive) continue;
-            used += held.Demand;
+            if (held.Released is null) used += held.Demand;
             _aliveTasks.Add(held.Attempt.Task);
         }
 
@@ -233,7 +255,7 @@ public sealed partial class AgentMachine
             var share = grant.ShareMilli;
             foreach (var other in _held.Values)
             {
-                if (!other.IsAlive) continue;
+                if (!other.IsAlive || other.Released is not null) continue;
                 foreach (var taken in other.Devices)
                 {
                     if (taken.Uuid == grant.Uuid) share += taken.ShareMilli;

@@ -36,6 +36,7 @@ public sealed partial class AgentMachine(NodeId node, long incarnation, NodeSpec
     private bool _saidFarewell;
     private bool _leaveIsOver;
     private readonly AgentConditions _conditions = new();
+    private readonly AgentPrefetches _prefetches = new();
     private ClusterLoad? _cluster;
     private NoticeTimes? _notice;
 
@@ -113,6 +114,7 @@ public sealed partial class AgentMachine(NodeId node, long incarnation, NodeSpec
         {
             Signals = _signals.Waiting,
             Loads = _loads,
+            Prefetches = _prefetches.States,
             Remembered = NewestEpoch(),
             Conditions = _conditions.All,
             StartsNothing = _conditions.StartsNothing || _cluster?.Closed is not null,
@@ -297,6 +299,7 @@ public sealed partial class AgentMachine(NodeId node, long incarnation, NodeSpec
             if (_held.TryGetValue(attempt, out var held)) Resume(held, now, fx);
         }
 
+        _prefetches.Follow(IsLeaving ? [] : lease.Prefetches.OrEmpty(), fx);
         foreach (var assignment in lease.Assign) Take(assignment);
         TakeNews(lease);
         TakeRepair(lease, fx);

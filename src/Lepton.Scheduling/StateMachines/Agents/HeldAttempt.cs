@@ -81,6 +81,11 @@ internal sealed class HeldAttempt(AttemptId attempt, Epoch nodeEpoch, Capacity d
 
     public SaveReport? Saving { get; set; }
 
+    public CompletedSave? LastSave { get; set; }
+
+    /// <summary>Set once it only uploads. Its resources are then free for others.</summary>
+    public ProgramExit? Released { get; set; }
+
     /// <param name="leavesForNotice">Null unless the agent is leaving.</param>
     public AgentAttempt ToBeat(bool? leavesForNotice) => new(
         attempt,
@@ -101,6 +106,8 @@ internal sealed class HeldAttempt(AttemptId attempt, Epoch nodeEpoch, Capacity d
         IsReady = IsReady && End is null && StopCause is null,
         Probe = Probe,
         Saving = Saving,
+        LastSave = LastSave,
+        Released = Released,
         LeavesForNotice = StopCause == AttemptEndCause.Preempted && !HasExited ? leavesForNotice : null,
         HasExited = HasExited && StopCause is null,
     };

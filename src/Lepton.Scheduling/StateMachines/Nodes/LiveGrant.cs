@@ -46,8 +46,11 @@ internal sealed class LiveGrant(Grant grant, RunSpec? run, bool restored)
     /// <summary>What it has used of its devices, as of the last beat.</summary>
     public AttemptUsage? Usage { get; set; }
 
-    /// <summary>What the region was last told of the fetch of its inputs.</summary>
-    public FetchProgress? FetchTold { get; set; }
+    /// <summary>What the region was last told of its transfers and saves.</summary>
+    public (FetchProgress? Progress, CompletedSave? LastSave) FetchTold { get; set; }
+
+    /// <summary>Whether the region stops it for the drain at its next save; null if it was not asked.</summary>
+    public bool? WaitsForSave { get; set; }
 
     /// <summary>What the last beat said of a gang member's checkpoint folder, in case the node is lost.</summary>
     public SetEnd? LastSet { get; set; }

@@ -70,6 +70,7 @@ public sealed partial class NodeMachine
         if (reply.OffersLongLease) HaltUncovered(effects);
         FreeStuck(beat, now, effects);
         Expired.Hear(beat, effects);
+        _prefetches.Hear(beat, now, effects);
         foreach (var attempt in beat.Attempts) Listed(attempt, beat, reply, now, effects);
         foreach (var live in _grants.Values)
         {
@@ -91,6 +92,7 @@ public sealed partial class NodeMachine
         {
             SignalsTaken = _row.SignalsTaken,
             Troubled = _devices.Troubled,
+            Prefetches = _prefetches.Orders,
             EnforcesChecks = _row.Repair is not { Step: RepairStep.HeldUp or RepairStep.Declined },
             Repair = _row.RepairRun is { Outcome: null } run ? run.Order : null,
             Pause = [.. reply.Pause],
@@ -146,10 +148,16 @@ public sealed partial class NodeMachine
                 if (held.LeavesForNotice is { } isSpotNotice) TellEviction(live, isSpotNotice, effects);
             }
 
-            if (held.Fetch != live.FetchTold)
+            if ((held.Fetch, held.LastSave) != live.FetchTold)
             {
-                live.FetchTold = held.Fetch;
-                effects.Send(Address.Of(node.Region), new TaskFetches(held.Attempt, held.Fetch), SendMode.Once);
+                live.FetchTold = (held.Fetch, held.LastSave);
+                var fetches = new TaskFetches(held.Attempt, held.Fetch) { LastSave = held.LastSave };
+                effects.Send(Address.Of(node.Region), fetches, SendMode.Once);
+            }
+
+            if (held is { Released: { } exit, StartedAt: not null } && live.Grant.ReleasedAt is null)
+            {
+                Release(live, exit, now, effects);
             }
 
             _replicas.Tell(live, held.IsReady, _row!, effects, held.Probe);

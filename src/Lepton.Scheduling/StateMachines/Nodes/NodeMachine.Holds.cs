@@ -33,6 +33,7 @@ public sealed partial class NodeMachine
             if (isResumed || wish.Hold == NodeHold.Removed) _row = _row with { ScheduledDrain = null };
             _row = _row with { Hold = wish.Hold, HoldNumber = wish.Number, HoldReason = wish.Reason };
             _row = _row with { BeforeEvacuation = wish.BeforeEvacuation };
+            foreach (var live in _grants.Values) live.WaitsForSave = null;
             _row = _row with { DrainDeadline = wish.Hold == NodeHold.Draining ? now.At + wish.Deadline : null };
             if (wish.Hold == NodeHold.None && _row.Repair is { Step: RepairStep.Draining } repair) _row = _row with { Repair = repair with { Step = RepairStep.Declined } };
             TurnIfHeard(now);
@@ -50,7 +51,7 @@ public sealed partial class NodeMachine
     {
         var isLate = order.SentAt + order.RememberedFor <= now.At;
         if (_row is null && (isLate || order.Why == MachineEnd.NotLaunched)) return new NodeRetired(true, true);
-        if (order.IsOnlyIfEmpty && _grants.Count > 0 && !_row!.IsRetired)
+        if (order.IsOnlyIfEmpty && (_grants.Count > 0 || _prefetches.AreWanted(now)) && !_row!.IsRetired)
         {
             return new Refused(RefusalCode.StillRunning, $"Node {node} has got work again.");
         }
@@ -85,6 +86,19 @@ public sealed partial class NodeMachine
         var sparesReplicas = isBeforeDeadline || _row.DrainDeadline is null;
         LetGo($"Node {node} is being drained{reason}.", now, effects, isBeforeDeadline, sparesReplicas);
         if (isBeforeDeadline) effects.WakeAt(_row.DrainDeadline!.Value);
+    }
+
+    /// <summary>The region decides, because it sees the saves of all members of a gang.</summary>
+    private bool WaitsForSave(LiveGrant live, string why, Effects effects)
+    {
+        if (live.WaitsForSave is { } known) return known;
+        var maySave = live.FetchTold.LastSave is not null
+            || live.Run is { Gang: not null, Template.CheckpointEvery: not null };
+        if (!maySave || !live.SimplyRuns) return false;
+        var ask = new StopAtSave(live.Grant.Attempt, _row!.DrainDeadline!.Value, why.TrimEnd('.'));
+        effects.Send(Address.Of(node.Region), ask, SendMode.UntilAnswered);
+        live.WaitsForSave = true;
+        return true;
     }
 
     private void WatchScheduledDrain(Moment now, Effects effects)
@@ -140,6 +154,7 @@ public sealed partial class NodeMachine
             if (live.End is not null) continue;
             if (sparesReplicas && live.Grant.Service is not null && !live.NeverHandedOut) continue;
             if (onlyPreemptible && live.Grant.IsPreemptible != true && !live.NeverHandedOut) continue;
+            if (onlyPreemptible && WaitsForSave(live, why, effects)) continue;
             if (live.Grant.StopAsked is null) live.StopWhy ??= why;
             TellEviction(live, isSpotNotice: false, effects);
             AskToStop(live, AttemptEndCause.Preempted, false, effects);

@@ -77,7 +77,7 @@ public sealed partial class NodeMachine
         _news.SayAll();
         foreach (var live in _grants.Values)
         {
-            (live.FetchTold, live.ReplicaTold) = (null, null);
+            (live.FetchTold, live.ReplicaTold, live.WaitsForSave) = (default, null, null);
             live.Reporter.RegionRestarted();
         }
     }

@@ -26,6 +26,7 @@ public sealed partial class NodeMachine(NodeId node, RegionSettings settings) : 
     private readonly Resumptions _resumptions = new(node, settings);
     private readonly ReplicaReports _replicas = new(node, settings.Prices);
     private readonly NodeMeter _meter = new(node, settings);
+    private readonly NodePrefetches _prefetches = new(node, settings);
 
     /// <summary>Given back without having begun, but the agent still lists them: not to be granted again before it has let go.</summary>
     private readonly HashSet<AttemptId> _lettingGo = [];
@@ -68,6 +69,7 @@ public sealed partial class NodeMachine(NodeId node, RegionSettings settings) : 
         Uses = _devices.Uses,
         RegionNodes = _pace.RegionNodes,
         Expired = Expired.Stored,
+        Prefetches = _prefetches.Orders,
     };
 
     public void Restore(Row? own, IReadOnlyList<Row> scanned, Moment now, Effects effects)
@@ -82,6 +84,7 @@ public sealed partial class NodeMachine(NodeId node, RegionSettings settings) : 
         _devices.Restore(stored, now.At);
         _meter.Restore(stored, now, effects);
         Expired.Restore(stored);
+        foreach (var order in stored.Prefetches.OrEmpty()) _prefetches.Take(order, stored.Spec, now, effects);
         foreach (var grant in stored.Grants) Add(new LiveGrant(grant, null, restored: true));
         if (phase == NodePhase.Lost)
         {
@@ -117,6 +120,7 @@ public sealed partial class NodeMachine(NodeId node, RegionSettings settings) : 
             case PauseGuest order: effects.Reply(call, OnPauseGuest(order, effects)); break;
             case HomeLease lease: effects.Reply(call, OnHomeLease(lease, effects)); break;
             case CutGrace order: effects.Reply(call, OnCutGrace(order, now)); break;
+            case Prefetch order: effects.Reply(call, _prefetches.Take(order, _row?.Spec, now, effects)); break;
             case StallVerdict verdict:
                 _grants.GetValueOrDefault(verdict.Attempt)?.Stalls.Take(verdict, effects);
                 effects.Reply(call, Ack.Done);
@@ -163,6 +167,10 @@ public sealed partial class NodeMachine(NodeId node, RegionSettings settings) : 
                 if (asked.Resumes) _resumptions.TakeAnswer(live, reply, effects);
                 if (reply is Stale) AskToStop(live, AttemptEndCause.Superseded, true, effects);
                 break;
+            case StopAtSave ask when reply is not Ack && _grants.TryGetValue(ask.Attempt, out var live):
+                live.WaitsForSave = false;
+                WatchDrainDeadline(now, effects);
+                break;
             case Charge charge: _meter.Answered(charge, now, effects); break;
             case ProbeStore: _meter.Probed(reply, _grants.Values, _row?.Spec, _pace, now, effects); break;
             case NodeChanged:
@@ -196,6 +204,7 @@ public sealed partial class NodeMachine(NodeId node, RegionSettings settings) : 
     private void End(LiveGrant live, AttemptEnd end, Effects effects)
     {
         if (IsOnSpot(live)) end = end with { WasOnSpot = true };
+        if (live.Grant.ReleasedAt is { } exitedAt) end = end with { EndedAt = exitedAt };
 
         // Of a process that was lost nobody else knows when it began, and what it held has its price.
         var startedAt = end.StartedAt ?? live.StartedAt ?? live.Grant.Report?.StartedAt;
@@ -220,6 +229,17 @@ public sealed partial class NodeMachine(NodeId node, RegionSettings settings) : 
         _byTask[live.Grant.Attempt.Task] = live.Grant.Attempt;
         _taken += live.Grant.Demand;
         _devices.Take(live.Grant);
+    }
+
+    /// <summary>Frees the resources of an attempt that only uploads. Its grant keeps the lease and the node.</summary>
+    private void Release(LiveGrant live, ProgramExit exit, Moment now, Effects effects)
+    {
+        _meter.Release(live, exit.At, _row!.Spec, now);
+        _taken -= live.Grant.Demand;
+        _devices.GiveBack(live.Grant, exit.Cause, now.At);
+        live.Grant = live.Grant with { Demand = Capacity.Zero, Devices = [], ReleasedAt = exit.At };
+        _news.Added(live.Grant);
+        effects.Save();
     }
 
     private void OnEndTold(LiveGrant live, Moment now, Effects effects)

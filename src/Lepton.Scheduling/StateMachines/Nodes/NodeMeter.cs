@@ -98,6 +98,12 @@ internal sealed class NodeMeter(NodeId node, RegionSettings settings)
         Plan(now.At + (wasLast ? settings.HeartbeatEvery : every), effects);
     }
 
+    /// <summary>Charges a grant up to the exit of its program, before it loses its resources.</summary>
+    public void Release(LiveGrant live, DateTimeOffset exitedAt, NodeSpec? spec, Moment now)
+    {
+        if (settings.ChargeEvery is not null) ChargeUntil(live, live.StartedAt, exitedAt, spec, now);
+    }
+
     /// <summary>Corrects the charges of a grant that was closed before its real end was known.</summary>
     public void Correct(LiveGrant closed, NodeSpec? spec, Moment now, Effects effects)
     {
@@ -168,6 +174,7 @@ internal sealed class NodeMeter(NodeId node, RegionSettings settings)
         var grant = live.Grant;
         if ((grant.ChargedUntil ?? startedAt) is not { } from) return null;
         var key = grant.ChargedTo ?? KeyOf(grant, QueueSettings.DefaultName, UsageKinds.Work, spec);
+        if (grant.ReleasedAt is not null) return key;
 
         // An agent's clock may be ahead. Without the start, a refund could exceed what was charged.
         var earliest = startedAt ?? from;

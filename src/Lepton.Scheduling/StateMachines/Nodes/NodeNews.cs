@@ -120,6 +120,8 @@ internal sealed class NodeNews
             .Select(live => (live.Grant.Attempt, live.Grant.Report!)),
     ];
 
-    private static Held HeldBy(Grant grant) =>
-        new(grant.Attempt, grant.Demand) { Devices = grant.Devices, Team = grant.Tenant };
+    private static Held HeldBy(Grant grant) => new(grant.Attempt, grant.Demand)
+    {
+        Devices = grant.Devices, Team = grant.Tenant, IsReleased = grant.ReleasedAt is not null,
+    };
 }

@@ -60,6 +60,7 @@ public sealed class RegionMachine : IStateMachine
     private readonly NewSettings _newSettings;
     private readonly RoomOffers _offers;
     private readonly TaskMoves _moves;
+    private readonly Prefetcher _prefetcher;
     private readonly WorkReporter _reporter;
     private readonly PlannedMoves _planned;
     private readonly LocalMoves _local;
@@ -83,6 +84,7 @@ public sealed class RegionMachine : IStateMachine
         _stalls = new StallWatch(_books);
         _budgets = new BudgetWatch(_books, _orders);
         var keeper = new RoomKeeper(_books, _orders);
+        _prefetcher = keeper.Prefetcher;
         _newSettings = new NewSettings(_books, keeper);
         _pass = new QueuePass(_books, _orders, keeper);
         _pools = new PoolDesk(_books, keeper, _orders);
@@ -164,6 +166,7 @@ public sealed class RegionMachine : IStateMachine
         _budgets.Follow(now, effects);
         _held.RecallLeft(scanned, now);
         _gate.BreakWhatWasCut(effects);
+        _moves.Restore(now);
 
         // A stand-in has neither seat nor nodes. Its holding is its right to plan.
         if (isStandIn) Confirm(now, effects);
@@ -238,7 +241,12 @@ public sealed class RegionMachine : IStateMachine
                 break;
             case MemberEvicted evicted: effects.Reply(call, _gate.TakeEvicted(evicted, effects)); break;
             case ActivityChanged report: effects.Reply(call, _stalls.Take(report, now, effects)); break;
-            case TaskFetches fetches: effects.Reply(call, _tasks.TakeFetches(fetches)); break;
+            case TaskFetches fetches:
+                effects.Reply(call, _tasks.TakeFetches(fetches, now, effects));
+                _moves.Hear(fetches, now, effects);
+                break;
+            case PrefetchEnded ended: effects.Reply(call, _books.Prefetches.Take(ended.State, now, effects)); break;
+            case StopAtSave ask: effects.Reply(call, _orders.AtSave.Take(ask, now, effects)); break;
             case TaskRuns runs: effects.Reply(call, _tasks.TakeRuns(runs)); break;
             case TaskProgressed news: effects.Reply(call, ProgressReports.Take(_books, news, now, effects)); break;
             case TaskSaved saved: effects.Reply(call, _tasks.TakeSaved(saved, now, effects)); break;
@@ -252,7 +260,7 @@ public sealed class RegionMachine : IStateMachine
             case NodeChanged change: effects.Reply(call, TakeNode(change, now, effects)); break;
             case StoreBehind behind: effects.Reply(call, _restarts.TakeBehind(behind, now, effects)); break;
             case MoveTask move: _moves.Take(move, call, now, effects); break;
-            case KeepRoom ask: effects.Reply(call, _offers.Take(ask, now)); break;
+            case KeepRoom ask: effects.Reply(call, _offers.Take(ask, now, effects)); break;
             case TakeSettings take:
                 effects.Reply(call, _newSettings.Take(take, now, effects));
                 _budgets.Follow(now, effects);
@@ -286,7 +294,8 @@ public sealed class RegionMachine : IStateMachine
             case RegionBeat beat: _contact.TakeBeatAnswer(to.Region, beat, reply, now, effects); break;
             case AskSummary: _contact.TakeSummary(to.Region, reply, now, effects); break;
             case RenewBuddyLease renew: _buddyLeases.TakeAnswer(to.Region, renew, reply, now, effects); break;
-            case KeepRoom room: _moves.TakeAnswer(room, reply, now, effects); break;
+            case KeepRoom room: _moves.TakeAnswer(to.Region, room, reply, now, effects); break;
+            case Prefetch when reply is PrefetchState state: _books.Prefetches.Take(state, now, effects); break;
             case AskSeat: _planned.TakeSeatWord(reply, now, effects); break;
             case FenceNode fence: _fences.TakeFence(fence, reply, now, effects); break;
             case DescribeJob ask: _jobs.TakeJobDescription(ask.Job, reply, now, effects); break;
@@ -314,6 +323,9 @@ public sealed class RegionMachine : IStateMachine
         if (_outageEnd.Next <= now.At) _outageEnd.Look(now, effects);
         if (_silent.Next <= now.At) _silent.Look(now, effects);
         if (_books.SpeedRecorder.Next <= now.At) _books.SpeedRecorder.Save(now, effects);
+        if (_orders.AtSave.Next <= now.At) _orders.AtSave.Look(now, effects);
+        if (_moves.Next <= now.At) _moves.Look(now, effects);
+        if (_prefetcher.Next <= now.At) _prefetcher.Look(now, effects);
         if (_agenda.PlanAt <= now.At && _fences.IsFenced(now, effects))
         {
             if (_books.Usage.IsStale(now.At)) _budgets.Follow(now, effects);
@@ -337,6 +349,9 @@ public sealed class RegionMachine : IStateMachine
         if (_outageEnd.Next is { } outageEnd) effects.WakeAt(outageEnd);
         if (_silent.Next is { } silent) effects.WakeAt(silent);
         if (_books.SpeedRecorder.Next is { } speeds) effects.WakeAt(speeds);
+        if (_orders.AtSave.Next is { } stop) effects.WakeAt(stop);
+        if (_moves.Next is { } moves) effects.WakeAt(moves);
+        if (_prefetcher.Next is { } prefetch) effects.WakeAt(prefetch);
     }
 
     private void TakeSeatAnswer(ClaimOwnership claim, Reply reply, Moment now, Effects effects)
@@ -376,6 +391,7 @@ public sealed class RegionMachine : IStateMachine
         var reply = ledger.Apply(change);
         _books.Neighbours.FollowGrants(change);
         _tasks.TakeRuns(change);
+        _books.Flights.Release(change);
         _idle.Hear(change, now, effects);
         _silent.Hear(change, now, effects);
         if (ledger.Revision != before) _agenda.PlanSoon(now, effects);

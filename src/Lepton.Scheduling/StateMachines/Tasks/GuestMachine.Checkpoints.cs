@@ -19,7 +19,7 @@ public sealed partial class GuestMachine
         effects.Save();
         effects.Reply(call, Ack.Done);
         var saved = new TaskSaved(kept.Attempt, kept.Checkpoint.SavedAt) { SizeBytes = kept.Checkpoint.SizeBytes };
-        effects.Send(Address.Of(self), saved, SendMode.Once);
+        effects.Send(Address.Of(self), saved with { Set = kept.Checkpoint }, SendMode.Once);
         effects.Send(Address.Of(task), kept, SendMode.UntilAnswered);
     }
 }

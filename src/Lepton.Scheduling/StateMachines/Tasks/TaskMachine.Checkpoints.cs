@@ -20,7 +20,7 @@ public sealed partial class TaskMachine
         Store(_row.Current!.WithTiming(_heard, _grantedAt).WithCheckpoint(kept.Checkpoint, now.At), effects);
         effects.Reply(call, Ack.Done);
         var news = new TaskSaved(kept.Attempt, kept.Checkpoint.SavedAt) { SizeBytes = kept.Checkpoint.SizeBytes };
-        effects.Send(Address.Of(self), news, SendMode.Once);
+        effects.Send(Address.Of(self), news with { Set = kept.Checkpoint }, SendMode.Once);
         _copies.Follow(_row, effects);
     }
 }

@@ -181,6 +181,7 @@ public sealed partial class TaskMachine
         {
             Steps = row.Run is { Template.IsGang: true } or { IsSetupOnly: true } ? CheckpointStep.Of(ended) : default,
             Spans = SetSpan.Of(ended),
+            Checkpoint = CheckpointProfile.Of(ended),
             RaisedMemory = _row.RaisedMemory,
             SentBackFor = end.SentBackFor,
             IsFollower = end.IsFollower,

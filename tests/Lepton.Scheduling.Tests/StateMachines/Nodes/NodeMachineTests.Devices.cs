@@ -22,6 +22,23 @@ public sealed partial class NodeMachineTests
     }
 
     [Fact]
+    public void An_attempt_that_only_uploads_frees_its_device_once_and_ends_at_its_exit()
+    {
+        var node = WithDevices(TwoGpus);
+        node.Ask(OfferOn(0, Gpus.Ask(), Gpus.Grant("GPU-0")));
+        BeatOf(node, TwoGpus);
+        var uploading = Held(started: true) with { Released = new(node.Now, AttemptEndCause.Preempted) };
+        node.Ask(Message(1, ++_sequence, uploading) with { Spec = TwoGpus });
+
+        Assert.IsType<Granted>(node.Ask(OfferOn(1, Gpus.Ask(), Gpus.Grant("GPU-0"))));
+        var end = Some.End() with { EndedAt = node.Now.AddSeconds(5) };
+        node.Restart().Ask(Message(1, ++_sequence, uploading with { End = end }) with { Spec = TwoGpus });
+
+        Assert.Equal(node.Now, node.Answer<AttemptEnded>(Ack.Done).End.EndedAt);
+        Assert.Equal(RefusalCode.DoesNotFit, CodeOf(node.Ask(OfferOn(2, Gpus.Ask(), Gpus.Grant("GPU-0")))));
+    }
+
+    [Fact]
     public void Tells_the_state_of_every_device_with_its_epoch()
     {
         var node = Node();

@@ -88,7 +88,7 @@ export function JobPage({ id }: { id: string }) {
       </Title>
       {job.message && <div className="notice bad">{job.message}</div>}
       <Interruptions progress={progress} task={task} now={now} />
-      <Vitals goodput={goodput} now={now}>
+      <Vitals goodput={goodput} transfer={progress?.checkpointTransfer} now={now}>
         <MapProgress job={job} />
         {progress && <Progress of={progress} now={now} />}
         {(!isOneRun || progress?.step === undefined) && <Groups job={job} />}

@@ -72,7 +72,7 @@ export function TaskPage({ id }: { id: string }) {
       {task.attempt > 0 && (
         <>
           <Interruptions progress={task.progress} task={task} now={now} />
-          <Vitals goodput={goodput} now={now}>
+          <Vitals goodput={goodput} transfer={task.progress?.checkpointTransfer} now={now}>
             {task.progress && <Progress of={task.progress} now={now} />}
             {task.progress?.step === undefined && <p className="muted">The program has reported no step.</p>}
           </Vitals>

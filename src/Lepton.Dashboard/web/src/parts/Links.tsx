@@ -100,8 +100,10 @@ function words(way: Way): string {
   if (isCut(way)) return age < 0 ? "down, never connected" : `down for ${duration(age * 1000)}`;
   const sent = way.ends.reduce((sum, { link }) => sum + link.tasksSent, 0);
   const time = roundTrip(way);
+  const rates = way.ends.map(({ link }) => link.megabitPerSecond).filter((rate) => rate !== undefined);
   return [
     time === undefined ? "no answer yet" : `${figure(time < 10 ? time : Math.round(time))} ms`,
+    rates.length > 0 && `${rates.map((rate) => count(Math.ceil(rate))).join(" and ")} Mbit/s`,
     sent > 0 && `${many(sent, "task")} sent`,
   ]
     .filter(Boolean)

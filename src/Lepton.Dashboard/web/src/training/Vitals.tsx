@@ -1,22 +1,31 @@
 import type { ReactNode } from "react";
 import type { Live } from "../live/useLive";
-import type { Goodput } from "../live/wire";
+import type { Goodput, WorkProgress } from "../live/wire";
 import { Panel } from "../parts/Card";
 import { Facts } from "../parts/Facts";
 import { Stack } from "../parts/Meter";
-import { count, duration, many, since } from "../parts/words";
+import { bytes, count, duration, many, since } from "../parts/words";
 
 const span = (seconds: number) => duration(seconds * 1000);
 
+type Transfer = WorkProgress["checkpointTransfer"];
+
+interface Props {
+  goodput: Live<Goodput>;
+  transfer: Transfer;
+  now: number;
+  children: ReactNode;
+}
+
 /** Shows progress, checkpoint and goodput in one row. The children are the progress. */
-export function Vitals({ goodput, now, children }: { goodput: Live<Goodput>; now: number; children: ReactNode }) {
+export function Vitals({ goodput, transfer, now, children }: Props) {
   const { data, error } = goodput;
   const unknown = <p className="muted">{error?.problem.detail ?? "Loading …"}</p>;
   const share = data && ` ${Math.floor(data.ratio * 1000) / 10} %`;
   return (
     <div className="vitals">
       <Panel title="Progress">{children}</Panel>
-      <Panel title="Checkpoint">{data ? <Checkpoint of={data} now={now} /> : unknown}</Panel>
+      <Panel title="Checkpoint">{data ? <Checkpoint of={data} transfer={transfer} now={now} /> : unknown}</Panel>
       <Panel title="Goodput" text={`Goodput${share ?? ""}`} className="goodput" extra={data && <Scope of={data} />}>
         {data ? <Stack name="Wall time" unit={span} pieces={partsOf(data)} /> : unknown}
       </Panel>
@@ -44,12 +53,15 @@ function Scope({ of }: { of: Goodput }) {
   );
 }
 
-function Checkpoint({ of: { checkpointAt, advice, runs, warnings }, now }: { of: Goodput; now: number }) {
+function Checkpoint({ of, transfer, now }: { of: Goodput; transfer: Transfer; now: number }) {
+  const { checkpointAt, advice, runs, warnings } = of;
+  const rate = transfer?.bytesPerSecond ? `, ${bytes(transfer.bytesPerSecond)}/s` : "";
   return (
     <>
       <Facts
         of={{
           "Last saved": checkpointAt ? `${since(checkpointAt, now)} ago` : "none uploaded",
+          ...(transfer && { [transfer.direction]: `${bytes(transfer.bytes)} of ${bytes(transfer.totalBytes)}${rate}` }),
           Interval: advice?.currentSeconds && span(advice.currentSeconds),
           Advised: advice && span(advice.intervalSeconds) + (runs > 1 ? ` for ${advice.group}` : ""),
         }}

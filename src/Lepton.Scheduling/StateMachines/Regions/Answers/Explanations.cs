@@ -58,8 +58,8 @@ internal sealed class Explanations(
         {
             if (_flights.TryGetValue(task, out var flight))
             {
-                var (phase, wait) = (PhaseOf(flight, now), Elsewhere(flight, now) ?? Unseen(flight, now));
-                wait ??= FetchWords.OfFlight(flight);
+                var (phase, wait) = (PhaseOf(flight, now), FetchWords.OfFlight(flight));
+                wait ??= Elsewhere(flight, now) ?? Unseen(flight, now);
                 overlays.Add(
                     new Overlay(
                         task,

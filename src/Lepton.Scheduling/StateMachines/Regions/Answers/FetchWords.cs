@@ -5,17 +5,25 @@ using Lepton.Scheduling.StateMachines.Regions.Books;
 
 namespace Lepton.Scheduling.StateMachines.Regions.Answers;
 
-/// <summary>Says what a task's inputs have to do with where it is.</summary>
+/// <summary>Says what a task's inputs and checkpoint have to do with where it is.</summary>
 internal static class FetchWords
 {
     /// <summary>Null: the attempt is not known to fetch.</summary>
-    public static Verdict? OfFlight(Flight flight) => flight is { Fetch: { } progress, StartedAt: null }
-        ? new(PendingReason.DataNotReady, $"fetching its inputs: {progress}", "wait for the download")
+    public static Verdict? OfFlight(Flight flight) =>
+        flight is { Fetch: { } progress, StartedAt: null, TakenBack: false }
+        ? new(PendingReason.DataNotReady, $"fetching its {What(progress)}: {progress}", "wait for the download")
         : null;
 
     /// <summary>Null: no set-up attempt fetches what the task needs.</summary>
     public static Verdict? OfWaiting(RegionBooks books, TaskId task, WaitingTask? waiting)
     {
+        if (books.Prefetches.Find(task) is { } own
+            && books.Prefetches.StateOf(own.Leader) is { Phase: PrefetchPhase.Downloading } state)
+        {
+            var words = $"its checkpoint is being downloaded to {own.Node}: {state.Progress}".TrimEnd(' ', ':');
+            return new(PendingReason.DataNotReady, words, "wait for the download; the task keeps its turn");
+        }
+
         var shape = waiting?.Shape ?? books.Queue.Find(task.Job)?.ShapeOf(task.Index);
         if (shape is not { NeedsDevices: true }) return null;
         foreach (var (key, _) in shape.Inputs)
@@ -35,8 +43,12 @@ internal static class FetchWords
     /// <summary>What is added to the words on an attempt.</summary>
     public static string Beside(Flight flight)
     {
+        if (flight.IsReleased) return "; its program has exited, and it holds no devices while it uploads";
+        if (flight.StopsBy is { } by) return $"; it is stopped at its next save, by {Wording.Time(by)} at the latest";
+        if (flight.CopyAhead is { } ahead) return $"; its checkpoint is copied ahead of its move ({ahead})";
+        if (flight.MoveFailure is { } failure) return $". {failure.TrimEnd('.')}";
         var progress = flight is { Fetch: { } told, StartedAt: null } ? $" ({told})" : "";
-        var fetches = $"fetches its inputs{progress}";
+        var fetches = $"fetches its {What(flight.Fetch)}{progress}";
         if (!flight.IsSetup)
         {
             return progress != "" ? $"; it {fetches}"
@@ -49,4 +61,7 @@ internal static class FetchWords
             : $"{fetches}, builds the environment";
         return $"; it {work} and holds no devices";
     }
+
+    private static string What(FetchProgress? progress) =>
+        progress?.Kind == TransferKind.CheckpointDownload ? "checkpoint" : "inputs";
 }

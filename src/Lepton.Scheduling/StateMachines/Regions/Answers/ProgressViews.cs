@@ -15,8 +15,16 @@ internal static class ProgressViews
 
     private const double LongestSeconds = 10 * 365 * 86_400.0;
 
-    /// <summary>The step is the reported one, so that a program that hangs does not seem to advance.</summary>
     public static ProgressView? Of(RegionBooks books, TaskId task, Moment now)
+    {
+        var transfer = books.Flights.Find(task) is { } flight ? flight.CopyAhead ?? flight.Fetch
+            : books.Prefetches.Find(task) is { IsDownloading: true } prefetch ? prefetch.State.Progress
+            : null;
+        return WithTransfer(StepsOf(books, task, now), transfer?.Kind == TransferKind.Inputs ? null : transfer);
+    }
+
+    /// <summary>The step is the reported one, so that a program that hangs does not seem to advance.</summary>
+    private static ProgressView? StepsOf(RegionBooks books, TaskId task, Moment now)
     {
         var flight = books.Flights.Find(task);
         if (flight is null ? books.Queue.Find(task)?.Done is null : flight.IsSetup) return null;
@@ -106,8 +114,12 @@ internal static class ProgressViews
     }
 
     /// <summary>A sum has no estimated end while one of its parts is stalled.</summary>
-    private static ProgressView? WithStall(ProgressView? sum, List<ProgressView?> parts) =>
-        parts.Min(part => part?.StalledSince) is { } since ? new(sum?.Steps, null) { StalledSince = since } : sum;
+    private static ProgressView? WithStall(ProgressView? sum, List<ProgressView?> parts) => WithTransfer(
+        parts.Min(part => part?.StalledSince) is { } since ? new(sum?.Steps, null) { StalledSince = since } : sum,
+        FetchProgress.Sum(parts.Select(part => part?.Transfer)));
+
+    private static ProgressView? WithTransfer(ProgressView? view, FetchProgress? transfer) =>
+        transfer is null ? view : (view ?? new(null, null)) with { Transfer = transfer };
 
     private static StepProgress? Sum(List<ProgressView?> views)
     {

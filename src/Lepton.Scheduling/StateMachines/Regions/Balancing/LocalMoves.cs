@@ -151,7 +151,9 @@ internal sealed class LocalMoves(RegionBooks books, OrderDesk orders, RoomKeeper
         {
             var (flight, node) = (picture.Tasks[move.Task], books.Ledger.Nodes[move.To.Node]);
             var stop = new StopProposal(flight.Task, $"moved to {node.Id}: {why}", AttemptEndCause.Migrated);
-            if (orders.Stop(stop, effects) is not null) continue;
+            if (orders.AtSave.Stop(stop, now, effects) is not null) continue;
+            var leavesBy = (flight.StopsBy ?? now.At) + flight.Grace + flight.TransferTime;
+            if (leavesBy + (books.Settings.NodeLease * 2) is var later && later > until) until = later;
             keeper.Expect(flight.Task, [new Piece(node.Number, 1)], books.Desk.AmountsOf(flight.Shape), until, now);
             books.Moves.Set(flight.Task, books.Self, until);
             books.Moves.Count(flight.Task.Job, now.At);

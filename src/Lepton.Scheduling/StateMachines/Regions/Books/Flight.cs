@@ -26,7 +26,7 @@ internal sealed class Flight
     /// <summary>Its node had all its large inputs when it was placed.</summary>
     public bool FoundInputs { get; init; }
 
-    /// <summary>How much of its inputs has come; null: it is not known to fetch any.</summary>
+    /// <summary>How far its transfer is; null: it is not known to have one.</summary>
     public FetchProgress? Fetch { get; set; }
 
     /// <summary>The keys of what a set-up attempt brings to its node.</summary>
@@ -115,8 +115,28 @@ internal sealed class Flight
     /// <summary>Since when its newest kept checkpoint was whole; null: the region has none of this attempt.</summary>
     public DateTimeOffset? SavedAt { get => field is not null && Template.IsInteractive() ? null : field; set; }
 
-    /// <summary>What that checkpoint weighs; 0: not known.</summary>
-    public long SavedBytes { get; set; }
+    /// <summary>The reference of that checkpoint, or else of the one that it has resumed from.</summary>
+    public string? SavedSet { get; set; }
+
+    public CheckpointProfile? Checkpoint { get; set; }
+
+    /// <summary>What a restart would spend on its checkpoint.</summary>
+    public TimeSpan TransferTime => Checkpoint?.RestartTime ?? TimeSpan.Zero;
+
+    /// <summary>Null if it has not saved, or saves too often for a stop to wait.</summary>
+    public CompletedSave? LastSave { get; set; }
+
+    /// <summary>Set while its stop waits for its next save: when it is stopped in any case.</summary>
+    public DateTimeOffset? StopsBy { get; set; }
+
+    /// <summary>The download of its checkpoint at the target of its move.</summary>
+    public FetchProgress? CopyAhead { get; set; }
+
+    /// <summary>Why its last move was given up.</summary>
+    public string? MoveFailure { get; set; }
+
+    /// <summary>Its program has exited, and it only uploads. Set by <see cref="FlightBook.Release"/> only.</summary>
+    public bool IsReleased { get; set; }
 
     /// <summary>When the first checkpoint of this attempt was whole; null if that is unknown.</summary>
     public DateTimeOffset? FirstSavedAt { get; set; }
@@ -209,6 +229,7 @@ internal sealed class Flight
             StartedAt = started,
             CheckpointEvery = CheckpointEvery,
             SavedAt = SavedAt,
+            TransferTime = TransferTime,
             Amounts = Amounts!,
         };
     }

@@ -95,10 +95,25 @@ internal sealed class FlightBook(
         return flight;
     }
 
+    /// <summary>Returns the quota of the attempts that only upload.</summary>
+    public void Release(NodeChanged change)
+    {
+        foreach (var held in change.Added.OrEmpty())
+        {
+            if (!held.IsReleased || Find(held.Attempt.Task) is not { IsReleased: false } flight) continue;
+            if (held.Attempt.Number <= flight.After || flight.Node != change.Node) continue;
+            SetLeaving(flight, false);
+            flight.IsReleased = true;
+            if (flight.Amounts is not { } amounts) continue;
+            desk.Release(flight.Queue, flight.Shape, amounts);
+            Charge(flight, flight.Queue);
+        }
+    }
+
     /// <summary>Counts a task's capacity and quota as about to be free, or no longer so.</summary>
     public void SetLeaving(Flight flight, bool isLeaving)
     {
-        if (flight.IsLeaving == isLeaving || Find(flight.Task) != flight) return;
+        if (flight.IsLeaving == isLeaving || flight.IsReleased || Find(flight.Task) != flight) return;
         flight.IsLeaving = isLeaving;
         LeavingChanges++;
         if (flight.Amounts is not { } amounts) return;
@@ -151,6 +166,7 @@ internal sealed class FlightBook(
         if (queue < 0) return;
         var place = new Choice(flight.EntryIn(ledger), null, flight.Devices);
         (flight.Queue, flight.Amounts) = (queue, desk.Granted(flight.Shape, place));
+        if (flight.IsReleased) flight.Amounts = new long[flight.Amounts.Length];
         desk.Charge(queue, flight.Shape, flight.Amounts);
         if (flight.IsLeaving) desk.QuotasOf(flight.Shape).Planned.Release(queue, flight.Amounts);
     }

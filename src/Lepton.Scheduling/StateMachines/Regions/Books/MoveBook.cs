@@ -8,8 +8,8 @@ namespace Lepton.Scheduling.StateMachines.Regions.Books;
 
 /// <summary>Where tasks go that were told to stop for a move, and how often jobs were moved.</summary>
 /// <remarks>
-/// The target is in memory only: after a restart such a task goes on wherever there is room. Moves are found again in
-/// the stored attempts.
+/// The target of a short move is in memory only: after a restart such a task goes on wherever there is room. Moves are
+/// found again in the stored attempts.
 /// </remarks>
 internal sealed class MoveBook
 {
@@ -57,6 +57,8 @@ internal sealed class MoveBook
         ModelIn(self, task, now) is { } model && WaysTo(shape, model) is [_, ..] ways ? shape.Only(ways) : shape;
 
     public bool Has(TaskId task) => _targets.ContainsKey(task);
+
+    public RegionId? TargetOf(TaskId task) => _targets.TryGetValue(task, out var target) ? target.To : null;
 
     /// <summary>The task waits again: where it is to go, if room is still kept for it there.</summary>
     public RegionId? Take(TaskId task, DateTimeOffset now) =>

@@ -48,6 +48,7 @@ internal enum BoundBorrowers
 internal sealed class QuotaReservations(QueueDesk desk, Admission admission, FlightBook flights)
 {
     private readonly Dictionary<TaskId, QuotaReservation> _held = [];
+    private readonly Dictionary<TaskId, DateTimeOffset> _postponed = [];
 
     /// <summary>A queue's first job, and if that lets owners pass, the first one behind it that does not.</summary>
     private readonly SortedDictionary<(int Queue, bool BindsOwners), QuotaReservation> _first = [];
@@ -92,9 +93,13 @@ internal sealed class QuotaReservations(QueueDesk desk, Admission admission, Fli
         View(_viewer);
     }
 
+    /// <summary>Lets tasks that end by this time use the quota that is held for a task.</summary>
+    public void Postpone(TaskId task, DateTimeOffset start) => _postponed[task] = start;
+
     /// <summary>Returns the quota that is held for a task.</summary>
     public void Release(TaskId task)
     {
+        _postponed.Remove(task);
         if (!_held.Remove(task, out var held)) return;
         BookOf(held).Release(held.Queue, held.Amounts);
         View(_viewer);
@@ -152,6 +157,12 @@ internal sealed class QuotaReservations(QueueDesk desk, Admission admission, Fli
 
                 Lift(desk.QuotasOf(victim.Shape).Planned, victim.Queue, held, 1);
             }
+        }
+
+        foreach (var (holder, start) in _postponed)
+        {
+            var backfills = holder != task.Asker.Task && !task.ToPreempt && task.Now + task.Asker.Bound <= start;
+            if (backfills && _held.TryGetValue(holder, out var one)) Lift(BookOf(one), one.Queue, one.Amounts, -1);
         }
 
         var top = desk.Tree.TopOf(task.Asker.Queue);

@@ -89,6 +89,10 @@ internal sealed class RegionBooks
 
     public RestartPlaces RestartPlaces { get; } = new();
 
+    public PrefetchBook Prefetches => field ??= new(this);
+
+    public LinkRates Links => field ??= new(this);
+
     /// <summary>Running tasks that would go back to spot if a node had room, as of the newest pass.</summary>
     public List<(TaskShape Shape, int Queue)> SpotWishes { get; } = [];
 
@@ -161,6 +165,14 @@ internal sealed class RegionBooks
         Peers.Freed();      // what had no chance may have one
     }
 
+    /// <summary>Passes the news of a guest on to its owner, unless that is of 0.3.0 and would refuse it.</summary>
+    public void TellOwner(TaskFetches news, Effects effects)
+    {
+        var owner = news.Attempt.Task.Owner;
+        if (owner == Self || Peers.Find(owner)?.Summary is not { LinkRates.IsDefault: false }) return;
+        effects.Send(Address.Of(owner), news with { Host = Self }, SendMode.Once);
+    }
+
     public WaitingTask WaitingGuest(AttemptId attempt, RunSpec run, Moment now) => new()
     {
         Task = attempt.Task,
@@ -172,6 +184,7 @@ internal sealed class RegionBooks
         LastAttempt = attempt.Number,
         Run = run,
         FetchedOn = run.FetchedOn,
+        Checkpoint = run.Checkpoint,
         EarlyFailures = run.EarlyFailures,
         Done = run.Done,
     };

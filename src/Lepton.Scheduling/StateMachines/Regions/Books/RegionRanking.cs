@@ -15,8 +15,6 @@ internal sealed class RegionRanking(RegionBooks books)
     /// <summary>Work of unknown length is assumed to take these seconds in its chosen place.</summary>
     private const double AssumedSeconds = 600;
 
-    private const double AssumedMegabitPerSecond = 100;
-
     /// <param name="places">The chosen place of a task, or of each member of a gang.</param>
     /// <param name="most">The members that an elastic gang could have here. Elsewhere it keeps its minimum.</param>
     /// <returns>Null if the work should take the chosen places.</returns>
@@ -24,7 +22,8 @@ internal sealed class RegionRanking(RegionBooks books)
         TaskShape shape, in Asker asker, ReadOnlySpan<Choice> places, int most, ImmutableArray<RegionId> refusers,
         Moment now)
     {
-        if (!MayChoose(shape, asker.Task) || places[0].Node?.Spec?.IsSpot == true) return null;
+        if (places[0].Node?.Spec?.IsSpot == true) return null;
+        if (!MayChoose(shape, asker.Task)) return AtCheckpoint(shape, asker, places[0], refusers, now);
         var (work, all) = (books.WorkOf(asker.Task), places.ToArray());
         var nodes = all.DistinctBy(place => place.Node).Count();
         var chosen = places[0].Region is { } peer
@@ -45,18 +44,43 @@ internal sealed class RegionRanking(RegionBooks books)
         return Better(shape, asker, work, here, refusers, now) is not null;
     }
 
+    /// <summary>Without known speeds, work stays with a checkpoint that would take long to bring.</summary>
+    private Peer? AtCheckpoint(
+        TaskShape shape, in Asker asker, Choice chosen, ImmutableArray<RegionId> refusers, Moment now)
+    {
+        if (shape is not { NeedsDevices: true, IsOrdered: false, Neighbours: not { HasRegionWishes: true } }
+            || books.Queue.Find(asker.Task) is not { Setups: 0, MoveTo: null, Run: null }
+            || CheckpointOf(asker) is not ({ } home, var bytes) || books.Peers.Find(home) is not { } peer)
+        {
+            return null;
+        }
+
+        var to = chosen.Region?.Region ?? books.Self;
+        var isSlow = books.Links.Cost(home, to, bytes).Seconds > books.Settings.DelegationLease.TotalSeconds;
+        return isSlow && shape.Data.In(home) >= shape.Data.In(to)
+            && books.Peers.MayTake(peer, shape, asker.Members, refusers, now.At) ? peer : null;
+    }
+
+    /// <summary>Where the checkpoint of a waiting task or gang lies, and its size.</summary>
+    private (RegionId? Region, long Bytes) CheckpointOf(Asker asker) =>
+        books.Queue.Find(asker.Task) is { Checkpoint: not null } first
+            ? (CheckpointProfile.RegionOf(first.RestoreFrom),
+                books.Prefetches.ProfilesOf(asker).Sum(member => member.Bytes))
+            : default;
+
     /// <summary>Work that was set up or sent back keeps its place, as does a checkpoint of unknown size.</summary>
     private bool MayChoose(TaskShape shape, TaskId task) =>
         shape is { NeedsDevices: true, Allowed.Length: > 1, IsOrdered: false }
         && shape.Neighbours is not { HasRegionWishes: true } && books.Ranking.MayRank(books.WorkOf(task))
         && books.Queue.Find(task) is not ({ Setups: > 0 } or { Refusals.IsEmpty: false } or { MoveTo: not null }
-            or { RestoreFrom: not null, SavedBytes: 0 });
+            or { RestoreFrom: not null, Checkpoint: null or { Bytes: 0 } });
 
     private Peer? Better(
         TaskShape shape, Asker asker, Workload work, Offer chosen, ImmutableArray<RegionId> refusers, Moment now)
     {
         var byCost = work.Template.Speed is { OptimizesCost: true };
-        if (byCost ? chosen.Price is null : chosen.Speed.Basis == SpeedBasis.Unknown) return null;
+        var home = CheckpointOf(asker) is var (region, bytes) && CheckpointProfile.IsLarge(bytes) ? region : null;
+        if (byCost ? chosen.Price is null : chosen.Speed.Basis == SpeedBasis.Unknown && home is null) return null;
         var left = books.Estimator.Left(work, now.At) ?? (AssumedSeconds * chosen.Speed.Rate);
         var (best, least) = ((Peer?)null, Total(chosen) / ModelRanking.Margin);
         foreach (var peer in books.Peers.Fleet)
@@ -64,7 +88,7 @@ internal sealed class RegionRanking(RegionBooks books)
             if (!books.Peers.MayTake(peer, shape, asker.Members, refusers, now.At) || LeavesData(peer)) continue;
             if (BestIn(peer, shape, work, asker.Members) is not { } offer || offer.Rank > chosen.Rank) continue;
             var isComparable = offer.Model == chosen.Model
-                ? byCost
+                ? byCost || peer.Region == home
                 : offer.Speed.Basis != SpeedBasis.Unknown && chosen.Speed.Basis != SpeedBasis.Unknown;
             if (isComparable && Total(offer) is var total && total < least) (best, least) = (peer, total);
         }
@@ -91,18 +115,16 @@ internal sealed class RegionRanking(RegionBooks books)
         var (seconds, usd) = (0.0, 0.0);
         foreach (var place in work.Template.Places().OrEmpty()) Add(place.Region, place.Bytes);
         if (DataRoute.To(shape.Routes, to) is { } route) usd = route.UsdMicros / 1e6;
+        var checkpoint = CheckpointOf(asker);
+        Add(checkpoint.Region ?? books.Self, checkpoint.Bytes);
         if (to == books.Self) return (seconds, usd);
-        Add(books.Self, (double)(books.Queue.Find(asker.Task)?.SavedBytes ?? 0) * asker.Members);
         var setup = shape.Environment is null ? 0 : ModelRanking.SetupSeconds;
         return (seconds + setup + books.Settings.RegionBeatEvery.TotalSeconds, usd);
 
-        // A region knows only its own links, so they stand in for those of others.
         void Add(RegionId from, double bytes)
         {
-            if (from == to) return;
-            var link = books.Settings.Links.Links.OrEmpty().FirstOrDefault(l => l.To == (to == books.Self ? from : to));
-            seconds += bytes * 8e-6 / (link?.MegabitPerSecond is > 0 and var rate ? rate : AssumedMegabitPerSecond);
-            usd += bytes / 1e9 * (link?.EgressUsdMicrosPerGb ?? 0) / 1e6;
+            var cost = books.Links.Cost(from, to, bytes);
+            (seconds, usd) = (seconds + cost.Seconds, usd + cost.Usd);
         }
     }
 

@@ -4,7 +4,7 @@ using Lepton.Scheduling.Shell;
 namespace Lepton.Scheduling.StateMachines.Regions.Books;
 
 /// <summary>What stopping running work and starting it again costs, in seconds.</summary>
-/// <param name="Startup">The time from a start to the first step.</param>
+/// <param name="Startup">The time to transfer the checkpoint, and from the start to the first step.</param>
 /// <param name="Lost">The work since the newest checkpoint.</param>
 internal readonly record struct RestartPrice(double Startup, double Lost)
 {
@@ -20,6 +20,7 @@ internal readonly record struct RestartPrice(double Startup, double Lost)
 
         // A program that has written a checkpoint has finished its startup.
         if (members.Min(member => member.FirstSavedAt) - started is { } first && first < startup) startup = first;
+        startup += members.Max(member => member.TransferTime);
         var lost = now.At - (members.Min(member => member.SavedAt) ?? started);
         return new(Math.Max(1, startup.TotalSeconds), Math.Max(0, lost.TotalSeconds));
     }

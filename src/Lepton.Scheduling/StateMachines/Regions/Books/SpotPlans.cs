@@ -47,7 +47,8 @@ internal sealed class SpotPlans(RegionBooks books, Moment now)
             : group.Group.Template.ExpectedRun;
 
     private TimeSpan RestartOf(FreshGroup group) =>
-        SpotDeadline.RestartOf(group.Group.Template.Grace, SupplyOf(group).JoinWithin);
+        SpotDeadline.RestartOf(group.Group.Template.Grace, SupplyOf(group).JoinWithin)
+        + (group.Owner.Spot?.TransferTime ?? TimeSpan.Zero);
 
     /// <summary>When all tasks of the group must have ended; null: a later step has no estimate.</summary>
     private DateTimeOffset? EndOf(FreshGroup group)

@@ -64,6 +64,7 @@ internal sealed class SummaryWriter(RegionBooks books, RunningWork work)
     private PeerView View(Peer peer, Moment now) => new(peer.Region, peer.Summary, peer.WasHeard ? peer.HeardAt : null)
     {
         RoundTrip = peer.Answers,
+        MegabitPerSecond = _books.Links.Measured(_self, peer.Region),
         IsSilent = !_peers.IsReachable(peer, now.At),
         TasksSent = peer.DelegatedTasks,
     };
@@ -147,6 +148,7 @@ internal sealed class SummaryWriter(RegionBooks books, RunningWork work)
         {
             Devices = devices,
             Labels = Labels(),
+            LinkRates = _books.Links.Inbound,
             TaintSets = _taintSets,
             HasSpot = _hasSpot,
             HasOnlySpot = _hasSpot && !_hasOthers,

@@ -102,6 +102,7 @@ internal sealed class Restorer(RegionBooks books, Recounting recounting)
             group.RaiseMemory(task.Task.Index, task.RaisedMemory);
             job.Spending?.Hear(task.Task.Index, task.SpentUsdMicros);
             job.Spot?.Hear(task.Task.Index, task.KeptRun);
+            job.Spot?.Hear(CheckpointProfile.Of(task));
             group.RecordProgress(task.Task.Index, task.Done);
             _books.Failures.Recall(task, group.Template);
             foreach (var attempt in task.Attempts) _books.Setups.Hear(group, attempt.End?.Cause, attempt.Node);
@@ -172,7 +173,8 @@ internal sealed class Restorer(RegionBooks books, Recounting recounting)
                 Bound = RunTimes.BoundOf(template, _runTimes.Predict(job.GroupOf(index).Learns, now.At)),
                 SavedAt = saved?.SavedAt,
                 FirstSavedAt = saved?.SavedAt,
-                SavedBytes = saved?.SizeBytes ?? 0,
+                SavedSet = saved?.Reference ?? current.RestoredFrom,
+                Checkpoint = CheckpointProfile.Of(row),
                 Learns = job.GroupOf(index).Learns,
                 Superseded = superseded.Contains(index),
                 UsdMicrosPerHour = current.HourlyUsdMicros,
@@ -213,6 +215,7 @@ internal sealed class Restorer(RegionBooks books, Recounting recounting)
                 Copied = CheckpointCopies.Usable(row),
                 Steps = job.GroupOf(index).Group.Template.IsGang ? CheckpointStep.Of(row) : default,
                 Spans = SetSpan.Of(row),
+                Checkpoint = CheckpointProfile.Of(row),
                 MovesLeft = MovesLeft(job.GroupOf(index).Group.Template, row),
             });
         }
@@ -252,7 +255,7 @@ internal sealed class Restorer(RegionBooks books, Recounting recounting)
                 Priority = row.Run.Priority,
                 Bound = RunTimes.BoundOf(row.Run.Template, null),
                 SavedAt = row.Checkpoints.IsDefaultOrEmpty ? null : row.Checkpoints[^1].SavedAt,
-                SavedBytes = row.Checkpoints.IsDefaultOrEmpty ? 0 : row.Checkpoints[^1].SizeBytes,
+                Checkpoint = row.Checkpoints.OrEmpty() is [.., var set] ? CheckpointProfile.Of(set) : run.Checkpoint,
                 Learns = RunTimeKey.Of(RunTimeKey.ClassOf(row.Run), row.Run.Template.Demand),
             }, row.Run.Queue, row.Devices, now);
         }

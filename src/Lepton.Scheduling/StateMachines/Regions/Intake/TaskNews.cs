@@ -29,11 +29,14 @@ internal sealed class TaskNews(RegionBooks books, OrderDesk orders, JobIntake jo
     private readonly JobIntake _jobs = jobs;
     private readonly Recounting _recounting = recounting;
 
-    public Ack TakeFetches(TaskFetches fetches)
+    public Ack TakeFetches(TaskFetches fetches, Moment now, Effects effects)
     {
-        if (_flights.Find(fetches.Attempt.Task) is { } flight && fetches.Attempt.Number > flight.After)
+        if (_flights.Find(fetches.Attempt.Task) is { } flight && fetches.Attempt.Number > flight.After
+            && flight.Region == (fetches.Host ?? _self))
         {
-            flight.Fetch = fetches.Progress;
+            (flight.Fetch, flight.LastSave) = (fetches.Progress, fetches.LastSave);
+            _books.TellOwner(fetches, effects);
+            if (flight.StopsBy is not null) _orders.AtSave.Look(now, effects);
         }
 
         return Ack.Done;
@@ -98,6 +101,7 @@ internal sealed class TaskNews(RegionBooks books, OrderDesk orders, JobIntake jo
 
         job.GroupOf(task.Index).RaiseMemory(task.Index, waits.RaisedMemory);
         job.Spot?.Hear(task.Index, waits.KeptRun);
+        job.Spot?.Hear(waits.Checkpoint);
         job.GroupOf(task.Index).RecordProgress(task.Index, done);
         _books.Setups.Hear(job.GroupOf(task.Index), waits.Cause, waits.Node);
         if (waits.Cause == AttemptEndCause.SetupFailed) _books.Setups.Unjudged.Add(task);
@@ -123,7 +127,7 @@ internal sealed class TaskNews(RegionBooks books, OrderDesk orders, JobIntake jo
             Steps = waits.Steps,
             Spans = waits.Spans,
             Copied = waits.Copied,
-            SavedBytes = flight?.SavedBytes ?? 0,
+            Checkpoint = waits.Checkpoint ?? flight?.Checkpoint,
             Refusals = refusals,
             Setups = waits.Setups,
             FetchedOn = waits.Cause == AttemptEndCause.SetUp ? waits.Node : null,
@@ -222,7 +226,9 @@ internal sealed class TaskNews(RegionBooks books, OrderDesk orders, JobIntake jo
     {
         var isLive = _flights.TryGetValue(saved.Attempt.Task, out var flight) && saved.Attempt.Number == flight.Attempt;
         if (!isLive) return Ack.Done;
-        (flight!.SavedAt, flight.SavedBytes) = (saved.SavedAt, saved.SizeBytes);
+        (flight!.SavedAt, flight.SavedSet) = (saved.SavedAt, saved.Set?.Reference);
+        flight.Checkpoint = saved.Set?.Profile ?? new(saved.SizeBytes);
+        _queue.Find(flight.Task.Job)?.Spot?.Hear(flight.Checkpoint);
         var becomesVictim = flight.FirstSavedAt is null && _books.Desk.Tree.MaxWaitOf(flight.Queue) is not null;
         if (becomesVictim) _agenda.PlanSoon(now, effects);
         if (flight.FirstSavedAt < saved.SavedAt) Succeeded(flight, now, effects);
@@ -264,6 +270,7 @@ internal sealed class TaskNews(RegionBooks books, OrderDesk orders, JobIntake jo
         if (_flights.TryGetValue(runs.Attempt.Task, out var flight) && runs.Attempt.Number > flight.After
             && runs.Attempt.Number >= flight.Attempt)
         {
+            if (flight.Fetch is { Kind: not TransferKind.CheckpointUpload }) flight.Fetch = null;
             (flight.Attempt, flight.Phase, flight.Node, flight.StartedAt) = (
                 runs.Attempt.Number, TaskPhase.Running, runs.Node, runs.StartedAt);
             (flight.ChargedFrom, flight.UsdMicrosPerHour) = (runs.StartedAt, runs.UsdMicrosPerHour);

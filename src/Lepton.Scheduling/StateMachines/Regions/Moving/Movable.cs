@@ -27,7 +27,7 @@ internal sealed class Movable(RegionBooks books)
             return false;
         }
 
-        if (!flight.Preemptible || books.Moves.Has(flight.Task)) return false;
+        if (!flight.Preemptible || flight.IsReleased || books.Moves.Has(flight.Task)) return false;
         if (isRollback) return true;
 
         // Only its owner resizes a gang, so in another region it would stay small for good.

@@ -119,7 +119,7 @@ internal sealed class PlannedMoves(RegionBooks books, WorkReporter reporter, Mov
         var job = JobOf(carried.Order, task);
         carried.Jobs.Add(job);
         var move = new MoveTask(task, carried.Order.To, true, words) { Model = carried.Order.Forecast?.Model };
-        moves.Begin(move, Told, now, effects);
+        moves.Begin(move with { WaitsForSave = true }, Told, now, effects);
 
         void Told(Reply reply)
         {
@@ -192,6 +192,7 @@ internal sealed class PlannedMoves(RegionBooks books, WorkReporter reporter, Mov
                 }
 
                 stayed++;
+                why ??= flight.MoveFailure;
                 why ??= $"{order.To} had no capacity when it came: it continued in {flight.Region}.";
             }
 

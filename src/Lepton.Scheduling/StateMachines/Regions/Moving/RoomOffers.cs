@@ -19,10 +19,23 @@ internal sealed class RoomOffers(RegionBooks books, RoomKeeper keeper, GangTrial
     private readonly ReservedNodes _reserved = new(books, keeper);
 
     /// <returns><see cref="RoomKept"/>, or why there is none.</returns>
-    public Reply Take(KeepRoom ask, Moment now)
+    public Reply Take(KeepRoom ask, Moment now, Effects effects)
     {
         if (!books.Tenure.MayStart) return new Busy(_settings.ResendFirst);
         var (run, template) = (ask.Run, ask.Run.Template);
+        var until = now.At + template.Grace + (_settings.NodeLease * 2);
+        if (ask.IsRenewal && (books.Queue.Find(ask.Task) is { Run: not null }
+            || books.Flights.Find(ask.Task)?.Region == _self))
+        {
+            return new RoomKept(until);     // The task has overtaken the message.
+        }
+
+        if (ask.IsRenewal && keeper.IsNumbered && keeper.IsExpected(ask.Task))
+        {
+            keeper.Extend(ask.Task, until);
+            return new RoomKept(until) { CopyAhead = keeper.Prefetcher.CopyAhead(ask, now, effects) };
+        }
+
         var queue = _desk.Find(run.Queue);
         if (queue < 0)
         {
@@ -63,9 +76,12 @@ internal sealed class RoomOffers(RegionBooks books, RoomKeeper keeper, GangTrial
         }
 
         foreach (var piece in goesAhead ? pieces : []) _reserved.Release(piece.Node);
-        var until = now.At + template.Grace + (_settings.NodeLease * 2);
-        keeper.Expect(ask.Task, pieces, _desk.AmountsOf(placed), until, now);
-        return new RoomKept(until);
+        var amounts = _desk.AmountsOf(placed);
+
+        // Urgent work must not wait for a transfer or a save.
+        var claim = ask.MayTakeLong ? Preemption.WithoutVictims(plain, queue, run.Priority, pieces, amounts) : null;
+        keeper.Expect(ask.Task, pieces, amounts, until, now, claim);
+        return new RoomKept(until) { CopyAhead = keeper.Prefetcher.CopyAhead(ask, now, effects) };
     }
 
     /// <summary>A node where room is kept for others, and more is free than they need.</summary>

@@ -14,14 +14,31 @@ namespace Lepton.Scheduling.StateMachines.Regions.Moving;
 /// </summary>
 internal sealed class TaskMoves(RegionBooks books, OrderDesk orders, RoomOffers offers)
 {
+    /// <summary>A move that has begun outlasts a restart of its target.</summary>
+    private static readonly TimeSpan s_patience = TimeSpan.FromMinutes(2);
+
     private readonly RegionId _self = books.Self;
-    private readonly Dictionary<TaskId, (MoveTask Move, Action<Reply> Tell)> _asking = [];
+    private readonly SortedDictionary<TaskId, OpenMove> _open = [];
+
+    /// <summary>When the targets of long moves are asked again; null if there is no such move.</summary>
+    public DateTimeOffset? Next { get; private set; }
 
     /// <summary>Room for it is asked for at this moment.</summary>
-    public bool IsAsking(Flight flight) => _asking.ContainsKey(SpeakerOf(flight));
+    public bool IsAsking(Flight flight) => _open.ContainsKey(SpeakerOf(flight));
 
     public void Take(MoveTask move, CallId call, Moment now, Effects effects) =>
         Begin(move, reply => effects.Reply(call, reply), now, effects);
+
+    /// <summary>Continues the moves that were accepted before a restart.</summary>
+    public void Restore(Moment now)
+    {
+        foreach (var (move, attempt) in books.Tenure.Row.Moves.OrEmpty())
+        {
+            Next = now.At;
+            if (OwnFlight(move.Task) is not { } flight || flight.Attempt != attempt) continue;
+            _open[SpeakerOf(flight)] = new(move, books.MembersOf(flight), RoomFor(move, flight)) { KeptAt = now.At };
+        }
+    }
 
     /// <param name="tell">Hears <see cref="MoveBegun"/>, or why it stays, in this cycle or a later one.</param>
     public void Begin(MoveTask move, Action<Reply> tell, Moment now, Effects effects)
@@ -33,41 +50,126 @@ internal sealed class TaskMoves(RegionBooks books, OrderDesk orders, RoomOffers 
         }
 
         var speaker = SpeakerOf(flight);
-        if (_asking.Remove(speaker, out var earlier))
+        if (_open.GetValueOrDefault(speaker) is { Tell: null } begun && begun.Members.Contains(flight))
         {
-            earlier.Tell(new Refused(RefusalCode.Conflict, "Somebody asked for another move meanwhile."));
+            tell(new Refused(RefusalCode.Conflict, $"Task {move.Task} is moving to {begun.Move.To} already."));
+            return;
         }
 
-        var run = MoveBook.OnModel(RunOf(flight), flight.Shape, move.Model);
-        var room = new KeepRoom(speaker, run, flight.Gang?.Members.Length ?? 1) { IsPlanned = move.Model is not null };
-        _asking.Add(speaker, (move, tell));
-        if (move.To == _self) TakeAnswer(room, offers.Take(room, now), now, effects);
-        else effects.Send(Address.Of(move.To), room, SendMode.Once);
+        if (_open.Remove(speaker, out var earlier))
+        {
+            earlier.Tell?.Invoke(new Refused(RefusalCode.Conflict, "Somebody asked for another move meanwhile."));
+        }
+
+        Ask(_open[speaker] = new(move, books.MembersOf(flight), RoomFor(move, flight)) { Tell = tell }, now, effects);
+    }
+
+    /// <summary>Keeps the target of a task whose first large checkpoint was saved for the move.</summary>
+    public void Hear(TaskFetches news, Moment now, Effects effects)
+    {
+        var task = news.Attempt.Task;
+        if (news.Progress?.Kind != TransferKind.CheckpointUpload || books.Moves.TargetOf(task) is not { } to) return;
+        if (OwnFlight(task) is not { } flight || flight.Region == to || IsAsking(flight)) return;
+        if (!flight.IsPutOff && !flight.Broken) return;
+        var move = new MoveTask(task, to, true, "") { Model = books.Moves.ModelIn(to, task, now.At) };
+        _open[SpeakerOf(flight)] = new(move, books.MembersOf(flight), RoomFor(move, flight)) { IsStopping = true };
+        Store(now, effects);
+    }
+
+    /// <summary>Renews the capacity at the targets, until the attempts have ended.</summary>
+    public void Look(Moment now, Effects effects)
+    {
+        foreach (var open in _open.Values.Where(one => one.Tell is null).ToList())
+        {
+            if (open.Running(books).Count == 0) _open.Remove(open.Speaker);
+            else Ask(open, now, effects);
+        }
+
+        Next = null;
+        Store(now, effects);
     }
 
     /// <summary>The target has answered, or kept silent.</summary>
-    public void TakeAnswer(KeepRoom sent, Reply reply, Moment now, Effects effects)
+    public void TakeAnswer(RegionId target, KeepRoom sent, Reply reply, Moment now, Effects effects)
     {
-        if (!_asking.Remove(sent.Task, out var asked)) return;
-        var (move, tell) = asked;
-        if (reply is not RoomKept kept)
+        if (!_open.TryGetValue(sent.Task, out var open) || open.Move.To != target) return;
+        if (sent.IsRenewal != open.Tell is null) return;
+        var refused = reply is RoomKept kept ? Continue(open, kept, now, effects)
+            : open.IsStopping || now.At - open.KeptAt < s_patience ? null
+            : WhyNoRoom(target, reply);
+        if (refused is not null || !sent.MayTakeLong) _open.Remove(sent.Task);       // the room lapses by itself
+        if (open.Tell is { } tell)
         {
-            tell(WhyNoRoom(move.To, reply));
-            return;
+            var first = open.Members[0];
+            if (refused is null) books.Moves.Count(first.Task.Job, now.At);
+            var indexes = TasksOf(first).Select(task => task.Index);
+            tell((Reply?)refused ?? new MoveBegun(first.Region, target, [.. indexes], first.Grace));
+            open.Tell = null;
+        }
+        else if (refused is not null)
+        {
+            foreach (var member in open.Running(books))
+            {
+                (member.CopyAhead, member.MoveFailure) = (null, $"The move to {target} was given up. {refused.Text}");
+                books.Moves.Forget(member.Task);
+            }
         }
 
-        if (!MayMove(move, out var flight, out var refused)
-            || (refused = orders.Stop(new StopProposal(move.Task, Words(move), AttemptEndCause.Migrated), effects)) is not null)
-        {
-            tell(refused);       // the room is free again by itself
-            return;
-        }
-
-        foreach (var task in TasksOf(flight)) books.Moves.Set(task, move.To, kept.Until, move.Model);
-        books.Moves.Count(move.Task.Job, now.At);
-        var indexes = TasksOf(flight).Select(task => task.Index);
-        tell(new MoveBegun(flight.Region, move.To, [.. indexes], flight.Grace));
+        Store(now, effects);
     }
+
+    /// <summary>Null also if a buddy has taken the job over.</summary>
+    private Flight? OwnFlight(TaskId task) => books.Queue.Find(task.Job) is null ? null : books.Flights.Find(task);
+
+    private void Ask(OpenMove open, Moment now, Effects effects)
+    {
+        var (room, to) = (open.NextAsk(), open.Move.To);
+        if (to == _self) TakeAnswer(to, room, offers.Take(room, now, effects), now, effects);
+        else effects.Send(Address.Of(to), room, SendMode.Once);
+    }
+
+    /// <summary>Stops the task once nothing is left to copy ahead. Returns why the move cannot continue.</summary>
+    private Refused? Continue(OpenMove open, RoomKept kept, Moment now, Effects effects)
+    {
+        var (move, copy) = (open.Move, open.IsStopping ? null : kept.CopyAhead);
+        if (!open.IsStopping)
+        {
+            if (!MayMove(move, out var flight, out var refused)) return refused;
+            if (!open.Members.Contains(flight)) return new(RefusalCode.Conflict, $"Task {move.Task} has restarted.");
+            if (copy is { Phase: PrefetchPhase.Failed }) return new(RefusalCode.NotReady, copy.Failure ?? "");
+            if (copy?.Phase != PrefetchPhase.Downloading || !flight.Preemptible || flight.IsPutOff || flight.Broken)
+            {
+                var stop = new StopProposal(move.Task, Words(move), AttemptEndCause.Migrated);
+                refused = move.WaitsForSave ? orders.AtSave.Stop(stop, now, effects) : orders.Stop(stop, effects);
+                if (refused is not null) return refused;
+                (open.IsStopping, copy) = (true, null);
+            }
+        }
+
+        open.KeptAt = now.At;
+        foreach (var member in open.Running(books))
+        {
+            (member.CopyAhead, member.MoveFailure) = (copy?.Progress, null);
+            books.Moves.Set(member.Task, move.To, kept.Until, move.Model);
+        }
+
+        return null;
+    }
+
+    private void Store(Moment now, Effects effects)
+    {
+        var begun = _open.Values.Where(open => open.Tell is null).Select(open => open.Stored).ToList();
+        if (begun.Count > 0) effects.WakeAt(Next ??= now.At + books.Settings.RegionBeatEvery);
+        if (begun.SequenceEqual(books.Tenure.Row.Moves.OrEmpty())) return;
+        books.Tenure.Row = books.Tenure.Row with { Moves = [.. begun] };
+        effects.Save();
+    }
+
+    private KeepRoom RoomFor(MoveTask move, Flight flight) => new(
+        SpeakerOf(flight), MoveBook.OnModel(RunOf(flight), flight.Shape, move.Model), flight.Gang?.Members.Length ?? 1)
+    {
+        IsPlanned = move.Model is not null,
+    };
 
     private bool MayMove(MoveTask move, [NotNullWhen(true)] out Flight? flight, [NotNullWhen(false)] out Refused? refused)
     {

@@ -31,7 +31,7 @@ internal sealed class WorkReporter(RegionBooks books, Movable movable, ReservedN
             now.At,
             [.. new PoolReporter(books).Pools(reserved)],
             [.. counts.Counts],
-            books.Settings.Links)
+            books.Links.Table)
         {
             Quotas = [.. new PoolReporter(books).Quotas()],
         };
@@ -67,9 +67,9 @@ internal sealed class WorkReporter(RegionBooks books, Movable movable, ReservedN
             members.TrueForAll(member => movable.May(member, now)),
             movable.ExpectedLeft(first, now) ?? new[] { Movable.Left(null), work.Done.Ran }.Max(),
             members.Max(member => Movable.Lost(member, now)),
-            members.Sum(member => member.SavedBytes))
+            members.Sum(member => member.Checkpoint?.Bytes ?? 0))
         {
-            Startup = books.Estimator.Startup(work),
+            Startup = books.Estimator.Startup(work) + members.Max(member => member.TransferTime),
             AwaitsRate = first.Done?.Progress is not null && first.Progress?.StepsPerSecond is null,
         };
         count = WithSpeeds(count, work, first.Shape, count.What.On!);

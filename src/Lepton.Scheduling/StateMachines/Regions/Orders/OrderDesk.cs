@@ -36,6 +36,21 @@ internal sealed class OrderDesk(RegionBooks books, GangGate gate)
     /// <summary>Number that the next order will have.</summary>
     public long NextOrder => _order + 1;
 
+    public SaveStops AtSave => field ??= new(books, this);
+
+    /// <summary>What a start would run, with its gang and its checkpoint.</summary>
+    public RunSpec RunOf(in StartProposal start)
+    {
+        var (task, before) = (start.By.Task, _queue.Find(start.By.Task));
+        var run = before?.Run ?? _queue.Find(task.Job)!.RunOf(task.Index, before?.RestoreFrom);
+        if (start.Gang is not null) run = run with { Gang = start.Gang with { IsJudgedByJob = true } };
+        return before?.Run is null && start.Restore is { } sets ? sets.ApplyTo(run, task.Index - run.Gang!.First) : run;
+    }
+
+    /// <summary>Whether a start would become a set-up attempt, or wait for one.</summary>
+    public bool BuildsFirst(in StartProposal start) => _queue.Find(start.By.Task)?.Run?.Gang is null
+        && _setups.StepOf(start, WaitingShape(start.By.Task)!) != SetupStep.Start;
+
     /// <returns>Null when the order is on its way; else why not.</returns>
     public Refused? Start(in StartProposal start, Moment now, Effects effects)
     {
@@ -85,6 +100,7 @@ internal sealed class OrderDesk(RegionBooks books, GangGate gate)
             return new Refused(RefusalCode.NotFound, $"Task {stop.Task} does not run by the order of {_self}.");
         }
 
+        if (stop.IsForced) AtSave.Hurry(flight.Equals, effects);
         if (flight.IsPutOff || flight.Broken)
         {
             return new Refused(RefusalCode.Conflict, $"Task {stop.Task} was told to stop already.");
@@ -258,12 +274,11 @@ internal sealed class OrderDesk(RegionBooks books, GangGate gate)
         var task = asker.Task;
         var job = _queue.Find(task.Job);
         if (job is not null && !isSetup) books.Serve(job, now.At, begins: true);
+        var run = RunOf(start);
         var before = _queue.TakeAgain(task);
         var isGuest = before?.Run is not null;
-        var run = before?.Run ?? job!.RunOf(task.Index, before?.RestoreFrom);
+        books.Prefetches.Remove(task);
         if (!isSetup) _queue.TurnsOf(run.Queue)?.Started(run.User, now.At);
-        if (start.Gang is not null) run = run with { Gang = start.Gang with { IsJudgedByJob = true } };
-        if (!isGuest && start.Restore is { } restore) run = restore.ApplyTo(run, task.Index - run.Gang!.First);
         if (!isGuest && before?.MovesLeft is { } left)
         {
             run = run with { Template = run.Template with { MaxMoves = Math.Max(0, left) } };
@@ -271,6 +286,7 @@ internal sealed class OrderDesk(RegionBooks books, GangGate gate)
 
         if (!isGuest && _desk.Tree.DisconnectOf(run.Queue) is { } policy) run = run with { QueueDisconnect = policy };
         if (choice.Region?.Summary is { } other) run = run with { SentUnder = other.RegionEpoch };
+        if (choice.Region is not null) run = run with { Checkpoint = before?.Checkpoint };
         if (before?.Done is { } done) run = run with { Done = done };
         if (before?.EarlyFailures > 0) run = run with { EarlyFailures = before.EarlyFailures };
         if (!isGuest && before?.Setups > 0)
@@ -314,6 +330,8 @@ internal sealed class OrderDesk(RegionBooks books, GangGate gate)
             Order = ++_order,
             Given = (_tenure.Epoch, _order),
             Before = before,
+            SavedSet = run.RestoreFrom,
+            Checkpoint = before?.Checkpoint,
             Done = run.Done,
             Gang = run.Gang,
             Priority = run.Priority,

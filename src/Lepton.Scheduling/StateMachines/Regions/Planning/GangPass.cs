@@ -141,6 +141,8 @@ internal sealed class GangPass(
     /// <summary>Whether the collected gang has failed, and its nodes are held for it.</summary>
     private bool Restarts(JobId job) => books.RestartPlaces.ByGang.ContainsKey(new TaskId(job, _members[0].Index));
 
+    private bool HasNodes(TaskId first) => Restarts(first.Job) || _keeper.Prefetcher.IsPlaced(first);
+
     /// <summary>Counts the members before the first one that a gate holds.</summary>
     private int CountAllowed(FreshGroup? group, GateKinds kinds, Moment now)
     {
@@ -177,6 +179,7 @@ internal sealed class GangPass(
         var group = job.GroupOf(first);
         var before = _members[0].Before;
         if (CountAllowed(group, GateKinds.Task, now) < _members.Count) return false;
+        if (_keeper.Prefetcher.Waits(name)) return false;
         _closed = _refusals.ClosedTo(job.Spec.Queue, job.Spec.Tenant);
 
         // It begins at the end of the pass: who is placed before that sees it only where neighbours are counted.
@@ -195,7 +198,7 @@ internal sealed class GangPass(
         var moved = Math.Max(_least, _members.Count(m => m.Before?.MoveTo == target));
         var preferred = target is { } to
             ? targets.Elsewhere(to, shape, RefusersOfMembers(now), now, moved)
-            : Restarts(job.Job) ? null : PickElsewhere(shape, now, preferred: true);
+            : HasNodes(name) ? null : PickElsewhere(shape, now, preferred: true);
         if (target is not null && preferred is not null) _least = moved;
         var isHere = preferred is null && MayBeHere(shape) ? TryInOrder(shape, asker, now, effects) : false;
         if (isHere is null) return false;
@@ -239,13 +242,13 @@ internal sealed class GangPass(
         _short.Remove(name);
         _members.RemoveRange(_least, _members.Count - _least);
         var gang = new GangRun(first, [.. _members.Select(m => m.Index)], _tenure.Epoch, _orders.NextOrder);
-        return Start(job.Job, asker, gang, GangRestore.Of(job, first), now, effects);
+        return Start(shape, asker, gang, GangRestore.Of(job, first), now, effects);
     }
 
     /// <summary>Tries the gang here as the order of its queue says. Null: it waits for tasks to stop.</summary>
     private bool? TryInOrder(TaskShape shape, Asker asker, Moment now, Effects effects)
     {
-        if (Restarts(asker.Task.Job)) return TryHere(shape, asker, now);
+        if (HasNodes(asker.Task)) return TryHere(shape, asker, now);
         if (shortest.Assign(shape, asker, _members.Count, RefusersOfMembers(now), effects) is { } assigned)
         {
             var (narrow, isHeld) = (assigned.Option.Narrow(shape), shortest.Assignments.Of(asker.Task) is not null);
@@ -293,19 +296,22 @@ internal sealed class GangPass(
         shape.Allows(_self) && (shape.PinnedTo is null || shape.PinnedTo == _self);
 
     /// <summary>Orders all members to the places that were tried.</summary>
-    private bool Start(JobId job, in Asker asker, GangRun? gang, GangRestore? restore, Moment now, Effects effects)
+    private bool Start(
+        TaskShape shape, in Asker asker, GangRun? gang, GangRestore? restore, Moment now, Effects effects)
     {
         var hasRoom = _keeper.Rooms.TryGet(asker.Task, out _);
         _keeper.Leave(asker.Task);
         _starts.Clear();
         for (var m = 0; m < _members.Count; m++)
         {
-            var member = asker with { Task = new TaskId(job, _members[m].Index), Members = 1 };
+            var member = asker with { Task = new TaskId(asker.Task.Job, _members[m].Index), Members = 1 };
             var start = new StartProposal(member, Tried[m], gang) { HasRoomThere = hasRoom };
             _starts.Add(start with { Restore = restore });
         }
 
-        var isOrdered = _orders.Start(CollectionsMarshal.AsSpan(_starts), now, effects) is null;
+        var starts = CollectionsMarshal.AsSpan(_starts);
+        var isOrdered = !_keeper.Prefetcher.Defers(starts, shape, now, effects)
+            && _orders.Start(starts, now, effects) is null;
         _placement.Undo();
         if (isOrdered) _budget.Take(_members.Count);
         return isOrdered;
@@ -335,6 +341,7 @@ internal sealed class GangPass(
             return false;
         }
 
+        if (_keeper.Prefetcher.Waits(_members[0].Before!.Task)) return false;
         if (Restarts(guest.Task.Job) && AreLeaving(guest.Task.Job, now)) return false;
         var asker = _runTimes.AskerOf(guest, guest.Run.Template, queue, now) with
         {
@@ -344,7 +351,7 @@ internal sealed class GangPass(
         };
         var shape = _neighbours.Among(guest);
         using var view = books.ReservedQuota.SeenBy(asker, shape, now.At);
-        if (TryHere(shape, asker, now)) return Start(guest.Task.Job, asker, null, null, now, effects);
+        if (TryHere(shape, asker, now)) return Start(shape, asker, null, null, now, effects);
         _chances.MissAmong(shape);
         _keeper.AskForRoom(shape, ForAll(shape, asker), asker, now, effects);
         _returns.MaySendBack(guest, queue, now, effects);

@@ -83,7 +83,8 @@ internal sealed class GangPlacement(RegionBooks books, RoomKeeper keeper)
         foreach (var (index, before) in gang.Members.Take(gang.Least))
         {
             if (books.Admission.AdmitMember(asked, asker.Queue, gang.Least - Places.Count) is not { } shape) break;
-            var last = books.RestartPlaces.NodeOf(asker.Task, index);
+            var last = books.Prefetches.Find(new(asker.Task.Job, index))?.Node
+                ?? books.RestartPlaces.NodeOf(asker.Task, index);
             var choice = ownRoomFirst || last is not null
                 ? keeper.ChooseHeld(shape, asker, now, onlyMine: true, on: last)
                 : Choice.Nowhere;
@@ -106,7 +107,7 @@ internal sealed class GangPlacement(RegionBooks books, RoomKeeper keeper)
     /// <summary>A gang that needs held nodes anyway takes them before free ones that would spread it.</summary>
     private Choice PickMember(TaskShape shape, Asker asker, Moment now)
     {
-        var free = books.Picker.PickHere(shape);
+        var free = books.Picker.PickHere(books.Prefetches.Prefer(shape, asker));
         if (free.IsNowhere || shape.Neighbours is not { IsStill: true, Site: { CountsHeld: true } site }) return free;
         var held = keeper.ChooseHeld(shape, asker, now);
         return held.Node is { } node && site.Score(node) > site.Score(free.Node!) ? held : free;

@@ -19,9 +19,10 @@ internal static class GangRestarts
         if (gangs.Count == 0) return;
         foreach (var (first, (gang, members, dueAt)) in gangs.ToList())
         {
-            if (books.Flights.Find(first) is { } flight && !gang.IsSameStart(flight.Gang))
+            if (keeper.Prefetcher.IsPlaced(first)
+                || (books.Flights.Find(first) is { } flight && !gang.IsSameStart(flight.Gang)))
             {
-                gangs.Remove(first);        // The start has released the hold.
+                gangs.Remove(first);        // The start has released or replaced the hold.
                 continue;
             }
 

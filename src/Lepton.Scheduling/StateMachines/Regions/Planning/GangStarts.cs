@@ -52,8 +52,9 @@ internal sealed class GangStarts(RegionBooks books, OrderDesk orders, RoomKeeper
         using var view = books.ReservedQuota.SeenBy(asker, shape, now.At);
         while (begun.Places.Count < begun.Members.Count)
         {
+            var node = books.Prefetches.Find(new(begun.Job.Job, begun.Members[begun.Places.Count].Index))?.Node;
             var choice = books.Admission.Admit(shape, asker.Queue) is { } admitted
-                ? keeper.ChooseHeld(admitted, asker, now, onlyMine: true)
+                ? keeper.ChooseHeld(admitted, asker, now, onlyMine: true, on: node)
                 : Choice.Nowhere;
             if (choice.IsNowhere) choice = spare.FindBeside(begun.Places, begun.Members.Count, shape, asker, now);
             if (choice.Node is null) return;
@@ -81,7 +82,8 @@ internal sealed class GangStarts(RegionBooks books, OrderDesk orders, RoomKeeper
         }
 
         begun.Trial.Refund();
-        orders.Start(CollectionsMarshal.AsSpan(_starts), now, effects);
+        var starts = CollectionsMarshal.AsSpan(_starts);
+        if (!keeper.Prefetcher.Defers(starts, begun.Shape, now, effects)) orders.Start(starts, now, effects);
         begun.Trial.Dispose();
     }
 

@@ -74,6 +74,7 @@ internal sealed class GuestReturns(RegionBooks books, OrderDesk orders)
         if (!fitsNever && _ledger.Rentable.Awaited.ContainsKey((guest.Shape.Plain, members))) return;
         var first = new TaskId(guest.Task.Job, guest.Run.Gang?.Members[0] ?? guest.Task.Index);
         if (!fitsNever && _books.ReservedQuota.AwaitsVictims(first)) return;
+        if (!fitsNever && _books.Prefetches.Find(first) is not null) return;
         var until = guest.QueuedAt + _settings.DelegationLease;
         if (!fitsNever && (guest.Run!.Input?.IsFile() == true || now.At < until))
         {

@@ -259,6 +259,7 @@ internal sealed class QueuePass
             return false;
         }
 
+        if (_keeper.Prefetcher.Waits(task.Task)) return false;
         var asker = _runTimes.AskerOf(task, template, queue, now);
         var shape = _neighbours.Among(task);
         using var view = _books.ReservedQuota.SeenBy(asker, shape, now.At);
@@ -297,6 +298,7 @@ internal sealed class QueuePass
             return false;
         }
 
+        if (_keeper.Prefetcher.Waits(new(job.Job, index))) return false;
         var beside = group.HasManyCopied ? _near.PlacesBeside(job.Spec.Tenant, job.Job, group.TemplateOf(index)) : "";
         if (beside.Length > 0 && _keptApart.Contains((group.ShapeOf(index), beside))) return false;
         var shape = _neighbours.Among(group.ShapeOf(index), job.Spec.Tenant, job.Job, group.TemplateOf(index));
@@ -329,6 +331,13 @@ internal sealed class QueuePass
     /// </remarks>
     private Choice Choose(TaskShape asked, Asker asker, ImmutableArray<RegionId> refusers, Moment now, Effects effects)
     {
+        if (_keeper.Prefetcher.IsPlaced(asker.Task) && _books.Admission.Admit(asked, asker.Queue) is { } own
+            && _keeper.ChooseHeld(own, asker, now, onlyMine: true) is { IsNowhere: false } held)
+        {
+            _keeper.Leave(asker.Task);
+            return held;
+        }
+
         if (!_setups.CountsFetches && _shortest.Choose(asked, asker, refusers, effects) is { } assigned)
         {
             _mayAskOn = _shortest.Assignments.Of(asker.Task) is not null;
@@ -342,7 +351,7 @@ internal sealed class QueuePass
         _mayAskOn = false;
         if (!_chances.IsHopeless(shape))
         {
-            var ranked = _books.Ranking.Rank(shape, asker.Task, now);
+            var ranked = _books.Prefetches.Prefer(_books.Ranking.Rank(shape, asker.Task, now), asker);
             choice = _picker.Pick(ranked, refusers, now.At, hasQuota);
             if (choice.IsNowhere && refusers.IsEmpty && hasQuota) _chances.GiveUp(shape);
             if (_keeper.MustKeepApart(choice))

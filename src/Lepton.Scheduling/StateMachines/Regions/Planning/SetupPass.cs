@@ -80,6 +80,12 @@ internal sealed class SetupPass(RegionBooks books, OrderDesk orders, RoomKeeper 
         }
 
         var start = new StartProposal(by, choice) { HasRoomThere = hasRoom };
+        if (keeper.Prefetcher.Defers([start], shape, now, effects))
+        {
+            mayAskOn = true;
+            return false;
+        }
+
         if (orders.Start(start, now, effects) is null) return Ordered(by.Task);
         mayAskOn = _waits.CountWaiting(shape, asker, choice, now);
         return false;

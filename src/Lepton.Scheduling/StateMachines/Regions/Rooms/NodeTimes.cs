@@ -160,7 +160,7 @@ internal sealed class NodeTimes(
     public long EndOf(Flight flight, long now)
     {
         var started = Math.Min(now, (flight.StartedAt ?? flight.Since).Ticks);
-        if (flight.IsPutOff) return now + flight.Grace.Ticks;
+        if (flight.IsPutOff) return Math.Max(now, flight.StopsBy?.Ticks ?? 0) + flight.Grace.Ticks;
         if (NeverEnds(flight)) return CapacityProfile.Never;
         var limit = started + flight.Template.TimeLimit?.Ticks is { } last && last > now ? last : CapacityProfile.Never;
         var leader = flight.Gang is { } gang ? flights.GetValueOrDefault(new(flight.Task.Job, gang.First)) : flight;

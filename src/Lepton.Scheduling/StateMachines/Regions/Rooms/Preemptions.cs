@@ -1,7 +1,9 @@
+using System.Collections.Immutable;
 using Lepton.Model;
 using Lepton.Scheduling.Placement;
 using Lepton.Scheduling.Queueing.FairShare;
 using Lepton.Scheduling.Queueing.Preempting;
+using Lepton.Scheduling.Queueing.Reserving;
 using Lepton.Scheduling.Shell;
 using Lepton.Scheduling.StateMachines.Regions.Books;
 using Lepton.Scheduling.StateMachines.Regions.Orders;
@@ -17,6 +19,15 @@ internal sealed record Preemption(PreemptionRequest Request, Victims Found, List
 
     /// <summary>When its victims are chosen again; null once they are stopping.</summary>
     public DateTimeOffset? ReviewAt { get; init; }
+
+    /// <summary>Free capacity that is held while a checkpoint is transferred. Other preemptors may take it.</summary>
+    public static Preemption WithoutVictims(
+        TaskShape shape, int queue, int priority, ImmutableArray<Piece> pieces, long[] each)
+    {
+        var members = pieces.Sum(piece => piece.Count);
+        var found = new Victims(pieces, [], default) { Each = each, Quota = Amounts.Times(each, members) };
+        return new(new(shape, queue, priority, members, false, null), found, []);
+    }
 }
 
 /// <summary>
@@ -67,6 +78,7 @@ internal sealed class Preemptions(RegionBooks books, OrderDesk orders, RoomKeepe
     {
         var held = keeper.PreemptionOf(asker.Task);
         if (keeper.IsHold(asker.Task) && !(held?.ReviewAt <= now.At)) return true;
+        orders.AtSave.Hurry(flight => Outranks(asker, flight), effects);
         var replica = _replicas.Of(asker.Task);
         var only = replica is not null || asker.Overtakes is not null ? asker.Task : (TaskId?)null;
         var request = new PreemptionRequest(shape, asker.Queue, asker.Priority, asker.Members, onlyReclaims, only);
@@ -120,6 +132,12 @@ internal sealed class Preemptions(RegionBooks books, OrderDesk orders, RoomKeepe
         _open = mayContinue && _open?.Searches is [_] one ? (request, State, one) : null;
         return true;
     }
+
+    /// <summary>Whether the task may be entitled to the capacity of this one, within a bound of its own.</summary>
+    private bool Outranks(in Asker asker, Flight flight) => flight.Region == books.Self && (flight.Queue == asker.Queue
+        ? flight.Priority < asker.Priority || asker.Overtakes is not null
+        : books.Desk.Tree.TopOf(flight.Queue) == books.Desk.Tree.TopOf(asker.Queue)
+            && Searches.HasBorrowers(asker.Queue));
 
     private static TimeSpan Min(TimeSpan a, TimeSpan b) => a < b ? a : b;
 

@@ -85,6 +85,7 @@ internal sealed class RoomKeeper
         _work = new RunningWork(books);
         _preemptions = new Preemptions(books, orders, this);
         _quota = new QuotaReserver(books, this);
+        Prefetcher = new Prefetcher(books, orders, this);
     }
 
     public ReservationBook<TaskId> Rooms => _rooms;
@@ -96,6 +97,8 @@ internal sealed class RoomKeeper
     public GangModels Models { get; }
 
     public Reserver Reserver { get; }
+
+    public Prefetcher Prefetcher { get; }
 
     public StandbyKeeper Standby => _standby;
 
@@ -150,6 +153,13 @@ internal sealed class RoomKeeper
         {
             var isLate = _holds.TryGetValue(task, out var hold) && hold.Until <= now.At;
             var isExpected = _expected.Contains(task);
+            if (isLate && isExpected && _flights.Values.Any(one => one.IsReleased && one.Task.Job == task.Job))
+            {
+                // The task comes when its checkpoint is uploaded.
+                Extend(task, now.At + Settings.NodeLease);
+                continue;
+            }
+
             if (isLate && !isExpected) ForgetStops(task);
             if (isLate || (!isExpected && _neighbours.PendingShape(task) is null)) Leave(task);
         }
@@ -217,11 +227,29 @@ internal sealed class RoomKeeper
     }
 
     /// <summary>Keeps room for a task that runs elsewhere and is about to come.</summary>
-    public void Expect(TaskId task, ImmutableArray<Piece> pieces, long[] amounts, DateTimeOffset until, Moment now)
+    public void Expect(
+        TaskId task, ImmutableArray<Piece> pieces, long[] amounts, DateTimeOffset until, Moment now,
+        Preemption? preemption = null)
     {
         if (!IsNumbered) Begin(now);
-        Hold(task, pieces, amounts, until, now);
+        Hold(task, pieces, amounts, until, now, preemption);
         _expected.Add(task);
+    }
+
+    public bool IsExpected(TaskId task) => _expected.Contains(task);
+
+    /// <summary>Lets a hold last longer.</summary>
+    public void Extend(TaskId task, DateTimeOffset until)
+    {
+        if (_holds.TryGetValue(task, out var hold) && until > hold.Until) _holds[task] = hold with { Until = until };
+    }
+
+    /// <summary>Lets work that ends by this time use the nodes and the quota of a hold.</summary>
+    public void Postpone(TaskId task, DateTimeOffset start)
+    {
+        if (HeldFor(task) is not { } room) return;
+        _rooms.Hold(task, room.Pieces, room.Amounts, CapacityProfile.Never, start.Ticks);
+        _books.ReservedQuota.Postpone(task, start);
     }
 
     /// <summary>Keeps nodes and quota for somebody who waits, while others leave them.</summary>
@@ -235,8 +263,9 @@ internal sealed class RoomKeeper
         _agenda.WakeFor(preemption?.ReviewAt ?? until);
         if (!_rooms.TryGet(task, out var room)) return;
         HoldBack(room);
-        var shape = _neighbours.PendingShape(task) ?? _flights.Find(task)?.Shape;
-        if (shape is null || _desk.Find(_books.QueueOf(task)) is not (>= 0 and var queue)) return;
+        var shape = _neighbours.PendingShape(task) ?? _flights.Find(task)?.Shape ?? preemption?.Request.Shape;
+        var queue = preemption?.Request.Queue ?? _desk.Find(_books.QueueOf(task));
+        if (shape is null || queue < 0) return;
         var quota = preemption?.Found.Quota ?? Amounts.Times(amounts, room.Count);
         _books.ReservedQuota.Add(new(task, queue, shape, quota) { Victims = preemption?.Victims ?? [] });
     }

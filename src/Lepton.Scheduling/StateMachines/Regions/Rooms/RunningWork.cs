@@ -28,7 +28,7 @@ internal sealed class RunningWork(RegionBooks books)
         var elastic = books.Queue.Elastic.Count == 0 ? null : SurplusNow();
         foreach (var flight in _flights.Values)
         {
-            if (flight.Region != _self) continue;
+            if (flight.Region != _self || flight.IsReleased) continue;
             if (flight.Gang is { } gang)
             {
                 var start = (flight.Task.Job, gang.Epoch, gang.Order);
@@ -149,6 +149,7 @@ internal sealed class RunningWork(RegionBooks books)
         {
             StartedAt = parts.Max(p => p.StartedAt),
             SavedAt = parts.Exists(p => p.SavedAt is null) ? null : parts.Min(p => p.SavedAt),
+            TransferTime = parts.Max(p => p.TransferTime),
             Amounts = sum,
             Members = parts,
         };

@@ -44,17 +44,18 @@ internal sealed class Assignments(RegionBooks books, OrderDesk orders, RoomKeepe
         foreach (var victim in assignment.Victims)
         {
             var stop = new StopProposal(victim.First.Task, $"preempted for {who.Task}, {why}") { For = who.Task };
-            orders.Stop(stop, effects);
+            orders.AtSave.Stop(stop, now, effects);
         }
 
         if (who.Running is { } running)
         {
-            orders.Stop(Restart(running, assignment), effects);
+            orders.AtSave.Stop(Restart(running, assignment), now, effects);
             assignment.Victims.Add(running);
         }
 
         var grace = assignment.Victims.Select(unit => unit.First.Grace).Append(who.Work.Template.Grace).Max();
-        var until = now.At + grace + (books.Settings.NodeLease * 2);
+        var stopsBy = assignment.Victims.Max(unit => unit.First.StopsBy) ?? now.At;
+        var until = stopsBy + grace + (books.Settings.NodeLease * 2);
         keeper.DropReservations(assignment.Pieces);
         if (who.Running is null) keeper.Hold(who.Task, assignment.Pieces, assignment.Option.Amounts, until, now);
         else keeper.Expect(who.Task, assignment.Pieces, assignment.Option.Amounts, until, now);
@@ -108,5 +109,6 @@ internal sealed class Assignments(RegionBooks books, OrderDesk orders, RoomKeepe
         || attempt.Number <= flight.After;
 
     private IEnumerable<Flight> Stopping(Assignment assignment) => assignment.Victims
-        .SelectMany(unit => unit.Members).Where(member => books.Flights.Find(member.Task) == member);
+        .SelectMany(unit => unit.Members)
+        .Where(member => !member.IsReleased && books.Flights.Find(member.Task) == member);
 }

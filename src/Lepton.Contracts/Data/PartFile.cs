@@ -4,7 +4,7 @@ using System.Security.Cryptography;
 using System.Text;
 using Microsoft.Win32.SafeHandles;
 
-namespace Lepton.Agent.Data;
+namespace Lepton.Contracts;
 
 /// <summary>A file that is filled in ranges. A journal beside it says how many bytes of each range are there.</summary>
 /// <remarks>Neither is synced, so the journal holds only for the boot in which it was written.</remarks>
@@ -20,8 +20,9 @@ internal sealed class PartFile : IDisposable
     private readonly SafeFileHandle? _journal;
 
     /// <param name="identity">Names the content and the boot. What was written under another one is dropped.</param>
+    /// <param name="allocate">Reserves the space of a new file.</param>
     /// <exception cref="IOException">The disk has no room for the whole file.</exception>
-    public PartFile(string path, long sizeBytes, long rangeBytes, string identity)
+    public PartFile(string path, long sizeBytes, long rangeBytes, string identity, Action<SafeFileHandle>? allocate)
     {
         (_path, SizeBytes, _rangeBytes) = (path, sizeBytes, rangeBytes);
         _filled = new long[Math.Max(1, (sizeBytes + rangeBytes - 1) / rangeBytes)];
@@ -36,7 +37,7 @@ internal sealed class PartFile : IDisposable
             if (_journal is null) return;
             RandomAccess.SetLength(_journal, 0);
             RandomAccess.Write(_journal, [.. mark, .. MemoryMarshal.AsBytes(_filled.AsSpan())], 0);
-            Native.Allocate(_file, sizeBytes);
+            allocate?.Invoke(_file);
             RandomAccess.SetLength(_file, sizeBytes);
         }
         catch
@@ -97,9 +98,10 @@ internal sealed class PartFile : IDisposable
         ArrayPool<byte>.Shared.Return(buffer);
     }
 
-    public void MoveTo(string path)
+    /// <param name="move">Gets the path of the whole file, and gives it its name.</param>
+    public void Complete(Action<string> move)
     {
-        AtomicFile.Commit(_path, path, AtomicFile.Options.NoSync);
+        move(_path);
         if (_journal is not null) File.Delete(JournalPath);
     }
 

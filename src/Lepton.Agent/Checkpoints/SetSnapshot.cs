@@ -1,0 +1,94 @@
+using System.Text;
+using Lepton.Agent.Attempts;
+using Lepton.Agent.Data;
+using Lepton.Linux;
+using Lepton.Model;
+using Microsoft.Win32.SafeHandles;
+
+namespace Lepton.Agent.Checkpoints;
+
+/// <summary>A complete set whose files are held open, so that the program may delete or rename them.</summary>
+internal sealed class SetSnapshot : IDisposable
+{
+    private readonly List<(SafeFileHandle Handle, bool IsCopy)> _files = [];
+
+    /// <param name="overwritten">Files that the program overwrites in place, and that need a copy.</param>
+    /// <exception cref="InvalidDataException">A file has changed since the set was read.</exception>
+    public SetSnapshot(CheckpointSet set, AttemptFolder folder, IReadOnlySet<string> overwritten)
+    {
+        (Set, Links) = (set, CheckpointLinks.Of(set, folder.Checkpoint));
+        try
+        {
+            var files = new TaskFolder(folder.Checkpoint, folder.OfTask);
+            foreach (var part in set.Parts) _files.Add((files.Hold(part.Name, out _), false));
+            for (var i = 0; i < _files.Count; i++)
+            {
+                if (overwritten.Contains(set.Parts[i].Name)) Copy(i, folder);
+                RequireUnchanged(i);
+            }
+        }
+        catch
+        {
+            Dispose();
+            throw;
+        }
+    }
+
+    public CheckpointSet Set { get; }
+
+    public List<CheckpointLink> Links { get; }
+
+    public required DateTimeOffset SavedAt { get; init; }
+
+    public required SaveTime? Save { get; init; }
+
+    /// <summary>How long the program took to write it; null if that was not seen.</summary>
+    public TimeSpan? Took { get; init; }
+
+    /// <summary>See <see cref="CheckpointFolder.Removed"/>.</summary>
+    public Dictionary<string, long>? Removed { get; init; }
+
+    /// <summary>How far the program had come when it saved.</summary>
+    public StepProgress? Progress { get; init; }
+
+    /// <summary>The first change of the folder after this set; null if there was none.</summary>
+    public DateTimeOffset? ChangedAt { get; set; }
+
+    /// <summary>Whether the next files were the rest of this save; null while that is not known.</summary>
+    public bool? WasContinued { get; set; }
+
+    /// <summary>The names of the files whose content is lost.</summary>
+    public IEnumerable<string> Overwritten => Set.Parts.Where((_, i) => HasChanged(i)).Select(part => part.Name);
+
+    public static InvalidDataException Changed(string name) => new($"'{name}' changed while it was read");
+
+    public string PathOf(int index) => FileCalls.PathOf(_files[index].Handle);
+
+    public void RequireUnchanged(int index)
+    {
+        if (HasChanged(index)) throw Changed(Set.Parts[index].Name);
+    }
+
+    public void Dispose() => _files.ForEach(static file => file.Handle.Dispose());
+
+    private bool HasChanged(int index) =>
+        !_files[index].IsCopy && FileCalls.StateOf(_files[index].Handle) != Set.Parts[index].State;
+
+    /// <summary>The copy has no name, so it goes when it is closed.</summary>
+    private void Copy(int index, AttemptFolder folder)
+    {
+        var path = Path.Combine(folder.Path, "checkpoint-copy");
+        if (new DriveInfo(folder.Path).AvailableFreeSpace < 3 * Set.Parts[index].State.SizeBytes) return;
+        try
+        {
+            File.Copy(PathOf(index), path, overwrite: true);
+            RequireUnchanged(index);
+            using var original = _files[index].Handle;
+            _files[index] = (FileCalls.Hold(Encoding.UTF8.GetBytes(path)), true);
+        }
+        finally
+        {
+            File.Delete(path);
+        }
+    }
+}
