@@ -33,6 +33,8 @@ internal static class ProgressMarks
         return new(attempt.LeasedAt, mark?.Step ?? 0, contents, unproven);
     }
 
+    public static bool HasSaved(AttemptRecord attempt, AttemptEnd end) => Newest(attempt, end, 0) is not null;
+
     /// <summary>The newest set that the attempt has written, with its manifest's step or else its metrics'.</summary>
     private static (long Step, string? Content)? Newest(AttemptRecord attempt, AttemptEnd end, long reported)
     {

@@ -19,8 +19,8 @@ internal static class RestoreFailures
     private static bool IsCrash(AttemptEnd end) => end.Cause is AttemptEndCause.ExitNonZero or AttemptEndCause.Stalled;
 
     private static bool EndedAtStart(AttemptRecord attempt, AttemptEnd end) =>
-        attempt.Checkpoints.IsDefaultOrEmpty && end.CheckpointWrittenAt is null && end.Progress?.StepsPerSecond is null
-        && !(end.RunTime - end.Stalled >= CrashLoop.HealthyAfter);
+        !ProgressMarks.HasSaved(attempt, end) && end.CheckpointWrittenAt is null
+        && end.Progress?.StepsPerSecond is null && !(end.RunTime - end.Stalled >= CrashLoop.HealthyAfter);
 
     private static RestoreVerdict Next(TaskRow row)
     {

@@ -149,6 +149,24 @@ public sealed class RegionSetupTests
         Assert.Equal(Some.Attempt(3), region.Waiting<GiveUpSetup>().Attempt);
     }
 
+    [Fact]
+    public void A_build_is_given_up_when_the_only_region_left_to_try_is_lost()
+    {
+        var region = RegionHarness.Confirmed();
+        var west = RegionHarness.Summary(Some.West);
+        region.Ask(new RegionBeat(west with { Abilities = TaskNeeds.All, NodeAbilities = [TaskNeeds.All] }));
+        region.Pass(Some.Settings().DelegationLease);
+        Says(region, Some.N1, 64);
+        Submit(region, 1);
+        region.AnswerDispatches();
+
+        Ends(region, 0, AttemptEndCause.SetupFailed, Some.N1);
+        Assert.False(region.HasWaiting<GiveUpSetup>());
+        region.Pass(Some.Settings().DelegationTakeBack);
+
+        Assert.Equal(Some.Attempt(1), region.Waiting<GiveUpSetup>().Attempt);
+    }
+
     private static void Submit(MachineHarness region, int tasks, TaskTemplate? task = null, JobId? job = null)
     {
         var group = new TaskGroup("main", 0, tasks, task ?? Task, [], [], []);

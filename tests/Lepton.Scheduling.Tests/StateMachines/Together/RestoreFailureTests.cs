@@ -32,4 +32,22 @@ public sealed class RestoreFailureTests
             return (rows[0].CheckpointsNewestFirst().First(), warnings.Split(", ")[^1]);
         }
     }
+
+    [Fact]
+    public void A_save_that_only_the_end_of_its_attempt_reports_ends_the_trial_of_an_earlier_set()
+    {
+        var world = new GangWorld(0) { Resumes = true };
+        SaveAtStop("us-east/1");
+        SaveAtStop("us-east/2");
+        world.Start().Fail(0, world.Crash("EOFError"));
+        world.Start().Fail(0, world.Crash("EOFError"));
+        SaveAtStop("us-east/3");
+
+        world.Start().Fail(0, world.Crash("EOFError"));
+
+        Assert.Equal("us-east/3", world.Tasks[0].RowAs<TaskRow>().CheckpointsNewestFirst().First());
+
+        void SaveAtStop(string set) =>
+            world.Start().Report(0, world.End(AttemptEndCause.Preempted) with { CheckpointRef = set });
+    }
 }

@@ -52,14 +52,14 @@ internal sealed class SetupFailures(RegionId self, NodeLedger ledger, PeerBook p
     }
 
     /// <summary>Gives up a set-up that fails everywhere, and returns on how many nodes; else null.</summary>
-    public int? GiveUp(TaskId task, FreshGroup group, TaskShape shape)
+    public int? GiveUp(TaskId task, FreshGroup group, TaskShape shape, DateTimeOffset now)
     {
         var record = Of(group);
         if (record.Ending is not null) return null;
         var places = ledger.Nodes.Where(node => MayBuild(shape, node)).Sum(node => NodeFit.MostOn(shape, node));
         var isUntried = (shape.Allows(self) && places >= Math.Max(1, group.Template.GangLeast))
             || peers.Known.Where(peer => !record.Exhausted.Contains((peer.Region, group)))
-                .Any(peer => MayBuild(shape, peer, record, HasWorked(group)));
+                .Any(peer => now < peers.TakeBackAt(peer) && MayBuild(shape, peer, record, HasWorked(group)));
 
         // A gang tries all its nodes at once, and may fit nowhere without them.
         var hasTries = record.Nodes.Count < Tries
@@ -68,6 +68,12 @@ internal sealed class SetupFailures(RegionId self, NodeLedger ledger, PeerBook p
         record.Ending = task;
         return record.Nodes.Count;
     }
+
+    /// <summary>When the next silent region counts as lost, and so is no longer a place to try.</summary>
+    public DateTimeOffset? JudgeAgainAt(DateTimeOffset now) => Unjudged.Count == 0
+        ? null
+        : peers.Known.Where(peer => peers.IsSilent(peer, now) && now < peers.TakeBackAt(peer))
+            .Min(peer => (DateTimeOffset?)peers.TakeBackAt(peer));
 
     /// <summary>A task that was told to fail may end otherwise first. Then its job goes on.</summary>
     public void EndedOtherwise(TaskId task)

@@ -110,7 +110,7 @@ internal sealed class QueuePass
         _agenda.Next = _ledger.WakeRested(now.At);
         _ledger.UpdateTimeLeft(now.At);
         _books.BadNodes.BeginPass(now.At);
-        _setups.Begin(effects);
+        _setups.Begin(now, effects);
         _spot.Follow(now);
         _shortest.Rank(now);
         if (_queue.BeginPass(now.At, _runTimes.Model) is { } start) _agenda.WakeFor(start);

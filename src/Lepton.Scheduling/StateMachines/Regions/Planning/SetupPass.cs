@@ -19,9 +19,9 @@ internal sealed class SetupPass(RegionBooks books, OrderDesk orders, RoomKeeper 
     /// <summary>Capacity is counted for fetching tasks, so the nodes look fuller than they are.</summary>
     public bool CountsFetches => _waits.CountsFetches;
 
-    public void Begin(Effects effects)
+    public void Begin(Moment now, Effects effects)
     {
-        _waits.Begin(effects);
+        _waits.Begin(now, effects);
         _objects.BeginPass();
     }
 

@@ -30,7 +30,7 @@ internal sealed class SetupWaits(RegionBooks books, OrderDesk orders)
     private int _left;
 
     /// <summary>Begins a pass: ends one task of each job whose set-up fails everywhere, and with it the job.</summary>
-    public void Begin(Effects effects)
+    public void Begin(Moment now, Effects effects)
     {
         _left = CountedAtMost;
         foreach (var task in books.Setups.Unjudged)
@@ -38,11 +38,12 @@ internal sealed class SetupWaits(RegionBooks books, OrderDesk orders)
             var waiting = books.Queue.Find(task);
             if (waiting?.Cause is not (AttemptEndCause.SetupFailed or AttemptEndCause.NotStarted)) continue;
             var job = books.Queue.Find(task.Job)!;
-            var nodes = books.Setups.GiveUp(task, job.GroupOf(task.Index), job.ShapeOf(task.Index));
+            var nodes = books.Setups.GiveUp(task, job.GroupOf(task.Index), job.ShapeOf(task.Index), now.At);
             if (nodes is not null) orders.EndForSetup(job, waiting, nodes.Value, effects);
         }
 
-        books.Setups.Unjudged.Clear();
+        if (books.Setups.JudgeAgainAt(now.At) is { } again) books.Agenda.WakeFor(again);
+        else books.Setups.Unjudged.Clear();
     }
 
     /// <summary>Room is counted for tasks that fetch the objects of their split.</summary>
