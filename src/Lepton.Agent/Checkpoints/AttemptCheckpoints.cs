@@ -29,6 +29,7 @@ internal sealed class AttemptCheckpoints(
     private static readonly TimeSpan s_startIsSeenWithin = TimeSpan.FromMilliseconds(500);
     private static readonly TimeSpan s_lookPerFile = TimeSpan.FromMicroseconds(200);
     private static readonly TimeSpan s_firstSearch = TimeSpan.FromSeconds(5);
+    private static readonly TimeSpan s_rankEndsWithin = TimeSpan.FromSeconds(5);
     private static readonly TimeSpan s_changingAtMost = TimeSpan.FromSeconds(30);
 
     /// <summary>
@@ -127,7 +128,8 @@ internal sealed class AttemptCheckpoints(
         try
         {
             _signal = _signal with { Parts = files.Read().Parts };
-            _signal.Open.AddRange(_signal.Parts.Except((Uploads.Newest ?? files.Restored).Parts).Where(files.IsOpen));
+            var written = _signal.Parts.Except((Uploads.Newest ?? files.Restored).Parts);
+            _signal = _signal with { Open = [.. written.Where(files.IsOpen)] };
         }
         catch (Exception failure) when (IsOfSet(failure))
         {
@@ -345,11 +347,16 @@ internal sealed class AttemptCheckpoints(
         && NewLogs(set).Where(one => assignment.Run.Template.CheckpointFolder is null || !LogFiles.HasLogName(one.Name))
             .Sum(one => one.State.SizeBytes) > set.Parts.Sum(part => part.State.SizeBytes);
 
+    /// <summary>A launcher may outlive the rank that was writing, whose file is then closed and still half.</summary>
+    private bool IsUnfinished(CheckpointPart part) => files.IsOpen(part) || (!files.IsWhole(part)
+        ?? (_signal is { } signal && part.ChangedAt < signal.At + s_rankEndsWithin
+            && signal.Open.Exists(open => open.Name == part.Name)));
+
     private bool IsWhole(CheckpointSet set, DateTimeOffset now)
     {
         if (set.Manifest is not null) return set.NewerThanManifest is null;
         var forGood = Every * 10 > s_openAtLeast ? Every * 10 : s_openAtLeast;
-        if (Watch.IsComplete(now, part => now - Watch.ChangedAt <= forGood && files.IsOpen(part))) return true;
+        if (Watch.IsComplete(now, part => now - Watch.ChangedAt <= forGood && IsUnfinished(part))) return true;
         if (now - Watch.IncompleteSince > s_changingAtMost && Watch.Writing.OrderBy(part => part.ChangedAt)
             .LastOrDefault() is { Name: { } name, State.SizeBytes: < SmallFileBytes })
         {

@@ -48,12 +48,16 @@ public sealed class UnchangedProgramsTests : IAsyncDisposable
     [InlineData("mkdir out/2; echo new >out/2/model", 1)]
     [InlineData("mkdir out/2; echo new >out/2/model", 0)]
     [InlineData("printf 'PK\\003\\004 no end record' >out/1/model; echo new >out/1/state", 0)]
-    public async Task A_launcher_that_exits_by_itself_does_not_make_half_a_save_count(string rank, int exit)
+    [InlineData("exec 3>out/1/model; echo half >&3; echo new >out/1/state", 1, true)]
+    [InlineData("printf 'PK\\003\\004 no end record' >out/1/model; echo new >out/1/state", 1, true)]
+    public async Task A_launcher_that_exits_by_itself_does_not_make_half_a_save_count(
+        string rank, int exit, bool outlivesRank = false)
     {
         var whole = await Run("mkdir out/1; echo old >out/1/model; echo old >out/1/state; touch -r out out/1/*");
-        var script = $"trap 'exit {exit}' TERM; ({rank}; echo r >ready; exec sleep 600) & "
+        var cleanUp = outlivesRank ? "kill $!; sleep 6; " : "";
+        var script = $"trap '{cleanUp}exit {exit}' TERM; ({rank}; echo r >ready; exec sleep 600) & "
             + "while :; do sleep 0.05; done";
-        var attempt = Assign(script, Alone(whole), isWatched: false);
+        var attempt = Assign(script, Alone(whole), isWatched: outlivesRank);
         _bench.Host.Start(attempt);
         await Within.Line(_bench.InTask(attempt.Attempt, "work/ready"));
 
