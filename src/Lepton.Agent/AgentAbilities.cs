@@ -21,6 +21,7 @@ internal static class AgentAbilities
         Ability.Inputs,
         Ability.JobOutputs,
         Ability.Map,
+        Ability.MapTables,
         Ability.MemoryGrowth,
         Ability.Prefetch,
         Ability.Progress,

@@ -65,7 +65,7 @@ internal static class AttemptWiring
         {
             Progress = progress => reports.Fetches(attempt, progress),
         };
-        var maps = new MapStaging(assignment, folder, staging, inputs, data);
+        var maps = new MapStaging(assignment, folder, staging, inputs, data, parts.Downloads);
         var copies = new RegionCopies(assignment, data, parts.SharedDisk, parts.Deadline, clock);
         var metrics = new RunMetrics(folder, clock, task);
         var health = new AttemptHealth(assignment, folder, state, parts.Probes, parts.Checks, clock);
@@ -87,7 +87,10 @@ internal static class AttemptWiring
             new ProgressDetectionHook(assignment, folder),
             new DeviceIndexHook(assignment, node, parts.Devices, parts.Confinement),
             task.Map is { } map && !assignment.Run.IsSetupOnly
-                ? new MapWorker(map, assignment, folder, maps, data, copies, parts.Downloads, clock)
+                ? new MapWorker(
+                    map, assignment, folder, maps, data,
+                    new ItemExchanges(assignment.Attempt, node.Region, folder, data, copies, clock),
+                    parts.Downloads, clock)
                 : null,
             health,
             sessions,

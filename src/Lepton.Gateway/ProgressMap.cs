@@ -35,8 +35,34 @@ internal static class ProgressMap
         : null;
 
     public static async Task<WorkProgress?> ProgressOf(
-        this MachineAsker asker, JobDescription job, CancellationToken cancel) =>
-        job.EndedAt is null ? (await asker.ProgressOf([job.Job], cancel)).GetValueOrDefault(job.Job) : null;
+        this MachineAsker asker, JobDescription job, CancellationToken cancel) => job.EndedAt is not null
+        ? null
+        : await asker.ItemsOf(job.Job, from g in job.Spec.Groups where g.Template.Map is not null select g.Name, cancel)
+            ?? (await asker.ProgressOf([job.Job], cancel)).GetValueOrDefault(job.Job);
+
+    /// <summary>The progress of the first of these maps that has begun and is not over; null: there is none.</summary>
+    public static async Task<WorkProgress?> ItemsOf(
+        this MachineAsker asker, JobId job, IEnumerable<string> maps, CancellationToken cancel)
+    {
+        foreach (var step in maps)
+        {
+            var ask = new ReadMap(step, IsOrdered: false, int.MaxValue) { WantsLines = false };
+            var answer = asker.Try<MapRanges>(Address.Of(job), ask, cancel);
+            await ((Task)answer).WaitAsync(s_timeout, cancel).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
+            if (!answer.IsCompletedSuccessfully || await answer is not { } map) return null;
+            if (map.IsOver || map.Counts is { Succeeded: 0, Failed: 0, Leased: 0 }) continue;
+            return new()
+            {
+                Unit = "item",
+                Step = map.Counts.Succeeded + map.Counts.Failed,
+                TotalSteps = map.Counts.Total,
+                StepsPerSecond = map.ItemsPerSecond,
+                EstimatedEnd = map.EstimatedEnd,
+            };
+        }
+
+        return null;
+    }
 
     /// <param name="jobs">Jobs that one region holds for one owner.</param>
     public static async Task<Dictionary<JobId, WorkProgress?>> ProgressOf(

@@ -85,6 +85,7 @@ public static class LeptonHostingExtensions
                 : new ArtifactReader(directory, store);
         });
         services.AddSingleton<IBuddyFiles, BuddyFileFetcher>();
+        services.AddSingleton<IResultFiles, Maps.ResultFiles>();
         services.AddHostedService<OpenAtStart<IArtifactStore>>();
         return services;
     }

@@ -17,6 +17,7 @@ internal sealed class MachineHarness
     private readonly List<Row> _others = [];
     private readonly Dictionary<string, Row?> _carried = [];
     private readonly Dictionary<CallId, Reply> _replies = [];
+    private StoredRecord? _side;
 
     public MachineHarness(Func<IStateMachine> make, RegionSettings? settings = null, StoredMachine? stored = null)
     {
@@ -79,7 +80,7 @@ internal sealed class MachineHarness
         var scans = Shell.Machine.Scans(own?.Value.Row);
         var scanned = _others.Where(row => scans.Any(scan => row.Key.StartsWith(scan.Prefix, StringComparison.Ordinal) && (!scan.LiveOnly || row.Index.Live)));
         var carried = scans.SelectMany(scan => Carried(scan.Prefix).Where(row => !scan.LiveOnly || row.Index.Live));
-        Shell.Start(own, [.. scanned, .. carried], Moment);
+        Shell.Start(own, _side, [.. scanned, .. carried], Moment);
         return Run();
     }
 
@@ -147,18 +148,27 @@ internal sealed class MachineHarness
         {
             Assert.True(cycles < 10_000, $"{Shell.Machine.Self} does not come to rest at {Now:O}.");
             var write = Shell.Begin(Moment);
-            if (write is not null)
+            var isSide = write?.Value.Row is MapsRow;
+            var side = isSide ? new(write!.Key, write.ExpectedETag, write.Value) : write?.Carried.FirstOrDefault();
+            foreach (var row in write?.Carried ?? []) _carried[row.Key] = row.Value?.Row;
+            if (side is { Value.Row: MapsRow })
+            {
+                Assert.Equal(_side?.ETag ?? 0, side.ExpectedETag);
+                _side = new(side.Key, side.ExpectedETag + 1, side.Value);
+                Shell.Carried([_side.ETag]);
+            }
+
+            if (write is not null && !isSide)
             {
                 Assert.Equal(ETag, write.ExpectedETag);
                 Assert.Equal(Shell.Machine.RowKey, write.Key);
                 Assert.Equal(Shell.Machine.RowKey, write.Value.Row.Key);
                 Stored = write.Value;
-                foreach (var row in write.Carried) _carried[row.Key] = row.Value?.Row;
                 ETag++;
                 Writes++;
             }
 
-            var release = Shell.Commit(write is null ? null : ETag, Moment);
+            var release = Shell.Commit(write is null ? null : isSide ? _side!.ETag : ETag, Moment);
             foreach (var (call, reply) in release.Replies) Assert.True(_replies.TryAdd(call, reply), $"{call} was answered twice.");
             foreach (var send in release.Sends)
             {

@@ -21,6 +21,9 @@ public sealed class JobGrain(GrainSetup setup) : MachineGrain(setup), IJobGrain
 
     private bool _isCounted;
     private RangeReader? _ranges;
+    private MapCompaction? _compaction;
+
+    private IResultFiles? Files => ServiceProvider.GetService<IResultFiles>();
 
     /// <summary>A job reads the rows of all its tasks when it begins again: one of many tasks stays while ends of them come in.</summary>
     protected override TimeSpan WorthKeeping => Machine is JobMachine { OutcomesKnown: > FewTasks } ? s_whileItRuns : TimeSpan.Zero;
@@ -57,7 +60,13 @@ public sealed class JobGrain(GrainSetup setup) : MachineGrain(setup), IJobGrain
         CallWebhook call when Machine?.Row is JobRow job && (job.EndedAt is not null || call.Stall is not null)
             && ServiceProvider.GetService<IWebhookCaller>() is { } webhooks => webhooks.Deliver(call, job),
         ReadMap read when Machine?.Row is JobRow job =>
-            (_ranges ??= new(Setup.Store, Setup.Clock, base.Ask)).Read(job, read),
+            (_ranges ??= new(Setup.Store, Files, Setup.Clock, base.Ask)).Read(job, read),
+        ExchangeItems { Attempt.Task.Job: var job } ask => base.Ask(ask with
+        {
+            AllowsSegments = Files is not null && (!job.IsBuddy() || Setup.Gates.Of(job.Owner).HasCurrentBuddy),
+        }),
+        PublishOutputs order when Machine?.Row is JobRow job
+            && ServiceProvider.GetService<IOutputPublisher>() is { } publisher => Publish(job, order, publisher),
         _ => base.Ask(message),
     };
 
@@ -65,6 +74,15 @@ public sealed class JobGrain(GrainSetup setup) : MachineGrain(setup), IJobGrain
     {
         if (row is JobRow { EndedAt: not null } ended) Setup.Backlog.Release(ended.Job);
         _ranges?.Wake();
+        if (Machine?.Row is JobRow { MapsVersion: > 0 } job) (_compaction ??= new(Setup, Files!)).Written(job);
+    }
+
+    private Task<Reply> Publish(JobRow job, PublishOutputs order, IOutputPublisher publisher)
+    {
+        var map = MapState.In(job.Maps, job.Spec.GroupOf(order.Task.Index));
+        if (!map.IsOver) return Task.FromResult<Reply>(new Busy(Setup.Settings.ResendLongest));
+        var ranges = new StoredRanges(Setup.Store, job.Job, order.Task.Index).Read(isOrdered: true, 0, map.Ranges);
+        return publisher.Publish(job, map, order, ranges);
     }
 
     private async Task<Reply> SubmitWithin(SubmitJob submit, BacklogLimits limits)

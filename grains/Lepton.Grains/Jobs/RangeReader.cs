@@ -1,17 +1,18 @@
-using System.Collections.Immutable;
 using Lepton.Contracts;
 using Lepton.Model;
 
 namespace Lepton.Grains.Jobs;
 
 /// <summary>Adds the stored ranges to a job's answer about a map, and lets a reader wait for the next one.</summary>
-internal sealed class RangeReader(IRegionStore store, TimeProvider clock, Func<Message, Task<Reply>> machine)
+internal sealed class RangeReader(
+    IRegionStore store, IResultFiles? files, TimeProvider clock, Func<Message, Task<Reply>> machine)
 {
     private const int RangesAtMost = 1_000;
 
     /// <summary>A call between machines counts as unanswered after twice this time.</summary>
     private static readonly TimeSpan s_longestWait = TimeSpan.FromSeconds(2);
 
+    private readonly Dictionary<int, StoredRanges> _maps = [];
     private TaskCompletionSource _written = new(TaskCreationOptions.RunContinuationsAsynchronously);
 
     /// <summary>The job's row has changed.</summary>
@@ -29,32 +30,22 @@ internal sealed class RangeReader(IRegionStore store, TimeProvider clock, Func<M
             if (reply is not MapRanges known) return reply;
             var most = Math.Clamp(ask.Limit, 1, RangesAtMost);
             var step = job.Spec.Groups.First(group => group.Name == ask.Step).First;
-            var ranges = await Stored(job.Job, step, ask with { Limit = most }, known.Accepted);
-            if (!ranges.IsEmpty || known.IsOver || !ask.Waits || limit.IsCancellationRequested)
+            var (stored, ranges) = (_maps.GetValueOrDefault(step), new List<RangeResults>());
+            stored ??= _maps[step] = new(store, job.Job, step);
+            await foreach (var range in stored.Read(ask.IsOrdered, ask.From, known.Accepted))
             {
-                return known with { Ranges = ranges, IsOver = known.IsOver && ranges.Length < most };
+                ranges.Add(ask.WantsLines == false ? range with { Lines = null } : range);
+                if (ranges.Count == most) break;
+            }
+
+            if (ask.WantsLines is null) ranges = await SegmentWriter.InFiles(ranges, job.Spec, files!);
+            if (ranges.Count > 0 || known.IsOver || !ask.Waits || limit.IsCancellationRequested)
+            {
+                return known with { Ranges = [.. ranges], IsOver = known.IsOver && ranges.Count < most };
             }
 
             await written.WaitAsync(limit.Token).ConfigureAwait(
                 ConfigureAwaitOptions.SuppressThrowing | ConfigureAwaitOptions.ContinueOnCapturedContext);
         }
-    }
-
-    private async Task<ImmutableArray<RangeResults>> Stored(JobId job, int step, ReadMap ask, int accepted)
-    {
-        var ranges = ImmutableArray.CreateBuilder<RangeResults>();
-        for (var at = ask.From; ranges.Count < ask.Limit;)
-        {
-            var number = ask.IsOrdered ? (await Row(byItem: true, at))?.Twin : at;
-            var row = number is null ? null : await Row(byItem: false, number.Value);
-            if (row?.NextAfter(at, ask.IsOrdered, accepted) is not { } next) break;
-            ranges.Add(row.Results);
-            at = next;
-        }
-
-        return ranges.ToImmutable();
-
-        async Task<RangeRow?> Row(bool byItem, int at) =>
-            (await store.Read(RangeRow.KeyOf(job, step, byItem, at), CancellationToken.None))?.Value.Row as RangeRow;
     }
 }

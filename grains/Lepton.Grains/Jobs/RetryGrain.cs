@@ -36,27 +36,34 @@ public sealed class RetryGrain(IRegionStore store) : Grain, IRetryGrain
     public async Task<RetryStart?> FindCheckpoints(JobId of) =>
         await Plan(await StoreOf(of), of) is { } plan ? new(plan.TakenFrom(of) with { Done = [] }, []) : null;
 
-    private static async Task<List<MapState>> TakeOverMaps(IRegionStore rows, RetryPlan plan, JobId of, JobId to)
+    private async Task<List<MapState>> TakeOverMaps(IRegionStore rows, RetryPlan plan, JobId of, JobId to)
     {
         var (maps, batch) = (new List<MapState>(), new List<RowWrite>());
         if ((await rows.Read(JobRow.KeyOf(of), CancellationToken.None))?.Value.Row is not JobRow job) return maps;
         foreach (var map in job.Maps.OrEmpty().Where(map => map.Cursor > 0 && !plan.StartsOver(map.Step)))
         {
             var (retry, step) = (new MapRetry(map), job.Spec.Groups.First(group => group.Name == map.Step));
-            var scan = new RowScan(RangeRow.PrefixOf(of, step.First, byItem: false), false);
-            await foreach (var record in rows.Scan(scan, CancellationToken.None).Take(map.Ranges))
+            var files = job.MapsVersion > 0 ? ServiceProvider.GetService<IResultFiles>() : null;
+            var segments = files is null ? null : new SegmentWriter(rows, files, job with { Job = to }, step.First);
+            var taken = new StoredRanges(rows, of, step.First).Read(isOrdered: false, 0, map.Ranges)
+                .SelectMany(retry.TakeOver)
+                .Select((range, number) => new RangeRow(to, step.First, number, range, job.SubmittedAt));
+            await foreach (var some in taken.Chunk(SegmentRow.Size))
             {
-                foreach (var taken in retry.TakeOver((RangeRow)record.Value.Row, to))
+                if (segments is not null && some.Length == SegmentRow.Size)
                 {
-                    batch.Add(new RowWrite(taken.Key, 0, new StoredMachine(taken, [])));
-                    if (batch.Count == RowsPerWrite) await Write(rows, batch);
+                    await Refusable(segments.Write(some, isNew: true));
+                    continue;
                 }
+
+                batch.AddRange(some.Concat(some.Select(row => row.ByItem()))
+                    .Select(row => new RowWrite(row.Key, 0, new StoredMachine(row, []))));
+                await Write(rows, batch);
             }
 
             maps.Add(retry.State);
         }
 
-        await Write(rows, batch);
         return maps;
     }
 
@@ -88,15 +95,19 @@ public sealed class RetryGrain(IRegionStore store) : Grain, IRetryGrain
     /// <remarks>A try before this one has written whole batches, and the same ones.</remarks>
     private static async Task Write(IRegionStore rows, List<RowWrite> batch)
     {
+        if (batch.Count > 0) await Refusable(rows.Write(batch, CancellationToken.None).AsTask());
+        batch.Clear();
+    }
+
+    private static async Task Refusable(Task write)
+    {
         try
         {
-            if (batch.Count > 0) await rows.Write(batch, CancellationToken.None);
+            await write;
         }
         catch (RowsRefusedException refusal)
         {
             throw new StoreUnavailableException(refusal.Message, unknown: true);
         }
-
-        batch.Clear();
     }
 }

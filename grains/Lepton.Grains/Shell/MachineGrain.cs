@@ -92,11 +92,13 @@ public abstract partial class MachineGrain(GrainSetup setup) : Grain, IMachineGr
         var machine = Create(this.GetPrimaryKeyString());
         Setup.Events?.Activated(machine.Self.Kind);
         var own = await Setup.Store.Read(machine.RowKey, cancellationToken);
+        var side = machine.SideKey(own?.Value.Row) is { } key ? await Setup.Store.Read(key, cancellationToken) : null;
+        if (side is not null) own = await Setup.Store.Read(machine.RowKey, cancellationToken);
         var scanned = new List<Row>();
         foreach (var scan in machine.Scans(own?.Value.Row)) await Scan(scan, scanned, cancellationToken);
         Scanned(scanned);
         _shell = new MachineShell(machine, _settings);
-        _shell.Start(own, scanned, Now());
+        _shell.Start(own, side, scanned, Now());
         if (own is { Value.Owed.IsEmpty: false } owing) _owing = (_door?.Prefix + machine.RowKey, owing.ETag);
         _activeSince = Setup.Clock.GetUtcNow();
         Kick();
@@ -282,7 +284,11 @@ public abstract partial class MachineGrain(GrainSetup setup) : Grain, IMachineGr
             }
 
             etag = written[0];
-            _owing = write.Value.Owed.IsEmpty ? null : (_door?.Prefix + write.Key, written[0]);
+            if (write.Value.Row is not MapsRow)
+            {
+                _owing = write.Value.Owed.IsEmpty ? null : (_door?.Prefix + write.Key, written[0]);
+            }
+
             Setup.Events?.Written(write.Value.Row, write.ExpectedETag == 0);
             if (!write.Carried.IsEmpty) shell.Carried(written[1..]);
             Written(write.Value.Row);
@@ -307,7 +313,10 @@ public abstract partial class MachineGrain(GrainSetup setup) : Grain, IMachineGr
 
     /// <summary>Nobody else writes these rows, and the machine's own row fences the batch.</summary>
     private Task<RowWrite[]> Carried(ImmutableArray<KeptRow> rows) => Task.WhenAll(rows.Select(
-        async row => new RowWrite(row.Key, await Setup.Store.ReadETag(row.Key, CancellationToken.None), row.Value)));
+        async row => new RowWrite(
+            row.Key,
+            row.ExpectedETag > 0 ? row.ExpectedETag : await Setup.Store.ReadETag(row.Key, CancellationToken.None),
+            row.Value)));
 
     /// <summary>
     /// A machine of a buddy job ends when its region holds the job no more, or has held it anew since.

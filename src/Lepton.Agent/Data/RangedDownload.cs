@@ -45,6 +45,13 @@ internal sealed class RangedDownload(HttpMessageInvoker? http = null)
         }
     }
 
+    /// <summary>Creates a file into which parts of the object are fetched on demand.</summary>
+    public SparseDownload Sparse(Download download, string path, int blockBytes)
+    {
+        var file = new PartFile(path, download.SizeBytes, blockBytes, Boot, null);
+        return new(file, blockBytes, new RangeReader(http ?? s_http, download, file, StallLimit, RetryLimit));
+    }
+
     private async Task FetchOnce(Download download, string path, CancellationToken cancel)
     {
         var identity = $"{Boot} {download.Name} {download.Version} {download.Sha256}";

@@ -7,7 +7,7 @@ using Lepton.Model;
 namespace Lepton.Agent.Maps;
 
 /// <summary>The items of a map by their index. They lie on the disk, so memory does not grow with them.</summary>
-internal sealed class ItemFile : IDisposable
+internal sealed class ItemFile : IMapItems
 {
     private readonly FileStream? _items;
     private readonly FileStream? _offsets;

@@ -48,28 +48,60 @@ internal static class ItemReader
         }
         catch (JsonException wrong)
         {
-            var column = wrong.BytePositionInLine + 1;
-            throw new InvalidDataException($"line {number} is not JSON, from column {column} on", wrong);
+            var at = (int)Math.Min(wrong.BytePositionInLine ?? 0, line.Length);
+            var word = line.Span[at..].StartsWith("NaN"u8) ? "NaN"
+                : line.Span[at..].StartsWith("Infinity"u8) ? "Infinity"
+                : null;
+            var why = word is null ? "" : $": JSON has no {word}. Write null instead, or use Parquet";
+            throw new InvalidDataException($"line {number} is not JSON, from column {at + 1} on{why}", wrong);
         }
     }
 
-    private static Stream Decoded(Stream file, out byte separator)
+    /// <summary>The content of a text file as UTF-8, with its line separator.</summary>
+    public static Stream Decoded(Stream file, out byte separator)
     {
         var start = new byte[1 << 16];
         var isPacked = file.ReadAtLeast(start, 2, throwOnEndOfStream: false) >= 2 && start is [0x1f, 0x8b, ..];
         Stream Open()
         {
             file.Position = 0;
-            return isPacked ? new GZipStream(file, CompressionMode.Decompress, leaveOpen: true) : file;
+            return isPacked ? new Unzipped(file) : file;
         }
 
         var first = Open();
         var head = start.AsSpan(0, first.ReadAtLeast(start, start.Length, throwOnEndOfStream: false));
         if (isPacked) first.Dispose();
+        if (OtherFormat(head) is { } why) throw new InvalidDataException(why);
         separator = (byte)(head.Contains((byte)'\r') && !head.Contains((byte)'\n') ? '\r' : '\n');
         var wide = head is [0xff, 0xfe, ..] ? Encoding.Unicode
             : head is [0xfe, 0xff, ..] ? Encoding.BigEndianUnicode
             : null;
-        return wide is null ? Open() : Encoding.CreateTranscodingStream(Open(), wide, Encoding.UTF8);
+        return wide is null ? Open() : Encoding.CreateTranscodingStream(Open(), wide, Encoding.UTF8, !isPacked);
+    }
+
+    private static string? OtherFormat(ReadOnlySpan<byte> head) => head switch
+    {
+        [0x50, 0x41, 0x52, 0x31, 0x15, ..] => "it is a Parquet file. Use map.parquet, --parquet or lp.parquet()",
+        [0x50, 0x4b, 3, 4, ..] or [0xd0, 0xcf, 0x11, 0xe0, ..] =>
+            "it is a ZIP archive or a workbook. Unpack it, or save it as CSV",
+        [0x28, 0xb5, 0x2f, 0xfd, ..] or [0xfd, 0x37, 0x7a, 0x58, ..] or [0x42, 0x5a, 0x68, _, 0x31, 0x41, 0x59, ..] =>
+            "it is compressed by zstd, xz or bzip2. Use gzip, or unpack it",
+        _ => null,
+    };
+
+    /// <summary>The messages of .NET do not name the format.</summary>
+    private sealed class Unzipped(Stream file) : GZipStream(file, CompressionMode.Decompress, leaveOpen: true)
+    {
+        public override int Read(byte[] buffer, int offset, int count)
+        {
+            try
+            {
+                return base.Read(buffer, offset, count);
+            }
+            catch (InvalidDataException wrong)
+            {
+                throw new InvalidDataException("the gzip file is truncated or damaged", wrong);
+            }
+        }
     }
 }

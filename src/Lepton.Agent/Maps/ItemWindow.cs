@@ -22,10 +22,20 @@ internal sealed class AnsweredItems(int first)
     public string? FirstError { get; set; }
 }
 
+/// <summary>Why a process that still answers has to be replaced.</summary>
+/// <param name="Suspect">The request that may have broken it; null: that has failed for good.</param>
+/// <param name="IsFatal">The item counts as one that has killed its worker.</param>
+internal sealed record Breakage(string Why, ItemRequest? Suspect, bool IsFatal = false);
+
 /// <summary>Tracks the items that one worker holds: what is sent next, and which results are in order.</summary>
 /// <remarks>It does no I/O and is not thread-safe.</remarks>
-internal sealed class ItemWindow(MapSpec map)
+internal sealed class ItemWindow(MapSpec map, int attempt, TimeProvider clock)
 {
+    private const double FirstRetrySeconds = 0.5, RetrySecondsAtMost = 30;
+
+    private readonly long _began = clock.GetTimestamp();
+    private readonly FailureStreak _streak = new(attempt);
+    private readonly PriorityQueue<ItemRequest, TimeSpan> _retries = new();
     private readonly List<Lease> _leases = [];
     private readonly Dictionary<int, ItemRequest> _open = [];
     private readonly Queue<ItemRequest> _sent = [];
@@ -34,6 +44,16 @@ internal sealed class ItemWindow(MapSpec map)
     public bool IsEmpty => _leases.Count == 0;
 
     public bool AwaitsAnswer => _open.Count > 0;
+
+    /// <summary>Once it is set, nothing is sent and no answer counts.</summary>
+    public Breakage? Broken { get; private set; }
+
+    /// <summary>Null if no item waits for a retry.</summary>
+    public TimeSpan? UntilRetry => _retries.TryPeek(out _, out var at) ? at - clock.GetElapsedTime(_began) : null;
+
+    /// <summary>The items that have had no answer at all.</summary>
+    public int Unanswered => _leases.Sum(lease => lease.Range.End - lease.NextToSend)
+        + _open.Values.Where(request => request.Failures == 0).Sum(request => request.Count);
 
     public bool HasWholeLease => _leases.Exists(lease => lease.NextInOrder == lease.Range.End);
 
@@ -47,11 +67,13 @@ internal sealed class ItemWindow(MapSpec map)
     /// <summary>Null if nothing may be sent now.</summary>
     public ItemRequest? Next()
     {
-        if (_sent.TryPeek(out var oldest) && oldest.IsAlone) return null;
+        if (Broken is not null || (_sent.TryPeek(out var oldest) && oldest.IsAlone)) return null;
+        if (UntilRetry <= TimeSpan.Zero) _again.Enqueue(_retries.Dequeue());
+        else if (_retries.TryPeek(out var waiting, out _) && waiting.IsAlone) return null;
         if (!_again.TryDequeue(out var request))
         {
             var lease = _leases.Find(one => one.NextToSend < one.Range.End);
-            if (lease is null || (lease.Range.IsSuspect && AwaitsAnswer)) return null;
+            if (lease is null || (lease.Range.IsSuspect && (AwaitsAnswer || _retries.Count > 0))) return null;
             var count = lease.Range.IsSuspect ? 1 : Math.Clamp(map.Batch, 1, lease.Range.End - lease.NextToSend);
             request = new(lease.NextToSend, count, lease.Range.IsSuspect);
             lease.NextToSend += count;
@@ -66,6 +88,7 @@ internal sealed class ItemWindow(MapSpec map)
     /// <exception cref="InvalidDataException">No request with this index is open.</exception>
     public void Take(MapAnswer answer)
     {
+        if (Broken is not null) return;
         if (!_open.Remove(answer.Index, out var request))
         {
             throw new InvalidDataException($"it answered index {answer.Index}, which is no open request");
@@ -81,18 +104,29 @@ internal sealed class ItemWindow(MapSpec map)
             answer = new(answer.Index, null, $"The answer has {count} results for {request.Count} items.");
         }
 
-        if (answer.Error is not null && request.Count > 1)
+        if (answer.Error is null)
         {
-            for (var i = 0; i < request.Count; i++) _again.Enqueue(new(request.First + i, 1, IsAlone: false));
-        }
-        else if (answer.Error is not null && request.Failures < map.Retries)
-        {
-            _again.Enqueue(request with { Failures = request.Failures + 1 });
-        }
-        else
-        {
+            _streak.Succeed();
+            CountFailures();
             LeaseOf(answer.Index).Add(answer);
+            return;
         }
+
+        Fail(request, answer, answer.Error);
+        var hasMore = AwaitsAnswer || _again.Count + _retries.Count > 0 || Unanswered > 0;
+        if (Broken is not null || hasMore) return;
+        var suspect = _streak.First is { IsAlone: false } first ? first : null;
+        if (_streak.IsLong) Broken = new($"consecutive items have failed: {FirstLine(answer.Error)}", suspect);
+        if (Broken is null) CountFailures();
+        else if (suspect is null) LeaseOf(_streak.Held[0].Index).Add(_streak.Held[0]);
+    }
+
+    /// <summary>Accepts the held failures as those of their items.</summary>
+    public void CountFailures()
+    {
+        foreach (var failure in _streak.Held) LeaseOf(failure.Index).Add(failure);
+        _streak.Held.Clear();
+        _streak.First = null;
     }
 
     /// <summary>Fails the item at which the program has died. Nothing is sent afterwards.</summary>
@@ -110,6 +144,37 @@ internal sealed class ItemWindow(MapSpec map)
 
         _leases.RemoveAll(lease => lease.Answered.First == lease.Range.End);
         return taken;
+    }
+
+    private static string FirstLine(string error) => error.Split('\n')[0];
+
+    private void Fail(ItemRequest request, MapAnswer answer, string error)
+    {
+        var (isSticky, isLast) = (FailureStreak.IsSticky(error), request.Failures >= map.Retries);
+        if (isSticky || (request.IsAlone && isLast && _streak is { DistrustsSuspects: true, Held: [] }))
+        {
+            CountFailures();
+            if (request.IsAlone) LeaseOf(answer.Index).Add(answer);
+            var why = $"item {request.First} may have broken it: {FirstLine(error)}";
+            Broken = new(why, request.IsAlone ? null : request, isSticky && request.IsAlone);
+            return;
+        }
+
+        _streak.First ??= request;
+        if (request.Count > 1)
+        {
+            for (var i = 0; i < request.Count; i++) _again.Enqueue(new(request.First + i, 1, IsAlone: false));
+        }
+        else if (isLast)
+        {
+            _streak.Fail(answer);
+        }
+        else
+        {
+            var pause = Math.Min(FirstRetrySeconds * Math.Pow(2, request.Failures), RetrySecondsAtMost);
+            var at = clock.GetElapsedTime(_began) + TimeSpan.FromSeconds(pause);
+            _retries.Enqueue(request with { Failures = request.Failures + 1 }, at);
+        }
     }
 
     private Lease LeaseOf(int item) => _leases.Find(lease => item >= lease.Range.First && item < lease.Range.End)!;
@@ -138,7 +203,7 @@ internal sealed class ItemWindow(MapSpec map)
                 Answered.Count += count;
                 if (next.Error is null) continue;
                 Answered.Failed.Add(next.Index);
-                Answered.FirstError ??= $"item {next.Index}: {next.Error.Split('\n')[0]}";
+                Answered.FirstError ??= $"item {next.Index}: {FirstLine(next.Error)}";
             }
         }
     }

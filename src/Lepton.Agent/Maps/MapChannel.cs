@@ -9,12 +9,17 @@ namespace Lepton.Agent.Maps;
 /// <summary>Writes requests to a worker's program and reads its answers, each on a thread of its own.</summary>
 /// <param name="objects">Null unless the items are objects.</param>
 internal sealed class MapChannel(
-    MapSpec map, ItemFile items, MapObjects? objects, MapPipes pipes, AttemptFolder folder, TimeProvider clock)
-    : IDisposable
+    MapSpec map,
+    int attempt,
+    IMapItems items,
+    MapObjects? objects,
+    MapPipes pipes,
+    AttemptFolder folder,
+    TimeProvider clock) : IDisposable
 {
     private const int ItemsPerWrite = 256, ObjectsPerWrite = 16, BytesPerWrite = 1 << 16, StartKept = 24;
 
-    private readonly ItemWindow _window = new(map);
+    private readonly ItemWindow _window = new(map, attempt, clock);
     private readonly SemaphoreSlim _news = new(0);
     private readonly CancellationTokenSource _closing = new();
     private readonly TaskCompletionSource _ready = new(TaskCreationOptions.RunContinuationsAsynchronously);
@@ -22,6 +27,7 @@ internal sealed class MapChannel(
     private FileStream? _requests;
     private byte[]? _start;
     private long _quietSince;
+    private long _waitedTicks;
     private bool _isFetching;
 
     /// <summary>Completes when the program has opened its requests.</summary>
@@ -32,6 +38,9 @@ internal sealed class MapChannel(
     /// <summary>What ended the channel before its time: a wrong answer, or an object that cannot be fetched.</summary>
     public Exception? Failure { get; private set; }
 
+    /// <summary>The failure is an item that no worker can read.</summary>
+    public bool IsUnreadable { get; private set; }
+
     /// <summary>How long a request has been open without any answer.</summary>
     public TimeSpan Silence =>
         Use(window => window.AwaitsAnswer && !_isFetching ? clock.GetElapsedTime(_quietSince) : TimeSpan.Zero);
@@ -40,6 +49,9 @@ internal sealed class MapChannel(
 
     /// <summary>Returns when a lease is answered or the channel has failed, or after the time.</summary>
     public Task AwaitNews(TimeSpan limit, CancellationToken cancel) => _news.WaitAsync(limit, cancel);
+
+    /// <summary>How long it has loaded items, or only waited for retries, since the last call.</summary>
+    public TimeSpan TakeWaited() => TimeSpan.FromTicks(Interlocked.Exchange(ref _waitedTicks, 0));
 
     public void RestartSilence() => Use(_ => _quietSince = clock.GetTimestamp());
 
@@ -127,12 +139,34 @@ internal sealed class MapChannel(
                     continue;
                 }
 
-                byte[][] values = [.. indexes.Select(index => fetched?[index].Json ?? items.Read(index))];
+                byte[][] values = [.. indexes.Select(index => fetched?[index].Json ?? Item(index))];
                 MapLines.WriteRequest(lines, request.First, values, isBatch: map.Batch > 0);
                 if (lines.WrittenCount >= BytesPerWrite && !Send(lines)) return;
             }
 
             if (!Send(lines)) return;
+        }
+    }
+
+    private byte[] Item(int index)
+    {
+        try
+        {
+            if (!items.IsLoaded(index))
+            {
+                var began = clock.GetTimestamp();
+                Use(_ => _isFetching = true);
+                items.Load(index, _closing.Token).GetAwaiter().GetResult();
+                Interlocked.Add(ref _waitedTicks, clock.GetElapsedTime(began).Ticks);
+                Use(_ => (_isFetching, _quietSince) = (false, clock.GetTimestamp()));
+            }
+
+            return items.Read(index);
+        }
+        catch (InvalidDataException)
+        {
+            IsUnreadable = true;
+            throw;
         }
     }
 
@@ -177,7 +211,10 @@ internal sealed class MapChannel(
                 for (var count = 0; count < most && _window.Next() is { } next; count += next.Count) requests.Add(next);
                 _isFetching = objects is not null && requests.Count > 0;
                 if (requests.Count > 0) break;
-                Monitor.Wait(_window);
+                var (began, isIdle) = (clock.GetTimestamp(), !_window.AwaitsAnswer);
+                var retry = _window.Broken is null ? _window.UntilRetry : null;
+                Monitor.Wait(_window, retry is { } due ? Math.Max(1, (int)due.TotalMilliseconds) : Timeout.Infinite);
+                if (isIdle && retry is not null) Interlocked.Add(ref _waitedTicks, clock.GetElapsedTime(began).Ticks);
             }
         }
 
@@ -209,7 +246,7 @@ internal sealed class MapChannel(
             _window.Take(answer);
             _quietSince = clock.GetTimestamp();
             if (answer.Error is not null || !_window.AwaitsAnswer) Monitor.Pulse(_window);
-            if (_window.HasWholeLease && _news.CurrentCount == 0) _news.Release();
+            if ((_window.HasWholeLease || _window.Broken is not null) && _news.CurrentCount == 0) _news.Release();
         }
     }
 }

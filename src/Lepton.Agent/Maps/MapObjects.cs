@@ -9,7 +9,7 @@ namespace Lepton.Agent.Maps;
 /// <summary>Fetches the objects of a map just before its worker gets them, and removes them afterwards.</summary>
 /// <param name="folder">The task can read it, and cannot write to it.</param>
 internal sealed class MapObjects(
-    Assignment assignment, IRegionData data, RangedDownload downloads, ItemFile items, string folder)
+    Assignment assignment, IRegionData data, RangedDownload downloads, IMapItems items, string folder)
 {
     /// <summary>Fetches side by side. Returns for each item its JSON, or why it cannot be had.</summary>
     /// <exception cref="StoreUnavailableException">The store or the region does not answer.</exception>

@@ -1,6 +1,5 @@
 using Lepton.Agent.Attempts;
 using Lepton.Agent.Data;
-using Lepton.Agent.Transfers;
 using Lepton.Contracts;
 using Lepton.Model;
 
@@ -13,28 +12,27 @@ internal sealed class MapWorker(
     AttemptFolder folder,
     MapStaging staging,
     IRegionData data,
-    RegionCopies copies,
+    ItemExchanges job,
     RangedDownload downloads,
     TimeProvider clock) : IAttemptHook, IDisposable
 {
     private const string Adopted = "The worker starts again, because its agent was restarted.";
 
-    private static readonly TimeSpan s_lookEvery = TimeSpan.FromSeconds(1), s_commitEvery = TimeSpan.FromSeconds(5);
+    private static readonly TimeSpan s_lookEvery = TimeSpan.FromSeconds(1);
 
     /// <summary>How long a program may take to exit after its last item, and the last results to leave.</summary>
     private static readonly TimeSpan s_exitWithin = TimeSpan.FromSeconds(30), s_lastCommit = TimeSpan.FromSeconds(10);
 
     private static readonly TimeSpan s_remarkAfter = TimeSpan.FromMinutes(1);
 
-    private readonly LeaseSize _size = new(Math.Max(1, map.Batch));
+    /// <summary>The objects of a lease lie on the node's disk, so their leases stay short.</summary>
+    private readonly LeaseSize _size = new(Math.Max(1, map.Batch), grows: map.Items != MapItems.Objects);
     private readonly CancellationTokenSource _exited = new();
-    private readonly List<AnsweredItems> _answered = [];
-    private ItemFile? _items;
+    private IMapItems? _items;
     private MapObjects? _objects;
     private MapChannel? _channel;
-    private ItemExchange? _unanswered;
+    private HashSet<string> _outputs = [];
     private Task _feeding = Task.CompletedTask;
-    private long _exchanges;
     private Ending _ending;
     private bool _isDisposed;
 
@@ -46,6 +44,8 @@ internal sealed class MapWorker(
         Lingered,
         ProgramFault,
         LeasesLost,
+        Restarts,
+        Aborted,
         AgentFault,
     }
 
@@ -58,11 +58,9 @@ internal sealed class MapWorker(
     {
         try
         {
-            var attempt = assignment.Attempt;
-            var leases = await Patience.Try(s_exitWithin, c => data.ExchangeItems(attempt, new(0), c), cancel);
-            return leases.IsDrained
-                ? AttemptEnd.Bare(AttemptEndCause.Completed, "No items were left.", clock.GetUtcNow())
-                : null;
+            return await job.AwaitItems(cancel)
+                ? null
+                : AttemptEnd.Bare(AttemptEndCause.Completed, "No items were left.", clock.GetUtcNow());
         }
         catch (Exception away) when (away is StoreUnavailableException or InvalidOperationException)
         {
@@ -79,15 +77,18 @@ internal sealed class MapWorker(
         }
         catch (InvalidDataException wrong)
         {
-            var fault = $"the items cannot be read: {wrong.Message}.";
-            await Send(new(++_exchanges) { Fault = fault }, cancel);
-            throw new PreparationException(fault);
+            await job.Abort(Unreadable(wrong), cancel);
+            throw new PreparationException(Unreadable(wrong));
+        }
+        catch (StoreUnavailableException away)
+        {
+            throw new PreparationException(away.Message, away) { MayWorkLater = true };
         }
 
         var pipes = new MapPipes(Folder);
         pipes.Make(draft.Variables);
         _objects = map.Items == MapItems.Objects ? new(assignment, data, downloads, _items, Folder) : null;
-        _channel = new(map, _items, _objects, pipes, folder, clock);
+        _channel = new(map, assignment.Attempt.Number, _items, _objects, pipes, folder, clock);
         draft.ReadOnlyFolders.Add(Folder);
         if (!map.UsesPipes) draft.Wrappers.AddRange(MapPipes.AsStdio([]));
     }
@@ -123,7 +124,7 @@ internal sealed class MapWorker(
         var hasDied = _ending == Ending.ProgramFault
             || end.Cause is AttemptEndCause.Completed or AttemptEndCause.ExitNonZero
             || (end.Cause == AttemptEndCause.OutOfMemory && assignment.Run.Template.MemoryGrowth is null);
-        if (_ending == Ending.Finished) return end;
+        if (_ending is Ending.Finished or Ending.Aborted) return end;
         if (_ending == Ending.Lingered) return end with { Cause = AttemptEndCause.Completed };
         if (end.Cause == AttemptEndCause.Completed)
         {
@@ -133,6 +134,13 @@ internal sealed class MapWorker(
 
         if (_ending == Ending.LeasesLost)
         {
+            return end with { IsFollower = hasDied || end.Cause == AttemptEndCause.Internal };
+        }
+
+        var broken = _channel!.Use(static window => window.Broken);
+        if (broken is not null || _ending == Ending.Restarts)
+        {
+            await CommitLast(broken?.Suspect, end.Message);
             return end with { IsFollower = hasDied || end.Cause == AttemptEndCause.Internal };
         }
 
@@ -173,19 +181,28 @@ internal sealed class MapWorker(
     {
         try
         {
+            var began = clock.GetTimestamp();
             await channel.Ready.WaitAsync(_exited.Token);
-            var (since, hasRemarked) = (clock.GetTimestamp(), false);
+            var (startup, since, hasRemarked) = (clock.GetElapsedTime(began), clock.GetTimestamp(), false);
             while (channel.Failure is null)
             {
+                if (channel.Use(static window => window.Broken) is { } broken) return Restart(broken.Why);
                 var time = clock.GetElapsedTime(since);
-                var answered = channel.Use(window => window.TakeAnswered(withParts: time >= s_commitEvery));
-                if (answered.Count > 0 || _exchanges == 0)
+                var (isOverdue, wasEmpty) = (time >= _size.CommitEvery, channel.Use(static window => window.IsEmpty));
+                var answered = channel.Use(window => window.TakeAnswered(withParts: isOverdue));
+                if (answered.Count > 0 || wasEmpty)
                 {
+                    if (answered.Count > 0 && LeftOutput(channel) is { } name) return await Abort(NotKept(name));
                     since = clock.GetTimestamp();
-                    _size.Measure(answered.Sum(a => a.Count), answered.Sum(a => (long)a.Lines.WrittenCount), time);
-                    _answered.AddRange(answered);
-                    var leases = await Commit(_size.Ask(new(0)), _exited.Token);
+                    var leases = await Exchange(channel, answered, time);
+                    if (isOverdue && leases.HasPeers && _size.IsLate(channel.Use(window => window.Unanswered), startup))
+                    {
+                        return Restart("its last items are slow, and other workers can share them");
+                    }
+
                     if (channel.Use(window => Hold(window, leases))) continue;
+                    _size.Reset();
+                    if (leases.MayRefill && await job.AwaitItems(_exited.Token)) continue;
                     _ending = Ending.Finished;
                     await channel.Close();
                     await Task.Delay(s_exitWithin, _exited.Token);
@@ -203,6 +220,7 @@ internal sealed class MapWorker(
                 await channel.AwaitNews(s_lookEvery, _exited.Token);
             }
 
+            if (channel.IsUnreadable) return await Abort(Unreadable(channel.Failure));
             return channel.Failure is InvalidDataException wrong
                 ? (Ending.ProgramFault, $"The worker broke the protocol: {wrong.Message}")
                 : (Ending.AgentFault, $"The items cannot be passed on: {channel.Failure.Message}");
@@ -221,6 +239,37 @@ internal sealed class MapWorker(
         }
     }
 
+    private static (Ending, string) Restart(string why) => (Ending.Restarts, $"The worker starts again, because {why}");
+
+    private static string Unreadable(Exception wrong) => $"the items cannot be read: {wrong.Message}.";
+
+    private static string NotKept(string file) => $"a worker has written {file} to its output folder, and a map keeps "
+        + "no output files. Return the content as the result, or write it to a bucket or a volume.";
+
+    private async Task<(Ending, string)> Abort(string why)
+    {
+        await job.Abort(why, _exited.Token);
+        return (Ending.Aborted, why);
+    }
+
+    /// <summary>A file in the output folder that has outlasted the items that were open when it was seen.</summary>
+    private string? LeftOutput(MapChannel channel)
+    {
+        var (before, isIdle) = (_outputs, channel.Use(static window => window.IsEmpty));
+        var files = new TaskFolder(folder.Out, folder.OfTask).Read().Where(entry => entry.Why is null);
+        _outputs = [.. files.Select(file => file.Name)];
+        return _outputs.FirstOrDefault(name => isIdle || before.Contains(name));
+    }
+
+    private Task<ItemLeases> Exchange(MapChannel channel, List<AnsweredItems> answered, TimeSpan time)
+    {
+        var bytes = answered.Sum(part => (long)part.Lines.WrittenCount);
+        _size.Measure(answered.Sum(part => part.Count), bytes, time, channel.TakeWaited());
+        foreach (var part in answered) _objects?.Remove(part.First, part.Count);
+        job.Answered.AddRange(answered);
+        return job.Commit(_size.Ask(new(0) { Items = _items!.Count }), _exited.Token);
+    }
+
     /// <summary>Returns whether the worker has items left.</summary>
     private static bool Hold(ItemWindow window, ItemLeases leases)
     {
@@ -232,18 +281,20 @@ internal sealed class MapWorker(
     private async Task CommitLast(ItemRequest? blamed, string why)
     {
         var isFatal = blamed is { IsAlone: true };
-        _answered.AddRange(_channel!.Use(window =>
+        job.Answered.AddRange(_channel!.Use(window =>
         {
+            if (window.Broken is null && blamed is not null) window.CountFailures();
             if (isFatal) window.GiveUp(blamed!, $"The item has killed its worker twice: {why}");
+            isFatal |= window.Broken is { IsFatal: true };
             return window.TakeAnswered(withParts: true);
         }));
         var suspect = blamed is { IsAlone: false } ? new ItemRange(blamed.First, blamed.Count) : (ItemRange?)null;
         using var limit = new CancellationTokenSource(s_lastCommit);
         try
         {
-            if (_unanswered is not null) await Send(_unanswered, limit.Token);
-            if (_answered.Count == 0 && blamed is null) return;
-            await Commit(new(0) { IsFatal = isFatal, Suspect = suspect }, limit.Token);
+            await job.RepeatUnanswered(limit.Token);
+            if (job.Answered.Count == 0 && blamed is null) return;
+            await job.Commit(new(0) { Items = _items!.Count, IsFatal = isFatal, Suspect = suspect }, limit.Token);
         }
         catch (Exception lost) when (lost is OperationCanceledException or InvalidOperationException
             or InvalidDataException or IOException or StoreUnavailableException)
@@ -251,35 +302,4 @@ internal sealed class MapWorker(
             folder.TellLog($"the last results were not stored, so their items run again: {lost.Message}");
         }
     }
-
-    /// <summary>The files are stored before the job hears of them.</summary>
-    private async Task<ItemLeases> Commit(ItemExchange ask, CancellationToken cancel)
-    {
-        var (finished, path) = (new List<RangeResults>(), Path.Combine(folder.Path, "results.jsonl"));
-        foreach (var part in _answered)
-        {
-            await File.WriteAllBytesAsync(path, part.Lines.WrittenMemory, cancel);
-            var file = await Patiently(c => copies.Put("results.jsonl", path, c), cancel);
-            finished.Add(new(part.First, part.Count, file) { Failed = [.. part.Failed] });
-            _objects?.Remove(part.First, part.Count);
-        }
-
-        var error = _answered.Find(part => part.FirstError is not null)?.FirstError;
-        _answered.Clear();
-        return await Send(
-            ask with { Number = ++_exchanges, Items = _items!.Count, Finished = [.. finished], FirstError = error },
-            cancel);
-    }
-
-    private async Task<ItemLeases> Send(ItemExchange exchange, CancellationToken cancel)
-    {
-        _unanswered = exchange;
-        var leases = await Patiently(c => data.ExchangeItems(assignment.Attempt, exchange, c), cancel);
-        _unanswered = null;
-        return leases;
-    }
-
-    /// <summary>The attempt's lease decides how long it waits for a region.</summary>
-    private static Task<T> Patiently<T>(Func<CancellationToken, Task<T>> call, CancellationToken cancel) =>
-        Patience.Try(s_exitWithin, call, cancel, static away => away is StoreUnavailableException, static () => true);
 }

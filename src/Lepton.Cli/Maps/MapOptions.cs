@@ -17,6 +17,13 @@ internal sealed class MapOptions
 
     private readonly Option<string?> _jsonLines = Text("--json-lines", "As --lines, but each line is JSON.", "FILE");
 
+    private readonly Option<string?> _csv =
+        Text("--csv", "The items are the records of a CSV file, or of a folder or prefix of such files.", "FILE");
+
+    private readonly Option<string?> _parquet = Text("--parquet", "As --csv, but for Parquet.", "FILE");
+
+    private readonly Option<string?> _columns = Text("--columns", "Read only these columns of a table.", "A,B");
+
     private readonly Option<string?> _objects =
         Text("--objects", "The items are the objects below this prefix of a store.", "PREFIX");
 
@@ -31,18 +38,25 @@ internal sealed class MapOptions
     private readonly Option<string?> _timeout =
         Text("--item-timeout", "Kill a worker that answers nothing for this long.", "TIME");
 
-    public IEnumerable<Option> All => [_count, _lines, _jsonLines, _objects, _workers, _batch, _retries, _timeout];
+    public IEnumerable<Option> All =>
+        [_count, _lines, _jsonLines, _csv, _parquet, _columns, _objects, _workers, _batch, _retries, _timeout];
 
     /// <summary>The field, and the local file that it names as an artifact, if there is one.</summary>
     /// <exception cref="UsageException">There is not exactly one source of items, or it cannot be read.</exception>
     public async Task<(JsonObject Map, ItemUpload? Items)> Read(ParseResult parsed, CommandContext context)
     {
         var (count, objects) = (parsed.GetValue(_count), parsed.GetValue(_objects));
-        var (lines, jsonLines) = (parsed.GetValue(_lines), parsed.GetValue(_jsonLines));
-        if (new object?[] { count, lines, jsonLines, objects }.Count(source => source is not null) != 1)
+        (string Field, string? File)[] files =
+        [
+            ("lines", parsed.GetValue(_lines)), ("jsonLines", parsed.GetValue(_jsonLines)),
+            ("csv", parsed.GetValue(_csv)), ("parquet", parsed.GetValue(_parquet)),
+        ];
+        object?[] sources = [count, objects, .. files.Select(source => source.File)];
+        if (sources.Count(source => source is not null) != 1)
         {
             throw new UsageException(
-                "A map needs one source of items.", "Give one of --count, --lines, --json-lines and --objects.");
+                "A map needs one source of items.",
+                "Give one of --count, --lines, --json-lines, --csv, --parquet and --objects.");
         }
 
         if (Directory.Exists(objects))
@@ -59,11 +73,28 @@ internal sealed class MapOptions
         if (parsed.GetValue(_batch) is { } batch) map["batch"] = batch;
         if (parsed.GetValue(_retries) is { } retries) map["retries"] = retries;
         if (parsed.GetValue(_timeout) is { } timeout) map["timeout"] = timeout;
-        if ((lines ?? jsonLines) is not { } file) return (map, null);
+        if (parsed.GetValue(_columns)?.Split(',', StringSplitOptions.TrimEntries) is { } columns)
+        {
+            map["columns"] = new JsonArray([.. columns.Select(name => JsonValue.Create(name))]);
+        }
+
+        if (Array.Find(files, source => source.File is not null) is not (var field, { } file)) return (map, null);
+
+        // A folder of tables travels among the task's files.
+        if (field is "csv" or "parquet" && Directory.Exists(file))
+        {
+            map[field] = Path.GetRelativePath(".", file).Replace(Path.DirectorySeparatorChar, '/');
+            return (map, null);
+        }
 
         var isUri = Regex.IsMatch(file, "^[A-Za-z][A-Za-z0-9]+:") && !Path.Exists(file);
         var items = isUri ? null : await ItemUpload.Of(context, file);
-        map[lines is null ? "jsonLines" : "lines"] = items?.Uri ?? file;
+        if (items is not null && field == "lines" && Regex.IsMatch(file, @"(?i)\.[ct]sv(\.gz)?$"))
+        {
+            context.Print.Warn("each line is an item, also the header. For the records of CSV, use --csv");
+        }
+
+        map[field] = items?.Uri ?? file;
         return (map, items);
     }
 

@@ -14,10 +14,11 @@ internal static class ProgressWords
     {
         var total = progress.TotalSteps is { } all ? Invariant($" of {all:N0} ({Done(progress)})") : "";
         var age = hasEnded ? null : now - progress.LastStepAt;
+        var unit = progress.Unit ?? "step";
         string?[] parts =
         [
-            progress.Step is { } step ? Invariant($"step {step:N0}{total}") : null,
-            Rate(progress, " steps/s", " s/step"),
+            progress.Step is { } step ? Invariant($"{unit} {step:N0}{total}") : null,
+            Rate(progress, $" {unit}s/s", $" s/{unit}"),
             progress.StalledSince is { } since ? $"stalled: no progress for {Words.Span(now - since)}"
                 : age > s_recent ? $"reported {Words.Span(age.Value)} ago" : null,
             progress.EstimatedEnd is { } end ? $"ends in {Left(progress, now)} ({Time(end.UtcDateTime, now)})" : null,
@@ -36,8 +37,9 @@ internal static class ProgressWords
     }
 
     /// <summary>The cells PROGRESS, RATE and LEFT.</summary>
-    public static string?[] Cells(WorkProgress? progress, DateTimeOffset now) =>
-        progress is null ? new string?[3] : [Done(progress), Rate(progress, "/s", "s/step"), Left(progress, now)];
+    public static string?[] Cells(WorkProgress? progress, DateTimeOffset now) => progress is null
+        ? new string?[3]
+        : [Done(progress), Rate(progress, "/s", $"s/{progress.Unit ?? "step"}"), Left(progress, now)];
 
     private static string? Done(WorkProgress progress) => progress switch
     {

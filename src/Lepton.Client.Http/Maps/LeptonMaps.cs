@@ -53,6 +53,14 @@ public static class LeptonMaps
         CancellationToken cancel = default) =>
         Start(lepton, function, new() { Objects = prefix }, null, options ?? new(), cancel);
 
+    /// <summary>Starts a map over the rows of CSV or Parquet files.</summary>
+    public static Task<MapHandle<TResult>> MapRowsAsync<TRow, TResult>(
+        this ILepton lepton,
+        MapFunction<TRow, TResult> function,
+        MapTable table,
+        MapOptions? options = null,
+        CancellationToken cancel = default) => Start(lepton, function, table.Source, null, options ?? new(), cancel);
+
     /// <summary>Attaches to a map by the id of its job.</summary>
     /// <param name="step">Needed if the job has several maps.</param>
     public static MapHandle<TResult> Map<TItem, TResult>(
@@ -83,6 +91,8 @@ public static class LeptonMaps
         var map = source with
         {
             JsonLines = writeItems is null ? null : await Upload(writeItems),
+            Csv = await Table(source.Csv),
+            Parquet = await Table(source.Parquet),
             Workers = options.Workers,
             Batch = options.Batch,
             Retries = options.Retries,
@@ -92,6 +102,14 @@ public static class LeptonMaps
         var workers = new SpecTask(function.Name) { Map = map, Run = run, Resources = options.Resources };
         spec = spec with { Run = null, Tasks = [workers] };
         return lepton.Map(function, (await lepton.StartAsync(spec, new(options.IdempotencyKey), cancel)).Id);
+
+        async Task<string?> Table(string? place)
+        {
+            if (place is null || (place.IndexOf(':') > 1 && !Path.Exists(place))) return place;
+            if (Directory.Exists(place)) throw new ArgumentException($"'{place}' is a folder. Put it in a bucket.");
+            await using var file = File.OpenRead(place);
+            return await lepton.UploadAsync(file, within, cancel);
+        }
 
         async Task<string> Upload(Func<Stream, Task> write)
         {

@@ -33,7 +33,8 @@ public sealed class MapFunction<TItem, TResult>(string name, JsonTypeInfo<TItem>
         options ??= new(JsonSerializerDefaults.Web)
         {
             IncludeFields = true,
-            NumberHandling = JsonNumberHandling.AllowNamedFloatingPointLiterals,
+            NumberHandling = JsonNumberHandling.AllowNamedFloatingPointLiterals
+                | JsonNumberHandling.AllowReadingFromString,
         };
         options.MakeReadOnly(populateMissingResolver: true);
         return (JsonTypeInfo<T>)options.GetTypeInfo(typeof(T));

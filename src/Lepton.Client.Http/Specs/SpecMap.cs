@@ -12,6 +12,18 @@ public sealed record SpecMap
     /// <summary>The items are the JSON values on the lines of this file.</summary>
     public string? JsonLines { get; init; }
 
+    /// <summary>The items are the records of this CSV file, or of all files of this folder or prefix.</summary>
+    public string? Csv { get; init; }
+
+    /// <summary>The items are the rows of this Parquet file, or of all files of this folder or prefix.</summary>
+    public string? Parquet { get; init; }
+
+    /// <summary>The columns of a table that are read. Default: all.</summary>
+    public IReadOnlyList<string>? Columns { get; init; }
+
+    /// <summary>Parquet values that JSON has no type for are tagged with their type.</summary>
+    public bool? Typed { get; init; }
+
     /// <summary>The items are the objects below this prefix of a store.</summary>
     public string? Objects { get; init; }
 

@@ -6,6 +6,9 @@ public sealed record WorkProgress
     /// <summary>The last reported step. For a task that waits, the step from which it will continue.</summary>
     public long? Step { get; init; }
 
+    /// <summary><c>item</c> if the steps are the finished items of a map. Absent: they are a program's.</summary>
+    public string? Unit { get; init; }
+
     /// <summary>The metric <c>total_steps</c>, or else <c>estimate.steps</c> of the spec.</summary>
     public long? TotalSteps { get; init; }
 

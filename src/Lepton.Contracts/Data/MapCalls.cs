@@ -17,10 +17,16 @@ internal static class MapCalls
     public static string ResultsPath(AttemptId attempt, string step) =>
         $"{ExchangePath(attempt)}/results/{Uri.EscapeDataString(step)}";
 
+    /// <summary>Opens the content of which a range is a part.</summary>
+    public static async Task<Stream> Open(
+        RangeResults range, Func<ArtifactRef, CancellationToken, Task<Stream>> fetch, CancellationToken cancel) =>
+        range.Lines is { } lines ? new MemoryStream(lines) : await fetch(range.File, cancel);
+
     /// <summary>Copies the lines of a range, in constant memory.</summary>
     public static async Task CopyLines(RangeResults range, Stream file, Stream to, CancellationToken cancel)
     {
         var (line, first, end) = (0, range.Skip ?? 0, (range.Skip ?? 0) + range.Count);
+        if (range.Offset is { } offset && file.CanSeek) (file.Position, line) = (offset, first);
         using var buffer = MemoryPool<byte>.Shared.Rent(1 << 16);
         while (line < end && await file.ReadAsync(buffer.Memory, cancel) is > 0 and var count)
         {

@@ -184,6 +184,9 @@ public sealed record JobItem(
     /// <summary>See <see cref="JobSpec.User"/>.</summary>
     [Id(720)] internal string? User { get; init; }
 
+    /// <summary>The names of its steps that are maps.</summary>
+    [Id(850)] internal ImmutableArray<string> Maps { get; init; }
+
     public SortValue By(ListSort sort) => sort.Key switch
     {
         "submitted" => new SortValue(SubmittedAt),

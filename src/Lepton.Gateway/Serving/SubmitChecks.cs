@@ -25,6 +25,7 @@ internal sealed class SubmitChecks(
         Queue,
         Secrets,
         OpenPaths,
+        CsvAsLines,
         Durability,
         Inputs,
         Limits,
@@ -76,6 +77,17 @@ internal sealed class SubmitChecks(
                 + "List those that they need under `paths`, or write `paths: /*`.");
         }
 
+        return Task.CompletedTask;
+    }
+
+    private static Task CsvAsLines(Submission job, CancellationToken cancel)
+    {
+        job.Note(
+            from task in job.Spec.Groups.Select(step => step.Template)
+            where task.Map?.Items == MapItems.Lines
+            let file = task.Map!.File ?? task.Inputs.OrEmpty().FirstOrDefault(one => one.Name == MapSpec.FileInput)?.Uri
+            where MapSpec.LooksLikeCsv(file)
+            select $"each line of {file} is an item, also the header. For CSV records, use map.csv or lp.csv().");
         return Task.CompletedTask;
     }
 

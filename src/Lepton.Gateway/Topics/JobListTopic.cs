@@ -51,7 +51,10 @@ internal sealed class JobListTopic(
             Cursor = filter.Cursor,
         };
         var page = await ownGrains.Read(g => g.GetGrain<IQueryGrain>(0).Jobs(query), filter.Cursor);
-        var progress = await asker.ProgressOf(page.Items.Where(j => j.EndedAt is null).Select(j => j.Job), cancel);
+        var live = page.Items.Where(j => j.EndedAt is null).ToList();
+        var items = Task.WhenAll(live.Select(j => asker.ItemsOf(j.Job, j.Maps.OrEmpty(), cancel)));
+        var progress = await asker.ProgressOf(live.Select(j => j.Job), cancel);
+        foreach (var (job, map) in live.Zip(await items).Where(one => one.Second is not null)) progress[job.Job] = map;
         return new Page<JobSummary>
         {
             Items = [.. page.Items.Select(j => WireMap.Of(j) with { Progress = progress.GetValueOrDefault(j.Job) })],

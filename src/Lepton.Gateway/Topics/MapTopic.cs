@@ -25,7 +25,7 @@ internal sealed class MapTopic(
     {
         if (query.From < 0) throw LeptonException.Of(ProblemCodes.BadParameter, "from is negative.", "Begin at 0.");
         var (job, step) = await Find(id, query.Step, cancel);
-        var ask = new ReadMap(step.Name, query.Ordered, query.From) { Waits = query.Wait };
+        var ask = new ReadMap(step.Name, query.Ordered, query.From) { Waits = query.Wait, WantsLines = false };
         var page = await asker.Ask<MapRanges>(Address.Of(job.Job), ask, cancel);
         return new MapPage
         {
@@ -45,7 +45,7 @@ internal sealed class MapTopic(
         if (openContent is null) throw new NotSupportedException("This server has no artifact reader.");
         var (job, step) = await Find(id, name, cancel);
         served.RequireServedHere(job, new(job.Job, step.First), "results", $"lepton map results {job.Job}");
-        var ask = new ReadMap(step.Name, IsOrdered: true, first) { Limit = 1 };
+        var ask = new ReadMap(step.Name, IsOrdered: true, first) { Limit = 1, WantsLines = true };
         if ((await asker.Ask<MapRanges>(Address.Of(job.Job), ask, cancel)).Ranges is not [var range])
         {
             var none = $"No finished range of {step.Name} begins at item {first}.";
@@ -54,7 +54,7 @@ internal sealed class MapTopic(
 
         try
         {
-            var file = await openContent(range.File, cancel);
+            var file = await MapCalls.Open(range, openContent, cancel);
             if (range.Skip is null) return file;
             var part = new MemoryStream();
             await using (file) await MapCalls.CopyLines(range, file, part, cancel);

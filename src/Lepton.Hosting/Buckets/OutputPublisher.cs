@@ -26,15 +26,39 @@ internal sealed partial class OutputPublisher(
     /// <summary>Each large upload holds a part in memory.</summary>
     private readonly SemaphoreSlim _largeUploads = new(4);
 
-    public async Task<Reply> Publish(TaskRow task, string prefix)
+    public Task<Reply> Publish(TaskRow task, string prefix) =>
+        Answer(task.Task, task.EndedAt!.Value, prefix, () => PublishOutputs(task, prefix));
+
+    public Task<Reply> Publish(JobRow job, MapState map, PublishOutputs order, IAsyncEnumerable<RangeResults> ranges)
+    {
+        var root = ObjectUri.Parse(order.Prefix)!.Value;
+        var endedAt = map.Samples.OrEmpty() is [.., var last] ? last.At : job.SubmittedAt;
+        return Answer(order.Task, endedAt, order.Prefix, async () =>
+        {
+            var bucket = StoreOf(job.Spec.Tenant, root, ResultParts.NameOf(0));
+            if ((await bucket.Conduct(_closing.Token)).Failure is { } failure) throw new StoreRefusedException(failure);
+            await _largeUploads.WaitAsync(_closing.Token);
+            try
+            {
+                var parts = new ResultParts(artifacts, bucket.Store, root);
+                await parts.Write(ranges, map.Items!.Total, _closing.Token);
+            }
+            finally
+            {
+                _largeUploads.Release();
+            }
+        });
+    }
+
+    private async Task<Reply> Answer(TaskId task, DateTimeOffset endedAt, string prefix, Func<Task> publish)
     {
         // A grain waits only seconds for an answer, so the work goes on between its questions.
-        var work = _running.GetOrAdd(task.Task, _ => new(() => Task.Run(() => Try(task, prefix)))).Value;
+        var work = _running.GetOrAdd(task, _ => new(() => Task.Run(() => Try(publish)))).Value;
         await Task.WhenAny(work, Task.Delay(s_answerWithin, time));
         if (!work.IsCompleted) return new Busy(s_answerWithin / 10);
-        _running.TryRemove(task.Task, out _);
-        var ((why, mayPass), since) = (await work, time.GetUtcNow() - task.EndedAt!.Value);
-        if (why is not null) LogFailed(task.Task, why);
+        _running.TryRemove(task, out _);
+        var ((why, mayPass), since) = (await work, time.GetUtcNow() - endedAt);
+        if (why is not null) LogFailed(task, why);
         return mayPass && since < s_giveUpAfter
             ? new Busy(TimeSpan.FromTicks(Math.Clamp(since.Ticks / 4, s_answerWithin.Ticks, s_longestPause.Ticks)))
             : new Publication(prefix, why);
@@ -59,22 +83,27 @@ internal sealed partial class OutputPublisher(
     private ParallelOptions Options =>
         new() { MaxDegreeOfParallelism = FilesAtATime, CancellationToken = _closing.Token };
 
-    private async Task<(string? Why, bool MayPass)> Try(TaskRow task, string prefix)
+    private async Task PublishOutputs(TaskRow task, string prefix)
+    {
+        var (root, outputs) = (ObjectUri.Parse(prefix)!.Value, task.Current!.End!.Artifacts.OrEmpty());
+        if (OutputList.In(outputs) is { } list)
+        {
+            await using var content = await artifacts.Fetch(list, _closing.Token);
+            outputs = await OutputList.Read(content, _closing.Token);
+        }
+
+        // All names are checked before the first is written.
+        var stores = outputs.Select(one => (Output: one, Store: StoreOf(task.Tenant, root, one.Name))).ToList();
+        var staging = OutputPlaces.Staging(root, new AttemptId(task.Task, task.Current.Number));
+        await Parallel.ForEachAsync(stores, Options, async (one, cancel) => await Publish(
+            one.Output, one.Store, staging.Below(one.Output.Name), root.Below(one.Output.Name), cancel));
+    }
+
+    private static async Task<(string? Why, bool MayPass)> Try(Func<Task> publish)
     {
         try
         {
-            var (root, outputs) = (ObjectUri.Parse(prefix)!.Value, task.Current!.End!.Artifacts.OrEmpty());
-            if (OutputList.In(outputs) is { } list)
-            {
-                await using var content = await artifacts.Fetch(list, _closing.Token);
-                outputs = await OutputList.Read(content, _closing.Token);
-            }
-
-            // All names are checked before the first is written.
-            var stores = outputs.Select(output => (Output: output, Store: StoreOf(task, root, output.Name))).ToList();
-            var staging = OutputPlaces.Staging(root, new AttemptId(task.Task, task.Current.Number));
-            await Parallel.ForEachAsync(stores, Options, async (one, cancel) => await Publish(
-                one.Output, one.Store, staging.Below(one.Output.Name), root.Below(one.Output.Name), cancel));
+            await publish();
             return (null, false);
         }
         catch (Exception passing) when (passing is StoreUnavailableException or WrongContentException
@@ -89,10 +118,10 @@ internal sealed partial class OutputPublisher(
         }
     }
 
-    private CheckedStore StoreOf(TaskRow task, ObjectUri root, string name) => !OutputPlaces.Takes(root, name)
+    private CheckedStore StoreOf(TenantId team, ObjectUri root, string name) => !OutputPlaces.Takes(root, name)
         ? throw new InvalidDataException($"The name '{name.ReplaceLineEndings("?")}' cannot be a key. Rename the file.")
-        : buckets.Writable(task.Tenant, root.Below(name))
-            ?? throw new InvalidDataException($"Team {task.Tenant} may not write {root.Below(name)} in this region.");
+        : buckets.Writable(team, root.Below(name))
+            ?? throw new InvalidDataException($"Team {team} may not write {root.Below(name)} in this region.");
 
     private async Task Publish(
         ArtifactRef output, CheckedStore bucket, ObjectUri staged, ObjectUri target, CancellationToken cancel)

@@ -25,8 +25,8 @@ public static class DataEndpoints
         group.MapPost(UploadRoutes.Unnamed, ArtifactEndpoints.PutUnnamed);
         if (routes.ServiceProvider.GetService<DirectReads>() is not null) UploadEndpoints.Map(group);
         group.MapPost(DataRoutes.TeamArtifacts, ArtifactEndpoints.OfTeam);
-        group.MapGet(Claims.Route, async ([FromServices] IRegionStore store, CancellationToken cancel) =>
-            Results.Json(await NamedArtifacts.ClaimsOf(store, cancel), ClaimsJson.Default.Claims));
+        group.MapGet(Claims.Route, async ([FromServices] IRegionStore store, bool? filters, CancellationToken stop) =>
+            Results.Json(await NamedArtifacts.ClaimsOf(store, filters == true, stop), ClaimsJson.Default.Claims));
         group.MapGet(DataRoutes.Log, LogEndpoints.Read);
         group.MapPost(DataRoutes.Log, LogEndpoints.Append);
         group.MapGet(DataRoutes.LogExtent, LogEndpoints.Extent);

@@ -20,6 +20,10 @@ internal sealed class InputSigner(StoreSet stores, PinnedObjects pinned, InputCo
         await Parallel.ForAsync(0, objects.Length, options, async (i, stop) =>
         {
             var (uri, isRemote, store) = sources[i];
+
+            // A worker reads only parts of a Parquet file, so it cannot make the region's copy.
+            isRemote &= !(attempt.Run.Template.Map?.Items == MapItems.Parquet && attempt.Run.Template.Inputs.OrEmpty()
+                .Any(input => input.IsStreamed && objects[i].Uri.StartsWith(input.Uri, StringComparison.Ordinal)));
             var copy = isRemote ? await copies.Offer(attempt, objects[i], bytes, stop) : CopyOffer.None;
             signed[i] = copy.Read ?? new(await Url(store, uri, objects[i], stop), objects[i].Version, copy.IsClaimed);
         });

@@ -42,7 +42,8 @@ internal static class MapEndpoints
         http.Response.ContentType = "application/octet-stream";
         for (var next = 0; ;)
         {
-            var page = await Ask<MapRanges>(running.Id.Task.Job, new ReadMap(step, IsOrdered: true, next), http);
+            var ask = new ReadMap(step, IsOrdered: true, next) { WantsLines = true };
+            var page = await Ask<MapRanges>(running.Id.Task.Job, ask, http);
             foreach (var range in page.Ranges)
             {
                 await using var file = await Open(range, artifacts, http.RequestAborted);
@@ -59,7 +60,7 @@ internal static class MapEndpoints
     {
         try
         {
-            return await artifacts.Fetch(range.File, cancel);
+            return await MapCalls.Open(range, artifacts.Fetch, cancel);
         }
         catch (FileNotFoundException gone)
         {
@@ -71,11 +72,14 @@ internal static class MapEndpoints
     private static async Task Check(RangeResults range, RegionId self, RunningAttempt running, HttpContext http)
     {
         var failed = range.Failed;
-        var isPlain = range is { Skip: null, File.Listed: 0, Failed.IsDefault: false } && range.File.Region == self
+        var isPlain = range is { Skip: null, Offset: null, File.Listed: 0, Failed.IsDefault: false }
+            && range.File.Region == self && range.Lines is null == (range.File.Sha256 != "")
+            && (range.Lines is not { } lines
+                || (lines.Length <= RangeResults.InlineBytesAtMost && lines.AsSpan().Count((byte)'\n') == range.Count))
             && failed.Zip(failed.Skip(1)).All(pair => pair.First < pair.Second)
             && failed.All(item => item >= range.First && item - range.First < range.Count);
         if (!isPlain) throw new ArgumentException($"The results from item {range.First} on are malformed.");
-        if (http.Features.Get<MachineName>() is null) return;
+        if (range.Lines is not null || http.Features.Get<MachineName>() is null) return;
         var brought = http.RequestServices.GetRequiredService<BroughtContent>();
         if (await brought.Has(running.Node!.Value, range.File.Sha256, http.RequestAborted)) return;
         throw new ArgumentException($"{running.Node} has not uploaded the artifact {range.File.Sha256}.");

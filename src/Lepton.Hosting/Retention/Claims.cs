@@ -12,6 +12,12 @@ internal sealed record Claims(string[] Jobs, string[] Live, string[] Ended, stri
     public const string Route = "data/claims";
 
     public static readonly Claims None = new([], [], [], []);
+
+    /// <summary>A <see cref="HashFilter"/> of the results of active maps, if the caller asks for filters.</summary>
+    public byte[]? LiveResults { get; init; }
+
+    /// <summary>The same for the maps of ended jobs.</summary>
+    public byte[]? EndedResults { get; init; }
 }
 
 [JsonSourceGenerationOptions(

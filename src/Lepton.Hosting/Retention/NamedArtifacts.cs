@@ -23,26 +23,36 @@ internal sealed class NamedArtifacts
     private readonly Dictionary<string, ArtifactStanding> _standings = new(StringComparer.Ordinal);
     private readonly Dictionary<string, ArtifactStanding> _indexes = new(StringComparer.Ordinal);
     private readonly HashSet<JobId> _liveJobs = [];
+    private readonly List<(byte[] Filter, ArtifactStanding Standing)> _results = [];
     private readonly Func<string, CancellationToken, Task<byte[]?>> _peek;
 
     private NamedArtifacts(Func<string, CancellationToken, Task<byte[]?>> peek) => _peek = peek;
 
-    /// <summary>Hashes of all that some row names, here or not.</summary>
+    /// <summary>Hashes of all that some row names, here or not, unless it is in a filter.</summary>
     public IReadOnlyCollection<string> Hashes => _standings.Keys;
 
-    public ArtifactStanding StandingOf(string sha256) => _standings.GetValueOrDefault(sha256);
+    public ArtifactStanding StandingOf(string sha256) => _results
+        .Where(results => HashFilter.MayHold(results.Filter, sha256)).Select(results => results.Standing)
+        .Append(_standings.GetValueOrDefault(sha256)).Max();
 
     /// <summary>Cost: all job, task and guest rows, and one small file for each checkpoint that lies in this region.</summary>
     public static Task<NamedArtifacts> Read(
         IRegionStore store, RegionArtifacts artifacts, CancellationToken cancel) => Read(
-        prefix => store.Scan(new RowScan(prefix, false), cancel), (hash, stop) => artifacts.Peek(hash, ListedFiles.IndexBytesAtMost, stop), cancel);
+        prefix => store.Scan(new RowScan(prefix, false), cancel),
+        (hash, stop) => artifacts.Peek(hash, ListedFiles.IndexBytesAtMost, stop),
+        usesFilters: true,
+        cancel);
 
     /// <param name="scan">All records whose key begins so.</param>
     /// <param name="peek">Content of an artifact that may be the index of a checkpoint; null: it is not here, or too large for one.</param>
+    /// <param name="usesFilters">The results of maps, which may be millions, are held in filters.</param>
     public static async Task<NamedArtifacts> Read(
-        Func<string, IAsyncEnumerable<StoredRecord>> scan, Func<string, CancellationToken, Task<byte[]?>> peek, CancellationToken cancel)
+        Func<string, IAsyncEnumerable<StoredRecord>> scan,
+        Func<string, CancellationToken, Task<byte[]?>> peek,
+        bool usesFilters,
+        CancellationToken cancel)
     {
-        var named = await OfOwnJobs(scan, peek, cancel);
+        var named = await OfOwnJobs(scan, peek, usesFilters, cancel);
         await foreach (var record in scan("guest/"))
         {
             // Whether the job of a settled guest is over only its owner knows; the record's own retention
@@ -61,21 +71,30 @@ internal sealed class NamedArtifacts
     }
 
     /// <summary>What the region's own jobs name, for the regions in which their files may lie.</summary>
-    public static async Task<Claims> ClaimsOf(IRegionStore store, CancellationToken cancel)
+    public static async Task<Claims> ClaimsOf(IRegionStore store, bool usesFilters, CancellationToken cancel)
     {
         var named = await OfOwnJobs(
-            prefix => store.Scan(new RowScan(prefix, false), cancel), (_, _) => Task.FromResult<byte[]?>(null), cancel);
+            prefix => store.Scan(new RowScan(prefix, false), cancel),
+            (_, _) => Task.FromResult<byte[]?>(null),
+            usesFilters,
+            cancel);
         var hashes = named._standings.ToLookup(hash => hash.Value, hash => hash.Key);
         return new Claims(
             [.. named._liveJobs.Select(job => job.ToString())],
             [.. hashes[ArtifactStanding.Live]],
             [.. hashes[ArtifactStanding.Ended]],
-            [.. named._indexes.Keys]);
+            [.. named._indexes.Keys])
+        {
+            LiveResults = named._results.Find(one => one.Standing == ArtifactStanding.Live).Filter,
+            EndedResults = named._results.Find(one => one.Standing == ArtifactStanding.Ended).Filter,
+        };
     }
 
     /// <summary>Adds what the jobs of another region name.</summary>
     public async Task Add(Claims claims, CancellationToken cancel)
     {
+        if (claims.LiveResults is [_, ..] live) _results.Add((live, ArtifactStanding.Live));
+        if (claims.EndedResults is [_, ..] ended) _results.Add((ended, ArtifactStanding.Ended));
         foreach (var hash in claims.Live) AddHash(hash, ArtifactStanding.Live);
         foreach (var hash in claims.Ended) AddHash(hash, ArtifactStanding.Ended);
         foreach (var index in claims.Indexes) await AddListed(index, StandingOf(index), cancel);
@@ -84,6 +103,7 @@ internal sealed class NamedArtifacts
     private static async Task<NamedArtifacts> OfOwnJobs(
         Func<string, IAsyncEnumerable<StoredRecord>> scan,
         Func<string, CancellationToken, Task<byte[]?>> peek,
+        bool usesFilters,
         CancellationToken cancel)
     {
         var named = new NamedArtifacts(peek);
@@ -129,13 +149,27 @@ internal sealed class NamedArtifacts
             foreach (var attempt in task.Attempts.OrEmpty()) await named.Add(attempt.End, standing, cancel);
         }
 
-        await foreach (var record in WithMirrors(RangeRow.Prefix))
+        var results = WithMirrors(RangeRow.Prefix).SelectMany(record => record.Value.Row switch
         {
-            if (record.Value.Row is not RangeRow { Number: null } range) continue;
-            named.AddHash(range.Results.File.Sha256, Standing(liveJobs.Contains(range.Job)));
+            RangeRow { Number: not null } range => Named(range.Job, range),
+            SegmentRow segment => Named(segment.Job, segment),
+            _ => [],
+        });
+        foreach (var (standing, count) in usesFilters ? await results.CountBy(r => r.Standing).ToListAsync(cancel) : [])
+        {
+            named._results.Add((HashFilter.For(count), standing));
+        }
+
+        await foreach (var (hash, standing) in results)
+        {
+            if (named._results.Find(one => one.Standing == standing).Filter is { } filter) HashFilter.Add(filter, hash);
+            else named.AddHash(hash, standing);
         }
 
         return named;
+
+        IEnumerable<(string Hash, ArtifactStanding Standing)> Named(JobId job, Row row) =>
+            BuddyFiles.Of(row).Select(file => (file.Sha256.ToLowerInvariant(), Standing(liveJobs.Contains(job))));
 
         IAsyncEnumerable<StoredRecord> WithMirrors(string kind) => mirrors.Select(BuddyJobs.MirrorOf).Prepend("")
             .ToAsyncEnumerable().SelectMany(prefix => scan(prefix + kind));

@@ -47,7 +47,7 @@ internal sealed class PeerClaims(RegionDirectory directory, HttpClient http) : I
     {
         try
         {
-            using var answer = await http.GetAsync(new Uri(peer.Http, Claims.Route), cancel);
+            using var answer = await http.GetAsync(new Uri(peer.Http, $"{Claims.Route}?filters=true"), cancel);
             // A region of an older version does not know the route.
             if (answer.StatusCode == HttpStatusCode.NotFound) return Claims.None;
             return await answer.EnsureSuccessStatusCode().Content.ReadFromJsonAsync(ClaimsJson.Default.Claims, cancel);

@@ -21,6 +21,9 @@ internal static class Ability
     public const string Inputs = "inputs";
     public const string JobOutputs = "inputs:output";
     public const string Map = "map";
+    public const string MapOutputsTo = "map:outputsTo";
+    public const string MapSegments = "map:segments";
+    public const string MapTables = "map:tables";
     public const string MaxEgress = "maxEgressUsd";
     public const string MaxMoves = "maxMoves";
     public const string MemoryGrowth = "retry:memory";

@@ -9,6 +9,7 @@ internal static class JobNeeds
     [
         (Ability.After, job => job.After is not null),
         (Ability.Budget, job => job.Budget is not null),
+        (Ability.MapOutputsTo, job => job.Groups.Any(g => g.Template is { Map: not null, OutputsTo: not null })),
         (Ability.MinSucceeded, job => job.Groups.Any(group => group.MinSucceeded > 0)),
         (Ability.Notify, job => !job.Notify.IsDefaultOrEmpty),
         (Ability.OutputsTo, job => job.Groups.Any(group => group.Template.OutputsTo is not null)),
@@ -19,7 +20,8 @@ internal static class JobNeeds
     ];
 
     /// <summary>All abilities of a silo of this version.</summary>
-    public static ImmutableArray<string> All { get; } = [.. TaskNeeds.All.Union(Needs.Select(need => need.Name))];
+    public static ImmutableArray<string> All { get; } =
+        [.. TaskNeeds.All.Union(Needs.Select(need => need.Name)), Ability.MapSegments];
 
     public static ImmutableArray<string> OfOwner(JobSpec job) =>
     [

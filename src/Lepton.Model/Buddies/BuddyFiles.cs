@@ -13,7 +13,7 @@ internal static class BuddyFiles
         SubmitJob submit => [.. Of(submit.Spec, submit.Job.Owner)],
         ChangeSchedule { Spec: { } spec } change => [.. Of(spec, change.Id.Owner)],
         AttemptEnded ended => Results(ended.End),
-        ExchangeItems ask => [.. ask.Exchange.Finished.Select(range => range.File)],
+        ExchangeItems ask => [.. RangeResults.FilesOf(ask.Exchange.Finished)],
         _ => [],
     };
 
@@ -23,7 +23,7 @@ internal static class BuddyFiles
         JobRow job when write.ExpectedETag == 0 => Of(job),
         ScheduleRow schedule => Of(schedule),
         TaskRow task => Results(task.Current?.End).Concat(Copied(task)),
-        RangeRow range => [range.Results.File],
+        RangeRow or SegmentRow => Of(write.Value.Row),
         _ => [],
     };
 
@@ -33,7 +33,8 @@ internal static class BuddyFiles
         JobRow job => Of(job.Spec, job.Job.Owner).Concat(job.Spec.Earlier?.Checkpoints.Values.Select(Set) ?? []),
         ScheduleRow { Phase: not SchedulePhase.Removed } schedule => Of(schedule.Spec, schedule.Id.Owner),
         TaskRow task => task.Attempts.OrEmpty().SelectMany(a => Results(a.End)).Concat(Copied(task)),
-        RangeRow range => [range.Results.File],
+        RangeRow range => RangeResults.FilesOf(range.Results),
+        SegmentRow segment => RangeResults.FilesOf(segment.Ranges),
         _ => [],
     };
 

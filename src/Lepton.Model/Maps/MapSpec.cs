@@ -1,3 +1,4 @@
+using System.Collections.Immutable;
 using Orleans;
 
 namespace Lepton.Model;
@@ -20,6 +21,12 @@ internal enum MapItems
 
     /// <summary>The results of an earlier map of the job.</summary>
     Results,
+
+    /// <summary>The records of CSV files with a header.</summary>
+    Csv,
+
+    /// <summary>The rows of Parquet files.</summary>
+    Parquet,
 }
 
 /// <summary>Makes the tasks of a step workers, which share out a sequence of items.</summary>
@@ -54,4 +61,15 @@ internal sealed record MapSpec([property: Id(0)] MapItems Items)
 
     /// <summary>The program opens two named pipes, and keeps its standard input and output.</summary>
     [Id(7)] public bool UsesPipes { get; init; }
+
+    /// <summary>The columns of a table that an item has; null: all.</summary>
+    [Id(8)] public ImmutableArray<string>? Columns { get; init; }
+
+    /// <summary>Values that JSON has no type for are tagged with their type.</summary>
+    [Id(9)] public bool IsTyped { get; init; }
+
+    public bool IsTable => Items is MapItems.Csv or MapItems.Parquet;
+
+    public static bool LooksLikeCsv(string? name) =>
+        name?.ToLowerInvariant().Split('.') is [_, .., "csv" or "tsv"] or [_, .., "csv" or "tsv", "gz"];
 }

@@ -30,6 +30,9 @@ internal sealed record MapWorkerState([property: Id(0)] int Task, [property: Id(
     [Id(4)] public ImmutableArray<ItemRange> Leases { get; init; } = [];
 }
 
+[GenerateSerializer, Immutable, Alias("ItemsDone")]
+internal readonly record struct ItemsDone([property: Id(0)] DateTimeOffset At, [property: Id(1)] int Count);
+
 /// <summary>The progress of one map. Each item is behind the cursor, returned, leased or in a result row.</summary>
 [GenerateSerializer, Immutable, Alias("MapState")]
 internal sealed record MapState([property: Id(0)] string Step)
@@ -60,6 +63,12 @@ internal sealed record MapState([property: Id(0)] string Step)
 
     /// <summary>Why the map ended before all items were done; null: it did not.</summary>
     [Id(10)] public string? Aborted { get; init; }
+
+    /// <summary>How many items were finished at up to two earlier times, oldest first.</summary>
+    [Id(11)] public ImmutableArray<ItemsDone> Samples { get; init; }
+
+    /// <summary>Null until the results are published, or that has failed.</summary>
+    [Id(12)] public Publication? Publication { get; init; }
 
     public bool IsOver => Aborted is not null || Succeeded + Failed == Items?.Total;
 

@@ -3,16 +3,31 @@ using Orleans;
 
 namespace Lepton.Model;
 
-/// <summary>The results of consecutive items: one JSON line each, in an artifact.</summary>
+/// <summary>The results of consecutive items: one JSON line each, in an artifact or inline.</summary>
 [GenerateSerializer, Immutable, Alias("RangeResults")]
 internal sealed record RangeResults(
     [property: Id(0)] int First, [property: Id(1)] int Count, [property: Id(2)] ArtifactRef File)
 {
+    public const string FileName = "results.jsonl";
+    public const int InlineBytesAtMost = 64 << 10;
+
     /// <summary>The items whose line is an error, in order.</summary>
     [Id(3)] public ImmutableArray<int> Failed { get; init; } = [];
 
     /// <summary>The lines of the file before the first item; null: the range is the whole file.</summary>
     [Id(4)] public int? Skip { get; init; }
+
+    /// <summary>The bytes of the skipped lines; null: unknown.</summary>
+    [Id(5)] public long? Offset { get; init; }
+
+    /// <summary>The content, while it is in no artifact. <see cref="File"/> then has no hash.</summary>
+    [Id(6)] public byte[]? Lines { get; init; }
+
+    public static RangeResults Inline(int first, int count, RegionId region, byte[] lines) =>
+        new(first, count, new(FileName, region, "", lines.Length)) { Lines = lines };
+
+    public static IEnumerable<ArtifactRef> FilesOf(params IEnumerable<RangeResults> ranges) =>
+        ranges.Select(range => range.File).Where(file => file.Sha256 != "").Distinct();
 }
 
 /// <summary>An accepted range of a map. It is stored twice, to be read in either order without a scan.</summary>
@@ -35,15 +50,8 @@ internal sealed record RangeRow(
 
     public override RowIndex Index => new("", false, "", "", AcceptedAt);
 
-    /// <summary>
-    /// Where a reader continues who finds this numbered row at a position; null: the row does not count. A takeover
-    /// in the middle of a buddy's repair can leave rows that the job has never accepted.
-    /// </summary>
-    public int? NextAfter(int position, bool isOrdered, int accepted) =>
-        Number >= accepted || (isOrdered && Results.First != position) ? null
-        : position + (isOrdered ? Results.Count : 1);
-
-    public RangeRow ByItem() => this with { Number = null, Twin = Number ?? Twin };
+    public RangeRow ByItem() =>
+        this with { Number = null, Twin = Number ?? Twin, Results = Results with { Lines = null } };
 
     public static string PrefixOf(JobId job) => $"{Prefix}{job}/";
 

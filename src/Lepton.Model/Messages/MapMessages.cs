@@ -10,7 +10,11 @@ namespace Lepton.Model;
 [GenerateSerializer, Immutable, Alias("ExchangeItems")]
 internal sealed record ExchangeItems(
     [property: Id(0)] AttemptId Attempt, [property: Id(1)] RegionId Region, [property: Id(2)] ItemExchange Exchange)
-    : Message;
+    : Message
+{
+    /// <summary>The job's host sets it if the job has no buddy that lacks <see cref="Ability.MapSegments"/>.</summary>
+    [Id(3)] public bool AllowsSegments { get; init; }
+}
 
 /// <param name="Number">Counts the exchanges of an attempt from 1; 0 only asks whether items are left.</param>
 [GenerateSerializer, Immutable, Alias("ItemExchange")]
@@ -46,7 +50,17 @@ internal sealed record ItemExchange([property: Id(0)] long Number)
 /// <param name="IsDrained">No other item waits for a worker.</param>
 [GenerateSerializer, Immutable, Alias("ItemLeases")]
 internal sealed record ItemLeases(
-    [property: Id(0)] ImmutableArray<ItemRange> Held, [property: Id(1)] bool IsDrained) : Reply;
+    [property: Id(0)] ImmutableArray<ItemRange> Held, [property: Id(1)] bool IsDrained) : Reply
+{
+    /// <summary>An exchange may carry <see cref="RangeResults.Lines"/>.</summary>
+    [Id(2)] public bool TakesLines { get; init; }
+
+    /// <summary>The map is drained, and a worker still holds more than one request, which it may return.</summary>
+    [Id(3)] public bool MayRefill { get; init; }
+
+    /// <summary>The map is drained, and another worker has not ended.</summary>
+    [Id(4)] public bool HasPeers { get; init; }
+}
 
 /// <summary>A worker's task to its job: the attempt is over, and its items free. Replies <see cref="Ack"/>.</summary>
 [GenerateSerializer, Immutable, Alias("ReleaseItems")]
@@ -62,6 +76,9 @@ internal sealed record ReadMap(
 
     /// <summary>The answer may wait a moment for the next range.</summary>
     [Id(4)] public bool Waits { get; init; }
+
+    /// <summary>False leaves inline results out. Null is a reader of 0.3.0, which needs them as artifacts.</summary>
+    [Id(5)] public bool? WantsLines { get; init; }
 }
 
 /// <param name="IsOver">No range follows these.</param>
@@ -73,6 +90,11 @@ internal sealed record MapRanges([property: Id(0)] MapCounts Counts, [property: 
 
     /// <summary>How many ranges the job has accepted.</summary>
     [Id(3)] public int Accepted { get; init; }
+
+    /// <summary>Null unless workers have finished items, and hold more.</summary>
+    [Id(4)] public double? ItemsPerSecond { get; init; }
+
+    [Id(5)] public DateTimeOffset? EstimatedEnd { get; init; }
 }
 
 /// <param name="Total">Null until a worker has counted the items.</param>

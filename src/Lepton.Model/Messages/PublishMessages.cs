@@ -4,7 +4,8 @@ namespace Lepton.Model;
 
 /// <summary>
 /// A job to a task whose result it has accepted: put the outputs under this prefix. Replies <see cref="Publication"/>
-/// once that is over and stored, and <see cref="Busy"/> until then.
+/// once that is over and stored, and <see cref="Busy"/> until then. For a map, the job sends it to itself, and names
+/// the first worker.
 /// </summary>
 [GenerateSerializer, Immutable, Alias("PublishOutputs")]
 internal sealed record PublishOutputs([property: Id(0)] TaskId Task, [property: Id(1)] string Prefix) : Message

@@ -95,6 +95,9 @@ public sealed record JobRow : Row
     /// <summary>Those of its maps that have begun.</summary>
     [Id(600)] internal ImmutableArray<MapState> Maps { get; init; }
 
+    /// <summary>Above 0, a <see cref="MapsRow"/> may be newer than <see cref="Maps"/> while the job runs.</summary>
+    [Id(850)] internal long MapsVersion { get; init; }
+
     public override string Key => KeyOf(Job);
 
     public override RowIndex Index => new(Phase.ToString(), EndedAt is null, Spec.Tenant.Value, Spec.Queue, EndedAt ?? SubmittedAt, Spec.Name);

@@ -61,7 +61,7 @@ internal static class ItemLedger
         map.Workers.Aggregate(map, (left, worker) => Release(left, worker.Task, worker.Attempt));
 
     public static MapWorkerState WorkerOf(MapState map, int task) =>
-        map.Workers.FirstOrDefault(worker => worker.Task == task) ?? new(task, 0) { IsFenced = true };
+        IndexOf(map, task) is >= 0 and var at ? map.Workers[at] : new(task, 0) { IsFenced = true };
 
     public static MapCounts CountsOf(MapState map) => new(map.Items?.Total, map.Succeeded, map.Failed)
     {
@@ -74,8 +74,16 @@ internal static class ItemLedger
     private static bool IsDrained(MapState map) =>
         map.IsOver || (map.Returned.IsEmpty && map.Cursor == map.Items?.Total);
 
-    private static MapState With(MapState map, MapWorkerState worker) =>
-        map with { Workers = map.Workers.RemoveAll(other => other.Task == worker.Task).Add(worker) };
+    private static MapState With(MapState map, MapWorkerState worker) => IndexOf(map, worker.Task) is >= 0 and var at
+        ? map with { Workers = map.Workers.SetItem(at, worker) }
+        : map with { Workers = map.Workers.Add(worker) };
+
+    private static int IndexOf(MapState map, int task)
+    {
+        var at = map.Workers.Length - 1;
+        while (at >= 0 && map.Workers[at].Task != task) at--;
+        return at;
+    }
 
     /// <summary>Null if no lease begins with the range.</summary>
     private static ImmutableArray<ItemRange>? Without(ImmutableArray<ItemRange> leases, RangeResults range)

@@ -25,27 +25,26 @@ internal sealed class MapRetry(MapState earlier)
         }
     }
 
-    /// <summary>The new job's rows for the succeeded items of one range. They name parts of the same file.</summary>
-    public List<RangeRow> TakeOver(RangeRow row, JobId to)
+    /// <summary>The new job's ranges for the succeeded items of one range. They name parts of the same file.</summary>
+    public List<RangeResults> TakeOver(RangeResults range)
     {
-        var (range, rows) = (row.Results, new List<RangeRow>());
-        var (first, end) = (range.First, range.First + range.Count);
+        var (first, end, parts) = (range.First, range.First + range.Count, new List<RangeResults>());
         foreach (var gap in range.Failed.Append(end))
         {
             if (gap > first)
             {
-                var part = range.Failed.IsEmpty
+                var skip = (range.Skip ?? 0) + first - range.First;
+                parts.Add(range.Failed.IsEmpty
                     ? range
-                    : new(first, gap - first, range.File) { Skip = (range.Skip ?? 0) + first - range.First };
-                rows.Add(row with { Job = to, Number = _ranges++, Results = part });
-                rows.Add(rows[^1].ByItem());
+                    : new(first, gap - first, range.File) { Skip = skip, Lines = range.Lines });
             }
 
             if (gap < end) AddFailed(gap);
             first = gap + 1;
         }
 
-        return rows;
+        _ranges += parts.Count;
+        return parts;
     }
 
     private void AddFailed(int item)

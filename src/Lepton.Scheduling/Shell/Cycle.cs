@@ -8,7 +8,7 @@ public sealed record PendingWrite(string Key, long ExpectedETag, StoredMachine V
 {
     /// <summary>
     /// Rows of other machines that are written in the same batch, whatever their ETags. The machine's own row
-    /// fences them.
+    /// fences them. Only its side row expects an ETag other than 0.
     /// </summary>
     internal ImmutableArray<KeptRow> Carried { get; init; } = [];
 }

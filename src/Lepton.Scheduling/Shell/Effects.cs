@@ -18,6 +18,8 @@ public sealed class Effects
 
     internal bool SaveAsked { get; private set; }
 
+    internal bool SideSaveAsked { get; private set; }
+
     internal bool HintAsked { get; private set; }
 
     internal DateTimeOffset? Wake { get; private set; }
@@ -28,6 +30,9 @@ public sealed class Effects
 
     /// <summary>The row has changed and must be durable before replies and messages leave.</summary>
     public void Save() => SaveAsked = true;
+
+    /// <summary>As <see cref="Save"/>, but a machine that has a side row writes only that.</summary>
+    internal void SaveSide() => SideSaveAsked = true;
 
     /// <summary>Answer a caller. A call that is <see cref="CallId.Nobody"/> is ignored.</summary>
     public void Reply(CallId call, Reply reply)
@@ -69,7 +74,7 @@ public sealed class Effects
     internal void Carry(string key, StoredMachine? value)
     {
         (Carried ??= new(StringComparer.Ordinal))[key] = value;
-        Save();
+        SaveSide();
     }
 
     internal DateTimeOffset? TakeWake()
@@ -86,6 +91,7 @@ public sealed class Effects
         Told.Clear();
         Carried?.Clear();
         SaveAsked = false;
+        SideSaveAsked = false;
         HintAsked = false;
         StartsOver = false;
         Wake = null;

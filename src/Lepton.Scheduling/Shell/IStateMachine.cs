@@ -29,6 +29,12 @@ public interface IStateMachine
     /// <summary>What must be durable now; null = nothing stored. Read by the shell after <see cref="Effects.Save"/>.</summary>
     Row? Row { get; }
 
+    /// <summary>The key of a second row for what changes often; null: it has none. It is restored as scanned.</summary>
+    /// <remarks>Every write includes the side row and expects its ETag, so it fences an outdated activation.</remarks>
+    internal string? SideKey(Row? own) => null;
+
+    internal Row? Side => null;
+
     /// <summary>First call of every activation. <paramref name="own"/> is null when nothing is stored.</summary>
     void Restore(Row? own, IReadOnlyList<Row> scanned, Moment now, Effects effects);
 

@@ -29,6 +29,8 @@ public sealed class MachineShell(IStateMachine machine, RegionSettings settings)
     private long _lastCall;
     private long _lastSend;
     private long _etag;
+    private long _sideETag;
+    private bool _writesSide, _writesOwn;
     private bool _started;
     private bool _inCycle;
     private DateTimeOffset? _wake;
@@ -82,6 +84,13 @@ public sealed class MachineShell(IStateMachine machine, RegionSettings settings)
         machine.Restore(own?.Value.Row, scanned, now, _effects);
         _wake = _effects.TakeWake();
         _inbox.Enqueue(default);       // the first cycle carries the effects of the restore
+    }
+
+    /// <param name="side">The side row. It must not have been read later than the own.</param>
+    internal void Start(StoredRecord? own, StoredRecord? side, IReadOnlyList<Row> scanned, Moment now)
+    {
+        _sideETag = side?.ETag ?? 0;
+        Start(own, side is null ? scanned : [.. scanned, side.Value.Row], now);
     }
 
     /// <summary>Takes in a message. False: too much waits already, the caller gets <see cref="Busy"/>.</summary>
@@ -138,17 +147,27 @@ public sealed class MachineShell(IStateMachine machine, RegionSettings settings)
             owesMore = true;
         }
 
-        if (!_effects.SaveAsked && !owesMore) return null;
+        if (!_effects.SaveAsked && !_effects.SideSaveAsked && !owesMore) return null;
         var row = machine.Row ?? throw new InvalidOperationException($"{machine.Self} asks to save and has no row.");
-        return new PendingWrite(machine.RowKey, _etag, new StoredMachine(row, [.. _owed.Values]))
+        ImmutableArray<KeptRow> carried =
+            _effects.Carried is { } rows ? [.. rows.Select(one => new KeptRow(one.Key, 0, one.Value))] : [];
+        var side = machine.Side;
+        (_writesSide, _writesOwn) = (side is not null, _effects.SaveAsked || owesMore || _sideETag == 0);
+        if (side is not null)
         {
-            Carried = _effects.Carried is { } rows ? [.. rows.Select(one => new KeptRow(one.Key, 0, one.Value))] : [],
-        };
+            if (!_writesOwn) return new PendingWrite(side.Key, _sideETag, new(side, [])) { Carried = carried };
+
+            // A buddy's copy is repaired in this order, so the rows that count others go back first.
+            carried = carried.Insert(0, new(side.Key, _sideETag, new(side, [])));
+        }
+
+        return new PendingWrite(machine.RowKey, _etag, new StoredMachine(row, [.. _owed.Values])) { Carried = carried };
     }
 
     /// <summary>Gives the new ETags of the carried rows to those who asked for them. It precedes the commit.</summary>
     internal void Carried(IReadOnlyList<long> etags)
     {
+        if (_writesOwn && _writesSide) _sideETag = etags[0];
         for (var i = 0; i < _effects.Replies.Count; i++)
         {
             if (_effects.Replies[i] is not (var call, RowsKept kept)) continue;
@@ -163,7 +182,8 @@ public sealed class MachineShell(IStateMachine machine, RegionSettings settings)
     {
         if (!_inCycle) throw new InvalidOperationException($"{machine.Self} is not in a cycle.");
         _inCycle = false;
-        _etag = written ?? _etag;
+        if (_writesOwn) _etag = written ?? _etag;
+        else _sideETag = written ?? _sideETag;
         while (_later.TryPeek(out var late, out var at) && at <= now.At)
         {
             _later.Dequeue();

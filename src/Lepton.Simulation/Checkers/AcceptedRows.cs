@@ -60,7 +60,7 @@ internal sealed class AcceptedRows(VirtualWorld world, OneHolder holders) : IChe
         {
             if (value.Row is JobRow { Spec.Residency: { } residency } job) _residencies[job.Job] = residency;
             var of = (value.Row as JobRow)?.Job ?? (value.Row as RangeRow)?.Job ?? (value.Row as ScheduleRow)?.Id
-                ?? ((TaskRow)value.Row).Task.Job;
+                ?? (value.Row as MapsRow)?.Job ?? ((TaskRow)value.Row).Task.Job;
             if (_residencies.GetValueOrDefault(of)?.Allows(carried.Region) == false)
             {
                 world.Violate(
@@ -98,7 +98,7 @@ internal sealed class AcceptedRows(VirtualWorld world, OneHolder holders) : IChe
         RequireAll(region, home);
 
         // A job's row counts the rows of its tasks.
-        foreach (var value in Stored(region, home).OrderBy(value => value.Row is JobRow).ToList())
+        foreach (var value in Stored(region, home).OrderBy(value => value.Row is JobRow or MapsRow).ToList())
         {
             if (!ReferenceEquals(value, Read(value.Row.Key)?.Value)) Accept(home, value);
         }

@@ -42,6 +42,10 @@ internal sealed class MapResults(IWorldView world) : IChecker
             case RowWritten { After.Value.Row: JobRow row } when _specs.ContainsKey(row.Job):
                 Check(row);
                 break;
+            case RowWritten { After.Value.Row: MapsRow { Job: var changed } }
+                when world.Read(changed.Owner, JobRow.KeyOf(changed))?.Value.Row is JobRow row:
+                Check(row);
+                break;
             case ProcessStarted { IsSetupOnly: false, Attempt.Task: var task } when _specs.ContainsKey(task.Job):
                 Started(task);
                 break;
@@ -77,6 +81,7 @@ internal sealed class MapResults(IWorldView world) : IChecker
 
     private void Check(JobRow row)
     {
+        if (world.Read(row.Job.Owner, MapsRow.KeyOf(row.Job))?.Value.Row is MapsRow maps) row = maps.ApplyTo(row);
         foreach (var step in MapsOf(_specs[row.Job]))
         {
             var (map, job) = (MapState.In(row.Maps, step), row.Job);

@@ -60,10 +60,13 @@ internal sealed class Activation(Silo silo, Address address)
             }
 
             var own = silo.Disk.Read(_prefix + machine.RowKey);
+            var side = machine.SideKey(own?.Value.Row) is { } key ? silo.Disk.Read(_prefix + key) : null;
             var scans = machine.Scans(own?.Value.Row);
             scans = [.. scans.Select(scan => scan with { Prefix = BuddyJobs.At(_prefix, scan.Prefix) })];
-            if (scans.IsEmpty) Start(machine, own, []);
-            else _world.After(silo, silo.Disk.Latency(), () => Start(machine, own, [.. scans.SelectMany(silo.Disk.Scan)]));
+            if (scans.IsEmpty) Begin();
+            else _world.After(silo, silo.Disk.Latency(), Begin);
+
+            void Begin() => Start(machine, own, side, [.. scans.SelectMany(silo.Disk.Scan)]);
         });
     }
 
@@ -117,11 +120,11 @@ internal sealed class Activation(Silo silo, Address address)
     /// <summary>The silo is gone and everything in it: nobody is told.</summary>
     public void Vanish() => _dead = true;
 
-    private void Start(IStateMachine machine, StoredRecord? own, List<Row> scanned)
+    private void Start(IStateMachine machine, StoredRecord? own, StoredRecord? side, List<Row> scanned)
     {
         if (_dead) return;
         var shell = new MachineShell(machine, silo.Settings);
-        if (!Guarded(() => shell.Start(own, scanned, silo.Now()))) return;
+        if (!Guarded(() => shell.Start(own, side, scanned, silo.Now()))) return;
         _shell = shell;
         foreach (var (message, reply) in _early) Take(message, reply);
         _early.Clear();
@@ -192,13 +195,14 @@ internal sealed class Activation(Silo silo, Address address)
     /// <summary>The row of a buddy job is written by the mirror.</summary>
     private void Keep(RegionId home, PendingWrite write)
     {
-        var carried = write.Carried.Select(
-            row => row with { ExpectedETag = silo.Disk.Read(_prefix + row.Key)?.ETag ?? 0 });
+        var carried = write.Carried.Select(row =>
+            row.ExpectedETag > 0 ? row : row with { ExpectedETag = silo.Disk.Read(_prefix + row.Key)?.ETag ?? 0 });
         var keep = new KeepRows(_gate!.HeldSince, [new(write.Key, write.ExpectedETag, write.Value), .. carried]);
         silo.Call(BuddyRoutes.Mirror(silo.Region, home), keep, reply =>
         {
             if (_dead) return;
             _writing = false;
+            if (reply is RowsKept { ETags.Length: > 1 } all) _shell!.Carried(all.ETags[1..]);
             if (reply is not RowsKept kept) Die("the mirror has not kept the row", reply as Refused);
             else if (!silo.CrashesHere(FaultKind.CrashAfterWrite)) Finish(kept.ETags[0]);
         });

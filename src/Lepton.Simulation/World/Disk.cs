@@ -168,7 +168,8 @@ internal sealed class Disk(VirtualWorld world, RegionId region)
     private bool Apply(PendingWrite write)
     {
         var before = _rows.GetValueOrDefault(write.Key);
-        if ((before?.ETag ?? 0) != write.ExpectedETag)
+        if ((before?.ETag ?? 0) != write.ExpectedETag
+            || write.Carried.Any(row => row.ExpectedETag > 0 && Read(row.Key)?.ETag != row.ExpectedETag))
         {
             world.Count(FaultKind.WriteConflict);
             world.Trace.Add(TraceKind.WriteFailed, region.Value, write.Key, "conflict");

@@ -206,7 +206,10 @@ internal sealed class VirtualMapWorker(VirtualWorld world, Host host, VirtualShi
     private void Repeat(ItemExchange exchange, Func<bool> isWanted, Action<ItemLeases> leased, Action fenced)
     {
         if (!isWanted()) return;
-        var message = new ExchangeItems(shim.Attempt, host.Node.Region, exchange);
+
+        // A map begins as version 0.3.0 stores it, and changes its rows while it runs.
+        var message =
+            new ExchangeItems(shim.Attempt, host.Node.Region, exchange) { AllowsSegments = exchange.Number > 2 };
         world.AskThrough(host, host.Node.Region, Address.Of(shim.Attempt.Task.Job), message, 4 * Second, reply =>
         {
             if (!isWanted()) return;

@@ -9,6 +9,14 @@ internal sealed record MapDocument
 
     public string? JsonLines { get; init; }
 
+    public string? Csv { get; init; }
+
+    public string? Parquet { get; init; }
+
+    public ValueList<string>? Columns { get; init; }
+
+    public bool? Typed { get; init; }
+
     public string? Objects { get; init; }
 
     public string? Results { get; init; }

@@ -5,13 +5,15 @@ namespace Lepton.Specs;
 /// <summary>The fields of a map.</summary>
 internal static class MapFields
 {
-    /// <summary>The job's row holds the leases of each worker, and is written for every range.</summary>
+    /// <summary>One row holds the leases of each worker, and is written for every range.</summary>
     public const int WorkersAtMost = 1_000;
 
-    private const int BatchAtMost = 100_000;
+    private const int BatchAtMost = 100_000, ColumnsAtMost = 1_000;
 
     private static readonly TextShape Source = new(
         "a file", SpecLimits.ShortChars, (text, scope) => MapSteps.IsUri(text) ? InputUris.Check(text, scope) : null);
+
+    private static readonly TextShape Column = new("a column", SpecLimits.ShortChars);
 
     private static readonly ObjectShape<WorkersDocument> Workers = new ObjectShape<WorkersDocument>(() => new())
     {
@@ -32,6 +34,14 @@ internal static class MapFields
             "The items are the lines of a file: a path among the task's files, ${outputs.STEP}/NAME, or a URI.")
         .Field("jsonLines", Source, d => d.JsonLines, (d, v) => d with { JsonLines = v },
             "As lines, but each line is a JSON value.")
+        .Field("csv", Source, d => d.Csv, (d, v) => d with { Csv = v },
+            "The items are the records of a CSV file with a header, or of all files of a folder or prefix.")
+        .Field("parquet", Source, d => d.Parquet, (d, v) => d with { Parquet = v },
+            "The items are the rows of a Parquet file, or of all files of a folder or prefix.")
+        .Field("columns", new ListShape<string>(Column, 1, ColumnsAtMost, "columns") { Unique = true },
+            d => d.Columns, (d, v) => d with { Columns = v }, "The columns of a table that are read. Default: all.")
+        .Field("typed", Rules.Flag, d => d.Typed, (d, v) => d with { Typed = v },
+            "Parquet values that JSON has no type for are tagged with their type. Default: they are strings.")
         .Field("objects", InputUris.Shape, d => d.Objects, (d, v) => d with { Objects = v },
             "The items are the objects below this prefix of a store.")
         .Field("results", Rules.Name, d => d.Results, (d, v) => d with { Results = v },

@@ -1,4 +1,5 @@
 using System.Collections.Immutable;
+using System.Text.Json;
 using System.Text.RegularExpressions;
 using Lepton.Model;
 
@@ -30,7 +31,8 @@ internal static partial class MapSteps
     /// <summary>The inputs that the submit pins for a map.</summary>
     public static ImmutableArray<PinnedInput> InputsOf(MapDocument? map) =>
         map?.Objects is { } prefix ? [new(MapSpec.ObjectsInput, prefix)]
-        : map is not null && FileOf(map) is { } file && StoredUri(file) is { } uri ? [new(MapSpec.FileInput, uri)]
+        : map is not null && FileOf(map) is { } file && StoredUri(file) is { } uri
+            ? [new(IsReadInRanges(map) ? MapSpec.ObjectsInput : MapSpec.FileInput, uri)]
         : [];
 
     public static MapSpec? Model(MapDocument? map)
@@ -40,6 +42,8 @@ internal static partial class MapSteps
         {
             { Lines: not null } => MapItems.Lines,
             { JsonLines: not null } => MapItems.JsonLines,
+            { Csv: not null } => MapItems.Csv,
+            { Parquet: not null } => MapItems.Parquet,
             { Objects: not null } => MapItems.Objects,
             { Results: not null } => MapItems.Results,
             _ => MapItems.Count,
@@ -50,6 +54,8 @@ internal static partial class MapSteps
             Count = map.Count ?? 0,
             Step = step,
             File = file,
+            Columns = map.Columns?.ToImmutableArray(),
+            IsTyped = map.Typed == true,
             Batch = map.Batch ?? 0,
             Retries = map.Retries ?? 0,
             Timeout = map.Timeout,
@@ -90,7 +96,14 @@ internal static partial class MapSteps
         }
     }
 
-    private static string? FileOf(MapDocument map) => map.Lines ?? map.JsonLines;
+    private static string? FileOf(MapDocument map) => map.Lines ?? map.JsonLines
+        ?? (TableOf(map) is { } table && !IsUri(table) ? table.TrimEnd('/') : TableOf(map));
+
+    private static string? TableOf(MapDocument map) => map.Csv ?? map.Parquet;
+
+    /// <summary>A web server may ignore ranges, so its file is fetched whole.</summary>
+    private static bool IsReadInRanges(MapDocument map) =>
+        map.Parquet is { } uri && ObjectUri.Parse(uri) is { Kind: not StoreKind.Https };
 
     private static int Requests(MapDocument map) =>
         map.Count is { } count ? (count + (map.Batch ?? 1) - 1) / (map.Batch ?? 1) : int.MaxValue;
@@ -104,14 +117,21 @@ internal static partial class MapSteps
 
     private static void Check(PlannedTask task, MapDocument map, SpecPath path, SplitScope scope)
     {
-        object?[] sources = [map.Count, map.Lines, map.JsonLines, map.Objects, map.Results];
+        object?[] sources = [map.Count, map.Lines, map.JsonLines, map.Csv, map.Parquet, map.Objects, map.Results];
         if (sources.Count(source => source is not null) != 1)
         {
-            scope.Add(path, "needs one source of items.", "Give one of count, lines, jsonLines, objects and results.");
+            const string Sources = "Give one of count, lines, jsonLines, csv, parquet, objects and results.";
+            scope.Add(path, "needs one source of items.", Sources);
         }
 
-        var field = map.Lines is null ? "jsonLines" : "lines";
-        if (FileOf(map) is { } file) CheckFile(task, file, path.Field(field), scope);
+        var field = JsonNamingPolicy.CamelCase.ConvertName($"{Model(map)!.Items}");
+        if (FileOf(map) is { } file) CheckFile(task, file, TableOf(map) is not null, path.Field(field), scope);
+        if (map is { Typed: true, Parquet: null }) scope.Add(path.Field("typed"), "needs parquet.", "Remove it.");
+        if (map.Columns is not null && TableOf(map) is null)
+        {
+            scope.Add(path.Field("columns"), "needs csv or parquet.", "Remove it.");
+        }
+
         if (map.Objects is { } prefix && ObjectUri.Parse(prefix) is not { IsPrefix: true })
         {
             scope.Add(path.Field("objects"), "is no prefix of a store.", "For example s3://corpus/books/.");
@@ -136,7 +156,6 @@ internal static partial class MapSteps
             ("minSucceeded", step.MinSucceeded, "Remove it."), ("gang", work.Gang, "Remove it."),
             ("redundancy", work.Redundancy, "Remove it."), ("elastic", work.Elastic, "Use map.workers."),
             ("progress", work.Progress, "Use map.timeout."), ("outputs", work.Outputs, AsResults),
-            ("outputsTo", work.OutputsTo, AsResults),
             ("checkpoint", work.Checkpoint, "Remove it: a map keeps its finished items."),
         ];
         foreach (var (name, _, hint) in others.Where(other => other.Value is not null))
@@ -147,13 +166,14 @@ internal static partial class MapSteps
         if (work.Run?.Handler is not null) scope.Add(path, "needs a program to answer it.", "Give run.command.");
     }
 
-    private static void CheckFile(PlannedTask task, string file, SpecPath path, SplitScope scope)
+    private static void CheckFile(PlannedTask task, string file, bool isTable, SpecPath path, SplitScope scope)
     {
         const string Hint = "Name a file among the task's files, an output of an earlier step, or an object.";
         if (IsUri(file))
         {
             if (InputUris.IsFile(file)) scope.Add(path, "is a file of a node, which may change.", Hint);
-            else if (file.EndsWith('/')) scope.Add(path, "is a prefix.", "Use `objects`, or name one object.");
+            if (InputUris.IsFile(file) || isTable || !file.EndsWith('/')) return;
+            scope.Add(path, "is a prefix.", "Use `objects`, or name one object.");
         }
         else if (PlaceOf(file) is var (step, name) && name!.Split('/').Any(part => part is "" or ".."))
         {

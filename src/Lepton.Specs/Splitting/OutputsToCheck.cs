@@ -44,6 +44,7 @@ internal static class OutputsToCheck
             return ("is not a plain prefix in an s3:// or az:// store.", Example);
         }
 
+        if (task.Sweep?.Map is not null) return null;
         if (task.Work.Outputs is not { Count: > 0 }) return ("has no outputs to take.", "List them under outputs.");
         var sharing = prefix.Contains(OutputPlaces.Index, StringComparison.Ordinal) ? 1
             : !prefix.Contains(OutputPlaces.Key, StringComparison.Ordinal) ? task.Count

@@ -34,11 +34,30 @@ public sealed class ItemReaderTests
     [Theory]
     [InlineData("1\n\n{oops}\n", "line 3 is not JSON")]
     [InlineData("1\n\"größe\"\n", "line 2 is not UTF-8")]
+    [InlineData("{\"a\": NaN}", "JSON has no NaN")]
+    [InlineData("[-Infinity]", "JSON has no Infinity")]
+    [InlineData("PAR1\u0015\u0004", "a Parquet file")]
+    [InlineData("PK\u0003\u0004", "workbook")]
     public void A_line_that_cannot_be_read_is_named(string text, string says)
     {
         var items = ItemReader.Read(new MemoryStream(Encoding.Latin1.GetBytes(text)), MapItems.JsonLines);
 
         Assert.Contains(says, Assert.Throws<InvalidDataException>(() => items.Count()).Message);
+    }
+
+    [Fact]
+    public void A_gzip_file_is_refused_wherever_it_is_cut()
+    {
+        var file = new MemoryStream();
+        using (var packed = new GZipStream(file, CompressionLevel.Optimal)) packed.Write("one\ntwo\nthree\n"u8);
+        byte[] whole = file.ToArray(), twice = [.. whole, .. whole];
+
+        Assert.Equal(6, ItemReader.Read(new MemoryStream(twice), MapItems.Lines).Count());
+        foreach (var cut in Enumerable.Range(2, whole.Length - 2).SelectMany(at => new[] { at, whole.Length + at }))
+        {
+            var items = ItemReader.Read(new MemoryStream(twice[..cut]), MapItems.Lines);
+            Assert.Contains("gzip file is truncated", Assert.Throws<InvalidDataException>(() => items.Count()).Message);
+        }
     }
 
     [Fact]

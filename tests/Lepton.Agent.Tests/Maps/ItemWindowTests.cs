@@ -1,11 +1,14 @@
 using System.Text;
 using Lepton.Agent.Maps;
 using Lepton.Model;
+using Microsoft.Extensions.Time.Testing;
 
 namespace Lepton.Agent.Tests.Maps;
 
 public sealed class ItemWindowTests
 {
+    private readonly FakeTimeProvider _time = new();
+
     [Fact]
     public void Answers_in_any_order_are_stored_in_order()
     {
@@ -32,6 +35,8 @@ public sealed class ItemWindowTests
         Assert.Equal(2, Sent(window).Count);
         Answer(window, """{"index": 0, "results": [0]}""", isBatch: true);
         Answer(window, """{"index": 1, "error": "once"}""", isBatch: true);
+        Assert.Empty(Sent(window));
+        _time.Advance(TimeSpan.FromSeconds(0.5));
         Assert.Equal(1, Assert.Single(Sent(window)).First);
         Answer(window, """{"index": 1, "error": "twice"}""", isBatch: true);
 
@@ -54,6 +59,54 @@ public sealed class ItemWindowTests
     }
 
     [Theory]
+    [InlineData("..x.xx..", "no", null, 8)]
+    [InlineData("......xx", "no", null, 8)]
+    [InlineData("xxxxxxxx", "no", null, 8)]
+    [InlineData(".x.xxxxx", "no", 3, 3)]
+    [InlineData("..x.....", "CUDA error: device-side assert triggered", 2, 2)]
+    [InlineData("..x.....", "CUDA error: out of memory", null, 8)]
+    public void The_failures_of_a_broken_process_do_not_count(string outcomes, string error, int? suspect, int kept)
+    {
+        var window = Holding(new(MapItems.Count), new ItemRange(0, 8));
+
+        foreach (var (index, _, _, _) in Sent(window))
+        {
+            window.Take(outcomes[index] == 'x' ? new(index, null, error) : new(index, [[(byte)'0']]));
+        }
+
+        Assert.Equal((suspect, kept), (window.Broken?.Suspect!.First, window.TakeAnswered(withParts: true)[0].Count));
+    }
+
+    [Fact]
+    public void A_suspect_that_fails_again_keeps_its_error_and_ends_the_process()
+    {
+        var window = Holding(new(MapItems.Count), new ItemRange(0, 2, IsSuspect: true));
+
+        window.Take(new(Assert.Single(Sent(window)).First, null, "no"));
+
+        Assert.Empty(Sent(window));
+        Assert.Equal((null, "{\"index\":0,\"error\":\"no\"}\n"), (window.Broken!.Suspect, Text(window)));
+    }
+
+    [Fact]
+    public void Leases_grow_with_the_age_of_their_worker_and_are_late_when_items_become_slow()
+    {
+        var size = new LeaseSize(1, grows: true);
+
+        Assert.Equal(20, After(10));
+        Assert.Equal(600, After(10_000));
+        Assert.False(size.IsLate(1_200, TimeSpan.Zero));
+        size.Measure(60, 60, TimeSpan.FromMinutes(1), TimeSpan.Zero);
+        Assert.Equal((true, false), (size.IsLate(1_000, TimeSpan.Zero), size.IsLate(1_000, TimeSpan.FromHours(1))));
+
+        int After(int seconds)
+        {
+            for (var i = 0; i < seconds; i++) size.Measure(10, 10, TimeSpan.FromSeconds(1), TimeSpan.Zero);
+            return size.Ask(new(0)).MostItems;
+        }
+    }
+
+    [Theory]
     [InlineData("""{"index": 0, "result": NaN}""", "is not one line of JSON")]
     [InlineData("""{"index": 0, "item": 0}""", "has neither result nor error")]
     [InlineData("""{"result": 0}""", "lacks the index")]
@@ -67,9 +120,9 @@ public sealed class ItemWindowTests
         Assert.Null(MapLines.ReadAnswer("loading the model"u8.ToArray(), isBatch: false));
     }
 
-    private static ItemWindow Holding(MapSpec map, params ItemRange[] leases)
+    private ItemWindow Holding(MapSpec map, params ItemRange[] leases)
     {
-        var window = new ItemWindow(map);
+        var window = new ItemWindow(map, 1, _time);
         window.Hold(leases);
         window.Hold(leases);
         return window;

@@ -47,6 +47,16 @@ public sealed class LeptonMapsTests : IDisposable
     }
 
     [Fact]
+    public async Task Names_a_table_with_its_columns()
+    {
+        _server.ThenVersion().ThenAccepted();
+
+        await _lepton.MapRowsAsync(s_square, MapTable.Parquet("s3://corpus/rows/", "id"), s_other);
+
+        Assert.Contains("""{"parquet":"s3://corpus/rows/","columns":["id"],""", _server.Asked[^1].Body);
+    }
+
+    [Fact]
     public async Task Puts_its_options_into_the_spec()
     {
         var minute = TimeSpan.FromMinutes(1);

@@ -37,6 +37,7 @@ public sealed class InputsManualTests : IAsyncDisposable
         Assert.Matches(@"2 \S+/b.txt", await Logs($"{await Run(specs[1])}/1"));
         await Egress_is_priced_and_limited(specs[0], specs[2]);
         await A_map_gets_objects_one_by_one_and_the_lines_of_an_object();
+        await A_map_reads_tables_from_another_region_and_publishes_its_results(bucket);
         await A_web_server_is_read_and_no_redirect_followed();
         await A_second_node_reads_the_copy_when_the_original_is_gone(bucket);
         await A_changed_object_fails_by_name_until_a_whole_retry(bucket);
@@ -80,6 +81,48 @@ public sealed class InputsManualTests : IAsyncDisposable
 
         async Task<IEnumerable<string?>> Of(string step) =>
             (await Answers.MapWorkerTests.Results(_fleet.Client(East), job, step)).Select(r => (string?)r["result"]);
+    }
+
+    private async Task A_map_reads_tables_from_another_region_and_publishes_its_results(TestBucket bucket)
+    {
+        foreach (var part in new[] { 0, 1 })
+        {
+            var (file, rows) = (new MemoryStream(), Enumerable.Range(part * 15_000, 15_000));
+            await Parquet.Serialization.ParquetSerializer.SerializeAsync(
+                rows.Select(id => new TableRow(id, System.Security.Cryptography.RandomNumberGenerator.GetBytes(200))),
+                file,
+                new() { RowGroupSize = 8_000 });
+            await bucket.S3.PutObjectAsync(
+                new() { BucketName = TestBucket.Name, Key = $"rows/{part}.parquet", InputStream = file });
+            await bucket.Put($"records/{part}.csv", $"id\n0{part}\n");
+        }
+
+        await bucket.Put("rows/_SUCCESS", "done");
+        await bucket.Put("results/rows/results-00001.jsonl", "of an earlier map");
+        await Run(Spec("Job", $$"""
+            run: [sed, -u, 's/"item":/"result":/']
+            outputsTo: s3://corpus/results/${task}/
+            placement: {regions: [{{West}}]}
+            tasks:
+              - {name: rows, map: {parquet: s3://corpus/rows/, columns: [Id], workers: 2} }
+              - {name: one, map: {parquet: s3://corpus/rows/1.parquet, columns: [Id], workers: 1} }
+              - {name: records, map: {csv: s3://corpus/records/, workers: 1} }
+            """));
+
+        Assert.Equal(Enumerable.Range(0, 30_000).Select(i => Line(i, $"\"Id\":{i}")), await Lines("rows"));
+        Assert.Equal(Line(0, "\"Id\":15000"), (await Lines("one"))[0]);
+        Assert.Equal([Line(0, "\"id\":\"00\""), Line(1, "\"id\":\"01\"")], await Lines("records"));
+        var listed =
+            await bucket.S3.ListObjectsV2Async(new() { BucketName = TestBucket.Name, Prefix = "results/rows" });
+        Assert.Single(listed.S3Objects);
+
+        static string Line(int index, string row) => $"{{\"index\":{index},\"result\":{{{row}}}}}";
+
+        async Task<string[]> Lines(string step)
+        {
+            using var text = new StreamReader(await bucket.Open($"results/{step}/results-00000.jsonl"));
+            return (await text.ReadToEndAsync()).Split('\n')[..^1];
+        }
     }
 
     private async Task A_web_server_is_read_and_no_redirect_followed()
@@ -143,6 +186,8 @@ public sealed class InputsManualTests : IAsyncDisposable
         Assert.Contains("added", await Logs($"{whole.Job}/2"));
     }
 
+    private sealed record TableRow(int Id, byte[] Unread);
+
     private static string Spec(string kind, string fields) =>
         $"apiVersion: lepton.dev/v1\nkind: {kind}\nname: inputs\n{fields}";
 
@@ -152,7 +197,8 @@ public sealed class InputsManualTests : IAsyncDisposable
         await File.WriteAllTextAsync(trusted.Value, _web.CertificatePem);
         var stores = new Dictionary<string, string>
         {
-            [East] = $"{bucket.Yaml()}, {{prefix: '{_web.Address}/open/'}}",
+            [East] = $"{bucket.Yaml()}, {bucket.Yaml("results/", "writable: true")}, "
+                + $"{{prefix: '{_web.Address}/open/'}}",
             [West] = $"{bucket.Yaml(more: $"region: {East}")}, {bucket.Yaml("cache/", "cache: true")}",
         };
         foreach (var (region, listed) in stores)

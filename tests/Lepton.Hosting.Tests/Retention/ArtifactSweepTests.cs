@@ -70,7 +70,7 @@ public sealed class ArtifactSweepTests : IDisposable
         StoredMachine[] rows =
             [Job(JobPhase.Active, new InputRef($"artifact:{input}", null, 5)), Task(0, TaskPhase.Succeeded, end)];
         await owner.Write([.. rows.Select(Some.New)], Cancel);
-        using var handler = new Answering(answer, await NamedArtifacts.ClaimsOf(owner, Cancel));
+        using var handler = new Answering(answer, await NamedArtifacts.ClaimsOf(owner, true, Cancel));
         var peer = new RegionEndpoint(new("ap-south"), "", new Uri("http://127.0.0.1:1/"));
         using var peers = new PeerClaims(new RegionDirectory(Some.Region, [peer]), new HttpClient(handler));
 
@@ -78,6 +78,35 @@ public sealed class ArtifactSweepTests : IDisposable
         using var service = new RetentionService(_options, _store, _time, _said, null, _artifacts.Local, peers: peers);
 
         Assert.Equal(removed, (await service.Sweep(Cancel)).Artifacts);
+    }
+
+    [Theory]
+    [InlineData(true, true)]
+    [InlineData(false, true)]
+    [InlineData(false, false)]
+    public async Task The_results_of_a_map_stay_and_only_an_older_peer_gets_their_hashes(bool isOwn, bool usesFilters)
+    {
+        string[] files = [await Put("merged"), await Put("large")];
+        await Put("nobody's");
+        var ranges = Array.ConvertAll(files, file => new RangeResults(0, 1, new("", Some.Region, file, 1)));
+        StoredMachine[] rows =
+        [
+            Job(JobPhase.Active), new(new SegmentRow(Some.Job(), 0, 0, 0, [ranges[0]], LongAgo), []),
+            new(new RangeRow(Some.Job(), 0, SegmentRow.Size, ranges[1], LongAgo), []),
+        ];
+        var other = new MemoryRegionStore();
+        await (isOwn ? _store : other).Write([.. rows.Select(Some.New)], Cancel);
+        var claims = await NamedArtifacts.ClaimsOf(other, usesFilters, Cancel);
+        using var handler = new Answering(HttpStatusCode.OK, claims);
+        var peer = new RegionEndpoint(new("ap-south"), "", new Uri("http://127.0.0.1:1/"));
+        using var peers = new PeerClaims(new RegionDirectory(Some.Region, [peer]), new HttpClient(handler));
+
+        _time.SetUtcNow(Some.Noon);
+        using var service = new RetentionService(_options, _store, _time, _said, null, _artifacts.Local, peers: peers);
+        await service.Sweep(Cancel);
+
+        Assert.Equal([.. files.Order()], Left());
+        Assert.Equal(usesFilters ? 0 : 2, claims.Live.Length);
     }
 
     [Fact]

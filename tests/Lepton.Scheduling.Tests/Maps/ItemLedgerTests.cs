@@ -108,12 +108,9 @@ public sealed class ItemLedgerTests
         var retry = new MapRetry(earlier);
         var range = Done(0, 10) with { Failed = [2, 3, 9] };
 
-        var rows = retry.TakeOver(new(Some.Job, 0, null, range, default), new(Some.East, "job2"));
+        var parts = retry.TakeOver(range);
 
-        Assert.Equal(
-            [(0, 0, 2, 0), (1, 4, 5, 4)],
-            rows.Where(row => row.Number is not null)
-                .Select(row => (row.Number!.Value, row.Results.First, row.Results.Count, row.Results.Skip!.Value)));
+        Assert.Equal([(0, 2, 0), (4, 5, 4)], parts.Select(part => (part.First, part.Count, part.Skip!.Value)));
         Assert.Equal([new(2, 2), new(9, 1), new(10, 10)], retry.State.Returned);
         Assert.True(retry.State is { Cursor: 20, Succeeded: 7, Failed: 0, Ranges: 2 });
     }

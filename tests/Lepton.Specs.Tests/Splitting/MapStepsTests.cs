@@ -24,6 +24,8 @@ public sealed class MapStepsTests
         Assert.Equal(artifact, Step($"map: {{lines: '{artifact}'}}").InputOf(9)!.Uri);
         Assert.True(Assert.Single(Step("map: {objects: 's3://b/p/'}").Template.Inputs).IsStreamed);
         Assert.False(Assert.Single(Step("map: {jsonLines: 's3://b/p'}").Template.Inputs).IsStreamed);
+        Assert.True(Assert.Single(Step("map: {parquet: 's3://b/p'}").Template.Inputs).IsStreamed);
+        Assert.False(Assert.Single(Step("map: {csv: 's3://b/p/'}, outputsTo: 's3://b/r'").Template.Inputs).IsStreamed);
         Assert.Equal(["m"], Step("dependsOn: m, map: {results: m}").Template.ReadsMaps!.Value);
         Assert.Equal(
             new MapSpec(MapItems.Lines) { Step = "a", File = "x/y" },
@@ -39,6 +41,8 @@ public sealed class MapStepsTests
     [InlineData("map: {lines: 'file:///data/rows'}", "file of a node")]
     [InlineData("map: {lines: rows.txt}", "has no files")]
     [InlineData("map: {objects: 's3://b/k'}", "no prefix")]
+    [InlineData("map: {count: 1, columns: [a]}", "needs csv or parquet")]
+    [InlineData("map: {csv: 's3://b/k', typed: true}", "needs parquet")]
     [InlineData("map: {results: m}", "does not depend")]
     [InlineData("dependsOn: a, map: {results: a}", "is no map")]
     [InlineData("map: {count: 5, workers: {min: 3, max: 2}}", "more than max")]

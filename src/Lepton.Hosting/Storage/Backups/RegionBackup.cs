@@ -131,7 +131,8 @@ public sealed class RegionBackup(StoredMachineCodec codec, TimeProvider time)
 
     private async Task<IReadOnlyCollection<string>> Named(string store, RegionFolder source, CancellationToken cancel)
     {
-        var named = await NamedArtifacts.Read(prefix => StoreCopy.Scan(store, prefix, codec, cancel), Peek, cancel);
+        var named = await NamedArtifacts.Read(
+            prefix => StoreCopy.Scan(store, prefix, codec, cancel), Peek, usesFilters: false, cancel);
         return named.Hashes;
 
         async Task<byte[]?> Peek(string hash, CancellationToken stop)

@@ -30,6 +30,10 @@ public sealed partial class JobMachine(JobId job, RegionId self, RegionSettings 
 
     public Row? Row => (Row?)_row ?? _heldKey;
 
+    Row? IStateMachine.Side => MapsRow.Of(_row);
+
+    string? IStateMachine.SideKey(Row? own) => MapsRow.Of(own)?.Key;
+
     /// <summary>Rows of tasks that are over, which the next activation of a job that is not would read again.</summary>
     public int OutcomesKnown => _row is { EndedAt: null } && _progress is { } p ? p.Succeeded + p.Failed + p.Cancelled : 0;
 
@@ -37,6 +41,7 @@ public sealed partial class JobMachine(JobId job, RegionId self, RegionSettings 
     {
         (_row, _heldKey) = (own as JobRow, own as HeldKeyRow);
         if (_row is null) return;
+        if (scanned is [.., MapsRow maps]) _row = maps.ApplyTo(_row);
         var rows = scanned.OfType<TaskRow>().Where(r => r.Task.Job == job).ToList();
         _progress = JobProgress.Of(_row.Spec, rows, _row.Accepted, !_row.Awaited.IsDefaultOrEmpty, _row.Maps);
         if (_row.EndedAt is not null) return;
@@ -94,7 +99,7 @@ public sealed partial class JobMachine(JobId job, RegionId self, RegionSettings 
             case ExchangeItems or ReleaseItems or ReadMap when _row is null: effects.Reply(call, Unknown()); break;
             case ExchangeItems ask: Exchange(ask, call, now, effects); break;
             case ReleaseItems release: Release(release.Attempt, call, effects); break;
-            case ReadMap read: effects.Reply(call, JobMaps.Read(_row!, read)); break;
+            case ReadMap read: effects.Reply(call, JobMaps.Read(_row!, read, now.At)); break;
             case JudgeRungs rungs: effects.Reply(call, Judge(rungs)); break;
             case AwaitJob: effects.Reply(call, _row is null ? Unknown() : JobWaiting.Answer(_row, settings)); break;
             case KeepJob keep: effects.Reply(call, Keep(keep, effects)); break;
@@ -125,6 +130,7 @@ public sealed partial class JobMachine(JobId job, RegionId self, RegionSettings 
             case CallWebhook { Stall: not null }: effects.Save(); break;
             case CallWebhook webhook: _row = JobWebhooks.Answered(_row!, webhook, reply); break;
             case PublishOutputs publish when _row!.EndedAt is null:
+                _row = JobMaps.Published(_row, publish.Task.Index, reply, effects);
                 _outputs!.Answered(publish.Task.Index, reply);
                 CloseWhenOver(now, effects);
                 break;
@@ -332,7 +338,7 @@ public sealed partial class JobMachine(JobId job, RegionId self, RegionSettings 
     /// <param name="isRepeated">What ended the job is told again until it is answered: then nothing is owed for the end.</param>
     private void CloseWhenOver(Moment now, Effects effects, bool isRepeated = false)
     {
-        _outputs?.Go(_progress!, effects);
+        _outputs?.Go(_progress!, _row!.Maps, effects);
         var isPublishing = _outputs?.Open > 0;
         if (!_progress!.IsOver || (isPublishing && !_row!.CancelForce)) return;
         _outputs?.GiveUp(effects);

@@ -1,3 +1,4 @@
+using System.Collections.Immutable;
 using Lepton.Model;
 using Lepton.Scheduling.Shell;
 
@@ -75,7 +76,8 @@ internal sealed class JobOutputs(JobId job, JobSpec spec)
 
     public void Succeeded(int index)
     {
-        if (spec.GroupOf(index).Template.OutputsTo is not null && _met.Add(index)) _undecided.Add(index);
+        var publishes = spec.GroupOf(index).Template is { OutputsTo: not null, Map: null };
+        if (publishes && _met.Add(index)) _undecided.Add(index);
     }
 
     public void Answered(int index, Reply reply)
@@ -84,12 +86,22 @@ internal sealed class JobOutputs(JobId job, JobSpec spec)
         _asked.Remove(index);
         var why = reply is Publication over ? over.Failure : Replies.TextOf(Address.Of(new TaskId(job, index)), reply);
         if (why is null || _failure?.Index < index) return;
-        _failure = (index, $"the outputs of task {index} were not published: {why}");
+        var group = spec.GroupOf(index);
+        var what = group.Template.Map is null ? $"outputs of task {index}" : $"results of {group.Name}";
+        _failure = (index, $"the {what} were not published: {why}");
     }
 
     /// <summary>Asks the next tasks. One of them is always owed, so a restart of the region wakes the job.</summary>
-    public void Go(JobProgress progress, Effects effects)
+    public void Go(JobProgress progress, ImmutableArray<MapState> maps, Effects effects)
     {
+        foreach (var map in maps.OrEmpty().Where(map => map is { IsOver: true, Aborted: null }))
+        {
+            var step = spec.Groups.First(group => group.Name == map.Step);
+            if (step.Template.OutputsTo is null || !_met.Add(step.First)) continue;
+            if (map.Publication is { } over) Answered(step.First, over);
+            else _due.Enqueue(step.First);
+        }
+
         foreach (var index in _undecided.Where(index => progress.MarkOf(index) == TaskMark.Succeeded))
         {
             if (spec.GroupOf(index).Publishes(index, progress.Accepted)) _due.Enqueue(index);
@@ -101,7 +113,8 @@ internal sealed class JobOutputs(JobId job, JobSpec spec)
             var (task, group) = (new TaskId(job, index), spec.GroupOf(index));
             var prefix = OutputPlaces.Of(job, group.Template, group.PlaceOf(index), group.InputOf(index))!;
             _asked.Add(index);
-            effects.Send(Address.Of(task), new PublishOutputs(task, prefix), SendMode.Owed);
+            var publisher = group.Template.Map is null ? Address.Of(task) : Address.Of(job);
+            effects.Send(publisher, new PublishOutputs(task, prefix), SendMode.Owed);
         }
     }
 

@@ -60,6 +60,7 @@ internal sealed class MirrorMachine : IStateMachine
         : _book.ConfirmedAt + (_book.Settings.AloneAfter * 2) ?? default)
     {
         RegionEpoch = _regionEpoch,
+        HasCurrentBuddy = _link.IsOpen && _book.BuddyLacks.IsEmpty,
     };
 
     public ImmutableArray<RowScan> Scans(Row? own) => [new RowScan(RegionRow.KeyOf(_book.Self), false)];

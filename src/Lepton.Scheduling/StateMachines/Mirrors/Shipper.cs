@@ -181,6 +181,8 @@ internal sealed class Shipper(MirrorBook book, FileCopies files)
     private static int Weight(KeptRow row) => 1 + (row.Value?.Row switch
     {
         var stored when BuddyJobs.SpecIn(stored) is { } spec => (int)(Backlog.SizeOf(spec) / CharactersPerRow),
+        RangeRow { Results.Lines: { } lines } => lines.Length / CharactersPerRow,
+        SegmentRow => SegmentRow.Size / 32,
         TaskRow { Run: { } run } =>
             ((run.Template.Script?.Length ?? 0) / CharactersPerRow) + (run.Upstream.OrEmpty().Length / 32),
         _ => 0,
@@ -261,8 +263,12 @@ internal sealed class Shipper(MirrorBook book, FileCopies files)
             : row;
 
     private string? UnmetNeed(ImmutableArray<KeptRow> rows) => book.BuddyLacks.IsEmpty ? null : rows
-        .Select(row => row.Value?.Row).OfType<JobRow>()
-        .SelectMany(job => JobNeeds.OfOwner(job.Spec))
+        .SelectMany(row => row.Value?.Row switch
+        {
+            JobRow job => JobNeeds.OfOwner(job.Spec),
+            MapsRow or SegmentRow or RangeRow { Results.Lines: not null } => [Ability.MapSegments],
+            _ => [],
+        })
         .FirstOrDefault(need => book.BuddyLacks.Contains(need));
 
     private void Store(Batch batch, Effects effects)

@@ -14,6 +14,11 @@ internal sealed class LeasesItemsTwice : Sabotage
         public override void Restore(Row? own, IReadOnlyList<Row> scanned, Moment now, Effects effects)
         {
             if (own is JobRow { Maps.IsDefault: false } job) own = job with { Maps = [.. job.Maps.Select(Offered)] };
+            if (scanned is [.., MapsRow { Maps.IsDefault: false } side])
+            {
+                scanned = [.. scanned.SkipLast(1), side with { Maps = [.. side.Maps.Select(Offered)] }];
+            }
+
             base.Restore(own, scanned, now, effects);
         }
 

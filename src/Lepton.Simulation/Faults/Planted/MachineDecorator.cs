@@ -17,6 +17,10 @@ internal abstract class MachineDecorator(IStateMachine inner) : IStateMachine
 
     public virtual Row? Row => inner.Row;
 
+    Row? IStateMachine.Side => inner.Side;
+
+    string? IStateMachine.SideKey(Row? own) => inner.SideKey(own);
+
     public virtual void Restore(Row? own, IReadOnlyList<Row> scanned, Moment now, Effects effects) => inner.Restore(own, scanned, now, effects);
 
     public virtual void Ask(Message message, CallId call, Moment now, Effects effects) => inner.Ask(message, call, now, effects);

@@ -73,6 +73,49 @@ public sealed class JobMapsTests
         Assert.Equal((JobPhase.Failed, "task 0 (map/0): no"), (row.Phase, row.Message));
     }
 
+    [Fact]
+    public void A_half_done_map_leaves_the_row_of_its_job_until_it_is_over()
+    {
+        Lease(0);
+        Assert.True(Commit(2, 0, 1).TakesLines);
+        var writes = _job.Writes;
+
+        Commit(3, 1, 2);
+        Assert.Equal(writes, _job.Writes);
+        _job.Restart();
+        Assert.Equal(3, Read().Counts.Succeeded);
+        Commit(4, 3, 1);
+
+        Assert.Equal((writes + 1, true), (_job.Writes, _job.RowAs<JobRow>().Maps[0].IsOver));
+    }
+
+    [Fact]
+    public void Idle_workers_stay_only_while_another_holds_more_than_one_request()
+    {
+        Lease(0);
+
+        Assert.True(Commit(2, 0, 2) is { MayRefill: true, HasPeers: true });
+        Assert.False(Commit(3, 2, 1).MayRefill);
+    }
+
+    [Fact]
+    public void The_rate_gives_the_end()
+    {
+        Lease(0);
+        _job.Pass(TimeSpan.FromSeconds(10));
+        Commit(2, 0, 1);
+
+        Assert.Equal((0.1, _job.Now.AddSeconds(30)), (Read().ItemsPerSecond, Read().EstimatedEnd));
+    }
+
+    private MapRanges Read() => Assert.IsType<MapRanges>(_job.Ask(new ReadMap("map", IsOrdered: true, 0)));
+
+    private ItemLeases Commit(int number, int first, int count)
+    {
+        var ask = new ItemExchange(number) { Finished = [ItemLedgerTests.Done(first, count)] };
+        return (ItemLeases)_job.Ask(new ExchangeItems(Some.Attempt(), Some.East, ask) { AllowsSegments = true })!;
+    }
+
     private void Lease(int worker)
     {
         var ask = new ItemExchange(1) { Leases = 1, LeastItems = 4, MostItems = 4 };

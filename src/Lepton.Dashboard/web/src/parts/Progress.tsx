@@ -8,9 +8,9 @@ const recentMs = 60_000;
 
 const digits = new Intl.NumberFormat("en-US", { maximumSignificantDigits: 3 });
 
-export function rate({ stepsPerSecond: steps }: WorkProgress) {
+export function rate({ stepsPerSecond: steps, unit = "step" }: WorkProgress) {
   if (!steps) return undefined;
-  return steps >= 1 ? `${digits.format(steps)} steps/s` : `${digits.format(1 / steps)} s/step`;
+  return steps >= 1 ? `${digits.format(steps)} ${unit}s/s` : `${digits.format(1 / steps)} s/${unit}`;
 }
 
 export const timeLeft = ({ estimatedEnd }: WorkProgress, now: number) =>
@@ -30,7 +30,7 @@ export function Progress({ of, now }: { of: WorkProgress; now: number }) {
   return (
     <Facts
       of={{
-        Steps: of.step !== undefined && <Steps of={of} />,
+        [of.unit === "item" ? "Items" : "Steps"]: of.step !== undefined && <Steps of={of} />,
         Rate: rate(of),
         "Last step": isOld && `${since(of.lastStepAt!, now)} ago`,
         "Estimated end": of.estimatedEnd && `${clock(of.estimatedEnd)}, in ${timeLeft(of, now)}`,
