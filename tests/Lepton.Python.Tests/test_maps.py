@@ -87,6 +87,33 @@ class MapTests(FleetTest):
         """)
         self.assertRegex(said, "(?s)ended as Failed with items left.*FileNotFoundError.*weights.bin")
 
+    def test_a_marked_class_stays_a_class_and_an_item_that_breaks_it_fails_alone(self) -> None:
+        said = self.driver("""
+            @lp.task(cpus=0.25)
+            class Net:
+                def __init__(self):
+                    super(Net, self).__init__()
+                    self.options, self.is_broken = 2, False
+                def __call__(self, batch):
+                    self.is_broken |= 21 in batch
+                    if self.is_broken: raise RuntimeError("CUDA error: device-side assert triggered")
+                    return [self.options * n for n in batch]
+            got = Net.options(name="other").map(100, workers=1, batch=4).results(return_exceptions=True)
+            print(isinstance(Net(), Net), [(n, type(one.cause)) for n, one in enumerate(got) if one != 2 * n])
+        """)
+        self.assertEqual("True [(21, <class 'RuntimeError'>)]\n", said)
+
+    def test_a_copied_generator_and_a_file_that_is_not_kept_are_named(self) -> None:
+        said = self.driver("""
+            import random, sys
+            sys.stderr, dice = sys.stdout, random.Random()
+            try:
+                list(lp.task(lambda n: (lp.output_dir() / "a.png").write_text(str(dice.random()))).map(1))
+            except lp.TaskFailed as error:
+                print(error)
+        """)
+        self.assertRegex(said, "(?s)global 'dice' .* random generator.*has written a.png to its output folder")
+
     def test_what_cannot_be_mapped_is_refused_at_the_submit(self) -> None:
         with self.assertRaisesRegex(TypeError, "lp.lines"):
             lp.task(len).map("rows.txt")

@@ -19,9 +19,9 @@ if TYPE_CHECKING:
     from ._errors import LeptonError, TaskFailed
     from ._files import File, Folder
     from ._goodput import Goodput
-    from ._items import StoredObject, lines, objects
-    from ._job import Job
-    from ._map import Map, MapProgress
+    from ._items import StoredObject, csv, lines, objects, parquet
+    from ._job import Job, Map
+    from ._map import MapProgress
     from ._pipeline import Pipeline
     from ._progress import Progress
     from ._results import Result, Results
@@ -55,9 +55,9 @@ _MODULES = {
     "_errors": ("LeptonError", "TaskFailed"),
     "_files": ("File", "Folder"),
     "_goodput": ("Goodput",),
-    "_items": ("StoredObject", "lines", "objects"),
-    "_job": ("Job",),
-    "_map": ("Map", "MapProgress"),
+    "_items": ("StoredObject", "csv", "lines", "objects", "parquet"),
+    "_job": ("Job", "Map"),
+    "_map": ("MapProgress",),
     "_pipeline": ("Pipeline",),
     "_progress": ("Progress",),
     "_results": ("Result", "Results"),
@@ -77,6 +77,6 @@ __all__ = [
     "Checkpoint", "Client", "Distribution", "Explanation", "File", "Folder", "Goodput", "Halving", "Job", "LeptonError",
     "Map", "MapProgress", "Options", "Pipeline", "Progress", "Result", "Results", "Run", "Schedule", "Service",
     "ServiceStatus", "StoredObject", "Sweep", "Task", "TaskFailed", "apply_schedule", "attach", "cache_dir",
-    "checkpoint_dir", "deploy", "job", "lines", "log", "loguniform", "objects", "output_dir", "randint", "run",
-    "schedule", "schedules", "serve", "service", "services", "sweep", "task", "uniform",
+    "checkpoint_dir", "csv", "deploy", "job", "lines", "log", "loguniform", "objects", "output_dir", "parquet",
+    "randint", "run", "schedule", "schedules", "serve", "service", "services", "sweep", "task", "uniform",
 ]

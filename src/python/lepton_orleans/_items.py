@@ -12,7 +12,9 @@ from typing import IO, TYPE_CHECKING, Any
 
 from ._errors import LeptonError, NotPicklable
 from ._files import File, Folder, StrPath
-from ._values import TAG, Link, Tagged, encode
+from ._tables import library_of, rows_of
+from ._tags import TAG, Link, Tagged
+from ._values import NotPlain, plain
 
 if TYPE_CHECKING:
     from ._project import Project
@@ -20,7 +22,7 @@ if TYPE_CHECKING:
 # A step whose result is mapped over also writes it into this output.
 ITEMS_FILE = "lepton-items.jsonl"
 
-_COMPACT = json.JSONEncoder(allow_nan=False, separators=(",", ":"))
+COMPACT = json.JSONEncoder(allow_nan=False, separators=(",", ":"))
 
 
 @dataclass(frozen=True)
@@ -29,6 +31,7 @@ class Source:
 
     field: str
     place: str
+    columns: tuple[str, ...] | None = None
 
 
 @dataclass(frozen=True)
@@ -49,6 +52,16 @@ def lines(file: StrPath, *, json: bool = False) -> Source:
     return Source("jsonLines" if json else "lines", os.fspath(file))
 
 
+def csv(source: StrPath, *, columns: Iterable[str] | None = None) -> Source:
+    """The records of a CSV file, a folder, an object or a prefix. The function gets a dict of strings for each."""
+    return _table("csv", source, columns)
+
+
+def parquet(source: StrPath, *, columns: Iterable[str] | None = None) -> Source:
+    """The rows of a Parquet file, a folder, an object or a prefix. The function gets a dict for each."""
+    return _table("parquet", source, columns)
+
+
 def objects(prefix: str) -> Source:
     """The objects below a prefix such as `s3://corpus/books/`. The function gets a `StoredObject` for each."""
     return Source("objects", prefix)
@@ -57,15 +70,15 @@ def objects(prefix: str) -> Source:
 def line_of(value: object, link: Link) -> str:
     """JSON has no NaN or infinity, so a value that holds one is pickled."""
     try:
-        return _COMPACT.encode(encode(value, link))
-    except ValueError:
+        return COMPACT.encode(plain(value, link))
+    except (ValueError, NotPlain):
         from . import _pickling
 
-        return _COMPACT.encode(_pickling.dump_value(value, link))
+        return COMPACT.encode(_pickling.dump_value(value, link, copies_views=True))
 
 
-def write_items(items: Iterable[object], file: IO[str], link: Link) -> None:
-    for index, item in enumerate(items):
+def write_items(items: object, file: IO[str], link: Link) -> None:
+    for index, item in enumerate(rows_of(items)):
         try:
             file.write(line_of(item, link) + "\n")
         except NotPicklable as error:
@@ -78,17 +91,22 @@ def no_files(item: object) -> None:
 
 
 def fields_of(items: object, project: Project) -> tuple[dict[str, Any], str]:
-    """Returns the source in a spec, and how a worker reads each item: plain, encoded or as an object."""
+    """Returns the source in a spec, and how a worker reads each item: plain, typed, encoded or as an object."""
     if type(items) is int:
         return {"count": items}, "plain"
     if isinstance(items, range) and (items.start, items.step) == (0, 1):
         return {"count": len(items)}, "plain"
     if isinstance(items, Source):
         is_remote = items.field == "objects" or re.match(r"[A-Za-z][A-Za-z0-9]+:|\$\{", items.place)
-        place = items.place if is_remote else project.add_file(_existing(items.place))
-        return {items.field: place}, "object" if items.field == "objects" else "plain"
-    if isinstance(items, (str, bytes, os.PathLike)) or not isinstance(items, Iterable):
-        raise TypeError(f"map() takes an iterable, a count, lp.lines(FILE) or lp.objects(PREFIX), not {items!r}.")
+        fields: dict[str, Any] = {items.field: items.place if is_remote else _sent(items, project)}
+        if items.columns is not None:
+            fields["columns"] = list(items.columns)
+        if items.field == "parquet":
+            return {**fields, "typed": True}, "typed"
+        return fields, "object" if items.field == "objects" else "plain"
+    if isinstance(items, (str, bytes, os.PathLike)) or not (isinstance(items, Iterable) or library_of(items)):
+        sources = "lp.lines(FILE), lp.csv(FILE), lp.parquet(FILE) or lp.objects(PREFIX)"
+        raise TypeError(f"map() takes an iterable, a count, {sources}, not {items!r}.")
 
     def link(item: object) -> Tagged | None:
         if isinstance(item, (File, Folder)):
@@ -101,7 +119,15 @@ def fields_of(items: object, project: Project) -> tuple[dict[str, Any], str]:
     return {"jsonLines": project.add_file(path)}, "encoded"
 
 
-def _existing(name: str) -> Path:
-    if not Path(name).is_file():
-        raise LeptonError(f"There is no file '{name}'.")
-    return Path(name).resolve()
+def _table(field: str, source: StrPath, columns: Iterable[str] | None) -> Source:
+    names = None if columns is None else (columns,) if isinstance(columns, str) else tuple(columns)
+    return Source(field, os.fspath(source), names)
+
+
+def _sent(source: Source, project: Project) -> str:
+    path = Path(source.place)
+    if path.is_dir() and source.field in ("csv", "parquet"):
+        return project.name(path)
+    if not path.is_file():
+        raise LeptonError(f"There is no file '{source.place}'.")
+    return project.add_file(path.resolve())

@@ -1,4 +1,4 @@
-"""A job that a server has."""
+"""A job that a server has, and its maps."""
 
 from __future__ import annotations
 
@@ -6,18 +6,21 @@ import json
 import threading
 import time
 import uuid
-from collections.abc import Callable, Mapping
+from collections.abc import Callable, Iterator, Mapping
 from concurrent import futures
-from typing import Any
+from typing import Any, Generic, TypeVar
 
-from ._errors import LeptonError
+from . import _tables
+from ._errors import LeptonError, TaskFailed
 from ._goodput import Goodput, goodput_of
 from ._http import Connection, Json
-from ._map import Map
+from ._map import MapProgress, MapReader
 from ._progress import Progress, progress_of
 from ._run import Run
 from ._sweep import Sweep
 from ._watch import Watch
+
+R = TypeVar("R")
 
 
 class Job:
@@ -148,6 +151,61 @@ class Job:
             if is_whole or time.monotonic() > end:
                 return tasks
             time.sleep(1)
+
+
+class Map(Generic[R]):
+    """Iterating gives the results in the order of the items, and raises the exception of an item that has failed."""
+
+    def __init__(self, job: Job, step: str | None) -> None:
+        self.job = job
+        self.step = step
+
+    def __repr__(self) -> str:
+        return f"<Map {self.step or ''} of {self.job!r}>"
+
+    def __iter__(self) -> Iterator[R]:
+        return self.results()
+
+    @property
+    def progress(self) -> MapProgress:
+        return self._reader().progress()
+
+    def results(self, *, return_exceptions: bool = False) -> Iterator[R]:
+        """Yields the results in order. With `return_exceptions`, a failed item yields its `TaskFailed`."""
+        for _, result in self._reader().read(True, return_exceptions):
+            yield result
+
+    def as_completed(self, *, return_exceptions: bool = False) -> Iterator[tuple[int, R]]:
+        """Yields the index and the result of each item, as the workers finish them."""
+        yield from self._reader().read(False, return_exceptions)
+
+    def to_pandas(self, *, return_exceptions: bool = False) -> Any:
+        """Waits for all results, and returns a data frame with one row for each item.
+
+        The keys of a dict become columns, and any other result lies in `result`. With `return_exceptions`, a failed
+        item has its `TaskFailed` in `error`.
+        """
+        _tables.pandas()
+        results = self._reader().read(True, return_exceptions, rows_as_dicts=True)
+        return _tables.frame([{"error": row} if isinstance(row, TaskFailed) else row for _, row in results])
+
+    def retry(self) -> Map[R]:
+        """Waits for the job's end, and runs the failed and unfinished items again. The new map has all results."""
+        self.job.wait()
+        job = self.job.retry(failed=True)
+        if self.job.id in job._connection.trusted_jobs:
+            job._connection.trusted_jobs.add(job.id)
+        return Map(job, self.step)
+
+    def _reader(self) -> MapReader:
+        return MapReader(self.job._connection, self.job.id, self.step, self._unfinished)
+
+    def _unfinished(self, step: str) -> TaskFailed:
+        """The log of a worker that has failed usually holds the cause."""
+        state = self.job.wait()
+        said = f"Job {self.job.id} ended as {state} with items left: {self.job.info().get('message') or ''}"
+        failed = next((worker for worker in self.job[step] if worker.state == "Failed"), None)
+        return TaskFailed(said.rstrip(": "), state=state, log=failed.log(tail=40) if failed else "")
 
 
 def new_key(region: str) -> str:

@@ -12,8 +12,9 @@ from . import _script
 from ._errors import LeptonError
 from ._node_values import is_of_node
 from ._runtime import say
+from ._tags import Follow
 from ._unpickling import PYTHON, Unpickler
-from ._values import Follow, decode
+from ._values import decode
 
 # This folder beside the SDK's copy holds cloudpickle. Commands do not see it, and keep their own version.
 PACKAGES = "packages"

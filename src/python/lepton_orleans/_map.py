@@ -1,4 +1,4 @@
-"""The results of a map."""
+"""Reads the results of a map."""
 
 from __future__ import annotations
 
@@ -8,18 +8,15 @@ import json
 import time
 from collections.abc import Callable, Iterator
 from dataclasses import dataclass
-from typing import TYPE_CHECKING, Any, Generic, TypeVar
+from typing import Any, TypeVar
 
 from ._bar import Bar
 from ._errors import LeptonError, TaskFailed, also_as
-from ._http import Json, Response
+from ._http import Connection, Json, Response
+from ._tags import TAG
 from ._trust import require_trust
 from ._values import decode
 
-if TYPE_CHECKING:
-    from ._job import Job
-
-R = TypeVar("R")
 T = TypeVar("T")
 
 
@@ -33,54 +30,34 @@ class MapProgress:
     running: int
 
 
-class Map(Generic[R]):
-    """Iterating gives the results in the order of the items, and raises the exception of an item that has failed."""
+class MapReader:
+    """`unfinished` gives the failure of a step that has ended with items left."""
 
-    def __init__(self, job: Job, step: str | None) -> None:
-        self.job = job
-        self.step = step
+    def __init__(
+        self, connection: Connection, job: str, step: str | None, unfinished: Callable[[str], TaskFailed]
+    ) -> None:
+        self._connection, self._job, self._step, self._unfinished = connection, job, step, unfinished
+        self._route = f"/api/v1/jobs/{job}/map"
 
-    def __repr__(self) -> str:
-        return f"<Map {self.step or ''} of {self.job!r}>"
-
-    def __iter__(self) -> Iterator[R]:
-        return self.results()
-
-    @property
     def progress(self) -> MapProgress:
-        known = self.job._connection.get(self._route, step=self.step, ordered=True, **{"from": 2**31 - 1})["progress"]
+        known = self._connection.get(self._route, step=self._step, ordered=True, **{"from": 2**31 - 1})["progress"]
         return MapProgress(known.get("total"), known["succeeded"], known["failed"], known["running"])
 
-    def results(self, *, return_exceptions: bool = False) -> Iterator[R]:
-        """Yields the results in order. With `return_exceptions`, a failed item yields its `TaskFailed`."""
-        return (result for _, result in self._read(True, return_exceptions))
-
-    def as_completed(self, *, return_exceptions: bool = False) -> Iterator[tuple[int, R]]:
-        """Yields the index and the result of each item, as the workers finish them."""
-        return self._read(False, return_exceptions)
-
-    def retry(self) -> Map[R]:
-        """Waits for the job's end, and runs the failed and unfinished items again. The new map has all results."""
-        self.job.wait()
-        job = self.job.retry(failed=True)
-        if self.job.id in job._connection.trusted_jobs:
-            job._connection.trusted_jobs.add(job.id)
-        return Map(job, self.step)
-
-    @property
-    def _route(self) -> str:
-        return f"{self.job._route}/map"
-
-    def _read(self, is_ordered: bool, return_exceptions: bool) -> Iterator[tuple[int, Any]]:
-        bar, cursor, count = Bar(self.step or "map", self.job._connection._quiet), 0, 0
+    def read(self, is_ordered: bool, return_exceptions: bool, rows_as_dicts: bool = False) -> Iterator[tuple[int, Any]]:
+        bar, cursor, count = Bar(self._step or "map", self._connection._quiet), 0, 0
         try:
             while True:
                 page = self._page(is_ordered, cursor)
                 for part in page["ranges"]:
                     lines = self._lines(part)
                     bar.clear()
-                    for line in lines:
-                        yield self._outcome(json.loads(line), return_exceptions)
+                    text = b"[%b]" % b",".join(lines)
+                    is_plain = not part["failed"] and TAG.encode() not in text
+                    for line in json.loads(text):
+                        result = line.get("result")
+                        if rows_as_dicts and type(result) is dict and result.get(TAG) == "row":
+                            line["result"] = result["of"]
+                        yield (line["index"], result) if is_plain else self._outcome(line, return_exceptions)
                     count += len(lines)
                     bar.draw(page["progress"])
                 if page["ended"]:
@@ -93,8 +70,8 @@ class Map(Generic[R]):
             raise self._unfinished(page["step"])
 
     def _page(self, is_ordered: bool, cursor: int) -> Json:
-        query = {"step": self.step, "ordered": is_ordered, "from": cursor, "wait": True}
-        connection = self.job._connection
+        query = {"step": self._step, "ordered": is_ordered, "from": cursor, "wait": True}
+        connection = self._connection
         page: Json = self._patiently(lambda: connection.call("GET", self._route, json.load, query, held_seconds=2))
         return page
 
@@ -106,7 +83,7 @@ class Map(Generic[R]):
             return lines
 
         route = f"{self._route}/{part['first']}"
-        return self._patiently(lambda: self.job._connection.call("GET", route, read, {"step": self.step}))
+        return self._patiently(lambda: self._connection.call("GET", route, read, {"step": self._step}))
 
     def _patiently(self, call: Callable[[], T]) -> T:
         """The map continues while its server is away, so the reader waits too."""
@@ -118,7 +95,7 @@ class Map(Generic[R]):
                 if not error.is_transient:
                     raise
                 if not has_said:
-                    self.job._connection.say(f"still waiting for job {self.job.id}, but {error}")
+                    self._connection.say(f"still waiting for job {self._job}, but {error}")
                 has_said = True
                 time.sleep(1)
 
@@ -126,7 +103,7 @@ class Map(Generic[R]):
         if "error" not in line:
             return line["index"], decode(line["result"], allow=self._require_trust)
         details = line["details"] if isinstance(line.get("details"), dict) else {}
-        said = f"Item {line['index']} of job {self.job.id} failed: {line['error']}"
+        said = f"Item {line['index']} of job {self._job} failed: {line['error']}"
         failure = TaskFailed(said, state="Failed", traceback=str(details.get("traceback", "")))
         with contextlib.suppress(LeptonError):
             if isinstance(cause := decode(details.get("error"), allow=self._require_trust), Exception):
@@ -136,11 +113,4 @@ class Map(Generic[R]):
         raise failure
 
     def _require_trust(self) -> None:
-        require_trust(self.job._connection, self.job.id)
-
-    def _unfinished(self, step: str) -> TaskFailed:
-        """The log of a worker that has failed usually holds the cause."""
-        state = self.job.wait()
-        said = f"Job {self.job.id} ended as {state} with items left: {self.job.info().get('message') or ''}"
-        failed = next((worker for worker in self.job[step] if worker.state == "Failed"), None)
-        return TaskFailed(said.rstrip(": "), state=state, log=failed.log(tail=40) if failed else "")
+        require_trust(self._connection, self._job)

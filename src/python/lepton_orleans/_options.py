@@ -34,6 +34,7 @@ _PLACES = {
     "inputs": "inputs",
     "volumes": "volumes",
     "outputs": "outputs",
+    "outputs_to": "outputsTo",
 }
 _OTHERS = ("name", "after", "spec")
 

@@ -21,8 +21,9 @@ from ._project import Project
 from ._runtime import scratch
 from ._script import name_of
 from ._state import CallPickler, Key
+from ._tags import TAG, Blob, Link, Tagged, no_link
 from ._unpickling import PYTHON
-from ._values import TAG, Blob, Link, NotPlain, Tagged, no_link, plain
+from ._values import NotPlain, plain
 
 # A larger call is not packed a second time for other versions of Python.
 _LARGEST_PORTABLE = 8 << 20
@@ -35,11 +36,12 @@ def pack_call(
     project: Project,
     link: Link = no_link,
     variables: Iterable[str] = (),
+    copied_generator: Callable[[str], None] | None = None,
 ) -> dict[str, Any]:
     """Returns the call as JSON. Large pickles, cloudpickle and the files that it needs are added to `project`.
 
     `link` encodes the arguments that stand for results of earlier steps. `variables` names the step's own
-    environment variables and secrets.
+    environment variables and secrets. `copied_generator` hears the name of each random generator that travels.
     """
 
     def own_link(item: object) -> Tagged | None:
@@ -65,6 +67,9 @@ def pack_call(
         pickler = _pickle(function, given, project.folder, own_link, imports_script=True)
         call["importsScript"] = True
     call["pickle"] = pickler.tagged()
+    if copied_generator and pickler.generators:
+        for name in pickler.generator_names():
+            copied_generator(name)
     script = _script.path() if pickler.uses_script else None
     inside = name_in(project.folder, script) if script and project.folder else None
     if pickler.uses_script:

@@ -15,7 +15,7 @@ from typing import Any
 from . import _script, _unpickling
 from ._errors import LeptonError, NotPicklable, builtin_parts, rebuilt
 from ._names import names_of
-from ._values import Link, Tagged, no_link, tag_pickle
+from ._tags import Link, Tagged, no_link, tag_pickle
 
 try:
     import cloudpickle
@@ -32,6 +32,7 @@ class Pickler(cloudpickle.CloudPickler):  # type: ignore[misc]
     """With `imports_script`, the reader has run the script's top level, so what that defines travels by name."""
 
     replaces_classes = False
+    copies_views = False
 
     def __init__(self, link: Link = no_link, imports_script: bool = False) -> None:
         self.file = io.BytesIO()
@@ -132,10 +133,14 @@ class Pickler(cloudpickle.CloudPickler):  # type: ignore[misc]
             # Plain pickle calls the class with `args`, which most constructors of exceptions do not take.
             base, arguments, attributes = builtin_parts(item)
             return (rebuilt, (kind, base, arguments, attributes)) if kind.__new__ is base.__new__ else None
+        elif self.copies_views and _is_view(item) and item.shape == ():
+            return self._instance(item.detach().clone())
         elif str(kind.__module__).partition(".")[0] in _ARRAY_LIBRARIES and getattr(item, "shape", None) == ():
             with contextlib.suppress(Exception):
                 if type(value := item.item()) in (bool, int, float, str):
                     return _unpickling.number, (pickle.dumps(item, 5), value)
+        elif self.copies_views and _is_view(item):
+            return item.detach().clone().requires_grad_(item.requires_grad).__reduce_ex__(5)
         elif hasattr(kind, "_lepton_by_value"):
             return item._lepton_by_value()
         return None
@@ -143,7 +148,7 @@ class Pickler(cloudpickle.CloudPickler):  # type: ignore[misc]
     def refusal(self, error: Exception, values: Iterable[tuple[str, object]]) -> NotPicklable:
         """Names what has failed: a variable of the copied code, or else one of `values`."""
         whole = "The value"
-        for name, value in (*self._variables(), *values):
+        for name, value in (*self.copied_variables(), *values):
             whole = name
             try:
                 Pickler(self._link).dump(value)
@@ -153,15 +158,17 @@ class Pickler(cloudpickle.CloudPickler):  # type: ignore[misc]
         hint = "Create such an object inside the function, or save it and pass lp.File(path)."
         return NotPicklable(f"{whole} cannot be pickled: {str(error).rstrip('.')}.", hint, "NotPicklable")
 
-    def _variables(self) -> Iterator[tuple[str, object]]:
+    def copied_variables(self) -> Iterator[tuple[str, object]]:
         for item in reversed(self.copied):
             for kind, name, value in _variables(item):
                 if not any(value is one or wrapped(value) is one for one in self.copied):
                     yield f"The {kind} '{name}' of '{item.__qualname__}'", value
 
 
-def dump_value(value: object, link: Link) -> Tagged:
+def dump_value(value: object, link: Link, copies_views: bool = False) -> Tagged:
+    """With `copies_views`, the row of a tensor travels without the rest of its storage."""
     pickler = Pickler(link, _script.is_shared())
+    pickler.copies_views = copies_views
     try:
         pickler.dump(value)
     except LeptonError:
@@ -177,6 +184,13 @@ def wrapped(item: object) -> Any:
         return object.__getattribute__(item, "__dict__").get("__wrapped__") if callable(item) else None
     except (AttributeError, TypeError):
         return None
+
+
+def _is_view(item: Any) -> bool:
+    torch = sys.modules.get("torch")
+    if torch is None or type(item) is not torch.Tensor or item.layout != torch.strided or item.is_nested:
+        return False
+    return bool(item.untyped_storage().nbytes() > item.numel() * item.element_size())
 
 
 def _own_attributes(member: enum.Enum) -> dict[str, object]:

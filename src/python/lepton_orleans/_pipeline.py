@@ -12,13 +12,13 @@ from ._client import Client
 from ._errors import LeptonError
 from ._files import StrPath
 from ._http import Json
-from ._job import Job, new_key, submit
-from ._map import Map
+from ._job import Job, Map, new_key, submit
 from ._project import Project
 from ._run import Run
 from ._space import Space
 from ._sweep import GOAL_LABELS, Sweep
-from ._values import TAG, Tagged, command_text, parameter_text
+from ._tags import TAG, Tagged
+from ._values import command_text, parameter_text
 
 _LONGEST_CALL = 32_768
 # A spec takes 1 MiB. Calls beyond this many characters in a job travel in its folder.
@@ -183,8 +183,16 @@ class Pipeline(Job):
         options: Mapping[str, Any],
         settings: Json,
     ) -> Map[Any]:
+        def warn(generator: str) -> None:
+            self._connection.say(
+                f"warning: {generator} is a random generator. Each worker gets a copy, and draws the same numbers. "
+                "Create it in the function, or in the constructor of a class."
+            )
+
         earlier: dict[str, str] = {}
-        call = self._pack(function, args, kwargs, _options.fields_of(options), earlier)
+        own = _options.fields_of(options)
+        call = self._pack(function, args, kwargs, own, earlier, warn)
+        call["isPublished"] = "outputsTo" in own or "outputsTo" in self._top
         source, call["items"] = self._items(items)
         fields = {**self._program("_map_worker", call, earlier), "map": {**source, **settings, "channel": "pipes"}}
         after = [*earlier, *([self._own(items)] if isinstance(items, (Run, Map)) else [])]
@@ -210,12 +218,13 @@ class Pipeline(Job):
         kwargs: Mapping[str, object],
         own: Json,
         earlier: dict[str, str],
+        warn: Callable[[str], None] | None = None,
     ) -> Json:
         from ._packing import pack_call  # Commands need no cloudpickle.
 
         run_fields = _options.merged(self._top.get("run", {}), own.get("run", {}))
         variables = [*run_fields.get("env", ()), *run_fields.get("secrets", ())]
-        return pack_call(function, args, kwargs, self._project, lambda item: self._link(item, earlier), variables)
+        return pack_call(function, args, kwargs, self._project, lambda one: self._link(one, earlier), variables, warn)
 
     def _program(self, module: str, call: Json, earlier: Mapping[str, str]) -> Json:
         from ._packing import save

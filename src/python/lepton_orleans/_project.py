@@ -60,7 +60,7 @@ class Project:
         """Lets a file travel without reading it now, and returns its name on the node."""
         if self.folder and name_in(self.folder, path):
             return self.name(path)
-        name = f"items/{len(self.added)}"
+        name = f"items/{len(self.added)}{path.suffix if path.suffix[1:].isalnum() else ''}"
         self.add(name, path)
         return f"{SDK_FOLDER}/{name}"
 

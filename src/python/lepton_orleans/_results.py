@@ -11,7 +11,8 @@ from typing import Any
 from ._errors import LeptonError, TaskFailed
 from ._files import File, Folder
 from ._ranking import Facts, goal_of, no_best, require_goal
-from ._values import RESULT_FILE, TAG, decode, parameter_value
+from ._tags import TAG
+from ._values import RESULT_FILE, decode, parameter_value
 
 
 def read_result(outputs: Path) -> Any:

@@ -16,8 +16,9 @@ from ._files import File, Folder, Stored
 from ._http import Connection, Json
 from ._progress import Progress, progress_of
 from ._ranking import Facts
+from ._tags import TAG
 from ._trust import require_trust
-from ._values import RESULT_FILE, TAG, decode, parameter_value
+from ._values import RESULT_FILE, decode, parameter_value
 
 R = TypeVar("R")
 

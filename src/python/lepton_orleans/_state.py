@@ -18,9 +18,12 @@ from . import _script, _unpickling
 from ._files import name_in
 from ._names import names_of
 from ._pickling import Pickler, wrapped
-from ._values import Link
+from ._tags import Link
 
 Key = tuple[int, str]
+
+_GENERATORS = ("Random", "RandomState", "Generator")
+_RANDOM = ("random", "numpy.random", "torch")
 
 
 @dataclass(frozen=True)
@@ -60,6 +63,9 @@ class CallPickler(Pickler):
         self.uses_script = False
         # The modules of the project that were met, each with its file in the folder.
         self.modules: dict[types.ModuleType, str] = {}
+        # The random generators that were met, each of which becomes the same copy in every task.
+        self.generators: list[object] = []
+        self.sent: list[Variable] = []
         self._folder = folder
         self._files: dict[str, str | None] = {}
         self._met: dict[int, object] = {}
@@ -79,7 +85,13 @@ class CallPickler(Pickler):
                 variable = self._due.popleft()
                 if variable.key not in given:
                     given.add(variable.key)
+                    self.sent.append(variable)
                     yield variable
+
+    def generator_names(self) -> list[str]:
+        names = {id(value): name for name, value in self.copied_variables()}
+        names.update({id(variable.value): str(variable) for variable in self.sent})
+        return sorted({names.get(id(one), "An argument or an attribute") for one in self.generators})
 
     @staticmethod
     def can_be_made_again(value: object) -> bool:
@@ -88,6 +100,8 @@ class CallPickler(Pickler):
 
     def reducer_override(self, item: Any) -> Any:
         self._meet(item)
+        if type(item).__name__ in _GENERATORS and type(item).__module__.startswith(_RANDOM):
+            self.generators += [] if self._singleton(item) else [item]
         return super().reducer_override(item)
 
     def _meet(self, item: Any) -> None:

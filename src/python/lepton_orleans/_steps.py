@@ -17,7 +17,7 @@ if TYPE_CHECKING:
     from typing_extensions import Unpack
 
     from ._files import Folder
-    from ._map import Map
+    from ._job import Map
     from ._pipeline import Pipeline
     from ._run import Run
     from ._sweep import Sweep
@@ -53,6 +53,7 @@ class Options(TypedDict, total=False):
     inputs: Mapping[str, str]
     volumes: Sequence[str]
     outputs: str | Sequence[str]
+    outputs_to: str
     after: Run[Any] | Sweep[Any] | Map[Any] | Sequence[Run[Any] | Sweep[Any] | Map[Any]]
     spec: Mapping[str, Any]
 
@@ -147,6 +148,37 @@ class Task(Generic[P, R]):
             raise TypeError(f"{self._called}(): {error}") from None
 
 
+class _TaskMember:
+    """Gives a class, and not its instances, a member of its task."""
+
+    NAMES = ("function", "map", "options", "submit", "sweep")
+
+    def __init__(self, name: str, options: Mapping[str, Any]) -> None:
+        self._name, self._options = name, options
+
+    def __get__(self, instance: object, owner: type) -> Any:
+        if instance is not None:
+            raise AttributeError(f"'{owner.__name__}' object has no attribute '{self._name}'")
+        return getattr(Task(owner, self._options), self._name)
+
+    def __reduce__(self) -> tuple[Any, ...]:
+        return _TaskMember, (self._name, {key: value for key, value in self._options.items() if key != "after"})
+
+
+def _marked(function: Callable[..., Any], options: Mapping[str, Any]) -> object:
+    """A class that is being defined must keep its name for `super(Net, self)`. Any other class is left as it is."""
+    wrapper = Task(function, options)
+    if not isinstance(function, type) or "map" in vars(function):
+        return wrapper
+    module = sys.modules.get(function.__module__)
+    members = (inspect.getattr_static(function, name, _TaskMember(name, {})) for name in _TaskMember.NAMES)
+    if _script.find(module, function.__qualname__) is function or any(type(one) is not _TaskMember for one in members):
+        return wrapper
+    for name in _TaskMember.NAMES:
+        setattr(function, name, _TaskMember(name, options))
+    return function
+
+
 def _with_options(named: Task[P, R], options: Mapping[str, Any]) -> Task[P, R]:
     return Task(named.function, options)
 
@@ -160,8 +192,8 @@ def task(**options: Unpack[Options]) -> Callable[[Callable[P, R]], Task[P, R]]: 
 
 
 def task(function: Callable[P, R] | None = None, /, **options: Any) -> object:
-    """Decorates a function, with or without options."""
-    return Task(function, options) if function else functools.partial(Task, options=options)
+    """Decorates a function, with or without options. A decorated class stays a class, with the methods of a task."""
+    return _marked(function, options) if function else functools.partial(_marked, options=options)
 
 
 def run(command: str | Sequence[str] = (), **options: Unpack[Options]) -> Run[Folder]:

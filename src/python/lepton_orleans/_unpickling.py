@@ -12,7 +12,7 @@ from typing import Any
 
 from . import _script
 from ._errors import LeptonError
-from ._values import Follow, Tagged
+from ._tags import Follow, Tagged
 
 PYTHON = "{}.{}".format(*sys.version_info) + ("" if sys.implementation.name == "cpython" else " (not CPython)")
 

@@ -3,40 +3,22 @@
 import base64
 import json
 from collections.abc import Callable, Mapping
-from dataclasses import dataclass
 from typing import Any
 
+from . import _tables
 from ._errors import LeptonError
+from ._tags import LARGEST_INLINE, TAG, Follow, Link, Tagged, no_link
 
 # A function's task writes its result, or its traceback, into this output.
 RESULT_FILE = "lepton-result.json"
-# A map with this key stands for a value that JSON has no form for.
-TAG = "$lepton"
 
-_LARGEST_INLINE_PICKLE = 12_000
 _LONGEST_PARAMETER = 1024
 # Python refuses to write a whole number of more than 4,300 digits as text.
 _MOST_BITS = 14_000
 
-Tagged = dict[str, Any]
-# A link stands for a file, a run or a `Blob`. `Link` returns None for all else, and `Follow` gives what it stands for.
-Link = Callable[[object], Tagged | None]
-Follow = Callable[[Tagged], Any]
-
-
-@dataclass(frozen=True)
-class Blob:
-    """A large pickle. A `Link` may save it, and return the link of that file."""
-
-    data: bytes
-
 
 class NotPlain(Exception):
     """JSON would change the value."""
-
-
-def no_link(_: object) -> None:
-    return None
 
 
 def _no_follow(link: Tagged) -> Any:
@@ -70,6 +52,8 @@ def decode(value: Any, follow: Follow = _no_follow, allow: Callable[[], None] | 
                 return base64.b64decode(item["of"])
             case "dict":
                 return dict(read(item["of"]))
+            case "row":
+                return _tables.series(read(item["of"]), read(item["name"]))
             case "pickle":
                 if allow:
                     allow()
@@ -93,7 +77,7 @@ def plain(value: object, link: Link = no_link) -> Any:
             return [write(part) for part in item]
         if kind is tuple:
             return {TAG: "tuple", "of": [write(part) for part in item]}
-        if kind is bytes and len(item) <= _LARGEST_INLINE_PICKLE:
+        if kind is bytes and len(item) <= LARGEST_INLINE:
             return {TAG: "bytes", "of": base64.b64encode(item).decode()}
         if kind is dict:
             if all(type(key) is str and key != TAG for key in item):
@@ -107,12 +91,6 @@ def plain(value: object, link: Link = no_link) -> Any:
         return write(value)
     except RecursionError:
         raise NotPlain from None
-
-
-def tag_pickle(data: bytes, python: str | None, link: Link) -> Tagged:
-    """`python` is the version that the code in the pickle needs, if it holds any."""
-    saved = link(Blob(data)) if len(data) > _LARGEST_INLINE_PICKLE else None
-    return {TAG: "pickle", "of": saved or base64.b64encode(data).decode(), **({"python": python} if python else {})}
 
 
 def parameter_text(value: object) -> str:

@@ -18,7 +18,10 @@ from ._loading import load_call
 from ._results import read_result, read_results
 from ._runtime import output_dir, say
 from ._sigterm import unwinding_at_sigterm
-from ._values import RESULT_FILE, TAG, Blob, Follow, Tagged, decode, encode, parameter_value
+from ._tables import library_of
+from ._tags import TAG, Blob, Follow, Tagged
+from ._threads import bound_wait
+from ._values import RESULT_FILE, decode, encode, parameter_value
 
 _LARGEST_PARAMETERS = 65_536
 
@@ -151,7 +154,7 @@ def read_call(text: str) -> Any:
 
 def _keep_items(value: Any, outputs: _Outputs) -> Any:
     """Writes the items for a later map. Returns the value, or the items of an iterator as a list."""
-    if isinstance(value, (str, bytes)) or not isinstance(value, Iterable):
+    if isinstance(value, (str, bytes)) or not (isinstance(value, Iterable) or library_of(value)):
         raise LeptonError(f"A later step maps over this result, and a {type(value).__name__} has no items.")
     value = list(value) if isinstance(value, Iterator) else value
     with (outputs.folder / ITEMS_FILE).open("w", encoding="ascii") as file:
@@ -180,4 +183,4 @@ def main(text: str, *pairs: str) -> int:
 
 
 if __name__ == "__main__":
-    sys.exit(main(*sys.argv[1:]))
+    sys.exit(bound_wait(main(*sys.argv[1:])))
