@@ -9,7 +9,6 @@ internal sealed partial class FailureStreak(int attempt)
     private const int FewRestarts = 8;
 
     private int _length;
-    private bool _hasSucceeded;
 
     /// <summary>The failures that count once the process has answered another item, or has none left.</summary>
     public List<MapAnswer> Held { get; } = [];
@@ -17,7 +16,10 @@ internal sealed partial class FailureStreak(int attempt)
     /// <summary>The first request that has failed since failures last counted.</summary>
     public ItemRequest? First { get; set; }
 
-    public bool IsLong => _length >= (_hasSucceeded ? Math.Min(3 * attempt, 100) : 100L * attempt * attempt);
+    /// <summary>How many requests the process has answered with results.</summary>
+    public long Successes { get; private set; }
+
+    public bool IsLong => _length >= (Successes > 0 ? Math.Min(3 * attempt, 100) : 100L * attempt * attempt);
 
     /// <summary>An item that was suspected and fails again has probably broken this process too.</summary>
     public bool DistrustsSuspects => attempt <= FewRestarts;
@@ -32,7 +34,7 @@ internal sealed partial class FailureStreak(int attempt)
         Held.Add(answer);
     }
 
-    public void Succeed() => (_length, _hasSucceeded) = (0, true);
+    public void Succeed() => (_length, Successes) = (0, Successes + 1);
 
     [GeneratedRegex(
         "device-side assert|illegal (memory access|instruction) was encountered|unspecified launch failure"

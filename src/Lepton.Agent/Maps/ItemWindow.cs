@@ -6,7 +6,11 @@ namespace Lepton.Agent.Maps;
 /// <summary>Consecutive items that a program gets in one line.</summary>
 /// <param name="IsAlone">No other request is open beside it, so the program's death is its fault.</param>
 /// <param name="Failures">How often it was answered with an error.</param>
-internal sealed record ItemRequest(int First, int Count, bool IsAlone, int Failures = 0);
+internal sealed record ItemRequest(int First, int Count, bool IsAlone, int Failures = 0)
+{
+    /// <summary>The successes of the process at its first failure.</summary>
+    public long? SuccessesBefore { get; init; }
+}
 
 /// <summary>Answered items, with their lines, that the job has not accepted yet.</summary>
 internal sealed class AnsweredItems(int first)
@@ -114,7 +118,7 @@ internal sealed class ItemWindow(MapSpec map, int attempt, TimeProvider clock)
 
         Fail(request, answer, answer.Error);
         var hasMore = AwaitsAnswer || _again.Count + _retries.Count > 0 || Unanswered > 0;
-        if (Broken is not null || hasMore) return;
+        if (Broken is not null || hasMore || _streak.Held is []) return;
         var suspect = _streak.First is { IsAlone: false } first ? first : null;
         if (_streak.IsLong) Broken = new($"consecutive items have failed: {FirstLine(answer.Error)}", suspect);
         if (Broken is null) CountFailures();
@@ -160,20 +164,24 @@ internal sealed class ItemWindow(MapSpec map, int attempt, TimeProvider clock)
             return;
         }
 
-        _streak.First ??= request;
+        // Retries come in a row. If another item has succeeded since the first failure, that was the item's own.
+        var isOwn = request.SuccessesBefore < _streak.Successes;
+        if (!isOwn) _streak.First ??= request;
         if (request.Count > 1)
         {
             for (var i = 0; i < request.Count; i++) _again.Enqueue(new(request.First + i, 1, IsAlone: false));
         }
         else if (isLast)
         {
-            _streak.Fail(answer);
+            if (isOwn) LeaseOf(answer.Index).Add(answer);
+            else _streak.Fail(answer);
         }
         else
         {
             var pause = Math.Min(FirstRetrySeconds * Math.Pow(2, request.Failures), RetrySecondsAtMost);
             var at = clock.GetElapsedTime(_began) + TimeSpan.FromSeconds(pause);
-            _retries.Enqueue(request with { Failures = request.Failures + 1 }, at);
+            var before = request.SuccessesBefore ?? _streak.Successes;
+            _retries.Enqueue(request with { Failures = request.Failures + 1, SuccessesBefore = before }, at);
         }
     }
 

@@ -18,7 +18,12 @@ internal static class MapCommand
         var (map, worker) = (new MapOptions(), new RunOptions());
         var (unordered, set, detach, key) = (Unordered(), Arguments.Set(), RunCommand.Detach(), RunCommand.Key());
         var dryRun = new Option<bool>("--dry-run") { Description = "Submit nothing; show where it would run." };
-        foreach (var option in map.All.Append(unordered)) command.Options.Add(option);
+        var outputsTo = new Option<string?>("--outputs-to")
+        {
+            Description = "Also publish the results below this prefix of a store.",
+            HelpName = "PREFIX",
+        };
+        foreach (var option in map.All.Append(outputsTo).Append(unordered)) command.Options.Add(option);
         worker.AddOfWorkerTo(command);
         foreach (var option in (ReadOnlySpan<Option>)[set, detach, key, dryRun]) command.Options.Add(option);
         command.Subcommands.Add(Results(runner));
@@ -40,7 +45,13 @@ internal static class MapCommand
                 using var items = upload;
                 if (items is null && context.Terminal.HasInput(false)) context.Print.Warn(InputUnread);
                 asked = asked with { Map = field, Items = items };
-                var (json, _) = await RunCommand.Spec(context, asked, parsed.GetValue(set) ?? [], isToSubmit: !isDry);
+                var sets = parsed.GetValue(set) ?? [];
+                if (parsed.GetValue(outputsTo) is { } prefix)
+                {
+                    sets = [$"tasks.0.outputsTo='{prefix.Replace("'", "''", StringComparison.Ordinal)}'", .. sets];
+                }
+
+                var (json, _) = await RunCommand.Spec(context, asked, sets, isToSubmit: !isDry);
                 if (isDry)
                 {
                     return await SubmitCommand.DryRun(context, items?.LeftOutOf(json) ?? json, RunSpec.InOptions);

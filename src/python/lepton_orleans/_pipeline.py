@@ -192,7 +192,7 @@ class Pipeline(Job):
         earlier: dict[str, str] = {}
         own = _options.fields_of(options)
         call = self._pack(function, args, kwargs, own, earlier, warn)
-        call["isPublished"] = "outputsTo" in own or "outputsTo" in self._top
+        call["isPublished"] = "outputsTo" in own
         source, call["items"] = self._items(items)
         fields = {**self._program("_map_worker", call, earlier), "map": {**source, **settings, "channel": "pipes"}}
         after = [*earlier, *([self._own(items)] if isinstance(items, (Run, Map)) else [])]

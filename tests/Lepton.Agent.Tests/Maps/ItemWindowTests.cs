@@ -78,6 +78,21 @@ public sealed class ItemWindowTests
     }
 
     [Fact]
+    public void The_retries_of_scattered_failures_are_no_streak()
+    {
+        var window = Holding(new(MapItems.Count) { Retries = 1 }, new ItemRange(0, 20));
+        foreach (var (index, _, _, _) in Sent(window))
+        {
+            window.Take(index % 2 == 0 ? new(index, null, "no") : new(index, [[(byte)'0']]));
+        }
+
+        _time.Advance(TimeSpan.FromSeconds(1));
+        foreach (var retry in Sent(window)) window.Take(new(retry.First, null, "no"));
+
+        Assert.Equal((null, 10), (window.Broken, window.TakeAnswered(withParts: false)[0].Failed.Count));
+    }
+
+    [Fact]
     public void A_suspect_that_fails_again_keeps_its_error_and_ends_the_process()
     {
         var window = Holding(new(MapItems.Count), new ItemRange(0, 2, IsSuspect: true));

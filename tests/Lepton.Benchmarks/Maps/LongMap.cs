@@ -22,8 +22,8 @@ internal sealed class LongMap(OneRegion region, List<BareAgent> agents, HttpClie
 
     private int _leasesLost, _itemsLost;
 
-    private long Files => Directory.EnumerateFiles(region.PathOf("data/artifacts"), "*", SearchOption.AllDirectories)
-        .Count(path => Path.GetFileName(path).All(char.IsAsciiHexDigit));
+    private long Files => Directory.EnumerateFiles(region.PathOf("data"), "*", SearchOption.AllDirectories)
+        .Count(path => Path.GetFileName(path) is { Length: > 60 } name && name.All(char.IsAsciiHexDigit));
 
     public static async Task<bool> Run(int leases, CancellationToken cancel)
     {

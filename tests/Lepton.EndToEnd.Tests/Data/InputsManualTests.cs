@@ -97,16 +97,15 @@ public sealed class InputsManualTests : IAsyncDisposable
             await bucket.Put($"records/{part}.csv", $"id\n0{part}\n");
         }
 
+        const string To = """run: [sed, -u, 's/"item":/"result":/'], outputsTo: 's3://corpus/results/${task}/' """;
         await bucket.Put("rows/_SUCCESS", "done");
         await bucket.Put("results/rows/results-00001.jsonl", "of an earlier map");
         await Run(Spec("Job", $$"""
-            run: [sed, -u, 's/"item":/"result":/']
-            outputsTo: s3://corpus/results/${task}/
             placement: {regions: [{{West}}]}
             tasks:
-              - {name: rows, map: {parquet: s3://corpus/rows/, columns: [Id], workers: 2} }
-              - {name: one, map: {parquet: s3://corpus/rows/1.parquet, columns: [Id], workers: 1} }
-              - {name: records, map: {csv: s3://corpus/records/, workers: 1} }
+              - {name: rows, map: {parquet: s3://corpus/rows/, columns: [Id], workers: 2}, {{To}} }
+              - {name: one, map: {parquet: s3://corpus/rows/1.parquet, columns: [Id], workers: 1}, {{To}} }
+              - {name: records, map: {csv: s3://corpus/records/, workers: 1}, {{To}} }
             """));
 
         Assert.Equal(Enumerable.Range(0, 30_000).Select(i => Line(i, $"\"Id\":{i}")), await Lines("rows"));

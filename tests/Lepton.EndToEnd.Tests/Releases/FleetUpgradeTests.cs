@@ -46,6 +46,8 @@ public sealed class FleetUpgradeTests : IAsyncDisposable
         var (running, ended) = (await BeginJobs("mixed"), await BeginJobs("short"));
         await EndJobs(ended, "short");
         await ReadEverything(running, ended);
+        await RequireResults(await BeginMap("region", "short"));
+        var halfDone = await BeginMap("buddy", "all");
         var refusal = await Assert.ThrowsAsync<LeptonException>(
             () => fleet.At(East).ApplyServiceAsync(Service + NewField));
         Assert.Contains("service:paths", refusal.Message, StringComparison.Ordinal);
@@ -68,10 +70,40 @@ public sealed class FleetUpgradeTests : IAsyncDisposable
 
         Assert.Equal(replicas, await Replicas());
         await EndJobs(_jobs, "all");
+        await RequireResults(halfDone);
         var starts = await File.ReadAllLinesAsync(fleet.Folder.PathOf("starts"));
         Assert.Equal(_jobs.Select(job => $"{job}/0").Order(), starts.Order());
         Assert.Empty(_failedCommands);
     }
+
+    /// <summary>The second half of its items waits for the end of the jobs of that name.</summary>
+    private async Task<string> BeginMap(string durability, string name)
+    {
+        var spec = $$"""
+            apiVersion: lepton.dev/v1
+            kind: Job
+            name: map
+            durability: {{durability}}
+            tasks:
+              - name: each
+                map: {count: 40, workers: 1}
+                resources: {cpus: 0.1, memory: 64MiB}
+                placement: {regions: [{{East}}]}
+                run:
+                  script: |
+                    while IFS=':,' read -r _ index _; do
+                      until [ $index -lt 20 ] || [ -e '{{_fleet.Folder.PathOf($"end-{name}")}}' ]; do sleep 1; done
+                      echo "{\"index\": $index, \"result\": $index}"
+                    done
+            """;
+        var job = (await _fleet.Ask(East, c => c.SubmitAsync(spec, new SubmitOptions($"{East}/map-{name}")))).Job;
+        await _fleet.Eventually("results", East, async c => (await c.GetJobAsync(job)).Groups[0].Map!.Succeeded >= 20);
+        return job;
+    }
+
+    private async Task RequireResults(string map) => Assert.Equal(
+        Enumerable.Range(0, 40),
+        (await _fleet.Ask(West, c => Answers.MapWorkerTests.Results(c, map))).Select(line => (int)line["result"]!));
 
     /// <summary>Each region gets a job for each node, submitted at the other region.</summary>
     private Task<string[]> BeginJobs(string name) =>

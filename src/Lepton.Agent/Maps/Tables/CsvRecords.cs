@@ -38,7 +38,8 @@ internal sealed class CsvRecords : IDisposable
         {
             if (fields.Length < names.Length || fields.AsSpan(names.Length).ContainsAnyExcept(""))
             {
-                throw csv.Wrong($"has {fields.Length} fields, and the header has {names.Length}");
+                const string Hint = "The first record must name all columns";
+                throw csv.Wrong($"has {fields.Length} fields, and the header has {names.Length}. {Hint}");
             }
 
             csv._record.ResetWrittenCount();

@@ -91,7 +91,7 @@ export function JobPage({ id }: { id: string }) {
       <Vitals goodput={goodput} transfer={progress?.checkpointTransfer} now={now}>
         <MapProgress job={job} />
         {progress && <Progress of={progress} now={now} />}
-        {(!isOneRun || progress?.step === undefined) && <Groups job={job} />}
+        {(!isOneRun || progress?.step === undefined || progress.unit) && <Groups job={job} />}
         {job.groups.map(
           ({ name, elastic }) =>
             elastic?.size !== undefined && (

@@ -30,7 +30,7 @@ export function Progress({ of, now }: { of: WorkProgress; now: number }) {
   return (
     <Facts
       of={{
-        [of.unit === "item" ? "Items" : "Steps"]: of.step !== undefined && <Steps of={of} />,
+        Steps: of.step !== undefined && !of.unit && <Steps of={of} />,
         Rate: rate(of),
         "Last step": isOld && `${since(of.lastStepAt!, now)} ago`,
         "Estimated end": of.estimatedEnd && `${clock(of.estimatedEnd)}, in ${timeLeft(of, now)}`,
