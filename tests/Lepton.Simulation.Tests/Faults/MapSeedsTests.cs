@@ -69,7 +69,8 @@ public sealed class MapSeedsTests
             if (job.Maps.Any(map => map.Fatal > 0)) yield return "fatal item";
             if (job.Phase != JobPhase.Succeeded) continue;
             var regions = world.Rows(job.Job.Owner, RangeRow.PrefixOf(job.Job))
-                .Select(record => ((RangeRow)record.Value.Row).Results.File.Region).ToHashSet();
+                .Select(record => record.Value.Row).OfType<RangeRow>().Select(row => row.Results.File.Region)
+                .ToHashSet();
             if (regions.Any(region => region != job.Job.Owner)) yield return "guest";
             if (job.Spec.Groups.Any(step => step.Template.ReadsMaps is not null)) yield return "later step";
             if (!job.Job.IsBuddy()) yield return "plain";

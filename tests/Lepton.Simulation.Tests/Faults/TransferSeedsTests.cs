@@ -12,10 +12,15 @@ public sealed class TransferSeedsTests
     [InlineData(typeof(ReleasesAtUpload), Rules.NoOverCommit)]
     public void A_planted_bug_is_found(Type bug, string rule)
     {
-        var options = new SimulationOptions { WithAll = true, Plant = () => (Sabotage)Activator.CreateInstance(bug)! };
+        // Long attempts of buddy jobs save several times, and are moved often.
+        var rates = FaultRates.None with { MoveEvery = TimeSpan.FromSeconds(0.5), LongAttempts = 1 };
+        var options = new SimulationOptions { WithTransfers = true, WithBuddies = true, Rates = rates };
+        var planted = options with { Plant = () => (Sabotage)Activator.CreateInstance(bug)! };
 
-        var found = Enumerable.Range(1, 40).SelectMany(seed => new Simulator(seed, options).Run().Violations);
+        var found = Enumerable.Range(1, 40).FirstOrDefault(
+            seed => new Simulator(seed, planted).Run().Violations.Any(violation => violation.Rule == rule));
 
-        Assert.Contains(found, violation => violation.Rule == rule);
+        Assert.True(found > 0, $"No seed found what breaks '{rule}'.");
+        Assert.Empty(new Simulator(found, options).Run().Violations);
     }
 }

@@ -17,8 +17,14 @@ internal sealed class ResumesFromPrefetch : Sabotage
     internal override Reply Answering(Address by, Message sent, Reply reply)
     {
         if (sent is Prefetch { Restore: { Set: { } set } restore }) _prefetched.TryAdd(restore.Task, set);
-        return reply is LeaseReply lease ? lease with { Assign = [.. lease.Assign.Select(Outdated)] } : reply;
+        return reply;
     }
+
+    internal override Release Leaving(Address from, Release release) =>
+        release with { Replies = [.. release.Replies.Select(one => (one.Call, Outdated(one.Reply)))] };
+
+    private Reply Outdated(Reply reply) =>
+        reply is LeaseReply lease ? lease with { Assign = [.. lease.Assign.Select(Outdated)] } : reply;
 
     private Assignment Outdated(Assignment one) => _prefetched.TryGetValue(one.Attempt.Task, out var set)
         ? one with { Run = one.Run with { RestoreFrom = set } }
