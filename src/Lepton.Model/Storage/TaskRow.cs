@@ -64,16 +64,16 @@ public sealed record AttemptRecord(
     [Id(242)] internal DateTimeOffset? StartedAt { get; init; }
 
     /// <summary>Is equal for the attempts of one start of a gang; 0 for other attempts.</summary>
-    [Id(810)] internal long GangStart { get; init; }
+    [Id(481)] internal long GangStart { get; init; }
 
     /// <summary><see cref="RestoredFrom"/> is the set of another member of its elastic gang.</summary>
-    [Id(811)] internal bool HasForeignSet { get; init; }
+    [Id(482)] internal bool HasForeignSet { get; init; }
 
     /// <summary>See <see cref="RunSpec.IsSetupOnly"/>.</summary>
-    [Id(812)] internal bool IsSetupOnly { get; init; }
+    [Id(483)] internal bool IsSetupOnly { get; init; }
 
     /// <summary>See <see cref="RunSpec.RestoreNote"/>. Only the first member of a gang stores it.</summary>
-    [Id(813)] internal string? RestoreNote { get; init; }
+    [Id(484)] internal string? RestoreNote { get; init; }
 
     /// <summary>See <see cref="StepProgress.StartedOver"/>.</summary>
     internal bool StartedOver => Timing is { StartedOver: true } || End?.Progress is { StartedOver: true };

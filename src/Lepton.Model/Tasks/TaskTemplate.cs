@@ -312,7 +312,7 @@ public sealed record RunSpec(
     [Id(810), JsonInclude] internal ImmutableArray<string?>? GangSets { get; init; }
 
     /// <summary>What is known of the checkpoint from which a guest resumes.</summary>
-    [Id(820)] internal CheckpointProfile? Checkpoint { get; init; }
+    [Id(811)] internal CheckpointProfile? Checkpoint { get; init; }
 
     /// <summary>Whether it is given a checkpoint, if only that of other members.</summary>
     internal bool Resumes => RestoreFrom is not null || GangSets is not null;

@@ -111,6 +111,7 @@ public sealed class DescriptionTests(SignedInFleet fleet) : IClassFixture<Signed
         await api.Call("PutArtifact", Admin, body: Bytes(s_output));
         await api.Call("AddArtifact", Machine, body: Bytes("unnamed"u8.ToArray()));
         await api.Call("BeginUpload", Machine, body: JsonBody("""{"sizeBytes": 2000000, "name": "model"}"""));
+        await api.Call("UploadRange", Machine, "?size=20000000", Bytes([]));
         await api.Call("FindTeamArtifacts", Machine, body: JsonBody($"[\"{s_hash}\"]"));
         await api.Call("AppendAttemptLog", Machine, "?offset=0", Bytes("hello\n"u8.ToArray()));
         await api.Call("AppendAttemptSeries", Machine, "?offset=0", Bytes("1000\t1\t0.5\tloss\n"u8.ToArray()));
