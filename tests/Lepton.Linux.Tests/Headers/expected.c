@@ -6,6 +6,7 @@
 #include <fcntl.h>
 #include <limits.h>
 #include <linux/bpf.h>
+#include <linux/fs.h>
 #include <malloc.h>
 #include <poll.h>
 #include <signal.h>
@@ -162,6 +163,7 @@ SAME(FileCalls_HarmlessSignal, SIGURG)
 SAME(FileCalls_KindInEntry, offsetof(struct dirent, d_type))
 SAME(FileCalls_NameInEntry, offsetof(struct dirent, d_name))
 HOLDS(FileCalls_StateBytes, struct statx)
+SAME(FileCalls_LinksAt, offsetof(struct statx, stx_nlink))
 SAME(FileCalls_OwnerAt, offsetof(struct statx, stx_uid))
 SAME(FileCalls_ModeAt, offsetof(struct statx, stx_mode))
 SAME(FileCalls_InodeAt, offsetof(struct statx, stx_ino))
@@ -213,6 +215,7 @@ OWN(LogPipe_ChunkBytes, LogPipe_LastChunks)
 
 OWN(ManagedDisk_MostLinks, ManagedDisk_ModeOnWindows)
 
+SAME(Native_FiClone, FICLONE)
 SAME(Native_SigTerm, SIGTERM)
 SAME(Native_SigKill, SIGKILL)
 SAME(Native_SigCont, SIGCONT)

@@ -80,7 +80,8 @@ internal sealed class ParquetItems : IMapItems
 
     /// <summary>Parquet.Net fails on a damaged file with exceptions of any type.</summary>
     public static bool IsOfContent(Exception failure) =>
-        failure is not (OperationCanceledException or StoreUnavailableException or IOException { HResult: > 0 });
+        failure is not (OperationCanceledException or StoreUnavailableException)
+        && !DiskTrouble.IsFull(failure) && !DiskTrouble.IsBroken(failure);
 
     private static InvalidDataException Unreadable(TableFile file, Exception cause)
     {
