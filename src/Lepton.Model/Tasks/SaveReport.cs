@@ -23,7 +23,11 @@ internal sealed record SaveReport([property: Id(0)] SetEnd? Change, [property: I
 /// <param name="WasChanged">The next save began then. Otherwise the attempt ended, or was last heard of.</param>
 [GenerateSerializer, Immutable, Alias("SetEnd")]
 internal sealed record SetEnd(
-    [property: Id(0)] string? Reference, [property: Id(1)] DateTimeOffset At, [property: Id(2)] bool WasChanged);
+    [property: Id(0)] string? Reference, [property: Id(1)] DateTimeOffset At, [property: Id(2)] bool WasChanged)
+{
+    /// <summary>The program had exited with 0 by itself when its gang was restarted.</summary>
+    [Id(3)] public bool HasCompleted { get; init; }
+}
 
 /// <summary>When a gang member began a save without a manifest. The members' sets are matched by this.</summary>
 /// <param name="Interval">The time since the save before began, or else since the start of the attempt.</param>

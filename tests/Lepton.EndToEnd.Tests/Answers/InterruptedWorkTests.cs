@@ -44,19 +44,22 @@ public sealed class InterruptedWorkTests(SharedFleet shared)
     public async Task A_gang_moves_whole_and_with_all_files_although_a_member_has_exited_with_0()
     {
         using var desk = new Desk(await shared.Ready());
-        var job = await desk.Submit("Gang", """
+        var job = await desk.Submit("Gang", $$"""
             gang: 2
             checkpoint: {folder: out, every: 1s}
             placement: {regions: [eu-west, ap-south], ordered: true}
             run:
               script: |
                 [ -z "$RESTORE_FROM" ] || { echo "found:" $(ls out) "of $WORLD_SIZE"; echo 2 >out/final; exit; }
+                [ $RANK = 1 ] || until [ -e '{{desk.In("exited")}}' ]; do sleep 0.1; done
                 echo 1 >out/shard-$RANK
                 [ $RANK = 1 ] || exec sleep 600
             """);
-        await desk.Fleet.Eventually("a checkpoint and an exit", async client =>
-            (await client.GetTaskAsync($"{job}/0")).Attempts is [.., { Checkpoint: not null }]
-            && await client.GetTaskAsync($"{job}/1") is { State: "Stopping", Attempts: [.., { End: "Completed" }] });
+        await desk.Fleet.Eventually("an exit", async client =>
+            await client.GetTaskAsync($"{job}/1") is { State: "Stopping", Attempts: [.., { End: "Completed" }] });
+        await File.WriteAllTextAsync(desk.In("exited"), "");
+        await desk.Fleet.Eventually("a later checkpoint", async client =>
+            (await client.GetTaskAsync($"{job}/0")).Attempts is [.., { Checkpoint: not null }]);
 
         var from = (await desk.Fleet.Client().GetTaskAsync($"{job}/0")).Region!;
         await desk.Says("move", job, from == "eu-west" ? "ap-south" : "eu-west");

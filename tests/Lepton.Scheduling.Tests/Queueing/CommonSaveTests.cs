@@ -90,9 +90,8 @@ public sealed class CommonSaveTests
             (change, last) = (null, word);
         }
 
-        change ??= new(last, At(words[^1]), history[^1] == '!');
-        var cause = history[^1] == '.' ? AttemptEndCause.Completed : AttemptEndCause.Preempted;
-        return attempt with { End = Some.End(cause) with { LastSet = change } };
+        change ??= new(last, At(words[^1]), history[^1] == '!') { HasCompleted = history[^1] == '.' };
+        return attempt with { End = Some.End(AttemptEndCause.Preempted) with { LastSet = change } };
     }
 
     private static MemberSets Sets(params AttemptRecord[] attempts)
