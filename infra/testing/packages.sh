@@ -13,7 +13,7 @@ needed=(
   ip:iproute2 nft:nftables wirefilter:vde-wirefilter ping:iputils-ping
   containerd:containerd /usr/lib/cni/bridge:containernetworking-plugins dnsmasq:dnsmasq-base iptables:iptables
   slurmctld:slurmctld slurmd:slurmd sbatch:slurm-client munged:munge
-  openssl:openssl curl:curl jq:jq "gcc:gcc libc6-dev"
+  haproxy:haproxy openssl:openssl curl:curl jq:jq "gcc:gcc libc6-dev"
   "aarch64-linux-gnu-gcc:gcc-aarch64-linux-gnu libc6-dev-arm64-cross"
 )
 

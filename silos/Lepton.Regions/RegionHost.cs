@@ -150,6 +150,10 @@ public sealed class RegionHost : IAsyncDisposable
            select (report.State == Model.StoreReport.Unusable, report.Message),
     ];
 
+    /// <summary>Fails the readiness probe, and lets the open calls of services end. Returns how many did not.</summary>
+    public Task<int> DrainCalls() =>
+        Services.GetService<Door.CallDrain>()?.Run(Configuration.Times.CallDrain) ?? Task.FromResult(0);
+
     /// <summary>
     /// Lets running work outlast the stop that follows, for <c>times.outageLease</c>. Returns what an operator should
     /// know of that.

@@ -188,6 +188,11 @@ public sealed class SiloCommand(TextWriter output, TextWriter error, Cancellatio
 
         if (stop.IsCancellationRequested)
         {
+            if (await region.DrainCalls() is > 0 and var aborted)
+            {
+                await error.WriteLineAsync($"note: times.callDrain is over. Calls that were aborted: {aborted}.");
+            }
+
             var notice = configuration.IsSeatOnly ? "" : $" {await region.AnnounceOutage()}";
             await error.WriteLineAsync($"Lepton.Silo {configuration.Region}: stopping.{notice}");
             return SiloExit.Stopped;

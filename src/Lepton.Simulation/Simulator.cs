@@ -75,6 +75,9 @@ internal sealed class Simulator
         if (services is not null)
         {
             Settle(services, services.Calm);
+            var overflow = new ServiceOverflow(_world, services);
+            if (Clean) overflow.Begin();
+            AwaitServices(overflow.Shortage, ServiceOverflow.Bound, Rules.ServicesOverflow);
             Settle(services, services.RemoveAll);
         }
 
@@ -279,13 +282,18 @@ internal sealed class Simulator
     {
         change();
         // A pause after failed replicas lasts up to five minutes.
-        var bound = _world.Queue.Now + (_options.QuietBound + TimeSpan.FromMinutes(5)).Ticks;
-        var settling = new ServiceSettling(_world, services);
-        while (Clean && settling.Unsettled() is { } why)
+        var longest = _options.QuietBound + TimeSpan.FromMinutes(5);
+        AwaitServices(new ServiceSettling(_world, services).Unsettled, longest, Rules.ServicesSettle);
+    }
+
+    private void AwaitServices(Func<string?> whyNot, TimeSpan longest, string rule)
+    {
+        var bound = _world.Queue.Now + longest.Ticks;
+        while (Clean && whyNot() is { } why)
         {
             if (_world.Queue.Now >= bound)
             {
-                _world.Violate(Rules.ServicesSettle, $"Long after the last fault, {why}.", "chat");
+                _world.Violate(rule, $"Long after the last fault, {why}.", "chat");
             }
 
             if (_world.Buddies is not null) _world.Faults.Regions.EndEvacuations();

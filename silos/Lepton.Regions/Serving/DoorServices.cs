@@ -38,6 +38,8 @@ internal static class DoorServices
             services.AddSingleton(provider => ActivatorUtilities.CreateInstance<DoorKeys>(provider, region));
         }
 
+        services.AddSingleton<CallDrain>();
+        services.AddSingleton<Api.Guarding.TakesCalls>(provider => provider.GetRequiredService<CallDrain>().Probe);
         services.AddSingleton<ServiceBook>();
         services.AddHostedService(provider => provider.GetRequiredService<ServiceBook>());
         services.AddSingleton<CallCharges>();
@@ -77,7 +79,10 @@ internal static class DoorServices
                 services.GetRequiredService<IHttpForwarder>(),
                 services.GetRequiredService<IDoorRegion>(),
                 services.GetService<DoorKeys>(),
-                services.GetRequiredService<TimeProvider>());
+                services.GetRequiredService<TimeProvider>())
+            {
+                Drain = services.GetRequiredService<CallDrain>(),
+            };
             var charges = services.GetRequiredService<CallCharges>();
             app.Use(new ServiceDoor(book, new ServiceMeters(meter, book), charges, tools).Invoke);
             next(app);

@@ -20,8 +20,13 @@ internal static class TunnelEndpoint
 {
     public static void AddTunnels(this IServiceCollection services, RegionConfiguration configuration)
     {
+        // A tunnel ends when its node counts as lost, but a very short lease does not end calls.
+        var seconds = (configuration.Times.NodeLease + configuration.Times.LeaseMargin).TotalSeconds;
         services.AddSingleton(provider => new NodeTunnels(
-            OtherSilos.IdOf(provider.GetRequiredService<ILocalSiloDetails>().SiloAddress)));
+            OtherSilos.IdOf(provider.GetRequiredService<ILocalSiloDetails>().SiloAddress))
+        {
+            Silence = TimeSpan.FromSeconds(Math.Clamp(seconds, 20, 45)),
+        });
         services.AddHttpForwarder();
         services.AddSingleton<SessionRelay>();
         services.AddSingleton<SessionRouter>();

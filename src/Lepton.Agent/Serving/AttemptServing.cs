@@ -57,6 +57,13 @@ internal sealed class AttemptServing(
     {
         if (_replica?.Close() is not { } empty) return null;
         BackgroundTask.Observe(_over.CancelAsync());
+
+        // A reclaim stops all members of a gang, and the first needs the others for its open requests.
+        if (cause == AttemptEndCause.Preempted && assignment.Run is { IndexInGroup: > 0, Template.Preemptible: true })
+        {
+            empty = Task.Delay(assignment.Run.Template.Grace, clock);
+        }
+
         var isWell = cause is AttemptEndCause.Cancelled or AttemptEndCause.Preempted or AttemptEndCause.Superseded;
         return isWell ? empty.WaitAsync(spec.Drain, clock) : Task.CompletedTask;
     }

@@ -1,4 +1,5 @@
 using System.Diagnostics;
+using Lepton.Api.Guarding;
 using Lepton.Client;
 using Lepton.Client.Wire;
 using Microsoft.AspNetCore.Builder;
@@ -46,6 +47,7 @@ internal static class HealthEndpoints
     private static async Task<IResult> Ready(HttpContext http, CancellationToken cancel)
     {
         var lepton = http.RequestServices.GetService<ICallers>()?.Server ?? http.RequestServices.GetRequiredService<ILepton>();
+        if (http.RequestServices.GetService<TakesCalls>()?.Invoke() == false) return NotReady(http, "It is stopping.");
         string why;
         try
         {
@@ -63,9 +65,12 @@ internal static class HealthEndpoints
             why = e.Message;
         }
 
-        return Results.Json(
+        return NotReady(http, why);
+    }
+
+    private static IResult NotReady(HttpContext http, string why) =>
+        Results.Json(
             new Health { Status = "not ready", Detail = MayKnow(http) ? why : null },
             LeptonJson.Default.Health,
             statusCode: StatusCodes.Status503ServiceUnavailable);
-    }
 }

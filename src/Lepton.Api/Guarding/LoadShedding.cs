@@ -10,6 +10,9 @@ namespace Lepton.Api.Guarding;
 /// <summary>Returns the open share of the silo's congestion window, from 0 to 1.</summary>
 internal delegate double OpenShare();
 
+/// <summary>Returns false once the server has begun to stop.</summary>
+internal delegate bool TakesCalls();
+
 /// <summary>Refuses lists and new viewers first, and then submits, so that the silo keeps renewing leases.</summary>
 /// <remarks>A refusal throws nothing and reads neither key nor body, so it costs far less than the request.</remarks>
 internal sealed class LoadShedding(RequestDelegate next, SubmitGate submits, OpenShare window)

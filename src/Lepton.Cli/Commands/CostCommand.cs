@@ -123,7 +123,7 @@ internal static class CostCommand
         if (report.Items.Any(item => item.Unpriced > 0)) print.Note("Resources without a price count as free.");
         if (report.Items.Sum(item => item.EstimatedRequests) is > 0 and var estimated)
         {
-            print.Note($"{estimated} of the streams reported no usage, so each event counts as one output token.");
+            print.Note($"{estimated} of the streams reported no usage, so their tokens are estimates.");
         }
 
         if (report.WithoutIdleMachines == true)

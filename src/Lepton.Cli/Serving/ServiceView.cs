@@ -63,7 +63,8 @@ internal static class ServiceView
         Addresses(print, service);
         if (Words.IsUser(service.Owner)) print.Line($"user      {service.Owner}");
         print.Line($"access    {service.Access} ({(service.Access == "owner" ? service.Owner : service.Team)})");
-        print.Line($"replicas  {service.Min} to {service.Max} in each region, {service.Target} open requests each");
+        var where = service.FleetMax is { } most ? $"each region, {most} in all" : "each region";
+        print.Line($"replicas  {service.Min} to {service.Max} in {where}, {service.Target} open requests each");
         Canary(print, service);
         if (service.Residency is { } residency) print.Line($"residency {residency}");
         if (service.UsdPerHour is { } hourly)

@@ -3,6 +3,9 @@ namespace Lepton.Client;
 /// <summary>How many replicas each region of a service runs.</summary>
 public sealed record SpecReplicas(int Min, int? Max = null)
 {
+    /// <summary>The most replicas of all regions together. Default: no limit.</summary>
+    public int? FleetMax { get; init; }
+
     /// <summary>The open requests of one replica that scaling aims at. Default: 16.</summary>
     public int? Target { get; init; }
 
@@ -10,7 +13,7 @@ public sealed record SpecReplicas(int Min, int? Max = null)
     public TimeSpan? ScaleDownAfter { get; init; }
 }
 
-/// <summary>How much of a service each key may use in a minute, at each silo.</summary>
+/// <summary>How much of a service each key may use in a minute, in all regions together.</summary>
 public sealed record SpecRateLimit(int? Requests = null, int? Tokens = null);
 
 /// <summary>When a replica takes requests.</summary>

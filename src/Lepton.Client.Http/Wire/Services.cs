@@ -82,6 +82,9 @@ public sealed record ServiceDetail
 
     public required int Max { get; init; }
 
+    /// <summary>The most replicas of all regions together; null: there is no such limit.</summary>
+    public int? FleetMax { get; init; }
+
     /// <summary>The open requests of one replica that scaling aims at.</summary>
     public required int Target { get; init; }
 

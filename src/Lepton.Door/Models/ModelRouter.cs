@@ -61,7 +61,7 @@ internal sealed class ModelRouter(ServiceBook book, CallTools tools)
     private IEnumerable<ServiceRoute> Services(HttpRequest request)
     {
         var isForeign = DoorGuard.IsForeignPage(request);
-        return book.Routes.Where(route => route.Definition is { IsRemoved: false, Rules.Callers.Models.IsEmpty: false }
+        return book.Routes.Where(route => route is { Definition.IsRemoved: false, Models.IsEmpty: false }
             && (!isForeign || CrossOrigin.IsListed(request, route.Definition.Rules)));
     }
 
@@ -70,7 +70,7 @@ internal sealed class ModelRouter(ServiceBook book, CallTools tools)
         .. from route in Services(request)
            let service = route.Definition
            where DoorGuard.Allows(caller, service)
-           from model in service.Rules.Callers?.Models ?? []
+           from model in route.Models
            select new Offer(route, model, IsOwn: service.Service.Team == caller.Team),
     ];
 

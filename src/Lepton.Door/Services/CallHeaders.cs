@@ -72,6 +72,9 @@ internal static class CallHeaders
         headers[Prefix] = address is { Kind: AddressKind.Path, Model: null } ? address.PathPrefix : null;
     }
 
+    /// <summary>Returns the caller's IP address from a prepared request.</summary>
+    public static string AddressOf(HttpRequest request) => request.Headers[For].ToString();
+
     public static void Answer(IHeaderDictionary headers, AddressKind kind, Destination from)
     {
         if (from is ReplicaDestination replica) headers[ReplicaProtocol.ReplicaHeader] = replica.Name;

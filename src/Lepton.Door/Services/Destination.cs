@@ -1,3 +1,4 @@
+using System.Collections.Immutable;
 using System.Text;
 using Lepton.Model;
 
@@ -22,6 +23,8 @@ internal sealed class ReplicaDestination(AttemptId attempt, NodeId node) : Desti
 
     public ServiceVersion Revision { get; init; }
 
+    public ImmutableArray<string> Models { get; set; } = [];
+
     public ReplicaHealth Health { get; } = new();
 
     public string Name { get; } = attempt.ToString();
@@ -39,4 +42,14 @@ internal sealed class PeerDestination(RegionId region) : Destination
 
     /// <summary>Its free places by its last word, less what was sent there since.</summary>
     public int Free { get; set; }
+
+    public bool HasReady { get; set; }
+
+    /// <summary>False for a region of 0.3.0, which scales only for the requests that it gets.</summary>
+    public bool KnowsOverflow { get; set; }
+
+    public ulong Hash { get; } = PromptPrefix.Hash(Encoding.UTF8.GetBytes(region.Value));
+
+    /// <summary>Is raised when the region is found to be lost.</summary>
+    public Interruption Lost { get; } = new();
 }

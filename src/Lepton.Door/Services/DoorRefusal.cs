@@ -1,4 +1,5 @@
 using System.Text.Json;
+using Lepton.Links;
 using Lepton.Model;
 using Microsoft.AspNetCore.Http;
 
@@ -11,6 +12,9 @@ internal sealed class DoorRefusal(int status, string code, string detail, string
 
     public long RetryAfterSeconds { get; init; } = 1;
 
+    /// <summary>The silo is starting or stopping, so another region may take the request.</summary>
+    public bool IsAway { get; init; }
+
     public static DoorRefusal Busy(string detail) =>
         new(StatusCodes.Status429TooManyRequests, "Busy", detail, "Try again, or raise replicas.max.");
 
@@ -21,7 +25,7 @@ internal sealed class DoorRefusal(int status, string code, string detail, string
         "`lepton services` lists them.");
 
     public static DoorRefusal NotListed(RegionId region) =>
-        new(503, "StoreUnavailable", $"Region {region} cannot list its services now.");
+        new(503, "StoreUnavailable", $"Region {region} cannot list its services now.") { IsAway = true };
 
     /// <param name="path">The path to use in the other regions.</param>
     public static DoorRefusal Misdirected(ServiceDefinition service, IDoorRegion here, string path)
@@ -43,6 +47,7 @@ internal sealed class DoorRefusal(int status, string code, string detail, string
         (response.StatusCode, response.ContentType) = (status, "application/problem+json");
         response.Headers.CacheControl = "no-store";
         response.Headers.XContentTypeOptions = "nosniff";
+        if (IsAway) response.Headers[ReplicaProtocol.NotStartedHeader] = ReplicaProtocol.Away;
         if (status is 429 or 503) response.Headers.RetryAfter = $"{RetryAfterSeconds}";
         if (status == StatusCodes.Status401Unauthorized) response.Headers.WWWAuthenticate = "Bearer";
         if (HttpMethods.IsHead(context.Request.Method)) return;

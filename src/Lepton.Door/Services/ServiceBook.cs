@@ -15,6 +15,7 @@ internal sealed class ServiceBook : BackgroundService
     private static readonly TimeSpan s_listPause = TimeSpan.FromMilliseconds(200);
     private static readonly TimeSpan s_reportEvery = TimeSpan.FromSeconds(1);
     private static readonly TimeSpan s_reportSoonest = TimeSpan.FromMilliseconds(10);
+    private static readonly TimeSpan s_lostAfter = TimeSpan.FromSeconds(10);
 
     private readonly IDoorRegion _region;
     private readonly NodeTunnels _tunnels;
@@ -98,7 +99,7 @@ internal sealed class ServiceBook : BackgroundService
 
     private async Task Keep(ServiceRoute route, Channel<bool> hurry, CancellationToken cancel)
     {
-        var (service, pause) = (route.Definition.Service, s_reportEvery);
+        var (service, pause, probes) = (route.Definition.Service, s_reportEvery, Task.CompletedTask);
         while (!cancel.IsCancellationRequested && !route.Definition.IsRemoved)
         {
             // While requests wait for a first replica, the proxy asks often at first where it is placed.
@@ -112,13 +113,37 @@ internal sealed class ServiceBook : BackgroundService
                 Outcomes = route.TakeOutcomes(),
                 Known = route.Definition.Version,
             };
-            if (await Try(service, load, cancel) is { } told) Follow(route, told);
+            load = route.Limits.AddTo(load, route.Definition.Rules.Callers);
+            if (await Try(service, load, cancel) is { } told)
+            {
+                Follow(route, told);
+                route.Limits.Follow(told, load.Uses, route.Definition.Rules.Callers);
+            }
+
+            if (probes.IsCompleted) probes = Task.WhenAll(route.Suspects().Select(Probe));
+            if (load.HasBurst) await Task.Delay(s_reportSoonest, _time, CancellationToken.None);
             pause = route.Waiting == 0 || route.HasReady ? s_reportEvery
                 : isHurried ? s_reportSoonest
                 : TimeSpan.FromTicks(Math.Min(pause.Ticks * 5 / 4, s_reportEvery.Ticks));
         }
 
         _routes.TryRemove(KeyValuePair.Create(service, route));
+    }
+
+    /// <summary>A region whose store is away is silent too, but its proxy answers and completes its calls.</summary>
+    private async Task Probe(PeerDestination peer)
+    {
+        if (_region.AddressOf(peer.Region) is not { } address) return;
+        using var limit = new CancellationTokenSource(s_lostAfter, _time);
+        using var request = new HttpRequestMessage(HttpMethod.Get, new Uri(address, "healthz"));
+        try
+        {
+            using var answer = await _region.Peers.SendAsync(request, limit.Token);
+        }
+        catch (Exception lost) when (lost is HttpRequestException or OperationCanceledException)
+        {
+            peer.Lost.Raise();
+        }
     }
 
     private async Task<ServiceDescription?> Try(ServiceId service, ReportLoad load, CancellationToken cancel)

@@ -14,6 +14,8 @@ internal sealed record CallTools(IHttpForwarder Forwarder, IDoorRegion Region, I
 {
     public KeptBodies Bodies { get; } = new();
 
+    public CallDrain Drain { get; init; } = new(Time);
+
     /// <summary>The memory for the bodies that the OpenAI address reads.</summary>
     public BodyMemory ModelBodies { get; init; } = new(512L << 20);
 }
@@ -58,6 +60,11 @@ internal sealed class ServiceCall(ServiceAddress address, ServiceRoute route, Se
     /// <summary>The status with which the last try was answered; 0: it was not.</summary>
     private int _status;
 
+    private ErrorEvents? _events;
+
+    /// <summary>A replica had the request when its caller left or its deadline passed.</summary>
+    public bool WasAborted { get; private set; }
+
     /// <summary>The time until the answer began; null: none did.</summary>
     public TimeSpan? Latency { get; private set; }
 
@@ -70,7 +77,7 @@ internal sealed class ServiceCall(ServiceAddress address, ServiceRoute route, Se
             || HttpMethods.IsConnect(context.Request.Method);
         _deadline = isUpgrade ? null : CallHeaders.DeadlineOf(context.Request.Headers, _rules.Deadline);
         RequireSmallBody(context);
-        _wish = RouteWish.Of(context.Request, route, mayHop: hop is null);
+        _wish = RouteWish.Of(context.Request, route, address.Model ?? hop?.Model, mayHop: hop is null);
         CallHeaders.Prepare(context, address);
         using var limit = _deadline is { } time ? new CancellationTokenSource(time, tools.Time) : null;
         using var link = limit is null ? default : context.RequestAborted.Register(limit.Cancel);
@@ -124,8 +131,10 @@ internal sealed class ServiceCall(ServiceAddress address, ServiceRoute route, Se
         if (_wish.Revision is { } revision) headers.TryAddWithoutValidation(CallHeaders.Revision, NumberOf(revision));
         headers.TryAddWithoutValidation(ServiceAddress.HopHeader, address.Service.ToString());
         if (tools.Keys?.OwnToken is { } key) headers.TryAddWithoutValidation(ServiceHop.KeyHeader, key);
-        var isAtMost = !route.Serves || route.Status.Desired >= _rules.Max;
-        new ServiceHop(MayWait: !route.Serves || _body is null, IsDemand: isAtMost).Write(proxyRequest);
+        var isDemand = !route.Serves || _wish.Session is not null
+            || (_sender.Held is PeerDestination { KnowsOverflow: false } && route.Status.Desired >= _rules.Max);
+        var mayWait = !route.Serves || _body is null || _wish.Session is not null;
+        new ServiceHop(mayWait, isDemand) { Model = address.Model }.Write(proxyRequest);
     }
 
     public override async ValueTask<bool> TransformResponseAsync(
@@ -152,6 +161,11 @@ internal sealed class ServiceCall(ServiceAddress address, ServiceRoute route, Se
 
         Redirects.Rewrite(httpContext, address, _rules.Host);
         if (_rules.HasAffinityCookie) Session.SetCookie(httpContext, address, _wish.Session);
+        if (_status == 200 && ErrorEvents.AreIn(httpContext.Response.ContentType))
+        {
+            httpContext.Response.Body = new ObservedStream(httpContext.Response.Body, (_events = new()).Read);
+        }
+
         if (ReplicaProtocol.IsStream(proxyResponse)) await httpContext.Response.Body.FlushAsync(cancel);
         return true;
     }
@@ -180,13 +194,14 @@ internal sealed class ServiceCall(ServiceAddress address, ServiceRoute route, Se
         }
     }
 
-    /// <returns>Null: the region that has passed the request on would rather wait for its own replicas.</returns>
+    /// <returns>Null: the region that has passed the request on should find another place for it.</returns>
     private async Task<Destination?> Wait(bool isRepeat, CancellationToken cancel)
     {
         if (hop is { MayWait: false }) return null;
         var left = _rules.Wait - Elapsed;
         using var limit = new CancellationTokenSource(left > TimeSpan.Zero ? left : TimeSpan.Zero, tools.Time);
-        using var either = CancellationTokenSource.CreateLinkedTokenSource(cancel, limit.Token);
+        var exhausted = hop is null || _body is null ? default : route.Exhausted.Token;
+        using var either = CancellationTokenSource.CreateLinkedTokenSource(cancel, limit.Token, exhausted);
         try
         {
             return await route.Wait(_wish, isRepeat, either.Token) ?? throw Busy(
@@ -194,6 +209,7 @@ internal sealed class ServiceCall(ServiceAddress address, ServiceRoute route, Se
         }
         catch (OperationCanceledException) when (!cancel.IsCancellationRequested)
         {
+            if (exhausted.IsCancellationRequested) return null;
             var waited = FormattableString.Invariant($"{_rules.Wait.TotalSeconds} s");
             var what = route.HasReady ? "free" : "ready";
             throw Busy($"No replica of service {address.Service} was {what} within {waited}.");
@@ -212,7 +228,10 @@ internal sealed class ServiceCall(ServiceAddress address, ServiceRoute route, Se
         var (way, prefix, config) = to is PeerDestination peer
             ? (tools.Region.Peers, tools.Region.AddressOf(peer.Region)?.AbsoluteUri, s_toRegion)
             : (((ReplicaDestination)to).Tunnel, NodeTunnel.Address, s_toReplica);
-        var (error, began) = (ForwarderError.None, tools.Time.GetTimestamp());
+        var (error, began, body) = (ForwarderError.None, tools.Time.GetTimestamp(), context.Response.Body);
+        using var lost = to is PeerDestination { Lost.Token: var token }
+            ? CancellationTokenSource.CreateLinkedTokenSource(cancel, token)
+            : null;
         try
         {
             if (way is null || prefix is null)
@@ -227,13 +246,15 @@ internal sealed class ServiceCall(ServiceAddress address, ServiceRoute route, Se
                 Hedge = hedges ? (_rules.HedgeAfter!.Value, tools.Time) : null,
                 Wish = _wish,
             };
-            error = await tools.Forwarder.SendAsync(context, prefix, _sender, config, this, cancel);
+            error = await tools.Forwarder.SendAsync(context, prefix, _sender, config, this, lost?.Token ?? cancel);
             if (error != ForwarderError.None && Forwarding.NeverLeft(context)) _notStarted = ReplicaProtocol.Away;
-            if (_notStarted is null) Count(error, began);
+            WasAborted = _notStarted is null && error != ForwarderError.None && cancel.IsCancellationRequested;
+            if (_notStarted is null) Count(context, error, began);
             return error;
         }
         finally
         {
+            if (_events is not null) context.Response.Body = body;
             var rest = _notStarted is null ? TimeSpan.Zero
                 : _notStarted == ReplicaProtocol.Full && to is ReplicaDestination ? s_restWhenFull
                 : _notStarted == ReplicaProtocol.Full || to is ReplicaDestination ? s_restWhenAway
@@ -244,13 +265,13 @@ internal sealed class ServiceCall(ServiceAddress address, ServiceRoute route, Se
 
     /// <summary>A try without an answer is an error also if its caller left, as that is how a hang shows.</summary>
     /// <remarks>A caller who names the revision could steer errors to it, so its requests do not count.</remarks>
-    private void Count(ForwarderError error, long began)
+    private void Count(HttpContext context, ForwarderError error, long began)
     {
         route.Tally.Served(began);
         if (_sender!.Held is not ReplicaDestination replica || _wish.Revision is not null) return;
         if (error == ForwarderError.RequestBodyClient) return;
-        var isError = _status is 0 or >= 500 || error == ForwarderError.ResponseBodyDestination;
-        route.Count(replica, isError, _wish.Session?.Id);
+        var status = _status == 0 || error == ForwarderError.ResponseBodyDestination ? 502 : _events?.Status ?? _status;
+        route.Count(replica, status, _wish, address.CallerHeader ?? CallHeaders.AddressOf(context.Request));
     }
 
     private string? NumberOf(ServiceVersion revision) =>
@@ -258,8 +279,9 @@ internal sealed class ServiceCall(ServiceAddress address, ServiceRoute route, Se
 
     private bool MaySecondTry() => _maySecondTry && !_sender!.HasHedged && route.HasOtherThan(_sender.Held, _wish);
 
-    private static CallOutcome OutcomeOf(HttpContext context, ForwarderError error) => error switch
+    private CallOutcome OutcomeOf(HttpContext context, ForwarderError error) => error switch
     {
+        _ when _events?.Status >= 500 => CallOutcome.Error,
         ForwarderError.None when context.Response.StatusCode == 429 => CallOutcome.Refused,
         ForwarderError.None => context.Response.StatusCode >= 500 ? CallOutcome.Error : CallOutcome.Answered,
         ForwarderError.ResponseBodyDestination => CallOutcome.Error,

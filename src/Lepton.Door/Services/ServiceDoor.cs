@@ -12,7 +12,6 @@ internal sealed class ServiceDoor(ServiceBook book, ServiceMeters meters, CallCh
     private readonly DoorGuard _guard = new(tools.Region, tools.Keys);
     private readonly BrowserSignIn? _browsers = tools.Keys is { } keys ? new(keys) : null;
     private readonly ModelRouter _models = new(book, tools);
-    private readonly RateLimits _limits = new(tools.Time);
 
     public Task Invoke(HttpContext context, RequestDelegate next)
     {
@@ -28,6 +27,7 @@ internal sealed class ServiceDoor(ServiceBook book, ServiceMeters meters, CallCh
         var browsers = address?.Kind == AddressKind.Host ? _browsers : null;
         try
         {
+            tools.Drain.Enter(context);
             if (address is not { } own) await _models.Serve(context, Forward);
             else if (browsers is not null && own.Path == BrowserSignIn.Path) await browsers.End(context);
             else await Admit(context, own);
@@ -46,6 +46,10 @@ internal sealed class ServiceDoor(ServiceBook book, ServiceMeters meters, CallCh
         catch (OperationCanceledException) when (context.RequestAborted.IsCancellationRequested)
         {
             // The caller has left.
+        }
+        finally
+        {
+            tools.Drain.Leave(context);
         }
     }
 
@@ -107,32 +111,35 @@ internal sealed class ServiceDoor(ServiceBook book, ServiceMeters meters, CallCh
             return;
         }
 
-        var limited = (address.Service, caller.Name ?? $"{context.Connection.RemoteIpAddress}");
-        if (_limits.Enter(limited, rules) is { } refusal)
+        var name = caller.Name ?? $"{context.Connection.RemoteIpAddress}";
+        var (limits, id) = (route.Limits, RateLimits.IdOf(name));
+        context.Response.OnStarting(() =>
+        {
+            limits.Describe(id, rules, context.Response.Headers);
+            return Task.CompletedTask;
+        });
+        if (limits.Enter(id, name, rules) is { } refusal)
         {
             // The route's tally does not hear of it, as more replicas would not help.
             meters.Count(address.Service, CallOutcome.Refused, TimeSpan.Zero);
             throw refusal;
         }
 
-        using var tokens = !rules.Models.IsEmpty && HttpMethods.IsPost(context.Request.Method)
-            ? new TokenCountingStream(context, more => _limits.Spend(limited, rules, more))
+        var tokens = !rules.Models.IsEmpty && HttpMethods.IsPost(context.Request.Method)
+            ? new TokenCounter(context, more => limits.Spend(id, rules, more))
             : null;
-        try
+        await Call(context, address, route, wasAborted =>
         {
-            await Call(context, address, route);
-        }
-        finally
-        {
-            if (context.Response.Headers.ContainsKey(ReplicaProtocol.ReplicaHeader))
-            {
-                var model = address.Model ?? (rules.Models is [var only] ? only : null);
-                charges.Add(address.Service, model, caller.Name, tokens?.Amounts ?? new(1, 0, 0, 0));
-            }
-        }
+            var amounts = tokens?.End(wasAborted) ?? new(1, 0, 0, 0);
+            if (!wasAborted && !context.Response.Headers.ContainsKey(ReplicaProtocol.ReplicaHeader)) return;
+            var model = address.Model ?? (rules.Models is [var only] ? only : null);
+            charges.Add(address.Service, model, caller.Name, amounts);
+        });
     }
 
-    private async ValueTask Call(HttpContext context, ServiceAddress address, ServiceRoute route)
+    /// <param name="ended">Is told <see cref="ServiceCall.WasAborted"/>.</param>
+    private async ValueTask Call(
+        HttpContext context, ServiceAddress address, ServiceRoute route, Action<bool>? ended = null)
     {
         ServiceHop? hop = address.Kind == AddressKind.Hop ? ServiceHop.Read(context.Request.Headers) : null;
         var (began, demand) = (tools.Time.GetTimestamp(), hop?.IsDemand ?? true ? 1 : 0);
@@ -150,6 +157,7 @@ internal sealed class ServiceDoor(ServiceBook book, ServiceMeters meters, CallCh
         finally
         {
             route.Tally.Demand(-demand);
+            ended?.Invoke(call.WasAborted);
             // A request counts where it has arrived.
             if (hop is null) route.Tally.Count(outcome, call.Latency);
             if (hop is null) meters.Count(address.Service, outcome, call.Latency ?? tools.Time.GetElapsedTime(began));

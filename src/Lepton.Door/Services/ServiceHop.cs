@@ -11,12 +11,17 @@ internal readonly record struct ServiceHop(bool MayWait, bool IsDemand)
     public const string KeyHeader = "Lepton-Hop-Key";
 
     private const string WaitHeader = "Lepton-Hop-Wait", DemandHeader = "Lepton-Hop-Demand";
+    private const string ModelHeader = "Lepton-Hop-Model";
+
+    /// <summary>See <see cref="ServiceAddress.Model"/>.</summary>
+    public string? Model { get; init; }
 
     public static ServiceHop Read(IHeaderDictionary headers) =>
-        new(headers.ContainsKey(WaitHeader), headers.ContainsKey(DemandHeader));
+        new(headers.ContainsKey(WaitHeader), headers.ContainsKey(DemandHeader)) { Model = headers[ModelHeader] };
 
     public void Write(HttpRequestMessage request)
     {
+        if (Model is not null) request.Headers.TryAddWithoutValidation(ModelHeader, Model);
         if (MayWait) request.Headers.TryAddWithoutValidation(WaitHeader, "1");
         if (IsDemand) request.Headers.TryAddWithoutValidation(DemandHeader, "1");
     }

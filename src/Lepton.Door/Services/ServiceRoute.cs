@@ -4,26 +4,33 @@ using Lepton.Model;
 namespace Lepton.Door;
 
 /// <summary>The destinations of one service at this silo, and the requests that wait for one in order.</summary>
-/// <param name="wanted">Is called when a request begins to wait while no replica is ready.</param>
+/// <param name="wanted">Is called when the service should get a report at once.</param>
 internal sealed class ServiceRoute(RegionId self, ServiceDefinition definition, TimeProvider time, Action wanted)
 {
-    /// <summary>A region that has been silent for this long gets no requests.</summary>
-    private static readonly TimeSpan s_peerSilence = TimeSpan.FromSeconds(5);
-
     private readonly Lock _gate = new();
     private readonly LinkedList<(RouteWish Wish, TaskCompletionSource<Destination> Found)> _waiting = new();
     private readonly List<ReplicaDestination> _leaving = [];
     private readonly ReplicaPicker _picker = new((ulong)time.GetTimestamp());
     private readonly OutlierDetector _outliers = new();
-
-    /// <summary>The regions that serve and answer, the nearest first.</summary>
-    private PeerDestination[] _peers = [];
+    private readonly RejectionFilter _rejections = new();
+    private readonly PeerRoutes _peers = new();
 
     public ServiceDefinition Definition { get; private set; } = definition;
 
     public ServiceStatus Status { get; private set; } = new(self, default);
 
     public TrafficTally Tally { get; } = new(time);
+
+    public RateLimits Limits { get; } = new(definition.Service, time, wanted);
+
+    /// <summary>Is raised while this region can start no replica and another one has a free place.</summary>
+    public Interruption Exhausted { get; } = new();
+
+    /// <summary>The model names of all revisions that run.</summary>
+    public ImmutableArray<string> Models { get; private set; } = definition.ModelsOf(definition.Current);
+
+    /// <summary>Those of <see cref="Models"/> that some running revision lacks.</summary>
+    public ImmutableArray<string> PartialModels { get; private set; } = [];
 
     public bool Serves => Definition.Regions.Contains(self) && !Status.IsEvacuated;
 
@@ -34,6 +41,12 @@ internal sealed class ServiceRoute(RegionId self, ServiceDefinition definition, 
     public bool HasReady => Array.Exists(Replicas, replica => replica.Tunnel is not null);
 
     public IEnumerable<NodeId> Nodes => Replicas.Select(replica => replica.Node);
+
+    /// <summary>See <see cref="PeerRoutes.Suspects"/>.</summary>
+    public PeerDestination[] Suspects()
+    {
+        lock (_gate) return _peers.Suspects;
+    }
 
     public ImmutableArray<ReplicaLoad> Loads()
     {
@@ -57,8 +70,12 @@ internal sealed class ServiceRoute(RegionId self, ServiceDefinition definition, 
                 var health = replica.Health;
                 if (health is { Unreported.Requests: 0, IsEjected: false }) continue;
                 var ejections = health.IsEjected ? health.Ejections : 0;
-                outcomes.Add(new(replica.Attempt.Task.Job, replica.Revision, health.Unreported, ejections));
-                health.Unreported = default;
+                outcomes.Add(new(replica.Attempt.Task.Job, replica.Revision, health.Unreported, ejections)
+                {
+                    Rejected = health.Rejected,
+                    Ignored = health.Ignored,
+                });
+                (health.Unreported, health.Rejected, health.Ignored) = (default, 0, 0);
             }
 
             _leaving.RemoveAll(replica => replica.Open == 0);
@@ -67,14 +84,14 @@ internal sealed class ServiceRoute(RegionId self, ServiceDefinition definition, 
     }
 
     /// <summary>Notes how a request has ended at a replica.</summary>
-    public void Count(ReplicaDestination replica, bool isError, ulong? session)
+    public void Count(ReplicaDestination replica, int status, in RouteWish wish, string caller)
     {
         lock (_gate)
         {
-            _outliers.Count(replica.Health, isError, session);
-            if (!isError) return;
-            _picker.NoteError(replica);
-            Review();
+            _outliers.Count(replica.Health, isError: status >= 500, wish.Session?.Id);
+            _rejections.Count(replica, status, wish, caller);
+            if (status >= 400) _picker.NoteError(replica);
+            if (status >= 500) Review();
         }
     }
 
@@ -93,14 +110,14 @@ internal sealed class ServiceRoute(RegionId self, ServiceDefinition definition, 
                 {
                     var (attempt, node, _) = replica.News!;
                     if (!known.Remove(attempt, out var one)) one = new(attempt, node) { Revision = replica.Revision };
-                    one.Health.IsReplaced = replica.IsOutlier;
+                    (one.Health.IsReplaced, one.Models) = (replica.IsOutlier, Definition.ModelsOf(replica.Revision));
                     return one;
                 }),
             ];
             _leaving.AddRange(known.Values);
-            var peers = told.Peers.Where(p =>
-                p.Age < s_peerSilence && !p.Status.IsEvacuated && Definition.Regions.Contains(p.Status.Region));
-            _peers = [.. peers.OrderBy(peer => peer.RoundTrip ?? TimeSpan.MaxValue).Select(Peer)];
+            _peers.Follow(told, Definition);
+            FollowModels(told);
+            if (Status is { Capacity: 0, Ready: 0 } && Waiting > 0 && _peers.HasFree) Exhausted.Raise();
             Refresh(ready);
         }
     }
@@ -166,16 +183,18 @@ internal sealed class ServiceRoute(RegionId self, ServiceDefinition definition, 
         lock (_gate)
         {
             return _picker.HasAny(wish with { Not = tried }, Definition)
-                || (wish.MayHop && Region(wish with { Not = tried }) is { Free: > 0 });
+                || Region(wish with { Not = tried }) is { Free: > 0 };
         }
     }
 
-    private PeerDestination Peer(ServicePeer told)
+    private void FollowModels(ServiceDescription told)
     {
-        var (status, region) = (told.Status, told.Status.Region);
-        var peer = Array.Find(_peers, known => known.Region == region) ?? new PeerDestination(region);
-        peer.Free = (status.Ready * Definition.Rules.Limit) - Math.Max(status.Open, peer.Open);
-        return peer;
+        var running = told.Peers.Where(peer => peer.Age < PeerRoutes.Silence && peer.Status.Ready > 0)
+            .Select(peer => peer.Status.Settled).Concat(Replicas.Select(replica => replica.Revision))
+            .Append(Definition.Stable).Where(revision => Definition.Find(revision) is not null)
+            .Prepend(Definition.Current).Distinct().Select(Definition.ModelsOf).ToList();
+        Models = [.. running.SelectMany(names => names).Distinct()];
+        PartialModels = Models.RemoveAll(model => running.TrueForAll(names => names.Contains(model)));
     }
 
     private async Task Rest(Destination destination, TimeSpan rest)
@@ -199,8 +218,8 @@ internal sealed class ServiceRoute(RegionId self, ServiceDefinition definition, 
                 _waiting.Remove(entry);
                 found.SetResult(free);
             }
-            else if (wish is { Not: null, Session: null, Revision: null } && !Definition.HasCanary
-                && (wish.MayHop || !Array.Exists(_peers, IsFree)))
+            else if (wish is { Not: null, Session: null, Revision: null, Model: null } && !Definition.HasCanary
+                && (wish.MayHop || !_peers.HasFree))
             {
                 return;     // Nobody behind it can find a place either.
             }
@@ -211,7 +230,8 @@ internal sealed class ServiceRoute(RegionId self, ServiceDefinition definition, 
 
     private Destination? Take(in RouteWish wish)
     {
-        var found = (Destination?)_picker.Pick(wish, Definition) ?? (wish.MayHop ? Region(wish) : null);
+        var found = _peers.Bound(wish) ?? (Destination?)_picker.Pick(wish, Definition) ?? Region(wish);
+        if (found is { IsResting: true }) return null;
         if (found is PeerDestination peer) peer.Free--;
         if (found is not null) found.Open++;
         return found;
@@ -220,15 +240,5 @@ internal sealed class ServiceRoute(RegionId self, ServiceDefinition definition, 
     private void Review() => _outliers.Review(
         [.. Replicas.Where(replica => replica.Tunnel is not null).Select(replica => replica.Health)], time.GetUtcNow());
 
-    /// <summary>
-    /// A region without replicas of its own lets its requests wait where they will be served. A session stays in one
-    /// region, also when that is full.
-    /// </summary>
-    private PeerDestination? Region(RouteWish wish) =>
-        (wish.Session is not null && (HasReady || !Serves)
-            ? null
-            : Array.Find(_peers, peer => peer != wish.Not && IsFree(peer)))
-        ?? (Serves ? null : Array.Find(_peers, peer => peer != wish.Not && !peer.IsResting));
-
-    private static bool IsFree(PeerDestination peer) => peer is { Free: > 0, IsResting: false };
+    private PeerDestination? Region(RouteWish wish) => wish.MayHop ? _peers.Pick(wish, Serves, HasReady) : null;
 }

@@ -13,7 +13,8 @@ internal sealed class NodeTunnel : IDisposable
     private readonly CancellationTokenSource _ended = new();
     private Stream? _unused;
 
-    public NodeTunnel(NodeId node, Stream connection)
+    /// <param name="silence">The tunnel ends when the agent has been silent for this long.</param>
+    public NodeTunnel(NodeId node, Stream connection, TimeSpan silence)
     {
         Node = node;
         Ended = _ended.Token;
@@ -23,8 +24,8 @@ internal sealed class NodeTunnel : IDisposable
             ConnectCallback = (_, _) => new ValueTask<Stream>(TakeConnection()),
             UseProxy = false,
             PooledConnectionIdleTimeout = Timeout.InfiniteTimeSpan,
-            KeepAlivePingDelay = TunnelProtocol.PingAfter,
-            KeepAlivePingTimeout = TunnelProtocol.PingAnswerWithin,
+            KeepAlivePingDelay = silence / 5,
+            KeepAlivePingTimeout = silence * 4 / 5,
         }));
     }
 

@@ -22,6 +22,9 @@ internal sealed class NodeTunnels(string silo)
     /// </summary>
     public event Action<NodeTunnel>? Opened;
 
+    /// <summary>The open requests of a node fail when it has been silent for this long.</summary>
+    public TimeSpan Silence { get; init; } = TunnelProtocol.PingAfter + TunnelProtocol.PingAnswerWithin;
+
     /// <summary>The newest tunnel of each node.</summary>
     public IEnumerable<NodeTunnel> All => _open.Select(node => node.Value[^1]);
 
@@ -57,7 +60,7 @@ internal sealed class NodeTunnels(string silo)
         if (context.Features.Get<IConnectionSocketFeature>() is { } tcp) TunnelProtocol.KeepAlive(tcp.Socket);
         context.Response.Headers.Upgrade = TunnelProtocol.Upgrade;
         var connection = await context.Features.GetRequiredFeature<IHttpUpgradeFeature>().UpgradeAsync();
-        using var tunnel = new NodeTunnel(node, connection);
+        using var tunnel = new NodeTunnel(node, connection, Silence);
         using var over = CancellationTokenSource.CreateLinkedTokenSource(ends, context.RequestAborted, tunnel.Ended);
         lock (_gate) _open[node] = _open.GetValueOrDefault(node, []).Add(tunnel);
         try

@@ -18,10 +18,12 @@ internal static class ServiceChanges
         var isSame = current?.Spec.Source == spec.Source && Equals(next.Residency, spec.Residency)
             && ReadsSame(current.Spec.Groups[0].Template, spec.Groups[0].Template, regions);
         if (isSame && rules == next.Rules && regions.SequenceEqual(next.Regions)) return Start(next);
-        next = next with { Rules = rules, Regions = regions, IsStopped = false };
+        var named = next.Revisions.Select(revision => revision with { Models = new(next.ModelsOf(revision.Id)) });
+        next = RequireFleetMax(
+            next with { Revisions = [.. named], Rules = rules, Regions = regions, IsStopped = false });
+        next = WithOwnModels(isSame ? next : next.WithRevision(spec));
         if (isSame) return (next, "the settings have changed; no replica restarts");
-        if (current is null) return (next.WithRevision(spec) with { Owner = next.ChangedBy }, "the service is new");
-        next = next.WithRevision(spec);
+        if (current is null) return (next with { Owner = next.ChangedBy }, "the service is new");
         return (next, RollsOut(next));
     }
 
@@ -40,13 +42,13 @@ internal static class ServiceChanges
 
         var min = scale.Min ?? Math.Min(next.Rules.Min, scale.Max!.Value);
         var rules = next.Rules with { Min = min, Max = scale.Max ?? Math.Max(next.Rules.Max, min) };
-        return (next with { Rules = rules }, "the next submit of its spec sets the replicas anew");
+        return (RequireFleetMax(next with { Rules = rules }), "the next submit of its spec sets the replicas anew");
     }
 
     public static (ServiceDefinition? Next, string Note) Restart(ServiceDefinition next)
     {
         next = next.WithRevision(next.Find(next.Current)!.Spec, isRestart: true) with { IsStopped = false };
-        return (next, RollsOut(next));
+        return (WithOwnModels(next), RollsOut(next));
     }
 
     public static (ServiceDefinition? Next, string Note) Stop(ServiceDefinition next) => next.IsStopped
@@ -65,6 +67,17 @@ internal static class ServiceChanges
             ProblemCodes.Conflict,
             $"Service {next.Service} was rolled back, and has no canary.",
             $"See: lepton service history {next.Service.Name}");
+    }
+
+    /// <summary>Notes in a new revision to which one a rollback returns.</summary>
+    /// <param name="settled">The last revision that all replicas of each region have run.</param>
+    public static ServiceDefinition WithPredecessor(
+        ServiceDefinition next, ServiceDefinition before, IEnumerable<ServiceVersion?> settled)
+    {
+        if (next.Current != next.Version) return next;
+        var hasServed = !before.HasCanary && (before.IsRolledBack || settled.Contains(before.Current));
+        var good = hasServed ? before.Current : ServiceMap.Previous(before)?.Id;
+        return next.WithCurrent(added => added with { Predecessor = good ?? default });
     }
 
     /// <summary>Makes a new revision a canary, if the rules ask for one and an earlier revision has run.</summary>
@@ -104,6 +117,18 @@ internal static class ServiceChanges
             ? (null, $"revision {revision.Number} is the current one")
             : (next.BackTo(revision), $"all regions go back to revision {revision.Number}");
     }
+
+    private static ServiceDefinition WithOwnModels(ServiceDefinition next) =>
+        next.WithCurrent(revision => revision with { Models = new(next.Rules.Callers?.Models ?? []) });
+
+    private static ServiceDefinition RequireFleetMax(ServiceDefinition next) =>
+        next.Rules is var rules && !(rules.FleetMax < rules.Min * next.Regions.Length)
+            ? next
+            : throw LeptonException.Of(
+                ProblemCodes.InvalidSpec,
+                $"replicas.fleetMax is {rules.FleetMax}, but each of {next.Regions.Length} regions runs at least "
+                + $"{rules.Min}.",
+                "Raise it, lower replicas.min, or name fewer regions in placement.regions.");
 
     /// <summary>A changed object makes a new revision, as does a region in which the old one cannot run.</summary>
     private static bool ReadsSame(TaskTemplate old, TaskTemplate now, ImmutableArray<RegionId> regions) =>

@@ -23,6 +23,7 @@ internal sealed class ServiceMap(RegionDirectory directory, ServerSettings setti
     ];
 
     public static ServiceRevision? Previous(ServiceDefinition service) => service.Find(service.Stable)
+        ?? (service.Find(service.Find(service.Current)?.Predecessor ?? default) is { Failure: null } good ? good : null)
         ?? service.Revisions.TakeWhile(revision => revision.Id != service.Current)
             .LastOrDefault(revision => revision.Failure is null);
 
@@ -61,6 +62,7 @@ internal sealed class ServiceMap(RegionDirectory directory, ServerSettings setti
             Owner = service.Owner,
             Min = service.Rules.Min,
             Max = service.Rules.Max,
+            FleetMax = service.Rules.FleetMax,
             Target = service.Rules.Target,
             Ready = regions.Sum(region => region.Ready),
             Desired = regions.Sum(region => region.Desired),
@@ -91,6 +93,8 @@ internal sealed class ServiceMap(RegionDirectory directory, ServerSettings setti
         };
         if (word?.Status is not { } status) return known;
         string? Shown(string? text) => service.Residency.Names().Shown(directory.Self, text);
+        var waits = status.Failures > 0 ? Shown(status.Waits) : status.Waits;
+        var asked = string.Join(", ", status.Overflow.OrEmpty().Select(demand => demand.To));
         return known with
         {
             Revision = service.Find(status.Revision)?.Number,
@@ -99,7 +103,7 @@ internal sealed class ServiceMap(RegionDirectory directory, ServerSettings setti
             OpenRequests = status.Open,
             Traffic = TrafficOf([status]),
             UsdPerHour = Usd(status.UsdMicrosPerHour),
-            Waits = status.Failures > 0 ? Shown(status.Waits) : status.Waits,
+            Waits = asked == "" || waits is null ? waits : $"Its demand overflows to {asked}. {waits}",
             Replicas = word.Whole is { } whole ? [.. whole.Replicas.Select(r => Of(service, r, whole))] : null,
             LastFailure = word.Whole?.LastFailure is { } failure
                 ? new ServiceFailure { Job = failure.Job.ToString(), Message = Shown(failure.Why)!, At = failure.At }
@@ -111,7 +115,7 @@ internal sealed class ServiceMap(RegionDirectory directory, ServerSettings setti
     {
         if (word?.Silence is not null) return ServiceStates.Unreachable;
         if (service.IsRemoved) return ServiceStates.Removed;
-        if (!service.Regions.Contains(region)) return ServiceStates.Forwarding;
+        if (!service.Regions.Contains(region) || word?.Status?.IsUnfit == true) return ServiceStates.Forwarding;
         if (service.IsStopped) return ServiceStates.Stopped;
         if (word?.Status is not { Revision.Number: > 0 } status) return ServiceStates.Starting;
         if (status is { IsEvacuated: true } or { IsHeldByBudget: true, Ready: 0 }) return ServiceStates.Held;

@@ -39,6 +39,7 @@ internal sealed class ServiceRegions(RegionDirectory directory, FleetPicture fle
             .RemoveAll(need => need is not (Ability.ServiceProbe or Ability.JobOutputs));
         if (next.IsStopped || next.Rules.NeedsAbility) needs = needs.Add(Ability.ServiceRules);
         if (next.Rules.Callers?.Paths is not null) needs = needs.Add(Ability.ServicePaths);
+        if (next.Rules.FleetMax is not null) needs = needs.Add(Ability.ServiceFleetMax);
         var isSame = before.Rules.Notify == next.Rules.Notify && before.Regions.SequenceEqual(next.Regions);
         foreach (var answer in await fleet.OfLately(cancel))
         {
@@ -56,14 +57,13 @@ internal sealed class ServiceRegions(RegionDirectory directory, FleetPicture fle
 
     /// <summary>
     /// Returns the regions that the spec names. If it names none, these are all that could ever run a replica, and
-    /// those that run the service already and cannot say.
+    /// those that cannot say. Of these, the ones that do not run the service yet are unchecked.
     /// </summary>
     /// <exception cref="LeptonException">A region that is named could never run one, or none could.</exception>
-    public async Task<ImmutableArray<RegionId>> For(
+    public async Task<(ImmutableArray<RegionId> All, ImmutableArray<RegionId> Unchecked)> For(
         JobSpec replica, ImmutableArray<RegionId> before, CancellationToken cancel)
     {
-        var (template, able) = (replica.Groups[0].Template, await Able(cancel));
-        var older = await Older(cancel);
+        var (template, older) = (replica.Groups[0].Template, await Older(cancel));
         foreach (var region in template.Regions)
         {
             if (replica.Residency is { } residency && !residency.Allows(region))
@@ -80,7 +80,7 @@ internal sealed class ServiceRegions(RegionDirectory directory, FleetPicture fle
         var isNamed = !template.Regions.IsEmpty;
         var asked = isNamed ? [.. template.Regions] : directory.RegionIds()
             .Where(region => replica.Residency?.Allows(region) != false && !template.Avoid.Contains(region.Value))
-            .Where(region => able.Contains(region) || before.Contains(region))
+            .Where(region => !older.Contains(region) || before.Contains(region))
             .ToList();
         var verdicts = await Task.WhenAll(asked.Select(region => Verdict(replica, region, cancel)));
         var refusal = verdicts.Select(verdict => verdict.Never).FirstOrDefault(never => never is not null);
@@ -90,7 +90,8 @@ internal sealed class ServiceRegions(RegionDirectory directory, FleetPicture fle
                 && (isNamed || verdict.HasAnswered || before.Contains(region))),
         ];
         if (refusal is not null && (isNamed || chosen.IsEmpty)) throw refusal;
-        return !chosen.IsEmpty ? chosen : throw LeptonException.Of(
+        ImmutableArray<RegionId> all = [.. asked.Where((_, i) => verdicts[i].Never is null)];
+        return !chosen.IsEmpty ? (all, all.RemoveRange(chosen)) : throw LeptonException.Of(
             ProblemCodes.RegionUnreachable,
             "No region that may run the service answers.",
             "Submit again when one is back, or name the regions in placement.regions.");

@@ -58,7 +58,9 @@ internal sealed class ServiceTopic(
         async Task<(ServiceDefinition?, string)> Applied(ServiceDefinition next)
         {
             if (next.Revisions.IsEmpty) await RequireRoom(id);
-            return ServiceChanges.Apply(next, replica, rules, await regions.For(replica, next.Regions, cancel));
+            var known = next.Regions.RemoveRange(next.Unchecked.OrEmpty());
+            var (chosen, away) = await regions.For(rules.AsChecked(replica), known, cancel);
+            return ServiceChanges.Apply(next with { Unchecked = away }, replica, rules, chosen);
         }
     }
 
@@ -131,7 +133,9 @@ internal sealed class ServiceTopic(
             var (next, note) = await change(known.Next(directory.Self, caller.Name, time.GetUtcNow()));
             if (next is null) return map.Of(known, words, isWhole: true) with { Notes = [note] };
             if (next.Find(next.Current) is { } current) caller.RequireQueue(current.Spec.Queue);
-            (next, note) = ServiceChanges.WithCanary(next, note, words.Select(word => word.Status?.Settled));
+            var settled = words.Select(word => word.Status?.Settled).ToList();
+            next = ServiceChanges.WithPredecessor(next, known, settled);
+            (next, note) = ServiceChanges.WithCanary(next, note, settled);
             await regions.RequireSupport(known, next, cancel);
             var at = words.FirstOrDefault(word => word.Silence is null && next.Allows(word.Region)) ?? throw Away(next);
             try

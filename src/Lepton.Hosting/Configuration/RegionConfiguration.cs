@@ -280,6 +280,9 @@ public sealed record RegionTimes
 
     /// <summary>How long running work goes on after an orderly stop of the silo. Default 1 h; 0 to 7 days.</summary>
     public TimeSpan OutageLease { get; init; } = TimeSpan.FromHours(1);
+
+    /// <summary>How long the open calls of services may continue when the silo is asked to stop.</summary>
+    public TimeSpan CallDrain { get; init; } = TimeSpan.FromSeconds(30);
 }
 
 /// <summary>What a region takes at most; all may be left out.</summary>

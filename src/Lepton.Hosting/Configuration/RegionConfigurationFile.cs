@@ -130,6 +130,7 @@ public static partial class RegionConfigurationFile
             DelegationLease = map.Time("delegationLease") ?? usual.DelegationLease,
             RegionBeatEvery = map.Time("regionBeatEvery") ?? usual.RegionBeatEvery,
             OutageLease = map.Time("outageLease") ?? usual.OutageLease,
+            CallDrain = map.Time("callDrain") ?? usual.CallDrain,
         };
         map.Done();
         return times;

@@ -167,6 +167,7 @@ public static class RegionConfigurationValidator
         errors.Range(t.DelegationLease, TimeSpan.FromSeconds(1), TimeSpan.FromDays(1), "times.delegationLease");
         errors.Range(t.RegionBeatEvery, TimeSpan.FromMilliseconds(50), TimeSpan.FromMinutes(10), "times.regionBeatEvery");
         errors.Range(t.OutageLease, TimeSpan.Zero, TimeSpan.FromDays(7), "times.outageLease");
+        errors.Range(t.CallDrain, TimeSpan.Zero, TimeSpan.FromHours(1), "times.callDrain");
         errors.Check(
             t.NodeLease >= 3 * t.HeartbeatEvery, "times.nodeLease", SettingsText.Of(t.NodeLease), $"at least three heartbeats ({SettingsText.Of(3 * t.HeartbeatEvery)})");
         errors.Check(

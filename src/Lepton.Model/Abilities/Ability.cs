@@ -44,6 +44,7 @@ internal static class Ability
     public const string Workspace = "workspace";
 
     public const string Service = "service";
+    public const string ServiceFleetMax = "service:fleetMax";
     public const string ServicePaths = "service:paths";
     public const string ServiceProbe = "service:probe";
     public const string ServiceRules = "service:rules";

@@ -14,6 +14,7 @@ internal static class JobNeeds
         (Ability.Notify, job => !job.Notify.IsDefaultOrEmpty),
         (Ability.OutputsTo, job => job.Groups.Any(group => group.Template.OutputsTo is not null)),
         (Ability.Schedule, job => job.Schedule is not null),
+        (Ability.ServiceFleetMax, job => job.Service?.FleetMax is not null),
         (Ability.ServicePaths, job => job.Service?.Callers?.Paths is not null),
         (Ability.ServiceRules, job => job.Service is { NeedsAbility: true }),
         (Ability.Speed, job => job.Groups.Any(group => group.Template.Speed is not null)),

@@ -60,6 +60,21 @@ internal sealed record ServiceStatus([property: Id(0)] RegionId Region, [propert
 
     /// <summary>The requests of older revisions, with which those are compared.</summary>
     [Id(562)] public ErrorRate Baseline { get; init; }
+
+    /// <summary>The replicas that the region could place, while a further one finds no place; else null.</summary>
+    [Id(840)] public int? Capacity { get; init; }
+
+    /// <summary>The demand for which it asks other regions to run replicas.</summary>
+    [Id(841)] public ImmutableArray<OverflowDemand> Overflow { get; init; }
+
+    /// <summary>The share of other regions' overflow that it can serve; null: it is of 0.3.0.</summary>
+    [Id(842)] public double? Admits { get; init; }
+
+    /// <summary>It was away at the submit, and has not found that it could run a replica.</summary>
+    [Id(843)] public bool IsUnfit { get; init; }
+
+    /// <summary>What callers have used of their rate limits at the region's silos.</summary>
+    [Id(844)] public ImmutableArray<CallerUse> Uses { get; init; }
 }
 
 /// <param name="Age">How long ago the region said this.</param>
@@ -109,7 +124,22 @@ internal readonly record struct ReplicaOutcomes(
     [property: Id(0)] JobId Replica,
     [property: Id(1)] ServiceVersion Revision,
     [property: Id(2)] ErrorRate Rate,
-    [property: Id(3)] int Ejections);
+    [property: Id(3)] int Ejections)
+{
+    /// <summary>The requests that were answered with 4xx, and may tell of the revision.</summary>
+    [Id(840)] public int Rejected { get; init; }
+
+    /// <summary>The requests that were answered with 4xx, and tell only of their caller.</summary>
+    [Id(841)] public int Ignored { get; init; }
+}
+
+[GenerateSerializer, Immutable, Alias("OverflowDemand")]
+internal readonly record struct OverflowDemand([property: Id(0)] RegionId To, [property: Id(1)] double Requests);
+
+/// <param name="Caller">The hash of the caller's name.</param>
+[GenerateSerializer, Immutable, Alias("CallerUse")]
+internal readonly record struct CallerUse(
+    [property: Id(0)] long Caller, [property: Id(1)] double Requests, [property: Id(2)] double Tokens);
 
 /// <summary>A service to its own host: call this webhook. Replies as <see cref="CallWebhook"/> does.</summary>
 /// <param name="Text">It holds nothing that a replica has printed, which <paramref name="Cause"/> may.</param>
@@ -144,6 +174,11 @@ internal sealed record ReportLoad(
     [Id(6)] public ServiceVersion Known { get; init; }
 
     [Id(560)] public ImmutableArray<ReplicaOutcomes> Outcomes { get; init; }
+
+    [Id(840)] public ImmutableArray<CallerUse> Uses { get; init; }
+
+    /// <summary>A caller is using up its rate limit quickly, so the other regions should hear of it now.</summary>
+    [Id(841)] public bool HasBurst { get; init; }
 }
 
 /// <summary>A node to a service, whenever this changes. Replies <see cref="Ack"/>.</summary>
@@ -156,11 +191,12 @@ internal sealed record ReplicaNews(
 {
     [Id(3)] public bool IsReady { get; init; }
 
-    /// <summary>The node is being drained, and waits for the service to replace the replica.</summary>
+    /// <summary>The node is being drained or the quota is reclaimed, so the replica needs a successor.</summary>
     [Id(4)] public bool MustLeave { get; init; }
 
     [Id(5)] public bool IsOver { get; init; }
 
+    /// <summary>Rows of 0.3.0 have it. The region now tells the price.</summary>
     [Id(6)] public long? UsdMicrosPerHour { get; init; }
 
     /// <summary>What the probe sees while the replica is not ready.</summary>
@@ -184,6 +220,9 @@ internal sealed record AskPeers : Message
 
     /// <summary>The replicas without a node, about which a service asks too.</summary>
     [Id(0)] public ImmutableArray<JobId> Replicas { get; init; }
+
+    /// <summary>The replicas whose price a service asks for.</summary>
+    [Id(840)] public ImmutableArray<JobId> Placed { get; init; }
 }
 
 /// <summary>Why a replica has no node.</summary>
@@ -193,7 +232,11 @@ internal sealed record PendingReplica(
     [property: Id(0)] JobId Job,
     [property: Id(1)] PendingReason? Reason,
     [property: Id(2)] string? Evidence,
-    [property: Id(3)] bool ExpectsCapacity);
+    [property: Id(3)] bool ExpectsCapacity)
+{
+    /// <summary>Set if it needs borrowed quota: the time in which it would have to give that back.</summary>
+    [Id(840)] public TimeSpan? ReclaimBound { get; init; }
+}
 
 [GenerateSerializer, Immutable, Alias("PeersKnown")]
 internal sealed record PeersKnown([property: Id(0)] ImmutableArray<PeerView> Peers) : Reply
@@ -202,6 +245,9 @@ internal sealed record PeersKnown([property: Id(0)] ImmutableArray<PeerView> Pee
     [Id(1)] public bool IsEvacuated { get; init; }
 
     [Id(2)] public ImmutableArray<PendingReplica> Replicas { get; init; }
+
+    /// <summary>The price of <see cref="AskPeers.Placed"/>; null: one of them has none.</summary>
+    [Id(840)] public long? UsdMicrosPerHour { get; init; }
 }
 
 /// <summary>A region to a node: cut the grace of an attempt that is being stopped. Replies <see cref="Ack"/>.</summary>

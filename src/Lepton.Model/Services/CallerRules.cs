@@ -7,13 +7,13 @@ namespace Lepton.Model;
 [GenerateSerializer, Immutable, Alias("CallerRules")]
 internal sealed record CallerRules
 {
-    /// <summary>The names that the region's OpenAI address routes to the service.</summary>
+    /// <summary>The names of the current revision at the OpenAI address.</summary>
     [Id(0)] public ImmutableArray<string> Models { get; init; } = [];
 
     /// <summary>The origins whose pages may call; <c>*</c> stands for all.</summary>
     [Id(1)] public ImmutableArray<string> Origins { get; init; } = [];
 
-    /// <summary>The limit of each key at each silo; null: there is none.</summary>
+    /// <summary>The limit of each key in the whole fleet; null: there is none.</summary>
     [Id(2)] public int? RequestsPerMinute { get; init; }
 
     [Id(3)] public int? TokensPerMinute { get; init; }

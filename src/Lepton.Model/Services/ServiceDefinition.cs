@@ -27,6 +27,12 @@ internal sealed record ServiceRevision(
 
     /// <summary>It runs the same as the revision before it.</summary>
     [Id(6)] public bool IsRestart { get; init; }
+
+    /// <summary>The model names that it accepts; null: 0.3.0 has stored it, and those of the rules apply.</summary>
+    [Id(840)] public NameList? Models { get; init; }
+
+    /// <summary>The last revision that had served well when this one was added; default: it is unknown.</summary>
+    [Id(841)] public ServiceVersion Predecessor { get; init; }
 }
 
 /// <summary>A service as people want it. Every region has a copy, and any of them can change it.</summary>
@@ -69,11 +75,17 @@ internal sealed record ServiceDefinition
     /// <summary>The revision that serves while the current one is a canary; default: there is no canary.</summary>
     [Id(561)] public ServiceVersion Stable { get; init; }
 
+    /// <summary>Those of <see cref="Regions"/> that were away at the submit, and check the spec themselves.</summary>
+    [Id(840)] public ImmutableArray<RegionId> Unchecked { get; init; }
+
     public bool HasCanary => Stable != default && Rules.Canary is not null;
 
     public bool Allows(RegionId region) => Residency?.Allows(region) != false;
 
     public ServiceRevision? Find(ServiceVersion revision) => Revisions.FirstOrDefault(r => r.Id == revision);
+
+    public ImmutableArray<string> ModelsOf(ServiceVersion revision) =>
+        Find(revision)?.Models?.Names ?? Rules.Callers?.Models ?? [];
 
     /// <summary>Returns as much of the definition as a region may keep.</summary>
     public ServiceDefinition For(RegionId region) => Allows(region) ? this : this with { Revisions = [] };
@@ -95,7 +107,8 @@ internal sealed record ServiceDefinition
         var number = Revisions.IsEmpty ? 1 : Revisions[^1].Number + 1;
         // A rollback must not bring back another residency.
         var kept = Equals(Residency, spec.Residency) ? Revisions : [];
-        if (kept.Length >= RevisionsKept) kept = kept.Remove(kept.First(r => r.Id != Current && r.Id != Stable));
+        ServiceVersion?[] needed = [Current, Stable, Find(Current)?.Predecessor];
+        if (kept.Length >= RevisionsKept) kept = kept.Remove(kept.First(r => !needed.Contains(r.Id)));
         var added = new ServiceRevision(Version, number, spec, ChangedAt, ChangedBy) { IsRestart = isRestart };
         return this with
         {
@@ -108,9 +121,13 @@ internal sealed record ServiceDefinition
         };
     }
 
+    public ServiceDefinition WithCurrent(Func<ServiceRevision, ServiceRevision> change) =>
+        this with { Revisions = [.. Revisions.Select(r => r.Id == Current ? change(r) : r)] };
+
     public ServiceDefinition BackTo(ServiceRevision revision) => this with
     {
         Current = revision.Id,
+        Rules = Rules.WithModels(revision.Models),
         IsRolledBack = true,
         Stable = default,
         Revisions = [.. Revisions.Select(r => r.Id == revision.Id ? r with { Failure = null } : r)],

@@ -95,6 +95,22 @@ internal sealed record ServiceRules
     /// <summary>The <c>Host</c> header that replicas get; null: the caller's.</summary>
     [Id(564)] public string? Host { get; init; }
 
+    /// <summary>The most replicas of all regions together; null: only <see cref="Max"/> limits them.</summary>
+    [Id(840)] public int? FleetMax { get; init; }
+
+    /// <summary>The job that a region must be able to run. Without a minimum, all replicas may borrow quota.</summary>
+    public JobSpec AsChecked(JobSpec replica) => Min > 0 ? replica : replica with
+    {
+        Groups = [replica.Groups[0] with { Template = replica.Groups[0].Template with { Preemptible = true } }],
+    };
+
+    public ServiceRules WithModels(NameList? models) => models is null ? this : this with
+    {
+        Callers = (Callers ?? new()) with { Models = models.Names } is var named && named != new CallerRules()
+            ? named
+            : null,
+    };
+
     /// <summary>A silo without <see cref="Ability.ServiceRules"/> would drop some of these rules.</summary>
     public bool NeedsAbility => Callers is not null
         || this is not { Canary: null, Notify: null, AffinityHeader: null, HasAffinityCookie: false, Host: null };

@@ -26,7 +26,7 @@ internal sealed record Replica(
     /// <summary>It has once been ready for <see cref="ServiceRules.Steady"/>.</summary>
     [Id(8)] public bool IsSteady { get; init; }
 
-    /// <summary>Since when one of its nodes is being drained; null: none is.</summary>
+    /// <summary>Since when it must leave its node or its quota; null: it may stay.</summary>
     [Id(9)] public DateTimeOffset? LeavesSince { get; init; }
 
     [Id(10)] public int Members { get; init; } = 1;
@@ -42,6 +42,9 @@ internal sealed record Replica(
 
     /// <summary>It keeps failing requests that other replicas answer, and is replaced.</summary>
     [Id(562)] public bool IsOutlier { get; init; }
+
+    /// <summary>Set if it may borrow quota: the time in which it gives that back.</summary>
+    [Id(840)] public TimeSpan? ReclaimBound { get; init; }
 
     public bool IsReady => ReadySince is not null;
 
@@ -91,6 +94,12 @@ internal sealed record ServiceRow : Row
     [Id(560)] public int FallbackFailures { get; init; }
 
     [Id(561)] public DateTimeOffset NextFallbackAt { get; init; }
+
+    /// <summary>The <see cref="Fallback"/> has served during this update, so its lost replicas are replaced.</summary>
+    [Id(840)] public bool HasFallbackServed { get; init; }
+
+    /// <summary>The region has found that it can run replicas. See <see cref="ServiceDefinition.Unchecked"/>.</summary>
+    [Id(841)] public bool IsChecked { get; init; }
 
     /// <summary>The revision that serves until the update here is over; null: there is no such update.</summary>
     public ServiceRevision? Fallback =>

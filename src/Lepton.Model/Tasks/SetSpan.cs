@@ -56,7 +56,8 @@ internal sealed record SetSpan(
                 var (until, wasChanged) = known is null ? (seenAt, hasNext) : (known.At, known.WasChanged);
                 return new(attempt.GangStart, attempt.Members, reference, save, until, wasChanged)
                 {
-                    HasCompleted = attempt.End is { Cause: AttemptEndCause.Completed } or { LastSet.HasCompleted: true },
+                    HasCompleted = attempt.End
+                        is { Cause: AttemptEndCause.Completed } or { LastSet.HasCompleted: true },
                 };
             }
         }

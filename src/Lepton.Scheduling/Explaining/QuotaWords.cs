@@ -79,7 +79,8 @@ internal static class QuotaWords
             + $"{desk.Tree.NameOf(queue)} of {region} they hold {Amount(desk, kind, firm.HeldBy(queue, kind))} of "
             + Amount(desk, kind, firm.Ceiling(queue, kind)),
             isReplica
-                ? "ask an operator to raise the quota"
+                ? "name a queue with quota, lower replicas.min (replicas above it borrow), or ask an operator to raise "
+                    + "the quota"
                 : "let it be preempted (preemption.preemptible, preemption.maxMoves), or ask an operator to raise "
                     + "the quota");
     }

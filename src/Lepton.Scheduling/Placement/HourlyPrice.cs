@@ -72,6 +72,16 @@ internal static class HourlyPrice
     public static long OfTaken(NodeEntry node, RegionSettings settings) =>
         node.Allocations.Sum(one => OnNode(node, one.Demand, one.Devices, settings).UsdMicrosPerHour);
 
+    /// <summary>Null if the price book lacks the model. It knows whole devices only.</summary>
+    public static long? IfKnown(
+        NodeEntry node, Capacity demand, ImmutableArray<DeviceGrant> devices, RegionSettings settings)
+    {
+        var (model, _, rent, price) = OnNode(node, demand, devices, settings);
+        var instances = node.Spec?.Devices.OrEmpty().Where(device => device.IsInstance) ?? [];
+        return (rent ?? settings.Prices.Of(model == "" ? PriceBook.Cpu : model)) is null
+            || instances.Any(device => devices.Any(held => held.Uuid == device.Uuid)) ? null : price;
+    }
+
     private static AttemptRate OnNode(
         NodeEntry node, Capacity demand, ImmutableArray<DeviceGrant> devices, RegionSettings settings)
     {

@@ -31,6 +31,10 @@ internal sealed class LoadBook(DateTimeOffset since)
             .GroupBy(load => load.Replica, (replica, loads) => new ReplicaLoad(replica, loads.Sum(load => load.Open))),
     ];
 
+    public ImmutableArray<CallerUse> Uses => _doors.Count == 1
+        ? _doors.Values.First().Report.Uses
+        : [.. _doors.Values.SelectMany(door => door.Report.Uses.OrEmpty())];
+
     public TimeSpan Window(DateTimeOffset now) => now - since < s_window ? now - since : s_window;
 
     /// <summary>Returns the replicas that a proxy has ejected at least so often in a row.</summary>

@@ -17,6 +17,14 @@ internal static class ReplicaJobs
         return new JobId(region, new string(key));
     }
 
+    /// <summary>Asks whether a region could ever run a replica.</summary>
+    public static AskOutlook Check(ServiceRevision revision, ServiceRules rules, RegionId region)
+    {
+        var spec = rules.AsChecked(revision.Spec);
+        var group = spec.Groups[0] with { Template = spec.Groups[0].Template with { Regions = [region] } };
+        return new AskOutlook(spec with { Groups = [group] }, []) { WithoutPosition = true };
+    }
+
     /// <summary>The job is bound to its region, so that it is never a guest and outlives the others.</summary>
     public static SubmitJob Submit(Replica replica, ServiceRevision revision, ServiceRules rules)
     {
@@ -31,6 +39,13 @@ internal static class ReplicaJobs
                 EarlyFailures = replica.EarlyFailures,
             },
         };
+        if (replica.ReclaimBound is { } bound)
+        {
+            // The grace period of a borrowing replica includes its drain.
+            var ticks = Math.Max(template.Grace.Ticks, Math.Min(bound.Ticks, (rules.Drain + template.Grace).Ticks));
+            template = template with { Preemptible = true, Grace = TimeSpan.FromTicks(ticks) };
+        }
+
         var title = string.Create(
             CultureInfo.InvariantCulture, $"# Replica {replica.Job} of revision {revision.Number}\n");
         var spec = revision.Spec with

@@ -5,7 +5,11 @@ namespace Lepton.Scheduling.Services;
 
 /// <param name="Starts">For each replica to start, its revision and the replica whose capacity it may take.</param>
 internal sealed record ReplicaPlan(
-    List<(JobId Replica, string Why)> Stops, List<(ServiceVersion Revision, JobId? Replaces)> Starts);
+    List<(JobId Replica, string Why)> Stops, List<(ServiceVersion Revision, JobId? Replaces)> Starts)
+{
+    /// <summary>See <see cref="Replica.ReclaimBound"/>. It applies to all starts.</summary>
+    public TimeSpan? ReclaimBound { get; init; }
+}
 
 /// <summary>Decides which replicas of a region start and stop next, for scaling, updates and node drains.</summary>
 /// <remarks>
@@ -41,13 +45,13 @@ internal sealed class ReplicaPlanner
         var replaced = row.Replicas.Where(r => !r.IsStopping).Select(r => r.Replaces).ToHashSet();
         var all = row.Replicas.Where(r => !r.IsStopping)
             .OrderBy(r => (r.IsReady, r.IsPlaced, !r.IsOutlier, r.IsSteady, r.Replaces is not null))
-            .ThenBy(r => (!replaced.Contains(r.Job), r.LeavesSince is null, open.GetValueOrDefault(r.Job)))
+            .ThenBy(r => (!replaced.Contains(r.Job), r.LeavesSince is null, r.ReclaimBound is null))
+            .ThenBy(r => open.GetValueOrDefault(r.Job))
             .ThenByDescending(r => r.CreatedAt)
             .ToLookup(r => r.Revision == row.Revision && r.LeavesSince is null && !r.IsOutlier);
         (_current, _outdated) = ([.. all[true]], [.. all[false]]);
         _isUpdate = _outdated.Exists(r => r.Revision != row.Revision);
-        var fallback = row.IsProven ? null : row.Fallback?.Id;
-        _fallback = _outdated.Exists(r => r.Revision == fallback && r.IsReady) ? fallback : null;
+        _fallback = row is { IsProven: false, HasFallbackServed: true } ? row.Fallback?.Id : null;
 
         // An unready replica stays beside its replacement, until it recovers or its agent ends it.
         var unready =
@@ -69,7 +73,7 @@ internal sealed class ReplicaPlanner
         // A canary runs beside all stable replicas, so a rollback needs to start nothing.
         var isCanary = row.Replicas.ToLookup(replica => replica.Revision == row.Revision);
         var count = ((row.Desired * Math.Max(1, row.Definition.Rules.Canary!.Percent)) + 99) / 100;
-        var canaries = row with { Replicas = [.. isCanary[true]], Desired = count };
+        var canaries = row with { Replicas = [.. isCanary[true]], Desired = count, HasFallbackServed = false };
         var others = row with
         {
             Replicas = [.. isCanary[false]],
@@ -135,6 +139,12 @@ internal sealed class ReplicaPlanner
             _plan.Starts.Add((_row.Revision, null));
         }
 
+        // The new revision is tried even if no old replica is left to succeed.
+        if (_fallback is not null && count == 0 && _row.Desired > 0 && !_outdated.Exists(r => r.IsPlaced))
+        {
+            _plan.Starts.Add((_row.Revision, null));
+        }
+
         // A replica that only waits for room holds nothing up: the service may want more than the region has.
         var underWay = _current.Count(r => !IsGood(r) && (r.IsPlaced || r.Replaces is not null)) + _plan.Starts.Count;
         // A successor that has started well may have replaced another replica than the one it names.
@@ -171,6 +181,7 @@ internal sealed class ReplicaPlanner
     private string WhyOutdated(Replica replica) =>
         replica.IsOutlier ? "It failed many more requests than the other replicas."
         : replica.Revision != _row.Revision ? "Its service runs another revision now."
+        : replica.ReclaimBound is not null ? "It must leave its node or its borrowed quota."
         : "Its node is being drained.";
 
     private void Stop(List<Replica> of, Replica replica, string why)

@@ -42,6 +42,7 @@ public static class Rules
     internal const string ResultsStay = "accepted results of items stay";
     internal const string FencedWorkers = "no result of a fenced worker counts";
     internal const string MapsAreWhole = "a map is done only with all its items";
+    internal const string ServicesOverflow = "demand overflows to other regions";
     internal const string ServicesServe = "services keep serving";
     internal const string ServicesSettle = "services settle everywhere";
     internal const string OneJobPerDueTime = "one job for each due time";

@@ -36,7 +36,7 @@ internal sealed class ServiceSettling(VirtualWorld world, ServiceUsers users)
         {
             var row = rows[region]!;
             // The regions after one without room wait for it.
-            if (row.Replicas.Any(replica => !replica.IsPlaced && !replica.IsStopping && !HasRoom(region, replica)))
+            if (row.Replicas.Any(one => !one.IsPlaced && !one.IsStopping && Places(region, one.Members) == 0))
             {
                 return null;
             }
@@ -48,11 +48,12 @@ internal sealed class ServiceSettling(VirtualWorld world, ServiceUsers users)
         return null;
     }
 
-    private bool Serves(Replica replica) =>
+    public bool Serves(Replica replica) =>
         replica is { IsReady: true, IsStopping: false, News: { } news }
         && world.AgentOf(news.Node.ToString())!.Serves(news.Attempt);
 
-    private bool HasRoom(RegionId region, Replica replica)
+    /// <summary>Returns how many more replicas of so many members fit into a region.</summary>
+    public int Places(RegionId region, int members)
     {
         var places = 0L;
         foreach (var record in world.SiloOf(region).Disk.Scan("node/"))
@@ -64,7 +65,7 @@ internal sealed class ServiceSettling(VirtualWorld world, ServiceUsers users)
         }
 
         // A node on standby is no room.
-        return places >= replica.Members && world.SiloOf(region).Settings is { StandbyNodes: 0, StandbyPercent: 0 };
+        return world.SiloOf(region).Settings is { StandbyNodes: 0, StandbyPercent: 0 } ? (int)(places / members) : 0;
     }
 
     private static string Said(RegionId region, ServiceRow row) =>

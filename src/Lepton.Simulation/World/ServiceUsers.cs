@@ -47,8 +47,20 @@ internal sealed class ServiceUsers(VirtualWorld world, Fleet fleet)
         foreach (var service in Services) Change(service, next => Ordinary(Updated(next, Good)), isLast: true);
     }
 
+    /// <summary>Lets a service scale from zero, and calls its first region with a constant demand.</summary>
+    /// <param name="max">The most replicas of a region. Each takes one request.</param>
+    public void Overload(ServiceId service, RegionId region, int max, int demand)
+    {
+        _demand[(service, region)] = demand;
+        Change(service, next => next with { Rules = Scaling(next.Rules) }, isLast: true);
+
+        ServiceRules Scaling(ServiceRules rules) =>
+            rules with { Min = 0, Max = max, FleetMax = null, Target = 1, Limit = 1 };
+    }
+
     public void RemoveAll()
     {
+        _demand.Clear();
         foreach (var service in Services) Change(service, next => next.Removed(), isLast: true);
     }
 
@@ -137,7 +149,9 @@ internal sealed class ServiceUsers(VirtualWorld world, Fleet fleet)
         {
             Min = min,
             Max = Math.Max(1, min + _chance.Next(4)),
+            FleetMax = world.Seed % 5 == 0 ? (3 * min) + 2 : null,
             Target = 4,
+            Limit = 4,
             ScaleDownAfter = TimeSpan.FromSeconds(5),
             Drain = TimeSpan.FromSeconds(2),
             Unavailable = _chance.Next(3),

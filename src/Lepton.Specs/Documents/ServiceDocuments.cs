@@ -9,6 +9,8 @@ internal sealed record ReplicasDocument
 
     public int? Max { get; init; }
 
+    public int? FleetMax { get; init; }
+
     public int? Target { get; init; }
 
     public TimeSpan? ScaleDownAfter { get; init; }

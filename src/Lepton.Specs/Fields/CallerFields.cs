@@ -28,7 +28,7 @@ internal static class CallerFields
             "The only paths that callers may use. One that ends with /* admits all below it. Default: all.",
             Places.Service)
         .Field("rateLimit", RateLimit, d => d.RateLimit, (d, v) => d with { RateLimit = v },
-            "How much each key may use at each silo.", Places.Service)
+            "How much each key may use in all regions together.", Places.Service)
         .Field("metricsPath", path, d => d.MetricsPath, (d, v) => d with { MetricsPath = v },
             "Where a replica serves its own metrics to Prometheus. Default /metrics.", Places.Service);
 

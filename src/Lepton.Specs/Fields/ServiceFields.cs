@@ -31,7 +31,9 @@ internal static class ServiceFields
         .Field("min", new IntShape(0, ServiceRules.MostReplicas), d => d.Min, (d, v) => d with { Min = v },
             "The least number in each region. 0 scales to zero. Default 1.")
         .Field("max", new IntShape(1, ServiceRules.MostReplicas), d => d.Max, (d, v) => d with { Max = v },
-            "The most in each region. Default: min, and at least 1.")
+            "The most in each region. Default: fleetMax, or else min and at least 1.")
+        .Field("fleetMax", new IntShape(1, ServiceRules.MostReplicas), d => d.FleetMax,
+            (d, v) => d with { FleetMax = v }, "The most in all regions together. Default: no limit.")
         .Field("target", Requests, d => d.Target, (d, v) => d with { Target = v },
             "The open requests of one replica that scaling aims at. Default 16, or requests.limit if that is less.")
         .Field("scaleDownAfter", SpanFrom(TimeSpan.FromSeconds(1)), d => d.ScaleDownAfter,

@@ -31,6 +31,7 @@ internal static class ServiceOf
         }
 
         if (rules.Max < rules.Min) Add("replicas", "max", $"is less than min, {rules.Min}.", "Raise it.");
+        if (rules.FleetMax < rules.Min) Add("replicas", "fleetMax", $"is less than min, {rules.Min}.", "Raise it.");
         if (rules.Target > rules.Limit)
         {
             Add("replicas", "target", $"is more than requests.limit, {rules.Limit}.", "Lower it, or raise the limit.");
@@ -146,7 +147,8 @@ internal static class ServiceOf
         {
             Callers = callers == new CallerRules() ? null : callers,
             Min = min,
-            Max = replicas?.Max ?? Math.Max(1, min),
+            Max = replicas?.Max ?? Math.Max(replicas?.FleetMax ?? 1, min),
+            FleetMax = replicas?.FleetMax,
             Target = target,
             ScaleDownAfter = replicas?.ScaleDownAfter ?? usual.ScaleDownAfter,
             Limit = requests?.Limit ?? 2 * target,

@@ -11,6 +11,7 @@ namespace Lepton.Benchmarks.Serving;
 /// <summary>
 /// The program of replicas. It answers with its process id after 20 ms, and has no drain of its own: SIGTERM ends it
 /// at once. <c>/stream</c> sends one event, and a second when <c>/release</c> is called.
+/// <c>/tokens</c> streams for a second.
 /// <c>/fault/error</c> and <c>/fault/hang</c> make it sick, and <c>/drop</c> closes the connection without an answer.
 /// The variable <c>SEEN</c> names a folder in which it notes the query of each request.
 /// </summary>
@@ -60,6 +61,14 @@ internal static class BenchReplica
 
         if (context.Request.Path.Value?.Split('/') is ["", "fault", var fault]) s_fault = fault;
         if (context.Request.Path == "/release") released.TrySetResult();
+        if (context.Request.Path == "/tokens")
+        {
+            context.Response.ContentType = "text/event-stream";
+            for (var i = 0; i < 10; i++, await Task.Delay(100)) await context.Response.WriteAsync($"{First}\n\n");
+            await context.Response.WriteAsync(Last);
+            return;
+        }
+
         if (context.Request.Path != "/stream")
         {
             await Task.Delay(20);

@@ -65,10 +65,12 @@ internal sealed class BenchService(ServingFleet fleet, string name, Cancellation
     /// <summary>Submits tasks that outlast the case, and returns when <paramref name="run"/> of them run.</summary>
     public async Task AddBatch(string resources, int count, int run)
     {
-        var spec = Spec("TaskArray", ["sleep", "3600"], [$"array: {count}", resources, InFirstRegion]);
-        _batch = (await Admin.SubmitAsync(spec, new SubmitOptions(), cancel)).Job;
+        _batch = await Submit(count, resources, InFirstRegion);
         await fleet.Until("batch work", async () => (await Batch()).Count(task => task.State == "Running") == run);
     }
+
+    public async Task<string> Submit(int count, params string[] fields) => (await Admin.SubmitAsync(
+        Spec("TaskArray", ["sleep", "3600"], [$"array: {count}", .. fields]), new SubmitOptions(), cancel)).Job;
 
     public async Task<IReadOnlyList<TaskSummary>> Batch() =>
         (await Admin.ListTasksAsync(new TaskFilter { Job = _batch }, cancel)).Items;

@@ -8,18 +8,17 @@ using Lepton.Tests.Shared;
 
 namespace Lepton.Benchmarks.Serving;
 
-/// <summary>
-/// Two regions with sign-in, whose agents and peers come by HTTPS with certificates. The first has two nodes and the
-/// second has one, each with one emulated GPU.
-/// </summary>
-internal sealed class ServingFleet(CancellationToken cancel) : IAsyncDisposable
+/// <summary>Regions with sign-in, whose agents and peers come by HTTPS with certificates.</summary>
+/// <param name="gpus">The emulated GPUs of each node.</param>
+/// <param name="settings">A further line of each region file.</param>
+internal sealed class ServingFleet(int gpus, string settings, CancellationToken cancel) : IAsyncDisposable
 {
-    public static readonly string[] Regions = ["us-east", "eu-west"];
+    public static readonly string[] Regions = ["us-east", "eu-west", "ap-south"];
 
     private static readonly TimeSpan s_patience = TimeSpan.FromMinutes(4);
 
     private readonly string _home = Directory.CreateTempSubdirectory("lepton-bench-serve-").FullName;
-    private readonly int _ports = ReservedPorts.Block(8);
+    private readonly int _ports = ReservedPorts.Block(12);
     private readonly KeptProcess[] _silos = [.. Regions.Select(region => new KeptProcess(region))];
     private readonly List<(int Region, KeptProcess Process)> _agents = [];
 
@@ -30,16 +29,24 @@ internal sealed class ServingFleet(CancellationToken cancel) : IAsyncDisposable
     public double CpuMs => _agents.Where(agent => agent.Region == 0).Select(agent => agent.Process).Append(_silos[0])
         .Sum(process => ProcessTimes.CpuMs(process.Pid!.Value));
 
-    public static async Task<ServingFleet> Start(CancellationToken cancel)
+    /// <summary>The first region has two nodes and the second has one, each with one GPU.</summary>
+    public static Task<ServingFleet> Start(CancellationToken cancel) => Start([2, 1], 1, "", cancel);
+
+    /// <param name="nodes">The number of nodes in each region.</param>
+    public static async Task<ServingFleet> Start(int[] nodes, int gpus, string settings, CancellationToken cancel)
     {
-        var fleet = new ServingFleet(cancel);
+        var fleet = new ServingFleet(gpus, settings, cancel);
         try
         {
-            await fleet.AddRegion(0, nodes: 2, "--first");
-            var invited = await fleet.Admins[0].InviteAsync(new InvitationRequest("region", Name: Regions[1]), cancel);
-            await fleet.AddRegion(1, nodes: 1, "--join", invited.Invitation);
-            await fleet.Until("three nodes", async () =>
-                (await fleet.Admins[0].ListNodesAsync(new(), cancel)).Items.Count(node => node.State == "Ready") == 3);
+            await fleet.AddRegion(0, nodes[0], "--first");
+            for (var region = 1; region < nodes.Length; region++)
+            {
+                var invited = await fleet.Admins[0].InviteAsync(new("region", Name: Regions[region]), cancel);
+                await fleet.AddRegion(region, nodes[region], "--join", invited.Invitation);
+            }
+
+            await fleet.Until("all nodes", async () => nodes.Sum()
+                == (await fleet.Admins[0].ListNodesAsync(new(), cancel)).Items.Count(node => node.State == "Ready"));
             // The owner's key changes with each start of a silo.
             var lasting = await fleet.Admins[0].CreateKeyAsync(new() { Role = "admin", Team = "default" }, cancel);
             fleet.Admins[0] = new HttpLepton(fleet.Server(0), lasting.Token);
@@ -58,6 +65,10 @@ internal sealed class ServingFleet(CancellationToken cancel) : IAsyncDisposable
 
     public void StartSilo(int region, params string[] arguments) => _silos[region].Keep(
         PathOf($"silo-{region}.log"), BuiltPrograms.Silo, [PathOf($"silo-{region}.yaml"), .. arguments]);
+
+    public int HttpsPort(int region) => Port(region, 3);
+
+    public Task StopSilo(int region) => _silos[region].Stop();
 
     public void KillSilo(int region) => _silos[region].Kill();
 
@@ -109,6 +120,7 @@ internal sealed class ServingFleet(CancellationToken cancel) : IAsyncDisposable
             siloPort: {{Port(region, 0)}}
             dataFolder: data-{{region}}
             signIn: {required: true}
+            {{settings}}
             https: {listen: "127.0.0.1:{{Port(region, 3)}}"}
             fleet:
               - region: {{name}}
@@ -129,7 +141,7 @@ internal sealed class ServingFleet(CancellationToken cancel) : IAsyncDisposable
             _agents[^1].Process.Keep(
                 PathOf($"{name}-n{node}.log"), BuiltPrograms.Agent, "--join", invitation, "--name", $"n{node}",
                 "--state", PathOf($"{name}-n{node}"), "--cpus", "8", "--memory", "8GiB",
-                "--devices", "emulated:1xH100", "--team-isolation", "none");
+                "--devices", $"emulated:{gpus}xH100", "--team-isolation", "none");
         }
     }
 

@@ -14,23 +14,37 @@ internal static class ServeVerb
 
     private static readonly Option<string[]> s_cases = new Option<string[]>("--case")
     {
-        DefaultValueFactory = _ => s_all, AllowMultipleArgumentsPerToken = true, Description = "what is measured",
-    }.AcceptOnlyFromAmong(s_all);
+        DefaultValueFactory = _ => [.. s_all, .. GlobalServing.Cases],
+        AllowMultipleArgumentsPerToken = true, Description = "what is measured",
+    }.AcceptOnlyFromAmong([.. s_all, .. GlobalServing.Cases]);
 
     private static readonly Option<int> s_seconds = new Option<int>("--seconds")
     {
         DefaultValueFactory = _ => 60, Description = "how long the silo is saturated or away",
     }.AtLeast(1);
 
+    private static readonly Option<bool> s_global = new("--global")
+    {
+        Description = "three regions behind HAProxy, and then the case `cost`",
+    };
+
     public static Command Create()
     {
         var command = new Command("serve", "Services on real silos and agents; needs nginx, wrk and llama-server")
         {
-            s_cases, s_seconds,
+            s_cases, s_seconds, s_global,
         };
         command.SetAction(async (parse, cancel) =>
         {
             var cases = s_all.Intersect(parse.GetRequiredValue(s_cases)).ToList();
+            if (parse.GetValue(s_global) || cases is [])
+            {
+                Tools.Require("haproxy", "nginx", "wrk");
+                await GlobalServing.Measure(parse.GetRequiredValue(s_cases), cancel);
+                cases.RemoveAll(name => name != "cost");
+                if (cases is []) return;
+            }
+
             if (cases.Intersect(["cost", "zero", "all-die", "saturated"]).Any()) Tools.Require("nginx", "wrk");
             if (cases.Contains("prefix")) Tools.Require("llama-server");
             await using var fleet = await ServingFleet.Start(cancel);

@@ -95,6 +95,9 @@ public sealed class CallerTests
 
         Assert.Equal((429, 200), ((int)refused.StatusCode, (int)other.StatusCode));
         Assert.InRange(refused.Headers.RetryAfter!.Delta!.Value.TotalMinutes, 60, 73);
+        Assert.Equal(["10"], first.Headers.GetValues("x-ratelimit-limit-tokens"));
+        Assert.Equal(["0"], refused.Headers.GetValues("x-ratelimit-remaining-tokens"));
+        Assert.Matches(@"^\d+m\d+s$", refused.Headers.GetValues("x-ratelimit-reset-tokens").Single());
         Assert.Contains("rate_limit_exceeded", await refused.Content.ReadAsStringAsync());
         await TestDoor.Until(() => door.Reports.Sum(load => load.Counts.Requests) >= 2);
         Assert.Equal(0, door.Reports.Sum(load => load.Counts.Refused));

@@ -10,6 +10,7 @@ using Microsoft.AspNetCore.Hosting;
 using Microsoft.AspNetCore.Http;
 using Microsoft.Extensions.DependencyInjection;
 using Microsoft.Extensions.Logging.Abstractions;
+using Microsoft.Extensions.Time.Testing;
 using Yarp.ReverseProxy.Forwarder;
 
 namespace Lepton.Door.Tests.Services;
@@ -40,11 +41,14 @@ internal sealed class TestDoor : IDoorRegion, IDoorKeys, IAsyncDisposable
         var forwarder = _app.Services.GetRequiredService<IHttpForwarder>();
         var tools = new CallTools(forwarder, this, hasSignIn ? this : null, TimeProvider.System);
         if (bodies is not null) tools = tools with { ModelBodies = bodies };
+        tools = tools with { Drain = Drain = new CallDrain(DrainTime) };
         Charges = new CallCharges(this, TimeProvider.System);
         _app.Use(new ServiceDoor(_book, new ServiceMeters(_meter, _book), Charges, tools).Invoke);
         _app.Run(context => context.Request.Headers.ContainsKey(TunnelProtocol.NodeHeader)
             ? _tunnels.Hold(context, Node, _app.Lifetime.ApplicationStopping)
-            : context.Response.WriteAsync("the API"));
+            : context.Request.Path == "/readyz" && !Drain.Probe()
+                ? Task.FromResult(context.Response.StatusCode = 503)
+                : context.Response.WriteAsync("the API"));
     }
 
     public RegionId Self { get; }
@@ -72,7 +76,14 @@ internal sealed class TestDoor : IDoorRegion, IDoorKeys, IAsyncDisposable
     /// <summary>The other regions, the nearest first, with the replicas that they say are ready.</summary>
     public ConcurrentQueue<(RegionId Region, Uri Address, int Ready)> Others { get; } = new();
 
+    /// <summary>The regions whose service has fallen silent, and the addresses that reach them now.</summary>
+    public ConcurrentDictionary<RegionId, Uri> Silent { get; } = new();
+
     public ConcurrentDictionary<string, string> Tickets { get; } = new();
+
+    public CallDrain Drain { get; }
+
+    public FakeTimeProvider DrainTime { get; } = new();
 
     public CallCharges Charges { get; }
 
@@ -193,7 +204,8 @@ internal sealed class TestDoor : IDoorRegion, IDoorKeys, IAsyncDisposable
         _meter.Dispose();
     }
 
-    Uri? IDoorRegion.AddressOf(RegionId region) => Others.FirstOrDefault(other => other.Region == region).Address;
+    Uri? IDoorRegion.AddressOf(RegionId region) =>
+        Silent.GetValueOrDefault(region) ?? Others.FirstOrDefault(other => other.Region == region).Address;
 
     bool IDoorRegion.IsRegion(HttpContext context) => false;
 
@@ -229,7 +241,7 @@ internal sealed class TestDoor : IDoorRegion, IDoorKeys, IAsyncDisposable
         Definition,
         new ServiceStatus(Self, Definition.Version),
         [.. _replicas],
-        [.. Others.Select(
+        [.. Others.Where(other => !Silent.ContainsKey(other.Region)).Select(
             (other, i) => new ServicePeer(new(other.Region, default) { Ready = other.Ready }, default, new(i)))]);
 
     private static WebApplication Server(Action<IServiceCollection> add)

@@ -38,6 +38,47 @@ public sealed class TrafficSplitTests
     }
 
     [Fact]
+    public async Task A_model_name_leads_to_the_revision_that_has_it()
+    {
+        var spec = new JobSpec { Kind = "Service", Name = "chat", Groups = [] };
+        await using var door = await TestDoor.Start(new() { Canary = new(50, null, 0) }, change: service => service with
+        {
+            Revisions =
+            [
+                new(s_stable, 1, spec, default, "") { Models = new(["small"]) },
+                new(s_canary, 2, spec, default, "") { Models = new(["large"]) },
+            ],
+            Stable = s_stable,
+            Current = s_canary,
+        });
+        await door.Add(Says("small"), revision: s_stable);
+        await door.Add(Says("large"), revision: s_canary);
+
+        foreach (var model in Enumerable.Range(0, 40).Select(i => i < 20 ? "small" : "large"))
+        {
+            using var answer = await door.Send(
+                HttpMethod.Post, "/v1/a", new StringContent($$"""{"model":"{{model}}"}"""));
+            Assert.Equal(model, await answer.Content.ReadAsStringAsync());
+        }
+    }
+
+    [Fact]
+    public void Rejections_count_for_proven_callers_and_once_for_a_session()
+    {
+        var (filter, replica) = (new RejectionFilter(), new ReplicaDestination(default, default));
+        filter.Count(replica, 200, default, "ann");
+
+        for (var i = 0; i < 10; i++)
+        {
+            filter.Count(replica, 404, default, "ann");
+            filter.Count(replica, 400, default, "bob");
+            filter.Count(replica, 400, new RouteWish { Session = new(1, null) }, "ann");
+        }
+
+        Assert.Equal((11, 19), (replica.Health.Rejected, replica.Health.Ignored));
+    }
+
+    [Fact]
     public async Task A_cookie_keeps_its_replica_through_scaling_and_finds_another_when_that_ends()
     {
         await using var door = await TestDoor.Start(new ServiceRules { HasAffinityCookie = true });

@@ -193,6 +193,10 @@ public sealed class SabotageTests
         AssertFound(() => new ForgetsEndedReplicas(), Rules.ServicesSettle, seeds: 5, services: true);
 
     [Fact]
+    public void A_full_region_that_asks_no_other_for_replicas_is_found() =>
+        AssertFound(() => new HidesFullRegions(), Rules.ServicesOverflow, seeds: 60, services: true);
+
+    [Fact]
     public void A_change_of_a_service_that_stays_in_one_region_is_found() =>
         AssertFound(() => new KeepsServicesToItself(), Rules.ServicesSettle, seeds: 5, services: true);
 

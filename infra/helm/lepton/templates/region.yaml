@@ -54,7 +54,7 @@ spec:
       serviceAccountName: lepton-region
       automountServiceAccountToken: false
       enableServiceLinks: false
-      terminationGracePeriodSeconds: 60
+      terminationGracePeriodSeconds: 90
       # By default each mount would open all files to the group, and a silo refuses such key files.
       securityContext: {fsGroup: 1654, fsGroupChangePolicy: OnRootMismatch}
       containers:

@@ -8,6 +8,12 @@ internal sealed class ReplicaHealth
     /// <summary>The requests that the service has not heard of yet.</summary>
     public ErrorRate Unreported { get; set; }
 
+    /// <summary>See <see cref="ReplicaOutcomes.Rejected"/>. They are among the unreported requests.</summary>
+    public int Rejected { get; set; }
+
+    /// <summary>See <see cref="ReplicaOutcomes.Ignored"/>.</summary>
+    public int Ignored { get; set; }
+
     /// <summary>The requests since an error opened the window; default: none is open.</summary>
     public ErrorRate Window { get; set; }
 

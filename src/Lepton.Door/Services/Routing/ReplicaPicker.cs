@@ -33,7 +33,7 @@ internal sealed class ReplicaPicker(ulong seed)
     /// <summary>Whether a ready replica may take the request. Ejected ones count only if there is no other.</summary>
     public bool HasAny(in RouteWish wish, ServiceDefinition service)
     {
-        ServiceVersion? not = service.HasCanary && wish.Revision is null ? service.Current : null;
+        ServiceVersion? not = service.HasCanary && wish is { Revision: null, Model: null } ? service.Current : null;
         return Collect(wish, wish.Revision, not, takesEjected: false)
             || Collect(wish, wish.Revision, not, takesEjected: true);
     }
@@ -65,6 +65,7 @@ internal sealed class ReplicaPicker(ulong seed)
         foreach (var replica in Replicas)
         {
             if (replica.Tunnel is null || replica == wish.Not || (replica.Health.IsEjected && !takesEjected)) continue;
+            if (wish.Model is { } model && !replica.Models.Contains(model)) continue;
             if (replica.Revision != not && (only is null || replica.Revision == only)) _eligible.Add(replica);
         }
 

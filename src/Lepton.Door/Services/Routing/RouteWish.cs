@@ -13,6 +13,9 @@ internal readonly record struct RouteWish(ulong? Prompt, bool MayHop, Destinatio
     /// <summary>The only revision that may answer; null: the caller has named none.</summary>
     public ServiceVersion? Revision { get; init; }
 
+    /// <summary>The model that it names, if only some of the running revisions have that.</summary>
+    public string? Model { get; init; }
+
     public Session? Session { get; init; }
 
     /// <summary>A number below 100. The request goes to a canary if that has a higher percentage.</summary>
@@ -20,7 +23,7 @@ internal readonly record struct RouteWish(ulong? Prompt, bool MayHop, Destinatio
 
     /// <summary>Reads the session and the revision that a request names.</summary>
     /// <exception cref="DoorRefusal">The service is stopped, or does not run that revision.</exception>
-    public static RouteWish Of(HttpRequest request, ServiceRoute route, bool mayHop)
+    public static RouteWish Of(HttpRequest request, ServiceRoute route, string? model, bool mayHop)
     {
         var service = route.Definition;
         if (service.IsStopped)
@@ -34,6 +37,7 @@ internal readonly record struct RouteWish(ulong? Prompt, bool MayHop, Destinatio
         {
             Revision = request.Headers.TryGetValue(CallHeaders.Revision, out var number) ? Find(number, route) : null,
             Session = session,
+            Model = model is not null && route.PartialModels.Contains(model) ? model : null,
             Percentile = session is { Id: var id } ? (int)(PromptPrefix.Weight(id, 0) % 100) : Random.Shared.Next(100),
         };
     }

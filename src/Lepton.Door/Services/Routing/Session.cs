@@ -12,6 +12,11 @@ internal readonly record struct Session(ulong Id, ulong? Replica)
 {
     private const string Cookie = "lepton-affinity";
 
+    /// <summary>These bits of a cookie's id are those of the hash of its replica's region.</summary>
+    private const ulong RegionBits = 0xFF_FFFF;
+
+    public bool IsIn(ulong region) => ((Id ^ region) & RegionBits) == 0;
+
     /// <summary>Returns null for a request that has neither the service's header nor the proxy's cookie.</summary>
     public static Session? Of(HttpRequest request, ServiceRules rules)
     {
@@ -31,7 +36,8 @@ internal readonly record struct Session(ulong Id, ulong? Replica)
     {
         var headers = context.Response.Headers;
         if (address.Kind == AddressKind.Hop || headers[ReplicaProtocol.ReplicaHeader] is not [{ } attempt]) return;
-        var session = new Session(known?.Id ?? (ulong)Random.Shared.NextInt64(), Hash(attempt.Split('#')[0]));
+        var (id, region) = (known?.Id ?? (ulong)Random.Shared.NextInt64(), Hash(attempt.Split('.')[0]));
+        var session = new Session((id & ~RegionBits) | (region & RegionBits), Hash(attempt.Split('#')[0]));
         if (session == known) return;
         var path = address.Model is not null ? ModelRouter.Prefix
             : address.Kind == AddressKind.Path ? address.PathPrefix

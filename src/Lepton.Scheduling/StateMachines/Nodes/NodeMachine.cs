@@ -24,7 +24,7 @@ public sealed partial class NodeMachine(NodeId node, RegionSettings settings) : 
     private readonly NodePace _pace = new(settings);
     private readonly LongLease _longLease = new();
     private readonly Resumptions _resumptions = new(node, settings);
-    private readonly ReplicaReports _replicas = new(node, settings.Prices);
+    private readonly ReplicaReports _replicas = new(node);
     private readonly NodeMeter _meter = new(node, settings);
     private readonly NodePrefetches _prefetches = new(node, settings);
 

@@ -193,6 +193,7 @@ public sealed class RegionMachine : IStateMachine
                 {
                     IsEvacuated = _tenure.Row.IsEvacuated,
                     Replicas = _replicas.Write(ask.Replicas, now),
+                    UsdMicrosPerHour = _replicas.PriceOf(ask.Placed),
                 });
                 return;
             case AskQueues: effects.Reply(call, _queues.Write(now)); return;

@@ -30,6 +30,7 @@ internal static class ReplicaSet
             var replica = new Replica(ReplicaJobs.NewId(self, ref chance), revision.Id, now.At)
             {
                 Replaces = replaced,
+                ReclaimBound = plan.ReclaimBound ?? row.Replicas.FirstOrDefault(r => r.Job == replaced)?.ReclaimBound,
                 Round = id == row.Revision ? row.Failures : row.FallbackFailures,
                 EarlyFailures = id == row.Revision ? row.EarlyFailures : row.FallbackFailures,
                 Members = revision.Spec.TaskCount,
@@ -114,6 +115,15 @@ internal static class ReplicaSet
         }
 
         return row;
+    }
+
+    /// <summary>Notes that the old revision serves during an update, or that it keeps failing too.</summary>
+    public static ServiceRow MarkFallback(ServiceRow row)
+    {
+        var serves = row.Fallback is { Id: var old }
+            && (row.Replicas.Any(replica => replica.Revision == old && replica is { IsReady: true, IsStopping: false })
+                || row is { HasFallbackServed: true, FallbackFailures: < CrashLoop.Failures, Desired: > 0 });
+        return serves == row.HasFallbackServed ? row : row with { HasFallbackServed = serves };
     }
 
     /// <summary>Has one of the outliers replaced, unless a replacement is under way.</summary>

@@ -29,6 +29,11 @@ internal static class RolloutVerdict
             return $"it failed {analysis.Candidate} requests in {self}, and the revision before {analysis.Baseline}";
         }
 
+        if (analysis.Rejections is var (rejected, before))
+        {
+            return $"it answered {rejected} requests with 4xx in {self}, and the revision before {before}";
+        }
+
         if (row.Failures >= FailuresToRollBack)
         {
             return Invariant($"{row.Failures} replicas failed in {self}, the last with: {row.LastFailure!.Why}");

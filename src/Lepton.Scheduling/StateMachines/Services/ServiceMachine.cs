@@ -17,6 +17,7 @@ internal sealed class ServiceMachine(ServiceId service, RegionSettings settings)
     private readonly ServicePeers _peers = new(service, settings.Region);
     private readonly RegionQuery _region = new(settings.Region);
     private readonly Autoscaler _scaler = new();
+    private readonly Overflow _overflow = new(settings.Region);
     private LoadBook _loads = new(default);
     private RevisionAnalysis _analysis = new(default);
     private ServiceRow? _row;
@@ -28,7 +29,12 @@ internal sealed class ServiceMachine(ServiceId service, RegionSettings settings)
 
     public Row? Row => _row;
 
-    private bool Serves => _row!.Definition.Regions.Contains(_self);
+    private bool Serves => _row!.Definition.Regions.Contains(_self) && !IsUnfit;
+
+    private bool IsUnfit => !_row!.IsChecked && _row.Definition.Unchecked.OrEmpty().Contains(_self);
+
+    /// <summary>Null: no proxy has reported lately.</summary>
+    private double? Demand => _loads.Demand + _overflow.Incoming;
 
     public ImmutableArray<RowScan> Scans(Row? own) => [];
 
@@ -83,6 +89,9 @@ internal sealed class ServiceMachine(ServiceId service, RegionSettings settings)
                     && newer.Version != asked.Definition?.Version;
                 _peers.Answered(to.Region, isBehind);
                 break;
+            case (AskOutlook, Outlooks outlooks) when IsUnfit && outlooks.Tasks.All(task => task.CanEver):
+                _row = _row with { IsChecked = true };
+                break;
             case (CallServiceWebhook, _):
                 effects.Save();
                 break;
@@ -99,7 +108,7 @@ internal sealed class ServiceMachine(ServiceId service, RegionSettings settings)
     {
         if (_row is null) return;
         _loads.Age(now.At);
-        _scaler.Sample(_loads.Demand, _row.Definition.Rules, now.At);
+        _scaler.Sample(Demand, _row.Definition.Rules, now.At);
         Reconcile(now, effects);
     }
 
@@ -134,6 +143,7 @@ internal sealed class ServiceMachine(ServiceId service, RegionSettings settings)
         _row = _row is null
             ? new ServiceRow { Definition = definition }
             : _row with { Definition = definition, IsRetired = false };
+        if (!definition.Unchecked.OrEmpty().Contains(_self)) _row = _row with { IsChecked = false };
         _peers.Hurry();
     }
 
@@ -142,12 +152,13 @@ internal sealed class ServiceMachine(ServiceId service, RegionSettings settings)
         if (_loads.Take(report, now.At) && _row is not null)
         {
             _analysis.Take(report, _row, now.At);
+            if (report.HasBurst) _peers.Hurry();
             _row = ReplicaSet.MarkOutlier(_row, _loads.Ejected(times: 2), now);
         }
 
         if (_row is not { Desired: 0, Definition.Rules: var rules } || report.Demand <= 0) return null;
         // The first request does not wait for a mean.
-        _scaler.Sample(_loads.Demand, rules, now.At);
+        _scaler.Sample(Demand, rules, now.At);
         return null;
     }
 
@@ -182,17 +193,16 @@ internal sealed class ServiceMachine(ServiceId service, RegionSettings settings)
     {
         if (_row is null || _row.IsRetired) return;
         _row = ReplicaSet.MarkSteady(_row, _analysis, now);
-        if (RolloutVerdict.Of(_row, _analysis, _loads.Demand > 0, _self, now.At) is { } decided) Take(decided);
+        if (RolloutVerdict.Of(_row, _analysis, Demand > 0, _self, now.At) is { } decided) Take(decided);
         FollowRevision(now);
-        if (Desired(now) is var desired && desired != _row.Desired) _row = _row with { Desired = desired };
-        var plan = ReplicaPlanner.Plan(_row, _loads.Loads, _region.ExpectsCapacity(_row), now.At);
-        _row = ReplicaSet.CarryOut(_row, plan, _self, now, effects);
+        Scale(now, effects);
         if (_row is { IsProven: true, Definition.HasCanary: false } && _row.Settled != _row.Revision
             && _row.Replicas.All(r => r.Revision == _row.Revision))
         {
             _row = _row with { Settled = _row.Revision };
         }
 
+        if (IsUnfit) _region.Check(_row.Definition, now, effects);
         _region.Send(_row, _peers.IsListed, now, effects);
         _peers.Compare(_row.Definition, () => Status(now), now, effects);
         if (_row is { Definition.IsRemoved: true, Replicas: [] } && _peers.AllKnow(_row.Definition.Version))
@@ -204,6 +214,24 @@ internal sealed class ServiceMachine(ServiceId service, RegionSettings settings)
         if (_saved is not null) new ServiceEvents(_row, _self, now, effects).TellChangesSince(_saved);
         _saved = _row;
         if (!_row.IsRetired) effects.WakeAt(now.At + s_tick);
+    }
+
+    private void Scale(Moment now, Effects effects)
+    {
+        if (Desired(now) is var desired && desired != _row!.Desired)
+        {
+            _row = _row with { Desired = desired };
+            if (_row.Definition.Rules.FleetMax is not null) _peers.Hurry();
+        }
+
+        var row = BorrowingReplicas.KeepMinimum(ReplicaSet.MarkFallback(_row), now.At);
+        var plan = ReplicaPlanner.Plan(row, _loads.Loads, _region.ExpectsCapacity(row), now.At);
+        row = ReplicaSet.CarryOut(row, plan, _self, now, effects);
+        _row = ReplicaSet.CarryOut(row, BorrowingReplicas.Plan(row, _region.Pending(row)), _self, now, effects);
+
+        // A region that runs no replicas forwards its requests, which count where they are served.
+        var demand = Serves && !_row.IsEvacuated ? _loads.Demand ?? 0 : 0;
+        _overflow.Update(_row, demand, _region.Capacity(_row, now.At), _peers.Describe(now), now.At);
     }
 
     private void FollowRevision(Moment now)
@@ -239,24 +267,28 @@ internal sealed class ServiceMachine(ServiceId service, RegionSettings settings)
     {
         var row = _row!;
         if (!Serves || row.IsEvacuated || row.Definition.IsStopped) return 0;
-        if (ReplicaSet.AwaitsRequest(row)) return _loads.Demand > 0 ? 1 : 0;
+        if (ReplicaSet.AwaitsRequest(row)) return Demand > 0 ? 1 : 0;
 
         // Each revision is tried once, also at zero. A start is not given up because its callers have left.
-        var isStarting = row.Failures == 0 && row.Replicas.Any(r => r is { IsStopping: false, IsPlaced: true })
-            && !row.Replicas.Any(r => r.IsReady || r.IsSteady);
+        var isStarting = row.Failures == 0 && !row.Replicas.Any(r => r.IsReady || r.IsSteady)
+            && (row.Replicas.Any(r => r is { IsStopping: false, IsPlaced: true }) || _region.AwaitsStart(row));
         var least = !row.IsProven || isStarting ? 1 : 0;
-        return Math.Max(least, _scaler.Decide(row.Desired, row.Definition.Rules, now.At));
+        var (rules, wanted) = (row.Definition.Rules, _scaler.Decide(row.Desired, row.Definition.Rules, now.At));
+        if (rules.FleetMax is null) return Math.Max(least, wanted);
+        var own = new ServiceStatus(_self, default) { Desired = row.Desired, Capacity = _region.Capacity(row, now.At) };
+        return Math.Max(least, _peers.Answering(row.Definition, now) is { } others
+            ? FleetLimit.Allowed(wanted, row.Definition, own, others)
+            : Math.Min(wanted, Math.Max(row.Desired, rules.Min)));
     }
 
     private ServiceStatus Status(Moment now)
     {
         if (_row is not { } row) return new ServiceStatus(_self, default);
-        var prices = row.Replicas.Where(r => r.IsPlaced).Select(r => r.News!.UsdMicrosPerHour * r.Members).ToList();
         var ready = row.Replicas.Count(r => r.IsReady && !r.IsStopping);
         var isHeld = _region.Pending(row).Any(replica => replica.Reason == PendingReason.BudgetExhausted);
         return new ServiceStatus(_self, row.Definition.Version)
         {
-            Revision = row.Revision,
+            Revision = IsUnfit ? row.Definition.Current : row.Revision,
             Settled = row.Settled,
             Candidate = _analysis.Candidate,
             Baseline = _analysis.Baseline,
@@ -264,7 +296,12 @@ internal sealed class ServiceMachine(ServiceId service, RegionSettings settings)
             // An update of the other regions does not wait for one that is evacuated or out of budget.
             IsSettled = row.IsEvacuated || (isHeld && ready == 0)
                 || (row.Settled == row.Revision && row.Replicas.All(r => r.Revision == row.Revision)),
-            IsEvacuated = row.IsEvacuated,
+            IsEvacuated = row.IsEvacuated || IsUnfit,
+            IsUnfit = IsUnfit,
+            Capacity = _region.Capacity(row, now.At),
+            Overflow = _overflow.Outgoing,
+            Admits = _overflow.Admits,
+            Uses = _loads.Uses,
             IsHeldByBudget = isHeld,
             Desired = row.Desired,
             Ready = ready,
@@ -272,7 +309,7 @@ internal sealed class ServiceMachine(ServiceId service, RegionSettings settings)
             Waits = Serves ? ServiceWaits.Of(row, Awaited(now), _region.Pending(row), _analysis, now.At) : null,
             Counts = _loads.Counts,
             Window = _loads.Window(now.At),
-            UsdMicrosPerHour = prices.Contains(null) ? null : prices.Sum(),
+            UsdMicrosPerHour = _region.UsdMicrosPerHour,
             Failures = row.Failures,
         };
     }

@@ -59,7 +59,8 @@ internal sealed class ServicePeers(ServiceId service, RegionId self)
     {
         foreach (var (region, peer) in _peers)
         {
-            var isUrgent = definition.Regions.Contains(region) || peer.Status?.Version != definition.Version;
+            var isUrgent = definition.Regions.Contains(region) || peer.Status?.Version != definition.Version
+                || definition.Rules.Callers is { RequestsPerMinute: not null } or { TokensPerMinute: not null };
             if (peer.IsAsked || now.At < peer.AskedAt + (isUrgent ? s_often : s_seldom)) continue;
             (peer.IsAsked, peer.AskedAt) = (true, now.At);
             var newer = peer.Status is { } known ? NewerFor(known, definition) : null;
@@ -85,6 +86,13 @@ internal sealed class ServicePeers(ServiceId service, RegionId self)
 
         return null;
     }
+
+    /// <summary>The regions that answer; null while it is too early to know which those are.</summary>
+    public IEnumerable<ServiceStatus>? Answering(ServiceDefinition definition, Moment now) =>
+        now.At - _since < Silence
+        && definition.Regions.Any(r => r != self && _peers.GetValueOrDefault(r)?.Status is null)
+            ? null
+            : Describe(now).Where(peer => peer.Age < Silence).Select(peer => peer.Status);
 
     public bool AllKnow(ServiceVersion version) =>
         _isListed && _peers.Values.All(peer => peer.Status?.Version == version);

@@ -1,12 +1,14 @@
 using System.Collections.Immutable;
 using Lepton.Model;
+using Lepton.Scheduling.Explaining;
+using Lepton.Scheduling.Placement;
 using Lepton.Scheduling.Shell;
 using Lepton.Scheduling.StateMachines.Regions.Books;
 using Lepton.Scheduling.StateMachines.Regions.Rooms;
 
 namespace Lepton.Scheduling.StateMachines.Regions.Answers;
 
-/// <summary>Tells a service why its replicas have no node.</summary>
+/// <summary>Tells a service why its replicas have no node, and what the others cost.</summary>
 internal sealed class ReplicaReport(RegionBooks books, Explanations explanations)
 {
     private readonly ReplicaRoom _capacity = new(books);
@@ -18,9 +20,32 @@ internal sealed class ReplicaReport(RegionBooks books, Explanations explanations
             ? [.. tasks.Select(task => Of(task, now))]
             : [];
 
+    /// <summary>The hourly price of these replicas at today's prices; null: one of them has none.</summary>
+    public long? PriceOf(ImmutableArray<JobId> replicas) => replicas.OrEmpty().SelectMany(_capacity.FlightsOf)
+        .Aggregate((long?)0, (sum, flight) => sum + (flight.EntryIn(books.Ledger) is { } node
+            ? HourlyPrice.IfKnown(node, flight.Template.Demand.Capacity, flight.Devices.OrEmpty(), books.Settings)
+            : 0));
+
     private PendingReplica Of(Overlay task, Moment now) => new(
         task.Task.Job,
         task.Reason,
         task.Evidence,
-        ExpectsCapacity: task.Node is not null || _capacity.ExpectsMachine(task.Task.Job, now));
+        ExpectsCapacity: task.Node is not null || _capacity.ExpectsMachine(task.Task.Job, now))
+    {
+        ReclaimBound = task.Node is null ? ReclaimBoundOf(task.Task.Job) : null,
+    };
+
+    private TimeSpan? ReclaimBoundOf(JobId replica)
+    {
+        if (books.Queue.Find(replica) is not { } job || books.Desk.Find(job.Spec.Queue) is not (>= 0 and var queue))
+        {
+            return null;
+        }
+
+        var (shape, members) = (job.ShapeOf(0), job.Spec.TaskCount);
+        long[] asked = [.. books.Desk.AmountsOf(shape).Select(amount => amount * members)];
+        var mustBorrow = books.Admission.Lacking(shape, queue).Select(model => model.Amounts).Append(asked)
+            .Any(amounts => QuotaWords.OfFirm(books.Desk, shape, queue, amounts, books.Self, true) is not null);
+        return mustBorrow ? books.Desk.Tree.LimitsOf(queue).MaxGrace ?? ReplicaRoom.LongestGrace : null;
+    }
 }

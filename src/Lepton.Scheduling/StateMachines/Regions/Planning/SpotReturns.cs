@@ -57,7 +57,7 @@ internal sealed class SpotReturns(RegionBooks books, OrderDesk orders, RoomKeepe
         group.Count > 0 || group.Owner.Line!.Again.Keys.Any(group.Group.Contains);
 
     private bool MayMove(Flight flight) =>
-        flight is { Gang: null, IsSetup: false, IsPutOff: false, Preemptible: true }
+        flight is { Gang: null, IsSetup: false, IsPutOff: false, Preemptible: true, Template.Replica: null }
         && flight.Region == books.Self
         && books.Queue.Find(flight.Task.Job)?.Spot is not null
         && flight.EntryIn(books.Ledger)?.Spec is { } node && SpotChoices.IsRentedOnDemand(node)

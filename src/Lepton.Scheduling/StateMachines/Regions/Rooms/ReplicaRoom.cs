@@ -88,21 +88,23 @@ internal sealed class ReplicaRoom(RegionBooks books)
         static IEnumerable<string> KeysOf(TaskTemplate task) => task.Inputs.OrEmpty().Select(input => input.ContentKey);
     }
 
+    /// <summary>Shortens a victim's grace for a replica. A victim that is a replica drains within its grace.</summary>
     /// <returns>The grace that is left.</returns>
-    public TimeSpan CutGrace(RunningTask victim, TimeSpan grace, Effects effects)
+    public TimeSpan CutGrace(RunningTask victim, TaskId asker, TimeSpan grace, Effects effects)
     {
-        if (grace <= LongestGrace) return grace;
+        var left = grace > LongestGrace && Of(asker) is not null ? LongestGrace : grace;
+        if (left == grace && (Of(victim.Task) is null || !books.Flights[victim.Task].IsPutOff)) return grace;
         foreach (var part in victim.Members.Count > 0 ? victim.Members : [victim])
         {
             if (books.Flights[part.Task] is not { Node: { } node } flight) continue;
-            var cut = new CutGrace(new AttemptId(part.Task, flight.Attempt), LongestGrace);
+            var cut = new CutGrace(new AttemptId(part.Task, flight.Attempt), left);
             effects.Send(Address.Of(node), cut, SendMode.UntilAnswered);
         }
 
-        return LongestGrace;
+        return left;
     }
 
-    private List<Flight> FlightsOf(JobId job) =>
+    public List<Flight> FlightsOf(JobId job) =>
     [
         .. Enumerable.Range(0, books.Queue.Find(job)?.Spec.TaskCount ?? 0)
             .Select(index => books.Flights.Find(new TaskId(job, index)))

@@ -43,8 +43,7 @@ internal sealed class VictimStops(RegionBooks books, OrderDesk orders, RoomKeepe
             }
 
             var grace = Stop(victim, asker, isSurplus, effects);
-            longest = Max(
-                longest, _replicas.Of(asker.Task) is null ? grace : _replicas.CutGrace(victim, grace, effects));
+            longest = Max(longest, _replicas.CutGrace(victim, asker.Task, grace, effects));
         }
 
         foreach (var victim in victims)

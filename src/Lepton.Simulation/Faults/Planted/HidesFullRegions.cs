@@ -1,0 +1,10 @@
+using Lepton.Model;
+
+namespace Lepton.Simulation.Faults.Planted;
+
+/// <summary>A service that never learns why its replicas wait, and so asks no other region for replicas.</summary>
+internal sealed class HidesFullRegions : Sabotage
+{
+    internal override Message? Arriving(Address to, Message message) =>
+        message is AskPeers ask ? ask with { Replicas = [] } : message;
+}
