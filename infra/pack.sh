@@ -1,16 +1,17 @@
 #!/usr/bin/env bash
 # Fills a folder with all packages: `lepton` with everything that it starts, the clients for .NET programs,
 # and the wheel of the Python SDK.
-#   bash infra/pack.sh FOLDER [--release PLATFORM]... [--no-compile] [-p:Version=0.1.1] [other options of dotnet pack]
+#   bash infra/pack.sh FOLDER [--release PLATFORM]... [--glibc 2.28] [--no-compile] [options of dotnet pack]
 #   --release PLATFORM   also makes an archive and a .deb that need no .NET, for linux-x64 or linux-arm64
+#   --glibc 2.28         makes the release for linux-x64 run on RHEL 8; it needs micromamba
 #   --no-compile         leaves the code that is compiled ahead of time out of the tool package
 set -eu
 refuse() { printf '%s\n' "$*" >&2; exit 2; }
-[ $# != 0 ] && [ "${1#-}" = "$1" ] || refuse "usage: $(sed -n '4,6s/^# *//p' "$0")"
+[ $# != 0 ] && [ "${1#-}" = "$1" ] || refuse "usage: $(sed -n '4,7s/^# *//p' "$0")"
 mkdir -p "$1"
 folder=$(cd "$1" && pwd)
 shift
-platforms=() options=() configuration=Release compile=true
+platforms=() options=() configuration=Release compile=true glibc=
 while [ $# != 0 ]; do
   case $1 in
     --release=*) set -- --release "${1#*=}" "${@:2}"; continue ;;
@@ -18,12 +19,18 @@ while [ $# != 0 ]; do
       [[ ${2:-} =~ ^linux-(x64|arm64)$ ]] || refuse "--release takes linux-x64 or linux-arm64, not '${2:-}'."
       [ "$(uname)" = Linux ] || refuse "--release works on Linux only."
       platforms+=("$2"); shift ;;
+    --glibc=*) set -- --glibc "${1#*=}" "${@:2}"; continue ;;
+    --glibc) [ "${2:-}" = 2.28 ] || refuse "--glibc takes 2.28, not '${2:-}'."; glibc=$2; shift ;;
     -c | --configuration) [ -n "${2:-}" ] || refuse "$1 needs a value."; configuration=$2; shift ;;
     --no-compile) compile=false ;;
     *) options+=("$1") ;;
   esac
   shift
 done
+if [ -n "$glibc" ]; then
+  [ "${platforms[*]:-}" = linux-x64 ] || refuse "--glibc goes with --release linux-x64 alone."
+  command -v micromamba >/dev/null || refuse "--glibc needs micromamba, to fetch a sysroot and SQLite from conda-forge."
+fi
 set -- ${options[@]+"${options[@]}"}
 cd "$(dirname "$0")/.."
 export DOTNET_CLI_TELEMETRY_OPTOUT=1 DOTNET_NOLOGO=1
@@ -50,7 +57,7 @@ if [ ${#platforms[@]} != 0 ]; then
   dotnet publish src/Lepton.Cli "${quiet[@]}" --no-build -o "$work/app" ${version[@]+"-p:Version=${version[0]}"}
   for platform in "${platforms[@]}"; do
     echo "Compiling the release for $platform. This takes a few minutes." >&2
-    bash infra/release/bundle.sh "$work/app" "$platform" "$folder"
+    bash infra/release/bundle.sh "$work/app" "$platform" "$folder" "$glibc"
   done
   (cd "$folder" && shopt -s nullglob && sha256sum -- [Ll]epton*.{tar.gz,deb,nupkg,whl} >SHA256SUMS)
 fi

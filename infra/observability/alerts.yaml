@@ -24,6 +24,25 @@ groups:
         annotations:
           summary: "{{ $value }} regions do not hear {{ $labels.peer }}."
           description: "Its plain jobs cannot be reached, and it gets no work. Check its silo and the network."
+      - alert: LeptonLostRegionRentsMachines
+        expr: max by (peer) (lepton_peer_rent_usd_per_hour > 0 and on (region, peer) lepton_peer_silent == 1)
+        for: 5m
+        labels: { severity: critical }
+        annotations:
+          summary: "The silent region {{ $labels.peer }} had rented machines for ${{ $value }} an hour."
+          description: "Nobody else ends them. Start the region, or terminate them at the provider."
+      - alert: LeptonScheduleFailing
+        expr: max by (team, schedule, reason) (lepton_schedule_failing) == 1
+        labels: { severity: warning }
+        annotations:
+          summary: "A job of schedule {{ $labels.team }}/{{ $labels.schedule }} was {{ $labels.reason }}."
+          description: "`lepton schedule status` says why."
+      - alert: LeptonKeyExpiring
+        expr: min by (team, key) (lepton_key_expiry_seconds) < 14 * 86400
+        labels: { severity: warning }
+        annotations:
+          summary: "API key {{ $labels.key }} is in use, and has less than 14 days left."
+          description: "Give its user a new key, and then revoke this one."
       - alert: LeptonBuddyJobsNotServed
         expr: max by (home) (lepton_buddy_serving) == 0
         for: 2m

@@ -1,12 +1,12 @@
 #!/usr/bin/env bash
 # Makes the self-contained archive and the Debian package of one platform from a published `lepton`. pack.sh calls it.
-#   bash infra/release/bundle.sh PUBLISHED PLATFORM FOLDER
+#   bash infra/release/bundle.sh PUBLISHED PLATFORM FOLDER [GLIBC]
 set -euo pipefail
 umask 022
 here=$(cd "$(dirname "$0")" && pwd)
 # shellcheck source=infra/release/platform.sh
 source "$here/platform.sh"
-published=$1 target=$2 folder=$3
+published=$1 target=$2 folder=$3 oldest=${4:-} sysroot=
 version=$(sed -n 's|^ *"lepton/\(.*\)": {|\1|p' "$published/lepton.deps.json" | tail -n 1)
 name=lepton-$version-$target
 work=$(mktemp -d)
@@ -32,13 +32,27 @@ copy_programs() {
   ln -s local/agent local/silo "$app"
 }
 
+# The SQLite of NuGet needs glibc 2.34, and a native program needs the glibc that it was linked against.
+use_old_glibc() {
+  CONDA_OVERRIDE_GLIBC=$oldest micromamba create -qy -p "$work/conda" --platform linux-64 \
+    --override-channels -c conda-forge "sysroot_linux-64=$oldest" 'libsqlite=3.54.1=h0737f62_100' >&2
+  find "$app" -name libe_sqlite3.so -exec cp "$work/conda/lib/libsqlite3.so" {} \;
+  sysroot=$work/conda/x86_64-conda-linux-gnu/sysroot
+}
+
+check_glibc() {
+  glibc=$(grep -rahoE 'GLIBC_2\.[0-9]+' --exclude='*.dll' "$app" | sort -V | tail -n 1)
+  echo "The release for $target needs glibc ${glibc#GLIBC_}."
+  [ -z "$oldest" ] || [ "${glibc##*.}" -le "${oldest#*.}" ] || { grep -rlaF "$glibc" "$app" >&2; exit 1; }
+}
+
 compile_command_line() {
   if [ "$target" != "$(own_platform)" ] || ! command -v gcc >/dev/null; then
     echo "The command line for $target is ReadyToRun, not native: NativeAOT needs a $target machine with gcc." >&2
     return
   fi
   msbuild Native.proj -t:Publish -p:Configuration=Release -p:_IsPublishing=true "-p:RuntimeIdentifier=$target" \
-    "-p:PublishDir=$work/native/"
+    "-p:PublishDir=$work/native/" "-p:SysRoot=$sysroot"
   find "$app" -maxdepth 1 -type f -delete
   rm -rf "$app/runtimes"
   cp "$work/native/lepton" "$app"
@@ -60,9 +74,8 @@ set_modes() {
 }
 
 make_deb() {
-  local root=$work/deb architecture=${target#linux-} glibc
+  local root=$work/deb architecture=${target#linux-}
   architecture=${architecture/x64/amd64}
-  glibc=$(grep -rahoE 'GLIBC_2\.[0-9]+' --include=lepton --include='*.so' "$app" | sort -V | tail -n 1)
   mkdir -p "$root"/{DEBIAN,opt,usr/bin,usr/share/doc/lepton}
   cp "$app/LICENSE" "$root/usr/share/doc/lepton/copyright"
   mv "$app" "$root/opt/lepton"
@@ -76,7 +89,9 @@ make_deb() {
 }
 
 copy_programs
+[ -z "$oldest" ] || use_old_glibc
 compile_command_line
+check_glibc
 bash "$here/compile.sh" "$app" --target "$target"
 cp "$here/../../LICENSE" "$app"
 link_duplicates

@@ -52,7 +52,8 @@ public sealed class RegionHost : IAsyncDisposable
     public CancellationToken Stopping => _app.Lifetime.ApplicationStopping;
 
     /// <summary>What a person should know of the settings that count.</summary>
-    public IReadOnlyList<string> Notes => _app.Services.GetService<LiveRegion>()?.Notes ?? [];
+    public IReadOnlyList<string> Notes =>
+        [.. _app.Services.GetService<LiveRegion>()?.Notes ?? [], .. NetworkStore.Notes(Configuration)];
 
     /// <summary>
     /// Who remembers the region although its store began empty: why the host has stopped; null: not for that.
@@ -295,6 +296,12 @@ public sealed class RegionHost : IAsyncDisposable
         services.AddSingleton<ScheduledSubmitter>(
             provider => provider.GetRequiredService<ClusterLepton>().SubmitScheduled);
         if (configuration.SignIn is { Required: true }) services.AddSignIn(configuration);
+        if (configuration is { SignIn.Required: true, IsSeatOnly: false })
+        {
+            services.AddHostedService(
+                provider => ActivatorUtilities.CreateInstance<KeyExpiryWatch>(provider, webhooks));
+        }
+
         if (!configuration.IsSeatOnly)
         {
             services.AddHostedService<FleetWatch>();

@@ -165,6 +165,7 @@ internal static class AgentProcess
         var checks = parts.Checks = new(options.Checks, options.StateFolder, parts.Conditions, ends.Token)
         {
             Devices = () => devices.Picture.Devices,
+            Links = new(options.StateFolder, parts.Conditions) { RoceAdapters = options.RoceAdapters },
         };
         AttemptHost? host = null;
         TunnelDialer? dialer = null;
@@ -205,6 +206,7 @@ internal static class AgentProcess
         if (disk is not null) parts.SharedDisk = new SharedDisk(disk);
         var adopted = await loop.Adopt(host);
         await keeper;       // an agent that could start nothing is given nothing
+        if (pods is null && host.IsIdle) CudaReadiness.Watch(devices, options.Devices, parts.Conditions, ends.Token);
         devices.Begin(loop, bare);
         cluster?.Begin(
             (facts, offer) =>

@@ -12,5 +12,7 @@ public interface IWebhookCaller
     internal Task<Reply> Deliver(CallWebhook order, JobRow job) =>
         order.Stall is null ? Deliver(order.Name, job) : Task.FromResult<Reply>(Ack.Done);
 
+    internal Task<Reply> Deliver(CallWarningWebhook order) => Task.FromResult<Reply>(Ack.Done);
+
     internal Task<Reply> Deliver(CallServiceWebhook order) => Task.FromResult<Reply>(Ack.Done);
 }

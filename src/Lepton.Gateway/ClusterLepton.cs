@@ -439,6 +439,9 @@ public sealed class ClusterLepton : ILepton
     /// <inheritdoc cref="ScheduledSubmitter"/>
     internal Task<Reply> SubmitScheduled(SubmitScheduled order) => _topics.ScheduledJobs.Answer(order);
 
+    /// <summary>The hourly price of a region's rented machines, as this server has last stored it.</summary>
+    internal long LastRentOf(RegionId region) => _state.Memory.Value.Of(region)?.RentUsdMicrosPerHour ?? 0;
+
     public Task<SecretDetail> SetSecretAsync(NewSecret secret, CancellationToken cancel = default) =>
         _topics.Secrets.SetSecretAsync(secret, cancel);
 

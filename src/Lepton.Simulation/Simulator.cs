@@ -198,13 +198,15 @@ internal sealed class Simulator
     /// <summary>The buddy jobs end without the lost region. Then it is built anew.</summary>
     private void OutliveRegion(ServiceUsers? services)
     {
-        // Of three seats, one that restarts may not vote before both others have answered. So nobody may lead.
+        // Of three seats, one that has never heard both others may not vote. So nobody may lead.
         var lost = _world.Faults.Regions.Lost!;
         var isDecided = _world.Buddies!.Buddies.Keys.Select(_world.Holders.Of)
             .All(h => h!.Holder != lost.Region && h.Buddy != lost.Region
                 && (h.Holder == h.Home || h.Home == lost.Region));
         var promised = _world.Queue.Now + (lost.Settings.OutageLease + lost.Settings.DelegationLease).Ticks;
-        if (isDecided || _world.Silos.Length > RegionSettings.VotersForBuddies) AwaitBuddyJobs(services);
+        var mayVote = _world.Silos.All(silo =>
+            silo == lost || silo.Disk.Read(SeatRow.KeyOf(silo.Region))?.Value.Row is SeatRow { IsConfirmed: true });
+        if (isDecided || mayVote || _world.Silos.Length > RegionSettings.VotersForBuddies) AwaitBuddyJobs(services);
 
         // A new store knows nothing of long leases, which the manual names as a limit.
         RunFor(promised - _world.Queue.Now);

@@ -14,6 +14,9 @@ public sealed partial class ObservabilityTests
     [Fact]
     public async Task The_alert_rules_are_valid() => await Check(Path.Combine(s_folder, "alerts.yaml"));
 
+    [Fact]
+    public async Task They_fire_when_they_should() => await Check(Path.Combine(s_folder, "alerts.test.yaml"), "test");
+
     /// <summary>Each expression stands in a rule of its own: the tool reads no dashboards.</summary>
     [Fact]
     public async Task So_are_the_expressions_of_all_panels()
@@ -48,13 +51,13 @@ public sealed partial class ObservabilityTests
         _ => [],
     };
 
-    private static async Task Check(string rules)
+    private static async Task Check(string rules, string verb = "check")
     {
         var folders = (Environment.GetEnvironmentVariable("PATH") ?? "").Split(Path.PathSeparator);
         Assert.SkipUnless(
             folders.Any(f => File.Exists(Path.Combine(f, "promtool"))),
             "There is no promtool on the PATH. Install it: apt-get install prometheus.");
-        using var tool = Process.Start(new ProcessStartInfo("promtool", ["check", "rules", rules])
+        using var tool = Process.Start(new ProcessStartInfo("promtool", [verb, "rules", rules])
         {
             RedirectStandardOutput = true,
             RedirectStandardError = true,

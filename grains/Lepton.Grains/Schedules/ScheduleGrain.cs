@@ -14,7 +14,9 @@ public sealed class ScheduleGrain(GrainSetup setup) : MachineGrain(setup), ISche
     private protected override Task<Reply> Send(Address to, Message message) =>
         message is SubmitScheduled order && ServiceProvider.GetService<ScheduledSubmitter>() is { } submit
             ? Task.Run(() => submit(order))
-            : base.Send(to, message);
+        : message is CallWarningWebhook call && ServiceProvider.GetService<IWebhookCaller>() is { } webhooks
+            ? webhooks.Deliver(call)
+        : base.Send(to, message);
 
     private async Task<Reply> List(ListSchedules list)
     {

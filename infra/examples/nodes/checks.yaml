@@ -1,9 +1,10 @@
 # For the agent's --checks. Keep the checks whose programs the node has.
+# dcgmi fails unless the GPUs are in persistence mode, so enable nvidia-persistenced.
 dcgm-quick:
-  command: [dcgmi, diag, --run, "1", --entity-id, "{index}"]
+  command: [dcgmi, diag, --run, "1", -i, "{index}"]
   when: [beforeGang]
 dcgm-medium:
-  command: [dcgmi, diag, --run, "2", --entity-id, "{index}"]
+  command: [dcgmi, diag, --run, "2", -i, "{index}"]
   when: [join, repair, afterFailure]
   timeout: 12m
 nccl:

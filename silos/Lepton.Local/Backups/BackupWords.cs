@@ -55,6 +55,12 @@ internal static class BackupWords
             lines.Add("If a buddy has a copy of the ledger, the teams' spending is recovered when the region starts.");
         }
 
+        if (restored.PausedSchedules is [_, ..] paused)
+        {
+            lines.Add($"Schedules that were paused or removed since are paused: {string.Join(", ", paused)}.");
+        }
+
+        if (restored.ActiveSchedules is [_, ..] active) lines.Add($"Schedules that run: {string.Join(", ", active)}.");
         if (restored.LeftOut.Count > 0) lines.Add($"Left out as damaged: {string.Join(", ", restored.LeftOut)}.");
         return string.Join(Environment.NewLine, lines);
     }

@@ -66,6 +66,7 @@ public sealed class RegionCommand(TextWriter output, TextWriter error, TimeProvi
         {
             var (folder, region) = Source(parsed.GetRequiredValue(target));
             var from = BackupFolder.Find(Path.GetFullPath(parsed.GetRequiredValue(backup)), region);
+            using var owner = new RestoredOwner(folder.Path, from);
             var restored = await new RegionRestore(Codec(), time).Run(
                 from, folder, region, parsed.GetValue(replace), parsed.GetValue(without), stop);
             await Tell(

@@ -1,4 +1,5 @@
 using System.Diagnostics.Metrics;
+using Lepton.Client;
 using Lepton.Contracts;
 using Lepton.Grains.Telemetry;
 using Lepton.Model;
@@ -17,12 +18,15 @@ internal sealed class RegionFigures : IDisposable
     private readonly IRegionDuty? _duty;
     private readonly PoolFigures _pools;
     private RegionView? _view;
+    private KeysKnown? _keys;
+    private List<ScheduleRow> _schedules = [];
     private WaitingTasks? _waiting;
     private CoordinatorView? _coordinator;
     private (Holding Holding, MirrorView? Own)[] _holdings = [];
 
     public RegionFigures(
-        IGrainFactory grains, RegionSettings settings, TimeProvider time, IMeterFactory host, IRegionDuty? duty = null)
+        IGrainFactory grains, RegionSettings settings, TimeProvider time, IMeterFactory host, ClusterLepton server,
+        IRegionDuty? duty = null)
     {
         (_grains, _region, _time, _duty) = (grains, settings.Region, time, duty);
         _meter = RegionMeter.Of(_region, host);
@@ -59,6 +63,22 @@ internal sealed class RegionFigures : IDisposable
             One(SecondsUntil(_view?.Certificate?.ExpiresAt)));
         Gauge("lepton.certificate.renewal", "s", "Time until its renewal is due; negative: it is overdue.", () =>
             One(SecondsUntil(_view?.Certificate?.RenewsAt)));
+        Gauge("lepton.key.expiry", "s", "Time until an API key that is in use expires.", () =>
+            from key in _keys?.Keys.OrEmpty() ?? []
+            where key.IsInUse(time.GetUtcNow())
+            select Of(SecondsUntil(key.ExpiresAt)!.Value, ("team", key.Team.Value), ("key", key.Name), ("id", key.Id)));
+        Gauge("lepton.schedule.failing", null, "1: the due times of the schedule get no job, for this reason.", () =>
+            from row in _schedules
+            from reason in new[] { ScheduleFailure.Refused, ScheduleFailure.Missed, ScheduleFailure.Blocked }
+            select Of(
+                row.FailureReason == reason ? 1 : 0,
+                ("team", row.Spec.Tenant.Value), ("schedule", row.Spec.Name), ("reason", reason)));
+        _meter.CreateObservableGauge(
+            "lepton.peer.rent_usd_per_hour",
+            () => (_view?.Peers ?? []).Select(peer => new Measurement<double>(
+                (peer.Summary?.RentUsdMicrosPerHour ?? server.LastRentOf(peer.Region)) / 1e6,
+                Of(0, ("peer", peer.Region.Value)).Tags)),
+            description: "What the machines of the other region's pools cost when it was last heard.");
         Gauge("lepton.budget.used_percent", null, "How much of its monthly budget a team has spent here.", () =>
             from state in _view?.Budgets.OrEmpty() ?? []
             where state.Budget.UsdMicros > 0
@@ -82,6 +102,7 @@ internal sealed class RegionFigures : IDisposable
         {
             // Only the eldest of several silos reports the region, or sums would count it once for each.
             (_view, _waiting, _coordinator, _holdings) = (null, null, null, []);
+            (_keys, _schedules) = (null, []);
             _pools.Take(null);
             return;
         }
@@ -92,6 +113,12 @@ internal sealed class RegionFigures : IDisposable
         _coordinator = await Ask<CoordinatorView>(_grains.GetGrain<ICoordinatorGrain>(_region.Value), new AskCoordinator());
         var seat = await Ask<SeatWord>(_grains.GetMachine(Address.Seat(_region)), new AskSeat());
         _holdings = await Task.WhenAll((seat?.Held.OrEmpty() ?? []).Select(async h => (h, await Own(h))));
+        _keys = await Ask<KeysKnown>(_grains.GetMachine(Address.Access(_region)), new AskKeys(0));
+        var lists = _holdings.Where(held => held.Own?.IsServing == true)
+            .Select(held => BuddyRoutes.At(_region, ScheduleIds.ListOf(held.Holding.Home, withBuddy: true)))
+            .Append(ScheduleIds.ListOf(_region, withBuddy: false))
+            .Select(list => Ask<SchedulesListed>(_grains.GetMachine(list), new ListSchedules(null)));
+        _schedules = [.. (await Task.WhenAll(lists)).SelectMany(list => list?.Rows ?? [])];
         _pools.Take(await Ask<PoolsDescription>(_grains.GetMachine(Address.Pools(_region)), new DescribePools()));
     }
 
@@ -108,7 +135,7 @@ internal sealed class RegionFigures : IDisposable
         {
             return await machine.Ask(message) as T;
         }
-        catch (Exception error) when (error is TimeoutException or OrleansException)
+        catch (Exception error) when (error is TimeoutException or OrleansException or StoreUnavailableException)
         {
             return null;
         }

@@ -15,6 +15,9 @@ internal sealed class ObjectFetch(
     /// <summary>Between two asks for objects that another node is copying for the region.</summary>
     private static readonly TimeSpan s_askAgain = TimeSpan.FromSeconds(1);
 
+    /// <summary>Hears the size of each object that came from its own store, and not from the region's copy.</summary>
+    public Action<long>? FetchedOriginal { get; init; }
+
     /// <summary>Files that exist are whole, and are left out.</summary>
     public async Task Fetch(IAsyncEnumerable<(string Path, StoredObject Object)> files, CancellationToken cancel)
     {
@@ -96,6 +99,7 @@ internal sealed class ObjectFetch(
         }
 
         HandOut.Seal(wanted.Path);
+        if (!signed.IsCopy) FetchedOriginal?.Invoke(stored.SizeBytes);
         if (signed.MakesCopy) await data.CopyInput(attempt, stored, wanted.Path, cancel);
         return true;
 

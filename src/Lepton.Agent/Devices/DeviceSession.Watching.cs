@@ -211,6 +211,7 @@ internal sealed partial class DeviceSession
             isolation,
             error?.ToString() ?? Unreadable(inventory) ?? ofCluster.Fault);
         _picture = picture;
+        Listed?.Invoke();
         _news?.Respecified(picture.In(_bare!));
     }
 

@@ -46,6 +46,9 @@ internal sealed partial class DeviceSession : IAttemptDevices, IAsyncDisposable
 
     public DevicePicture Picture => _picture;
 
+    /// <summary>It is called after each listing of devices, before the node hears of them.</summary>
+    public Action? Listed { get; set; }
+
     public string? CudaVersion => _picture.CudaVersion;
 
     /// <summary>CUDA may skip a GPU that is in trouble, which would shift the indexes of the others.</summary>

@@ -20,6 +20,7 @@ internal sealed class NodeChecks(
     private readonly Dictionary<string, Task<string?>> _running = [];
     private readonly Dictionary<string, (NodeCheck Check, List<string> Command)> _failed = [];
     private readonly HashSet<string> _inRepair = [];
+    private readonly Dictionary<CheckTimes, (List<string> Devices, Task<string?> Result)> _waiting = [];
     private Task _last = Task.CompletedTask;
 
     public LinkWatch Links { get; init; } = new(stateFolder, conditions);
@@ -58,7 +59,7 @@ internal sealed class NodeChecks(
     {
         // The region's decision about this very failure comes too late to count.
         var areEnforced = Lease?.EnforcesChecks != false;
-        var why = Links.Read(isUrgent: true) ?? await RunAll(At(time), Find(devices));
+        var why = Links.Read(isUrgent: true) ?? await RunTogether(time, devices);
         return areEnforced ? why : null;
     }
 
@@ -101,6 +102,31 @@ internal sealed class NodeChecks(
         finally
         {
             conditions.Set(NodeConditionKind.Checking, null, source);
+        }
+    }
+
+    /// <summary>The members that ask while a check runs share the next run, on the devices of all of them.</summary>
+    private Task<string?> RunTogether(CheckTimes time, IReadOnlyList<string> devices)
+    {
+        lock (_gate)
+        {
+            if (_last.IsCompleted || devices.Count == 0 || !At(time).Any(check => check.For([]) is null))
+            {
+                return RunAll(At(time), Find(devices));
+            }
+
+            if (!_waiting.TryGetValue(time, out var next))
+            {
+                _waiting[time] = next = ([], _last.ContinueWith(Begin, TaskScheduler.Default).Unwrap());
+            }
+
+            next.Devices.AddRange(devices);
+            return next.Result;
+        }
+
+        Task<string?> Begin(Task before)
+        {
+            lock (_gate) return RunAll(At(time), _waiting.Remove(time, out var batch) ? Find(batch.Devices) : []);
         }
     }
 
@@ -154,10 +180,17 @@ internal sealed class NodeChecks(
         return why;
     }
 
+    private static bool IsRow(string line, string word) =>
+        line.StartsWith('|') && line.Contains(word, StringComparison.Ordinal);
+
     private static string Describe(NodeCheck check, EngineCall call)
     {
         var code = call.Code < 0 ? "" : FormattableString.Invariant($" with exit code {call.Code}");
-        var line = $"{call.Output}\n{call.Error}".Split('\n').LastOrDefault(one => one.Any(char.IsLetterOrDigit)) ?? "";
+        var lines = $"{call.Output}\n{call.Error}".Split('\n');
+
+        // The table of dcgmi ends with its last test, whichever has failed.
+        var line = Array.Find(lines, one => IsRow(one, "Warning")) ?? Array.Find(lines, one => IsRow(one, "Fail"))
+            ?? lines.LastOrDefault(one => one.Any(char.IsLetterOrDigit)) ?? "";
         var quote = string.Concat(line.Trim().Take(LongestQuote).Select(c => char.IsControl(c) ? ' ' : c));
         return $"Check '{check.Name}' failed{code}{(quote.Length > 0 ? ": " : "")}{quote.TrimEnd('.')}.";
     }

@@ -197,6 +197,7 @@ internal sealed class AttemptRun(
         }
 
         if (_isHandedOver) return;
+        end = end with { RemoteBytes = preparation.RemoteBytes };
         end = WithPeak(
             end with { Usage = devices.Used, Message = folder.Masked(end.Message), Rungs = monitor.Metrics.Rungs });
         try

@@ -25,6 +25,8 @@ internal sealed class Preparation(
     MapStaging maps,
     CheckpointRestore checkpoint)
 {
+    public long? RemoteBytes => inputs.RemoteBytes;
+
     /// <exception cref="PreparationException">It cannot run as asked; the message is for the user.</exception>
     public async Task<Workload> Prepare(CancellationToken cancel)
     {

@@ -91,6 +91,7 @@ internal static class AgentCommand
             Of("--repair", "FILE", "Commands that `lepton node repair` runs on this machine to reset GPUs or to restart it. Default: none."),
             Of("--checks", "FILE", "Commands that check this machine at its join, after a repair, before a gang and "
                 + "after a gang's failure. Default: none."),
+            Of("--roce", "ADAPTERS", "Watches these Ethernet adapters like InfiniBand, as in mlx5_0,mlx5_1."),
             Of("--address", "ADDRESS", "Where tasks on other machines reach this one, as in 10.0.0.5. Default: the address of the network that leads out, else 127.0.0.1."),
             Of("--metrics-port", "PORT", "Device metrics for Prometheus on 127.0.0.1, as in 9400. Default: none."),
             Of("--until-parent-exits", "PID", "End after that process is gone, the lease has lapsed and nothing runs."),

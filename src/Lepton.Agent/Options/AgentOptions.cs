@@ -69,6 +69,9 @@ internal sealed record AgentOptions
     /// <summary>The operator's checks of this machine.</summary>
     public ImmutableArray<Health.NodeCheck> Checks { get; init; } = [];
 
+    /// <summary>The Ethernet adapters whose ports are watched like those of InfiniBand.</summary>
+    public IReadOnlyList<string> RoceAdapters { get; init; } = [];
+
     /// <summary>Where tasks on other machines reach this one.</summary>
     public required string Address { get; init; }
 

@@ -75,6 +75,7 @@ internal static class AgentOptionsParser
             Checks = reading.OptionalText("checks", "a file") is { } checks
                 ? new Health.ChecksFile(checks, reading.Errors).Read()
                 : [],
+            RoceAdapters = reading.OptionalText("roce", "names of adapters")?.Split(',') ?? [],
             Containers = pods is null ? reading.Optional("containers", Engine, "docker, podman or kubernetes") : null,
             Pods = pods,
             Cluster = cluster,

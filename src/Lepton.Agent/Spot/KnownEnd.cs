@@ -10,7 +10,7 @@ internal sealed record KnownEnd(DateTimeOffset At, TimeSpan DrainFor)
     /// <summary>By default Slurm sends SIGKILL 30 s after SIGTERM. The job's script needs time to clean up.</summary>
     public static readonly TimeSpan KillWait = TimeSpan.FromSeconds(25);
 
-    /// <summary>Slurm signals all processes of a job, so a task may end this long before its agent knows why.</summary>
+    /// <summary>Slurm may signal all processes, so a task may end this long before its agent knows why.</summary>
     public static readonly TimeSpan SignalDelay = TimeSpan.FromSeconds(2);
 
     public DateTimeOffset DrainsAt => At - DrainFor;

@@ -24,9 +24,14 @@ internal sealed class AttemptInputs(
     private readonly IReadOnlyList<PinnedInput> _inputs =
         PinnedInput.AllOf(assignment.Run).RemoveAll(static input => input.IsStreamed);
     private CacheLease? _lease;
+    private long _remoteBytes;
+    private bool _hasStaged;
 
     /// <summary>Hears how far the fetch is, and null when it is over.</summary>
     public Action<FetchProgress?> Progress { get; init; } = static _ => { };
+
+    /// <summary>What came from stores of other regions; null: this agent has staged nothing for the attempt.</summary>
+    public long? RemoteBytes => _hasStaged ? Interlocked.Read(ref _remoteBytes) : null;
 
     private ServiceId? Service =>
         assignment.Run.Template.Replica is { } replica ? new(assignment.Run.Tenant, replica.Service) : null;
@@ -62,6 +67,7 @@ internal sealed class AttemptInputs(
     public async Task Stage(Staging staging, bool isReadOnly, CancellationToken cancel)
     {
         if (_inputs.Count == 0) return;
+        _hasStaged = true;
         var keys = _inputs.Select(input => CacheKey.Of(assignment.Run.Tenant, input)).ToList();
         await File.WriteAllLinesAsync(FetchingFile(folder), keys.Select(key => key.Name), cancel);
         var entries = (_lease = Take(keys, isReadOnly)).Entries;
@@ -157,7 +163,10 @@ internal sealed class AttemptInputs(
 
         await cache.Share(entry, FilesOf(input, path, manifest, cancel), cancel);
         var ofTeam = data.For(assignment.Run.Tenant);
-        var fetch = new ObjectFetch(ofTeam, assignment.Attempt, downloads, entry.Work, entry.Grow);
+        var fetch = new ObjectFetch(ofTeam, assignment.Attempt, downloads, entry.Work, entry.Grow)
+        {
+            FetchedOriginal = input.Region == node.Region ? null : bytes => Interlocked.Add(ref _remoteBytes, bytes),
+        };
         await fetch.Fetch(FilesOf(input, path, manifest, cancel), cancel);
     }
 

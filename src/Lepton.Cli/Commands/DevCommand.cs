@@ -68,7 +68,7 @@ internal static class DevCommand
             context.Print.Line($"{name} runs on {task.Node}");
             await context.Terminal.Out.FlushAsync(context.Cancel);
             context.Print.Note($"  A shell: lepton ssh {name}");
-            context.Print.Note($"  For editors, once: lepton ssh-config {name} >> ~/.ssh/config");
+            context.Print.Note($"  For editors, once: lepton ssh-config {name} --write");
             return ExitCodes.Done;
         }
         catch (OperationCanceledException) when (context.Interrupted.IsCancellationRequested)

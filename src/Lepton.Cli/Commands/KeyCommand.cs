@@ -93,6 +93,7 @@ internal static class KeyCommand
                 var revoked = await lepton.RevokeKeyAsync(key, context.Cancel);
                 context.Print.Data(revoked, LeptonJson.Default.ApiKeyDetail, k => [k.Id], k =>
                     context.Print.Line($"{k.Name} ({k.Id}) is revoked"));
+                foreach (var warning in revoked.Warnings ?? []) context.Print.Warn(warning);
             }
 
             return ExitCodes.Done;

@@ -62,6 +62,7 @@ internal static class SecretCommand
         {
             var gone = await context.Lepton.RemoveSecretAsync(parsed.GetRequiredValue(name), parsed.GetValue(team), context.Cancel);
             context.Print.Data(gone, LeptonJson.Default.SecretDetail, s => [s.Name], s => context.Print.Line($"secret {s.Name} of team {s.Team} is removed"));
+            foreach (var warning in gone.Warnings ?? []) context.Print.Warn(warning);
             return ExitCodes.Done;
         });
         return command;

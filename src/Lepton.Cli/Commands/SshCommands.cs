@@ -3,6 +3,7 @@ using Lepton.Cli.Output;
 using Lepton.Cli.Running;
 using Lepton.Cli.Sessions;
 using Lepton.Cli.Settings;
+using Lepton.Linux;
 
 namespace Lepton.Cli.Commands;
 
@@ -48,16 +49,18 @@ internal static class SshCommands
     public static Command Config(Runner runner)
     {
         var id = Arguments.Id("Task");
+        var write = new Option<bool>("--write") { Description = "Add it to ~/.ssh/config instead of printing it." };
         var command = new Command("ssh-config", "Print a task's entry for ~/.ssh/config, for rsync and editors.")
         {
-            id,
+            id, write,
         };
         runner.Bind(command, async (parsed, context) =>
         {
             context.RefuseOutput("ssh-config prints the format of ssh");
             var (host, settings) = await Prepare(runner, parsed, context, parsed.GetRequiredValue(id));
             // The file that this is appended to may lack its last line break.
-            await context.Terminal.Out.WriteLineAsync($"\nHost {host}\n  {string.Join("\n  ", settings)}");
+            var entry = $"\nHost {host}\n  {string.Join("\n  ", settings)}\n";
+            await (parsed.GetValue(write) ? Append(context, host, entry) : context.Terminal.Out.WriteAsync(entry));
             return ExitCodes.Done;
         });
         return command;
@@ -85,6 +88,26 @@ internal static class SshCommands
             return await server.Serve(name, new SshKeys(context, parsed.GetRequiredValue(keys)), OpenSsh.HostOf(task));
         });
         return command;
+    }
+
+    /// <summary>The redirection of Windows PowerShell would write UTF-16, which ssh cannot read.</summary>
+    private static async Task Append(CommandContext context, string host, string entry)
+    {
+        var home = Environment.GetFolderPath(Environment.SpecialFolder.UserProfile);
+        var file = Path.Combine(Directory.CreateDirectory(Path.Combine(home, ".ssh")).FullName, "config");
+        var text = File.Exists(file) ? (await File.ReadAllTextAsync(file)).ReplaceLineEndings("\n") : "";
+        if (!text.Contains(entry, StringComparison.Ordinal))
+        {
+            if (text.Contains($"Host {host}\n", StringComparison.Ordinal))
+            {
+                throw new UsageException($"{file} has another entry for {host}.", "Remove that one first.");
+            }
+
+            await File.AppendAllTextAsync(file, entry);
+            FileRights.MakePrivate(file);
+        }
+
+        context.Print.Note($"{file} has the host {host}");
     }
 
     private static async Task<(string Host, string[] Settings)> Prepare(

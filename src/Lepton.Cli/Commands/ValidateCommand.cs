@@ -96,6 +96,7 @@ internal static class ValidateCommand
             print.Line($"#   {g.Name}: {Words.Count(g.Tasks, "task")} of {Words.Asked(g.Demand)}{after}");
         }
 
+        foreach (var due in check.NextTimes ?? []) print.Line($"#   due {ScheduleView.Time(due)}");
         foreach (var line in SpecText.Readable(check.Spec).TrimEnd('\n').Split('\n')) print.Line(line);
         if (outlook is not null) SpecFile.TellRemarks(context, outlook.Notes);
         if (outlook?.RefusedFor is { } refusal) print.Note($"this fleet would refuse it: {refusal}");

@@ -63,6 +63,7 @@ internal sealed class FleetChecks(ILepton lepton, Uri server, Func<Uri, ILepton>
             var queues = (await lepton.ListQueuesAsync(null, cancel)).Items;
             found.AddRange(BuddyChecks.Settings(regions, queues));
             found.AddRange(QueueChecks.All(queues));
+            found.AddRange(await UnattendedChecks.All(lepton, cancel));
             found.AddRange(Nodes(await lepton.ListNodesAsync(new NodeFilter { Limit = MostNodes }, cancel), version));
         }
         catch (LeptonException e)

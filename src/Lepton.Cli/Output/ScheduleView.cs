@@ -28,7 +28,7 @@ internal static class ScheduleView
             print.Line($"{(i == 0 ? "next" : ""),-9}{Time(due)}  {when}");
         }
 
-        if (schedule.Message is { } message) print.Line($"waiting  {message}");
+        if (schedule.Message is { } message) print.Line($"{schedule.Failure ?? "waiting",-9}{message}");
     }
 
     public static void Status(Printer print, ScheduleDetail schedule, DateTimeOffset now)
@@ -48,6 +48,6 @@ internal static class ScheduleView
 
     private static string State(ScheduleRun run) => run.JobState ?? run.Outcome;
 
-    private static string Time(DateTimeOffset at) =>
+    public static string Time(DateTimeOffset at) =>
         at.ToString("ddd yyyy-MM-dd HH:mm zzz", CultureInfo.InvariantCulture);
 }

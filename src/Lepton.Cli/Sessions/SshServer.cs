@@ -38,9 +38,12 @@ internal sealed partial class SshServer(CommandContext context, TaskSessions ses
         var sessions = await TaskSessions.Find(context, id);
         var task = sessions.Task;
         if (!TaskStates.IsOver(task.State) || !task.Labels.ContainsKey(Workspace.Label)) return new(context, sessions);
-        var name = (await context.Lepton.GetJobAsync(task.Job, context.Cancel)).Name;
+        var job = await context.Lepton.GetJobAsync(task.Job, context.Cancel);
+        var until = job.ExpiresAt is { } at ? $" Its files are kept until {at:u}." : "";
         throw LeptonException.Of(
-            ProblemCodes.AlreadyEnded, $"The workspace {name} has ended.", $"Continue it with `lepton dev {name}`.");
+            ProblemCodes.AlreadyEnded,
+            $"The workspace {job.Name} has ended. {(task.State == "Succeeded" ? "It was idle." : task.Message)}",
+            $"Continue it with `lepton dev {job.Name}`.{until}");
     }
 
     /// <summary>Returns the name to log in with.</summary>
@@ -59,7 +62,39 @@ internal sealed partial class SshServer(CommandContext context, TaskSessions ses
         var (hostKey, following) = await Answer(session, PublicKey);
         await keys.Trust(host, hostKey);
         await context.Terminal.Raw(following, context.Cancel);
-        return await new RemoteCommand(context, session, request).Run();
+        try
+        {
+            var code = await new RemoteCommand(context, session, request).Run();
+            if (code != 0) await SayWhy(tries: 1);
+            return code;
+        }
+        catch (LeptonException cut) when (cut.Code is ProblemCodes.Conflict or ProblemCodes.ServerUnreachable)
+        {
+            await SayWhy(tries: 20);
+            throw;
+        }
+    }
+
+    /// <summary>Says why the session's attempt has ended. The region hears of that after the session does.</summary>
+    private async Task SayWhy(int tries)
+    {
+        var (id, number) = (sessions.Task.Id, sessions.Task.Attempts[^1].Number);
+        try
+        {
+            for (; ; await Task.Delay(TimeSpan.FromMilliseconds(250), context.Time, context.Cancel))
+            {
+                var task = await context.Lepton.GetTaskAsync(id, context.Cancel);
+                var ended = task.Attempts.FirstOrDefault(one => one.Number == number && one.End is not null);
+                if (ended is null && task.State == "Running" && --tries > 0) continue;
+                if (ended is not null) context.Print.Warn($"{id} has ended as {ended.End}. {ended.Message}");
+                else if (task.State != "Running") context.Print.Warn($"{id} is {task.State}. {task.Message}");
+                return;
+            }
+        }
+        catch (LeptonException)
+        {
+            // The server is away or the key has ended, which the session's own error says.
+        }
     }
 
     /// <summary>The audit log keeps the start of a command, so the name and the mode come before the script.</summary>

@@ -11,6 +11,8 @@ internal sealed class Workspace(CommandContext context, string name)
 
     private const string IdleSeconds = "WORKSPACE_IDLE_SECONDS";
 
+    private const string EditorMemory = "2GiB";
+
     private const string NoPython = "A workspace needs python3. Install it in the image, or on the node.";
 
     /// <summary>A workspace that nobody could enter fails at once, and frees its devices.</summary>
@@ -21,29 +23,47 @@ internal sealed class Workspace(CommandContext context, string name)
         """;
 
     /// <summary>Returns the job that has not ended, else the newest one, else null.</summary>
-    /// <param name="needsAllRegions">Whether to refuse if an unreachable region might have a newer job.</param>
+    /// <param name="needsAllRegions">Whether to refuse if only an unreachable region might have a job.</param>
     public async Task<JobSummary?> Find(bool needsAllRegions)
     {
-        var filter = new JobFilter { Name = name };
-        filter = filter with { Labels = filter.Labels.Add(Label, await Team()) };
-        var found = await context.Lepton.ListJobsAsync(filter, context.Cancel);
+        var found = await Jobs();
         var job = found.Items.MaxBy(one => (one.EndedAt is null, one.SubmittedAt));
-        if (!needsAllRegions || job is { EndedAt: null } || found.Missing is not [var silent, ..]) return job;
+
+        // A workspace is continued in the region that owns it, so no other region has newer files of it.
+        if (!needsAllRegions || job is not null || found.Missing is not [var silent, ..]) return job;
         throw LeptonException.Of(
             ProblemCodes.RegionUnreachable,
             $"Region {silent.Region} does not answer, and may have the newest files of {name}.",
             "Try again when it is back, or start without earlier files: add --new.");
     }
 
-    public async Task<string> Create(RunAsked asked, TimeSpan? idle, string[] changes) => await Launchers.Submit(
-        context,
-        asked with
+    /// <summary>If two commands create it at the same time, both end all jobs but the newest.</summary>
+    public async Task<string> Create(RunAsked asked, TimeSpan? idle, string[] changes)
+    {
+        asked = asked with
         {
             Name = name,
+            Memory = asked is { Memory: null, Gpus: null, WholeNode: false } ? EditorMemory : asked.Memory,
             Labels = [.. asked.Labels, $"{Label}={await Team()}"],
             Env = [.. asked.Env, Launchers.IdleVariable(IdleSeconds, idle)],
-        },
-        changes);
+        };
+        var own = await Launchers.Submit(context, asked, changes);
+        var live = (await Jobs()).Items.Where(job => job.EndedAt is null).OrderByDescending(job => job.SubmittedAt)
+            .ThenBy(job => job.Id, StringComparer.Ordinal).Select(job => job.Id).DefaultIfEmpty(own).ToList();
+        foreach (var job in live.Skip(1))
+        {
+            try
+            {
+                await context.Lepton.CancelJobAsync(job, new() { Reason = $"{live[0]} is {name}." }, context.Cancel);
+            }
+            catch (LeptonException ended) when (ended.Code == ProblemCodes.AlreadyEnded)
+            {
+                // The other command was faster.
+            }
+        }
+
+        return live[0];
+    }
 
     public async Task<string> Continue(string ended, TimeSpan? idle, string[] changes)
     {
@@ -74,6 +94,13 @@ internal sealed class Workspace(CommandContext context, string name)
                 if (++refusals == 10) context.Print.Warn($"{refused.Message} {refused.Problem.Hint}");
             }
         }
+    }
+
+    private async Task<Page<JobSummary>> Jobs()
+    {
+        var filter = new JobFilter { Name = name };
+        filter = filter with { Labels = filter.Labels.Add(Label, await Team()) };
+        return await context.Lepton.ListJobsAsync(filter, context.Cancel);
     }
 
     /// <summary>The label names the team, because an operator also sees the jobs of other teams.</summary>

@@ -14,12 +14,14 @@ refuse() { echo "$*" >&2; exit 127; }
 # sshd admits only accounts that have a shell. nss_wrapper shows it one where the task's user has none.
 account=$(id -un 2>/dev/null) || account=
 case $(getent passwd "$account" 2>/dev/null) in */nologin | */false) account= ;; esac
+# Without PAM, it also refuses an account whose password is locked.
+! grep -qs "^$account:!" /etc/shadow || account=
 user=${2:-${account:-lepton}} wrapper=
 if [ "$user" != "$account" ]; then
   wrapper=libnss_wrapper.so
   if env -i LD_PRELOAD=$wrapper "$sshd" '-?' 2>&1 | grep -q $wrapper; then
     [ -z "$account" ] || refuse "The task now runs as $account, not as $user. Run lepton ssh-config again."
-    refuse "The task's user $(id -u) has no account with a shell. Install libnss-wrapper beside sshd."
+    refuse "The task's user $(id -u) has no account with a shell, or a locked one. Install libnss-wrapper beside sshd."
   fi
 fi
 [ "$mode" != check ] || exit 0

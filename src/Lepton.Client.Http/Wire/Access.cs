@@ -111,4 +111,10 @@ public sealed record ApiKeyDetail
     public DateTimeOffset? RevokedAt { get; init; }
 
     public string? RevokedBy { get; init; }
+
+    /// <summary>True for a key in use that expires within 14 days, or has expired.</summary>
+    public bool? Expiring { get; init; }
+
+    /// <summary>After a revocation, names what continues in the key's name.</summary>
+    public ImmutableArray<string>? Warnings { get; init; }
 }

@@ -50,6 +50,9 @@ public sealed record SpecCheck
 
     /// <summary>What may mean something else than its author thinks, each a sentence that begins with the field; null: nothing.</summary>
     public ImmutableArray<string>? Notes { get; init; }
+
+    /// <summary>The next five due times of a schedule, in its time zone.</summary>
+    public ImmutableArray<DateTimeOffset>? NextTimes { get; init; }
 }
 
 /// <summary>A named task of a job and into how many tasks it is split.</summary>

@@ -40,6 +40,9 @@ public sealed record ScheduleDetail
     /// <summary>Why a time that is due has no job yet.</summary>
     public string? Message { get; init; }
 
+    /// <summary>refused, missed or blocked while its due times get no job. The message has the cause.</summary>
+    public string? Failure { get; init; }
+
     public required DateTimeOffset ChangedAt { get; init; }
 
     public required string ChangedBy { get; init; }

@@ -1,3 +1,4 @@
+using System.Collections.Immutable;
 using System.Text.Json.Serialization;
 
 namespace Lepton.Client.Wire;
@@ -29,4 +30,7 @@ public sealed record SecretDetail
     public required DateTimeOffset ChangedAt { get; init; }
 
     public required string ChangedBy { get; init; }
+
+    /// <summary>After a removal, names the schedules and services that use it.</summary>
+    public ImmutableArray<string>? Warnings { get; init; }
 }

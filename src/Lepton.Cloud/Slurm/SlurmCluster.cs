@@ -10,4 +10,16 @@ internal sealed record SlurmCluster(ProviderCommand Shell, AgentImage Agent, str
 {
     /// <summary>Further options of sbatch.</summary>
     public IReadOnlyList<string> Options { get; init; } = [];
+
+    /// <summary>The cluster's name; null: that of the login node.</summary>
+    public string? Name { get; init; }
+
+    /// <summary>False for a site that refuses every option for memory.</summary>
+    public bool RequestsMemory { get; init; } = true;
+
+    /// <summary>Shell lines that run on each node before the agent.</summary>
+    public string Setup { get; init; } = "";
+
+    /// <summary>The options that every command of Slurm gets.</summary>
+    public string[] Selection => Name is null ? [] : [$"--clusters={Name}"];
 }

@@ -71,7 +71,7 @@ internal sealed partial class SlurmProvider(SlurmCluster cluster) : IMachineProv
     private async Task<(List<SlurmJob> Jobs, ProviderAnswer? Failure)> Jobs(PoolScope scope, CancellationToken cancel)
     {
         var squeue = SlurmShell.Command(
-            "squeue", "--me", "--all", "--states=all", "--noheader", $"--format={SlurmJob.Format}");
+            ["squeue", .. cluster.Selection, "--me", "--all", "--states=all", "-h", $"--format={SlurmJob.Format}"]);
         var (exit, lines, errors) = await SlurmShell.Run(cluster.Shell, squeue, cancel);
         if (exit != 0) return ([], Unknown($"squeue failed. {errors}"));
         var jobs = lines.Select(line => SlurmJob.Parse(line, scope)).OfType<SlurmJob>();
@@ -104,7 +104,7 @@ internal sealed partial class SlurmProvider(SlurmCluster cluster) : IMachineProv
     private async Task<ProviderAnswer> Cancel(List<SlurmJob> jobs, CancellationToken cancel)
     {
         if (jobs.Count == 0) return new(ProviderOutcome.Ok);
-        var scancel = SlurmShell.Command(["scancel", .. jobs.Select(job => job.Id)]);
+        var scancel = SlurmShell.Command(["scancel", .. cluster.Selection, .. jobs.Select(job => job.Id)]);
         var (exit, _, errors) = await SlurmShell.Run(cluster.Shell, scancel, cancel);
         return exit == 0 ? new(ProviderOutcome.Ok) : Unknown($"scancel failed. {errors}");
     }

@@ -9,11 +9,15 @@ internal sealed class SlurmSubmission(SlurmCluster cluster, MachineOrder order, 
     /// <summary>The job asks for this much beyond the type's memory, for the agent and its keeper.</summary>
     private const long AgentMebibytes = 512;
 
+    /// <summary>Waits for the last command in the background. A signal ends only one <c>wait</c>.</summary>
+    private const string Wait =
+        "child=$!; while wait $child; code=$?; kill -0 $child 2>/dev/null; do :; done; exit $code";
+
     /// <summary>The options of sbatch that Lepton sets, or that would break how it follows a job.</summary>
     private static readonly string[] s_reserved =
     [
         "--array", "--chdir", "--clusters", "--cpus-per-gpu", "--cpus-per-task", "--dependency", "--export",
-        "--job-name", "--mem-per-cpu", "--mem-per-gpu", "--nodes", "--ntasks-per-node", "--output", "--partition",
+        "--job-name", "--nodes", "--ntasks-per-node", "--output", "--partition",
         "--quiet", "--requeue", "--signal", "--test-only", "--time-min", "--wait", "--wrap",
     ];
 
@@ -43,25 +47,41 @@ internal sealed class SlurmSubmission(SlurmCluster cluster, MachineOrder order, 
         [
             "sbatch", "--parsable", $"--job-name={SlurmJob.NameOf(order.Scope, order.Name, Agents.Count)}",
             "--dependency=singleton", "--no-requeue", "--export=ALL", $"--output={order.Name}.log", .. Layout,
-            $"--mem={Mebibytes + AgentMebibytes}M", $"--time={(long)times.WallTime.TotalMinutes}", .. cluster.Options,
+            $"--time={(long)times.WallTime.TotalMinutes}", .. cluster.Selection, .. cluster.Options,
         ];
+        var namesMemory = Names("--mem", "--mem-per-cpu", "--mem-per-gpu");
+        if (!namesMemory && cluster.RequestsMemory) words.Add($"--mem={Mebibytes + AgentMebibytes}M");
         if (order.Offer.Zone != "") words.Add($"--partition={order.Offer.Zone}");
-        var namesGpus = cluster.Options.Any(option => option.Split('=')[0] is "--gres" or "--gpus-per-node");
+        var namesGpus = Names("--gres", "--gpus-per-node");
         if (!namesGpus && !order.Node.Devices.IsEmpty) words.Add($"--gres=gpu:{order.Node.Devices.Length}");
         return words;
     }
 
+    private bool Names(params string[] options) => cluster.Options.Any(one => options.Contains(one.Split('=')[0]));
+
     /// <summary>Slurm is asked for the end, because a prolog or a site's rule may have shortened the time.</summary>
+    /// <remarks>
+    /// By default Slurm signals only the top process of the script and of each step, so each shell passes SIGTERM on.
+    /// It never goes to srun, which would kill its tasks. The warning of a preemption reaches only steps, so a job
+    /// of one node has a step that waits for it.
+    /// </remarks>
     private string BatchScript()
     {
-        var srun = Agents.Count == 1 ? "" : Quoted(["srun", .. Layout, "--kill-on-bad-exit=0", "--wait=0", "--label"]);
+        var seconds = (long)times.WallTime.TotalSeconds;
+        var srun = Quoted(["srun", .. Layout, "--kill-on-bad-exit=0", "--wait=0", "--label"]);
+        var (start, relay) = Agents.Count == 1 ? ("", "kill -TERM $!") : (srun, "scancel --signal=TERM $SLURM_JOB_ID");
+        var warning = Agents.Count > 1 ? "" : $"""
+            {srun} /bin/sh -c "trap 'kill -TERM $$' TERM; sleep {seconds} & wait" </dev/null >/dev/null 2>&1 &
+            """;
         return $"""
             #!/bin/sh
-            trap : TERM
-            latest=$(($(date +%s) + {(long)times.WallTime.TotalSeconds}))
+            latest=$(($(date +%s) + {seconds}))
             end=$(SLURM_TIME_FORMAT=%s squeue --noheader --jobs="$SLURM_JOB_ID" --format=%e)
             case $end in '' | *[!0-9]*) end=$latest ;; esac
-            printf %s {Quoted(NodeScript())} | {srun} /bin/sh -s "$end"
+            {warning}
+            printf %s {Quoted(NodeScript())} | {start} /bin/sh -s "$end" &
+            trap '{relay}' TERM
+            {Wait}
 
             """;
     }
@@ -84,17 +104,23 @@ internal sealed class SlurmSubmission(SlurmCluster cluster, MachineOrder order, 
             $"{rank}) invitation={Quoted(agent.Invitation)}; set -- {Quoted(agent.Arguments)} ;;");
         var gpus = order.Node.Devices.IsEmpty ? "none" : "${CUDA_VISIBLE_DEVICES:-none}";
         return $$"""
-            end=$1 folder={{(image.Folder == "" ? "${TMPDIR:-/tmp}" : Quoted(image.Folder))}}
+            end=$1
+            ulimit -l "$(ulimit -H -l)"
+            { :
+            {{cluster.Setup}}
+            } </dev/null || exit
+            folder={{(image.Folder == "" ? "${TMPDIR:-/tmp}" : Quoted(image.Folder))}}
             case ${SLURM_PROCID:-0} in
             {{string.Join('\n', cases)}}
             esac
             mkdir -p "$folder" && own=$(mktemp -d "$folder/lepton-$SLURM_JOB_ID.XXXXXX") || exit
             trap 'trap "" TERM; chmod -R u+w "$own"; rm -rf "$own"' EXIT
-            trap : TERM
+            trap 'kill -TERM "$!" || exit' TERM
             printf '%s\n' "$invitation" >"$own/invitation"
             {{Quoted(words)}} "$@" --join-file "$own/invitation" --state "$own/state" --ends-at "$end" \
               --visible-devices "{{gpus}}" --label "slurm-job=$SLURM_JOB_ID" --label "slurm-node=$SLURMD_NODENAME" \
-              </dev/null
+              </dev/null &
+            {{Wait}}
 
             """;
     }

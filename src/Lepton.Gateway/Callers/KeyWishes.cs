@@ -45,6 +45,7 @@ internal static class KeyWishes
         CreatedBy = key.CreatedBy,
         ExpiresAt = key.ExpiresAt,
         LastUsedAt = key.LastUsedAt,
+        Expiring = key.WarnedAt(now) is null ? null : true,
         RevokedAt = key.RevokedAt,
         RevokedBy = key.RevokedBy,
     };

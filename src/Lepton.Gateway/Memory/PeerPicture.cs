@@ -11,6 +11,8 @@ internal sealed record PeerPicture(string Region, DateTimeOffset HeardAt, Immuta
 {
     private const string Unreachable = nameof(TaskPhase.Unreachable);
 
+    public long RentUsdMicrosPerHour { get; init; }
+
     public IEnumerable<JobSummary> AllJobs => Jobs.Select(job => job with { LastHeardAt = HeardAt });
 
     /// <summary>Whether something still runs there nobody knows: it is not shown as if.</summary>

@@ -7,7 +7,7 @@ namespace Lepton.Client.Cluster;
 /// <summary>Turns the row of a schedule into what the API shows.</summary>
 internal static class ScheduleMap
 {
-    private const int TimesShown = 5;
+    public const int TimesShown = 5;
 
     public static ScheduleDetail Of(ScheduleRow row, ImmutableArray<ScheduleRun> runs, DateTimeOffset now)
     {
@@ -31,8 +31,9 @@ internal static class ScheduleMap
                 { Problem: { } problem } => problem,
                 { Submitting: { Message: { } why } run } => $"The job for {run.DueAt:u} is not accepted yet. {why}",
                 { OpenJobs: [var open, ..] } when waits => $"The next job waits until job {open} has ended.",
-                _ => null,
+                _ => row.Failure?.Message,
             },
+            Failure = row.FailureReason,
             ChangedAt = row.ChangedAt,
             ChangedBy = row.ChangedBy,
             User = row.Spec.User,

@@ -15,7 +15,8 @@ internal sealed class CallerTopics(ServerState state, Caller caller, SignedIn? s
 
     public AttemptStores Stores => new(state.Directory, state.Time, state.Asker, Settings.Logs, Settings.Series);
 
-    public AccessTopic Access => new(caller, signedIn, state.Directory, state.Time, state.Asker, Settings.Keys);
+    public AccessTopic Access => new(
+        caller, signedIn, state.Directory, state.Time, state.Asker, Settings.Keys, Dependents);
 
     public AuditTopic Audit => new(state.Directory, Peers, Own, Settings.Keys);
 
@@ -29,7 +30,8 @@ internal sealed class CallerTopics(ServerState state, Caller caller, SignedIn? s
         caller, state.Directory, state.Time, state.Fleet, state.Disagreements, Settings.Keys, Holdings);
 
     public EvacuationTopic Evacuations => new(
-        caller, state.Directory, state.Asker, Holdings, new RegionDrain(state.Asker, state.Time, Nodes), JobLists);
+        caller, state.Directory, state.Asker, Holdings, new RegionDrain(state.Asker, state.Time, Nodes), JobLists,
+        Dependents);
 
     public TakeoverTopic Takeovers => new(
         caller, state.Directory, state.Time, state.Asker, state.Fleet, Holdings, Settings.Members);
@@ -81,7 +83,7 @@ internal sealed class CallerTopics(ServerState state, Caller caller, SignedIn? s
 
     public PoolTopic Pools => new(state.Directory, state.Asker, state.Fleet, Peers);
 
-    public SecretTopic Secrets => new(caller, state.Directory, state.Time, state.Asker);
+    public SecretTopic Secrets => new(caller, state.Directory, state.Time, state.Asker, Dependents);
 
     public ServiceTopic Services => new(
         caller,
@@ -95,18 +97,21 @@ internal sealed class CallerTopics(ServerState state, Caller caller, SignedIn? s
         new ServiceMap(state.Directory, Settings));
 
     public ScheduleTopic Schedules => new(
-        caller, state.Time, state.Asker, state.Intake, Owners, Checks, Buddies, ScheduledJobs,
-        new ScheduleFinder(caller, state.Asker, state.Fleet));
+        caller, state.Time, state.Asker, state.Intake, Owners, Checks, Buddies, ScheduledJobs, ScheduleFinder);
 
     public ScheduledJobs ScheduledJobs => new(
         caller, state.Directory, state.Time, state.Asker, state.Intake, Checks, Buddies);
 
     public SettingsTopic RegionSettings => new(
-        caller, state.Directory, state.Asker, Peers, state.Fleet, Settings.RegionSettings);
+        caller, state.Directory, state.Asker, Peers, state.Fleet, Settings.RegionSettings, Dependents);
 
     public WatchTopic Watch => new(caller, state.Directory, state.Hub);
 
     private PeerAsker Peers => new(caller, signedIn, state.Directory, state.Time, Settings.Peers, Settings.OwnToken);
+
+    private ScheduleFinder ScheduleFinder => new(caller, state.Asker, state.Fleet);
+
+    private Dependents Dependents => new(state.Directory.Self, state.Time, state.Asker, Own, ScheduleFinder, JobLists);
 
     private OwnGrains Own => new(state.Directory, state.Grains);
 

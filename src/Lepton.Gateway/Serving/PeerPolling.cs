@@ -21,8 +21,10 @@ internal sealed class PeerPolling(
             var others = directory.RegionIds().Where(r => r != directory.Self).ToList();
             if (others.Count == 0) continue;
             var heard = await Task.WhenAll(others.Select(peer => Hear(peer, cancel)));
-            memory.Value.Remember(heard.OfType<PeerPicture>());
-            await fleet.Ask(others, AskRegion.AtWork, cancel);
+            var rents = (await fleet.Ask(others, AskRegion.AtWork, cancel))
+                .ToDictionary(answer => answer.Region.Value, answer => answer.Last?.RentUsdMicrosPerHour ?? 0);
+            memory.Value.Remember(
+                heard.OfType<PeerPicture>().Select(one => one with { RentUsdMicrosPerHour = rents[one.Region] }));
         }
         while (await timer.WaitForNextTickAsync(cancel));
     }

@@ -157,6 +157,8 @@ internal sealed class SubmitChecks(
     private async Task Capacity(Submission job, CancellationToken cancel)
     {
         if (job.IsDryRun || job.Spec.Service is not null) return;
+        var isUpdate = job.Spec.Schedule is not null && job.Holder is not null;
+        if (job.HasBuddy && !isUpdate) RequireBudgetWithoutOwner(job, await fleet.OfLately(cancel));
         if (job.ScheduledBy is not null && job.Holder != job.Owner) return;
         var spec = job.HasBuddy ? BuddyChoice.Marked(job.Spec) : job.Spec;
         if (await starts.AskIfInDoubt(spec, job.Owner, cancel) is not { } outlooks) return;
@@ -166,8 +168,28 @@ internal sealed class SubmitChecks(
             outlooks = outlooks with { Tasks = [.. overBudget] };
         }
 
-        if (NeverFits.Of(outlooks) is { } refusal) throw refusal;
+        // A team over its budget must be able to make a schedule cheaper.
+        var judged = outlooks.Tasks.RemoveAll(task => isUpdate && task.Reason == PendingReason.BudgetExhausted);
+        if (NeverFits.Of(outlooks with { Tasks = judged }) is { } refusal) throw refusal;
         job.Note(OutlookMap.Notes(outlooks));
+    }
+
+    /// <summary>A stand-in has no ledger, so the budgets of the regions that could run the job decide.</summary>
+    private static void RequireBudgetWithoutOwner(Submission job, IReadOnlyList<FleetPicture.RegionAnswer> regions)
+    {
+        if (regions.Any(one => one.Region == job.Owner && one.View is { Summary.IsEvacuated: false })) return;
+        var spec = job.Spec;
+        var left = regions.Where(one => one.Region != job.Owner && spec.Residency?.Allows(one.Region) != false
+            && spec.Groups.Any(g => g.Template.Regions.IsEmpty || g.Template.Regions.Contains(one.Region)));
+        if (!left.Any() || !left.All(one => (one.View?.Budgets.OrEmpty() ?? []).Any(Refuses))) return;
+        throw LeptonException.Of(
+            ProblemCodes.NeverFits,
+            $"The job is refused: team {spec.Tenant} has used up its budget in "
+            + $"{string.Join(", ", left.Select(one => one.Region))}, and {job.Owner} takes no work.",
+            "Ask an operator to raise the budget.");
+
+        bool Refuses(BudgetState state) =>
+            state is { Holds: true, Budget.OnExceed: BudgetAction.Refuse } && state.Budget.Team == spec.Tenant;
     }
 
     /// <summary>A retry is checked in the region that serves the earlier job, which may be a stand-in.</summary>

@@ -7,7 +7,8 @@ namespace Lepton.Client.Cluster;
 
 /// <summary>Tells callers who they are, and manages API keys.</summary>
 internal sealed class AccessTopic(
-    Caller caller, SignedIn? signedIn, RegionDirectory directory, TimeProvider time, MachineAsker asker, KeyBook? keys)
+    Caller caller, SignedIn? signedIn, RegionDirectory directory, TimeProvider time, MachineAsker asker, KeyBook? keys,
+    Dependents dependents)
 {
     public Task<WhoAmI> WhoAmIAsync() => Task.FromResult(new WhoAmI
     {
@@ -49,7 +50,8 @@ internal sealed class AccessTopic(
         var revoked = await asker.Ask<KeyRevoked>(
             Address.Access(directory.Self), new RevokeKey(key, caller.Name), cancel);
         await book.Read(cancel);
-        return KeyWishes.Of(revoked.Key, time.GetUtcNow());
+        var warnings = revoked.Key.Id == signedIn?.Key?.Id ? [] : await dependents.OfUser(revoked.Key.Name);
+        return KeyWishes.Of(revoked.Key, time.GetUtcNow()) with { Warnings = warnings.IsEmpty ? null : warnings };
     }
 
     public Task<ApiKeyDetail> SignOutAsync(CancellationToken cancel)

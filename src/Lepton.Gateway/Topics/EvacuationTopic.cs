@@ -12,7 +12,8 @@ internal sealed class EvacuationTopic(
     MachineAsker asker,
     HoldingPicture holdings,
     RegionDrain drain,
-    JobListTopic jobs)
+    JobListTopic jobs,
+    Dependents dependents)
 {
     private const int JobsShown = 20;
 
@@ -36,6 +37,7 @@ internal sealed class EvacuationTopic(
         var plain = await jobs.ListJobsAsync(
             new JobFilter { Owner = ListSources.PlainOf(id), LiveOnly = true, Limit = JobsShown }, cancel);
         var warnings = await Warnings(id, cancel);
+        warnings.AddRange(await dependents.OfRegion(id));
         if (holding is not null && !canMove) warnings.Add($"{id} names no buddies, so its buddy jobs cannot move.");
         if (view.EvacuationNumber is null)
         {

@@ -18,7 +18,7 @@ internal sealed class ScheduleTopic(
 {
     private const string Endpoint = "schedules";
     private const int MostOfTeam = 100;
-    private const int Tries = 5;
+    private const int Tries = 5, ShownAtOnce = 20;
 
     public async Task<ScheduleDetail> ApplyScheduleAsync(string specJson, CancellationToken cancel)
     {
@@ -48,16 +48,23 @@ internal sealed class ScheduleTopic(
         spec = spec with { Groups = [.. groups], Priority = job.Spec.Priority };
         var id = JobIds.FromKey(job.Owner, spec.Tenant, Endpoint, spec.Name);
         if (job.HasBuddy) job.Note(await buddies.Prepare(new SubmitJob(id = id.AsBuddy(), spec, ""), cancel));
-        return await Change(id, null, spec, cancel) with { Notes = job.Notes };
+        var applied = await Change(id, null, spec, cancel);
+        return ((old is null ? await RemoveTwins(spec, cancel) : null) ?? applied) with { Notes = job.Notes };
     }
 
     public async Task<Page<ScheduleDetail>> ListSchedulesAsync(string? team, CancellationToken cancel)
     {
         var found = await finder.List(team is null && caller.IsOperator ? null : TeamChoice.Of(caller, team), cancel);
         var rows = found.Rows.OrderBy(row => $"{row.Spec.Tenant} {row.Spec.Name}", StringComparer.Ordinal);
+        var items = new List<ScheduleDetail>();
+        foreach (var some in rows.Chunk(ShownAtOnce))
+        {
+            items.AddRange(await Task.WhenAll(some.Select(row => Show(row, cancel))));
+        }
+
         return new Page<ScheduleDetail>
         {
-            Items = [.. await Task.WhenAll(rows.Select(row => Show(row, cancel)))],
+            Items = [.. items],
             Total = found.Rows.Length,
             Truncated = !found.Missing.IsEmpty,
             Missing = found.Missing.IsEmpty ? null : found.Missing,
@@ -81,6 +88,21 @@ internal sealed class ScheduleTopic(
         var accepted = await jobs.Submit(new SubmitScheduled(job, row.Spec, row.Rule.InZone(now)), cancel);
         await asker.Ask<Ack>(ScheduleIds.AddressOf(row.Id), new NoteManualRun(job, caller.Name), cancel);
         return accepted;
+    }
+
+    /// <summary>Two regions may create a name at once. Whichever sees both keeps the later, like an update.</summary>
+    /// <returns>The one that stays; null: there was only one.</returns>
+    private async Task<ScheduleDetail?> RemoveTwins(JobSpec spec, CancellationToken cancel)
+    {
+        var twins = (await finder.List(spec.Tenant, cancel)).Rows.Where(row => row.Spec.Name == spec.Name)
+            .OrderBy(row => (row.ChangedAt, row.Id)).ToList();
+        foreach (var row in twins.SkipLast(1))
+        {
+            var removal = new ChangeSchedule(row.Id, row.Version, caller.Name, SchedulePhase.Removed);
+            await asker.Try<ScheduleDescription>(ScheduleIds.AddressOf(row.Id), removal, cancel);
+        }
+
+        return twins.Count > 1 ? await Show(twins[^1], cancel) : null;
     }
 
     /// <param name="phase">Null: a paused schedule stays paused, and any other is active.</param>

@@ -6,7 +6,8 @@ using Lepton.Model;
 namespace Lepton.Client.Cluster;
 
 /// <summary>Sets, lists and removes the secrets of teams.</summary>
-internal sealed class SecretTopic(Caller caller, RegionDirectory directory, TimeProvider time, MachineAsker asker)
+internal sealed class SecretTopic(
+    Caller caller, RegionDirectory directory, TimeProvider time, MachineAsker asker, Dependents dependents)
 {
     private const int LongestSecretName = 63;
     private const int LongestSecret = 32 * 1024;
@@ -63,7 +64,7 @@ internal sealed class SecretTopic(Caller caller, RegionDirectory directory, Time
 
         var removed = old with { ChangedAt = time.GetUtcNow(), ChangedBy = caller.Name, Value = null };
         await asker.Ask<Ack>(Address.Vault(directory.Self), new ShareSecrets([removed], []), cancel);
-        return Of(removed);
+        return Of(removed) with { Warnings = await dependents.OfSecret(of, name) is [_, ..] some ? some : null };
     }
 
     /// <summary>

@@ -13,7 +13,8 @@ internal sealed class SettingsTopic(
     MachineAsker asker,
     PeerAsker peers,
     FleetPicture fleet,
-    IRegionSettings? regionSettings)
+    IRegionSettings? regionSettings,
+    Dependents dependents)
 {
     public async Task<SettingsChange> ApplySettingsAsync(string file, bool dryRun, CancellationToken cancel)
     {
@@ -63,6 +64,11 @@ internal sealed class SettingsTopic(
         {
             var devices = view.Nodes.OrEmpty().SelectMany(node => node.Devices.OrEmpty()).Select(state => state.Device);
             change = change with { Warnings = QuotaWarnings.Of(next, devices) };
+            var kept = next.Queues.OrEmpty().Select(queue => queue.Name).DefaultIfEmpty(QueueSettings.DefaultName);
+            foreach (var removed in view.Queues.OrEmpty().Select(queue => queue.Name).Except(kept))
+            {
+                change = change with { Warnings = [.. change.Warnings ?? [], .. await dependents.OfQueue(removed)] };
+            }
         }
 
         if (change.Changes.IsEmpty) return change with { DryRun = dryRun };

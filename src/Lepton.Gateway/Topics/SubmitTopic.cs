@@ -91,7 +91,11 @@ internal sealed class SubmitTopic(
     public Task<SpecCheck> ValidateAsync(string specJson)
     {
         var (spec, notes) = intake.Read(specJson, caller);
-        return Task.FromResult(JobIntake.Check(spec, notes));
+        return Task.FromResult(JobIntake.Check(spec, notes) with
+        {
+            NextTimes =
+                spec.Schedule is { } rule ? [.. rule.After(time.GetUtcNow()).Take(ScheduleMap.TimesShown)] : null,
+        });
     }
 
     /// <remarks>

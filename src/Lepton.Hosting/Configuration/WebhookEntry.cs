@@ -19,6 +19,9 @@ public sealed record WebhookEntry
     /// <summary>The only teams that may name it; empty: all.</summary>
     public IReadOnlyList<string> Teams { get; init; } = [];
 
+    /// <summary>It is also warned before the API keys of its teams expire.</summary>
+    public bool KeyExpiry { get; init; }
+
     internal static WebhookEntry Read(SettingsMap map)
     {
         map.Require("name", "chat").Require("url", "https://example.com/hook").Require("secret", "env:HOOK_SECRET");
@@ -28,6 +31,7 @@ public sealed record WebhookEntry
             Url = map.Text("url") ?? "",
             Secret = map.Text("secret") ?? "",
             Teams = map.Texts("teams") ?? [],
+            KeyExpiry = map.Flag("keyExpiry") ?? false,
         };
         map.Done();
         return entry;

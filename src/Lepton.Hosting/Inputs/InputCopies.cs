@@ -47,7 +47,8 @@ internal sealed partial class InputCopies(
             }
 
             claims.Release(name, attempt.Id);
-            return new(new(await cache.SignRead(root.Below(name), InputSigner.UrlLife, cancel), copy.Version), false);
+            var url = await cache.SignRead(root.Below(name), InputSigner.UrlLife, cancel);
+            return new(new(url, copy.Version) { IsCopy = true }, false);
         }
         catch (Exception e) when (e is StoreRefusedException or StoreUnavailableException or IOException)
         {

@@ -110,18 +110,21 @@ internal sealed class NamedArtifacts
         var (liveJobs, withGangs) = (named._liveJobs, new HashSet<JobId>());
         var mirrors = await scan(MirrorRow.Prefix)
             .Select(record => ((MirrorRow)record.Value.Row).Home).ToListAsync(cancel);
+        var workspaces = new Dictionary<(TenantId, string), JobRow>();
         await foreach (var record in WithMirrors("job/"))
         {
             if (record.Value.Row is not JobRow job) continue;
-            var isLive = job.Index.Live || job.IsKept;
-            if (isLive) liveJobs.Add(job.Job);
+            await AddJob(job, job.Index.Live || job.IsKept);
             if (job.Spec.Groups.OrEmpty().Any(group => group.Template.IsGang)) withGangs.Add(job.Job);
-            named.Add(job.Spec, Standing(isLive));
-            foreach (var checkpoint in job.Spec.Earlier?.Checkpoints.Values ?? [])
+            var name = (job.Spec.Tenant, job.Spec.Name);
+            if (job.Spec.IsWorkspace() && !(workspaces.GetValueOrDefault(name)?.SubmittedAt > job.SubmittedAt))
             {
-                await named.AddCheckpoint(checkpoint, Standing(isLive), cancel);
+                workspaces[name] = job;
             }
         }
+
+        // The files of a workspace stay for as long as its last job does.
+        foreach (var last in workspaces.Values) await AddJob(last, isLive: true);
 
         // A service may scale up, or roll back, at any time.
         await foreach (var record in scan(ServiceRow.Prefix))
@@ -167,6 +170,16 @@ internal sealed class NamedArtifacts
         }
 
         return named;
+
+        async Task AddJob(JobRow job, bool isLive)
+        {
+            if (isLive) liveJobs.Add(job.Job);
+            named.Add(job.Spec, Standing(isLive));
+            foreach (var checkpoint in job.Spec.Earlier?.Checkpoints.Values ?? [])
+            {
+                await named.AddCheckpoint(checkpoint, Standing(isLive), cancel);
+            }
+        }
 
         IEnumerable<(string Hash, ArtifactStanding Standing)> Named(JobId job, Row row) =>
             BuddyFiles.Of(row).Select(file => (file.Sha256.ToLowerInvariant(), Standing(liveJobs.Contains(job))));

@@ -83,6 +83,7 @@ internal sealed class RowSweep(IRegionStore store, RetentionOptions options)
         if (record.Value.Row is HeldKeyRow) return await store.Write([new RowWrite(record.Key, record.ETag, null)], cancel) is null ? 0 : 1;
         if (record.Value.Row is not JobRow { IsKept: false } job || job.Index.Live
             || !record.Value.Owed.IsDefaultOrEmpty) return 0;
+        if (job.Spec.IsWorkspace() && job.EndedAt + Workspaces.Retention > before + options.Jobs) return 0;
         var prefix = TaskRow.PrefixOf(job.Job);
         var removed = await PurgeAll(prefix, before, cancel);
 

@@ -11,12 +11,13 @@ internal sealed class RowsBehind
     private Epoch _epoch = Epoch.None;
 
     /// <summary>The rows to rewrite, in this order.</summary>
-    public static IReadOnlyList<string> Prefixes { get; } = ["region/", "node/", "usage/"];
+    public static IReadOnlyList<string> Prefixes { get; } = ["region/", "node/", "usage/", "seat/"];
 
     public StoredMachine Of(StoredMachine stored)
     {
         if (stored.Row is NodeRow node) return stored with { Row = node.Behind(_epoch) };
         if (stored.Row is UsageRow ledger) return stored with { Row = ledger.Behind() };
+        if (stored.Row is SeatRow seat) return stored with { Row = seat with { IsConfirmed = false } };
         if (stored.Row is not RegionRow region) return stored;
         var behind = region.Behind(Epoch.None);
         _epoch = behind.Epoch;

@@ -37,6 +37,8 @@ internal sealed partial class WebhookCaller(
 
     public Task<Reply> Deliver(CallServiceWebhook order) => Deliver(WebhookPayload.Of(order));
 
+    public Task<Reply> Deliver(CallWarningWebhook order) => Deliver(WebhookPayload.Of(order));
+
     public void Dispose() => _http.Dispose();
 
     private async Task<Reply> Deliver(WebhookPayload payload)

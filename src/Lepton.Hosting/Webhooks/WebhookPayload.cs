@@ -38,6 +38,20 @@ internal sealed record WebhookPayload(
             },
         }.ToJsonString());
 
+    public static WebhookPayload Of(CallWarningWebhook order) => new(
+        order.Name,
+        order.Team,
+        $"{order.Type.Split('.')[0]} {order.Subject}",
+        $"{order.Team}/{Uri.EscapeDataString(order.Subject)}/{order.Name}_{order.Type}_{order.At.ToUnixTimeSeconds()}",
+        order.At,
+        new JsonObject
+        {
+            ["type"] = order.Type,
+            ["timestamp"] = order.At,
+            ["text"] = order.Text,
+            ["data"] = new JsonObject { ["name"] = order.Subject, ["team"] = order.Team.Value },
+        }.ToJsonString());
+
     /// <summary><c>text</c> is what chat services show, so it holds nothing that a task has printed.</summary>
     private static string BodyOf(JobRow job) => new JsonObject
     {

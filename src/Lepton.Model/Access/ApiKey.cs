@@ -79,6 +79,15 @@ public sealed record ApiKey
 
     public bool IsGood(DateTimeOffset now) => RevokedAt is null && ExpiresAt > now;
 
+    /// <summary>Whether an admin has made the key, and it was used within a month.</summary>
+    internal bool IsInUse(DateTimeOffset now) =>
+        this is { Kind: ApiKeyKind.Key, RevokedAt: null } && now - LastUsedAt < TimeSpan.FromDays(32);
+
+    /// <summary>The time of the latest warning of its expiry; null: none is due.</summary>
+    internal DateTimeOffset? WarnedAt(DateTimeOffset now) => !IsInUse(now) ? null
+        : ((int[])[0, 1, 7, 14]).Select(days => (DateTimeOffset?)ExpiresAt.AddDays(-days))
+            .FirstOrDefault(t => t <= now);
+
     public bool IsForgotten(DateTimeOffset now) => ExpiresAt + KeptAfterExpiry < now;
 
     /// <summary>What two regions know of one key together. The order in which they are merged does not matter.</summary>

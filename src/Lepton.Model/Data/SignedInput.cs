@@ -9,5 +9,8 @@ internal sealed record SignedInput(string? Url = null, string Version = "", bool
     /// <summary>How many objects one request may name.</summary>
     public const int BatchAtMost = 256;
 
+    /// <summary>The URL names the region's copy, which costs no egress.</summary>
+    public bool IsCopy { get; init; }
+
     public override string ToString() => nameof(SignedInput);
 }

@@ -181,6 +181,9 @@ public sealed record Assignment([property: Id(0)] AttemptId Attempt, [property: 
 
     /// <summary>The agents of all members have <see cref="Ability.GangKey"/>.</summary>
     [Id(720), JsonInclude] internal bool GangTakesKey { get; init; }
+
+    /// <summary>The devices of all members of its gang on this node.</summary>
+    [Id(860)] internal ImmutableArray<string> GangDevices { get; init; }
 }
 
 /// <summary>

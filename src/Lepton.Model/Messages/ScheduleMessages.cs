@@ -38,3 +38,15 @@ internal sealed record ListSchedules([property: Id(0)] TenantId? Team) : Message
 /// <param name="Rows">They lack their tasks, the text of their specs, and all runs but the latest.</param>
 [GenerateSerializer, Immutable, Alias("SchedulesListed")]
 internal sealed record SchedulesListed([property: Id(0)] ImmutableArray<ScheduleRow> Rows) : Reply;
+
+/// <summary>Asks the own host to tell a webhook of a schedule or a key. Replies as <see cref="CallWebhook"/>.</summary>
+/// <param name="Type">Such as <c>schedule.refused</c>.</param>
+/// <param name="Subject">The name of the schedule or key.</param>
+[GenerateSerializer, Immutable, Alias("CallWarningWebhook")]
+internal sealed record CallWarningWebhook(
+    [property: Id(0)] string Name,
+    [property: Id(1)] TenantId Team,
+    [property: Id(2)] string Type,
+    [property: Id(3)] string Subject,
+    [property: Id(4)] string Text,
+    [property: Id(5)] DateTimeOffset At) : Message;

@@ -477,6 +477,9 @@ public sealed record SeatRow : Row
     /// <summary>The holdings that are known to count.</summary>
     [Id(9)] internal ImmutableArray<Holding> Held { get; init; }
 
+    /// <summary>It has heard enough other seats since its store was created or restored.</summary>
+    [Id(860)] internal bool IsConfirmed { get; init; }
+
     public override string Key => KeyOf(Region);
 
     public override RowIndex Index => new("", true, "", "", DateTimeOffset.UnixEpoch);

@@ -29,6 +29,18 @@ internal sealed record ScheduledRun(
     [property: Id(2)] JobId? Job = null,
     [property: Id(3)] string? Message = null);
 
+/// <param name="Reason">One of the three constants.</param>
+/// <param name="Unnotified">The webhooks that have not heard of it yet.</param>
+[GenerateSerializer, Immutable, Alias("ScheduleFailure")]
+internal sealed record ScheduleFailure(
+    [property: Id(0)] string Reason,
+    [property: Id(1)] string Message,
+    [property: Id(2)] DateTimeOffset Since,
+    [property: Id(3)] ImmutableArray<string> Unnotified)
+{
+    public const string Refused = "refused", Missed = "missed", Blocked = "blocked";
+}
+
 /// <summary>A spec that is submitted at each of its due times.</summary>
 [GenerateSerializer, Immutable, Alias("ScheduleRow")]
 internal sealed record ScheduleRow : Row
@@ -63,6 +75,12 @@ internal sealed record ScheduleRow : Row
 
     /// <summary>Why no job can be submitted; null: there is no such problem.</summary>
     [Id(10)] public string? Problem { get; init; }
+
+    /// <summary>Why its latest due times have no job; null: it works.</summary>
+    [Id(860)] public ScheduleFailure? Failure { get; init; }
+
+    public string? FailureReason =>
+        Phase != SchedulePhase.Active ? null : Problem is null ? Failure?.Reason : ScheduleFailure.Blocked;
 
     public ScheduleRule Rule => Spec.Schedule!;
 

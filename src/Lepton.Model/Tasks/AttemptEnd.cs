@@ -217,6 +217,9 @@ public sealed record AttemptEnd(
     /// <summary>The grace period to set, if the program was killed while it saved.</summary>
     [Id(821), JsonInclude] internal int? GraceSecondsNeeded { get; init; }
 
+    /// <summary>The bytes of inputs that came from stores of other regions; null: the agent cannot tell.</summary>
+    [Id(822), JsonInclude] internal long? RemoteBytes { get; init; }
+
     /// <summary>No later attempt resumes from the checkpoint that this one was given.</summary>
     internal bool DiscardsCheckpoint => CheckpointIsDamaged || Restore == RestoreVerdict.Rejected;
 

@@ -11,6 +11,15 @@ internal static class Workspaces
     /// <summary>The grace period that the command line gives workspaces and notebooks by default.</summary>
     public static readonly TimeSpan Grace = TimeSpan.FromSeconds(60);
 
+    /// <summary>The last job of a workspace and its files are kept for at least this long.</summary>
+    public static readonly TimeSpan Retention = TimeSpan.FromDays(60);
+
+    public static bool IsWorkspace(this JobSpec job) =>
+        job.Groups.OrEmpty() is [var only] && only.Template.IsWorkspace();
+
+    public static TimeSpan? RetentionOf(JobSpec job, TimeSpan? usual) =>
+        job.IsWorkspace() && usual < Retention ? Retention : usual;
+
     public static bool IsWorkspace(this TaskTemplate task) => task.Labels.ContainsKey(Label);
 
     /// <summary>Whether the task is a workspace or a notebook.</summary>

@@ -142,6 +142,14 @@ internal sealed class PeerBook
     public bool MayTakePinned(Peer peer, TaskShape shape, ImmutableArray<RegionId> refusers, DateTimeOffset now) =>
         IsOpenTo(peer, shape, 1, refusers) && TakesPinned(peer, shape.Demand, now);
 
+    /// <summary>Whether so many tasks could wait in a full region's queue, and start together there.</summary>
+    public bool MayQueue(
+        Peer peer, TaskShape shape, int tasks, ImmutableArray<RegionId> refusers, DateTimeOffset now) =>
+        IsOpenTo(peer, shape, tasks, refusers) && IsReachable(peer, now) && CouldEverFit(peer, shape.Demand)
+        && peer.Summary is { ReadyNodes: > 0, IsEvacuated: false } && shape.Demand.Capacity is var each
+        && peer.Summary.Total.Fits(new Capacity(each.MilliCpu * tasks, each.MemoryBytes * tasks))
+        && (!shape.NeedsDevices || shape.MixesModels || HoldsOnOneModel(peer, shape, tasks));
+
     private static bool IsOpenTo(Peer peer, TaskShape shape, int tasks, ImmutableArray<RegionId> refusers) =>
         !refusers.Contains(peer.Region) && shape.Allows(peer.Region) && MaySuit(peer, shape, tasks)
         && !HasEnoughToBuildFor(peer, shape);

@@ -23,16 +23,22 @@ internal sealed class EgressBook(NodeId node)
                let isShared = sharedBy > 0
                select new Transfer(
                    SeedStream.For(0, $"{run.Tenant}/{input.ContentKey}/{(isShared ? run.Task : "")}").NextUInt64(),
-                   input.SizeBytes * route.UsdMicrosPerByte / Math.Max(1, sharedBy)),
+                   input.SizeBytes * route.UsdMicrosPerByte / Math.Max(1, sharedBy))
+               {
+                   UsdMicrosPerByte = route.SharedBy > 0 && !input.IsStreamed ? route.UsdMicrosPerByte : 0,
+               },
         ];
     }
 
+    /// <param name="remoteBytes">The agent's count. Only it tells what a cache store had already.</param>
     /// <returns>The price of those that were not charged before, in USD micros.</returns>
-    public double Charge(ImmutableArray<Transfer> transfers)
+    public double Charge(ImmutableArray<Transfer> transfers, long? remoteBytes)
     {
         var (known, each) = (Charged.OrEmpty(), transfers.DistinctBy(transfer => transfer.Key).ToList());
         var keys = each.ConvertAll(transfer => transfer.Key);
         Charged = [.. known.Except(keys).Concat(keys).TakeLast(Math.Max(KeysKept, keys.Count))];
-        return each.Where(transfer => !known.Contains(transfer.Key)).Sum(transfer => transfer.UsdMicros);
+        var counted = remoteBytes * each.Max(transfer => transfer.UsdMicrosPerByte);
+        if (counted is not null) each.RemoveAll(transfer => transfer.UsdMicrosPerByte > 0);
+        return (counted ?? 0) + each.Where(one => !known.Contains(one.Key)).Sum(one => one.UsdMicros);
     }
 }

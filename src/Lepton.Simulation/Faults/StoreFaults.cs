@@ -45,6 +45,11 @@ internal sealed class StoreFaults(VirtualWorld world)
             ?? new RegionRow { Region = region, Epoch = newest, };
         var behind = stored.Behind(Epoch.None);
         silo.Disk.Put(behind);
+        if (silo.Disk.Read(SeatRow.KeyOf(region))?.Value.Row is SeatRow seat)
+        {
+            silo.Disk.Put(seat with { IsConfirmed = false });
+        }
+
         foreach (var node in silo.Disk.Scan("node/").Select(record => (NodeRow)record.Value.Row).ToList())
         {
             silo.Disk.Put(node.Behind(behind.Epoch));

@@ -1,5 +1,6 @@
 using Lepton.Agent.Health;
 using Lepton.Agent.Tests.Kit;
+using Lepton.Cuda.Contexts;
 using Lepton.Model;
 using Lepton.Tests.Shared;
 
@@ -159,6 +160,56 @@ public sealed class NodeChecksTests : IAsyncDisposable
         await _bench.Parts.Probes.Processes();
         Assert.Null(Conditions.Of(NodeConditionKind.Processes));
         Assert.False((await _bench.Run(_bench.Assignment(["no-such-program"]))).IsNodeFault);
+    }
+
+    [Fact]
+    public async Task A_node_takes_no_work_until_CUDA_opens_a_context()
+    {
+        var (gpus, seen) = (new List<string>(), new List<string?>());
+        var cuda = new CudaReadiness(Conditions, () => gpus, Open, default) { Pauses = new(new(1), new(1)) };
+        await cuda.Check();
+        gpus.AddRange("a", "b");
+
+        await cuda.Check();
+
+        Assert.Equal(2, seen.Count(condition => condition is not null));
+        Assert.Contains("cuInit answered 802. With NVSwitches", seen[1], StringComparison.Ordinal);
+        Assert.Null(Conditions.Of(NodeConditionKind.Checking));
+
+        Task<ContextVerdict> Open(string uuid)
+        {
+            seen.Add(Conditions.Of(NodeConditionKind.Checking));
+            var outcome = uuid == "a" ? ContextOutcome.Failed : ContextOutcome.Ok;
+            return Task.FromResult(new ContextVerdict(uuid, outcome, "cuInit answered 802."));
+        }
+    }
+
+    [Theory]
+    [InlineData("mlx5_0", true)]
+    [InlineData("mlx5_1", false)]
+    public void An_Ethernet_port_counts_only_if_it_is_named(string named, bool isFault)
+    {
+        var sys = Path.Combine(_bench.Folder, "sys");
+        var links = new LinkWatch(_bench.Folder, Conditions, sys) { RoceAdapters = [named] };
+        SetPort("mlx5_0", "4: ACTIVE");
+        File.WriteAllText($"{sys}/mlx5_0/ports/1/link_layer", "Ethernet\n");
+        links.Read(isUrgent: true);
+
+        Directory.Delete(sys, recursive: true);
+
+        Assert.Equal(isFault, links.Read(isUrgent: true) is not null);
+    }
+
+    [Fact]
+    public async Task Waiting_members_share_a_run_whose_failing_row_is_quoted()
+    {
+        var script = $"until [ -e {Fixed} ]; do sleep 0.02; done; echo \"| Fail $0 |\"; echo '| Pass |'; false";
+        var checks = Use(new("dcgm", ["sh", "-c", script, "{uuid}"]));
+
+        var results = Task.WhenAll("a b a".Split(' ').Select(gpu => checks.ForGang(CheckTimes.AfterFailure, [gpu])));
+        Directory.CreateDirectory(Fixed);
+
+        Assert.Equal([" Fail a ", " Fail a,b ", " Fail a,b "], (await results).Select(why => why!.Split('|')[1]));
     }
 
     private static Device Gpu(string uuid) => new(uuid, DeviceKind.Gpu, "H100", 80L << 30, false);

@@ -55,6 +55,9 @@ internal sealed partial class FrameworkRun(
         await Interrupt("Migrated", async (task, ended) =>
         {
             var other = FrameworkFleet.Regions.Single(region => region != RegionOf(task));
+
+            // The training must not finish while the lost node comes back.
+            await SetPace(2);
             await fleet.UntilReady();
             await fleet.Run("move", _job, other);
             await ended();

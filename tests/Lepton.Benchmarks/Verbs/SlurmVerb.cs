@@ -27,7 +27,8 @@ internal static class SlurmVerb
         var trial = new SlurmTrial(region);
         await trial.SubmitTraining("wallTime: 1m", TrainingSeconds);
         var training = await trial.FinishTraining();
-        var tasks = (await trial.RunGang()).Append(training).ToList();
+        var preempted = await trial.RunPreempted();
+        var tasks = (await trial.RunGang()).Append(training).Append(preempted).ToList();
         (string, JsonNode?)[] fields =
         [
             ("slurm", await slurm.Run("sinfo -V")), ("user", await slurm.Run("id -un")), ("tasks", tasks.Count),

@@ -10,6 +10,9 @@ public sealed class SlurmProviderTests : IAsyncLifetime
 {
     private const string Word = "it's $HOME `id`";
 
+    private const string StepSleeps =
+        "for p in $(pgrep -xf 'sleep 3600'); do grep -ls \"HOME=$HOME\" /proc/$p/environ || :; done";
+
     private readonly PoolScope _scope = Orders.NewScope();
     private TestSlurm _slurm = null!;
     private SlurmProvider _provider = null!;
@@ -22,7 +25,10 @@ public sealed class SlurmProviderTests : IAsyncLifetime
         _slurm = await TestSlurm.Start();
         string[] shell = [.. _slurm.AsUser, "SQUEUE_PARTITION=other", "SILO_SECRET=1", "sh", "-c", "printf Hello; sh"];
         var agent = Orders.Image with { Command = ["agent", Word], Folder = $"{_slurm.Home}/nodes" };
-        _provider = new(new(new(shell[0], shell[1..], "/"), agent, "logs") { Options = ["--nodelist=n1"] });
+        _provider = new(new(new(shell[0], shell[1..], "/"), agent, "logs")
+        {
+            Options = ["--nodelist=n1", "--mem-per-cpu=1G"], Setup = "export https_proxy=of-site",
+        });
     }
 
     public async ValueTask DisposeAsync()
@@ -94,6 +100,27 @@ public sealed class SlurmProviderTests : IAsyncLifetime
         foreach (var order in orders) await _provider.Terminate(_scope, order.Name, Cancel);
         await Until(async () => await _slurm.Jobs() is []);
         Assert.Empty(await _slurm.Run("ls nodes"));
+    }
+
+    /// <summary>The lab's tracker signals every process. With <c>--batch</c>, only the top shell gets it.</summary>
+    [Theory]
+    [InlineData(1, "--batch")]
+    [InlineData(2, "--batch")]
+    [InlineData(1, "")]
+    public async Task A_signal_for_the_top_shell_or_the_steps_reaches_each_agent(int nodes, string option)
+    {
+        await _slurm.Install("agent", """
+            trap 'echo $https_proxy >~/saved$$; exit' TERM
+            touch ~/saw$$; while :; do sleep 0.1; done
+            """);
+        await _provider.Launch(Order("gpu-1") with { Others = nodes == 1 ? [] : [Order("gpu-2").Agent] }, Cancel);
+        await Until(async () => Directory.GetFiles(_slurm.Home, "saw*").Length == nodes
+            && (nodes > 1 || await _slurm.Run(StepSleeps) != ""));
+
+        await _slurm.Run($"scancel {option} --signal=TERM 1");
+
+        await Until(async () => await _slurm.Jobs() is []);
+        Assert.Equal(Enumerable.Repeat("of-site", nodes), (await _slurm.Run("cat saved*; ls nodes")).Split('\n'));
     }
 
     private static async Task Until(Func<Task<bool>> holds)

@@ -57,7 +57,7 @@ public sealed class TrafficSplitTests
         foreach (var model in Enumerable.Range(0, 40).Select(i => i < 20 ? "small" : "large"))
         {
             using var answer = await door.Send(
-                HttpMethod.Post, "/v1/a", new StringContent($$"""{"model":"{{model}}"}"""));
+                HttpMethod.Post, "/v1/a", new StringContent($$"""{"model":"{{model}}@nlp"}"""));
             Assert.Equal(model, await answer.Content.ReadAsStringAsync());
         }
     }

@@ -156,6 +156,23 @@ public sealed class InputsManualTests : IAsyncDisposable
 
         await Says("wait", job);
         Assert.Contains("travels once", await Logs($"{job}/1"));
+
+        // A later job reads the copy on another node, and pays nothing for it.
+        await bucket.Put("far/large", new string('x', 1_000_000));
+        Assert.True(await EgressOf("n01") > 0);
+        Assert.Equal(0, await EgressOf("n02"));
+
+        async Task<decimal?> EgressOf(string avoided)
+        {
+            var reader = await Run(Spec("Task", $$"""
+                inputs: {a: s3://corpus/far/large}
+                placement: {regions: [{{West}}], avoid: [{{West}}/{{avoided}}]}
+                run: 'true'
+                """));
+            var cost = await _fleet.Client(East).GetCostAsync(
+                new() { From = DateTimeOffset.UtcNow.AddHours(-1), By = ["job"], Filter = "kind:egress" });
+            return cost.Items.Where(item => item.Key["job"] == reader).Sum(item => item.Usd);
+        }
     }
 
     private async Task A_changed_object_fails_by_name_until_a_whole_retry(TestBucket bucket)

@@ -55,6 +55,7 @@ public sealed class ScheduleWalkTests : IAsyncDisposable
     {
         string[] expected =
         [
+            @"due .* 0[23]:[03]0",
             @"next .* 0[23]:[03]0 \+0[12]:00", "accepted  nightly", @"for 2.*\+0[12]:00", "Paused", "Active",
             "nightly.*Europe/Berlin", "Run by local", "nightly", "Removed",
         ];

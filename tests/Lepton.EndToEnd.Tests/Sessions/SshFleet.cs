@@ -10,7 +10,7 @@ public sealed class SshFleet : IAsyncDisposable
 {
     private const string Region = "us-east";
 
-    private readonly SiloFleet _fleet = new(Region) { NodeSize = ["--cpus", "8", "--memory", "8GiB"] };
+    private readonly SiloFleet _fleet = new(Region) { NodeSize = ["--cpus", "8", "--memory", "64GiB"] };
     private Task? _started, _image;
 
     internal Laptop Owner { get; private set; } = null!;

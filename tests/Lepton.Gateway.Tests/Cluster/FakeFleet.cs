@@ -11,7 +11,7 @@ namespace Lepton.Client.Tests.Cluster;
 
 /// <summary>Three regions as a client inside us-east meets them: machines that answer what the test says, and the rows of us-east.</summary>
 internal sealed class FakeFleet : IRegionGateway, IQueryGrain, IRetryGrain, ITaskIndexGrain, IInspectorGrain, IEventGrain, ILedgerGrain,
-    IJobTrackerGrain
+    IJobTrackerGrain, IServiceListGrain
 {
     public static readonly RegionId East = new("us-east");
     public static readonly RegionId West = new("eu-west");
@@ -107,6 +107,7 @@ internal sealed class FakeFleet : IRegionGateway, IQueryGrain, IRetryGrain, ITas
         lock (Asked) Asked.Add((to, message));
         if (Silent.Contains(to.Region)) return Task.FromResult<Reply>(new Unanswered("no answer within 2 s"));
         var reply = _machines.TryGetValue(to, out var machine) ? machine(message) : null;
+        if (message is ListSchedules) reply ??= new SchedulesListed([]);
         return Task.FromResult(reply ?? new Refused(RefusalCode.NotFound, $"{to} is not known."));
     }
 
@@ -199,6 +200,8 @@ internal sealed class FakeFleet : IRegionGateway, IQueryGrain, IRetryGrain, ITas
     Task<EndsPage?> IJobTrackerGrain.Ends(JobId job, EndsCursor after, int limit, TimeSpan wait) =>
         Task.FromResult(Ends(after));
 
+    Task<ImmutableArray<string>> IServiceListGrain.List() => Task.FromResult(ImmutableArray<string>.Empty);
+
     public List<EventRow> Events { get; } = [];
 
     public EventQuery? LastEvents { get; private set; }
@@ -274,7 +277,7 @@ internal sealed class FakeFleet : IRegionGateway, IQueryGrain, IRetryGrain, ITas
         protected override object? Invoke(MethodInfo? targetMethod, object?[]? args)
         {
             Assert.Contains(targetMethod!.GetGenericArguments().Single(), new[] { typeof(IQueryGrain), typeof(IRetryGrain), typeof(ITaskIndexGrain), typeof(IInspectorGrain), typeof(IEventGrain), typeof(ILedgerGrain),
-                typeof(IJobTrackerGrain) });
+                typeof(IJobTrackerGrain), typeof(IServiceListGrain) });
             Assert.Equal(0L, args![0]);
             return Grain;
         }

@@ -21,7 +21,7 @@ public sealed class RegionSpeechTests
         typeof(TaskRuns), typeof(TaskSaved), typeof(TaskSettled), typeof(TaskWaits), typeof(Withdraw),
         typeof(DecideRepair), typeof(TakeSettings), typeof(JudgeGang), typeof(AskMemberEnd),
         typeof(AnnounceOutage), typeof(ExtendLease), typeof(AwaitAgent), typeof(PauseGuest),
-        typeof(CallWebhook), typeof(CallServiceWebhook),
+        typeof(CallWebhook), typeof(CallServiceWebhook), typeof(CallWarningWebhook),
         typeof(GiveUpSetup), typeof(JudgeRungs), typeof(PublishOutputs),
         typeof(ActivityChanged), typeof(StallVerdict), typeof(TaskStalled),
         typeof(AskPeers), typeof(CutGrace), typeof(ReplicaEnded), typeof(ReplicaNews), typeof(ReportLoad),

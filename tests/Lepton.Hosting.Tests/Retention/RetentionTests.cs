@@ -66,6 +66,23 @@ public sealed class RetentionTests : IDisposable
     }
 
     [Fact]
+    public async Task A_workspace_stays_for_sixty_days()
+    {
+        var task = new TaskTemplate { Group = "main", Command = ["sh"], Demand = new(default(Capacity)) };
+        task = task with { Labels = task.Labels.Add(Workspaces.Label, "team") };
+        foreach (var days in new[] { 59, 61 })
+        {
+            var row = (JobRow)Job($"d{days}", JobPhase.Succeeded, Some.Noon.AddDays(-days)).Row;
+            row = row with { Spec = row.Spec with { Groups = [new("main", 0, 1, task, [], [], [])] } };
+            await Write(new StoredMachine(row, []));
+        }
+
+        await Sweep();
+
+        Assert.Equal(["job/us-east.d59"], await Keys());
+    }
+
+    [Fact]
     public async Task A_key_that_was_held_for_a_job_elsewhere_goes_as_an_ended_job_does()
     {
         StoredMachine Held(string key, DateTimeOffset at) => new(

@@ -44,7 +44,7 @@ internal static class SpecRules
         if (first == "region") return RegionFault(text, RegionConfigurationFile.Parse(Region, "the file"));     // only what changes
         if (s_regionFields.Contains(first)) return RegionFault(Region + text.Replace("env:S3_", "S3_"));
         if (first == "pools") return RegionFault(PublicRegion + text);
-        if (first is "requests" or "ready" or "update" or "paths")
+        if (first is "requests" or "ready" or "update" or "paths" or "replicas")
         {
             return YamlFault($"{Task.Replace("Task", "Service")}run: [serve]\n{text}");
         }

@@ -20,6 +20,22 @@ internal sealed class SlurmTrial(SlurmRegion region)
         run: {script: '[ -e ~/cancelled ] || { touch ~/rank-$RANK; exec sleep 1800; }'}
         """;
 
+    private const string Preempted = """
+        apiVersion: lepton.dev/v1
+        kind: Task
+        name: preempted
+        resources: {gpus: 1}
+        timeLimit: 30m
+        checkpoint: 10m
+        run:
+          script: |
+            cd "$LEPTON_CHECKPOINT_DIR"
+            [ ! -e ~/training ] || exec test -e step
+            trap 'echo 1 >step; exit 1' TERM
+            touch ~/training
+            while :; do sleep 0.2 || :; done
+        """;
+
     private readonly TestSlurm _slurm = region.Slurm;
     private readonly ILepton _lepton = region.Client;
     private string _training = "";
@@ -61,6 +77,19 @@ internal sealed class SlurmTrial(SlurmRegion region)
         var pair = (await _slurm.Jobs("%i %D")).Select(line => line.Split(' ')).Single(words => words[1] == "2");
         await _slurm.Run($"touch cancelled; scancel {pair[0]}");
         return await Finish(job, 2);
+    }
+
+    /// <summary>Signals only the top shell of a training's Slurm job, as Slurm's default tracker does.</summary>
+    /// <remarks>The training succeeds only if it has saved at the signal, and finds that checkpoint again.</remarks>
+    public async Task<TaskDetail> RunPreempted()
+    {
+        await region.Configure("wallTime: 4h", idleFor: "1h");
+        await _slurm.Run("LEPTON_DATA=data lepton region apply campus.yaml");
+        await region.Until("no allocation", async () => await _slurm.Jobs() is []);
+        var job = (await _lepton.SubmitAsync(Preempted, new SubmitOptions())).Job;
+        await region.Until("the training", () => Task.FromResult(File.Exists($"{_slurm.Home}/training")));
+        foreach (var id in await _slurm.Jobs()) await _slurm.Run($"scancel --batch --signal=TERM {id}");
+        return (await Finish(job, 1))[0];
     }
 
     /// <summary>Kills the silo while allocations run. Returns the jobs that outlast the restarted pool.</summary>

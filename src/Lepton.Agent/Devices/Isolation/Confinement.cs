@@ -32,6 +32,7 @@ internal sealed class Confinement(SharedMemory? memory, Action<AttemptId, IReadO
         lock (_gate)
         {
             peers = Add(assignment);
+            peers.Expected ??= [.. assignment.GangDevices.OrEmpty()];
             if (!NeedsMachineMemory(workload)) memory?.Make(peers.Name, memoryBytes * expected);
             allow(assignment.Attempt, peers.Devices());
             UpdateOthers(peers, assignment.Attempt);
@@ -60,6 +61,7 @@ internal sealed class Confinement(SharedMemory? memory, Action<AttemptId, IReadO
         {
             if (!_peers.Remove(attempt, out var peers)) return;
             peers.Members.Remove(attempt);
+            peers.Expected = [];
             UpdateOthers(peers, attempt);
             if (peers.Members.Count == 0 && _hasAdoptedAll) memory?.Remove(peers.Name);
         }
@@ -123,6 +125,9 @@ internal sealed class Confinement(SharedMemory? memory, Action<AttemptId, IReadO
 
         public TaskCompletionSource Complete { get; } = new(TaskCreationOptions.RunContinuationsAsynchronously);
 
-        public HashSet<string> Devices() => [.. Members.Values.SelectMany(devices => devices)];
+        /// <summary>The devices of members that may come late. They count until any member leaves.</summary>
+        public string[]? Expected { get; set; }
+
+        public HashSet<string> Devices() => [.. Members.Values.SelectMany(devices => devices), .. Expected ?? []];
     }
 }

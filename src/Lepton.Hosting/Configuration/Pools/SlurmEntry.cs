@@ -15,6 +15,15 @@ public sealed record SlurmEntry
     /// <summary>The cluster's folder for the agents' output. A relative path starts from the home folder.</summary>
     public string Logs { get; init; } = "lepton-logs";
 
+    /// <summary>The cluster's name, as for <c>--clusters</c>. Default: that of the login node.</summary>
+    public string? Cluster { get; init; }
+
+    /// <summary>Whether jobs ask for memory. Some sites refuse that.</summary>
+    public bool RequestMemory { get; init; } = true;
+
+    /// <summary>Shell lines that run on each node before the agent, such as those that set a proxy.</summary>
+    public string Setup { get; init; } = "";
+
     internal static SlurmEntry Read(SettingsMap map)
     {
         var usual = new SlurmEntry();
@@ -23,6 +32,9 @@ public sealed record SlurmEntry
             Shell = map.Texts("shell") ?? usual.Shell,
             Options = map.Texts("options") ?? [],
             Logs = map.Text("logs") ?? usual.Logs,
+            Cluster = map.Text("cluster"),
+            RequestMemory = map.Flag("requestMemory") ?? true,
+            Setup = map.Text("setup") ?? "",
         };
         map.Done();
         return entry;
@@ -33,10 +45,13 @@ public sealed record SlurmEntry
     {
         errors.Check(Shell is [not "", ..], $"{at}.slurm.shell", "", "a command, such as [ssh, login, sh]");
         errors.Check(Logs is [not '~', ..], $"{at}.slurm.logs", Logs, "a folder, without ~");
+        var isOne = Cluster is null
+            || (Cluster is not ("" or "all") && !Cluster.Contains(',', StringComparison.Ordinal));
+        errors.Check(isOne, $"{at}.slurm.cluster", Cluster, "the name of one cluster");
         foreach (var (index, option) in Options.Index())
         {
             const string Rule = "--NAME or --NAME=VALUE, and no option that Lepton sets itself. "
-                + "The type has cpus, memory and wallTime, and its zones are the partitions";
+                + "The type has cpus and wallTime, its zones are the partitions, and slurm.cluster names the cluster";
             errors.Check(SlurmSubmission.IsAllowed(option), $"{at}.slurm.options[{index}]", option, Rule);
         }
 
@@ -49,6 +64,9 @@ public sealed record SlurmEntry
     {
         // Only root may write to the default folder.
         var image = agent.ToImage() with { Folder = agent.Folder == new PoolAgentEntry().Folder ? "" : agent.Folder };
-        return new(new(Shell[0], [.. Shell.Skip(1)], folder), image, Logs) { Options = Options };
+        return new(new(Shell[0], [.. Shell.Skip(1)], folder), image, Logs)
+        {
+            Options = Options, Name = Cluster, RequestsMemory = RequestMemory, Setup = Setup,
+        };
     }
 }

@@ -19,6 +19,12 @@ public sealed record RestoreResult(
 
     /// <summary>What budgets get back. Null: no replaced store tells what was spent since the backup.</summary>
     public IReadOnlyList<BudgetRefund>? Refunds { get; init; }
+
+    /// <summary>The schedules that will submit jobs, as <c>team/name</c>.</summary>
+    public IReadOnlyList<string> ActiveSchedules { get; init; } = [];
+
+    /// <summary>The schedules that were paused or removed after the backup, and are restored as paused.</summary>
+    public IReadOnlyList<string> PausedSchedules { get; init; } = [];
 }
 
 /// <summary>
@@ -59,6 +65,7 @@ public sealed class RegionRestore(StoredMachineCodec codec, TimeProvider time)
             var leftOut = await Stage(backup, staged, withoutDamaged, cancel);
             BeginBehind(staged.Store);
             var revocations = KeepRevocations(target.Store, staged.Store);
+            var (active, paused) = KeepPauses(target.Store, staged.Store);
             var refunds = BudgetRefund.Between(target.Store, staged.Store, codec, time.GetUtcNow());
             DurableFile.SyncDisk(staged.Path);
             var moved = MoveAside(target);
@@ -69,6 +76,8 @@ public sealed class RegionRestore(StoredMachineCodec codec, TimeProvider time)
             {
                 RevocationsKept = revocations,
                 Refunds = refunds,
+                ActiveSchedules = active,
+                PausedSchedules = paused,
             };
         }
         finally
@@ -112,6 +121,25 @@ public sealed class RegionRestore(StoredMachineCodec codec, TimeProvider time)
         }
 
         return count;
+    }
+
+    /// <summary>Neither revives a schedule nor repeats a due time, as far as the replaced store tells.</summary>
+    private (List<string> Active, List<string> Paused) KeepPauses(string replaced, string store)
+    {
+        var later = (ClosedStore.Rows(replaced, codec, ScheduleRow.Prefix) ?? []).ToDictionary(row => row.Key);
+        var (active, paused) = (new List<string>(), new List<string>());
+        using var db = StoreCopy.Open(store, SqliteOpenMode.ReadWrite);
+        foreach (var row in (ClosedStore.Rows(store, codec, ScheduleRow.Prefix) ?? []).OfType<ScheduleRow>())
+        {
+            if (row.Phase != SchedulePhase.Active) continue;
+            var last = later.GetValueOrDefault(row.Key) as ScheduleRow ?? row;
+            var phase = last.Phase == SchedulePhase.Active ? last.Phase : SchedulePhase.Paused;
+            (phase == SchedulePhase.Active ? active : paused).Add($"{row.Spec.Tenant}/{row.Spec.Name}");
+            var until = last.DecidedUntil > row.DecidedUntil ? last.DecidedUntil : row.DecidedUntil;
+            Put(db, row.Key, new(row with { Phase = phase, DecidedUntil = until }, []));
+        }
+
+        return (active, paused);
     }
 
     private void Put(SqliteConnection db, string key, StoredMachine value)

@@ -429,7 +429,7 @@ public sealed partial class JobMachine(JobId job, RegionId self, RegionSettings 
         DoomedGroups = _row.DoomedGroups.OrEmpty(),
         Accepted = _row.Accepted.OrEmpty(),
         IsKept = _row.IsKept,
-        ExpiresAt = _row.IsKept ? null : _row.EndedAt + settings.JobRetention,
+        ExpiresAt = _row.IsKept ? null : _row.EndedAt + Workspaces.RetentionOf(_row.Spec, settings.JobRetention),
         Awaited = _row.Awaited.OrEmpty(),
         Incidents = _row.Incidents,
         Webhooks = _row.Webhooks,

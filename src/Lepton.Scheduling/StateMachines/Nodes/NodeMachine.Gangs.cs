@@ -83,11 +83,19 @@ public sealed partial class NodeMachine
         effects.Send(Address.Of(node.Region), evicted, SendMode.UntilAnswered);
     }
 
-    private static Assignment Assigned(LiveGrant live, RunSpec run) =>
+    private Assignment Assigned(LiveGrant live, RunSpec run) =>
         new(live.Grant.Attempt, live.Grant.NodeEpoch, run)
     {
         Devices = live.Grant.Devices.OrEmpty(),
         GangNodes = live.GangNodes,
+        GangDevices = run.Gang is null ? default :
+        [
+            .. from member in live.GangNodes.Zip(run.Gang.Members)
+               let task = new TaskId(run.Task.Job, member.Second)
+               where member.First == node && _byTask.ContainsKey(task)
+               from device in _grants[_byTask[task]].Grant.Devices.OrEmpty()
+               select device.Uuid,
+        ],
         GangAddresses = [.. live.GangNodes.Select(member => live.Places.GetValueOrDefault(member)?.Address ?? "")],
         GangPort = live.GangNodes.IsEmpty ? 0 : live.Places.GetValueOrDefault(live.GangNodes[0])?.Port ?? 0,
         MemberPorts = run.Gang is not { } gang ? default :

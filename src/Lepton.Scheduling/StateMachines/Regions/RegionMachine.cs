@@ -192,8 +192,7 @@ public sealed class RegionMachine : IStateMachine
                 effects.Reply(call, new PeersKnown(_summaries.Peers(now))
                 {
                     IsEvacuated = _tenure.Row.IsEvacuated,
-                    Replicas = _replicas.Write(ask.Replicas, now),
-                    UsdMicrosPerHour = _replicas.PriceOf(ask.Placed),
+                    Replicas = _replicas.Write(ask.Replicas, now), UsdMicrosPerHour = _replicas.PriceOf(ask.Placed),
                 });
                 return;
             case AskQueues: effects.Reply(call, _queues.Write(now)); return;

@@ -20,6 +20,9 @@ internal sealed class ScheduleMachine(JobId id, RegionSettings settings) : IStat
     /// <summary>A timer does not follow a clock that is set, or a computer that was suspended.</summary>
     private static readonly TimeSpan s_longestSleep = TimeSpan.FromMinutes(1);
 
+    /// <summary>A submit takes less time than this, so one from before such a pause cannot still arrive.</summary>
+    private static readonly TimeSpan s_longPause = TimeSpan.FromMinutes(15);
+
     private RegionSettings _settings = settings;
     private ScheduleRow? _row;
     private bool _awaitsAnswer;
@@ -44,6 +47,7 @@ internal sealed class ScheduleMachine(JobId id, RegionSettings settings) : IStat
             Save(_row with { Problem = ZoneProblem(_row.Rule) }, effects);
         }
 
+        if (_row is not null) ScheduleFailures.Notify(_row, effects);
         Tick(now, effects);
     }
 
@@ -63,11 +67,13 @@ internal sealed class ScheduleMachine(JobId id, RegionSettings settings) : IStat
 
     public void Answer(Address to, Message sent, Reply reply, Moment now, Effects effects)
     {
-        if (sent is CancelJob) return;
+        if (sent is CallWarningWebhook call) Save(ScheduleFailures.Notified(_row!, call), effects);
+        if (sent is CancelJob or CallWarningWebhook) return;
         _awaitsAnswer = false;
-        var isDecided = sent is SubmitScheduled submit
-            ? HearOfSubmit(submit.Job, reply, now, effects)
-            : HearOfOpenJob(((DescribeJob)sent).Job, reply, now, effects);
+        var job = sent is SubmitScheduled submit ? submit.Job : ((DescribeJob)sent).Job;
+        var isDecided = sent is SubmitScheduled || job == _row!.Submitting?.Job
+            ? HearOfSubmit(job, reply, now, effects)
+            : HearOfOpenJob(job, reply, now, effects);
         if (!isDecided) _quietUntil = now.At + s_askAgain;
         Tick(now, effects);
     }
@@ -106,17 +112,26 @@ internal sealed class ScheduleMachine(JobId id, RegionSettings settings) : IStat
 
     private void Submit(ScheduledRun run, Effects effects)
     {
-        effects.Send(Self, new SubmitScheduled(run.Job!.Value, _row!.Spec, run.DueAt), SendMode.Once);
+        var job = run.Job!.Value;
+        if (IsOutdated(run)) effects.Send(Address.Of(job), new DescribeJob(job) { NeedsProof = true }, SendMode.Once);
+        else effects.Send(Self, new SubmitScheduled(job, _row!.Spec, run.DueAt), SendMode.Once);
         _awaitsAnswer = true;
     }
+
+    /// <summary>After a long pause, an unanswered submit is not repeated. Its job may exist all the same.</summary>
+    private bool IsOutdated(ScheduledRun run) =>
+        _row!.Rule.Missed != MissedPolicy.All && _row.DecidedUntil - run.DueAt > s_longPause;
 
     private bool HearOfSubmit(JobId job, Reply reply, Moment now, Effects effects)
     {
         if (_row!.Submitting is not { } run || run.Job != job) return true;
         switch (reply)
         {
-            case JobAccepted:
+            case JobAccepted or JobDescription:
                 run = new(run.DueAt, ScheduledRunPhase.Submitted, job);
+                break;
+            case Refused { Code: RefusalCode.NotFound } when IsOutdated(run):
+                run = new(run.DueAt, ScheduledRunPhase.Missed, Message: "The schedule was paused.");
                 break;
             case Refused { Code: not (RefusalCode.StoreUnavailable or RefusalCode.RegionUnreachable) } refused:
                 run = new(run.DueAt, ScheduledRunPhase.Refused, Message: refused.Text);
@@ -124,6 +139,7 @@ internal sealed class ScheduleMachine(JobId id, RegionSettings settings) : IStat
             default:
                 var why = (reply as Unanswered)?.Why ?? (reply as Refused)?.Text;
                 if (why != run.Message) Save(_row with { Submitting = run with { Message = why } }, effects);
+                _row = ScheduleFailures.Waiting(_row, run.DueAt, why, now, effects);
                 return false;
         }
 
@@ -148,6 +164,7 @@ internal sealed class ScheduleMachine(JobId id, RegionSettings settings) : IStat
             return true;
         }
 
+        _row = ScheduleFailures.Waiting(_row, NextDue, $"Job {job} has not ended.", now, effects);
         if (_row.Rule.Overlap == OverlapPolicy.Replace && open.Phase == JobPhase.Active)
         {
             // An outdated activation fails at this write, and so cancels nothing.
@@ -173,6 +190,7 @@ internal sealed class ScheduleMachine(JobId id, RegionSettings settings) : IStat
             && (row.Rule.Cron, row.Rule.TimeZone) == (rule.Cron, rule.TimeZone);
         if (!continues && now.At > row.DecidedUntil) row = row with { DecidedUntil = now.At };
         if (change.Phase == SchedulePhase.Removed) row = row with { Submitting = null, Runs = [] };
+        if (change.Phase != SchedulePhase.Active) row = row with { Failure = null };
         row = row with { Spec = spec, Phase = change.Phase, Problem = ZoneProblem(rule) };
         Save(row with { Version = version + 1, ChangedAt = now.At, ChangedBy = change.By }, effects);
         return new ScheduleDescription(_row);
@@ -203,6 +221,7 @@ internal sealed class ScheduleMachine(JobId id, RegionSettings settings) : IStat
     private void Record(ScheduledRun run, Moment now, Effects effects)
     {
         Save(_row! with { Runs = [run, .. _row.Runs.Take(RunsKept - 1)] }, effects);
+        _row = ScheduleFailures.After(_row, now, effects);
         if (run.Job is { } job)
         {
             _row = _row with { OpenJobs = [job, .. _row.OpenJobs.Take(RunsKept - 1)] };

@@ -13,6 +13,7 @@ namespace Lepton.Scheduling.StateMachines.Seats;
 /// it votes. A candidate asks for votes in a term only after a majority has kept that the term before it exists. Hence
 /// a vote that this seat may have lost was at most in the term behind the highest that it now hears of, and it votes in
 /// later ones only.
+/// If a seat that it needs stays silent, a store that no restore has marked is trusted, so that a takeover can follow.
 /// </remarks>
 internal sealed class Ballot(RegionId self, RegionSettings settings)
 {
@@ -20,37 +21,48 @@ internal sealed class Ballot(RegionId self, RegionSettings settings)
     private readonly HashSet<RegionId> _heard = [];
     private DateTimeOffset? _leaderAt;
     private bool _mayVote;
+    private DateTimeOffset _trustedFrom;
 
     public SeatRow Begin(SeatRow row, Moment now, Effects effects)
     {
         if (IsNew(row)) row = row with { Voters = new VoterList(Epoch.None, 1, settings.Voters) };
 
         if (row.Leader is not null) _leaderAt = now.At;
-        _mayVote = Needed(row) == 0;
+        (_mayVote, _trustedFrom) = (Needed(row) == 0, now.At + settings.NodeLease);
+        if (!_mayVote && row.IsConfirmed) effects.WakeAt(_trustedFrom);
         AskOthers(row, effects);
         return row;
     }
 
     /// <summary>Another seat has said what it knows.</summary>
-    public SeatRow Hear(SeatRow row, RegionId from, SeatWord word, Effects effects)
+    public SeatRow Hear(SeatRow row, RegionId from, SeatWord word, Moment now, Effects effects)
     {
         if (_mayVote) return row;
         _heard.Add(from);
         row = Known(row, word.Term, null, word.Voters, word.Target);     // others voted so, not this one
         row = WithHolders(row, word.Holders, word.Held);
-        if (_heard.Count(row.Voters!.Regions.Contains) >= Needed(row))
-        {
-            _mayVote = true;
-            effects.Drop((_, message) => message is AskSeat);
-            if (row.Term.Next().Next() is var first && first > row.VotesFrom) row = row with { VotesFrom = first };
-        }
-        else
+        effects.Save();
+        return Judge(row, now, effects);
+    }
+
+    /// <summary>Lets the seat vote once it has heard enough others.</summary>
+    public SeatRow Judge(SeatRow row, Moment now, Effects effects)
+    {
+        if (_mayVote) return row;
+        var heard = _heard.Count(row.Voters!.Regions.Contains);
+        var isTrusted = row.IsConfirmed && now.At >= _trustedFrom && 2 * (heard + 1) > row.Voters.Regions.Length;
+        if (heard < Needed(row) && !isTrusted)
         {
             AskOthers(row, effects);        // the list may be another one now
+            if (row.IsConfirmed && now.At < _trustedFrom) effects.WakeAt(_trustedFrom);
+            return row;
         }
 
+        _mayVote = true;
+        effects.Drop((_, message) => message is AskSeat);
         effects.Save();
-        return row;
+        var first = row.Term.Next().Next();
+        return row with { IsConfirmed = true, VotesFrom = first > row.VotesFrom ? first : row.VotesFrom };
     }
 
     public SeatRow Prepare(SeatRow row, PrepareTerm prepare, Moment now, Effects effects)

@@ -61,13 +61,10 @@ public sealed class SeatMachine(RegionId region, RegionSettings settings) : ISta
 
     public void Answer(Address to, Message sent, Reply reply, Moment now, Effects effects)
     {
-        if (reply is SeatWord word) _row = _ballot.Hear(_row, to.Region, word, effects);
+        if (reply is SeatWord word) _row = _ballot.Hear(_row, to.Region, word, now, effects);
     }
 
-    public void Tick(Moment now, Effects effects)
-    {
-        // A seat waits for nothing.
-    }
+    public void Tick(Moment now, Effects effects) => _row = _ballot.Judge(_row, now, effects);
 
     private void Claim(ClaimOwnership claim, CallId call, Effects effects)
     {

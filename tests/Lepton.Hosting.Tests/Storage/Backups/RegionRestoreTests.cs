@@ -87,6 +87,22 @@ public sealed class RegionRestoreTests : IAsyncDisposable
     }
 
     [Fact]
+    public async Task A_schedule_that_was_removed_after_the_backup_does_not_run_again()
+    {
+        var row = new ScheduleRow { Id = Some.Job("s1"), Spec = new() { Kind = "Task", Name = "purge", Groups = [] } };
+        var etag = (await _region.Store.Write([Some.New(new StoredMachine(row, []))], Cancel))![0];
+        var backup = await Saved();
+        await _region.Store.Write([Some.Over(etag, new(row with { Phase = SchedulePhase.Removed }, []))], Cancel);
+        await _region.Close();
+
+        Assert.Equal(["default/purge"], (await _region.Restore(backup)).ActiveSchedules);
+        Assert.Equal(["default/purge"], (await _region.Restore(backup, _region.Folder, replace: true)).PausedSchedules);
+
+        _region.Open();
+        Assert.Equal(SchedulePhase.Paused, ((ScheduleRow)(await _region.Store.Read(row.Key, Cancel))!.Value.Row).Phase);
+    }
+
+    [Fact]
     public async Task A_restore_names_what_budgets_get_back()
     {
         static StoredMachine Ledger(double usd)

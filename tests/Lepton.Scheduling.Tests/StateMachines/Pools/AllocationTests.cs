@@ -142,6 +142,21 @@ public sealed class AllocationTests
         Assert.Empty(_rig.Pass(6 * 60).Running);
     }
 
+    [Fact]
+    public void The_next_allocation_is_requested_as_early_as_the_last_one_had_to_wait()
+    {
+        _rig = new(Usual with { Types = [s_type] }) { Instead = Answer };
+        var first = _rig.Submit(1, s_training);
+        _rig.Pass(10 * 60);
+        _rig.Finish(first);
+        Join(0, minutesLeft: 50);
+        _rig.Run(1, s_training);
+
+        Assert.Equal(1, _rig.Pass(38 * 60).State.Launches);
+        Assert.Equal(2, _rig.Pass(4 * 60).State.Launches);
+        Assert.Equal((2, 2), (_rig.Pass(7 * 60).State.Launches, _rig.Running.Count));
+    }
+
     private static TimeSpan Minutes(int count) => TimeSpan.FromMinutes(count);
 
     private NodeId Join(int number, int minutesLeft) =>

@@ -119,6 +119,41 @@ public sealed class ScheduleMachineTests
         Assert.Contains("Install tzdata", Row.Problem);
     }
 
+    [Fact]
+    public void Webhooks_hear_once_of_a_series_of_refusals_also_through_a_restart()
+    {
+        Change(s_hourly);
+        _schedule = New(new(Row with { Spec = Row.Spec with { Notify = ["chat"] } }, [])).Activate();
+        _schedule.Agrees = sent => sent is SubmitScheduled ? new Refused(RefusalCode.Invalid, "No secret.") : null;
+
+        Pass(60).Restart().Answer<CallWarningWebhook>(Ack.Done);
+        Pass(120).Restart();
+
+        var calls = _schedule.AllSent.Select(send => send.Body).OfType<CallWarningWebhook>().ToList();
+        Assert.Equal(
+            (2, "schedule.refused", "refused"), (calls.Count, calls.Distinct().Single().Type, Row.FailureReason));
+        _schedule.Agrees = _ => s_accepted;
+        Pass(60);
+        Assert.Null(Row.FailureReason);
+    }
+
+    [Fact]
+    public void An_unanswered_submit_blocks_the_schedule_and_does_not_outlast_a_long_pause()
+    {
+        _schedule.Agrees = _ => new Unanswered("The bucket is silent.");
+        Change(s_hourly);
+        Pass(66);
+        Assert.Equal("blocked", Row.FailureReason);
+        Change(s_hourly, SchedulePhase.Paused);
+        Pass(600);
+        var before = Submits.Count;
+        _schedule.Agrees = sent => sent is DescribeJob ? new Refused(RefusalCode.NotFound, "") : s_accepted;
+
+        Change(s_hourly);
+
+        Assert.Equal((before, ScheduledRunPhase.Missed), (Submits.Count, Row.Runs[0].Phase));
+    }
+
     private static MachineHarness New(StoredMachine? stored) =>
         new(() => new ScheduleMachine(Some.Job, Some.Settings()), stored: stored) { Agrees = _ => s_accepted };
 

@@ -16,6 +16,23 @@ public sealed class SeatMachineTests
         Assert.Equal(2, seat.RowAs<SeatRow>().Epoch.Value);
     }
 
+    [Theory]
+    [InlineData(true)]
+    [InlineData(false)]
+    public void With_one_of_three_silent_a_restarted_seat_votes_if_it_has_heard_both_before(bool heardBoth)
+    {
+        var settings = Some.Settings() with { Fleet = [Some.East, Some.West, new("ap-south")] };
+        var seat = new MachineHarness(() => new SeatMachine(Some.East, settings), settings).Activate();
+        var word = (SeatWord)seat.Ask(new PrepareTerm(new(1), Some.West))!;
+        while (heardBoth && seat.HasWaiting<AskSeat>()) seat.Answer<AskSeat>(word);
+        var ask = new AskVote(new(9), Some.West, word.Voters);
+
+        seat.Restart().Answer<AskSeat>(word);
+
+        Assert.Null(((SeatWord)seat.Ask(ask)!).Leader);
+        Assert.Equal(heardBoth, ((SeatWord)seat.Pass(settings.NodeLease).Ask(ask)!).Leader == Some.West);
+    }
+
     [Fact]
     public void A_claim_is_durable_before_it_is_answered_and_survives()
     {

@@ -65,6 +65,16 @@ public sealed class EgressTests
         Assert.Equal(250 + 7 + 250, Charged());
     }
 
+    [Fact]
+    public void Behind_a_cache_store_only_the_bytes_that_came_from_the_other_region_are_charged()
+    {
+        var end = Some.End() with { StartedAt = MachineHarness.Start, EndedAt = MachineHarness.Start };
+        Run(Reading(0, sharedBy: 1), end with { RemoteBytes = 600 });
+        Run(Reading(1, sharedBy: 1), end with { RemoteBytes = 0 });
+
+        Assert.Equal(600, Charged());
+    }
+
     private static RunSpec Reading(int index, int sharedBy = 0) => Some.Run(index, Some.Template() with
     {
         Inputs =

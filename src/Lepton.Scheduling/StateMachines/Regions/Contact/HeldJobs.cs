@@ -58,6 +58,15 @@ internal sealed class HeldJobs(RegionBooks books, BuddyLeases leases)
             });
             books.Flights.Recall(_left[^1], run.Queue, current.Devices, now);
         }
+
+        // The rows of tasks that the other holder began are in its store. Here only their grants tell of them.
+        foreach (var node in scanned.OfType<NodeRow>())
+        {
+            foreach (var grant in node.Grants.Where(grant => _buddies.IsAway(grant.Attempt.Task.Job)))
+            {
+                if (books.Flights.Find(grant.Attempt.Task) is null) RecallGrant(node.Node, grant, now);
+            }
+        }
     }
 
     public Reply Take(HoldingNews news, Moment now, Effects effects)
@@ -107,6 +116,26 @@ internal sealed class HeldJobs(RegionBooks books, BuddyLeases leases)
         if (hadGivenWay && copied.Sets is [var newest, ..]) task.RestoreFrom = newest.Reference;
         books.Agenda.PlanSoon(now, effects);
         return Ack.Done;
+    }
+
+    private void RecallGrant(NodeId node, Grant grant, Moment now)
+    {
+        if (grant is not { Tenant: { } tenant, ChargedTo.Queue: { } queue }) return;
+        var template = new TaskTemplate { Group = "", Command = [], Demand = new(grant.Demand), Preemptible = false };
+        _left.Add(new Flight
+        {
+            Task = grant.Attempt.Task,
+            Shape = TaskShape.OfGuest(template, books.Self),
+            Tenant = tenant,
+            Template = template,
+            Region = books.Self,
+            Node = node,
+            After = grant.Attempt.Number - 1,
+            Attempt = grant.Attempt.Number,
+            Since = grant.GrantedAt,
+            Given = default,
+        });
+        books.Flights.Recall(_left[^1], queue, grant.Devices, now);
     }
 
     private void ForgetLeft(Moment now, Effects effects)

@@ -221,7 +221,8 @@ internal sealed class GangPass(
                 _short[name] = new GangTry(Tried.Count, _least, isByQuota) { OnOneModel = models[0] != shape };
                 var isHeld = _keeper.AskForRoom(shape, ForAll(shape, asker), shortest.WithVictims(asker), now, effects);
                 peer = _keeper.PickYielding(shape, asker, RefusersOfMembers(now), now)
-                    ?? _picker.PickRenting(shape, _least, !isByQuota, RefusersOfMembers(now), now.At);
+                    ?? _picker.PickRenting(shape, _least, !isByQuota, RefusersOfMembers(now), now.At)
+                    ?? StandInWaits.Pick(books, shape, asker, RefusersOfMembers(now), now);
                 if (peer is null && (admitted is not null || isHeld)) teams.Await(admitted ?? shape, _least, now);
                 HasNoChance = peer is null && !isHeld && shape.Neighbours is null or { IsStill: true }
                     && (!_keeper.MayAskForRoom(shape, queue) || shortest.HasSeenEnough(asker));

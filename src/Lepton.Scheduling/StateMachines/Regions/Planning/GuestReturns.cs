@@ -7,11 +7,12 @@ using Lepton.Scheduling.Shell;
 using Lepton.Scheduling.StateMachines.Regions.Books;
 using Lepton.Scheduling.StateMachines.Regions.Gates;
 using Lepton.Scheduling.StateMachines.Regions.Orders;
+using Lepton.Scheduling.StateMachines.Regions.Rooms;
 
 namespace Lepton.Scheduling.StateMachines.Regions.Planning;
 
 /// <summary>Tasks of other regions that find no place here and go back to their owner.</summary>
-internal sealed class GuestReturns(RegionBooks books, OrderDesk orders)
+internal sealed class GuestReturns(RegionBooks books, OrderDesk orders, RoomKeeper keeper)
 {
     /// <summary>Regions of 0.2.0 and older have no reason code, and know this case by its first words.</summary>
     private const string NoNode = "None of the";
@@ -75,6 +76,7 @@ internal sealed class GuestReturns(RegionBooks books, OrderDesk orders)
         var first = new TaskId(guest.Task.Job, guest.Run.Gang?.Members[0] ?? guest.Task.Index);
         if (!fitsNever && _books.ReservedQuota.AwaitsVictims(first)) return;
         if (!fitsNever && _books.Prefetches.Find(first) is not null) return;
+        if (!fitsNever && keeper.Rooms.TryGet(first, out _) && StandInWaits.IsHomeless(_books, first, now)) return;
         var until = guest.QueuedAt + _settings.DelegationLease;
         if (!fitsNever && (guest.Run!.Input?.IsFile() == true || now.At < until))
         {

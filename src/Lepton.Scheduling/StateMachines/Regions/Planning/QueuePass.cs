@@ -72,7 +72,7 @@ internal sealed class QueuePass
         (_refusals, _picker, _keeper) = (books.Refusals, books.Picker, keeper);
         _deadlines = new Deadlines(_agenda, orders, keeper, _budget);
         _chances = new Chances(books);
-        _returns = new GuestReturns(books, orders);
+        _returns = new GuestReturns(books, orders, keeper);
         _targets = new MoveTargets(books, keeper);
         var spare = new SpareRoom(books, keeper);
         _teams = new TeamTurns(books);
@@ -387,7 +387,8 @@ internal sealed class QueuePass
             _mayAskOn = !_keeper.IsBeyondLimit(asker.Task, now)
                 && _keeper.AskForRoom(asked, admitted, _shortest.WithVictims(asker), now, effects);
             var peer = _keeper.PickYielding(shape, asker, refusers, now);
-            choice = new Choice(null, peer ?? _picker.PickRenting(asked, 1, hasQuota, refusers, now.At));
+            peer ??= _picker.PickRenting(asked, 1, hasQuota, refusers, now.At);
+            choice = new Choice(null, peer ?? StandInWaits.Pick(_books, asked, asker, refusers, now));
         }
 
         if (!choice.IsNowhere) _keeper.Leave(asker.Task);

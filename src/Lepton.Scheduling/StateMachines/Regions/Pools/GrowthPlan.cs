@@ -66,7 +66,7 @@ internal sealed class GrowthPlan(RegionBooks books, List<Bin> bins, DateTimeOffs
         using var view = books.SeenBy(want.First ?? new(books.Nobody, 0), want.Shape, new Moment(now, 0));
         if (want.IsGang) ServeGang(want);
         else ServeTasks(want);
-        if (_packing.Count == before) NoteShortfall(want);
+        if (_packing.Count == before && want.Leaves is null) NoteShortfall(want);
         foreach (var bin in _packing.BinsAfter(before))
         {
             if (bin.Machine is { } machine) Needed.Add(machine.Name);
@@ -193,7 +193,7 @@ internal sealed class GrowthPlan(RegionBooks books, List<Bin> bins, DateTimeOffs
 
     /// <summary>Of equal prices, the zone comes first that had spot most often, and else the one named first.</summary>
     private IEnumerable<RentableNode> Offers(Want want) => _rentable.Fitting(want.Shape)
-        .Where(offer => May(offer, 1) && !HasProvedUseless(offer, want))
+        .Where(offer => May(offer, 1) && !HasProvedUseless(offer, want) && (want.Leaves is null || offer.IsAllocation))
         .OrderByDescending(offer => _rentable.StateOf(offer.Pool.Name).Spot
             .FirstOrDefault(one => one.Offer == offer.Offer)?.Chance ?? 0.5);
 

@@ -26,11 +26,13 @@ internal sealed class Packing(RegionBooks books)
         if (!bin.MayHold(shape.Demand.Capacity, want.DeviceMilli)) return 0;
         if (!NodeFit.CouldEverFit(shape.Plain, bin.Node)) return 0;
         if (bin.Node.IsClosedTo(shape.Team) || IsOfAnotherTeam(bin, shape)) return 0;
+        if (want.Leaves?.Contains(bin.Node.Id) == true) return 0;
         var quotas = books.Desk.QuotasOf(shape);
         while (Count - before < most && bin.Fit(shape) is { } devices && Musts(shape).All(term => Allows(term, bin)))
         {
             var amounts = books.Desk.Granted(shape.Plain, new Choice(bin.Node, null, devices));
-            if (quotas.Shortage(want.Queue, amounts) >= 0) break;
+            if (want.Leaves is not null) amounts = new long[amounts.Length];
+            else if (quotas.Shortage(want.Queue, amounts) >= 0) break;
             _steps.Add(new Step(bin, want, devices, amounts));
             Apply(_steps[^1], 1);
         }

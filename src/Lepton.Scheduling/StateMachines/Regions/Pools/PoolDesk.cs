@@ -61,8 +61,9 @@ internal sealed class PoolDesk(RegionBooks books, RoomKeeper keeper, OrderDesk o
         }
 
         var wants = _ledger.Rentable.IsEmpty || books.Queue.Count + books.SpotWishes.Count == 0 ? [] : _wants.Find(now);
-        var plan = new GrowthPlan(books, wants.Count == 0 ? [] : Bins(machines), now.At);
-        plan.Make(wants, _replacement.ClaimAmong(wants));
+        List<Want> all = [.. wants, .. NextAllocations.Find(books, machines, now)];
+        var plan = new GrowthPlan(books, all.Count == 0 ? [] : Bins(machines), now.At);
+        plan.Make(all, _replacement.ClaimAmong(wants));
         _replacement.Follow(plan, wants, now, effects);
 
         // Guests for which no machine comes any more may go back to their owners.

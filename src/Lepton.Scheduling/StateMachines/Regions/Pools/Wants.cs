@@ -21,6 +21,9 @@ internal sealed record Want(TaskShape Shape, int Queue, int Tasks, bool IsGang)
     /// <summary>Its shape on each model that it may take as a whole. See <see cref="GangModels.Awaited"/>.</summary>
     public TaskShape[] Models { get; init; } = Shape.Alone;
 
+    /// <summary>Set if they still run, and so have their quota: the nodes that are about to end.</summary>
+    public ICollection<NodeId>? Leaves { get; init; }
+
     /// <summary>How many of them start together.</summary>
     public int Members => IsGang ? Tasks : 1;
 

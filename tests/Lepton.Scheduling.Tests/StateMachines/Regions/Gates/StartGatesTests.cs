@@ -127,6 +127,37 @@ public sealed class StartGatesTests
         Assert.DoesNotContain(said.Next, advice => advice.Contains("at most 0", StringComparison.Ordinal));
     }
 
+    [Fact]
+    public void A_stand_in_lets_a_long_waiting_task_wait_in_a_full_region()
+    {
+        var region = StandIn();
+        for (var beat = 1; beat < 2000 && region.Dispatches().Count == 0; beat++)
+        {
+            region.Pass(TimeSpan.FromSeconds(1)).Ask(new HoldingNews(Some.Epoch1, region.Now, [], region.Now));
+            region.Ask(new RegionBeat(RegionHarness.Summary(Some.West, beat, freeMilli: 0)));
+        }
+
+        Assert.Equal(Some.West, Assert.Single(region.Dispatches()).Region);
+        Assert.True(region.Now - MachineHarness.Start >= Some.Settings().ReserveAfter);
+    }
+
+    [Fact]
+    public void An_attempt_of_a_stand_in_counts_against_the_quota_after_a_restart()
+    {
+        var grant = new Grant(new(new(BuddyJob, 0), 1), Some.Cpus(1000), Some.Epoch1, default, null, false, default)
+        {
+            Tenant = TenantId.Default, ChargedTo = new("default", "default", UsageKinds.Work, "", default),
+        };
+        var node = new NodeRow { Node = Some.N1, Epoch = Some.Epoch1, Phase = NodePhase.Ready, Spec = Some.Node() };
+        var settings = Alone with { Queues = [new() { Name = "default", Quotas = [new("cpu", 2000, 0)] }] };
+        var region = RegionHarness.Confirmed(
+            settings, new MirrorRow { Home = Some.East }, node with { Grants = [grant] });
+
+        region.WithNodes(Some.N2).Ask(Specs.Ready(Specs.Job(Specs.Group("only", 0, 3))));
+
+        Assert.Single(region.Dispatches());
+    }
+
     private static MachineHarness StandIn()
     {
         var region = RegionHarness.New(Some.Settings() with

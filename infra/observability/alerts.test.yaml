@@ -1,0 +1,37 @@
+# promtool test rules alerts.test.yaml
+rule_files: [alerts.yaml]
+tests:
+  - interval: 1m
+    input_series:
+      - { series: 'lepton_peer_rent_usd_per_hour{region="a",peer="b"}', values: 98.5+0x20 }
+      - { series: 'lepton_peer_rent_usd_per_hour{region="a",peer="c"}', values: 0+0x20 }
+      - { series: 'lepton_peer_silent{region="a",peer="b"}', values: 0+0x9 1+0x10 }
+      - { series: 'lepton_peer_silent{region="a",peer="c"}', values: 1+0x20 }
+      - { series: 'lepton_schedule_failing{team="nlp",schedule="eval",reason="refused"}', values: 0+0x9 1+0x10 }
+      - { series: 'lepton_key_expiry_seconds{region="a",team="nlp",key="shop"}', values: 1210200-60x20 }
+      - { series: 'lepton_key_expiry_seconds{region="b",team="nlp",key="shop"}', values: 1210200-60x20 }
+    alert_rule_test:
+      - { eval_time: 9m, alertname: LeptonLostRegionRentsMachines }
+      - { eval_time: 9m, alertname: LeptonScheduleFailing }
+      - { eval_time: 9m, alertname: LeptonKeyExpiring }
+      - eval_time: 20m
+        alertname: LeptonLostRegionRentsMachines
+        exp_alerts:
+          - exp_labels: { severity: critical, peer: b }
+            exp_annotations:
+              summary: "The silent region b had rented machines for $98.5 an hour."
+              description: "Nobody else ends them. Start the region, or terminate them at the provider."
+      - eval_time: 20m
+        alertname: LeptonScheduleFailing
+        exp_alerts:
+          - exp_labels: { severity: warning, team: nlp, schedule: eval, reason: refused }
+            exp_annotations:
+              summary: "A job of schedule nlp/eval was refused."
+              description: "`lepton schedule status` says why."
+      - eval_time: 20m
+        alertname: LeptonKeyExpiring
+        exp_alerts:
+          - exp_labels: { severity: warning, team: nlp, key: shop }
+            exp_annotations:
+              summary: "API key shop is in use, and has less than 14 days left."
+              description: "Give its user a new key, and then revoke this one."
