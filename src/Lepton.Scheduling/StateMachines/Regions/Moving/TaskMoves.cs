@@ -49,6 +49,13 @@ internal sealed class TaskMoves(RegionBooks books, OrderDesk orders, RoomOffers 
             return;
         }
 
+        // A client repeats a request whose answer was late.
+        if (!move.WaitsForSave && (flight.IsPutOff || flight.Broken) && books.Moves.TargetOf(move.Task) == move.To)
+        {
+            tell(Begun(flight, move.To));
+            return;
+        }
+
         var speaker = SpeakerOf(flight);
         if (_open.GetValueOrDefault(speaker) is { Tell: null } begun && begun.Members.Contains(flight))
         {
@@ -102,8 +109,7 @@ internal sealed class TaskMoves(RegionBooks books, OrderDesk orders, RoomOffers 
         {
             var first = open.Members[0];
             if (refused is null) books.Moves.Count(first.Task.Job, now.At);
-            var indexes = TasksOf(first).Select(task => task.Index);
-            tell((Reply?)refused ?? new MoveBegun(first.Region, target, [.. indexes], first.Grace));
+            tell((Reply?)refused ?? Begun(first, target));
             open.Tell = null;
         }
         else if (refused is not null)
@@ -243,6 +249,9 @@ internal sealed class TaskMoves(RegionBooks books, OrderDesk orders, RoomOffers 
         Busy => new Refused(RefusalCode.NotReady, $"Region {to} has just started.", "Try again in a moment."),
         _ => new Refused(RefusalCode.RegionUnreachable, $"Region {to} does not answer."),
     };
+
+    private static MoveBegun Begun(Flight flight, RegionId to) =>
+        new(flight.Region, to, [.. TasksOf(flight).Select(task => task.Index)], flight.Grace);
 
     private static string Words(MoveTask move) =>
         move.Why.Length == 0 ? $"moved to {move.To}" : $"moved to {move.To}: {move.Why}";

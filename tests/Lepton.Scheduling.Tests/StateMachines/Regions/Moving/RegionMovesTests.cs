@@ -65,6 +65,17 @@ public sealed class RegionMovesTests
         Assert.Single(Stops(region));
     }
 
+    [Fact]
+    public void A_repeated_move_succeeds_and_stops_nothing_more()
+    {
+        var region = Running(Saving);
+        region.Post(ToWest);
+        region.Answer<KeepRoom>(new RoomKept(region.Now + TimeSpan.FromMinutes(1)));
+
+        Assert.IsType<MoveBegun>(region.Ask(ToWest));
+        Assert.Single(Stops(region));
+    }
+
     [Theory]
     [InlineData("us-east", RefusalCode.Conflict)]
     [InlineData("mars", RefusalCode.NotFound)]
