@@ -13,6 +13,7 @@ internal static class SshCommands
     public const string Name = "ssh";
 
     private const string ProxyName = "ssh-proxy";
+    private const int KilledOrFailed = 255;
 
     public static Command Ssh(Runner runner)
     {
@@ -38,9 +39,13 @@ internal static class SshCommands
             async (parsed, context) =>
             {
                 context.RefuseOutput("ssh writes what the command prints");
-                var (host, settings) = await Prepare(runner, parsed, context, parsed.GetRequiredValue(id));
+                var (host, settings, server) = await Prepare(runner, parsed, context, parsed.GetRequiredValue(id));
                 string[] arguments = [.. settings.Select(line => $"-o{line}"), host, .. parsed.GetValue(words) ?? []];
-                return await OpenSsh.Run("ssh", arguments, context.Cancel);
+                var code = await OpenSsh.Run("ssh", arguments, context.Cancel);
+
+                // A stopping workspace kills its logins first, so the proxy sees a normal end.
+                if (code == KilledOrFailed) await server.SayWhy(tries: 20);
+                return code;
             },
             ProgramRun.OwnFailure);
         return command;
@@ -57,7 +62,7 @@ internal static class SshCommands
         runner.Bind(command, async (parsed, context) =>
         {
             context.RefuseOutput("ssh-config prints the format of ssh");
-            var (host, settings) = await Prepare(runner, parsed, context, parsed.GetRequiredValue(id));
+            var (host, settings, _) = await Prepare(runner, parsed, context, parsed.GetRequiredValue(id));
             // The file that this is appended to may lack its last line break.
             var entry = $"\nHost {host}\n  {string.Join("\n  ", settings)}\n";
             await (parsed.GetValue(write) ? Append(context, host, entry) : context.Terminal.Out.WriteAsync(entry));
@@ -110,7 +115,7 @@ internal static class SshCommands
         context.Print.Note($"{file} has the host {host}");
     }
 
-    private static async Task<(string Host, string[] Settings)> Prepare(
+    private static async Task<(string Host, string[] Settings, SshServer Server)> Prepare(
         Runner runner, ParseResult parsed, CommandContext context, string typed)
     {
         var state = UserFolder.State(context.Terminal.Environment)
@@ -120,9 +125,10 @@ internal static class SshCommands
 
         // A job's name is looked up at each connection, so an entry also finds the later jobs of a workspace.
         var task = typed.Split('/')[0] == ShortNames.Last ? await context.IdOf(typed) : typed;
-        var user = await (await SshServer.Of(context, task)).User();
+        var server = await SshServer.Of(context, task);
+        var user = await server.User();
         var settings = runner.Globals.SettingsOf(parsed, context.Terminal.Environment);
         string[] proxy = [.. settings.ForSameFleet([.. MachineCommands.OwnProgram(), ProxyName]), task, user, keys];
-        return (OpenSsh.HostOf(task), OpenSsh.Settings(task, user, keys, proxy));
+        return (OpenSsh.HostOf(task), OpenSsh.Settings(task, user, keys, proxy), server);
     }
 }

@@ -42,7 +42,7 @@ internal sealed partial class SshServer(CommandContext context, TaskSessions ses
         var until = job.ExpiresAt is { } at ? $" Its files are kept until {at:u}." : "";
         throw LeptonException.Of(
             ProblemCodes.AlreadyEnded,
-            $"The workspace {job.Name} has ended. {(task.State == "Succeeded" ? "It was idle." : task.Message)}",
+            $"The workspace {job.Name} has ended: {(task.State == "Succeeded" ? "it was idle." : task.Message)}",
             $"Continue it with `lepton dev {job.Name}`.{until}");
     }
 
@@ -76,7 +76,7 @@ internal sealed partial class SshServer(CommandContext context, TaskSessions ses
     }
 
     /// <summary>Says why the session's attempt has ended. The region hears of that after the session does.</summary>
-    private async Task SayWhy(int tries)
+    public async Task SayWhy(int tries)
     {
         var (id, number) = (sessions.Task.Id, sessions.Task.Attempts[^1].Number);
         try
