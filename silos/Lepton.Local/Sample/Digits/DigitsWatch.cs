@@ -64,10 +64,13 @@ internal sealed class DigitsWatch(SampleClient client, string job, CancellationT
             from known in Jobs
             from index in Enumerable.Range(0, known.Tasks)
             select client.Ask(lepton => lepton.GetTaskAsync($"{known.Id}/{index}", cancel)));
-        foreach (var task in Tasks.Where(task => task.Attempts.IsEmpty))
+        foreach (var task in Tasks)
         {
-            if (task.Reason is not (null or "NotYetEvaluated" or "BehindInQueue" or "WaitingForDependency"))
-                _waits[(task.Id, task.Reason)] = _waits.GetValueOrDefault((task.Id, task.Reason)) + 1;
+            // A task that waits for capacity in another region has an attempt, and its owner says BehindInQueue.
+            var reason = task.Attempts.IsEmpty ? task.Reason
+                : task.Reason == "BehindInQueue" ? "InsufficientCapacity" : null;
+            if (reason is not (null or "NotYetEvaluated" or "BehindInQueue" or "WaitingForDependency"))
+                _waits[(task.Id, reason)] = _waits.GetValueOrDefault((task.Id, reason)) + 1;
         }
 
         _screen?.UpdateTarget(new Text($"\n{string.Join('\n', Table())}"));
