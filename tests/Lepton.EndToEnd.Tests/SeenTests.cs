@@ -61,6 +61,7 @@ public sealed class SeenTests
         Assert.True(item.CpuHours > 0);
 
         await lepton.SubmitAsync(Sweep.Replace("\"name\": \"sweep\"", "\"name\": \"later\", \"startAfter\": \"2199-01-01T00:00:00Z\"", StringComparison.Ordinal), new SubmitOptions());
+        await lepton.ApplyScheduleAsync(Sweep.Insert(1, """ "schedule": "0 0 29 2 *", """));
         Page<SiloDetail> silos = null!;
         await fleet.Eventually("both regions to list their silos", async client =>
             (silos = await client.ListSilosAsync()).Missing is not { Length: > 0 });
@@ -74,6 +75,7 @@ public sealed class SeenTests
             var shown = Regex.Matches(text, @"lepton_\w+(?=[{\[,) ])").Select(m => m.Value).ToHashSet();
             shown.Remove("lepton_devices");        // the nodes of this test have none
             shown.Remove("lepton_budget_used_percent");     // BudgetTests has budgets, and looks for it.
+            shown.Remove("lepton_key_expiry_seconds");      // ServiceAccessTests has keys, and looks for it.
             shown.ExceptWith(["lepton_certificate_renewal_seconds", "lepton_authority_held"]);      // nor has it https
             shown.RemoveWhere(name => name.StartsWith("lepton_service_", StringComparison.Ordinal));
             shown.RemoveWhere(name => name.StartsWith("lepton_buddy_", StringComparison.Ordinal));

@@ -1,6 +1,7 @@
 using System.Net;
 using Lepton.Client;
 using Lepton.Client.Wire;
+using Lepton.Model;
 
 namespace Lepton.Silo.Tests.SignIn;
 
@@ -61,6 +62,11 @@ public sealed class ServiceAccessTests(SignedInFleet fleet) : IClassFixture<Sign
         var ofOther = await Scrape(await fleet.Key("submitter", "vision"));
         Assert.DoesNotMatch("quiet|nlp", ofOther);
         Assert.Contains("lepton_tasks_running", ofOther);
+
+        var use = new KeyUse(own.Key.Id, TimeProvider.System.GetUtcNow());
+        await fleet.Tell(Address.Access(new RegionId(SignedInFleet.East)), new NoteKeyUses([use]));
+        Assert.Matches($"\nlepton_key_expiry_seconds{{.*{own.Key.Id}", await Scrape(own));
+        Assert.DoesNotContain("nlp", await Scrape(await fleet.Key("viewer", "vision")));
 
         async Task<string> Scrape(ApiKeyCreated key) => (await fleet.Ask(HttpMethod.Get, "/metrics", key.Token)).Body;
     }
