@@ -13,7 +13,6 @@ internal static class SshCommands
     public const string Name = "ssh";
 
     private const string ProxyName = "ssh-proxy";
-    private const int KilledOrFailed = 255;
 
     public static Command Ssh(Runner runner)
     {
@@ -39,13 +38,9 @@ internal static class SshCommands
             async (parsed, context) =>
             {
                 context.RefuseOutput("ssh writes what the command prints");
-                var (host, settings, server) = await Prepare(runner, parsed, context, parsed.GetRequiredValue(id));
+                var (host, settings) = await Prepare(runner, parsed, context, parsed.GetRequiredValue(id));
                 string[] arguments = [.. settings.Select(line => $"-o{line}"), host, .. parsed.GetValue(words) ?? []];
-                var code = await OpenSsh.Run("ssh", arguments, context.Cancel);
-
-                // A stopping workspace kills its logins first, so the proxy sees a normal end.
-                if (code == KilledOrFailed) await server.SayWhy(tries: 20);
-                return code;
+                return await OpenSsh.Run("ssh", arguments, context.Cancel);
             },
             ProgramRun.OwnFailure);
         return command;
@@ -62,7 +57,7 @@ internal static class SshCommands
         runner.Bind(command, async (parsed, context) =>
         {
             context.RefuseOutput("ssh-config prints the format of ssh");
-            var (host, settings, _) = await Prepare(runner, parsed, context, parsed.GetRequiredValue(id));
+            var (host, settings) = await Prepare(runner, parsed, context, parsed.GetRequiredValue(id));
             // The file that this is appended to may lack its last line break.
             var entry = $"\nHost {host}\n  {string.Join("\n  ", settings)}\n";
             await (parsed.GetValue(write) ? Append(context, host, entry) : context.Terminal.Out.WriteAsync(entry));
@@ -115,7 +110,7 @@ internal static class SshCommands
         context.Print.Note($"{file} has the host {host}");
     }
 
-    private static async Task<(string Host, string[] Settings, SshServer Server)> Prepare(
+    private static async Task<(string Host, string[] Settings)> Prepare(
         Runner runner, ParseResult parsed, CommandContext context, string typed)
     {
         var state = UserFolder.State(context.Terminal.Environment)
@@ -129,6 +124,6 @@ internal static class SshCommands
         var user = await server.User();
         var settings = runner.Globals.SettingsOf(parsed, context.Terminal.Environment);
         string[] proxy = [.. settings.ForSameFleet([.. MachineCommands.OwnProgram(), ProxyName]), task, user, keys];
-        return (OpenSsh.HostOf(task), OpenSsh.Settings(task, user, keys, proxy), server);
+        return (OpenSsh.HostOf(task), OpenSsh.Settings(task, user, keys, proxy));
     }
 }

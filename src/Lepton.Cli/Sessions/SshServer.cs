@@ -1,3 +1,4 @@
+using System.Runtime.InteropServices;
 using System.Text;
 using System.Text.RegularExpressions;
 using Lepton.Client;
@@ -10,6 +11,9 @@ namespace Lepton.Cli.Sessions;
 internal sealed partial class SshServer(CommandContext context, TaskSessions sessions)
 {
     private const int LongestAnswer = 4096;
+
+    /// <summary>A stopping workspace ends its connections with SIGTERM.</summary>
+    private const int Terminated = 143;
 
     public static string Script => string.Join(
         '\n', Launchers.Read("sshd.sh").Split('\n').Select(line => line.Trim()).Where(line => line is [not '#', ..]));
@@ -62,10 +66,21 @@ internal sealed partial class SshServer(CommandContext context, TaskSessions ses
         var (hostKey, following) = await Answer(session, PublicKey);
         await keys.Trust(host, hostKey);
         await context.Terminal.Raw(following, context.Cancel);
+        // ssh sends SIGHUP when it exits. The reason for the session's end may arrive just after that.
+        using var hangUp = PosixSignalRegistration.Create(PosixSignal.SIGHUP, signal =>
+        {
+            signal.Cancel = true;
+            BackgroundTask.Run(async () =>
+            {
+                await Task.Delay(TimeSpan.FromSeconds(5), context.Time);
+                session.Abort();
+            });
+        });
         try
         {
             var code = await new RemoteCommand(context, session, request).Run();
-            if (code != 0) await SayWhy(tries: 1);
+            if (code == Terminated) context.Print.Warn($"{sessions.Task.Id} is stopping, and has closed the session.");
+            if (code != 0) await SayWhy(tries: code == Terminated ? 60 : 1);
             return code;
         }
         catch (LeptonException cut) when (cut.Code is ProblemCodes.Conflict or ProblemCodes.ServerUnreachable)
@@ -76,7 +91,7 @@ internal sealed partial class SshServer(CommandContext context, TaskSessions ses
     }
 
     /// <summary>Says why the session's attempt has ended. The region hears of that after the session does.</summary>
-    public async Task SayWhy(int tries)
+    private async Task SayWhy(int tries)
     {
         var (id, number) = (sessions.Task.Id, sessions.Task.Attempts[^1].Number);
         try

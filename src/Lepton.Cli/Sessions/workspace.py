@@ -56,10 +56,12 @@ def wait_until_idle() -> None:
     print(f"The workspace was idle for {IDLE:g} s, so the task ends.", flush=True)
 
 
-def signal_all(number: int) -> None:
-    for pid in processes():
+def signal_all(number: int, *, only_sessions: bool = False) -> list[int]:
+    chosen = [pid for pid, one in processes().items() if one.is_of_session or not only_sessions]
+    for pid in chosen:
         with contextlib.suppress(OSError):
             os.kill(pid, number)
+    return chosen
 
 
 def main() -> None:
@@ -73,6 +75,9 @@ def main() -> None:
     finally:
         signal.signal(signal.SIGTERM, signal.SIG_IGN)
         READY.unlink(missing_ok=True)
+        # Connections end before their logins do, so that ssh still waits for the reason.
+        if signal_all(signal.SIGTERM, only_sessions=True):
+            time.sleep(0.5)
         signal_all(signal.SIGTERM)
         changes.save()
         # Programs may write while they stop.

@@ -33,6 +33,7 @@ public sealed class SshTests(SshFleet fleet) : IClassFixture<SshFleet>
         Assert.Equal("saved", await Ask(shell, "echo saved >notes; cat notes"));
         await ada.Run("lepton run --gpus 1 --priority 90 true");
         await shell.WaitForExitAsync().WaitAsync(Fleet.Patience);
+        Assert.Matches("is stopping|has ended", await shell.StandardError.ReadToEndAsync().WaitAsync(Fleet.Patience));
         const string look = "cat sent train.py; sha256sum data/blob; git -C repo rev-parse laptop; cat notes";
         Assert.Equal($"{expected}saved\n", await ada.Run($"ssh work.lepton '{look}; echo last >notes'"));
         var first = await ada.Api.GetTaskAsync("work");
