@@ -124,7 +124,8 @@ internal sealed class SpentTally(
     {
         var cores = demand.Capacity.MilliCpu / 1000.0;
         var devices = run.Rate?.DeviceMilli / (double)DeviceAsk.Whole ?? Devices(run, demand);
-        var history = prices.GetValueOrDefault(run.Region)?.OnNode(model ?? "", run.IsOnSpot, run.Rate?.Rent)
+        var rent = run.End?.MeanRent ?? run.Rate?.Rent;
+        var history = prices.GetValueOrDefault(run.Region)?.OnNode(model ?? "", run.IsOnSpot, rent)
             ?? Reported(run.Rate, model ?? PriceBook.Cpu, model is null ? cores : devices);
         var book = history?.Newest;
         var (core, device) = (book?.Of(PriceBook.Cpu), model is null ? 0 : book?.Of(model));

@@ -250,6 +250,12 @@ public sealed record Grant(
 
     /// <summary>Since then the attempt only uploads, and the grant has no resources.</summary>
     [Id(820)] internal DateTimeOffset? ReleasedAt { get; init; }
+
+    /// <summary>The rent of its cores while no device of its machine is held; null: it pays no such rent.</summary>
+    [Id(860)] internal long? FullRent { get; init; }
+
+    /// <summary>The sum of each rent that its cores had, times the seconds that were charged at it.</summary>
+    [Id(861)] internal double RentSeconds { get; init; }
 }
 
 /// <summary>A node: what it has and every grant it has given and not got back.</summary>

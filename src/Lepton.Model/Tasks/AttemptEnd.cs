@@ -220,6 +220,9 @@ public sealed record AttemptEnd(
     /// <summary>The bytes of inputs that came from stores of other regions; null: the agent cannot tell.</summary>
     [Id(822), JsonInclude] internal long? RemoteBytes { get; init; }
 
+    /// <summary>The mean rent of its cores, if it shared a rented machine with attempts that held devices.</summary>
+    [Id(860)] internal long? MeanRent { get; init; }
+
     /// <summary>No later attempt resumes from the checkpoint that this one was given.</summary>
     internal bool DiscardsCheckpoint => CheckpointIsDamaged || Restore == RestoreVerdict.Rejected;
 

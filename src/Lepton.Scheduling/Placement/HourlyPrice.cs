@@ -69,8 +69,24 @@ internal static class HourlyPrice
     }
 
     /// <summary>What all attempts on a node cost together.</summary>
-    public static long OfTaken(NodeEntry node, RegionSettings settings) =>
-        node.Allocations.Sum(one => OnNode(node, one.Demand, one.Devices, settings).UsdMicrosPerHour);
+    public static long OfTaken(NodeEntry node, RegionSettings settings)
+    {
+        var rates = node.Allocations.Select(one => OnNode(node, one.Demand, one.Devices, settings)).ToList();
+        var (held, sharesRent) = (rates.Sum(rate => rate.DeviceMilli), settings.Prices.Of(PriceBook.Cpu) is null);
+        return rates.Sum(rate => sharesRent && rate is { DeviceMilli: 0, Rent: not null }
+            ? BesideDevices(rate.UsdMicrosPerHour, node.Spec!, held)
+            : rate.UsdMicrosPerHour);
+    }
+
+    /// <summary>
+    /// Held devices pay for their part of a rented machine. Attempts without devices share only the remainder, so all
+    /// attempts together never pay more than the machine costs.
+    /// </summary>
+    public static long BesideDevices(long rent, NodeSpec machine, int heldMilli)
+    {
+        var all = DevicesOf(machine) * DeviceAsk.Whole;
+        return rent * Math.Max(0, all - heldMilli) / all;
+    }
 
     /// <summary>Null if the price book lacks the model. It knows whole devices only.</summary>
     public static long? IfKnown(
@@ -89,7 +105,7 @@ internal static class HourlyPrice
         var milli = devices.Sum(grant => grant.ShareMilli);
         long? rent = MachinePrice(node, settings) is not { } machine ? null
             : model == "" ? machine * 1000 / Math.Max(1, node.Total.MilliCpu)
-            : machine / Math.Max(1, node.Spec!.Devices.OrEmpty().Count(device => !device.MigMode));
+            : machine / DevicesOf(node.Spec!);
         var book = settings.Prices.OnNode(model, node.Spec?.IsSpot == true, rent);
         var price = ((book.Of(PriceBook.Cpu) ?? 0) * demand.MilliCpu / 1000)
             + (model == "" ? 0 : (book.Of(model) ?? 0) * milli / DeviceAsk.Whole);
@@ -107,6 +123,8 @@ internal static class HourlyPrice
 
         return null;
     }
+
+    private static int DevicesOf(NodeSpec node) => Math.Max(1, node.Devices.OrEmpty().Count(one => !one.MigMode));
 
     private static long ForCores(TaskShape shape, long core) => core * shape.Demand.Capacity.MilliCpu / 1000;
 }

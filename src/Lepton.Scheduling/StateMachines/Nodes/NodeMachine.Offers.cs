@@ -45,6 +45,7 @@ public sealed partial class NodeMachine
         grant = _meter.Open(grant, offer, _row.Spec!, now, effects);
         var live = new LiveGrant(grant, offer.Run, restored: false);
         Add(live);
+        _meter.ShareRent(grant, _grants.Values, _row.Spec, now);
         _news.Added(grant);
         _replicas.Tell(live, isReady: false, _row, effects);
         effects.Save();

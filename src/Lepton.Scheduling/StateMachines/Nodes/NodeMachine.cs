@@ -213,7 +213,7 @@ public sealed partial class NodeMachine(NodeId node, RegionSettings settings) : 
             end = end with { LastSet = end.LastSet ?? live.LastSet };
         }
 
-        end = WithUsage(live, end with { StartedAt = startedAt });
+        end = NodeMeter.WithRent(live.Grant, WithUsage(live, end with { StartedAt = startedAt }));
         live.End = end = _meter.WithEgress(live, live.Stalls.Complete(end), effects);
         var ended = new AttemptEnded(live.Grant.Attempt, end, node) { Report = live.Grant.Report };
         effects.Send(Address.Of(live.Grant.Attempt.Task, node.Region), ended, SendMode.UntilAnswered);
@@ -238,6 +238,7 @@ public sealed partial class NodeMachine(NodeId node, RegionSettings settings) : 
         _taken -= live.Grant.Demand;
         _devices.GiveBack(live.Grant, exit.Cause, now.At);
         live.Grant = live.Grant with { Demand = Capacity.Zero, Devices = [], ReleasedAt = exit.At };
+        _meter.ShareRent(live.Grant, _grants.Values, _row.Spec, now);
         _news.Added(live.Grant);
         effects.Save();
     }
@@ -255,6 +256,7 @@ public sealed partial class NodeMachine(NodeId node, RegionSettings settings) : 
         _byTask.Remove(attempt.Task);
         _taken -= live.Grant.Demand;
         _meter.Close(live, _row!.Spec, wasLast: _grants.Count == 0, now, effects);
+        _meter.ShareRent(live.Grant, _grants.Values, _row.Spec, now);
         _devices.GiveBack(live.Grant, live.End!.Cause, now.At);
         if (live.HasExpired) Expired.Add(live.Grant);
 

@@ -1,4 +1,5 @@
 using Lepton.Model;
+using Lepton.Scheduling.Placement;
 using Lepton.Scheduling.Shell;
 using Lepton.Scheduling.Usage;
 
@@ -54,7 +55,32 @@ internal sealed class NodeMeter(NodeId node, RegionSettings settings)
         Plan(now.At + every, effects);
         var kind = offer.Run.IsExtraCopy ? UsageKinds.Copy : UsageKinds.Work;
         var account = KeyOf(grant, offer.Run.Queue, kind, spec) with { Rent = offer.Rent };
-        return grant with { ChargedTo = account, Transfers = _egress.Of(offer.Run) };
+        var fullRent = grant.Devices.IsDefaultOrEmpty && !spec.Devices.IsDefaultOrEmpty ? offer.Rent : null;
+        return grant with { ChargedTo = account, Transfers = _egress.Of(offer.Run), FullRent = fullRent };
+    }
+
+    /// <summary>Reprices the attempts without devices on a rented machine, after a grant has changed.</summary>
+    public void ShareRent(Grant changed, ICollection<LiveGrant> grants, NodeSpec? spec, Moment now)
+    {
+        if (changed.ChargedTo?.Rent is null || spec is not { Devices.IsDefaultOrEmpty: false }) return;
+        var held = grants.Sum(live => live.Grant.Devices.OrEmpty().Sum(device => device.ShareMilli));
+        foreach (var live in grants)
+        {
+            if (live is not { End: null, Grant: { FullRent: { } full, ChargedTo: { } account } }) continue;
+            var rent = HourlyPrice.BesideDevices(full, spec, held);
+            if (rent == account.Rent) continue;
+            if (!IsUnconfirmed(live)) ChargeUntil(live, live.StartedAt, now.At, spec, now);
+            live.Grant = live.Grant with { ChargedTo = account with { Rent = rent } };
+        }
+    }
+
+    /// <summary>Adds the rent that the ledger charges to an attempt's end, so that all reports agree.</summary>
+    public static AttemptEnd WithRent(Grant grant, AttemptEnd end)
+    {
+        if (grant is not { FullRent: { } full, ChargedTo.Rent: { } rent }) return end;
+        if (end.StartedAt is not { } start || start >= end.EndedAt) return end;
+        var sum = grant.RentSeconds + (rent * (end.EndedAt - (grant.ChargedUntil ?? start)).TotalSeconds);
+        return end with { MeanRent = Math.Clamp((long)Math.Round(sum / (end.EndedAt - start).TotalSeconds), 0, full) };
     }
 
     /// <summary>Adds the egress to an attempt's end. It is stored first, so a repeated end says the same.</summary>
@@ -189,7 +215,8 @@ internal sealed class NodeMeter(NodeId node, RegionSettings settings)
             MemoryByteSeconds = grant.Demand.MemoryBytes,
             DeviceSeconds = milli / (double)DeviceAsk.Whole,
         });
-        live.Grant = grant with { ChargedUntil = until };
+        var rentSeconds = grant.FullRent is null ? 0 : (key.Rent ?? 0) * (until - from).TotalSeconds;
+        live.Grant = grant with { ChargedUntil = until, RentSeconds = grant.RentSeconds + rentSeconds };
         return key;
 
         DateTimeOffset Believed(DateTimeOffset at) =>
