@@ -18,6 +18,7 @@ internal static class AgentAbilities
         Ability.FirstIndex,
         Ability.GangAddress,
         Ability.GangKey,
+        Ability.GangRoles,
         Ability.Inputs,
         Ability.JobOutputs,
         Ability.Map,

@@ -95,6 +95,8 @@ internal static class AttemptWiring
             health,
             sessions,
             new GangPortHook(assignment),
+            task.Gang is { RunsMpi: true } && task.WorldRanks().First == 0 ? new MpiHook(assignment, folder) : null,
+            task.Role() is { RestartsAlone: true } ? new MemberRestartHook(task.Retry, folder) : null,
             new TeamHook(assignment, folder, parts.Teams));
 
         folder.CheckpointInWork = task.CheckpointFolder is ['/', ..] ? null : task.CheckpointFolder;

@@ -6,13 +6,14 @@ namespace Lepton.Client.Cluster;
 /// <summary>Maps the incidents of a job to the API.</summary>
 internal static class IncidentMap
 {
-    public static JobIncident Of(Incident incident) => new()
+    public static JobIncident Of(Incident incident, JobSpec job) => new()
     {
         Number = incident.Number,
         At = incident.At,
         Task = incident.Attempt.Task.ToString(),
         Attempt = incident.Attempt.Number,
         Rank = incident.Rank,
+        Role = job.TemplateOf(incident.Attempt.Task.Index).Role()?.Name,
         Node = incident.Node?.ToString(),
         Cause = incident.Cause.ToString(),
         Message = incident.Message,

@@ -31,11 +31,11 @@ internal static class OutlookMap
 
     private static TasksOutlook Of(TaskGroup group, TaskOutlook tasks) => new()
     {
-        Name = tasks.Group,
+        Name = group.Template.OfRank(tasks.Rank).Role() is { } role ? $"{tasks.Group}.{role.Name}" : tasks.Group,
         Tasks = tasks.Tasks,
         InputRegion = tasks.InputIn?.Value,
         DependsOn = group.DependsOn.OrEmpty(),
-        Demand = WireMap.Of(group.Template.Demand),
+        Demand = WireMap.Of(group.Template.OfRank(tasks.Rank).Demand),
         Outcome = !tasks.CanEver ? SubmitOutlook.Never
             : group.DependsOn.IsDefaultOrEmpty ? Outcome(true, tasks.Reason) : SubmitOutlook.Waits,
         Reason = tasks.Reason.ToString(),

@@ -78,7 +78,7 @@ internal static class WireMap
         Labels = j.Spec.Labels,
         Groups =
         [
-            .. j.Groups.Select(g => new JobGroup
+            .. j.Groups.Join(j.Spec.Groups, g => g.Name, spec => spec.Name, (g, spec) => new JobGroup
             {
                 Name = g.Name,
                 Total = g.Total,
@@ -89,7 +89,8 @@ internal static class WireMap
                 Ready = g.Ready,
                 Map = g.Map is { } items ? MapTopic.ProgressOf(items) : null,
                 StoppedEarly = g.StoppedEarly > 0 ? g.StoppedEarly : null,
-                Usage = UsageMap.Of(j.Spec.Groups.First(one => one.Name == g.Name).Template.Demand, g.Peak),
+                Usage = spec.Template.HasRoles() ? null : UsageMap.Of(spec.Template.Demand, g.Peak),
+                Roles = RoleMap.Of(spec),
             }),
         ],
         Message = Said(j.Message),
@@ -99,7 +100,7 @@ internal static class WireMap
         Durability = j.Job.IsBuddy() ? "buddy" : null,
         ExpiresAt = j.ExpiresAt,
         WaitsFor = j.Awaited.IsDefaultOrEmpty || j.EndedAt is not null ? null : [.. j.Awaited.Select(a => $"{a}")],
-        Incidents = j.Incidents.IsDefaultOrEmpty ? null : [.. j.Incidents.Select(IncidentMap.Of)],
+        Incidents = j.Incidents.IsDefaultOrEmpty ? null : [.. j.Incidents.Select(one => IncidentMap.Of(one, j.Spec))],
         Webhooks = j.Spec.Notify.IsDefaultOrEmpty ? null : [.. j.Spec.Notify.Select(name => WebhookOf(name, j))],
         OutputsTo = j.Spec.Groups.Any(g => g.Template.OutputsTo is not null)
             ? [.. j.Spec.Groups.Select(g => OutputPlaces.OfGroup(j.Job, g.Template)).OfType<string>()]
@@ -131,6 +132,7 @@ internal static class WireMap
         Parameters = t.Parameters is { Count: > 0 } parameters ? parameters : null,
         Number = t.Number,
         NameInJob = t.NameInJob,
+        Role = t.Role,
         StoppedEarly = t.StoppedEarly ? true : null,
         Metrics = MetricMap.Finite(t.Metrics),
         NonFiniteMetrics = MetricMap.NonFinite(t.Metrics),
@@ -165,12 +167,13 @@ internal static class WireMap
             Message = row is null
                 ? phase.IsTerminal() ? WhyNeverDispatched(task, job) : null
                 : Said(group.Why(task.Index, row.Phase, phase, job.Accepted) ?? row.Message),
-            Demand = Of(group.Template.Demand),
+            Demand = Of(group.TemplateOf(task.Index).Demand),
             Devices = DeviceMap.Of(live?.Devices),
             Progress = phase.IsTerminal() ? ProgressMap.Of(end, group.Template) : ProgressMap.Of(live?.Progress),
             Parameters = group.ParametersOf(task.Index) is { Count: > 0 } parameters ? parameters : null,
             Number = job.Spec.NumberOf(task.Index),
             NameInJob = job.Spec.NameOf(task.Index),
+            Role = group.TemplateOf(task.Index).Role()?.Name,
             StoppedEarly = row is { Phase: TaskPhase.Succeeded, StoppedEarly: not null } ? true : null,
             Metrics = MetricMap.Finite(row?.Metrics ?? []),
             NonFiniteMetrics = MetricMap.NonFinite(row?.Metrics ?? []),

@@ -16,6 +16,7 @@ internal sealed class Capabilities
             ["run.handler"] = ["noop"],
             ["budget.onExceed"] = ["hold", "stop", "warn"],
             ["resources.interconnect"] = ["any", "nvlink"],
+            ["gang.roles.resources.interconnect"] = ["any", "nvlink"],
         });
 
     /// <summary>The whole format, for documents that are read but not submitted.</summary>
@@ -56,6 +57,14 @@ internal sealed class Capabilities
     public ImmutableArray<string> ValuesOf(string path) => values.GetValueOrDefault(path, []);
 
     public static ImmutableArray<string> RequiredAt(SpecPlace place) => RequiredNames[place];
+
+    /// <summary>The path, from the same map, of a field that replaces a required one; null if there is none.</summary>
+    public static string[]? SubstituteFor(string path) => path switch
+    {
+        "run" => ["gang", "roles"],
+        "gang.size" => ["roles"],
+        _ => null,
+    };
 
     /// <summary>All supported paths of a place; empty where everything is supported.</summary>
     public ImmutableArray<string> PathsAt(SpecPlace place) => fields?[place] ?? [];

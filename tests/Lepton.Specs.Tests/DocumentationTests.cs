@@ -24,7 +24,14 @@ public sealed partial class DocumentationTests
     {
         foreach (var place in Enum.GetValues<SpecPlace>())
         {
-            foreach (var path in Capabilities.Server.PathsAt(place)) Assert.Contains($"`{path}`", Page, StringComparison.Ordinal);
+            foreach (var path in Capabilities.Server.PathsAt(place))
+            {
+                // A block of a role has the fields of the same block of a task.
+                string[] names = path.Split('.', 4) is ["gang", "roles", var block, var field]
+                    ? [$"gang.roles.{block}", $"{block}.{field}"]
+                    : [path];
+                Assert.All(names, name => Assert.Contains($"`{name}`", Page, StringComparison.Ordinal));
+            }
         }
     }
 

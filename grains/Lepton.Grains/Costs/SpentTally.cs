@@ -36,7 +36,7 @@ internal sealed class SpentTally(
     public void Meet(TaskRow task, JobRow job)
     {
         var counted = new HashSet<string>(StringComparer.Ordinal);
-        var template = job.Spec.GroupOf(task.Task.Index).Template;
+        var template = job.Spec.TemplateOf(task.Task.Index);
         foreach (var run in task.Attempts.OrEmpty())
         {
             MeetEgress(task, job, run);
@@ -53,7 +53,7 @@ internal sealed class SpentTally(
     /// <summary>All words of the filter hold for this run.</summary>
     public bool Matches(TaskRow task, JobRow job, AttemptRecord run)
     {
-        var template = job.Spec.GroupOf(task.Task.Index).Template;
+        var template = job.Spec.TemplateOf(task.Task.Index);
         return query.Terms.OrEmpty().All(term => Holds(term, job, template, key => Of(key, task, job, run)));
     }
 
@@ -61,7 +61,7 @@ internal sealed class SpentTally(
     private void MeetEgress(TaskRow task, JobRow job, AttemptRecord run)
     {
         if (run.End is not { EgressUsdMicros: > 0 } end || end.EndedAt < query.From || end.EndedAt >= query.To) return;
-        var template = job.Spec.GroupOf(task.Task.Index).Template;
+        var template = job.Spec.TemplateOf(task.Task.Index);
         if (!query.Terms.OrEmpty().All(term => Holds(term, job, template, OfEgress))) return;
         _sums.Add(new SpentLine { Key = [.. query.By.Select(OfEgress)], UsdMicros = end.EgressUsdMicros });
 
@@ -77,7 +77,7 @@ internal sealed class SpentTally(
     {
         "team" => task.Tenant.Value,
         "queue" => job.Spec.Queue,
-        "model" => ModelOf(run, job.Spec.GroupOf(task.Task.Index).Template.Demand) ?? NoDevice,
+        "model" => ModelOf(run, job.Spec.TemplateOf(task.Task.Index).Demand) ?? NoDevice,
         "region" => run.Region.Value,
         "job" => job.Job.ToString(),
         "copy" => IsExtra(task.Task.Index, job) ? "extra" : "result",

@@ -75,7 +75,8 @@ internal sealed record GroupFacts(
         group.First,
         group.End,
         [.. spec.Labels.SetItems(group.Template.Labels)],
-        [.. group.Template.Demand.DeviceAsks().SelectMany(ask => ask.Models.OrEmpty())]);
+        [.. group.Template.OfRoles().SelectMany(role => role.Demand.DeviceAsks())
+            .SelectMany(ask => ask.Models.OrEmpty())]);
 
     public static string TaskNameOf(JobSpec spec, TaskGroup group) =>
         spec.TaskCount == 1 ? spec.Name : $"{spec.Name}/{group.Name}";

@@ -251,12 +251,15 @@ internal sealed class TaskPageReader
             var (phase, message) = TaskDerivation.Of(job, index, hasRow: false)!.Value;
             var ended = phase.IsTerminal() ? job.EndedAt : null;
             var awaits = phase == TaskPhase.Pending ? AwaitedJobs.Words(job.Awaited) : null;
-            return new TaskItem(task, name, group.Name, phase, null, null, 0, null, null, job.SubmittedAt, null, ended, null, message, group.Template.Demand, [], [])
+            return new TaskItem(
+                task, name, group.Name, phase, null, null, 0, null, null, job.SubmittedAt, null, ended, null, message,
+            group.TemplateOf(index).Demand, [], [])
             {
                 Reason = awaits is null ? null : PendingReason.WaitingForDependency,
                 Evidence = awaits,
                 Parameters = group.ParametersOf(index),
                 NameInJob = job.Spec.NameOf(index),
+            Role = group.TemplateOf(index).Role()?.Name,
                 Number = job.Spec.NumberOf(index),
                 Queue = job.Spec.Queue,
                 Residency = job.Spec.Residency,
@@ -270,7 +273,7 @@ internal sealed class TaskPageReader
         var said = group.Why(index, row.Phase, seen, job.Accepted) ?? row.Message;
         return new TaskItem(
             task, name, group.Name, seen, current?.Region, current?.Node, row.Attempt, null, null, job.SubmittedAt,
-            end?.StartedAt, row.EndedAt, end?.ExitCode, said, group.Template.Demand, row.Metrics,
+            end?.StartedAt, row.EndedAt, end?.ExitCode, said, group.TemplateOf(index).Demand, row.Metrics,
             group.Publishes(index, job.Accepted) ? end?.Artifacts ?? [] : [])
         {
             StoppedEarly = row is { Phase: TaskPhase.Succeeded, StoppedEarly: not null },
@@ -279,6 +282,7 @@ internal sealed class TaskPageReader
                 : null,
             Parameters = group.ParametersOf(index),
             NameInJob = job.Spec.NameOf(index),
+            Role = group.TemplateOf(index).Role()?.Name,
             Number = job.Spec.NumberOf(index),
             Queue = job.Spec.Queue,
             Residency = job.Spec.Residency,

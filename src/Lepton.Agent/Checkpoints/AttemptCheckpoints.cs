@@ -327,7 +327,7 @@ internal sealed class AttemptCheckpoints(
     /// <summary>Other members of a gang than the first often save nothing, or to a temporary folder.</summary>
     private bool ExpectsSave(CheckpointSet set) => set.Parts.Count == 0 && Last is null
         && assignment.Run is { Resumes: false, Template.CheckpointPath: null } run
-        && !run.Template.IsWorkspace() && !(run.Task.Index > run.Gang?.First);
+        && !run.Template.IsWorkspace() && !(run.Task.Index > run.Gang?.First) && run.Template.DecidesEnd(0);
 
     /// <summary>Whether the region has these files, or there are none.</summary>
     private bool IsKnown(CheckpointSet set) => set switch

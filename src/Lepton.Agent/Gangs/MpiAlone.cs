@@ -12,7 +12,7 @@ namespace Lepton.Agent.Gangs;
 internal static class MpiAlone
 {
     public const string Note = "MPI has started alone, as rank 0 of 1. If the members are to work together by MPI, "
-        + "they need one mpirun: see MPI in job-gangs.md";
+        + "set gang.mpi: true, and start the program with mpirun";
 
     private const string FileName = ".lepton-mpi";
 

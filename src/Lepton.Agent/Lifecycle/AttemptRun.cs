@@ -48,6 +48,9 @@ internal sealed class AttemptRun(
 
     private static readonly TimeSpan s_releaseAfter = TimeSpan.FromMilliseconds(500);
 
+    /// <summary>Workers often fail just before the member exits that ends their gang. They wait so long.</summary>
+    private static readonly TimeSpan s_lastExit = TimeSpan.FromSeconds(10);
+
     private readonly Lock _gate = new();
     private readonly CancellationTokenSource _stopped = new();
     private readonly CancellationTokenSource _hurried = new();
@@ -71,6 +74,11 @@ internal sealed class AttemptRun(
 
     /// <summary>Its folder holds its assignment.</summary>
     public bool IsRecorded { get; private set; }
+
+    /// <summary>Whether <c>gang.endsWith</c> names this member; null if the spec lacks that field.</summary>
+    private bool? EndsGang => assignment.Run is { Gang: { } gang, Template: { Gang.EndsWith: not null } task }
+        ? task.DecidesEnd(Attempt.Task.Index - gang.First)
+        : null;
 
     /// <summary>Prepares and starts the command, and sees it to its end.</summary>
     public Task Begin() => ToTheEnd(async () =>
@@ -139,7 +147,10 @@ internal sealed class AttemptRun(
 
             if (_execution is null) _stop.Grace = grace;
             var isAtOnce = cause == AttemptEndCause.Cancelled && grace is null;
-            if (_isKeeping || isAtOnce) _hurried.CancelAfter(s_keepInHurry);
+
+            // The results of the member that ends its gang count, even if another one has failed meanwhile.
+            var mayFinish = why == AskMemberEnd.Why && EndsGang == true;
+            if ((_isKeeping && !mayFinish) || isAtOnce) _hurried.CancelAfter(s_keepInHurry);
         }
         _stopped.Cancel();
     }
@@ -225,7 +236,7 @@ internal sealed class AttemptRun(
         var end = await health.OfException(failure, hasStarted: _execution is not null);
         end = end with { CheckpointIsDamaged = isDamaged && !end.IsNodeFault };
         var follows = failure is PreparationException { WaitsForGang: true };
-        if (follows && await IsStoppedWithItsGang()) end = Stopped(null, null);
+        if (follows && await IsStoppedWithin(gangNews())) end = Stopped(null, null);
         await runner.Remove(Attempt, folder);
         await devices.Release(end.EndedAt);
         return end;
@@ -337,8 +348,9 @@ internal sealed class AttemptRun(
         var exit = seen.ExitCode;
         var end = isStopped ? Stopped(exit, startedAt) : EndWith(seen.Cause, exit, seen.Message);
         end = await hooks.Ended(end, new EndedExecution(seen, startedAt, _tookTheDisk), leaving);
+        if (end.Cause == AttemptEndCause.ExitNonZero && EndsGang == false) await IsStoppedWithin(s_lastExit);
         var waits = end.Cause == AttemptEndCause.ExitNonZero && assignment.Run.Gang is { IsJudgedByJob: false };
-        if (waits && await IsStoppedWithItsGang()) end = Stopped(exit, startedAt);
+        if (waits && await IsStoppedWithin(gangNews())) end = Stopped(exit, startedAt);
         else if (assignment.Run.Gang is { }) end = end with { LastLines = folder.Masked(ExitText.EndOf(folder.Log)) };
         end = end with { StartedAt = startedAt, Metrics = monitor.Metrics.Values };
         if (monitor.IsMpiAlone) end = end with { Message = Joined(end.Message, MpiAlone.Note) };
@@ -406,9 +418,9 @@ internal sealed class AttemptRun(
     }
 
     /// <summary>It failed by itself: was that because another member of its gang was gone?</summary>
-    private async Task<bool> IsStoppedWithItsGang()
+    private async Task<bool> IsStoppedWithin(TimeSpan time)
     {
-        if (gangNews() is not { Ticks: > 0 } time) return false;
+        if (time <= TimeSpan.Zero) return false;
         var news = Task.Delay(time, clock, _stopped.Token).ContinueWith(static _ => { }, TaskScheduler.Default);
         // Whoever follows the log sees at once why it failed.
         await Task.WhenAll(news, log.ShipOutput(_stopped.Token));

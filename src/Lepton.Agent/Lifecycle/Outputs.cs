@@ -39,7 +39,8 @@ internal sealed class Outputs(
     /// <summary>
     /// The processes of a gang have one result, and the first of them writes it: so do PyTorch's and those of MPI.
     /// </summary>
-    private bool MayLack => assignment.Run.Gang is { } gang && gang.Members[0] != assignment.Attempt.Task.Index;
+    private bool MayLack => assignment.Run is { Gang: { } gang } run
+        && gang.Members[0] + (run.Template.Gang?.EndsWith?.First ?? 0) != assignment.Attempt.Task.Index;
 
     /// <summary>Sees what is there, and tells the log of what will not be kept.</summary>
     /// <param name="isEmpty">Nobody has touched the output folder. What the spec declares is looked for all the same.</param>

@@ -1,4 +1,5 @@
 using System.CommandLine;
+using Lepton.Cli.Output;
 using Lepton.Cli.Waiting;
 using Lepton.Client;
 
@@ -24,14 +25,26 @@ internal static class LogsCommand
         runner.Bind(command, async (parsed, context) =>
         {
             context.RefuseOutput("logs writes the log as it is");
-            var whose = await context.IdOf(parsed.GetRequiredValue(id));
+            var (whose, role) = await Find(context, parsed.GetRequiredValue(id));
             var asked = new Asked(whose, parsed.GetValue(follow), parsed.GetValue(attempt), parsed.GetValue(tail));
             var isTask = whose.Contains('/', StringComparison.Ordinal);
-            var printing = isTask ? OneTask(context, asked) : OfJob(context, asked);
+            var printing = isTask ? OneTask(context, asked) : OfJob(context, asked, role);
             await (asked.Follow ? WhileRead(context, printing) : printing);
             return ExitCodes.Done;
         });
         return command;
+    }
+
+    /// <summary>Finds a job or a task, or a job and a role of several members.</summary>
+    private static async Task<(string Id, string? Role)> Find(CommandContext context, string typed)
+    {
+        if (typed.Split('/') is [var named, var name] && !name.All(char.IsAsciiDigit))
+        {
+            var job = await context.Lepton.GetJobAsync(await context.IdOf(named), context.Cancel);
+            if (job.Roles().Exists(role => role.Name == name && role.Count > 1)) return (job.Id, name);
+        }
+
+        return (await context.IdOf(typed), null);
     }
 
     /// <summary>A task may print nothing for hours after the line that <c>grep -m1</c> has waited for.</summary>
@@ -46,7 +59,7 @@ internal static class LogsCommand
         await printing;
     }
 
-    private static async Task OfJob(CommandContext context, Asked asked)
+    private static async Task OfJob(CommandContext context, Asked asked, string? role)
     {
         var job = await context.Lepton.GetJobAsync(asked.Id, context.Cancel);
         if (job.Tasks == 1)
@@ -62,7 +75,7 @@ internal static class LogsCommand
                 $"Use `lepton logs {job.Id}/0 --attempt {attempt}`.");
         }
 
-        using var logs = new JobLogs(context, job.Id, asked.Tail);
+        using var logs = new JobLogs(context, job.Id, asked.Tail) { Role = role };
         await (asked.Follow ? logs.Follow() : logs.Print());
     }
 

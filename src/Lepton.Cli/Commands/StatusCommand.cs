@@ -203,6 +203,7 @@ internal static class StatusCommand
         else if (job.Progress?.CheckpointTransfer is { } transfer) context.Print.Line(ProgressWords.Line(transfer));
         if (job.RetryOf is { } earlier) context.Print.Line($"runs {earlier} again");
         if (job.Groups.Any(g => g.Map is null)) context.Print.Table(Grids.Of(job.Groups.Where(g => g.Map is null)));
+        if (job.Roles() is [_, ..] roles) context.Print.Table(RoleView.Table(roles));
         if (job.HasMap()) context.Print.Table(MapWords.Table(job.Groups));
         foreach (var group in job.Groups) ShowSize(context, group.Name, group.Elastic);
         if (counts is not null && job.EndedAt is null) await ShowFetches(context, job);

@@ -44,7 +44,8 @@ internal sealed record OutputChoice
 
         if (tasks?.Only is { } only) one = $"{id}/{only}";
         var job = await context.Lepton.GetJobAsync(one is null ? id : one.Split('/')[0], context.Cancel);
-        if (tasks?.Groups.Except(job.Groups.Select(group => group.Name)).FirstOrDefault() is { } unknown)
+        var known = job.Groups.Select(group => group.Name).Concat(job.Roles().Select(role => role.Name));
+        if (tasks?.Groups.Except(known).FirstOrDefault() is { } unknown)
         {
             throw new UsageException(
                 $"--task is '{unknown}', which is not an index or a name of a task of this job.",

@@ -19,6 +19,7 @@ internal sealed class TaskNumbers(IReadOnlyList<(int First, int Last)> ranges, I
     public IEnumerable<string> Groups => names.Select(name => name.Split('/')[0]);
 
     public bool Has(TaskSummary task) => names.Contains(task.Group) || names.Contains(task.NameInJob)
+        || names.Contains(task.NameInJob?.Split('/')[0])
         || (ChosenOutput.IndexOf(task) is var index && ranges.Any(r => index >= r.First && index <= r.Last));
 
     /// <summary>Null with an error at the option where it says something else.</summary>

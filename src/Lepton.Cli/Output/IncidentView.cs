@@ -16,6 +16,7 @@ internal static class IncidentView
         {
             var node = incident.Node is null ? "" : $" on {incident.Node}";
             yield return $"incident {incident.Number}, {Words.Span(now - incident.At)} ago: rank {incident.Rank} "
+                + (incident.Role is null ? "" : $"({incident.Role}) ")
                 + $"failed first{node} ({incident.Cause}){Followers(incident.Followers)}"
                 + (incident.Restarted ? "; restarted" : "");
             yield return $"  {incident.Message}";

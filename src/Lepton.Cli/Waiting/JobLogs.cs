@@ -25,6 +25,9 @@ internal sealed class JobLogs(CommandContext context, string job, int? tail = nu
     /// <summary>Lepton's own notes go to stderr.</summary>
     public bool NotesApart { get; init; }
 
+    /// <summary>Only the members of this role are shown; null: all tasks.</summary>
+    public string? Role { get; init; }
+
     /// <summary>As they grow, until the job is over. A task is followed from its start on.</summary>
     public async Task Follow()
     {
@@ -35,7 +38,7 @@ internal sealed class JobLogs(CommandContext context, string job, int? tail = nu
         {
             await foreach (var task in new JobHandle(context.Lepton, job).StartedTasksAsync(context.Time, stop.Token))
             {
-                followers.Add(FollowOne(task, stop));
+                if (IsShown(task)) followers.Add(FollowOne(task, stop));
                 context.TimeoutExit = ExitCodes.TimedOut;
             }
         }
@@ -53,7 +56,7 @@ internal sealed class JobLogs(CommandContext context, string job, int? tail = nu
         var ahead = new Queue<(string Prefix, Task<LogPage> Page)>();
         await foreach (var task in new JobHandle(context.Lepton, job).TasksAsync(context.Cancel))
         {
-            if (task.Attempt > 0) ahead.Enqueue((PrefixOf(task), FirstPage(task.Id)));
+            if (task.Attempt > 0 && IsShown(task)) ahead.Enqueue((PrefixOf(task), FirstPage(task.Id)));
             if (ahead.Count == ReadAhead) await PrintFrom(ahead.Dequeue());
         }
 
@@ -127,6 +130,8 @@ internal sealed class JobLogs(CommandContext context, string job, int? tail = nu
     private async Task<LogRead> From(string id) => tail is { } lines
         ? await context.Lepton.LastLines(id, new LogRead(), lines, context.Cancel)
         : new LogRead();
+
+    private bool IsShown(TaskSummary task) => Role is null || task.NameInJob?.Split('/')[0] == Role;
 
     private string PrefixOf(TaskSummary task)
     {

@@ -23,7 +23,39 @@ public sealed record SpecGang(int Size)
     /// <summary>Members may run on different GPU models.</summary>
     public bool? MixedModels { get; init; }
 
+    /// <summary>Members with different programs or resources. Their counts add up to the size.</summary>
+    public IReadOnlyList<SpecRole>? Roles { get; init; }
+
+    /// <summary>A role, or <c>first</c>. When it has succeeded, the other members are stopped.</summary>
+    public string? EndsWith { get; init; }
+
+    /// <summary>All roles share one rendezvous, one count of ranks and one checkpoint.</summary>
+    public bool? SharedWorld { get; init; }
+
+    /// <summary>Only the first member runs the command, and its mpirun starts ranks on the others.</summary>
+    public bool? Mpi { get; init; }
+
+    /// <summary>A gang with these roles, in the order of their ranks.</summary>
+    public static SpecGang Of(params IReadOnlyList<SpecRole> roles) =>
+        new(roles.Sum(role => role.Count)) { Roles = roles };
+
     public static implicit operator SpecGang(int size) => new(size);
+}
+
+/// <summary>Equal members of a gang. They inherit from the gang what they leave out.</summary>
+public sealed record SpecRole(string Name, int Count = 1)
+{
+    /// <summary>A member whose program fails is restarted while the others keep running.</summary>
+    public bool? RestartAlone { get; init; }
+
+    public SpecRun? Run { get; init; }
+
+    public SpecSetup? Setup { get; init; }
+
+    public SpecResources? Resources { get; init; }
+
+    /// <summary>Only its node selector, constraints and tolerations may be set.</summary>
+    public SpecPlacement? Placement { get; init; }
 }
 
 /// <summary>How many copies of a task run, and which of them counts.</summary>

@@ -16,6 +16,9 @@ public sealed record JobIncident
 
     public required int Rank { get; init; }
 
+    /// <summary>The role of that rank. Absent if the gang has none.</summary>
+    public string? Role { get; init; }
+
     public string? Node { get; init; }
 
     /// <summary>How its attempt ended, such as ExitNonZero, Stalled or LeaseExpired.</summary>

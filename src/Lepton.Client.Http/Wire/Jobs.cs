@@ -158,6 +158,9 @@ public sealed record JobGroup
 {
     public required string Name { get; init; }
 
+    /// <summary>The roles of its gang. Absent if the spec names none.</summary>
+    public ImmutableArray<JobRole>? Roles { get; init; }
+
     public required int Total { get; init; }
 
     public required int Succeeded { get; init; }

@@ -21,6 +21,9 @@ public record TaskSummary
     /// </summary>
     public string? NameInJob { get; init; }
 
+    /// <summary>Its role in its gang. Its name in the job is then the role and its rank in it.</summary>
+    public string? Role { get; init; }
+
     /// <summary>It has succeeded, but early stopping ended it before its last step. Absent: it did not.</summary>
     public bool? StoppedEarly { get; init; }
 

@@ -100,6 +100,8 @@ public sealed record TaskItem(
     /// <summary>See <see cref="JobSpec.User"/>.</summary>
     [Id(721)] internal string? User { get; init; }
 
+    [Id(870)] internal string? Role { get; init; }
+
     /// <summary>By what it is sorted.</summary>
     public TaskOrder Order => new(
         Name, Phase.ToString(), Region?.Value, SubmittedAt, StartedAt, EndedAt, LastOf,

@@ -13,20 +13,20 @@ internal sealed class SetupResolver(RegionId self, Func<ArtifactRef, Cancellatio
     /// <exception cref="LeptonException">The files cannot be read, or lack what a set-up needs.</exception>
     public async Task<(JobSpec Spec, ImmutableArray<string> Notes)> Resolve(JobSpec spec, CancellationToken cancel)
     {
-        var tasks = spec.Groups.Select(group => group.Template).Where(task => task.Setup is not null).ToList();
+        var tasks = spec.Templates().Where(task => task.Setup is not null).ToList();
         if (tasks.Count == 0) return (spec, []);
-        var setups = new Dictionary<TaskTemplate, TaskSetup>(ReferenceEqualityComparer.Instance);
-        foreach (var alike in tasks.GroupBy(task => task.Files))
+        var listings = new Dictionary<InputRef, FileListing>();
+        foreach (var alike in tasks.Where(task => task.Files is not null).GroupBy(task => task.Files!))
         {
             var named = alike.Select(task => task.Setup!.File).OfType<string>().Union(TaskSetup.KnownFiles).ToHashSet();
-            var files = alike.Key is null ? new FileListing() : await Read(alike.Key, named, cancel);
-            foreach (var task in alike) setups[task] = SetupKey.Of(task, spec.Tenant, files);
+            listings[alike.Key] = await Read(alike.Key, named, cancel);
         }
 
-        var groups = spec.Groups.Select(group => setups.TryGetValue(group.Template, out var setup)
-            ? group with { Template = group.Template with { Setup = setup } }
-            : group);
-        var found = tasks.Where(task => task.Setup!.Kind == SetupKind.Auto).Select(task => setups[task].File);
+        TaskSetup? Resolved(TaskTemplate task) => task.Setup is null
+            ? null
+            : SetupKey.Of(task, spec.Tenant, task.Files is null ? new FileListing() : listings[task.Files]);
+        var groups = spec.Groups.Select(group => group with { Template = group.Template.WithSetups(Resolved) });
+        var found = tasks.Where(task => task.Setup!.Kind == SetupKind.Auto).Select(task => Resolved(task)!.File);
         return (
             spec with { Groups = [.. groups] },
             [.. found.Distinct().Select(file => $"setup: the environment is built from {file}.")]);

@@ -79,7 +79,7 @@ internal sealed class BuddyChoice(RegionDirectory directory, TimeProvider time, 
             return $"the buddy jobs of {home} are in one region only now. They are copied as soon as a buddy answers.";
         }
 
-        if (submit.Spec.Groups.Any(group => group.Template.Secrets is { Count: > 0 }))
+        if (submit.Spec.Templates().Any(task => task.Secrets is { Count: > 0 }))
         {
             var known = await asker.Ask<SecretsKnown>(Address.Vault(directory.Self), new AskSecrets(0), cancel);
             var share = new ShareSecrets(known.Secrets, known.Readers) { IsHearsay = true };

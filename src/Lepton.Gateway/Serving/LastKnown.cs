@@ -88,6 +88,7 @@ internal sealed class LastKnown(Caller caller, RegionDirectory directory, Lazy<P
             Metrics = known.Metrics,
             NonFiniteMetrics = known.NonFiniteMetrics,
             NameInJob = known.NameInJob,
+            Role = known.Role,
             Artifacts = known.Artifacts,
             LastHeardAt = known.LastHeardAt,
             Index = task.Index,

@@ -53,7 +53,7 @@ internal sealed class SubmitChecks(
     private async Task Secrets(Submission job, CancellationToken cancel)
     {
         var spec = job.Spec;
-        var asked = spec.Groups.SelectMany(group => group.Template.Secrets?.Values ?? [])
+        var asked = spec.Templates().SelectMany(task => task.Secrets?.Values ?? [])
             .Distinct(StringComparer.Ordinal)
             .ToList();
         if (asked.Count == 0) return;

@@ -11,7 +11,11 @@ internal static class TaskNames
     /// <exception cref="LeptonException">The job has no such task.</exception>
     public static int IndexOf(string name, JobDescription job)
     {
-        var (words, groups) = (name.Split('/', 2), job.Spec.Groups);
+        var roles = from step in job.Spec.Groups
+                    from role in step.Template.Gang?.Roles ?? []
+                    let first = step.First + role.Ranks.First
+                    select step with { Name = job.Spec.NameOf(step, role), First = first, Count = role.Ranks.Count };
+        var (words, groups) = (name.Split('/', 2), roles.Concat(job.Spec.Groups).ToList());
         if (groups.FirstOrDefault(group => group.Name == words[0]) is { } found)
         {
             var number = words.Length > 1 ? words[1] : found.Distinct == 1 ? "0" : null;

@@ -13,7 +13,7 @@ internal sealed class TaskReader(MachineAsker asker, Func<ArtifactRef, Cancellat
         var live = asker.Try<Overlays>(Address.Of(task.Owner), new AskOverlay([task]), cancel);
         var seen = await live;
         var overlay = seen?.Items.FirstOrDefault(o => o.Task == task);
-        if (overlay is { Phase: TaskPhase.Running } && job.Spec.GroupOf(task.Index).Template.Demand.NeedsDevices)
+        if (overlay is { Phase: TaskPhase.Running } && job.Spec.TemplateOf(task.Index).Demand.NeedsDevices)
         {
             var elsewhere = await DevicesElsewhere([(task, overlay.Region)], cancel);
             overlay = overlay with { Devices = overlay.Devices ?? elsewhere.GetValueOrDefault(task) };

@@ -30,7 +30,7 @@ internal sealed class Dependents(
             (names, c) => Schedules(names, team, async row => Uses((await schedules.Read(row.Id, c))?.Spec), c));
 
         bool Uses(JobSpec? spec) =>
-            spec?.Tenant == team && spec.Groups.Any(group => group.Template.Secrets?.ContainsValue(name) == true);
+            spec?.Tenant == team && spec.Templates().Any(task => task.Secrets?.ContainsValue(name) == true);
     }
 
     public Task<ImmutableArray<string>> OfUser(string user) => Warn(

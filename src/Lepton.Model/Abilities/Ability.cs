@@ -18,6 +18,7 @@ internal static class Ability
     public const string FirstIndex = "firstIndex";
     public const string GangAddress = "gang:address";
     public const string GangKey = "gang:key";
+    public const string GangRoles = "gang:roles";
     public const string Inputs = "inputs";
     public const string JobOutputs = "inputs:output";
     public const string Map = "map";

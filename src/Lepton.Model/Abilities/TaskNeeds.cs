@@ -20,6 +20,7 @@ internal static class TaskNeeds
         new(Ability.Files, task => task.Files is not null),
         new(Ability.FirstIndex, task => task.FirstIndex != 0),
         new(Ability.GangAddress, task => task.IsGang && !task.InAgentNoOp),
+        new(Ability.GangRoles, task => task.Gang is { Roles.IsEmpty: false } or { EndsWith: not null }),
         new(Ability.Inputs, task => task.ReadsStores),
         new(Ability.JobOutputs, task => task.Inputs.OrEmpty().Any(input => OutputUri.Parse(input.Uri) is not null)),
         new(Ability.Map, task => task.Map is not null || task.ReadsMaps is not null),

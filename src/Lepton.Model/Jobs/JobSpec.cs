@@ -80,11 +80,26 @@ public sealed record JobSpec
         return null;
     }
 
-    /// <summary>A task's name in a job of several groups, such as <c>train/1</c>; null in other jobs.</summary>
-    /// <remarks>The number is that of the task's folder below <c>${outputs.train}</c>.</remarks>
-    internal string? NameOf(int index) => Groups is [_, { Compares: null }, ..] && GroupOf(index) is var group
-        ? FormattableString.Invariant($"{group.Name}/{group.PlaceOf(index)}")
-        : null;
+    /// <summary>A task's name in a job of several groups or roles, such as <c>train/1</c>; else null.</summary>
+    /// <remarks>The number is its rank in its role, or that of its folder below <c>${outputs.train}</c>.</remarks>
+    internal string? NameOf(int index)
+    {
+        var group = GroupOf(index);
+        return group.TemplateOf(index).Role() is { } role
+            ? FormattableString.Invariant($"{NameOf(group, role)}/{group.PlaceOf(index) - role.Ranks.First}")
+            : Groups is [_, { Compares: null }, ..]
+            ? FormattableString.Invariant($"{group.Name}/{group.PlaceOf(index)}")
+            : null;
+    }
+
+    /// <summary>Gangs of one job may have roles of the same name, so these begin with that of their group.</summary>
+    internal string NameOf(TaskGroup group, GangRole role) =>
+        Groups.Length == 1 ? role.Name : $"{group.Name}.{role.Name}";
+
+    internal TaskTemplate TemplateOf(int index) => GroupOf(index).TemplateOf(index);
+
+    /// <summary>The templates of all groups, and in gangs those of all roles.</summary>
+    internal IEnumerable<TaskTemplate> Templates() => Groups.SelectMany(group => group.Template.OfRoles());
 
     /// <summary>The group of a task index. Cost: O(groups).</summary>
     public TaskGroup GroupOf(int index)

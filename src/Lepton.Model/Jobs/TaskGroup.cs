@@ -51,6 +51,9 @@ public sealed record TaskGroup(
         return new TaskRange(index - ((index - First) % count), count);
     }
 
+    /// <summary>The template of a task, which in a gang depends on its role.</summary>
+    internal TaskTemplate TemplateOf(int index) => Template.OfRank(index - First);
+
     public InputRef? InputOf(int index) => Inputs.IsDefaultOrEmpty ? null : Inputs[PlaceOf(index) / Combinations % Inputs.Length];
 
     public ImmutableSortedDictionary<string, string> GridOf(int index) =>

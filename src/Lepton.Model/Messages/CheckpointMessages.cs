@@ -28,8 +28,8 @@ internal sealed record RestoreSpec(
     public static RestoreSpec Of(RunSpec run, int neighbours) =>
         new(run.Task, run.Tenant, run.RestoreFrom, run.Gang is null ? null : run.GangSets)
         {
-            Rank = run.Task.Index - run.Gang?.First ?? 0,
-            Members = run.Gang?.Members.Length ?? 1,
+            Rank = run.RankInWorld(),
+            Members = run.Template.HasRoles() ? run.Template.WorldRanks().Count : run.Gang?.Members.Length ?? 1,
             HasOwnFolder = run.Template.CheckpointFolder is not null,
             Neighbours = neighbours,
         };

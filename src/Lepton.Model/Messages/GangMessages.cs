@@ -79,4 +79,10 @@ internal sealed record MemberExited(
 
 /// <summary>A region tells a member that has exited with 0 whether it has succeeded or starts again.</summary>
 [GenerateSerializer, Immutable, Alias("SettleMember")]
-internal sealed record SettleMember([property: Id(0)] AttemptId Attempt, [property: Id(1)] bool Restarts) : Message;
+internal sealed record SettleMember([property: Id(0)] AttemptId Attempt, [property: Id(1)] bool Restarts) : Message
+{
+    public const string WhyStopped = "Stopped because the members that gang.endsWith names have succeeded.";
+
+    /// <summary>The gang has succeeded without this member, which stops and succeeds with any attempt.</summary>
+    [Id(2)] public bool Stops { get; init; }
+}

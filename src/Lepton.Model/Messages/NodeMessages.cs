@@ -182,6 +182,9 @@ public sealed record Assignment([property: Id(0)] AttemptId Attempt, [property: 
     /// <summary>The agents of all members have <see cref="Ability.GangKey"/>.</summary>
     [Id(720), JsonInclude] internal bool GangTakesKey { get; init; }
 
+    /// <summary>Where the members of its role meet, if it is not the first role; else 0.</summary>
+    [Id(870), JsonInclude] internal int RolePort { get; init; }
+
     /// <summary>The devices of all members of its gang on this node.</summary>
     [Id(860)] internal ImmutableArray<string> GangDevices { get; init; }
 }
@@ -206,6 +209,9 @@ public sealed record MeetingPlace([property: Id(0)] string? Address, [property: 
 
     /// <summary>The ports of the job's gang members on this node, by task index.</summary>
     [Id(810)] internal ImmutableArray<(int Index, int Port)> MemberPorts { get; init; }
+
+    /// <summary>The ports at which the job's roles meet on this node, by the index of their first member.</summary>
+    [Id(811)] internal ImmutableArray<(int Index, int Port)> RolePorts { get; init; }
 }
 
 /// <summary>Order to the agent: end this attempt. <see cref="Grace"/> null = kill at once.</summary>

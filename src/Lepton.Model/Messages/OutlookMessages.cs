@@ -61,7 +61,11 @@ public sealed record TaskOutlook(
     [property: Id(4)] PendingReason Reason,
     [property: Id(5)] string Evidence,
     [property: Id(6)] ImmutableArray<string> Next,
-    [property: Id(7)] ImmutableArray<RegionOutlook> Regions);
+    [property: Id(7)] ImmutableArray<RegionOutlook> Regions)
+{
+    /// <summary>The first rank of the role that these tasks have in their gang.</summary>
+    [Id(8)] internal int Rank { get; init; }
+}
 
 /// <summary>One region's answer: its own verdict on each kind of task first, then those on the other regions.</summary>
 [GenerateSerializer, Immutable, Alias("Outlooks")]

@@ -8,5 +8,7 @@ internal static class BatchScripts
 
     public static bool IsOne(TaskTemplate task) => task is { Script: not null, Command: ["lepton-sbatch", ..] };
 
-    public static bool NeedsKey(RunSpec run) => run.Gang is { Members.Length: > 1 } && IsOne(run.Template);
+    /// <summary>The mpirun of a gang uses the key in the same way.</summary>
+    public static bool NeedsKey(RunSpec run) =>
+        run.Gang is { Members.Length: > 1 } && (IsOne(run.Template) || run.Template.Gang is { RunsMpi: true });
 }

@@ -32,6 +32,7 @@ internal static class SetupRuns
             Workdir = null,
             Script = null,
             GangSize = 0,
+            Gang = null,
             Elastic = null,
             Affinity = [],
             AntiAffinity = [],

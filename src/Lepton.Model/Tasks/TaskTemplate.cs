@@ -89,11 +89,13 @@ public sealed record TaskTemplate
     /// <summary>The program's own checkpoint folder: below the working folder, or absolute in a container.</summary>
     [Id(810), JsonInclude] internal string? CheckpointFolder { get; init; }
 
-    /// <summary>A member of its gang gets only the checkpoint files that it has written itself.</summary>
-    [Id(811), JsonInclude] internal bool RestoresOwnFiles { get; init; }
-
     /// <summary>Progress bars and Lightning's callback are no source of its progress.</summary>
     [Id(812), JsonInclude] internal bool SkipsProgressDetection { get; init; }
+
+    /// <summary>Null if the spec has none of these fields.</summary>
+    [Id(813), JsonInclude] internal GangSpec? Gang { get; init; }
+
+    internal bool RestoresOwnFiles => Gang is { RestoresOwnFiles: true };
 
     /// <summary>Image of the container that the command runs in; null: it is a process of the machine.</summary>
     [Id(60)] public string? Image { get; init; }
@@ -307,7 +309,7 @@ public sealed record RunSpec(
     /// <summary>See <see cref="JobSpec.User"/>.</summary>
     [Id(720)] internal string? User { get; init; }
 
-    /// <summary>The sets of one save of its gang, by rank; null if it gets only <see cref="RestoreFrom"/>.</summary>
+    /// <summary>The sets of one save of its role, by rank; null if it gets only <see cref="RestoreFrom"/>.</summary>
     /// <remarks>A rank that has saved nothing has null. An elastic gang may have had more ranks than now.</remarks>
     [Id(810), JsonInclude] internal ImmutableArray<string?>? GangSets { get; init; }
 
@@ -318,7 +320,7 @@ public sealed record RunSpec(
     internal bool Resumes => RestoreFrom is not null || GangSets is not null;
 
     /// <summary>The set that the task has written itself; null if it is given none.</summary>
-    internal string? OwnSet => GangSets is { } sets ? sets.ElementAtOrDefault(Task.Index - Gang!.First) : RestoreFrom;
+    internal string? OwnSet => GangSets is { } sets ? sets.ElementAtOrDefault(this.RankInWorld()) : RestoreFrom;
 
     /// <summary>What the attempt does without a lease.</summary>
     internal DisconnectPolicy Disconnect => Template.Disconnect ?? QueueDisconnect ?? DisconnectPolicy.Default;

@@ -62,6 +62,7 @@ internal static class PoolWords
                 wait);
         }
 
+        if (shape.RolesOf(members).MaxBy(role => role.Size) is { } most) (shape, members) = (most.Shape, most.Count);
         if (Cheapest(shape, members, pools) is { } open)
         {
             var (count, left) = (open.MachinesFor(shape, members), PoolLimitWords.Left(pools.LimitsOf(open)));

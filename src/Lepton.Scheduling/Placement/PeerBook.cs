@@ -116,7 +116,34 @@ internal sealed class PeerBook
     /// <summary>Whether so many tasks of a shape may be sent there at once: allowed, not refused lately, and by its word there is room.</summary>
     /// <param name="refusers">Regions that refused them lately.</param>
     public bool MayTake(Peer peer, TaskShape shape, int tasks, ImmutableArray<RegionId> refusers, DateTimeOffset now) =>
+        shape.Differ(tasks) ? MayTakeRoles(peer, shape, tasks, refusers, now) :
         IsOpenTo(peer, shape, tasks, refusers) && (tasks == 1 ? HasRoom(peer, shape.Demand, now) : HasRoom(peer, shape.Demand, tasks, now));
+
+    /// <summary>A summary has only sums, so each role must fit by itself, and all together by their sums.</summary>
+    private bool MayTakeRoles(Peer peer, TaskShape gang, int tasks, ImmutableArray<RegionId> not, DateTimeOffset now) =>
+        gang.RolesOf(tasks).All(role => MayTake(peer, role.Shape, role.Count, not, now))
+        && Holds(gang, tasks, peer.Free, peer.Summary!.Devices.OrEmpty().Sum(p => p.FreeMilli) - peer.SentDeviceMilli);
+
+    private bool MayQueueRoles(Peer peer, TaskShape gang, int size, ImmutableArray<RegionId> not, DateTimeOffset now) =>
+        gang.RolesOf(size).All(role => MayQueue(peer, role.Shape, role.Count, not, now))
+        && Holds(gang, size, peer.Summary!.Total, peer.Summary.Devices.OrEmpty().Sum(p => p.Total * DeviceAsk.Whole));
+
+    private static bool Holds(TaskShape gang, int members, Capacity capacity, long deviceMilli)
+    {
+        long Sum(Func<RoleShape, long> each) => gang.RolesOf(members).Sum(role => role.Count * each(role));
+        return capacity.Fits(new(Sum(role => role.Size.MilliCpu), Sum(role => role.Size.MemoryBytes)))
+            && Sum(role => role.Size.DeviceMilli) <= Math.Max(0, deviceMilli);
+    }
+
+    private bool MayYieldToRoles(
+        Peer peer, TaskShape gang, int size, Claim claim, ImmutableArray<RegionId> not, DateTimeOffset now)
+    {
+        if (!gang.RolesOf(size).All(role => MayMakeRoom(peer, role.Shape, role.Count, claim, not, now))) return false;
+        var yields = peer.Summary!.Yields.Where(one => YieldingRoom.Counts(one, claim)).ToList();
+        var devices = peer.Summary.Devices.OrEmpty().Sum(pool => pool.FreeMilli) + yields.Sum(one => one.DeviceMilli);
+        var capacity = yields.Aggregate(peer.Free, (sum, one) => sum + one.Capacity);
+        return Holds(gang, size, capacity, devices - peer.SentDeviceMilli);
+    }
 
     /// <summary>The same for a gang whose members may have different models.</summary>
     public bool MayTakeMixed(
@@ -135,6 +162,7 @@ internal sealed class PeerBook
 
     /// <summary>Whether a region that has no room now could make some for so many tasks by putting others off.</summary>
     public bool MayMakeRoom(Peer peer, TaskShape shape, int tasks, Claim claim, ImmutableArray<RegionId> refusers, DateTimeOffset now) =>
+        shape.Differ(tasks) ? MayYieldToRoles(peer, shape, tasks, claim, refusers, now) :
         IsOpenTo(peer, shape, tasks, refusers) && IsReachable(peer, now) && CouldEverFit(peer, shape.Demand) && peer.Summary!.ReadyNodes > 0
         && YieldingRoom.Has(peer, shape.Demand, tasks, claim);
 
@@ -145,6 +173,7 @@ internal sealed class PeerBook
     /// <summary>Whether so many tasks could wait in a full region's queue, and start together there.</summary>
     public bool MayQueue(
         Peer peer, TaskShape shape, int tasks, ImmutableArray<RegionId> refusers, DateTimeOffset now) =>
+        shape.Differ(tasks) ? MayQueueRoles(peer, shape, tasks, refusers, now) :
         IsOpenTo(peer, shape, tasks, refusers) && IsReachable(peer, now) && CouldEverFit(peer, shape.Demand)
         && peer.Summary is { ReadyNodes: > 0, IsEvacuated: false } && shape.Demand.Capacity is var each
         && peer.Summary.Total.Fits(new Capacity(each.MilliCpu * tasks, each.MemoryBytes * tasks))

@@ -178,7 +178,9 @@ internal sealed class RegionPicker(RegionId self, NodeLedger ledger, PeerBook pe
         foreach (var peer in peers.Fleet)
         {
             if (peer.Pools is null || not.Contains(peer.Region) || !peers.IsReachable(peer, now)) continue;
-            if (!PeerPools.MayTake(peer, shape, members)) continue;
+            var roles = shape.RolesOf(members).ToLookup(role => PeerPools.MayTake(peer, role.Shape, role.Count));
+            if (!roles.Contains(true)) continue;
+            if (!roles[false].All(role => peers.MayTake(peer, role.Shape, role.Count, not, now))) continue;
             if (best is null || ScoreOf(shape, peer) > ScoreOf(shape, best)) best = peer;
         }
 

@@ -44,6 +44,7 @@ internal sealed class TaskShape : IEquatable<TaskShape>
         Risk = other.Risk;
         CheckpointNodes = other.CheckpointNodes;
         TimeNeeded = other.TimeNeeded;
+        RoleTemplates = other.RoleTemplates;
         (Spot, MixesModels) = (other.Spot, other.MixesModels);
         _key = $"{other._key}|{key}";
     }
@@ -54,7 +55,24 @@ internal sealed class TaskShape : IEquatable<TaskShape>
     private TaskShape(TaskShape plain, ImmutableArray<DeviceWay> ways)
         : this(plain, $"only {string.Join('+', ways.Select(way => (way.Order, way.Ask)))}") => Ways = ways;
 
+    private TaskShape(TaskShape gang, TaskTemplate role)
+        : this(gang, $"role {role.Gang!.Role}")
+    {
+        (Demand, Environment, RoleTemplates) = (role.Demand, role.Setup?.Key, null);
+        Ways = AskedWays = DeviceWay.Of(Demand);
+        Rules = Team == TenantId.Default ? NodeRules.Of(role) : NodeRules.Of(role).OfTeam(Team);
+    }
+
     public Demand Demand { get; }
+
+    /// <summary>The members of its gang differ. All other properties describe one member.</summary>
+    public bool HasRoles => RoleTemplates is not null;
+
+    private TaskTemplate[]? RoleTemplates { get; init; }
+
+    private RoleShape[] Roles => field ??= Neighbours is null
+        ? Array.ConvertAll(RoleTemplates!, role => new RoleShape(new(this, role), role.RoleRanks(), role.Role()!.Name))
+        : Array.ConvertAll(Plain.Roles, role => role with { Shape = role.Shape.Among(Neighbours) });
 
     /// <summary>Whose task it is: some nodes take certain teams only, or one team at a time.</summary>
     public TenantId Team { get; private init; } = TenantId.Default;
@@ -150,6 +168,12 @@ internal sealed class TaskShape : IEquatable<TaskShape>
     /// <summary>This shape and no other, for groups whose tasks all look alike.</summary>
     public TaskShape[] Alone => _alone ??= [this];
 
+    /// <summary>The roles of so many tasks that start together. A single task and equal members are one role.</summary>
+    public RoleShape[] RolesOf(int members) => Differ(members) ? Roles : [new(this, new(0, members), "")];
+
+    /// <summary>Whether so many tasks that start together have several roles.</summary>
+    public bool Differ(int members) => members > 1 && HasRoles;
+
     public bool Allows(RegionId region) => Allowed.Contains(region);
 
     /// <summary>Neither avoided nor against a rule: what is wrong with the node for this task stays wrong however empty the node is.</summary>
@@ -211,7 +235,7 @@ internal sealed class TaskShape : IEquatable<TaskShape>
             .Where(r => pinned is null || r == pinned)
             .Where(r => !bound || template.Data.All(d => d.Region == r));
         return new TaskShape(template.Demand, [.. allowed], Avoided(template), NodeRules.Of(template), pinned, data, ordered, template.Residency) { IsBoundToData = bound }
-            .Over(template.Routes).Mixing(template).Timed(template)
+            .Over(template.Routes).Mixing(template).Timed(template).WithRoles(template)
             .In(template.Setup).Reading(template.Inputs).With(template.Spot).WithMovesLeft(MovesOf(template));
     }
 
@@ -220,7 +244,7 @@ internal sealed class TaskShape : IEquatable<TaskShape>
 
     public static TaskShape OfGuest(TaskTemplate template, RegionId here) => new TaskShape(
         template.Demand, template.Residency is { } residency && !residency.Allows(here) ? [] : [here], Avoided(template), NodeRules.Of(template), null, DataShares.None, residency: template.Residency)
-        .Mixing(template).Timed(template)
+        .Mixing(template).Timed(template).WithRoles(template)
         .In(template.Setup).Reading(template.Inputs).With(template.Spot).WithMovesLeft(MovesOf(template));
 
     public bool Equals(TaskShape? other) => other is not null && _key == other._key;
@@ -237,6 +261,15 @@ internal sealed class TaskShape : IEquatable<TaskShape>
 
     private TaskShape Mixing(TaskTemplate template) =>
         template.Speed is { MixesModels: true } ? new(this, "mixed") { MixesModels = true } : this;
+
+    private TaskShape WithRoles(TaskTemplate template)
+    {
+        if (!template.HasRoles()) return this;
+        TaskTemplate[] roles = [.. template.OfRoles()];
+        var keys = roles.Select(role => (role.Role()!.Name, role.RoleRanks().Count, role.Setup?.Key,
+            new TaskShape(role.Demand, [], [], NodeRules.Of(role), null, DataShares.None)._key));
+        return new(this, string.Join(' ', keys)) { RoleTemplates = roles };
+    }
 
     private TaskShape Timed(TaskTemplate template) =>
         Filters.EndsInTime.Needed(template) is { } time ? new(this, $"for {time}") { TimeNeeded = time } : this;

@@ -25,7 +25,8 @@ internal static class YieldingRoom
             && (!demand.NeedsDevices || HasDevices(peer, summary, demand, tasks, claim));
     }
 
-    private static bool Counts(Yielding yielding, Claim claim) => yielding.Queue == claim.Queue && yielding.Above < claim.Priority;
+    public static bool Counts(Yielding yielding, Claim claim) =>
+        yielding.Queue == claim.Queue && yielding.Above < claim.Priority;
 
     private static bool HasDevices(Peer peer, RegionSummary summary, Demand demand, int tasks, Claim claim)
     {

@@ -52,6 +52,7 @@ internal sealed class FreshGroup
     /// <summary>What one task asks: copies are kept apart from copies of the same task only.</summary>
     public TaskTemplate TemplateOf(int index)
     {
+        if (Template.HasRoles()) return Template.OfRank(index - Group.First);
         var template = HasManyCopied ? Template with { CopyOf = Group.PlaceOf(index) } : Template;
         if (_raisedMemory is null || !_raisedMemory.TryGetValue(index, out var bytes)) return template;
         var capacity = template.Demand.Capacity with { MemoryBytes = bytes };
@@ -223,6 +224,12 @@ internal sealed class FreshGroup
     private static (TaskShape[] Shapes, ushort[]? ShapeOf) ShapesOf(
         TaskGroup group, TenantId team, SharedShapes shared, RegionId? outputs = null)
     {
+        if (group.Template.HasRoles())
+        {
+            var roles = Enumerable.Range(group.First, group.Count).Select(i => (ushort)group.TemplateOf(i).Gang!.Role);
+            return ([.. group.Template.OfRoles().Select(role => shared.Of(role, team, null, outputs))], [.. roles]);
+        }
+
         if (group.Inputs.IsDefaultOrEmpty) return (shared.Of(group.Template, team, null, outputs).Alone, null);
         var shapes = new List<TaskShape>();
         var numbers = new Dictionary<(RegionId? Region, bool IsFile), ushort>();

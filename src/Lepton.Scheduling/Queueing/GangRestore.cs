@@ -3,7 +3,7 @@ using Lepton.Model;
 
 namespace Lepton.Scheduling.Queueing;
 
-/// <summary>The checkpoints from which the members of a gang resume: those of the newest save that all have.</summary>
+/// <summary>The checkpoints from which the members of a role resume: those of the newest save that all have.</summary>
 /// <param name="References">The set of each rank; null: it has none.</param>
 /// <param name="Note">Why the members may be at different steps, or begin anew; null: they are at one step.</param>
 internal sealed record GangRestore(ImmutableArray<string?> References, string? Note = null)
@@ -17,15 +17,17 @@ internal sealed record GangRestore(ImmutableArray<string?> References, string? N
         // A member that joins an elastic gang reads the set of the first.
         RestoreFrom = References.ElementAtOrDefault(rank) ?? (run.Template.IsElasticGang ? References[0] : null),
         RestoreNote = Note,
-        GangSets = IsOneFolder && run.Template is { RestoresOwnFiles: false, GangSize: > 1 }
+        GangSets = IsOneFolder && !run.Template.RestoresOwnFiles && run.Template.WorldRanks().Count > 1
             && References.Any(set => set is not null) ? References : null,
     };
 
-    /// <param name="first">The index of the gang's first task.</param>
-    public static GangRestore Of(QueuedJob job, int first)
+    /// <param name="task">The index of any member of the role.</param>
+    public static GangRestore Of(QueuedJob job, int task)
     {
-        var template = job.GroupOf(first).Group.Template;
-        return Of([.. Enumerable.Range(first, template.GangSize).Select(SetsOf)], template.IsElasticGang);
+        var group = job.GroupOf(task).Group;
+        var template = group.TemplateOf(task);
+        var first = group.GangOf(task).First + template.WorldRanks().First;
+        return Of([.. Enumerable.Range(first, template.WorldRanks().Count).Select(SetsOf)], template.IsElasticGang);
 
         MemberSets SetsOf(int index)
         {

@@ -1,3 +1,4 @@
+using Lepton.Model;
 using Lepton.Scheduling.Estimation;
 using Lepton.Scheduling.Placement;
 using Lepton.Scheduling.Placement.Neighbours;
@@ -183,7 +184,8 @@ internal sealed class LineClasses
         if (template.IsGang && !isWholeGang) return null;
         if (Neighbourhood.HasRules(template)) return null;
         if (waiting is { Refusals.IsEmpty: false } or { MoveTo: not null }) return null;
-        if ((waiting?.Shape ?? group.OnlyShape) is not { } shape) return null;
+        var first = template.HasRoles() ? group.ShapeOf(0) : group.OnlyShape;
+        if ((waiting?.Shape ?? first) is not { } shape) return null;
         (start, deadline) = (waiting?.NotBefore ?? template.StartAfter ?? default, template.Deadline);
         var knows = runTimes.Count > 0 && group.RunsAs is var name && runTimes.Knows(name) ? name : null;
         return new LineLook(shape, template.TimeLimit, template.ExpectedRun, knows, waiting?.LostItsPlace == true)

@@ -18,6 +18,9 @@ internal sealed class Draft(Ledger ledger)
 
     private readonly List<Entry> entries = [];
 
+    /// <summary>While it is set, programs, resources and placement go into this role of the gang.</summary>
+    public string? Role { get; set; }
+
     public static SpecNode Number(long number) => SpecNode.OfNumber(number.ToString(CultureInfo.InvariantCulture));
 
     public static SpecNode Texts(params IEnumerable<string> texts) => SpecNode.OfList(texts.Select(SpecNode.OfText));
@@ -44,7 +47,7 @@ internal sealed class Draft(Ledger ledger)
         Put([.. path.Split('.'), name], SpecNode.OfText(text), from);
 
     public void Append(string path, SpecNode value, params Source?[] from) =>
-        entries.Add(new Entry([.. path.Split('.'), Item], value, [.. from.OfType<Source>()]) { IsItem = true });
+        entries.Add(new(InRole([.. path.Split('.'), Item]), value, [.. from.OfType<Source>()]) { IsItem = true });
 
     /// <summary>Copies a scalar as it is written.</summary>
     public void Copy(string path, Source? source)
@@ -97,7 +100,9 @@ internal sealed class Draft(Ledger ledger)
         var fields = below.GroupBy(entry => entry.Item.Path[depth], StringComparer.Ordinal)
             .Select(same => (same.Key, Value: Tree([.. same], depth + 1)))
             .Select(field => new SpecField(field.Key, field.Value.Mark, field.Value));
-        return SpecNode.OfMap(fields) with { Mark = mark };
+        var isRoles = first.Path[..depth] is ["gang", "roles"];
+        var built = isRoles ? SpecNode.OfList(fields.Select(one => one.Value)) : SpecNode.OfMap(fields);
+        return built with { Mark = mark };
     }
 
     private static SpecNode Marked(SpecNode node, SpecMark mark) => node with
@@ -107,11 +112,16 @@ internal sealed class Draft(Ledger ledger)
         Fields = [.. node.Fields.Select(field => new SpecField(field.Name, mark, Marked(field.Value, mark)))],
     };
 
+    private string[] InRole(string[] path) =>
+        Role is not null && path[0] is "run" or "resources" or "placement" ? ["gang", "roles", Role, .. path] : path;
+
     private void Put(string[] path, SpecNode value, Source?[] from)
     {
+        path = InRole(path);
         if (entries.Find(entry => entry.Path.SequenceEqual(path)) is { } earlier)
         {
             entries.Remove(earlier);
+            if (Role is not null && earlier.Value.Text == value.Text) from = [.. earlier.From, .. from];
             foreach (var source in earlier.From.Except(from))
             {
                 ledger.Refused(source!, $"Another value sets {Words.Shown(string.Join('.', path))}.");
@@ -131,7 +141,8 @@ internal sealed class Draft(Ledger ledger)
         var why = $"{error.Message} {error.Hint}".TrimEnd();
         foreach (var entry in refused)
         {
-            if (entry.Path is ["apiVersion" or "kind" or "name" or "array" or "gang", ..]
+            var path = entry.Path is ["gang", "roles", _, .. var inRole] ? inRole : entry.Path;
+            if (path is ["apiVersion" or "kind" or "name" or "array" or "gang" or "count", ..]
                 or ["run", "script" or "command" or "image" or "interpreter"])
             {
                 throw new NotConvertibleException(entry.From.FirstOrDefault()?.Line ?? 0, error.Message, error.Hint);

@@ -80,7 +80,7 @@ internal sealed class Ledger
     {
         if (original is null || copy.Kind != original.Kind || copy.Text != original.Text)
         {
-            Dropped(copy, $"All members of a gang are alike. They follow {name}.");
+            Dropped(copy, $"All members of this gang follow {name}.");
             return;
         }
 

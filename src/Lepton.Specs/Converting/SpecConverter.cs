@@ -4,7 +4,7 @@ using System.Text.RegularExpressions;
 
 namespace Lepton.Specs;
 
-/// <summary>Turns an sbatch script, a SkyPilot task, a Kubernetes Job or a PyTorchJob into a job spec.</summary>
+/// <summary>Turns an sbatch script, a SkyPilot task, or a Kubernetes or Kubeflow job into a job spec.</summary>
 /// <remarks>Every option and value of the file is in the spec, or in a note. No text makes it throw.</remarks>
 public static partial class SpecConverter
 {
@@ -13,7 +13,7 @@ public static partial class SpecConverter
 
     private const int MostDocuments = 100;
 
-    private const string Known = "It reads sbatch scripts, SkyPilot tasks, Kubernetes Jobs and PyTorchJobs.";
+    private const string Known = "It reads sbatch scripts, SkyPilot tasks, Kubernetes Jobs, PyTorchJobs and TFJobs.";
 
     /// <param name="content">UTF-8, or UTF-16 with its mark, of at most <see cref="SpecLimits.TextBytes"/>.</param>
     /// <param name="name">The name of the job if the file gives none.</param>

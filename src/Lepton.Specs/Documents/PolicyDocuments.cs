@@ -155,4 +155,14 @@ public sealed record GangDocument
     public bool? SameRegion { get; init; }
 
     internal bool? MixedModels { get; init; }
+
+    internal ValueList<RoleDocument>? Roles { get; init; }
+
+    internal string? EndsWith { get; init; }
+
+    internal bool? SharedWorld { get; init; }
+
+    internal bool? Mpi { get; init; }
+
+    internal int Members => Roles?.Sum(role => role.Count ?? 1) ?? Size;
 }

@@ -76,7 +76,7 @@ internal static class JobFields
     public static readonly ObjectShape<JobDocument> Job = new ObjectShape<JobDocument>(() => new())
         .Field("apiVersion", Version, d => d.ApiVersion, (d, v) => d with { ApiVersion = v }, "Version of the format.")
         .Field("kind", Kind, d => d.Kind, (d, v) => d with { Kind = v },
-            "Task: one. TaskArray: several equal ones. Gang: equal ones that start together. Job: different ones. "
+            "Task: one. TaskArray: several equal ones. Gang: several that start together. Job: different ones. "
             + "Service: replicas that answer requests.")
         .Field("name", Rules.Name, d => d.Name, (d, v) => d with { Name = v },
             "Display name of the job; it need not be unique.")

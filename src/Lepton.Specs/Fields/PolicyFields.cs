@@ -110,7 +110,20 @@ internal static class PolicyFields
     {
         Short = ShortForm.Of("size", "integer", "For example {size: 4}."),
     }
-        .Field("size", new IntShape(1, 100_000), d => d.Size, (d, v) => d with { Size = v }, "Members: tasks that start together or not at all, and start again together.")
+        .Field("size", new IntShape(1, 100_000), d => d.Size > 0 ? d.Size : null, (d, v) => d with { Size = v },
+            "Members: tasks that start together or not at all, and start again together.")
+        .Field("roles", new ListShape<RoleDocument>(RoleFields.Shape, 1, RoleFields.MostRoles, "roles"),
+            d => d.Roles, (d, v) => d with { Roles = v },
+            "In place of size: members with different programs or resources, in the order of their ranks.",
+            Places.Batch)
+        .Field("endsWith", Rules.Name, d => d.EndsWith, (d, v) => d with { EndsWith = v },
+            "A role, or first for the first member. When it has succeeded, the other members are stopped.",
+            Places.Batch)
+        .Field("sharedWorld", Rules.Flag, d => d.SharedWorld, (d, v) => d with { SharedWorld = v },
+            "All roles share one rendezvous, one count of ranks and one checkpoint. Default false.", Places.Batch)
+        .Field("mpi", Rules.Flag, d => d.Mpi, (d, v) => d with { Mpi = v },
+            "Only the first member runs the command, and its mpirun starts ranks on the others. Default false.",
+            Places.Batch)
         .Field("minAvailable", new IntShape(1, 100_000), d => d.MinAvailable, (d, v) => d with { MinAvailable = v },
             "Members that are enough to start: the same as elastic.min.", Places.Batch)
         .Field("mixedModels", Rules.Flag, d => d.MixedModels, (d, v) => d with { MixedModels = v },

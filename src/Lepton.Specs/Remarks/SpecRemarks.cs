@@ -32,6 +32,11 @@ internal static partial class SpecRemarks
             notes.Add(memory, $"{Words.Shown(text)} is read as {SizeText.Format(bytes)}, as Slurm and Docker read it.");
         }
 
+        foreach (var (i, role) in (work.Gang?.Roles ?? []).Index())
+        {
+            Work(new TaskDocument { Run = role.Run }, at.Field("gang").Field("roles").Item(i), tree, notes);
+        }
+
         if (work.Run is not { } run) return;
         var program = at.Field("run").Field(run.Script is null ? "command" : "script");
         if (ScriptForSh(run) is { } script && BashWords.In(script) is { } word)
@@ -39,7 +44,7 @@ internal static partial class SpecRemarks
             notes.Add(program, $"sh may not know '{word}', and then continues without it.", "Use bash.");
         }
 
-        if (work.Gang is not null) Mpi(run.Script ?? string.Join(' ', run.Command ?? []), program, notes);
+        if (work.Gang is { Mpi: not true }) Mpi(run.Script ?? string.Join(' ', run.Command ?? []), program, notes);
     }
 
     /// <summary>The script of a spec that names sh itself. Lepton then does not choose bash.</summary>
@@ -54,7 +59,7 @@ internal static partial class SpecRemarks
 
     private static void Mpi(string program, SpecPath at, NoteList notes)
     {
-        const string How = "Start one mpirun, on the first member: see MPI in job-gangs.md.";
+        const string How = "Set gang.mpi: true, and start the program with mpirun.";
         var hasLauncher = Launcher().IsMatch(program);
         if (hasLauncher && !program.Contains("RANK", StringComparison.Ordinal))
         {

@@ -78,7 +78,9 @@ internal sealed class ObjectShape<T>(Func<T> create, params string[] required) :
 
         foreach (var name in RequiredAt(scope.Place, scope.Relative))
         {
-            if (node.Find(name) is null)
+            var substitute = Capabilities.SubstituteFor(scope.Field(name).Relative)
+                ?.Aggregate((SpecNode?)node, (map, step) => map?.Find(step)?.Value);
+            if (node.Find(name) is null && substitute is null)
                 scope.Errors.Add(
                     scope.Path.Field(name), node.Mark, $"{scope.Path.Field(name)} is missing.", $"Add {name}.");
         }
@@ -132,8 +134,25 @@ internal sealed class ObjectShape<T>(Func<T> create, params string[] required) :
 
         var whole = new JsonObject { ["type"] = "object", ["additionalProperties"] = false, ["properties"] = properties };
         if (Short is { } other) whole["type"] = new JsonArray([.. other.Types.Prepend("object").Select(t => (JsonNode)t)]);
-        if (RequiredAt(scope.Place, scope.Relative) is { Count: > 0 } names) whole["required"] = new JsonArray([.. names.Select(n => (JsonNode)n)]);
+        var names = RequiredAt(scope.Place, scope.Relative).ToList();
+        if (scope.Capabilities.Supports(scope.Place, "gang.roles") && names.Find(n => Other(n) is not null) is { } one)
+        {
+            names.Remove(one);
+            whole["if"] = Requiring(Other(one)!);
+            whole["else"] = new JsonObject { ["required"] = new JsonArray(one) };
+        }
+
+        if (names.Count > 0) whole["required"] = new JsonArray([.. names.Select(n => (JsonNode)n)]);
         return whole;
+
+        string[]? Other(string name) => Capabilities.SubstituteFor(scope.Field(name).Relative);
+
+        static JsonObject Requiring(string[] path) => path is not [var name, .. var below] ? [] : new()
+        {
+            ["type"] = "object",
+            ["required"] = new JsonArray(name),
+            ["properties"] = new JsonObject { [name] = Requiring(below) },
+        };
     }
 
     private ObjectShape<T> Add(Field<T> field)

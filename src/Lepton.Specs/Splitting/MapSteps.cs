@@ -67,7 +67,8 @@ internal static partial class MapSteps
     public static ImmutableArray<string>? ReadBy(PlannedTask task, IReadOnlyList<PlannedTask> all)
     {
         if (task.DependsOn.Count == 0) return null;
-        var read = PlaceholderCheck.ResultsRead(task.Work.Run).Append(task.Sweep?.Map?.Results).ToHashSet();
+        var read = task.Programs.SelectMany(program => PlaceholderCheck.ResultsRead(program.Work.Run))
+            .Append(task.Sweep?.Map?.Results).ToHashSet();
         ImmutableArray<string> maps =
             [.. all.Where(other => other.Sweep?.Map is not null && read.Contains(other.Name)).Select(map => map.Name)];
         return maps.IsEmpty ? null : maps;

@@ -28,7 +28,7 @@ internal sealed class PlaceholderCheck(
 
     public void Run()
     {
-        foreach (var task in tasks)
+        foreach (var task in tasks.SelectMany(task => task.Programs))
         {
             if (task.Work.Run is not { } run || scope.Full) continue;
             Check(run, task, task.Path.Field("run"));

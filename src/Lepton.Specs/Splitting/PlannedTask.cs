@@ -11,6 +11,12 @@ internal sealed record PlannedTask(string Name, SpecPath Path, WorkDocument Work
     /// <summary>The objects and prefixes that each of its tasks is given.</summary>
     public ImmutableArray<PinnedInput> Named { get; init; } = [];
 
+    /// <summary>The same task for each role of its gang, with the role's place in the spec; else empty.</summary>
+    public IReadOnlyList<PlannedTask> Roles { get; init; } = [];
+
+    /// <summary>Its roles, or else the task itself.</summary>
+    public IReadOnlyList<PlannedTask> Programs => Roles.Count > 0 ? Roles : [this];
+
     public bool SplitsObjects => Inputs?.Any(input => ObjectUri.Parse(input.Uri) is not null) == true;
 
     /// <summary>The most tasks that it may come to. A prefix is counted only at the submit.</summary>

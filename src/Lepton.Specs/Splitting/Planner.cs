@@ -12,7 +12,7 @@ internal sealed class Planner(JobDocument document, SplitScope scope, StoreInput
     {
         SpecKind.Job => [.. (document.Tasks ?? []).Select((task, i) => OfTask(task, SpecPath.Root.Field("tasks").Item(i)))],
         SpecKind.Gang or SpecKind.Service =>
-            [Checked(new PlannedTask(document.Name, SpecPath.Root, document) { Pieces = document.Gang?.Size ?? 1 })],
+            [Checked(new(document.Name, SpecPath.Root, document) { Pieces = document.Gang?.Members ?? 1 })],
         SpecKind.TaskArray =>
         [
             Checked(new PlannedTask(document.Name, SpecPath.Root, document)
@@ -55,7 +55,7 @@ internal sealed class Planner(JobDocument document, SplitScope scope, StoreInput
                 scope.Add(SpecPath.Root.Field("parallelism"), "is not supported in a job with a gang.", "Remove it.");
             }
 
-            planned = planned with { Pieces = gang.Size };
+            planned = planned with { Pieces = gang.Members };
         }
 
         return Checked(planned);
@@ -99,19 +99,25 @@ internal sealed class Planner(JobDocument document, SplitScope scope, StoreInput
     {
         task = task with { Named = [.. stores.Named(task.Sweep, task.Path), .. MapSteps.InputsOf(task.Sweep?.Map)] };
         DataChecks.RequireData(task, document.Kind == SpecKind.Job, scope);
-        CheckRun(task.Work.Run, task.Path.Field("run"), mayUseEntryPoint: true);
-        EntryPointChecks.Check(task, scope);
+        task = GangOf.WithRoles(task, scope);
+        foreach (var program in task.Programs)
+        {
+            CheckRun(program.Work.Run, program.Path.Field("run"), mayUseEntryPoint: true);
+            EntryPointChecks.Check(program, scope);
+        }
+
         WholeNodeChecks.Check(task, document.Kind == SpecKind.Job, scope);
         if (task.Work.Redundancy?.Compare is { } compare) CheckRun(compare.Run, task.Path.Field("redundancy").Field("compare"));
         if (string.Equals(task.Work.Run?.Handler, "noop", StringComparison.OrdinalIgnoreCase)) CheckNoop(task);
-        SetupOf.Check(task, scope);
+        foreach (var program in task.Programs) SetupOf.Check(program, scope);
         VolumesOf.Check(task, scope);
-        CheckpointFolders.Check(task, scope);
+        foreach (var program in task.Programs) CheckpointFolders.Check(program with { Path = task.Path }, scope);
         MemoryGrowthOf.Check(task, scope);
         SpotOf.Check(task, scope);
         SweepChecks.Check(task, scope);
         CheckRegions(task);
-        DeviceChecks.Check(task, document.Kind == SpecKind.Job, scope);
+        var inherits = document.Kind == SpecKind.Job || task.Roles.Count > 0;
+        foreach (var program in task.Programs) DeviceChecks.Check(program, inherits, scope);
         if (task.Sweep?.Map is null && (task.Work.Elastic is not null || task.Work.Gang?.MinAvailable is not null))
             ElasticChecks.Check(task, (document.Array?.Parallelism ?? document.Parallelism) is not null, scope);
         if (task.Work.Disconnect is { Then: OnDisconnect.Stop, For: not null })

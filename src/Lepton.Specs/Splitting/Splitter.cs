@@ -100,7 +100,7 @@ internal sealed class Splitter(JobDocument document, SplitScope scope, SpecConte
         var values = tasks.Sum(t => (decimal)t.Combinations * t.ParameterNames.Count());
         within &= Limit(
             Tasks, "values of parameters", (long)Math.Min(values, 1L << 50), ParameterValues, "Submit several jobs.");
-        var chars = tasks.Sum(t => CharsOf(t.Work));
+        var chars = tasks.SelectMany(t => t.Programs).Sum(t => CharsOf(t.Work));
         return within & Limit(
             Tasks, "characters of commands, environments and labels over all tasks", chars, SpecLimits.ExpandedChars,
             "Pass a file instead.");

@@ -70,6 +70,17 @@ class Job:
         self._watched()
         return dict(self._steps)
 
+    @property
+    def roles(self) -> Mapping[str, list[Run[Any]]]:
+        """The members of each role by rank. In a job of several steps, the keys have the form "step.role"."""
+        groups, found = self.info()["groups"], {}
+        for group in groups:
+            members = list(self[group["name"]]) if "roles" in group else []
+            for role in group.get("roles", []):
+                name = role["name"] if len(groups) == 1 else f"{group['name']}.{role['name']}"
+                found[name], members = members[: role["count"]], members[role["count"] :]
+        return found
+
     def __getitem__(self, step: str) -> Sweep[Any]:
         steps = self.steps
         if found := steps.get(step) or steps.get(step.replace("_", "-")):

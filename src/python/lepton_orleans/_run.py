@@ -74,6 +74,12 @@ class Run(Future[R]):
         return self._bound[1]
 
     @property
+    def role(self) -> str | None:
+        """Its role in its gang; None if it has none."""
+        role = self._summary().get("role")
+        return None if role is None else str(role)
+
+    @property
     def progress(self) -> Progress:
         return progress_of(self.info())
 

@@ -62,7 +62,7 @@ public sealed class CommonSaveTests
     [InlineData(true, null)]
     public void A_spec_can_ask_for_a_members_own_files(bool isOwnOnly, int? sets)
     {
-        var run = Some.Run(1, Some.Template() with { GangSize = 2, RestoresOwnFiles = isOwnOnly });
+        var run = Some.Run(1, Some.Template() with { GangSize = 2, Gang = new() { RestoresOwnFiles = isOwnOnly } });
 
         run = GangRestore.Of([Sets(Attempt("100 130")), Sets(Attempt("101 130"))], isElastic: false).ApplyTo(run, 1);
 

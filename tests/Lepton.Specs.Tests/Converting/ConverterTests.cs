@@ -40,12 +40,46 @@ public sealed class ConverterTests
     }
 
     [Fact]
-    public void A_pytorchjob_becomes_one_gang_and_names_where_its_workers_differ()
+    public void A_pytorchjob_with_equal_replicas_becomes_a_gang_without_roles()
     {
-        var converted = new Converted(ForeignFiles.PyTorchJob.Replace("- train", "- echo", StringComparison.Ordinal));
+        var equal = ForeignFiles.PyTorchJob.Replace("cpu: 4", "cpu: 2", StringComparison.Ordinal);
+        var converted = new Converted(equal.Replace("- train", "- echo", StringComparison.Ordinal));
         Assert.Equal((4, 2000), (converted.Spec.Gang!.Size, converted.Spec.Resources!.MilliCpu));
         Assert.Equal("--rank=3", converted.Run(("RANK", "3")));
-        Assert.Equal(37, Assert.Single(converted.Notes, note => note.IsDropped).Line);
+        Assert.DoesNotContain(converted.Notes, note => note.IsDropped);
+    }
+
+    [Fact]
+    public void Replicas_that_differ_become_roles_of_one_world()
+    {
+        var converted = new Converted(ForeignFiles.PyTorchJob);
+        var roles = converted.Spec.Gang!.Roles!.Select(role => $"{role.Name} {role.Count} {role.Resources!.MilliCpu}");
+        Assert.Equal(["master 1 2000", "worker 3 4000"], roles);
+        Assert.True(converted.Spec.Gang.SharedWorld);
+        Assert.DoesNotContain(converted.Notes, note => note.IsDropped);
+    }
+
+    [Theory]
+    [InlineData("Chief", "", "chief worker ps", "chief")]
+    [InlineData("Evaluator", "", "worker ps evaluator", "first")]
+    [InlineData("Evaluator", "AllWorkers", "worker ps evaluator", "worker")]
+    public void A_tfjob_ends_as_in_kubeflow(string third, string policy, string roles, string endsWith)
+    {
+        const string Pod = "template: {spec: {containers: [{name: tensorflow, image: a, command: [b]}]}}";
+        var converted = new Converted($$"""
+            apiVersion: kubeflow.org/v1
+            kind: TFJob
+            spec:
+              successPolicy: "{{policy}}"
+              tfReplicaSpecs:
+                PS: {replicas: 2, {{Pod}} }
+                Worker: {replicas: 4, {{Pod}} }
+                {{third}}: { {{Pod}} }
+            """);
+        var gang = converted.Spec.Gang!;
+        Assert.Equal(roles.Split(' '), gang.Roles!.Select(role => role.Name));
+        Assert.Equal((7, endsWith), (gang.Members, gang.EndsWith));
+        Assert.DoesNotContain(converted.Notes, note => note.IsDropped);
     }
 
     [Theory]
@@ -59,6 +93,7 @@ public sealed class ConverterTests
             kind: PyTorchJob
             spec:
               nprocPerNode: "8"
+              elasticPolicy: {maxRestarts: 1}
               pytorchReplicaSpecs:
                 Master: {template: {spec: {containers: [{image: a, command: [a], args: [--save]}]}}}
                 Worker: {template: {spec: {containers: [{image: a, command: [a], tty: true}]}}}

@@ -11,7 +11,7 @@ internal static class BatchScript
 
     private const string Start = """
         python3 -c 'import sys; sys.exit(sys.version_info < (3, 9))' 2>/dev/null ||
-          { echo "lepton-sbatch needs python3, 3.9 or later, on the PATH of the task." >&2; exit 127; }
+          { echo "$0 needs python3, 3.9 or later, on the PATH of the task." >&2; exit 127; }
         exec python3 -EBS "$@"
         """;
 
@@ -24,6 +24,13 @@ internal static class BatchScript
             throw new PreparationException($"Write run.interpreter: [{Interpreter}, bash], and a run.script.");
         }
 
+        return [.. Python(Interpreter, "sbatch.py", folder), .. rest];
+    }
+
+    /// <summary>Writes the programs to the attempt's folder, and returns the command that runs one of them.</summary>
+    /// <param name="feature">What needs Python, for the error of a task without it.</param>
+    public static string[] Python(string feature, string program, AttemptFolder folder)
+    {
         var programs = Directory.CreateDirectory(Path.Combine(folder.Inputs, ".slurm")).FullName;
         var assembly = typeof(BatchScript).Assembly;
         foreach (var name in assembly.GetManifestResourceNames())
@@ -34,6 +41,6 @@ internal static class BatchScript
             resource.CopyTo(file);
         }
 
-        return ["/bin/sh", "-c", Start, "sh", Path.Combine(programs, "sbatch.py"), .. rest];
+        return ["/bin/sh", "-c", Start, feature, Path.Combine(programs, program)];
     }
 }

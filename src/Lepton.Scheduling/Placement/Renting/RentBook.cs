@@ -72,8 +72,12 @@ internal sealed class RentBook
         .Sum(pool => pool.Max(one => one.Pool.Max * NodeFit.MostOn(shape, one.Node)));
 
     /// <summary>Whether machines are on their way for such tasks, or could be launched now.</summary>
-    public bool Serves(TaskShape shape, int members) => Awaited.ContainsKey((shape.Plain, members)) || Fitting(shape)
-        .Any(one => LimitsOf(one).Allows(one.Offer, one.MachinesFor(shape, members), one.UsdMicrosPerHour));
+    public bool Serves(TaskShape shape, int members) => Awaited.ContainsKey((shape.Plain, members))
+        || shape.RolesOf(members).All(role => Fitting(role.Shape).Any(
+            one => LimitsOf(one).Allows(one.Offer, one.MachinesFor(role.Shape, role.Count), one.UsdMicrosPerHour)));
+
+    /// <summary>Whether some offer could run a task, or any role of its gang.</summary>
+    public bool FitsAnyRole(TaskShape shape) => shape.RolesOf(int.MaxValue).Any(role => Fitting(role.Shape).Length > 0);
 
     private void Count(bool isNew)
     {

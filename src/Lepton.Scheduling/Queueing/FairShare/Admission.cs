@@ -25,7 +25,12 @@ internal sealed class Admission(QueueDesk desk, NodeLedger ledger)
     public bool Holds(TenantId team) => HeldTeams.Count > 0 && HeldTeams.Contains(team);
 
     /// <summary>The task on those devices for which so many like it have quota now; null: there are none.</summary>
-    public TaskShape? Admit(TaskShape shape, int queue, int members = 1) => Narrow(shape, queue, members, members);
+    public TaskShape? Admit(TaskShape shape, int queue, int members = 1)
+    {
+        if (!shape.Differ(members)) return Narrow(shape, queue, members, members);
+        var hasQuota = Charges(shape, queue, members).Any(all => desk.QuotasOf(shape).Shortage(queue, all) < 0);
+        return hasQuota && !IsClosedTo(shape) ? shape : null;
+    }
 
     /// <summary>The same for the next member of a gang, whose other members may get other models.</summary>
     /// <param name="left">Members without a place, this one included: it takes no more than its part.</param>
@@ -47,6 +52,12 @@ internal sealed class Admission(QueueDesk desk, NodeLedger ledger)
     public long[]? Beyond(TaskShape shape, int queue, int members = 1)
     {
         var (choices, quotas) = (ChoicesOf(shape, queue), desk.QuotasOf(shape));
+        if (shape.Differ(members))
+        {
+            var charges = Charges(shape, queue, members).ToList();
+            return charges.TrueForAll(all => quotas.NeverFits(queue, all) >= 0) ? charges[0] : null;
+        }
+
         if (choices.Length == 0) return Never(desk.AmountsOf(shape));
         var held = choices.Sum(choice => Math.Min(choice.Room, MostEver(quotas, choice, queue, ofModel: true)));
         var mayHold = held >= Math.Min(members, choices.Sum(choice => choice.Room))
@@ -62,10 +73,11 @@ internal sealed class Admission(QueueDesk desk, NodeLedger ledger)
     /// first.
     /// </summary>
     public IEnumerable<(TaskShape Shape, long[] Amounts)> Lacking(TaskShape shape, int queue, int members = 1) =>
-        ChoicesOf(shape, queue)
+        (shape.Differ(members) ? Charges(shape, queue, members).Select(all => (Shape: shape, Amounts: all))
+            : ChoicesOf(shape, queue)
             .Select(choice => (Shape: shape.Only([choice.Way]), choice.Amounts))
             .DefaultIfEmpty((Shape: shape, Amounts: desk.AmountsOf(shape)))
-            .Select(one => (one.Shape, Amounts: Amounts.Times(one.Amounts, members)))
+            .Select(one => (one.Shape, Amounts: Amounts.Times(one.Amounts, members))))
             .Where(all => desk.QuotasOf(shape).Shortage(queue, all.Amounts) >= 0)
             .OrderBy(all => desk.QuotasOf(shape).NeverFits(queue, all.Amounts) >= 0);
 
@@ -97,9 +109,11 @@ internal sealed class Admission(QueueDesk desk, NodeLedger ledger)
     }
 
     /// <summary>What so many tasks are charged, once for each model that they could get.</summary>
-    public IEnumerable<long[]> Charges(TaskShape shape, int queue, int members) => ChoicesOf(shape, queue)
-        .Select(choice => choice.Amounts).DefaultIfEmpty(desk.AmountsOf(shape))
-        .Select(each => Amounts.Times(each, members));
+    public IEnumerable<long[]> Charges(TaskShape shape, int queue, int members) => shape.Differ(members)
+        ? RoleShape.Combinations(shape.RolesOf(members), role => Charges(role.Shape, queue, role.Count))
+            .Select(Amounts.Sum)
+        : ChoicesOf(shape, queue).Select(choice => choice.Amounts).DefaultIfEmpty(desk.AmountsOf(shape))
+            .Select(each => Amounts.Times(each, members));
 
     /// <summary>Splits alternatives of different sizes, as a shape counts as its largest one.</summary>
     public static TaskShape[] BySize(TaskShape shape) => shape.Ways.Length > 1

@@ -58,6 +58,18 @@ internal static class Amounts
     public static long[] Times(long[] amounts, int times) =>
         times == 1 ? amounts : [.. amounts.Select(amount => amount * times)];
 
+    public static long[] Sum(IEnumerable<long[]> parts)
+    {
+        long[] sum = [];
+        foreach (var part in parts)
+        {
+            if (part.Length > sum.Length) Array.Resize(ref sum, part.Length);
+            Add(sum, part, 1);
+        }
+
+        return sum;
+    }
+
     /// <summary>Adds a multiple of some amounts to a sum, in the kinds that both have.</summary>
     public static void Add(long[] sum, long[] amounts, int times)
     {

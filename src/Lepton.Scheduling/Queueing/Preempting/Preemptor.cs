@@ -1,3 +1,4 @@
+using System.Collections.Immutable;
 using Lepton.Model;
 using Lepton.Scheduling.Queueing.Reserving;
 
@@ -29,6 +30,14 @@ internal sealed record Preemptor(int Queue, int Priority, long[] Amounts, int Pi
     /// <summary>The tasks and gangs of its own priority that it may preempt, as it is overdue; null: none.</summary>
     public IReadOnlySet<TaskId>? Overtakes { get; init; }
 
+    /// <summary>Null if its members are equal.</summary>
+    public PreemptorRoles? Roles { get; init; }
+
     /// <summary>What each member needs.</summary>
     public long[] Each { get; } = Pieces == 1 ? Amounts : [.. Amounts.Select(a => a / Pieces)];
 }
+
+/// <summary>How the roles of a gang fit on sites, without the victims that are chosen there.</summary>
+/// <param name="Match">How many members of the role with this number the devices of a site hold.</param>
+internal sealed record PreemptorRoles(
+    RoleNeed[] Needs, Func<int, Site, int> Match, Func<IEnumerable<Site>, ImmutableArray<Piece>?> Pack);

@@ -22,6 +22,9 @@ internal sealed class VictimSearch
     /// <summary>The number of suitable nodes among which the cheapest is chosen.</summary>
     private const int NodesCompared = 8;
 
+    /// <summary>Among so many sites, a gang with roles may move anywhere to spare a victim.</summary>
+    private const int FewSites = 32;
+
     private readonly QueueTree _tree;
     private readonly QuotaBook _quotas;
     private readonly Preemptor _preemptor;
@@ -49,7 +52,10 @@ internal sealed class VictimSearch
         (_tree, _quotas, _preemptor) = (tree, quotas, preemptor);
         preemptor.Limits?.At(now.Ticks);
         _byNode = sites.ToDictionary(site => site.Node);
-        _reclaim = new Reclaim(tree, quotas, preemptor, Lacking(sites, match), totals);
+        var lacking = preemptor.Roles is { } roles
+            ? Lacking(sites, roles)
+            : Lacking(sites, preemptor.Each, preemptor.Pieces, match);
+        _reclaim = new Reclaim(tree, quotas, preemptor, lacking, totals);
         _set = new VictimSet(quotas, preemptor, _reclaim, _byNode, match);
         _candidates = VictimCandidates.Of(preemptor, running, rules, _reclaim, totals, now);
         foreach (var candidate in _candidates)
@@ -76,6 +82,7 @@ internal sealed class VictimSearch
         (_best, _exactUntil) = (null, _set.Steps + ExactSteps);
         _reclaim.Review();
         if (_candidates.Count > FewCandidates && !InEachMode(CanFreeQuota)) return null;
+        if (_preemptor.Roles is not null) return InDomains([_sites])?.Victims;
         var onNode = OnOneNode();
         if (_preemptor.Pieces == 1) return (_best = onNode)?.Victims;
         Found?[] levels =
@@ -102,7 +109,7 @@ internal sealed class VictimSearch
             foreach (var part in victim.Parts) Change(part.Node, part.Amounts, 1);
         }
 
-        foreach (var piece in _best.Victims.Pieces) Change(piece.Node, _preemptor.Each, -piece.Count);
+        foreach (var piece in _best.Victims.Pieces) Change(piece.Node, piece.Total(_preemptor.Each), -1);
         foreach (var node in touched) Look(_byNode[node]);
         while (_firstLeft < _candidates.Count && _candidates[_firstLeft].IsTaken) _firstLeft++;
 
@@ -117,9 +124,18 @@ internal sealed class VictimSearch
     private bool IsOwn(VictimCandidate candidate) => candidate.Task.Queue == _preemptor.Queue;
 
     /// <summary>The kinds of which the nodes have too little.</summary>
-    private bool[] Lacking(List<Site> sites, Func<Site, int>? match)
+    private bool[] Lacking(List<Site> sites, PreemptorRoles roles)
     {
-        var (each, members) = (_preemptor.Each, _preemptor.Pieces);
+        var (asked, free) = (_preemptor.Amounts, Amounts.Sum(sites.Select(site => site.Free)));
+        var each = roles.Needs.Select((need, role) => Lacking(sites, need.Each, need.Count, s => roles.Match(role, s)));
+        var lacking = each.Aggregate(
+            asked.Select((amount, kind) => amount > Math.Max(0, free.ElementAtOrDefault(kind))).ToArray(),
+            (any, one) => [.. any.Select((lacks, kind) => lacks || one.ElementAtOrDefault(kind))]);
+        return lacking.Contains(true) || roles.Pack(sites) is not null ? lacking : [.. asked.Select(one => one > 0)];
+    }
+
+    private bool[] Lacking(List<Site> sites, long[] each, int members, Func<Site, int>? match)
+    {
         bool[] Kinds(Func<int, bool> lacks) => [.. each.Select((amount, kind) => amount > 0 && lacks(kind))];
         long Fitting(Site site, int kind) =>
             Math.Clamp(site.Free.ElementAtOrDefault(kind) / each[kind], 0, members);
@@ -226,6 +242,38 @@ internal sealed class VictimSearch
     /// <param name="isFrugal">Takes as little as possible, for when queues borrow little, and ignores the cost.</param>
     private bool Greedy(List<Site> scope, bool isFrugal)
     {
+        var found = (_preemptor.Roles is null ? FreeSites(scope, isFrugal) : FreeRoles(scope, isFrugal)) && Finish();
+        _set.Truncate(0);
+        if (_preemptor.Roles is not null) _set.PlaceAmong(scope);
+        return found;
+    }
+
+    /// <summary>Frees sites for one role after the other. If they then do not fit together, it frees all.</summary>
+    private bool FreeRoles(List<Site> scope, bool isFrugal)
+    {
+        var taken = new List<(Site Site, long[] Amounts)>();
+        foreach (var (role, need) in _preemptor.Roles!.Needs.Index())
+        {
+            _set.Focus(role);
+            foreach (var piece in FreeSites(scope, isFrugal) ? _set.Places() : [])
+            {
+                taken.Add((_byNode[piece.Node], piece.Total(need.Each)));
+                Amounts.Add(taken[^1].Site.Free, taken[^1].Amounts, -1);
+            }
+        }
+
+        foreach (var (site, amounts) in taken) Amounts.Add(site.Free, amounts, 1);
+        _set.Focus(null);
+        foreach (var candidate in isFrugal && !_set.HasNodes ? _candidates : []) TryAdd(candidate);
+        if (!_set.HasNodes) return false;
+
+        // The gang is packed again for each victim that might be spared, which takes too long on many sites.
+        if (scope.Count > FewSites) _set.PlaceAmong([.. _set.Places().Select(piece => _byNode[piece.Node])]);
+        return true;
+    }
+
+    private bool FreeSites(List<Site> scope, bool isFrugal)
+    {
         var next = new PriorityQueue<Site, (VictimCost Cost, int Gain, int Node)>();
         if (scope.Count == 1) next.Enqueue(scope[0], default);
         else if (!_set.HasNodes) scope.ForEach(Weigh);
@@ -234,9 +282,7 @@ internal sealed class VictimSearch
             if (Free(site, isFrugal) > 0) Weigh(site);
         }
 
-        var found = _set.HasNodes && Finish();
-        _set.Truncate(0);
-        return found;
+        return _set.HasNodes;
 
         void Weigh(Site site)
         {
@@ -270,7 +316,7 @@ internal sealed class VictimSearch
         }
 
         _set.Truncate(kept);
-        return Math.Min(gained, _preemptor.Pieces) - before;
+        return Math.Min(gained, _set.Wanted) - before;
     }
 
     /// <summary>Tries all subsets of the candidates from an index on, beside those that are chosen.</summary>

@@ -15,6 +15,8 @@ internal sealed class VictimSet(
     private readonly List<(int Node, int Room)> _fitting = [];
     private IReadOnlyList<Site> _scope = [];
     private int _scopeNumber;
+    private int? _role;
+    private (bool IsKnown, ImmutableArray<Piece>? Pieces) _packed;
 
     public IReadOnlyList<VictimCandidate> Chosen => _chosen;
 
@@ -24,7 +26,10 @@ internal sealed class VictimSet(
     /// <summary>The work done so far, in visits of a task or a node.</summary>
     public long Steps { get; set; }
 
-    public bool HasNodes => Pieces >= preemptor.Pieces;
+    /// <summary>How many equal members are being placed.</summary>
+    public int Wanted => _role is { } role ? preemptor.Roles!.Needs[role].Count : preemptor.Pieces;
+
+    public bool HasNodes => PacksRoles ? Packed() is not null : Pieces >= Wanted;
 
     public bool HasQuota => quotas.Shortage(preemptor.Queue, preemptor.Amounts) < 0;
 
@@ -35,10 +40,20 @@ internal sealed class VictimSet(
 
     public VictimCost Cost => _chosen.Aggregate(default(VictimCost), (sum, one) => sum.Plus(one.Cost));
 
+    private bool PacksRoles => preemptor.Roles is not null && _role is null;
+
+    /// <summary>Counts the members of only one role from now on, or with null packs all roles again.</summary>
+    public void Focus(int? role)
+    {
+        (_role, _packed) = (role, default);
+        Steps += sites.Count;
+        foreach (var site in sites.Values) Measure(site);
+    }
+
     /// <summary>Sets the sites among which the preemptor is placed.</summary>
     public void PlaceAmong(IReadOnlyList<Site> scope)
     {
-        (_scope, Pieces) = (scope, 0);
+        (_scope, Pieces, _packed) = (scope, 0, default);
         _scopeNumber++;
         Steps += scope.Count;
         foreach (var site in scope)
@@ -86,7 +101,7 @@ internal sealed class VictimSet(
     /// <summary>Whether the rules about failure domains let all members start where the capacity is.</summary>
     public bool KeepsLimits(List<Piece>? into)
     {
-        if (preemptor.Limits is not { } limits) return true;
+        if (preemptor is not { Limits: { } limits, Roles: null }) return true;
         _fitting.Clear();
         _fitting.AddRange(_scope.Where(site => site.Pieces > 0).Select(site => (site.Node, site.Pieces)));
         Steps += _scope.Count / 16;
@@ -96,8 +111,9 @@ internal sealed class VictimSet(
     /// <summary>The nodes of the members, on as few nodes as possible. The set must be enough.</summary>
     public ImmutableArray<Piece> Places()
     {
-        var (places, left) = (new List<Piece>(), preemptor.Pieces);
-        if (preemptor.Limits is not null && KeepsLimits(places)) return [.. places];
+        if (PacksRoles) return Packed()!.Value;
+        var (places, left) = (new List<Piece>(), Wanted);
+        if (preemptor is { Limits: not null, Roles: null } && KeepsLimits(places)) return [.. places];
         foreach (var site in _scope.OrderByDescending(site => site.Pieces).TakeWhile(_ => left > 0))
         {
             places.Add(new Piece(site.Node, Math.Min(left, site.Pieces)));
@@ -110,10 +126,18 @@ internal sealed class VictimSet(
     /// <summary>Counts how many members fit on a site.</summary>
     public void Measure(Site site)
     {
-        var pieces = Amounts.Fitting(preemptor.Each, site.Free, preemptor.Pieces);
+        var pieces = _role is { } role
+            ? Amounts.Fitting(preemptor.Roles!.Needs[role].Each, site.Free, preemptor.Roles.Match(role, site))
+            : Amounts.Fitting(preemptor.Each, site.Free, preemptor.Pieces);
         if (pieces > 0 && match is not null) pieces = Math.Min(pieces, match(site));
         if (site.Scope == _scopeNumber) Pieces += pieces - site.Pieces;
         site.Pieces = pieces;
+    }
+
+    private ImmutableArray<Piece>? Packed()
+    {
+        if (!_packed.IsKnown) (_packed, Steps) = ((true, preemptor.Roles!.Pack(_scope)), Steps + (_scope.Count * 8));
+        return _packed.Pieces;
     }
 
     private void Free(VictimCandidate candidate, int sign)
@@ -129,6 +153,7 @@ internal sealed class VictimSet(
         for (var i = 0; i < candidate.Parts.Count; i++)
         {
             var part = candidate.Parts[i];
+            if (_packed.IsKnown && !KeepsPacking(part.Node, sign)) _packed = default;
             if (preemptor.Limits is { } limits) limits.Move(part.Node, limits.RulesOf(part.Task), -sign);
             if (!sites.TryGetValue(part.Node, out var site)) continue;
             Amounts.Add(site.Free, part.Amounts, sign);
@@ -137,4 +162,8 @@ internal sealed class VictimSet(
             Measure(site);
         }
     }
+
+    /// <summary>Whether the last packing, or the lack of one, still holds if a victim leaves or stays.</summary>
+    private bool KeepsPacking(int node, int sign) => preemptor.Limits is null
+        && (sign > 0 ? _packed.Pieces is not null : _packed.Pieces?.Any(piece => piece.Node == node) != true);
 }

@@ -49,6 +49,20 @@ internal sealed class CapacityProfile(int kinds)
         return true;
     }
 
+    /// <summary>What is free at every moment between two times.</summary>
+    public long[] Least(long from, long to)
+    {
+        long[]? least = null;
+        for (var step = 0; step < _steps && _at[step] < to; step++)
+        {
+            if (step + 1 < _steps && _at[step + 1] <= from) continue;
+            least ??= [.. Free(step)];
+            for (var kind = 0; kind < kinds; kind++) least[kind] = Math.Min(least[kind], Free(step)[kind]);
+        }
+
+        return least ?? [.. Free(0)];
+    }
+
     /// <summary>How many pieces of this size are free together at every moment between two times, so many at most.</summary>
     public int Pieces(ReadOnlySpan<long> asked, long from, long to, int most)
     {

@@ -1,5 +1,6 @@
 using System.Collections.Immutable;
 using System.Diagnostics.CodeAnalysis;
+using Lepton.Scheduling.Queueing.FairShare;
 
 namespace Lepton.Scheduling.Queueing.Reserving;
 
@@ -66,8 +67,11 @@ internal sealed class ReservationBook<THolder>(int kinds)
     }
 
     /// <summary>When somebody could start without delaying any reservation; null when nobody knows.</summary>
-    public long? When(long[] amounts, long duration, long now, INodeTimes times, Func<int, bool> mayUse, int pieces = 1, DomainLimits? limits = null) =>
-        Earliest(amounts, pieces, duration, now, times, mayUse, limits, all: true)?.Start;
+    /// <param name="pack">Places a gang with roles. The amounts and the number of pieces then do not count.</param>
+    public long? When(
+        long[] amounts, long duration, long now, INodeTimes times, Func<int, bool> mayUse, int pieces = 1,
+        DomainLimits? limits = null, PackGang? pack = null) =>
+        Earliest(amounts, pieces, duration, now, times, mayUse, limits, pack, all: true)?.Start;
 
     /// <summary>When a holder could start on its reserved nodes, by what is known now of the work there.</summary>
     public long? WhenReserved(THolder holder, long now, INodeTimes times, DomainLimits? limits)
@@ -75,7 +79,9 @@ internal sealed class ReservationBook<THolder>(int kinds)
         var own = _all[holder];
         var nodes = own.Pieces.Select(piece => piece.Node).ToHashSet();
         _hides = other => !IsAhead(other, holder);
-        var start = When(own.Amounts, own.Duration, now, times, nodes.Contains, own.Count, limits);
+        PackGang? pack = own.Pieces[0].Amounts is null ? null : freeOn =>
+            own.Pieces.All(one => Amounts.Fitting(one.Amounts!, freeOn(one.Node) ?? [], 1) == 1) ? own.Pieces : null;
+        var start = When(own.Amounts, own.Duration, now, times, nodes.Contains, own.Count, limits, pack);
         _hides = null;
 
         // Only the reservation's own time accounts for the other holders that it must be apart from.
@@ -97,10 +103,11 @@ internal sealed class ReservationBook<THolder>(int kinds)
     /// <paramref name="mayUse"/> accepts will ever have the room, by what is known.
     /// </summary>
     public Reservation? Reserve(
-        THolder holder, long[] amounts, long duration, long now, INodeTimes times, Func<int, bool> mayUse, int pieces = 1, DomainLimits? limits = null)
+        THolder holder, long[] amounts, long duration, long now, INodeTimes times, Func<int, bool> mayUse,
+        int pieces = 1, DomainLimits? limits = null, PackGang? pack = null)
     {
         Release(holder);
-        var found = Earliest(amounts, pieces, duration, now, times, mayUse, limits, all: false);
+        var found = Earliest(amounts, pieces, duration, now, times, mayUse, limits, pack, all: false);
         _confirmed.Add(holder);
         if (found is { } at) Put(holder, new Reservation(at.Pieces, at.Start, duration, amounts, false));
         return found is null ? null : _all[holder];
@@ -118,13 +125,15 @@ internal sealed class ReservationBook<THolder>(int kinds)
     /// Tries an earlier time for a reservation. True when it has one now. What should have started by now and cannot, because something runs longer
     /// than it was said to, is given the first time there is.
     /// </summary>
-    public bool Improve(THolder holder, long now, INodeTimes times, Func<int, bool> mayUse, DomainLimits? limits = null)
+    public bool Improve(
+        THolder holder, long now, INodeTimes times, Func<int, bool> mayUse, DomainLimits? limits = null,
+        PackGang? pack = null)
     {
         if (!_all.TryGetValue(holder, out var old) || old.IsHeld) return false;
         var at = _all.IndexOf(holder);
         Remove(holder, old);
         _ignores = other => Outranks(holder, other);
-        var found = Earliest(old.Amounts, old.Count, old.Duration, now, times, mayUse, limits, all: true);
+        var found = Earliest(old.Amounts, old.Count, old.Duration, now, times, mayUse, limits, pack, all: true);
         var isBetter = found is { } f && (f.Start < old.Start || old.Start < now || !StillHolds(old, now, times, mayUse, limits));
         _ignores = null;
         var next = isBetter ? old with { Pieces = found!.Value.Pieces, Start = found.Value.Start } : old;
@@ -167,11 +176,15 @@ internal sealed class ReservationBook<THolder>(int kinds)
             var other = _all[holder];
             if (own is not null && !other.IsHeld && IsAhead(self!, holder) && WaitsFor(own, other, node, now, times)) continue;
             if (!Counts(holder) && (!respectAll || (own is not null && Outranks(self!, holder)))) continue;
-            _profile.Take(Math.Max(now, other.Start), Late(other, now), other.Amounts, other.CountOn(node));
+            other.TakeFrom(_profile, node, Math.Max(now, other.Start), Late(other, now));
         }
 
         return _profile.Fits(asked, now, end);
     }
+
+    /// <summary>The most that <see cref="Admits"/> lets somebody take of a node with reservations.</summary>
+    public long[]? FreeFor(int node, long now, long end, INodeTimes times, THolder self, bool respectAll) =>
+        Admits(node, [], now, end, times, self, respectAll) ? _profile.Least(now, end) : null;
 
     /// <summary>
     /// Of two that are late, or cannot both have their room, the one that was given its room later waits for the other.
@@ -181,13 +194,15 @@ internal sealed class ReservationBook<THolder>(int kinds)
     {
         if (first.Start < now && second.Start < now) return true;
         if (!times.Fill(node, now, _beside)) return false;
-        _beside.Take(Math.Max(now, first.Start), Late(first, now), first.Amounts, first.CountOn(node));
-        var count = second.CountOn(node);
-        return _beside.Pieces(second.Amounts, Math.Max(now, second.Start), Late(second, now), count) < count;
+        first.TakeFrom(_beside, node, Math.Max(now, first.Start), Late(first, now));
+        return !_beside.Fits(second.TotalOn(node), Math.Max(now, second.Start), Late(second, now));
     }
 
-    private (ImmutableArray<Piece> Pieces, long Start)? Earliest(long[] amounts, int pieces, long duration, long now, INodeTimes times, Func<int, bool> mayUse, DomainLimits? limits, bool all)
+    private (ImmutableArray<Piece> Pieces, long Start)? Earliest(
+        long[] amounts, int pieces, long duration, long now, INodeTimes times, Func<int, bool> mayUse,
+        DomainLimits? limits, PackGang? pack, bool all)
     {
+        if (pack is not null) return Packed(pack, duration, now, times, mayUse, limits, all);
         if (pieces > 1 || limits is not null) return Together(amounts, pieces, duration, now, times, mayUse, limits, all);
         (int Node, long Start)? best = null;
         for (var node = 0; node < times.Nodes && best?.Start != now; node++)
@@ -200,9 +215,28 @@ internal sealed class ReservationBook<THolder>(int kinds)
         return best is { } found ? ([new Piece(found.Node, 1)], found.Start) : null;
     }
 
-    /// <summary>The first moment from which all pieces are free for so long, on as few nodes as possible.</summary>
-    private (ImmutableArray<Piece> Pieces, long Start)? Together(
-        long[] amounts, int pieces, long duration, long now, INodeTimes times, Func<int, bool> mayUse, DomainLimits? limits, bool all)
+    /// <summary>Packing is dear, so the first moment at which a gang with roles fits is found by bisection.</summary>
+    private (ImmutableArray<Piece> Pieces, long Start)? Packed(
+        PackGang pack, long duration, long now, INodeTimes times, Func<int, bool> mayUse, DomainLimits? limits,
+        bool all)
+    {
+        ListMoments(now, times, mayUse, all, int.MaxValue);
+        long[] moments = [.. _moments];
+        (ImmutableArray<Piece>, long)? best = null;
+        for (var (low, high) = (0, moments.Length); low < high;)
+        {
+            var at = low == 0 ? 0 : (low + high) / 2;
+            var (start, end) = (moments[at], Ends(moments[at], duration));
+            limits?.At(start);
+            var found = pack(n => mayUse(n) && TryFill(n, now, times, all) ? _profile.Least(start, end) : null);
+            if (found is { } pieces) (best, high) = ((pieces, start), at);
+            else low = at + 1;
+        }
+
+        return best;
+    }
+
+    private void ListMoments(long now, INodeTimes times, Func<int, bool> mayUse, bool all, int most)
     {
         _moments.Clear();
         _moments.Add(now);
@@ -214,9 +248,16 @@ internal sealed class ReservationBook<THolder>(int kinds)
                 if (_profile.At(step) > now) _moments.Add(_profile.At(step));
             }
 
-            while (_moments.Count > MostTimes) _moments.Remove(_moments.Max);
+            while (_moments.Count > most) _moments.Remove(_moments.Max);
         }
+    }
 
+    /// <summary>The first moment from which all pieces are free for so long, on as few nodes as possible.</summary>
+    private (ImmutableArray<Piece> Pieces, long Start)? Together(
+        long[] amounts, int pieces, long duration, long now, INodeTimes times, Func<int, bool> mayUse,
+        DomainLimits? limits, bool all)
+    {
+        ListMoments(now, times, mayUse, all, MostTimes);
         if (_counts.Length < _moments.Count) _counts = new int[MostTimes];
         Array.Clear(_counts);
         for (var node = 0; node < times.Nodes; node++)
@@ -274,7 +315,7 @@ internal sealed class ReservationBook<THolder>(int kinds)
     {
         limits?.At(reservation.Start);
         return limits?.Allows(reservation.Pieces) != false && reservation.Pieces.All(piece => mayUse(piece.Node) && TryFill(piece.Node, now, times, all: true)
-            && _profile.Pieces(reservation.Amounts, reservation.Start, reservation.End, piece.Count) == piece.Count);
+            && _profile.Fits(piece.Total(reservation.Amounts), reservation.Start, reservation.End));
     }
 
     /// <summary>What is free on a node beside everything that is reserved there.</summary>
@@ -286,7 +327,7 @@ internal sealed class ReservationBook<THolder>(int kinds)
             var other = _all[holder];
             if (!other.IsHeld && !_confirmed.Contains(holder) && (!all || _ignores?.Invoke(holder) == true)) continue;
             if (_hides?.Invoke(holder) == true) continue;
-            _profile.Take(Math.Max(now, other.Start), Late(other, now), other.Amounts, other.CountOn(node));
+            other.TakeFrom(_profile, node, Math.Max(now, other.Start), Late(other, now));
         }
 
         return true;

@@ -45,6 +45,13 @@ internal static class GangJudge
             return (verdict with { IsFinal = true, Why = why }, null);
         }
 
+        // Workers often fail when their chief has finished.
+        if (rows.Find(row => row.Run is not null)?.Run!.Template.Gang?.EndsWith is var (from, count)
+            && ends.Skip(from).Take(count).All(member => EndOf(member)?.Cause == AttemptEndCause.Completed))
+        {
+            return (verdict with { Why = SettleMember.WhyStopped }, null);
+        }
+
         if (FirstRank(ends) is not { } rank)
         {
             return (verdict with { Why = "Stopped to start again with its gang: another member was stopped." }, null);

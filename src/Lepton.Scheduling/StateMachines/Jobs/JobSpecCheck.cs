@@ -85,7 +85,7 @@ internal static class JobSpecCheck
                 return new Refused(RefusalCode.Invalid, $"Job {spec.Name} has two groups named '{group.Name}'.", "Give each group its own name.");
             }
 
-            if (group.Template.Setup is { Key: "" })
+            if (group.Template.OfRoles().Any(role => role.Setup is { Key: "" }))
             {
                 return new Refused(
                     RefusalCode.Invalid,

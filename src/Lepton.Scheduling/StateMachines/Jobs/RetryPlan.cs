@@ -74,7 +74,7 @@ public sealed class RetryPlan
                 var members = _isDone.AsSpan(first, needed);
                 if (!members.Contains(false)) continue;
                 members.Clear();
-                MatchSets(first, group.Template);
+                foreach (var role in group.Template.OfRoles()) MatchSets(first + role.WorldRanks().First, role);
             }
         }
 
@@ -128,7 +128,7 @@ public sealed class RetryPlan
 
     private void MatchSets(int first, TaskTemplate template)
     {
-        var (size, none) = (template.GangSize, MemberSets.Given(null));
+        var (size, none) = (template.WorldRanks().Count, MemberSets.Given(null));
         var sets = Enumerable.Range(first, size).Select(index => _memberSets.GetValueOrDefault(index, none));
         var restore = GangRestore.Of([.. sets], template.IsElasticGang);
         for (var member = 0; member < size; member++)

@@ -14,12 +14,14 @@ public sealed partial class NodeMachine
 
     /// <summary>Stored with the grant, so that it holds as long as the gang runs.</summary>
     /// <remarks>Few programs use the ports of other members, so a first member takes one if no other is left.</remarks>
-    private int PortFor(RunSpec run) => run.Gang?.Members[0] == run.Task.Index
+    private int PortFor(RunSpec run) => run.Gang?.Members[0] + run.Template.WorldRanks().First == run.Task.Index
         ? FreePort(sparesMembers: true) ?? FreePort(sparesMembers: false) ?? 0
         : 0;
 
     private int MemberPortFor(RunSpec run) =>
-        run.Gang?.Members[0] < run.Task.Index ? FreePort(sparesMembers: true) ?? 0 : 0;
+        run.Gang?.Members[0] < run.Task.Index || run.Template.Role() is not null
+            ? FreePort(sparesMembers: true) ?? 0
+            : 0;
 
     private int? FreePort(bool sparesMembers)
     {
@@ -37,13 +39,16 @@ public sealed partial class NodeMachine
         new(_row?.Spec?.Address, _byTask.TryGetValue(first, out var attempt) ? _grants[attempt].Grant.GangPort : 0)
         {
             TakesKey = Abilities.Of(_row?.Spec).Contains(Ability.GangKey),
-            MemberPorts =
-            [
-                .. from live in _grants.Values
-                   where live.Grant.Attempt.Task.Job == first.Job
-                   select (live.Grant.Attempt.Task.Index, Math.Max(live.Grant.GangPort, live.Grant.MemberPort)),
-            ],
+            MemberPorts = PortsOf(first.Job, grant => grant.MemberPort > 0 ? grant.MemberPort : grant.GangPort),
+            RolePorts = PortsOf(first.Job, grant => grant.GangPort),
         };
+
+    private ImmutableArray<(int Index, int Port)> PortsOf(JobId job, Func<Grant, int> portOf) =>
+    [
+        .. from live in _grants.Values
+           where live.Grant.Attempt.Task.Job == job && portOf(live.Grant) > 0
+           select (live.Grant.Attempt.Task.Index, portOf(live.Grant)),
+    ];
 
     /// <summary>All members hold their grants. Each is handed out once its node knows where the others are.</summary>
     private void Meet(LiveGrant live, GangRun gang, Effects effects)
@@ -104,6 +109,10 @@ public sealed partial class NodeMachine
                 live.Places.GetValueOrDefault(at)?.MemberPorts.OrEmpty()
                     .FirstOrDefault(m => m.Index == index).Port ?? 0),
         ],
+        RolePort = run.Template.WorldRanks().First is > 0 and var rank && rank < live.GangNodes.Length
+            ? live.Places.GetValueOrDefault(live.GangNodes[rank])?.RolePorts.OrEmpty()
+                .FirstOrDefault(one => one.Index == run.Gang!.First + rank).Port ?? 0
+            : 0,
         GangTakesKey = live.Places.Count > 0 && live.Places.Values.All(place => place.TakesKey),
     };
 }

@@ -106,7 +106,7 @@ public sealed class RegionMachine : IStateMachine
         var never = new Never(_books, keeper.Conflicts);
         var elastic = new ElasticWords(_books, _pass);
         var verdicts = new Verdicts(_books, _fences, _pass, never);
-        var together = new GangTrial(_books, keeper.Models);
+        var together = new GangTrial(_books, keeper);
         var roomWords = new RoomWords(_books, keeper);
         _offers = new RoomOffers(_books, keeper, together);
         _moves = new TaskMoves(_books, _orders, _offers);

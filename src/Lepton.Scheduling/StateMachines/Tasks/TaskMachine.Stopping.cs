@@ -79,12 +79,32 @@ public sealed partial class TaskMachine
 
     private void OnSettleMember(SettleMember order, CallId call, Moment now, Effects effects)
     {
+        if (order.Stops)
+        {
+            EndWithGang(call, now, effects);
+            return;
+        }
+
         if (!AcknowledgesEnded(order.Attempt, call, effects)) return;
         if (_row is not { AwaitsGang: true, Current.End: { } end } || _row.Attempt != order.Attempt.Number) return;
         const string Why = "It exited with 0, but another member did not finish, so the whole gang starts again.";
         if (end.LastSet is { } last) end = end with { LastSet = last with { HasCompleted = true } };
         if (order.Restarts) end = end with { Cause = AttemptEndCause.Preempted, IsFollower = true, Message = Why };
         EndAgain(end, null, now, effects);
+    }
+
+    private void EndWithGang(CallId call, Moment now, Effects effects)
+    {
+        if (Replies.IsUnheardOf(call, 1, _row?.Attempt ?? 0, settings, effects)) return;
+        effects.Reply(call, Ack.Done);
+        effects.Save();     // An outdated activation fails at this write, and the order is repeated.
+        const string Why = SettleMember.WhyStopped;
+        OnStopEarly(new StopEarly(Why), effects);
+        if (_row is not { Phase: TaskPhase.Pending }) return;
+        _row = _row with { Phase = TaskPhase.Succeeded, StoppedEarly = Why, Message = Why, EndedAt = now.At };
+        _row = _row with { Run = null };
+        effects.Drop(static (_, sent) => sent is TaskWaits);
+        Tell(SendMode.Owed, effects);
     }
 
     /// <summary>Answers an order about an ended attempt. Returns false if this activation is outdated.</summary>

@@ -156,7 +156,7 @@ public sealed partial class TaskMachine(TaskId task, RegionId self, RegionSettin
                 RecordsStart = order.Rate is not null || order.Region != self,
                 Foretold = order.Foretold,
                 RestoredFrom = order.Run.RestoreFrom,
-                RestoreNote = order.Run.Gang?.First == task.Index ? order.Run.RestoreNote : null,
+                RestoreNote = order.Run.Gang is not null && order.Run.RankInWorld() == 0 ? order.Run.RestoreNote : null,
                 HasForeignSet = order.Run.RestoreFrom != order.Run.OwnSet,
                 GangStart = order.Run.Gang is { } start ? (start.Epoch.Value << 40) + start.Order : 0,
                 IsSetupOnly = order.Run.IsSetupOnly,

@@ -1,6 +1,6 @@
 namespace Lepton.Specs;
 
-/// <summary>Converts a Job of Kubernetes or a PyTorchJob of Kubeflow.</summary>
+/// <summary>Converts a Job of Kubernetes or a PyTorchJob or TFJob of Kubeflow.</summary>
 internal sealed class ManifestConverter(Source manifest, Draft draft, Ledger ledger)
 {
     private const string QueueLabel = "kueue.x-k8s.io/queue-name";
@@ -19,13 +19,15 @@ internal sealed class ManifestConverter(Source manifest, Draft draft, Ledger led
 
     /// <summary>Other projects have a kind Job too, with other fields.</summary>
     public static bool Reads(Source document) => (document["apiVersion"]?.Text, document["kind"]?.Text)
-        is ("batch/v1", "Job") or ("kubeflow.org/v1", "PyTorchJob");
+        is ("batch/v1", "Job") or ("kubeflow.org/v1", "PyTorchJob" or "TFJob");
 
     public void Convert(string name)
     {
         ledger.Carried(manifest["apiVersion"], manifest["kind"]);
         var metadata = manifest["metadata"];
-        var kind = manifest["kind"]!.Is("Job") ? ConvertJob() : ConvertPyTorchJob();
+        var kind = manifest["kind"]!.Is("Job") ? ConvertJob()
+            : manifest["kind"]!.Is("TFJob") ? ConvertTensorFlowJob()
+            : ConvertPyTorchJob();
         common.Header(kind, metadata?["name"] ?? metadata?["generateName"], name);
         draft.CopyMap("labels", metadata?["labels"]);
         common.Queue(metadata?["labels"]?[QueueLabel]);
@@ -69,25 +71,19 @@ internal sealed class ManifestConverter(Source manifest, Draft draft, Ledger led
         var replicas = spec?["pytorchReplicaSpecs"];
         Source[] roles = [.. new[] { replicas?["Master"], replicas?["Worker"] }.OfType<Source>()];
         var first = roles.FirstOrDefault();
-        new PodConverter(first?["template"], draft, ledger).Convert(manifest.Line, isIndexed: false, s_ofTraining);
-        if (roles is [_, var worker])
+        var isElastic = spec?["elasticPolicy"] is not null;
+        if (roles is [_, var other] && !isElastic && !ValuesOf(first!).SequenceEqual(ValuesOf(other)))
         {
-            foreach (var name in (string[])["template", "restartPolicy"])
-            {
-                if (worker[name] is { } copy && first![name] is { } original) ledger.Repeats(copy, original);
-            }
+            ConvertRoles(roles, s_ofTraining);
+        }
+        else
+        {
+            new PodConverter(first?["template"], draft, ledger).Convert(manifest.Line, isIndexed: false, s_ofTraining);
+            if (roles is [_, var worker] && worker["template"] is { } copy) ledger.Repeats(copy, first!["template"]!);
+            ConvertSize(roles);
         }
 
-        ConvertSize(roles);
-        var policy = spec?["runPolicy"];
-        var limit = new[] { policy?["backoffLimit"], spec?["elasticPolicy"]?["maxRestarts"] }
-            .FirstOrDefault(source => source?.Count is not null);
-        var restart = first?["restartPolicy"];
-        ledger.Implied(restart, "Never", "OnFailure");
-        if (limit is not null || restart?.Is("Never") != true) common.RetryFailures(limit?.Count, limit);
-        if (limit is null && restart?.Is("OnFailure") == true) ledger.Changed(restart, "A task gets 3 retries.");
-        ConvertPolicy(policy);
-        common.Queue(policy?["schedulingPolicy"]?["queue"]);
+        ConvertRunPolicy(roles, retriesByDefault: true);
         var processes = spec?["nprocPerNode"] ?? spec?["elasticPolicy"]?["nProcPerNode"];
         if (processes?.Text is { } each) draft.SetIn("run.env", "PET_NPROC_PER_NODE", Draft.Literal(each), processes);
         if (spec?["nprocPerNode"] is { Count: > 1 } several)
@@ -96,6 +92,60 @@ internal sealed class ManifestConverter(Source manifest, Draft draft, Ledger led
         }
 
         return "Gang";
+    }
+
+    private static IEnumerable<(string, string?)> ValuesOf(Source role) =>
+        role["template"]?.Leaves.Select(leaf => (leaf.Name, leaf.Text)) ?? [];
+
+    /// <summary>A TFJob ends with its chief, or else with its first worker or all workers.</summary>
+    private string ConvertTensorFlowJob()
+    {
+        Source[] roles =
+        [
+            .. from name in (string[])["chief", "master", "worker", "ps", "evaluator"]
+               from role in spec?["tfReplicaSpecs"]?.Fields ?? []
+               where role.Name.Equals(name, StringComparison.OrdinalIgnoreCase) && role["replicas"]?.Count != 0
+               select role,
+        ];
+        if (roles.Length == 0) throw new NotConvertibleException(manifest.Line, "The TFJob has no tfReplicaSpecs.");
+        ConvertRoles(roles, ["TF_CONFIG"]);
+        var (policy, first) = (spec!["successPolicy"], roles[0].Name.ToLowerInvariant());
+        ledger.Implied(policy, "", "AllWorkers");
+        draft.Set("gang.endsWith", first == "worker" && policy?.Is("AllWorkers") != true ? "first" : first);
+        ConvertRunPolicy(roles, retriesByDefault: false);
+        return "Gang";
+    }
+
+    private void ConvertRoles(Source[] roles, string[] provided)
+    {
+        draft.Set("gang.sharedWorld", Rules.Flag.Write(true));
+        foreach (var role in roles.Where(role => role["replicas"]?.Count != 0))
+        {
+            var name = draft.Role = role.Name.ToLowerInvariant();
+            draft.Set($"gang.roles.{name}.name", name);
+            if (role["replicas"] is { Count: { } count } given) draft.Set($"gang.roles.{name}.count", count, given);
+            new PodConverter(role["template"], draft, ledger).Convert(role.Line, isIndexed: false, provided);
+        }
+
+        draft.Role = null;
+    }
+
+    private void ConvertRunPolicy(Source[] roles, bool retriesByDefault)
+    {
+        var policy = spec?["runPolicy"];
+        var limit = new[] { policy?["backoffLimit"], spec?["elasticPolicy"]?["maxRestarts"] }
+            .FirstOrDefault(source => source?.Count is not null);
+        var restart = roles.FirstOrDefault()?["restartPolicy"];
+        foreach (var other in roles.Skip(1).Select(role => role["restartPolicy"]))
+        {
+            if (other is not null && restart is not null) ledger.Repeats(other, restart);
+        }
+
+        ledger.Implied(restart, "Never", "OnFailure");
+        if (limit is not null || (!restart?.Is("Never") ?? retriesByDefault)) common.RetryFailures(limit?.Count, limit);
+        if (limit is null && restart?.Is("OnFailure") == true) ledger.Changed(restart, "A task gets 3 retries.");
+        ConvertPolicy(policy);
+        common.Queue(policy?["schedulingPolicy"]?["queue"]);
     }
 
     private void ConvertSize(Source[] roles)
@@ -126,7 +176,7 @@ internal sealed class ManifestConverter(Source manifest, Draft draft, Ledger led
         });
     }
 
-    /// <summary>A Job has these fields in its spec, and a PyTorchJob in its runPolicy.</summary>
+    /// <summary>A Job has these fields in its spec, and the kinds of Kubeflow in their runPolicy.</summary>
     private void ConvertPolicy(Source? policy)
     {
         if (policy?["activeDeadlineSeconds"] is { Count: { } seconds } deadline)

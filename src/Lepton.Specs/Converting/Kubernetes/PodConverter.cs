@@ -18,7 +18,7 @@ internal sealed partial class PodConverter(Source? template, Draft draft, Ledger
     public void Convert(int line, bool isIndexed, string[] provided)
     {
         var containers = pod?["containers"]?.Items ?? [];
-        var main = containers.FirstOrDefault(container => container["name"]?.Is("pytorch") == true)
+        var main = containers.FirstOrDefault(container => container["name"]?.Is("pytorch", "tensorflow") == true)
             ?? containers.ElementAtOrDefault(0)
             ?? throw new NotConvertibleException(template?.Line ?? line, "The manifest has no container.");
         foreach (var other in containers.Where(c => c != main)) ledger.Dropped(other, "A task is one container.");

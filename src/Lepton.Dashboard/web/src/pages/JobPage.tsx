@@ -16,7 +16,7 @@ import { Notice } from "../parts/Notice";
 import { Progress } from "../parts/Progress";
 import { JobState } from "../parts/StateChip";
 import { useNow } from "../parts/useNow";
-import { clock, count, many, since } from "../parts/words";
+import { clock, count, demand, many, since } from "../parts/words";
 import { CurvesAndLog } from "../training/CurvesAndLog";
 import { Incidents } from "../training/Incidents";
 import { Interruptions } from "../training/Interruptions";
@@ -60,7 +60,7 @@ export function JobPage({ id }: { id: string }) {
                 <select value={rank} onChange={(event) => choose(Number(event.target.value))}>
                   {Array.from({ length: job.tasks }, (_, one) => (
                     <option key={one} value={one}>
-                      rank {one}
+                      {memberName(job, one)}
                     </option>
                   ))}
                 </select>
@@ -92,6 +92,7 @@ export function JobPage({ id }: { id: string }) {
         <MapProgress job={job} />
         {progress && <Progress of={progress} now={now} />}
         {(!isOneRun || progress?.step === undefined || progress.unit) && <Groups job={job} />}
+        <Roles job={job} />
         {job.groups.map(
           ({ name, elastic }) =>
             elastic?.size !== undefined && (
@@ -142,6 +143,23 @@ export function JobPage({ id }: { id: string }) {
       <TaskList job={job.id} />
     </>
   );
+}
+
+function memberName(job: JobDetail, task: number) {
+  const role = job.groups[0]?.roles?.find((one) => task < one.firstTask + one.count);
+  return role ? `${role.name}/${task - role.firstTask}` : `rank ${task}`;
+}
+
+function Roles({ job }: { job: JobDetail }) {
+  return job.groups
+    .flatMap((group) => group.roles ?? [])
+    .map((role) => (
+      <p key={role.firstTask}>
+        Role <strong>{role.name}</strong>: {role.count} × {demand(role.demand)}
+        {role.restartAlone && "; a failed member restarts alone"}
+        {role.endsGang && "; ends the gang"}
+      </p>
+    ));
 }
 
 function Groups({ job }: { job: JobDetail }) {

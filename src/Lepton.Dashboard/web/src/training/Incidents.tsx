@@ -40,6 +40,7 @@ function OfGang({ of, isOpen }: { of: Incident; isOpen: boolean }) {
     <details className="incident" open={isOpen}>
       <summary>
         #{of.number} {clock(of.at)} <strong>{causeOf(of.cause)}</strong>: rank {of.rank}
+        {of.role && ` (${of.role})`}
         {of.node && ` on ${of.node}`}, followed by {many(of.followers.length, "rank")}. The gang {outcome}.
       </summary>
       <p>

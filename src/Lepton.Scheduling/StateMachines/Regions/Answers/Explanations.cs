@@ -222,8 +222,12 @@ internal sealed class Explanations(
     /// <summary>What pools do for the members of a gang that find no room.</summary>
     private Verdict? WithPools(Verdict? gang, TaskId task, TaskShape shape) =>
         gang?.Reason == PendingReason.GangIncomplete
-            ? PoolWords.AddTo(gang, shape, _self, _ledger.Rentable, MembersOf(task))
+            ? PoolWords.AddTo(gang, OfLeader(task, shape), _self, _ledger.Rentable, MembersOf(task))
             : gang;
+
+    /// <summary>Pools know a gang with roles by the shape of its first member.</summary>
+    private TaskShape OfLeader(TaskId task, TaskShape shape) =>
+        (shape.HasRoles ? _neighbours.PendingShape(_roomWords.GangOf(task).FirstOrDefault(task)) : null) ?? shape;
 
     /// <summary>How many tasks must start together with a waiting one, itself included.</summary>
     private int MembersOf(TaskId task) => _queue.Find(task)?.Run is { } run

@@ -61,6 +61,7 @@ internal sealed class GangWords(RegionBooks books, GangPass gangs, ElasticWords 
         }
 
         if (_gangs.TryOf(new TaskId(task.Job, first)) is not { } tried) return null;
+        if (job.ShapeOf(task.Index).HasRoles) return OfRoles(tried, job.ShapeOf(first), job.Spec.Queue);
         if (tried.Fitted == 0 && !(tried.OnOneModel && FitsAlone(job.ShapeOf(task.Index)))) return null;
         return tried.ByQuota
             ? new(
@@ -70,6 +71,20 @@ internal sealed class GangWords(RegionBooks books, GangPass gangs, ElasticWords 
                 "wait until the queue holds less, or ask for fewer members, or less for each")
             : GangShort(tried.Fitted, tried.Size, tried.OnOneModel);
     }
+
+    private Verdict? OfRoles(GangTry tried, TaskShape gang, string queue)
+    {
+        if (Array.Find(gang.RolesOf(tried.Size), one => one.Name == tried.Role) is not { } role) return null;
+        var asked = $"role {role.Name} ({role.Count} x {Wording.Asked(role.Shape.Demand)})";
+        return new(
+            tried.ByQuota ? PendingReason.QuotaExceeded : PendingReason.GangIncomplete,
+            (tried.ByQuota ? $"queue {queue} lacks the quota for the gang" : $"{asked} does not fit")
+            + $" in {_self}; {tried.Fitted} of {tried.Size} members fit, and all roles start together",
+            $"wait, or ask for less in role {role.Name}");
+    }
+
+    public Verdict RolesShort() => new(
+        PendingReason.GangIncomplete, $"the roles of the gang do not fit in {_self} together now", "wait for capacity");
 
     private bool FitsAlone(TaskShape shape) => books.Ledger.Nodes.Any(node => Placer.Takes(shape, node));
 

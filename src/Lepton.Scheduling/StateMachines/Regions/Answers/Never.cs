@@ -51,6 +51,7 @@ internal sealed class Never(RegionBooks books, Conflicts conflicts)
             return quota with { Evidence = $"{quota.Evidence}; all {size} members start together" };
         }
 
+        if (shape.Differ(size)) return NeverWithRoles(shape, queue, size, now);
         if (IsInDoubt(shape)) return null;
         var (members, rentable) = (0L, _ledger.Rentable.MostOf(shape));
         var rooms = new List<(int Node, int Room)>();
@@ -90,5 +91,25 @@ internal sealed class Never(RegionBooks books, Conflicts conflicts)
             $"asked {size} members of {Wording.Asked(shape.Demand)} at the same time; "
             + $"{Wording.Count(_ledger.Nodes.Count, "node")} of {_self} hold {members} when nothing else runs",
             members > 0 ? $"ask for {members} members, or less for each" : "ask less for each member");
+    }
+
+    private Verdict? NeverWithRoles(TaskShape gang, string queue, int size, Moment now)
+    {
+        var roles = gang.RolesOf(size);
+        foreach (var role in roles)
+        {
+            if (NeverTogether(role.Shape, queue, role.Count, now) is not { } alone) continue;
+            return alone with { Evidence = $"role {role.Name}: {alone.Evidence}" };
+        }
+
+        var mayGrow = _ledger.Rentable.FitsAnyRole(gang) || _ledger.Nodes.Any(node => node.Phase == NodePhase.Lost);
+        if (mayGrow || roles.Any(role => IsInDoubt(role.Shape))) return null;
+        var plans = RolePlan.AllOf(books, gang, _desk.Find(queue)).ToList();
+        if (_conflicts.PackAlone(plans, static _ => true, now) is not null || plans.Exists(p => p.GaveUp)) return null;
+        return new(
+            PendingReason.Unsatisfiable,
+            $"{Wording.Count(_ledger.Nodes.Count, "node")} of {_self} cannot hold all roles together, each on one GPU "
+            + "model, even when nothing else runs",
+            "ask for fewer members, or less for each");
     }
 }

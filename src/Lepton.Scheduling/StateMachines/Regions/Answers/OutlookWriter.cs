@@ -42,7 +42,10 @@ internal sealed class OutlookWriter(
     private readonly JobRanks _ranks = new(books, books.Models);
 
     /// <summary>Tasks of one group that are the same to placement: their inputs lie in the same place.</summary>
-    private sealed record Kind(TaskGroup Group, TaskShape Shape, InputRef? Input, int Tasks);
+    private sealed record Kind(TaskGroup Group, TaskShape Shape, InputRef? Input, int Tasks)
+    {
+        public TaskTemplate Template { get; init; } = Group.Template;
+    }
 
     public Reply Write(AskOutlook ask, Moment now)
     {
@@ -63,13 +66,14 @@ internal sealed class OutlookWriter(
         for (var i = 0; i < kinds.Count; i++)
         {
             var kind = kinds[i];
-            var template = kind.Group.Template;
+            var template = kind.Template;
             var work = WorkOf(ask.Spec, template);
             var key = (kind.Shape, template.GangLeast, work.Key, RunTimes.BoundOf(template, null));
             if (!judged.TryGetValue(key, out var own))
             {
                 own = OwnOutlook(ask, kind, work.Key, pools, ahead, now);
-                own.Outlook = _models.AddTo(own.Outlook, kind.Shape, work, _desk.Find(ask.Spec.Queue), now);
+                var queue = _desk.Find(ask.Spec.Queue);
+                if (!template.HasRoles()) own.Outlook = _models.AddTo(own.Outlook, kind.Shape, work, queue, now);
                 judged.Add(key, own);
             }
 
@@ -104,8 +108,8 @@ internal sealed class OutlookWriter(
     private int Ahead(JobSpec spec, List<Kind> kinds, Moment now)
     {
         var rank = _books.MaxWaitOf(spec.Queue) is null ? 0 : kinds.Sum(kind =>
-            _ranks.Size(WorkOf(spec, kind.Group.Template), kind.Shape, now)
-            * ((double)kind.Tasks / Math.Max(1, kind.Group.Template.GangSize)));
+            _ranks.Size(WorkOf(spec, kind.Template), kind.Shape, now)
+            * ((double)kind.Tasks / Math.Max(1, kind.Template.GangSize)));
         return _queue.Ahead(spec.Queue, new QueueKey(spec.Priority, now.At, _books.Nobody) { Rank = rank }, spec.User);
     }
 
@@ -116,16 +120,11 @@ internal sealed class OutlookWriter(
         {
             if (group.Inputs.IsDefaultOrEmpty)
             {
-                kinds.Add(
-                    new Kind(
-                        group,
-                        _neighbours.Among(
-                            TaskShape.Of(group.Template, null, _books.Settings.Fleet).OfTeam(spec.Tenant),
-                            spec.Tenant,
-                            _books.Nobody,
-                            group.Template),
-                        null,
-                        group.Count));
+                kinds.AddRange(
+                    from role in @group.Template.OfRoles()
+                    let plain = TaskShape.Of(role, null, _books.Settings.Fleet).OfTeam(spec.Tenant)
+                    let shape = _neighbours.Among(plain, spec.Tenant, _books.Nobody, role)
+                    select new Kind(@group, shape, null, role.Role()?.Ranks.Count ?? @group.Count) { Template = role });
                 continue;
             }
 
@@ -149,7 +148,7 @@ internal sealed class OutlookWriter(
     private (Verdict Own, RegionOutlook Outlook) OwnOutlook(
         AskOutlook ask, Kind kind, RunTimeKey learns, ImmutableArray<DevicePool> pools, int? ahead, Moment now)
     {
-        var (spec, shape, template) = (ask.Spec, kind.Shape, kind.Group.Template);
+        var (spec, shape, template) = (ask.Spec, kind.Shape, kind.Template);
         var (verdict, region) = OwnRegion.Judge(shape, _self, _ledger, members: Math.Max(1, template.GangLeast));
         var never = Explainer.IsForGood(verdict.Reason)
             && !(verdict.Reason == PendingReason.Unsatisfiable && _never.IsInDoubt(shape));
@@ -184,7 +183,9 @@ internal sealed class OutlookWriter(
         {
             var rest = template.GangLeast - fitted;
             var awaited = _together.Models.Awaited(shape, _desk.Find(spec.Queue), template.GangLeast, now);
-            verdict = _gangWords.GangShort(fitted, template.GangLeast, awaited[0] != shape);
+            verdict = shape.HasRoles
+                ? _gangWords.RolesShort()
+                : _gangWords.GangShort(fitted, template.GangLeast, awaited[0] != shape);
             verdict = PoolWords.AddTo(verdict, shape, _self, _ledger.Rentable, rest);
         }
 
@@ -256,7 +257,10 @@ internal sealed class OutlookWriter(
             dominant.Reason,
             dominant.Evidence,
             [.. dominant.Next],
-            regions.ToImmutable());
+            regions.ToImmutable())
+        {
+            Rank = kind.Template.RoleRanks().First,
+        };
     }
 
     private static long? PriceBySummary(TaskShape shape, Peer peer) =>

@@ -16,13 +16,14 @@ internal sealed class SetupFailures(RegionId self, NodeLedger ledger, PeerBook p
     public SortedSet<TaskId> Unjudged { get; } = [];
 
     /// <summary>Takes in how an attempt of a task with a set-up has ended.</summary>
-    public void Hear(FreshGroup group, AttemptEndCause? cause, NodeId? node)
+    public void Hear(FreshGroup group, int index, AttemptEndCause? cause, NodeId? node)
     {
-        if (group.Template.Setup is null || node is not { } on) return;
-        if (cause == AttemptEndCause.SetUp) Of(group).HasWorked = true;
+        if (group.TemplateOf(index).Setup is null || node is not { } on) return;
+        if (cause == AttemptEndCause.SetUp) Of(group, index).HasWorked = true;
         if (cause != AttemptEndCause.SetupFailed) return;
-        Of(group).Nodes.Add(on);
-        foreach (var alike in group.Owner.Groups.Where(g => g.Template.Setup?.Key == group.Template.Setup.Key))
+        Of(group, index).Nodes.Add(on);
+        var key = KeyOf(group, index);
+        foreach (var alike in group.Owner.Groups.Where(g => g.Template.OfRoles().Any(role => role.Setup?.Key == key)))
         {
             alike.Avoid(on);
         }
@@ -34,37 +35,39 @@ internal sealed class SetupFailures(RegionId self, NodeLedger ledger, PeerBook p
     /// </summary>
     public void HearRefusal(TaskId task, FreshGroup group, RegionId region, bool fitsNever)
     {
-        if (group.Template.Setup is null || region == self || Of(group).Nodes.Count == 0) return;
-        if (!fitsNever && HasWorked(group)) return;
-        Of(group).Exhausted.Add((region, group));
+        var index = task.Index;
+        if (group.TemplateOf(index).Setup is null || region == self || Of(group, index).Nodes.Count == 0) return;
+        if (!fitsNever && HasWorked(group, index)) return;
+        Of(group, index).Exhausted.Add((region, group));
         Unjudged.Add(task);
     }
 
     /// <summary>How many further builds may begin now.</summary>
-    public int TriesLeft(FreshGroup group)
+    public int TriesLeft(FreshGroup group, int index)
     {
-        var (record, key) = (Of(group), group.Template.Setup!.Key);
+        var (record, key) = (Of(group, index), KeyOf(group, index));
 
         // Only a failure leads to giving up, so one try is always left.
         return record.Ending is not null ? 0
-            : HasWorked(group) ? int.MaxValue
+            : HasWorked(group, index) ? int.MaxValue
             : Math.Max(1, Tries - record.Nodes.Count) - ledger.Environments.BuildsOf(key).Count;
     }
 
     /// <summary>Gives up a set-up that fails everywhere, and returns on how many nodes; else null.</summary>
     public int? GiveUp(TaskId task, FreshGroup group, TaskShape shape, DateTimeOffset now)
     {
-        var record = Of(group);
+        var (index, record) = (task.Index, Of(group, task.Index));
+        var least = group.TemplateOf(index).Role()?.Ranks.Count ?? Math.Max(1, group.Template.GangLeast);
         if (record.Ending is not null) return null;
         var places = ledger.Nodes.Where(node => MayBuild(shape, node)).Sum(node => NodeFit.MostOn(shape, node));
-        var isUntried = (shape.Allows(self) && places >= Math.Max(1, group.Template.GangLeast))
+        var isUntried = (shape.Allows(self) && places >= least)
             || peers.Known.Where(peer => !record.Exhausted.Contains((peer.Region, group)))
-                .Any(peer => now < peers.TakeBackAt(peer) && MayBuild(shape, peer, record, HasWorked(group)));
+                .Any(peer => now < peers.TakeBackAt(peer) && MayBuild(shape, peer, record, HasWorked(group, index)));
 
         // A gang tries all its nodes at once, and may fit nowhere without them.
         var hasTries = record.Nodes.Count < Tries
-            && (!group.Template.IsGang || ledger.Environments.BuildsOf(group.Template.Setup!.Key).Count > 0);
-        if (isUntried && (HasWorked(group) || hasTries)) return null;
+            && (!group.Template.IsGang || ledger.Environments.BuildsOf(KeyOf(group, index)).Count > 0);
+        if (isUntried && (HasWorked(group, index) || hasTries)) return null;
         record.Ending = task;
         return record.Nodes.Count;
     }
@@ -96,13 +99,15 @@ internal sealed class SetupFailures(RegionId self, NodeLedger ledger, PeerBook p
             && PeerBook.CouldEverFit(peer, shape.Demand) && PeerBook.HasNodesFor(peer, shape);
     }
 
-    private bool HasWorked(FreshGroup group) =>
-        Of(group).HasWorked || ledger.Environments.IsReadySomewhere(group.Template.Setup!.Key);
+    private static string KeyOf(FreshGroup group, int index) => group.TemplateOf(index).Setup!.Key;
 
-    private Record Of(FreshGroup group)
+    private bool HasWorked(FreshGroup group, int index) =>
+        Of(group, index).HasWorked || ledger.Environments.IsReadySomewhere(KeyOf(group, index));
+
+    private Record Of(FreshGroup group, int index)
     {
         if (!_jobs.TryGetValue(group.Owner.Job, out var keys)) _jobs.Add(group.Owner.Job, keys = []);
-        var key = group.Template.Setup!.Key;
+        var key = KeyOf(group, index);
         return keys.TryGetValue(key, out var record) ? record : keys[key] = new Record();
     }
 

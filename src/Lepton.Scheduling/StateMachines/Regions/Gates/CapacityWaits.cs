@@ -96,7 +96,8 @@ internal sealed class CapacityWaits(RegionBooks books)
             else if (guest.Task.Index == gang.Members[^1] && GangMembers.Collect(line, gang, _members) > 0
                 && !IsHeld(null, now))
             {
-                _found.Add(new(Candidate.OfGuest(_members[0].Before!), guest.Shape, _members.Count, IsGang: true));
+                var first = _members[0].Before!;
+                _found.Add(new(Candidate.OfGuest(first), first.Shape, _members.Count, IsGang: true));
             }
         }
     }

@@ -46,12 +46,12 @@ internal sealed class CheckpointGate : IGate
         return null;
     }
 
-    /// <summary>The first member of a gang that has not ended decides where the gang resumes.</summary>
+    /// <summary>The first member of a role that has not ended decides where the role resumes.</summary>
     private static string? CheckpointOf(in Candidate task)
     {
         if (task.Group is not { Owner: var job, Group: var group }) return task.Waiting!.Run?.RestoreFrom;
         if (!group.Template.IsGang) return job.CheckpointOf(task.Index, task.Waiting);
-        var first = group.GangOf(task.Index).First;
+        var first = group.GangOf(task.Index).First + group.TemplateOf(task.Index).WorldRanks().First;
         while (first < task.Index && job.PlaceOf(first) == TaskPlace.Settled) first++;
         return job.CheckpointOf(first, job.Line?.Again.GetValueOrDefault(first));
     }

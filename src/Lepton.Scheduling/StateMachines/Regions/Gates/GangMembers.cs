@@ -16,7 +16,7 @@ internal static class GangMembers
         for (var index = first; index < first + template.GangSize && !(index > last); index++)
         {
             var place = job.PlaceOf(index);
-            if (place == TaskPlace.Settled) continue;
+            if (place == TaskPlace.Settled && !template.HasRoles() && template.Gang?.EndsWith is null) continue;
             var before = place == TaskPlace.Again ? job.Line!.Again.GetValueOrDefault(index) : null;
             if (place != TaskPlace.Fresh && before is null) return 0;
             members.Add((index, before));

@@ -58,7 +58,7 @@ internal sealed class Restorer(RegionBooks books, Recounting recounting)
 
             var learns = new RunTimeKey(row.Class, "", row.Class);
             if (jobs.TryGetValue(row.Task.Job, out var spec) && row.Task.Index < spec.TaskCount
-                && spec.GroupOf(row.Task.Index).Template is var template && !keys.TryGetValue(template, out learns))
+                && spec.TemplateOf(row.Task.Index) is var template && !keys.TryGetValue(template, out learns))
             {
                 keys.Add(template, learns = RunTimeKey.Of(row.Class, template.Demand));
             }
@@ -105,7 +105,7 @@ internal sealed class Restorer(RegionBooks books, Recounting recounting)
             job.Spot?.Hear(CheckpointProfile.Of(task));
             group.RecordProgress(task.Task.Index, task.Done);
             _books.Failures.Recall(task, group.Template);
-            foreach (var attempt in task.Attempts) _books.Setups.Hear(group, attempt.End?.Cause, attempt.Node);
+            foreach (var ran in task.Attempts) _books.Setups.Hear(group, task.Task.Index, ran.End?.Cause, ran.Node);
         }
 
         // after what they read is known: it draws them to where it lies

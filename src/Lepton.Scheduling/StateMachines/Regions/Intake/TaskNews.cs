@@ -103,7 +103,7 @@ internal sealed class TaskNews(RegionBooks books, OrderDesk orders, JobIntake jo
         job.Spot?.Hear(task.Index, waits.KeptRun);
         job.Spot?.Hear(waits.Checkpoint);
         job.GroupOf(task.Index).RecordProgress(task.Index, done);
-        _books.Setups.Hear(job.GroupOf(task.Index), waits.Cause, waits.Node);
+        _books.Setups.Hear(job.GroupOf(task.Index), task.Index, waits.Cause, waits.Node);
         if (waits.Cause == AttemptEndCause.SetupFailed) _books.Setups.Unjudged.Add(task);
         var isFree = waits.IsSpotNotice || waits.IsFollower;
         if (waits.Cause is AttemptEndCause.Preempted or AttemptEndCause.Migrated && !isFree) movesLeft--;

@@ -28,7 +28,7 @@ internal sealed class Movable(RegionBooks books)
         }
 
         if (!flight.Preemptible || flight.IsReleased || books.Moves.Has(flight.Task)) return false;
-        if (flight.Template.Replica is not null) return false;
+        if (flight.Template.Replica is not null || flight.Shape.HasRoles) return false;
         if (isRollback) return true;
 
         // Only its owner resizes a gang, so in another region it would stay small for good.

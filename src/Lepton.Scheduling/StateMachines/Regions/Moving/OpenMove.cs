@@ -39,7 +39,9 @@ internal sealed class OpenMove(MoveTask move, List<Flight> members, KeepRoom roo
             IsRenewal = Tell is null,
             MayTakeLong = isLarge || Tell is null
                 || (move.WaitsForSave && members.Exists(member => member.LastSave is not null)),
-            CopyAhead = isLarge && changed <= 0.6 * bytes && !IsStopping ? _sets : default,
+            CopyAhead = isLarge && changed <= 0.6 * bytes && !IsStopping && !room.Run.Template.HasRoles()
+                ? _sets
+                : default,
         };
     }
 }

@@ -71,6 +71,7 @@ internal sealed class RoomOffers(RegionBooks books, RoomKeeper keeper, GangTrial
         {
             var what = ask.Members == 1
                 ? $"No node of {_self} has {Wording.Asked(template.Demand)} free now."
+                : shape.HasRoles ? $"{_self} has no capacity for all roles of the gang now."
                 : $"{_self} has capacity for {fitting} of {ask.Members} members now.";
             return new Refused(RefusalCode.DoesNotFit, what, "Try again later, or name another region.");
         }

@@ -37,7 +37,7 @@ internal sealed class WorkReporter(RegionBooks books, Movable movable, ReservedN
         };
     }
 
-    /// <summary>Own work that was started, gangs as wholes with the first member in front.</summary>
+    /// <summary>Own work that was started, each role of a gang as a whole with the first member in front.</summary>
     public IEnumerable<(Flight First, List<Flight> Members)> Pieces()
     {
         var gangs = new Dictionary<(JobId, int, Epoch, long), List<Flight>>();
@@ -49,7 +49,7 @@ internal sealed class WorkReporter(RegionBooks books, Movable movable, ReservedN
                 continue;
             }
 
-            var start = (flight.Task.Job, gang.First, gang.Epoch, gang.Order);
+            var start = (flight.Task.Job, gang.First + flight.Template.RoleRanks().First, gang.Epoch, gang.Order);
             if (gangs.TryGetValue(start, out var members)) members.Add(flight);
             else gangs.Add(start, [flight]);
         }
@@ -102,6 +102,7 @@ internal sealed class WorkReporter(RegionBooks books, Movable movable, ReservedN
         {
             if (books.Desk.Find(name) is not (>= 0 and var queue)) continue;
             var kinds = lines.Rows.Where(line => line.Own is not null).SelectMany(line => waits.In(line, now)
+                .SelectMany(ByRole)
                 .GroupBy(wait => (Group: wait.First.Group!, wait.Shape, Members: wait.IsGang ? wait.Tasks : 1)));
             foreach (var alike in kinds)
             {
@@ -120,6 +121,11 @@ internal sealed class WorkReporter(RegionBooks books, Movable movable, ReservedN
             }
         }
     }
+
+    private static IEnumerable<CapacityWait> ByRole(CapacityWait wait) => !wait.Shape.HasRoles ? [wait] :
+        from role in wait.Shape.RolesOf(wait.Tasks)
+        select new CapacityWait(
+            new(wait.First.Group, wait.First.Index + role.Ranks.First), role.Shape, role.Count, true);
 
     /// <summary>Returns how many pieces may start in this region, and charges their quota to the trial.</summary>
     private int TakeQuota(Trial trial, in Candidate task, int queue, int pieces, int members, Moment now)

@@ -21,14 +21,34 @@ internal static class GangExits
         foreach (var start in exits.GroupBy(exit => (exit.Gang.Epoch, exit.Gang.Order)))
         {
             var gang = start.First().Gang;
-            var restarts = gang.Members.Any(member => job.PlaceOf(member) is TaskPlace.Again or TaskPlace.Fresh);
-            if (!restarts && !gang.Members.All(member => HasEnded(job, member, gang))) continue;
+            var deciding = gang.Members.Where(member => group.Template.DecidesEnd(member - first)).ToList();
+            var restarts = deciding.Exists(member => job.PlaceOf(member) == TaskPlace.Again)
+                || gang.Members.Any(member => job.PlaceOf(member) == TaskPlace.Fresh);
+            if (!restarts && !gang.Members.All(member => HasEnded(job, member, gang)))
+            {
+                StopOthers(job, gang, deciding, effects);
+                continue;
+            }
+
             foreach (var exit in start)
             {
                 var task = exit.Attempt.Task;
                 job.Exits[task.Index] = exit with { IsDecided = true };
                 effects.Send(Address.Of(task), new SettleMember(exit.Attempt, restarts), SendMode.UntilAnswered);
             }
+        }
+    }
+
+    /// <summary>The members that end the gang succeed last, so a restarted region still finds their exits.</summary>
+    private static void StopOthers(QueuedJob job, GangRun gang, List<int> deciding, Effects effects)
+    {
+        if (!deciding.TrueForAll(one => job.PlaceOf(one) == TaskPlace.Exited && HasEnded(job, one, gang))) return;
+        if (job.Exits[deciding[0]] is not { HasStoppedOthers: false } exit) return;
+        job.Exits[deciding[0]] = exit with { HasStoppedOthers = true };
+        foreach (var task in gang.Members.Except(deciding).Select(index => new TaskId(job.Job, index)))
+        {
+            var order = new SettleMember(new(task, 1), Restarts: false) { Stops = true };
+            effects.Send(Address.Of(task), order, SendMode.UntilAnswered);
         }
     }
 

@@ -1,5 +1,6 @@
 using System.Collections.Immutable;
 using Lepton.Model;
+using Lepton.Scheduling.Estimation;
 using Lepton.Scheduling.Explaining;
 using Lepton.Scheduling.Placement;
 using Lepton.Scheduling.Queueing;
@@ -44,7 +45,7 @@ internal sealed class OrderDesk(RegionBooks books, GangGate gate)
         var (task, before) = (start.By.Task, _queue.Find(start.By.Task));
         var run = before?.Run ?? _queue.Find(task.Job)!.RunOf(task.Index, before?.RestoreFrom);
         if (start.Gang is not null) run = run with { Gang = start.Gang with { IsJudgedByJob = true } };
-        return before?.Run is null && start.Restore is { } sets ? sets.ApplyTo(run, task.Index - run.Gang!.First) : run;
+        return before?.Run is null && start.Restore is { } sets ? sets.ApplyTo(run, run.RankInWorld()) : run;
     }
 
     /// <summary>Whether a start would become a set-up attempt, or wait for one.</summary>
@@ -251,9 +252,9 @@ internal sealed class OrderDesk(RegionBooks books, GangGate gate)
     /// </summary>
     private bool BuildsFirst(ReadOnlySpan<StartProposal> members, Moment now, Effects effects)
     {
-        if (members is not [{ Gang: not null } first, ..]) return false;
-        if (WaitingShape(first.By.Task) is not { Needs.IsEmpty: false } shape) return false;
-        if (members.ToArray().All(member => _setups.StepOf(member, shape) == SetupStep.Start)) return false;
+        if (members is not [{ Gang: not null }, ..]) return false;
+        SetupStep StepOf(StartProposal member) => _setups.StepOf(member, WaitingShape(member.By.Task)!);
+        if (members.ToArray().All(member => StepOf(member) == SetupStep.Start)) return false;
         foreach (var member in members)
         {
             _ledger.Retract(member.By.Task);
@@ -262,7 +263,7 @@ internal sealed class OrderDesk(RegionBooks books, GangGate gate)
 
         foreach (var member in members)
         {
-            if (_setups.StepOf(member, shape) == SetupStep.Build) Send(member, now, effects, isSetup: true);
+            if (StepOf(member) == SetupStep.Build) Send(member, now, effects, isSetup: true);
         }
 
         return true;
@@ -312,7 +313,8 @@ internal sealed class OrderDesk(RegionBooks books, GangGate gate)
 
         if (choice.Region is { } to) run = MoveBook.OnModel(run, shape, books.Moves.ModelIn(to.Region, task, now.At));
         var after = isGuest ? before!.LastAttempt - 1 : before?.LastAttempt ?? 0;
-        var learns = RunTimes.Granted(asker.Learns, choice.Node, choice.Devices);
+        var asked = template.HasRoles() ? RunTimeKey.Of(asker.Learns.Class, template.Demand) : asker.Learns;
+        var learns = RunTimes.Granted(asked, choice.Node, choice.Devices);
         var estimate = learns == asker.Learns ? asker.Estimate : _runTimes.Predict(learns, now.At);
         var flight = new Flight
         {

@@ -69,5 +69,5 @@ internal sealed class SetupGate(RegionBooks books)
 
     /// <summary>A fetch that fails ends its task, so only builds have tries.</summary>
     private int TriesLeft(QueuedJob job, TaskId task, TaskShape shape) =>
-        shape.Environment is null ? int.MaxValue : books.Setups.TriesLeft(job.GroupOf(task.Index));
+        shape.Environment is null ? int.MaxValue : books.Setups.TriesLeft(job.GroupOf(task.Index), task.Index);
 }

@@ -17,11 +17,9 @@ namespace Lepton.Scheduling.StateMachines.Regions.Planning;
 /// <param name="Fitted">Members that did, in the region where most did.</param>
 /// <param name="Size">Members that would have had to.</param>
 /// <param name="ByQuota">The quota of its queue was too small for the next one.</param>
-internal readonly record struct GangTry(int Fitted, int Size, bool ByQuota)
-{
-    /// <summary>The gang could use several models, and waits until one holds all its members.</summary>
-    public bool OnOneModel { get; init; }
-}
+/// <param name="OnOneModel">The gang could use several models, and waits until one holds all its members.</param>
+/// <param name="Role">See <see cref="RolePlacement.Unplaced"/>.</param>
+internal readonly record struct GangTry(int Fitted, int Size, bool ByQuota, bool OnOneModel, string? Role);
 
 /// <summary>
 /// Places gangs: tasks that start together or not at all. All members are placed in one pass in one region, or none is.
@@ -77,6 +75,8 @@ internal sealed class GangPass(
     public bool HasNoChance { get; private set; }
 
     private List<Choice> Tried => _placement.Places;
+
+    private RolePlacement Roles => field ??= new(books, _keeper, _placement);
 
     public void Forget(JobId job)
     {
@@ -215,10 +215,10 @@ internal sealed class GangPass(
             {
                 _chances.MissAmong(shape);
                 var models = _keeper.Models.Awaited(shape, queue, _least, now);
-                var admitted =
-                    Array.Find(models, one => books.Admission.Admit(one, queue, Tried.Count + 1) is not null);
+                var next = shape.HasRoles ? _least : Tried.Count + 1;
+                var admitted = Array.Find(models, one => books.Admission.Admit(one, queue, next) is not null);
                 var isByQuota = admitted is null;
-                _short[name] = new GangTry(Tried.Count, _least, isByQuota) { OnOneModel = models[0] != shape };
+                _short[name] = new(Tried.Count, _least, isByQuota, models[0] != shape, Roles.Unplaced);
                 var isHeld = _keeper.AskForRoom(shape, ForAll(shape, asker), shortest.WithVictims(asker), now, effects);
                 peer = _keeper.PickYielding(shape, asker, RefusersOfMembers(now), now)
                     ?? _picker.PickRenting(shape, _least, !isByQuota, RefusersOfMembers(now), now.At)
@@ -243,7 +243,7 @@ internal sealed class GangPass(
         _short.Remove(name);
         _members.RemoveRange(_least, _members.Count - _least);
         var gang = new GangRun(first, [.. _members.Select(m => m.Index)], _tenure.Epoch, _orders.NextOrder);
-        return Start(shape, asker, gang, GangRestore.Of(job, first), now, effects);
+        return Start(shape, asker, gang, now, effects);
     }
 
     /// <summary>Tries the gang here as the order of its queue says. Null: it waits for tasks to stop.</summary>
@@ -272,7 +272,7 @@ internal sealed class GangPass(
     /// <summary>A region that is faster or cheaper than the tried places, or has one model where they mix.</summary>
     private Peer? BetterThanTried(TaskShape shape, Asker asker, Moment now)
     {
-        if (_keeper.HeldFor(asker.Task) is not null) return null;
+        if (_keeper.HeldFor(asker.Task) is not null || shape.HasRoles) return null;
         var avoidsMix = shape is { MixesModels: false, IsOrdered: false } && shape.Data.In(_self) == 0
             && Tried.Exists(place => place.Device?.Model != Tried[0].Device?.Model);
         var places = CollectionsMarshal.AsSpan(Tried);
@@ -285,9 +285,11 @@ internal sealed class GangPass(
         var refusers = RefusersOfMembers(now);
         if (PickElsewhere(shape, now) is { } peer)
         {
+            if (shape.HasRoles) return peer;
             return books.Regions.Better(shape, asker, [new Choice(null, peer)], _least, refusers, now) ?? peer;
         }
 
+        if (shape.HasRoles) return null;
         var mixing = shape.NeedsDevices ? _picker.PickMixing(shape, _least, refusers, now.At) : null;
         var waits = mixing is not null && MayBeHere(shape) && !_keeper.Models.MayMix(shape, asker.Queue, _least, now);
         return waits ? null : mixing;
@@ -297,17 +299,19 @@ internal sealed class GangPass(
         shape.Allows(_self) && (shape.PinnedTo is null || shape.PinnedTo == _self);
 
     /// <summary>Orders all members to the places that were tried.</summary>
-    private bool Start(
-        TaskShape shape, in Asker asker, GangRun? gang, GangRestore? restore, Moment now, Effects effects)
+    private bool Start(TaskShape shape, in Asker asker, GangRun? gang, Moment now, Effects effects)
     {
         var hasRoom = _keeper.Rooms.TryGet(asker.Task, out _);
         _keeper.Leave(asker.Task);
         _starts.Clear();
-        for (var m = 0; m < _members.Count; m++)
+        foreach (var (first, count) in shape.RolesOf(_members.Count).Select(role => role.Ranks))
         {
-            var member = asker with { Task = new TaskId(asker.Task.Job, _members[m].Index), Members = 1 };
-            var start = new StartProposal(member, Tried[m], gang) { HasRoomThere = hasRoom };
-            _starts.Add(start with { Restore = restore });
+            var restore = gang is null ? null : GangRestore.Of(books.Queue.Find(asker.Task.Job)!, gang.First + first);
+            for (var m = first; m < first + count; m++)
+            {
+                var member = asker with { Task = new TaskId(asker.Task.Job, _members[m].Index), Members = 1 };
+                _starts.Add(new StartProposal(member, Tried[m], gang) { HasRoomThere = hasRoom, Restore = restore });
+            }
         }
 
         var starts = CollectionsMarshal.AsSpan(_starts);
@@ -352,7 +356,7 @@ internal sealed class GangPass(
         };
         var shape = _neighbours.Among(guest);
         using var view = books.ReservedQuota.SeenBy(asker, shape, now.At);
-        if (TryHere(shape, asker, now)) return Start(shape, asker, null, null, now, effects);
+        if (TryHere(shape, asker, now)) return Start(shape, asker, null, now, effects);
         _chances.MissAmong(shape);
         _keeper.AskForRoom(shape, ForAll(shape, asker), asker, now, effects);
         _returns.MaySendBack(guest, queue, now, effects);
@@ -360,7 +364,7 @@ internal sealed class GangPass(
     }
 
     private bool TryHere(TaskShape shape, Asker asker, Moment now) =>
-        _placement.TryModels(new(asker, _members, _least), shape, now);
+        Roles.Try(new(asker, _members, _least), shape, now);
 
     private ImmutableArray<RegionId> RefusersOfMembers(Moment now)
     {

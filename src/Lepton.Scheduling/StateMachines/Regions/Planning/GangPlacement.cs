@@ -7,7 +7,7 @@ using Lepton.Scheduling.StateMachines.Regions.Rooms;
 
 namespace Lepton.Scheduling.StateMachines.Regions.Planning;
 
-/// <summary>Finds nodes of this region for all members of one gang.</summary>
+/// <summary>Finds nodes of this region for the equal members of a gang, or of one of its roles.</summary>
 internal sealed class GangPlacement(RegionBooks books, RoomKeeper keeper)
 {
     private Trial _trial = Trial.On(books);
@@ -24,6 +24,14 @@ internal sealed class GangPlacement(RegionBooks books, RoomKeeper keeper)
         var taken = _trial;
         _trial = Trial.On(books);
         return taken;
+    }
+
+    /// <summary>Takes the places of several roles as the result of its own last try.</summary>
+    public void Adopt(Trial trial, IEnumerable<Choice> places)
+    {
+        _trial = trial;
+        Places.Clear();
+        Places.AddRange(places);
     }
 
     /// <summary>

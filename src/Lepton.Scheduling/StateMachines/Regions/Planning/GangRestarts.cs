@@ -1,8 +1,6 @@
-using System.Collections.Immutable;
 using Lepton.Model;
 using Lepton.Scheduling.Placement;
 using Lepton.Scheduling.Queueing;
-using Lepton.Scheduling.Queueing.Reserving;
 using Lepton.Scheduling.Shell;
 using Lepton.Scheduling.StateMachines.Regions.Books;
 using Lepton.Scheduling.StateMachines.Regions.Rooms;
@@ -42,8 +40,7 @@ internal static class GangRestarts
             }
 
             var places = members.Values.Select(m => new Choice(m.EntryIn(books.Ledger), null, m.Devices)).ToList();
-            ImmutableArray<Piece> pieces =
-                [.. places.CountBy(place => place.Node!.Number).Select(node => new Piece(node.Key, node.Value))];
+            var pieces = RolePlan.PiecesOf(books.Desk, members.Values.Select(member => member.Shape).Zip(places));
             var amounts = books.Desk.AmountsOf(keeper.Models.Beside(members.Values.First().Shape, places));
             if (keeper.HeldFor(first) is null) keeper.DropReservations(pieces);
             keeper.Expect(first, pieces, amounts, until, now);

@@ -72,8 +72,9 @@ internal sealed class GuestReturns(RegionBooks books, OrderDesk orders, RoomKeep
         var beyondQuota = _books.Admission.Beyond(guest.Shape, queue) is not null;
         var fitsNever = beyondQuota || !_books.CouldEverFitHere(guest.Shape);
         var members = guest.Run!.Gang?.Members.Length ?? 1;
-        if (!fitsNever && _ledger.Rentable.Awaited.ContainsKey((guest.Shape.Plain, members))) return;
         var first = new TaskId(guest.Task.Job, guest.Run.Gang?.Members[0] ?? guest.Task.Index);
+        var asked = (_queue.Find(first) ?? guest).Shape.Plain;
+        if (!fitsNever && _ledger.Rentable.Awaited.ContainsKey((asked, members))) return;
         if (!fitsNever && _books.ReservedQuota.AwaitsVictims(first)) return;
         if (!fitsNever && _books.Prefetches.Find(first) is not null) return;
         if (!fitsNever && keeper.Rooms.TryGet(first, out _) && StandInWaits.IsHomeless(_books, first, now)) return;

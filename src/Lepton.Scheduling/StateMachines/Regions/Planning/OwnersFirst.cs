@@ -56,6 +56,7 @@ internal sealed class OwnersFirst(RegionBooks books)
         var tier = tiers[0];
         if (Compare(tier, reached) <= 0)
         {
+            if (shape.Differ(members)) return false;
             if (books.Admission.Admit(shape, queue, members) is not { } admitted) return false;
             if (books.Picker.PickHere(books.Ranking.Rank(admitted, task, now)) is not { Node: not null } place)
             {

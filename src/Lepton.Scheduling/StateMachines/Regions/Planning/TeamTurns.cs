@@ -32,6 +32,11 @@ internal sealed class TeamTurns(RegionBooks books)
     public void Await(TaskShape shape, int members, Moment now)
     {
         if (_exclusive.Count == 0 || !shape.Allows(books.Self)) return;
+        foreach (var role in shape.RolesOf(members)) AwaitRole(role.Shape, role.Count, now);
+    }
+
+    private void AwaitRole(TaskShape shape, int members, Moment now)
+    {
         var fitting = _exclusive
             .Where(node => node is { IsOfOneTeam: true, Phase: NodePhase.Ready } && node.Team != shape.Team)
             .Where(node => (node.AwaitedBy ?? shape.Team) == shape.Team && NodeFit.CouldEverFit(shape, node))

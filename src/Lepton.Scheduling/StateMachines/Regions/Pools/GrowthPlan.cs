@@ -64,9 +64,10 @@ internal sealed class GrowthPlan(RegionBooks books, List<Bin> bins, DateTimeOffs
     {
         var (before, who) = (_packing.Count, (want.Shape.Plain, want.Members));
         using var view = books.SeenBy(want.First ?? new(books.Nobody, 0), want.Shape, new Moment(now, 0));
-        if (want.IsGang) ServeGang(want);
+        if (want.Shape.Differ(want.Members)) ServeRoles(want);
+        else if (want.IsGang) ServeGang(want);
         else ServeTasks(want);
-        if (_packing.Count == before && want.Leaves is null) NoteShortfall(want);
+        if (_packing.Count == before && want.Leaves is null && !want.Shape.HasRoles) NoteShortfall(want);
         foreach (var bin in _packing.BinsAfter(before))
         {
             if (bin.Machine is { } machine) Needed.Add(machine.Name);
@@ -147,6 +148,56 @@ internal sealed class GrowthPlan(RegionBooks books, List<Bin> bins, DateTimeOffs
         else Rent(best, FillWith(best, want, May)!, isForGang: true);
     }
 
+    /// <summary>A gang with roles gets the cheapest machines of one zone that make it whole, or none.</summary>
+    private void ServeRoles(Want gang)
+    {
+        if (_hopelessGangs.Contains((gang.Shape, gang.Queue, gang.Tasks))) return;
+        RoleShape[] roles = [.. gang.Shape.RolesOf(gang.Tasks).OrderByDescending(role => role.Size)];
+        var zones = _zones.Union(_rentable.All.Select(offer => offer.Offer.Zone));
+        var best = (
+            from zone in zones
+            from sources in RoleShape.Combinations(roles, role => SourcesOf(role, gang, zone))
+            let machines = Try(() => FillRoles(sources, zone))
+            where machines is not null
+            orderby machines.Sum(bin => bin.Coming!.As.UsdMicrosPerHour), machines.Count
+            select (Sources: sources, Zone: zone)).FirstOrDefault();
+        if (best.Sources is null) _hopelessGangs.Add((gang.Shape, gang.Queue, gang.Tasks));
+        var added = best.Sources is null ? [] : FillRoles(best.Sources, best.Zone)!;
+        foreach (var alike in added.GroupBy(bin => bin.Coming!.As)) Rent(alike.Key, [.. alike], isForGang: true);
+    }
+
+    /// <summary>A role on each of its models, with each offer that has the model, or else with no offer.</summary>
+    private IEnumerable<(Want Role, RentableNode? Offer)> SourcesOf(RoleShape role, Want gang, string zone) =>
+        from shape in role.Shape.NeedsDevices
+            ? books.Models.WithRentable(role.Shape).Select(model => model.Narrow(role.Shape))
+            : [role.Shape]
+        let want = new Want(shape, gang.Queue, role.Count, IsGang: true) { Leaves = gang.Leaves }
+        from offer in Offers(want).Where(offer => offer.Offer.Zone == zone).Append(null)
+        select (want, offer);
+
+    /// <returns>The new machines; null: the gang does not become whole with those that may be rented.</returns>
+    private List<Bin>? FillRoles((Want Role, RentableNode? Offer)[] sources, string zone)
+    {
+        // Separate allocations may start hours apart, so the whole gang gets a new one.
+        var isAllocation = Array.Exists(sources, source => source.Offer is { IsAllocation: true });
+        if (isAllocation && sources.DistinctBy(source => source.Offer).Count() > 1) return null;
+        var added = new List<Bin>();
+        foreach (var (role, offer) in sources)
+        {
+            var left = role.Tasks - (isAllocation ? 0 : FillBins(role, zone));
+            foreach (var bin in added) left -= _packing.Fill(bin, role, left);
+            if (left == 0) continue;
+            if (offer is null || FillNew(offer, role, left, May) is not { } more) return null;
+            added.AddRange(more);
+        }
+
+        var pools = added.Select(bin => bin.Coming!.As).GroupBy(offer => offer.Pool.Name);
+        return pools.All(one => LimitsOf(one.First())
+            .Allows(one.First().Offer, one.Count(), (long)Math.Ceiling(one.Average(offer => offer.UsdMicrosPerHour))))
+            ? added
+            : null;
+    }
+
     /// <returns>The new machines; null: the gang does not become whole with those that may be rented.</returns>
     private List<Bin>? FillWith(RentableNode offer, Want want, Func<RentableNode, int, bool> may)
     {
@@ -203,7 +254,7 @@ internal sealed class GrowthPlan(RegionBooks books, List<Bin> bins, DateTimeOffs
             !want.Shape.AvoidedNodes.Contains(node.Id) && !EndsInTime.IsTooShort(want.Shape, node)) is { } node
         && !NodeFit.CouldEverFit(want.Shape.Plain, node);
 
-    private int Try(Func<int> pack)
+    private T Try<T>(Func<T> pack)
     {
         var before = _packing.Count;
         var result = pack();

@@ -58,7 +58,7 @@ internal sealed class Wants(RegionBooks books, GangModels models)
                     Add(Among(wait), queue, wait.Tasks, wait.IsGang, now, wait.First.Id);
                 }
 
-                if (ofClass.Look is { } look && books.Ledger.Rentable.Fitting(look.Shape).Length == 0)
+                if (ofClass.Look is { } look && !books.Ledger.Rentable.FitsAnyRole(look.Shape))
                 {
                     lines.Close(ofClass);
                 }
@@ -75,7 +75,7 @@ internal sealed class Wants(RegionBooks books, GangModels models)
 
     private void Add(TaskShape shape, int queue, int tasks, bool isGang, Moment now, TaskId? first = null)
     {
-        if (books.Admission.IsClosedTo(shape) || books.Ledger.Rentable.Fitting(shape).Length == 0) return;
+        if (books.Admission.IsClosedTo(shape) || !books.Ledger.Rentable.FitsAnyRole(shape)) return;
         if (first is { } task && !books.MayRentFor(task, shape, isGang ? tasks : 1)) return;
         var work = first is { } id ? OfferRanking.WorkToRank(books, shape, id) : null;
         var key = (shape, queue, work?.Key.Class, work?.Template.Speed);

@@ -75,6 +75,20 @@ internal sealed class Conflicts(RegionBooks books, ReservationBook<TaskId> rooms
         return limits;
     }
 
+    /// <summary>Packs a gang with roles into some nodes, as if nothing else ran.</summary>
+    public ImmutableArray<Piece>? PackAlone(IEnumerable<RolePlan> plans, Func<NodeEntry, bool> mayUse, Moment now)
+    {
+        foreach (var plan in plans)
+        {
+            var limits = LimitsOf(plan.Roles[0].Shape, new TaskId(_books.Nobody, 0), now);
+            limits?.Empty();
+            var pieces = plan.PackLater(limits, n => mayUse(_ledger.Nodes[n]) ? _times.AllOn(_ledger.Nodes[n]) : null);
+            if (pieces is not null) return pieces;
+        }
+
+        return null;
+    }
+
     /// <summary>How many members of a gang keep its rules when nothing else runs.</summary>
     public int MostApart(TaskShape shape, List<(int Node, int Room)> rooms, int size, Moment now)
     {

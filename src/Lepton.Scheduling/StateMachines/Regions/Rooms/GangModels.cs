@@ -15,7 +15,8 @@ internal sealed class GangModels(RegionBooks books, Conflicts conflicts)
 {
     /// <summary>The shapes that a task or gang waits for: one for each model, or its own if it may mix.</summary>
     public TaskShape[] Awaited(TaskShape shape, int queue, int members, Moment now) =>
-        members > 1 && !shape.MixesModels && HasChoice(shape) && Holding(shape, queue, members, now) is [_, ..] some
+        members > 1 && shape is { MixesModels: false, HasRoles: false } && HasChoice(shape)
+        && Holding(shape, queue, members, now) is [_, ..] some
             ? Array.ConvertAll(some, option => option.Narrow(shape))
             : shape.Alone;
 
@@ -27,7 +28,8 @@ internal sealed class GangModels(RegionBooks books, Conflicts conflicts)
     ];
 
     public bool MayMix(TaskShape shape, int queue, int members, Moment now) =>
-        shape.NeedsDevices && (shape.MixesModels || Holding(shape, queue, members, now).Length == 0);
+        shape is { NeedsDevices: true, HasRoles: false }
+        && (shape.MixesModels || Holding(shape, queue, members, now).Length == 0);
 
     /// <summary>The shapes to try for a start, best first. The gang's own shape comes last if it may mix.</summary>
     /// <param name="size">The fewest and the most members that may start.</param>
@@ -59,7 +61,8 @@ internal sealed class GangModels(RegionBooks books, Conflicts conflicts)
 
     /// <summary>Whether a reservation is for the model of a shape.</summary>
     public bool IsFor(Reservation reservation, TaskShape shape) =>
-        Amounts.Fitting(books.Desk.AmountsOf(shape), reservation.Amounts, 1) == 1
+        reservation.Pieces[0].Amounts is null
+        && Amounts.Fitting(books.Desk.AmountsOf(shape), reservation.Amounts, 1) == 1
         && reservation.Pieces.All(piece => NodeFit.CouldEverFit(shape, books.Ledger.Nodes[piece.Node]));
 
     private bool HasChoice(TaskShape shape) => shape.NeedsDevices && (books.Ledger.Rentable.IsEmpty

@@ -9,13 +9,13 @@ using Lepton.Scheduling.StateMachines.Regions.Books;
 namespace Lepton.Scheduling.StateMachines.Regions.Rooms;
 
 /// <summary>How many members of a gang fit at the same time.</summary>
-internal sealed class GangTrial(RegionBooks books, GangModels models)
+internal sealed class GangTrial(RegionBooks books, RoomKeeper keeper)
 {
-    public GangModels Models => models;
+    public GangModels Models => keeper.Models;
 
     public int Fitting(TaskShape shape, int queue, TenantId tenant, TaskTemplate template, JobId job, Moment now) =>
-        models.Awaited(shape, queue, template.GangLeast, now)
-            .Max(model => Pieces(model, queue, tenant, template, job, template.GangLeast).Sum(piece => piece.Count));
+        Models.Awaited(shape, queue, template.GangLeast, now)
+            .Max(model => Pieces(model, queue, tenant, template, job, template.GangLeast, now).Sum(one => one.Count));
 
     /// <summary>Finds the model and the nodes that a pass would give to a task or gang.</summary>
     /// <returns>The pieces are fewer than asked if it does not fit.</returns>
@@ -26,15 +26,23 @@ internal sealed class GangTrial(RegionBooks books, GangModels models)
         var work = new Workload(key, run.Template, run.Done ?? WorkDone.None);
         var tries = members == 1
             ? [books.Ranking.Rank(shape, work, now)]
-            : models.ToTry(shape, work, queue, (members, members), null, now);
-        return tries.Select(model => (model, Pieces(model, queue, run.Tenant, run.Template, run.Task.Job, members)))
+            : shape.HasRoles ? [shape] : Models.ToTry(shape, work, queue, (members, members), null, now);
+        return tries.Select(one => (one, Pieces(one, queue, run.Tenant, run.Template, run.Task.Job, members, now)))
             .DefaultIfEmpty((shape, [])).MaxBy(tried => tried.Item2.Sum(piece => piece.Count));
     }
 
     /// <summary>Places so many as a pass would, and takes them off again.</summary>
     private ImmutableArray<Piece> Pieces(
-        TaskShape shape, int queue, TenantId tenant, TaskTemplate template, JobId job, int members)
+        TaskShape shape, int queue, TenantId tenant, TaskTemplate template, JobId job, int members, Moment now)
     {
+        if (shape.Differ(members))
+        {
+            var limits = keeper.Conflicts.LimitsOf(shape, new(job, 0), now);
+            return RolePlan.Admitted(books, shape, queue)
+                .Select(plan => plan.PackNow(limits, node => node.HeldFor is null ? keeper.Times.FreeOn(node) : null))
+                .FirstOrDefault(pieces => pieces is not null) ?? [];
+        }
+
         var forAll = books.Admission.Admit(shape, queue, members) ?? shape;
         forAll.Settle(members);
         var nodes = new SortedDictionary<int, int>();

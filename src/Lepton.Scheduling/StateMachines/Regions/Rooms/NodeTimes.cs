@@ -53,6 +53,9 @@ internal sealed class NodeTimes(
         return [.. _free];
     }
 
+    /// <summary>What is free on a node if nothing runs there, by kind.</summary>
+    public long[] AllOn(NodeEntry entry) => entry.Spec is { } spec ? TotalsOf(entry, spec) : [];
+
     /// <summary>Whether replicas hold capacity that a reservation needs, so that its time would never come.</summary>
     public bool IsBlockedByReplicas(Reservation reservation)
     {
@@ -68,7 +71,7 @@ internal sealed class NodeTimes(
                 for (var kind = 0; kind < Math.Min(held.Length, left.Length); kind++)
                 {
                     left[kind] -= held[kind];
-                    if (left[kind] < reservation.Amounts.ElementAtOrDefault(kind) * piece.Count) return true;
+                    if (left[kind] < piece.Total(reservation.Amounts).ElementAtOrDefault(kind)) return true;
                 }
             }
         }

@@ -14,6 +14,8 @@ internal sealed record OpenSearch(TaskShape Shape, long[] Amounts, VictimSearch 
 /// <summary>Runs searches for victims on the region's books. It changes nothing.</summary>
 internal sealed class PreemptionSearches(RegionBooks books, RoomKeeper keeper)
 {
+    private const int MostPlans = 32;
+
     private readonly PreemptionSites _sites = new(books, keeper);
     private readonly QueueDesk _desk = books.Desk;
     private List<RunningTask>? _running;
@@ -64,6 +66,7 @@ internal sealed class PreemptionSearches(RegionBooks books, RoomKeeper keeper)
     /// <summary>Begins one search for each model with a quota of its own, and one for all other models.</summary>
     /// <param name="rights">The preemptor without its amounts.</param>
     public List<OpenSearch> Open(TaskShape shape, Asker asker, Preemptor rights, RunningTask? predecessor) =>
+        shape.Differ(asker.Members) ? OpenForRoles(shape, asker, rights) :
     [
         .. from model in keeper.Models.Awaited(shape, asker.Queue, asker.Members, _now)
            from claim in books.Admission.Claims(model, asker.Queue)
@@ -125,6 +128,15 @@ internal sealed class PreemptionSearches(RegionBooks books, RoomKeeper keeper)
         return isNeeded && limits?.Allows(joined.Pieces) != false ? joined : null;
     }
 
+    /// <summary>Begins a search for each of the first combinations of models that the nodes could hold.</summary>
+    private List<OpenSearch> OpenForRoles(TaskShape shape, Asker asker, Preemptor rights) =>
+    [
+        .. RolePlan.AllOf(books, shape, asker.Queue)
+            .OrderBy(plan => !_desk.Quotas.Owns(asker.Queue, plan.Total))
+            .Where(plan => keeper.Conflicts.PackAlone([plan], static _ => true, _now) is not null).Take(MostPlans)
+            .Select(plan => Open(shape, asker, rights, null, [], plan)).OfType<OpenSearch>(),
+    ];
+
     private Victims Join(List<Victims> parts, long[] each)
     {
         var quota = new long[_desk.Kinds.Count];
@@ -184,9 +196,10 @@ internal sealed class PreemptionSearches(RegionBooks books, RoomKeeper keeper)
     }
 
     private OpenSearch? Open(
-        TaskShape shape, Asker asker, Preemptor rights, RunningTask? predecessor, List<Victims> before)
+        TaskShape shape, Asker asker, Preemptor rights, RunningTask? predecessor, List<Victims> before,
+        RolePlan? plan = null)
     {
-        var (queue, amounts) = (asker.Queue, Amounts.Times(_desk.AmountsOf(shape), asker.Members));
+        var (queue, amounts) = (asker.Queue, plan?.Total ?? Amounts.Times(_desk.AmountsOf(shape), asker.Members));
         if (_desk.Quotas.NeverFits(queue, amounts) >= 0) return null;
         var waiting = new Dictionary<int, int>();
         var preemptor = new Preemptor(queue, asker.Priority, amounts, asker.Members)
@@ -201,14 +214,15 @@ internal sealed class PreemptionSearches(RegionBooks books, RoomKeeper keeper)
                 ? count
                 : waiting[other] = books.Queue.CountOf(_desk.Tree.NameOf(other)),
         };
+        if (plan is not null) preemptor = preemptor with { Roles = _sites.RolesOf(plan, preemptor.Limits) };
         var running = predecessor is null ? Running() : [.. Running(), predecessor];
         if (_desk.Tree.MaxWaitOf(queue) is not null) running = running.FindAll(one => !IsSized(one, preemptor));
-        var sites = _sites.For(shape, asker, passesAll: predecessor is not null);
+        var sites = _sites.For(shape, asker, amounts, passesAll: predecessor is not null);
         var gone = before.Count == 0 ? null : Subtract(before, sites);
         if (gone is not null) running = running.FindAll(one => !one.Parts.Any(part => gone.Contains(part.Task)));
         var search = new VictimSearch(
             _desk.Tree, _desk.Quotas.Planned, Rules, preemptor, running, sites, [.. _desk.Totals], _now.At,
-            site => _sites.Match(shape, site, gone));
+            plan is null ? site => _sites.Match(shape, site, gone) : null);
         Steps += search.Steps + books.Ledger.Nodes.Count;
 
         // An older replica gives its firm quota back.
@@ -264,7 +278,7 @@ internal sealed class PreemptionSearches(RegionBooks books, RoomKeeper keeper)
                 StartedAt = _now.At,
                 HeldFrom = heldFrom,
                 IsPreemptible = request.Only is null,
-                Amounts = Amounts.Times(found.Each, piece.Count),
+                Amounts = piece.Total(found.Each),
             }).ToList();
             _running.Add(parts[0] with { Amounts = found.Quota, Members = parts.Count > 1 ? parts : [] });
         }

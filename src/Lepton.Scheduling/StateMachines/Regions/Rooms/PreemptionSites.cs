@@ -19,7 +19,7 @@ internal sealed class PreemptionSites(RegionBooks books, RoomKeeper keeper)
     public void BeginPass() => _freeAt = (-1, -1);
 
     /// <param name="passesAll">It replaces a replica, whose capacity no reservation could have counted on.</param>
-    public List<Site> For(TaskShape shape, in Asker asker, bool passesAll)
+    public List<Site> For(TaskShape shape, in Asker asker, long[] amounts, bool passesAll)
     {
         if (_freeAt != (books.Ledger.Revision, books.Flights.LeavingChanges))
         {
@@ -27,22 +27,23 @@ internal sealed class PreemptionSites(RegionBooks books, RoomKeeper keeper)
                 (new long[books.Ledger.Nodes.Count][], (books.Ledger.Revision, books.Flights.LeavingChanges));
         }
 
-        var (sites, each) = (new List<Site>(), books.Desk.AmountsOf(shape));
+        var (sites, roles) = (new List<Site>(), shape.RolesOf(asker.Members));
         foreach (var node in books.Ledger.Nodes)
         {
             if (node is not { Phase: NodePhase.Ready, IsResting: false, ReplacedFor: null }) continue;
-            if (!NodeFit.CouldEverFit(shape, node) || keeper.Standby.IsHeld(node.Number)) continue;
+            if (!Array.Exists(roles, role => NodeFit.CouldEverFit(role.Shape, node))) continue;
+            if (keeper.Standby.IsHeld(node.Number)) continue;
             if (node.Quarantine?.Excludes(shape.Team) == true) continue;
             long[] free = [.. _free[node.Number] ??= keeper.Times.FreeAfterStops(node)];
             var (isReserved, isClosed) = (false, false);
             foreach (var holder in _rooms.HoldersOn(node.Number))
             {
                 if (holder == asker.Task || !_rooms.TryGet(holder, out var room)) continue;
-                if (room.IsHeld) Amounts.Add(free, room.Amounts, -room.CountOn(node.Number));
+                if (room.IsHeld) Amounts.Add(free, room.TotalOn(node.Number), -1);
                 if (room.IsHeld || passesAll || !_rooms.Counts(holder)) continue;
 
                 // Only a job that is ahead in the task's own queue keeps it from preempting on its nodes.
-                var yields = keeper.Reserver.YieldsTo(holder, room, asker.Queue, Amounts.Times(each, asker.Members));
+                var yields = keeper.Reserver.YieldsTo(holder, room, asker.Queue, amounts);
                 var isOwnQueue = books.Desk.Find(books.QueueOf(holder)) == asker.Queue;
                 if (isOwnQueue && books.PriorityOf(holder) < asker.Priority) continue;
                 isClosed |= isOwnQueue && !yields;
@@ -90,6 +91,18 @@ internal sealed class PreemptionSites(RegionBooks books, RoomKeeper keeper)
             ? flight.IsLeaving || attempt <= flight.After || alsoGone?.Contains(task) == true
                 || site.Gone.Exists(gone => gone.Task == task && gone.HeldFrom is null)
             : attempt != int.MaxValue;
+    }
+
+    public PreemptorRoles RolesOf(RolePlan plan, DomainLimits? limits)
+    {
+        return new(plan.Needs, Most, sites => plan.Pack(limits, sites.Select(SpaceOf)));
+
+        int Most(int role, Site site) => plan.MostEver(plan.Roles[role], books.Ledger.Nodes[site.Node]) is > 0 and var n
+            ? Math.Min(n, Match(plan.Roles[role].Shape, site))
+            : 0;
+
+        NodeSpace SpaceOf(Site site) =>
+            plan.Space(books.Ledger.Nodes[site.Node], site.Free, [.. plan.Roles.Select((_, role) => Most(role, site))]);
     }
 
     /// <summary>Whether a task that needs no victim has anything to wait for on these nodes, or in its quota.</summary>

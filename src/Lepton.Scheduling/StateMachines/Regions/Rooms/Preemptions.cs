@@ -25,7 +25,8 @@ internal sealed record Preemption(PreemptionRequest Request, Victims Found, List
         TaskShape shape, int queue, int priority, ImmutableArray<Piece> pieces, long[] each)
     {
         var members = pieces.Sum(piece => piece.Count);
-        var found = new Victims(pieces, [], default) { Each = each, Quota = Amounts.Times(each, members) };
+        var quota = Amounts.Sum(pieces.Select(piece => piece.Total(each)));
+        var found = new Victims(pieces, [], default) { Each = each, Quota = quota };
         return new(new(shape, queue, priority, members, false, null), found, []);
     }
 }
@@ -127,7 +128,7 @@ internal sealed class Preemptions(RegionBooks books, OrderDesk orders, RoomKeepe
         };
         var isPlain = _stops.CarryOut(preemption, asker, predecessor, now, effects);
         search?.Commit();
-        var mayContinue = isPlain && search is not null && only is null
+        var mayContinue = isPlain && search is not null && only is null && !shape.HasRoles
             && shape.Neighbours is null or { IsStill: true };
         _open = mayContinue && _open?.Searches is [_] one ? (request, State, one) : null;
         return true;

@@ -1,8 +1,6 @@
-using System.Collections.Immutable;
 using Lepton.Model;
 using Lepton.Scheduling.Placement;
 using Lepton.Scheduling.Queueing;
-using Lepton.Scheduling.Queueing.Reserving;
 using Lepton.Scheduling.Shell;
 using Lepton.Scheduling.StateMachines.Regions.Books;
 using Lepton.Scheduling.StateMachines.Regions.Orders;
@@ -32,7 +30,7 @@ internal sealed class Prefetcher(RegionBooks books, OrderDesk orders, RoomKeeper
 
     /// <summary>Orders the downloads that these starts need. Returns true if the starts must wait for them.</summary>
     public bool Defers(ReadOnlySpan<StartProposal> starts, TaskShape shape, Moment now, Effects effects) =>
-        shape.NeedsDevices && starts[0].Place.Node is not null && MayResume(starts[0].By.Task)
+        (shape.NeedsDevices || shape.HasRoles) && starts[0].Place.Node is not null && MayResume(starts[0].By.Task)
         && Defers(starts.ToArray(), shape, now, effects);
 
     /// <summary>Orders downloads for a task that still runs elsewhere, to the nodes that are held for it.</summary>
@@ -84,8 +82,8 @@ internal sealed class Prefetcher(RegionBooks books, OrderDesk orders, RoomKeeper
         if (Order(runs, now, effects) is not { } state) return false;
         if (state.Phase != PrefetchPhase.Downloading && !GoesBack(asker.Task, state)) return false;
         var places = starts.Select(start => start.Place).ToList();
-        ImmutableArray<Piece> pieces =
-            [.. places.CountBy(place => place.Node!.Number).Select(node => new Piece(node.Key, node.Value))];
+        var shapes = starts.Select(start => books.Neighbours.PendingShape(start.By.Task)!);
+        var pieces = RolePlan.PiecesOf(books.Desk, shapes.Zip(places));
         var amounts = books.Desk.AmountsOf(keeper.Models.Beside(shape, places));
         var claim = Preemption.WithoutVictims(shape, asker.Queue, asker.Priority, pieces, amounts);
         keeper.Leave(asker.Task);

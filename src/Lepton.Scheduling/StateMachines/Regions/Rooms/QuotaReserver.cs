@@ -62,7 +62,7 @@ internal sealed class QuotaReserver(RegionBooks books, RoomKeeper keeper)
 
         var estimate = !hasQuota ? Estimated(shape, asker, now)
             : keeper.Rooms.TryGet(asker.Task, out var room)
-                ? new(Amounts.Times(room.Amounts, room.Count), room.Start, true)
+                ? new(room.Total, room.Start, true)
             : null;
         if (estimate is not var (amounts, start, needsOnlyOwnQueue)) return null;
 

@@ -67,7 +67,7 @@ internal sealed class Reserver(RegionBooks books, RoomKeeper keeper)
             return;
         }
 
-        if (models.Length == 1 && Admission.BySize(shape) is [var preferred, _, ..] sizes)
+        if (models.Length == 1 && !shape.HasRoles && Admission.BySize(shape) is [var preferred, _, ..] sizes)
         {
             _rooms.TryGet(asker.Task, out var present);
             models = sizes;
@@ -103,7 +103,7 @@ internal sealed class Reserver(RegionBooks books, RoomKeeper keeper)
             var duration = asker.Bound?.Ticks ?? CapacityProfile.Never;
             var (amounts, limits) = (books.Desk.AmountsOf(shape), _conflicts.LimitsBeside(shape, asker.Task, now));
             var room = _rooms.Reserve(
-                asker.Task, amounts, duration, now.At.Ticks, _times, MayUse, asker.Members, limits);
+                asker.Task, amounts, duration, now.At.Ticks, _times, MayUse, asker.Members, limits, PackWith(limits));
             if (room is not null)
             {
                 keeper.HoldBack(room);
@@ -114,7 +114,7 @@ internal sealed class Reserver(RegionBooks books, RoomKeeper keeper)
         if (_rooms.TryGet(asker.Task, out var own))
         {
             var known = _firstsBefore.TryGetValue(asker.Queue, out var first) && first.Task == asker.Task;
-            var isOwned = books.Desk.Quotas.Owns(asker.Queue, Amounts.Times(own.Amounts, own.Count));
+            var isOwned = books.Desk.Quotas.Owns(asker.Queue, own.Total);
             if (!_firsts.TryGetValue(asker.Queue, out var ahead) || (isOwned && !ahead.IsOwned))
             {
                 _firsts[asker.Queue] = known ? first : new(asker.Task, own.Start, isOwned, false);
@@ -125,7 +125,9 @@ internal sealed class Reserver(RegionBooks books, RoomKeeper keeper)
 
         books.Agenda.WakeFor(now.At + RoomKeeper.SearchEvery);
 
-        bool MayUse(int number) => NodeFit.CouldEverFit(shape, _ledger.Nodes[number])
+        PackGang? PackWith(DomainLimits? limits) => PackerOf(shape, asker.Members, asker.Queue, limits);
+
+        bool MayUse(int number) => (shape.HasRoles || NodeFit.CouldEverFit(shape, _ledger.Nodes[number]))
             && !keeper.Standby.IsHeld(number) && _ledger.Nodes[number].ReplacedFor is null
             && _ledger.Nodes[number].Quarantine?.Excludes(shape.Team) != true
             && _conflicts.MayStandOn(_ledger.Nodes[number], keepers);
@@ -133,7 +135,8 @@ internal sealed class Reserver(RegionBooks books, RoomKeeper keeper)
         void Improve(Reservation before)
         {
             var limits = _conflicts.LimitsBeside(shape, asker.Task, now);
-            if (_rooms.Improve(asker.Task, now.At.Ticks, _times, MayUse, limits)) HoldBoth(before, asker.Task);
+            var pack = PackWith(limits);
+            if (_rooms.Improve(asker.Task, now.At.Ticks, _times, MayUse, limits, pack)) HoldBoth(before, asker.Task);
             if (DropOvertakers(asker, before) is { } delayed)
             {
                 Improve(delayed);
@@ -164,7 +167,7 @@ internal sealed class Reserver(RegionBooks books, RoomKeeper keeper)
             return false;
         }
 
-        var reserved = Amounts.Times(reservation.Amounts, reservation.Count);
+        var reserved = reservation.Total;
 
         // An overtaken job counts as an owner if only later tasks of its own queue make it borrow.
         if (_overdue.Contains(holder) && quotas.Owns(theirs, reserved)) return false;
@@ -173,14 +176,24 @@ internal sealed class Reserver(RegionBooks books, RoomKeeper keeper)
     }
 
     /// <summary>When so many tasks could start without delaying a reservation; null if that is unknown.</summary>
-    public long? When(TaskShape shape, TaskId task, int members, TimeSpan? bound, Moment now) => _rooms.When(
-        books.Desk.AmountsOf(shape),
-        bound?.Ticks ?? CapacityProfile.Never,
-        now.At.Ticks,
-        _times,
-        number => NodeFit.CouldEverFit(shape, _ledger.Nodes[number]) && !keeper.Standby.IsHeld(number),
-        members,
-        _conflicts.LimitsBeside(shape, task, now));
+    public long? When(TaskShape shape, TaskId task, int members, TimeSpan? bound, Moment now)
+    {
+        var limits = _conflicts.LimitsBeside(shape, task, now);
+        var (pack, duration) = (PackerOf(shape, members, -1, limits), bound?.Ticks ?? CapacityProfile.Never);
+        return _rooms.When(books.Desk.AmountsOf(shape), duration, now.At.Ticks, _times, MayUse, members, limits, pack);
+
+        bool MayUse(int number) =>
+            (pack is not null || NodeFit.CouldEverFit(shape, _ledger.Nodes[number])) && !keeper.Standby.IsHeld(number);
+    }
+
+    /// <summary>Packs a gang on the models for which it has quota, if there are any. Null: it has no roles.</summary>
+    private PackGang? PackerOf(TaskShape shape, int members, int queue, DomainLimits? limits)
+    {
+        if (!shape.Differ(members)) return null;
+        var plans = RolePlan.Admitted(books, shape, queue).ToList();
+        if (plans.Count == 0) plans.AddRange(RolePlan.AllOf(books, shape, queue));
+        return freeOn => plans.Select(plan => plan.PackLater(limits, freeOn)).FirstOrDefault(one => one is not null);
+    }
 
     /// <summary>The newest reservation whose turn has not come, unless it is the only one of another queue.</summary>
     private TaskId? LastThatMayGo(int queue)

@@ -266,7 +266,7 @@ internal sealed class RoomKeeper
         var shape = _neighbours.PendingShape(task) ?? _flights.Find(task)?.Shape ?? preemption?.Request.Shape;
         var queue = preemption?.Request.Queue ?? _desk.Find(_books.QueueOf(task));
         if (shape is null || queue < 0) return;
-        var quota = preemption?.Found.Quota ?? Amounts.Times(amounts, room.Count);
+        var quota = preemption?.Found.Quota ?? room.Total;
         _books.ReservedQuota.Add(new(task, queue, shape, quota) { Victims = preemption?.Victims ?? [] });
     }
 
@@ -317,10 +317,10 @@ internal sealed class RoomKeeper
             if ((onlyMine && !isMine) || !Placer.TakesIfNotHeld(shape, node)) continue;
 
             // Its own room may be for another choice of devices than its first.
-            var asked = isMine ? room!.Amounts : amounts;
+            var asked = isMine && room!.Pieces[0].Amounts is null ? room.Amounts : amounts;
             var fits = preemption is null || !isMine
                 ? _rooms.Admits(node.Number, asked, now.At.Ticks, end, _times, asker.Task, isMine)
-                : FitsBesideHolds(node, asker.Task, asked);
+                : Amounts.Fitting(asked, FreeBesideHolds(node, asker.Task), 1) == 1;
             if (!fits) continue;
             if (!_conflicts.MayStandOn(node, keepers)) continue;
             var choice = _picker.PickHeld(shape, node);
@@ -335,14 +335,24 @@ internal sealed class RoomKeeper
         ((int, int)?, float?) OrderOf(Choice place) => (place.WayOf(shape)?.Order, -site?.Score(place.Node!));
     }
 
+    /// <summary>What <see cref="ChooseHeld"/> lets a gang take of a node in all; null: nothing.</summary>
+    public long[]? FreeFor(NodeEntry node, in Asker asker, Moment now)
+    {
+        if (node.ReplacedFor is not null || (_standby.IsHeld(node.Number) && !asker.LostItsPlace)) return null;
+        var isMine = _rooms.TryGet(asker.Task, out var room) && room.CountOn(node.Number) > 0;
+        return !_rooms.IsOn(node.Number) || (isMine && PreemptionOf(asker.Task) is not null)
+            ? FreeBesideHolds(node, asker.Task)
+            : _rooms.FreeFor(node.Number, now.At.Ticks, Conflicts.EndOf(asker, now), _times, asker.Task, isMine);
+    }
+
     /// <summary>Other holds on the node count only as far as their own victims do not cover them.</summary>
-    private bool FitsBesideHolds(NodeEntry node, TaskId task, long[] asked)
+    private long[] FreeBesideHolds(NodeEntry node, TaskId task)
     {
         var free = _times.FreeOn(node);
         foreach (var holder in _rooms.HoldersOn(node.Number))
         {
             if (holder == task || !_rooms.TryGet(holder, out var room) || !room.IsHeld) continue;
-            long[] needed = [.. Amounts.Times(room.Amounts, room.CountOn(node.Number))];
+            long[] needed = [.. room.TotalOn(node.Number)];
             foreach (var victim in PreemptionOf(holder)?.Victims ?? [])
             {
                 if (victim.Node == node.Id && victim.IsLeaving) Amounts.Add(needed, victim.Amounts!, -1);
@@ -351,7 +361,7 @@ internal sealed class RoomKeeper
             Amounts.Add(free, Array.ConvertAll(needed, amount => Math.Max(0, amount)), -1);
         }
 
-        return Amounts.Fitting(asked, free, 1) == 1;
+        return free;
     }
 
     public bool MustKeepApart(Choice choice) => choice.Node is not null && _near.IsOn && _rooms.Count > 0;
@@ -435,7 +445,7 @@ internal sealed class RoomKeeper
         // Moving other tasks may help sooner than victims that are still protected.
         var waits = !isHeld || PreemptionOf(asker.Task)?.StopAt is not null;
         if (waits && mayAsk && mayStopOthers && hasQuota && now.At - asker.Since >= Settings.ReserveAfter
-            && _unserved.Count < AsksPerPass)
+            && _unserved.Count < AsksPerPass && !asked.HasRoles)
         {
             _unserved.Add((shape, asker));
         }

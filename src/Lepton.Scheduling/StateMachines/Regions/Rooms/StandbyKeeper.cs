@@ -57,6 +57,12 @@ internal sealed class StandbyKeeper(RegionBooks books, Conflicts conflicts)
     public void Need(TaskShape shape, int members, Moment now)
     {
         if (_standby.Held == 0 && _needed.Count == 0) return;
+        if (shape.Differ(members))
+        {
+            NeedForRoles(shape, now);
+            return;
+        }
+
         var (rooms, spared, pieces) = (new List<(int Node, int Room)>(), new List<NodeEntry>(), new List<Piece>());
         foreach (var node in _ledger.Nodes)
         {
@@ -84,6 +90,17 @@ internal sealed class StandbyKeeper(RegionBooks books, Conflicts conflicts)
 
         (int Node, int Room) RoomOn(NodeEntry node) => (
             node.Number, (int)Math.Min(members, NodeFit.MostOn(shape, node)));
+    }
+
+    private void NeedForRoles(TaskShape gang, Moment now)
+    {
+        var plans = RolePlan.AllOf(_books, gang, -1).ToList();
+        bool IsOpen(NodeEntry node) => node.Phase == NodePhase.Ready && !gang.IsKeptOff(node);
+        bool IsSpared(NodeEntry node) => _standby.IsHeld(node.Number) || _needed.Contains(node.Number);
+        if (_conflicts.PackAlone(plans, node => IsOpen(node) && !IsSpared(node), now) is not null) return;
+        if (_conflicts.PackAlone(plans, IsOpen, now) is not { } pieces) return;
+        _neededNext.UnionWith(pieces.Select(piece => piece.Node));
+        _agenda.WakeFor(now.At + RoomKeeper.SearchEvery);
     }
 
     /// <summary>

@@ -30,6 +30,10 @@ internal sealed class Unplaced(RegionBooks books)
     {
         if (books.Queue.Elastic.Count == 0 || _all.Count > KindsLimit) return;
         _all[(asked, asker.Queue, asker.Members)] = admitted;
+        foreach (var role in admitted?.HasRoles == true ? admitted.RolesOf(asker.Members) : [])
+        {
+            _all[(role.Shape, asker.Queue, role.Count)] = role.Shape;
+        }
     }
 
     /// <summary>Somebody waits who could run on this node, were it empty.</summary>

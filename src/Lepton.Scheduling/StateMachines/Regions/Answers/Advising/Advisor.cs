@@ -37,6 +37,7 @@ internal sealed class Advisor
     public List<string> Advice(TaskId task, Moment now)
     {
         if (_books.Tenure.Standing != Standing.Confirmed || WishOf(task) is not { } wish) return [];
+        if (wish.Template.HasRoles()) return [];
         List<Change> found =
         [
             .. _sizes.Changes(wish, now),

@@ -123,7 +123,7 @@ internal sealed class AssignmentSearch(RegionBooks books, RoomKeeper keeper, Mod
         foreach (var holder in keeper.Rooms.HoldersOn(node.Number))
         {
             if (holder == who.Task || !keeper.Rooms.TryGet(holder, out var room)) continue;
-            if (room.IsHeld) Amounts.Add(free, room.Amounts, -room.CountOn(node.Number));
+            if (room.IsHeld) Amounts.Add(free, room.TotalOn(node.Number), -1);
             else if (Binds(holder, who)) return null;
         }
 

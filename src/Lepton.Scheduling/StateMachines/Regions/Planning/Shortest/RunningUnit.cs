@@ -23,6 +23,7 @@ internal sealed record RunningUnit(List<Flight> Members, Workload Work, RestartP
         foreach (var first in flights.Where(flight => books.LeaderOf(flight) == flight))
         {
             if (first.Gang is { } gang && gang.Members[0] != first.Task.Index) continue;
+            if (first.Shape.HasRoles) continue;
             var members = books.MembersOf(first);
             if (members.Count < first.Gang?.Members.Length || !members.TrueForAll(MayStop)) continue;
             if (members.TrueForAll(member => member.SavedAt is null)) continue;

@@ -203,7 +203,7 @@ internal sealed class ShortestFirst
     /// <summary>Work with rules about its neighbours, or that belongs in another region, is only ordered.</summary>
     private bool IsPlanned(TaskId task, TaskShape shape) =>
         shape.Neighbours is null or { IsStill: true } && shape.Allows(_books.Self) && !Assignments.IsHeld(task)
-        && !_books.Admission.IsClosedTo(shape) && !_books.FetchesObjectFirst(task);
+        && !_books.Admission.IsClosedTo(shape) && !_books.FetchesObjectFirst(task) && !shape.HasRoles;
 
     /// <summary>Work of unknown length preempts only if it can be preempted in turn, or is overdue.</summary>
     private bool MayPreempt(TaskShape shape, Asker asker, Workload work, QueueLine line) =>
