@@ -57,6 +57,9 @@ public sealed record SimulationOptions
     /// <summary>Whether checkpoints are large; null: only in worlds with all features.</summary>
     internal bool? WithTransfers { get; init; }
 
+    /// <summary>Whether gangs have roles; null: with <see cref="WithAll"/>.</summary>
+    internal bool? WithRoles { get; init; }
+
     /// <summary>Makes the planted bug of a run; null = none. Only tests plant bugs.</summary>
     public Func<Sabotage>? Plant { get; init; }
 

@@ -30,6 +30,7 @@ internal sealed class Simulator
         if (_features.Budgets) fleet.Budgets = new((ulong)seed);
         if (_features.Pools) fleet.Pools = new((ulong)seed, fleet.Regions);
         if (_features.Maps) fleet.Maps = new((ulong)seed);
+        if (_features.Roles) fleet.Roles = new((ulong)seed);
         fleet.HasSetups = _features.Setups;
         fleet.HasHangs = _features.Sickness;
         if (_features.ShortestFirst) fleet.Use(new OrderPlan((ulong)seed, fleet));

@@ -11,7 +11,7 @@ internal sealed class AbleAgents(IWorldView world) : IChecker
         if (happened is not ProcessStarted started) return;
         var task = started.Attempt.Task;
         if (world.Read(task.Owner, JobRow.KeyOf(task.Job))?.Value.Row is not JobRow job) return;
-        var template = job.Spec.GroupOf(task.Index).Template;
+        var template = job.Spec.TemplateOf(task.Index);
 
         // An attempt that only builds the environment runs no program, so it has no progress to watch.
         if (started.IsSetupOnly) template = template with { Progress = null };

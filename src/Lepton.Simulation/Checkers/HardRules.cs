@@ -32,7 +32,9 @@ internal sealed class HardRules(IWorldView world) : IChecker
         switch (happened)
         {
             case ProcessStarted started when world.Read(started.Attempt.Task.Owner, JobRow.KeyOf(started.Attempt.Task.Job))?.Value.Row is JobRow job:
-                var run = new Running(started.Node, started.Attempt, job.Spec.Tenant, job.Spec.Queue, started.Demand.MilliCpu, job.Spec.GroupOf(started.Attempt.Task.Index).Template, job.Spec.GroupOf(started.Attempt.Task.Index));
+                var run = new Running(
+                    started.Node, started.Attempt, job.Spec.Tenant, job.Spec.Queue, started.Demand.MilliCpu,
+                    job.Spec.TemplateOf(started.Attempt.Task.Index), job.Spec.GroupOf(started.Attempt.Task.Index));
                 run = run with { IsSetupOnly = started.IsSetupOnly };
                 Placed(run);
                 if (!run.IsSetupOnly) Crowded(run);

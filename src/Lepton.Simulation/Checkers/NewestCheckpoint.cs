@@ -5,11 +5,11 @@ namespace Lepton.Simulation.Checkers;
 
 /// <summary>
 /// Whatever ended an attempt, a move among them, the next one goes on from the newest checkpoint that was kept.
-/// The members of a gang go on from one step, or are told that they do not.
+/// The members of a role go on from one step, or are told that they do not.
 /// </summary>
 internal sealed class NewestCheckpoint(IWorldView world) : IChecker
 {
-    private readonly Dictionary<(JobId, Epoch, long), int> _gangSteps = [];
+    private readonly Dictionary<(JobId, Epoch, long, int), int> _gangSteps = [];
 
     /// <summary>The lease of some region for buddy jobs has ended, so its checkpoints may have been given up.</summary>
     private bool _hasTakenBack;
@@ -30,7 +30,7 @@ internal sealed class NewestCheckpoint(IWorldView world) : IChecker
         if (after.Run is { Template.IsElasticGang: true, Gang: { } gang } && gang.Members[0] != after.Task.Index) return;
         if (after.Run is { Template.IsElasticGang: false, Gang: { } start } run)
         {
-            if (run.RestoreNote is null && next.RestoredFrom is { } from) RequireOneStep(after.Task, start, from);
+            if (run.RestoreNote is null && next.RestoredFrom is { } from) RequireOneStep(run, start, from);
             if (run.RestoreNote is not null || CheckpointStep.Of(before).IsEmpty) return;
             if (CheckpointStep.Of(before).Any(set => set.Reference == next.RestoredFrom)) return;
         }
@@ -53,9 +53,10 @@ internal sealed class NewestCheckpoint(IWorldView world) : IChecker
     {
     }
 
-    private void RequireOneStep(TaskId task, GangRun start, string reference)
+    private void RequireOneStep(RunSpec run, GangRun start, string reference)
     {
-        var (key, step) = ((task.Job, start.Epoch, start.Order), VirtualShim.StepOf(reference));
+        var (task, role) = (run.Task, run.Template.WorldRanks().First);
+        var (key, step) = ((task.Job, start.Epoch, start.Order, role), VirtualShim.StepOf(reference));
         if (_gangSteps.TryAdd(key, step) || _gangSteps[key] == step) return;
         world.Violate(
             Rules.GoesOnFromCheckpoint,

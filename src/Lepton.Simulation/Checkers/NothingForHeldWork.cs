@@ -59,8 +59,10 @@ internal sealed class NothingForHeldWork(IWorldView world) : IChecker
     private int MayWait(JobId job, DateTimeOffset at, Func<Demand, bool> counts)
     {
         var spec = _jobs[job];
-        var tasks = spec.Groups.Where(group => !IsEarly(job, group, at) && counts(group.Template.Demand)).Sum(
-            group => group.Template is { IsGang: false, Elastic: { } range } ? Math.Max(1, range.Min) : group.Count);
+        var tasks = spec.Groups.Where(group => !IsEarly(job, group, at)).Sum(group =>
+            group.Template is { IsGang: false, Elastic: { } range } && counts(group.Template.Demand)
+                ? Math.Max(1, range.Min)
+                : Enumerable.Range(group.First, group.Count).Count(index => counts(group.TemplateOf(index).Demand)));
         return spec.Parallelism > 0 ? Math.Min(spec.Parallelism, tasks) : tasks;
     }
 

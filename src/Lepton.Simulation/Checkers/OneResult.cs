@@ -9,12 +9,15 @@ namespace Lepton.Simulation.Checkers;
 /// </summary>
 internal sealed class OneResult(IWorldView world) : IChecker
 {
+    private readonly Dictionary<JobId, JobSpec> _specs = [];
+    private readonly HashSet<TaskId> _completed = [];
     private readonly Dictionary<TaskId, List<(AttemptId Attempt, NodeId Node)>> _running = [];
     private readonly Dictionary<AttemptId, int?> _ended = [];
     private readonly HashSet<AttemptId> _started = [];
 
     public void Observe(SimulationEvent happened)
     {
+        FollowGangs((happened as RowWritten)?.After?.Value.Row);
         switch (happened)
         {
             case ProcessStarted started:
@@ -76,9 +79,23 @@ internal sealed class OneResult(IWorldView world) : IChecker
             Broken($"{row.Task} ends as {row.Phase} under attempt {row.Attempt}; its newest attempt is {current.Number}.", row.Task);
         var isAnswer = row.Current?.End is { ExitCode: Comparison.Different }
             && world.Read(row.Task.Owner, JobRow.KeyOf(row.Task.Job))?.Value.Row is JobRow job && job.Spec.GroupOf(row.Task.Index).Compares is not null;
-        if (row.StoppedEarly is not null && !row.Rungs.IsDefaultOrEmpty) return;
+        if (row.StoppedEarly is not null && (!row.Rungs.IsDefaultOrEmpty || HasGangSucceeded(row.Task))) return;
         if (row.Phase == TaskPhase.Succeeded && row.Current?.End?.Cause != AttemptEndCause.Completed && !isAnswer)
             Broken($"{row.Task} succeeded by an attempt that ended as {row.Current?.End?.Cause.ToString() ?? "nothing"}.", row.Task);
+    }
+
+    /// <summary>Whether all members that <c>gang.endsWith</c> names have completed.</summary>
+    private bool HasGangSucceeded(TaskId task) =>
+        _specs.GetValueOrDefault(task.Job)?.GroupOf(task.Index) is { Template.Gang.EndsWith: { } ranks } group
+        && Enumerable.Range(group.GangOf(task.Index).First + ranks.First, ranks.Count)
+            .All(index => _completed.Contains(new TaskId(task.Job, index)));
+
+    private void FollowGangs(Row? written)
+    {
+        if (written is JobRow job) _specs[job.Job] = job.Spec;
+        if (written is not TaskRow row) return;
+        if (row.Current?.End?.Cause == AttemptEndCause.Completed) _completed.Add(row.Task);
+        else _completed.Remove(row.Task);
     }
 
     private void Broken(string message, TaskId task) => world.Violate(Rules.OneResult, message, task.ToString());

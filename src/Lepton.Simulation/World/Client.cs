@@ -83,6 +83,7 @@ internal sealed partial class Client(VirtualWorld world, int index, SkewedClock 
         var live = _jobs.Where(job => !job.Refused && RowOf(job.Id)?.EndedAt is null && job.Satisfiable).Sum(job => job.Spec.TaskCount);
         if ((fleet.Orders?.NextOfSeries() ?? fleet.Orders?.NextGpuGang()) is { } planned)
         {
+            planned = fleet.Roles?.Add(planned) ?? planned;
             _jobs.Add(planned);
             Submit(planned);
         }
@@ -90,6 +91,7 @@ internal sealed partial class Client(VirtualWorld world, int index, SkewedClock 
         if (live >= Patience) return;
         var next = _buddyJobs?.Next(Clock.At(world.Queue.Now)) ?? _workload.Next(Clock.At(world.Queue.Now));
         if (!next.Id.IsBuddy() && next.Id.Owner == fleet.Buddies?.Doomed) next = BuddyWorkload.Stopping(next);
+        next = fleet.Roles?.Add(next) ?? next;
         _jobs.Add(next);
         Submit(next);
         if (_chance.Chance(0.12)) world.After(this, Pause(0.05, 8), () => Cancel(next));

@@ -39,6 +39,9 @@ internal sealed class Features(int seed, SimulationOptions options)
     /// <summary>Checkpoints are large, so their transfers take time and fail.</summary>
     public bool Transfers => options.WithTransfers ?? options.WithAll;
 
+    /// <summary>Gangs have roles, and some end with one of them.</summary>
+    public bool Roles => options.WithRoles ?? options.WithAll;
+
     /// <summary>The arguments of <c>lepton simulate faults</c> that select these features.</summary>
     public string Arguments => options.WithAll ? " --all"
         : (options.WithServices ? " --services" : "") + (options.WithBuddies == true ? " --buddies" : "")

@@ -106,6 +106,9 @@ internal sealed class Fleet
     /// <summary>Null: no job has a map.</summary>
     public MapPlan? Maps { get; set; }
 
+    /// <summary>Null if no gang has roles.</summary>
+    public RoleWorkload? Roles { get; set; }
+
     public void Use(OrderPlan orders)
     {
         var queues = Queues.IsEmpty ? [new QueueSettings { Name = QueueSettings.DefaultName }] : Queues;

@@ -11,7 +11,7 @@ public sealed class AllFeaturesTests
 
     /// <summary>The worlds in which the seeds of older planted bugs were found.</summary>
     internal static SimulationOptions WithoutLaterFeatures =>
-        new() { WithAll = true, WithMaps = false, WithSchedules = false, WithTransfers = false };
+        new() { WithAll = true, WithMaps = false, WithSchedules = false, WithTransfers = false, WithRoles = false };
 
     [Fact]
     public void Every_world_is_clean_and_in_some_all_features_meet()
@@ -46,6 +46,16 @@ public sealed class AllFeaturesTests
         Assert.Contains(" began without task ", found.Violations[0].Message, StringComparison.Ordinal);
     }
 
+    [Fact]
+    public void A_start_of_one_role_without_the_others_is_found()
+    {
+        var planted = All with { Seeds = [.. Enumerable.Range(1, 40)], Plant = () => new StartsOneRole() };
+
+        var found = FaultSimulation.Run(planted).First(result => !result.Clean);
+
+        Assert.Contains(" held no grant of this start", found.Violations[0].Message, StringComparison.Ordinal);
+    }
+
     private static bool HasAllFeatures(Simulator simulator, SeedResult result)
     {
         var rows = simulator.World.Silos.SelectMany(silo => silo.Disk.Scan("")).Select(one => one.Value.Row).ToList();
@@ -54,6 +64,7 @@ public sealed class AllFeaturesTests
             && rows.Exists(row => row.Key.StartsWith("usage/", StringComparison.Ordinal))
             && tasks.Exists(task => task.Replica is not null)
             && tasks.Exists(task => task.Setup is not null)
+            && tasks.Exists(task => task.HasRoles())
             && rows.Exists(row => row is ScheduleRow)
             && rows.Exists(row => row is RangeRow);
     }
