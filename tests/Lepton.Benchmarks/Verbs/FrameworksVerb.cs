@@ -12,13 +12,13 @@ internal static class FrameworksVerb
     private const string Name = "frameworks";
 
     private static readonly string[] s_all =
-        ["trainer", "accelerate", "lightning", "tensorflow", "dcp", "keras", "jax"];
+        ["trainer", "accelerate", "lightning", "tensorflow", "dcp", "keras", "jax", .. RoleRun.Examples];
     private static readonly string[] s_withBar = ["trainer", "accelerate", "lightning", "keras"];
 
     private static readonly string[] s_packages =
     [
         "python=3.12", "pytorch=2.10=cpu*", "transformers=5", "accelerate=1", "lightning=2", "tensorflow=2.19=cpu*",
-        "keras=3", "jax", "jaxlib=*=cpu*", "tqdm", "tensorboard", "rich",
+        "keras=3", "jax", "jaxlib=*=cpu*", "tqdm", "tensorboard", "rich", "openmpi=5", "mpi4py",
     ];
 
     private static readonly Option<string?> s_environment = new("--environment")
@@ -48,6 +48,7 @@ internal static class FrameworksVerb
                 from nodes in (int[])[2, 1]
                 from framework in parse.GetRequiredValue(s_frameworks)
                 where (framework, nodes) is not (("keras", 2) or ("jax", 1))
+                where nodes == 2 || !RoleRun.Examples.Contains(framework)
                 select (framework, nodes));
             var lanes = Enumerable.Range(0, Math.Min(cases.Count, parse.GetValue(s_fleets))).Select(async _ =>
             {
@@ -68,8 +69,9 @@ internal static class FrameworksVerb
         var run = reference;
         try
         {
-            await reference.Undisturbed();
-            if (framework != "jax") await (run = new FrameworkRun(fleet, framework, nodes, cancel)).Disturbed();
+            var hasRoles = RoleRun.Examples.Contains(framework);
+            await (hasRoles ? new RoleRun(fleet, cancel).Run(framework) : reference.Undisturbed());
+            if (!hasRoles && framework != "jax") await (run = new(fleet, framework, nodes, cancel)).Disturbed();
         }
         catch (TrainingFailedException failure)
         {
