@@ -61,6 +61,13 @@ class JobTests(FleetTest):
             first = steps.variable.options(spec={"gang": {"size": 2}}).submit("LEPTON_GANG_RANK")
         self.assertEqual(["0", "0", "1"], [run.result(LIMIT) for run in (first, *job["variable"])])
 
+    def test_the_members_of_a_gang_are_found_by_their_roles(self) -> None:
+        roles = [{"name": "learner"}, {"name": "sampler", "count": 2}]
+        with lp.job("roles") as job:
+            steps.variable.options(cpus=0.1, spec={"gang": {"roles": roles}}).submit("LEPTON_ROLE_RANK")
+        samplers = [(run.result(LIMIT), run.role) for run in job.roles["sampler"]]
+        self.assertEqual([("0", "sampler"), ("1", "sampler")], samplers)
+
     def test_a_gang_that_loses_a_member_has_failed(self) -> None:
         self.assertIsInstance(steps.lose_second_member.submit().exception(LIMIT), lp.TaskFailed)
 

@@ -57,6 +57,17 @@ public sealed class LeptonSpecTests
     }
 
     [Fact]
+    public void Says_a_gang_with_roles()
+    {
+        var learner = new SpecRole("learner") { Run = new() { Command = ["learn"] } };
+        var samplers = new SpecRole("sampler", 3) { Run = new() { Command = ["sample"] } };
+
+        var job = Accepted(new LeptonSpec("a") { Gang = SpecGang.Of(learner, samplers) });
+
+        Assert.Equal(("Gang", 4, "learn"), (job.Kind, job.Groups[0].Count, job.Groups[0].Template.Command[0]));
+    }
+
+    [Fact]
     public void Says_a_sweep_with_its_environment()
     {
         var train = new SpecTask("train")
