@@ -65,7 +65,8 @@ public sealed class ServiceAccessTests(SignedInFleet fleet) : IClassFixture<Sign
 
         var use = new KeyUse(own.Key.Id, TimeProvider.System.GetUtcNow());
         await fleet.Tell(Address.Access(new RegionId(SignedInFleet.East)), new NoteKeyUses([use]));
-        Assert.Matches($"\nlepton_key_expiry_seconds{{.*{own.Key.Id}", await Scrape(own));
+        await SignedInFleet.Eventually("the key's expiry", async () => (await Scrape(own)).Split('\n').Any(line =>
+            line.StartsWith("lepton_key_expiry_seconds{", StringComparison.Ordinal) && line.Contains(own.Key.Id)));
         Assert.DoesNotContain("nlp", await Scrape(await fleet.Key("viewer", "vision")));
 
         async Task<string> Scrape(ApiKeyCreated key) => (await fleet.Ask(HttpMethod.Get, "/metrics", key.Token)).Body;
