@@ -274,6 +274,9 @@ internal sealed class ServiceMachine(ServiceId service, RegionSettings settings)
             && (row.Replicas.Any(r => r is { IsStopping: false, IsPlaced: true }) || _region.AwaitsStart(row));
         var least = !row.IsProven || isStarting ? 1 : 0;
         var (rules, wanted) = (row.Definition.Rules, _scaler.Decide(row.Desired, row.Definition.Rules, now.At));
+
+        // Requests since the last sample keep the last replica.
+        if (wanted == 0 && row.Desired > 0 && Demand > 0) wanted = Math.Min(1, rules.Max);
         if (rules.FleetMax is null) return Math.Max(least, wanted);
         var own = new ServiceStatus(_self, default) { Desired = row.Desired, Capacity = _region.Capacity(row, now.At) };
         return Math.Max(least, _peers.Answering(row.Definition, now) is { } others

@@ -28,6 +28,21 @@ public sealed class ServiceHoldTests
     }
 
     [Fact]
+    public void A_request_since_the_last_sample_keeps_a_replica_that_has_just_started()
+    {
+        var service = new PlayedService();
+        var rules = new ServiceRules { Min = 0, Steady = TimeSpan.Zero, ScaleDownAfter = TimeSpan.FromSeconds(5) };
+        service.Change(next => next.WithRevision(PlayedService.Spec()) with { Rules = rules, Regions = [Some.East] });
+        service.Load(0, seconds: 20);
+
+        service.Load(1, seconds: 0);
+        service.Tell(service.Newest);
+        service.Load(1, seconds: 2);
+
+        Assert.Equal("1 ready", service.Replicas);
+    }
+
+    [Fact]
     public void Replicas_that_fail_together_count_once_and_only_a_long_run_ends_the_count()
     {
         var service = PlayedService.Running(new ServiceRules { Min = 3, Max = 3 });
