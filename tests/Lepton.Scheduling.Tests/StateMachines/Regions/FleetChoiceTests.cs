@@ -70,6 +70,19 @@ public sealed class FleetChoiceTests
     }
 
     [Fact]
+    public void A_host_bids_for_a_guest_that_it_has_sent_back_even_if_that_never_settles()
+    {
+        var region = RegionHarness.Confirmed().WithNodes(Some.N1);
+        var run = Some.Run(0, Some.Template()) with { Task = new(new(Some.West, "job"), 0), Queue = "unknown" };
+        region.Ask(new GuestWaits(new(run.Task, 1), run));
+        Assert.Contains(region.Pass(TimeSpan.FromSeconds(1)).AllSent, sent => sent.Body is SendBack);
+
+        Claim(region, Some.Template(), 1);
+
+        Assert.True(HoldsAfter(region, 1));
+    }
+
+    [Fact]
     public void A_host_bids_once_the_start_time_has_come_by_its_own_clock()
     {
         var region = RegionHarness.Confirmed().WithNodes(Some.N1);

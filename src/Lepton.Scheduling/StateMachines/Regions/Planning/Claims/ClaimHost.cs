@@ -172,7 +172,8 @@ internal sealed class ClaimHost(
             if (books.Flights.Find(new(claim.Task.Job, index))?.Region == books.Self) return true;
         }
 
-        return books.Guests.ContainsKey(claim.Task);
+        // A guest that was sent back may stay listed, if the message that announced it has come twice.
+        return books.Guests.ContainsKey(claim.Task) && books.Queue.Find(claim.Task) is { Claim: null };
     }
 
     private void Suspend(BidState state)
