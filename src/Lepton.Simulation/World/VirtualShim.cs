@@ -125,6 +125,9 @@ internal sealed class VirtualShim
     /// <summary>The length of its past pauses, as an agent has written it down.</summary>
     public TimeSpan Paused { get; private set; }
 
+    /// <summary>How many pauses have begun.</summary>
+    public int Pauses { get; private set; }
+
     /// <summary>It is a replica that answers its probe.</summary>
     public bool IsReady { get; private set; }
 
@@ -159,6 +162,7 @@ internal sealed class VirtualShim
         if (PausedSince is null)
         {
             (PausedSince, _pausedAt) = (_host.Clock.At(_world.Queue.Now), _world.Queue.Now);
+            Pauses++;
             _world.Trace.Add(TraceKind.ProcessSignalled, _host.Name, "SIGSTOP", Attempt);
             _world.Emit(new ProcessPaused(_host.Node, Attempt));
         }
