@@ -36,11 +36,12 @@ internal sealed class SharingCheckers(SharingWorld world, SharingHistory history
             // What is stopping belongs to the unit for which it stops, which the reference does not know.
             var (running, waiting) = (RunningAt(at), history.WaitingAt(at));
             var firsts = waiting.DistinctBy(unit => unit.Queue).ToList();
+            var owners = waiting.DistinctBy(unit => unit.Id.Job).Where(unit => IsOwner(unit, running)).ToList();
             var next = new Dictionary<(TaskId, string), DateTimeOffset>();
             foreach (var unit in firsts)
             {
                 // Another queue's work within its quota may have reserved idle nodes.
-                var hasRivals = waiting.Exists(other => other.Queue != unit.Queue && IsOwner(other, running));
+                var hasRivals = owners.Exists(other => other.Queue != unit.Queue);
 
                 // Such work also goes before a unit that has to borrow, whatever its priority.
                 var ahead = running.Select(run => run.Unit)
@@ -127,7 +128,7 @@ internal sealed class SharingCheckers(SharingWorld world, SharingHistory history
         foreach (var victim in _runs)
         {
             if (victim.StoppedAt is not { } at || at + _bound > SharingWorld.End) continue;
-            if (FoundCapacityElsewhere(victim, at)) continue;
+            if (FoundCapacityElsewhere(victim, at) || LostToNewcomer(victim, at)) continue;
             var running = RunningAt(at);
             var started = _runs
                 .Where(run => run.From > at && run.From <= at + _bound && run.Unit != victim.Unit).ToList();
@@ -156,6 +157,20 @@ internal sealed class SharingCheckers(SharingWorld world, SharingHistory history
         && run.From <= at + SharingWorld.LongestGrace && Array.Exists(
             history.Runs, ended => ended.To > at && ended.To <= run.From && ended.Nodes.Intersect(run.Nodes).Any()));
 
+    /// <summary>Whether work that was submitted during the grace took its node in place of its preemptor.</summary>
+    private bool LostToNewcomer(UnitRun victim, DateTimeOffset at)
+    {
+        if (Array.Find(history.Units, one => one.Id == victim.StoppedFor) is not { } preemptor) return false;
+        var next = Array.FindAll(_runs, run => run.From >= victim.To && run.From <= victim.To + Margin);
+        return !Array.Exists(next, run => run.Unit == preemptor) && Array.Exists(next, run =>
+            run.Unit.Members[0].ReadyAt > at && run.Unit.Members[0].ReadyAt <= victim.To
+            && run.Nodes.Intersect(victim.Nodes).Any() && Outranks(run.Unit, preemptor));
+    }
+
+    /// <summary>Another queue or a higher priority may take what was freed for a unit.</summary>
+    private static bool Outranks(WorkUnit other, WorkUnit unit) =>
+        other.Queue != unit.Queue || other.Spec.Priority > unit.Spec.Priority;
+
     /// <summary>The victims of one start are stopped in one region.</summary>
     private IEnumerable<(string, DateTimeOffset, string)> VictimsElsewhere() => (
         from victim in _runs.Where(run => run.StoppedFor is not null)
@@ -164,12 +179,13 @@ internal sealed class SharingCheckers(SharingWorld world, SharingHistory history
             && other.StoppedAt >= victim.StoppedAt && other.StoppedAt < victim.To
         let next = Array.FindAll(_runs, run => run.From >= victim.StoppedAt && run.From <= victim.To + _bound)
         let unit = Array.Find(history.Units, one => one.Id == victim.StoppedFor)!
-
-        // Another queue or a higher priority may take what was freed, and the unit then has to look elsewhere.
-        where !Array.Exists(next, run => run.Unit.Id.Job != victim.Unit.Id.Job
-            && (run.Unit.Queue != unit.Queue || run.Unit.Spec.Priority > unit.Spec.Priority))
+        where !Array.Exists(next, run => Outranks(run.Unit, unit)
+            && (run.Unit.Id.Job != victim.Unit.Id.Job || IsWithinQuota(run)))
         select (Rules.VictimsInOneRegion, other.StoppedAt!.Value,
             $"Work is stopped for {victim.StoppedFor} in {victim.Region} and in {other.Region}.")).Take(1);
+
+    private bool IsWithinQuota(UnitRun start) => _reference.NominalOf(start.Unit.Queue)
+        >= _reference.HeldBy(start.Unit.Queue, RunningAt(start.From).Select(run => run.Unit));
 
     private List<UnitRun> RunningAt(DateTimeOffset at) => [.. _runs.Where(run => run.From <= at && at < run.To)];
 
