@@ -129,6 +129,10 @@ internal sealed class Flight
     /// <summary>What a restart would spend on its checkpoint.</summary>
     public TimeSpan TransferTime => Checkpoint?.RestartTime ?? TimeSpan.Zero;
 
+    /// <summary>A bid compares speeds. Work that optimises cost, or prefers regions, is moved only by plans.</summary>
+    public bool MayMoveByBid => SavedAt is not null && Shape is { IsOrdered: false, Allowed.Length: > 1 }
+        && Template is { MaxMoves: not 1, Speed: not { OptimizesCost: true }, Data.IsDefaultOrEmpty: true };
+
     /// <summary>Null if it has not saved, or saves too often for a stop to wait.</summary>
     public CompletedSave? LastSave { get; set; }
 

@@ -35,10 +35,17 @@ internal sealed class Movable(RegionBooks books)
         var mayGrow = flight.Region == books.Self && flight.Gang?.Members.Length < flight.Template.Elastic?.Max;
         if (mayGrow && (books.Fleet.Regions.IsEmpty || !books.Peers.Known.All(books.Peers.TakesClaims))) return false;
         if (flight.IsSurplus || books.Auctions.GetValueOrDefault(flight.Task)?.Winner is not null) return false;
+        if (IsSizedByBids(flight)) return false;
         if (now.At - started < Limits.MinimumRun) return false;
         if (ExpectedLeft(flight, now) is { } left && left < Limits.NearlyDone) return false;
         return books.Moves.TimesMoved(flight.Task.Job, now.At) < Limits.MovesPerJob;
     }
+
+    /// <summary>A plan values a gang at its present size, whereas a bid also chooses the size.</summary>
+    private bool IsSizedByBids(Flight flight) =>
+        flight is { Template.IsElasticGang: true, MayMoveByBid: true } && Limits.Mode == RebalancingMode.Automatic
+        && !books.Fleet.Regions.IsEmpty && books.Queue.Find(flight.Task.Job) is { } job
+        && books.MaxWaitOf(job.Spec.Queue) is not null;
 
     public static TimeSpan Left(TimeSpan? expected) => expected ?? UsualRun;
 

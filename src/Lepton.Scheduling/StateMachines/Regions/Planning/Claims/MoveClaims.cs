@@ -51,11 +51,8 @@ internal sealed class MoveClaims(RegionBooks books, OrderDesk orders, AuctionRul
         _units = [.. RunningUnit.AllOf(books, ranks, flights, now).Take(ClaimLimits.PerQueue)];
     }
 
-    /// <summary>A bid compares speeds. Work that optimises cost, or prefers regions, is left to plans.</summary>
     private bool MayMove(Flight flight, Moment now) =>
-        flight is { IsSetup: false, IsSurplus: false, SavedAt: not null }
-        && flight.Shape is { IsOrdered: false, Allowed.Length: > 1 }
-        && flight.Template is { MaxMoves: not 1, Speed: not { OptimizesCost: true }, Data.IsDefaultOrEmpty: true }
+        flight is { IsSetup: false, IsSurplus: false, MayMoveByBid: true }
         && (flight.Progress is not null || flight.Done?.Progress is null)
         && books.Queue.Find(flight.Task.Job) is { IsWithdrawn: false } job
         && books.MaxWaitOf(job.Spec.Queue) is not null && !books.Moves.Has(flight.Task)
