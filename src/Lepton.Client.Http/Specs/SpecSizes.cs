@@ -77,8 +77,8 @@ public sealed record SpecRedundancy(int Copies)
 }
 
 /// <summary>How many tasks run at a time.</summary>
-/// <param name="Min">So many are work like any other.</param>
-/// <param name="Max">Up to so many run while nobody else waits for the room. Null: all there are.</param>
+/// <param name="Min">The minimum, which is scheduled like any other work.</param>
+/// <param name="Max">The most that run while no other work waits for the capacity. Null means all tasks.</param>
 public sealed record SpecElastic(int Min, int? Max = null)
 {
     /// <summary>The only sizes at which a gang runs. They include its minimum and its size.</summary>
