@@ -18,8 +18,25 @@ public sealed class FleetSeedsTests
     [Fact]
     public void An_award_whose_victims_stop_ever_later_is_reopened() => Assert.Empty(SharingSimulation.RunFleet(449));
 
+    [Theory]
+    [InlineData(532)]
+    [InlineData(98)]
+    public void A_borrower_keeps_a_hold_only_within_its_quota(int seed) => Assert.Empty(SharingSimulation.Run(seed));
+
+    [Fact]
+    public void Lower_priorities_do_not_borrow_while_their_queue_reclaims() => Assert.Empty(SharingSimulation.Run(142));
+
+    [Fact]
+    public void An_overdue_job_keeps_the_node_that_has_come_free() => Assert.Empty(SharingSimulation.Run(915));
+
+    [Fact]
+    public void A_late_job_keeps_its_nodes_while_it_lacks_quota() => Assert.Empty(SharingSimulation.RunFleet(915));
+
     [Fact]
     public void A_guest_starts_on_its_bid_beside_another_hold() => Assert.Empty(SharingSimulation.RunFleet(717));
+
+    [Fact]
+    public void A_first_job_keeps_its_quota_beside_holds() => Assert.Empty(SharingSimulation.RunFleet(402));
 
     [Theory]
     [InlineData(Rules.QuotaIsGuaranteed)]

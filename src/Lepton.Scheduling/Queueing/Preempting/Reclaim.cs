@@ -171,6 +171,10 @@ internal sealed class Reclaim
         return false;
     }
 
+    /// <summary>Whether a queue would borrow a lacking resource even without some of its tasks.</summary>
+    public bool BorrowsWithout(int queue, List<RunningTask> tasks) => Enumerable.Range(0, _lacking.Length).Any(kind =>
+        _lacking[kind] && _quotas.BorrowedBy(queue, kind) > tasks.Sum(task => task.Amounts.ElementAtOrDefault(kind)));
+
     private bool WasBorrowing(int queue)
     {
         Fork(queue, out _, out var other);

@@ -13,6 +13,7 @@ internal static class VictimCandidates
         long[] totals, DateTimeOffset now)
     {
         var found = new List<VictimCandidate>();
+        var lowerWork = new Dictionary<(int Queue, int Priority), long?>();
         var givenUp = new long[preemptor.Amounts.Length];
         foreach (var task in running)
         {
@@ -56,6 +57,16 @@ internal static class VictimCandidates
 
         long ReadyAt(DateTimeOffset time) => time > now ? time.UtcTicks : 0;
 
+        long? LowerReadyAt(RunningTask hold)
+        {
+            if (lowerWork.TryGetValue((hold.Queue, hold.Priority), out var known)) return known;
+            var lower = running.Where(one => one is { IsPreemptible: true, HeldFrom: null } && one.Queue == hold.Queue
+                && one.Priority < hold.Priority).ToList();
+            return lowerWork[(hold.Queue, hold.Priority)] = reclaim.BorrowsWithout(hold.Queue, lower)
+                ? null
+                : lower.Max(one => (long?)ReadyAt(rules.ProtectedUntil(preemptor, one)));
+        }
+
         bool Add(RunningTask task, VictimKind? byRight, VictimKind? asSurplus)
         {
             if (byRight is null && asSurplus is null) return false;
@@ -71,6 +82,14 @@ internal static class VictimCandidates
             if (byRight is not { } right) return true;
             var readyAt = ReadyAt(rules.ProtectedUntil(preemptor, task));
             var whole = new VictimCost(readyAt, PreemptionRules.RankOf(right, task), lost, 1) { Size = size };
+
+            // If a queue borrows only for work of lower priority, that work stops before this hold is taken.
+            if (right == VictimKind.Borrower && task.HeldFrom is not null && LowerReadyAt(task) is { } lower)
+            {
+                var rank = PreemptionRules.RankOf(right, task with { HeldFrom = null });
+                whole = whole with { ReadyAt = Math.Max(readyAt, lower), Rank = rank };
+            }
+
             found.Add(new(task, false, whole) { Twin = surplus });
             surplus?.Twin = found[^1];
             return true;

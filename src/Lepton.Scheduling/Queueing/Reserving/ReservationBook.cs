@@ -73,6 +73,15 @@ internal sealed class ReservationBook<THolder>(int kinds)
         DomainLimits? limits = null, PackGang? pack = null) =>
         Earliest(amounts, pieces, duration, now, times, mayUse, limits, pack, all: true)?.Start;
 
+    /// <summary>Runs an estimate as if nothing were reserved or held.</summary>
+    public long? Unreserved(Func<long?> estimate)
+    {
+        _hides = static _ => true;
+        var start = estimate();
+        _hides = null;
+        return start;
+    }
+
     /// <summary>When a holder could start on its reserved nodes, by what is known now of the work there.</summary>
     public long? WhenReserved(THolder holder, long now, INodeTimes times, DomainLimits? limits)
     {

@@ -15,6 +15,9 @@ internal sealed record QuotaReservation(TaskId Task, int Queue, TaskShape Shape,
     /// Set if it is kept only because the task is first in its queue. Null: it binds all other tasks.
     /// </summary>
     public FirstInQueue? First { get; init; }
+
+    /// <summary>The task's priority, if its victims are still protected and will be chosen again.</summary>
+    public int? PendingPriority { get; init; }
 }
 
 /// <summary>Says whom the quota of a queue's first job is kept from.</summary>
@@ -49,6 +52,9 @@ internal sealed class QuotaReservations(QueueDesk desk, Admission admission, Fli
 {
     private readonly Dictionary<TaskId, QuotaReservation> _held = [];
     private readonly Dictionary<TaskId, DateTimeOffset> _postponed = [];
+
+    /// <summary>How many holds of each queue have each <see cref="QuotaReservation.PendingPriority"/>.</summary>
+    private readonly Dictionary<(int Queue, int Priority), int> _pending = [];
 
     /// <summary>A queue's first job, and if that lets owners pass, the first one behind it that does not.</summary>
     private readonly SortedDictionary<(int Queue, bool BindsOwners), QuotaReservation> _first = [];
@@ -90,6 +96,7 @@ internal sealed class QuotaReservations(QueueDesk desk, Admission admission, Fli
         if (reservation.First is not { } first) _held.Add(reservation.Task, reservation);
         else if (!_first.TryAdd((reservation.Queue, first.BindsOwners && !first.BindsOnlyFirm), reservation)) return;
         BookOf(reservation).Charge(reservation.Queue, reservation.Amounts);
+        CountPending(reservation, 1);
         View(_viewer);
     }
 
@@ -102,6 +109,7 @@ internal sealed class QuotaReservations(QueueDesk desk, Admission admission, Fli
         _postponed.Remove(task);
         if (!_held.Remove(task, out var held)) return;
         BookOf(held).Release(held.Queue, held.Amounts);
+        CountPending(held, -1);
         View(_viewer);
     }
 
@@ -118,6 +126,7 @@ internal sealed class QuotaReservations(QueueDesk desk, Admission admission, Fli
     {
         var held = _held.Values.ToList();
         _held.Clear();
+        _pending.Clear();
         _first.Clear();
         foreach (var one in held)
         {
@@ -186,6 +195,37 @@ internal sealed class QuotaReservations(QueueDesk desk, Admission admission, Fli
             var lacking = ahead.Amounts.Select((amount, kind) => Math.Clamp(-planned.Unused(queue, kind), 0, amount));
             Lift(BookOf(ahead), queue, [.. lacking], -1);
         }
+
+        if (own is null) KeepWithinQuota(task.Asker, task.Shape);
+    }
+
+    private void CountPending(QuotaReservation held, int change)
+    {
+        if (held.PendingPriority is not { } priority) return;
+        var key = (held.Queue, priority);
+        if ((_pending[key] = _pending.GetValueOrDefault(key) + change) == 0) _pending.Remove(key);
+    }
+
+    /// <summary>A task must not make its queue borrow while a higher priority there waits to reclaim quota.</summary>
+    private void KeepWithinQuota(in Asker asker, TaskShape shape)
+    {
+        var (planned, queue, isBehind) = (desk.Quotas.Planned, asker.Queue, false);
+        foreach (var held in _pending.Keys) isBehind |= held.Queue == queue && held.Priority > asker.Priority;
+        if (!isBehind) return;
+        foreach (var amounts in admission.Charges(shape, queue, asker.Members))
+        {
+            if (!planned.WouldBorrow(queue, amounts)) return;
+        }
+
+        var borrowable = new long[planned.Kinds];
+        for (var kind = 0; kind < borrowable.Length; kind++)
+        {
+            var owned = planned.NominalOf(queue, kind) - planned.HeldBy(queue, kind);
+            if (!planned.IsMetered(queue, kind) || owned < 0 || planned.HeldBy(queue, kind) == 0) continue;
+            borrowable[kind] = Math.Max(0, planned.Unused(queue, kind) - owned);
+        }
+
+        Lift(planned, queue, borrowable, 1);
     }
 
     private void Lift(QuotaBook book, int queue, long[] amounts, int sign)

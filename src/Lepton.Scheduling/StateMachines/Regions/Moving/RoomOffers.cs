@@ -141,6 +141,6 @@ internal sealed class RoomOffers(RegionBooks books, RoomKeeper keeper, GangTrial
     {
         var waiting = books.WaitingGuest(new AttemptId(ask.Task, 0), ask.Run, now);
         var asker = books.RunTimes.AskerOf(waiting, ask.Run.Template, queue, now);
-        return keeper.ChooseHeld(shape, asker, now).Node?.Number;
+        return keeper.Picker.Choose(shape, asker, now).Node?.Number;
     }
 }

@@ -115,8 +115,8 @@ internal sealed class ArrayGrowth(
         if (books.Admission.Admit(shape, queue) is { } admitted)
         {
             choice = books.Picker.PickHere(books.Ranking.Rank(admitted, asker.Task, now));
-            if (keeper.MustKeepApart(choice)) choice = keeper.PassBy(choice, admitted, asker, now);
-            if (choice.IsNowhere && isHeld) choice = keeper.ChooseHeld(admitted, asker, now, onlyMine: true);
+            if (keeper.Picker.MustKeepApart(choice)) choice = keeper.Picker.PassBy(choice, admitted, asker, now);
+            if (choice.IsNowhere && isHeld) choice = keeper.Picker.Choose(admitted, asker, now, onlyMine: true);
         }
 
         if (choice.Node is not { } node)

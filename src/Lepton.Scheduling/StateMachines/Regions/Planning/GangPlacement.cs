@@ -95,11 +95,11 @@ internal sealed class GangPlacement(RegionBooks books, RoomKeeper keeper)
             var last = books.Prefetches.Find(new(asker.Task.Job, index))?.Node
                 ?? books.RestartPlaces.NodeOf(asker.Task, index);
             var choice = ownRoomFirst || last is not null
-                ? keeper.ChooseHeld(shape, asker, now, onlyMine: true, on: last)
+                ? keeper.Picker.Choose(shape, asker, now, onlyMine: true, on: last)
                 : Choice.Nowhere;
             if (choice.IsNowhere) choice = PickMember(books.Ranking.Rank(shape, asker.Task, now), asker, now);
-            if (keeper.MustKeepApart(choice)) choice = keeper.PassBy(choice, shape, asker, now);
-            if (choice.IsNowhere) choice = keeper.ChooseHeld(shape, asker, now, onlyMine: isShort);
+            if (keeper.Picker.MustKeepApart(choice)) choice = keeper.Picker.PassBy(choice, shape, asker, now);
+            if (choice.IsNowhere) choice = keeper.Picker.Choose(shape, asker, now, onlyMine: isShort);
             if (choice.Node is null) break;
             var task = new TaskId(asker.Task.Job, index);
             _trial.PlaceMember(task, before, shape, choice);
@@ -118,7 +118,7 @@ internal sealed class GangPlacement(RegionBooks books, RoomKeeper keeper)
     {
         var free = books.Picker.PickHere(books.Prefetches.Prefer(shape, asker));
         if (free.IsNowhere || shape.Neighbours is not { IsStill: true, Site: { CountsHeld: true } site }) return free;
-        var held = keeper.ChooseHeld(shape, asker, now);
+        var held = keeper.Picker.Choose(shape, asker, now);
         return held.Node is { } node && site.Score(node) > site.Score(free.Node!) ? held : free;
     }
 

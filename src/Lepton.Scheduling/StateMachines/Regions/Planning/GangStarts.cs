@@ -54,7 +54,7 @@ internal sealed class GangStarts(RegionBooks books, OrderDesk orders, RoomKeeper
         {
             var node = books.Prefetches.Find(new(begun.Job.Job, begun.Members[begun.Places.Count].Index))?.Node;
             var choice = books.Admission.Admit(shape, asker.Queue) is { } admitted
-                ? keeper.ChooseHeld(admitted, asker, now, onlyMine: true, on: node)
+                ? keeper.Picker.Choose(admitted, asker, now, onlyMine: true, on: node)
                 : Choice.Nowhere;
             if (choice.IsNowhere) choice = spare.FindBeside(begun.Places, begun.Members.Count, shape, asker, now);
             if (choice.Node is null) return;

@@ -16,7 +16,7 @@ internal sealed class MoveTargets(RegionBooks books, RoomKeeper keeper)
         if (to != books.Self) return new Choice(null, Elsewhere(to, shape, refusers, now));
         shape = books.Moves.Narrow(shape, to, asker.Task, now.At);
         if (!shape.Allows(to) || books.Admission.Admit(shape, asker.Queue) is not { } admitted) return Choice.Nowhere;
-        var choice = keeper.ChooseHeld(admitted, asker, now, onlyMine: true);
+        var choice = keeper.Picker.Choose(admitted, asker, now, onlyMine: true);
         if (!choice.IsNowhere) keeper.Leave(asker.Task);
         return choice;
     }

@@ -358,7 +358,7 @@ internal sealed class QueuePass
         asker = asker with { Withheld = _auction.Withheld };
         if ((_keeper.Prefetcher.IsPlaced(asker.Task) || _keeper.IsAwarded(asker.Task))
             && _books.Admission.Admit(asked, asker.Queue) is { } own
-            && _keeper.ChooseHeld(own, asker, now, onlyMine: true) is { IsNowhere: false } held)
+            && _keeper.Picker.Choose(own, asker, now, onlyMine: true) is { IsNowhere: false } held)
         {
             _keeper.Leave(asker.Task);
             return held;
@@ -380,14 +380,14 @@ internal sealed class QueuePass
             var ranked = _books.Prefetches.Prefer(_books.Ranking.Rank(shape, asker.Task, now), asker);
             choice = _picker.Pick(ranked, refusers, now.At, hasQuota);
             if (choice.IsNowhere && refusers.IsEmpty && hasQuota) _chances.GiveUp(shape);
-            if (_keeper.MustKeepApart(choice))
+            if (_keeper.Picker.MustKeepApart(choice))
             {
-                choice = _keeper.PassBy(choice, ranked, asker, now, refusers, hasQuota);
+                choice = _keeper.Picker.PassBy(choice, ranked, asker, now, refusers, hasQuota);
                 isKeptApart = choice.IsNowhere;
             }
         }
 
-        if (choice.IsNowhere && hasQuota) choice = _keeper.ChooseBestHeld(shape, asker, now);
+        if (choice.IsNowhere && hasQuota) choice = _keeper.Picker.ChooseBest(shape, asker, now);
         if (choice.IsNowhere && hasQuota && _precedence.OpensNodeFor(shape, asker))
         {
             return Choose(asked, asker, closed, now, effects);

@@ -72,7 +72,7 @@ internal sealed class RolePlacement(RegionBooks books, RoomKeeper keeper, GangPl
         return false;
 
         long[]? FreeOn(NodeEntry node) =>
-            keeper.Conflicts.MayStandOn(node, keepers) ? keeper.FreeFor(node, asker, now) : null;
+            keeper.Conflicts.MayStandOn(node, keepers) ? keeper.Picker.FreeFor(node, asker, now) : null;
     }
 
     private void Take(Gang gang, RoleShape role, int rank, Choice place)

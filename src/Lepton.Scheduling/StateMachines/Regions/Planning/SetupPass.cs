@@ -42,7 +42,7 @@ internal sealed class SetupPass(RegionBooks books, OrderDesk orders, RoomKeeper 
         WaitingTask task, TaskShape shape, in Asker asker, ImmutableArray<RegionId> refusers, Moment now)
     {
         var choice = _objects.OwnPlace(task, shape, asker.Queue, refusers, now);
-        if (choice.IsNowhere || keeper.MustKeepApart(choice)) return Choice.Nowhere;
+        if (choice.IsNowhere || keeper.Picker.MustKeepApart(choice)) return Choice.Nowhere;
         keeper.Leave(task.Task);
         return choice;
     }

@@ -44,7 +44,7 @@ internal sealed class SpareRoom(RegionBooks books, RoomKeeper keeper)
         }
 
         if (keeper.Unplaced.WaitFor(choice.Node!)) choice = FindUnwanted(shape);
-        if (keeper.MustKeepApart(choice)) choice = keeper.PassBy(choice, shape, asker, now);
+        if (keeper.Picker.MustKeepApart(choice)) choice = keeper.Picker.PassBy(choice, shape, asker, now);
         var isSpare = choice.Node is { } node && !keeper.Unplaced.WaitFor(node);
         return isSpare ? choice : None(Kept);
     }

@@ -278,7 +278,7 @@ internal sealed class PreemptionSearches(RegionBooks books, RoomKeeper keeper)
                 Priority = request.Priority,
                 StartedAt = _now.At,
                 HeldFrom = heldFrom,
-                IsPreemptible = request.Only is null,
+                IsPreemptible = request.Only is null && !preemption.IsOverdue,
                 Amounts = piece.Total(found.Each),
             }).ToList();
             _running.Add(parts[0] with { Amounts = found.Quota, Members = parts.Count > 1 ? parts : [] });

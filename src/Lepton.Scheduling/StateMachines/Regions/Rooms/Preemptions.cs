@@ -20,6 +20,9 @@ internal sealed record Preemption(PreemptionRequest Request, Victims Found, List
     /// <summary>It is a bid: its victims stop only if this region gets the award.</summary>
     public bool AwaitsAward { get; init; }
 
+    /// <summary>It replaces an overdue reservation whose nodes are free now, so no other task may take it.</summary>
+    public bool IsOverdue { get; init; }
+
     /// <summary>When its victims are chosen again; null once they are stopping.</summary>
     public DateTimeOffset? ReviewAt { get; init; }
 
@@ -135,6 +138,7 @@ internal sealed class Preemptions(RegionBooks books, OrderDesk orders, RoomKeepe
         var preemption = new Preemption(request, found, [])
         {
             AwaitsAward = isBid,
+            IsOverdue = found.Tasks.Count == 0 && keeper.Reserver.CountsAsOwner(asker.Task, asker.Queue, found.Quota),
             StopAt = readyAt > now.At ? readyAt : null,
             ReviewAt = readyAt > now.At ? readyAt : found.Tasks.Count == 0 ? now.At + s_reviewAfter : null,
         };

@@ -17,9 +17,10 @@ internal sealed class QuotaReserver(RegionBooks books, RoomKeeper keeper)
     private const int EstimatesPerQueue = 4;
 
     private static readonly TimeSpan s_estimateEvery = TimeSpan.FromSeconds(10);
+    private static readonly TimeSpan s_starvesAfter = TimeSpan.FromMinutes(1);
 
     private readonly QueueDesk _desk = books.Desk;
-    private readonly Dictionary<(int Queue, TaskShape Shape, int Members), Estimate?> _estimates = [];
+    private readonly Dictionary<(int Queue, TaskShape Shape, int Members, bool HasQuota), Estimate?> _estimates = [];
     private readonly Dictionary<int, int> _made = [];
 
     /// <summary>
@@ -46,8 +47,11 @@ internal sealed class QuotaReserver(RegionBooks books, RoomKeeper keeper)
     }
 
     /// <param name="hasQuota">The job waits only for nodes.</param>
-    /// <returns>The ticks at which it is estimated to have its quota; null if none is reserved.</returns>
-    public long? Reserve(TaskShape shape, Asker asker, bool hasQuota, Moment now)
+    /// <returns>
+    /// The ticks at which it is estimated to have its quota, and whether it starves: it is within its queue's
+    /// quota, and its first estimate is long past. Null if none is reserved.
+    /// </returns>
+    public (long Start, bool Starves)? Reserve(TaskShape shape, Asker asker, bool hasQuota, Moment now)
     {
         var (queue, quotas) = (asker.Queue, _desk.Quotas);
         if (!quotas.MetersAny(queue) || books.ReservedQuota.HasFirst(queue)) return null;
@@ -60,15 +64,15 @@ internal sealed class QuotaReserver(RegionBooks books, RoomKeeper keeper)
             return null;
         }
 
-        var estimate = !hasQuota ? Estimated(shape, asker, now)
-            : keeper.Rooms.TryGet(asker.Task, out var room)
-                ? new(room.Total, room.Start, true)
-            : null;
+        var estimate = hasQuota && keeper.Rooms.TryGet(asker.Task, out var room)
+            ? new(room.Total, room.Start, true)
+            : Estimated(shape, asker, hasQuota, now);
         if (estimate is not var (amounts, start, needsOnlyOwnQueue)) return null;
 
         // While its own queue's tasks are in its way, a job that can reclaim the rest lets others borrow that.
         var reclaims = Reclaims(queue, amounts);
-        var borrowers = !quotas.WouldBorrow(queue, amounts) ? BoundBorrowers.All
+        var borrowers = estimate.IsBehindOthers ? BoundBorrowers.None
+            : !quotas.WouldBorrow(queue, amounts) ? BoundBorrowers.All
             : reclaims ? BoundBorrowers.None
             : BoundBorrowers.LargerShares;
         var first = new FirstInQueue(asker, isOverdue ? 0 : start, needsOnlyOwnQueue || reclaims, borrowers)
@@ -77,25 +81,26 @@ internal sealed class QuotaReserver(RegionBooks books, RoomKeeper keeper)
         };
 
         // A late job that waits for nodes lets its own queue backfill no longer. It would have to borrow by that.
-        if (reclaims && IsLate(asker, start, now) && (hasQuota || borrowers == BoundBorrowers.All))
+        var delay = reclaims ? DelayOf(asker, start, now) : TimeSpan.Zero;
+        if (delay > TimeSpan.Zero && (hasQuota || !quotas.WouldBorrow(queue, amounts)))
         {
             first = first with { StopsOwnBackfill = true };
         }
 
         books.ReservedQuota.Add(new(asker.Task, queue, shape, amounts) { First = first });
-        return start;
+        return (start, delay > s_starvesAfter && !quotas.WouldBorrow(queue, amounts));
     }
 
-    /// <summary>Whether a job has missed the start that was first estimated for it.</summary>
-    private bool IsLate(in Asker asker, long start, Moment now)
+    /// <summary>By how much a job has missed the start that was first estimated for it.</summary>
+    private TimeSpan DelayOf(in Asker asker, long start, Moment now)
     {
         if (_promised.TryGetValue(asker.Queue, out var known) && known.Task == asker.Task)
         {
-            return known.Start < now.At.Ticks;
+            return TimeSpan.FromTicks(now.At.Ticks - known.Start);
         }
 
         _promised[asker.Queue] = (asker.Task, start);
-        return false;
+        return TimeSpan.Zero;
     }
 
     /// <summary>
@@ -104,20 +109,35 @@ internal sealed class QuotaReserver(RegionBooks books, RoomKeeper keeper)
     private bool Reclaims(int queue, long[] amounts) =>
         _desk.Tree.SettingsOf(queue).Reclaim == ReclaimPolicy.Any && _desk.Quotas.Owns(queue, amounts);
 
-    private Estimate? Estimated(TaskShape shape, Asker asker, Moment now)
+    private Estimate? Estimated(TaskShape shape, Asker asker, bool hasQuota, Moment now)
     {
         var (queue, members) = (asker.Queue, asker.Members);
-        if (_estimates.TryGetValue((queue, shape, members), out var known)) return known;
+        if (_estimates.TryGetValue((queue, shape, members, hasQuota), out var known)) return known;
         if ((_made[queue] = _made.GetValueOrDefault(queue) + 1) > EstimatesPerQueue) return null;
         var estimates =
             from model in keeper.Models.Awaited(shape, queue, members, now)
-            from lacking in books.Admission.Lacking(model, queue, members).ToList()
-            let start = When(shape, queue, lacking.Amounts, withBorrowers: true, now)
-            where start is not null && (books.Ledger.Rentable.Fitting(lacking.Shape).Length > 0
-                || keeper.Reserver.When(lacking.Shape, asker.Task, members, asker.Bound, now) is not null)
-            select new Estimate(
-                lacking.Amounts, start.Value, When(shape, queue, lacking.Amounts, false, now) is not null);
-        return _estimates[(queue, shape, members)] = estimates.MinBy(one => one.Start);
+            from asked in hasQuota
+                ? [.. books.Admission.Charges(model, queue, members).Select(amounts => (model, amounts))]
+                : books.Admission.Lacking(model, queue, members).ToList()
+            select Of(asked.Shape, asked.Amounts);
+        return _estimates[(queue, shape, members, hasQuota)] =
+            estimates.OfType<Estimate>().MinBy(one => (one.IsBehindOthers, one.Start));
+
+        Estimate? Of(TaskShape model, long[] amounts)
+        {
+            if (When(shape, queue, amounts, withBorrowers: true, now) is not { } start) return null;
+            if (!hasQuota && (books.Ledger.Rentable.Fitting(model).Length > 0 || OnNodes() is not null))
+            {
+                return new(amounts, start, When(shape, queue, amounts, false, now) is not null);
+            }
+
+            // A job within its queue's quota stays first there, even while other waiting jobs hide its start.
+            return keeper.Rooms.Count > 0 && Reclaims(queue, amounts) && keeper.Rooms.Unreserved(OnNodes) is { } free
+                ? new(amounts, hasQuota ? free : start, true) { IsBehindOthers = true }
+                : null;
+
+            long? OnNodes() => keeper.Reserver.When(model, asker.Task, members, asker.Bound, now);
+        }
     }
 
     /// <summary>When the queue will have the quota if no later task starts; null if it never will by that.</summary>
@@ -149,5 +169,9 @@ internal sealed class QuotaReserver(RegionBooks books, RoomKeeper keeper)
     }
 
     /// <param name="NeedsOnlyOwnQueue">The job gets its quota once tasks of its own queue have ended.</param>
-    private sealed record Estimate(long[] Amounts, long Start, bool NeedsOnlyOwnQueue);
+    private sealed record Estimate(long[] Amounts, long Start, bool NeedsOnlyOwnQueue)
+    {
+        /// <summary>Holds or reservations without a known end are on the nodes that the job needs.</summary>
+        public bool IsBehindOthers { get; init; }
+    }
 }

@@ -38,6 +38,12 @@ internal sealed class Reserver(RegionBooks books, RoomKeeper keeper)
         }
     }
 
+    /// <summary>Lets the reservation of a starving job bind all queues, even if it has just been made.</summary>
+    public void MarkOverdue(in Asker asker)
+    {
+        if (_rooms.TryGet(asker.Task, out _)) _firsts[asker.Queue] = new(asker.Task, 0, IsOwned: true, IsOvertaken: true);
+    }
+
     public void Begin(Moment now)
     {
         _countAtBegin = _rooms.Count;
@@ -169,11 +175,14 @@ internal sealed class Reserver(RegionBooks books, RoomKeeper keeper)
 
         var reserved = reservation.Total;
 
-        // An overtaken job counts as an owner if only later tasks of its own queue make it borrow.
-        if (_overdue.Contains(holder) && quotas.Owns(theirs, reserved)) return false;
+        if (CountsAsOwner(holder, theirs, reserved)) return false;
         return tree.TopOf(theirs) == tree.TopOf(queue) && !quotas.WouldBorrowAcross(queue, theirs, amounts)
             && quotas.WouldBorrowAcross(theirs, queue, reserved);
     }
+
+    /// <summary>An overtaken job counts as an owner if only later tasks of its own queue make it borrow.</summary>
+    public bool CountsAsOwner(TaskId task, int queue, long[] amounts) =>
+        _overdue.Contains(task) && books.Desk.Quotas.Owns(queue, amounts);
 
     /// <summary>When so many tasks could start without delaying a reservation; null if that is unknown.</summary>
     public long? When(TaskShape shape, TaskId task, int members, TimeSpan? bound, Moment now)

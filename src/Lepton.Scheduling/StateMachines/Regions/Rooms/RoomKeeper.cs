@@ -1,7 +1,6 @@
 using System.Collections.Immutable;
 using Lepton.Model;
 using Lepton.Scheduling.Placement;
-using Lepton.Scheduling.Placement.Neighbours;
 using Lepton.Scheduling.Queueing.FairShare;
 using Lepton.Scheduling.Queueing.Reserving;
 using Lepton.Scheduling.Shell;
@@ -29,18 +28,13 @@ internal sealed class RoomKeeper
     /// <summary>So many tasks of each queue may ask even if other queues have used up the asks of the pass.</summary>
     private const int AsksPerQueue = 4;
 
-    /// <summary>Nodes passed by for one task before it waits for the next pass.</summary>
-    private const int PassedBy = 16;
-
     private readonly RegionBooks _books;
     private readonly RegionId _self;
     private readonly Agenda _agenda;
     private readonly NodeLedger _ledger;
     private readonly QueueDesk _desk;
     private readonly NeighbourBook _neighbours;
-    private readonly Neighbourhood _near;
     private readonly FlightBook _flights;
-    private readonly RegionPicker _picker;
     private readonly ReservationBook<TaskId> _rooms;
     private readonly NodeTimes _times;
     private readonly Conflicts _conflicts;
@@ -57,12 +51,6 @@ internal sealed class RoomKeeper
     /// <summary>The highest index of each job that had a hold when the pass began.</summary>
     private readonly Dictionary<JobId, int> _lastHeld = [];
 
-    /// <summary>
-    /// Shapes that found no room in front of reservations in this pass, and until when they would have run: who runs
-    /// longer need not look.
-    /// </summary>
-    private readonly Dictionary<TaskShape, (long Loosened, long End)> _turnedAway = [];
-
     /// <summary>Tasks that run elsewhere and are about to come: room is kept for them though they do not wait here.</summary>
     private readonly HashSet<TaskId> _expected = [];
     private readonly List<(TaskShape Shape, Asker Asker)> _unserved = [];
@@ -74,8 +62,7 @@ internal sealed class RoomKeeper
     public RoomKeeper(RegionBooks books, OrderDesk orders)
     {
         (_books, _self, _agenda, _ledger) = (books, books.Self, books.Agenda, books.Ledger);
-        (_desk, _neighbours, _near, _flights) = (books.Desk, books.Neighbours, books.Near, books.Flights);
-        _picker = books.Picker;
+        (_desk, _neighbours, _flights) = (books.Desk, books.Neighbours, books.Flights);
         _rooms = new(ReservedKinds) { Outranks = (first, second) => Reserver!.Outranks(first, second) };
         _times = new NodeTimes(_ledger, _desk, books.Flights.ByTask);
         _unplaced = new Unplaced(books);
@@ -83,6 +70,7 @@ internal sealed class RoomKeeper
         _conflicts = new Conflicts(books, _rooms, _times);
         Models = new GangModels(books, _conflicts);
         _standby = new StandbyKeeper(books, _conflicts);
+        Picker = new HeldNodePicker(books, this);
         Reserver = new Reserver(books, this);
         _work = new RunningWork(books);
         _preemptions = new Preemptions(books, orders, this);
@@ -97,6 +85,11 @@ internal sealed class RoomKeeper
     public Conflicts Conflicts => _conflicts;
 
     public GangModels Models { get; }
+
+    public HeldNodePicker Picker { get; }
+
+    /// <summary>Whether some node is held back from ordinary placement.</summary>
+    public bool HoldsBack => _holdsBack;
 
     public Reserver Reserver { get; }
 
@@ -139,7 +132,7 @@ internal sealed class RoomKeeper
         _asksOf.Clear();
         _lastHeld.Clear();
         _standby.BeginPass();
-        _turnedAway.Clear();
+        Picker.BeginPass();
         _unserved.Clear();
         _unplaced.Begin();
         _takenBack.BeginPass();
@@ -277,133 +270,15 @@ internal sealed class RoomKeeper
         var queue = preemption?.Request.Queue ?? _desk.Find(_books.QueueOf(task));
         if (shape is null || queue < 0) return;
         var quota = preemption?.Found.Quota ?? room.Total;
-        _books.ReservedQuota.Add(new(task, queue, shape, quota) { Victims = preemption?.Victims ?? [] });
+        _books.ReservedQuota.Add(new(task, queue, shape, quota)
+        {
+            Victims = preemption?.Victims ?? [],
+            PendingPriority = preemption?.StopAt is null ? null : preemption.Request.Priority,
+        });
     }
 
     /// <summary>The capacity that was freed or is kept for a task; null if it has at most a reservation.</summary>
     public Reservation? HeldFor(TaskId task) => _rooms.TryGet(task, out var room) && room.IsHeld ? room : null;
-
-    /// <summary>Like <see cref="ChooseHeld"/>, on the best model. Models are ranked only if a node is found.</summary>
-    public Choice ChooseBestHeld(TaskShape shape, Asker asker, Moment now)
-    {
-        var any = ChooseHeld(shape, asker, now);
-        if (any.IsNowhere || _books.Ranking.Rank(shape, asker.Task, now) is not { HasTiers: true } ranked) return any;
-        return ChooseHeld(ranked, asker, now) is { IsNowhere: false } best ? best : any;
-    }
-
-    /// <summary>
-    /// A node that is held back and yet may be used: its own room, room in front of a reservation, or standby after a
-    /// loss.
-    /// </summary>
-    public Choice ChooseHeld(TaskShape shape, Asker asker, Moment now, bool onlyMine = false, NodeId? on = null)
-    {
-        if (!_holdsBack || !shape.Allows(_self)) return Choice.Nowhere;
-        var end = Conflicts.EndOf(asker, now);
-        var mine = _rooms.TryGet(asker.Task, out var room);
-        if (onlyMine && !mine) return Choice.Nowhere;
-
-        // A task for which others were preempted looks at its own nodes, and at the rest like any other task.
-        var preemption = mine && _holds.Count > 0 ? PreemptionOf(asker.Task) : null;
-        var isPlain = (!mine || preemption is not null) && !onlyMine && !asker.LostItsPlace && !_near.IsOn;
-        var isTurnedAway = isPlain && _turnedAway.TryGetValue(shape, out var before)
-            && before.Loosened == _rooms.Loosened && before.End <= end;
-        if (isTurnedAway && !mine) return Choice.Nowhere;
-        var keepers = _conflicts.KeptFrom(shape, asker, end, now);
-        var amounts = _desk.AmountsOf(shape);
-        var site = shape.Neighbours is { IsStill: true, Site: { CountsHeld: true } settled } ? settled : null;
-        var best = Choice.Nowhere;
-        var own = preemption is null ? 0 : room!.Pieces.Length;
-        var count = own + (isTurnedAway || (own > 0 && onlyMine) ? 0 : _ledger.Nodes.Count);
-        for (var i = 0; i < count; i++)
-        {
-            var node = _ledger.Nodes[i < own ? room!.Pieces[i].Node : i - own];
-            if (node.HeldFor is null || (_standby.IsHeld(node.Number) && !asker.LostItsPlace)
-                || !node.Free.Fits(shape.Demand.Capacity) || (on is not null && node.Id != on))
-            {
-                continue;
-            }
-
-            var isMine = mine && room!.CountOn(node.Number) > 0;
-            if ((onlyMine && !isMine) || !Placer.TakesIfNotHeld(shape, node)) continue;
-
-            // Its own room may be for another choice of devices than its first.
-            var asked = isMine && room!.Pieces[0].Amounts is null ? room.Amounts : amounts;
-            var fits = preemption is null || !isMine
-                ? _rooms.Admits(node.Number, asked, now.At.Ticks, end, _times, asker.Task, isMine)
-                : Amounts.Fitting(asked, FreeBesideHolds(node, asker.Task), 1) == 1;
-
-            // A bid's hold may have replaced that of a preemption, and keeps its rights.
-            fits = fits || (isMine && IsAwarded(asker.Task)
-                && Amounts.Fitting(asked, FreeBesideHolds(node, asker.Task), 1) == 1);
-            if (!fits) continue;
-            if (!_conflicts.MayStandOn(node, keepers)) continue;
-            var choice = _picker.PickHeld(shape, node);
-            if (choice.IsNowhere) continue;
-            if (onlyMine || (site is null && !shape.HasTiers)) return choice;
-            if (best.IsNowhere || OrderOf(choice).CompareTo(OrderOf(best)) < 0) best = choice;
-        }
-
-        if (isPlain && !isTurnedAway && best.IsNowhere) _turnedAway[shape] = (_rooms.Loosened, end);
-        return best;
-
-        ((int, int)?, float?) OrderOf(Choice place) => (place.WayOf(shape)?.Order, -site?.Score(place.Node!));
-    }
-
-    /// <summary>What <see cref="ChooseHeld"/> lets a gang take of a node in all; null: nothing.</summary>
-    public long[]? FreeFor(NodeEntry node, in Asker asker, Moment now)
-    {
-        if (node.ReplacedFor is not null || (_standby.IsHeld(node.Number) && !asker.LostItsPlace)) return null;
-        var isMine = _rooms.TryGet(asker.Task, out var room) && room.CountOn(node.Number) > 0;
-        return !_rooms.IsOn(node.Number) || (isMine && (PreemptionOf(asker.Task) is not null || IsAwarded(asker.Task)))
-            ? FreeBesideHolds(node, asker.Task)
-            : _rooms.FreeFor(node.Number, now.At.Ticks, Conflicts.EndOf(asker, now), _times, asker.Task, isMine);
-    }
-
-    /// <summary>Other holds on the node count only as far as their own victims do not cover them.</summary>
-    private long[] FreeBesideHolds(NodeEntry node, TaskId task)
-    {
-        var free = _times.FreeOn(node);
-        foreach (var holder in _rooms.HoldersOn(node.Number))
-        {
-            if (holder == task || !_rooms.TryGet(holder, out var room) || !room.IsHeld) continue;
-            long[] needed = [.. room.TotalOn(node.Number)];
-            foreach (var victim in PreemptionOf(holder)?.Victims ?? [])
-            {
-                if (victim.Node == node.Id && victim.IsLeaving) Amounts.Add(needed, victim.Amounts!, -1);
-            }
-
-            Amounts.Add(free, Array.ConvertAll(needed, amount => Math.Max(0, amount)), -1);
-        }
-
-        return free;
-    }
-
-    public bool MustKeepApart(Choice choice) => choice.Node is not null && _near.IsOn && _rooms.Count > 0;
-
-    /// <summary>
-    /// Another node when it must not start on the one that was chosen, for the sake of those who have room.
-    /// </summary>
-    public Choice PassBy(
-        Choice choice,
-        TaskShape shape,
-        Asker asker,
-        Moment now,
-        ImmutableArray<RegionId> refusers = default,
-        bool? hasQuota = null)
-    {
-        if (_conflicts.KeptFrom(shape, asker, Conflicts.EndOf(asker, now), now) is not { } keepers) return choice;
-        List<NodeEntry>? passed = null;
-        while (choice.Node is { } node && !_conflicts.MayStandOn(node, keepers))
-        {
-            (passed ??= []).Add(node);
-            _ledger.HoldBack(node, "for others that must be kept apart from it");
-            choice = passed.Count == PassedBy ? Choice.Nowhere
-                : hasQuota is { } here ? _picker.Pick(shape, refusers, now.At, here) : _picker.PickHere(shape);
-        }
-
-        foreach (var node in passed ?? []) HoldBack(node);
-        return choice;
-    }
 
     /// <summary>Whether capacity is already being freed for as many tasks of its job as may start.</summary>
     public bool IsBeyondLimit(TaskId task, Moment now)
@@ -478,17 +353,26 @@ internal sealed class RoomKeeper
             if (hasQuota && Settings.Reservations > 0) Reserver.Reserve(asked, shape, models, asker, now);
         }
 
+        var quota = mayStopOthers ? _quota.Reserve(asked, asker, hasQuota, now) : null;
+        if (quota is not var (quotaAt, starves)) return false;
+
         // Tasks that backfill may take its quota for a while. It keeps its nodes if they return that in time.
-        var quotaAt = mayStopOthers ? _quota.Reserve(asked, asker, hasQuota, now) : null;
-        if (!hasQuota && _rooms.TryGet(asker.Task, out var reserved) && quotaAt <= reserved.Start)
+        // A starving job reserves nodes in any case, or its nodes and its quota might never be free together.
+        _rooms.TryGet(asker.Task, out var reserved);
+        if (!hasQuota && (quotaAt <= reserved?.Start || (starves && Settings.Reservations > 0)))
         {
             var model = Array.Find(
-                Models.Awaited(asked, asker.Queue, asker.Members, now), one => Models.IsFor(reserved, one));
+                Models.Awaited(asked, asker.Queue, asker.Members, now),
+                one => reserved is null ? IsOwned(one, asker) : Models.IsFor(reserved, one));
             Reserver.Reserve(asked, model ?? asked, (model ?? asked).Alone, asker, now);
         }
 
+        if (starves) Reserver.MarkOverdue(asker);
         return false;
     }
+
+    private bool IsOwned(TaskShape shape, Asker asker) => _books.Admission.Charges(shape, asker.Queue, asker.Members)
+        .Any(amounts => _desk.Quotas.Owns(asker.Queue, amounts));
 
     private bool MayBeHere(TaskShape shape) => shape.Allows(_self) && _books.CouldEverFitHere(shape);
 
@@ -526,7 +410,7 @@ internal sealed class RoomKeeper
         }
     }
 
-    private void HoldBack(NodeEntry node)
+    public void HoldBack(NodeEntry node)
     {
         var holders = _rooms.HoldersOn(node.Number);
         var heldFor = holders.Count > 0 ? $"for {holders[0]}"

@@ -139,9 +139,9 @@ internal sealed class ShortestFirst
         if (_books.Admission.Admit(assigned.Option.Narrow(shape), asker.Queue) is { } admitted)
         {
             // A node of the same model may become free before the held one does.
-            if (Assignments.IsHeld(asker.Task)) choice = _keeper.ChooseHeld(admitted, asker, _now, onlyMine: true);
+            if (Assignments.IsHeld(asker.Task)) choice = _keeper.Picker.Choose(admitted, asker, _now, onlyMine: true);
             if (choice.IsNowhere) choice = _books.Picker.PickHere(admitted);
-            if (_keeper.MustKeepApart(choice)) choice = _keeper.PassBy(choice, admitted, asker, _now);
+            if (_keeper.Picker.MustKeepApart(choice)) choice = _keeper.Picker.PassBy(choice, admitted, asker, _now);
         }
 
         if (choice.IsNowhere) return Assignments.IsWorthWaiting(asker.Task, _now) ? choice : null;
