@@ -33,6 +33,10 @@ public sealed class FleetSeedsTests
     public void A_late_job_keeps_its_nodes_while_it_lacks_quota() => Assert.Empty(SharingSimulation.RunFleet(915));
 
     [Fact]
+    public void A_setup_that_fails_is_given_up_when_no_region_bids() =>
+        Assert.Empty(new Simulator(213, new() { WithAll = true }).Run().Violations);
+
+    [Fact]
     public void A_guest_starts_on_its_bid_beside_another_hold() => Assert.Empty(SharingSimulation.RunFleet(717));
 
     [Fact]

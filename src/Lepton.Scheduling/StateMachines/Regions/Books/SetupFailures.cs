@@ -85,6 +85,10 @@ internal sealed class SetupFailures(RegionId self, NodeLedger ledger, PeerBook p
         foreach (var record in keys.Values.Where(record => record.Ending == task)) record.Ending = null;
     }
 
+    /// <summary>Whether a set-up of the job has failed on some node.</summary>
+    public bool HasFailed(JobId job) =>
+        _jobs.TryGetValue(job, out var keys) && keys.Values.Any(static record => record.Nodes.Count > 0);
+
     public void Forget(JobId job) => _jobs.Remove(job);
 
     private static bool MayBuild(TaskShape shape, NodeEntry node) =>

@@ -218,13 +218,19 @@ internal sealed class Auctioneer(
         if (auction.Winner is { } winner && ++_awarded > ClaimLimits.PerQueue) auction.StandOnlyIn(winner.Equals);
         var rights = auction.RightsOf(books.Self) | (auction.Winner is null && isAnswered ? ClaimRights.Stop : 0);
         var isBound = isPatient || auction.Winner is not null;
-        return new(isBound ? books.Settings.Fleet : refusers.AddRange(auction.Bids.Keys))
+        return new(isBound ? books.Settings.Fleet : refusers.AddRange(AwaitedBidders(auction)))
         {
             Withheld = ClaimRights.All & ~rights,
             HasClaim = true,
             IsBound = isBound || !isAnswered,
         };
     }
+
+    /// <summary>The regions to which the task goes only by an award.</summary>
+    /// <remarks>A failed set-up is given up when regions send the task back. A closed bid gives no reason.</remarks>
+    private IEnumerable<RegionId> AwaitedBidders(Auction auction) => books.Setups.HasFailed(auction.Claim.Task.Job)
+        ? auction.Bids.Where(one => one.Value?.Kind != BidKind.Closed).Select(one => one.Key)
+        : auction.Bids.Keys;
 
     /// <summary>Finds the auction of a task, and ends it if the task has changed or has left the head.</summary>
     private Auction? Find(TaskShape shape, in Asker asker, int most, bool isSurplus, Moment now)
