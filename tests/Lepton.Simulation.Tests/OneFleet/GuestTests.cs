@@ -88,6 +88,22 @@ public sealed class GuestTests
         Assert.Equal(fleet.Starts(0)[0].EndsAt, fleet.Starts(1)[1].StartedAt);
     }
 
+    [Theory]
+    [InlineData(RebalancingMode.Automatic, false)]
+    [InlineData(RebalancingMode.Propose, true)]
+    public void Plans_leave_out_an_elastic_gang_that_moves_by_bids(RebalancingMode mode, bool isMovable)
+    {
+        var fleet = new Regions((2, "H100"), (2, "H100"))
+        {
+            Queues = [s_shortest],
+            Settings = one => one with { Rebalancing = new() { Mode = mode } },
+        }.Submit(0, 0, Saving(Asks(gang: 2), 36_000) with { Elastic = new(1, 2) }, 36_000).Until(900);
+
+        var report = (WorldReport)fleet.Replay.Fleet.Ask(Region(0), new AskReport());
+
+        Assert.Equal(isMovable, Assert.Single(report.Work).MayMove);
+    }
+
     private static TaskTemplate Faster(double onH100) => Saving(Asks(null), 36_000) with
     {
         Speed = new() { ByModel = ImmutableSortedDictionary<string, double>.Empty.Add("L4", 1).Add("H100", onH100) },
