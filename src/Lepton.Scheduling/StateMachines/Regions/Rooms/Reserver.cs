@@ -41,7 +41,8 @@ internal sealed class Reserver(RegionBooks books, RoomKeeper keeper)
     /// <summary>Lets the reservation of a starving job bind all queues, even if it has just been made.</summary>
     public void MarkOverdue(in Asker asker)
     {
-        if (_rooms.TryGet(asker.Task, out _)) _firsts[asker.Queue] = new(asker.Task, 0, IsOwned: true, IsOvertaken: true);
+        if (!_rooms.TryGet(asker.Task, out _)) return;
+        _firsts[asker.Queue] = new(asker.Task, 0, IsOwned: true, IsOvertaken: true);
     }
 
     public void Begin(Moment now)
