@@ -362,7 +362,7 @@ internal sealed class Auctioneer(
             keeper.Amend(asker.Task, held with { AwaitsAward = true });
         }
 
-        rules.Review(auction, rules.YieldToEarlier(auction, able, now), keeper.IsHold(asker.Task), now);
+        rules.Review(auction, able, keeper.IsHold(asker.Task), now);
     }
 
     /// <summary>Patience ends at maxWait, and when the region of the checkpoint expects no start within it.</summary>
