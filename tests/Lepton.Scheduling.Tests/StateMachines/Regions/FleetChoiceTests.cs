@@ -46,6 +46,23 @@ public sealed class FleetChoiceTests
     }
 
     [Fact]
+    public void A_claim_does_not_take_the_capacity_to_which_earlier_tasks_are_on_their_way()
+    {
+        var region = RegionHarness.Confirmed();
+        region.Ask(new RegionBeat(RegionHarness.Summary(Some.West, 1, 4000, 4000) with { Load = s_idle }));
+        region.Ask(new JobReady(Some.Job, Spec(5, Some.Template()), region.Now, [new("main", 0, 5)], []));
+        region.AnswerDispatches();
+        ClaimList Claims() => region.AllSent.Select(sent => sent.Body).OfType<ClaimList>().Last();
+        var bid = new Bid(Assert.Single(Claims().Claims).Number, BidKind.Ready) { Members = 1 };
+
+        region.Ask(new BidList(Some.West, (Some.Epoch1, 1), Claims().Number, [bid]));
+        region.Ask(new RegionBeat(RegionHarness.Summary(Some.West, 2, 5000, 4000) with { Load = s_idle }));
+
+        Assert.Equal([0, 1, 2, 3], region.Dispatches().Select(order => order.Run.Task.Index));
+        Assert.Empty(Claims().Claims);
+    }
+
+    [Fact]
     public void A_summary_counts_nodes_on_standby_as_free()
     {
         var region = RegionHarness.Confirmed(Some.Settings() with { StandbyNodes = 1 }).WithNodes(Some.N1, Some.N2);

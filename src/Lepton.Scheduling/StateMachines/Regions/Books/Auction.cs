@@ -35,6 +35,9 @@ internal sealed class Auction(WorkClaim claim, TaskShape shape)
     /// <summary>The regions in which it stands, with their bids; null until a region has answered.</summary>
     public OrderedDictionary<RegionId, Bid?> Bids { get; } = [];
 
+    /// <summary>Earlier tasks on their way to a region, whose capacity that region has bid for this one.</summary>
+    public List<Flight> YieldsTo { get; } = [];
+
     public DateTimeOffset HostsChosenAt { get; set; }
 
     /// <summary>No bid is awaited after this time.</summary>

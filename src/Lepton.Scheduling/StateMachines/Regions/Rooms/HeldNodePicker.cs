@@ -20,7 +20,7 @@ internal sealed class HeldNodePicker(RegionBooks books, RoomKeeper keeper)
     private readonly NodeTimes _times = keeper.Times;
 
     /// <summary>
-    /// Shapes that found no room in front of reservations in this pass, and until when they would have run: who runs
+    /// Shapes that did not fit in front of reservations in this pass, and until when they would have run: who runs
     /// longer need not look.
     /// </summary>
     private readonly Dictionary<TaskShape, (long Loosened, long End)> _turnedAway = [];
@@ -36,7 +36,7 @@ internal sealed class HeldNodePicker(RegionBooks books, RoomKeeper keeper)
     }
 
     /// <summary>
-    /// A node that is held back and yet may be used: its own room, room in front of a reservation, or standby after a
+    /// A node that is held back and yet may be used: its own hold, a gap before a reservation, or standby after a
     /// loss.
     /// </summary>
     public Choice Choose(TaskShape shape, Asker asker, Moment now, bool onlyMine = false, NodeId? on = null)
@@ -70,7 +70,7 @@ internal sealed class HeldNodePicker(RegionBooks books, RoomKeeper keeper)
             var isMine = mine && room!.CountOn(node.Number) > 0;
             if ((onlyMine && !isMine) || !Placer.TakesIfNotHeld(shape, node)) continue;
 
-            // Its own room may be for another choice of devices than its first.
+            // Its own hold may be for another choice of devices than its first.
             var asked = isMine && room!.Pieces[0].Amounts is null ? room.Amounts : amounts;
             var fits = preemption is null || !isMine
                 ? _rooms.Admits(node.Number, asked, now.At.Ticks, end, _times, asker.Task, isMine)
@@ -126,7 +126,7 @@ internal sealed class HeldNodePicker(RegionBooks books, RoomKeeper keeper)
     public bool MustKeepApart(Choice choice) => choice.Node is not null && books.Near.IsOn && _rooms.Count > 0;
 
     /// <summary>
-    /// Another node when it must not start on the one that was chosen, for the sake of those who have room.
+    /// Another node when it must not start on the one that was chosen, for the sake of those who have holds.
     /// </summary>
     public Choice PassBy(
         Choice choice,

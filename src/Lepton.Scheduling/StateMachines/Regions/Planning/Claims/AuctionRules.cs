@@ -24,9 +24,14 @@ internal sealed class AuctionRules(RegionBooks books)
     private static readonly TimeSpan s_homeAward = TimeSpan.FromSeconds(5);
 
     private readonly Dictionary<(TaskShape Shape, int Members), ImmutableArray<RegionId>> _able = [];
+    private ILookup<(RegionId, JobId), Flight>? _onTheirWay;
     private long _number;
 
-    public void BeginPass() => _able.Clear();
+    public void BeginPass()
+    {
+        _able.Clear();
+        _onTheirWay = null;
+    }
 
     public Auction Open(TaskId task, TaskShape shape, Func<RunSpec, RunSpec> adjust, bool comparesFirst)
     {
@@ -44,6 +49,27 @@ internal sealed class AuctionRules(RegionBooks books)
         }
 
         return closed.IsEmpty ? able : able.RemoveAll(closed.Contains);
+    }
+
+    /// <summary>Leaves out a region that bids free capacity while an earlier task of the job is sent there.</summary>
+    /// <remarks>A claim travels faster than a task, so its bid may hold the capacity that the task needs.</remarks>
+    public ImmutableArray<RegionId> YieldToEarlier(Auction auction, ImmutableArray<RegionId> able, Moment now)
+    {
+        if (auction.Winner is not null || (auction.YieldsTo.Count == 0 && !auction.HasRival)) return able;
+        foreach (var (region, _) in auction.Bids.Where(one => one.Value?.Kind == BidKind.Ready))
+        {
+            _onTheirWay ??= books.Flights.Values.Where(IsOnItsWay).ToLookup(one => (one.Region, one.Task.Job));
+            var sent = _onTheirWay[(region, auction.Claim.Task.Job)];
+            if (sent.MaxBy(one => (one.Since, one.Task)) is { } last) auction.YieldsTo.Add(last);
+        }
+
+        auction.YieldsTo.RemoveAll(one => books.Flights.Find(one.Task) != one || !IsOnItsWay(one));
+        if (auction.YieldsTo.Count > 0) books.Agenda.WakeFor(now.At + books.Settings.RegionBeatEvery);
+        return able.RemoveAll(region => auction.YieldsTo.Exists(one => one.Region == region));
+
+        bool IsOnItsWay(Flight flight) => flight is { StartedAt: null, After: 0, Shape.Needs.IsEmpty: true }
+            && flight.Region != books.Self && now.At - flight.Since < books.Peers.SilentAfter
+            && !books.Auctions.ContainsKey(flight.Task);
     }
 
     /// <summary>Ends an award whose winner holds nothing or is silent, and updates where the claim stands.</summary>

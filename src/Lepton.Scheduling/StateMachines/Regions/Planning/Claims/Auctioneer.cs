@@ -226,11 +226,14 @@ internal sealed class Auctioneer(
         };
     }
 
-    /// <summary>The regions to which the task goes only by an award.</summary>
-    /// <remarks>A failed set-up is given up when regions send the task back. A closed bid gives no reason.</remarks>
-    private IEnumerable<RegionId> AwaitedBidders(Auction auction) => books.Setups.HasFailed(auction.Claim.Task.Job)
-        ? auction.Bids.Where(one => one.Value?.Kind != BidKind.Closed).Select(one => one.Key)
-        : auction.Bids.Keys;
+    /// <summary>The regions that can get the task only by an award.</summary>
+    /// <remarks>Only a returned task tells the owner that a set-up has failed, so a closed bid bars nothing.</remarks>
+    private IEnumerable<RegionId> AwaitedBidders(Auction auction)
+    {
+        var hasFailed = books.Setups.HasFailed(auction.Claim.Task.Job);
+        return auction.Bids.Where(one => !hasFailed || one.Value?.Kind != BidKind.Closed).Select(one => one.Key)
+            .Concat(auction.YieldsTo.Select(flight => flight.Region));
+    }
 
     /// <summary>Finds the auction of a task, and ends it if the task has changed or has left the head.</summary>
     private Auction? Find(TaskShape shape, in Asker asker, int most, bool isSurplus, Moment now)
@@ -362,7 +365,7 @@ internal sealed class Auctioneer(
             keeper.Amend(asker.Task, held with { AwaitsAward = true });
         }
 
-        rules.Review(auction, able, keeper.IsHold(asker.Task), now);
+        rules.Review(auction, rules.YieldToEarlier(auction, able, now), keeper.IsHold(asker.Task), now);
     }
 
     /// <summary>Patience ends at maxWait, and when the region of the checkpoint expects no start within it.</summary>
