@@ -26,8 +26,12 @@ internal sealed class PictureDifference
             _activity.Remove(node);
         }
 
+        // A pulse cannot remove a queue. A gap in the numbers makes its readers ask for the whole picture.
+        List<string> removed = queues.IsEmpty ? [] : [.. _queues.Keys.Except(queues.Select(queue => queue.Name))];
+        foreach (var name in removed) _queues.Remove(name);
         return head with
         {
+            Number = head.Number + removed.Count,
             Nodes = changed,
             Gone = gone,
             Activity = Changed(_activity, Fresh(ref _lastActivity, view.Activity.OrEmpty()), a => a.Node, IsSame),

@@ -78,7 +78,15 @@ internal sealed class WatchBoard(IReadOnlyList<RegionFeed> feeds, TimeProvider t
     }
 
     /// <summary>A region tells all of itself.</summary>
-    public void Take(string region, WatchSnapshot whole) => Change(picture => picture.Take(region, whole));
+    public void Take(string region, WatchSnapshot whole) => Change(picture =>
+    {
+        picture.Take(region, whole);
+        if (!picture.KeepQueues(region, whole.Queues)) return;
+
+        // A delta cannot remove a queue, so each reader gets a snapshot next.
+        _told.Clear();
+        _number++;
+    });
 
     public void Take(WatchDelta change) => Change(picture => picture.Take(change));
 

@@ -40,6 +40,17 @@ internal sealed class WatchPicture
         });
     }
 
+    /// <returns>Whether the region had other queues than these.</returns>
+    public bool KeepQueues(string region, ImmutableArray<QueueDetail> queues)
+    {
+        // A region lists no queue while it does not answer.
+        if (queues.IsEmpty) return false;
+        var removed = _queues.Keys.Where(key => key.Region == region)
+            .Except(queues.Select(queue => (region, queue.Name))).ToList();
+        foreach (var key in removed) _queues.Remove(key);
+        return removed.Count > 0;
+    }
+
     public void Take(WatchDelta change)
     {
         foreach (var region in change.Regions ?? []) Put(_regions, _changedRegions, region.Region, region);

@@ -52,6 +52,26 @@ public sealed class WatchBoardTests
     private static string StateIn(WatchMessage delta) => JsonSerializer.Deserialize(delta.Json.Span, LeptonJson.Default.WatchDelta)!.Regions!.Value[0].State;
 
     [Fact]
+    public async Task A_removed_queue_disappears_for_a_reader_that_is_connected()
+    {
+        await using var reader = _board.Watch(null, true, CancellationToken.None).GetAsyncEnumerator();
+        var whole = SnapshotIn(await First(reader));
+        _board.Take("eu-west", whole with { Queues = [Queue("eu-west", "old")] });
+        _board.Take("us-east", whole with { Queues = [Queue("us-east", "kept"), Queue("us-east", "old")] });
+
+        _board.Take("us-east", whole with { Queues = [Queue("us-east", "kept")] });
+
+        var next = await Next(reader);
+        Assert.Equal(WatchMessage.Snapshot, next.Kind);
+        Assert.Equal(["eu-west old", "us-east kept"], SnapshotIn(next).Queues.Select(q => $"{q.Region} {q.Name}"));
+
+        static WatchSnapshot SnapshotIn(WatchMessage message) =>
+            JsonSerializer.Deserialize(message.Json.Span, LeptonJson.Default.WatchSnapshot)!;
+        static QueueDetail Queue(string region, string name) =>
+            new() { Region = region, Name = name, Weight = 1, Share = 0, Waiting = 0, Amounts = [] };
+    }
+
+    [Fact]
     public async Task Whoever_comes_back_goes_on_where_he_was()
     {
         await using var first = _board.Watch(null, true, CancellationToken.None).GetAsyncEnumerator();

@@ -56,11 +56,11 @@ export function Queues() {
                   </td>
                   <td className="number">{queue.oldestWaitingSince && since(queue.oldestWaitingSince, now)}</td>
                   <td className="number">{queue.weight}</td>
-                  <td className="number">{figure(queue.share * 100)} %</td>
-                  <td>
+                  <td className="number">{figure(Math.round(queue.share * 1000) / 10)} %</td>
+                  <td className="long narrow">
                     {queue.amounts
                       .filter((a) => a.held > 0)
-                      .map((a) => `${amount(a, a.held)} ${unit(a)}`)
+                      .map((a) => withUnit(a, a.held))
                       .join(", ") || "nothing"}
                   </td>
                   <td>
@@ -71,7 +71,7 @@ export function Queues() {
                           <Meter
                             part={a.held}
                             of={a.quota!}
-                            text={`${amount(a, a.held)} of ${amount(a, a.quota!)} ${unit(a)}`}
+                            text={`${amount(a, a.held)} of ${withUnit(a, a.quota!)}`}
                           />
                         </div>
                       ))}
@@ -80,14 +80,14 @@ export function Queues() {
                   <td>
                     {queue.amounts
                       .filter((a) => a.borrowed > 0)
-                      .map((a) => `${amount(a, a.borrowed)} ${unit(a)}`)
+                      .map((a) => withUnit(a, a.borrowed))
                       .join(", ")}
                   </td>
                   <td>
                     {queue.amounts.flatMap((a) =>
                       (a.borrowers ?? []).map((borrower) => (
                         <div key={`${a.kind} ${borrower.queue}`}>
-                          {borrower.queue}: {amount(a, borrower.amount)} {unit(a)}
+                          {borrower.queue}: {withUnit(a, borrower.amount)}
                           <div className="muted wraps">{returnOf(borrower)}</div>
                         </div>
                       )),
@@ -130,7 +130,7 @@ function Starving({ queues }: { queues: Queue[] }) {
       <ul>
         {found.map(({ queue, own, borrowers }) => (
           <li key={`${queue.region} ${queue.name} ${own.kind}`}>
-            {queue.region}: {queue.name} holds {amount(own, own.held)} of its {amount(own, own.quota!)} {unit(own)} and
+            {queue.region}: {queue.name} holds {amount(own, own.held)} of its {withUnit(own, own.quota!)} and
             waits, while {borrowers.join(" and ")}.
           </li>
         ))}
@@ -144,5 +144,8 @@ const returnOf = ({ returnsWithinSeconds: seconds }: NonNullable<QueueAmount["bo
 
 /** CPU in thousandths of a core, memory in bytes, devices in thousandths. */
 const amount = (of: QueueAmount, n: number) => (of.kind === "memory" ? bytes(n) : cores({ milliCpu: n }));
-const unit = (of: QueueAmount) =>
-  of.kind === "cpu" ? "cores" : of.kind === "memory" ? "memory" : of.kind === "Gpu" ? "GPUs" : of.kind;
+
+function withUnit(of: QueueAmount, n: number) {
+  const unit = of.kind === "cpu" ? "core" : of.kind === "Gpu" ? "GPU" : undefined;
+  return `${amount(of, n)} ${unit === undefined ? of.kind : n === 1000 ? unit : `${unit}s`}`;
+}
