@@ -14,7 +14,7 @@ import { type Diagnostic, lintGutter, setDiagnostics } from "@codemirror/lint";
 import { EditorState } from "@codemirror/state";
 import { drawSelection, EditorView, highlightActiveLine, keymap, lineNumbers } from "@codemirror/view";
 import { tags } from "@lezer/highlight";
-import { useEffect, useRef } from "react";
+import { useEffect, useLayoutEffect, useRef } from "react";
 import type { Fault } from "../live/wire";
 import { placeAt } from "./place";
 import { namesAt, type Schema, valuesAt } from "./schema";
@@ -113,7 +113,7 @@ export function Editor(props: Props) {
   const now = useRef(props);
   now.current = props;
 
-  useEffect(() => {
+  useLayoutEffect(() => {
     const root = host.current!.shadowRoot ?? host.current!.attachShadow({ mode: "open" });
     view.current = new EditorView({
       parent: root,
@@ -151,7 +151,8 @@ export function Editor(props: Props) {
     return () => view.current?.destroy();
   }, []);
 
-  useEffect(() => {
+  // A deferred effect could run after the next keystroke, and replace it with the older text.
+  useLayoutEffect(() => {
     const editor = view.current!;
     if (editor.state.doc.toString() !== props.text)
       editor.dispatch({ changes: { from: 0, to: editor.state.doc.length, insert: props.text } });
