@@ -21,7 +21,8 @@ await look(async (open, check) => {
   await page.getByRole("option", { name: /^resources/ }).click();
   await page.keyboard.type("mem");
   await page.getByRole("option", { name: /^memory/ }).click();
-  await page.keyboard.type("64MiB");
+  // Outside the editor, "g p" opens the Pools page.
+  await page.keyboard.type("64MiB # no gpus");
   await page.getByText("The job would start now.").waitFor();
   await page.getByRole("button", { name: "Submit job", exact: true }).press("Enter");
   await page.waitForURL("**/jobs/**");

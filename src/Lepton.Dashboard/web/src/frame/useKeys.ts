@@ -2,7 +2,8 @@ import { useEffect } from "react";
 import { go } from "./address";
 import { places } from "./places";
 
-const isTyping = (target: EventTarget | null) =>
+// The spec editor is in a shadow root, so only the event's composed path names it.
+const isTyping = (target: EventTarget | undefined) =>
   target instanceof HTMLElement && (target.isContentEditable || /^(INPUT|TEXTAREA|SELECT)$/.test(target.tagName));
 
 /** Keys that work on every page: `g` and a letter, `/` for the filter, Ctrl-K to jump, `?` for help. */
@@ -15,7 +16,7 @@ export function useKeys(openJump: () => void, openHelp: () => void): void {
         openJump();
         return;
       }
-      if (event.ctrlKey || event.metaKey || event.altKey || isTyping(event.target)) return;
+      if (event.ctrlKey || event.metaKey || event.altKey || isTyping(event.composedPath()[0])) return;
       if (document.querySelector("dialog[open]")) return;
       if (waitsForPlace) {
         waitsForPlace = false;
