@@ -8,22 +8,23 @@ namespace Lepton.Hosting.Tests;
 
 /// <summary>
 /// Nothing new gets into a store without a decision on the schema. Each schema has a list in <c>stores/members</c> of
-/// what it added: rows, messages that a row may owe, their members, and the values of their enums.
+/// what it added: rows, messages that a row may owe, their members, and the values of their enums. What is newer than
+/// the last release has a list of its own.
 /// </summary>
 public sealed class StoredMembersTests
 {
     private static readonly string s_folder = RepositoryRoot.PathOf("tests", "Lepton.Hosting.Tests", "stores/members");
 
-    private static readonly string s_current =
-        Path.Combine(s_folder, $"sqlite-{StoreFormat.Schema}-postgres-{PostgresSchema.Version}.txt");
+    private static readonly string s_current = Path.Combine(s_folder, "unreleased.txt");
 
-    private static IEnumerable<string> Earlier =>
-        Directory.EnumerateFiles(s_folder).Where(file => file != s_current).SelectMany(File.ReadLines);
+    internal static IEnumerable<string> Released => ReleasedLists.SelectMany(File.ReadLines);
+
+    private static IEnumerable<string> ReleasedLists => Directory.EnumerateFiles(s_folder, "sqlite-*");
 
     [Fact]
     public void Everything_that_can_be_stored_is_in_the_list_of_a_schema()
     {
-        var added = Stored().Except(Earlier).ToList();
+        var added = Stored().Except(Released).ToList();
         if (Environment.GetEnvironmentVariable("LEPTON_SCHEMA") == "write") File.WriteAllLines(s_current, added);
         var listed = File.Exists(s_current) ? File.ReadAllLines(s_current) : [];
         var changes = added.Except(listed).Select(m => $"+ {m}").Concat(listed.Except(added).Select(m => $"- {m}"));
@@ -42,15 +43,16 @@ public sealed class StoredMembersTests
     [Fact]
     public void Nothing_that_an_earlier_schema_stored_is_removed_or_renumbered()
     {
-        Assert.NotEmpty(Earlier);
-        Assert.Empty(Earlier.Except(Stored()));
+        Assert.NotEmpty(Released);
+        Assert.Empty(Released.Except(Stored()));
     }
 
     [Fact]
     public void The_schemas_of_SQLite_and_PostgreSQL_are_raised_together()
     {
-        var numbers = Directory.EnumerateFiles(s_folder).Append(s_current).Distinct()
-            .Select(file => Path.GetFileNameWithoutExtension(file).Split('-')).ToList();
+        var numbers = ReleasedLists.Select(file => Path.GetFileNameWithoutExtension(file))
+            .Union([$"sqlite-{StoreFormat.Schema}-postgres-{PostgresSchema.Version}"])
+            .Select(name => name.Split('-')).ToList();
 
         Assert.Distinct(numbers.Select(words => words[1]));
         Assert.Distinct(numbers.Select(words => words[3]));
