@@ -43,6 +43,7 @@ internal sealed class AttemptCheckpoints(
     private bool _hasChanged;
     private bool _isContinued;
     private AtSignal? _signal;
+    private Task _stopScan = Task.CompletedTask;
     private DateTimeOffset? _stoppedAt;
     private DateTimeOffset? _writtenAt;
 
@@ -71,10 +72,12 @@ internal sealed class AttemptCheckpoints(
 
     public void Begin(DateTimeOffset startedAt) => _startedAt = _lookedAt = _completedAt = startedAt;
 
-    /// <summary>Lets go of all files. Those from which the task will resume stay in the node's cache.</summary>
-    public void End()
+    /// <summary>Lets go of all files.</summary>
+    public void Close() => Uploads.Close();
+
+    /// <summary>Leaves the files from which the task will resume in the node's cache.</summary>
+    public void KeepOnNode()
     {
-        Uploads.Close();
         if (_isContinued) sender.KeepOnNode();
     }
 
@@ -121,13 +124,19 @@ internal sealed class AttemptCheckpoints(
     }
 
     /// <summary>Notes what is being written before the signal, and watches whether a gang member then saves.</summary>
-    public void WatchStop(AttemptEndCause cause, Task exited, IAttemptReports grace)
+    /// <returns>The scan of the folder, which the signal must wait for. The caller may be the heartbeat loop.</returns>
+    public Task WatchStop(AttemptEndCause cause, Task exited, IAttemptReports grace)
     {
         if (IsMember) BackgroundTask.Observe(writes.WatchStop(cause, exited, grace));
         (_signal, _stoppedAt) = (new(DateTimeOffset.UtcNow, [], []), clock.GetUtcNow());
+        return _stopScan = Task.Run(ScanBeforeSignal);
+    }
+
+    private void ScanBeforeSignal()
+    {
         try
         {
-            _signal = _signal with { Parts = files.Read().Parts };
+            _signal = _signal! with { Parts = files.Read().Parts };
             var written = _signal.Parts.Except((Uploads.Newest ?? files.Restored).Parts);
             _signal = _signal with { Open = [.. written.Where(files.IsOpen)] };
         }
@@ -155,6 +164,7 @@ internal sealed class AttemptCheckpoints(
     /// <param name="cancel">The time for keeping is over.</param>
     public async Task<AttemptEnd> AddTo(AttemptEnd end, bool isOrderly, CancellationToken cancel)
     {
+        await _stopScan;
         string? note;
         var (before, isSuccess) = (Last, end.Cause == AttemptEndCause.Completed);
         try

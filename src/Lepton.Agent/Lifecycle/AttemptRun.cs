@@ -58,6 +58,7 @@ internal sealed class AttemptRun(
     private bool _isKeeping;
     private IExecution? _execution;
     private Task? _dump;
+    private Task _signals = Task.CompletedTask;
     private volatile bool _tookTheDisk;
     private volatile bool _isHandedOver;
 
@@ -134,11 +135,15 @@ internal sealed class AttemptRun(
     {
         lock (_gate)
         {
-            if (_stop is null && _execution is { } running) checkpoints.WatchStop(cause, running.Exited, reports);
+            if (_stop is null && _execution is { } running)
+            {
+                _signals = checkpoints.WatchStop(cause, running.Exited, reports);
+            }
+
             _stop ??= new StopAsked(cause, why);
             if (_execution is { } execution && grace is not null && hooks.Stopping(cause) is { } delay)
             {
-                BackgroundTask.Observe(StopAfter(delay, execution, grace));
+                BackgroundTask.Observe(StopAfter(Task.WhenAll(delay, _signals), execution, grace));
             }
             else
             {
@@ -187,8 +192,17 @@ internal sealed class AttemptRun(
     private void StopExecution(TimeSpan? grace)
     {
         if (_execution is not { } execution) return;
-        if (_stop?.Cause != AttemptEndCause.Stalled || grace is null) execution.Stop(grace);
-        else _dump ??= Task.Run(() => stallDump.RunAndKill(execution));
+
+        // Signals follow the scan of the checkpoint folder, in the order of their stops.
+        var before = _signals;
+        if (_stop?.Cause != AttemptEndCause.Stalled || grace is null)
+        {
+            BackgroundTask.Observe(_signals = StopAfter(before, execution, grace));
+        }
+        else
+        {
+            _dump ??= before.ContinueWith(_ => stallDump.RunAndKill(execution), TaskScheduler.Default).Unwrap();
+        }
     }
 
     private async Task ToTheEnd(Func<Task<AttemptEnd>> run)
@@ -211,10 +225,13 @@ internal sealed class AttemptRun(
         end = end with { RemoteBytes = preparation.RemoteBytes };
         end = WithPeak(
             end with { Usage = devices.Used, Message = folder.Masked(end.Message), Rungs = monitor.Metrics.Rungs });
+
+        // Snapshots may hold deleted files, whose space the end needs on a full disk.
+        checkpoints.Close();
         try
         {
             folder.SaveEnd(end);
-            checkpoints.End();
+            checkpoints.KeepOnNode();
             folder.ReleaseTaskPath();
         }
         catch (Exception failure) when (failure is IOException or UnauthorizedAccessException)
@@ -300,7 +317,7 @@ internal sealed class AttemptRun(
             _execution = execution;
             if (_stop is not null)
             {
-                checkpoints.WatchStop(_stop.Cause, execution.Exited, reports);
+                _signals = checkpoints.WatchStop(_stop.Cause, execution.Exited, reports);
                 StopExecution(_stop.Grace);
             }
         }

@@ -26,7 +26,8 @@ internal sealed class Bench : IAsyncDisposable
     public Bench(LogLimits? logs = null, IAttemptDevices? devices = null, Func<string, CgroupTree>? cgroups = null, string? below = null, Func<string, ContainerEngine>? containers = null, TimeSpan? gangNews = null,
         Func<string, TeamGate>? teams = null,
         Func<AgentParts, Lepton.Agent.Pods.PodSite>? pods = null,
-        long? cacheSize = null)
+        long? cacheSize = null,
+        Func<AgentParts, AgentParts>? change = null)
     {
         Folder = below is null ? Directory.CreateTempSubdirectory("lepton-agent-").FullName : Directory.CreateDirectory(Path.Combine(below, $"lepton-agent-{Guid.NewGuid().ToString("N")[..6]}")).FullName;
         Deadline = new DeadlineFile(Folder, Clock);
@@ -45,6 +46,7 @@ internal sealed class Bench : IAsyncDisposable
         };
         if (teams is not null) Parts = Parts with { Teams = teams(Folder) };
         if (pods is not null) Parts = Parts with { Pods = pods(Parts) };
+        if (change is not null) Parts = change(Parts);
         Host = Parts.NewHost(Reports);
     }
 

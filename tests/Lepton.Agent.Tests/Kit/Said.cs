@@ -8,11 +8,20 @@ internal sealed class Said : ILogger
 {
     public ConcurrentQueue<string> Lines { get; } = [];
 
+    /// <summary>Runs on the thread that logs.</summary>
+    public Action<string>? Hears { get; set; }
+
     public IDisposable? BeginScope<TState>(TState state)
         where TState : notnull => null;
 
     public bool IsEnabled(LogLevel logLevel) => true;
 
-    public void Log<TState>(LogLevel logLevel, EventId eventId, TState state, Exception? exception, Func<TState, Exception?, string> formatter) =>
-        Lines.Enqueue(formatter(state, exception));
+    public void Log<TState>(
+        LogLevel logLevel, EventId eventId, TState state, Exception? exception,
+        Func<TState, Exception?, string> formatter)
+    {
+        var line = formatter(state, exception);
+        Lines.Enqueue(line);
+        Hears?.Invoke(line);
+    }
 }
