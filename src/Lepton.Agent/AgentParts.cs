@@ -47,6 +47,9 @@ internal sealed record AgentParts(
     /// <summary>How long the command <c>progress.onStall</c> may run.</summary>
     public TimeSpan DumpLimit { get; init; } = TimeSpan.FromSeconds(30);
 
+    /// <summary>Times the saves of programs, and the pauses between them.</summary>
+    public TimeProvider SaveClock { get; init; } = Clock;
+
     /// <summary>Where the kernel holds each attempt to its CPU and memory; null: it does not.</summary>
     public CgroupTree? Cgroups { get; init; }
 

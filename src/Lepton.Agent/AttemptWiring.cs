@@ -107,7 +107,7 @@ internal static class AttemptWiring
             assignment, folder, saves, node.Region, data, copies, parts.Cache, metrics, clock, reports);
         var writes = new CheckpointWrites(assignment, folder, parts.Volumes, clock);
         var checkpoints = new AttemptCheckpoints(
-            assignment, saves, node.Region, sender, writes, new(attempt, folder, reports), clock, parts.Log);
+            assignment, saves, node.Region, sender, writes, new(attempt, folder, reports), parts.SaveClock, parts.Log);
         var pauses = new AttemptPauses(attempt, folder, parts.Deadline, clock, reports);
         var output = new LogShipper(attempt, folder.Log, data, parts.LeftLogs.Budget, parts.LogLimits);
         var series = parts.LeftSeries?.ShipperOf(attempt, folder.Series);

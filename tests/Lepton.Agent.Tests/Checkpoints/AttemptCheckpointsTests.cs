@@ -11,7 +11,10 @@ public sealed class AttemptCheckpointsTests : IAsyncDisposable
 
     private static readonly TimeSpan s_every = TimeSpan.FromMilliseconds(200);
 
-    private readonly Bench _bench = new();
+    private readonly SkippingClock _clock = new();
+    private readonly Bench _bench;
+
+    public AttemptCheckpointsTests() => _bench = new(change: parts => parts with { SaveClock = _clock });
 
     public ValueTask DisposeAsync() => _bench.DisposeAsync();
 
@@ -84,10 +87,13 @@ public sealed class AttemptCheckpointsTests : IAsyncDisposable
         await _bench.Reports.HasStarted(attempt);
         _bench.Data.WhilePut = () =>
         {
+            // The first upload must not seem so long that the next save is complete before its end.
+            if (step < 2) _clock.Skips = step == 0;
             File.WriteAllText(_bench.InTask(attempt, "work/new"), $"step {++step}");
             File.Move(_bench.InTask(attempt, "work/new"), _bench.InTask(attempt, "checkpoint/state"), overwrite: true);
         };
         _bench.Data.WhilePut();
+        await Within.So(() => _bench.Data.Artifacts.Count >= 2, "the first file and its index to arrive");
 
         var kept = await Saved(attempt, 2);
 
@@ -112,10 +118,11 @@ public sealed class AttemptCheckpointsTests : IAsyncDisposable
     public async Task The_log_tells_why_uploads_keep_failing()
     {
         _bench.Data.WhilePut = () => throw new InvalidDataException("it is too large");
-        var attempt = Begin("echo 7 >state; exec sleep 600");
+        var attempt = Begin("echo 7 >state; echo r >../work/ready; exec sleep 600");
+        await Within.Line(_bench.InTask(attempt, "work/ready"));
 
         const string Told = "[lepton: checkpoints are not kept now: it is too large]\n";
-        await Within.So(() => _bench.Data.Log(attempt) == Told, "the log to say so");
+        await SkipUntil(() => _bench.Data.Log(attempt) == Told, "the log to say so");
 
         Assert.Empty(_bench.Reports.Checkpoints(attempt));
     }
@@ -125,7 +132,7 @@ public sealed class AttemptCheckpointsTests : IAsyncDisposable
     {
         _bench.Data.Away = true;
         var attempt = Begin("echo 7 >state; exec sleep 600");
-        await Within.So(() => _bench.Data.Asked > 0, "the set to be offered");
+        await SkipUntil(() => _bench.Data.Asked > 0, "the set to be offered");
         Assert.Empty(_bench.Reports.Checkpoints(attempt));
 
         _bench.Data.Away = false;
@@ -299,7 +306,31 @@ public sealed class AttemptCheckpointsTests : IAsyncDisposable
 
     private async Task<KeptCheckpoint> Saved(AttemptId attempt, int number)
     {
-        await Within.So(() => _bench.Reports.Checkpoints(attempt).Count >= number, $"checkpoint {number} of {attempt}");
+        await SkipUntil(() => _bench.Reports.Checkpoints(attempt).Count >= number, $"checkpoint {number} of {attempt}");
         return _bench.Reports.Checkpoints(attempt)[number - 1];
+    }
+
+    private async Task SkipUntil(Func<bool> isSo, string what)
+    {
+        _clock.Skips = true;
+        await Within.So(isSo, what);
+        _clock.Skips = false;
+    }
+
+    /// <summary>While it skips, five more seconds pass between two looks into the checkpoint folder.</summary>
+    private sealed class SkippingClock : TimeProvider
+    {
+        private readonly BootClock _real = new();
+        private int _skipped;
+
+        public bool Skips { get; set; }
+
+        public override DateTimeOffset GetUtcNow() => _real.GetUtcNow().AddSeconds(_skipped);
+
+        public override ITimer CreateTimer(TimerCallback callback, object? state, TimeSpan dueTime, TimeSpan period)
+        {
+            if (Skips) Interlocked.Add(ref _skipped, 5);
+            return base.CreateTimer(callback, state, dueTime, period);
+        }
     }
 }
