@@ -6,7 +6,7 @@ namespace Lepton.Folders;
 
 /// <summary>
 /// Lays a packed folder out. The archive may come from anywhere: nothing in it leads out of the target, neither by its
-/// name nor through a link, as links are made last.
+/// name nor through a link.
 /// </summary>
 public static class FolderUnpacker
 {
@@ -23,7 +23,9 @@ public static class FolderUnpacker
     public static async Task Unpack(Stream archive, string target, CancellationToken cancel)
     {
         var links = new Dictionary<string, string>(StringComparer.Ordinal);
-        var renamed = new List<string>();
+
+        // The dot lets the target itself be a link.
+        var folder = new ConfinedFolder(Path.Join(Directory.CreateDirectory(target).FullName, "."));
         try
         {
             await using var unzipped = IsGzip(archive)
@@ -36,9 +38,8 @@ public static class FolderUnpacker
                 if (entry.EntryType == TarEntryType.GlobalExtendedAttributes) continue;
                 var name = Checked(entry.Name);
                 if (name.Length == 0) continue;
-                if (RawName.HasBytes(Path.GetFileName(name))) renamed.Add(name);
-                if (entry.EntryType == TarEntryType.HardLink) Copy(Checked(entry.LinkName), name, target, links);
-                else await Lay(entry, name, Path.Combine(target, name), links, cancel);
+                if (entry.EntryType == TarEntryType.HardLink) Copy(Checked(entry.LinkName), name, folder, links);
+                else await Lay(entry, name, folder, links, cancel);
             }
         }
         catch (EndOfStreamException cut)
@@ -46,13 +47,7 @@ public static class FolderUnpacker
             throw new InvalidDataException("The archive ends in the middle.", cut);
         }
 
-        MakeLinks(links, target);
-
-        // Names that are no text come last, the deepest first: until then each lies where its path says.
-        foreach (var name in renamed.Distinct(StringComparer.Ordinal).OrderByDescending(n => n.Length))
-        {
-            FileCalls.Name(Path.Combine(target, Path.GetDirectoryName(name)!), Path.GetFileName(name));
-        }
+        MakeLinks(links, folder);
     }
 
     private static bool IsGzip(Stream archive)
@@ -65,9 +60,8 @@ public static class FolderUnpacker
     }
 
     /// <summary>A hard link becomes a copy of the entry that it names.</summary>
-    private static void Copy(string from, string name, string target, Dictionary<string, string> links)
+    private static void Copy(string from, string name, ConfinedFolder folder, Dictionary<string, string> links)
     {
-        var (source, path) = (Path.Combine(target, from), Path.Combine(target, name));
         if (from == name) return;
         if (links.TryGetValue(from, out var to))
         {
@@ -75,68 +69,61 @@ public static class FolderUnpacker
             return;
         }
 
-        if (!File.Exists(source)) throw new InvalidDataException($"'{name}' is a hard link to the missing '{from}'.");
+        using var held = folder.Hold(from, out _);
+        if (held is null || FileCalls.StateOf(held) is not { Kind: FileKind.File } state)
+            throw new InvalidDataException($"'{name}' is a hard link to the missing '{from}'.");
         links.Remove(name);
-        Directory.CreateDirectory(Path.GetDirectoryName(path)!);
-        File.Copy(source, path, overwrite: true);
+        using var source = FileCalls.ReadUnlocked(FileCalls.PathOf(held));
+        using var copy = folder.Create(name, state.Mode);
+        source.CopyTo(copy);
+        copy.Flush();
+        File.SetLastWriteTimeUtc(copy.SafeFileHandle, File.GetLastWriteTimeUtc(source.SafeFileHandle));
     }
 
-    /// <summary>All folders are there before the first link: none is made through another.</summary>
-    private static void MakeLinks(Dictionary<string, string> links, string target)
+    private static void MakeLinks(Dictionary<string, string> links, ConfinedFolder folder)
     {
         var room = new LinkRoom(links);
         foreach (var (name, to) in links)
         {
-            if (!room.StaysInside(name))
+            if (!room.StaysInside(name) || to.Contains('\0', StringComparison.Ordinal))
                 throw new InvalidDataException($"The link '{name}' leads out of the folder, to '{to}'.");
-            Directory.CreateDirectory(Path.GetDirectoryName(Path.Combine(target, name))!);
         }
 
-        foreach (var (name, to) in links) FileCalls.MakeLink(Path.Combine(target, name), RawName.ToBytes(to));
+        foreach (var (name, to) in links) folder.MakeLink(name, to);
     }
 
     private static async Task Lay(
-        TarEntry entry, string name, string path, Dictionary<string, string> links, CancellationToken cancel)
+        TarEntry entry, string name, ConfinedFolder folder, Dictionary<string, string> links, CancellationToken cancel)
     {
         switch (entry.EntryType)
         {
             case TarEntryType.Directory:
-                Directory.CreateDirectory(path, (entry.Mode & Rights) | OwnersFolder);
+                folder.MakeFolder(name, (entry.Mode & Rights) | OwnersFolder);
                 break;
             case TarEntryType.RegularFile or TarEntryType.V7RegularFile:
                 links.Remove(name);
-                await LayFile(entry, path, cancel);
+                await LayFile(entry, name, folder, cancel);
                 break;
             case TarEntryType.SymbolicLink:
-                links[name] = entry.LinkName;
+                links[name] = RawName.Canonical(entry.LinkName);
                 break;
             default:
                 throw new InvalidDataException($"'{name}' is a {entry.EntryType}, and neither file, folder nor link.");
         }
     }
 
-    private static async Task LayFile(TarEntry entry, string path, CancellationToken cancel)
+    private static async Task LayFile(TarEntry entry, string name, ConfinedFolder folder, CancellationToken cancel)
     {
-        Directory.CreateDirectory(Path.GetDirectoryName(path)!);
-        File.Delete(path);      // there where it was read twice
-        var options = new FileStreamOptions
-        {
-            Mode = FileMode.CreateNew,
-            Access = FileAccess.Write,
-            Options = FileOptions.Asynchronous,
-            UnixCreateMode = entry.Mode & Rights,
-        };
-        await using (var file = new FileStream(path, options))
-        {
-            if (entry.DataStream is { } content) await content.CopyToAsync(file, cancel);
-        }
-
-        File.SetLastWriteTimeUtc(path, entry.ModificationTime.UtcDateTime);
+        await using var file = folder.Create(name, entry.Mode & Rights);
+        if (entry.DataStream is { } content) await content.CopyToAsync(file, cancel);
+        await file.FlushAsync(cancel);
+        File.SetLastWriteTimeUtc(file.SafeFileHandle, entry.ModificationTime.UtcDateTime);
     }
 
     /// <summary>Empty for the folder itself, which archives of other programs begin with.</summary>
     private static string Checked(string name)
     {
+        name = RawName.Canonical(name);
         var steps = name.TrimEnd('/').Split('/').Where(step => step != ".").ToList();
         return name.Length > 0 && !name.Contains('\0', StringComparison.Ordinal) && !steps.Exists(s => s is "" or "..")
             ? string.Join('/', steps)

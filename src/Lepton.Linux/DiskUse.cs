@@ -1,4 +1,3 @@
-using System.IO.Enumeration;
 using System.Runtime.InteropServices;
 
 namespace Lepton.Linux;
@@ -27,24 +26,8 @@ public static partial class DiskUse
     /// <summary>
     /// Bytes that all files below a folder take; what cannot be read counts nothing. Links are not followed.
     /// </summary>
-    public static long Below(string folder)
-    {
-        var options = new EnumerationOptions
-        {
-            RecurseSubdirectories = true, IgnoreInaccessible = true, AttributesToSkip = FileAttributes.None,
-        };
-        try
-        {
-            return new FileSystemEnumerable<long>(folder, (ref entry) => OfFile(entry.ToFullPath()), options)
-            {
-                ShouldRecursePredicate = (ref entry) => (entry.Attributes & FileAttributes.ReparsePoint) == 0,
-            }.Sum();
-        }
-        catch (Exception gone) when (gone is IOException or UnauthorizedAccessException)
-        {
-            return 0;       // removed meanwhile
-        }
-    }
+    public static long Below(string folder) =>
+        new ConfinedFolder(folder).Entries().Sum(entry => entry.ReadState()?.Blocks ?? 0) * BlockBytes;
 
     /// <summary>The file system of a path; null when it is not there.</summary>
     public static ulong? DeviceOf(string path) => Look(path, 0)?.Device;

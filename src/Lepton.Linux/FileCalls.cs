@@ -30,6 +30,9 @@ public readonly record struct FileState(
     /// <summary>How many names it has.</summary>
     internal uint Links { get; init; }
 
+    /// <summary>How many blocks of 512 bytes it takes on the disk.</summary>
+    internal long Blocks { get; init; }
+
     internal bool IsExecutable => Mode.HasFlag(UnixFileMode.UserExecute);
 
     /// <summary>The same content: a name or a right that changed makes it no other file.</summary>
@@ -47,12 +50,12 @@ public static unsafe partial class FileCalls
 {
     public const int NotThere = 2, NoAccess = 13, LinksInCircles = 40;
 
-    private const int CloseOnExec = 0x80000;
-    private const int NameOnly = 0x200000;          // O_PATH: not opened, so a pipe or a device notices nothing
+    internal const int CloseOnExec = 0x80000;
+    internal const int NameOnly = 0x200000;         // O_PATH: not opened, so a pipe or a device notices nothing
     private const int LongestTarget = 4096;         // PATH_MAX
     private const int OfDescriptor = 0x1000;        // AT_EMPTY_PATH
-    private const int WorkingFolder = -100;         // AT_FDCWD
-    private const int LinkItself = 0x100;           // AT_SYMLINK_NOFOLLOW
+    internal const int WorkingFolder = -100;        // AT_FDCWD
+    internal const int LinkItself = 0x100;          // AT_SYMLINK_NOFOLLOW
     private const uint BasicStates = 0x7FF;
     private const int SetSignal = 10, SetLease = 1024, ReadLease = 0, NoLease = 2, TryAgain = 11;
     private const int HarmlessSignal = 23;          // SIGURG: ignored unless somebody wants it
@@ -61,10 +64,10 @@ public static unsafe partial class FileCalls
 
     // These are the size and the offsets of struct statx.
     private const int StateBytes = 256, LinksAt = 16, OwnerAt = 20, ModeAt = 28, InodeAt = 32, SizeAt = 40;
-    private const int ChangedAt = 96, WrittenAt = 112, MajorAt = 136, MinorAt = 140, NanosecondsAt = 8;
+    private const int BlocksAt = 48, ChangedAt = 96, WrittenAt = 112, MajorAt = 136, MinorAt = 140, NanosecondsAt = 8;
 
     /// <summary>O_NOFOLLOW, whose number depends on the processor.</summary>
-    private static int Unfollowed =>
+    internal static int Unfollowed =>
         RuntimeInformation.ProcessArchitecture == Architecture.Arm64 ? NoFollowArm64 : NoFollowX64;
 
     /// <summary>
@@ -72,19 +75,12 @@ public static unsafe partial class FileCalls
     /// </summary>
     public static List<(byte[] Name, FileKind Kind)>? Names(ReadOnlySpan<byte> folder)
     {
-        nint open;
-        fixed (byte* path = Ended(folder)) open = OpenFolder(path);
+        var open = OpenFolder(Ended(folder));
         if (open == 0) return null;
         try
         {
             var names = new List<(byte[], FileKind)>();
-            while (ReadFolder(open) is var entry && entry != null)
-            {
-                var name = MemoryMarshal.CreateReadOnlySpanFromNullTerminated(entry + NameInEntry);
-                if (name.SequenceEqual("."u8) || name.SequenceEqual(".."u8)) continue;
-                names.Add((name.ToArray(), (FileKind)entry[KindInEntry]));
-            }
-
+            while (NextName(open) is { } entry) names.Add(entry);
             return names;
         }
         finally
@@ -200,17 +196,40 @@ public static unsafe partial class FileCalls
 
     /// <summary>Removes a folder with all that can be removed in it; links are removed, not followed.</summary>
     /// <remarks>Folders that are read-only are made writable first.</remarks>
-    public static void DeleteFolder(ReadOnlySpan<byte> folder)
+    public static void DeleteFolder(ReadOnlySpan<byte> folder) => new ConfinedFolder(folder).TryDelete();
+
+    /// <summary>Reads the names of a held folder as they are needed. One that cannot be read has none.</summary>
+    internal static IEnumerable<(string Name, FileKind Kind)> EachName(SafeFileHandle folder)
     {
-        fixed (byte* name = Ended(folder)) _ = ModeCall(name, (uint)FileRights.OwnerOnly);
-        foreach (var (name, kind) in Names(folder) ?? [])
+        var open = OpenFolder(Ended(Encoding.UTF8.GetBytes(PathOf(folder))));
+        if (open == 0) yield break;
+        try
         {
-            byte[] path = [.. folder, (byte)'/', .. name];
-            if (kind == FileKind.Folder) DeleteFolder(path);
-            else Remove(path);
+            while (NextName(open) is var (name, kind)) yield return (RawName.ToText(name), kind);
+        }
+        finally
+        {
+            _ = CloseFolder(open);
+        }
+    }
+
+    /// <summary>Lets the owner of a held folder change it, if the system allows that.</summary>
+    internal static void OpenUpToOwner(SafeFileHandle folder)
+    {
+        if (StateOf(folder)?.Mode.HasFlag(FileRights.OwnerOnly) == true) return;
+        _ = ModeCall(Ended(Encoding.UTF8.GetBytes(PathOf(folder))), (uint)FileRights.OwnerOnly);
+    }
+
+    private static (byte[] Name, FileKind Kind)? NextName(nint open)
+    {
+        while (ReadFolder(open) is var entry && entry != null)
+        {
+            var name = MemoryMarshal.CreateReadOnlySpanFromNullTerminated(entry + NameInEntry);
+            if (name.SequenceEqual("."u8) || name.SequenceEqual(".."u8)) continue;
+            return (name.ToArray(), (FileKind)entry[KindInEntry]);
         }
 
-        Remove(folder);
+        return null;
     }
 
     private static SafeFileHandle Hold(ReadOnlySpan<byte> path, int how)
@@ -221,12 +240,7 @@ public static unsafe partial class FileCalls
         }
     }
 
-    private static void Remove(ReadOnlySpan<byte> path)
-    {
-        fixed (byte* name = Ended(path)) _ = RemoveCall(name);
-    }
-
-    private static IOException Failure(string path)
+    internal static IOException Failure(string path)
     {
         var error = Marshal.GetLastPInvokeError();
         var why = $"{Marshal.GetPInvokeErrorMessage(error)}: '{path}'";
@@ -244,6 +258,7 @@ public static unsafe partial class FileCalls
         Mode = (UnixFileMode)(*(ushort*)(state + ModeAt) & 0xFFF),
         Owner = *(uint*)(state + OwnerAt),
         Links = *(uint*)(state + LinksAt),
+        Blocks = *(long*)(state + BlocksAt),
     };
 
     private static long Time(byte* at) => (*(long*)at * 1_000_000_000) + *(uint*)(at + NanosecondsAt);
@@ -251,7 +266,7 @@ public static unsafe partial class FileCalls
     private static byte[] Ended(ReadOnlySpan<byte> path) => [.. path, 0];
 
     [LibraryImport("libc", EntryPoint = "opendir", SetLastError = true)]
-    private static partial nint OpenFolder(byte* path);
+    private static partial nint OpenFolder(byte[] path);
 
     [LibraryImport("libc", EntryPoint = "readdir")]
     private static partial byte* ReadFolder(nint folder);
@@ -275,10 +290,7 @@ public static unsafe partial class FileCalls
     private static partial int Link(byte* target, byte* path);
 
     [LibraryImport("libc", EntryPoint = "chmod")]
-    private static partial int ModeCall(byte* path, uint mode);
-
-    [LibraryImport("libc", EntryPoint = "remove")]
-    private static partial int RemoveCall(byte* path);
+    private static partial int ModeCall(byte[] path, uint mode);
 
     [LibraryImport("libc", EntryPoint = "statx", SetLastError = true)]
     private static partial int StatX(int folder, byte* path, int flags, uint mask, byte* state);

@@ -52,6 +52,12 @@ public static partial class RawName
     /// <summary>The name with one character for each such byte, as a pattern sees it.</summary>
     public static string ForPatterns(string text) => HasBytes(text) ? Word().Replace(text, AnyByte) : text;
 
+    /// <summary>The text for a name that is meant literally, such as a path of .NET.</summary>
+    internal static string Escape(string name) => HasBytes(name) ? ToText(Encoding.UTF8.GetBytes(name)) : name;
+
+    /// <summary>The same name without needless escapes, which could hide a dot or a slash from a check.</summary>
+    internal static string Canonical(string text) => HasBytes(text) ? ToText(ToBytes(text)) : text;
+
     private static bool IsWord(ReadOnlySpan<byte> at) => at.Length >= 4 && at[1] == 'x' && IsHex(at[2]) && IsHex(at[3]);
 
     private static bool IsHex(byte digit) => char.IsAsciiHexDigitUpper((char)digit);

@@ -19,6 +19,21 @@ public sealed class OneOfEachTests
     public void Files_are_replaced_by_AtomicFile() =>
         OnlyIn("AtomicFile|Keepers|PauseMark|LeftLogs|RegionRestore", @"\bFile\.(Move|Replace)\(");
 
+    /// <summary>The exceptions use paths only for drafts and records in the attempt's own folder.</summary>
+    [Fact]
+    public void Folders_that_a_job_fills_are_used_through_ConfinedFolder()
+    {
+        const string Outside = @"^(?!src/Lepton\.Agent/)";
+        const string OfJob = @"[fF]older\.(Work|Out|Inputs|Restore|(Default)?Checkpoint|OfTask)\b|GroupFolder\(";
+        const string ByPath = @"(?<![.\w])((File|Directory|WholeFile|AtomicFile|FileRights)\.\w+|Path\.Exists"
+            + @"|new (File|Directory)Info|Native\.(Link|Rename|Append)|FileCalls\.(Hold\w*|Names?|MakeLink))\(";
+        OnlyIn(Outside, $"{ByPath}[^;{{]*({OfJob})");
+        OnlyIn(
+            Outside + "|/(TaskMounts|Checkpoint(Folder|Restore|Sender)|SetSnapshot|Outputs|UnsentOutputs|MapStaging"
+            + @"|ProcessRunner|TaskSetting|TeamFolders|AttemptInputs|Staging)\.cs",
+            $@"(?s)\A(?=.*?({OfJob})).*?{ByPath}");
+    }
+
     /// <summary>The pure core computes its own pauses, as it may use neither clock nor chance.</summary>
     [Fact]
     public void Pauses_grow_by_Backoff() =>

@@ -135,42 +135,30 @@ internal sealed class AttemptFolder(string path)
         foreach (var name in OfAll) Directory.CreateDirectory(System.IO.Path.Combine(path, name));
     }
 
+    /// <summary>The only way into a folder of <see cref="OfTask"/>, or into one below them.</summary>
+    public ConfinedFolder Confine(string folder) => new(folder, OfTask);
+
+    /// <summary>A new path beyond the job's reach, for what is then moved into one of its folders.</summary>
+    public string NewDraft() => In($"draft-{Guid.NewGuid():N}");
+
     /// <summary>In the working folder, where interpreters look for what a program brings with it.</summary>
-    public string WriteScript(string script)
-    {
-        var file = System.IO.Path.Combine(Work, ".lepton-script");
-        File.WriteAllText(file, script);
-        return file;
-    }
+    public string WriteScript(string script) => Write(Work, ".lepton-script", script);
 
     /// <summary>A file with the address of each member of a gang, as launchers of MPI read it.</summary>
-    public string WriteHosts(IEnumerable<string> addresses)
+    public string WriteHosts(IEnumerable<string> addresses) =>
+        Write(Inputs, "hosts", string.Concat(addresses.Select(address => address + "\n")));
+
+    /// <summary>Writes a file into a folder of the task, and returns its path.</summary>
+    public string Write(string folder, string name, string text)
     {
-        Directory.CreateDirectory(Inputs);
-        var file = System.IO.Path.Combine(Inputs, "hosts");
-        File.WriteAllLines(file, addresses);
-        return file;
+        Confine(folder).Write(name, text);
+        return System.IO.Path.Combine(folder, name);
     }
 
     public void Delete()
     {
         ReleaseTaskPath();
-        if (IsOfTeam) FolderRemoval.OfTeam(path);
-        if (Directory.Exists(path)) Remove(path);
-    }
-
-    /// <summary>.NET alone finds no names that are not UTF-8, and fails at read-only folders.</summary>
-    private static void Remove(string path)
-    {
-        try
-        {
-            Directory.Delete(path, recursive: true);
-        }
-        catch (Exception stays) when (stays is IOException or UnauthorizedAccessException)
-        {
-            FileCalls.DeleteFolder(Encoding.UTF8.GetBytes(path));
-            if (Directory.Exists(path)) throw;
-        }
+        new ConfinedFolder(path).Delete();
     }
 
     /// <summary>Removes what the task wrote, but for its log; folders stay.</summary>
@@ -180,15 +168,13 @@ internal sealed class AttemptFolder(string path)
 
     private void Empty(params string[] folders)
     {
-        var isOfTeam = IsOfTeam;
-        foreach (var folder in folders)
+        foreach (var folder in folders.Select(Confine))
         {
             try
             {
-                if (!Directory.Exists(folder)) continue;
-                if (isOfTeam) FolderRemoval.OfTeam(folder);
-                else Remove(folder);
-                Directory.CreateDirectory(folder);
+                if (folder.StateOf("") is null) continue;
+                folder.Delete();
+                folder.MakeFolder();
             }
             catch (Exception stays) when (stays is IOException or UnauthorizedAccessException)
             {

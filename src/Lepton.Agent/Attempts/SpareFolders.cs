@@ -35,7 +35,7 @@ internal sealed class SpareFolders
         _folder = Path.Combine(stateFolder, "spare");
         try
         {
-            if (Directory.Exists(_folder)) Directory.Delete(_folder, recursive: true);
+            new ConfinedFolder(_folder).Delete();
             Directory.CreateDirectory(_folder);
             // A file system that keeps times in whole seconds does not show what a short task did.
             if (FileCalls.StateOf(_folder) is { } state && state.ChangedAt % 1_000_000_000 != 0) _mode = state.Mode;

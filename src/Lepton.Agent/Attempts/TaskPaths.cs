@@ -1,4 +1,3 @@
-using System.Text;
 using Lepton.Linux;
 using Lepton.Model;
 
@@ -50,7 +49,7 @@ internal static class TaskPaths
         {
             var file = Path.Combine(home, AttemptFolder.AssignmentName);
             var assignment = File.Exists(file) ? AgentJson.Read<Assignment>(File.ReadAllText(file)) : null;
-            if (assignment is null) FileCalls.DeleteFolder(Encoding.UTF8.GetBytes(home));
+            if (assignment is null) new ConfinedFolder(home).TryDelete();
             else Native.Rename(home, AttemptFolder.Of(stateFolder, assignment.Attempt).Path);
         }
     }

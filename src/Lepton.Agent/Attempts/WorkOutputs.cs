@@ -1,4 +1,3 @@
-using System.Text;
 using Lepton.Agent.Data;
 using Lepton.Linux;
 
@@ -40,22 +39,12 @@ internal static class WorkOutputs
         }
     }
 
-    /// <summary>Follows no link on the way: a task could have the agent write wherever that leads.</summary>
-    private static bool IsLinkedIn(string parent, ReadOnlySpan<string> names, string target)
-    {
-        using var held = FileCalls.HoldItself(Encoding.UTF8.GetBytes(parent));
-        if (held.IsInvalid || FileCalls.StateOf(held)?.Kind != FileKind.Folder) return false;
-        var path = Path.Combine(FileCalls.PathOf(held), names[0]);
-        if (names.Length > 1) return IsLinkedIn(Directory.CreateDirectory(path).FullName, names[1..], target);
-        FileCalls.MakeLink(path, Encoding.UTF8.GetBytes(target));
-        return true;
-    }
-
     private static bool IsLinked(AttemptFolder folder, string name)
     {
         try
         {
-            return IsLinkedIn(folder.Out, name.Split('/'), Path.Combine(folder.Work, name));
+            folder.Confine(folder.Out).MakeLink(name, Path.Combine(folder.Work, name));
+            return true;
         }
         catch (Exception failure) when (failure is IOException or UnauthorizedAccessException)
         {

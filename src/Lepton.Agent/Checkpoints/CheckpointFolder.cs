@@ -87,10 +87,11 @@ internal sealed class CheckpointFolder(AttemptFolder folder)
     /// <summary>The folders that the program has removed, each with the time at which it was last seen.</summary>
     public Dictionary<string, long> Removed()
     {
+        var top = folder.Confine(folder.Checkpoint);
         lock (_foldersSeenAt)
         {
             return _foldersSeenAt.OrderByDescending(seen => seen.Value).Take(RemovalsKept)
-                .Where(seen => !RawName.HasBytes(seen.Key) && !Path.Exists(Path.Combine(folder.Checkpoint, seen.Key)))
+                .Where(seen => !RawName.HasBytes(seen.Key) && top.StateOf(seen.Key) is null)
                 .ToDictionary();
         }
     }
@@ -117,8 +118,7 @@ internal sealed class CheckpointFolder(AttemptFolder folder)
 
     private T WithFile<T>(CheckpointPart part, Func<SafeFileHandle, T> read)
     {
-        using var held = new TaskFolder(folder.Checkpoint, folder.OfTask).Hold(part.Name, out _);
-        using var open = FileCalls.OpenToRead(FileCalls.PathOf(held));
+        using var open = new TaskFolder(folder.Checkpoint, folder.OfTask).OpenToRead(part.Name);
         return read(open);
     }
 

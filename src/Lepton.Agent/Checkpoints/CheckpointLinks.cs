@@ -1,3 +1,4 @@
+using Lepton.Agent.Attempts;
 using Lepton.Linux;
 
 namespace Lepton.Agent.Checkpoints;
@@ -9,9 +10,9 @@ namespace Lepton.Agent.Checkpoints;
 internal static class CheckpointLinks
 {
     /// <summary>The links whose files the set also has under the names that they lead to.</summary>
-    /// <param name="top">The folder of the set.</param>
-    public static List<CheckpointLink> Of(CheckpointSet set, string top)
+    public static List<CheckpointLink> Of(CheckpointSet set, AttemptFolder folder)
     {
+        var (top, files) = (folder.Checkpoint, folder.Confine(folder.Checkpoint));
         var states = set.Parts.ToDictionary(part => part.Name, part => part.State, StringComparer.Ordinal);
         var targets = new Dictionary<string, string?>(StringComparer.Ordinal);
         var (links, copies) = (new HashSet<CheckpointLink>(), new HashSet<string>(StringComparer.Ordinal));
@@ -29,7 +30,7 @@ internal static class CheckpointLinks
         {
             if (targets.TryGetValue(name, out var known)) return known;
             var path = Path.Combine(top, name);
-            return targets[name] = !RawName.HasBytes(name) && new FileInfo(path).LinkTarget is { } text
+            return targets[name] = !RawName.HasBytes(name) && files.LinkTarget(name) is { } text
                 ? Path.GetRelativePath(top, Path.GetFullPath(text, Path.GetDirectoryName(path)!)).TrimEnd('/')
                 : null;
         }

@@ -22,14 +22,18 @@ internal sealed class CheckpointRestore(
 {
     private readonly RegionId _region = node.Region;
 
+    private ConfinedFolder Restored => field ??= folder.Confine(folder.Restore);
+
+    private ConfinedFolder Writable => field ??= folder.Confine(folder.Checkpoint);
+
     /// <summary>Returns the folder of the restored checkpoint; null: the attempt has none.</summary>
     /// <exception cref="PreparationException">A file cannot be had.</exception>
     public async Task<string?> Run(CancellationToken cancel)
     {
         var run = assignment.Run;
         if (folder.CheckpointInWork is null && !run.Resumes) return null;
-        if (folder.CheckpointInWork is { } own and not ".") MakeWay(folder.Work, own);
-        Directory.CreateDirectory(folder.Checkpoint);
+        Writable.MakeWay();
+        Writable.MakeFolder();
         var began = clock.GetTimestamp();
         var merged = await Restore(cancel);
         files.RestoreTime = clock.GetElapsedTime(began);
@@ -38,16 +42,7 @@ internal sealed class CheckpointRestore(
             one => (one.From.Origin == FileOrigin.Own && one.File.IsInherited ? FileOrigin.Inherited : one.From.Origin,
                 (string?)one.File.Sha256)));
         if (run.RestoreFrom is { } set && RegionOf(set) != _region) await BringOutputs(RegionOf(set), cancel);
-        return Directory.Exists(folder.Restore) ? folder.Restore : null;
-    }
-
-    /// <summary>Removes the files and links of the job that stand where a restored file belongs.</summary>
-    private static void MakeWay(string top, string name)
-    {
-        foreach (var path in CheckpointLinks.Above(name).Select(part => Staging.Inside(top, part)))
-        {
-            if (File.Exists(path) || new FileInfo(path).LinkTarget is not null) File.Delete(path);
-        }
+        return Restored.StateOf("") is null ? null : folder.Restore;
     }
 
     private RegionId RegionOf(string reference) => CheckpointIndex.ParseReference(reference, _region).Region;
@@ -82,20 +77,17 @@ internal sealed class CheckpointRestore(
     /// </summary>
     private async Task LayOut(MergedSets merged, StagedSet staged, CancellationToken cancel)
     {
-        Directory.CreateDirectory(folder.Restore);
+        Restored.MakeFolder();
         var (isLarge, hasOwnFolder) = (staged.IsLarge, assignment.Run.Template.CheckpointFolder is not null);
         foreach (var (file, set) in merged.Plain())
         {
-            var path = Staging.Inside(folder.Restore, file.Name);
-            Directory.CreateDirectory(Path.GetDirectoryName(path)!);
+            var (path, writable) = (folder.NewDraft(), folder.NewDraft());
             if (!(isLarge && staged.TakeOut(file, path, isSecond: false)))
             {
                 await DamagedSetException.Watch(set, staged.Fetch(file, set, path, null, cancel));
             }
 
-            var writable = Staging.Inside(folder.Checkpoint, file.Name);
-            MakeWay(folder.Checkpoint, Path.GetRelativePath(folder.Checkpoint, writable));
-            Directory.CreateDirectory(Path.GetDirectoryName(writable)!);
+            Writable.MakeWay(file.Name);
 
             // A program with its own folder does not read the other one, so both may have the same files.
             var isThere = hasOwnFolder ? Native.Link(path, writable) : isLarge && staged.TakeOut(file, writable, true);
@@ -109,12 +101,18 @@ internal sealed class CheckpointRestore(
                 File.SetLastWriteTimeUtc(copy, writtenAt);
             }
 
-            FileCalls.Name(folder.Restore, file.Name);
-            FileCalls.Name(folder.Checkpoint, file.Name);
+            Restored.MoveIn(path, file.Name);
+            Writable.MoveIn(writable, file.Name);
         }
 
-        foreach (var link in merged.Links) MakeWay(folder.Checkpoint, link.Name);
-        foreach (var top in new[] { folder.Restore, folder.Checkpoint }) Link(top, merged.Links);
+        foreach (var link in merged.Links)
+        {
+            var from = Path.GetDirectoryName(Staging.Inside(folder.Restore, RawName.Canonical(link.Name)))!;
+            var target = Path.GetRelativePath(from, Staging.Inside(folder.Restore, RawName.Canonical(link.Target)));
+            Writable.MakeWay(link.Name);
+            Writable.MakeLink(link.Name, target);
+            Restored.MakeLink(link.Name, target);
+        }
     }
 
     /// <summary>The owner of a damaged set gives up its save, and so does the first member that has saved.</summary>
@@ -125,18 +123,6 @@ internal sealed class CheckpointRestore(
             ? run.OwnSet == reference || run.OwnSet == sets.First(set => set is not null)
             : !run.Template.IsElasticGang || run.Template.RestoresOwnFiles || !(run.Task.Index > run.Gang?.Members[0]);
         return new(message, inner) { CheckpointIsDamaged = givesUp, WaitsForGang = !givesUp, MayWorkLater = !givesUp };
-    }
-
-    /// <remarks>Folders are made first: from one behind a link, another link could lead out.</remarks>
-    private static void Link(string top, IReadOnlyList<CheckpointLink> links)
-    {
-        var places = links.Select(
-            link => Directory.CreateDirectory(Path.GetDirectoryName(Staging.Inside(top, link.Name))!));
-        foreach (var (link, place) in links.Zip(places.ToList()))
-        {
-            var target = Path.GetRelativePath(place.FullName, Staging.Inside(top, link.Target));
-            File.CreateSymbolicLink(Staging.Inside(top, link.Name), target);
-        }
     }
 
     /// <summary>Copies earlier outputs from another region to the agent's, so that the task needs only that.</summary>

@@ -164,8 +164,7 @@ internal sealed class CheckpointSender(
             {
                 if (await Known(log, cancel) is not { } kept)
                 {
-                    using var held = new TaskFolder(folder.Checkpoint, folder.OfTask).Hold(log.Name, out _);
-                    using var open = FileCalls.OpenToRead(FileCalls.PathOf(held));
+                    using var open = new TaskFolder(folder.Checkpoint, folder.OfTask).OpenToRead(log.Name);
                     await using (var source = new FileStream(open, FileAccess.Read))
                     await using (var target = File.Create(copy))
                     {

@@ -42,8 +42,8 @@ internal sealed record CheckpointSet(long Step, IReadOnlyList<CheckpointPart> Pa
     public static CheckpointSet? Read(AttemptFolder folder)
     {
         var files = new TaskFolder(folder.Checkpoint, folder.OfTask);
-        var manifest = Path.Combine(folder.Checkpoint, ManifestName);
-        if (File.Exists(manifest) && Read(files, manifest) is { } named) return named;
+        var top = folder.Confine(folder.Checkpoint);
+        if (top.StateOf(ManifestName)?.Kind == FileKind.File && Read(files, top) is { } named) return named;
         return AllFiles(folder) is { Count: > 0 } parts ? new CheckpointSet(0, parts, null) : null;
     }
 
@@ -57,7 +57,7 @@ internal sealed record CheckpointSet(long Step, IReadOnlyList<CheckpointPart> Pa
     }
 
     /// <summary>Null: it is a manifest of something else, and a file like any other.</summary>
-    private static CheckpointSet? Read(TaskFolder files, string manifest)
+    private static CheckpointSet? Read(TaskFolder files, ConfinedFolder top)
     {
         using var held = files.Hold(ManifestName, out var written);
         if (written.SizeBytes > ManifestBytesAtMost)
@@ -66,7 +66,7 @@ internal sealed record CheckpointSet(long Step, IReadOnlyList<CheckpointPart> Pa
         var bytes = new byte[written.SizeBytes];
         Array.Resize(ref bytes, RandomAccess.Read(open, bytes, 0));
         if (Parsed(bytes) is not var (step, names, hashes)) return null;
-        var parts = FilesOf(names, files, Path.GetDirectoryName(manifest)!)
+        var parts = FilesOf(names, files, top)
             .Select(n => new CheckpointPart(n, Named(files, n), hashes.GetValueOrDefault(n))).ToList();
         if (parts.Count > FilesAtMost) throw TooMany(parts.Count);
         var newest = Math.Max(written.WrittenAt, written.ChangedAt);
@@ -75,16 +75,16 @@ internal sealed record CheckpointSet(long Step, IReadOnlyList<CheckpointPart> Pa
     }
 
     /// <summary>A folder stands for the files in it.</summary>
-    private static IEnumerable<string> FilesOf(List<string> names, TaskFolder files, string top)
+    private static IEnumerable<string> FilesOf(List<string> names, TaskFolder files, ConfinedFolder top)
     {
         var all = new Lazy<List<string>>(
             () => [.. files.Read().Where(e => e.Why is null).Select(e => e.Name).Order(StringComparer.Ordinal)]);
-        return names.SelectMany(name => Directory.Exists(Path.Combine(top, name)) ? In(name) : [name])
+        return names.SelectMany(name => top.StateOf(name)?.Kind == FileKind.Folder ? In(name) : [name])
             .Where(name => name != ManifestName).Distinct();
 
         IEnumerable<string> In(string folder)
         {
-            var below = Path.GetRelativePath(top, Path.Combine(top, folder)).TrimEnd('/') + "/";
+            var below = Path.GetRelativePath("/", "/" + folder).TrimEnd('/') + "/";
             return all.Value.Where(name => below == "./" || name.StartsWith(below, StringComparison.Ordinal));
         }
     }

@@ -1,5 +1,6 @@
 using Lepton.Agent.Attempts;
 using Lepton.Agent.Volumes;
+using Lepton.Linux;
 using Lepton.Model;
 
 namespace Lepton.Agent.Checkpoints;
@@ -15,26 +16,13 @@ internal sealed class CheckpointWrites(
     /// <summary>A call into a file system whose server is gone may never return.</summary>
     private static readonly TimeSpan s_limit = TimeSpan.FromSeconds(5);
 
-    private static readonly EnumerationOptions s_below =
-        new() { RecurseSubdirectories = true, AttributesToSkip = FileAttributes.ReparsePoint };
-
     private readonly string? _onVolume = TaskVolumes.CheckpointFolder(volumes, assignment.Run);
 
     /// <summary>Null if the task has no checkpoints on a volume, or the volume does not answer.</summary>
     public async Task<bool?> OnVolumeSince(DateTimeOffset since) => _onVolume is null ? null : await Since(since);
 
-    /// <summary>The time of the newest write below the folder; null if it cannot be read. The call may block.</summary>
-    public DateTime? Newest()
-    {
-        try
-        {
-            return Entries().Select(entry => entry.LastWriteTimeUtc).DefaultIfEmpty().Max();
-        }
-        catch (Exception failure) when (failure is IOException or UnauthorizedAccessException)
-        {
-            return null;
-        }
-    }
+    /// <summary>The time of the newest write below the folder. The call may block.</summary>
+    public DateTime Newest() => WriteTimes().DefaultIfEmpty().Max();
 
     /// <summary>Reports a stopped member of a gang that needs its whole grace.</summary>
     public async Task WatchStop(AttemptEndCause cause, Task exited, IAttemptReports reports)
@@ -50,19 +38,23 @@ internal sealed class CheckpointWrites(
         reports.NeedsGrace(assignment.Attempt);
     }
 
-    private IEnumerable<FileSystemInfo> Entries() =>
-        new DirectoryInfo(_onVolume ?? folder.Checkpoint) is { Exists: true } top
-            ? top.EnumerateFileSystemInfos("*", s_below).Take(EntriesAtMost)
-            : [];
+    private IEnumerable<DateTime> WriteTimes()
+    {
+        var own = volumes.Where(volume => assignment.Run.Template.Volumes?.Contains(volume.Name) == true);
+        var top = new ConfinedFolder(_onVolume ?? folder.Checkpoint, folder.OfTask.Concat(own.Select(one => one.Path)));
+        return top.Entries().Where(entry => entry.Kind != FileKind.Link).Take(EntriesAtMost)
+            .Select(entry => entry.ReadState()?.WrittenAt ?? 0)
+            .Select(at => DateTime.UnixEpoch.AddTicks(at / TimeSpan.NanosecondsPerTick));
+    }
 
     private async Task<bool?> Since(DateTimeOffset since)
     {
         var byFileClock = (TimeProvider.System.GetUtcNow() - (clock.GetUtcNow() - since)).UtcDateTime;
         try
         {
-            return await Task.Run(() => Entries().Any(one => one.LastWriteTimeUtc >= byFileClock)).WaitAsync(s_limit);
+            return await Task.Run(() => WriteTimes().Any(at => at >= byFileClock)).WaitAsync(s_limit);
         }
-        catch (Exception failure) when (failure is IOException or UnauthorizedAccessException or TimeoutException)
+        catch (TimeoutException)
         {
             return null;
         }

@@ -1,5 +1,6 @@
 using System.Text.RegularExpressions;
 using Lepton.Agent.Attempts;
+using Lepton.Linux;
 using Lepton.Model;
 
 namespace Lepton.Agent.Checkpoints;
@@ -7,14 +8,7 @@ namespace Lepton.Agent.Checkpoints;
 /// <summary>Tells the region and the task's log what stands between a program's saves and a checkpoint.</summary>
 internal sealed partial class SaveReports(AttemptId attempt, AttemptFolder folder, IAttemptReports reports)
 {
-    private const int EntriesSearched = 10_000;
-
-    private static readonly EnumerationOptions s_below = new()
-    {
-        RecurseSubdirectories = true,
-        MaxRecursionDepth = 5,
-        AttributesToSkip = FileAttributes.ReparsePoint | FileAttributes.Hidden,
-    };
+    private const int EntriesSearched = 10_000, DepthSearched = 5;
 
     private static readonly SaveReport s_nothing = new(null, CheckpointProblem.None);
 
@@ -53,12 +47,13 @@ internal sealed partial class SaveReports(AttemptId attempt, AttemptFolder folde
     public void FindSavesElsewhere()
     {
         if (_told.Problem != CheckpointProblem.None || folder.BeganAt is not { } began) return;
-        var since = DateTime.UnixEpoch.AddTicks(began / TimeSpan.NanosecondsPerTick);
-        var save = new DirectoryInfo(folder.Work).EnumerateFileSystemInfos("*", s_below).Take(EntriesSearched)
-            .FirstOrDefault(file => file is FileInfo && SaveName().IsMatch(file.Name) && file.LastWriteTimeUtc >= since
-                && !file.FullName.StartsWith(folder.Checkpoint + "/", StringComparison.Ordinal));
-        if (save is null) return;
-        var name = OutputFiles.Shown(Path.GetRelativePath(folder.Work, save.FullName));
+        var save = folder.Confine(folder.Work).Entries(depth: DepthSearched, skipsHidden: true)
+            .Where(entry => entry.Kind != FileKind.Link).Take(EntriesSearched)
+            .FirstOrDefault(file => file.Kind == FileKind.File && SaveName().IsMatch(Path.GetFileName(file.Name))
+                && file.ReadState()?.WrittenAt >= began
+                && !Path.Join(folder.Work, file.Name).StartsWith(folder.Checkpoint + "/", StringComparison.Ordinal));
+        if (save.Name is null) return;
+        var name = OutputFiles.Shown(save.Name);
         var top = name.Split('/') is [var first, _, ..] ? first : ".";
         NotKept(
             CheckpointProblem.SavedElsewhere,

@@ -16,7 +16,7 @@ internal sealed class SetSnapshot : IDisposable
     /// <exception cref="InvalidDataException">A file has changed since the set was read.</exception>
     public SetSnapshot(CheckpointSet set, AttemptFolder folder, IReadOnlySet<string> overwritten)
     {
-        (Set, Links) = (set, CheckpointLinks.Of(set, folder.Checkpoint));
+        (Set, Links) = (set, CheckpointLinks.Of(set, folder));
         try
         {
             var files = new TaskFolder(folder.Checkpoint, folder.OfTask);

@@ -12,8 +12,8 @@ namespace Lepton.Agent.Data;
 internal readonly record struct FolderEntry(string Name, string? Why = null, bool IsLoss = false);
 
 /// <summary>
-/// A folder that a task writes to, as its files are seen from outside: links are followed to what they name, but never
-/// out of the folders that belong to the task, and nothing in it can hold the reader up.
+/// The files of a task that can be kept, and why the rest cannot. Links count as what they name, as far as
+/// <see cref="ConfinedFolder"/> follows them, and nothing can hold the reader up.
 /// </summary>
 /// <param name="path">The folder.</param>
 /// <param name="within">The folders of the task, into which links may lead.</param>
@@ -22,8 +22,7 @@ internal sealed class TaskFolder(string path, IReadOnlyList<string> within)
     /// <summary>Names that links to folders may add: such links can name each other over and over.</summary>
     public const int ThroughLinksAtMost = 100_000;
 
-    private readonly byte[] _path = Encoding.UTF8.GetBytes(path);
-    private List<string>? _within;
+    private readonly ConfinedFolder _folder = new(path, within);
     private int _throughLinks;
 
     /// <summary>
@@ -33,11 +32,8 @@ internal sealed class TaskFolder(string path, IReadOnlyList<string> within)
     {
         _throughLinks = 0;
         var entries = new List<FolderEntry>();
-        using var top = FileCalls.Hold(_path);
-
-        // A task can replace a folder below its working folder by a link.
-        if (top.IsInvalid || (!within.Contains(path) && Problem(top, out _) is not null)) return entries;
-        Read(top, _path, "", [Identity(top)], throughLink: false, entries);
+        using var top = TryHold("", out _, out var state);
+        if (top is not null) Read(top, "", [(state.Device, state.Inode)], throughLink: false, entries);
         return entries;
     }
 
@@ -45,12 +41,17 @@ internal sealed class TaskFolder(string path, IReadOnlyList<string> within)
     /// <exception cref="IOException">It is no file any more, or does not belong to the task.</exception>
     public SafeFileHandle Hold(string name, out FileState state)
     {
-        var held = FileCalls.Hold([.. _path, (byte)'/', .. RawName.ToBytes(name)]);
-        var why = held.IsInvalid ? WhyNot() : Problem(held, out _);
-        state = held.IsInvalid ? default : FileCalls.StateOf(held) ?? default;
-        if (why is null && state.Kind == FileKind.File) return held;
-        held.Dispose();
-        throw new FileNotFoundException($"it is {why ?? "a folder"}");
+        var held = TryHold(name, out var entry, out state);
+        if (held is not null && state.Kind == FileKind.File) return held;
+        held?.Dispose();
+        throw new FileNotFoundException($"it is {entry.Why ?? "a folder"}");
+    }
+
+    /// <exception cref="IOException">It is no file, or does not belong to the task.</exception>
+    public SafeFileHandle OpenToRead(string name)
+    {
+        using var held = Hold(name, out _);
+        return FileCalls.OpenToRead(FileCalls.PathOf(held));
     }
 
     /// <summary>How one of its files is now.</summary>
@@ -64,7 +65,6 @@ internal sealed class TaskFolder(string path, IReadOnlyList<string> within)
     /// <param name="held">The folder that was checked: its path may lead elsewhere by now.</param>
     private void Read(
         SafeFileHandle held,
-        byte[] folder,
         string prefix,
         List<(ulong, ulong)> above,
         bool throughLink,
@@ -89,71 +89,52 @@ internal sealed class TaskFolder(string path, IReadOnlyList<string> within)
             }
 
             if (told == FileKind.File) entries.Add(new FolderEntry(name));
-            else Look([.. folder, (byte)'/', .. raw], name, told, above, throughLink, entries);
+            else Look(name, told, above, throughLink, entries);
         }
     }
 
     /// <summary>What is no plain file, or may be none.</summary>
     private void Look(
-        byte[] path,
         string name,
         FileKind told,
         List<(ulong, ulong)> above,
         bool throughLink,
         List<FolderEntry> entries)
     {
-        using var held = FileCalls.Hold(path);
-        if (held.IsInvalid)
+        using var held = TryHold(name, out var entry, out var state);
+        var self = (state.Device, state.Inode);
+        if (held is null || state.Kind != FileKind.Folder)
         {
-            entries.Add(new FolderEntry(name, WhyNot(), IsLoss: true));
+            entries.Add(entry);
         }
-        else if (Problem(held, out var isLoss) is { } why)
-        {
-            entries.Add(new FolderEntry(name, why, isLoss));
-        }
-        else if (FileCalls.StateOf(held)?.Kind != FileKind.Folder)
-        {
-            entries.Add(new FolderEntry(name));
-        }
-        else if (Identity(held) is var self && above.Contains(self))
+        else if (above.Contains(self))
         {
             entries.Add(new FolderEntry(name, "a link to a folder that holds it"));
         }
         else
         {
             above.Add(self);
-            Read(held, path, name + "/", above, throughLink || told != FileKind.Folder, entries);
+            Read(held, name + "/", above, throughLink || told != FileKind.Folder, entries);
             above.RemoveAt(above.Count - 1);
         }
     }
 
-    /// <summary>Null: a file or folder of the task.</summary>
-    private string? Problem(SafeFileHandle held, out bool isLoss)
+    /// <summary>Returns null for anything but a file or folder of the task. The entry then says why.</summary>
+    private SafeFileHandle? TryHold(string name, out FolderEntry entry, out FileState state)
     {
-        isLoss = false;
-        switch (FileCalls.StateOf(held)?.Kind)
+        var held = _folder.Hold(name, out var outside);
+        state = held is null ? default : FileCalls.StateOf(held) ?? default;
+        entry = (outside?.Kind ?? state.Kind) switch
         {
-            case FileKind.Pipe: return "a named pipe";
-            case FileKind.Socket: return "a socket";
-            case FileKind.CharacterDevice or FileKind.BlockDevice: return "a device";
-            default: break;
-        }
-
-        var place = FileCalls.PlaceOf(held);
-        _within ??= [.. within.Select(Real)];
-        if (_within.Exists(own => place == own || place.StartsWith(own + "/", StringComparison.Ordinal))) return null;
-        isLoss = true;
-        return $"a link to {place}, out of the folders of the task";
-    }
-
-    private static (ulong, ulong) Identity(SafeFileHandle held) =>
-        FileCalls.StateOf(held) is { } state ? (state.Device, state.Inode) : default;
-
-    /// <summary>Folders may be reached by links themselves; what is held is told by where it really lies.</summary>
-    private static string Real(string folder)
-    {
-        using var held = FileCalls.Hold(Encoding.UTF8.GetBytes(folder));
-        return held.IsInvalid ? folder : FileCalls.PlaceOf(held);
+            FileKind.Pipe => new(name, "a named pipe"),
+            FileKind.Socket => new(name, "a socket"),
+            FileKind.CharacterDevice or FileKind.BlockDevice => new(name, "a device"),
+            _ when outside is { } to => new(name, $"a link to {to.Path}, out of the folders of the task", IsLoss: true),
+            _ => held is null ? new(name, WhyNot(), IsLoss: true) : new(name),
+        };
+        if (entry.Why is null) return held;
+        held?.Dispose();
+        return null;
     }
 
     private static string WhyNot() => Marshal.GetLastPInvokeError() switch

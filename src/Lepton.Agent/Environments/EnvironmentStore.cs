@@ -47,7 +47,7 @@ internal sealed class EnvironmentStore(string stateFolder, TimeProvider time)
             .Order(StringComparer.Ordinal),
     ];
 
-    public static bool IsReady(string home) => Path.Exists(Path.Combine(home, "ready"));
+    public static bool IsReady(string home) => new ConfinedFolder(home).StateOf("ready") is not null;
 
     /// <summary>Counts an attempt that an earlier agent has started.</summary>
     public void Adopt(Assignment assignment)
@@ -126,7 +126,7 @@ internal sealed class EnvironmentStore(string stateFolder, TimeProvider time)
         // A folder of the time before teams had users belongs to root, and the team could not work in it.
         if (user is not null && FileCalls.StateOf(folder) is { } state && state.Owner != user.Id)
         {
-            FolderRemoval.OfTeam(folder);
+            new ConfinedFolder(folder).Delete();
         }
 
         Directory.CreateDirectory(folder);
@@ -137,17 +137,7 @@ internal sealed class EnvironmentStore(string stateFolder, TimeProvider time)
     /// <summary>A folder is first moved out of the way, so that nobody meets half of it.</summary>
     private void MakeRoom()
     {
-        while (TakeUnused() is { } folder)
-        {
-            try
-            {
-                FolderRemoval.OfTeam(folder);
-            }
-            catch (IOException)
-            {
-                FileCalls.DeleteFolder(Encoding.UTF8.GetBytes(folder));      // A build may leave read-only folders.
-            }
-        }
+        while (TakeUnused() is { } folder) new ConfinedFolder(folder).TryDelete();
     }
 
     private string? TakeUnused()

@@ -1,6 +1,5 @@
 using Lepton.Agent.Attempts;
 using Lepton.Agent.Data;
-using Lepton.Linux;
 
 namespace Lepton.Agent.Gangs;
 
@@ -24,11 +23,10 @@ internal static class MpiAlone
 
     public static bool HasStarted(AttemptFolder folder)
     {
-        if (!File.Exists(Path.Combine(folder.Work, FileName))) return false;
+        if (folder.Confine(folder.Work).StateOf(FileName) is null) return false;
         try
         {
-            using var held = new TaskFolder(folder.Work, folder.OfTask).Hold(FileName, out _);
-            using var file = FileCalls.OpenToRead(FileCalls.PathOf(held));
+            using var file = new TaskFolder(folder.Work, folder.OfTask).OpenToRead(FileName);
             Span<byte> head = stackalloc byte[512];
             return head[..RandomAccess.Read(file, head, 0)].IndexOf("(out of a total of 1)"u8) >= 0;
         }

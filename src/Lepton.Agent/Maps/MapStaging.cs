@@ -29,11 +29,11 @@ internal sealed class MapStaging(
     {
         foreach (var step in assignment.Run.IsSetupOnly ? [] : assignment.Run.Template.ReadsMaps ?? [])
         {
-            Directory.CreateDirectory(folder.Inputs);
             try
             {
-                var (attempt, path) = (assignment.Attempt, ResultsOf(step, folder));
-                await Patience.Try(staging.Limit, c => data.FetchMapResults(attempt, step, path, c), cancel);
+                var (attempt, draft) = (assignment.Attempt, folder.NewDraft());
+                await Patience.Try(staging.Limit, c => data.FetchMapResults(attempt, step, draft, c), cancel);
+                folder.Confine(folder.Inputs).MoveIn(draft, Path.GetFileName(ResultsOf(step, folder)));
             }
             catch (Exception failure) when (failure is StoreUnavailableException or InvalidDataException
                 or InvalidOperationException)
@@ -96,9 +96,11 @@ internal sealed class MapStaging(
 
     private List<TableFile> LocalFiles(MapSpec map, string? input) => [.. FilesOf(map, input).SelectMany(path =>
     {
-        if (File.Exists(path)) return [Local("", path)];
+        using var held = folder.Confine(path).Hold("", out var outside);
+        var kind = held is null ? null : FileCalls.StateOf(held)?.Kind;
+        if (kind == FileKind.File || outside is not null) return [Local("", path)];
         var name = Path.GetFileName(path);
-        if (!map.IsTable || !Directory.Exists(path)) throw new InvalidDataException($"there is no file {name}");
+        if (!map.IsTable || kind != FileKind.Folder) throw new InvalidDataException($"there is no file {name}");
         return new TaskFolder(path, folder.OfTask).Read()
             .Where(entry => TableColumns.IsData(entry.Name) && (entry.Why is null || entry.IsLoss))
             .OrderBy(entry => entry.Name, StringComparer.Ordinal)
@@ -109,8 +111,7 @@ internal sealed class MapStaging(
     private TableFile Local(string name, string path) => new(name, block =>
     {
         var top = folder.OfTask.First(top => path.StartsWith($"{top}/", StringComparison.Ordinal));
-        using var held = new TaskFolder(top, folder.OfTask).Hold(Path.GetRelativePath(top, path), out _);
-        return new(FileCalls.OpenToRead(FileCalls.PathOf(held)));
+        return new(new TaskFolder(top, folder.OfTask).OpenToRead(Path.GetRelativePath(top, path)));
     });
 
     private TableFile InBucket(ListedObject listed) => new(listed.Key, block =>

@@ -1,7 +1,6 @@
 using System.Buffers.Binary;
 using Google.Protobuf;
 using Lepton.Agent.Data;
-using Lepton.Linux;
 
 namespace Lepton.Agent.Metrics;
 
@@ -32,8 +31,7 @@ internal sealed class EventFile(TaskFolder folder, string path, string name)
     /// <param name="take">Gets each point, and the place behind its record.</param>
     public void Read(Action<MetricPoint, long> take)
     {
-        using var held = folder.Hold(name, out _);
-        using var file = FileCalls.OpenToRead(FileCalls.PathOf(held));
+        using var file = folder.OpenToRead(name);
         var length = RandomAccess.GetLength(file);
         var head = new byte[HeadBytes];
         while (length - Position > HeadBytes + ChecksumBytes)

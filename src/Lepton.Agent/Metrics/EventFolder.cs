@@ -49,7 +49,7 @@ internal sealed class EventFolder(
     private void Look()
     {
         _lookedAt = time.GetTimestamp();
-        var gone = _files.FindAll(file => !File.Exists(file.Path));
+        var gone = _files.FindAll(file => StateOf(file.Path)?.Kind != FileKind.File);
         _files.RemoveAll(gone.Contains);
         foreach (var run in gone.Select(f => f.Run).Except(_files.Select(f => f.Run))) names.Forget(run);
 
@@ -63,20 +63,15 @@ internal sealed class EventFolder(
     }
 
     /// <summary>Hugging Face's Trainer writes to <c>runs</c> below its output folder.</summary>
-    private IEnumerable<string> NestedRuns()
-    {
-        var options = new EnumerationOptions
-        {
-            RecurseSubdirectories = true,
-            MaxRecursionDepth = 1,
-            AttributesToSkip = FileAttributes.ReparsePoint | FileAttributes.Hidden,
-        };
-        if (!Directory.Exists(folder.Work)) return [];
-        return new DirectoryInfo(folder.Work).EnumerateFileSystemInfos("*", options).Take(EntriesSearched)
-            .OfType<DirectoryInfo>().Select(found => Path.Combine(found.FullName, "runs"));
-    }
+    private IEnumerable<string> NestedRuns() =>
+        from entry in folder.Confine(folder.Work).Entries(depth: 1, skipsHidden: true)
+            .Where(entry => entry.Kind != FileKind.Link).Take(EntriesSearched)
+        where entry.Kind == FileKind.Folder
+        select Path.Combine(folder.Work, entry.Name, "runs");
 
-    private bool IsOfAttempt(string path) => FileCalls.StateOf(path)?.WrittenAt >= folder.BeganAt;
+    private FileState? StateOf(string path) => folder.Confine(path).StateOf("");
+
+    private bool IsOfAttempt(string path) => StateOf(path)?.WrittenAt >= folder.BeganAt;
 
     /// <remarks>A file of the same name in the other folder is a copy, and one that is gone was moved.</remarks>
     private void Add(string top, IEnumerable<string> paths, List<EventFile> gone)
@@ -97,15 +92,12 @@ internal sealed class EventFolder(
 
     private static bool IsBelow(string top, string path) => path.StartsWith(top + "/", StringComparison.Ordinal);
 
-    private static string[] Below(string top)
-    {
-        if (FileCalls.StateOf(top)?.Kind != FileKind.Folder) return [];
-        var options = new EnumerationOptions
-        {
-            RecurseSubdirectories = true,
-            MaxRecursionDepth = DepthAtMost,
-            AttributesToSkip = FileAttributes.ReparsePoint,
-        };
-        return Directory.GetFiles(top, "*tfevents*", options);
-    }
+    /// <summary>A link would show the same files under a second name.</summary>
+    private IEnumerable<string> Below(string top) =>
+        folder.Confine(Path.GetDirectoryName(top)!).LinkTarget(Path.GetFileName(top)) is not null
+            ? []
+            : from entry in folder.Confine(top).Entries(depth: DepthAtMost)
+              where entry.Kind == FileKind.File && !RawName.HasBytes(entry.Name)
+              where Path.GetFileName(entry.Name).Contains("tfevents", StringComparison.Ordinal)
+              select Path.Combine(top, entry.Name);
 }

@@ -36,7 +36,8 @@ internal sealed class ProgressDetectionHook(Assignment assignment, AttemptFolder
             Install(own);
             draft.Variables["PYTHONPATH"] = hasPath ? $"{path}:{own}" : own;
         }
-        else if (!Directory.EnumerateFileSystemEntries(folder.Work, $"{Module}*").Any())
+        else if (!folder.Confine(folder.Work).Entries(depth: 0)
+            .Any(entry => entry.Name.StartsWith(Module, StringComparison.Ordinal)))
         {
             // The variable would replace that of the image. Python also searches the folder of its script.
             Install(folder.Work);
@@ -51,14 +52,13 @@ internal sealed class ProgressDetectionHook(Assignment assignment, AttemptFolder
         || (SpecWords.Of(task) is var words
             && (words.Contains("python", StringComparison.Ordinal) || words.Contains(".py", StringComparison.Ordinal)));
 
-    private static void Install(string target)
+    private void Install(string path)
     {
-        var package = Directory.CreateDirectory(Path.Combine(target, $"{Module}-1.dist-info")).FullName;
-        File.WriteAllText(
-            Path.Combine(package, "METADATA"), "Metadata-Version: 2.1\nName: lepton-lightning\nVersion: 1\n");
-        File.WriteAllText(Path.Combine(package, "entry_points.txt"), EntryPoints);
+        var (target, package) = (folder.Confine(path), $"{Module}-1.dist-info");
+        target.Write($"{package}/METADATA", "Metadata-Version: 2.1\nName: lepton-lightning\nVersion: 1\n");
+        target.Write($"{package}/entry_points.txt", EntryPoints);
         using var source = typeof(ProgressDetectionHook).Assembly.GetManifestResourceStream($"{Module}.py")!;
-        using var file = File.Create(Path.Combine(target, $"{Module}.py"));
+        using var file = target.Create($"{Module}.py");
         source.CopyTo(file);
     }
 }

@@ -22,7 +22,7 @@ internal sealed class ActivityWatch(
     private IReadOnlyList<CheckpointPart>? _files = assignment.Run.Resumes ? null : [];
     private DateTimeOffset _listAt;
     private long _stepChanges;
-    private Task<DateTime?>? _volumeListing;
+    private Task<DateTime>? _volumeListing;
     private DateTime? _volumeWrittenAt;
 
     private DateTimeOffset Now => clock.GetUtcNow();
@@ -52,7 +52,7 @@ internal sealed class ActivityWatch(
         if (Now >= _listAt) _volumeListing ??= Task.Run(writes.Newest);
         if (_volumeListing is not { IsCompletedSuccessfully: true, Result: var newest }) return false;
         var before = _volumeWrittenAt;
-        (_volumeWrittenAt, _volumeListing, _listAt) = (newest ?? before, null, Now + s_pauseOnVolume);
+        (_volumeWrittenAt, _volumeListing, _listAt) = (newest, null, Now + s_pauseOnVolume);
         return newest > before;
     }
 

@@ -55,34 +55,23 @@ internal static class TeamFolders
 
         // A task opens the pipe again when it writes to /dev/stderr.
         var pipe = LogPipe.MakeNode(folder.Path);
-        foreach (var path in folder.OfTask.Append(folder.Metrics).Append(pipe))
+        foreach (var path in new[] { folder.Metrics, pipe }.Where(Path.Exists))
         {
-            if (FileCalls.StateOf(path) is not { } state) continue;
-            Give(Encoding.UTF8.GetBytes(path), state.Kind, user, hasCached: path == folder.Inputs);
+            FileRights.Give(Encoding.UTF8.GetBytes(path), user.Id, user.Group);
+        }
+
+        foreach (var top in folder.OfTask)
+        {
+            folder.Confine(top).Give(user.Id, user.Group, except: entry => top == folder.Inputs && IsCached(entry));
         }
 
         FileRights.Give(Encoding.UTF8.GetBytes(folder.Home), 0, user.Group);
         SetMode(folder.Path, ForGroup);
     }
 
-    /// <param name="hasCached">Files of the cache may lie below it. They stay root's, and so unchanged.</param>
-    private static void Give(byte[] path, FileKind kind, TeamUser user, bool hasCached)
-    {
-        if (hasCached && kind != FileKind.Folder && IsCached(path)) return;
-        FileRights.Give(path, user.Id, user.Group);
-        if (kind == FileKind.Unknown) kind = FileCalls.StateOf(Encoding.UTF8.GetString(path))?.Kind ?? kind;
-        if (kind != FileKind.Folder) return;
-        foreach (var (name, inner) in FileCalls.Names(path) ?? [])
-        {
-            Give([.. path, (byte)'/', .. name], inner, user, hasCached);
-        }
-    }
-
-    private static bool IsCached(byte[] path)
-    {
-        using var held = FileCalls.HoldItself(path);
-        return FileCalls.StateOf(held) is { Kind: FileKind.File } state && HandOut.IsSealed(state.Mode);
-    }
+    /// <summary>Files of the cache stay root's, and so unchanged.</summary>
+    private static bool IsCached(ConfinedFolder.Entry entry) =>
+        entry.ReadState() is { Kind: FileKind.File } state && HandOut.IsSealed(state.Mode);
 
     private static void SetMode(string path, UnixFileMode mode)
     {

@@ -3,6 +3,7 @@ using Lepton.Agent.Attempts;
 using Lepton.Agent.Caching;
 using Lepton.Agent.Data;
 using Lepton.Contracts;
+using Lepton.Linux;
 using Lepton.Model;
 
 namespace Lepton.Agent.Transfers;
@@ -88,7 +89,9 @@ internal sealed class AttemptInputs(
 
         foreach (var (input, entry) in assignment.Run.IsSetupOnly ? [] : _inputs.Zip(entries))
         {
-            HandOut.Give(entry.Path, PathOf(input), isReadOnly, cancel);
+            var draft = folder.NewDraft();
+            HandOut.Give(entry.Path, draft, isReadOnly, cancel);
+            folder.Confine(folder.Inputs).MoveIn(draft, RawName.Escape(input.Place));
         }
 
         AtomicFile.Commit(FetchingFile(folder), HeldFile, AtomicFile.Options.NoSync);

@@ -8,7 +8,7 @@ namespace Lepton.Agent.Transfers;
 /// <summary>Reads a team's artifacts through the cache. One for which it has no room passes it by.</summary>
 internal sealed class CachedArtifacts(DataCache cache, TenantId team, ArtifactSource source)
 {
-    /// <summary>Puts an artifact at a path of the task.</summary>
+    /// <summary>Puts an artifact at a path that no job can reach yet.</summary>
     /// <param name="isReadOnly">The task cannot write to it, and the caller changes neither mode nor time.</param>
     /// <param name="what">Names the file in the message of a failure.</param>
     public async Task Put(ArtifactRef artifact, string path, bool isReadOnly, string what, CancellationToken cancel)

@@ -12,9 +12,8 @@ internal static class ResultsFile
     public static string Write(string group, RunSpec run, AttemptFolder folder)
     {
         var top = Staging.GroupFolder(group, folder);
-        Directory.CreateDirectory(folder.Inputs);
         var path = $"{top}.results.json";
-        using var file = File.Create(path);
+        using var file = folder.Confine(folder.Inputs).Create(Path.GetRelativePath(folder.Inputs, path));
         using var json = new Utf8JsonWriter(file, new JsonWriterOptions { Indented = true });
         json.WriteStartArray();
         var tasks = run.Upstream.OrEmpty().Where(task => task.Group == group && task.Result is not null).ToList();

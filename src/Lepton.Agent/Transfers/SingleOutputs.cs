@@ -13,11 +13,11 @@ internal static class SingleOutputs
         foreach (var group in run.Upstream.OrEmpty().GroupBy(output => output.Group))
         {
             if (group.ToList() is not [{ IndexInGroup: 0, Artifacts.IsEmpty: false }]) continue;
-            var (top, text) = (Staging.GroupFolder(group.Key, folder), SpecWords.Of(run.Template));
-            foreach (var entry in new DirectoryInfo(Path.Combine(top, "0")).EnumerateFileSystemInfos())
+            var (top, text) = (folder.Confine(Staging.GroupFolder(group.Key, folder)), SpecWords.Of(run.Template));
+            foreach (var entry in top.Entries("0", depth: 0))
             {
-                if (entry.Name == "0" || !IsUsedWithoutIndex(entry.Name, text)) continue;
-                File.CreateSymbolicLink(Path.Combine(top, entry.Name), Path.Combine("0", entry.Name));
+                var name = Path.GetFileName(entry.Name);
+                if (name != "0" && IsUsedWithoutIndex(name, text)) top.MakeLink(name, entry.Name);
             }
         }
     }

@@ -37,10 +37,11 @@ internal sealed class Staging(IRegionData data, DataCache cache, TenantId team)
                 + "Put the file on the machine and name it as file:///path.");
         }
 
-        var path = Path.Combine(folder.Inputs, "input", uri.Sha256!);
+        var (draft, name) = (folder.NewDraft(), $"input/{uri.Sha256}");
         var artifact = new ArtifactRef("", input.Region ?? Home, uri.Sha256!, input.SizeBytes);
-        await Cached.Put(artifact, path, IsMounted, $"input '{uri}'", cancel);
-        return path;
+        await Cached.Put(artifact, draft, IsMounted, $"input '{uri}'", cancel);
+        folder.Confine(folder.Inputs).MoveIn(draft, name);
+        return Path.Combine(folder.Inputs, name);
     }
 
     /// <summary>Secrets of the task, by the variable that each becomes.</summary>
@@ -94,15 +95,15 @@ internal sealed class Staging(IRegionData data, DataCache cache, TenantId team)
         foreach (var output in run.Upstream)
         {
             if (output.Result is { Phase: not TaskPhase.Succeeded }) continue;
-            var target = Path.Combine(GroupFolder(output.Group, folder), output.IndexInGroup.ToString(System.Globalization.CultureInfo.InvariantCulture));
-            Directory.CreateDirectory(target);
+            var target = folder.Confine(Path.Combine(GroupFolder(output.Group, folder), $"{output.IndexInGroup}"));
+            target.MakeFolder();
             foreach (var artifact in await All(output, folder, cancel))
             {
-                var path = Inside(target, artifact.Name);
+                var draft = folder.NewDraft();
                 var what = $"output '{artifact.Name}' of {output.Group}/{output.IndexInGroup}";
-                await Cached.Put(artifact, path, IsMounted && !artifact.IsExecutable, what, cancel);
-                if (artifact.IsExecutable) FileRights.MakeExecutable(path);
-                FileCalls.Name(target, artifact.Name);
+                await Cached.Put(artifact, draft, IsMounted && !artifact.IsExecutable, what, cancel);
+                if (artifact.IsExecutable) FileRights.MakeExecutable(draft);
+                target.MoveIn(draft, artifact.Name);
             }
         }
     }
@@ -121,7 +122,7 @@ internal sealed class Staging(IRegionData data, DataCache cache, TenantId team)
     /// <summary>Folder below which the outputs of a group lie.</summary>
     public static string GroupFolder(string group, AttemptFolder folder) => Inside(folder.Inputs, group);
 
-    /// <summary>A name from elsewhere never leads out of the folder.</summary>
+    /// <summary>Checks only the text. It suits a path that the task is told, or a folder without links.</summary>
     public static string Inside(string folder, string name)
     {
         var path = Path.GetFullPath(Path.Combine(folder, name));

@@ -48,6 +48,11 @@ SAME(AtomicFile_NotReadable, EACCES)
 SAME(AtomicFile_NotSupported, EINVAL)
 OWN(AtomicFile_Options_None, AtomicFile_Options_Private, AtomicFile_Options_NoSync, AtomicFile_Options_Concurrent)
 
+SAME(ConfinedFolder_NewFile, DEFFILEMODE)
+SAME(ConfinedFolder_NewFolder, ACCESSPERMS)
+SAME(ConfinedFolder_LongestName, PATH_MAX)
+OWN(ConfinedFolder_DeepestRemoval)
+
 OWN(ConnectionOwner_LocalAddress, ConnectionOwner_FarAddress, ConnectionOwner_State, ConnectionOwner_User)
 
 SAME(ARCH(DeviceFilter_BpfCallOnX64, DeviceFilter_BpfCallOnArm64), SYS_bpf)
@@ -168,6 +173,7 @@ SAME(FileCalls_OwnerAt, offsetof(struct statx, stx_uid))
 SAME(FileCalls_ModeAt, offsetof(struct statx, stx_mode))
 SAME(FileCalls_InodeAt, offsetof(struct statx, stx_ino))
 SAME(FileCalls_SizeAt, offsetof(struct statx, stx_size))
+SAME(FileCalls_BlocksAt, offsetof(struct statx, stx_blocks))
 SAME(FileCalls_ChangedAt, offsetof(struct statx, stx_ctime))
 SAME(FileCalls_WrittenAt, offsetof(struct statx, stx_mtime))
 SAME(FileCalls_MajorAt, offsetof(struct statx, stx_dev_major))
@@ -176,6 +182,9 @@ SAME(FileCalls_NanosecondsAt, offsetof(struct statx_timestamp, tv_nsec))
 
 SAME(FileRights_GroupAndOthers, S_IRWXG | S_IRWXO)
 SAME(FileRights_OwnerOnly, S_IRWXU)
+
+SAME(FolderCalls_CreateNewToWrite, O_CREAT | O_EXCL | O_WRONLY)
+SAME(FolderCalls_OnlyFolder, AT_REMOVEDIR)
 
 SAME(GuardLine_OfSocket, SOL_SOCKET)
 SAME(GuardLine_Rights, SCM_RIGHTS)

@@ -69,7 +69,7 @@ internal sealed class SharedMemory(string folder)
         MountCalls.Remove(path);
         try
         {
-            if (Directory.Exists(path)) Directory.Delete(path, recursive: true);
+            new ConfinedFolder(path).Delete();
         }
         catch (IOException)
         {

@@ -31,13 +31,13 @@ internal static class BatchScript
     /// <param name="feature">What needs Python, for the error of a task without it.</param>
     public static string[] Python(string feature, string program, AttemptFolder folder)
     {
-        var programs = Directory.CreateDirectory(Path.Combine(folder.Inputs, ".slurm")).FullName;
+        var programs = Path.Combine(folder.Inputs, ".slurm");
         var assembly = typeof(BatchScript).Assembly;
         foreach (var name in assembly.GetManifestResourceNames())
         {
             if (!name.StartsWith(Prefix, StringComparison.Ordinal)) continue;
             using var resource = assembly.GetManifestResourceStream(name)!;
-            using var file = File.Create(Path.Combine(programs, name[Prefix.Length..]));
+            using var file = folder.Confine(programs).Create(name[Prefix.Length..]);
             resource.CopyTo(file);
         }
 
