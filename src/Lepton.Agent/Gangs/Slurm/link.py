@@ -54,9 +54,12 @@ class Link:
             self.connection.sendall(b"".join(part + self._ours.sign(part) if self._ours else part for part in parts))
 
     def __iter__(self) -> Iterator[tuple[Message, bytes]]:
+        return self.read(LONGEST_LINE)
+
+    def read(self, longest_line: int) -> Iterator[tuple[Message, bytes]]:
         with contextlib.suppress(OSError, ValueError, KeyError, TypeError):
             while True:
-                message = json.loads(self._verified(self._reader.readline(LONGEST_LINE)))
+                message = json.loads(self._verified(self._reader.readline(longest_line)))
                 data = self._verified(self._reader.read(message["size"]))
                 if len(data) < message.pop("size"):
                     return
@@ -69,9 +72,13 @@ class Link:
                 raise ValueError("The peer lacks the key.")
         return part
 
-    def close(self) -> None:
+    def shut_down(self) -> None:
+        """Ends the loop that reads, from any thread."""
         with contextlib.suppress(OSError):
             self.connection.shutdown(socket.SHUT_RDWR)
+
+    def close(self) -> None:
+        self.shut_down()
         self._reader.close()
         self.connection.close()
 

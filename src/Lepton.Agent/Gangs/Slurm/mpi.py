@@ -16,8 +16,9 @@ import sys
 import time
 from pathlib import Path
 
-from link import Link, in_thread
-from sbatch import ADDRESSES, GANG_VARIABLE, HELLO_SECONDS, KEY
+from link import Link, Message
+from listener import BACKLOG, Listener
+from sbatch import ADDRESSES, GANG_VARIABLE, KEY
 from tasks import exit_code, release_signals
 
 RANK = int(os.environ["LEPTON_GANG_RANK"])
@@ -70,19 +71,15 @@ def with_own_name(line: str) -> str:
 
 
 def serve(port: int) -> None:
-    def answer(link: Link) -> None:
-        link.connection.settimeout(HELLO_SECONDS)
-        link.require_key(KEY, is_first=False)
-        if request := next(iter(link), None):
-            code = subprocess.call(["/bin/sh", "-c", with_own_name(request[0]["line"])], stdin=subprocess.DEVNULL)
-            link.send(code=exit_code(code))
+    def answer(request: Message, link: Link) -> None:
+        code = subprocess.call(["/bin/sh", "-c", with_own_name(request["line"])], stdin=subprocess.DEVNULL)
+        link.send(code=exit_code(code))
         link.close()
 
     family = socket.AF_INET6 if ":" in ADDRESSES[RANK] else socket.AF_INET
     address = ADDRESSES[RANK] if ADDRESSES[RANK].startswith("127.") else ""
-    with socket.create_server((address, port), family=family) as server:
-        while True:
-            in_thread(answer, Link(server.accept()[0]))
+    with socket.create_server((address, port), family=family, backlog=BACKLOG) as server:
+        Listener(KEY, is_first=False, members=1, admit=answer).serve(server)
 
 
 def launch(ports: str, host: str, words: list[str]) -> int:

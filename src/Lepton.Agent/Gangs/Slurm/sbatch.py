@@ -22,6 +22,7 @@ import time
 
 from folder import Mirror, Version, listing, places, translator
 from link import Link, Message, in_thread, relay_address, say
+from listener import BACKLOG, Listener
 from tasks import Tasks, exit_code, hold_sigterm, release_signals
 
 # These count members, not tasks of srun, and Slurm does not set them.
@@ -29,7 +30,6 @@ GANG_VARIABLE = re.compile(
     r"(NODE_|GROUP_|LOCAL_)?RANK|(LOCAL_)?WORLD_SIZE|(PET|OMPI_COMM_WORLD)_\w+|OMPI_MCA_orte_hnp_uri|TF_CONFIG"
     r"|JAX_(NUM_PROCESSES|PROCESS_ID|LOCAL_DEVICE_IDS)"
 )
-HELLO_SECONDS = 30
 STOP_NEWS_SECONDS = 10
 
 WORK = os.path.dirname(os.path.abspath(sys.argv[-1]))
@@ -107,34 +107,18 @@ def gather() -> list[tuple[Message, Link]]:
     port = int(os.environ["LEPTON_GANG_PORT"])
     others: dict[int, tuple[Message, Link]] = {}
     arrived: queue.Queue[tuple[Message, Link]] = queue.Queue()
-
-    def greet(link: Link) -> None:
-        link.connection.settimeout(HELLO_SECONDS)
-        if KEY:
-            link.require_key(KEY, is_first=True)
-        if first := next(iter(link), None):
-            arrived.put((first[0], link))
-        else:
-            link.close()
-
-    def accept() -> None:
-        """Each peer has a thread, so a silent one delays no member."""
-        while len(others) < len(ADDRESSES) - 1:
-            try:
-                in_thread(greet, Link(server.accept()[0]))
-            except (OSError, RuntimeError):
-                time.sleep(0.01)
-
-    with socket.create_server((ADDRESSES[0] if ADDRESSES[0].startswith("127.") else "", port), backlog=4096) as server:
+    expected = len(ADDRESSES) - 1
+    listener = Listener(KEY, is_first=True, members=expected, admit=lambda member, link: arrived.put((member, link)))
+    address = ADDRESSES[0] if ADDRESSES[0].startswith("127.") else ""
+    with socket.create_server((address, port), backlog=BACKLOG) as server:
         server.settimeout(0.2)
-        accepting = in_thread(accept)
-        while len(others) < len(ADDRESSES) - 1:
+        accepting = in_thread(listener.serve, server, lambda: len(others) == expected)
+        while len(others) < expected:
             member, link = arrived.get()
             rank = member.get("rank")
             if member.get("job") != JOB or rank not in range(1, len(ADDRESSES)) or rank in others:
                 link.close()
                 continue
-            link.connection.settimeout(None)
             link.send(**hello())
             others[member["rank"]] = member, link
         with contextlib.suppress(OSError):
@@ -179,13 +163,13 @@ def run_script() -> int:
 
 
 def run_steps() -> int:
+    seen = dict(listing(WORK))
     while True:
         try:
             link = Link(socket.create_connection((ADDRESSES[0], int(os.environ["LEPTON_GANG_PORT"]))))
             break
         except OSError:
             time.sleep(0.2)
-    seen = dict(listing(WORK))
     if KEY:
         link.require_key(KEY, is_first=False)
     link.send(**hello())
