@@ -1,4 +1,5 @@
 using System.Runtime.InteropServices;
+using Microsoft.Win32.SafeHandles;
 
 namespace Lepton.Hosting;
 
@@ -17,6 +18,15 @@ internal static partial class DurableFile
         await file.DisposeAsync();
         MakeFolder(Path.GetDirectoryName(path)!);
         AtomicFile.Commit(file.Name, path);
+    }
+
+    /// <summary>Reserves the space of a file, where the file system can.</summary>
+    public static void Allocate(SafeFileHandle file, long length)
+    {
+        const int NoSpace = 28, OverQuota = 122;
+        if (!OperatingSystem.IsLinux() || FAllocate(file, 0, 0, length) == 0) return;
+        var error = Marshal.GetLastPInvokeError();
+        if (error is NoSpace or OverQuota) throw new IOException(Marshal.GetPInvokeErrorMessage(error), error);
     }
 
     /// <summary>Lets the disk begin with what was written from an offset on, so that the last sync is short.</summary>
@@ -70,6 +80,9 @@ internal static partial class DurableFile
 
     [LibraryImport("libc", EntryPoint = "open", SetLastError = true, StringMarshalling = StringMarshalling.Utf8)]
     private static partial int Open(string path, int flags);
+
+    [LibraryImport("libc", EntryPoint = "fallocate", SetLastError = true)]
+    private static partial int FAllocate(SafeFileHandle file, int mode, long from, long count);
 
     [LibraryImport("libc", EntryPoint = "sync_file_range")]
     private static partial int SyncFileRange(int handle, long from, long count, uint flags);

@@ -30,7 +30,11 @@ internal sealed class IncomingFile : IDisposable
     public IncomingFile(BlobFolder folder, string path, long sizeBytes, string boot, Action<int> count)
     {
         (_folder, Path, _count) = (folder, path, count);
-        _file = new PartFile(path, sizeBytes, RangeRoutes.RangeBytes, boot, null);
+        _file = new PartFile(path, sizeBytes, RangeRoutes.RangeBytes, boot, made =>
+        {
+            DiskReserve.RequireForLargeFile(folder.Root, sizeBytes);
+            DurableFile.Allocate(made, sizeBytes);
+        });
         _pages = Open();
     }
 
@@ -51,6 +55,8 @@ internal sealed class IncomingFile : IDisposable
     /// <exception cref="StoreUnavailableException">Another request writes there, or has.</exception>
     public async Task Fill(long offset, Func<Memory<byte>, Task<int>> read)
     {
+        // Some file systems, such as ZFS, cannot allocate ahead.
+        await _folder.Run(() => DiskReserve.RequireForWrite(_folder.Root, 0));
         var range = RangeOf(offset);
         lock (_gate)
         {

@@ -35,6 +35,7 @@ internal sealed class IncomingFiles : IDisposable
     /// <exception cref="StoreUnavailableException">The disk has no space for it now.</exception>
     public IncomingFile Open(string name, long sizeBytes) => _folder.Guard(() =>
     {
+        if (sizeBytes > _options.MaxArtifactBytes) throw HashingWriter.TooLarge(_options.MaxArtifactBytes);
         var path = Path.Combine(Root, FormattableString.Invariant($"{name}-{sizeBytes}{_suffix}"));
         lock (_open)
         {
@@ -42,7 +43,6 @@ internal sealed class IncomingFiles : IDisposable
             Directory.CreateDirectory(Root);
             StartSweeps();
             if (File.Exists(path)) File.SetLastWriteTimeUtc(path, DateTime.UtcNow);
-            else RequireSpace(sizeBytes);
             return _open[path] = new(_folder, path, sizeBytes, s_boot, _artifacts.Count);
         }
     });
@@ -100,15 +100,5 @@ internal sealed class IncomingFiles : IDisposable
         _storing.Remove(file);
         file.Dispose();
         file.Delete();
-    }
-
-    private void RequireSpace(long sizeBytes)
-    {
-        if (sizeBytes > _options.MaxArtifactBytes) throw HashingWriter.TooLarge(_options.MaxArtifactBytes);
-        var disk = new DriveInfo(Root);
-        if (sizeBytes <= disk.AvailableFreeSpace) return;
-        var why = $"The file has {sizeBytes >> 20} MiB, and the silo's disk at '{_folder.Root}' has "
-            + $"{disk.AvailableFreeSpace >> 20} MiB free. Free space, or give the region a bucket for its artifacts.";
-        throw sizeBytes > disk.TotalSize ? new InvalidDataException(why) : new StoreUnavailableException(why, false);
     }
 }

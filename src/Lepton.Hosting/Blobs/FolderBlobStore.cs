@@ -112,6 +112,7 @@ internal sealed class FolderBlobStore : IBlobStore
 
         public ValueTask Write(ReadOnlyMemory<byte> bytes, CancellationToken cancel) => folder.Await(async () =>
         {
+            DiskReserve.RequireForWrite(folder.Root, bytes.Length);
             await _file.WriteAsync(bytes, cancel);
             if (_file.Position - _started < WriteBehindBytes) return;
             DurableFile.StartWriting(_file, _started);
