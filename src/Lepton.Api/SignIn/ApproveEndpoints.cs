@@ -29,7 +29,7 @@ internal static class ApproveEndpoints
     {
         var wish = await BodyReader.Read(http.Request, LeptonJson.Default.SignInWish, http.RequestAborted);
         var name = wish.Name.Length > LongestName ? wish.Name[..LongestName] : wish.Name;
-        if (await requests.Add(name, $"{http.Connection.RemoteIpAddress}") is not { } request)
+        if (await requests.Add(name, http.Connection.RemoteIpAddress) is not { } request)
         {
             throw LeptonException.Of(ProblemCodes.Busy, "Too many sign-ins wait for somebody.", "Try again in a few minutes.", retryAfter: SignInNotes.Life);
         }

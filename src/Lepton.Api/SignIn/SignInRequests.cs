@@ -1,7 +1,9 @@
+using System.Net;
 using System.Security.Cryptography;
 using System.Text;
 using System.Text.Json;
 using Lepton.Client.Wire;
+using Lepton.Identity;
 
 namespace Lepton.Api.SignIn;
 
@@ -21,12 +23,13 @@ internal sealed class SignInRequests(ISignInNotes notes)
     private const string CodeLetters = "BCDFGHJKLMNPQRSTVWXZ";
 
     /// <summary>Null: too many wait already.</summary>
-    public async Task<SignInRequest?> Add(string name, string from)
+    public async Task<SignInRequest?> Add(string name, IPAddress? from)
     {
         var secret = RandomNumberGenerator.GetString("0123456789abcdefghjkmnpqrstvwxyz", SecretLength);
         var code = RandomNumberGenerator.GetString(CodeLetters, 8).Insert(4, "-");
-        var request = new SignInRequest(code, secret, name, from);
-        return await notes.Add($"request/{code}", JsonSerializer.Serialize(request), from) ? request : null;
+        var request = new SignInRequest(code, secret, name, $"{from}");
+        var isAdded = await notes.Add($"request/{code}", JsonSerializer.Serialize(request), CallerNetwork.Of(from));
+        return isAdded ? request : null;
     }
 
     /// <summary>Null: none waits under this code, or it has its answer.</summary>

@@ -1,14 +1,15 @@
 using System.Runtime.InteropServices;
+using Lepton.Identity;
 using Microsoft.AspNetCore.Http;
 
 namespace Lepton.Door;
 
-/// <summary>Who holds memory. Callers without a key are told apart by their address, and count as one team.</summary>
+/// <summary>Who holds memory. Callers without a key are told apart by their network, and count as one team.</summary>
 internal readonly record struct BodyOwner(string Team, string Caller)
 {
     /// <param name="named">The value of <see cref="Door.Caller.Header"/>; null: the caller has shown no key.</param>
     public static BodyOwner Of(string? named, HttpContext context) =>
-        named is null ? new("", $"{context.Connection.RemoteIpAddress}") : new(named.Split('/')[0], named);
+        named is null ? new("", CallerNetwork.Of(context.Connection.RemoteIpAddress)) : new(named.Split('/')[0], named);
 }
 
 /// <summary>Shares the memory for request bodies, so that no caller and no team can take all of it.</summary>

@@ -18,6 +18,11 @@ internal static class ReplicaMetrics
 
     public static bool Takes(PathString path) => path.StartsWithSegments(Path, StringComparison.Ordinal);
 
+    /// <summary>Metrics and node names stay within the team, even if anybody may call the service.</summary>
+    public static ServiceDefinition Restrict(ServiceDefinition service) => service.Rules.Access == ServiceAccess.Anybody
+        ? service with { Rules = service.Rules with { Access = ServiceAccess.Team } }
+        : service;
+
     /// <exception cref="DoorRefusal">There is no such replica, or it does not answer.</exception>
     public static async ValueTask Serve(
         HttpContext context, ServiceAddress address, ServiceRoute route, TimeProvider time)

@@ -1,4 +1,6 @@
+using Lepton.Identity;
 using Lepton.Links;
+using Lepton.Model;
 using Microsoft.AspNetCore.Http;
 using Microsoft.AspNetCore.Http.Features;
 
@@ -60,7 +62,9 @@ internal sealed class ServiceDoor(ServiceBook book, ServiceMeters meters, CallCh
     {
         var isCertain = book.HasListed || await book.List(context.RequestAborted);
         var route = book.Find(address.Service);
-        var (rules, isHop) = (route?.Definition.Rules, address.Kind == AddressKind.Hop);
+        var isHop = address.Kind == AddressKind.Hop;
+        var isScrape = !isHop && ReplicaMetrics.Takes(address.Path);
+        var rules = route is null ? null : Guarded(route.Definition).Rules;
         if (!isHop && rules?.Callers is { Origins.IsEmpty: false }
             && CrossOrigin.Handle(context, CrossOrigin.IsListed(context.Request, rules))) return;
         var caller = await _guard.Identify(context, address.Kind, rules);
@@ -71,7 +75,7 @@ internal sealed class ServiceDoor(ServiceBook book, ServiceMeters meters, CallCh
         }
 
         if (route is null && !isCertain) throw DoorRefusal.NotListed(tools.Region.Self);
-        if (route?.Definition is not { } service || !DoorGuard.Allows(caller, service))
+        if (route?.Definition is not { } service || !DoorGuard.Allows(caller, Guarded(service)))
         {
             throw DoorRefusal.NotFound(address.Service.ToString());
         }
@@ -91,10 +95,12 @@ internal sealed class ServiceDoor(ServiceBook book, ServiceMeters meters, CallCh
         }
         else
         {
-            await (ReplicaMetrics.Takes(address.Path)
+            await (isScrape
                 ? ReplicaMetrics.Serve(context, address, route, tools.Time)
                 : Forward(context, address, route, caller));
         }
+
+        ServiceDefinition Guarded(ServiceDefinition asked) => isScrape ? ReplicaMetrics.Restrict(asked) : asked;
     }
 
     /// <summary>Forwards the request of an admitted caller within its rate limit, and counts what it uses.</summary>
@@ -111,7 +117,7 @@ internal sealed class ServiceDoor(ServiceBook book, ServiceMeters meters, CallCh
             return;
         }
 
-        var name = caller.Name ?? $"{context.Connection.RemoteIpAddress}";
+        var name = caller.Name ?? CallerNetwork.Of(context.Connection.RemoteIpAddress);
         var (limits, id) = (route.Limits, RateLimits.IdOf(name));
         context.Response.OnStarting(() =>
         {

@@ -104,6 +104,28 @@ public sealed class CallerTests
     }
 
     [Theory]
+    [InlineData("2001:db8:0:1::1", "2001:db8:0:1:ffff::2", true)]
+    [InlineData("2001:db8:0:1::1", "2001:db8::1", false)]
+    [InlineData("::ffff:192.0.2.1", "192.0.2.1", true)]
+    [InlineData("::ffff:192.0.2.1", "::ffff:192.0.2.2", false)]
+    [InlineData("64:ff9b::192.0.2.1", "64:ff9b::192.0.2.2", false)]
+    public async Task Callers_without_a_key_share_limits_within_an_IPv6_network(string one, string other, bool isShared)
+    {
+        await using var door = await TestDoor.Start(
+            new() { Access = ServiceAccess.Anybody, Callers = s_rules with { TokensPerMinute = 10 } }, hasSignIn: true);
+        await door.Add(context => context.Response.WriteAsync(Usage));
+
+        door.CallerAddress = IPAddress.Parse(one);
+        Assert.StartsWith("200", await door.Post("{}"));
+        door.CallerAddress = IPAddress.Parse(other);
+        Assert.StartsWith(isShared ? "429" : "200", await door.Post("{}"));
+        Assert.Equal(isShared, OwnerAt(one) == OwnerAt(other));
+
+        static BodyOwner OwnerAt(string address) =>
+            BodyOwner.Of(null, new DefaultHttpContext { Connection = { RemoteIpAddress = IPAddress.Parse(address) } });
+    }
+
+    [Theory]
     [InlineData("v1/completions", true)]
     [InlineData("v1/completions", false)]
     [InlineData("/v1/completions", true)]

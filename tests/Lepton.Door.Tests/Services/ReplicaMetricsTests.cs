@@ -39,11 +39,14 @@ public sealed class ReplicaMetricsTests
     }
 
     [Theory]
-    [InlineData(Targets)]
-    [InlineData(First)]
-    public async Task A_scrape_needs_the_right_to_call(string path)
+    [InlineData(Targets, false)]
+    [InlineData(First, false)]
+    [InlineData(Targets, true)]
+    [InlineData(First, true)]
+    public async Task A_scrape_needs_a_key_of_the_team_even_if_anybody_may_call(string path, bool isOpen)
     {
-        await using var door = await TestDoor.Start(hasSignIn: true);
+        var rules = new ServiceRules { Access = isOpen ? ServiceAccess.Anybody : ServiceAccess.Team };
+        await using var door = await TestDoor.Start(rules, hasSignIn: true);
         await door.Add(_ => Task.CompletedTask);
 
         HttpResponseMessage[] answers =

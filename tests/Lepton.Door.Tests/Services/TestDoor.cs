@@ -43,6 +43,11 @@ internal sealed class TestDoor : IDoorRegion, IDoorKeys, IAsyncDisposable
         if (bodies is not null) tools = tools with { ModelBodies = bodies };
         tools = tools with { Drain = Drain = new CallDrain(DrainTime) };
         Charges = new CallCharges(this, TimeProvider.System);
+        _app.Use((context, next) =>
+        {
+            if (CallerAddress is { } address) context.Connection.RemoteIpAddress = address;
+            return next(context);
+        });
         _app.Use(new ServiceDoor(_book, new ServiceMeters(_meter, _book), Charges, tools).Invoke);
         _app.Run(context => context.Request.Headers.ContainsKey(TunnelProtocol.NodeHeader)
             ? _tunnels.Hold(context, Node, _app.Lifetime.ApplicationStopping)
@@ -68,6 +73,9 @@ internal sealed class TestDoor : IDoorRegion, IDoorKeys, IAsyncDisposable
         {
             Timeout = Patience,
         };
+
+    /// <summary>The proxy sees this address in place of loopback.</summary>
+    public IPAddress? CallerAddress { get; set; }
 
     public ServiceRoute Route => _book.Find(Service)!;
 
