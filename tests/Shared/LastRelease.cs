@@ -5,8 +5,8 @@ namespace Lepton.Tests.Shared;
 /// <summary>The programs of the last release. The first use builds them from the git history into a cache.</summary>
 internal static class LastRelease
 {
-    public const string Version = "0.3.0";
-    public const string Commit = "4b270d3c";
+    public const string Version = "0.4.0";
+    public const string Commit = "2eed306c";
 
     /// <summary>Returns the folder of its <c>lepton.dll</c>.</summary>
     public static async Task<string> Folder() =>

@@ -8,7 +8,7 @@ namespace Lepton.EndToEnd.Tests.Releases;
 [IntegrationTier]
 public sealed class FleetUpgradeTests : IAsyncDisposable
 {
-    private const string NewField = "\npaths: [/]";
+    private const string Paths = "\npaths: [/]";
 
     private const string Service = """
         apiVersion: lepton.dev/v1
@@ -40,6 +40,7 @@ public sealed class FleetUpgradeTests : IAsyncDisposable
         await fleet.Start();
         await fleet.Ask(East, c => c.ApplyServiceAsync(Service));
         await BeginJobs("old");
+        var oldMap = await BeginMap("region", "all");
         var replicas = await Replicas();
 
         await fleet.Upgrade(East);
@@ -48,9 +49,7 @@ public sealed class FleetUpgradeTests : IAsyncDisposable
         await ReadEverything(running, ended);
         await RequireResults(await BeginMap("region", "short"));
         var halfDone = await BeginMap("buddy", "all");
-        var refusal = await Assert.ThrowsAsync<LeptonException>(
-            () => fleet.At(East).ApplyServiceAsync(Service + NewField));
-        Assert.Contains("service:paths", refusal.Message, StringComparison.Ordinal);
+        await fleet.Ask(East, c => c.ApplyServiceAsync(Service + Paths));
 
         // Each version takes over the jobs of the other, and gives them back.
         foreach (var home in Regions)
@@ -64,12 +63,13 @@ public sealed class FleetUpgradeTests : IAsyncDisposable
 
         await fleet.Upgrade(West);
         await fleet.Upgrade(Witness);
-        await fleet.Ask(East, c => c.ApplyServiceAsync(Service + NewField));
+        await fleet.Ask(East, c => c.ApplyServiceAsync(Service));
         await Begin(East, East, West, "new");
         await fleet.Settle();
 
         Assert.Equal(replicas, await Replicas());
         await EndJobs(_jobs, "all");
+        await RequireResults(oldMap);
         await RequireResults(halfDone);
         var starts = await File.ReadAllLinesAsync(fleet.Folder.PathOf("starts"));
         Assert.Equal(_jobs.Select(job => $"{job}/0").Order(), starts.Order());
@@ -96,7 +96,8 @@ public sealed class FleetUpgradeTests : IAsyncDisposable
                       echo "{\"index\": $index, \"result\": $index}"
                     done
             """;
-        var job = (await _fleet.Ask(East, c => c.SubmitAsync(spec, new SubmitOptions($"{East}/map-{name}")))).Job;
+        var options = new SubmitOptions($"{East}/map-{durability}-{name}");
+        var job = (await _fleet.Ask(East, c => c.SubmitAsync(spec, options))).Job;
         await _fleet.Eventually("results", East, async c => (await c.GetJobAsync(job)).Groups[0].Map!.Succeeded >= 20);
         return job;
     }

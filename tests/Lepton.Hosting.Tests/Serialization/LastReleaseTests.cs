@@ -30,12 +30,7 @@ public sealed class LastReleaseTests : IDisposable
 
     /// <summary>The types and members of the released schemas, such as "TaskRow" and "TaskRow 0 Task".</summary>
     private static readonly HashSet<string> s_released =
-    [
-        .. Directory.EnumerateFiles(RepositoryRoot.PathOf("tests", "Lepton.Hosting.Tests", "stores/members"))
-            .Where(file => !file.Contains($"/sqlite-{StoreFormat.Schema}-", StringComparison.Ordinal))
-            .SelectMany(File.ReadLines)
-            .Select(line => line.Split(':')[0]),
-    ];
+        [.. StoredMembersTests.Released.Select(line => line.Split(':')[0])];
 
     private readonly string _folder = Directory.CreateTempSubdirectory("lepton-echo-").FullName;
 

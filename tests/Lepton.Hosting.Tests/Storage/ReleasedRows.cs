@@ -1,3 +1,4 @@
+using System.Text;
 using Lepton.Model;
 
 namespace Lepton.Hosting.Tests;
@@ -22,10 +23,57 @@ internal sealed class ReleasedRows(List<Row> rows, string region, string buddy)
         AssertSpeeds,
         AssertGuests);
 
+    /// <summary>Also checks what 0.4.0 introduced.</summary>
+    public void AssertFleetValues() =>
+        Assert.Multiple(AssertAllValues, AssertShares, AssertRoles, AssertTable, AssertSegment);
+
+    /// <summary>Each region began with one GPU. First us-east needed two, and then eu-west.</summary>
+    private void AssertShares()
+    {
+        var transfers = One<RegionRow>(row => row.Region.Value == region).ShareTransfers;
+        Assert.All(transfers, one => Assert.Equal(("shared", "gpu"), (one.Quota.Queue, one.Quota.Kind)));
+        Assert.Contains(transfers, one => (one.From.Value, one.To.Value) == ("us-east", "eu-west"));
+        var thousandths = 1000 + transfers.Sum(one => one.To.Value == region ? one.Amount : -one.Amount);
+        Assert.Equal(region == "eu-west" ? 2000 : 1000, thousandths);
+    }
+
+    private void AssertRoles()
+    {
+        var job = One<JobRow>(row => row.Spec.Name == $"roles-{region}");
+        var gang = job.Spec.Groups[0].Template.Gang!;
+        Assert.Equal((JobPhase.Active, "admin"), (job.Phase, job.Spec.User));
+        Assert.Equal(
+            [("trainer", 1, false), ("sampler", 2, true)],
+            gang.Roles.Select(role => (role.Name, role.Ranks.Count, role.RestartsAlone)));
+        Assert.Equal(gang.Roles[0].Ranks, gang.EndsWith);
+        Assert.Equal(
+            ["sleep 1800", "sleep 1900", "sleep 1900"],
+            rows.OfType<TaskRow>().Where(row => row.Task.Job == job.Job).Select(row => row.Run!.Template.Command[^1]));
+    }
+
+    /// <summary>The file has 102 records, and the release has skipped the two empty ones.</summary>
+    private void AssertTable()
+    {
+        var job = One<JobRow>(row => row.Spec.Name == $"half-{region}");
+        Assert.Equal(MapItems.Csv, job.Spec.Groups[0].Template.Map!.Items);
+        Assert.Equal(100, Assert.Single(One<MapsRow>(row => row.Job == job.Job).Maps).Items!.Total);
+        var inline = rows.OfType<RangeRow>().Where(row => row.Job == job.Job).SelectMany(r => r.Results.Lines ?? []);
+        Assert.Contains("""{"index":49,"result":2401}""", Encoding.UTF8.GetString([.. inline]).Split('\n'));
+    }
+
+    private void AssertSegment()
+    {
+        var job = One<JobRow>(row => row.Spec.Name == $"merged-{region}").Job;
+        var later = rows.OfType<RangeRow>().Where(row => row.Job == job && row.Number is not null);
+        var ranges = One<SegmentRow>(row => row.Job == job).Ranges.Concat(later.Select(row => row.Results));
+        Assert.Equal(Enumerable.Range(0, 320), ranges.SelectMany(r => Enumerable.Range(r.First, r.Count)).Order());
+    }
+
     private void AssertMap(string name, JobPhase phase, int answered)
     {
         var job = One<JobRow>(row => row.Spec.Name == $"{name}-{region}");
-        var map = Assert.Single(job.Maps);
+        var state = rows.OfType<MapsRow>().SingleOrDefault(row => row.Job == job.Job);
+        var map = Assert.Single((state?.ApplyTo(job) ?? job).Maps);
         Assert.Equal((phase, "square", 100), (job.Phase, map.Step, map.Items!.Total));
         Assert.Equal((answered - 1, 1, "item 7: unlucky"), (map.Succeeded, map.Failed, map.FirstError));
         Assert.Equal(map.Cursor - answered, map.Workers.SelectMany(worker => worker.Leases).Sum(lease => lease.Count));
@@ -115,7 +163,9 @@ internal sealed class ReleasedRows(List<Row> rows, string region, string buddy)
     private void AssertLedger()
     {
         var ledger = One<UsageRow>(row => row.Region.Value == region);
-        var gpu = Assert.Single(ledger.Open, line => line.Key.Model.StartsWith("H100", StringComparison.Ordinal));
+        var gpu = Assert.Single(
+            ledger.Open,
+            line => line.Key.Queue != "shared" && line.Key.Model.StartsWith("H100", StringComparison.Ordinal));
         Assert.Equal(("default", UsageKinds.Work), (gpu.Key.Team, gpu.Key.Kind));
         Assert.NotEqual(0, gpu.UsdMicros);
         Assert.Equal(

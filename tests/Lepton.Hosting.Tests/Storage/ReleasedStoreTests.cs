@@ -25,6 +25,8 @@ public sealed class ReleasedStoreTests : IDisposable
     private static readonly string[] s_kindsWithMaps =
         [.. s_laterKinds, nameof(RangeRow), nameof(ScheduleRow), nameof(SpeedRow)];
 
+    private static readonly string[] s_kindsWithSegments = [.. s_kindsWithMaps, nameof(MapsRow), nameof(SegmentRow)];
+
     private readonly TempFolder _folder = new();
     private readonly string _region = PostgresStores.NewRegion();
 
@@ -144,6 +146,33 @@ public sealed class ReleasedStoreTests : IDisposable
 
         var rows = await AssertWhole(store, "eu-west", count, s_kindsWithMaps, grants: 5);
         new ReleasedRows(rows, "eu-west", "us-east").AssertAllValues();
+    }
+
+    [Fact]
+    public async Task The_store_of_0_4_0_on_SQLite_keeps_moved_shares_roles_and_a_half_done_table()
+    {
+        var file = _folder["region.db"];
+        File.Copy(Kept("0.4.0.db"), file);
+        Assert.Equal(5, StoreCopy.SchemaOf(file));
+        var count = CountRows(file);
+
+        await using var store = new SqliteRegionStore(new SqliteStoreOptions { Path = file }, Codecs.Machines);
+
+        var rows = await AssertWhole(store, "us-east", count, s_kindsWithSegments, grants: 8);
+        new ReleasedRows(rows, "us-east", "eu-west").AssertFleetValues();
+    }
+
+    [Fact, IntegrationTier]
+    public async Task The_store_of_0_4_0_on_PostgreSQL_keeps_moved_shares_roles_and_a_half_done_table()
+    {
+        await using var admin = await LoadDump("0.4.0");
+        Assert.Equal("4", await Ask(admin, $"SELECT value FROM {Schema}.meta WHERE name = 'schema'"));
+        var count = (long)(await Ask(admin, $"SELECT count(*) FROM {Schema}.rows"))!;
+
+        await using var store = await PostgresStores.Open(_region);
+
+        var rows = await AssertWhole(store, "eu-west", count, s_kindsWithSegments, grants: 8);
+        new ReleasedRows(rows, "eu-west", "us-east").AssertFleetValues();
     }
 
     private static long CountRows(string file)

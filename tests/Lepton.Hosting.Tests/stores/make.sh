@@ -29,13 +29,14 @@ submit() {
   lepton submit spec.yaml "${@:3}"
 }
 
-# map NAME LAST [OPTION...] squares 100 numbers. Item 7 fails, and the worker hangs after the item LAST.
+# map NAME ITEMS LAST [OPTION...] squares the indexes. Item 7 fails, and the worker hangs after the item LAST.
 map() {
-  submit "$1" Job "${@:3}" <<END
+  submit "$1" Job "${@:4}" <<END
+files: table
 placement: {regions: [$region]}
 tasks:
   - name: square
-    map: {count: 100, workers: 1}
+    map: {$2, workers: 1}
     resources: {cpus: 0.25, memory: 64MiB}
     run:
       interpreter: python3
@@ -43,7 +44,7 @@ tasks:
         import json, sys, time
         for line in sys.stdin:
             index = json.loads(line)["index"]
-            time.sleep(1800 if index > $2 else 0)
+            time.sleep(1800 if index > $3 else 0)
             answer = {"error": "unlucky"} if index == 7 else {"result": index * index}
             print(json.dumps({"index": index, **answer}), flush=True)
 END
@@ -106,13 +107,43 @@ for i in 0 1; do
 done
 
 echo 'made up for a test' >secret.txt && mkdir code && echo 'print(1)' >code/train.py
+mkdir table && printf '%s\n' id,text {0..9},a '""' , {10..99},b >table/rows.csv
 for i in 0 1; do soon lepton node resume "${regions[i]}/n01"; done
+
+cat >settings.yaml <<END
+queues: [{name: default}, {name: night, weight: 2}, {name: shared, quotas: [{kind: gpu, fleet: 3}]}]
+END
+soon lepton region apply settings.yaml --all-regions
 
 for i in 0 1; do
   region=${regions[i]} other=${regions[1 - i]} LEPTON_SERVER=http://127.0.0.1:2730$i
   lepton secret set "token-$region" --from-file secret.txt
-  printf 'region: %s\nqueues: [{name: default}, {name: night, weight: 2}]\n' "$region" >settings.yaml
-  lepton region apply settings.yaml
+  # Each slow item is a range of its own, and 256 ranges make a segment.
+  submit merged Job <<END
+placement: {regions: [$region]}
+tasks:
+  - name: each
+    map: {count: 320, workers: 8}
+    resources: {cpus: 0.25, memory: 64MiB}
+    run:
+      script: |
+        while IFS=':,' read -r _ index _; do sleep 2; printf '{"index": %d, "result": 1}\n' \$index; done
+END
+  # The region's equal share is one GPU, so a share must move.
+  submit quota Task --wait <<END
+queue: shared
+run: {script: sleep 1}
+resources: {accelerators: "H100:2"}
+placement: {regions: [$region]}
+END
+  submit roles Gang <<END
+gang:
+  endsWith: trainer
+  roles:
+    - {name: trainer, resources: {cpus: 0.5}, run: {script: sleep 1800}}
+    - {name: sampler, count: 2, restartAlone: true, resources: {cpus: 0.25}, run: {script: sleep 1900}}
+placement: {regions: [$region]}
+END
   submit sweep TaskArray --wait <<END
 array: 2
 files: code
@@ -151,7 +182,7 @@ run:
 resources: {accelerators: H100}
 placement: {regions: [$region]}
 END
-  map squares 99 --wait || true
+  map squares 'count: 100' 99 --wait || true
   submit nightly Task <<END
 schedule: {cron: "30 2 * * *", timeZone: Europe/Berlin}
 run: {script: echo night}
@@ -163,13 +194,14 @@ END
   submit gang Gang <<<"run: {script: sleep 1800}"$'\n'"gang: 2"$'\n'"placement: {regions: [$region]}"
 done
 
-running() { [ "$(lepton tasks --state Running -o name | wc -l)" = 6 ]; }
+for region in us-east eu-west; do lepton wait "merged-$region"; done
+running() { [ "$(lepton tasks --state Running -o name | wc -l)" = 12 ]; }
 soon running
 
 # One guest builds an environment that never gets ready, and the others wait for it.
 for i in 0 1; do
   region=${regions[i]} other=${regions[1 - i]} LEPTON_SERVER=http://127.0.0.1:2730$i
-  map half 49
+  map half 'csv: rows.csv' 49
   submit abroad TaskArray <<END
 array: 3
 setup: {script: sleep 1800}

@@ -1,4 +1,5 @@
 using Lepton.Model;
+using Lepton.Scheduling.StateMachines.Mirrors;
 
 namespace Lepton.Scheduling.Tests.StateMachines.Mirrors;
 
@@ -82,6 +83,16 @@ public sealed class BuddyLinkTests
 
         Assert.Single(((JobRow)pair.Holder.Rows.Values.Single()).Verdicts);
         Assert.Equal(isBuddyOlder, ((JobRow)pair.Buddy.Rows.Values.Single()).Verdicts.IsEmpty);
+    }
+
+    [Theory]
+    [InlineData(true)]
+    [InlineData(false)]
+    public void Maps_may_use_segments_only_beside_a_buddy_that_reads_them(bool isBuddyOlder)
+    {
+        var holder = (MirrorMachine)new MirrorPair(isBuddyOlder).Holder.Shell.Machine;
+
+        Assert.Equal(!isBuddyOlder, holder.Gate.HasCurrentBuddy);
     }
 
     private static JobRow Job(int number, TaskTemplate? template = null) => new()
