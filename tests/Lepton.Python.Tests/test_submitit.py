@@ -1,4 +1,5 @@
 import pickle
+import random
 import sys
 import threading
 import unittest
@@ -34,6 +35,11 @@ class SubmititTests(FleetTest):
         self.assertEqual("COMPLETED", pickle.loads(pickle.dumps(jobs[1])).state)
         demand = lp.attach(jobs[0].job_id.split("_")[0])["call"][1].info()["demand"]
         self.assertEqual((2000, 256 << 20), (demand["milliCpu"], demand["memoryBytes"]))
+
+    def test_an_array_warns_of_a_generator_that_its_calls_share(self) -> None:
+        for dice, warns in ([random.Random(), random.Random()], False), ([random.Random()] * 2, True):
+            draws = {job.result() for job in self.executor.map_array(lambda one: one.random(), dice)}
+            self.assertEqual((warns, warns), (len(draws) == 1, "is a random generator" in self.said.getvalue()))
 
     def test_a_batch_runs_lambdas_and_raises_as_submitit_does(self) -> None:
         with self.executor.batch():

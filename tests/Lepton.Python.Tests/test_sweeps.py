@@ -1,4 +1,5 @@
 import math
+import random
 from http import HTTPStatus
 
 import steps
@@ -14,6 +15,14 @@ class SweepTests(FleetTest):
         expected = [{"opt.lr": value, "n": 2} for value in values]
         self.assertEqual([{**one, "fixed": (1, 2)} for one in expected], [run.result(LIMIT)[1] for run in runs])
         self.assertEqual(expected, [run.params for run in runs])
+
+    def test_a_generator_that_runs_share_is_warned_of(self) -> None:
+        with lp.job("dice", dry_run=True):
+            steps.echo.submit(random.Random())
+            steps.echo.sweep(dice=[random.Random(1), random.Random(2)])
+            self.assertNotIn("random generator", self.said.getvalue())
+            steps.echo.sweep(n=[1, 2], dice=random.Random())
+        self.assertIn("is a random generator. Each task gets a copy", self.said.getvalue())
 
     def test_names_that_differ_in_case_have_their_own_values(self) -> None:
         self.assertEqual(((), {"t": 10, "T": 1000}), steps.echo.sweep(t=[10], T=[1000]).result(LIMIT))

@@ -36,12 +36,12 @@ def pack_call(
     project: Project,
     link: Link = no_link,
     variables: Iterable[str] = (),
-    copied_generator: Callable[[str], None] | None = None,
+    copied_generators: Callable[[dict[int, str]], None] | None = None,
 ) -> dict[str, Any]:
     """Returns the call as JSON. Large pickles, cloudpickle and the files that it needs are added to `project`.
 
     `link` encodes the arguments that stand for results of earlier steps. `variables` names the step's own
-    environment variables and secrets. `copied_generator` hears the name of each random generator that travels.
+    environment variables and secrets. `copied_generators` gets the names of the random generators that travel, by id.
     """
 
     def own_link(item: object) -> Tagged | None:
@@ -67,9 +67,8 @@ def pack_call(
         pickler = _pickle(function, given, project.folder, own_link, imports_script=True)
         call["importsScript"] = True
     call["pickle"] = pickler.tagged()
-    if copied_generator and pickler.generators:
-        for name in pickler.generator_names():
-            copied_generator(name)
+    if copied_generators and pickler.generators:
+        copied_generators(pickler.generator_names())
     script = _script.path() if pickler.uses_script else None
     inside = name_in(project.folder, script) if script and project.folder else None
     if pickler.uses_script:

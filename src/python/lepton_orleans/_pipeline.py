@@ -7,7 +7,7 @@ from collections.abc import Callable, Iterable, Mapping, Sequence
 from contextvars import ContextVar, Token
 from typing import Any
 
-from . import _items, _options, _schedule, _script
+from . import _generators, _items, _options, _schedule, _script
 from ._client import Client
 from ._errors import LeptonError
 from ._files import StrPath
@@ -157,7 +157,13 @@ class Pipeline(Job):
         earlier: dict[str, str] = {}
         labelled = space.labelled() if space else {}
         own = _options.fields_of(options)
-        call = self._pack(function, args, {**kwargs, **labelled}, own, earlier)
+
+        def warn(generators: dict[int, str]) -> None:
+            swept = {id(value) for values in labelled.values() for value in values.values()}
+            if (space and space.size > 1) or "split" in own:
+                self._warn(name for key, name in generators.items() if key not in swept)
+
+        call = self._pack(function, args, {**kwargs, **labelled}, own, earlier, warn)
         retry = own.get("retry", self._top.get("retry"))
         call["noRetry"] = bool(retry) and not (isinstance(retry, Mapping) and ("on" in retry or retry.get("max") == 0))
         call["swept"] = space.names if space else []
@@ -183,20 +189,18 @@ class Pipeline(Job):
         options: Mapping[str, Any],
         settings: Json,
     ) -> Map[Any]:
-        def warn(generator: str) -> None:
-            self._connection.say(
-                f"warning: {generator} is a random generator. Each worker gets a copy, and draws the same numbers. "
-                "Create it in the function, or in the constructor of a class."
-            )
-
         earlier: dict[str, str] = {}
         own = _options.fields_of(options)
-        call = self._pack(function, args, kwargs, own, earlier, warn)
+        call = self._pack(function, args, kwargs, own, earlier, lambda names: self._warn(names.values(), is_map=True))
         call["isPublished"] = "outputsTo" in own
         source, call["items"] = self._items(items)
         fields = {**self._program("_map_worker", call, earlier), "map": {**source, **settings, "channel": "pipes"}}
         after = [*earlier, *([self._own(items)] if isinstance(items, (Run, Map)) else [])]
         return Map(self, self._add(_script.name_of(function), fields, options, None, lambda *_: "", after).step)
+
+    def _warn(self, generators: Iterable[str], is_map: bool = False) -> None:
+        for name in sorted(set(generators)):
+            self._connection.say(_generators.warning(name, is_map))
 
     def _items(self, items: object) -> tuple[Json, str]:
         if isinstance(items, Map):
@@ -218,7 +222,7 @@ class Pipeline(Job):
         kwargs: Mapping[str, object],
         own: Json,
         earlier: dict[str, str],
-        warn: Callable[[str], None] | None = None,
+        warn: Callable[[dict[int, str]], None],
     ) -> Json:
         from ._packing import pack_call  # Commands need no cloudpickle.
 

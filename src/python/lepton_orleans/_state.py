@@ -14,16 +14,13 @@ from dataclasses import dataclass
 from pathlib import Path
 from typing import Any
 
-from . import _script, _unpickling
+from . import _generators, _script, _unpickling
 from ._files import name_in
 from ._names import names_of
 from ._pickling import Pickler, wrapped
 from ._tags import Link
 
 Key = tuple[int, str]
-
-_GENERATORS = ("Random", "RandomState", "Generator")
-_RANDOM = ("random", "numpy.random", "torch")
 
 
 @dataclass(frozen=True)
@@ -88,10 +85,10 @@ class CallPickler(Pickler):
                     self.sent.append(variable)
                     yield variable
 
-    def generator_names(self) -> list[str]:
+    def generator_names(self) -> dict[int, str]:
         names = {id(value): name for name, value in self.copied_variables()}
         names.update({id(variable.value): str(variable) for variable in self.sent})
-        return sorted({names.get(id(one), "An argument or an attribute") for one in self.generators})
+        return {id(one): names.get(id(one), _generators.UNNAMED) for one in self.generators}
 
     @staticmethod
     def can_be_made_again(value: object) -> bool:
@@ -100,7 +97,7 @@ class CallPickler(Pickler):
 
     def reducer_override(self, item: Any) -> Any:
         self._meet(item)
-        if type(item).__name__ in _GENERATORS and type(item).__module__.startswith(_RANDOM):
+        if _generators.is_generator(item):
             self.generators += [] if self._singleton(item) else [item]
         return super().reducer_override(item)
 

@@ -1,12 +1,16 @@
 """The plugin behind `submitit.AutoExecutor(folder, cluster="lepton")`. Tasks need submitit too."""
 
+import io
 import math
+import sys
 import tempfile
 from pathlib import Path
 from typing import Any, TypeVar
 
+import cloudpickle
 from submitit.core import core, utils
 
+from . import _generators
 from ._client import Client
 from ._errors import LeptonError
 from ._files import name_in
@@ -105,6 +109,20 @@ class LeptonJob(core.Job[R_co]):
         return _run_of(self.job_id).log() or None
 
 
+class _GeneratorFinder(cloudpickle.CloudPickler):  # type: ignore[misc]
+    """Finds the random generators that submitit pickles with a call."""
+
+    def __init__(self, call: utils.DelayedSubmission) -> None:
+        super().__init__(io.BytesIO())
+        self.found: dict[int, object] = {}
+        self.dump(call)
+
+    def reducer_override(self, item: object) -> Any:
+        if _generators.is_generator(item):
+            self.found[id(item)] = item
+        return super().reducer_override(item)
+
+
 class LeptonExecutor(core.Executor):
     """An array or a batch is one Lepton job."""
 
@@ -138,6 +156,10 @@ class LeptonExecutor(core.Executor):
         of_job = {name: value for name, value in given.items() if name in _OF_JOB}
         name = spec_name(given.get("name", "submitit"))
         with Pipeline(name, parallel=given.get("array_parallelism"), **of_job) as job:
+            if len(calls) > 1:
+                first, last = (_GeneratorFinder(delayed_submissions[at]).found for at in (0, -1))
+                names = {id(value): f"The global '{key}'" for key, value in vars(sys.modules["__main__"]).items()}
+                job._warn(names.get(key, _generators.UNNAMED) for key in first.keys() & last.keys())
             project = job._project
             project.added.update({f"{CALLS}/{index}": call for index, call in enumerate(calls)})
             project.added.update({f"lepton_orleans-{VERSION}.dist-info/{n}": t.encode() for n, t in _DECLARED.items()})
