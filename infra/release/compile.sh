@@ -21,7 +21,7 @@ done
 # Compiled code is about three times as large, so libraries that few starts load stay as they are.
 wanted='[Ll]epton*|Orleans.@(Core*|Runtime|Serialization*|Streaming)|OpenTelemetry*|YamlDotNet|Yarp.*|Npgsql|Polly.Core'
 wanted+='|System.@(CommandLine|Diagnostics.DiagnosticSource|IO.Hashing)|Microsoft.Data.Sqlite|SQLitePCLRaw.*'
-wanted+='|Microsoft.Extensions.DependencyModel|Spectre.*|Microsoft.ML.@(Core|Data|FastTree)'
+wanted+='|Microsoft.Extensions.DependencyModel|Spectre.*|Microsoft.ML.@(Core|Data|FastTree)|ParquetSharp|Apache.Arrow'
 
 cache=$here/obj/compiled
 mkdir -p "$cache"

@@ -23,6 +23,7 @@ internal static class AgentAbilities
         Ability.JobOutputs,
         Ability.Map,
         Ability.MapTables,
+        Ability.MapTablesV2,
         Ability.MemoryGrowth,
         Ability.Prefetch,
         Ability.Progress,

@@ -2,6 +2,7 @@ using System.CommandLine.Invocation;
 using Lepton.Agent;
 using Lepton.Agent.Bridge;
 using Lepton.Agent.Keeping;
+using Lepton.Agent.Maps.Tables.Decoding;
 using Lepton.Agent.Options;
 
 if (!OperatingSystem.IsLinux())
@@ -11,6 +12,7 @@ if (!OperatingSystem.IsLinux())
 }
 
 if (args is [KeeperProgram.Verb, var folder, var socket]) return KeeperProgram.Run(folder, socket);
+if (args is [DecoderProgram.Verb, var memory]) return DecoderProgram.Run(memory);
 if (args is [BridgeCommand.Verb, ..]) return await BridgeCommand.Run(args, BridgeProcess.Run, Console.Error);
 var given = AgentCommand.Parse(args);
 if (given.Action is not (null or ParseErrorAction)) return await given.InvokeAsync();       // --help, --version

@@ -4,6 +4,8 @@ import datetime as dt
 import decimal
 import json
 import math
+import os
+import random
 import re
 import sys
 import unittest
@@ -17,6 +19,7 @@ import lepton_orleans as lp
 from lepton_orleans import _cells
 
 ID = 1234567890123456789
+SEED = os.environ.get("LEPTON_TEST_SEED", "tables")
 
 
 def all_types(rows: int) -> Any:
@@ -46,6 +49,8 @@ def all_types(rows: int) -> Any:
     ]
     arrays = {f"{kind}": pa.array(([*values, None] * rows)[:rows], kind) for kind, values in columns}
     arrays["a.vector"] = pa.array([[n, 0.5] for n in range(rows)], pa.list_(pa.float32(), 2))
+    arrays["view"] = pa.array(["long " * (n % 5) for n in range(rows)], pa.string_view())
+    arrays[""] = pa.array(["{}"] * rows, pa.json_())
     arrays["distinct"] = pa.array([f"text {n}" for n in range(rows)])
     return pa.table(arrays).append_column(pa.field("required", pa.int64(), nullable=False), [range(rows)])
 
@@ -54,6 +59,10 @@ def shown(value: object) -> Any:
     """Equality would take 1.0 for 1, and no NaN for another."""
     if isinstance(value, dict):
         return {key: shown(part) for key, part in value.items()}
+    if isinstance(value, (list, tuple)):
+        return type(value)(map(shown, value))
+    if isinstance(value, dt.timedelta):
+        return value
     return value.isoformat() if isinstance(value, dt.datetime) else repr(value)
 
 
@@ -79,6 +88,7 @@ class TableTests(FleetTest):
             {"use_dictionary": False, "column_encoding": {**delta, "double": "BYTE_STREAM_SPLIT"}},
             {"data_page_size": 64, "dictionary_pagesize_limit": 64, "write_batch_size": 7, "write_page_index": True},
             {"use_deprecated_int96_timestamps": True, "store_schema": False},
+            {"data_page_version": "2.0", "write_page_checksum": True},
         ]
         table, expected = all_types(400), []
         for number, way in enumerate(ways):
@@ -91,17 +101,37 @@ class TableTests(FleetTest):
             self.assertEqual(list(row), list(read))
             self.assertEqual({}, {k: (row[k], read[k]) for k in row if row[k] != read[k]}, ways[index // 400])
 
-    def test_data_pages_of_version_2_are_read_or_their_column_is_named(self) -> None:
+    def test_random_types_codecs_and_page_versions(self) -> None:
+        import pyarrow.parquet as pq
+        import random_tables
+
+        dice, expected = random.Random(SEED), []
+        for number in range(60):
+            table, way = random_tables.table(dice), random_tables.options(dice)
+            pq.write_table(table, file := self.put(f"rows/{number:02}.parquet"), **way)
+            expected += [(row, (SEED, number, way)) for row in pq.read_table(file).to_pylist()]
+        rows = self.mapped(lambda batch: batch, lp.parquet("rows"), batch=200, workers=2)
+        for (row, origin), read in zip(expected, rows, strict=True):
+            self.assertEqual(shown(row), shown(read), origin)
+
+    def test_a_pattern_chooses_files_and_a_column_that_one_lacks_is_none(self) -> None:
         import pyarrow as pa
         import pyarrow.parquet as pq
 
-        table = pa.table({"text": ["a", None], "flag": [False, True], "list": [[1], []]})
-        pq.write_table(table, "rows.parquet", data_page_version="2.0")
-        maps = {one: self.mapped(lambda x: x, lp.parquet("rows.parquet", columns=one)) for one in table.schema.names}
-        self.assertEqual([{"text": "a"}, {"text": None}], list(maps.pop("text")))
-        for name, rows in maps.items():
-            with self.assertRaisesRegex(lp.TaskFailed, f"column '{name}' .* version 1"):
-                list(rows)
+        ends = [dt.datetime.min, dt.datetime.max]
+        pq.write_table(pa.table({"id": [1], "ends": [ends]}), "a.parquet", use_deprecated_int96_timestamps=True)
+        pq.write_table(pa.table({"id": [2]}), "b.parquet")
+        rows = self.mapped(lambda row: row, lp.parquet("*.parquet"))
+        self.assertEqual([{"id": 1, "ends": ends}, {"id": 2, "ends": None}], list(rows))
+
+    def test_empty_rows_of_csv_are_counted_or_kept(self) -> None:
+        self.put("rows/n=1/a.csv", "a b\n \n1 2\n")
+        skipped, kept = (
+            self.mapped(lambda row: row["b"] + row["n"], lp.csv("rows/*/*.csv", separator=" ", keep_empty_rows=keeps))
+            for keeps in (False, True)
+        )
+        self.assertEqual((["21"], ["1", "21"]), (list(skipped), list(kept)))
+        self.assertEqual(1, self.said.getvalue().count("empty rows skipped: 1."))
 
     def test_partitions_are_columns_and_a_column_that_cannot_be_read_is_named(self) -> None:
         import pyarrow as pa

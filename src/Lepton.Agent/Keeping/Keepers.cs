@@ -178,7 +178,7 @@ internal sealed class Keepers : IDisposable
     }
 
     /// <summary>The agent's own program, whatever this process is.</summary>
-    private static string[] AgentCommand(string[] arguments)
+    public static string[] AgentCommand(string[] arguments)
     {
         var (self, assembly) = (Environment.ProcessPath ?? "", typeof(Keepers).Assembly);
         if (Path.GetFileName(self) == assembly.GetName().Name) return [self, .. arguments];

@@ -21,7 +21,7 @@ internal sealed class ItemFile : IMapItems
         Count = new(0, "");
     }
 
-    public ItemCount Count { get; private set; }
+    public ItemCount Count { get; set; }
 
     public async Task Fill(IAsyncEnumerable<ReadOnlyMemory<byte>> items, CancellationToken cancel)
     {

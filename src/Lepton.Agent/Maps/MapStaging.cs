@@ -20,6 +20,9 @@ internal sealed class MapStaging(
     IRegionData data,
     RangedDownload downloads)
 {
+    /// <summary>A small worker may read large pages, so its decoder gets more memory than it has asked for.</summary>
+    private const long DecoderBytesAtLeast = 2L << 30;
+
     private PinnedInput? Streamed => assignment.Run.Template.Inputs.OrEmpty().FirstOrDefault(input => input.IsStreamed);
 
     public static string ResultsOf(string step, AttemptFolder folder) =>
@@ -52,34 +55,55 @@ internal sealed class MapStaging(
     {
         if (map.Items == MapItems.Count) return new ItemFile(map.Count);
         input ??= inputs.PathOf(MapSpec.FileInput);
-        if (map.Items == MapItems.Parquet)
+        if (map.Items == MapItems.Objects)
         {
-            var files = Streamed is null
-                ? LocalFiles(map, input)
-                : await Listed(cancel).Where(one => TableColumns.IsData(one.Key)).Select(InBucket).ToListAsync(cancel);
-            return await ParquetItems.Open(map, files.Count > 0 ? files : throw NoFiles(map), cancel);
+            return await Filled(new ItemFile(folder.Path), items => items.Fill(Objects(cancel), cancel));
         }
 
-        var file = new ItemFile(folder.Path);
+        var isData = DataFilter(map);
+        var files = Streamed is null
+            ? LocalFiles(map, input)
+            : await Listed(cancel).Where(one => isData(one.Key)).Select(InBucket).ToListAsync(cancel);
+        if (files.Count == 0) throw NoFiles(map);
+        if (map.Items == MapItems.Parquet)
+        {
+            var memory = Math.Max(DecoderBytesAtLeast, assignment.Run.Template.Demand.Capacity.MemoryBytes);
+            return await Filled(new ParquetItems(map, new(memory)), items => items.Open(files, cancel));
+        }
+
+        var csv = map.IsTable ? new CsvItems(map, files) : null;
+        var lines = csv?.Read() ?? files.SelectMany(file => file.Read(text => ItemReader.Read(text, map.Items)));
+        var filled = await Filled(new ItemFile(folder.Path), items => items.Fill(lines.ToAsyncEnumerable(), cancel));
+        filled.Count = filled.Count with { SkippedRows = csv?.SkippedRows ?? 0 };
+        return filled;
+    }
+
+    private static async Task<T> Filled<T>(T items, Func<T, Task> fill)
+        where T : IMapItems
+    {
         try
         {
-            await file.Fill(map.Items == MapItems.Objects ? Objects(cancel) : Lines(map, input), cancel);
-            return file;
+            await fill(items);
+            return items;
         }
         catch
         {
-            file.Dispose();
+            items.Dispose();
             throw;
         }
     }
 
-    private IAsyncEnumerable<ReadOnlyMemory<byte>> Lines(MapSpec map, string? input) =>
-        LocalFiles(map, input) is [_, ..] files
-            ? files.SelectMany(file => Read(file, map)).ToAsyncEnumerable()
-            : throw NoFiles(map);
+    /// <summary>Writers put markers and checksums beside the files of a table, such as <c>_SUCCESS</c>.</summary>
+    private static Func<string, bool> DataFilter(MapSpec map)
+    {
+        var pattern = map.Table?.Pattern is { } glob ? new OutputPattern(glob, withFolders: true) : null;
+        return path => !path.Split('/').Any(part => part is ['_' or '.', ..]) && pattern?.Matches(path) != false;
+    }
 
-    private static InvalidDataException NoFiles(MapSpec map) =>
-        new(map.Step is null ? "the folder or prefix has no files" : $"{map.Step} has no output {map.File}");
+    private static InvalidDataException NoFiles(MapSpec map) => new(
+        map.Table?.Pattern is { } pattern ? $"no file matches {pattern}"
+        : map.Step is null ? "the folder or prefix has no files"
+        : $"{map.Step} has no output {map.File}");
 
     /// <summary>The files of a step with several tasks are read one after the other.</summary>
     private IEnumerable<string> FilesOf(MapSpec map, string? input) => map switch
@@ -101,8 +125,9 @@ internal sealed class MapStaging(
         if (kind == FileKind.File || outside is not null) return [Local("", path)];
         var name = Path.GetFileName(path);
         if (!map.IsTable || kind != FileKind.Folder) throw new InvalidDataException($"there is no file {name}");
+        var isData = DataFilter(map);
         return new TaskFolder(path, folder.OfTask).Read()
-            .Where(entry => TableColumns.IsData(entry.Name) && (entry.Why is null || entry.IsLoss))
+            .Where(entry => isData(entry.Name) && (entry.Why is null || entry.IsLoss))
             .OrderBy(entry => entry.Name, StringComparer.Ordinal)
             .Select(entry => Local(entry.Name, Path.Combine(path, entry.Name)));
     })];
@@ -133,26 +158,6 @@ internal sealed class MapStaging(
             }
         }
     });
-
-    private static IEnumerable<ReadOnlyMemory<byte>> Read(TableFile file, MapSpec map)
-    {
-        using var content = file.Open(0);
-        var all = map.IsTable ? CsvRecords.Read(content, map.Columns) : ItemReader.Read(content, map.Items);
-        using var items = all.GetEnumerator();
-        while (HasNext()) yield return items.Current;
-
-        bool HasNext()
-        {
-            try
-            {
-                return items.MoveNext();
-            }
-            catch (InvalidDataException wrong) when (file.Name != "")
-            {
-                throw new InvalidDataException($"{file.Name}: {wrong.Message}", wrong);
-            }
-        }
-    }
 
     private IAsyncEnumerable<ReadOnlyMemory<byte>> Objects(CancellationToken cancel) => Listed(cancel)
         .Select(ReadOnlyMemory<byte> (listed) => JsonSerializer.SerializeToUtf8Bytes(listed, AgentJson.Options));

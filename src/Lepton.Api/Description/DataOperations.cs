@@ -124,7 +124,8 @@ internal sealed partial class DataOperations(OpenApiDocument document)
         var finished = ObjectOf(("first", Integer), ("count", Integer), ("file", file), ("failed", ListOf(Integer)));
         var exchange = Add(HttpMethod.Post, Worker, "ExchangeMapItems", "Commit a worker's results, and lease items");
         var ask = ObjectOf(
-            ("number", LongInteger), ("items?", ObjectOf(("total", Integer), ("digest", Text))),
+            ("number", LongInteger),
+            ("items?", ObjectOf(("total", Integer), ("digest", Text), ("skippedRows?", Integer))),
             ("finished?", ListOf(finished)), ("firstError?", Text), ("isFatal?", Flag), ("leases?", Integer),
             ("leastItems?", Integer), ("mostItems?", Integer), ("suspect?", range), ("fault?", Text));
         exchange.RequestBody = Body(Json, ask);

@@ -41,10 +41,9 @@ internal static class MapCommand
 
                 if (!isDry && !leaves) context.RefuseOutput("map writes the results as JSON lines");
                 var asked = await RunCommand.WithWholeIds(context, worker.Read(parsed));
-                var (field, upload) = await map.Read(parsed, context);
-                using var items = upload;
+                asked = await map.AddTo(asked, parsed, context);
+                using var items = asked.Items;
                 if (items is null && context.Terminal.HasInput(false)) context.Print.Warn(InputUnread);
-                asked = asked with { Map = field, Items = items };
                 var sets = parsed.GetValue(set) ?? [];
                 if (parsed.GetValue(outputsTo) is { } prefix)
                 {

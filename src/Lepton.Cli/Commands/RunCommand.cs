@@ -76,7 +76,8 @@ internal static class RunCommand
         // In a folder that the node has already, the command finds its files there.
         var isUnasked = !asked.NoFiles && asked.Files is null && asked.Workdir is null;
         var named = isUnasked ? NamedPaths.Of(asked.Command, Environment.CurrentDirectory) : [];
-        if (named.Count > 0 || (asked is { Setup: not null, Files: null, NoFiles: false }))
+        var needsFiles = asked.Setup is not null || asked.HasTableFiles;
+        if (named.Count > 0 || (needsFiles && asked is { Files: null, NoFiles: false }))
             asked = asked with { Files = "." };
         var json = RunSpec.Of(asked, context.Terminal.Environment).ToJsonString();
         if (asked is { Files: null, Items: null } && changes.Length == 0) return (json, isUnasked);

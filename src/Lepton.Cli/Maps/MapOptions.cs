@@ -3,6 +3,7 @@ using System.Globalization;
 using System.Text.Json.Nodes;
 using System.Text.RegularExpressions;
 using Lepton.Cli.Commands;
+using Lepton.Cli.Running;
 
 namespace Lepton.Cli.Maps;
 
@@ -18,11 +19,17 @@ internal sealed class MapOptions
     private readonly Option<string?> _jsonLines = Text("--json-lines", "As --lines, but each line is JSON.", "FILE");
 
     private readonly Option<string?> _csv =
-        Text("--csv", "The items are the records of a CSV file, or of a folder or prefix of such files.", "FILE");
+        Text("--csv", "The items are the records of a CSV file, or of a folder, prefix or pattern.", "FILE");
 
     private readonly Option<string?> _parquet = Text("--parquet", "As --csv, but for Parquet.", "FILE");
 
     private readonly Option<string?> _columns = Text("--columns", "Read only these columns of a table.", "A,B");
+
+    private readonly Option<string?> _separator =
+        Text("--separator", "The character between the fields of CSV, or tab. Default: detected.", "CHAR");
+
+    private readonly Option<bool> _keepEmptyRows =
+        new("--keep-empty-rows") { Description = "CSV rows of separators alone are items too." };
 
     private readonly Option<string?> _objects =
         Text("--objects", "The items are the objects below this prefix of a store.", "PREFIX");
@@ -39,11 +46,14 @@ internal sealed class MapOptions
         Text("--item-timeout", "Kill a worker that answers nothing for this long.", "TIME");
 
     public IEnumerable<Option> All =>
-        [_count, _lines, _jsonLines, _csv, _parquet, _columns, _objects, _workers, _batch, _retries, _timeout];
+    [
+        _count, _lines, _jsonLines, _csv, _parquet, _columns, _separator, _keepEmptyRows, _objects, _workers, _batch,
+        _retries, _timeout,
+    ];
 
-    /// <summary>The field, and the local file that it names as an artifact, if there is one.</summary>
+    /// <summary>Adds the field, and the local file or folder that it names.</summary>
     /// <exception cref="UsageException">There is not exactly one source of items, or it cannot be read.</exception>
-    public async Task<(JsonObject Map, ItemUpload? Items)> Read(ParseResult parsed, CommandContext context)
+    public async Task<RunAsked> AddTo(RunAsked asked, ParseResult parsed, CommandContext context)
     {
         var (count, objects) = (parsed.GetValue(_count), parsed.GetValue(_objects));
         (string Field, string? File)[] files =
@@ -73,21 +83,26 @@ internal sealed class MapOptions
         if (parsed.GetValue(_batch) is { } batch) map["batch"] = batch;
         if (parsed.GetValue(_retries) is { } retries) map["retries"] = retries;
         if (parsed.GetValue(_timeout) is { } timeout) map["timeout"] = timeout;
+        if (parsed.GetValue(_separator) is { } separator) map["separator"] = separator == "\t" ? "tab" : separator;
+        if (parsed.GetValue(_keepEmptyRows)) map["keepEmptyRows"] = true;
         if (parsed.GetValue(_columns)?.Split(',', StringSplitOptions.TrimEntries) is { } columns)
         {
             map["columns"] = new JsonArray([.. columns.Select(name => JsonValue.Create(name))]);
         }
 
-        if (Array.Find(files, source => source.File is not null) is not (var field, { } file)) return (map, null);
+        asked = asked with { Map = map };
+        if (Array.Find(files, source => source.File is not null) is not (var field, { } file)) return asked;
+        var isUri = Regex.IsMatch(file, "^[A-Za-z][A-Za-z0-9]+:") && !Path.Exists(file);
 
         // A folder of tables travels among the task's files.
-        if (field is "csv" or "parquet" && Directory.Exists(file))
+        if (field is "csv" or "parquet" && !isUri && !File.Exists(file) && (Path.Exists(file) || file.Contains('*')))
         {
-            map[field] = Path.GetRelativePath(".", file).Replace(Path.DirectorySeparatorChar, '/');
-            return (map, null);
+            map[field] = NameIn(asked.Files ?? ".", file) ?? NameIn(".", file) ?? throw new UsageException(
+                $"--{field} '{file}' lies outside the folder that is sent.",
+                "Move it there, send a folder that holds it with --files, or put it in a bucket.");
+            return asked with { HasTableFiles = true };
         }
 
-        var isUri = Regex.IsMatch(file, "^[A-Za-z][A-Za-z0-9]+:") && !Path.Exists(file);
         var items = isUri ? null : await ItemUpload.Of(context, file);
         if (items is not null && field == "lines" && Regex.IsMatch(file, @"(?i)\.[ct]sv(\.gz)?$"))
         {
@@ -95,7 +110,13 @@ internal sealed class MapOptions
         }
 
         map[field] = items?.Uri ?? file;
-        return (map, items);
+        return asked with { Items = items };
+    }
+
+    private static string? NameIn(string folder, string path)
+    {
+        var name = Path.GetRelativePath(folder, path).Replace(Path.DirectorySeparatorChar, '/');
+        return name.Split('/')[0] == ".." || Path.IsPathRooted(name) ? null : name;
     }
 
     private static JsonObject Workers(string text) => text.Split(':').Select(Number).ToList() switch

@@ -26,6 +26,7 @@ internal sealed class MapRun(SubmitAccepted job, bool isOrdered) : IFollowedRun
         if (map.HasSucceeded())
         {
             context.Print.Note(MapWords.Counts(map));
+            if (map.SkippedRows > 0) context.Print.Note("  To make empty rows items, add --keep-empty-rows.");
             return ExitCodes.Done;
         }
 

@@ -18,7 +18,8 @@ internal static class MapWords
     /// <summary><c>400 of 1,000 items done</c>, or <c>398 of 1,000 items, 2 failed</c>.</summary>
     public static string Counts(MapProgress map) => map.Total is not { } total
         ? "items not counted"
-        : $"{Number(map.Succeeded)} of {Items(total)}{(map.Failed > 0 ? $", {Number(map.Failed)} failed" : " done")}";
+        : $"{Number(map.Succeeded)} of {Items(total)}{(map.Failed > 0 ? $", {Number(map.Failed)} failed" : " done")}"
+            + (map.SkippedRows is { } rows ? $", {Words.Count(rows, "empty row")} skipped" : "");
 
     /// <summary>The state and the counts, then why the job has failed and how to continue it.</summary>
     public static string Progress(JobDetail job)

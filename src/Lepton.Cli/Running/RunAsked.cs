@@ -75,4 +75,7 @@ internal sealed record RunAsked(IReadOnlyList<string> Command)
 
     /// <summary>The local file that the map names as an artifact.</summary>
     public ItemUpload? Items { get; init; }
+
+    /// <summary>The map's table is a local folder or pattern, so it travels among the task's files.</summary>
+    public bool HasTableFiles { get; init; }
 }

@@ -22,6 +22,7 @@ internal static class RunSpec
         ("estimate.steps", "--total-steps"), ("placement.optimize", "--optimize"),
         ("checkpoint.folder", "--checkpoint-folder"),
         ("tasks[0].map.lines", "--lines"), ("tasks[0].map.jsonLines", "--json-lines"),
+        ("tasks[0].map.separator", "--separator"), ("tasks[0].map.keepEmptyRows", "--keep-empty-rows"),
         ("tasks[0].map.objects", "--objects"), ("tasks[0].map.workers", "--workers"),
         ("tasks[0].map.batch", "--batch"), ("tasks[0].map.retries", "--retries"),
         ("tasks[0].map.timeout", "--item-timeout"), ("tasks[0].map.count", "--count"),

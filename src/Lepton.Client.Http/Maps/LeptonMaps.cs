@@ -106,7 +106,11 @@ public static class LeptonMaps
         async Task<string?> Table(string? place)
         {
             if (place is null || (place.IndexOf(':') > 1 && !Path.Exists(place))) return place;
-            if (Directory.Exists(place)) throw new ArgumentException($"'{place}' is a folder. Put it in a bucket.");
+            if (Directory.Exists(place) || (place.Contains('*') && !File.Exists(place)))
+            {
+                throw new ArgumentException($"'{place}' is a folder or a pattern. Put its files in a bucket.");
+            }
+
             await using var file = File.OpenRead(place);
             return await lepton.UploadAsync(file, within, cancel);
         }

@@ -21,6 +21,12 @@ public sealed record SpecMap
     /// <summary>The columns of a table that are read. Default: all.</summary>
     public IReadOnlyList<string>? Columns { get; init; }
 
+    /// <summary>The character between the fields of CSV, or <c>tab</c>. Default: it is detected.</summary>
+    public string? Separator { get; init; }
+
+    /// <summary>CSV rows of separators alone are items. Default: they are skipped.</summary>
+    public bool? KeepEmptyRows { get; init; }
+
     /// <summary>Parquet values that JSON has no type for are tagged with their type.</summary>
     public bool? Typed { get; init; }
 

@@ -17,6 +17,9 @@ public sealed record MapProgress
 
     /// <summary>The first failure, with its item. Absent: none.</summary>
     public string? FirstError { get; init; }
+
+    /// <summary>The empty rows of a CSV table, which are no items. Absent: none.</summary>
+    public int? SkippedRows { get; init; }
 }
 
 /// <summary>Consecutive items of a map that have their results.</summary>

@@ -19,6 +19,7 @@ internal sealed class MapTopic(
         Failed = counts.Failed,
         Running = counts.Leased,
         FirstError = counts.FirstError,
+        SkippedRows = counts.SkippedRows > 0 ? counts.SkippedRows : null,
     };
 
     public async Task<MapPage> ReadMapAsync(string id, MapQuery query, CancellationToken cancel)

@@ -99,6 +99,10 @@ internal sealed class RetryTopic(
         var isReadAgain = !options.Changes.IsDefaultOrEmpty || InputPinning.IsNeeded(stored);
         var (spec, notes) = isReadAgain ? intake.Read(stored.Source, caller, options.Changes) : (stored, null);
         SubmitTopic.RequireJob(spec);
+        if (isReadAgain && options.OnlyFailed)
+        {
+            spec = spec with { Groups = [.. spec.Groups.Select(step => WithRowNumbersOf(stored, step))] };
+        }
 
         // A retry does not wait again for the jobs that have released the earlier one.
         if (earlier.Awaited.IsDefaultOrEmpty && spec.After?.Jobs.SequenceEqual(stored.After?.Jobs ?? []) == true)
@@ -114,6 +118,13 @@ internal sealed class RetryTopic(
             ResolvesSetups = isReadAgain,
         };
     }
+
+    /// <summary>The results of a map that 0.4.0 accepted belong to the row numbers of that version.</summary>
+    private static TaskGroup WithRowNumbersOf(JobSpec earlier, TaskGroup step) =>
+        step.Template.Map is { } map && map.Table == new TableOptions()
+        && earlier.Groups.Any(old => old.Name == step.Name && old.Template.Map is { Table: null })
+            ? step with { Template = step.Template with { Map = map with { Table = null } } }
+            : step;
 
     /// <summary>Whether the retry builds on results or checkpoints of the earlier job.</summary>
     private static bool Inherits(RetryOptions options) => options.OnlyFailed || options.Resumes();

@@ -25,6 +25,7 @@ internal static class Ability
     public const string MapOutputsTo = "map:outputsTo";
     public const string MapSegments = "map:segments";
     public const string MapTables = "map:tables";
+    public const string MapTablesV2 = "map:tables:v2";
     public const string MaxEgress = "maxEgressUsd";
     public const string MaxMoves = "maxMoves";
     public const string MemoryGrowth = "retry:memory";

@@ -25,6 +25,7 @@ internal static class TaskNeeds
         new(Ability.JobOutputs, task => task.Inputs.OrEmpty().Any(input => OutputUri.Parse(input.Uri) is not null)),
         new(Ability.Map, task => task.Map is not null || task.ReadsMaps is not null),
         new(Ability.MapTables, task => task.Map is { IsTable: true }),
+        new(Ability.MapTablesV2, task => task.Map?.Table is not null),
         new(Ability.MaxEgress, task => task.MaxEgressUsdMicros is not null, OfAgent: false),
         new(Ability.MaxMoves, task => task.MaxMoves is not null, OfAgent: false),
         new(Ability.MemoryGrowth, task => task.MemoryGrowth is not null),

@@ -68,6 +68,9 @@ internal sealed record MapSpec([property: Id(0)] MapItems Items)
     /// <summary>Values that JSON has no type for are tagged with their type.</summary>
     [Id(9)] public bool IsTyped { get; init; }
 
+    /// <summary>A table has none if 0.4.0 accepted its map. It then keeps the row numbers of that version.</summary>
+    [Id(10)] public TableOptions? Table { get; init; }
+
     public bool IsTable => Items is MapItems.Csv or MapItems.Parquet;
 
     public static bool LooksLikeCsv(string? name) =>

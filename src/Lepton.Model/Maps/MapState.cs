@@ -14,7 +14,11 @@ internal readonly record struct ItemRange(
 
 /// <summary>The number of a map's items and a hash of them, on which all workers must agree.</summary>
 [GenerateSerializer, Immutable, Alias("ItemCount")]
-internal sealed record ItemCount([property: Id(0)] int Total, [property: Id(1)] string Digest);
+internal sealed record ItemCount([property: Id(0)] int Total, [property: Id(1)] string Digest)
+{
+    /// <summary>The empty rows of a CSV table that are no items. An agent of 0.4.0 does not count them.</summary>
+    [Id(2)] public int SkippedRows { get; init; }
+}
 
 /// <summary>The newest known attempt of one worker.</summary>
 /// <param name="Task">The worker's index in its job.</param>

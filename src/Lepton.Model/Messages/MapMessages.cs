@@ -105,4 +105,6 @@ internal sealed record MapCounts(
     [Id(3)] public int Leased { get; init; }
 
     [Id(4)] public string? FirstError { get; init; }
+
+    [Id(5)] public int SkippedRows { get; init; }
 }

@@ -67,6 +67,7 @@ internal static class ItemLedger
     {
         Leased = map.Workers.Sum(worker => worker.Leases.Sum(lease => lease.Count)),
         FirstError = map.FirstError,
+        SkippedRows = map.Items?.SkippedRows ?? 0,
     };
 
     private static ItemLeases Leases(MapState map, MapWorkerState worker) => new(worker.Leases, IsDrained(map));
@@ -121,7 +122,8 @@ internal static class ItemLedger
     }
 
     private static string? WhyAborted(MapState map, ItemExchange ask) =>
-        Short(ask.Fault) ?? (ask.Items is { } items && items != map.Items
+        Short(ask.Fault)
+        ?? (ask.Items is var (total, digest) && (total, digest) != (map.Items?.Total, map.Items?.Digest)
             ? "the items are not the same as when the map began. Submit it as a new job."
             : map.Failed > MapSpec.FailuresAtMost
             ? $"the map was stopped because more than {MapSpec.FailuresAtMost} items failed; {map.FirstError}"

@@ -15,6 +15,10 @@ internal sealed record MapDocument
 
     public ValueList<string>? Columns { get; init; }
 
+    public string? Separator { get; init; }
+
+    public bool? KeepEmptyRows { get; init; }
+
     public bool? Typed { get; init; }
 
     public string? Objects { get; init; }

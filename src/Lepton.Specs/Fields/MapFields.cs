@@ -15,6 +15,13 @@ internal static class MapFields
 
     private static readonly TextShape Column = new("a column", SpecLimits.ShortChars);
 
+    private static readonly TextShape Separator = new(
+        "a separator",
+        SpecLimits.ShortChars,
+        (text, _) => MapSteps.SeparatorOf(text) is null
+            ? new("is no separator.", "Give one character other than a quote, or the word tab.")
+            : null);
+
     private static readonly ObjectShape<WorkersDocument> Workers = new ObjectShape<WorkersDocument>(() => new())
     {
         Short = new(
@@ -35,11 +42,15 @@ internal static class MapFields
         .Field("jsonLines", Source, d => d.JsonLines, (d, v) => d with { JsonLines = v },
             "As lines, but each line is a JSON value.")
         .Field("csv", Source, d => d.Csv, (d, v) => d with { Csv = v },
-            "The items are the records of a CSV file with a header, or of all files of a folder or prefix.")
+            "The items are the records of a CSV file with a header, or of the files of a folder, prefix or pattern.")
         .Field("parquet", Source, d => d.Parquet, (d, v) => d with { Parquet = v },
-            "The items are the rows of a Parquet file, or of all files of a folder or prefix.")
+            "The items are the rows of a Parquet file, or of the files of a folder, prefix or pattern.")
         .Field("columns", new ListShape<string>(Column, 1, ColumnsAtMost, "columns") { Unique = true },
             d => d.Columns, (d, v) => d with { Columns = v }, "The columns of a table that are read. Default: all.")
+        .Field("separator", Separator, d => d.Separator, (d, v) => d with { Separator = v },
+            "The character between the fields of CSV, or the word tab. Default: it is detected.")
+        .Field("keepEmptyRows", Rules.Flag, d => d.KeepEmptyRows, (d, v) => d with { KeepEmptyRows = v },
+            "CSV rows of separators alone are items. Default: they are skipped and counted.")
         .Field("typed", Rules.Flag, d => d.Typed, (d, v) => d with { Typed = v },
             "Parquet values that JSON has no type for are tagged with their type. Default: they are strings.")
         .Field("objects", InputUris.Shape, d => d.Objects, (d, v) => d with { Objects = v },

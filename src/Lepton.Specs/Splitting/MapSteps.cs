@@ -12,6 +12,9 @@ internal static partial class MapSteps
 
     public static bool IsUri(string source) => Scheme().IsMatch(source);
 
+    public static char? SeparatorOf(string? text) =>
+        text is "tab" or @"\t" ? '\t' : text is [not ('"' or '\r' or '\n') and var one] ? one : null;
+
     /// <summary>The workers are an elastic array. A file that is an artifact is the input of each.</summary>
     public static PlannedTask Plan(PlannedTask task, MapDocument map, SplitScope scope)
     {
@@ -56,6 +59,12 @@ internal static partial class MapSteps
             File = file,
             Columns = map.Columns?.ToImmutableArray(),
             IsTyped = map.Typed == true,
+            Table = TableOf(map) is not { } table ? null : new()
+            {
+                Pattern = SplitPattern(table).Pattern,
+                Separator = SeparatorOf(map.Separator),
+                KeepsEmptyRows = map.KeepEmptyRows == true,
+            },
             Batch = map.Batch ?? 0,
             Retries = map.Retries ?? 0,
             Timeout = map.Timeout,
@@ -97,8 +106,19 @@ internal static partial class MapSteps
         }
     }
 
-    private static string? FileOf(MapDocument map) => map.Lines ?? map.JsonLines
-        ?? (TableOf(map) is { } table && !IsUri(table) ? table.TrimEnd('/') : TableOf(map));
+    private static string? FileOf(MapDocument map) =>
+        map.Lines ?? map.JsonLines ?? (TableOf(map) is { } table ? SplitPattern(table).Place : null);
+
+    /// <summary>A pattern begins at the first name with a star. A web server lists nothing, so it has none.</summary>
+    private static (string Place, string? Pattern) SplitPattern(string table)
+    {
+        var star = ObjectUri.Parse(table) is { Kind: StoreKind.Https } ? -1 : table.IndexOf('*');
+        if (star < 0) return (IsUri(table) ? table : table.TrimEnd('/'), null);
+        var start = table.AsSpan(0, star).LastIndexOfAny(OutputUri.Parse(table) is null ? "/" : "/:") + 1;
+        var folder = table[..start];
+        if (IsUri(table)) return (folder, table[start..]);
+        return (PlaceOf(folder).File == "" ? $"{folder}." : folder.TrimEnd('/'), table[start..]);
+    }
 
     private static string? TableOf(MapDocument map) => map.Csv ?? map.Parquet;
 
@@ -128,6 +148,11 @@ internal static partial class MapSteps
         var field = JsonNamingPolicy.CamelCase.ConvertName($"{Model(map)!.Items}");
         if (FileOf(map) is { } file) CheckFile(task, file, TableOf(map) is not null, path.Field(field), scope);
         if (map is { Typed: true, Parquet: null }) scope.Add(path.Field("typed"), "needs parquet.", "Remove it.");
+        if (map.Csv is null && (map.Separator is not null || map.KeepEmptyRows == true))
+        {
+            scope.Add(path.Field(map.Separator is null ? "keepEmptyRows" : "separator"), "needs csv.", "Remove it.");
+        }
+
         if (map.Columns is not null && TableOf(map) is null)
         {
             scope.Add(path.Field("columns"), "needs csv or parquet.", "Remove it.");

@@ -2,11 +2,12 @@
 
 from __future__ import annotations
 
+import glob
 import json
 import os
 import re
 from collections.abc import Iterable
-from dataclasses import dataclass
+from dataclasses import dataclass, replace
 from pathlib import Path
 from typing import IO, TYPE_CHECKING, Any
 
@@ -32,6 +33,8 @@ class Source:
     field: str
     place: str
     columns: tuple[str, ...] | None = None
+    separator: str | None = None
+    keep_empty_rows: bool = False
 
 
 @dataclass(frozen=True)
@@ -52,13 +55,22 @@ def lines(file: StrPath, *, json: bool = False) -> Source:
     return Source("jsonLines" if json else "lines", os.fspath(file))
 
 
-def csv(source: StrPath, *, columns: Iterable[str] | None = None) -> Source:
-    """The records of a CSV file, a folder, an object or a prefix. The function gets a dict of strings for each."""
-    return _table("csv", source, columns)
+def csv(
+    source: StrPath,
+    *,
+    columns: Iterable[str] | None = None,
+    separator: str | None = None,
+    keep_empty_rows: bool = False,
+) -> Source:
+    """The records of a CSV file, folder, object, prefix or pattern. The function gets a dict of strings for each.
+
+    The separator is detected unless it is given. Rows of separators alone are skipped unless they are kept.
+    """
+    return replace(_table("csv", source, columns), separator=separator, keep_empty_rows=keep_empty_rows)
 
 
 def parquet(source: StrPath, *, columns: Iterable[str] | None = None) -> Source:
-    """The rows of a Parquet file, a folder, an object or a prefix. The function gets a dict for each."""
+    """The rows of a Parquet file, folder, object, prefix or pattern. The function gets a dict for each."""
     return _table("parquet", source, columns)
 
 
@@ -101,6 +113,10 @@ def fields_of(items: object, project: Project) -> tuple[dict[str, Any], str]:
         fields: dict[str, Any] = {items.field: items.place if is_remote else _sent(items, project)}
         if items.columns is not None:
             fields["columns"] = list(items.columns)
+        if items.separator is not None:
+            fields["separator"] = "tab" if items.separator == "\t" else items.separator
+        if items.keep_empty_rows:
+            fields["keepEmptyRows"] = True
         if items.field == "parquet":
             return {**fields, "typed": True}, "typed"
         return fields, "object" if items.field == "objects" else "plain"
@@ -126,8 +142,14 @@ def _table(field: str, source: StrPath, columns: Iterable[str] | None) -> Source
 
 def _sent(source: Source, project: Project) -> str:
     path = Path(source.place)
-    if path.is_dir() and source.field in ("csv", "parquet"):
-        return project.name(path)
+    if source.field in ("csv", "parquet") and not path.is_file():
+        if path.is_dir():
+            return project.name(path)
+        if "*" in source.place and (matches := glob.glob(source.place.replace("[", "[[]"), recursive=True)):
+            folder = next(parent for parent in path.parents if "*" not in str(parent))
+            for match in matches:
+                project.name(match)
+            return Path(project.name_of(folder), path.relative_to(folder)).as_posix()
     if not path.is_file():
         raise LeptonError(f"There is no file '{source.place}'.")
     return project.add_file(path.resolve())

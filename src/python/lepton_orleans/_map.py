@@ -28,6 +28,7 @@ class MapProgress:
     succeeded: int
     failed: int
     running: int
+    skipped_rows: int = 0
 
 
 class MapReader:
@@ -41,13 +42,17 @@ class MapReader:
 
     def progress(self) -> MapProgress:
         known = self._connection.get(self._route, step=self._step, ordered=True, **{"from": 2**31 - 1})["progress"]
-        return MapProgress(known.get("total"), known["succeeded"], known["failed"], known["running"])
+        skipped = known.get("skippedRows", 0)
+        return MapProgress(known.get("total"), known["succeeded"], known["failed"], known["running"], skipped)
 
     def read(self, is_ordered: bool, return_exceptions: bool, rows_as_dicts: bool = False) -> Iterator[tuple[int, Any]]:
         bar, cursor, count = Bar(self._step or "map", self._connection._quiet), 0, 0
         try:
             while True:
                 page = self._page(is_ordered, cursor)
+                if not count and (page["ranges"] or page["ended"]) and (rows := page["progress"].get("skippedRows")):
+                    bar.clear()
+                    self._connection.say(f"empty rows skipped: {rows:,}. To map them, give keep_empty_rows=True.")
                 for part in page["ranges"]:
                     lines = self._lines(part)
                     bar.clear()

@@ -43,6 +43,13 @@ class Project:
 
     def name(self, path: StrPath) -> str:
         """Makes a path travel even if it is ignored, and returns its name on the node."""
+        name = self.name_of(path)
+        if name not in self._named:
+            self._named.add(name)
+            self.sent = None
+        return name
+
+    def name_of(self, path: StrPath) -> str:
         if not Path(path).exists():
             raise LeptonError(f"There is no '{path}'.")
         name = name_in(self.folder, path) if self.folder else None
@@ -51,9 +58,6 @@ class Project:
                 f"'{path}' lies outside the folder that is sent ({self.folder}).",
                 "Copy or link it there. If the nodes have it, pass its path as text.",
             )
-        if name not in self._named:
-            self._named.add(name)
-            self.sent = None
         return name
 
     def add_file(self, path: Path) -> str:

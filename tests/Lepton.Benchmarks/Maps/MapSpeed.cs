@@ -78,7 +78,7 @@ internal sealed class MapSpeed(OneRegion region, Process driver)
             Figure.Print("map", "memory_ratio", (double)large[i] / small[i], "", ("of", of), ("mib", large[i] >> 20));
         }
 
-        // The agent decodes the rows, so its memory counts too.
+        // The larger table has larger row groups, and the agent's memory must not follow them.
         async Task<long[]> Peaks(int count)
         {
             var (running, most) = (Measure("lepton", count, cancel), 0L);

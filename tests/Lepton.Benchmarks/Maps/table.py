@@ -24,7 +24,7 @@ def table(rows: int) -> Path:
     if not path.exists():
         numbers = range(rows)
         columns = {"id": numbers, "weight": [n / 8 for n in numbers], "text": [f"text of row {n}" for n in numbers]}
-        pyarrow.parquet.write_table(pyarrow.table(columns), path, row_group_size=ROW_GROUP)
+        pyarrow.parquet.write_table(pyarrow.table(columns), path, row_group_size=max(ROW_GROUP, rows // 10))
     return path.resolve()
 
 

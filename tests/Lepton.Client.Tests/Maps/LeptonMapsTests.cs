@@ -57,6 +57,17 @@ public sealed class LeptonMapsTests : IDisposable
     }
 
     [Fact]
+    public async Task Names_the_options_of_CSV()
+    {
+        _server.ThenVersion().ThenAccepted();
+        var table = MapTable.Csv("s3://corpus/*.csv", "id").WithSeparator('\t').WithEmptyRows();
+
+        await _lepton.MapRowsAsync(s_square, table, s_other);
+
+        Assert.Contains("""["id"],"separator":"tab","keepEmptyRows":true""", _server.Asked[^1].Body);
+    }
+
+    [Fact]
     public async Task Puts_its_options_into_the_spec()
     {
         var minute = TimeSpan.FromMinutes(1);

@@ -87,11 +87,7 @@ public sealed class InputsManualTests : IAsyncDisposable
     {
         foreach (var part in new[] { 0, 1 })
         {
-            var (file, rows) = (new MemoryStream(), Enumerable.Range(part * 15_000, 15_000));
-            await Parquet.Serialization.ParquetSerializer.SerializeAsync(
-                rows.Select(id => new TableRow(id, System.Security.Cryptography.RandomNumberGenerator.GetBytes(200))),
-                file,
-                new() { RowGroupSize = 8_000 });
+            var file = Table(Enumerable.Range(part * 15_000, 15_000));
             await bucket.S3.PutObjectAsync(
                 new() { BucketName = TestBucket.Name, Key = $"rows/{part}.parquet", InputStream = file });
             await bucket.Put($"records/{part}.csv", $"id\n0{part}\n");
@@ -105,11 +101,13 @@ public sealed class InputsManualTests : IAsyncDisposable
             tasks:
               - {name: rows, map: {parquet: s3://corpus/rows/, columns: [Id], workers: 2}, {{To}} }
               - {name: one, map: {parquet: s3://corpus/rows/1.parquet, columns: [Id], workers: 1}, {{To}} }
+              - {name: some, map: {parquet: 's3://corpus/rows/1.*', columns: [Id], workers: 1}, {{To}} }
               - {name: records, map: {csv: s3://corpus/records/, workers: 1}, {{To}} }
             """));
 
         Assert.Equal(Enumerable.Range(0, 30_000).Select(i => Line(i, $"\"Id\":{i}")), await Lines("rows"));
         Assert.Equal(Line(0, "\"Id\":15000"), (await Lines("one"))[0]);
+        Assert.Equal(await Lines("one"), await Lines("some"));
         Assert.Equal([Line(0, "\"id\":\"00\""), Line(1, "\"id\":\"01\"")], await Lines("records"));
         var listed =
             await bucket.S3.ListObjectsV2Async(new() { BucketName = TestBucket.Name, Prefix = "results/rows" });
@@ -202,7 +200,23 @@ public sealed class InputsManualTests : IAsyncDisposable
         Assert.Contains("added", await Logs($"{whole.Job}/2"));
     }
 
-    private sealed record TableRow(int Id, byte[] Unread);
+    private static MemoryStream Table(IEnumerable<int> ids)
+    {
+        var file = new MemoryStream();
+        ParquetSharp.Column[] columns = [new ParquetSharp.Column<int>("Id"), new ParquetSharp.Column<byte[]>("Unread")];
+        using var writer = new ParquetSharp.ParquetFileWriter(file, columns, leaveOpen: true);
+        foreach (var rows in ids.Chunk(8_000))
+        {
+            using var group = writer.AppendRowGroup();
+            using (var column = group.NextColumn().LogicalWriter<int>()) column.WriteBatch(rows);
+            using var blobs = group.NextColumn().LogicalWriter<byte[]>();
+            var unread = Array.ConvertAll(rows, _ => System.Security.Cryptography.RandomNumberGenerator.GetBytes(200));
+            blobs.WriteBatch(unread);
+        }
+
+        writer.Close();
+        return file;
+    }
 
     private static string Spec(string kind, string fields) =>
         $"apiVersion: lepton.dev/v1\nkind: {kind}\nname: inputs\n{fields}";

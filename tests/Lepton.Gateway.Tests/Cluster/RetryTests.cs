@@ -1,6 +1,7 @@
 using Lepton.Client.Wire;
 using Lepton.Contracts;
 using Lepton.Model;
+using Lepton.Specs;
 
 namespace Lepton.Client.Tests.Cluster;
 
@@ -62,6 +63,30 @@ public sealed class RetryTests
         Assert.Equal((resumed, resumed), (accepted.Resumed, Sent().Spec.Earlier!.Checkpoints.Count));
         Assert.Equal(failed ? 21 : 0, accepted.TakenOver);
         Assert.Matches(note, string.Concat(accepted.Notes ?? []));
+    }
+
+    [Theory]
+    [InlineData(true)]
+    [InlineData(false)]
+    public async Task An_older_table_keeps_its_row_numbers_if_results_are_taken_over(bool onlyFailed)
+    {
+        const string Text = """
+            apiVersion: lepton.dev/v1
+            kind: Job
+            name: rows
+            tasks:
+              - {name: a, run: [x], outputs: [x]}
+              - {name: b, run: [x], dependsOn: a, map: {csv: '${outputs.a}/x'}}
+            """;
+        var (job, spec) = (Put(JobPhase.Failed), SpecReader.Read(Text, SpecFormat.Detect, SpecContext.None).Spec!);
+        var older = spec.Groups[1].Template with { Map = spec.Groups[1].Template.Map! with { Table = null } };
+        spec = spec with { Groups = [spec.Groups[0], spec.Groups[1] with { Template = older }] };
+        _fleet.Put(job with { Spec = spec });
+        TakesJobsUnder("k");
+
+        await _fleet.Client().RetryJobAsync(job.Job.ToString(), new(onlyFailed, "k") { Changes = ["priority=1"] });
+
+        Assert.Equal(onlyFailed, Sent().Spec.Groups[1].Template.Map!.Table is null);
     }
 
     [Fact]

@@ -55,6 +55,11 @@ OWN(ConfinedFolder_DeepestRemoval)
 
 OWN(ConnectionOwner_LocalAddress, ConnectionOwner_FarAddress, ConnectionOwner_State, ConnectionOwner_User)
 
+SAME(DecoderLimits_LimitData, RLIMIT_DATA)
+SAME(DecoderLimits_NotPermitted, EPERM)
+SAME(DecoderLimits_NotMapped, EINVAL)
+OWN(DecoderLimits_Nobody)
+
 SAME(ARCH(DeviceFilter_BpfCallOnX64, DeviceFilter_BpfCallOnArm64), SYS_bpf)
 SAME(DeviceFilter_LoadProgram, BPF_PROG_LOAD)
 SAME(DeviceFilter_AttachProgram, BPF_PROG_ATTACH)

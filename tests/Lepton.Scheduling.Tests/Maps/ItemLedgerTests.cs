@@ -115,6 +115,17 @@ public sealed class ItemLedgerTests
         Assert.True(retry.State is { Cursor: 20, Succeeded: 7, Failed: 0, Ranges: 2 });
     }
 
+    [Theory]
+    [InlineData(9, "", true)]
+    [InlineData(8, "", false)]
+    [InlineData(9, "other", false)]
+    public void Workers_must_agree_on_the_items_and_not_on_the_skipped_rows(int total, string digest, bool agrees)
+    {
+        var ask = Want with { Items = new(total, digest) { SkippedRows = 2 } };
+
+        Assert.Equal(agrees, ItemLedger.Exchange(Of(9), Some.Attempt(), ask)!.Map.Aborted is null);
+    }
+
     internal static RangeResults Done(int first, int count) => new(first, count, new("results", Some.East, "00", 1));
 
     private static MapState Of(int items) => new("map") { Items = new(items, "") };

@@ -35,6 +35,21 @@ public sealed class MapStepsTests
     }
 
     [Theory]
+    [InlineData("s3://b/p/", "s3://b/p/", null)]
+    [InlineData("s3://b/p/n=*/a-*.csv", "s3://b/p/", "n=*/a-*.csv")]
+    [InlineData("${outputs.a}/x/*.csv", "x", "*.csv")]
+    [InlineData("${outputs.a}/*.csv", ".", "*.csv")]
+    public void A_table_has_its_pattern_and_stays_off_older_agents(string source, string place, string? pattern)
+    {
+        var fields = $"dependsOn: a, map: {{csv: '{source}', separator: tab, keepEmptyRows: true}}";
+        var task = Read(fields).Spec!.Groups[^1].Template;
+
+        Assert.Equal(place, task.Map!.File ?? task.Inputs[0].Uri);
+        Assert.Equal(new() { Pattern = pattern, Separator = '\t', KeepsEmptyRows = true }, task.Map.Table);
+        Assert.Contains(Ability.MapTablesV2, TaskNeeds.OfAgent(task));
+    }
+
+    [Theory]
     [InlineData("map: {batch: 2}", "needs one source")]
     [InlineData("map: {count: 1, lines: 's3://b/k'}", "needs one source")]
     [InlineData("map: {lines: /etc/shadow}", "no relative path")]
@@ -43,6 +58,8 @@ public sealed class MapStepsTests
     [InlineData("map: {objects: 's3://b/k'}", "no prefix")]
     [InlineData("map: {count: 1, columns: [a]}", "needs csv or parquet")]
     [InlineData("map: {csv: 's3://b/k', typed: true}", "needs parquet")]
+    [InlineData("map: {parquet: 's3://b/k', keepEmptyRows: true}", "needs csv")]
+    [InlineData("map: {csv: 's3://b/k', separator: '::'}", "is no separator")]
     [InlineData("map: {results: m}", "does not depend")]
     [InlineData("dependsOn: a, map: {results: a}", "is no map")]
     [InlineData("map: {count: 5, workers: {min: 3, max: 2}}", "more than max")]

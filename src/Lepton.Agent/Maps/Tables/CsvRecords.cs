@@ -1,118 +1,108 @@
 using System.Buffers;
-using System.Collections.Immutable;
 using System.Text;
-using System.Text.Json;
-using nietras.SeparatedValues;
+using System.Text.RegularExpressions;
+using Lepton.Model;
 
 namespace Lepton.Agent.Maps.Tables;
 
-/// <summary>Reads the records of a CSV file as JSON objects. Values are strings, so ids keep their digits.</summary>
-internal sealed class CsvRecords : IDisposable
+/// <summary>Splits a CSV file into records. As in pyarrow, only a field's first character opens a quote.</summary>
+internal sealed partial class CsvRecords : IDisposable
 {
     private const string Separators = "\t;,|", Declared = "sep=";
+    private const int CharsAtMost = 1 << 24;
 
-    private readonly ArrayBufferWriter<byte> _record = new();
-    private readonly Utf8JsonWriter _json;
-    private readonly SepReader _reader;
+    private readonly char[] _buffer = new char[1 << 16];
+    private readonly ArrayBufferWriter<char> _record = new();
+    private readonly StreamReader _text;
     private readonly char _separator;
-    private int _line;
+    private readonly bool _isLegacy;
+    private int _start, _end, _line, _breaks;
+    private char _last;
 
-    private CsvRecords(Stream file)
-    {
-        using (var start = Text(file)) _separator = SeparatorOf(start);
-        var options = new SepReaderOptions(new Sep(_separator)) { HasHeader = false, DisableColCountCheck = true };
-        (_reader, _json) = (options.From(Text(file)), new(_record, TableColumns.JsonOptions));
-    }
-
-    /// <summary>Each record is valid until the next. Records whose fields are all empty are skipped.</summary>
+    /// <param name="options">Null: any quote opens a quoted part, and blanks count as empty, as in 0.4.0.</param>
     /// <exception cref="InvalidDataException">The message names the line.</exception>
-    public static IEnumerable<ReadOnlyMemory<byte>> Read(Stream file, ImmutableArray<string>? columns)
+    public CsvRecords(Stream file, TableOptions? options)
     {
-        using var csv = Bounded(() => new CsvRecords(file), 1);
-        var header = csv.Next();
-        if (header is [Declared, ""]) header = csv.Next();
-        if (header is null) yield break;
-        string[] names = [.. header.Select(name => name.Trim()).Reverse().SkipWhile(name => name == "").Reverse()];
-        var chosen = TableColumns.Chosen(names, columns);
-        while (csv.Next() is { } fields)
-        {
-            if (fields.Length < names.Length || fields.AsSpan(names.Length).ContainsAnyExcept(""))
-            {
-                const string Hint = "The first record must name all columns";
-                throw csv.Wrong($"has {fields.Length} fields, and the header has {names.Length}. {Hint}");
-            }
-
-            csv._record.ResetWrittenCount();
-            csv._json.Reset();
-            csv._json.WriteStartObject();
-            foreach (var at in chosen) csv._json.WriteString(names[at], fields[at]);
-            csv._json.WriteEndObject();
-            csv._json.Flush();
-            yield return csv._record.WrittenMemory;
-        }
-    }
-
-    public void Dispose()
-    {
-        _reader.Dispose();
-        _json.Dispose();
-    }
-
-    /// <summary>Bytes that are not UTF-8 become U+FFFF, so that their line can be named.</summary>
-    private static StreamReader Text(Stream file)
-    {
-        file.Position = 0;
+        // Bytes that are not UTF-8 become U+FFFF, so that their line can be named.
         var utf8 =
             Encoding.GetEncoding("utf-8", EncoderFallback.ExceptionFallback, new DecoderReplacementFallback("\uFFFF"));
-        var text = ItemReader.Decoded(file, out _);
-        return new(text, utf8, detectEncodingFromByteOrderMarks: false, 1 << 16, leaveOpen: text == file);
+        _text = new(ItemReader.Decoded(file, out _), utf8, detectEncodingFromByteOrderMarks: false, _buffer.Length);
+        (_end, _isLegacy) = (_text.ReadBlock(_buffer), options is null);
+        _separator = options?.Separator ?? DetectSeparator();
+        var header = Next();
+        while (header is [Declared, ""] || header?.TrueForAll(string.IsNullOrWhiteSpace) == true) header = Next();
+        Names = [.. (header ?? []).Select(name => name.Trim()).Reverse().SkipWhile(name => name == "").Reverse()];
     }
 
-    /// <summary>A name may hold a comma where another character separates, so the first that occurs is taken.</summary>
-    private static char SeparatorOf(StreamReader text)
-    {
-        var start = new char[1 << 16];
-        var parts = new string(start, 0, text.ReadBlock(start)).TrimStart('\r', '\n', ' ').Split('"');
-        var header = string.Concat(parts.Where((_, at) => at % 2 == 0)).Split('\r', '\n')[0];
-        return Separators.FirstOrDefault(header.Contains, ',');
-    }
+    public string[] Names { get; }
 
-    private static T Bounded<T>(Func<T> read, int line)
-    {
-        try
-        {
-            return read();
-        }
-        catch (NotSupportedException tooLong)
-        {
-            var why = $"the record after line {line} has over 16 million characters. A quote may not be closed";
-            throw new InvalidDataException(why, tooLong);
-        }
-    }
+    /// <summary>The last record consists of separators alone.</summary>
+    public bool IsEmpty { get; private set; }
 
-    private string[]? Next()
+    /// <summary>The fields of the next record; null: the file has ended.</summary>
+    public List<string>? Next()
     {
-        while (Bounded(_reader.MoveNext, _line))
+        _record.ResetWrittenCount();
+        _line = _breaks + 1;
+        var (fields, from, isQuoted) = (new List<string>(), 0, false);
+        for (int next; (next = Read()) >= 0;)
         {
-            var row = _reader.Current;
-            _line = row.LineNumberFrom;
-            if (row.Span.ContainsAny('\0', '\uFFFF')) throw Wrong("is not UTF-8. Save the file as CSV UTF-8");
-            var fields = new string[row.ColCount];
-            for (var at = 0; at < fields.Length; at++) fields[at] = Unquoted(row[at].Span);
-            if (!Array.TrueForAll(fields, string.IsNullOrWhiteSpace)) return fields;
+            var isSameBreak = _last == '\r' && next == '\n';
+            _last = (char)next;
+            if (next is '\r' or '\n' && !isSameBreak) _breaks++;
+            if (next is '\0' or '\uFFFF') throw Wrong("is not UTF-8. Save the file as CSV UTF-8");
+            if (!isQuoted && isSameBreak) continue;
+            if (!isQuoted && next is '\r' or '\n') return Ended();
+            if (_record.WrittenCount == CharsAtMost) throw Wrong("has over 16 million characters, or an open quote");
+            _record.GetSpan(1)[0] = _last;
+            _record.Advance(1);
+            if (next == '"' && (_isLegacy || _record.WrittenSpan[from] == '"')) isQuoted = !isQuoted;
+            if (isQuoted || next != _separator) continue;
+            fields.Add(Unquoted(_record.WrittenSpan[from..^1]));
+            from = _record.WrittenCount;
         }
 
-        return null;
+        return _record.WrittenCount == 0 ? null : Ended();
+
+        List<string> Ended()
+        {
+            fields.Add(Unquoted(_record.WrittenSpan[from..]));
+            IsEmpty = _isLegacy ? fields.TrueForAll(string.IsNullOrWhiteSpace) : _record.WrittenCount < fields.Count;
+            return fields;
+        }
     }
 
-    /// <summary>Sep lets any quote begin a quoted part, so a stray one would join fields or records.</summary>
+    public InvalidDataException Wrong(string why) => new($"line {_line} {why}");
+
+    public void Dispose() => _text.Dispose();
+
+    private int Read()
+    {
+        if (_start == _end) (_start, _end) = (0, _text.Read(_buffer));
+        return _end == 0 ? -1 : _buffer[_start++];
+    }
+
+    /// <summary>Names may hold a comma or a semicolon. If the header has both, the first records decide.</summary>
+    private char DetectSeparator()
+    {
+        var start = new string(_buffer, 0, _end).TrimStart('\r', '\n', ' ');
+        var lines = (_isLegacy ? Quoted() : QuotedField()).Replace(start, "").Split('\r', '\n');
+        var first = Separators.FirstOrDefault(lines[0].Contains, ',');
+        if (_isLegacy || first != ';' || !lines[0].Contains(',') || !Fits(',')) return first;
+        return !Fits(';') ? ',' : throw new InvalidDataException(
+            "both ',' and ';' may separate the fields. Name one with map.separator, --separator or separator=");
+
+        bool Fits(char separator) => lines.SkipLast(_end == _buffer.Length ? 1 : 0).Where(line => line != "")
+            .DistinctBy(line => line.AsSpan().Count(separator)).Count() == 1;
+    }
+
     private string Unquoted(ReadOnlySpan<char> field)
     {
-        var quotes = field.Count('"');
-        if (quotes == 0) return field.ToString();
-        if (field.Trim(' ') is ['"', .. var inner, '"'] && inner.Count("\"\"") * 2 == quotes - 2)
+        if (_isLegacy ? !field.Contains('"') : field is not ['"', ..]) return field.ToString();
+        if (field.Trim(' ') is ['"', .. var inner, '"'] && inner.Count("\"\"") * 2 == inner.Count('"'))
         {
-            return inner.ToString().Replace("\"\"", "\"", StringComparison.Ordinal);
+            var text = inner.ToString().Replace("\"\"", "\"", StringComparison.Ordinal);
+            return _isLegacy ? text : text + field[(inner.Length + 2)..].ToString();
         }
 
         return field[0] != '"' && !field.ContainsAny(_separator, '\r', '\n')
@@ -120,5 +110,9 @@ internal sealed class CsvRecords : IDisposable
             : throw Wrong("has a quote that is not closed, or not doubled within a quoted field");
     }
 
-    private InvalidDataException Wrong(string why) => new($"line {_line} {why}");
+    [GeneratedRegex("\"[^\"]*\"?")]
+    private static partial Regex Quoted();
+
+    [GeneratedRegex("(?<![^\t;,|\r\n])(\"[^\"]*\"?)+")]
+    private static partial Regex QuotedField();
 }

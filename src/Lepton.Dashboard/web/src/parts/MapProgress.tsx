@@ -26,6 +26,7 @@ export function MapProgress({ job }: { job: JobDetail }) {
             { name: open, amount: rest, look: "free" },
           ].filter((piece) => piece.amount > 0)}
         />
+        {map.skippedRows !== undefined && <p>{many(map.skippedRows, "empty row")} skipped</p>}
         {map.firstError && <p className="first-error">First error: {map.firstError}</p>}
       </div>
     );
