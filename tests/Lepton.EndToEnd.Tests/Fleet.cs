@@ -13,7 +13,10 @@ internal sealed class Fleet : IAsyncDisposable
 
     /// <summary>The variables by which <c>infra/test.sh</c> makes programs start faster.</summary>
     private static readonly string[] s_tuning =
-        ["DOTNET_TC_QuickJit", "DOTNET_TC_CallCountThreshold", "DOTNET_gcServer", "DOTNET_gcConcurrent"];
+    [
+        "DOTNET_TC_QuickJit", "DOTNET_TC_CallCountThreshold", "DOTNET_gcServer", "DOTNET_gcConcurrent",
+        "DOTNET_EnableWriteXorExecute",
+    ];
 
     private readonly int _ports = ReservedPorts.Block(24);
     private readonly StringBuilder _output = new();
@@ -81,7 +84,7 @@ internal sealed class Fleet : IAsyncDisposable
 
     public static async Task Eventually(string what, ILepton client, Func<ILepton, Task<bool>> holds, Func<string> output)
     {
-        using var limit = new CancellationTokenSource(Patience);
+        var waited = Local.Sample.LoadAdjustedStopwatch.StartNew();
         using var pace = new PeriodicTimer(TimeSpan.FromMilliseconds(200));
         Exception? last = null;
         while (true)
@@ -96,11 +99,8 @@ internal sealed class Fleet : IAsyncDisposable
                 last = error;
             }
 
-            try
-            {
-                await pace.WaitForNextTickAsync(limit.Token);
-            }
-            catch (OperationCanceledException)
+            await pace.WaitForNextTickAsync();
+            if (waited.Read() > Patience)
             {
                 Assert.Fail(
                     $"Waited {Patience} in vain for {what}. Last error: {last?.Message ?? "none"}\n"

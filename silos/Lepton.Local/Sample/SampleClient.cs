@@ -17,10 +17,10 @@ internal sealed class SampleClient(LocalFleet fleet, LocalOptions options, Cance
     /// <returns>False if the condition did not hold in time.</returns>
     public static async Task<bool> Until(Func<Task<bool>> holds, CancellationToken cancel)
     {
-        var started = TimeProvider.System.GetTimestamp();
+        var waited = LoadAdjustedStopwatch.StartNew();
         while (!await holds())
         {
-            if (TimeProvider.System.GetElapsedTime(started) > s_longestWait) return false;
+            if (waited.Read() > s_longestWait) return false;
             await Task.Delay(s_lookEvery, cancel);
         }
 

@@ -29,9 +29,14 @@ internal sealed class DigitsRun(LocalFleet fleet, LocalOptions options, Cancella
     public async Task<bool> Run()
     {
         await using var pause = await Lock();
-        await SampleClient.Until(async () => (await Nodes()).Count == options.Regions.Count * options.Nodes, cancel);
+        List<NodeDetail> reported = [];
+        async Task<bool> AllReport() => (reported = await Nodes()).Count == options.Regions.Count * options.Nodes;
+        var allJoined = await SampleClient.Until(AllReport, cancel);
         var unfinished = await Unfinished();
-        var nodes = await UsableNodes();
+
+        // A cancelled job has freed its nodes by now. On a busy machine, a node may be suspect for a moment.
+        await SampleClient.Until(async () => await AllReport() || !allJoined, cancel);
+        var nodes = UsableNodes(reported);
         var job = unfinished ?? await Submit(nodes);
         Console.WriteLine($" {(unfinished is null ? "Submitted" : "Resuming")} the sample job {job}.");
 
@@ -89,8 +94,8 @@ internal sealed class DigitsRun(LocalFleet fleet, LocalOptions options, Cancella
     }
 
     /// <summary>At most one node of each region, so that four trainings fill a region of any size.</summary>
-    private async Task<List<NodeDetail>> UsableNodes() =>
-        (await Nodes())
+    private static List<NodeDetail> UsableNodes(List<NodeDetail> nodes) =>
+        nodes
             .Where(node => node.State == "Ready")
             .Where(node => !node.Taints.Any(taint => taint.EndsWith(":NoSchedule", StringComparison.Ordinal)))
             .GroupBy(node => DigitsSpec.NameOf(node.Id)).MaxBy(named => named.Count())?.ToList()
