@@ -1,3 +1,4 @@
+using System.Runtime.InteropServices;
 using Lepton.Client;
 using Lepton.Contracts;
 using Lepton.Linux;
@@ -8,6 +9,13 @@ using Lepton.Local.Sample;
 using Lepton.Local.Sample.Digits;
 using Lepton.Regions;
 using Spectre.Console;
+
+if (!OperatingSystem.IsLinux())
+{
+    await Console.Error.WriteLineAsync("error: A local fleet needs Linux.");
+    await Console.Error.WriteLineAsync("  Use WSL2, a Linux virtual machine, or the dev container of this repository.");
+    return 2;
+}
 
 var root = LocalOptions.Command(Run);
 using var interrupt = args is ["region", ..] ? new StopSignals() : null;
@@ -61,6 +69,9 @@ static async Task<int> RunFleet(LocalFleet fleet, LocalOptions options, Cancella
         AnsiConsole.MarkupLineInterpolated(
             $" API {fleet.Regions[0].Configuration.Http}api/v1 (no authentication, this machine only)");
         var succeeded = !options.RunSample || await RunSample(fleet, options, stop);
+        var export = CheckoutCommandLine.Export(
+            AppContext.BaseDirectory, RuntimeEnvironment.GetRuntimeDirectory(), fleet.Regions[0].Configuration.Http);
+        if (export is not null) Console.WriteLine($" To call lepton: {export}");
         if (options.Once) return succeeded ? 0 : 1;
         await Task.Delay(Timeout.InfiniteTimeSpan, stop);
         return 0;
@@ -73,6 +84,12 @@ static async Task<int> RunFleet(LocalFleet fleet, LocalOptions options, Cancella
     catch (Exception error) when (error is StoreUnavailableException or PortInUseException or LeptonException or InvalidOperationException or ArgumentException or IOException or UnauthorizedAccessException)
     {
         await Console.Error.WriteLineAsync($"error: {error.Message}");
+        return 1;
+    }
+    catch (Exception error) when (!options.Verbose)
+    {
+        await Console.Error.WriteLineAsync($"error: {error.GetBaseException().Message}");
+        await Console.Error.WriteLineAsync("  Add --verbose to see where this happened.");
         return 1;
     }
 }

@@ -122,6 +122,11 @@ public sealed class SiloCommand(TextWriter output, TextWriter error, Cancellatio
 
         try
         {
+            if (!OperatingSystem.IsLinux())
+            {
+                throw new InvalidDataException("A region needs Linux. Use WSL2 or a Linux virtual machine.");
+            }
+
             RegionPorts.RequireFree(configuration);
             if (configuration.Store.Postgres is null && StoreHolders.Of(configuration.StateFile) is { } holder)
             {

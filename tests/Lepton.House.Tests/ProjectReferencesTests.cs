@@ -102,6 +102,23 @@ public sealed class ProjectReferencesTests
         Assert.All(Allowed.Keys, project => Assert.DoesNotContain(Items(project, "ProjectReference"), p => p.Contains(adapter, StringComparison.Ordinal)));
     }
 
+    /// <summary>The README's first command builds these two after the fleet, without their references.</summary>
+    [Fact]
+    public void The_command_line_needs_only_the_simulator_beyond_a_local_fleet() => Assert.Equal(
+        ["Lepton.Cli", "Lepton.Simulation"], WithReferences("Lepton.Cli").Except(WithReferences("Lepton.Local")));
+
+    private static IEnumerable<string> WithReferences(string project)
+    {
+        List<string> found = [project];
+        for (var i = 0; i < found.Count; i++)
+        {
+            var names = Items(found[i], "ProjectReference").Select(path => Path.GetFileNameWithoutExtension(path));
+            found = [.. found.Union(names)];
+        }
+
+        return found;
+    }
+
     private static IEnumerable<string> Items(string project, string kind) =>
         XDocument.Load(File(project)).Descendants(kind).Select(e => e.Attribute("Include")!.Value);
 

@@ -1,5 +1,8 @@
+using System.Net;
+using System.Net.Sockets;
 using Lepton.Contracts;
 using Lepton.Hosting;
+using Lepton.Linux;
 using Lepton.Local.Regions;
 using Lepton.Model;
 using Lepton.Regions;
@@ -12,6 +15,7 @@ using Orleans.Configuration;
 namespace Lepton.Local.Tests;
 
 /// <summary>A region is put together whole: nothing that the product promises is left out of its services.</summary>
+[IntegrationTier]
 public sealed class RegionHostTests : IDisposable
 {
     private readonly string _home = Directory.CreateTempSubdirectory("lepton-region").FullName;
@@ -70,6 +74,37 @@ public sealed class RegionHostTests : IDisposable
 
         Assert.Contains($"{Environment.ProcessId}", refused.Message, StringComparison.Ordinal);
         Assert.Contains(plans[0].ToConfiguration(plans, false).StateFile, refused.Message, StringComparison.Ordinal);
+    }
+
+    [Theory]
+    [InlineData(0)]
+    [InlineData(1)]
+    [InlineData(2)]
+    public async Task A_start_that_fails_halfway_ends_and_frees_its_store(int taken)
+    {
+        var first = ReservedPorts.Block(3);
+        var plans = RegionPlan.For(new LocalOptions
+        {
+            Home = _home,
+            Regions = ["us-east"],
+            HttpPort = first,
+            SiloPort = first + 1,
+            GatewayPort = first + 2,
+            Cpus = 1,
+            Nodes = 1,
+            Once = true,
+            RunSample = false,
+            Verbose = false,
+        });
+        var configuration = plans[0].ToConfiguration(plans, verbose: false);
+        using var other = new TcpListener(IPAddress.Loopback, first + taken) { ExclusiveAddressUse = true };
+        other.Start();
+
+        var failure = await Record.ExceptionAsync(
+            () => RegionHost.Start(configuration, CancellationToken.None).WaitAsync(TimeSpan.FromMinutes(2)));
+
+        Assert.IsType<SocketException>(failure?.GetBaseException());
+        Assert.Null(StoreHolders.Of(configuration.StateFile));
     }
 
     public void Dispose() => Directory.Delete(_home, recursive: true);

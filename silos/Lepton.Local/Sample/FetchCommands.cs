@@ -17,7 +17,7 @@ internal static class FetchCommands
     /// <summary>Copies an output that was saved because the fleet stops with the sample.</summary>
     public static string FromFile(string path) => $"cp {Quoted(path)} .";
 
-    private static string Quoted(string word) =>
+    public static string Quoted(string word) =>
         word.All(c => char.IsAsciiLetterOrDigit(c) || c is '/' or '.' or '_' or '-')
             ? word
             : $"'{word.Replace("'", @"'\''", StringComparison.Ordinal)}'";
