@@ -1,9 +1,9 @@
 #!/usr/bin/env bash
-# Builds, lints and tests the repository. The last line counts the tests.
+# Builds and tests the repository. The last line counts the tests.
 #   bash infra/test.sh [--quick | --all | --machines] [OPTION ...] [WORD ...]
 # The default tier needs only the .NET SDK and Node, and no root.
 #   --quick      leaves out the projects that start silos or servers
-#   --all        adds servers, kills, the browser, Python and Kubernetes
+#   --all        adds linters, slow tests, servers, the browser, Python and Kubernetes
 #   --machines   runs only the tests of the release files, also in virtual machines
 #   --install    installs the Debian packages that --all or --machines needs
 #   --new-seeds  draws new inputs for the property tests
@@ -12,8 +12,8 @@
 set -u
 cd "$(dirname "$0")/.." || exit 2
 export DOTNET_CLI_TELEMETRY_OPTOUT=1 DOTNET_NOLOGO=1 DOTNET_GENERATE_ASPNET_CERTIFICATE=false MSBUILDDISABLENODEREUSE=1
-# Builds run the analyzers and tsc. No SDK in a test may ask a metadata service for credentials.
-export LeptonChecks=true AWS_EC2_METADATA_DISABLED=true
+# No SDK in a test may ask a metadata service for credentials.
+export AWS_EC2_METADATA_DISABLED=true
 
 say() { printf '%s\n' "$*" >&2; }
 refuse() { say "$*"; exit 2; }
@@ -38,6 +38,8 @@ for argument in "$@"; do
   esac
 done
 uses_machine || [ ${#install[@]} = 0 ] || refuse "--install needs --all or --machines. Other tests use no packages."
+# The analyzers and tsc make a build compile everything again, so the default tier leaves them out.
+[ "$tier" != all ] || export LeptonChecks=true
 
 computing=() waiting=()
 for word in "${words[@]}"; do [ -n "$(projects_named "$word")" ] || refuse "No test project matches: $word"; done
@@ -69,14 +71,12 @@ trap 'stop_steps "$results"; exit 143' TERM
 build() {
   local solution=Lepton.Orleans.sln
   [[ $tier == all && ${#words[@]} == 0 ]] || solution=$(solution_filter "$scratch" "${projects[@]}")
-  step "$results" build env DOTNET_TieredPGO=0 DOTNET_gcConcurrent=0 \
+  step "$results" build env DOTNET_TieredPGO=0 DOTNET_gcConcurrent=0 DOTNET_EnableWriteXorExecute=0 \
     dotnet build "$solution" -c Release -v q -nologo -clp:NoSummary
 }
 
 lint() {
-  local options=()
-  uses_machine || options=(--node-only)
-  step "$results" lint bash infra/lint.sh "${options[@]}"
+  step "$results" lint bash infra/lint.sh
   report_check "$results" lint $?
 }
 
@@ -119,7 +119,7 @@ give_up() {
 }
 
 say "Building ${#projects[@]} of the test projects. A first build takes a few minutes."
-[[ ${#words[@]} != 0 || $tier == machines ]] || lint &
+[[ ${#words[@]} != 0 || $tier != all ]] || lint &
 releasing=()
 if uses_machine && references 'Shared/LastRelease\.cs' "${projects[@]}"; then
   last_release &

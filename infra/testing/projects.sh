@@ -111,11 +111,14 @@ run_project() {
     command+=(sh -c "echo $niceness 2>/dev/null >/proc/self/autogroup; exec nice -n $niceness \"\$@\"" sh)
   fi
   # A test that hangs is named in the log, and ends its project as a failure.
-  options+=(-longRunning 300)
-  command+=(timeout --foreground --verbose --kill-after 30 "$(uses_machine && echo 70m || echo 20m)")
+  options+=(-longRunning 300 -reporter verbose)
+  # The first test of the virtual machines builds their disks.
+  command+=(bash infra/testing/watchdog.sh "$([ "$tier" = machines ] && echo 4200 || echo 900)" "$1/results/$name.log")
   # catatonit adopts the processes whose parent a test has killed, so their CPU time is counted too.
   if command -v catatonit >/dev/null; then command+=(catatonit -g --); fi
   if needs_servers "$name"; then command+=("${with_disks[@]}"); fi
+  # The JIT compiler would remap each method that it writes, which takes a seventh of a short run.
+  command+=(env DOTNET_EnableWriteXorExecute=0)
   if ! without_clock "$name" >/dev/null; then
     # Servers and agents are set up to run for weeks. In a test they live for seconds, so they optimise only hot code.
     # The threshold is hexadecimal.

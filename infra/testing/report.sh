@@ -21,7 +21,11 @@ report_counts() {
   # The text is printed in one piece, as other lanes print too.
   {
     printf '%-19s %5s passed %3s failed %3s skipped %s\n' "${2#Lepton.}" "$3" "$4" "$5" "$(times_of "$1" "$2")"
-    if [ "$4" = 0 ]; then grep -F -A 1 '[SKIP]' "$1/$2.log" | head -n 40; else cat "$1/$2.log"; fi
+    if [ "$4" = 0 ]; then
+      grep -F -A 1 '[SKIP]' "$1/$2.log" | head -n 40
+    else
+      grep -avE '\[(STARTING|FINISHED)\]' "$1/$2.log"
+    fi
   } >"$1/$2.text"
   cat "$1/$2.text"
 }

@@ -6,6 +6,7 @@ namespace Lepton.House.Tests;
 /// <c>infra/test.sh</c> in a made-up repository, on a machine without the programs that some tests need. Nothing is
 /// built or installed.
 /// </summary>
+[IntegrationTier]
 public sealed class TestCommandTests : IDisposable
 {
     private const string Passes = "Total: 3, Errors: 0, Failed: 0, Skipped: 0";
@@ -13,7 +14,7 @@ public sealed class TestCommandTests : IDisposable
     private static readonly string[] Found =
     [
         "bash", "sh", "setsid", "env", "dirname", "basename", "cat", "grep", "head", "mkdir", "mktemp", "rm", "sed",
-        "nice", "sort", "tail", "chmod", "timeout",
+        "nice", "sort", "tail", "chmod", "timeout", "sleep",
     ];
 
     private readonly string _root = Directory.CreateTempSubdirectory("lepton-test-command-").FullName;
@@ -105,7 +106,7 @@ public sealed class TestCommandTests : IDisposable
         Put("tests/Lepton.Model.Tests/ReleaseTests.cs", "[MachinesTier]");
         Project("Model", "", Passes, "shift 6; echo \"$*\" >seen");
         await Run(options);
-        Assert.Equal([$"{filter} -longRunning 300"], File.ReadAllLines(At("seen")));
+        Assert.Equal([$"{filter} -longRunning 300 -reporter verbose"], File.ReadAllLines(At("seen")));
         Assert.False(File.Exists(At("installed")));
     }
 
@@ -138,10 +139,37 @@ public sealed class TestCommandTests : IDisposable
     [Fact]
     public async Task A_project_that_hangs_is_ended_as_a_failure()
     {
-        // The alarm signal is how timeout learns that its time is over.
-        Project("Model", "", Passes, "kill -ALRM $PPID; exec tail -f /dev/null");
-        var (output, _, exit) = await Run();
-        Assert.Equal(("10 passed, 1 failed, 0 skipped", 1), (output[^1], exit));
+        FakeClock(load: 1, "until [ -e begun ]; do :; done");
+        Project("Model", "", Passes, ": >begun; exec tail -f /dev/null");
+        var (output, _, exit) = await Run("Model");
+        Assert.Equal(("3 passed, 1 failed, 0 skipped", 1), (output[^1], exit));
+        Assert.Contains("No test has finished for 900 seconds, so the project is ended.", output);
+    }
+
+    [Theory]
+    [InlineData(1, "A.Test [FINISHED]", 0)]
+    [InlineData(8, "", 0)]
+    [InlineData(1, "[Long Running Test] A.Test", 1)]
+    public async Task A_project_outlasts_the_limit_while_tests_finish_or_cores_are_busy(int load, string line, int code)
+    {
+        // The project ends at the 120th look at it, after 1,200 seconds of the fake clock.
+        FakeClock(load, $"""
+            echo '{line}'; echo >>looks
+            [ "$(grep -c '' looks)" -lt 120 ] || (: >over; {Real("sleep")} 1)
+            """);
+        Project("Model", "", Passes, $"until [ -e over ]; do {Real("sleep")} 0.1; done");
+        Assert.Equal(code, (await Run("Model")).Exit);
+    }
+
+    [Theory]
+    [InlineData("")]
+    [InlineData("true", "--all")]
+    public async Task Only_the_whole_run_lints_and_builds_with_analyzers(string checks, params string[] options)
+    {
+        Put("bin/dotnet", "case $1 in --version) echo 10.0.100;; build) echo \"$LeptonChecks\" >built;; esac");
+        Put("infra/lint.sh", ": >linted");
+        await Run(options);
+        Assert.Equal((checks, checks != ""), (File.ReadAllText(At("built")).Trim(), File.Exists(At("linted"))));
     }
 
     [Theory]
@@ -168,7 +196,7 @@ public sealed class TestCommandTests : IDisposable
     {
         Project("Model", "", "Total: 5, Errors: 0, Failed: 1, Skipped: 1", "exit 1");
         var (output, error, exit) = await Run();
-        Assert.Equal("10 passed, 1 failed, 1 skipped", output[^1]);
+        Assert.Equal("9 passed, 1 failed, 1 skipped", output[^1]);
         Assert.Equal(3, output.Count(line => line.Contains(".Tests ") && line.Contains(" s CPU")));
         Assert.Contains("Failed: Lepton.Model.Tests", error, StringComparison.Ordinal);
         Assert.Equal(1, exit);
@@ -180,7 +208,7 @@ public sealed class TestCommandTests : IDisposable
     public async Task A_linter_that_complains_and_a_project_that_crashes_count_as_a_failure(string program, string last)
     {
         Put(program, "echo it broke >&2; exit 1");
-        var (output, _, exit) = await Run();
+        var (output, _, exit) = await Run("--all");
         Assert.Equal((last, 1), (output[^1], exit));
         Assert.Contains("it broke", output);
     }
@@ -189,7 +217,7 @@ public sealed class TestCommandTests : IDisposable
     public async Task Linters_that_cannot_be_installed_count_as_skipped()
     {
         Put("infra/lint.sh", "echo '[SKIP] no ruff' >&2; exit 77");
-        var (output, _, exit) = await Run();
+        var (output, _, exit) = await Run("--all");
         Assert.Equal(("9 passed, 0 failed, 1 skipped", 0), (output[^1], exit));
         Assert.Contains("[SKIP] no ruff", output);
     }
@@ -234,7 +262,7 @@ public sealed class TestCommandTests : IDisposable
     }
 
     [Theory]
-    [InlineData("--quick", "4 passed, 0 failed, 0 skipped")]
+    [InlineData("--quick", "3 passed, 0 failed, 0 skipped")]
     [InlineData("Model", "3 passed, 0 failed, 0 skipped")]
     public async Task Builds_only_the_projects_that_it_runs(string choice, string last)
     {
@@ -293,6 +321,15 @@ public sealed class TestCommandTests : IDisposable
         return whole;
     }
 
+    /// <summary>Makes each sleep of the watchdog run a script instead, on a machine with this load average.</summary>
+    private void FakeClock(int load, string sleep)
+    {
+        File.Delete(At("bin/sleep"));
+        File.Delete(At("bin/head"));
+        Put("bin/sleep", sleep);
+        Put("bin/head", $"if [ \"$3\" = /proc/loadavg ]; then echo {load}.00; else {Real("head")} \"$@\"; fi");
+    }
+
     private void Project(string word, string uses, string counts = Passes, string then = "")
     {
         var name = $"Lepton.{word}.Tests";
@@ -319,6 +356,7 @@ public sealed class TestCommandTests : IDisposable
         start.Environment["XDG_CACHE_HOME"] = At("cache");
         start.Environment["LEPTON_TEST_PYTHON"] = null;
         start.Environment["LEPTON_TEST_SEED"] = null;
+        start.Environment["LeptonChecks"] = null;
         start.Environment["CI"] = _ci;
         using var process = Process.Start(start)!;
         var (output, error) = (process.StandardOutput.ReadToEndAsync(), process.StandardError.ReadToEndAsync());

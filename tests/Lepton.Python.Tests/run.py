@@ -31,6 +31,7 @@ class TimedResult(unittest.TextTestResult):
     def stopTest(self, test: unittest.TestCase) -> None:
         super().stopTest(test)
         self.times[test.id()] = time.monotonic() - self.times[test.id()]
+        print(f"{test.id()} [FINISHED]", flush=True)  # The test command watches these lines.
 
 
 class UnclaimedModules(unittest.TestSuite):
