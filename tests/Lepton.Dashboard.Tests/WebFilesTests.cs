@@ -55,6 +55,7 @@ public sealed partial class WebFilesTests
     }
 
     [Fact]
+    [IntegrationTier]
     public async Task Leaves_unknown_addresses_and_the_api_alone()
     {
         var builder = WebApplication.CreateSlimBuilder();

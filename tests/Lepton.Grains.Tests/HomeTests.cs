@@ -9,6 +9,7 @@ using Orleans.Runtime;
 namespace Lepton.Grains.Tests;
 
 /// <summary>A region of several silos: its machines live together at the eldest, and go on at the next one.</summary>
+[IntegrationTier]
 public sealed class HomeTests
 {
     /// <summary>The clock of the machine whose silo began last is behind.</summary>

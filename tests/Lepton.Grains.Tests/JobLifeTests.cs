@@ -132,6 +132,7 @@ public sealed class JobLifeTests
     }
 
     [Fact]
+    [IntegrationTier]
     public async Task Two_silos_over_one_store_lose_one_and_finish_the_job()
     {
         var store = new MemoryRegionStore();

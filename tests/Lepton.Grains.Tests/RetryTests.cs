@@ -14,6 +14,7 @@ public sealed class RetryTests
     private readonly MemoryRegionStore _store = new();
 
     [Theory]
+    [IntegrationTier]
     [InlineData(false)]
     [InlineData(true)]
     public async Task Runs_what_failed_and_what_never_ran_for_its_sake(bool restarts)

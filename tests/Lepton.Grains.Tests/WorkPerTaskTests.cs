@@ -15,6 +15,7 @@ namespace Lepton.Grains.Tests;
 /// </remarks>
 [Collection(typeof(WorkPerTaskTests))]
 [CollectionDefinition(DisableParallelization = true)]
+[IntegrationTier]
 public sealed class WorkPerTaskTests : IDisposable
 {
     private const int Tasks = 400;

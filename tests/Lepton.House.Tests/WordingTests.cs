@@ -4,6 +4,7 @@ using Microsoft.CodeAnalysis.CSharp;
 namespace Lepton.House.Tests;
 
 /// <summary>Messages, dashboard and manual use the terms that users search for, and give advice plainly.</summary>
+[IntegrationTier]
 public sealed partial class WordingTests
 {
     private static readonly (Regex StandIn, string Instead)[] s_terms =

@@ -119,6 +119,7 @@ public sealed class LentAuthorityTests : RegionsInVirtualTime
     }
 
     [Fact]
+    [IntegrationTier]
     public async Task An_import_lifts_the_restriction_for_good()
     {
         var (east, west, _) = await Fleet();

@@ -5,6 +5,7 @@ using System.Security.Cryptography.X509Certificates;
 namespace Lepton.Identity.Tests;
 
 /// <summary>The organisation's authority in other regions than the first, in virtual time.</summary>
+[IntegrationTier]
 public sealed class SeveralHoldersTests : RegionsInVirtualTime
 {
     [Fact]

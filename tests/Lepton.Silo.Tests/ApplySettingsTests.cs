@@ -7,6 +7,7 @@ using Lepton.Tests.Shared;
 namespace Lepton.Silo.Tests;
 
 /// <summary>A real region whose settings change while it runs.</summary>
+[IntegrationTier]
 public sealed class ApplySettingsTests : IDisposable
 {
     private readonly string _folder = Directory.CreateTempSubdirectory("lepton-apply-").FullName;

@@ -8,6 +8,7 @@ using Lepton.Tests.Shared;
 namespace Lepton.Silo.Tests;
 
 /// <summary>A real region without nodes, whose jobs therefore stay unfinished.</summary>
+[IntegrationTier]
 public sealed class BacklogLimitTests : IDisposable
 {
     private readonly string _folder = Directory.CreateTempSubdirectory("lepton-backlog-").FullName;

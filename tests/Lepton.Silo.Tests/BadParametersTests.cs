@@ -10,6 +10,7 @@ using Microsoft.Extensions.Logging;
 namespace Lepton.Silo.Tests;
 
 /// <summary>Routes that programs of Lepton ask, called with parameters that are missing or wrong.</summary>
+[IntegrationTier]
 public sealed class BadParametersTests : IDisposable
 {
     private readonly string _folder = Directory.CreateTempSubdirectory("lepton-parameters-").FullName;

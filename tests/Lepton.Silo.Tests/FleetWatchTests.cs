@@ -9,6 +9,7 @@ using Microsoft.Extensions.Hosting;
 namespace Lepton.Silo.Tests;
 
 /// <summary>Two real regions whose files name different fleets.</summary>
+[IntegrationTier]
 public sealed class FleetWatchTests : IDisposable
 {
     private static readonly string[] s_regions = ["us-east", "eu-west", "ap-south"];

@@ -8,6 +8,7 @@ namespace Lepton.Silo.Tests;
 
 /// <summary>A region does not start with a key that others can read, and starts once its advice is taken.</summary>
 [UnsupportedOSPlatform("windows")]
+[IntegrationTier]
 public sealed class KeyFilesTests : IDisposable
 {
     private const UnixFileMode Mine = UnixFileMode.UserRead | UnixFileMode.UserWrite;

@@ -11,6 +11,7 @@ using Orleans;
 namespace Lepton.Silo.Tests;
 
 /// <summary>A real region keeps years of usage for which it has no rows of jobs.</summary>
+[IntegrationTier]
 public sealed class LedgerTests : IDisposable
 {
     private const int Days = 1000;

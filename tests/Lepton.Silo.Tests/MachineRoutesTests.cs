@@ -7,6 +7,7 @@ using Microsoft.Extensions.DependencyInjection;
 namespace Lepton.Silo.Tests;
 
 /// <summary>Every route for machines, asked by everybody. Whoever adds a route adds its line here.</summary>
+[IntegrationTier]
 public sealed class MachineRoutesTests
 {
     /// <summary>Local: nobody, without TLS, where nobody signs in.</summary>

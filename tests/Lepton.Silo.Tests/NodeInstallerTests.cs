@@ -9,6 +9,7 @@ using Microsoft.Extensions.DependencyInjection;
 namespace Lepton.Silo.Tests;
 
 /// <summary>A region gives Lepton to new nodes. Its release here is a script that echoes its arguments.</summary>
+[IntegrationTier]
 public sealed class NodeInstallerTests : IDisposable
 {
     private readonly DirectoryInfo _folder = Directory.CreateTempSubdirectory("lepton-installer-");
@@ -58,7 +59,6 @@ public sealed class NodeInstallerTests : IDisposable
     }
 
     [Fact]
-    [IntegrationTier]
     public async Task The_line_installs_only_what_the_region_had_when_it_invited()
     {
         await using var door = await HttpsDoor.Start(hasSignIn: false);

@@ -6,6 +6,7 @@ using Lepton.Tests.Shared;
 namespace Lepton.Silo.Tests;
 
 /// <summary>The Orleans gateway of a region where nobody signs in.</summary>
+[IntegrationTier]
 public sealed class OpenGatewayTests : IDisposable
 {
     private readonly string _folder = Directory.CreateTempSubdirectory("lepton-open-").FullName;

@@ -10,6 +10,7 @@ using Microsoft.Extensions.DependencyInjection;
 namespace Lepton.Silo.Tests;
 
 /// <summary>The metrics of a region that shares its process with other hosts, as in a local fleet.</summary>
+[IntegrationTier]
 public sealed class SharedProcessMetricsTests : IDisposable
 {
     /// <summary>OpenTelemetry ignores every instrument beyond this number.</summary>

@@ -11,6 +11,7 @@ public sealed class SiloCommandTests : IDisposable
     private readonly int _ports = ReservedPorts.Block(3);
 
     [Fact]
+    [IntegrationTier]
     public async Task Serves_its_region_until_it_is_asked_to_stop()
     {
         using var stop = new CancellationTokenSource();
@@ -34,6 +35,7 @@ public sealed class SiloCommandTests : IDisposable
 
     /// <summary>It has a vote and nothing else: neither an API nor pages.</summary>
     [Fact]
+    [IntegrationTier]
     public async Task A_witness_has_no_work()
     {
         var file = RegionFile();

@@ -12,6 +12,7 @@ using Orleans.Runtime;
 namespace Lepton.Silo.Tests;
 
 /// <summary>Two real silos of one region with TLS between them, and who gets in at their ports.</summary>
+[IntegrationTier]
 public sealed class SiloTlsTests : IDisposable
 {
     private readonly string _folder = Directory.CreateTempSubdirectory("lepton-silo-tls-").FullName;

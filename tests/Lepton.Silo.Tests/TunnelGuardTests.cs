@@ -9,6 +9,7 @@ using Microsoft.Extensions.DependencyInjection;
 namespace Lepton.Silo.Tests;
 
 /// <summary>Who may open the tunnel of a node, and when it ends.</summary>
+[IntegrationTier]
 public sealed class TunnelGuardTests
 {
     private static CancellationToken Cancel => TestContext.Current.CancellationToken;

@@ -22,6 +22,7 @@ public sealed partial class CorpusTests
     ];
 
     [Fact]
+    [IntegrationTier]
     public void Every_bad_text_is_refused_with_the_errors_that_are_written_down()
     {
         var found = SpecCorpus.Names.ToDictionary(n => n, n => ErrorsOf(SpecCorpus.Bytes(n)), StringComparer.Ordinal);

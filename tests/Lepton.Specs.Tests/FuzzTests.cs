@@ -3,6 +3,7 @@ using System.Text;
 namespace Lepton.Specs.Tests;
 
 /// <summary>Thousands of broken variants of good specs: the reader never throws, never hangs, and never refuses without saying why.</summary>
+[IntegrationTier]
 public sealed class FuzzTests
 {
     private static readonly string[] Pieces =

@@ -6,6 +6,7 @@ namespace Lepton.Specs.Tests;
 public sealed class RoundTripTests
 {
     [Fact]
+    [IntegrationTier]
     public void Any_document_comes_back_from_yaml_and_json()
     {
         Gen.OneOf<JobDocument>(Documents.Single, Documents.Job).Sample(

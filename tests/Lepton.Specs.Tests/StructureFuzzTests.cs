@@ -3,6 +3,7 @@ using Lepton.Tests.Shared.Fuzzing;
 namespace Lepton.Specs.Tests;
 
 /// <summary>Good specs broken where it hurts, by seed. More of them: <c>Lepton.Benchmarks -- fuzz --seeds 1..1000</c>.</summary>
+[IntegrationTier]
 public sealed class StructureFuzzTests
 {
     [Theory]

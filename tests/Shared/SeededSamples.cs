@@ -62,6 +62,10 @@ internal static class SeededSamples
     }
 #pragma warning restore RS0030
 
+    /// <summary>Looks for an input that shows a planted bug. No time is spent on shrinking that input.</summary>
+    public static bool Finds<T>(this Gen<T> gen, Func<T, bool> showsBug, long iter = Iterations) =>
+        Inputs(gen, iter, null).Any(drawn => showsBug(drawn.Input));
+
     public static void Sample<T1, T2>(
         this Gen<(T1, T2)> gen, Action<T1, T2> assert, long iter = Iterations) =>
         gen.Sample(v => assert(v.Item1, v.Item2), iter);

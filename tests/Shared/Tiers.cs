@@ -10,8 +10,8 @@ internal abstract class TierAttribute(string tier) : Attribute, ITraitAttribute
 }
 
 /// <summary>
-/// These tests run with <c>--all</c>. They need root or a program beyond the SDK and Node, or they start, kill or wait
-/// for real servers.
+/// These tests run with <c>--all</c>. They need root or a program beyond the SDK and Node, start or kill real
+/// servers, wait in real time, or compute for long.
 /// </summary>
 internal sealed class IntegrationTierAttribute() : TierAttribute("Integration");
 

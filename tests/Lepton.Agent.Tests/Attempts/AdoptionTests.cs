@@ -5,6 +5,7 @@ using Lepton.Model;
 namespace Lepton.Agent.Tests.Attempts;
 
 /// <summary>A second host over the same folder stands for the agent that is started after the first one was killed.</summary>
+[IntegrationTier]
 public sealed class AdoptionTests : IAsyncDisposable
 {
     private readonly Bench _bench = new();

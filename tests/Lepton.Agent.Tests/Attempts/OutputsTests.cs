@@ -128,6 +128,7 @@ public sealed class OutputsTests : IAsyncDisposable
     }
 
     [Fact]
+    [IntegrationTier]
     public async Task Thousands_of_outputs_are_all_kept_and_the_record_stays_small()
     {
         const int Count = 2_600;

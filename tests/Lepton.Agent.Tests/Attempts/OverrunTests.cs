@@ -8,6 +8,7 @@ using Lepton.Model;
 namespace Lepton.Agent.Tests.Attempts;
 
 /// <summary>The memory watch strikes: at once, but for a program that shares an MPS server with others.</summary>
+[IntegrationTier]
 public sealed class OverrunTests
 {
     private const string Program = "trap 'echo s >saved; exit 0' TERM; echo r >ready; while :; do sleep 0.05; done";

@@ -24,6 +24,7 @@ public sealed class BarFilterTests : IDisposable
     public void Dispose() => Directory.Delete(_folder, recursive: true);
 
     [Theory]
+    [IntegrationTier]
     [InlineData("Downloading shards: ", "it")]
     [InlineData("model.safetensors: ", "it")]
     [InlineData("", "MB")]

@@ -5,6 +5,7 @@ using Lepton.Model;
 namespace Lepton.Agent.Tests.Checkpoints;
 
 /// <summary>Checkpoints leave the machine while the attempt runs, so that they are there when it is gone.</summary>
+[IntegrationTier]
 public sealed class AttemptCheckpointsTests : IAsyncDisposable
 {
     private const string Waiting = "while [ ! -e ../work/go ]; do sleep 0.05; done; ";

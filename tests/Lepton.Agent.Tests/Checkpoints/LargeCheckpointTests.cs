@@ -5,6 +5,7 @@ using Lepton.Model;
 namespace Lepton.Agent.Tests.Checkpoints;
 
 /// <summary>Checkpoints whose upload lasts until the test lets it end.</summary>
+[IntegrationTier]
 public sealed class LargeCheckpointTests : IAsyncDisposable
 {
     private const string Functions = """

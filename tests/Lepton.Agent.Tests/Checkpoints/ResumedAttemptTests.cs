@@ -6,6 +6,7 @@ using Lepton.Model;
 namespace Lepton.Agent.Tests.Checkpoints;
 
 /// <summary>An attempt that resumes from a checkpoint ends with all that its task has written and reported.</summary>
+[IntegrationTier]
 public sealed class ResumedAttemptTests : IAsyncDisposable
 {
     private const string Save = """echo '{"files": []}' >m; mv m "$CHECKPOINT_DIR/manifest.json"; """;

@@ -5,6 +5,7 @@ using Lepton.Model;
 namespace Lepton.Agent.Tests.Checkpoints;
 
 /// <summary>The checkpoint folder of a stopped attempt holds neither the heartbeat up nor files open.</summary>
+[IntegrationTier]
 public sealed class StoppedAttemptTests : IAsyncDisposable
 {
     private readonly Said _log = new();

@@ -4,6 +4,7 @@ using Lepton.Model;
 namespace Lepton.Agent.Tests.Checkpoints;
 
 /// <summary>Small programs that write and exit as training frameworks do.</summary>
+[IntegrationTier]
 public sealed class UnchangedProgramsTests : IAsyncDisposable
 {
     private const string Listing = "cd out; grep -r . . | LC_ALL=C sort | cut -c3- | xargs";

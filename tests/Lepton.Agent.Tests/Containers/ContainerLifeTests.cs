@@ -11,6 +11,7 @@ using Lepton.Model;
 namespace Lepton.Agent.Tests.Containers;
 
 /// <summary>Attempts with an image, over a fake docker program: real processes and a real shim, but no container. See tests/fakes/docker.</summary>
+[IntegrationTier]
 public sealed class ContainerLifeTests : IAsyncDisposable
 {
     private readonly FakeEngine _engine = new("img", "oom", "broken", "nocdi", "noruntime", "nocommand");

@@ -5,6 +5,7 @@ using Lepton.Model;
 namespace Lepton.Agent.Tests.Containers;
 
 /// <summary>A Docker that stops, restarts or starts late, played by the fake docker program.</summary>
+[IntegrationTier]
 public sealed class EngineOutageTests : IAsyncDisposable
 {
     private readonly FakeEngine _engine = new("img");

@@ -16,6 +16,7 @@ using Microsoft.Extensions.Logging;
 namespace Lepton.Agent.Tests.Data;
 
 /// <summary>A large file goes from a node of one region to a node of another, through real data endpoints.</summary>
+[IntegrationTier]
 public sealed class RangedTransferTests : IAsyncDisposable
 {
     private const int Range = (int)RangeRoutes.RangeBytes;
@@ -94,7 +95,7 @@ public sealed class RangedTransferTests : IAsyncDisposable
         Assert.Equal(0, ArtifactsOf(_target).TotalBytes);
     }
 
-    [Theory, IntegrationTier]
+    [Theory]
     [InlineData(false)]
     [InlineData(true)]
     public async Task Between_buckets_no_silo_carries_a_byte_unless_the_link_is_capped(bool isCapped)

@@ -7,6 +7,7 @@ using Microsoft.Extensions.Logging.Abstractions;
 namespace Lepton.Agent.Tests.Disks;
 
 /// <summary>Who is ended when the disk of the region runs full.</summary>
+[IntegrationTier]
 public sealed class DiskWatchTests
 {
     private const long MiB = 1L << 20;

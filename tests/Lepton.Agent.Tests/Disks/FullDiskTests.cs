@@ -6,10 +6,10 @@ using Lepton.Tests.Shared;
 namespace Lepton.Agent.Tests.Disks;
 
 /// <summary>The disk of the agent's machine is full, read-only or holds rubbish. Needs the file systems that <c>infra/test.sh</c> mounts.</summary>
+[IntegrationTier]
 public sealed class FullDiskTests
 {
     [Fact]
-    [IntegrationTier]
     public async Task A_full_disk_fails_attempts_with_its_reason_ends_none_that_runs_and_is_over_when_there_is_room()
     {
         var root = Environment.GetEnvironmentVariable("LEPTON_SMALL_DISK");
@@ -60,7 +60,6 @@ public sealed class FullDiskTests
     }
 
     [Fact]
-    [IntegrationTier]
     public async Task An_input_for_which_the_disk_has_no_room_is_named_and_leaves_nothing_behind()
     {
         var root = Environment.GetEnvironmentVariable("LEPTON_SMALL_DISK");
@@ -88,7 +87,6 @@ public sealed class FullDiskTests
     }
 
     [Theory]
-    [IntegrationTier]
     [InlineData("cat /dev/zero >big", AttemptEndCause.ExitNonZero)]
     [InlineData("cat /dev/zero >$LEPTON_CACHE_DIR/big", AttemptEndCause.NodeLost)]
     [InlineData("cat /dev/zero >$LEPTON_CACHE_DIR/big; true", AttemptEndCause.NodeLost)]

@@ -7,6 +7,7 @@ using Lepton.Model;
 namespace Lepton.Agent.Tests.Environments;
 
 /// <summary>Runs the scripts that build and enter an environment, with stand-ins that print what they get.</summary>
+[IntegrationTier]
 public sealed class SetupCommandTests : IAsyncDisposable
 {
     private static readonly TaskSetup s_pip = new(SetupKind.Requirements, "requirements.txt");

@@ -5,6 +5,7 @@ using Lepton.Tests.Shared;
 namespace Lepton.Agent.Tests.Gangs;
 
 /// <summary>The tests of the converter run the same programs with several members.</summary>
+[IntegrationTier]
 public sealed class BatchScriptTests : IAsyncDisposable
 {
     private static readonly GangRun s_pair = new(0, [0, 1], new Epoch(1), 1);

@@ -4,6 +4,7 @@ using Lepton.Model;
 namespace Lepton.Agent.Tests.Gangs;
 
 /// <summary>What an agent does so that a failed gang restarts soon.</summary>
+[IntegrationTier]
 public sealed class FailedMemberTests
 {
     private const string SavesAndCrashes = """

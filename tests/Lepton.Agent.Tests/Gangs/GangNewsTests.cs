@@ -4,6 +4,7 @@ using Lepton.Model;
 namespace Lepton.Agent.Tests.Gangs;
 
 /// <summary>A program that loses the others of its gang fails. Who is to blame is known only later.</summary>
+[IntegrationTier]
 public sealed class GangNewsTests
 {
     private const string LosesTheOthers = "echo 'Connection closed by peer'; exit 1";

@@ -6,6 +6,7 @@ using Lepton.Tests.Shared;
 
 namespace Lepton.Agent.Tests.Health;
 
+[IntegrationTier]
 public sealed class NodeChecksTests : IAsyncDisposable
 {
     private readonly Bench _bench = new(gangNews: TimeSpan.Zero);

@@ -5,6 +5,7 @@ using Lepton.Model;
 namespace Lepton.Agent.Tests.Keeping;
 
 /// <summary>A program has all of its grace, whatever has started it.</summary>
+[IntegrationTier]
 public sealed class GraceTests : IAsyncDisposable
 {
     /// <summary>Saves when it is asked to end, and takes as long as the test likes.</summary>

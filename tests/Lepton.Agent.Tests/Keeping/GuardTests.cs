@@ -6,6 +6,7 @@ using Lepton.Model;
 namespace Lepton.Agent.Tests.Keeping;
 
 /// <summary>Tasks end in time when their keeper does not see to it.</summary>
+[IntegrationTier]
 public sealed class GuardTests : IAsyncDisposable
 {
     private const int SigStop = 19;

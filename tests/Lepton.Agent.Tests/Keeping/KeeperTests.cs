@@ -5,6 +5,7 @@ using Lepton.Model;
 
 namespace Lepton.Agent.Tests.Keeping;
 
+[IntegrationTier]
 public sealed class KeeperTests : IAsyncDisposable
 {
     private static readonly TimeSpan s_grace = TimeSpan.FromSeconds(0.3);

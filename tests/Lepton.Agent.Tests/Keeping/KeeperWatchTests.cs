@@ -8,6 +8,7 @@ using Microsoft.Extensions.Logging.Abstractions;
 namespace Lepton.Agent.Tests.Keeping;
 
 /// <summary>A keeper that lives and does nothing, under an agent that lives and renews the lease.</summary>
+[IntegrationTier]
 public sealed class KeeperWatchTests : IAsyncDisposable
 {
     private const int SigStop = 19;

@@ -5,6 +5,7 @@ using Lepton.Agent.Tests.Kit;
 namespace Lepton.Agent.Tests.Keeping;
 
 /// <summary>Agents and keepers of different builds, one after the other on one folder.</summary>
+[IntegrationTier]
 public sealed class KeepersTests : IAsyncDisposable
 {
     private readonly Bench _bench = new();

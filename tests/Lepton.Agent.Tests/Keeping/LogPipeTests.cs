@@ -5,6 +5,7 @@ using Lepton.Model;
 namespace Lepton.Agent.Tests.Keeping;
 
 /// <summary>All that a task prints stands in its log, in order.</summary>
+[IntegrationTier]
 public sealed class LogPipeTests : IAsyncDisposable
 {
     /// <summary>Far more than a pipe holds.</summary>

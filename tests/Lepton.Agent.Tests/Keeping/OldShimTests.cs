@@ -10,6 +10,7 @@ namespace Lepton.Agent.Tests.Keeping;
 /// <summary>
 /// Tasks that the agent of release 0.1 started, each under a shell of its own (its script lies beside this file), in the hands of this one.
 /// </summary>
+[IntegrationTier]
 public sealed class OldShimTests : IAsyncDisposable
 {
     private readonly Bench _bench = new();

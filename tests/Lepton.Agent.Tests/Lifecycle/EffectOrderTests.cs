@@ -13,6 +13,7 @@ using Lepton.Model;
 namespace Lepton.Agent.Tests.Lifecycle;
 
 /// <summary>The order in which an attempt takes and frees things, calls region and devices, and reports.</summary>
+[IntegrationTier]
 public sealed class EffectOrderTests : IAsyncDisposable
 {
     private const string Prepared =

@@ -10,6 +10,7 @@ using Orleans.Runtime;
 
 namespace Lepton.Agent.Tests.Link;
 
+[IntegrationTier]
 public sealed class KnownGrainsTests
 {
     private readonly int _ports = ReservedPorts.Block(2);

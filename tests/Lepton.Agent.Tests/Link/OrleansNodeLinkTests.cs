@@ -8,6 +8,7 @@ using Microsoft.Extensions.Logging.Abstractions;
 namespace Lepton.Agent.Tests.Link;
 
 /// <summary>The link against a real silo.</summary>
+[IntegrationTier]
 public sealed class OrleansNodeLinkTests
 {
     private static readonly NodeId s_node = new(FakeRegionData.Region, "link");

@@ -9,6 +9,7 @@ using Microsoft.Extensions.Logging.Abstractions;
 
 namespace Lepton.Agent.Tests.Loop;
 
+[IntegrationTier]
 public sealed class AgentLoopTests : IAsyncDisposable
 {
     private static readonly NodeSpec s_spec =

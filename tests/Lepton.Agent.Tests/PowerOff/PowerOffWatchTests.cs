@@ -5,6 +5,7 @@ using Microsoft.Extensions.Time.Testing;
 
 namespace Lepton.Agent.Tests.PowerOff;
 
+[IntegrationTier]
 public sealed class PowerOffWatchTests : IDisposable
 {
     private readonly string _folder = Directory.CreateTempSubdirectory("lepton-off-").FullName;

@@ -5,6 +5,7 @@ using Lepton.Agent.Tests.Kit;
 
 namespace Lepton.Agent.Tests.Processes;
 
+[IntegrationTier]
 public sealed class StopTests : IAsyncDisposable
 {
     private static readonly TimeSpan s_grace = TimeSpan.FromSeconds(1);

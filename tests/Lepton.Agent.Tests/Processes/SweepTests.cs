@@ -6,6 +6,7 @@ using Microsoft.Extensions.Logging.Abstractions;
 namespace Lepton.Agent.Tests.Processes;
 
 /// <summary>Sweeps on a machine that lacks what it takes to watch.</summary>
+[IntegrationTier]
 public sealed class SweepTests : IAsyncDisposable
 {
     private readonly Bench _bench = new();

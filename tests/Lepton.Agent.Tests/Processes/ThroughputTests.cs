@@ -5,6 +5,7 @@ using Lepton.Model;
 namespace Lepton.Agent.Tests.Processes;
 
 /// <summary>Prints what a task with a process costs; judges nothing, for machines differ.</summary>
+[IntegrationTier]
 public sealed class ThroughputTests(ITestOutputHelper output)
 {
     [Fact]

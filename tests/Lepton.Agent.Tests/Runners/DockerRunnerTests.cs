@@ -6,6 +6,7 @@ using Lepton.Model;
 namespace Lepton.Agent.Tests.Runners;
 
 /// <summary>The container runner over the fake docker program.</summary>
+[IntegrationTier]
 public sealed class DockerRunnerTests : RunnerContract
 {
     private readonly FakeEngine _engine = new("img");

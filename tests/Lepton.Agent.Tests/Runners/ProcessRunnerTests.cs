@@ -4,6 +4,7 @@ using Lepton.Model;
 
 namespace Lepton.Agent.Tests.Runners;
 
+[IntegrationTier]
 public sealed class ProcessRunnerTests : RunnerContract
 {
     [Fact]

@@ -7,6 +7,7 @@ using Lepton.Model;
 namespace Lepton.Agent.Tests.Sessions;
 
 /// <summary>Sessions in tasks that are processes of the machine.</summary>
+[IntegrationTier]
 public sealed class ProcessSessionTests : SessionContract
 {
     [Fact]
@@ -37,7 +38,6 @@ public sealed class ProcessSessionTests : SessionContract
     }
 
     [Fact]
-    [IntegrationTier]
     public async Task A_command_runs_as_the_user_of_its_team_and_owns_its_streams()
     {
         Assert.SkipUnless(Environment.IsPrivilegedProcess, "Only root can switch users.");

@@ -4,6 +4,7 @@ using Lepton.Model;
 
 namespace Lepton.Agent.Tests.Stalls;
 
+[IntegrationTier]
 public sealed class StallTests : IAsyncDisposable
 {
     private static readonly ProgressPolicy s_policy = new(TimeSpan.FromMilliseconds(100), TimeSpan.FromHours(1));

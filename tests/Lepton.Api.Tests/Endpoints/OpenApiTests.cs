@@ -7,6 +7,7 @@ using Lepton.Tests.Shared;
 
 namespace Lepton.Api.Tests.Endpoints;
 
+[IntegrationTier]
 public sealed class OpenApiTests
 {
     private static async Task<JsonElement> Document(ApiServer server)

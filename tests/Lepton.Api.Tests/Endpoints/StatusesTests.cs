@@ -7,18 +7,22 @@ using Lepton.Fakes;
 namespace Lepton.Api.Tests.Endpoints;
 
 /// <summary>What the API answers with, its description names: every operation of the document is asked in every way that fails.</summary>
+[IntegrationTier]
 public sealed class StatusesTests : IAsyncLifetime
 {
+    /// <summary>Every server has the same description, and takes a second to generate it.</summary>
+    private static string? s_description;
+
     private ApiServer _server = null!;
     private List<(HttpMethod Method, string Path, HashSet<int> Described)> _operations = [];
 
     public async ValueTask InitializeAsync()
     {
         _server = await ApiServer.Start();
-        var (_, body) = await _server.Get("/openapi/v1.json");
+        if (s_description is null) (_, s_description) = await _server.Get("/openapi/v1.json");
         _operations =
         [
-            .. from path in JsonDocument.Parse(body).RootElement.GetProperty("paths").EnumerateObject()
+            .. from path in JsonDocument.Parse(s_description).RootElement.GetProperty("paths").EnumerateObject()
                where !path.Name.StartsWith("/data/", StringComparison.Ordinal)      // Only a region maps these.
                from method in path.Value.EnumerateObject()
                where !method.Value.GetProperty("responses").TryGetProperty("101", out _)    // And the WebSockets.

@@ -2,6 +2,7 @@ using Lepton.Simulation;
 
 namespace Lepton.Cli.Tests.Commands;
 
+[IntegrationTier]
 public sealed class SimulateTests
 {
     [Fact]

@@ -3,6 +3,7 @@ using System.Text.Json.Nodes;
 namespace Lepton.Cli.Tests.Commands;
 
 /// <summary>Each history has 50 days of two jobs, a ready node with two T4 and a lost one with two A100.</summary>
+[IntegrationTier]
 public sealed class TuneOrderTests
 {
     private const string Saves = "kind: Task, checkpoint: {every: 1m}, resources: {gpus: 2}";

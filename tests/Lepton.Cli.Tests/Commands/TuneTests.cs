@@ -4,6 +4,7 @@ using Lepton.Tests.Shared;
 
 namespace Lepton.Cli.Tests.Commands;
 
+[IntegrationTier]
 public sealed class TuneTests
 {
     private const string Region = """

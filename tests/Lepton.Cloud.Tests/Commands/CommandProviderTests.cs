@@ -84,6 +84,7 @@ public sealed class CommandProviderTests : IDisposable
     }
 
     [Fact]
+    [IntegrationTier]
     public async Task A_child_that_keeps_the_pipes_open_does_not_hold_the_answer_back()
     {
         var script = """(while [ -d "$0" ]; do sleep 0.1; done) & echo '{"outcome": "ok"}'""";

@@ -48,6 +48,7 @@ public sealed class ModelRouterTests
     }
 
     [Theory]
+    [IntegrationTier]
     [InlineData(10, false, false)]
     [InlineData(10, true, true)]
     [InlineData(3 << 20, true, false)]

@@ -83,6 +83,7 @@ public sealed class ForwardingTests
     }
 
     [Theory]
+    [IntegrationTier]
     [InlineData(40 << 20, false, HttpStatusCode.OK)]
     [InlineData(100, true, HttpStatusCode.OK)]
     [InlineData((40 << 20) + 1, false, HttpStatusCode.RequestEntityTooLarge)]

@@ -39,6 +39,7 @@ public sealed class GuardTests
     }
 
     [Fact]
+    [IntegrationTier]
     public async Task A_revoked_key_loses_its_open_stream_and_another_key_keeps_its_own()
     {
         await using var door = await TestDoor.Start(hasSignIn: true);

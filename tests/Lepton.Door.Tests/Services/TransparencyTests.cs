@@ -25,6 +25,7 @@ public sealed class TransparencyTests
     ];
 
     [Theory]
+    [IntegrationTier]
     [InlineData(false)]
     [InlineData(true)]
     public async Task Varied_requests_get_the_same_answers_as_straight_at_the_program(bool hops)
@@ -60,6 +61,7 @@ public sealed class TransparencyTests
     }
 
     [Theory]
+    [IntegrationTier]
     [InlineData("HTTP/1.1 413 Large\r\nConnection: close", 20 << 20, 3)]
     [InlineData("HTTP/1.0 413 Large", 0, 200)]
     public async Task An_answer_passes_although_the_program_closes_the_connection(string head, int bytes, int times)

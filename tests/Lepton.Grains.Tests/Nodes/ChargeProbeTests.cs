@@ -6,6 +6,7 @@ using Microsoft.Extensions.DependencyInjection;
 
 namespace Lepton.Grains.Tests.Nodes;
 
+[IntegrationTier]
 public sealed class ChargeProbeTests
 {
     private readonly MemoryRegionStore _store = new();

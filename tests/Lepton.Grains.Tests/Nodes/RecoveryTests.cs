@@ -6,6 +6,7 @@ using Lepton.Model;
 
 namespace Lepton.Grains.Tests.Nodes;
 
+[IntegrationTier]
 public sealed class RecoveryTests
 {
     private static readonly NodeId s_node = new(RegionCluster.Region, "n1");

@@ -25,6 +25,7 @@ public sealed class IndexedListsTests
     private readonly Random _random = new(7);
 
     [Theory]
+    [IntegrationTier]
     [InlineData(200_000)]
     [InlineData(2)]
     public async Task Each_page_is_that_of_a_scan(int changesKept)

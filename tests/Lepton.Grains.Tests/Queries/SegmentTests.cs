@@ -35,6 +35,7 @@ public sealed class SegmentTests : IResultFiles
     }
 
     [Fact]
+    [IntegrationTier]
     public async Task Merged_ranges_are_read_as_before_also_after_a_merge_that_broke_off()
     {
         await Store(_rows);

@@ -9,6 +9,7 @@ using Orleans.Configuration;
 namespace Lepton.Hosting.Tests;
 
 /// <summary>Two real clusters in one process, one of them lost and found.</summary>
+[IntegrationTier]
 public sealed class RegionGatewayTests : IAsyncLifetime
 {
     private static readonly RegionId East = new("us-east");

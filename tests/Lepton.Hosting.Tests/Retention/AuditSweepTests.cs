@@ -3,11 +3,22 @@ using Lepton.Model;
 
 namespace Lepton.Hosting.Tests;
 
-public sealed class AuditSweepTests
+public sealed class AuditSweepTests : IAsyncDisposable
 {
     private static readonly DateTimeOffset s_now = new(2026, 12, 1, 0, 0, 0, TimeSpan.Zero);
 
-    private readonly MemoryRegionStore _store = new();
+    private readonly TempFolder _folder = new();
+
+    /// <summary>The store in memory would sort all rows for each batch of the sweep.</summary>
+    private readonly SqliteRegionStore _store;
+
+    public AuditSweepTests() => _store = new(new SqliteStoreOptions { Path = _folder["region.db"] }, Codecs.Machines);
+
+    public async ValueTask DisposeAsync()
+    {
+        await _store.DisposeAsync();
+        _folder.Dispose();
+    }
 
     [Fact]
     public async Task Removes_what_is_old()
@@ -19,6 +30,7 @@ public sealed class AuditSweepTests
 
     /// <summary>The newest stay.</summary>
     [Theory]
+    [IntegrationTier]
     [InlineData(1_000)]
     [InlineData(12_000)]
     public async Task Removes_what_is_too_much(int most)

@@ -6,6 +6,7 @@ using Microsoft.Data.Sqlite;
 namespace Lepton.Hosting.Tests;
 
 /// <summary>A disk that stands still: what gathers behind it is bounded, refused beyond, and all of it written when the disk goes on.</summary>
+[IntegrationTier]
 public sealed class SlowDiskTests : IDisposable
 {
     private const int Blob = 256 << 10;

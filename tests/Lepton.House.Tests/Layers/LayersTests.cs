@@ -1,6 +1,7 @@
 namespace Lepton.House.Tests.Layers;
 
 /// <summary>Holds the sources against <see cref="ProjectLayers.All"/>.</summary>
+[IntegrationTier]
 public sealed class LayersTests
 {
     private const string High = """

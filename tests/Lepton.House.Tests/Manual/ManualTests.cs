@@ -1,6 +1,7 @@
 namespace Lepton.House.Tests.Manual;
 
 /// <summary>The manual says what the product does: commands, specs, code, calls and links of each page are held against it.</summary>
+[IntegrationTier]
 public sealed class ManualTests
 {
     /// <summary>The API describes itself once for all pages.</summary>

@@ -8,6 +8,7 @@ namespace Lepton.House.Tests.Surface;
 /// Programs and scripts that were written against a release go on working: all that it offered is still there.
 /// At a release, <c>LEPTON_RELEASE=write</c> writes each list anew after its check has passed, so no line is lost.
 /// </summary>
+[IntegrationTier]
 public sealed class ReleasedSurfaceTests
 {
     /// <summary>Every project with public types but the adapter over ManagedCuda, which is opt-in.</summary>

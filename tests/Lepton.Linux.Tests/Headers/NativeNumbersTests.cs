@@ -11,6 +11,7 @@ public sealed partial class NativeNumbersTests
         File.ReadAllText(RepositoryRoot.PathOf("tests", "Lepton.Linux.Tests", "Headers", "expected.c"));
 
     [Fact]
+    [IntegrationTier]
     public void Every_native_number_has_a_name_and_a_line_in_expected_c()
     {
         List<string> missing = [.. Uncovered(NativeSources.OfProduct), .. NativeSources.OfProduct.Unnamed];

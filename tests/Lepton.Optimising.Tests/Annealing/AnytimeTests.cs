@@ -22,6 +22,7 @@ public sealed class AnytimeTests
     }
 
     [Theory]
+    [IntegrationTier]
     [InlineData(Kind.Parts)]
     [InlineData(Kind.Team)]
     [InlineData(Kind.Race)]
@@ -40,6 +41,7 @@ public sealed class AnytimeTests
         iter: 25);
 
     [Fact]
+    [IntegrationTier]
     public void Stopped_between_any_two_pieces_of_a_world_on_two_levels() => Gen.Int[0, 40].Sample(
         stopAfter =>
         {

@@ -98,6 +98,7 @@ public sealed class MoveOrderTests
 
     /// <summary>Plans of a few tasks on a few tight nodes, and every order of single moves, with every stop on the way, tried.</summary>
     [Fact]
+    [IntegrationTier]
     public void Orders_nearly_everything_that_can_be_ordered_at_all()
     {
         var (possible, ordered) = (0, 0);

@@ -13,6 +13,7 @@ public sealed class OracleTests
     private const int Rounds = 40;
 
     [Theory]
+    [IntegrationTier]
     [InlineData(1, 3, 8, 2)]
     [InlineData(2, 4, 10, 3)]
     [InlineData(3, 4, 12, 4)]
@@ -33,6 +34,7 @@ public sealed class OracleTests
     }
 
     [Theory]
+    [IntegrationTier]
     [InlineData(1, 2, 8, true)]
     [InlineData(2, 2, 10, false)]
     [InlineData(3, 3, 10, true)]

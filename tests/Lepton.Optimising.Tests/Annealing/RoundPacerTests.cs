@@ -10,6 +10,7 @@ public sealed class RoundPacerTests
     private const double Seconds = 10;
 
     [Theory]
+    [IntegrationTier]
     [InlineData(1.0)]
     [InlineData(0.5)]
     [InlineData(0.02)]

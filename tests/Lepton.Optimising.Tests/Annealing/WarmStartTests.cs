@@ -27,6 +27,7 @@ public sealed class WarmStartTests
     }
 
     [Theory]
+    [IntegrationTier]
     [InlineData(1)]
     [InlineData(2)]
     [InlineData(3)]

@@ -3,6 +3,7 @@ using System.Diagnostics;
 namespace Lepton.Sample.Tests.Commands;
 
 /// <summary>The program as the agent starts it: its own process, its own environment.</summary>
+[IntegrationTier]
 public sealed class ProcessTests
 {
     [Fact]

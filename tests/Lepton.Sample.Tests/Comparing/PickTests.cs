@@ -8,6 +8,7 @@ using Lepton.Sample.Tests.Training;
 
 namespace Lepton.Sample.Tests.Comparing;
 
+[IntegrationTier]
 public sealed class PickTests
 {
     [Fact]

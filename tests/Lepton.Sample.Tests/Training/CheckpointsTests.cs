@@ -3,6 +3,7 @@ using Lepton.Sample.Training;
 
 namespace Lepton.Sample.Tests.Training;
 
+[IntegrationTier]
 public sealed class CheckpointsTests
 {
     private const string ThreeStages = "--trees 60 --leaves 4 --rate 0.1";

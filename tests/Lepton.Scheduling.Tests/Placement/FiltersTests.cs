@@ -64,9 +64,11 @@ public sealed class FiltersTests
     public static TheoryData<string> All() => [.. PlacementPolicies.Filters.Where(f => f is not (Affinity or AntiAffinity or Spread)).Select(f => f.Name + (f is DeviceFilter ? " of devices" : "")).Distinct()];
 
     [Theory]
+    [IntegrationTier]
     [MemberData(nameof(All))]
-    public void A_filter_that_is_forgotten_is_found(string forgotten) => Assert.ThrowsAny<Exception>(() => Gen.Select(Templates, Machines).Sample(
-        (task, machine) => Agrees(task, machine, Without(forgotten, Shape(task), Node(machine))), iter: 80_000));          // the rarest matters in 1 of 3,000
+    public void A_filter_that_is_forgotten_is_found(string forgotten) => Assert.True(Gen.Select(Templates, Machines).Finds(
+        drawn => MayRun(drawn.Item1, drawn.Item2) != Without(forgotten, Shape(drawn.Item1), Node(drawn.Item2)),
+        iter: 80_000)); // the rarest matters in 1 of 3,000
 
     /// <summary>The same with one filter left out.</summary>
     private static bool Without(string forgotten, TaskShape shape, NodeEntry node)
@@ -75,8 +77,12 @@ public sealed class FiltersTests
         return PlacementPolicies.PlainFilters.All(f => f.Name == forgotten || !f.TurnsDown(shape, node)) && (miss == DeviceMiss.None || $"{miss} of devices" == forgotten);
     }
 
-    private static void Agrees(TaskTemplate task, Machine machine, bool fits) =>
-        Assert.True(MayRun(task, machine) == fits, $"{(fits ? "fits" : "does not fit")}: {task.Demand} on {machine} with {string.Join("; ", machine.Devices)}");
+    private static void Agrees(TaskTemplate task, Machine machine, bool fits)
+    {
+        if (MayRun(task, machine) == fits) return;
+        var devices = string.Join("; ", machine.Devices);
+        Assert.Fail($"{(fits ? "fits" : "does not fit")}: {task.Demand} on {machine} with {devices}");
+    }
 
     /// <summary>The rules in plain words, written without a look at the filters.</summary>
     private static bool MayRun(TaskTemplate task, Machine machine)

@@ -12,6 +12,7 @@ namespace Lepton.Silo.Tests.SignIn;
 /// <summary>
 /// A region answers as its OpenAPI document says. The fleet is not the shared one, as it gets a node.
 /// </summary>
+[IntegrationTier]
 public sealed class DescriptionTests(SignedInFleet fleet) : IClassFixture<SignedInFleet>
 {
     private const string Spec = """

@@ -9,6 +9,7 @@ namespace Lepton.Silo.Tests.SignIn;
 
 /// <summary>A program that shows a key at the Orleans gateway may do what the key gives. Here root runs it.</summary>
 [Collection(SignedInFleet.Name)]
+[IntegrationTier]
 public sealed class GatewayKeysTests(SignedInFleet fleet)
 {
     private const string Spec = """

@@ -4,6 +4,7 @@ using Lepton.Model;
 namespace Lepton.Silo.Tests.SignIn;
 
 /// <summary>A task of eu-west prints a row and fails. The fleet is not the shared one, as it gets a node.</summary>
+[IntegrationTier]
 public sealed class OutsideResidencyTests(SignedInFleet fleet) : IClassFixture<SignedInFleet>
 {
     private const string Row = "IBAN-4711", Metric = "balance";

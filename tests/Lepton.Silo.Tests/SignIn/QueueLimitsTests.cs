@@ -5,6 +5,7 @@ using static Lepton.Silo.Tests.SignIn.SignedInFleet;
 namespace Lepton.Silo.Tests.SignIn;
 
 /// <summary>Limits that <c>region apply</c> gives the queues of one of two real regions.</summary>
+[IntegrationTier]
 public sealed class QueueLimitsTests(SignedInFleet fleet) : IClassFixture<SignedInFleet>
 {
     private const string Spec = "apiVersion: lepton.dev/v1\nkind: Task\nname: fit\nrun: {command: [a]}\n";

@@ -8,6 +8,7 @@ namespace Lepton.Silo.Tests.SignIn;
 
 /// <summary>Every route of a running region, asked by every role. Whoever adds a route adds its rule.</summary>
 [Collection(SignedInFleet.Name)]
+[IntegrationTier]
 public sealed partial class RoutesTests(SignedInFleet fleet)
 {
     private const string Nobody = "nobody";

@@ -9,6 +9,7 @@ using static Lepton.Silo.Tests.SignIn.SignedInFleet;
 namespace Lepton.Silo.Tests.SignIn;
 
 /// <summary>Schedules in two regions where callers sign in. Each test has its own team.</summary>
+[IntegrationTier]
 public sealed class ScheduleAccessTests(SignedInFleet fleet) : IClassFixture<SignedInFleet>
 {
     private const string Spec =

@@ -9,6 +9,7 @@ namespace Lepton.Silo.Tests.SignIn;
 /// Services where callers sign in. The fleet has no node, so a caller who is let in gets 429 at once, and any other is
 /// turned away before that.
 /// </summary>
+[IntegrationTier]
 public sealed class ServiceAccessTests(SignedInFleet fleet) : IClassFixture<SignedInFleet>
 {
     private const int LetIn = 429;

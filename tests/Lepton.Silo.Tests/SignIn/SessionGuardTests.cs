@@ -10,6 +10,7 @@ namespace Lepton.Silo.Tests.SignIn;
 /// Who may enter a task. The fleet is not the shared one, as it gets a node. That node dials no tunnel, like the agent
 /// of an earlier release, so whoever is let in is told that.
 /// </summary>
+[IntegrationTier]
 public sealed class SessionGuardTests(SignedInFleet fleet) : IClassFixture<SignedInFleet>
 {
     private const string Spec = """

@@ -13,6 +13,7 @@ namespace Lepton.Silo.Tests.SignIn;
 /// A job that runs leaves traces. Its own team finds each of them; another team that asks the same finds none. The
 /// fleet is not the shared one, whose tests count on there being no node.
 /// </summary>
+[IntegrationTier]
 public sealed class TeamRunTests(SignedInFleet fleet) : IClassFixture<SignedInFleet>
 {
     private const string Name = "hush-plan";

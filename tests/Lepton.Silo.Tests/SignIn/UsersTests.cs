@@ -5,6 +5,7 @@ using static Lepton.Silo.Tests.SignIn.SignedInFleet;
 namespace Lepton.Silo.Tests.SignIn;
 
 /// <summary>Who made what, in two regions where callers sign in. Each test has its own team.</summary>
+[IntegrationTier]
 public sealed class UsersTests(SignedInFleet fleet) : IClassFixture<SignedInFleet>
 {
     private const string Spec = "apiVersion: lepton.dev/v1\nkind: Task\nname: fit\nrun: {command: [a]}\n";

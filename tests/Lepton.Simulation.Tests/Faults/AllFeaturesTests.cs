@@ -5,6 +5,7 @@ using Lepton.Simulation.Reports;
 
 namespace Lepton.Simulation.Tests.Faults;
 
+[IntegrationTier]
 public sealed class AllFeaturesTests
 {
     private static readonly SimulationOptions All = new() { WithAll = true, CompareEvery = 0 };

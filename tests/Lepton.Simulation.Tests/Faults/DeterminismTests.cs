@@ -1,5 +1,6 @@
 namespace Lepton.Simulation.Tests.Faults;
 
+[IntegrationTier]
 public sealed class DeterminismTests
 {
     private static readonly SimulationOptions Once = new() { CompareEvery = 0 };

@@ -3,6 +3,7 @@ using Lepton.Simulation.Faults.Planted;
 
 namespace Lepton.Simulation.Tests.Faults;
 
+[IntegrationTier]
 public sealed class EvacuationSeedsTests
 {
     [Fact]

@@ -8,6 +8,7 @@ using Lepton.Simulation.World;
 namespace Lepton.Simulation.Tests.Faults;
 
 /// <summary>Worlds with maps and few other features, which are quicker than those with all.</summary>
+[IntegrationTier]
 public sealed class MapSeedsTests
 {
     private static readonly SimulationOptions s_maps = new() { WithMaps = true, CompareEvery = 0 };

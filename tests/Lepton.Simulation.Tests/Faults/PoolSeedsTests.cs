@@ -2,6 +2,7 @@ using Lepton.Simulation.Faults;
 
 namespace Lepton.Simulation.Tests.Faults;
 
+[IntegrationTier]
 public sealed class PoolSeedsTests
 {
     [Fact]

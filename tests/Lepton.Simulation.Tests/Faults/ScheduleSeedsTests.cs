@@ -6,6 +6,7 @@ using Lepton.Simulation.Reports;
 
 namespace Lepton.Simulation.Tests.Faults;
 
+[IntegrationTier]
 public sealed class ScheduleSeedsTests
 {
     private static readonly SimulationOptions s_all = new() { WithAll = true, CompareEvery = 0 };

@@ -5,6 +5,7 @@ using Lepton.Tests.Shared;
 
 namespace Lepton.Simulation.Tests.Faults;
 
+[IntegrationTier]
 public sealed class SeedsTests
 {
     /// <summary>Seeds of every build beside those that once found something.</summary>

@@ -4,6 +4,7 @@ using Lepton.Simulation.Faults.Planted;
 
 namespace Lepton.Simulation.Tests.Faults;
 
+[IntegrationTier]
 public sealed class SickSeedsTests
 {
     [Theory]

@@ -3,6 +3,7 @@ using Lepton.Simulation.Faults;
 namespace Lepton.Simulation.Tests.Faults;
 
 /// <summary>A region whose store has gone back, and nothing else that goes wrong.</summary>
+[IntegrationTier]
 public sealed class StoreFaultTests
 {
     [Fact]

@@ -159,6 +159,7 @@ public sealed class ClaimTests
     }
 
     [Fact]
+    [IntegrationTier]
     public void A_job_in_50_regions_costs_at_most_twice_the_messages_of_one_in_8()
     {
         Assert.InRange(MessagesPerJob(50) / MessagesPerJob(8), 0.5, 2);

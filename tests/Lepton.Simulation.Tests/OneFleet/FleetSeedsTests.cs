@@ -6,6 +6,7 @@ using Lepton.Simulation.Sharing;
 namespace Lepton.Simulation.Tests.OneFleet;
 
 /// <summary>The guarantees of queues hold across regions, and their checkers catch planted bugs.</summary>
+[IntegrationTier]
 public sealed class FleetSeedsTests
 {
     [Fact]

@@ -3,6 +3,7 @@ using Lepton.Simulation.Replaying;
 
 namespace Lepton.Simulation.Tests.Replaying;
 
+[IntegrationTier]
 public sealed class CompletionBenchmarkTests
 {
     private static readonly NodeGroup s_slow = new("T4", 1, 4), s_fast = new("A100", 1, 4);

@@ -6,6 +6,7 @@ using Lepton.Simulation.Sharing;
 namespace Lepton.Simulation.Tests.Sharing;
 
 /// <summary>Random hierarchies of queues keep every guarantee, and each checker catches a planted bug.</summary>
+[IntegrationTier]
 public sealed class SharingSeedsTests
 {
     private const int Seeds = 60;

@@ -6,6 +6,7 @@ using static Lepton.Simulation.Tests.Replaying.Work;
 namespace Lepton.Simulation.Tests.Tuning;
 
 /// <summary>The work has 20 rounds of 10 jobs. Its tasks fail, so nothing is estimated or backfilled.</summary>
+[IntegrationTier]
 public sealed class TunerTests
 {
     private const int Round = 86_400;

@@ -132,6 +132,7 @@ public sealed class ConverterTests
     }
 
     [Fact]
+    [IntegrationTier]
     public void No_value_is_dropped_in_silence()
     {
         var fuzz = new ConvertFuzz();

@@ -1,6 +1,7 @@
 namespace Lepton.Specs.Tests;
 
 /// <summary>Runs converted batch scripts with the agent's srun. Each member has a working folder of its own.</summary>
+[IntegrationTier]
 public sealed class SrunTests
 {
     private const string Key = "of-the-gang";

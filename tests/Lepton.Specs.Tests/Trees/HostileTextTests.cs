@@ -95,6 +95,7 @@ public sealed class HostileTextTests
     }
 
     [Theory]
+    [IntegrationTier]
     [InlineData("- ")]
     [InlineData("? ")]
     [InlineData("[")]
@@ -166,6 +167,7 @@ public sealed class HostileTextTests
     }
 
     [Fact]
+    [IntegrationTier]
     public void Wrong_names_by_the_hundred_thousand_are_refused_in_bounded_time()
     {
         var names = string.Join(',', Enumerable.Range(0, 240).Select(i => $"q{i}"));

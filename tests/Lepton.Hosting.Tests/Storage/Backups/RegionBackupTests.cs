@@ -46,6 +46,7 @@ public sealed class RegionBackupTests : IAsyncDisposable
     /// what was acknowledged.
     /// </summary>
     [Fact]
+    [IntegrationTier]
     public async Task A_store_that_is_written_meanwhile_is_saved_as_it_was_at_one_moment()
     {
         await _region.Begin();

@@ -62,6 +62,7 @@ public sealed class MoveBudgetTests
     }
 
     [Theory]
+    [IntegrationTier]
     [InlineData(1, 4, 10, 3, 1)]
     [InlineData(2, 4, 10, 3, 2)]
     [InlineData(3, 4, 12, 4, 3)]

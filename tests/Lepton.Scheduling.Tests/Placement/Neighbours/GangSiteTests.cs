@@ -19,7 +19,8 @@ public sealed class GangSiteTests
 
     [Fact]
     public void Catches_a_planted_score_that_forgets_where_the_gang_stands() =>
-        Assert.ThrowsAny<Exception>(() => Gangs.Sample(gang => Assert.Null(Breach(gang, (ledger, members) => Place(ledger, members, forgetful: true)))));
+        Assert.True(Gangs.Finds(
+            gang => Breach(gang, (ledger, members) => Place(ledger, members, forgetful: true)) is not null));
 
     [Fact]
     public void With_a_rule_about_one_rack_it_is_placed_exactly_when_some_rack_holds_it() => Gangs.Sample(gang =>

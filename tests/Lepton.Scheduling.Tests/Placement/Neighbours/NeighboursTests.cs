@@ -50,7 +50,7 @@ public sealed class NeighboursTests
             _ => template,
         });
 
-        Assert.ThrowsAny<Exception>(() => Life.Sample(life => Lives(life, Wrong), iter: 3000));
+        Assert.True(Life.Finds(life => Record.Exception(() => Lives(life, Wrong)) is not null, iter: 3000));
     }
 
     [Fact]

@@ -96,6 +96,7 @@ public sealed class ReservationBookTests
         Assert.Null(new Toy(nodes).Play(work, static (book, node, w, now, toy) => book.Admits(node, [w.Size], now, now + w.Limit, toy, w.Id))));
 
     [Fact]
+    [IntegrationTier]
     public void Catches_a_planted_backfill_that_looks_at_the_present_only()
     {
         Toy.Work[] work = [new(2, 4, 4, 0), new(4, 5, 5, 0), new(2, 8, 8, 0)];
@@ -105,6 +106,7 @@ public sealed class ReservationBookTests
     }
 
     [Theory]
+    [IntegrationTier]
     [InlineData("forgets when it ends")]
     [InlineData("forgets how much it takes")]
     [InlineData("asks about another node")]

@@ -165,6 +165,7 @@ public sealed class ElectionTests
 
     /// <summary>Each region has another idea of the fleet at each start: only the way in which voters change helps.</summary>
     [Fact]
+    [IntegrationTier]
     public void Never_are_there_two_leaders_of_one_term_whatever_the_files_say()
     {
         string[] all = ["ap-south", "eu-west", "sa-east", "us-east", "us-west"];
@@ -196,6 +197,7 @@ public sealed class ElectionTests
 
     /// <summary>Regions die, are cut off and lose what their stores had, one at a time.</summary>
     [Fact]
+    [IntegrationTier]
     public void Never_are_there_two_leaders_of_one_term()
     {
         string[] all = ["ap-south", "eu-west", "sa-east", "us-east", "us-west"];

@@ -195,6 +195,7 @@ public sealed class DeviceQuotaTests
     }
 
     [Fact]
+    [IntegrationTier]
     public void Holds_every_quota_whatever_is_asked_when()
     {
         var asks = Gen.Int[0, Asks.Count - 1].Select(at => Asks.Keys.ElementAt(at));

@@ -9,6 +9,7 @@ public sealed class RegionBacklogTests
     private static readonly RegionSettings Alone = Some.Settings() with { Fleet = [Some.East], MinimumRun = TimeSpan.Zero, ReserveAfter = TimeSpan.Zero };
 
     [Fact]
+    [IntegrationTier]
     public void Looks_at_as_much_of_a_long_queue_as_of_a_short_one()
     {
         var few = SeenWhenOneEnds(200);

@@ -4,6 +4,7 @@ using Lepton.Model;
 namespace Lepton.Scheduling.Tests.StateMachines.Regions;
 
 /// <summary>What must hold whatever comes late, twice, or in another order.</summary>
+[IntegrationTier]
 public sealed class RegionPropertiesTests
 {
     [Fact]

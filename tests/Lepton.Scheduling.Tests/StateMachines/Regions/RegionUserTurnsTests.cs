@@ -10,6 +10,7 @@ public sealed class RegionUserTurnsTests
     private static readonly JobId Single = new(Some.East, "single");
 
     [Theory]
+    [IntegrationTier]
     [InlineData(1, 500, 0)]
     [InlineData(500, 1, 0)]
     [InlineData(1, 500, 600)]

@@ -163,7 +163,8 @@ internal sealed class RegionWorld
         var ordered = Region.AllSent.Skip(from).Select(s => s.Body).OfType<Dispatch>().Select(d => d.Node).ToHashSet();
         foreach (var node in Region.View().Nodes.Where(n => ordered.Contains(n.Node)))
         {
-            Assert.True(node.Total.Fits(node.Allocated), $"{node.Node} has {node.Total} and {node.Allocated} is taken.");
+            if (!node.Total.Fits(node.Allocated))
+                Assert.Fail($"{node.Node} has {node.Total} and {node.Allocated} is taken.");
         }
     }
 

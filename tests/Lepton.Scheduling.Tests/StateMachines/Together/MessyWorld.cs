@@ -91,11 +91,12 @@ internal sealed class MessyWorld
         }
 
         DeliverAll();
-        Assert.True(IsOver, $"Not everything has ended:\n{Dump()}");
+        if (!IsOver) Assert.Fail($"Not everything has ended:\n{Dump()}");
         foreach (var actor in _actors.Values)
         {
-            Assert.True(actor.Stored?.Row is not GuestRow guest || guest.Phase == GuestPhase.Settled, Dump());
-            if (actor.Stored?.Row is TaskRow) Assert.True(actor.Stored.Owed.IsEmpty, $"{actor.Address} owes still:\n{Dump()}");
+            if (actor.Stored?.Row is GuestRow { Phase: not GuestPhase.Settled }) Assert.Fail(Dump());
+            if (actor.Stored?.Row is not TaskRow) continue;
+            if (!actor.Stored.Owed.IsEmpty) Assert.Fail($"{actor.Address} owes still:\n{Dump()}");
         }
 
         for (var index = 0; index < Tasks; index++)
@@ -226,7 +227,7 @@ internal sealed class MessyWorld
     {
         for (var i = 0; _network.Count > 0; i++)
         {
-            Assert.True(i < 20_000, $"The network does not come to rest:\n{Dump()}");
+            if (i >= 20_000) Assert.Fail($"The network does not come to rest:\n{Dump()}");
             Deliver(0, false);
         }
     }
@@ -257,7 +258,7 @@ internal sealed class MessyWorld
         var until = _now + time;
         for (var i = 0; ; i++)
         {
-            Assert.True(i < 10_000, $"The world does not come to rest at {_now:O}:\n{Dump()}");
+            if (i >= 10_000) Assert.Fail($"The world does not come to rest at {_now:O}:\n{Dump()}");
             var next = until;
             foreach (var actor in _actors.Values)
             {

@@ -10,6 +10,7 @@ public sealed class RoleSearchTests
     private static readonly string?[] s_models = ["H100", "T4", null, null];
 
     [Theory]
+    [IntegrationTier]
     [InlineData(false, 1500)]
     [InlineData(true, 400)]
     public void A_gang_starts_exactly_if_some_assignment_fits(bool mustPreempt, int clusters)

@@ -26,6 +26,7 @@ public sealed class WholeGangTests
     }
 
     [Fact]
+    [IntegrationTier]
     public void It_reclaims_hundreds_of_GPUs_without_a_needless_victim()
     {
         var region = Cohort(400, 240, nodes: 80, gpus: 8);
