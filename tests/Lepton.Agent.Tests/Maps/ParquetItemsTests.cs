@@ -1,6 +1,9 @@
 using System.Diagnostics;
+using System.Net;
 using System.Security.Cryptography;
+using Lepton.Agent.Data;
 using Lepton.Agent.Maps.Tables;
+using Lepton.Linux;
 using Lepton.Model;
 using ParquetSharp;
 
@@ -42,6 +45,24 @@ public sealed class ParquetItemsTests : IDisposable
         // A half-done map of 0.4.0 goes on only with the digest of that version.
         var footer = SHA256.HashData(file.AsSpan()[^(8 + BitConverter.ToInt32(file, file.Length - 8))..^8]);
         Assert.Equal(Convert.ToHexStringLower(SHA256.HashData([.. footer, .. footer])), _items.Count.Digest);
+    }
+
+    [Fact, IntegrationTier]
+    public async Task A_bucket_sends_only_the_footer_and_the_row_groups_that_are_read()
+    {
+        var file = Write(how => how.DisableDictionary(), [.. Enumerable.Range(0, 4 * MiB).Chunk(MiB / 4)]);
+        using var bucket = new Bucket(file);
+        using var http = new HttpMessageInvoker(bucket);
+        var stored = new Download("rows", file.Length, (_, _) => Task.FromResult("http://127.0.0.1/rows"));
+        var table = new TableFile("rows", block =>
+        {
+            var download = new RangedDownload(http).Sparse(stored, _path, block);
+            return new(FileCalls.OpenToRead(_path), download);
+        });
+        await _items.Open([table], default);
+
+        foreach (var row in new[] { 3_000_000, 7 }) Assert.Equal($$"""{"Id":{{row}}}""", await Row(row));
+        Assert.InRange(bucket.SentBytes, 1, file.Length / 2);
     }
 
     [Theory, IntegrationTier]
@@ -144,4 +165,22 @@ public sealed class ParquetItemsTests : IDisposable
         await Open("rows");
         await Row(0);
     })).Message;
+
+    private sealed class Bucket(byte[] file) : HttpMessageHandler
+    {
+        private int _sent;
+
+        public int SentBytes => _sent;
+
+        protected override Task<HttpResponseMessage> SendAsync(
+            HttpRequestMessage request, CancellationToken cancellationToken)
+        {
+            var range = request.Headers.Range!.Ranges.Single();
+            var (first, last) = ((int)range.From!, (int)range.To!);
+            Interlocked.Add(ref _sent, last + 1 - first);
+            var content = new ByteArrayContent(file[first..(last + 1)]);
+            content.Headers.ContentRange = new(first, last, file.Length);
+            return Task.FromResult(new HttpResponseMessage(HttpStatusCode.PartialContent) { Content = content });
+        }
+    }
 }
