@@ -112,8 +112,8 @@ run_project() {
   fi
   # A test that hangs is named in the log, and ends its project as a failure.
   options+=(-longRunning 300 -reporter verbose)
-  # The first test of the virtual machines builds their disks.
-  command+=(bash infra/testing/watchdog.sh "$([ "$tier" = machines ] && echo 4200 || echo 900)" "$1/results/$name.log")
+  # In the higher tiers, one test may build an image or the disks of virtual machines.
+  command+=(bash infra/testing/watchdog.sh "$(uses_machine && echo 4200 || echo 900)" "$1/results/$name.log")
   # catatonit adopts the processes whose parent a test has killed, so their CPU time is counted too.
   if command -v catatonit >/dev/null; then command+=(catatonit -g --); fi
   if needs_servers "$name"; then command+=("${with_disks[@]}"); fi
