@@ -135,6 +135,8 @@ FIELD(DiskUse_Status_DeviceMinor, struct statx, stx_dev_minor)
 SAME(DurableFile_ReadOnly, O_RDONLY)
 SAME(DurableFile_Write, SYNC_FILE_RANGE_WRITE)
 SAME(DurableFile_DontNeed, POSIX_FADV_DONTNEED)
+SAME(DurableFile_NoSpace, ENOSPC)
+SAME(DurableFile_OverQuota, EDQUOT)
 
 SAME(Epoll_Readable, EPOLLIN)
 SAME(Epoll_OneShot, EPOLLONESHOT)
