@@ -7,7 +7,7 @@ import http.client
 import json
 import time
 from collections.abc import Callable, Iterator
-from dataclasses import dataclass
+from dataclasses import dataclass, field
 from typing import Any, TypeVar
 
 from ._bar import Bar
@@ -28,7 +28,7 @@ class MapProgress:
     succeeded: int
     failed: int
     running: int
-    skipped_rows: int = 0
+    skipped_rows: int = field(default=0, repr=False, compare=False)
 
 
 class MapReader:
