@@ -42,7 +42,7 @@ public sealed class ParquetItemsTests : IDisposable
         Assert.Equal(Enumerable.Range(1_777, 223), Enumerable.Range(0, 2_000).Where(_items.IsLoaded));
         Assert.DoesNotMatch(@"(?m)^Uid:.*\b0\b", await File.ReadAllTextAsync($"/proc/{_decoder.Pid}/status"));
 
-        // A half-done map of 0.4.0 goes on only with the digest of that version.
+        // A half-done map of 0.4.0 continues only with the digest of that version.
         var footer = SHA256.HashData(file.AsSpan()[^(8 + BitConverter.ToInt32(file, file.Length - 8))..^8]);
         Assert.Equal(Convert.ToHexStringLower(SHA256.HashData([.. footer, .. footer])), _items.Count.Digest);
     }

@@ -66,9 +66,10 @@ public sealed class FiltersTests
     [Theory]
     [IntegrationTier]
     [MemberData(nameof(All))]
-    public void A_filter_that_is_forgotten_is_found(string forgotten) => Assert.True(Gen.Select(Templates, Machines).Finds(
-        drawn => MayRun(drawn.Item1, drawn.Item2) != Without(forgotten, Shape(drawn.Item1), Node(drawn.Item2)),
-        iter: 80_000)); // the rarest matters in 1 of 3,000
+    public void A_filter_that_is_forgotten_is_found(string forgotten) => Assert.True(
+        Gen.Select(Templates, Machines).Finds(
+            drawn => MayRun(drawn.Item1, drawn.Item2) != Without(forgotten, Shape(drawn.Item1), Node(drawn.Item2)),
+            iter: 80_000)); // the rarest matters in 1 of 3,000
 
     /// <summary>The same with one filter left out.</summary>
     private static bool Without(string forgotten, TaskShape shape, NodeEntry node)
