@@ -27,7 +27,10 @@ internal static class AgentAbilities
         Ability.MemoryGrowth,
         Ability.Prefetch,
         Ability.Progress,
+        Ability.ProgressPattern,
+        Ability.Requeue,
         Ability.Results,
+        Ability.ResumeArgs,
         Ability.Script,
         Ability.Secrets,
         Ability.Service,
@@ -37,6 +40,7 @@ internal static class AgentAbilities
         Ability.SetupMicromamba,
         Ability.SetupUv,
         Ability.SplitKey,
+        Ability.StopSignal,
         Ability.Volumes,
         Ability.Workspace,
     ];

@@ -66,6 +66,9 @@ public sealed record TaskWaits(
 
     [Id(280)] internal SendBackReason SentBackFor { get; init; }
 
+    /// <summary>See <see cref="AttemptEnd.IsRequeue"/>.</summary>
+    [Id(971)] internal bool IsRequeue { get; init; }
+
     /// <summary>See <see cref="AttemptEnd.IsSpotNotice"/>.</summary>
     [Id(221)] internal bool IsSpotNotice { get; init; }
 

@@ -153,6 +153,9 @@ public sealed record AttemptEnd(
     /// <summary>It was preempted because its spot node was taken back, which uses neither a retry nor a move.</summary>
     [Id(221)] internal bool IsSpotNotice { get; init; }
 
+    /// <summary>Its program has asked for another attempt, which uses neither a retry nor a move.</summary>
+    [Id(971), JsonInclude] internal bool IsRequeue { get; init; }
+
     [Id(222)] internal bool WasOnSpot { get; init; }
 
     /// <summary>When the program wrote the set of <see cref="CheckpointRef"/>; null: it is not known.</summary>

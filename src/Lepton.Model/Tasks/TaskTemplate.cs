@@ -89,6 +89,24 @@ public sealed record TaskTemplate
     /// <summary>The program's own checkpoint folder: below the working folder, or absolute in a container.</summary>
     [Id(810), JsonInclude] internal string? CheckpointFolder { get; init; }
 
+    /// <summary>Whether a gang's members share that folder; null: they do where the site has such a volume.</summary>
+    [Id(971), JsonInclude] internal bool? CheckpointShared { get; init; }
+
+    /// <summary>The arguments that follow the command when there is a checkpoint; null: none.</summary>
+    [Id(972), JsonInclude] internal ImmutableArray<string>? ResumeArgs { get; init; }
+
+    /// <summary>The signal that asks the program to stop, such as <c>USR1</c>; null: SIGTERM.</summary>
+    [Id(973), JsonInclude] internal string? StopSignal { get; init; }
+
+    /// <summary>How often the program may ask for another attempt.</summary>
+    [Id(974), JsonInclude] internal int MaxRequeues { get; init; }
+
+    /// <summary>The exit codes by which it asks; null: none.</summary>
+    [Id(975), JsonInclude] internal ImmutableArray<int>? RequeueExitCodes { get; init; }
+
+    /// <summary>The regular expression that finds the step in a line of the log; null: none.</summary>
+    [Id(976), JsonInclude] internal string? ProgressPattern { get; init; }
+
     /// <summary>Progress bars and Lightning's callback are no source of its progress.</summary>
     [Id(812), JsonInclude] internal bool SkipsProgressDetection { get; init; }
 
