@@ -1,21 +1,11 @@
 using Lepton.Agent.Attempts;
 using Lepton.Agent.Data;
 using Lepton.Agent.Metrics;
+using Lepton.Contracts;
 using Lepton.Linux;
 using Microsoft.Win32.SafeHandles;
 
 namespace Lepton.Agent.Checkpoints;
-
-/// <summary>Where a file came from that lay in the checkpoint folder when the attempt began.</summary>
-internal enum FileOrigin
-{
-    /// <summary>It came with the job's files, or another member of the gang keeps it.</summary>
-    Other,
-    Own,
-
-    /// <summary>A member that has left the gang wrote it, and this one keeps it.</summary>
-    Inherited,
-}
 
 /// <summary>Reads the task's own part of its checkpoint folder, with the logs apart.</summary>
 internal sealed class CheckpointFolder(AttemptFolder folder)
@@ -103,7 +93,7 @@ internal sealed class CheckpointFolder(AttemptFolder folder)
         var folders = all.Parts.Select(part => Path.GetDirectoryName(part.Name)!).Distinct().Where(n => n.Length > 0);
         lock (_foldersSeenAt)
         {
-            foreach (var name in folders.SelectMany(CheckpointLinks.Above)) _foldersSeenAt[name] = now;
+            foreach (var name in folders.SelectMany(CheckpointIndex.Above)) _foldersSeenAt[name] = now;
         }
 
         var own = all.Parts.Where(IsOwn).ToLookup(_logs.IsLog);

@@ -1,4 +1,5 @@
 using Lepton.Agent.Attempts;
+using Lepton.Contracts;
 using Lepton.Linux;
 
 namespace Lepton.Agent.Checkpoints;
@@ -18,7 +19,8 @@ internal static class CheckpointLinks
         var (links, copies) = (new HashSet<CheckpointLink>(), new HashSet<string>(StringComparer.Ordinal));
         foreach (var part in set.Parts)
         {
-            if (Above(part.Name).FirstOrDefault(name => TargetOf(name) is not null) is not { } link) continue;
+            var link = CheckpointIndex.Above(part.Name).FirstOrDefault(name => TargetOf(name) is not null);
+            if (link is null) continue;
             var twin = targets[link] + part.Name[link.Length..];
             links.Add(new CheckpointLink(link, targets[link]!));
             if (!states.TryGetValue(twin, out var state) || state != part.State) copies.Add(link);
@@ -34,12 +36,5 @@ internal static class CheckpointLinks
                 ? Path.GetRelativePath(top, Path.GetFullPath(text, Path.GetDirectoryName(path)!)).TrimEnd('/')
                 : null;
         }
-    }
-
-    /// <summary>A name and the folders above it, the topmost first.</summary>
-    public static IEnumerable<string> Above(string name)
-    {
-        for (var end = name.IndexOf('/'); end >= 0; end = name.IndexOf('/', end + 1)) yield return name[..end];
-        yield return name;
     }
 }

@@ -1,6 +1,7 @@
 using System.Text.Json;
 using Lepton.Agent.Attempts;
 using Lepton.Agent.Data;
+using Lepton.Contracts;
 using Lepton.Linux;
 
 namespace Lepton.Agent.Checkpoints;
@@ -20,7 +21,7 @@ internal readonly record struct CheckpointPart(string Name, FileState State, str
 /// </summary>
 internal sealed record CheckpointSet(long Step, IReadOnlyList<CheckpointPart> Parts, byte[]? Manifest)
 {
-    public const string ManifestName = "manifest.json";
+    public const string ManifestName = CheckpointIndex.ManifestName;
 
     private const int FilesAtMost = 100_000;
     private const int ManifestBytesAtMost = 32 << 20;

@@ -29,7 +29,7 @@ internal sealed record EarlierResults(ImmutableArray<ArtifactRef> Outputs, IRead
     {
         if (Outputs.IsEmpty) return [];
         var files = later.ToHashSet(StringComparer.Ordinal);
-        var paths = later.SelectMany(CheckpointLinks.Above).ToHashSet(StringComparer.Ordinal);
-        return [.. Outputs.Where(o => !paths.Contains(o.Name) && !CheckpointLinks.Above(o.Name).Any(files.Contains))];
+        var paths = later.SelectMany(CheckpointIndex.Above).ToHashSet(StringComparer.Ordinal);
+        return [.. Outputs.Where(o => !paths.Contains(o.Name) && !CheckpointIndex.Above(o.Name).Any(files.Contains))];
     }
 }

@@ -1,6 +1,7 @@
 using System.Text;
 using Lepton.Agent.Attempts;
 using Lepton.Agent.Data;
+using Lepton.Contracts;
 using Lepton.Linux;
 using Lepton.Model;
 using Microsoft.Win32.SafeHandles;

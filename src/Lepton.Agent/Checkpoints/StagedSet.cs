@@ -3,6 +3,7 @@ using Lepton.Agent.Caching;
 using Lepton.Agent.Data;
 using Lepton.Agent.Disks;
 using Lepton.Agent.Transfers;
+using Lepton.Contracts;
 using Lepton.Model;
 
 namespace Lepton.Agent.Checkpoints;

@@ -2,6 +2,7 @@ using System.Formats.Tar;
 using CsCheck;
 using Lepton.Agent.Checkpoints;
 using Lepton.Agent.Tests.Kit;
+using Lepton.Contracts;
 using Lepton.Model;
 
 namespace Lepton.Agent.Tests.Attempts;

@@ -1,5 +1,6 @@
 using Lepton.Agent.Checkpoints;
 using Lepton.Agent.Tests.Kit;
+using Lepton.Contracts;
 using Lepton.Model;
 
 namespace Lepton.Agent.Tests.Checkpoints;

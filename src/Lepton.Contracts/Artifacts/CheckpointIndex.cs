@@ -1,7 +1,7 @@
 using System.Text.Json.Serialization;
 using Lepton.Model;
 
-namespace Lepton.Agent.Checkpoints;
+namespace Lepton.Contracts;
 
 /// <summary>
 /// A checkpoint in the artifact store: all files of the task's checkpoint folder that its manifest names, and the manifest itself, last.
@@ -11,6 +11,8 @@ namespace Lepton.Agent.Checkpoints;
 /// </summary>
 internal sealed record CheckpointIndex(long Step, IReadOnlyList<CheckpointFile> Files)
 {
+    public const string ManifestName = "manifest.json";
+
     /// <summary>What lies behind them is among the files too, so agents that know no links restore copies.</summary>
     public IReadOnlyList<CheckpointLink>? Links { get; init; }
 
@@ -23,14 +25,14 @@ internal sealed record CheckpointIndex(long Step, IReadOnlyList<CheckpointFile> 
     /// <summary>The index of the task that wrote outputs and metrics. An elastic gang shares one checkpoint.</summary>
     public int? Task { get; init; }
 
-    /// <summary>See <see cref="CheckpointFolder.Removed"/>. Older files in them are not restored.</summary>
+    /// <summary>When each removed folder was last seen. Older files in them are not restored.</summary>
     public IReadOnlyDictionary<string, long>? Removed { get; init; }
 
     /// <summary>How far the program had come when it saved; null if it reported no steps.</summary>
     public StepProgress? Progress { get; init; }
 
     /// <summary>A manifest is the only file without a time.</summary>
-    public bool HasManifest => Files is [.., { Name: CheckpointSet.ManifestName, WrittenAt: null }];
+    public bool HasManifest => Files is [.., { Name: ManifestName, WrittenAt: null }];
 
     public static string Reference(RegionId region, string sha256) => $"{region}/{sha256}";
 
@@ -39,6 +41,13 @@ internal sealed record CheckpointIndex(long Step, IReadOnlyList<CheckpointFile> 
     {
         var slash = reference.LastIndexOf('/');
         return slash < 0 ? (own, reference) : (new RegionId(reference[..slash]), reference[(slash + 1)..]);
+    }
+
+    /// <summary>A name and the folders above it, the topmost first.</summary>
+    public static IEnumerable<string> Above(string name)
+    {
+        for (var end = name.IndexOf('/'); end >= 0; end = name.IndexOf('/', end + 1)) yield return name[..end];
+        yield return name;
     }
 }
 

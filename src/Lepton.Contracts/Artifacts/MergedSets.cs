@@ -1,4 +1,15 @@
-namespace Lepton.Agent.Checkpoints;
+namespace Lepton.Contracts;
+
+/// <summary>Where a file came from that lay in the checkpoint folder when the attempt began.</summary>
+internal enum FileOrigin
+{
+    /// <summary>It came with the job's files, or another member of the gang keeps it.</summary>
+    Other,
+    Own,
+
+    /// <summary>A member that has left the gang wrote it, and this one keeps it.</summary>
+    Inherited,
+}
 
 /// <summary>The set of one member, and what it is to the member that restores it.</summary>
 internal sealed record MemberSet(string Reference, CheckpointIndex Index, FileOrigin Origin);
@@ -13,7 +24,7 @@ internal sealed record MergedSets(List<(CheckpointFile File, MemberSet From)> Fi
         return
         [
             .. from one in Files
-               where !CheckpointLinks.Above(one.File.Name).Any(linked.Contains)
+               where !CheckpointIndex.Above(one.File.Name).Any(linked.Contains)
                orderby one.File.WrittenAt ?? long.MaxValue
                select (one.File, one.From.Reference),
         ];
@@ -30,7 +41,7 @@ internal sealed record MergedSets(List<(CheckpointFile File, MemberSet From)> Fi
         var (merged, files, folders) = (new MergedSets([], []), new HashSet<string>(), new HashSet<string>());
         foreach (var (file, from) in all.OrderBy(one => one.File.IsInherited))
         {
-            var above = CheckpointLinks.Above(file.Name).SkipLast(1).ToList();
+            var above = CheckpointIndex.Above(file.Name).SkipLast(1).ToList();
             var wasRemoved = above.Exists(name => removed.TryGetValue(name, out var at) && file.WrittenAt < at);
             var isTaken = folders.Contains(file.Name) || above.Exists(files.Contains);
             if ((wasRemoved && sets.Count > 1) || isTaken || !files.Add(file.Name)) continue;
@@ -40,7 +51,7 @@ internal sealed record MergedSets(List<(CheckpointFile File, MemberSet From)> Fi
 
         var links = ordered.SelectMany(set => set.Index.Links ?? []).DistinctBy(link => link.Name).ToList();
         var names = links.Select(link => link.Name).ToHashSet(StringComparer.Ordinal);
-        merged.Links.AddRange(links.Where(link => !CheckpointLinks.Above(link.Name).SkipLast(1).Any(names.Contains)));
+        merged.Links.AddRange(links.Where(link => !CheckpointIndex.Above(link.Name).SkipLast(1).Any(names.Contains)));
         return merged;
     }
 }
