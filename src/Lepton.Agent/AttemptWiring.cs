@@ -92,6 +92,7 @@ internal static class AttemptWiring
                     new ItemExchanges(assignment.Attempt, node.Region, folder, data, copies, clock),
                     parts.Downloads, clock)
                 : null,
+            task.MaxRequeues > 0 && !assignment.Run.IsSetupOnly ? new RequeueHook(assignment, folder) : null,
             health,
             sessions,
             new GangPortHook(assignment),

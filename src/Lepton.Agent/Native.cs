@@ -5,6 +5,7 @@ namespace Lepton.Agent;
 /// <summary>The few calls of the C library that .NET does not offer. Linux only.</summary>
 internal static partial class Native
 {
+    public const int SigHup = 1, SigInt = 2, SigQuit = 3, SigUser1 = 10, SigUser2 = 12;
     public const int SigTerm = 15;
     public const int SigKill = 9;
     public const int SigCont = 18;

@@ -24,8 +24,8 @@ internal sealed class GuardedCommand(string control, Lease lease)
 
     private readonly object _gate = new();
     private readonly PauseMark _mark = new(control);
-    private readonly StopSignal _signal = new();
     private readonly Dictionary<int, Action<int>> _sessions = [];
+    private StopSignal _signal = new();
     private StartOrder? _order;
     private LogPipe? _pipe;
     private int _pid;
@@ -121,6 +121,7 @@ internal sealed class GuardedCommand(string control, Lease lease)
         if (OperatingSystem.IsLinux()) File.SetUnixFileMode(_pipe.Path, (UnixFileMode)0b110_110_110);
         CommandStart start = default;
         var variables = order.Variables([]);
+        _signal = new(FirstSignal.Of(variables));
         if (!order.User.Does(() => start = Command.Start(order.Command, variables, order.Folder, "", _pipe.TaskEnd)))
         {
             return "The pod may not switch to the team's user. Leave it the capabilities SETUID and SETGID.";

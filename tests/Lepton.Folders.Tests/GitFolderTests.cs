@@ -39,7 +39,8 @@ public sealed class GitFolderTests : IDisposable
             """);
 
         Assert.Equal(".gitignore .leptonignore a.csv data/deep/loader.py inner/data/x.py", Packed("p", out var notes));
-        Assert.Empty(notes);
+        Assert.Contains(
+            ": c.csv, data/deep/large.bin, inner/data/y.py. ", Assert.Single(notes), StringComparison.Ordinal);
     }
 
     [Fact]
@@ -55,7 +56,8 @@ public sealed class GitFolderTests : IDisposable
         Assert.Collection(
             notes,
             note => Assert.StartsWith("the Python environment '.venv' is ignored", note, StringComparison.Ordinal),
-            note => Assert.StartsWith("'settings.ini' is a link to 'local/a.ini'", note, StringComparison.Ordinal));
+            note => Assert.StartsWith("'settings.ini' is a link to 'local/a.ini'", note, StringComparison.Ordinal),
+            note => Assert.StartsWith("ignored by git, and not uploaded: local. ", note, StringComparison.Ordinal));
     }
 
     [Fact]

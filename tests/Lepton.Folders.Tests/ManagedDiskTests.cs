@@ -13,12 +13,12 @@ public sealed class ManagedDiskTests : IDisposable
     [Theory]
     [InlineData("chmod 751 a.py; chmod 700 sub; touch -d 2001-02-03 a.py; mkdir none", 0)]
     [InlineData("touch empty .hidden 'é b' 'x\\x41'", 0)]
-    [InlineData("git init -q; echo '*.py' >.gitignore; git add -f a.py; echo '!b.txt' >sub/.leptonignore", 0)]
+    [InlineData("git init -q; echo '*.py' >.gitignore; git add -f a.py; echo '!b.txt' >sub/.leptonignore", 1)]
     [InlineData("ln -s a.py file; ln -s sub folder; ln -s \"$PWD/sub/b.txt\" absolute; ln -s gone broken", 0)]
     [InlineData("ln -s ../out/data.txt file; ln -s ../out/deep folder; ln -s folder/../data.txt behind", 0)]
     [InlineData("ln -s .. parent; ln -s /no/such broken; ln -s one two; ln -s two one; ln -s ../../in sub/top", 2)]
     [InlineData("mkfifo pipe; ln -s /dev/null device", 2)]
-    [InlineData("echo sub >.gitignore; ln -s sub/b.txt link", 1)]
+    [InlineData("echo sub >.gitignore; ln -s sub/b.txt link", 2)]
     [IntegrationTier]
     public void Packs_what_the_linux_walk_packs(string commands, int notes)
     {

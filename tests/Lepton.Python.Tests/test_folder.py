@@ -57,6 +57,14 @@ class FolderTests(FolderTest):
             listed = self.call("git", "-C", self.folder, "ls-files", "-zco", "--exclude-standard")
             self.assertEqual(set(listed.split("\0")[:-1]), set(self.members()))
 
+    def test_a_note_names_what_only_git_ignores(self) -> None:
+        for name in ("data/train.bin", "old.bin", "__pycache__/a", "env/pyvenv.cfg"):
+            self.put(name)
+        self.put(".gitignore", "*.bin\n__pycache__\nenv")
+        self.put(".leptonignore", "old.bin")
+        self.members()
+        self.assertIn("not uploaded: data/train.bin. ", self.notes[0])
+
     def test_a_named_path_travels_although_it_is_ignored(self) -> None:
         for name in ("data/a", "data/b", "models/x/y"):
             self.put(name)

@@ -39,6 +39,11 @@ public sealed class HabitsTests
     [InlineData("run: {script: \"#!/bin/sh\\n[[ -e a ]] && a\"}", "sh may not know '[['")]
     [InlineData("gang: 2\nrun: python mpi_hello.py", "as rank 0 of 1")]
     [InlineData("gang: 2\nrun: mpirun ./solver", "an MPI job of its own")]
+    [InlineData("gang: 2\nrun: [torchrun, --standalone, a.py]", "with --standalone, each member")]
+    [InlineData("gang: 2\nrun: python -m torch.distributed.run --nnodes 1 a.py", "with --nnodes 1,")]
+    [InlineData("gang: 2\nrun: torchrun --rdzv-endpoint=localhost:0 a.py", "trains alone")]
+    [InlineData("gang: 2\nrun: cd a && A=1 deepspeed --num_gpus 2 a.py", "deepspeed does not find")]
+    [InlineData("gang: {roles: [{name: a, count: 2, run: [deepspeed, a.py]}]}", "deepspeed does not find")]
     public void What_would_go_wrong_without_a_word_gets_a_note(string fields, string words)
     {
         var kind = fields.StartsWith("gang", StringComparison.Ordinal) ? "Gang" : "Task";
@@ -47,6 +52,13 @@ public sealed class HabitsTests
 
         Assert.Contains(words, note, StringComparison.Ordinal);
     }
+
+    [Theory]
+    [InlineData("gang: 1\nrun: torchrun --standalone a.py")]
+    [InlineData("gang: 16\nrun: pip install deepspeed x; torchrun --nnodes 16 a.py --deepspeed a.json")]
+    [InlineData("gang: 2\nrun: deepspeed --no_ssh --node_rank $RANK a.py")]
+    public void A_launcher_that_joins_its_gang_gets_no_note(string fields) =>
+        Assert.Empty(Notes($"{Texts.Header}kind: Gang\nname: t\n{fields}\n"));
 
     [Theory]
     [InlineData("source env; a", true)]

@@ -1,4 +1,5 @@
 using System.Collections.Immutable;
+using Lepton.Agent.Keeping;
 using Lepton.Agent.Processes;
 
 namespace Lepton.Agent.Attempts;
@@ -51,7 +52,8 @@ internal sealed record TeamUser(string Name, uint Id, uint Group, ImmutableArray
 
         var script = "umask 027; cd -- \"$1\" || exit 126; shift; unset OLDPWD; "
             + $"export {string.Join(' ', exports)}; unset {string.Join(' ', carried.Keys)}; {Found}; exec \"$@\"";
-        carried[ProcessIdentity.Marker] = variables[ProcessIdentity.Marker];
+        string[] ofKeeper = [ProcessIdentity.Marker, FirstSignal.Variable, FirstSignal.RequeueVariable];
+        foreach (var name in ofKeeper.Where(variables.ContainsKey)) carried[name] = variables[name];
         return (Run(["/bin/sh", "-c", script, "sh", folder, .. command]), carried);
     }
 }

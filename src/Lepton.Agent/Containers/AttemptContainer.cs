@@ -65,7 +65,8 @@ internal sealed record AttemptContainer(EngineKind Kind, string Program, string 
     public bool HasLostDaemon() => Daemon?.HasEnded() == true;
 
     /// <summary>Asks the command to stop, by the engine: a client that gets the signal while it is still attaching may lose it. False: nothing runs in the container yet.</summary>
-    public async Task<bool> AskedToStop() => (await EngineCall.Run(Program, ["kill", "--signal", "TERM", Name], s_limit, CancellationToken.None)).Ok;
+    public async Task<bool> AskedToStop(string signal = "TERM") =>
+        (await EngineCall.Run(Program, ["kill", "--signal", signal, Name], s_limit, CancellationToken.None)).Ok;
 
     /// <summary>Pauses the container by its <see cref="PauseScript"/>.</summary>
     /// <param name="client">The process group of the engine's client.</param>

@@ -58,6 +58,7 @@ internal sealed partial class KeeperBook(Lease lease, Audience audience)
     public void Start(Frame frame)
     {
         var kept = new Kept(frame["id"], frame["folder"], TimeSpan.FromMilliseconds(frame.Number("grace") ?? 0), frame["client"] == "1" ? Unmarked(frame.Environment) : null);
+        if (kept.Client is null) kept = kept with { StopSignal = new(FirstSignal.Of(frame.Environment)) };
         if (frame.Number("then") is { } then && (DisconnectAction)then != DisconnectAction.Stop)
         {
             var time = TimeSpan.FromMilliseconds(frame.Number("for") ?? 0);

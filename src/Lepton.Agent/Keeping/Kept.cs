@@ -71,7 +71,7 @@ internal sealed record Kept(string Id, string Folder, TimeSpan LeaseGrace, IRead
 
     public RecordedEnd End => new(Code, LeaseRanOut) { OthersEndedInOrder = OthersEndedInOrder == true && !IsKilled };
 
-    public StopSignal StopSignal { get; } = new();
+    public StopSignal StopSignal { get; init; } = new();
 
     /// <summary>What it prints to; null: to its log itself.</summary>
     public LogPipe? Pipe { get; set; }

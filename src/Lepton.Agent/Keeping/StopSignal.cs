@@ -4,19 +4,21 @@ namespace Lepton.Agent.Keeping;
 
 /// <summary>Asks the processes of one attempt to end, each group of them once.</summary>
 /// <remarks>The workers of a program that handles SIGTERM are asked only when it has left them behind.</remarks>
-internal sealed class StopSignal
+internal sealed class StopSignal(FirstSignal? first = null)
 {
     private readonly HashSet<int> _asked = [];
     private readonly HashSet<int> _readers = [];
     private readonly HashSet<int> _workers = [];
     private readonly HashSet<int> _unaskedWorkers = [];
     private readonly HashSet<int> _scripts = [];
+    private bool _hasBegun;
 
     /// <summary>Asks the group of a process, and the groups of its session that it has started.</summary>
     public void Send(int pid, int group, int session)
     {
         lock (_asked)
         {
+            if (IsDeferred(pid, group, session)) return;
             var isLeftBehind = _unaskedWorkers.Remove(pid) && _asked.Contains(group);
             if (_asked.Contains(group) && !isLeftBehind) return;
             var family = Family.Below(pid);
@@ -51,6 +53,7 @@ internal sealed class StopSignal
     /// <summary>A handler often saves and exits with 143, which is also the code of a death by SIGTERM.</summary>
     public bool WasHandled(ChildEnd end)
     {
+        if (end.Code == 128 + Native.SigTerm && first?.IsIdle(end.Pid) == true) return true;
         lock (_asked) return end is { HasExited: true, Code: 128 + Native.SigTerm } && _scripts.Contains(end.Pid);
     }
 
@@ -70,6 +73,20 @@ internal sealed class StopSignal
     public bool IsAnybodyLeft()
     {
         lock (_asked) return _asked.Any(group => Native.Kill(-group, 0));
+    }
+
+    /// <summary>Sends the first signal once, and returns whether SIGTERM has to wait for its receivers.</summary>
+    private bool IsDeferred(int pid, int group, int session)
+    {
+        if (first is null || _hasBegun) return first?.IsPending == true;
+        _hasBegun = true;
+        if (ProcStat.Read(pid) is not { } leader) return false;
+        List<ProcStat> family = [leader, .. Family.Below(pid)];
+        return first.Send(family, then: () =>
+        {
+            if (Torchrun.IsAlive(leader)) Send(pid, group, session);
+            else foreach (var left in family.Where(Torchrun.IsAlive).Take(1)) Send(left.Pid, left.Group, left.Session);
+        }) is not null;
     }
 
     private static void Ask(int group, HashSet<int> spared)

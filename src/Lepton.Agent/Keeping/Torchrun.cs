@@ -41,7 +41,7 @@ internal sealed class Torchrun(ProcStat launcher, List<ProcStat> ranks, List<Pro
             AwaitEnd, default, TaskCreationOptions.LongRunning, TaskScheduler.Default);
     }
 
-    private static bool IsInRank(int pid) => ProcFile.Variable(pid, RankVariable) is not null;
+    public static bool IsInRank(int pid) => ProcFile.Variable(pid, RankVariable) is not null;
 
     private static IEnumerable<ProcStat> HandlersOf(ProcStat rank)
     {
@@ -52,7 +52,7 @@ internal sealed class Torchrun(ProcStat launcher, List<ProcStat> ranks, List<Pro
 
     private static bool Handles(ProcStat process) => TermHandlers.Handles(process.Pid);
 
-    private static bool IsAlive(ProcStat process) =>
+    public static bool IsAlive(ProcStat process) =>
         ProcStat.Read(process.Pid) is { IsLiving: true } now && now.StartTicks == process.StartTicks;
 
     private void AwaitEnd()

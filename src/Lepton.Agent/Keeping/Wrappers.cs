@@ -21,6 +21,8 @@ internal static class Wrappers
 
     public static bool IsWrapper(int pid) => s_names.Contains(NameOf(pid));
 
+    public static bool IsMpiDaemon(int pid) => NameOf(pid) is "prted" or "orted";
+
     public static bool IsSleep(int pid) => NameOf(pid) == "sleep";
 
     private static bool IsShell(string name) => name is "sh" or "dash" or "bash" or "zsh" or "ash" or "ksh";

@@ -89,7 +89,12 @@ internal sealed class AttemptMonitor(
     /// <summary>Reads what the command has written last, once nothing of it lives.</summary>
     public void ReadLast(ExecutionEnd seen, DateTimeOffset endedAt, bool hasNoResults)
     {
-        if (!hasNoResults) ReadMetrics(isLast: true);
+        if (!hasNoResults || assignment.Run.Template.ProgressPattern is not null) ReadMetrics(isLast: true);
+        if (metrics.LacksProgressLine && !assignment.Run.IsSetupOnly && GangVariables.Of(assignment)?.IsFirst != false)
+        {
+            folder.AddToLog(["progressPattern has found no step in this log"]);
+        }
+
         ReportProgress(endedAt, isLast: true);
         folder.AddToLog(metrics.Remarks());
         if (seen.Cause == AttemptEndCause.Completed && metrics.Unjudged() is { } note) folder.AddToLog([note]);

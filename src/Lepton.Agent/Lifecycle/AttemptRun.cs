@@ -340,6 +340,7 @@ internal sealed class AttemptRun(
 
         var isStopped = _stop is not null;
         var end = await Judged(seen, isStopped, startedAt) with { EndedAt = endedAt };
+        isStopped |= end.IsRequeue;
         using var release = ReleaseSoon(end);
         if (!_tookTheDisk) outputs.Look(hasNoResults, checkpoints.Earlier);
         if (!_tookTheDisk && MayResume(end.Cause)) checkpoints.FindSavesElsewhere();

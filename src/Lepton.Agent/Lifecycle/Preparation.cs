@@ -49,14 +49,14 @@ internal sealed class Preparation(
         folder.Secrets = [.. secrets.Values];
         if (secrets.Count > 0) LogPipe.MarkSecrets(folder.Path);
 
-        string Expand(string text) => Placeholders.Expand(
-            text,
-            name => reserved.Placeholders.GetValueOrDefault(name)
-                ?? (name == "checkpoint" ? volumes.Checkpoint : volumes.PathOf(name))
-                ?? Value(name, run, input));
+        string? ValueOf(string name) => reserved.Placeholders.GetValueOrDefault(name)
+            ?? (name == "checkpoint" ? volumes.Checkpoint : volumes.PathOf(name))
+            ?? Value(name, run, input);
+        string Expand(string text) => Placeholders.Expand(text, ValueOf);
         var command = run.Template.Command.Select(Expand).ToList();
         if (run.Template.Script is { } script) command.Add(folder.WriteScript(script));
         if (!run.IsSetupOnly) command = BatchScript.Wrap(command, folder);
+        command.AddRange(await ResumeArgs(volumes, restore, ValueOf).WaitAsync(cancel));
         var asks = run.Template.Workdir is { } folderAsked ? Expand(folderAsked) : null;
         var variables = TaskVariables.Make(
             assignment, node, folder, restore, devices.Variables(assignment), Expand, input, limits);
@@ -74,6 +74,18 @@ internal sealed class Preparation(
 
     /// <summary>Does all the work of a set-up attempt whose task has no environment.</summary>
     public async Task FetchOnly(CancellationToken cancel) => await StageInputs(await hooks.Reserve(cancel), cancel);
+
+    /// <summary>Only restored files count, not those that came with the job. A volume counts as it is.</summary>
+    private async Task<List<string>> ResumeArgs(TaskVolumes volumes, string? restored, Func<string, string?> valueOf)
+    {
+        var (task, source) = (assignment.Run.Template, volumes.Checkpoint ?? restored);
+        if (task.ResumeArgs is null || source is null || assignment.Run.IsSetupOnly) return [];
+        string[] roots = [.. folder.OfTask, .. volumes.Paths(areWritable: true)];
+        var path = volumes.Checkpoint ?? TaskMounts.CheckpointOf(task, folder)?.Target ?? folder.Checkpoint;
+        var (words, remark) = await Task.Run(() => new ResumeArguments(task, source, roots, path).Fill(valueOf));
+        folder.AddToLog([remark]);
+        return words;
+    }
 
     private Task StageInputs(Reservation reserved, CancellationToken cancel) =>
         inputs.Stage(staging, isReadOnly: staging.IsMounted || reserved.User is not null, cancel);

@@ -2,6 +2,7 @@ using System.Globalization;
 using Lepton.Agent.Attempts;
 using Lepton.Agent.Devices.Grants;
 using Lepton.Agent.Gangs;
+using Lepton.Agent.Keeping;
 using Lepton.Agent.Processes;
 using Lepton.Agent.Transfers;
 using Lepton.Model;
@@ -61,6 +62,7 @@ internal static class TaskVariables
         variables["LEPTON_OUTPUT_DIR"] = folder.Out;
         if (run.Template.Files is not null) variables["LEPTON_FILES_DIR"] = folder.Work;
         variables["LEPTON_METRICS_FILE"] = folder.Metrics;
+        if (run.Template.StopSignal is { } signal) variables[FirstSignal.Variable] = signal;
         // What placeholders stand for, under names that a shell takes.
         if (input is not null) variables["LEPTON_INPUT"] = input;
         if (run.Input is { } piece && !run.IsSetupOnly) variables[InputRef.KeyVariable] = piece.Key;

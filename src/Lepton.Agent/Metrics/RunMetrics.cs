@@ -27,6 +27,7 @@ internal sealed class RunMetrics
     private readonly TimeProvider _time;
     private readonly bool _hasSecrets;
     private readonly bool _readsBars;
+    private readonly ProgressLines? _printed;
     private readonly MetricsFile _file;
     private readonly EventFolder _events;
     private readonly SeriesFile _series;
@@ -42,7 +43,8 @@ internal sealed class RunMetrics
     public RunMetrics(AttemptFolder folder, TimeProvider time, TaskTemplate? template = null)
     {
         (_folder, _time, _hasSecrets) = (folder, time, template?.Secrets is { Count: > 0 });
-        _readsBars = template is not null && ProgressDetectionHook.Applies(template);
+        if (template?.ProgressPattern is { } pattern) _printed = new(folder.Log, pattern);
+        _readsBars = template is { ProgressPattern: null } && ProgressDetectionHook.Applies(template);
         _file = new(folder.Metrics);
         _series = new(folder.Series);
         if (template?.EarlyStopping is { } rule) (_rule, _rungs) = (rule, new RungScores(rule));
@@ -57,6 +59,9 @@ internal sealed class RunMetrics
 
     /// <summary>The scores at the rungs of early stopping. Any thread may read them.</summary>
     public ImmutableArray<double> Rungs => _rungs?.Scores ?? [];
+
+    /// <summary>The task has a pattern for its progress, and has printed no such line.</summary>
+    public bool LacksProgressLine => _printed is { HasMatched: false };
 
     /// <summary>Says why early stopping has never judged the task; null: it has, or there is none.</summary>
     public string? Unjudged() => _rule is null || !Rungs.IsEmpty
@@ -79,6 +84,7 @@ internal sealed class RunMetrics
         var (now, changed) = (_time.GetUtcNow(), false);
         _file.Read((point, behind) => changed |= Take(point, now, behind > _before.GetValueOrDefault(Lines)));
         _events.Read((file, point, behind) => changed |= Take(point, now, behind > _before.GetValueOrDefault(file.Path)), isLast);
+        _printed?.Read((step, total) => Steps?.Detect(0, step, total));
         if (_readsBars && (BarIn(_folder.Path) ?? BarIn(_folder.PodControl)) is { Moves: > 0 } bar && bar != _bar)
         {
             Steps?.Detect((_bar = bar).Bar, bar.Step, bar.Total);
@@ -144,11 +150,13 @@ internal sealed class RunMetrics
     {
         if (point.Name == ProgressDetectionHook.MetricName)
         {
-            Steps?.Detect(long.MaxValue, point.Step, (long)point.Value);
+            if (_printed is null) Steps?.Detect(long.MaxValue, point.Step, (long)point.Value);
             return false;
         }
 
-        if (point.Name.Length <= NameLengthAtMost) Steps?.Take(point.Name, point.Value, point.Step, point.At);
+        // A pattern goes before event files, whose points have a time.
+        var isStep = _printed is null || point.At is null;
+        if (isStep && point.Name.Length <= NameLengthAtMost) Steps?.Take(point.Name, point.Value, point.Step, point.At);
         var isFull = _last.Count >= MetricValue.NamesKept && !_last.ContainsKey(point.Name);
         if (isFull || point.Name.Length > NameLengthAtMost)
         {

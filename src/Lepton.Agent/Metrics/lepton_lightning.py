@@ -24,7 +24,9 @@ class _Progress:
         if len(trainer.optimizers) > 1:
             total = trainer.max_steps
         self._total = int(total) if 0 < total < math.inf else 0
-        members = int(os.environ.get("LEPTON_GANG_SIZE", "1"))
+        # PET_NNODES counts only the members that train together. Batch scripts and MPI remove it.
+        sizes = (os.environ.get(name, "") for name in ("PET_NNODES", "LEPTON_ROLE_SIZE", "LEPTON_GANG_SIZE"))
+        members = int(next(filter(str.isdigit, sizes), "1"))
         if trainer.world_size < members:
             advice = f"Give the Trainer num_nodes={members}"
             print(f"[lepton: Lightning trains without the other members of the gang. {advice}]", file=sys.stderr)

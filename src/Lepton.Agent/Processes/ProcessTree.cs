@@ -28,16 +28,13 @@ internal readonly record struct ProcessTree(ProcessIdentity Leader, string Mark)
     /// thaws a container to remove it, and its processes would run for a moment.
     /// </summary>
     /// <returns>Whether there were any.</returns>
-    public bool KillContained()
+    public bool KillContained() => Contained().FindAll(pid => Native.Kill(pid, Native.SigKill)).Count > 0;
+
+    /// <summary>The processes in the attempt's container that this user may see.</summary>
+    public List<int> Contained()
     {
         var own = PidNamespaceOf(Environment.ProcessId);
-        var found = false;
-        foreach (var pid in Members([this]))
-        {
-            if (PidNamespaceOf(pid) is { } other && other != own) found |= Native.Kill(pid, Native.SigKill);
-        }
-
-        return found;
+        return Pids().FindAll(pid => PidNamespaceOf(pid) is { } other && other != own);
     }
 
     public List<int> Pids() => Members([this]);

@@ -13,12 +13,12 @@ internal sealed class ContainerExecution(
     AttemptFolder folder,
     IAttemptProcess client,
     AttemptContainer container,
+    ContainerStop stop,
     TreeSweeper sweeper,
     TaskLimits limits,
     BootClock clock,
     ILogger log)
-    : KeptExecution(
-        assignment, folder, client, limits, clock, new ContainerStop(container, client, assignment.Attempt).Ask)
+    : KeptExecution(assignment, folder, client, limits, clock, stop.Ask)
 {
     /// <summary>The exit code of an engine's client that has failed by itself.</summary>
     private const int EngineFailure = 125;
@@ -58,7 +58,8 @@ internal sealed class ContainerExecution(
             return new(AttemptEndCause.NodeLost, recorded.Code, Why) { IsNodeFault = true };
         }
 
-        return Judged(recorded, exit => Failure(state, exit, wasRunning));
+        var end = Judged(recorded, exit => Failure(state, exit, wasRunning));
+        return end with { ChildrenEndedInOrder = stop.HasSaved && ExitText.SignalOf(end.ExitCode) == Native.SigTerm };
     }
 
     protected override Task Freeze() => container.Pause(Folder, Session.Pid);

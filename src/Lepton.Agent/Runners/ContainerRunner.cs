@@ -2,6 +2,7 @@ using Lepton.Agent.Attempts;
 using Lepton.Agent.Containers;
 using Lepton.Agent.Devices;
 using Lepton.Agent.Health;
+using Lepton.Agent.Keeping;
 using Lepton.Agent.Processes;
 using Lepton.Agent.Teams;
 using Lepton.Model;
@@ -53,19 +54,22 @@ internal sealed class ContainerRunner(
             limits.Of(assignment));
         var container = AttemptContainer.Of(folder)!;
         var launch = sessions.LaunchOf(workload, folder.Work, command, OfClient(workload)) with { IsClient = true };
-        return async () =>
-            new ContainerExecution(
-                assignment, folder, await sessions.Start(launch), container, sweeper, limits, clock, log)
-            {
-                OomKillsBefore = OomKills.Recent(),
-            };
+        return async () => Execution(assignment, folder, await sessions.Start(launch), container, isNew: true);
     }
 
     /// <summary>The folder names the engine, so an agent that was given none still finds the container.</summary>
     public IExecution? Find(Assignment assignment, AttemptFolder folder) =>
         AttemptContainer.Of(folder) is { } container && sessions.Find(assignment, folder) is { } client
-            ? new ContainerExecution(assignment, folder, client, container, sweeper, limits, clock, log)
+            ? Execution(assignment, folder, client, container, isNew: false)
             : null;
+
+    private ContainerExecution Execution(
+        Assignment assignment, AttemptFolder folder, IAttemptProcess client, AttemptContainer container, bool isNew) =>
+        new(assignment, folder, client, container, new(container, client, assignment, folder), sweeper, limits, clock,
+            log)
+        {
+            OomKillsBefore = isNew ? OomKills.Recent() : null,
+        };
 
     public async Task Remove(AttemptId attempt, AttemptFolder folder)
     {

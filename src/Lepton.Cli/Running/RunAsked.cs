@@ -30,7 +30,8 @@ internal sealed record RunAsked(IReadOnlyList<string> Command)
 
     public string? Steps { get; init; }
 
-    public string? CheckpointFolder { get; init; }
+    /// <summary>The values of <see cref="ResumeOptions"/>.</summary>
+    public IReadOnlyList<(string Field, string Text)> Resuming { get; init; } = [];
 
     public string? Optimize { get; init; }
 

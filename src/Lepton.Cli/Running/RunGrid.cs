@@ -35,7 +35,11 @@ internal static class RunGrid
         var run = spec["run"]!.AsObject();
         var task = new JsonObject { ["name"] = spec["name"]!.DeepClone(), [field] = value };
         task["run"] = Program(run, axes);
-        if (spec.Remove("outputs", out var outputs)) task["outputs"] = outputs;
+        foreach (var name in (string[])["outputs", "checkpoint", "preemption", "progressPattern"])
+        {
+            if (spec.Remove(name, out var own)) task[name] = own;
+        }
+
         if (run.Count == 0) spec.Remove("run");
         spec["kind"] = "Job";
         spec["tasks"] = new JsonArray(task);

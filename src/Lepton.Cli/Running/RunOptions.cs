@@ -32,8 +32,7 @@ internal sealed class RunOptions
     private readonly Option<string?> _steps =
         Text("--total-steps", "The step at which it ends, for its estimated end.", "N");
 
-    private readonly Option<string?> _checkpointFolder =
-        Text("--checkpoint-folder", "Where the program saves; it resumes from there.", "DIR");
+    private readonly ResumeOptions _resume = new();
 
     private readonly Option<string?> _optimize =
         Text("--optimize", "Choose GPUs by time or by cost. Default: time.", "GOAL");
@@ -95,7 +94,7 @@ internal sealed class RunOptions
             [
                 _gpus, _cpus, _memory, _time, _name, _queue, _priority, _regions, _env, _labels, _image, _workdir,
                 _files, _noFiles, _inputs, _outputs, _array, _gang, _setup, _setupFrom, _grid, _after,
-                _steps, _checkpointFolder, _optimize, _wholeNode, _args,
+                _steps, .. _resume.All, _optimize, _wholeNode, _args,
             ])
         {
             command.Options.Add(option);
@@ -106,7 +105,7 @@ internal sealed class RunOptions
     public void AddOfWorkerTo(Command command)
     {
         AddTo(command);
-        foreach (var option in (ReadOnlySpan<Option>)[_outputs, _array, _gang, _grid, _steps, _checkpointFolder])
+        foreach (var option in (ReadOnlySpan<Option>)[_outputs, _array, _gang, _grid, _steps, .. _resume.All])
         {
             command.Options.Remove(option);
         }
@@ -144,7 +143,7 @@ internal sealed class RunOptions
         Priority = parsed.GetValue(_priority),
         TimeLimit = parsed.GetValue(_time),
         Steps = parsed.GetValue(_steps),
-        CheckpointFolder = parsed.GetValue(_checkpointFolder),
+        Resuming = _resume.Read(parsed),
         Optimize = parsed.GetValue(_optimize),
         Image = parsed.GetValue(_image),
         Workdir = parsed.GetValue(_workdir),

@@ -20,7 +20,8 @@ internal static class RunSpec
         ("setup", "--setup"), ("after", "--after"), ("tasks[0].grid", "--grid"), ("tasks[0].run", "COMMAND"),
         ("tasks[0].outputs", "--outputs"), ("inputs", "--input"), ("run.args", "COMMAND"),
         ("estimate.steps", "--total-steps"), ("placement.optimize", "--optimize"),
-        ("checkpoint.folder", "--checkpoint-folder"),
+        .. ResumeOptions.Table.Select(row => (row.Field, row.Option)),
+        .. ResumeOptions.Table.Select(row => ($"tasks[0].{row.Field}", row.Option)),
         ("tasks[0].map.lines", "--lines"), ("tasks[0].map.jsonLines", "--json-lines"),
         ("tasks[0].map.separator", "--separator"), ("tasks[0].map.keepEmptyRows", "--keep-empty-rows"),
         ("tasks[0].map.objects", "--objects"), ("tasks[0].map.workers", "--workers"),
@@ -82,7 +83,7 @@ internal static class RunSpec
         Set(placement, "optimize", asked.Optimize);
         Set(spec, "placement", placement);
         if (asked.Steps is { } steps) spec["estimate"] = new JsonObject { ["steps"] = steps };
-        if (asked.CheckpointFolder is { } saves) spec["checkpoint"] = new JsonObject { ["folder"] = saves };
+        ResumeOptions.Add(spec, asked.Resuming);
         Set(spec, "setup", asked.Setup is null ? new JsonObject() : new JsonObject { ["file"] = asked.Setup });
         Set(spec, "after", List(asked.After));
         if (asked.Inputs.Count > 0) RunInputs.Add(spec, asked);

@@ -160,6 +160,9 @@ public abstract record SpecWork
     /// <summary>Whether progress is read from progress bars and from Lightning. Default: true.</summary>
     public bool? DetectProgress { get; init; }
 
+    /// <summary>A regular expression that finds the groups <c>step</c> and <c>total</c> in a line of the log.</summary>
+    public string? ProgressPattern { get; init; }
+
     public SpecProgress? Progress { get; init; }
 
     public SpecEstimate? Estimate { get; init; }

@@ -65,6 +65,21 @@ public sealed record SpecPreemption
 
     /// <summary>How often it may be stopped for others or moved to another region. Default: no limit.</summary>
     public int? MaxMoves { get; init; }
+
+    /// <summary>The signal that asks the program to stop, such as <c>SIGUSR1</c>. Default: <c>SIGTERM</c>.</summary>
+    public string? Signal { get; init; }
+
+    public SpecRequeue? Requeue { get; init; }
+}
+
+/// <summary>Lets a program ask for another attempt, which uses no retry.</summary>
+public sealed record SpecRequeue
+{
+    /// <summary>How often it may ask. Default: 100.</summary>
+    public int? Max { get; init; }
+
+    /// <summary>The exit codes by which it asks. It can also create the file <c>LEPTON_REQUEUE_FILE</c>.</summary>
+    public IReadOnlyList<int>? ExitCodes { get; init; }
 }
 
 /// <summary>What a running task does while its region is silent.</summary>
@@ -90,6 +105,12 @@ public sealed record SpecCheckpoint
 
     /// <summary>Each member of a gang gets back only the files that it has written.</summary>
     public bool? OwnFilesOnly { get; init; }
+
+    /// <summary>Whether a gang's members share one folder. Default: where the nodes have a volume for it.</summary>
+    public bool? Shared { get; init; }
+
+    /// <summary>Arguments that are added when there is a checkpoint, such as <c>${newest:*.pt}</c>.</summary>
+    public IReadOnlyList<string>? ResumeArgs { get; init; }
 }
 
 /// <summary>Ends an attempt that has no new step or checkpoint for too long.</summary>

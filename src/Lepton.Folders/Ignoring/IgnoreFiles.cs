@@ -70,6 +70,10 @@ internal sealed record IgnoreFiles
         return Judged(Own, whole, isFolder) ?? (IsIgnored(whole, isFolder) && !IsTracked(whole));
     }
 
+    /// <summary>Whether a <c>.leptonignore</c> decides on this path.</summary>
+    public bool HasOwnRule(IReadOnlyCollection<string> path, bool isFolder) =>
+        Judged(Own, Whole(path), isFolder) is not null;
+
     private bool IsTracked(string[] whole) => Tracked.Paths?.Contains(string.Join('/', whole[Tracked.Depth..])) == true;
 
     private string[] Whole(IReadOnlyCollection<string> path) => [.. Above, .. path.Select(RawName.ForPatterns)];

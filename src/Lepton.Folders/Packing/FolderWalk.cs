@@ -17,12 +17,12 @@ internal sealed class FolderWalk(IDisk disk, string root, IReadOnlyCollection<st
 {
     private readonly string _place = PlaceOf(disk, root);
     private readonly List<FoundEntry> _found = [];
-    private readonly List<string> _notes = [];
+    private readonly List<string> _notes = [], _ignoredByGit = [];
     private readonly List<(string Name, string Target)> _inside = [];
     private readonly Dictionary<string, long> _bytesOf = new(StringComparer.Ordinal);
     private long _bytes;
 
-    /// <summary>What was left out although no ignore file says so, in words.</summary>
+    /// <summary>What was left out although no <c>.leptonignore</c> says so, in words.</summary>
     public IReadOnlyList<string> Notes => _notes;
 
     /// <summary>The path of a file that is left out, however it is reached.</summary>
@@ -39,6 +39,7 @@ internal sealed class FolderWalk(IDisk disk, string root, IReadOnlyCollection<st
         Folder(here);
         DropLinksThatLeave();
         NoteLinksToIgnored();
+        NoteIgnoredByGit();
         if (here.Ignoring.LacksGit && File.Exists(Path.Combine(root, GitRepository.Folder, "index")) && !onlyNamed)
         {
             _notes.Add("git does not say which files it tracks, so those that a pattern ignores are not uploaded");
@@ -66,7 +67,13 @@ internal sealed class FolderWalk(IDisk disk, string root, IReadOnlyCollection<st
             var isNamed = folder.IsNamed || named.Contains(name);
             var leadsToNamed = !isNamed && named.Any(n => n.StartsWith(name + "/", StringComparison.Ordinal));
             var isOut = folder.IsOut || folder.Ignoring.LeavesOut(steps, state.Kind == FileKind.Folder);
-            if (isOut && !isNamed && !leadsToNamed) continue;
+            if (isOut && !isNamed && !leadsToNamed)
+            {
+                var isMeant = folder.IsOut || folder.Ignoring.HasOwnRule(steps, state.Kind == FileKind.Folder);
+                if (!isMeant && !IsOfTools(steps[^1]) && !IsEnvironment(held.Path)) _ignoredByGit.Add(name);
+                continue;
+            }
+
             var place = folder with { Path = path, Steps = steps };
             Entry(place with { IsNamed = isNamed && isOut, IsOut = isOut && !isNamed }, state, held);
         }
@@ -107,6 +114,18 @@ internal sealed class FolderWalk(IDisk disk, string root, IReadOnlyCollection<st
     private void NoteEnvironment(string name) => _notes.Add(
         $"the Python environment '{name}' is ignored, so its packages stay here. Install them in the command, use an "
         + "image that has them, or name an environment on the nodes by its absolute path");
+
+    private static bool IsOfTools(string name) =>
+        name is ['.', ..] or "__pycache__" or "node_modules" || Path.GetExtension(name) is ".pyc" or ".egg-info";
+
+    private void NoteIgnoredByGit()
+    {
+        const int Shown = 5;
+        if (_ignoredByGit.Count == 0) return;
+        var more = _ignoredByGit.Count > Shown ? $" and {_ignoredByGit.Count - Shown} more" : "";
+        _notes.Add($"ignored by git, and not uploaded: {string.Join(", ", _ignoredByGit.Take(Shown))}{more}. "
+            + "To upload one, name it after a '!' in .leptonignore");
+    }
 
     private void NoteLinksToIgnored()
     {

@@ -128,6 +128,9 @@ public sealed record TaskRow : Row
     /// <summary>Those of <see cref="Retries"/> that were used before the last progress.</summary>
     [Id(440)] internal int RetriesBeforeProgress { get; init; }
 
+    /// <summary>How often its program has asked for another attempt.</summary>
+    [Id(971)] internal int Requeues { get; init; }
+
     /// <summary>How far the checkpoints of its ended attempts have come; null if they kept none.</summary>
     [Id(441)] internal ProgressMark? Mark { get; init; }
 

@@ -2,7 +2,7 @@ using System.Text.RegularExpressions;
 
 namespace Lepton.Model;
 
-/// <summary>Reads <c>progress.pattern</c> in the same way at the submit and on the node.</summary>
+/// <summary>Reads <c>progressPattern</c> in the same way at the submit and on the node.</summary>
 internal static class ProgressPatterns
 {
     public const string Step = "step";

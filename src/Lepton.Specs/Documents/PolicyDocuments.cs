@@ -35,6 +35,18 @@ public sealed record PreemptionDocument
     public int? GraceSeconds { get; init; }
 
     public int? MaxMoves { get; init; }
+
+    internal string? Signal { get; init; }
+
+    internal RequeueDocument? Requeue { get; init; }
+}
+
+/// <summary>How a program asks for another attempt.</summary>
+internal sealed record RequeueDocument
+{
+    public int? Max { get; init; }
+
+    public ValueList<int>? ExitCodes { get; init; }
 }
 
 /// <summary>How a task saves its progress.</summary>
@@ -47,6 +59,10 @@ public sealed record CheckpointDocument
     public string? Folder { get; init; }
 
     public bool? OwnFilesOnly { get; init; }
+
+    internal bool? Shared { get; init; }
+
+    internal ValueList<string>? ResumeArgs { get; init; }
 }
 
 /// <summary>What the author expects of the task.</summary>

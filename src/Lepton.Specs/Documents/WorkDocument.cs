@@ -47,6 +47,8 @@ public abstract record WorkDocument
 
     public bool? DetectProgress { get; init; }
 
+    internal string? ProgressPattern { get; init; }
+
     public EstimateDocument? Estimate { get; init; }
 
     public BudgetDocument? Budget { get; init; }

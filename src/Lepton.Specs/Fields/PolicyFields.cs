@@ -33,6 +33,10 @@ internal static class PolicyFields
         .Field("graceSeconds", new IntShape(0, SpecLimits.GraceSeconds),
             d => d.GraceSeconds, (d, v) => d with { GraceSeconds = v },
             "Seconds between the stop request and the kill. Default 10.")
+        .Field("signal", ResumeFields.Signal, d => d.Signal, (d, v) => d with { Signal = v },
+            "The signal that asks the program to stop, such as SIGUSR1. Default SIGTERM.")
+        .Field("requeue", ResumeFields.Requeue, d => d.Requeue, (d, v) => d with { Requeue = v },
+            "Lets the program ask for another attempt, which uses no retry.", Places.Work)
         .Field("maxMoves", new IntShape(0, 1_000), d => d.MaxMoves, (d, v) => d with { MaxMoves = v },
             "How often it may be preempted or moved to another region, at most.", Places.Batch);
 
@@ -58,6 +62,10 @@ internal static class PolicyFields
             "A volume's name and a folder on it. Checkpoints stay there, and are not copied.")
         .Field("folder", Rules.Short, d => d.Folder, (d, v) => d with { Folder = v },
             "The folder in which the program saves. Its saves are uploaded, and restored there.")
+        .Field("resumeArgs", ResumeFields.Arguments, d => d.ResumeArgs, (d, v) => d with { ResumeArgs = v },
+            "Arguments that are added when there is a checkpoint. ${newest:PATTERN} is the path of its newest match.")
+        .Field("shared", Rules.Flag, d => d.Shared, (d, v) => d with { Shared = v },
+            "Whether the members of a gang share one folder. Default: where the nodes have a volume for it.")
         .Field("ownFilesOnly", Rules.Flag, d => d.OwnFilesOnly, (d, v) => d with { OwnFilesOnly = v },
             "Each member of a gang gets back only the files that it has written.");
 

@@ -54,6 +54,9 @@ internal static class WorkFields
             "Ends an attempt that has no new step or checkpoint for too long.", Places.Work)
         .Field("detectProgress", Rules.Flag, d => d.DetectProgress, (d, v) => (T)(d with { DetectProgress = v }),
             "Reads progress from progress bars and from Lightning. Default true.", Places.Batch)
+        .Field("progressPattern", ResumeFields.Pattern,
+            d => d.ProgressPattern, (d, v) => (T)(d with { ProgressPattern = v }),
+            "A regular expression that finds the groups step and total in a line of the log.", Places.Work)
         .Field("checkpoint", PolicyFields.Checkpoint,
             d => d.Checkpoint, (d, v) => (T)(d with { Checkpoint = v }), "How the task saves its progress.",
             Places.Work)

@@ -34,9 +34,12 @@ internal static partial class SpecRemarks
 
         foreach (var (i, role) in (work.Gang?.Roles ?? []).Index())
         {
-            Work(new TaskDocument { Run = role.Run }, at.Field("gang").Field("roles").Item(i), tree, notes);
+            var own = at.Field("gang").Field("roles").Item(i);
+            Work(new TaskDocument { Run = role.Run }, own, tree, notes);
+            if (role.Count > 1 || work.Gang!.SharedWorld == true) LauncherRemarks.Add(role.Run, own, notes);
         }
 
+        if (work.Gang is { Members: > 1, Mpi: not true }) LauncherRemarks.Add(work.Run, at, notes);
         if (work.Run is not { } run) return;
         var program = at.Field("run").Field(run.Script is null ? "command" : "script");
         if (ScriptForSh(run) is { } script && BashWords.In(script) is { } word)

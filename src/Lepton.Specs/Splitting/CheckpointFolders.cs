@@ -33,6 +33,16 @@ internal static class CheckpointFolders
             Refuse("ownFilesOnly", "has no effect on a volume, where all members share one folder.", "Remove it.");
         }
 
+        if (task.Work.Checkpoint is { Shared: not null } saves)
+        {
+            var conflict = saves.Path is not null ? "cannot be combined with checkpoint.path."
+                : saves.OwnFilesOnly == true ? "cannot be combined with checkpoint.ownFilesOnly."
+                : task.Work.Gang is null ? "applies only to a gang."
+                : null;
+            if (conflict is not null) Refuse("shared", conflict, "Remove it.");
+            else if (saves.Folder is null) Refuse("shared", "needs a folder to share.", "Set checkpoint.folder.");
+        }
+
         if (Of(task.Work) is { } folder && Problem(folder, task.Work) is var (what, hint)) Refuse("folder", what, hint);
 
         void Refuse(string field, string problem, string remedy)

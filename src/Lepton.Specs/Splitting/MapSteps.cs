@@ -182,6 +182,7 @@ internal static partial class MapSteps
             ("minSucceeded", step.MinSucceeded, "Remove it."), ("gang", work.Gang, "Remove it."),
             ("redundancy", work.Redundancy, "Remove it."), ("elastic", work.Elastic, "Use map.workers."),
             ("progress", work.Progress, "Use map.timeout."), ("outputs", work.Outputs, AsResults),
+            ("progressPattern", work.ProgressPattern, "Remove it: a map counts its items."),
             ("checkpoint", work.Checkpoint, "Remove it: a map keeps its finished items."),
         ];
         foreach (var (name, _, hint) in others.Where(other => other.Value is not null))

@@ -28,6 +28,7 @@ internal sealed class PlaceholderCheck(
 
     public void Run()
     {
+        foreach (var task in tasks) CheckResumeArgs(task);
         foreach (var task in tasks.SelectMany(task => task.Programs))
         {
             if (task.Work.Run is not { } run || scope.Full) continue;
@@ -63,6 +64,25 @@ internal sealed class PlaceholderCheck(
         }
 
         if (run.Workdir is not null) Check(run.Workdir, task, () => OwnOrInherited(path, "workdir"));
+    }
+
+    private void CheckResumeArgs(PlannedTask task)
+    {
+        SpecPath Place() => task.Path.Field("checkpoint").Field("resumeArgs");
+        foreach (var (name, closed) in (task.Work.Checkpoint?.ResumeArgs ?? []).SelectMany(Placeholders.In))
+        {
+            var parts = name.Split(':', 2);
+            if (!closed || parts[0] is not ("newest" or "exists"))
+            {
+                Check("${" + name + (closed ? "}" : ""), task, Place);
+            }
+            else if (parts is not [_, { Length: > 0 and <= 200 } pattern] || pattern.AsSpan().ContainsAny("{[")
+                || pattern.Split('/').Contains(".."))
+            {
+                var text = $"${{{Words.Shown(name)}}} needs a pattern of up to 200 characters within the folder.";
+                scope.AddAlso(Place(), text, $"Use *, ? and **, as in ${{{parts[0]}:*.pt}}.");
+            }
+        }
     }
 
     private SpecPath OwnOrInherited(SpecPath run, params ReadOnlySpan<string> names)

@@ -112,6 +112,7 @@ internal sealed class Planner(JobDocument document, SplitScope scope, StoreInput
         foreach (var program in task.Programs) SetupOf.Check(program, scope);
         VolumesOf.Check(task, scope);
         foreach (var program in task.Programs) CheckpointFolders.Check(program with { Path = task.Path }, scope);
+        ResumeCommands.Check(task, scope);
         MemoryGrowthOf.Check(task, scope);
         SpotOf.Check(task, scope);
         SweepChecks.Check(task, scope);
@@ -179,6 +180,8 @@ internal sealed class Planner(JobDocument document, SplitScope scope, StoreInput
         if (work.Volumes is { Count: > 0 }) RefuseWithNoop(task, p => p.Field("volumes"));
         if (work.TimeLimit is not null) RefuseWithNoop(task, p => p.Field("timeLimit"));
         if (work.Checkpoint is not null) RefuseWithNoop(task, p => p.Field("checkpoint"));
+        if (work.ProgressPattern is not null) RefuseWithNoop(task, p => p.Field("progressPattern"));
+        if (work.Preemption?.Requeue is not null) RefuseWithNoop(task, p => p.Field("preemption").Field("requeue"));
         if (work.Progress is not null) RefuseWithNoop(task, p => p.Field("progress"));
         if (work.Outputs is { Count: > 0 }) RefuseWithNoop(task, p => p.Field("outputs"));
     }

@@ -12,6 +12,8 @@ internal static partial class ShellText
 
     public static bool IsShell(string program) => s_shells.Contains(program[(program.LastIndexOf('/') + 1)..]);
 
+    public static bool ReadsArguments(string script) => ArgumentRegex().IsMatch(script);
+
     /// <summary>Braces are the shell's: no placeholder is looked for.</summary>
     public static ImmutableArray<string> CommandOf(string script) =>
         [.. ShellOf(script), script.Replace("${", "$${", StringComparison.Ordinal)];

@@ -18,12 +18,13 @@ internal static class Templates
     {
         var work = task.Work;
         var capacity = new Capacity(work.Resources?.MilliCpu ?? DefaultMilliCpu, work.Resources?.MemoryBytes ?? DefaultMemoryBytes);
+        var command = work.Run is { UsesEntryPoint: true } run
+            ? ListOf(run.EntryPointArgs)
+            : BashWords.WithShell(CommandOf(work.Run));
         var template = new TaskTemplate
         {
             Group = task.Name,
-            Command = work.Run is { UsesEntryPoint: true } run
-                ? ListOf(run.EntryPointArgs)
-                : BashWords.WithShell(CommandOf(work.Run)),
+            Command = ResumeCommands.Of(command, work),
             UsesEntryPoint = work.Run is { UsesEntryPoint: true },
             Script = IsForFile(work.Run) ? work.Run!.Script : null,
             Workdir = work.Run?.Workdir,
@@ -44,6 +45,12 @@ internal static class Templates
             Map = MapSteps.Model(task.Sweep?.Map),
             CheckpointEvery = CheckpointFolders.IntervalOf(work),
             CheckpointFolder = CheckpointFolders.Of(work),
+            CheckpointShared = work.Checkpoint?.Shared,
+            ResumeArgs = work.Checkpoint?.ResumeArgs?.ToImmutableArray(),
+            StopSignal = work.Preemption?.Signal is { } signal and not "SIGTERM" ? signal["SIG".Length..] : null,
+            MaxRequeues = work.Preemption?.Requeue is { } requeue ? requeue.Max ?? ResumeFields.DefaultRequeues : 0,
+            RequeueExitCodes = work.Preemption?.Requeue?.ExitCodes?.ToImmutableArray(),
+            ProgressPattern = work.ProgressPattern,
             Gang = GangOf.Model(task),
             SkipsProgressDetection = work.DetectProgress == false,
             CheckpointPath = work.Checkpoint?.Path,
@@ -147,6 +154,7 @@ internal static class Templates
                 StartAfter = null,
                 Checkpoint = null,
                 Progress = null,
+                ProgressPattern = null,
                 Outputs = null,
                 OutputsTo = null,
             },
@@ -157,6 +165,7 @@ internal static class Templates
         {
             Command = ShellText.WithArguments(template.Command, template.Script is not null, $"{folder}/0/{result}", $"{folder}/1/{result}"),
             Compares = true,
+            MaxRequeues = 0,
         };
     }
 

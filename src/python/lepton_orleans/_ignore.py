@@ -121,6 +121,9 @@ class Ignoring:
         own = self._judged(True, path, is_folder)
         return own if own is not None else self._is_ignored(path, is_folder) and path not in self.tracked
 
+    def has_own_rule(self, name: str, is_folder: bool) -> bool:
+        return self._judged(True, (*self.here, name), is_folder) is not None
+
     def _is_ignored(self, path: Steps, is_folder: bool) -> bool:
         if (own := self._judged(True, path, is_folder)) is not None:
             return own

@@ -282,6 +282,8 @@ class Pipeline(Job):
         if name in self._steps:
             raise LeptonError(f"The job has a step '{name}' already.", "Give this one another name.")
         task = _options.merged({"name": name, **fields}, _options.fields_of(options))
+        if options.get("resume_args") and "lepton_orleans._worker" in task.get("run", {}).get("command", []):
+            raise LeptonError("resume_args are for commands.", "Let the function look into lp.checkpoint_dir().")
         after = map(self._own, _options.listed(options.get("after")))
         if needs := sorted({*earlier, *after, *_options.listed(task.get("dependsOn"))}):
             task["dependsOn"] = needs

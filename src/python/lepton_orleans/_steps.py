@@ -40,6 +40,12 @@ class Options(TypedDict, total=False):
     retry: int | Mapping[str, Any]
     checkpoint: str
     checkpoint_folder: str
+    checkpoint_shared: bool
+    resume_args: str | Sequence[str]
+    stop_signal: str | int
+    grace_seconds: int
+    requeue: int | Mapping[str, Any]
+    progress_pattern: str
     progress: str | Mapping[str, Any]
     spot: str
     env: Mapping[str, str]

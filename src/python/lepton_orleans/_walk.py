@@ -12,6 +12,7 @@ from ._ignore import Ignoring
 
 MOST_BYTES = 1 << 30
 MOST_ENTRIES = 100_000
+_NAMES_SHOWN = 5
 
 
 @dataclass(frozen=True)
@@ -20,6 +21,11 @@ class Entry:
     path: Path
     state: os.stat_result
     link: str | None = None
+
+
+def _is_of_tools(path: Path) -> bool:
+    is_cache = path.name in ("__pycache__", "node_modules") or path.suffix in (".pyc", ".egg-info")
+    return is_cache or path.name[0] == "." or any(os.path.exists(path / sign) for sign in ("pyvenv.cfg", "conda-meta"))
 
 
 class Walk:
@@ -32,6 +38,7 @@ class Walk:
         self.size = 0
         self._root, self._named, self._excluded = root, named, excluded
         self._sizes: Counter[str] = Counter()
+        self._ignored_by_git: list[str] = []
         ignoring = Ignoring.of(root)
         if ignoring.lacks_git:
             self.notes.append("git does not say which files it tracks, so those that a pattern ignores stay here")
@@ -40,6 +47,12 @@ class Walk:
         for entry in self.entries:
             if entry.link and (target := self._inside(entry.path)) not in names:
                 self.notes.append(f"'{entry.name}' is a link to '{target}', which is not uploaded")
+        if ignored := self._ignored_by_git:
+            more = f" and {len(ignored) - _NAMES_SHOWN} more" if len(ignored) > _NAMES_SHOWN else ""
+            self.notes.append(
+                f"ignored by git, and not uploaded: {', '.join(ignored[:_NAMES_SHOWN])}{more}. "
+                "To upload one, name it after a '!' in .leptonignore"
+            )
 
     def _folder(
         self, folder: Path, prefix: str, ignoring: Ignoring, above: tuple[Path, ...], whole: bool | None
@@ -53,6 +66,9 @@ class Walk:
                 is_named = name in self._named
                 leads_to_named = any(named.startswith(name + "/") for named in self._named)
                 if name in self._excluded or (is_out and not is_named and not leads_to_named):
+                    is_meant = name in self._excluded or ignoring.has_own_rule(child, stat.S_ISDIR(state.st_mode))
+                    if whole is None and not is_meant and not _is_of_tools(path):
+                        self._ignored_by_git.append(name)
                     continue
                 self._entry(Entry(name, path, state), ignoring, above, is_named if is_out else whole)
             except OSError as error:

@@ -70,6 +70,18 @@ public abstract class RunnerContract : IAsyncLifetime
     }
 
     [Fact]
+    public async Task Sends_the_signal_that_the_task_has_chosen()
+    {
+        var execution = await Start(
+            "trap 'exit 8' USR1; echo up >up; while :; do sleep 0.05; done",
+            template => template with { StopSignal = "USR1" });
+
+        execution.Stop(s_long);
+
+        Assert.Equal(8, (await Ended(execution)).ExitCode);
+    }
+
+    [Fact]
     public async Task Asks_the_command_to_stop()
     {
         var execution = await Start("trap 'exit 7' TERM; echo up >up; while :; do sleep 0.05; done");

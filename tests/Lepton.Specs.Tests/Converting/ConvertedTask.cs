@@ -67,6 +67,7 @@ internal sealed class ConvertedTask(JobDocument spec, params (string Name, strin
             WorkingDirectory = Directory.CreateDirectory(PathOf(folder)).FullName,
         };
         (start.Environment["LEPTON_ENV_DIR"], start.Environment["LEPTON_OUTPUT_DIR"]) = (PathOf("env"), PathOf("out"));
+        start.Environment["LEPTON_CHECKPOINT_DIR"] = PathOf("saves");
         foreach (var entry in spec.Run!.Env ?? []) start.Environment[entry.Name] = entry.Value;
         foreach (var (name, value) in variables) start.Environment[name] = value;
         process = Process.Start(start)!;

@@ -9,7 +9,8 @@ public sealed class SbatchTests
     {
         var converted = new Converted(ForeignFiles.SlurmArray);
         var spec = converted.Spec;
-        Assert.Equal(("sweep-1", "night", TimeSpan.FromHours(36)), (spec.Name, spec.Queue, spec.TimeLimit));
+        var signalAt = TimeSpan.FromHours(36) - TimeSpan.FromSeconds(90);
+        Assert.Equal(("sweep-1", "night", signalAt), (spec.Name, spec.Queue, spec.TimeLimit));
         Assert.Equal((24, 1, 4), (spec.Array!.Count, spec.Array.First, spec.Array.Parallelism));
         Assert.Equal((8000, 32L << 30), (spec.Resources!.MilliCpu, spec.Resources.MemoryBytes));
         Assert.Equal(new AcceleratorChoice("A100", 1, 1), Assert.Single(spec.Resources.Accelerators!.Choices));
@@ -68,7 +69,7 @@ public sealed class SbatchTests
     [InlineData("A=(--container-image x)\nsrun \"${A[@]}\" a", "3 srun --container-image")]
     [InlineData("srun --mpi=pmix a", "3 srun --mpi")]
     [InlineData("/usr/bin/srun a", "3 /srun")]
-    [InlineData("scontrol show hostnames\nscontrol requeue 1", "4 scontrol")]
+    [InlineData("scontrol show hostnames\nscontrol hold 1", "4 scontrol")]
     public void What_srun_and_scontrol_cannot_do_is_reported(string script, string dropped) =>
         Assert.Equal([dropped], Script("-J a", script).Dropped);
 
@@ -96,7 +97,23 @@ public sealed class SbatchTests
 
     [Fact]
     public void What_the_reader_refuses_is_reported_at_its_line() =>
-        Assert.Equal(["2 --signal"], Script("--signal=TERM@9999", "a").Dropped);
+        Assert.Equal(["2 --signal"], Script("--signal=KILL@99", "a").Dropped);
+
+    [Theory]
+    [InlineData("-t 10 --signal=B:USR1@90", "a", "510 90 USR1 100 .")]
+    [InlineData("-t 10 --signal=12 --no-requeue", "a", "540 60 USR2 0 ")]
+    [InlineData("-t 180 --signal=SIGTERM@9999", "a", "7200 3600  100 .")]
+    [InlineData("-t 10", "a || scontrol requeue $SLURM_JOB_ID", "600 10  100 .")]
+    [InlineData("-t 10 --requeue", "a", "600 10  0 .")]
+    [InlineData("-t 10", "a", "600 10  0 ")]
+    public void The_signal_comes_before_the_limit_and_a_requeue_keeps_the_files(string options, string run, string all)
+    {
+        var task = Texts.Accepted(Script(options, run).Yaml, Texts.InFolder).Groups[0].Template;
+
+        var times = $"{task.TimeLimit?.TotalSeconds} {task.Grace.TotalSeconds}";
+        Assert.Equal(all, $"{times} {task.StopSignal} {task.MaxRequeues} {task.CheckpointFolder}");
+        Assert.Equal(task.MaxRequeues > 0, task.Command[0] == "lepton-sbatch");
+    }
 
     [Theory]
     [InlineData("model=$1\nawk '{print $2}'", "3 $1")]

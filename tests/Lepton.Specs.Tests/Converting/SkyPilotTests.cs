@@ -73,13 +73,21 @@ public sealed class SkyPilotTests
         $"data: \"{uri}\"\n", new Converted($"file_mounts:\n  /data: {source}\nrun: a").Yaml, StringComparison.Ordinal);
 
     [Fact]
-    public void A_new_bucket_becomes_an_output()
+    public void A_new_bucket_lies_in_the_checkpoint_folder()
     {
         var converted = new Converted("file_mounts: {/runs: {name: mine}}\nrun: echo a >/runs/b");
         using var task = new ConvertedTask(converted.Spec);
         task.Output();
-        Assert.Equal(["runs"], converted.Spec.Outputs!);
-        Assert.True(File.Exists(task.PathOf("out/runs/b")));
+        Assert.Equal("sky-buckets", converted.Spec.Checkpoint!.Folder);
+        Assert.True(File.Exists(task.PathOf("saves/runs/b")));
+    }
+
+    [Fact]
+    public void The_exit_codes_of_a_recovery_ask_for_a_requeue()
+    {
+        var converted = new Converted("resources: {job_recovery: {recover_on_exit_codes: [33, 34]}}\nrun: a");
+        Assert.Equal([33, 34], converted.Spec.Preemption!.Requeue!.ExitCodes!);
+        Assert.Empty(converted.Dropped);
     }
 
     [Theory]

@@ -50,6 +50,7 @@ public sealed class InheritanceTests
         """setup: {"script": "true", "python": "3.12", "extras": ["cu128"], "timeLimit": "5m"}""",
         """preemption: {"graceSeconds": 7}""",
         """preemption: {"preemptible": false}""",
+        """preemption: {"signal": "SIGINT"}""",
         """preemption: {"maxMoves": 2}""",
         """disconnect: {"then": "run"}""",
         """disconnect: {"for": "7h"}""",

@@ -6,10 +6,12 @@
 
 from __future__ import annotations
 
+import ipaddress
 import os
 import re
 import shlex
 import shutil
+import signal
 import socket
 import subprocess
 import sys
@@ -39,6 +41,27 @@ def write_script(path: Path, command: list[str], before: str = "") -> None:
     path.chmod(0o755)
 
 
+def choose_network(mpirun: str) -> str:
+    """Returns shell code that keeps Open MPI from interfaces such as docker0, whose address all nodes have.
+
+    mpirun forwards the values to all members, so they name a subnet. A second choice of interfaces is an error.
+    """
+    try:
+        first, *others = map(ipaddress.IPv4Address, ADDRESSES)
+    except ValueError:
+        return ""
+    bits = min([24, *(32 - (int(first) ^ int(other)).bit_length() for other in others)])
+    # The agent names an interface if one has the member's address.
+    if first.is_loopback or bits < 8 or "GLOO_SOCKET_IFNAME" not in os.environ:
+        return ""
+    subnet = ipaddress.IPv4Network((first, bits), strict=False)
+    names = ("OMPI_MCA_btl_tcp", "OMPI_MCA_oob_tcp", "PRTE_MCA_prte")
+    folders = (shlex.quote(f"{Path(mpirun).resolve().parent}/../etc"), "/etc/openmpi", "~/.openmpi", "~/.prte")
+    files = " ".join(f"{folder}/*mca-params.conf" for folder in folders)
+    values = " ".join(f"{name}_if_include={subnet}" for name in names)
+    return f'echo "$* $(env)" | grep -Eqs "^[^#]*(tcp|prte)_if_(in|ex)clude" - {files} || export {values}'
+
+
 def run_command(ports: str, slots: str, command: list[str]) -> None:
     write_script(HOME / "launch", [sys.executable, "-EBS", __file__, "ssh", ports])
     counts = slots.split(",")
@@ -55,7 +78,7 @@ def run_command(ports: str, slots: str, command: list[str]) -> None:
     os.environ.update(usual | os.environ)
     for name in ("mpirun", "mpiexec"):
         if program := shutil.which(name):
-            write_script(HOME / name, [program], IN_OWN_FOLDER)
+            write_script(HOME / name, [program], f"{IN_OWN_FOLDER}\n{choose_network(program)}")
     os.environ["PATH"] = f"{HOME}:{os.environ.get('PATH', os.defpath)}"
     os.environ["LEPTON_GANG_KEY"] = os.fsdecode(KEY)
     release_signals()
@@ -100,6 +123,8 @@ def launch(ports: str, host: str, words: list[str]) -> int:
 
 
 def main(mode: str, ports: str, argument: str, *words: str) -> int:
+    # With Python's own handler, the agent would take this process for one that saves at SIGINT.
+    signal.signal(signal.SIGINT, signal.SIG_DFL)
     if "," in ports and not KEY:
         sys.exit("gang.mpi needs the key of the gang, and this member has not got it.")
     if mode == "ssh":

@@ -1,6 +1,6 @@
 """Runs a batch script as Slurm does: once, on the first member of a gang. The others run what srun sends them.
 
-Arguments: the script's interpreter with its options, and the script.
+Arguments: the script's interpreter with its options, the script, and its own arguments.
 """
 
 from __future__ import annotations
@@ -32,7 +32,8 @@ GANG_VARIABLE = re.compile(
 )
 STOP_NEWS_SECONDS = 10
 
-WORK = os.path.dirname(os.path.abspath(sys.argv[-1]))
+SCRIPT = next((word for word in sys.argv if word.endswith("/.lepton-script")), sys.argv[-1])
+WORK = os.path.dirname(os.path.abspath(SCRIPT))
 HOME = os.path.join(WORK, ".lepton-slurm")
 JOB = os.environ.get("LEPTON_TASK_ID", "").rpartition("/")[0]
 ADDRESSES = os.environ.get("LEPTON_GANG_ADDRESSES", "127.0.0.1").split(",")

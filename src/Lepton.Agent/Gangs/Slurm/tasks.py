@@ -14,6 +14,7 @@ from link import Message, in_thread
 
 # Slurm's default time between SIGTERM and SIGKILL.
 KILL_WAIT_SECONDS = 30
+STOP_SIGNAL = signal.Signals["SIG" + os.environ.get("LEPTON_STOP_SIGNAL", "TERM")]
 
 
 def hold_sigterm(on_signal: Callable[[int], None]) -> None:
@@ -26,12 +27,14 @@ def hold_sigterm(on_signal: Callable[[int], None]) -> None:
     signal.pthread_sigmask(signal.SIG_BLOCK, [signal.SIGTERM])
     # Linux still delivers a blocked signal. The agent sees that this process survives, and spares its readers.
     signal.signal(signal.SIGTERM, signal.SIG_IGN)
+    # A script may pass the task's own stop signal to srun. Its tasks get that from the agent.
+    signal.signal(STOP_SIGNAL, signal.SIG_IGN)
     in_thread(listen)
 
 
 def release_signals() -> None:
     """Undoes for a new program what this one and Python have changed."""
-    for number in (signal.SIGTERM, signal.SIGPIPE, signal.SIGXFSZ):
+    for number in (STOP_SIGNAL, signal.SIGTERM, signal.SIGPIPE, signal.SIGXFSZ):
         signal.signal(number, signal.SIG_DFL)
     signal.pthread_sigmask(signal.SIG_UNBLOCK, [signal.SIGTERM])
 

@@ -61,6 +61,10 @@ public sealed partial class NodeMachine
     {
         // A program whose device went from under it often fails by itself before it is stopped.
         if (live.Grant.StopAsked == AttemptEndCause.DeviceFault && end.Cause == AttemptEndCause.ExitNonZero) end = end with { Cause = AttemptEndCause.DeviceFault };
+
+        // The members of a gang that fail after a requeue only follow it.
+        if (end is { Cause: AttemptEndCause.Preempted, IsRequeue: true }) return end with { WasEvicted = true };
+
         // Nobody asked for it here: the agent lets go of all it runs when it is stopped.
         var isUnasked = end is { Cause: AttemptEndCause.Preempted, IsSpotNotice: false }
             && live.Grant.StopAsked is null;

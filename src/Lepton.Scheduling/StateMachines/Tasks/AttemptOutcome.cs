@@ -51,6 +51,15 @@ internal readonly record struct AttemptOutcome(TaskPhase Phase, int Retries, Dat
         }
 
         if (end.IsFollower) return new(TaskPhase.Pending, row.Retries, now, Say(row, end));
+        if (end.IsRequeue && row.Run?.Template is { MaxRequeues: var most } task && !(task.Deadline <= now))
+        {
+            var (count, text) = (row.Requeues + 1, Say(row, end));
+            var last = end.Cause == AttemptEndCause.TimedOut ? TaskPhase.TimedOut : TaskPhase.Failed;
+            return count > most
+                ? Over(last, Then(text, $"All {most} requeues are used."))
+                : new(TaskPhase.Pending, row.Retries, now + retry.Backoff, Then(text, $"Requeue {count} of {most}."));
+        }
+
         var used = row.Retries - (retry.Renews ? row.RetriesBeforeProgress : 0);
         if (gang is not null && retry.IsShared && end.IsProgramFailure())
         {

@@ -148,6 +148,7 @@ public sealed partial class TaskMachine
         {
             Phase = outcome.Phase,
             Retries = outcome.Retries,
+            Requeues = row.Requeues + (end.IsRequeue ? 1 : 0),
             NotBefore = outcome.NotBefore,
             Message = outcome.Message,
             EndedAt = over ? now.At : null,
@@ -194,6 +195,7 @@ public sealed partial class TaskMachine
             Copied = CheckpointCopies.Usable(ended),
             SpentUsdMicros = _row.SpentUsdMicros,
             IsSpotNotice = end.IsSpotNotice,
+            IsRequeue = end.IsRequeue,
             KeptRun = _row.KeptRun,
             Done = _row.Done,
         };

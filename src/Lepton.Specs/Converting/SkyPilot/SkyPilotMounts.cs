@@ -41,7 +41,7 @@ internal sealed partial class SkyPilotMounts
         foreach (var mount in mounts.Where(mount => mount.IsLocal || !isSetup).Reverse())
         {
             yield return $"export {mount.Variable}={mount.Value}";
-            if (mount.IsOutput) yield return $"mkdir -p \"${mount.Variable}\" && touch \"${mount.Variable}/.keep\"";
+            if (mount.IsSaved) yield return $"mkdir -p \"${mount.Variable}\"";
             if (!mount.IsLink) continue;
             var folder = mount.Path.LastIndexOf('/') is > 0 and var end ? mount.Path[..end] : null;
             if (folder is not null) yield return $"mkdir -p -- {Quoted(folder)}";
@@ -115,16 +115,17 @@ internal sealed partial class SkyPilotMounts
             : $"${made.Variable} replaces the path in the scripts and in `envs`, but not in your programs.";
         if (source is null && mount["name"] is not null && task["service"] is null)
         {
-            draft.Append("outputs", SpecNode.OfText(name), mount);
-            mounts.Add(made with { Value = $"\"$LEPTON_OUTPUT_DIR/{name}\"", IsOutput = true });
-            ledger.Changed(mount, $"It is an output, and begins empty. To resume, save in $CHECKPOINT_DIR. {where}");
+            if (!draft.Has("checkpoint.folder")) draft.Set("checkpoint.folder", "sky-buckets");
+            mounts.Add(made with { Value = $"\"$LEPTON_CHECKPOINT_DIR/{name}\"", IsSaved = true });
+            ledger.Changed(mount, $"It lies in the checkpoint folder: empty at first, and kept for restarts. {where}");
         }
         else if (source is not null && Bucket().Match(source) is { Success: true } bucket)
         {
             var isFolder = !source.StartsWith("https", StringComparison.Ordinal) && !bucket.Groups["file"].Success;
             draft.SetIn("inputs", name, isFolder ? source.TrimEnd('/') + "/" : source, mount, from);
             mounts.Add(made with { Value = $"\"$LEPTON_INPUT_{Capitals()}\"" });
-            ledger.Changed(mount, $"It is an input, which is only for reading. To write, use `outputsTo`. {where}");
+            const string ToWrite = "To write, use `outputsTo`. For checkpoints, replace its source with a name.";
+            ledger.Changed(mount, $"It is an input, which is only for reading. {ToWrite} {where}");
         }
         else if (source is not null && AmongFiles(source) is { } file)
         {
@@ -166,7 +167,7 @@ internal sealed partial class SkyPilotMounts
     /// <param name="IsLocal">It is among the task's files, so setup has it too.</param>
     private sealed record Mount(string Path, string Variable, string Value, bool IsLocal)
     {
-        public bool IsOutput { get; init; }
+        public bool IsSaved { get; init; }
 
         public bool IsLink => Path is not ['/' or '~', ..];
     }

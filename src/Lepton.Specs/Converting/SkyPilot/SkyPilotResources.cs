@@ -36,6 +36,12 @@ internal sealed partial class SkyPilotResources(Source? resources, Draft draft, 
             draft.Set("run.image", image[Docker.Length..], id);
         }
 
+        if (resources?["job_recovery"]?["recover_on_exit_codes"] is { } codes)
+        {
+            var list = codes.Node.IsScalar ? SpecNode.OfList([codes.Node]) : codes.Node;
+            draft.Set("preemption.requeue.exitCodes", list, [.. codes.Leaves]);
+        }
+
         if (resources?["job_recovery"]?["max_restarts_on_errors"] is { Count: { } restarts } most)
         {
             common.RetryFailures(restarts, most);

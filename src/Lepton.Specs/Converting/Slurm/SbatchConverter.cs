@@ -27,6 +27,7 @@ internal sealed partial class SbatchConverter(SbatchOptions options, Draft draft
         ConvertNodes("nodelist", "in");
         ConvertNodes("exclude", "notIn");
         ConvertFolder();
+        ConvertRecovery(commands);
         ConvertExport();
 
         ConvertScript(commands, allocation);
@@ -66,7 +67,8 @@ internal sealed partial class SbatchConverter(SbatchOptions options, Draft draft
             draft.SetIn("run.env", "OMP_NUM_THREADS", Text(Math.Max(1, allocation.Cpus / allocation.Merged)));
         }
 
-        List<string> before = allocation.IsGang || commands.NeedsInterpreter ? ["lepton-sbatch"] : [];
+        var callsSlurm = commands.NeedsInterpreter || draft.Has("preemption.requeue");
+        List<string> before = allocation.IsGang || callsSlurm ? ["lepton-sbatch"] : [];
         // The profile of a login shell may replace the PATH.
         var isLogin = interpreter.Any(word => word is "--login" || (word is ['-', not '-', ..] && word.Contains('l')));
         if (before.Count > 0 && isLogin) prelude.Add("PATH=\"$LEPTON_SLURM_DIR:$PATH\"");
@@ -121,22 +123,40 @@ internal sealed partial class SbatchConverter(SbatchOptions options, Draft draft
     {
         var time = options["time"];
         ledger.Implied(time, "0", "UNLIMITED", "INFINITE");
-        if (SlurmValues.Time(time?.Text) is { Ticks: > 0 } limit)
+        var limit = SlurmValues.Time(time?.Text) ?? TimeSpan.Zero;
+        if (options["signal"] is { } signal && Signal().Match(signal.Text!) is { Success: true, Groups: var groups })
         {
-            draft.Set("timeLimit", DurationText.Format(limit), time);
+            var asked = groups[2].Success ? int.Parse(groups[2].Value, CultureInfo.InvariantCulture) : 60;
+            var seconds = Math.Min(asked, SpecLimits.GraceSeconds);
+            draft.Set("preemption.graceSeconds", seconds, signal);
+            draft.Set("preemption.signal", ResumeFields.SignalNamed(groups[1].Value) ?? groups[1].Value, signal);
+
+            // Slurm signals before its limit, and Lepton's grace period follows the limit.
+            if (limit.TotalSeconds > seconds) limit -= TimeSpan.FromSeconds(seconds);
+            ledger.Changed(
+                signal, $"It comes at `timeLimit` and at each preemption, and the kill {Text(seconds)} s later.");
         }
 
+        if (limit > TimeSpan.Zero) draft.Set("timeLimit", DurationText.Format(limit), time);
+    }
+
+    private void ConvertRecovery(SlurmCommands commands)
+    {
         ledger.Implied(options["requeue"], "");
         if (options["no-requeue"] is { Text: "" } never)
         {
             draft.Set("retry", Draft.Map(("max", Draft.Number(0)), ("on", Draft.Texts("preempted"))), never);
+            return;
         }
 
-        if (options["signal"] is { } signal && Signal().Match(signal.Text!) is { Success: true, Groups: var groups })
-        {
-            draft.Set("preemption.graceSeconds", SpecNode.OfNumber(groups[1].Success ? groups[1].Value : "60"), signal);
-            ledger.Changed(signal, "The signal is SIGTERM. It comes at the time limit, and the kill so much later.");
-        }
+        // Programs such as Lightning call scontrol in their handler of the signal.
+        var asks = commands.Requeues || draft.Has("preemption.signal");
+        if (asks) draft.Set("preemption.requeue", ResumeFields.DefaultRequeues);
+        if (!draft.Has("files") || (!asks && options["requeue"] is null)) return;
+        draft.Set("checkpoint.folder", ".");
+        ledger.Note(
+            0, isDropped: false, "checkpoint",
+            "A requeued task gets back its working folder. Narrow `checkpoint.folder` to where the program saves.");
     }
 
     private void ConvertNodes(string name, string comparison)
@@ -179,7 +199,7 @@ internal sealed partial class SbatchConverter(SbatchOptions options, Draft draft
         }
     }
 
-    [GeneratedRegex(@"\A(?:[RB]{1,2}:)?\w+(?:@(0|[1-9][0-9]{0,4}))?\z")]
+    [GeneratedRegex(@"\A(?:[RB]{1,2}:)?(\w+)(?:@(0|[1-9][0-9]{0,4}))?\z")]
     private static partial Regex Signal();
 
     [GeneratedRegex(@"\A[\w.,-]+\z")]

@@ -11,6 +11,8 @@ internal sealed partial class SlurmCommands(ForeignScript script, Ledger ledger)
 
     public bool CallsSrun => script.Find(Provided()).Any(call => call.Value == "srun");
 
+    public bool Requeues => script.Find(Provided()).Any(call => call.Groups[1].Success);
+
     public bool CallsMpi => script.Find(OtherCommand()).Any(call => call.Value is "mpirun" or "mpiexec");
 
     /// <summary>True if the script calls a command that the interpreter lepton-sbatch provides.</summary>
@@ -22,7 +24,7 @@ internal sealed partial class SlurmCommands(ForeignScript script, Ledger ledger)
         {
             var what = call.Value == "srun"
                 ? "The log names the options that have no effect, and MPI gets no ranks from it."
-                : "`show hostnames` prints addresses.";
+                : "`show hostnames` prints addresses, and `requeue` starts another attempt.";
             ledger.Note(script.LineOf(call), isDropped: false, call.Value, $"lepton-sbatch provides it. {what}");
         }
 
@@ -57,7 +59,7 @@ internal sealed partial class SlurmCommands(ForeignScript script, Ledger ledger)
         }
     }
 
-    [GeneratedRegex(@"(?<![\w.-])(?:srun|scontrol(?= +show +hostname))(?![\w./-])")]
+    [GeneratedRegex(@"(?<![\w.-])(?:srun|scontrol(?= +show +hostname| +(requeue)\b))(?![\w./-])")]
     private static partial Regex Provided();
 
     [GeneratedRegex(@"(?<![\w-])--(?:container-image|container|multi-prog|het-group|mpi(?![= ]none))(?![\w-])")]
@@ -73,8 +75,8 @@ internal sealed partial class SlurmCommands(ForeignScript script, Ledger ledger)
     private static partial Regex Argument();
 
     [GeneratedRegex(
-        @"(?:/srun|(?<![\w.-])(?:sbatch|scontrol(?! +show +hostname)|squeue|scancel|sacct|sbcast|sinfo|salloc|sstat"
-        + "|seff|mpirun|mpiexec"
+        @"(?:/srun|(?<![\w.-])(?:sbatch|scontrol(?! +show +hostname| +requeue\b)|squeue|scancel|sacct|sbcast|sinfo"
+        + "|salloc|sstat|seff|mpirun|mpiexec"
         + @"|module(?= +(?:load|add|purge|use|swap|unload|restore)\b)))(?![\w./-])")]
     private static partial Regex OtherCommand();
 }

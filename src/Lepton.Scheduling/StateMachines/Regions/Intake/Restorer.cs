@@ -225,7 +225,7 @@ internal sealed class Restorer(RegionBooks books, Recounting recounting)
     private static int? MovesLeft(TaskTemplate template, TaskRow row) => template.MaxMoves is { } most
         ? Math.Max(0, most - row.Attempts.Count(
             a => a.End is { Cause: AttemptEndCause.Preempted or AttemptEndCause.Migrated, IsSpotNotice: false }
-                && !a.End.IsFollower))
+                && !a.End.IsFollower && !a.End.IsRequeue))
         : null;
 
     private void RestoreGuest(GuestRow row, Moment now)

@@ -105,7 +105,7 @@ internal sealed class TaskNews(RegionBooks books, OrderDesk orders, JobIntake jo
         job.GroupOf(task.Index).RecordProgress(task.Index, done);
         _books.Setups.Hear(job.GroupOf(task.Index), task.Index, waits.Cause, waits.Node);
         if (waits.Cause == AttemptEndCause.SetupFailed) _books.Setups.Unjudged.Add(task);
-        var isFree = waits.IsSpotNotice || waits.IsFollower;
+        var isFree = waits.IsSpotNotice || waits.IsFollower || waits.IsRequeue;
         if (waits.Cause is AttemptEndCause.Preempted or AttemptEndCause.Migrated && !isFree) movesLeft--;
         var host = waits.Restart is { FaultyNode: null } && flight?.Region != _self ? flight?.Region : null;
         _queue.Put(new WaitingTask
