@@ -83,7 +83,8 @@ public sealed class LocalFleet(LocalOptions options) : IAsyncDisposable
         var offer = NodeOffer.Of(options, plan.Node, MachineMemory.Bytes());
         return AgentProcess.Start(
             plan, options.Cpus, offer.Memory, _areGpusTaken ? NodeOffer.NoDevices : offer.Devices,
-            NodeSettings.LabelsOf(options, plan.Node), NodeSettings.TaintsOf(options, plan.Node));
+            NodeSettings.LabelsOf(options, plan.Node), NodeSettings.TaintsOf(options, plan.Node),
+            more: options.VolumeArguments);
     }
 
     /// <summary>Agents first, so that their tasks end as preempted and are recorded; then the regions. Tells what went wrong, and goes on.</summary>

@@ -45,6 +45,9 @@ public sealed record LocalOptions
     /// <summary>The memory that each agent offers; null: see <see cref="Agents.NodeOffer"/>.</summary>
     public long? MemoryBytes { get; init; }
 
+    /// <summary>The options for volumes, which every agent gets.</summary>
+    internal IReadOnlyList<string> VolumeArguments { get; init; } = [];
+
     /// <summary>Labels of nodes; see <see cref="Agents.NodeSettings"/>.</summary>
     public IReadOnlyList<string> Labels { get; init; } = [];
 
@@ -95,11 +98,16 @@ public sealed record LocalOptions
         };
         var labels = new Option<string[]>("--label") { Description = "A label of every node, or of one: zone=a, n01:zone=a, us-east/n01:zone=a. May be given several times.", HelpName = "KEY=VALUE" };
         var taints = new Option<string[]>("--taint") { Description = "A taint of every node, or of one: team=x:NoSchedule, n01:team=x:NoSchedule. May be given several times.", HelpName = "KEY=VALUE:EFFECT" };
+        var volumes = new Option<string[]>("--volume") { Description = "A volume of every node: data=/mnt/data." };
+        var checkpoints = new Option<string?>("--checkpoint-volume")
+        {
+            Description = "The --volume on which gangs share their checkpoint folders.",
+        };
         var root = new RootCommand("Starts several regions of Lepton on this machine, each a cluster of its own, and runs the sample job.");
         Option[] all =
         [
             once, noSample, verbose, home, regions, only, retain, http, silo, gateway, cpus, nodes, devices, memory,
-            labels, taints, example,
+            labels, taints, example, volumes, checkpoints,
         ];
         foreach (var option in all) root.Options.Add(option);
         root.SetAction((parsed, cancel) =>
@@ -119,6 +127,11 @@ public sealed record LocalOptions
                 MemoryBytes = parsed.GetValue(memory),
                 Labels = parsed.GetValue(labels) ?? [],
                 Taints = parsed.GetValue(taints) ?? [],
+                VolumeArguments =
+                [
+                    .. (parsed.GetValue(volumes) ?? []).SelectMany(volume => new[] { "--volume", volume }),
+                    .. parsed.GetValue(checkpoints) is { } shared ? ["--checkpoint-volume", shared] : (string[])[],
+                ],
                 Once = parsed.GetValue(once),
                 RunSample = !parsed.GetValue(noSample),
                 Example = parsed.GetValue(example),

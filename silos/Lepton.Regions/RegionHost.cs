@@ -120,7 +120,7 @@ public sealed class RegionHost : IAsyncDisposable
                 app.MapLeptonApi();
                 if (configuration.SignIn is { Required: true, Issuer: not null }) app.MapIssuer();
                 if (configuration.SignIn is { Required: true }) app.MapDoorSignIn();
-                app.MapLeptonData().MapWorkers().MapInputs();
+                app.MapLeptonData().MapWorkers().MapGangs().MapInputs();
                 app.MapLeptonMetrics();
                 if (identity is not null) app.MapReleases();
                 app.MapSecrets();

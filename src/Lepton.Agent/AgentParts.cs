@@ -50,6 +50,12 @@ internal sealed record AgentParts(
     /// <summary>Times the saves of programs, and the pauses between them.</summary>
     public TimeProvider SaveClock { get; init; } = Clock;
 
+    /// <summary>The clock that the times of files follow.</summary>
+    public TimeProvider FileClock { get; init; } = TimeProvider.System;
+
+    /// <inheritdoc cref="Checkpoints.Writers.Below"/>
+    public Func<Linux.ConfinedFolder, string?, HashSet<ulong>> Writers { get; init; } = Checkpoints.Writers.Below;
+
     /// <summary>Where the kernel holds each attempt to its CPU and memory; null: it does not.</summary>
     public CgroupTree? Cgroups { get; init; }
 

@@ -75,6 +75,8 @@ internal static class AttemptWiring
             () => new(assignment, folder, staging, parts.Pods, parts.Cgroups, parts.Confinement, clock),
             parts.Exits,
             isInPod: parts.Pods is not null);
+        var (saves, restore, writes, checkpoints, shared, separate) =
+            parts.NewCheckpoints(assignment, folder, staging, copies, metrics, reports);
 
         // Each stage runs in this order. TeamHook stays last: once it has given the folders to the team's user, the
         // task's team could replace a file that another hook writes.
@@ -84,6 +86,8 @@ internal static class AttemptWiring
                 : null,
             new EnvironmentHook(assignment, parts.Environments, () => parts.Devices.CudaVersion),
             inputs,
+            shared,
+            separate,
             new ProgressDetectionHook(assignment, folder),
             new DeviceIndexHook(assignment, node, parts.Devices, parts.Confinement),
             task.Map is { } map && !assignment.Run.IsSetupOnly
@@ -100,15 +104,6 @@ internal static class AttemptWiring
             task.Role() is { RestartsAlone: true } ? new MemberRestartHook(task.Retry, folder) : null,
             new TeamHook(assignment, folder, parts.Teams));
 
-        folder.CheckpointInWork = task.CheckpointFolder is ['/', ..] ? null : task.CheckpointFolder;
-        var saves = new CheckpointFolder(folder);
-        var restore = new CheckpointRestore(
-            assignment, folder, saves, node, staging, copies, parts.Cache, clock, reports);
-        var sender = new CheckpointSender(
-            assignment, folder, saves, node.Region, data, copies, parts.Cache, metrics, clock, reports);
-        var writes = new CheckpointWrites(assignment, folder, parts.Volumes, clock);
-        var checkpoints = new AttemptCheckpoints(
-            assignment, saves, node.Region, sender, writes, new(attempt, folder, reports), parts.SaveClock, parts.Log);
         var pauses = new AttemptPauses(attempt, folder, parts.Deadline, clock, reports);
         var output = new LogShipper(attempt, folder.Log, data, parts.LeftLogs.Budget, parts.LogLimits);
         var series = parts.LeftSeries?.ShipperOf(attempt, folder.Series);

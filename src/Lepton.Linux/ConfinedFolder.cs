@@ -125,6 +125,12 @@ internal sealed class ConfinedFolder
         }
     }
 
+    public void RemoveIfEmpty(string name)
+    {
+        using var parent = ParentOf(name, out var last);
+        _ = FolderCalls.Unlink(parent, last, isFolder: true);
+    }
+
     /// <summary>Changes the owner of the folder, if it exists, and of all in it that is not excepted.</summary>
     public void Give(uint user, uint group, Func<Entry, bool> except)
     {

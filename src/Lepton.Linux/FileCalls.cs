@@ -54,6 +54,7 @@ public static unsafe partial class FileCalls
     internal const int NameOnly = 0x200000;         // O_PATH: not opened, so a pipe or a device notices nothing
     private const int LongestTarget = 4096;         // PATH_MAX
     private const int OfDescriptor = 0x1000;        // AT_EMPTY_PATH
+    private const int FromServer = 0x2000;          // AT_STATX_FORCE_SYNC
     internal const int WorkingFolder = -100;        // AT_FDCWD
     internal const int LinkItself = 0x100;          // AT_SYMLINK_NOFOLLOW
     private const uint BasicStates = 0x7FF;
@@ -144,12 +145,17 @@ public static unsafe partial class FileCalls
     }
 
     /// <summary>State of what is held or open; null: the file system does not tell.</summary>
-    public static FileState? StateOf(SafeFileHandle held)
+    public static FileState? StateOf(SafeFileHandle held) => StateOf(held, [], isCurrent: false);
+
+    /// <param name="name">A name in the held folder, which is not followed; empty for what is held itself.</param>
+    /// <param name="isCurrent">A network file system asks its server, because another machine may write.</param>
+    internal static FileState? StateOf(SafeFileHandle held, ReadOnlySpan<byte> name, bool isCurrent)
     {
+        var flags = OfDescriptor | LinkItself | (isCurrent ? FromServer : 0);
         var state = stackalloc byte[StateBytes];
-        fixed (byte* nothing = "\0"u8)
+        fixed (byte* path = name.IsEmpty ? "\0"u8 : Ended(name))
         {
-            return StatX((int)held.DangerousGetHandle(), nothing, OfDescriptor, BasicStates, state) == 0 ? Read(state) : null;
+            return StatX((int)held.DangerousGetHandle(), path, flags, BasicStates, state) == 0 ? Read(state) : null;
         }
     }
 
@@ -167,13 +173,16 @@ public static unsafe partial class FileCalls
     /// Has anybody opened the file to write to it? The kernel refuses a read lease then; one that it gives is given
     /// back at once. False also where the file system knows no leases.
     /// </summary>
-    public static bool IsBeingWritten(SafeFileHandle open)
+    public static bool IsBeingWritten(SafeFileHandle open) =>
+        !TakesLease(open) && Marshal.GetLastPInvokeError() == TryAgain;
+
+    internal static bool TakesLease(SafeFileHandle open)
     {
         var file = (int)open.DangerousGetHandle();
         _ = Control(file, SetSignal, HarmlessSignal);       // who opens it in that moment sends a signal
-        if (Control(file, SetLease, ReadLease) != 0) return Marshal.GetLastPInvokeError() == TryAgain;
+        if (Control(file, SetLease, ReadLease) != 0) return false;
         _ = Control(file, SetLease, NoLease);
-        return false;
+        return true;
     }
 
     /// <summary>Gives a file that lies in a folder under the text of its name the name itself.</summary>

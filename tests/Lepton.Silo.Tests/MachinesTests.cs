@@ -174,6 +174,35 @@ public sealed class MachinesTests : IAsyncLifetime
             (await n01.PutAsync(DataRoutes.ArtifactPath(Hash(text)), new StringContent(text), Cancel)).StatusCode;
     }
 
+    [Fact]
+    public async Task A_gang_member_lets_the_first_one_name_only_what_it_has_uploaded()
+    {
+        var (mine, now, first) = (Attempt("mine"), DateTimeOffset.UtcNow, new NodeId(s_n01.Region, "n02"));
+        await Write(new GuestRow
+        {
+            Attempt = mine,
+            Run = Run(mine) with { Gang = new(0, [0, 1], new(1), 1) },
+            Phase = GuestPhase.Leased,
+            Node = s_n01,
+            AcceptedAt = now,
+            Tenant = TenantId.Default,
+        });
+        var grant = new Grant(mine, Capacity.Zero, new(1), now, null, false, TimeSpan.Zero);
+        await Write(new NodeRow { Node = s_n01, Epoch = new(1), Phase = NodePhase.Ready, Grants = [grant] });
+        await Write(new NodeRow { Node = first, Epoch = new(1), Phase = NodePhase.Ready, Grants = [grant] });
+        using var n01 = Client(await Join(MachineRole.Node, null, "n01"));
+        using var n02 = Client(await Join(MachineRole.Node, null, "n02"));
+        await n01.PutAsync(DataRoutes.ArtifactPath(Hash("shard")), new StringContent("shard"), Cancel);
+
+        foreach (var (sha256, isOwn) in new[] { (Hash("shard"), true), (await Store("foreign"), false) })
+        {
+            var report = new StringContent($$"""{"firstNode":"n02","uploaded":"{{sha256}}"}""");
+            using var told = await n01.PostAsync($"data/gangs/{DataRoutes.PathOf(mine)}", report, Cancel);
+            using var has = await n02.SendAsync(new(HttpMethod.Head, DataRoutes.ArtifactPath(sha256)), Cancel);
+            Assert.Equal((isOwn, isOwn), (told.IsSuccessStatusCode, has.IsSuccessStatusCode));
+        }
+    }
+
     /// <summary>To know the hash of another team's file is not to have it.</summary>
     [Fact]
     public async Task A_node_names_as_outputs_only_what_it_has_brought_or_was_given()

@@ -53,7 +53,8 @@ public sealed partial class AgentProcess : IDisposable
         string devices = "none",
         IReadOnlyList<string>? labels = null,
         IReadOnlyList<string>? taints = null,
-        string? invitation = null)
+        string? invitation = null,
+        IReadOnlyList<string>? more = null)
     {
         string[] region = invitation is null
             ? ["--region", plan.Region.Region.Value, "--gateway", plan.Region.Gateway, "--data", plan.Region.Http.ToString().TrimEnd('/')]
@@ -76,6 +77,7 @@ public sealed partial class AgentProcess : IDisposable
             "--keep-free", KeptFree(plan.Folder).ToString(CultureInfo.InvariantCulture),
             .. (labels ?? []).SelectMany(label => new[] { "--label", label }),
             .. (taints ?? []).SelectMany(taint => new[] { "--taint", taint }),
+            .. more ?? [],
         ])
         {
             start.ArgumentList.Add(argument);

@@ -21,6 +21,8 @@ internal sealed class AttemptFolder(string path)
     /// <summary>Names of the files that every attempt writes anew; blank ones count as missing.</summary>
     public static IReadOnlyList<string> OfEach { get; } = [EndName, PidName];
 
+    private const string RestoreName = "restore";
+
     private string? _home;
 
     public string Path => path;
@@ -41,9 +43,12 @@ internal sealed class AttemptFolder(string path)
     public string Inputs => AtHome("in");
 
     /// <summary>CHECKPOINT_DIR.</summary>
-    public string Checkpoint => CheckpointInWork is { } own
-        ? System.IO.Path.GetFullPath(System.IO.Path.Combine(Work, own))
+    public string Checkpoint => Shared is not null ? $"{Shared}/{CheckpointName}"
+        : CheckpointInWork is { } own ? System.IO.Path.GetFullPath(System.IO.Path.Combine(Work, own))
         : DefaultCheckpoint;
+
+    /// <summary>The folder on a volume with the checkpoint and restored files of the whole gang, if any.</summary>
+    public string? Shared { get; set; }
 
     public string DefaultCheckpoint => AtHome(CheckpointName);
 
@@ -52,7 +57,7 @@ internal sealed class AttemptFolder(string path)
     public string? CheckpointInWork { get; set; }
 
     /// <summary>RESTORE_FROM.</summary>
-    public string Restore => AtHome("restore");
+    public string Restore => System.IO.Path.Combine(Shared ?? Home, RestoreName);
 
     /// <summary>The index of the checkpoint in <see cref="Restore"/>.</summary>
     public string RestoreIndex => In("restore.json");
@@ -69,7 +74,10 @@ internal sealed class AttemptFolder(string path)
     public string Log => In(LogName);
 
     /// <summary>The folders that are the task's own: links in one may lead into another.</summary>
-    public IReadOnlyList<string> OfTask => [Out, Work, DefaultCheckpoint, Inputs, Restore];
+    public IReadOnlyList<string> OfTask => Shared is null ? OnNode : [.. OnNode, Shared];
+
+    /// <summary>Those of <see cref="OfTask"/> that no other member of a gang uses.</summary>
+    public string[] OnNode => [Out, Work, DefaultCheckpoint, Inputs, AtHome(RestoreName)];
 
     /// <summary>The folders of the task belong to the user of its team.</summary>
     public bool IsOfTeam => FileRights.User == 0 && FileCalls.StateOf(Work) is { Owner: > 0 };
@@ -162,7 +170,7 @@ internal sealed class AttemptFolder(string path)
     }
 
     /// <summary>Removes what the task wrote, but for its log; folders stay.</summary>
-    public void GiveBack() => Empty(Out, DefaultCheckpoint, Inputs, Restore, Work);
+    public void GiveBack() => Empty(OnNode);
 
     public void RemoveRestored() => Empty(Restore);
 

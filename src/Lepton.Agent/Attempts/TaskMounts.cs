@@ -11,12 +11,12 @@ internal static class TaskMounts
         // A file must exist to be mounted.
         File.AppendAllText(folder.Metrics, "");
         string[] written = [folder.Work, folder.Out, folder.DefaultCheckpoint, folder.Metrics, .. shared];
-        var read = new[] { folder.Inputs, folder.Restore }.Where(Directory.Exists).Concat(readOnly).ToList();
+        var read = folder.OnNode.Except(written).Where(Directory.Exists).Concat(readOnly).ToList();
         if (input is not null) read.Add(input);
         return [.. written.Union(read).Select(path => (path, !written.Contains(path)))];
     }
 
     /// <summary>The checkpoint folder and its path in the image; null unless the spec names such a path.</summary>
     public static (string Source, string Target)? CheckpointOf(TaskTemplate task, AttemptFolder folder) =>
-        task.CheckpointFolder is ['/', ..] target ? (folder.DefaultCheckpoint, target) : null;
+        task.CheckpointFolder is ['/', ..] target ? (folder.Checkpoint, target) : null;
 }

@@ -1,4 +1,3 @@
-using System.Text.Json;
 using Lepton.Agent.Attempts;
 using Lepton.Contracts;
 using Lepton.Model;
@@ -23,14 +22,14 @@ internal sealed class AttemptCheckpoints(
     /// <summary>Sets in a row that are not kept before the log of the task says so.</summary>
     private const int FailuresToTell = 3;
 
-    /// <summary>A larger file that keeps changing is a save that takes its time.</summary>
-    private const long SmallFileBytes = 16 << 20;
-
     private static readonly TimeSpan s_startIsSeenWithin = TimeSpan.FromMilliseconds(500);
     private static readonly TimeSpan s_lookPerFile = TimeSpan.FromMicroseconds(200);
     private static readonly TimeSpan s_firstSearch = TimeSpan.FromSeconds(5);
     private static readonly TimeSpan s_rankEndsWithin = TimeSpan.FromSeconds(5);
     private static readonly TimeSpan s_changingAtMost = TimeSpan.FromSeconds(30);
+
+    /// <summary>How often a set is uploaded again for a log that may hold state.</summary>
+    private static readonly TimeSpan s_refreshEvery = TimeSpan.FromMinutes(1);
 
     /// <summary>
     /// A file that stays open for writing so long without a change is no set under way, but some log.
@@ -40,11 +39,12 @@ internal sealed class AttemptCheckpoints(
     private DateTimeOffset _startedAt;
     private DateTimeOffset _lookedAt;
     private DateTimeOffset _completedAt;
-    private bool _hasChanged;
+    private DateTimeOffset _dueAt, _searchAt, _heldAt;
+    private int _count, _failures;
+    private bool _hasChanged, _hasExited;
     private bool _isContinued;
     private AtSignal? _signal;
     private Task _stopScan = Task.CompletedTask;
-    private DateTimeOffset? _stoppedAt;
     private DateTimeOffset? _writtenAt;
 
     /// <summary>The outputs and metrics that came with the restored checkpoint.</summary>
@@ -70,10 +70,22 @@ internal sealed class AttemptCheckpoints(
 
     private KeptCheckpoint? Last => Uploads.Last;
 
-    public void Begin(DateTimeOffset startedAt) => _startedAt = _lookedAt = _completedAt = startedAt;
+    private SharedSaves? Shared =>
+        field ??= files.Members is { } members ? new(assignment.Run, members, sender, Uploads, reports, clock) : null;
+
+    public void Begin(DateTimeOffset startedAt)
+    {
+        _startedAt = _lookedAt = _completedAt = _heldAt = startedAt;
+        _searchAt = clock.GetUtcNow() + s_firstSearch;
+        if (Every is { } every) _dueAt = DueAfter(clock.GetUtcNow(), every);
+    }
 
     /// <summary>Lets go of all files.</summary>
-    public void Close() => Uploads.Close();
+    public void Close()
+    {
+        Uploads.Close();
+        files.Close();
+    }
 
     /// <summary>Leaves the files from which the task will resume in the node's cache.</summary>
     public void KeepOnNode()
@@ -84,51 +96,79 @@ internal sealed class AttemptCheckpoints(
     /// <summary>Sends sets until the attempt is over.</summary>
     public async Task WhileRunning(CancellationToken over)
     {
-        if (Every is not { } every) return;
-        var (dueAt, searchAt) = (DueAfter(clock.GetUtcNow(), every), clock.GetUtcNow() + s_firstSearch);
-        var (failures, count) = (0, 0);
-        while (await Passed(LookEvery + (s_lookPerFile * count), over))
-        {
-            try
-            {
-                var set = Look(files.Read());
-                var now = _lookedAt;
-                count = set.Parts.Count + set.Logs.Count;
-                if (now >= searchAt && ExpectsSave(set))
-                {
-                    searchAt = now + s_firstSearch + ((now - _startedAt) / 10);
-                    reports.FindSavesElsewhere();
-                }
+        if (!TaskPaths.AreNeeded(assignment.Run.Template)) return;
+        while (await Passed(LookEvery + (s_lookPerFile * _count), over)) await Step(over);
+        await Uploaded();
+    }
 
-                if (IsWhole(set, now)) Hold(set, now);
-                (var hasChanged, _hasChanged) = (_hasChanged, false);
-                if (await Uploads.Collect(hasChanged)) (_writtenAt, failures) = (Last!.SavedAt, 0);
-                if (now < dueAt || !Uploads.MayStart) continue;
-                dueAt = DueAfter(now, every);
-                Uploads.Start(over);
-            }
-            catch (OperationCanceledException) when (over.IsCancellationRequested)
-            {
-                break;
-            }
-            catch (Exception failure) when (IsOfSet(failure) || failure is StoreUnavailableException)
-            {
-                AttemptEvents.CheckpointWaits(log, assignment.Attempt, failure);
-                if (failure is InvalidDataException or StoreUnavailableException && ++failures == FailuresToTell)
-                    reports.NotKept(CheckpointProblem.UploadFails, failure.Message);
-                dueAt = clock.GetUtcNow() + (LookEvery * 2);
-            }
+    /// <summary>Waits for the upload in progress, however it ends.</summary>
+    public Task Uploaded() => Task.WhenAny(Uploads.Running ?? Task.CompletedTask);
+
+    /// <summary>Looks into the folder once, and begins an upload that is due.</summary>
+    public async Task Step(CancellationToken over)
+    {
+        try
+        {
+            if (Shared is { IsFirst: false }) await Shared.Follow(null, over);
+            else if (Every is { } every) await KeepSaves(every, over);
+            else _count = ReadNow().Parts.Count;
+        }
+        catch (OperationCanceledException) when (over.IsCancellationRequested)
+        {
+            // The last set is kept at the end.
+        }
+        catch (Exception failure) when (CheckpointSet.IsFault(failure) || failure is StoreUnavailableException)
+        {
+            if (Every is null) return;
+            AttemptEvents.CheckpointWaits(log, assignment.Attempt, failure);
+            if (failure is InvalidDataException or StoreUnavailableException && ++_failures == FailuresToTell)
+                reports.NotKept(CheckpointProblem.UploadFails, failure.Message);
+            _dueAt = clock.GetUtcNow() + (LookEvery * 2);
+        }
+    }
+
+    private async Task KeepSaves(TimeSpan every, CancellationToken over)
+    {
+        var set = Look(ReadNow());
+        var now = _lookedAt;
+        _count = set.Parts.Count + set.Logs.Count;
+        if (now >= _searchAt && ExpectsSave(set))
+        {
+            _searchAt = now + s_firstSearch + ((now - _startedAt) / 10);
+            reports.FindSavesElsewhere();
         }
 
-        if (Uploads.Running is { } upload) await upload.ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
+        if (IsWhole(set, now)) Hold(set, now);
+        else if (_signal is null && Uploads.Delayed is null && set.Manifest is null && !IsKnown(set)
+            && Watch.IsUnfinished && Watch.HasSettled(now))
+        {
+            // The next save may overwrite these files before the delay ends.
+            var before = (Uploads.Newest ?? files.Restored).Parts.Select(one => (one.Name, one.State.Inode)).ToHashSet();
+            var isSmall = Watch.Written.Sum(part => part.State.SizeBytes) < LogFiles.SmallBytes;
+            var copied = Watch.Written.Where(part => isSmall || before.Contains((part.Name, part.State.Inode)));
+            Uploads.Delayed = sender.Snapshot(set, Watch.ChangedAt, Watch.Save, TimeToSave(set), false, copied);
+        }
+
+        (var hasChanged, _hasChanged) = (_hasChanged, false);
+        if (await Uploads.Collect(hasChanged))
+        {
+            (_writtenAt, _failures) = (Last!.SavedAt, 0);
+            Shared?.Announce();
+        }
+
+        if (now < _dueAt || !Uploads.MayStart) return;
+        _dueAt = DueAfter(now, every);
+        Uploads.Start(over);
     }
+
+    private CheckpointSet ReadNow() => files.Read(clock.GetUtcNow(), isEnding: _signal is not null || _hasExited);
 
     /// <summary>Notes what is being written before the signal, and watches whether a gang member then saves.</summary>
     /// <returns>The scan of the folder, which the signal must wait for. The caller may be the heartbeat loop.</returns>
     public Task WatchStop(AttemptEndCause cause, Task exited, IAttemptReports grace)
     {
         if (IsMember) BackgroundTask.Observe(writes.WatchStop(cause, exited, grace));
-        (_signal, _stoppedAt) = (new(DateTimeOffset.UtcNow, [], []), clock.GetUtcNow());
+        _signal = new(files.FileClock.GetUtcNow(), clock.GetUtcNow(), [], []);
         return _stopScan = Task.Run(ScanBeforeSignal);
     }
 
@@ -136,14 +176,29 @@ internal sealed class AttemptCheckpoints(
     {
         try
         {
-            _signal = _signal! with { Parts = files.Read().Parts };
+            files.Members?.Beat();
+            _signal = _signal! with { Parts = ReadNow().Parts };
             var written = _signal.Parts.Except((Uploads.Newest ?? files.Restored).Parts);
-            _signal = _signal with { Open = [.. written.Where(files.IsOpen)] };
+            _signal = _signal with { Open = [.. written.Where(IsOpenHere)] };
         }
-        catch (Exception failure) when (IsOfSet(failure))
+        catch (Exception failure) when (CheckpointSet.IsFault(failure))
         {
             AttemptEvents.CheckpointWaits(log, assignment.Attempt, failure);
         }
+    }
+
+    private bool IsOpenHere(CheckpointPart part) =>
+        files.Members?.Own.Open.Contains(part.State.Inode) ?? files.IsOpen(part);
+
+    /// <summary>Tells the other members of a shared folder which files the program has left unfinished.</summary>
+    public async Task Exited(AttemptEnd end, bool isOrderly)
+    {
+        await _stopScan;
+        _hasExited = true;
+        if (files.Members is not { Own.Phase: MemberPhase.Running } members) return;
+        var atSignal = _signal?.Open.Where(part => !isOrderly || files.IsUnchanged(part)) ?? [];
+        var unfinished = atSignal.Select(part => part.State.Inode).Concat(isOrderly ? [] : members.Own.Open);
+        Shared!.Exited(end, wasStopped: _signal is not null, [.. unfinished]);
     }
 
     /// <summary>Tells the log, before it is closed, if the program has saved outside its folder.</summary>
@@ -153,7 +208,7 @@ internal sealed class AttemptCheckpoints(
         {
             if (Every is not null && ExpectsSave(files.Read())) reports.FindSavesElsewhere();
         }
-        catch (Exception failure) when (IsOfSet(failure))
+        catch (Exception failure) when (CheckpointSet.IsFault(failure))
         {
             AttemptEvents.CheckpointWaits(log, assignment.Attempt, failure);
         }
@@ -164,7 +219,7 @@ internal sealed class AttemptCheckpoints(
     /// <param name="cancel">The time for keeping is over.</param>
     public async Task<AttemptEnd> AddTo(AttemptEnd end, bool isOrderly, CancellationToken cancel)
     {
-        await _stopScan;
+        await Exited(end, isOrderly);
         string? note;
         var (before, isSuccess) = (Last, end.Cause == AttemptEndCause.Completed);
         try
@@ -172,7 +227,7 @@ internal sealed class AttemptCheckpoints(
             note = await KeepLast(end, isOrderly, cancel) is { } why ? $"its last checkpoint is not used: {why}" : null;
         }
         catch (Exception failure)
-            when (IsOfSet(failure) || failure is StoreUnavailableException or OperationCanceledException)
+            when (CheckpointSet.IsFault(failure) || failure is StoreUnavailableException or OperationCanceledException)
         {
             note = "the checkpoint was not kept: " + (cancel.IsCancellationRequested
                 ? $"the agent had to leave before region '{region}' had all of it"
@@ -183,14 +238,20 @@ internal sealed class AttemptCheckpoints(
             if (isResultLost) end = end with { Cause = AttemptEndCause.Internal };
         }
 
+        if (Shared is { IsFirst: true }) Shared.Announce();
         var profile = Last?.Profile
             ?? (assignment.Run.Resumes ? new(files.Restored.Parts.Sum(part => part.State.SizeBytes)) : null);
         _isContinued = !isSuccess && profile is not null && (IsMember || CheckpointProfile.IsLarge(profile.Bytes));
         var grace = note is null ? null : GraceNeeded(end, isOrderly);
         if (grace is not null) note += $". Set preemption.graceSeconds: {grace}";
         var lastSet = note is not null ? new SetEnd(null, Watch.IncompleteSince ?? end.EndedAt, WasChanged: true)
-            : new SetEnd(null, end.EndedAt, WasChanged: false);
+            : new SetEnd(null, end.EndedAt, WasChanged: false) { IsIdle = end.ExitCode == 0 || Watch.IsEmpty };
         if (note is not null && Last == before) lastSet = reports.Change ?? lastSet;
+        if (note is not null && Last is null && Watch.Written.ToList() is [_, ..] open)
+        {
+            lastSet = lastSet with { IsIdle = open.Sum(part => part.State.SizeBytes) < LogFiles.SmallBytes };
+        }
+
         return end with
         {
             Checkpoint = profile is null ? null : profile with { Restore = files.RestoreTime },
@@ -208,20 +269,33 @@ internal sealed class AttemptCheckpoints(
         };
     }
 
-    private static bool IsOfSet(Exception failure) =>
-        failure is InvalidDataException or IOException or UnauthorizedAccessException or JsonException;
-
     /// <summary>Sends the newest complete set. Returns why a later one is not complete.</summary>
     private async Task<string?> KeepLast(AttemptEnd end, bool isOrderly, CancellationToken cancel)
     {
         var task = assignment.Run.Template;
         var isResult = end.Cause == AttemptEndCause.Completed && !task.IsWorkspace();
+        if (Shared is { IsFirst: false })
+        {
+            await Shared.FollowToEnd(end.Cause, cancel);
+            _writtenAt = Last?.SavedAt;
+            return null;
+        }
+
+        if (Shared is not null)
+        {
+            while (Shared.AwaitsExit && await Passed(LookEvery, cancel)) await Step(cancel);
+            await Uploaded();
+            files.Members!.Change(own => own with { IsUploadingLast = true });
+            if (isResult && !Shared.HaveSucceeded) isResult = isOrderly = false;
+            if (Watch.ChangedAt > end.EndedAt) end = end with { EndedAt = clock.GetUtcNow() };
+        }
+
         CheckpointSet set;
         try
         {
-            set = isResult ? files.ReadAll() : files.Read();
+            set = isResult ? files.ReadAll(clock.GetUtcNow()) : ReadNow();
         }
-        catch (Exception failure) when (IsOfSet(failure) && !isResult)
+        catch (Exception failure) when (CheckpointSet.IsFault(failure) && !isResult)
         {
             // A manifest may name files that the program has just removed.
             if (await SendHeld(end, cancel)) return failure.Message;
@@ -235,13 +309,18 @@ internal sealed class AttemptCheckpoints(
             // Outputs and logs that were written after the set belong to it too.
             var hasMore = (!task.Outputs.IsDefaultOrEmpty && !isResult) || NewLogs(set, isResult).Any();
             var isSet = set.Parts.Count > 0 || isResult || (Last is null && task.CheckpointFolder is null);
-            if (!hasMore || !(isSet || HasNewState(set))) return null;
+            hasMore |= isResult && files.History?.Removed().Count > 0;
+            if (!hasMore || !(isSet || HasNewState(set) || (!IsMember && NewLogs(set).Any(files.MayBeState))))
+            {
+                return null;
+            }
+
             using var again = sender.Snapshot(set, end.EndedAt, Last?.Save, null, isFinal: true);
             await Uploads.Send(again, end.Cause, cancel);
             return null;
         }
 
-        var save = new InterruptedSave(files, Watch, _signal, isOrderly, end.ExitCode is 0 or 128 + Native.SigTerm);
+        var save = new InterruptedSave(files, Watch, _signal, isOrderly, end.ExitCode);
         var why = isResult || (isOrderly && set.Manifest is not null) ? null
             : set.Manifest is null ? save.Why(set, end.EndedAt, Every)
             : set.NewerThanManifest is { } newer ? $"'{newer}' was written to after its manifest"
@@ -272,15 +351,23 @@ internal sealed class AttemptCheckpoints(
     /// <summary>Takes a snapshot of a complete set, unless it is held or uploaded already.</summary>
     private void Hold(CheckpointSet set, DateTimeOffset now)
     {
-        var isSave = !IsKnown(set) && Uploads.Newest?.Parts.SequenceEqual(set.Parts) != true;
-        if (!isSave && (Uploads.Running is not null || !IsKnown(set) || !HasNewState(set))) return;
+        var isSave = !IsKnown(set) && !(Uploads.Newest is { } newest && HasSameSaves(set, newest));
+        if (!isSave && (Uploads.Running is not null || !IsKnown(set))) return;
+        var isRefresh = !isSave && !HasNewState(set);
+        if (isRefresh && !(now - _heldAt >= s_refreshEvery && (Last is not null || !IsMember)
+            && NewLogs(set).Any(files.MayBeState))) return;
         if (!isSave && Uploads.Unsent.Any(one => one.Set.Parts.Count > set.Parts.Count)) return;
-        var savedAt = isSave ? Watch.ChangedAt : now;
+        
+        // A refresh may hold only logs, so the work since the last save still counts as unsaved.
+        var savedAt = isSave ? Watch.ChangedAt : isRefresh ? (Last?.SavedAt ?? _startedAt).AddTicks(1) : now;
+        _heldAt = now;
         var snapshot = sender.Snapshot(set, savedAt, Watch.Save, TimeToSave(set), isFinal: false);
         if (set.Manifest is not null || Watch.Pattern.IsKnown) snapshot.WasContinued = false;
         Uploads.Add(snapshot);
         if (!isSave || savedAt <= _completedAt) return;
-        reports.Completed(new(savedAt, savedAt - _completedAt));
+        var completed = new CompletedSave(savedAt, savedAt - _completedAt);
+        reports.Completed(completed);
+        files.Members?.Change(own => own with { Completed = completed });
         _completedAt = savedAt;
     }
 
@@ -292,7 +379,7 @@ internal sealed class AttemptCheckpoints(
     private int? GraceNeeded(AttemptEnd end, bool isOrderly)
     {
         var grace = assignment.Run.Template.Grace;
-        if (isOrderly || _stoppedAt is not { } at || end.EndedAt - at < grace * 0.9 || !HasWrittenSince(at))
+        if (isOrderly || _signal?.SeenAt is not { } at || end.EndedAt - at < grace * 0.9 || !HasWrittenSince(at))
         {
             return null;
         }
@@ -319,13 +406,25 @@ internal sealed class AttemptCheckpoints(
     private CheckpointSet Look(CheckpointSet set)
     {
         var now = clock.GetUtcNow();
-        var age = DateTimeOffset.UtcNow - set.Parts.Select(part => part.ChangedAt).DefaultIfEmpty().Max();
+        var age = files.FileClock.GetUtcNow() - set.Parts.Select(part => part.ChangedAt).DefaultIfEmpty().Max();
         var changedAt = age < TimeSpan.Zero ? now : age < now - _lookedAt ? now - age : _lookedAt;
         _lookedAt = now;
-        if (!Watch.Look(set.Parts, changedAt)) return set;
+        if (!Watch.Look(set.Parts, changedAt, files.ExcludedFrom(set)))
+        {
+            if (reports.Change is not null && Watch.IncompleteSince is null && IsKnown(set)) reports.Changed(null);
+            return set;
+        }
+
         _hasChanged = true;
+        if (Uploads.Delayed is { } delayed)
+        {
+            // The save was complete, unless the program now adds what it lacked or renames its files.
+            delayed.WasContinued = Watch.Continues();
+            if (delayed.WasContinued == false && !sender.HasLost(delayed)) Uploads.Add(delayed);
+            Uploads.Delayed = null;
+        }
+
         foreach (var snapshot in Uploads.Unsent) snapshot.ChangedAt ??= changedAt;
-        Watch.Pattern.Ignore(set.Logs);
         if (IsMember && set.Manifest is null)
         {
             reports.Changed(IsKnown(set) ? null : new SetEnd(Last?.Reference, changedAt, WasChanged: true));
@@ -345,8 +444,11 @@ internal sealed class AttemptCheckpoints(
         { Parts: [], Manifest: null } => true,
         { Manifest: not null } when Uploads.Sent is null =>
             assignment.Run.Resumes && set.Parts.All(files.IsRestored),
-        _ => set.Parts.SequenceEqual((Uploads.Sent ?? files.Restored).Parts),
+        _ => HasSameSaves(set, Uploads.Sent ?? files.Restored),
     };
+
+    private bool HasSameSaves(CheckpointSet set, CheckpointSet earlier) => files.ExcludedFrom(set) is var isExcluded
+        && set.Parts.SequenceEqual(earlier.Parts.Where(part => !isExcluded(part.Name)));
 
     private IEnumerable<CheckpointPart> NewLogs(CheckpointSet set, bool withTrackers = false) =>
         set.Logs.Except((Uploads.Sent ?? files.Restored).Logs)
@@ -366,9 +468,14 @@ internal sealed class AttemptCheckpoints(
     {
         if (set.Manifest is not null) return set.NewerThanManifest is null;
         var forGood = Every * 10 > s_openAtLeast ? Every * 10 : s_openAtLeast;
-        if (Watch.IsComplete(now, part => now - Watch.ChangedAt <= forGood && IsUnfinished(part))) return true;
+        var isKnownToAll = !(files.Members?.KnownAt <= Watch.ChangedAt);
+        if (isKnownToAll && Watch.IsComplete(now, part => now - Watch.ChangedAt <= forGood && IsUnfinished(part)))
+        {
+            return true;
+        }
+
         if (now - Watch.IncompleteSince > s_changingAtMost && Watch.Writing.OrderBy(part => part.ChangedAt)
-            .LastOrDefault() is { Name: { } name, State.SizeBytes: < SmallFileBytes })
+            .LastOrDefault() is { Name: { } name, State.SizeBytes: < LogFiles.SmallBytes })
         {
             var why = $"'{OutputFiles.Shown(name)}' keeps changing or stays open. Write it to another folder";
             reports.NotKept(CheckpointProblem.NeverComplete, why);

@@ -46,7 +46,8 @@ internal sealed class CheckpointPrefetches(
         try
         {
             using var staged = new StagedSet(spec, await Read(spec, source, cancel), region, cache, source);
-            var isStaged = staged.IsLarge && await staged.Stage(meter, cancel);
+            var isStaged = staged.IsLarge && (!spec.MayShareFolder || staged.FitsDisk)
+                && await staged.Stage(meter, cancel);
             var from = spec.References.Select(CheckpointProfile.RegionOf).FirstOrDefault(other => other != region);
             reports.Prefetched(state with
             {

@@ -13,6 +13,7 @@ internal sealed class CheckpointRestore(
     Assignment assignment,
     AttemptFolder folder,
     CheckpointFolder files,
+    SharedFolder? shared,
     NodeId node,
     Staging staging,
     RegionCopies copies,
@@ -22,25 +23,23 @@ internal sealed class CheckpointRestore(
 {
     private readonly RegionId _region = node.Region;
 
-    private ConfinedFolder Restored => field ??= folder.Confine(folder.Restore);
+    private ConfinedFolder Restored => folder.Confine(folder.Restore);
 
-    private ConfinedFolder Writable => field ??= folder.Confine(folder.Checkpoint);
+    private ConfinedFolder Writable => folder.Confine(folder.Checkpoint);
 
     /// <summary>Returns the folder of the restored checkpoint; null: the attempt has none.</summary>
     /// <exception cref="PreparationException">A file cannot be had.</exception>
     public async Task<string?> Run(CancellationToken cancel)
     {
         var run = assignment.Run;
-        if (folder.CheckpointInWork is null && !run.Resumes) return null;
+        if (folder.CheckpointInWork is null && !run.Resumes && shared is null) return null;
         Writable.MakeWay();
         Writable.MakeFolder();
+        if (shared is not null) await shared.Join(cancel);
         var began = clock.GetTimestamp();
         var merged = await Restore(cancel);
         files.RestoreTime = clock.GetElapsedTime(began);
-        files.Record(merged.Files.ToDictionary(
-            one => one.File.Name,
-            one => (one.From.Origin == FileOrigin.Own && one.File.IsInherited ? FileOrigin.Inherited : one.From.Origin,
-                (string?)one.File.Sha256)));
+        files.Record(merged);
         if (run.RestoreFrom is { } set && RegionOf(set) != _region) await BringOutputs(RegionOf(set), cancel);
         return Restored.StateOf("") is null ? null : folder.Restore;
     }
@@ -50,16 +49,18 @@ internal sealed class CheckpointRestore(
     private async Task<MergedSets> Restore(CancellationToken cancel)
     {
         var neighbours = Math.Max(0, assignment.GangNodes.OrEmpty().Count(other => other == node) - 1);
-        var spec = RestoreSpec.Of(assignment.Run, neighbours);
+        var spec = RestoreSpec.Of(assignment.Run, folder.Shared is null ? neighbours : 0);
         try
         {
             var merged = await new RestoreSets(spec, _region, staging.Artifacts, folder.RestoreIndex).Read(cancel);
-            if (merged.Files.Count == 0 && spec.Set is null) return merged;
+            if (merged.SplitFolder is { } split) throw new PreparationException(SeparateFolder.Split(split));
+            if ((merged.Files.Count == 0 && spec.Set is null) || files.Members?.Rank > 0) return merged;
             using var staged = new StagedSet(spec, merged, _region, cache, staging.Artifacts);
             var meter = new TransferMeter(
                 TransferKind.CheckpointDownload, clock, progress => reports.Fetches(assignment.Attempt, progress));
-            if (staged.IsLarge) await staged.Stage(meter, cancel);
-            else if (spec.GangSets is not null) staged.RequireSpace(staged.Bytes);
+            var needsDisk = folder.Shared is null || staged.FitsDisk;
+            if (needsDisk && staged.IsLarge) await staged.Stage(meter, cancel);
+            else if (needsDisk && spec.GangSets is not null) staged.RequireSpace(staged.Bytes);
             await LayOut(merged, staged, cancel);
             return merged;
         }
@@ -79,15 +80,21 @@ internal sealed class CheckpointRestore(
     {
         Restored.MakeFolder();
         var (isLarge, hasOwnFolder) = (staged.IsLarge, assignment.Run.Template.CheckpointFolder is not null);
-        foreach (var (file, set) in merged.Plain())
+        foreach (var names in merged.ByInode())
         {
-            var (path, writable) = (folder.NewDraft(), folder.NewDraft());
+            var (file, set) = names[0];
+            var (path, writable) = (folder.NewDraft(), NewDraft());
             if (!(isLarge && staged.TakeOut(file, path, isSecond: false)))
             {
                 await DamagedSetException.Watch(set, staged.Fetch(file, set, path, null, cancel));
             }
 
-            Writable.MakeWay(file.Name);
+            if (folder.Shared is not null)
+            {
+                var local = path;
+                File.Copy(local, path = NewDraft());
+                File.Delete(local);
+            }
 
             // A program with its own folder does not read the other one, so both may have the same files.
             var isThere = hasOwnFolder ? Native.Link(path, writable) : isLarge && staged.TakeOut(file, writable, true);
@@ -99,6 +106,13 @@ internal sealed class CheckpointRestore(
             {
                 if (file.IsExecutable) FileRights.MakeExecutable(copy);
                 File.SetLastWriteTimeUtc(copy, writtenAt);
+            }
+
+            foreach (var (other, _) in names) Writable.MakeWay(other.Name);
+            foreach (var (other, _) in names.Skip(1))
+            {
+                Restored.MoveIn(LinkTo(path), other.Name);
+                Writable.MoveIn(LinkTo(writable), other.Name);
             }
 
             Restored.MoveIn(path, file.Name);
@@ -113,6 +127,17 @@ internal sealed class CheckpointRestore(
             Writable.MakeLink(link.Name, target);
             Restored.MakeLink(link.Name, target);
         }
+    }
+
+    /// <summary>A draft must lie on the file system of the checkpoint folder.</summary>
+    private string NewDraft() =>
+        files.Members is { } members ? $"{members.LinkFolder}/draft-{Guid.NewGuid():N}" : folder.NewDraft();
+
+    private string LinkTo(string draft)
+    {
+        var link = NewDraft();
+        if (!Native.Link(draft, link)) File.Copy(draft, link);
+        return link;
     }
 
     /// <summary>The owner of a damaged set gives up its save, and so does the first member that has saved.</summary>

@@ -37,19 +37,27 @@ internal sealed class CheckpointSender(
     /// <summary>The outputs and metrics that came with the restored checkpoint.</summary>
     public EarlierResults Earlier => field ??= EarlierResults.Read(assignment, folder, region);
 
+    /// <summary>The first member keeps the files of this one.</summary>
+    private bool HasNoFiles => own.Members?.Rank > 0;
+
     private Residency? Residency => assignment.Run.Template.Residency;
 
     /// <summary>Holds a complete set until it is sent.</summary>
     /// <param name="isFinal">The program has ended, so nothing is overwritten any more.</param>
+    /// <param name="copied">Files that need a copy, besides those that have spoiled an upload.</param>
     public SetSnapshot Snapshot(
-        CheckpointSet set, DateTimeOffset savedAt, SaveTime? save, TimeSpan? took, bool isFinal) =>
-        new(set, folder, isFinal ? [] : _overwritten)
+        CheckpointSet set, DateTimeOffset savedAt, SaveTime? save, TimeSpan? took, bool isFinal,
+        IEnumerable<CheckpointPart>? copied = null) =>
+        new(set, folder, own, isFinal ? [] : _overwritten.Concat(copied?.Select(one => one.Name) ?? []).ToHashSet())
         {
             SavedAt = savedAt,
-            Save = save,
+            Save = save is not null && own.Members is not null ? save with { IsShared = true } : save,
             Took = took,
-            Removed = assignment.Run.Gang is null ? null : own.Removed(),
-            Progress = set.Parts.All(own.IsRestored) ? Earlier.Progress : ProgressAt(set.WrittenAt ?? savedAt),
+            Removed = HasNoFiles ? null : own.History?.Removed(),
+            Renamed = own.Members is null ? own.History?.Renamed() : null,
+            Progress = set.Parts.All(own.IsRestored) && !HasNoFiles
+                ? Earlier.Progress
+                : ProgressAt(set.WrittenAt ?? savedAt),
         };
 
     /// <summary>Whether the program has overwritten a file of the set before it was uploaded.</summary>
@@ -72,14 +80,25 @@ internal sealed class CheckpointSender(
             : set.Parts.Where(p => _sent.GetValueOrDefault(p.Name).State != p.State).Sum(p => p.State.SizeBytes);
         var meter = new TransferMeter(
             TransferKind.CheckpointUpload, clock, progress => reports.Fetches(assignment.Attempt, progress));
-        await meter.Run([.. Enumerable.Range(0, files.Length)], i => set.Parts[i].State.SizeBytes, async (i, one, c) =>
+
+        // A file with several names is read once.
+        var names = Enumerable.Range(0, files.Length).GroupBy(i => (set.Parts[i].State, set.Parts[i].Sha256))
+            .ToDictionary(same => same.First(), same => same.ToList());
+        await meter.Run(InOrder(snapshot, names.Keys), i => set.Parts[i].State.SizeBytes, async (first, one, c) =>
         {
-            var (part, kept) = (set.Parts[i], await Send(snapshot, i, one, c));
-            files[i] = new CheckpointFile(part.Name, kept.Sha256, kept.SizeBytes, part.State.WrittenAt)
+            var kept = await Send(snapshot, first, one, c);
+            foreach (var i in names[first])
             {
-                IsExecutable = part.State.IsExecutable,
-                IsInherited = own.IsInherited(part),
-            };
+                var part = set.Parts[i];
+                _sent[part.Name] = (part.State, kept);
+                files[i] = new CheckpointFile(part.Name, kept.Sha256, kept.SizeBytes, part.State.WrittenAt)
+                {
+                    IsExecutable = part.State.IsExecutable,
+                    IsInherited = own.IsInherited(part),
+                    IsLog = false,
+                    LinkGroup = names[first].Count > 1 ? first : null,
+                };
+            }
         }, cancel);
 
         var hashes = files.Select(file => file.Sha256).ToList();
@@ -97,9 +116,11 @@ internal sealed class CheckpointSender(
         {
             Links = snapshot.Links,
             Removed = snapshot.Removed,
+            Renamed = snapshot.Renamed,
+            Save = !isAlone && set.Manifest is null && snapshot.Save is { } save ? save with { Previous = null } : null,
 
             // A set that is sent again keeps its progress, and so its reference.
-            Progress = _index?.Files.SequenceEqual(files) == true ? _index.Progress : snapshot.Progress,
+            Progress = !HasNoFiles && _index?.Files.SequenceEqual(files) == true ? _index.Progress : snapshot.Progress,
         };
         var content = Encoding.UTF8.GetBytes(string.Concat(hashes.Distinct().Order(StringComparer.Ordinal)));
         var name = await SendIndex(index, hasOutputs: !(isAlone && ended == AttemptEndCause.Completed), cancel);
@@ -120,10 +141,23 @@ internal sealed class CheckpointSender(
     /// <summary>Leaves the files that were sent or restored, and are unchanged, in the node's cache.</summary>
     public void KeepOnNode()
     {
+        if (own.Members is not null) return;
         KnowRestored();
         var local = new LocalCheckpoint(cache, assignment.Run.Tenant, new(folder.Checkpoint, folder.OfTask));
         if (assignment.Run.Template.CheckpointFolder is not null) folder.RemoveRestored();
         foreach (var (name, (state, kept)) in _sent) local.Keep(name, state, kept.Sha256);
+    }
+
+    /// <summary>Gives other members their share of a shared folder. This member's own files come first.</summary>
+    private List<int> InOrder(SetSnapshot snapshot, IReadOnlyCollection<int> indexes)
+    {
+        if (own.Members is not { Rank: 0 } members) return [.. indexes];
+        var changed = from i in indexes
+                      let part = snapshot.Set.Parts[i]
+                      where _sent.GetValueOrDefault(part.Name).State != part.State
+                      select (snapshot.LinkOf(i), part.State.SizeBytes);
+        SharedUploads.Divide(members, changed);
+        return [.. indexes.OrderBy(i => members.Own.Uploads.ContainsKey(snapshot.LinkOf(i) ?? ""))];
     }
 
     /// <summary>A restored file need not be hashed again.</summary>
@@ -164,18 +198,11 @@ internal sealed class CheckpointSender(
             {
                 if (await Known(log, cancel) is not { } kept)
                 {
-                    using var open = new TaskFolder(folder.Checkpoint, folder.OfTask).OpenToRead(log.Name);
-                    await using (var source = new FileStream(open, FileAccess.Read))
-                    await using (var target = File.Create(copy))
-                    {
-                        await source.CopyToAsync(target, cancel);
-                        target.SetLength(Math.Min(target.Length, log.State.SizeBytes));
-                    }
-
+                    for (var left = 10; !await CopyLog(log, copy, cancel) && left > 0; left--) await Task.Delay(5, cancel);
                     _sent[log.Name] = (log.State, kept = await Patiently(c => copies.Put(log.Name, copy, c), cancel));
                 }
 
-                files.Add(new CheckpointFile(log.Name, kept.Sha256, kept.SizeBytes, log.State.WrittenAt));
+                files.Add(new(log.Name, kept.Sha256, kept.SizeBytes, log.State.WrittenAt) { IsLog = true });
             }
             catch (FileNotFoundException)
             {
@@ -190,6 +217,23 @@ internal sealed class CheckpointSender(
         return files;
     }
 
+    /// <summary>Returns false if the program has rewritten the log meanwhile.</summary>
+    private async Task<bool> CopyLog(CheckpointPart log, string copy, CancellationToken cancel)
+    {
+        using var open = new TaskFolder(folder.Checkpoint, folder.OfTask).OpenToRead(log.Name);
+        var before = FileCalls.StateOf(open);
+        await using var source = new FileStream(open, FileAccess.Read);
+        await using var target = File.Create(copy);
+        await source.CopyToAsync(target, cancel);
+        if (own.MayBeState(log) && !LogFiles.IsOfTracker(log.Name))
+        {
+            return before == FileCalls.StateOf(open) && (target.Length > 0 || log.State.SizeBytes == 0);
+        }
+
+        target.SetLength(Math.Min(target.Length, log.State.SizeBytes));
+        return true;
+    }
+
     private async Task<ArtifactRef?> Known(CheckpointPart part, CancellationToken cancel) =>
         _sent.TryGetValue(part.Name, out var before) && before.State == part.State
         && await Patiently(c => _data.Has(before.Kept.Sha256, Residency, c), cancel) ? before.Kept : null;
@@ -200,11 +244,12 @@ internal sealed class CheckpointSender(
         var part = snapshot.Set.Parts[index];
         if (await Known(part, cancel) is { } known) return known;
         snapshot.RequireUnchanged(index);
-        var kept = await Patiently(c => copies.Put(part.Name, snapshot.PathOf(index), c, meter), cancel);
+        var kept = await SharedUploads.HashOf(own.Members, snapshot.LinkOf(index), cancel) is { } sha256
+            ? new(part.Name, region, sha256, part.State.SizeBytes)
+            : await Patiently(c => copies.Put(part.Name, snapshot.PathOf(index), c, meter), cancel);
         snapshot.RequireUnchanged(index);
         if (part.Sha256 is { } said && !string.Equals(said, kept.Sha256, StringComparison.OrdinalIgnoreCase))
             throw new InvalidDataException($"'{part.Name}' is not what the manifest says it is");
-        _sent[part.Name] = (part.State, kept);
         return kept;
     }
 

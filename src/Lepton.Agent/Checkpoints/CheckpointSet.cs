@@ -12,6 +12,8 @@ internal readonly record struct CheckpointPart(string Name, FileState State, str
 {
     /// <summary>When its content or name last changed, by the wall clock.</summary>
     public DateTimeOffset ChangedAt => DateTimeOffset.UnixEpoch.AddTicks(State.ChangedAt / TimeSpan.NanosecondsPerTick);
+
+    public DateTimeOffset WrittenAt => DateTimeOffset.UnixEpoch.AddTicks(State.WrittenAt / TimeSpan.NanosecondsPerTick);
 }
 
 /// <summary>
@@ -33,27 +35,29 @@ internal sealed record CheckpointSet(long Step, IReadOnlyList<CheckpointPart> Pa
     public IReadOnlyList<CheckpointPart> Logs { get; init; } = [];
 
     /// <summary>When its newest file was written; null: it has none.</summary>
-    public DateTimeOffset? WrittenAt => Parts.Count == 0
-        ? null
-        : DateTimeOffset.UnixEpoch.AddTicks(Parts.Max(part => part.State.WrittenAt) / TimeSpan.NanosecondsPerTick);
+    public DateTimeOffset? WrittenAt => Parts.Max(part => (DateTimeOffset?)part.WrittenAt);
 
-    /// <summary>Null: there is nothing.</summary>
+    /// <summary>Whether an exception comes from the files of a set, which the program may be changing.</summary>
+    public static bool IsFault(Exception failure) =>
+        failure is InvalidDataException or IOException or UnauthorizedAccessException or JsonException;
+
+    /// <summary>The set that a manifest names; null if there is no manifest that counts.</summary>
     /// <exception cref="InvalidDataException">The manifest is none.</exception>
     /// <exception cref="IOException">A file is not there (any more).</exception>
-    public static CheckpointSet? Read(AttemptFolder folder)
+    public static CheckpointSet? OfManifest(AttemptFolder folder, Func<bool> counts)
     {
-        var files = new TaskFolder(folder.Checkpoint, folder.OfTask);
         var top = folder.Confine(folder.Checkpoint);
-        if (top.StateOf(ManifestName)?.Kind == FileKind.File && Read(files, top) is { } named) return named;
-        return AllFiles(folder) is { Count: > 0 } parts ? new CheckpointSet(0, parts, null) : null;
+        if (top.StateOf(ManifestName)?.Kind != FileKind.File || !counts()) return null;
+        return Read(new TaskFolder(folder.Checkpoint, folder.OfTask), top);
     }
 
     /// <summary>Every file in the folder, by name.</summary>
     public static List<CheckpointPart> AllFiles(AttemptFolder folder)
     {
-        var files = new TaskFolder(folder.Checkpoint, folder.OfTask);
-        var names = files.Read().Where(e => e.Why is null).Select(e => e.Name).Order(StringComparer.Ordinal);
-        var parts = names.Select(n => new CheckpointPart(n, files.StateOf(n))).ToList();
+        var files = new TaskFolder(folder.Checkpoint, folder.OfTask) { IsShared = folder.Shared is not null };
+        var parts = files.Read(withStates: true).Where(entry => entry.Why is null)
+            .Select(entry => new CheckpointPart(entry.Name, entry.State ?? files.StateOf(entry.Name)))
+            .OrderBy(part => part.Name, StringComparer.Ordinal).ToList();
         return parts.Count > FilesAtMost ? throw TooMany(parts.Count) : parts;
     }
 
@@ -61,8 +65,7 @@ internal sealed record CheckpointSet(long Step, IReadOnlyList<CheckpointPart> Pa
     private static CheckpointSet? Read(TaskFolder files, ConfinedFolder top)
     {
         using var held = files.Hold(ManifestName, out var written);
-        if (written.SizeBytes > ManifestBytesAtMost)
-            throw new InvalidDataException($"{ManifestName} is larger than {ManifestBytesAtMost} bytes");
+        if (written.SizeBytes > ManifestBytesAtMost) return null;
         using var open = FileCalls.OpenToRead(FileCalls.PathOf(held));
         var bytes = new byte[written.SizeBytes];
         Array.Resize(ref bytes, RandomAccess.Read(open, bytes, 0));
@@ -117,7 +120,10 @@ internal sealed record CheckpointSet(long Step, IReadOnlyList<CheckpointPart> Pa
 
     private static (long Step, List<string> Names, Dictionary<string, string> Hashes)? Parse(byte[] json)
     {
-        using var document = JsonDocument.Parse(json);
+        // Speech toolkits list their data as JSON lines under this name.
+        var reader = new Utf8JsonReader(json, new JsonReaderOptions { AllowMultipleValues = true });
+        using var document = JsonDocument.ParseValue(ref reader);
+        if (json.AsSpan((int)reader.BytesConsumed).ContainsAnyExcept(" \t\r\n"u8)) return null;
         var root = document.RootElement;
         if (root.ValueKind != JsonValueKind.Object || !root.TryGetProperty("files", out var listed)) return null;
         if (listed.ValueKind != JsonValueKind.Array)

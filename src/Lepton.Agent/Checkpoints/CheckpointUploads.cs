@@ -20,6 +20,17 @@ internal sealed class CheckpointUploads(CheckpointSender sender, SaveReports rep
     /// <summary>The sets that are held, the newest first.</summary>
     public IEnumerable<SetSnapshot> Unsent => new[] { _waiting, _running?.Snapshot }.OfType<SetSnapshot>();
 
+    /// <summary>A save that is not uploaded yet because its names suggest more files. A stop would keep it.</summary>
+    public SetSnapshot? Delayed
+    {
+        get;
+        set
+        {
+            if (field != _waiting) field?.Dispose();
+            field = value;
+        }
+    }
+
     /// <summary>The upload in progress; null if there is none.</summary>
     public Task? Running => _running?.Task;
 
@@ -28,7 +39,7 @@ internal sealed class CheckpointUploads(CheckpointSender sender, SaveReports rep
     public void Add(SetSnapshot snapshot)
     {
         _waiting?.Dispose();
-        _waiting = snapshot;
+        (_waiting, Delayed) = (snapshot, null);
         var sending = _running?.Snapshot.Set.Parts.Sum(part => part.State.SizeBytes) ?? 0;
         if (CheckpointProfile.IsLarge(sending) && !Running!.IsCompleted) reports.Lags();
     }
@@ -75,8 +86,8 @@ internal sealed class CheckpointUploads(CheckpointSender sender, SaveReports rep
         return true;
     }
 
-    /// <summary>Uploads a set after the program has ended.</summary>
-    public async Task Send(SetSnapshot snapshot, AttemptEndCause ended, CancellationToken cancel) =>
+    /// <summary>Uploads a set at once, as after the program has ended.</summary>
+    public async Task Send(SetSnapshot snapshot, AttemptEndCause? ended, CancellationToken cancel) =>
         Keep(snapshot, await sender.Send(snapshot, ended, cancel));
 
     /// <summary>Closes the files of the sets that were not sent.</summary>
@@ -84,7 +95,7 @@ internal sealed class CheckpointUploads(CheckpointSender sender, SaveReports rep
     {
         foreach (var snapshot in Unsent) snapshot.Dispose();
         _running?.Stop.Dispose();
-        (_running, _waiting) = (null, null);
+        (_running, _waiting, Delayed) = (null, null, null);
     }
 
     private void Keep(SetSnapshot snapshot, KeptCheckpoint kept)

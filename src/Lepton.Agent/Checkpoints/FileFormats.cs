@@ -47,7 +47,7 @@ internal static class FileFormats
         }
     }
 
-    private static byte[] Read(SafeFileHandle file, long offset, int count)
+    public static byte[] Read(SafeFileHandle file, long offset, long count)
     {
         var bytes = new byte[count];
         return bytes[..RandomAccess.Read(file, bytes, offset)];

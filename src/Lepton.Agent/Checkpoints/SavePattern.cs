@@ -5,55 +5,93 @@ namespace Lepton.Agent.Checkpoints;
 /// <summary>Learns which files make up a save of a program, so that a pause between them is not its end.</summary>
 /// <remarks>
 /// Files are compared by their role: the name without its step number. A role that repeats begins the next save.
+/// Roles are guesses, so <see cref="SaveWatch"/> limits how long they delay a save.
 /// </remarks>
 internal sealed partial class SavePattern
 {
     /// <summary>Files that are this much older than the first of a save were written once, at the start.</summary>
-    private const long SetupNanoseconds = 1_000_000_000;
+    private static readonly TimeSpan s_setup = TimeSpan.FromSeconds(1);
 
     private readonly HashSet<string> _optional = new(StringComparer.Ordinal);
-    private Dictionary<string, long> _current = new(StringComparer.Ordinal);
-    private Dictionary<string, long> _previous = new(StringComparer.Ordinal);
+    private readonly Dictionary<string, string> _series = new(StringComparer.Ordinal);
+    private Dictionary<string, CheckpointPart> _current = new(StringComparer.Ordinal);
+    private Dictionary<string, CheckpointPart> _previous = new(StringComparer.Ordinal);
+    private DateTimeOffset _lastAt, _restoredUntil;
+    private bool _isSteady;
 
     /// <summary>Whether there is an earlier save to compare with.</summary>
     public bool IsKnown => _previous.Count > 0;
 
     /// <summary>The time between the first and the last file of the previous save.</summary>
-    public TimeSpan Duration =>
-        IsKnown ? TimeSpan.FromMicroseconds((_previous.Values.Max() - _previous.Values.Min()) / 1000) : default;
+    /// <remarks>It is zero unless the pause behind that save was clearly longer.</remarks>
+    public TimeSpan Duration { get; private set; }
 
-    /// <summary>A role that the previous save had and this one lacks; null if there is none.</summary>
+    /// <summary>Whether the previous save had a role that this one lacks.</summary>
     /// <remarks>As many other files make up for it, because names may contain a hash.</remarks>
-    public string? Lacking => Missing().Count() > _current.Keys.Count(IsNew) ? Missing().First() : null;
+    public bool IsLacking => Missing().Count() > _current.Keys.Count(IsNew);
+
+    /// <summary>Whether the two saves before had the same roles, and this one has them all.</summary>
+    public bool IsAsUsual => _isSteady && _previous.Keys.All(_current.ContainsKey);
 
     /// <summary>Whether the save has begun a numbered folder, and that lacks a file of the previous one.</summary>
-    public bool LacksInNumberedFolder => Lacking is not null && Missing().Select(Path.GetDirectoryName)
+    public bool LacksInNumberedFolder => IsLacking && Missing().Select(Path.GetDirectoryName)
         .Intersect(_current.Keys.Select(Path.GetDirectoryName)).Any(folder => folder!.Contains('#'));
 
     public static bool IsTemporary(string name) => TemporaryName().IsMatch(name);
 
+    public static string WithoutNumbers(string name) => Number().Replace(name, "#");
+
     /// <summary>Takes in the files that were written since the last pause. Returns true if a save has begun.</summary>
-    public bool Take(IEnumerable<CheckpointPart> written)
+    /// <param name="pause">The length of that pause; null for the restored files.</param>
+    public bool Take(IEnumerable<CheckpointPart> written, TimeSpan? pause)
     {
         var (hasBegun, before) = (false, "");
-        foreach (var part in written.Where(part => !IsTemporary(part.Name)).OrderBy(part => part.State.WrittenAt))
+        foreach (var part in written.OrderBy(part => part.State.WrittenAt))
         {
-            var role = RoleOf(part.Name);
-            if (role != before && _current.TryGetValue(role, out var first))
+            var (role, series) = (RoleOf(part.Name), WithoutNumbers(part.Name));
+            var followsPause = (pause ?? part.WrittenAt - _lastAt) >= SaveWatch.LongestQuiet
+                || _lastAt == _restoredUntil;
+
+            // A number that changes after a long pause counts steps, even in a numbered folder.
+            var repeated = followsPause && !_current.ContainsKey(role) && !_previous.ContainsKey(role)
+                ? _series.GetValueOrDefault(series, role)
+                : role;
+            if ((role != before || followsPause) && _current.TryGetValue(repeated, out var first))
             {
-                _optional.UnionWith([.. Missing()]);
-                _previous = _current.Where(file => file.Value >= first - SetupNanoseconds).ToDictionary();
+                if (IsLacking) _optional.UnionWith([.. Missing()]);
+                var (from, until) = (first.WrittenAt, first.WrittenAt <= _restoredUntil ? _restoredUntil : _lastAt);
+                var earlier = _previous;
+                _previous = _current.Where(one => one.Value.WrittenAt >= from - s_setup && one.Value.WrittenAt <= until)
+                    .ToDictionary();
+                _isSteady = earlier.Keys.ToHashSet().SetEquals(_previous.Keys);
+                Duration = (until - from) * 2 < pause ? until - from : default;
                 (_current, hasBegun) = (new(StringComparer.Ordinal), true);
+                _series.Clear();
             }
 
-            (_current[role], before) = (part.State.WrittenAt, role);
+            _series.TryAdd(series, role);
+            (_current[role], before, _lastAt, pause) = (part, role, part.WrittenAt, pause * 0);
         }
 
+        if (pause is null) _restoredUntil = _lastAt;
         return hasBegun;
     }
 
-    /// <summary>These files have turned out to be logs.</summary>
-    public void Ignore(IEnumerable<CheckpointPart> logs) => _optional.UnionWith(logs.Select(log => RoleOf(log.Name)));
+    /// <summary>Forgets files that have turned out to be logs, or that were renamed within their save.</summary>
+    /// <returns>Whether the newest save had the file.</returns>
+    public bool Forget(string name)
+    {
+        if (_previous.GetValueOrDefault(RoleOf(name)).Name == name) _previous.Remove(RoleOf(name));
+        return _current.GetValueOrDefault(RoleOf(name)).Name == name && _current.Remove(RoleOf(name));
+    }
+
+    /// <summary>Whether the newest save still lacks this file.</summary>
+    public bool Awaits(CheckpointPart part) =>
+        RoleOf(part.Name) is var role && _previous.ContainsKey(role) && !_current.ContainsKey(role);
+
+    /// <summary>Whether the previous save had this file, and it was no larger there.</summary>
+    public bool HasFullSize(CheckpointPart part) =>
+        _previous.TryGetValue(RoleOf(part.Name), out var before) && part.State.SizeBytes >= before.State.SizeBytes;
 
     /// <summary>Whether these files still include every role of the newest save.</summary>
     public bool IsIn(IEnumerable<CheckpointPart> parts) =>
@@ -64,23 +102,23 @@ internal sealed partial class SavePattern
     {
         var folder = name[..(name.LastIndexOf('/') + 1)];
         var steps = StepNumber().Matches(folder).Select(number => number.Value).ToList();
-        var isFlat = steps.Count == 0 || name.EndsWith(".ckpt", StringComparison.Ordinal);
-        return StepNumber().Replace(name, number => isFlat || steps.Contains(number.Value) ? "#" : number.Value);
+        return StepNumber().Replace(name, number => steps is [] || steps.Contains(number.Value) ? "#" : number.Value);
     }
 
     private bool IsNew(string role) => !_previous.ContainsKey(role) && !IsOptional(role);
 
-    private bool IsOptional(string role) =>
-        _optional.Contains(role) || role.Contains("best", StringComparison.OrdinalIgnoreCase);
+    private bool IsOptional(string role) => _optional.Contains(role);
 
     private IEnumerable<string> Missing() =>
         _previous.Keys.Where(role => !_current.ContainsKey(role) && !IsOptional(role));
+
+    [GeneratedRegex(@"\d+")]
+    private static partial Regex Number();
 
     [GeneratedRegex(
         @"(?<!\d|(shard|part|rank|-of|version|run|seed|fold)[-_.]?)\d+(?!\d|-of-)", RegexOptions.IgnoreCase)]
     private static partial Regex StepNumber();
 
-    [GeneratedRegex(
-        @"(^|/)\.?te?mp[-_.]|[-_.](te?mp|partial|incomplete)(/|$|[-_]?\d)|\.part$", RegexOptions.IgnoreCase)]
+    [GeneratedRegex(@"(^|[-_./])(tmp|temp(?![a-z])|partial|incomplete)|\.part$", RegexOptions.IgnoreCase)]
     private static partial Regex TemporaryName();
 }

@@ -12,19 +12,22 @@ namespace Lepton.Agent.Checkpoints;
 internal sealed class SetSnapshot : IDisposable
 {
     private readonly List<(SafeFileHandle Handle, bool IsCopy)> _files = [];
+    private readonly Dictionary<int, string> _links = [];
 
     /// <param name="overwritten">Files that the program overwrites in place, and that need a copy.</param>
     /// <exception cref="InvalidDataException">A file has changed since the set was read.</exception>
-    public SetSnapshot(CheckpointSet set, AttemptFolder folder, IReadOnlySet<string> overwritten)
+    public SetSnapshot(CheckpointSet set, AttemptFolder folder, CheckpointFolder own, IReadOnlySet<string> overwritten)
     {
-        (Set, Links) = (set, CheckpointLinks.Of(set, folder));
+        (Set, Links) = (set, CheckpointLinks.Of(set, folder, own));
         try
         {
             var files = new TaskFolder(folder.Checkpoint, folder.OfTask);
             foreach (var part in set.Parts) _files.Add((files.Hold(part.Name, out _), false));
+            var copied = set.Parts.Where(part => overwritten.Contains(part.Name)).Select(one => one.State).ToHashSet();
             for (var i = 0; i < _files.Count; i++)
             {
-                if (overwritten.Contains(set.Parts[i].Name)) Copy(i, folder);
+                if (copied.Contains(set.Parts[i].State)) Copy(i, folder);
+                else if (own.LinkFolder is { } links) Link(i, links);
                 RequireUnchanged(i);
             }
         }
@@ -46,7 +49,10 @@ internal sealed class SetSnapshot : IDisposable
     /// <summary>How long the program took to write it; null if that was not seen.</summary>
     public TimeSpan? Took { get; init; }
 
-    /// <summary>See <see cref="CheckpointFolder.Removed"/>.</summary>
+    /// <summary>See <see cref="FolderHistory.Renamed"/>.</summary>
+    public List<string>? Renamed { get; init; }
+
+    /// <summary>See <see cref="FolderHistory.Removed"/>.</summary>
     public Dictionary<string, long>? Removed { get; init; }
 
     /// <summary>How far the program had come when it saved.</summary>
@@ -70,10 +76,25 @@ internal sealed class SetSnapshot : IDisposable
         if (HasChanged(index)) throw Changed(Set.Parts[index].Name);
     }
 
-    public void Dispose() => _files.ForEach(static file => file.Handle.Dispose());
+    /// <summary>The name of a file in <see cref="CheckpointFolder.LinkFolder"/>; null if it has none.</summary>
+    public string? LinkOf(int index) => Path.GetFileName(_links.GetValueOrDefault(index));
+
+    public void Dispose()
+    {
+        _files.ForEach(static file => file.Handle.Dispose());
+        foreach (var link in _links.Values) new ConfinedFolder(link).TryDelete();
+    }
+
+    private void Link(int index, string folder)
+    {
+        var path = Path.Combine(folder, $"held-{Guid.NewGuid():N}");
+        if (!Native.Link(PathOf(index), path)) return;
+        using var original = _files[index].Handle;
+        (_files[index], _links[index]) = ((FileCalls.Hold(Encoding.UTF8.GetBytes(path)), false), path);
+    }
 
     private bool HasChanged(int index) =>
-        !_files[index].IsCopy && FileCalls.StateOf(_files[index].Handle) != Set.Parts[index].State;
+        !_files[index].IsCopy && FileCalls.StateOf(_files[index].Handle, [], isCurrent: true) != Set.Parts[index].State;
 
     /// <summary>The copy has no name, so it goes when it is closed.</summary>
     private void Copy(int index, AttemptFolder folder)

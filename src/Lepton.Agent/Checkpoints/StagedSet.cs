@@ -15,13 +15,15 @@ internal sealed class StagedSet(
 {
     private const int ManyFiles = 256;
 
-    private readonly List<(CheckpointFile File, string Set)> _files = merged.Plain();
+    private readonly List<(CheckpointFile File, string Set)> _files = [.. merged.ByInode().Select(names => names[0])];
     private readonly Dictionary<string, int> _taken = new(StringComparer.Ordinal);
     private CacheLease? _lease;
 
     public long Bytes => _files.Sum(one => one.File.SizeBytes);
 
     public bool IsLarge => CheckpointProfile.IsLarge(Bytes) || _files.Count >= ManyFiles;
+
+    public bool FitsDisk => Bytes <= cache.RoomBytes || _files.Exists(one => cache.Has(KeyOf(one.File, 0)));
 
     /// <summary><c>RESTORE_FROM</c> needs a second copy, unless it can be a link or share its blocks.</summary>
     private int Copies => spec.HasOwnFolder || cache.SharesBlocks ? 1 : 2;

@@ -73,6 +73,10 @@ internal interface IRegionData
     Task<string> FetchMapResults(AttemptId attempt, string mapName, string path, CancellationToken cancel) =>
         throw new InvalidDataException("This region runs no maps.");
 
+    /// <summary>Reports the checkpoint folder of a gang member, and returns the changes of the others.</summary>
+    Task<FolderChanges> ReportFolder(AttemptId attempt, Contracts.FolderReport report, CancellationToken cancel) =>
+        throw new InvalidDataException("This region takes no reports of folders.");
+
     /// <summary>No more will come: followers end.</summary>
     Task CompleteLog(AttemptId attempt, CancellationToken cancel);
 }

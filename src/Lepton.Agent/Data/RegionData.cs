@@ -137,6 +137,11 @@ internal sealed class RegionData : IRegionData, IDisposable
         return path;
     }
 
+    public Task<FolderChanges> ReportFolder(AttemptId attempt, FolderReport report, CancellationToken cancel) =>
+        _logs.Post(
+            FolderReport.PathOf(attempt), report, FolderJson.Default.FolderReport, FolderJson.Default.FolderChanges,
+            cancel);
+
     public Task CompleteLog(AttemptId attempt, CancellationToken cancel) => _logs.Complete(attempt, cancel);
 
     public void Dispose()

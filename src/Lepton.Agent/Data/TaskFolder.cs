@@ -9,7 +9,11 @@ namespace Lepton.Agent.Data;
 /// <param name="Name">Its path below the folder, as <see cref="RawName"/> writes it.</param>
 /// <param name="Why">Why it has no content to keep; null: it is a file. Read on as "'NAME' is ...".</param>
 /// <param name="IsLoss">Somebody may miss it: a link that leads nowhere or out, a folder that cannot be read.</param>
-internal readonly record struct FolderEntry(string Name, string? Why = null, bool IsLoss = false);
+internal readonly record struct FolderEntry(string Name, string? Why = null, bool IsLoss = false)
+{
+    /// <summary>Null unless it is a plain file, and states were asked for.</summary>
+    public FileState? State { get; init; }
+}
 
 /// <summary>
 /// The files of a task that can be kept, and why the rest cannot. Links count as what they name, as far as
@@ -24,13 +28,17 @@ internal sealed class TaskFolder(string path, IReadOnlyList<string> within)
 
     private readonly ConfinedFolder _folder = new(path, within);
     private int _throughLinks;
+    private bool _readsStates;
+
+    /// <summary>Other machines write to the folder, so cached states do not count.</summary>
+    public bool IsShared { get; init; }
 
     /// <summary>
     /// Everything in the folder, in no order. A folder is told by what is in it, an empty one by itself.
     /// </summary>
-    public IReadOnlyList<FolderEntry> Read()
+    public IReadOnlyList<FolderEntry> Read(bool withStates = false)
     {
-        _throughLinks = 0;
+        (_throughLinks, _readsStates) = (0, withStates);
         var entries = new List<FolderEntry>();
         using var top = TryHold("", out _, out var state);
         if (top is not null) Read(top, "", [(state.Device, state.Inode)], throughLink: false, entries);
@@ -88,7 +96,8 @@ internal sealed class TaskFolder(string path, IReadOnlyList<string> within)
                 return;
             }
 
-            if (told == FileKind.File) entries.Add(new FolderEntry(name));
+            var state = _readsStates && told == FileKind.File ? FileCalls.StateOf(held, raw, IsShared) : null;
+            if (told == FileKind.File) entries.Add(new(name) { State = state?.Kind == told ? state : null });
             else Look(name, told, above, throughLink, entries);
         }
     }
@@ -123,7 +132,7 @@ internal sealed class TaskFolder(string path, IReadOnlyList<string> within)
     private SafeFileHandle? TryHold(string name, out FolderEntry entry, out FileState state)
     {
         var held = _folder.Hold(name, out var outside);
-        state = held is null ? default : FileCalls.StateOf(held) ?? default;
+        state = held is null ? default : FileCalls.StateOf(held, [], IsShared) ?? default;
         entry = (outside?.Kind ?? state.Kind) switch
         {
             FileKind.Pipe => new(name, "a named pipe"),

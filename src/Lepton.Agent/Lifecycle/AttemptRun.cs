@@ -385,6 +385,7 @@ internal sealed class AttemptRun(
         isOrderly |= seen.ChildrenEndedInOrder;
         // A program that saves to a full disk leaves a truncated checkpoint.
         isOrderly = isOrderly && (exit == 0 || !health.HadDiskFault(startedAt));
+        await checkpoints.Exited(end, isOrderly);
         var isContinued = MayResume(end.Cause) || (assignment.Run.Template.IsWorkspace()
             && end.Cause is AttemptEndCause.Completed or AttemptEndCause.Cancelled);
         if (isContinued) end = await checkpoints.AddTo(end, isOrderly, leaving);

@@ -56,9 +56,10 @@ internal sealed class EventFolder(
         // A working folder may hold a data set, so only some of its folders are searched.
         var tops = s_usual.Union(declared.Select(pattern => pattern.Split('/')[0]));
         var inWork = tops.Select(top => Path.Combine(folder.Work, top)).Concat(NestedRuns());
-        if (folder.CheckpointInWork is not null) inWork = inWork.Append(folder.Checkpoint);
+        if (folder is { CheckpointInWork: not null, Shared: null }) inWork = inWork.Append(folder.Checkpoint);
         Add(folder.Work, inWork.SelectMany(Below).Distinct().Where(IsOfAttempt), gone);
-        Add(folder.DefaultCheckpoint, Below(folder.DefaultCheckpoint).Where(IsOfAttempt), gone);
+        var apart = folder.Shared is null ? folder.DefaultCheckpoint : folder.Checkpoint;
+        Add(apart, Below(apart).Where(IsOfAttempt), gone);
         Add(folder.Out, Below(folder.Out), gone);
     }
 

@@ -42,6 +42,7 @@ internal static class AgentCommand
                 "--volume", "NAME=PATH",
                 "A shared file system that specs may name, as in data=/mnt/data or data=/mnt/data,ro,teams=vision+nlp. "
                 + "May be given several times."),
+            Of("--checkpoint-volume", "NAME", "The --volume on which gangs share their checkpoint folders."),
             new Option<bool>(Spot)
             {
                 Description = "The machine may be taken back at any time: it gets only tasks that allow spot.",

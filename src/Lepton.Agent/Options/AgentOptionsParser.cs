@@ -55,7 +55,8 @@ internal static class AgentOptionsParser
                 : null,
             End = EndOf(reading),
             Teams = TeamsOf(reading),
-            Volumes = Volumes.Volume.Parse(reading.All("volume"), state, reading.Errors),
+            Volumes = Volumes.Volume.Parse(
+                reading.All("volume"), state, reading.Errors, reading.All("checkpoint-volume").FirstOrDefault()),
             Devices = new DeviceSettings
             {
                 Devices = cluster is { HasWholeGpus: false }

@@ -60,7 +60,7 @@ internal static class TeamFolders
             FileRights.Give(Encoding.UTF8.GetBytes(path), user.Id, user.Group);
         }
 
-        foreach (var top in folder.OfTask)
+        foreach (var top in folder.OnNode)
         {
             folder.Confine(top).Give(user.Id, user.Group, except: entry => top == folder.Inputs && IsCached(entry));
         }

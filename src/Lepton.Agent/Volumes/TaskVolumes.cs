@@ -23,13 +23,7 @@ internal sealed record TaskVolumes(IReadOnlyList<Volume> All, string? Checkpoint
         {
             var volume = ofNode.FirstOrDefault(v => v.Name == name && (v.Teams.IsEmpty || v.Teams.Contains(run.Tenant)))
                 ?? throw Later($"This node has no volume {name} for team {run.Tenant}.");
-            if (!await InTime(volume, () => IsMounted(volume.Path), cancel))
-            {
-                throw Later(
-                    $"The volume {name} does not seem to be mounted on this node: {volume.Path} is missing, or is an "
-                    + "empty folder of the root file system.");
-            }
-
+            await RequireMounted(volume, cancel);
             volumes.Add(volume);
         }
 
@@ -40,6 +34,21 @@ internal sealed record TaskVolumes(IReadOnlyList<Volume> All, string? Checkpoint
 
         var holder = volumes.First(volume => volume.Name == home);
         return new TaskVolumes(volumes, await MakeFolder(holder, WithIndex(below, run), user, cancel));
+    }
+
+    /// <summary>Runs the first calls of an attempt into the checkpoint volume.</summary>
+    /// <exception cref="PreparationException">The volume is missing, hangs or refuses a call.</exception>
+    public static async Task Use(Volume volume, Func<bool> calls, CancellationToken cancel)
+    {
+        await RequireMounted(volume, cancel);
+        try
+        {
+            await InTime(volume, calls, cancel);
+        }
+        catch (Exception refused) when (refused is IOException or UnauthorizedAccessException)
+        {
+            throw Later($"The gang's checkpoint folder cannot be made on {volume.Name}: {refused.Message}.");
+        }
     }
 
     /// <summary>The folder of <c>checkpoint.path</c> on this node; null if there is none.</summary>
@@ -68,6 +77,14 @@ internal sealed record TaskVolumes(IReadOnlyList<Volume> All, string? Checkpoint
 
     private static string WithIndex(string path, RunSpec run) =>
         path.Replace("${index}", Placeholders.IndexOf(run), StringComparison.Ordinal);
+
+    private static async Task RequireMounted(Volume volume, CancellationToken cancel)
+    {
+        if (await InTime(volume, () => IsMounted(volume.Path), cancel)) return;
+        throw Later(
+            $"The volume {volume.Name} does not seem to be mounted on this node: {volume.Path} is missing, or is an "
+            + "empty folder of the root file system.");
+    }
 
     /// <summary>A mount point without its mount would take checkpoints that no other node finds.</summary>
     private static bool IsMounted(string path) => Directory.Exists(path)

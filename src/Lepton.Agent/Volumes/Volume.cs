@@ -10,11 +10,17 @@ internal sealed record Volume(string Name, string Path, bool IsWritable, Immutab
 {
     private const string TeamsWord = "teams=";
 
-    public IEnumerable<string> Abilities => VolumeAbilities.Offered(Name, IsWritable, Teams);
+    /// <summary>Gangs share their checkpoint folders on it.</summary>
+    public bool TakesCheckpoints { get; init; }
+
+    public IEnumerable<string> Abilities => VolumeAbilities.Offered(Name, IsWritable, Teams)
+        .Concat(TakesCheckpoints ? VolumeAbilities.OfferedForCheckpoints(Name, Teams) : []);
 
     /// <summary>Reads the values of <c>--volume</c>, each <c>NAME=PATH[,ro][,teams=A+B]</c>.</summary>
     /// <param name="stateFolder">A volume must not show it to containers.</param>
-    public static ImmutableArray<Volume> Parse(IEnumerable<string> texts, string? stateFolder, List<string> errors)
+    /// <param name="forCheckpoints">The value of <c>--checkpoint-volume</c>.</param>
+    public static ImmutableArray<Volume> Parse(
+        IEnumerable<string> texts, string? stateFolder, List<string> errors, string? forCheckpoints = null)
     {
         var volumes = new List<Volume>();
         foreach (var text in texts)
@@ -33,8 +39,13 @@ internal sealed record Volume(string Name, string Path, bool IsWritable, Immutab
             }
             else
             {
-                volumes.Add(volume);
+                volumes.Add(volume with { TakesCheckpoints = volume.Name == forCheckpoints });
             }
+        }
+
+        if (forCheckpoints is not null && !volumes.Exists(volume => volume.TakesCheckpoints && volume.IsWritable))
+        {
+            errors.Add($"--checkpoint-volume '{forCheckpoints}' must be the name of a --volume that is not read-only.");
         }
 
         return [.. volumes.OrderBy(volume => volume.Name, StringComparer.Ordinal)];

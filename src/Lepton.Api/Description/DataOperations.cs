@@ -30,6 +30,7 @@ internal sealed partial class DataOperations(OpenApiDocument document)
         data.AddArtifacts();
         data.AddInputs();
         data.AddMaps();
+        data.AddGangs();
         data.AddUploads();
         data.AddAppendable("logs", "Log", "log");
         data.AddAppendable("series", "Series", "metric series");
@@ -112,6 +113,16 @@ internal sealed partial class DataOperations(OpenApiDocument document)
             ("tags?", ListOf(Text)));
         copy.RequestBody = Body(Json, step);
         Answer(copy, 200, "The name of the upload, the URL of a part, or an empty text.", Json, Text);
+    }
+
+    private void AddGangs()
+    {
+        var removal = ObjectOf(("name", Text), ("before", LongInteger));
+        var changes = ObjectOf(("removed", ListOf(removal)), ("renamed", ListOf(Text)), ("final", ListOf(Text)));
+        var report = Add(
+            HttpMethod.Post, $"/data/gangs/{Attempt}", "ReportGangFolder", "Report a gang member's checkpoint folder");
+        report.RequestBody = Body(Json, ObjectOf(("firstNode", Text), ("changes?", changes), ("uploaded?", Text)));
+        Answer(report, 200, "What the other members have removed and renamed.", Json, changes);
     }
 
     private void AddMaps()

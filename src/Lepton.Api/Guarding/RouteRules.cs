@@ -166,6 +166,7 @@ internal static class RouteRules
         POST    data/teams/{team}/inputs                            machine
         POST    data/inputs/{job}/{index:int}/{attempt:int}         machine
         POST    data/inputs/{job}/{index:int}/{attempt:int}/copy    machine
+        POST    data/gangs/{job}/{index:int}/{attempt:int}          machine
         POST    data/maps/{job}/{index:int}/{attempt:int}           machine
         GET     data/maps/{job}/{index:int}/{attempt:int}/results/{step} machine
         GET     data/claims                                         machine

@@ -33,6 +33,11 @@ internal static class UpCommand
         }.AcceptOnlyFromAmong("auto", "none");
         var labels = new Option<string[]>("--label") { Description = "A label of every node, or of one: zone=a, n01:zone=a, us-east/n01:zone=a. May be given several times.", HelpName = "KEY=VALUE" };
         var taints = new Option<string[]>("--taint") { Description = "A taint of every node, or of one: team=x:NoSchedule, n01:team=x:NoSchedule. May be given several times.", HelpName = "KEY=VALUE:EFFECT" };
+        var volumes = new Option<string[]>("--volume") { Description = "A volume of every node: data=/mnt/data." };
+        var checkpoints = new Option<string?>("--checkpoint-volume")
+        {
+            Description = "The --volume on which gangs share their checkpoint folders.",
+        };
         var sample = new Option<bool>("--sample") { Description = "Run the sample job as well." };
         var example = new Option<string?>("--example")
         {
@@ -42,7 +47,7 @@ internal static class UpCommand
         var command = new Command("up", "Start a fleet on this machine, for development; Ctrl-C stops it.")
         {
             regions, nodes, gpus, emulated, home, port, silo, gateway, cpus, memory, real, labels, taints, sample, once,
-            example,
+            example, volumes, checkpoints,
         };
         runner.Bind(command, async (parsed, context) =>
         {
@@ -83,6 +88,8 @@ internal static class UpCommand
             if (devices is not null) arguments.AddRange(["--devices", devices]);
             foreach (var label in parsed.GetValue(labels) ?? []) arguments.AddRange(["--label", label]);
             foreach (var taint in parsed.GetValue(taints) ?? []) arguments.AddRange(["--taint", taint]);
+            foreach (var volume in parsed.GetValue(volumes) ?? []) arguments.AddRange(["--volume", volume]);
+            if (parsed.GetValue(checkpoints) is { } shared) arguments.AddRange(["--checkpoint-volume", shared]);
             arguments.AddRange(["--home", Path.GetFullPath(parsed.GetValue(home) ?? HomeFolder.Of(context.Terminal.Environment))]);
             if (parsed.GetValue(example) is { } which) arguments.AddRange(["--example", which]);
             if (!runsSample) arguments.Add("--no-sample");

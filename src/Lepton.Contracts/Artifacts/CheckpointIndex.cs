@@ -28,6 +28,12 @@ internal sealed record CheckpointIndex(long Step, IReadOnlyList<CheckpointFile> 
     /// <summary>When each removed folder was last seen. Older files in them are not restored.</summary>
     public IReadOnlyDictionary<string, long>? Removed { get; init; }
 
+    /// <summary>The former names of the folders that this member has renamed.</summary>
+    public IReadOnlyList<string>? Renamed { get; init; }
+
+    /// <summary>The newest save of a gang member; null from an agent of 0.4.0.</summary>
+    public SaveTime? Save { get; init; }
+
     /// <summary>How far the program had come when it saved; null if it reported no steps.</summary>
     public StepProgress? Progress { get; init; }
 
@@ -64,6 +70,12 @@ internal sealed record CheckpointFile(string Name, string Sha256, long SizeBytes
     /// <summary>See <see cref="FileOrigin.Inherited"/>.</summary>
     [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingDefault)]
     public bool IsInherited { get; init; }
+
+    /// <summary>Null for the program's manifest, and from an agent of 0.4.0.</summary>
+    public bool? IsLog { get; init; }
+
+    /// <summary>Names of one set with the same number are hard links to one file.</summary>
+    public int? LinkGroup { get; init; }
 }
 
 /// <summary>A symbolic link within a checkpoint. Both names are paths below the folder.</summary>

@@ -23,6 +23,9 @@ internal sealed record RestoreSpec(
     /// <summary>The other members of its gang on the same node.</summary>
     [Id(7)] public int Neighbours { get; init; }
 
+    /// <inheritdoc cref="VolumeAbilities.MayShareFolder"/>
+    [Id(8)] public bool MayShareFolder { get; init; }
+
     public IEnumerable<string> References => (GangSets ?? []).Prepend(Set).OfType<string>().Distinct();
 
     public static RestoreSpec Of(RunSpec run, int neighbours) =>
@@ -32,6 +35,7 @@ internal sealed record RestoreSpec(
             Members = run.Template.HasRoles() ? run.Template.WorldRanks().Count : run.Gang?.Members.Length ?? 1,
             HasOwnFolder = run.Template.CheckpointFolder is not null,
             Neighbours = neighbours,
+            MayShareFolder = run.MayShareFolder(),
         };
 }
 

@@ -187,6 +187,9 @@ public sealed record Assignment([property: Id(0)] AttemptId Attempt, [property: 
 
     /// <summary>The devices of all members of its gang on this node.</summary>
     [Id(860)] internal ImmutableArray<string> GangDevices { get; init; }
+
+    /// <summary>The volume on which the members of its role share a checkpoint folder; null if there is none.</summary>
+    [Id(960), JsonInclude] internal string? CheckpointVolume { get; init; }
 }
 
 /// <summary>
@@ -212,6 +215,9 @@ public sealed record MeetingPlace([property: Id(0)] string? Address, [property: 
 
     /// <summary>The ports at which the job's roles meet on this node, by the index of their first member.</summary>
     [Id(811)] internal ImmutableArray<(int Index, int Port)> RolePorts { get; init; }
+
+    /// <summary>The abilities of the node's agent that concern its checkpoint volume.</summary>
+    [Id(960)] internal ImmutableArray<string> CheckpointAbilities { get; init; }
 }
 
 /// <summary>Order to the agent: end this attempt. <see cref="Grace"/> null = kill at once.</summary>

@@ -27,6 +27,9 @@ internal sealed record SetEnd(
 {
     /// <summary>The program had exited with 0 by itself when its gang was restarted.</summary>
     [Id(3)] public bool HasCompleted { get; init; }
+
+    /// <summary>The member has no files but logs, or has exited with 0, so it was not about to save.</summary>
+    [Id(4)] public bool IsIdle { get; init; }
 }
 
 /// <summary>When a gang member began a save without a manifest. The members' sets are matched by this.</summary>
@@ -38,4 +41,7 @@ internal sealed record SaveTime(
 {
     /// <summary>The end of the set that was uploaded before this one.</summary>
     [Id(3)] public SetEnd? Previous { get; init; }
+
+    /// <summary>The members shared one folder, so the first member's set has all files.</summary>
+    [Id(4)] public bool IsShared { get; init; }
 }

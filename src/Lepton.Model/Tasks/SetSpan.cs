@@ -20,6 +20,9 @@ internal sealed record SetSpan(
     /// <summary>The program has exited with 0 by itself, so it had nothing more to save.</summary>
     [Id(6)] public bool HasCompleted { get; init; }
 
+    /// <inheritdoc cref="SetEnd.IsIdle"/>
+    [Id(7)] public bool IsIdle { get; init; }
+
     /// <summary>The spans of a member, oldest first. Unset if it is of no gang, or its sets have no times.</summary>
     public static ImmutableArray<SetSpan> Of(TaskRow row)
     {
@@ -56,6 +59,7 @@ internal sealed record SetSpan(
                 var (until, wasChanged) = known is null ? (seenAt, hasNext) : (known.At, known.WasChanged);
                 return new(attempt.GangStart, attempt.Members, reference, save, until, wasChanged)
                 {
+                    IsIdle = known is { IsIdle: true },
                     HasCompleted = attempt.End
                         is { Cause: AttemptEndCause.Completed } or { LastSet.HasCompleted: true },
                 };

@@ -12,11 +12,20 @@ internal static class CommonSave
     /// <summary>A member that has not begun to write so long after the others takes no part in their save.</summary>
     private static readonly TimeSpan s_longestDelay = TimeSpan.FromMinutes(1);
 
+    /// <summary>The same for a member that has written files only at its start.</summary>
+    private static readonly TimeSpan s_leastDelay = TimeSpan.FromSeconds(4);
+
     /// <summary>Returns the set of each member; null if this start has no such save.</summary>
     /// <param name="members">The usable spans of each member in one start of the gang, oldest first.</param>
     public static string?[]? Find(IReadOnlyList<IReadOnlyList<SetSpan>> members)
     {
         var saves = members.SelectMany(spans => spans).Select(span => span.Save).OfType<SaveTime>();
+        if (saves.Any(save => save.IsShared))
+        {
+            if (members[0] is not [.., { Save.BeganAt: var at }]) return null;
+            return [.. members.Select(own => own.LastOrDefault(span => span.Save?.BeganAt <= at)?.Reference)];
+        }
+
         foreach (var save in saves.OrderByDescending(save => save.BeganAt))
         {
             var parts = members.Select(spans => PartOf(save, spans)).TakeWhile(part => part is not null).ToList();
@@ -37,11 +46,16 @@ internal static class CommonSave
         if (earlier <= half && earlier <= held.Save!.Interval / 2) return held;
 
         var unchangedFor = held.Until - save.BeganAt;
-        if (held.WasChanged) return unchangedFor >= half ? held : null;
+
+        // A small file that has been open since long before the save is a log.
+        if (held.WasChanged) return unchangedFor >= half || (held.IsIdle && unchangedFor <= -half) ? held : null;
         if (unchangedFor >= half || unchangedFor >= s_longestDelay || held.Reference is null) return held;
 
         // The member ended soon, so only the save before shows whether it takes part.
         var tookPart = save.IsFirst ? held.Save is null : earlier < save.Interval + half;
+        if (held is { IsIdle: true, Save: null or { IsFirst: true } }) return held;
+        var wasSetup = held.Save is { IsFirst: true } first && first.Interval * 4 < earlier;
+        if (wasSetup && unchangedFor >= s_leastDelay) return held;
         return !tookPart && (held.HasCompleted || unchangedFor > -half) ? held : null;
     }
 }

@@ -7,7 +7,7 @@ public sealed class SaveWatchTests
 {
     private readonly SortedDictionary<string, CheckpointPart> _files = new(StringComparer.Ordinal);
     private SaveWatch _watch = new([], DateTimeOffset.UnixEpoch, TimeSpan.FromSeconds(0.5));
-    private DateTimeOffset _now = DateTimeOffset.UnixEpoch;
+    private DateTimeOffset _now = DateTimeOffset.UnixEpoch.AddHours(1);
 
     [Theory]
     [InlineData("model.pt", "optimizer.pt")]
@@ -33,6 +33,7 @@ public sealed class SaveWatchTests
     {
         Write("checkpoint-50/model.bin", "checkpoint-50/state.json");
         _watch = new([.. _files.Values], _now, TimeSpan.FromSeconds(0.5));
+        _now += TimeSpan.FromHours(1);
 
         Write("checkpoint-100/model.bin");
 
@@ -54,6 +55,7 @@ public sealed class SaveWatchTests
     {
         Write("last.pt", "sample.png");
         Assert.True(IsCompleteWithin(4));
+        _now += TimeSpan.FromHours(1);
         Write("last.pt");
         Assert.Equal((false, true), (IsCompleteWithin(59), IsCompleteWithin(2)));
         Write("last.pt");
@@ -73,18 +75,15 @@ public sealed class SaveWatchTests
     }
 
     [Theory]
-    [InlineData("runs/Dec31/events.out.tfevents.1.host", 0)]
-    [InlineData("lightning_logs/version_0/metrics.csv", 0)]
-    [InlineData("train.log", 0)]
-    [InlineData("losses.txt", 3)]
-    [InlineData("lightning_logs/version_0/checkpoints/last.ckpt", -1)]
-    [InlineData("weights.txt", -1)]
-    public void A_log_is_known_by_its_name_or_by_its_appends(string name, int appends)
+    [InlineData("checkpoint-50/checkpoint-is-incomplete.txt")]
+    [InlineData("checkpoint-50/.tmpAbC123")]
+    [InlineData("tmp_run/model.pt")]
+    public void A_temporary_name_delays_a_save_for_a_minute_and_only_once(string name)
     {
-        var logs = new LogFiles();
-        var sizes = Enumerable.Range(1, 9).Select(size => new FileState(FileKind.File, size, 1, 1, size, size));
-
-        Assert.Equal(appends, sizes.ToList().FindIndex(state => logs.IsLog(new(name, state))));
+        Write(name);
+        Assert.Equal((false, true), (IsCompleteWithin(59), IsCompleteWithin(2)));
+        Write(name);
+        Assert.True(IsCompleteWithin(4));
     }
 
     private void Write(params string[] names)
@@ -95,7 +94,7 @@ public sealed class SaveWatchTests
             _files[name] = new(name, new FileState(FileKind.File, 1, 1, 1, at, at));
         }
 
-        _watch.Look([.. _files.Values], _now);
+        _watch.Look([.. _files.Values], _now, _ => false);
     }
 
     private bool IsCompleteWithin(int seconds) => Enumerable.Range(0, seconds * 4)

@@ -80,10 +80,10 @@ public sealed class UnchangedProgramsTests : IAsyncDisposable
     }
 
     [Fact]
-    public async Task Each_member_gets_all_files_and_its_own_win()
+    public async Task Each_member_gets_all_files_and_its_own_win_within_a_save()
     {
-        var first = await Run("echo 1 >out/model; echo a >out/rng", Member(0, 3));
-        var second = await Run("echo 1 >out/shard; echo b >out/rng", Member(1, 3));
+        var first = await Run("echo 1 >out/model; echo a >out/rng; touch -d @9 out/rng", Member(0, 3));
+        var second = await Run("echo 1 >out/shard; echo b >out/rng; touch -d @10 out/rng", Member(1, 3));
 
         Assert.Equal("model:1 rng:b shard:1", await Restored(Member(1, 3, first, second, null)));
         Assert.Equal("model:1 rng:a shard:1", await Restored(Member(2, 3, first, second, null)));

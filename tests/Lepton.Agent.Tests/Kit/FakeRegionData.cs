@@ -4,6 +4,7 @@ using System.Text;
 using Lepton.Agent.Data;
 using Lepton.Contracts;
 using Lepton.Model;
+using Lepton.Scheduling.StateMachines.Nodes;
 
 namespace Lepton.Agent.Tests.Kit;
 
@@ -18,6 +19,7 @@ internal sealed class FakeRegionData : IRegionData
     private readonly TaskCompletionSource _slowPut = new(TaskCreationOptions.RunContinuationsAsynchronously);
 
     private int _unanswered;
+    private FolderExchange _folders = new();
 
     public ConcurrentDictionary<string, byte[]> Artifacts { get; } = [];
 
@@ -103,8 +105,32 @@ internal sealed class FakeRegionData : IRegionData
         return Task.FromResult(Artifacts.ContainsKey(sha256));
     }
 
+    public Func<CheckpointIndex, CheckpointIndex>? ChangeIndex { get; set; }
+
+    /// <summary>The rank of each upload for the first member of a gang.</summary>
+    public ConcurrentBag<int> UploadsForFirst { get; } = [];
+
+    public void Clear()
+    {
+        Artifacts.Clear();
+        _folders = new();
+    }
+
+    public Task<FolderChanges> ReportFolder(AttemptId attempt, FolderReport report, CancellationToken cancel)
+    {
+        if (report.Uploaded is not null) UploadsForFirst.Add(attempt.Task.Index);
+        var start = (attempt.Task with { Index = 0 }, Epoch.None, attempt.Number);
+        var own = new ExchangeFolders(start, attempt.Task.Index, report.Changes ?? FolderChanges.None);
+        lock (_logs) return Task.FromResult(_folders.Take(own, default));
+    }
+
     public Task<ArtifactRef> PutCheckpoint(byte[] index, Residency? residency, CancellationToken cancel)
     {
+        if (ChangeIndex is { } change)
+        {
+            index = AgentJson.ToBytes(change(AgentJson.Read<CheckpointIndex>(Encoding.UTF8.GetString(index))!));
+        }
+
         Interlocked.Increment(ref _asked);
         Check();
         var sha256 = Convert.ToHexStringLower(SHA256.HashData(index));

@@ -46,7 +46,9 @@ internal sealed class Reports : IAttemptReports
 
     public CheckpointProblem? Problem { get; private set; }
 
-    public void Saving(AttemptId attempt, SaveReport? report) => Problem = report?.Problem;
+    public SetEnd? Change { get; private set; }
+
+    public void Saving(AttemptId attempt, SaveReport? report) => (Problem, Change) = (report?.Problem, report?.Change);
 
     public PrefetchState? Prefetch { get; private set; }
 

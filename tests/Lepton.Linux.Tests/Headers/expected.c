@@ -14,6 +14,7 @@
 #include <stddef.h>
 #include <stdio.h>
 #include <sys/epoll.h>
+#include <sys/inotify.h>
 #include <sys/ioctl.h>
 #include <sys/mount.h>
 #include <sys/prctl.h>
@@ -190,6 +191,14 @@ SAME(FileCalls_NanosecondsAt, offsetof(struct statx_timestamp, tv_nsec))
 SAME(FileRights_GroupAndOthers, S_IRWXG | S_IRWXO)
 SAME(FileRights_OwnerOnly, S_IRWXU)
 
+SAME(FileCalls_FromServer, AT_STATX_FORCE_SYNC)
+SAME(RenameWatch_NonBlocking, IN_NONBLOCK)
+SAME(RenameWatch_MovedFrom, IN_MOVED_FROM)
+SAME(RenameWatch_MovedTo, IN_MOVED_TO)
+SAME(RenameWatch_Created, IN_CREATE)
+SAME(RenameWatch_Ignored, IN_IGNORED)
+SAME(RenameWatch_OfFolder, IN_ISDIR)
+SAME(RenameWatch_EventBytes, sizeof(struct inotify_event))
 SAME(FolderCalls_CreateNewToWrite, O_CREAT | O_EXCL | O_WRONLY)
 SAME(FolderCalls_OnlyFolder, AT_REMOVEDIR)
 

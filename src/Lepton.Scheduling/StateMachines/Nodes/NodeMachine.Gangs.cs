@@ -12,6 +12,8 @@ public sealed partial class NodeMachine
     /// <summary>Ports take turns: one that somebody else turns out to use is not given at once again.</summary>
     private int _portsGiven;
 
+    private FolderExchange Folders => field ??= new();
+
     /// <summary>Stored with the grant, so that it holds as long as the gang runs.</summary>
     /// <remarks>Few programs use the ports of other members, so a first member takes one if no other is left.</remarks>
     private int PortFor(RunSpec run) => run.Gang?.Members[0] + run.Template.WorldRanks().First == run.Task.Index
@@ -39,6 +41,7 @@ public sealed partial class NodeMachine
         new(_row?.Spec?.Address, _byTask.TryGetValue(first, out var attempt) ? _grants[attempt].Grant.GangPort : 0)
         {
             TakesKey = Abilities.Of(_row?.Spec).Contains(Ability.GangKey),
+            CheckpointAbilities = [.. Abilities.Of(_row?.Spec).Where(VolumeAbilities.IsForCheckpoints)],
             MemberPorts = PortsOf(first.Job, grant => grant.MemberPort > 0 ? grant.MemberPort : grant.GangPort),
             RolePorts = PortsOf(first.Job, grant => grant.GangPort),
         };
@@ -114,5 +117,9 @@ public sealed partial class NodeMachine
                 .FirstOrDefault(one => one.Index == run.Gang!.First + rank).Port ?? 0
             : 0,
         GangTakesKey = live.Places.Count > 0 && live.Places.Values.All(place => place.TakesKey),
+        CheckpointVolume = !run.MayShareFolder() ? null : VolumeAbilities.CommonCheckpointVolume(
+            live.GangNodes.Skip(run.Template.WorldRanks().First).Take(run.Template.WorldRanks().Count)
+                .Select(member => live.Places.GetValueOrDefault(member)?.CheckpointAbilities.OrEmpty() ?? []),
+            run.Tenant),
     };
 }

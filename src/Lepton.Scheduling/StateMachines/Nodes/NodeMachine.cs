@@ -129,6 +129,7 @@ public sealed partial class NodeMachine(NodeId node, RegionSettings settings) : 
                 if (_pace.Attend(ask, now.At)) effects.HintAgent();
                 effects.Reply(call, Describe());
                 break;
+            case ExchangeFolders report: effects.Reply(call, Folders.Take(report, now.At)); break;
             case AskPlace ask: effects.Reply(call, PlaceFor(ask.First)); break;
             default: effects.Reply(call, Replies.DoesNotTake(Self, message)); break;
         }

@@ -17,6 +17,14 @@ internal sealed class NodePrefetches(NodeId node, RegionSettings settings)
     {
         var state = new PrefetchState(order.Restore.Task, order.Number, PrefetchPhase.Downloading);
         if (!Abilities.Of(spec).Contains(Ability.Prefetch)) return state with { Phase = PrefetchPhase.Skipped };
+
+        // The first member restores a shared folder for all.
+        if (order.Restore is { MayShareFolder: true, Rank: > 0 }
+            && VolumeAbilities.CommonCheckpointVolume([Abilities.Of(spec)], order.Restore.Team) is not null)
+        {
+            return state with { Phase = PrefetchPhase.Skipped };
+        }
+
         if (_all.TryGetValue(state.Task, out var known) && known.Order.Number.CompareTo(order.Number) >= 0)
         {
             (order, state) = (known.Order, known.State);

@@ -60,6 +60,26 @@ public sealed partial class NodeMachineTests
         Assert.Equal(ours && theirs, Assert.Single(Beat(node).Assign).GangTakesKey);
     }
 
+    [Theory]
+    [InlineData("nfs", "default", "nfs")]
+    [InlineData("nfs", "vision", null)]
+    [InlineData("other", "default", null)]
+    public void A_gang_shares_the_checkpoint_volume_that_all_nodes_offer_its_team(string name, string team, string? used)
+    {
+        var (node, offer) = (Reachable(), Member(0, Gang(0, 1)));
+        var beat = Message(1, ++_sequence);
+        var ours = TaskNeeds.AllOfAgents.AddRange(VolumeAbilities.OfferedForCheckpoints("nfs", []));
+        node.Ask(beat with { Spec = beat.Spec with { Abilities = ours } });
+        var task = offer.Run.Template with { CheckpointFolder = "out", GangSize = 2 };
+        node.Ask(offer with { Run = offer.Run with { Template = task, Tenant = new("default") } });
+        node.Answer<ConfirmGrant>(new GangComplete([Some.N1, Some.N2]));
+
+        var theirs = VolumeAbilities.OfferedForCheckpoints(name, [new(team)]);
+        node.Answer<AskPlace>(new MeetingPlace("10.0.0.2", 0) { CheckpointAbilities = [.. theirs] });
+
+        Assert.Equal(used, Assert.Single(Beat(node).Assign).CheckpointVolume);
+    }
+
     [Fact]
     public void The_node_of_the_first_member_tells_the_port_of_this_gang_also_after_a_restart()
     {

@@ -1,0 +1,45 @@
+using System.Diagnostics.CodeAnalysis;
+using Lepton.Agent.Attempts;
+using Lepton.Agent.Checkpoints;
+using Lepton.Agent.Metrics;
+using Lepton.Agent.Transfers;
+using Lepton.Model;
+
+namespace Lepton.Agent;
+
+/// <summary>The parts that restore and keep the checkpoints of one attempt.</summary>
+internal sealed record CheckpointParts(
+    CheckpointFolder Files,
+    CheckpointRestore Restore,
+    CheckpointWrites Writes,
+    AttemptCheckpoints Checkpoints,
+    SharedFolder? Shared,
+    SeparateFolder? Separate);
+
+internal static class CheckpointWiring
+{
+    [SuppressMessage("Reliability", "CA2000", Justification = "The run disposes its hooks.")]
+    public static CheckpointParts NewCheckpoints(
+        this AgentParts parts, Assignment assignment, AttemptFolder folder, Staging staging, RegionCopies copies,
+        RunMetrics metrics, IAttemptReports reports)
+    {
+        var (run, region, data, clock) = (assignment.Run, parts.Node.Region, parts.Data, parts.SaveClock);
+        folder.CheckpointInWork = run.Template.CheckpointFolder is ['/', ..] ? null : run.Template.CheckpointFolder;
+        var files = new CheckpointFolder(run, folder, parts.FileClock);
+        var volume = parts.Volumes.FirstOrDefault(one => one.Name == assignment.CheckpointVolume);
+        var isShared = run.MayShareFolder() && (run.Template.CheckpointShared ?? assignment.CheckpointVolume is { });
+        var shared = isShared
+            ? new SharedFolder(assignment, folder, files, volume, new(assignment, copies, data), parts.Writers, clock)
+            : null;
+        var sender = new CheckpointSender(
+            assignment, folder, files, region, data, copies, parts.Cache, metrics, parts.Clock, reports);
+        var writes = new CheckpointWrites(assignment, folder, parts.Volumes, parts.Clock);
+        return new(
+            files,
+            new(assignment, folder, files, shared, parts.Node, staging, copies, parts.Cache, parts.Clock, reports),
+            writes,
+            new(assignment, files, region, sender, writes, new(assignment.Attempt, folder, reports), clock, parts.Log),
+            shared,
+            SeparateFolder.IsNeeded(assignment) ? new(assignment, files, data, clock) : null);
+    }
+}

@@ -1,0 +1,77 @@
+using Lepton.Model;
+
+namespace Lepton.Agent.Checkpoints;
+
+/// <summary>Makes the saves and the exit of one member count for all that share its checkpoint folder.</summary>
+/// <remarks>
+/// The first member's set has all files. The others keep a set without files for each save, which carries their
+/// outputs, metrics and progress.
+/// </remarks>
+internal sealed class SharedSaves(
+    RunSpec run, FolderMembers members, CheckpointSender sender, CheckpointUploads uploads, SaveReports reports,
+    TimeProvider clock)
+{
+    /// <summary>Members that end together exit within this time.</summary>
+    private static readonly TimeSpan s_together = TimeSpan.FromSeconds(10);
+
+    private CompletedSave? _completed;
+    private DateTimeOffset _until;
+
+    public bool IsFirst => members.Rank == 0;
+
+    /// <summary>Whether a program that this member waits for after its own exit still runs.</summary>
+    public bool AwaitsExit => clock.GetUtcNow() < _until
+        && members.Peers.Any(peer => members.IsBefore(peer, MemberPhase.Exited));
+
+    /// <summary>Whether the folder is a result, because no member that the gang waits for has failed.</summary>
+    public bool HaveSucceeded =>
+        run.Template.Gang?.EndsWith is not null || members.Peers.All(peer => members[peer]?.HasSucceeded == true);
+
+    /// <summary>Tells the others of this member's exit, and of the files that it has left unfinished.</summary>
+    public void Exited(AttemptEnd end, bool wasStopped, IEnumerable<ulong> unfinished)
+    {
+        var isSuccess = end.Cause == AttemptEndCause.Completed;
+        members.Change(own => own with { Phase = MemberPhase.Exited, HasSucceeded = isSuccess, Open = [.. unfinished] });
+        members.Beat();
+
+        // The others are stopped only after a failure, or after the end of a member of gang.endsWith, is reported.
+        var isStopOfAll = wasStopped && end.Cause is AttemptEndCause.Preempted or AttemptEndCause.Migrated
+            or AttemptEndCause.Resized or AttemptEndCause.TimedOut;
+        _until = isSuccess && IsFirst && run.Template.Gang?.EndsWith is null ? DateTimeOffset.MaxValue
+            : clock.GetUtcNow() + (isStopOfAll ? run.Template.Grace + s_together
+                : isSuccess ? s_together
+                : FolderMembers.BeatEvery * 4);
+    }
+
+    /// <summary>The first member tells the others which save the region has.</summary>
+    public void Announce()
+    {
+        if (uploads.Last is { Save: { } save } set) members.Change(own => own with { Kept = save, KeptAt = set.SavedAt });
+    }
+
+    /// <summary>Another member repeats what the first has announced.</summary>
+    public async Task Follow(AttemptEndCause? ended, CancellationToken cancel)
+    {
+        if (members[0] is not { } first) return;
+        if (first.Completed != _completed && ended is null) reports.Completed(_completed = first.Completed!);
+
+        // At a success, an empty set replaces the files that this member has kept in a separate folder.
+        var replaces = ended == AttemptEndCause.Completed && run.Resumes && uploads.Last is null;
+        if (first.Kept?.BeganAt == uploads.Last?.Save?.BeganAt && !replaces) return;
+        var save = first.Kept ?? new(clock.GetUtcNow(), default, IsFirst: true);
+        var savedAt = first.Kept is null ? save.BeganAt : first.KeptAt;
+        using var empty = sender.Snapshot(new(0, [], null), savedAt, save, null, isFinal: true);
+        await uploads.Send(empty, ended, cancel);
+        if (ended is null) reports.Kept(uploads.Last!, null, lags: false);
+    }
+
+    /// <summary>Another member stays while the first uploads the last set, so that it can take its share.</summary>
+    public async Task FollowToEnd(AttemptEndCause cause, CancellationToken cancel)
+    {
+        await members.While(
+            () => AwaitsExit || (members[0] is { IsUploadingLast: true } && members.IsBefore(0, MemberPhase.Done))
+                || (clock.GetUtcNow() < _until && members[0]?.Phase == MemberPhase.Exited),
+            cancel);
+        await Follow(cause, cancel);
+    }
+}

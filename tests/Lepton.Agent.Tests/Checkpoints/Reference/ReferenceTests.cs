@@ -1,0 +1,61 @@
+using Lepton.Agent.Tests.Kit;
+using Lepton.Contracts;
+
+namespace Lepton.Agent.Tests.Checkpoints.Reference;
+
+/// <summary>A resumed program finds what one shared disk would have held after its last finished save.</summary>
+[IntegrationTier]
+public sealed class ReferenceTests : IAsyncDisposable
+{
+    private readonly Bench _bench = new();
+
+    public ValueTask DisposeAsync() => _bench.DisposeAsync();
+
+    /// <summary><c>LEPTON_FOLDER_SEEDS=1..2000</c> runs more seeds.</summary>
+    [Fact]
+    public async Task Drawn_programs_resume_as_on_one_disk()
+    {
+        var seeds = from range in (Environment.GetEnvironmentVariable("LEPTON_FOLDER_SEEDS") ?? "1..48").Split(',')
+                    let ends = Array.ConvertAll(range.Split(".."), int.Parse)
+                    from seed in Enumerable.Range(ends[0], ends[^1] - ends[0] + 1)
+                    select seed;
+        var differences = new List<string>();
+        foreach (var seed in seeds)
+        {
+            var run = Within.Limit(new FolderComparison(_bench, seed).Run(), $"seed {seed}");
+            if (await run is { } difference) differences.Add(difference);
+        }
+
+        Assert.True(differences is [], $"{differences.Count} seeds differ.\n{string.Join("\n\n", differences)}");
+    }
+
+    [Theory]
+    [InlineData("half saves count")]
+    [InlineData("the newest set is lost")]
+    [InlineData("removals are lost")]
+    [InlineData("stale files win")]
+    [InlineData("links become copies")]
+    [InlineData("hard links become copies")]
+    [InlineData("logs are dropped")]
+    public async Task A_planted_bug_is_found(string name)
+    {
+        var bug = name switch
+        {
+            "half saves count" => new() { TrustsEveryExit = true },
+            "the newest set is lost" => new() { TakesOlderSet = true },
+            "removals are lost" => new(index => index with { Removed = null }),
+            "stale files win" => new(index => index with { Save = new(DateTimeOffset.UnixEpoch, default, true) }),
+            "links become copies" => new(index => index with { Links = null }),
+            "hard links become copies" => WithFiles(files => files.Select(file => file with { LinkGroup = null })),
+            _ => WithFiles(files => files.Where(file => file.IsLog != true)),
+        };
+        var seed = 1;
+        while (seed <= 100 && await new FolderComparison(_bench, seed, bug).Run() is null) seed++;
+
+        Assert.InRange(seed, 1, 100);
+        Assert.Null(await new FolderComparison(_bench, seed).Run());
+
+        static PlantedBug WithFiles(Func<IEnumerable<CheckpointFile>, IEnumerable<CheckpointFile>> change) =>
+            new(index => index with { Files = [.. change(index.Files)] });
+    }
+}
