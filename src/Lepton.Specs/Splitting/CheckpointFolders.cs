@@ -41,6 +41,10 @@ internal static class CheckpointFolders
                 : null;
             if (conflict is not null) Refuse("shared", conflict, "Remove it.");
             else if (saves.Folder is null) Refuse("shared", "needs a folder to share.", "Set checkpoint.folder.");
+            else if (saves.Shared == true && saves.Folder.Split('/').All(step => step is "" or "."))
+            {
+                Refuse("shared", "cannot share the working folder.", "Let the program save in a folder below it.");
+            }
         }
 
         if (Of(task.Work) is { } folder && Problem(folder, task.Work) is var (what, hint)) Refuse("folder", what, hint);
