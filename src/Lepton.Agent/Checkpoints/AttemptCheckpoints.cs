@@ -286,7 +286,7 @@ internal sealed class AttemptCheckpoints(
             while (Shared.AwaitsExit && await Passed(LookEvery, cancel)) await Step(cancel);
             await Uploaded();
             files.Members!.Change(own => own with { IsUploadingLast = true });
-            if (isResult && !Shared.HaveSucceeded) isResult = isOrderly = false;
+            if (isResult && !Shared.HaveSucceeded()) isResult = isOrderly = false;
             if (Watch.ChangedAt > end.EndedAt) end = end with { EndedAt = clock.GetUtcNow() };
         }
 

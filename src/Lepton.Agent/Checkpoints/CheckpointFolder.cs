@@ -59,7 +59,7 @@ internal sealed class CheckpointFolder(RunSpec run, AttemptFolder folder, TimePr
     public void Record(MergedSets merged)
     {
         var restored = merged.Files.ToDictionary(one => one.File.Name);
-        var all = CheckpointSet.AllFiles(folder);
+        var all = CheckpointSet.AllFiles(folder, skipsGone: Members?.Rank > 0);
         WholeFile.Write(InitialFile, AgentJson.Write(all.ConvertAll(Described)));
         if (merged.Removed.Count > 0) WholeFile.Write(RemovedFile, AgentJson.Write(merged.Removed));
         History?.See(all);
@@ -152,7 +152,8 @@ internal sealed class CheckpointFolder(RunSpec run, AttemptFolder folder, TimePr
         where T : class => File.Exists(path) ? AgentJson.Read<T>(File.ReadAllText(path)) : null;
 
     /// <summary>In a shared folder, the manifest of one member would hide the files of the others.</summary>
-    private CheckpointSet? Named() => folder.Shared is null ? CheckpointSet.OfManifest(folder, IsProgramManifest) : null;
+    private CheckpointSet? Named() =>
+        folder.Shared is null ? CheckpointSet.OfManifest(folder, IsProgramManifest) : null;
 
     /// <summary>A manifest that came with the job never counts, nor one that was kept as an ordinary file.</summary>
     private bool IsProgramManifest() => !Array.Exists(

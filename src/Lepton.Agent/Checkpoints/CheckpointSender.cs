@@ -198,7 +198,11 @@ internal sealed class CheckpointSender(
             {
                 if (await Known(log, cancel) is not { } kept)
                 {
-                    for (var left = 10; !await CopyLog(log, copy, cancel) && left > 0; left--) await Task.Delay(5, cancel);
+                    for (var left = 10; !await CopyLog(log, copy, cancel) && left > 0; left--)
+                    {
+                        await Task.Delay(5, cancel);
+                    }
+
                     _sent[log.Name] = (log.State, kept = await Patiently(c => copies.Put(log.Name, copy, c), cancel));
                 }
 

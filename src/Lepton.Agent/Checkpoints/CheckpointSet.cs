@@ -52,10 +52,11 @@ internal sealed record CheckpointSet(long Step, IReadOnlyList<CheckpointPart> Pa
     }
 
     /// <summary>Every file in the folder, by name.</summary>
-    public static List<CheckpointPart> AllFiles(AttemptFolder folder)
+    /// <param name="skipsGone">Lists only plain files, so that it cannot fail while they change.</param>
+    public static List<CheckpointPart> AllFiles(AttemptFolder folder, bool skipsGone = false)
     {
         var files = new TaskFolder(folder.Checkpoint, folder.OfTask) { IsShared = folder.Shared is not null };
-        var parts = files.Read(withStates: true).Where(entry => entry.Why is null)
+        var parts = files.Read(withStates: true).Where(entry => skipsGone ? entry.State is { } : entry.Why is null)
             .Select(entry => new CheckpointPart(entry.Name, entry.State ?? files.StateOf(entry.Name)))
             .OrderBy(part => part.Name, StringComparer.Ordinal).ToList();
         return parts.Count > FilesAtMost ? throw TooMany(parts.Count) : parts;

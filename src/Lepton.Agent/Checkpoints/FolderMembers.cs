@@ -73,7 +73,8 @@ internal sealed class FolderMembers(string path, int rank, int count, Func<HashS
 
     /// <summary>Every member has listed its open files at this time or later.</summary>
     public DateTimeOffset KnownAt => Peers.Select(peer => (this[peer]?.Phase, At: _heard[peer]?.After ?? default))
-        .Append((_own.Phase, At: _ownAt)).Min(one => one.Phase >= MemberPhase.Exited ? DateTimeOffset.MaxValue : one.At);
+        .Append((_own.Phase, At: _ownAt))
+        .Min(one => one.Phase >= MemberPhase.Exited ? DateTimeOffset.MaxValue : one.At);
 
     public MemberStatus? this[int peer] => _heard[peer]?.Status;
 
@@ -94,7 +95,8 @@ internal sealed class FolderMembers(string path, int rank, int count, Func<HashS
         {
             var now = clock.GetUtcNow();
             var open = _own.Phase == MemberPhase.Running ? writers() : [];
-            Change(own => own with { Beat = own.Beat + 1, Open = own.Phase > MemberPhase.Running ? own.Open : [.. open] });
+            Change(own => own with { Beat = own.Beat + 1 });
+            Change(own => own.Phase == MemberPhase.Running ? own with { Open = [.. open] } : own);
             _ownAt = now;
             try
             {

@@ -7,7 +7,7 @@ using Lepton.Model;
 namespace Lepton.Agent.Checkpoints;
 
 /// <summary>Puts the checkpoint folder of a gang member on the volume that all members have.</summary>
-/// <remarks>The first member restores the folder and keeps its sets. The others wait for it, and help to upload.</remarks>
+/// <remarks>The first member restores the folder and keeps its sets. The others help to upload them.</remarks>
 /// <param name="volume">Null if the members' nodes have no checkpoint volume in common.</param>
 /// <param name="writers">See <see cref="Writers.Below"/>.</param>
 internal sealed class SharedFolder(
@@ -66,7 +66,8 @@ internal sealed class SharedFolder(
         if (members.Rank > 0)
         {
             await members.While(
-                () => members[0] is null ? clock.GetUtcNow() < until : members.IsBefore(0, MemberPhase.Running), cancel);
+                () => members[0] is null ? clock.GetUtcNow() < until : members.IsBefore(0, MemberPhase.Running),
+                cancel);
             if (members[0] is not { IsPrepared: true })
             {
                 throw new PreparationException($"The first member has not prepared the folder on {volume!.Name}.")
@@ -96,8 +97,9 @@ internal sealed class SharedFolder(
         if (folder.Shared is { } path)
         {
             draft.SharedFolders.Add(path);
-            if (draft.User is { } user && _members!.Rank == 0) folder.Confine(path).Give(user.Id, user.Group, _ => false);
-            if (folder.Confine(path).StateOf("")?.Owner != (draft.User?.Id ?? FileRights.User))
+            var top = folder.Confine(path);
+            if (draft.User is { } user && _members!.Rank == 0) top.Give(user.Id, user.Group, _ => false);
+            if (top.StateOf("")?.Owner != (draft.User?.Id ?? FileRights.User))
             {
                 throw new PreparationException(
                     $"The user of team {Run.Tenant} has another id here than on the first member's node, so they "

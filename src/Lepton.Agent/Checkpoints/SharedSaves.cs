@@ -24,14 +24,18 @@ internal sealed class SharedSaves(
         && members.Peers.Any(peer => members.IsBefore(peer, MemberPhase.Exited));
 
     /// <summary>Whether the folder is a result, because no member that the gang waits for has failed.</summary>
-    public bool HaveSucceeded =>
-        run.Template.Gang?.EndsWith is not null || members.Peers.All(peer => members[peer]?.HasSucceeded == true);
+    /// <exception cref="IOException">The program of a silent member may still be writing.</exception>
+    public bool HaveSucceeded() => run.Template.Gang?.EndsWith is not null || members.Peers.All(peer =>
+        members[peer] is { Phase: >= MemberPhase.Exited } status
+            ? status.HasSucceeded
+            : throw new IOException($"member {peer} has not reported its exit on the shared volume"));
 
     /// <summary>Tells the others of this member's exit, and of the files that it has left unfinished.</summary>
     public void Exited(AttemptEnd end, bool wasStopped, IEnumerable<ulong> unfinished)
     {
         var isSuccess = end.Cause == AttemptEndCause.Completed;
-        members.Change(own => own with { Phase = MemberPhase.Exited, HasSucceeded = isSuccess, Open = [.. unfinished] });
+        members.Change(
+            own => own with { Phase = MemberPhase.Exited, HasSucceeded = isSuccess, Open = [.. unfinished] });
         members.Beat();
 
         // The others are stopped only after a failure, or after the end of a member of gang.endsWith, is reported.
@@ -46,7 +50,8 @@ internal sealed class SharedSaves(
     /// <summary>The first member tells the others which save the region has.</summary>
     public void Announce()
     {
-        if (uploads.Last is { Save: { } save } set) members.Change(own => own with { Kept = save, KeptAt = set.SavedAt });
+        if (uploads.Last is not { Save: { } save } set) return;
+        members.Change(own => own with { Kept = save, KeptAt = set.SavedAt });
     }
 
     /// <summary>Another member repeats what the first has announced.</summary>

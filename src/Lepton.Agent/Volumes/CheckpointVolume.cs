@@ -46,7 +46,8 @@ internal sealed class CheckpointVolume(Volume volume, RunSpec run)
         var (record, name) = (Path.Combine(GangFolder, "current"), $"{Guid.NewGuid():N}");
         if (WholeFile.Line(record)?.Split(' ') is [var number, var last])
         {
-            if (int.Parse(number, CultureInfo.InvariantCulture) > attempt) throw new IOException("a newer attempt has it");
+            var isOutdated = int.Parse(number, CultureInfo.InvariantCulture) > attempt;
+            if (isOutdated) throw new IOException("a newer attempt has it");
             if (Directory.GetDirectories(GangFolder) is []) name = last;
         }
 

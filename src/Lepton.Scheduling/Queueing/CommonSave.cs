@@ -26,6 +26,12 @@ internal static class CommonSave
             return [.. members.Select(own => own.LastOrDefault(span => span.Save?.BeganAt <= at)?.Reference)];
         }
 
+        // After a success of all, no save is unfinished.
+        if (members.All(own => own is [.., { HasCompleted: true, IsIdle: true }]) && members[0][^1].Save is not null)
+        {
+            return [.. members.Select(own => own[^1].Reference)];
+        }
+
         foreach (var save in saves.OrderByDescending(save => save.BeganAt))
         {
             var parts = members.Select(spans => PartOf(save, spans)).TakeWhile(part => part is not null).ToList();

@@ -108,7 +108,10 @@ public sealed class GangFolderTests : IAsyncDisposable
         });
         _change = one => one with
         {
-            Run = one.Run with { Template = one.Run.Template with { Image = PodmanImage.Name, CheckpointFolder = folder } },
+            Run = one.Run with
+            {
+                Template = one.Run.Template with { Image = PodmanImage.Name, CheckpointFolder = folder },
+            },
         };
         const string Wait = "sleep() { busybox sleep 1; }; await";
         var members = Start(1, $"{Wait} {folder}/b; echo $CHECKPOINT_DIR; await go", $"echo 1 >{folder}/b");

@@ -3,7 +3,7 @@ using Lepton.Linux;
 
 namespace Lepton.Agent.Tests.Checkpoints.Reference;
 
-/// <summary>The folder that one process of a drawn program writes to. Its files get the times of a fake clock.</summary>
+/// <summary>The folder that a drawn program writes to. Its files get the times of a fake clock.</summary>
 internal sealed class Disk(string root, TimeProvider clock)
 {
     private readonly Dictionary<string, FileStream> _open = [];

@@ -64,7 +64,7 @@ public sealed partial class NodeMachineTests
     [InlineData("nfs", "default", "nfs")]
     [InlineData("nfs", "vision", null)]
     [InlineData("other", "default", null)]
-    public void A_gang_shares_the_checkpoint_volume_that_all_nodes_offer_its_team(string name, string team, string? used)
+    public void A_gang_shares_the_volume_that_all_nodes_offer_its_team(string name, string team, string? used)
     {
         var (node, offer) = (Reachable(), Member(0, Gang(0, 1)));
         var beat = Message(1, ++_sequence);
