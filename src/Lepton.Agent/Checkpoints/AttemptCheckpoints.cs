@@ -25,23 +25,10 @@ internal sealed class AttemptCheckpoints(
     private static readonly TimeSpan s_startIsSeenWithin = TimeSpan.FromMilliseconds(500);
     private static readonly TimeSpan s_lookPerFile = TimeSpan.FromMicroseconds(200);
     private static readonly TimeSpan s_firstSearch = TimeSpan.FromSeconds(5);
-    private static readonly TimeSpan s_rankEndsWithin = TimeSpan.FromSeconds(5);
-    private static readonly TimeSpan s_changingAtMost = TimeSpan.FromSeconds(30);
 
-    /// <summary>How often a set is uploaded again for a log that may hold state.</summary>
-    private static readonly TimeSpan s_refreshEvery = TimeSpan.FromMinutes(1);
-
-    /// <summary>
-    /// A file that stays open for writing so long without a change is no set under way, but some log.
-    /// </summary>
-    private static readonly TimeSpan s_openAtLeast = TimeSpan.FromMinutes(10);
-
-    private DateTimeOffset _startedAt;
-    private DateTimeOffset _lookedAt;
-    private DateTimeOffset _completedAt;
-    private DateTimeOffset _dueAt, _searchAt, _heldAt;
+    private DateTimeOffset _startedAt, _dueAt, _searchAt;
     private int _count, _failures;
-    private bool _hasChanged, _hasExited;
+    private bool _hasExited;
     private bool _isContinued;
     private AtSignal? _signal;
     private Task _stopScan = Task.CompletedTask;
@@ -54,19 +41,11 @@ internal sealed class AttemptCheckpoints(
 
     private bool IsMember => assignment.Run.Gang is not null;
 
-    /// <summary>Often enough to see the pauses between the files of a set.</summary>
-    private TimeSpan LookEvery =>
-        TimeSpan.FromSeconds(Every is { } every ? Math.Clamp(every.TotalSeconds / 40, 0.1, 0.25) : 0.5);
-
-    private SaveWatch Watch => field ??= new(files.Restored.Parts, _startedAt, LookEvery * 2)
-    {
-        Paused = continues =>
-        {
-            foreach (var snapshot in Uploads.Unsent) snapshot.WasContinued ??= continues;
-        },
-    };
-
     private CheckpointUploads Uploads { get; } = new(sender, reports, assignment.Run.Gang is not null);
+
+    private SaveTracker Saves => field ??= new(assignment, files, sender, Uploads, reports, clock, _startedAt);
+
+    private SaveWatch Watch => Saves.Watch;
 
     private KeptCheckpoint? Last => Uploads.Last;
 
@@ -75,7 +54,7 @@ internal sealed class AttemptCheckpoints(
 
     public void Begin(DateTimeOffset startedAt)
     {
-        _startedAt = _lookedAt = _completedAt = _heldAt = startedAt;
+        _startedAt = startedAt;
         _searchAt = clock.GetUtcNow() + s_firstSearch;
         if (Every is { } every) _dueAt = DueAfter(clock.GetUtcNow(), every);
     }
@@ -97,7 +76,7 @@ internal sealed class AttemptCheckpoints(
     public async Task WhileRunning(CancellationToken over)
     {
         if (!TaskPaths.AreNeeded(assignment.Run.Template)) return;
-        while (await Passed(LookEvery + (s_lookPerFile * _count), over)) await Step(over);
+        while (await Passed(Saves.LookEvery + (s_lookPerFile * _count), over)) await Step(over);
         await Uploaded();
     }
 
@@ -123,14 +102,14 @@ internal sealed class AttemptCheckpoints(
             AttemptEvents.CheckpointWaits(log, assignment.Attempt, failure);
             if (failure is InvalidDataException or StoreUnavailableException && ++_failures == FailuresToTell)
                 reports.NotKept(CheckpointProblem.UploadFails, failure.Message);
-            _dueAt = clock.GetUtcNow() + (LookEvery * 2);
+            _dueAt = clock.GetUtcNow() + (Saves.LookEvery * 2);
         }
     }
 
     private async Task KeepSaves(TimeSpan every, CancellationToken over)
     {
-        var set = Look(ReadNow());
-        var now = _lookedAt;
+        var set = Saves.Look(ReadNow());
+        var now = clock.GetUtcNow();
         _count = set.Parts.Count + set.Logs.Count;
         if (now >= _searchAt && ExpectsSave(set))
         {
@@ -138,19 +117,8 @@ internal sealed class AttemptCheckpoints(
             reports.FindSavesElsewhere();
         }
 
-        if (IsWhole(set, now)) Hold(set, now);
-        else if (_signal is null && Uploads.Delayed is null && set.Manifest is null && !IsKnown(set)
-            && Watch.IsUnfinished && Watch.HasSettled(now))
-        {
-            // The next save may overwrite these files before the delay ends.
-            var before = (Uploads.Newest ?? files.Restored).Parts.Select(one => (one.Name, one.State.Inode)).ToHashSet();
-            var isSmall = Watch.Written.Sum(part => part.State.SizeBytes) < LogFiles.SmallBytes;
-            var copied = Watch.Written.Where(part => isSmall || before.Contains((part.Name, part.State.Inode)));
-            Uploads.Delayed = sender.Snapshot(set, Watch.ChangedAt, Watch.Save, TimeToSave(set), false, copied);
-        }
-
-        (var hasChanged, _hasChanged) = (_hasChanged, false);
-        if (await Uploads.Collect(hasChanged))
+        Saves.HoldIfComplete(set, _signal);
+        if (await Uploads.Collect(Saves.TakeChange()))
         {
             (_writtenAt, _failures) = (Last!.SavedAt, 0);
             Shared?.Announce();
@@ -283,7 +251,7 @@ internal sealed class AttemptCheckpoints(
 
         if (Shared is not null)
         {
-            while (Shared.AwaitsExit && await Passed(LookEvery, cancel)) await Step(cancel);
+            while (Shared.AwaitsExit && await Passed(Saves.LookEvery, cancel)) await Step(cancel);
             await Uploaded();
             files.Members!.Change(own => own with { IsUploadingLast = true });
             if (isResult && !Shared.HaveSucceeded()) isResult = isOrderly = false;
@@ -304,17 +272,14 @@ internal sealed class AttemptCheckpoints(
 
         if (set is { Parts: [], Manifest: null } && !isResult && await SendHeld(end, cancel)) return null;
         if (set is { Parts: [], Logs: [], Manifest: null }) return null;
-        if (IsKnown(Look(set)))
+        if (Saves.IsKnown(Saves.Look(set)))
         {
             // Outputs and logs that were written after the set belong to it too.
-            var hasMore = (!task.Outputs.IsDefaultOrEmpty && !isResult) || NewLogs(set, isResult).Any();
+            var hasMore = (!task.Outputs.IsDefaultOrEmpty && !isResult) || Saves.NewLogs(set, isResult).Any();
             var isSet = set.Parts.Count > 0 || isResult || (Last is null && task.CheckpointFolder is null);
             hasMore |= isResult && files.History?.Removed().Count > 0;
-            if (!hasMore || !(isSet || HasNewState(set) || (!IsMember && NewLogs(set).Any(files.MayBeState))))
-            {
-                return null;
-            }
-
+            isSet |= Saves.HasNewState(set) || (!IsMember && Saves.NewLogs(set).Any(files.MayBeState));
+            if (!hasMore || !isSet) return null;
             using var again = sender.Snapshot(set, end.EndedAt, Last?.Save, null, isFinal: true);
             await Uploads.Send(again, end.Cause, cancel);
             return null;
@@ -332,7 +297,7 @@ internal sealed class AttemptCheckpoints(
             return why;
         }
 
-        using var last = sender.Snapshot(set, end.EndedAt, Watch.Save, TimeToSave(set), isFinal: true);
+        using var last = sender.Snapshot(set, end.EndedAt, Watch.Save, Saves.TimeToSave(set), isFinal: true);
         await Uploads.Send(last, end.Cause, cancel);
         _writtenAt = set.WrittenAt;
         return null;
@@ -342,38 +307,11 @@ internal sealed class AttemptCheckpoints(
     private async Task<bool> SendHeld(AttemptEnd end, CancellationToken cancel)
     {
         var held = Uploads.Unsent.FirstOrDefault(one => one.WasContinued != true && !sender.HasLost(one));
-        if (held is null || IsKnown(held.Set)) return false;
+        if (held is null || Saves.IsKnown(held.Set)) return false;
         await Uploads.Send(held, end.Cause, cancel);
         _writtenAt = held.Set.WrittenAt;
         return true;
     }
-
-    /// <summary>Takes a snapshot of a complete set, unless it is held or uploaded already.</summary>
-    private void Hold(CheckpointSet set, DateTimeOffset now)
-    {
-        var isSave = !IsKnown(set) && !(Uploads.Newest is { } newest && HasSameSaves(set, newest));
-        if (!isSave && (Uploads.Running is not null || !IsKnown(set))) return;
-        var isRefresh = !isSave && !HasNewState(set);
-        if (isRefresh && !(now - _heldAt >= s_refreshEvery && (Last is not null || !IsMember)
-            && NewLogs(set).Any(files.MayBeState))) return;
-        if (!isSave && Uploads.Unsent.Any(one => one.Set.Parts.Count > set.Parts.Count)) return;
-        
-        // A refresh may hold only logs, so the work since the last save still counts as unsaved.
-        var savedAt = isSave ? Watch.ChangedAt : isRefresh ? (Last?.SavedAt ?? _startedAt).AddTicks(1) : now;
-        _heldAt = now;
-        var snapshot = sender.Snapshot(set, savedAt, Watch.Save, TimeToSave(set), isFinal: false);
-        if (set.Manifest is not null || Watch.Pattern.IsKnown) snapshot.WasContinued = false;
-        Uploads.Add(snapshot);
-        if (!isSave || savedAt <= _completedAt) return;
-        var completed = new CompletedSave(savedAt, savedAt - _completedAt);
-        reports.Completed(completed);
-        files.Members?.Change(own => own with { Completed = completed });
-        _completedAt = savedAt;
-    }
-
-    /// <summary>The time from the first to the last write of the newest save; null if that was not seen.</summary>
-    private TimeSpan? TimeToSave(CheckpointSet set) =>
-        Every is null || set.Manifest is not null ? null : Watch.ChangedAt - Watch.Save?.BeganAt;
 
     /// <summary>The grace period to set, if the program was still saving when its own ran out.</summary>
     private int? GraceNeeded(AttemptEnd end, bool isOrderly)
@@ -402,85 +340,8 @@ internal sealed class AttemptCheckpoints(
         return !over.IsCancellationRequested;
     }
 
-    /// <summary>The times of files follow the wall clock, so only their age counts.</summary>
-    private CheckpointSet Look(CheckpointSet set)
-    {
-        var now = clock.GetUtcNow();
-        var age = files.FileClock.GetUtcNow() - set.Parts.Select(part => part.ChangedAt).DefaultIfEmpty().Max();
-        var changedAt = age < TimeSpan.Zero ? now : age < now - _lookedAt ? now - age : _lookedAt;
-        _lookedAt = now;
-        if (!Watch.Look(set.Parts, changedAt, files.ExcludedFrom(set)))
-        {
-            if (reports.Change is not null && Watch.IncompleteSince is null && IsKnown(set)) reports.Changed(null);
-            return set;
-        }
-
-        _hasChanged = true;
-        if (Uploads.Delayed is { } delayed)
-        {
-            // The save was complete, unless the program now adds what it lacked or renames its files.
-            delayed.WasContinued = Watch.Continues();
-            if (delayed.WasContinued == false && !sender.HasLost(delayed)) Uploads.Add(delayed);
-            Uploads.Delayed = null;
-        }
-
-        foreach (var snapshot in Uploads.Unsent) snapshot.ChangedAt ??= changedAt;
-        if (IsMember && set.Manifest is null)
-        {
-            reports.Changed(IsKnown(set) ? null : new SetEnd(Last?.Reference, changedAt, WasChanged: true));
-        }
-
-        return set;
-    }
-
     /// <summary>Other members of a gang than the first often save nothing, or to a temporary folder.</summary>
     private bool ExpectsSave(CheckpointSet set) => set.Parts.Count == 0 && Last is null
         && assignment.Run is { Resumes: false, Template.CheckpointPath: null } run
         && !run.Template.IsWorkspace() && !(run.Task.Index > run.Gang?.First) && run.Template.DecidesEnd(0);
-
-    /// <summary>Whether the region has these files, or there are none.</summary>
-    private bool IsKnown(CheckpointSet set) => set switch
-    {
-        { Parts: [], Manifest: null } => true,
-        { Manifest: not null } when Uploads.Sent is null =>
-            assignment.Run.Resumes && set.Parts.All(files.IsRestored),
-        _ => HasSameSaves(set, Uploads.Sent ?? files.Restored),
-    };
-
-    private bool HasSameSaves(CheckpointSet set, CheckpointSet earlier) => files.ExcludedFrom(set) is var isExcluded
-        && set.Parts.SequenceEqual(earlier.Parts.Where(part => !isExcluded(part.Name)));
-
-    private IEnumerable<CheckpointPart> NewLogs(CheckpointSet set, bool withTrackers = false) =>
-        set.Logs.Except((Uploads.Sent ?? files.Restored).Logs)
-            .Where(one => withTrackers || !LogFiles.IsOfTracker(one.Name));
-
-    /// <summary>Some programs resume from the results that they append to a file. It then outweighs the rest.</summary>
-    private bool HasNewState(CheckpointSet set) => !IsMember
-        && NewLogs(set).Where(one => assignment.Run.Template.CheckpointFolder is null || !LogFiles.HasLogName(one.Name))
-            .Sum(one => one.State.SizeBytes) > set.Parts.Sum(part => part.State.SizeBytes);
-
-    /// <summary>A launcher may outlive the rank that was writing, whose file is then closed and still half.</summary>
-    private bool IsUnfinished(CheckpointPart part) => files.IsOpen(part) || (!files.IsWhole(part)
-        ?? (_signal is { } signal && part.ChangedAt < signal.At + s_rankEndsWithin
-            && signal.Open.Exists(open => open.Name == part.Name)));
-
-    private bool IsWhole(CheckpointSet set, DateTimeOffset now)
-    {
-        if (set.Manifest is not null) return set.NewerThanManifest is null;
-        var forGood = Every * 10 > s_openAtLeast ? Every * 10 : s_openAtLeast;
-        var isKnownToAll = !(files.Members?.KnownAt <= Watch.ChangedAt);
-        if (isKnownToAll && Watch.IsComplete(now, part => now - Watch.ChangedAt <= forGood && IsUnfinished(part)))
-        {
-            return true;
-        }
-
-        if (now - Watch.IncompleteSince > s_changingAtMost && Watch.Writing.OrderBy(part => part.ChangedAt)
-            .LastOrDefault() is { Name: { } name, State.SizeBytes: < LogFiles.SmallBytes })
-        {
-            var why = $"'{OutputFiles.Shown(name)}' keeps changing or stays open. Write it to another folder";
-            reports.NotKept(CheckpointProblem.NeverComplete, why);
-        }
-
-        return false;
-    }
 }
