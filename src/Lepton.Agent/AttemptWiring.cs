@@ -75,7 +75,7 @@ internal static class AttemptWiring
             () => new(assignment, folder, staging, parts.Pods, parts.Cgroups, parts.Confinement, clock),
             parts.Exits,
             isInPod: parts.Pods is not null);
-        var (saves, restore, writes, checkpoints, shared, separate) =
+        var (saves, restore, writes, checkpoints, shared, separate, resume) =
             parts.NewCheckpoints(assignment, folder, staging, copies, metrics, reports);
 
         // Each stage runs in this order. TeamHook stays last: once it has given the folders to the team's user, the
@@ -102,6 +102,7 @@ internal static class AttemptWiring
             new GangPortHook(assignment),
             task.Gang is { RunsMpi: true } && task.WorldRanks().First == 0 ? new MpiHook(assignment, folder) : null,
             task.Role() is { RestartsAlone: true } ? new MemberRestartHook(task.Retry, folder) : null,
+            resume,
             new TeamHook(assignment, folder, parts.Teams));
 
         var pauses = new AttemptPauses(attempt, folder, parts.Deadline, clock, reports);

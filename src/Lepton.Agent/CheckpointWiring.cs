@@ -14,7 +14,8 @@ internal sealed record CheckpointParts(
     CheckpointWrites Writes,
     AttemptCheckpoints Checkpoints,
     SharedFolder? Shared,
-    SeparateFolder? Separate);
+    SeparateFolder? Separate,
+    ResumeWatch? Resume);
 
 internal static class CheckpointWiring
 {
@@ -34,12 +35,16 @@ internal static class CheckpointWiring
         var sender = new CheckpointSender(
             assignment, folder, files, region, data, copies, parts.Cache, metrics, parts.Clock, reports);
         var writes = new CheckpointWrites(assignment, folder, parts.Volumes, parts.Clock);
+        var saves = new SaveReports(assignment.Attempt, folder, reports);
+        var mayResume = run is { IsSetupOnly: false, Template.Map: null } && !run.Template.IsInteractive()
+            && (run.Resumes || (run.Gang is not null && assignment.Attempt.Number > 1));
         return new(
             files,
             new(assignment, folder, files, shared, parts.Node, staging, copies, parts.Cache, parts.Clock, reports),
             writes,
-            new(assignment, files, region, sender, writes, new(assignment.Attempt, folder, reports), clock, parts.Log),
+            new(assignment, files, region, sender, writes, saves, clock, parts.Log),
             shared,
-            SeparateFolder.IsNeeded(assignment) ? new(assignment, files, data, clock) : null);
+            SeparateFolder.IsNeeded(assignment) ? new(assignment, files, data, clock) : null,
+            mayResume ? new(run, region, folder, () => files.Hashed, saves) : null);
     }
 }

@@ -21,6 +21,7 @@ internal static class GoodputMap
         Runs = view.Runs,
         SampledRuns = view.RunsRead < view.Runs ? view.RunsRead : null,
         CheckpointAt = view.CheckpointAt,
+        Resumed = view.HasResumed,
         Warnings = view.Warnings.IsDefaultOrEmpty ? null : view.Warnings,
         Advice = view.Advice is { } advice ? Of(job.Spec, advice) : null,
     };

@@ -50,7 +50,7 @@ class JobTests(FleetTest):
         self.assertGreater(job.goodput.redone, 0)
         self.assertAlmostEqual(job.goodput.kept / job.goodput.wall, job.goodput.ratio)
         job.retry(failed=True, resume=True).wait(LIMIT)
-        self.assertIn("no unfinished task has a usable checkpoint", self.said.getvalue())
+        self.assertIn("no task has a usable checkpoint", self.said.getvalue())
         again.keep()
         self.assertTrue(again.info()["kept"])
         again.keep(False)

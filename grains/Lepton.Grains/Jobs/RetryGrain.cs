@@ -34,7 +34,7 @@ public sealed class RetryGrain(IRegionStore store) : Grain, IRetryGrain
     }
 
     public async Task<RetryStart?> FindCheckpoints(JobId of) =>
-        await Plan(await StoreOf(of), of) is { } plan ? new(plan.TakenFrom(of) with { Done = [] }, []) : null;
+        await Plan(await StoreOf(of), of) is { } plan ? new(plan.ResumedFrom(of), []) : null;
 
     private async Task<List<MapState>> TakeOverMaps(IRegionStore rows, RetryPlan plan, JobId of, JobId to)
     {
@@ -70,7 +70,7 @@ public sealed class RetryGrain(IRegionStore store) : Grain, IRetryGrain
     private static async Task<RetryPlan?> Plan(IRegionStore rows, JobId of)
     {
         if ((await rows.Read(JobRow.KeyOf(of), CancellationToken.None))?.Value.Row is not JobRow job) return null;
-        var plan = new RetryPlan(job.Spec) { Accepted = job.Accepted };
+        var plan = new RetryPlan(job.Spec) { Accepted = job.Accepted, HasSucceeded = job.Phase == JobPhase.Succeeded };
         await foreach (var row in RowsOf(rows, of)) plan.Meet(row);
         return plan;
     }

@@ -14,10 +14,23 @@ public sealed class TaskGrain(GrainSetup setup) : MachineGrain(setup), ITaskGrai
     /// <summary>A task hears one thing at a time.</summary>
     protected override bool Gathers => false;
 
-    public override Task<Reply> Ask(Message message) =>
-        message is PublishOutputs order && ServiceProvider.GetService<IOutputPublisher>() is { } publisher
-            ? Publish(order, publisher)
-            : base.Ask(message);
+    public override Task<Reply> Ask(Message message) => message switch
+    {
+        PublishOutputs order when ServiceProvider.GetService<IOutputPublisher>() is { } publisher =>
+            Publish(order, publisher),
+        _ when Machine?.Row is TaskRow row && FinalFolder.EndIn(message, row) is { } end
+            && ServiceProvider.GetService<IResultFiles>() is { } lists => Succeed(message, row, end, lists),
+        _ => base.Ask(message),
+    };
+
+    private async Task<Reply> Succeed(Message message, TaskRow row, AttemptEnd end, IResultFiles lists)
+    {
+        var store = ServiceProvider.GetRequiredService<IArtifactStore>();
+        var whole = await new FinalFolder(Setup.Gateway, store, lists, Setup.Clock).AddTo(end, row);
+        if (whole is null) return new Busy(Setup.Settings.ResendLongest);
+        return await base.Ask(
+            message is SettleMember order ? order with { End = whole } : (AttemptEnded)message with { End = whole });
+    }
 
     /// <summary>The host does the work, and the machine stores its outcome.</summary>
     private async Task<Reply> Publish(PublishOutputs order, IOutputPublisher publisher)

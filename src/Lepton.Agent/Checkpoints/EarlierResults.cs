@@ -19,17 +19,9 @@ internal sealed record EarlierResults(ImmutableArray<ArtifactRef> Outputs, IRead
         if (assignment.Run.RestoreFrom is null || !File.Exists(folder.RestoreIndex)) return None;
         var index = AgentJson.Read<CheckpointIndex>(File.ReadAllText(folder.RestoreIndex));
         if (index?.Task != assignment.Attempt.Task.Index) return None;
-        var outputs = (index.Outputs ?? []).Select(
-            f => new ArtifactRef(f.Name, region, f.Sha256, f.SizeBytes) { IsExecutable = f.IsExecutable });
+        var outputs = (index.Outputs ?? []).Select(file => file.AsOutput(region));
         return new([.. outputs], index.Metrics ?? []) { Progress = index.Progress };
     }
 
-    /// <summary>The outputs that no later file replaces, by its name or by a folder on its path.</summary>
-    public IReadOnlyList<ArtifactRef> Beside(IReadOnlyList<string> later)
-    {
-        if (Outputs.IsEmpty) return [];
-        var files = later.ToHashSet(StringComparer.Ordinal);
-        var paths = later.SelectMany(CheckpointIndex.Above).ToHashSet(StringComparer.Ordinal);
-        return [.. Outputs.Where(o => !paths.Contains(o.Name) && !CheckpointIndex.Above(o.Name).Any(files.Contains))];
-    }
+    public IReadOnlyList<ArtifactRef> Beside(IReadOnlyList<string> later) => OutputList.Beside(Outputs, later);
 }

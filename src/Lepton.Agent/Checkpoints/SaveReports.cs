@@ -12,7 +12,13 @@ internal sealed partial class SaveReports(AttemptId attempt, AttemptFolder folde
 
     private static readonly SaveReport s_nothing = new(null, CheckpointProblem.None);
 
+    private readonly Lock _gate = new();
     private SaveReport _told = s_nothing;
+
+    /// <summary>Is raised before the save is uploaded.</summary>
+    public event Action? SaveCompleted;
+
+    public CheckpointRead Read => _told.Read;
 
     /// <inheritdoc cref="SaveReport.Change"/>
     public SetEnd? Change => _told.Change;
@@ -20,14 +26,23 @@ internal sealed partial class SaveReports(AttemptId attempt, AttemptFolder folde
     /// <param name="change">Null if the folder holds the uploaded set again.</param>
     public void Changed(SetEnd? change) => Tell(_told with { Change = change is null ? null : Change ?? change });
 
-    public void Completed(CompletedSave save) => reports.SaveCompleted(attempt, save);
+    public void Completed(CompletedSave save)
+    {
+        SaveCompleted?.Invoke();
+        reports.SaveCompleted(attempt, save);
+    }
+
+    public void Tell(CheckpointRead read)
+    {
+        lock (_gate) Tell(_told with { Read = read });
+    }
 
     /// <param name="change">The first change of a member's folder after this set.</param>
     /// <param name="lags">A newer set waits already.</param>
     public void Kept(KeptCheckpoint set, SetEnd? change, bool lags)
     {
         reports.Saved(attempt, set);
-        Tell(new(change, lags && _told.Problem == CheckpointProblem.UploadLags ? _told.Problem : default));
+        Tell(new SaveReport(change, lags && _told.Problem == CheckpointProblem.UploadLags ? _told.Problem : default));
     }
 
     /// <summary>The program has completed a save while the one before is still being uploaded.</summary>
@@ -62,8 +77,12 @@ internal sealed partial class SaveReports(AttemptId attempt, AttemptFolder folde
 
     private void Tell(SaveReport report)
     {
-        if (report != _told) reports.Saving(attempt, report == s_nothing ? null : report);
-        _told = report;
+        lock (_gate)
+        {
+            report = report with { Read = Read.Then(report.Read) };
+            if (report != _told) reports.Saving(attempt, report == s_nothing ? null : report);
+            _told = report;
+        }
     }
 
     [GeneratedRegex(@"\.(pth?|safetensors|distcp|h5|keras|msgpack)$|ckpt|^checkpoint(?!.*\.pyc?$)|model\.bin$")]

@@ -1,5 +1,5 @@
-using System.Text.RegularExpressions;
 using Lepton.Agent.Attempts;
+using Lepton.Contracts;
 using Lepton.Linux;
 using Lepton.Model;
 
@@ -8,7 +8,7 @@ namespace Lepton.Agent.Lifecycle;
 /// <summary>Fills in <c>checkpoint.resumeArgs</c> from the files of a checkpoint.</summary>
 /// <param name="source">The folder with these files. Links may lead only into <paramref name="roots"/>.</param>
 /// <param name="path">The checkpoint folder, as the program sees it.</param>
-internal sealed partial class ResumeArguments(TaskTemplate task, string source, string[]? roots, string path)
+internal sealed class ResumeArguments(TaskTemplate task, string source, string[]? roots, string path)
 {
     private const string Newest = "newest:", Exists = "exists:";
 
@@ -45,7 +45,7 @@ internal sealed partial class ResumeArguments(TaskTemplate task, string source, 
 
         var held = OutputFiles.Listing(_files.ConvertAll(file => file.Name));
         if (missing is not null) return ([], $"{NotAdded} nothing matches '{missing}'. The checkpoint holds {held}");
-        return hasPattern || _files.Exists(file => !SettingsOrLog().IsMatch(file.Name))
+        return hasPattern || _files.Exists(file => !SideFiles.Names.IsMatch(file.Name))
             ? (words, $"checkpoint.resumeArgs are added: {string.Join(' ', words).ReplaceLineEndings(" ")}")
             : ([], $"{NotAdded} there is no save yet. The checkpoint holds {held}");
     }
@@ -68,11 +68,4 @@ internal sealed partial class ResumeArguments(TaskTemplate task, string source, 
             .OrderBy(one => (one.WrittenAt, one.Name.Length)).ThenBy(one => one.Name, StringComparer.Ordinal)
             .LastOrDefault().Name;
     }
-
-    /// <summary>What programs write before their first save. A pattern in the arguments replaces this guess.</summary>
-    [GeneratedRegex(
-        @"tfevents|(^|/)(wandb|\.hydra)/|\.(log|out|err|lock|png|jpg|py)$"
-        + @"|(^|[-_./])(args|cfg|config|hparams|settings|logs?|metrics|results|summary|monitor)"
-        + @"([-_.\d][^/]*)?\.(json|jsonl|ya?ml|toml|txt|csv)$")]
-    private static partial Regex SettingsOrLog();
 }

@@ -59,27 +59,29 @@ internal static class TaskEndpoints
         const string Summary = "Move a running task to another region";
         api.MapPost(
                 "/tasks/{job}/{index:int}:move",
-                (string job, int index, string? to, bool? restart, string? reason, ILepton l, CancellationToken c) =>
-                    Move(Answers.Id(job, index), to, restart, reason, l, c))
-            .WithName("MoveTask").WithTags("tasks").WithSummary(Summary).Takes("to", "restart", "reason")
+                (string job, int index, string? to, bool? restart, string? reason, int? rehearse, ILepton l,
+                    CancellationToken c) => Move(Answers.Id(job, index), to, restart, reason, rehearse, l, c))
+            .WithName("MoveTask").WithTags("tasks").WithSummary(Summary).Takes("to", "restart", "reason", "rehearse")
             .Produces<MoveAccepted>(StatusCodes.Status202Accepted).Fails(404, 409, 415);
         api.MapPost(
                 "/tasks/{id}:move",
-                (string id, string? to, bool? restart, string? reason, ILepton l, CancellationToken c) =>
-                    Move(Answers.Id(id), to, restart, reason, l, c))
-            .WithName("MoveTaskById").WithTags("tasks").WithSummary(Summary).Takes("to", "restart", "reason")
+                (string id, string? to, bool? restart, string? reason, int? rehearse, ILepton l, CancellationToken c) =>
+                    Move(Answers.Id(id), to, restart, reason, rehearse, l, c))
+            .WithName("MoveTaskById").WithTags("tasks").WithSummary(Summary)
+            .Takes("to", "restart", "reason", "rehearse")
             .Produces<MoveAccepted>(StatusCodes.Status202Accepted).Fails(404, 409, 415);
     }
 
     private static async Task<IResult> Move(
-        string id, string? to, bool? restart, string? reason, ILepton lepton, CancellationToken cancel)
+        string id, string? to, bool? restart, string? reason, int? rehearse, ILepton lepton, CancellationToken cancel)
     {
         if (string.IsNullOrWhiteSpace(to))
         {
             throw LeptonException.Of(ProblemCodes.BadParameter, "to is missing.", "Name a region: ?to=eu-west.");
         }
 
-        var accepted = await lepton.MoveTaskAsync(id, new MoveOptions(to, restart ?? false, reason), cancel);
+        var options = new MoveOptions(to, restart ?? false, reason) { Rehearse = rehearse };
+        var accepted = await lepton.MoveTaskAsync(id, options, cancel);
         return Results.Json(accepted, LeptonJson.Default.MoveAccepted, statusCode: StatusCodes.Status202Accepted);
     }
 

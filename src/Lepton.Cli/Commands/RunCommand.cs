@@ -23,10 +23,11 @@ internal static class RunCommand
         var options = new RunOptions();
         options.AddTo(command);
         var set = Arguments.Set();
-        var (detach, key) = (Detach(), Key());
+        var (detach, key, rehearse) = (Detach(), Key(), Rehearsal.Option());
         command.Options.Add(set);
         command.Options.Add(detach);
         command.Options.Add(key);
+        command.Options.Add(rehearse);
         runner.Bind(
             command,
             async (parsed, context) =>
@@ -34,12 +35,15 @@ internal static class RunCommand
                 if (!parsed.GetValue(detach)) context.RefuseOutput("run writes what the program prints");
                 var asked = await WithWholeIds(context, options.Read(parsed));
                 var (json, sendsNothing) = await Spec(context, asked, parsed.GetValue(set) ?? []);
+                var rehearses = parsed.GetValue(rehearse);
+                if (rehearses) Rehearsal.Check(json);
                 var hasInput = context.Terminal.HasInput(false);
                 if (hasInput) context.Print.Warn(InputUnread);
                 var run = new ProgramRun(await Submit(context, json, parsed.GetValue(key)));
-                if (parsed.GetValue(detach)) return Leave(context, run);
-
-                var exit = await Follow(context, run);
+                var detaches = parsed.GetValue(detach);
+                var following = detaches ? Task.FromResult(Leave(context, run)) : Follow(context, run);
+                var exit = await (rehearses ? new Rehearsal(context, run.Job).Beside(following) : following);
+                if (detaches || exit != await following) return exit;
                 if (!hasInput && context.Terminal.HasInput(true)) context.Print.Warn(InputUnread);
                 if (sendsNothing && exit is not (ExitCodes.Done or ExitCodes.Interrupted or ProgramRun.OwnFailure))
                 {

@@ -176,9 +176,15 @@ internal static class StatusCommand
 
     private static void ShowCheckpoints(CommandContext context, TaskAttempt attempt)
     {
-        var began = attempt.StartedOver is true ? "did not resume" : "resumed";
+        var began = attempt switch
+        {
+            { CheckpointRead: false } => "did not read",
+            { StartedOver: true } => "did not resume from",
+            { CheckpointRead: true } => "resumed from",
+            _ => "was given",
+        };
         if (attempt.RestoredFrom is { } from)
-            context.Print.Line($"attempt {attempt.Number} {began} from {Words.Of(from, context.Now)}");
+            context.Print.Line($"attempt {attempt.Number} {began} {Words.Of(from, context.Now)}");
         if (attempt.PausedSeconds is { } seconds)
         {
             var time = Words.Span(TimeSpan.FromSeconds(seconds));

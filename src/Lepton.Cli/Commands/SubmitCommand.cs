@@ -2,6 +2,7 @@ using System.CommandLine;
 using System.Text.Json;
 using Lepton.Cli.Maps;
 using Lepton.Cli.Output;
+using Lepton.Cli.Running;
 using Lepton.Cli.Serving;
 using Lepton.Cli.Waiting;
 using Lepton.Client;
@@ -14,8 +15,11 @@ internal static class SubmitCommand
 {
     private sealed record Asked(string File, string[] Set, bool Wait, bool Follow, bool DryRun, string? Key)
     {
+        public bool Rehearse { get; init; }
+
         /// <summary>An option that needs a job to be submitted now.</summary>
-        public string? JobOption => Wait ? "--wait" : Follow ? "--follow" : Key is null ? null : "--idempotency-key";
+        public string? JobOption =>
+            Wait ? "--wait" : Follow ? "--follow" : Rehearse ? "--rehearse" : Key is null ? null : "--idempotency-key";
     }
 
     public static Command Create(Runner runner)
@@ -36,9 +40,10 @@ internal static class SubmitCommand
             Description = "Accepted once under this key, however often it is sent. Default: a new one.",
             HelpName = "KEY",
         };
+        var rehearse = Rehearsal.Option();
         var command = new Command("submit", "Submit a job, or create or update a service or schedule.")
         {
-            file, set, wait, follow, key, dryRun,
+            file, set, wait, follow, key, dryRun, rehearse,
         };
         runner.Bind(command, (parsed, context) => Run(
             context,
@@ -48,7 +53,7 @@ internal static class SubmitCommand
                 parsed.GetValue(wait),
                 parsed.GetValue(follow),
                 parsed.GetValue(dryRun),
-                parsed.GetValue(key))));
+                parsed.GetValue(key)) { Rehearse = parsed.GetValue(rehearse) }));
         return command;
     }
 
@@ -70,6 +75,7 @@ internal static class SubmitCommand
         }
 
         var json = await SpecFile.ReadJson(context, asked.File, asked.Set, isToSubmit: true);
+        if (asked.Rehearse) Rehearsal.Check(json);
         if (IsService(json)) return await Apply(context, asked, json);
         if (HasSchedule(json)) return await Schedule(context, asked, json);
         var key = asked.Key ?? await Submitting.NewKey(context);
@@ -79,6 +85,12 @@ internal static class SubmitCommand
         SpecFile.TellRemarks(context, accepted.Notes);
         if (accepted.Replayed) context.Print.Note($"{accepted.Job} was accepted before under this key; nothing new was made");
         if (accepted.Residency is { } residency) context.Print.Note($"{accepted.Job} may be in {residency}; it was accepted there");
+        var reporting = Report(context, asked, accepted);
+        return await (asked.Rehearse ? new Rehearsal(context, accepted).Beside(reporting) : reporting);
+    }
+
+    private static async Task<int> Report(CommandContext context, Asked asked, SubmitAccepted accepted)
+    {
         if (!asked.Wait && !asked.Follow)
         {
             context.Print.Data(accepted, LeptonJson.Default.SubmitAccepted, a => [a.Job], a => context.Print.Line(Said(a)));

@@ -84,7 +84,8 @@ internal sealed record OutputChoice
         var whose = IsOneTask ? "The task" : $"Job {Job}";
         return Unfinished > 0
             ? ($"{whose} has no outputs yet.", $"They are available when a task has finished: lepton wait {Job}")
-            : ($"{whose} has no outputs.", "`outputs` in a spec names what is kept of the folder LEPTON_OUTPUT_DIR.");
+            : ($"{whose} has no outputs.", "`outputs` in a spec names what is kept of the folder LEPTON_OUTPUT_DIR. "
+                + "For checkpoints, use `lepton checkpoints`.");
     }
 
     public void NoteUnfinished(CommandContext context)

@@ -49,6 +49,7 @@ public sealed partial class HttpLepton
         var query = new Query($"{TaskPath(id)}:move")
             .With("to", options.To)
             .With("restart", options.Restart)
+            .With("rehearse", options.Rehearse)
             .With("reason", options.Reason)
             .ToString();
         return Read(() => Post(query, "{}", null), LeptonJson.Default.MoveAccepted, cancel);

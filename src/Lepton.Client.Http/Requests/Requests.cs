@@ -17,7 +17,7 @@ public sealed record RetryOptions(bool OnlyFailed = false, string? IdempotencyKe
     public ImmutableArray<string> Changes { get; init; } = [];
 
     /// <summary>
-    /// Whether tasks that did not succeed resume from their checkpoints. The default is <see cref="OnlyFailed"/>.
+    /// Whether the tasks that run again resume from their checkpoints. The default is <see cref="OnlyFailed"/>.
     /// </summary>
     public bool? Resume { get; init; }
 }
@@ -26,7 +26,11 @@ public sealed record RetryOptions(bool OnlyFailed = false, string? IdempotencyKe
 /// <param name="To">The region where it is to go on.</param>
 /// <param name="Restart">It may begin anew: without this only work that keeps checkpoints is moved.</param>
 /// <param name="Reason">Shown to whoever asks why it moved.</param>
-public sealed record MoveOptions(string To, bool Restart = false, string? Reason = null);
+public sealed record MoveOptions(string To, bool Restart = false, string? Reason = null)
+{
+    /// <summary>Stops the attempt with this number and queues the task again, in place of a move.</summary>
+    public int? Rehearse { get; init; }
+}
 
 /// <summary>How something is cancelled.</summary>
 /// <param name="Reason">Kept with the task; shown to whoever asks why it ended.</param>

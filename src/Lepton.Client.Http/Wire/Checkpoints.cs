@@ -24,5 +24,8 @@ public sealed record SavedCheckpoint
     /// <summary>As its manifest says. Absent: it has none.</summary>
     public long? Step { get; init; }
 
+    /// <summary>True if its files seem to be only logs and settings; otherwise absent.</summary>
+    public bool? OnlyLogs { get; init; }
+
     public required ImmutableArray<TaskArtifact> Files { get; init; }
 }

@@ -43,6 +43,9 @@ public sealed record JobGoodput
     /// <summary>When the newest checkpoint was saved. Absent if none is known.</summary>
     public DateTimeOffset? CheckpointAt { get; init; }
 
+    /// <summary>Whether the newest attempt of a single task or gang has resumed. Absent if that is unknown.</summary>
+    public bool? Resumed { get; init; }
+
     /// <summary>Why no checkpoint is kept, or a task did not resume from its newest. Absent if all is well.</summary>
     public ImmutableArray<string>? Warnings { get; init; }
 

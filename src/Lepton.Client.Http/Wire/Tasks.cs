@@ -180,11 +180,14 @@ public sealed record TaskAttempt
     /// <summary>The newest of its checkpoints that left its node while it ran; absent: none did.</summary>
     public TaskCheckpoint? Checkpoint { get; init; }
 
-    /// <summary>The checkpoint from which it resumed. Absent if it started from the beginning.</summary>
+    /// <summary>The checkpoint that it was given. Absent if it had none.</summary>
     public TaskCheckpoint? RestoredFrom { get; init; }
 
     /// <summary>True if the program began from step 0 despite that checkpoint; otherwise absent.</summary>
     public bool? StartedOver { get; init; }
+
+    /// <summary>Whether the program read that checkpoint before it saved. Absent if that is unknown.</summary>
+    public bool? CheckpointRead { get; init; }
 
     /// <summary>Its device usage. Absent if it held no device or still runs.</summary>
     public DeviceUsage? Usage { get; init; }

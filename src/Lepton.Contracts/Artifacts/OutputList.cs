@@ -41,6 +41,18 @@ public static class OutputList
     public static ArtifactRef? In(ImmutableArray<ArtifactRef> outputs) =>
         outputs.IsDefaultOrEmpty || outputs[^1].Listed == 0 ? null : outputs[^1];
 
+    internal static ArtifactRef AsOutput(this CheckpointFile file, RegionId region) =>
+        new(file.Name, region, file.Sha256, file.SizeBytes) { IsExecutable = file.IsExecutable };
+
+    /// <summary>The outputs that no later file replaces, by its name or by a folder on its path.</summary>
+    internal static List<ArtifactRef> Beside(IReadOnlyList<ArtifactRef> outputs, IReadOnlyList<string> later)
+    {
+        if (outputs.Count == 0) return [];
+        var files = later.ToHashSet(StringComparer.Ordinal);
+        var paths = later.SelectMany(CheckpointIndex.Above).ToHashSet(StringComparer.Ordinal);
+        return [.. outputs.Where(o => !paths.Contains(o.Name) && !CheckpointIndex.Above(o.Name).Any(files.Contains))];
+    }
+
     private static ListedOutput Listed(ArtifactRef output) =>
         new(output.Name, output.Region.Value, output.Sha256, output.SizeBytes) { Executable = output.IsExecutable };
 

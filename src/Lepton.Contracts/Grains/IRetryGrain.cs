@@ -17,7 +17,7 @@ public interface IRetryGrain : IGrainWithIntegerKey
     [ResponseTimeout("00:05:00")]
     Task<RetryStart?> Prepare(JobId of, JobId to);
 
-    /// <summary>Finds the checkpoints of the tasks that did not succeed. No result is reused or stored.</summary>
+    /// <summary>Finds the checkpoints from which the tasks continue. No result is reused or stored.</summary>
     [ResponseTimeout("00:05:00")]
     Task<RetryStart?> FindCheckpoints(JobId of) => throw new NotSupportedException();
 }

@@ -63,7 +63,7 @@ internal sealed class OutputPinning(
     private async Task<PinnedOutputs> Find(TenantId team, OutputUri uri, CancellationToken cancel)
     {
         if (open is null) throw InputPinning.Refusal("this client reads no outputs.", "Submit over the REST API.");
-        var (task, job) = await finder.Find(uri.Task, cancel);
+        var (task, job) = await finder.Find(uri.Task, takesGang: true, cancel);
         if (job.Spec.Tenant != team)
         {
             throw InputPinning.Refusal(

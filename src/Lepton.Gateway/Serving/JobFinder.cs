@@ -32,11 +32,19 @@ internal sealed class JobFinder(Caller caller, MachineAsker asker, IdResolver id
         return (job.Job, TaskNames.IndexOf(name, job));
     }
 
-    public async Task<(TaskId Task, JobDescription Job)> Find(string id, CancellationToken cancel)
+    public Task<(TaskId Task, JobDescription Job)> Find(string id, CancellationToken cancel) => Find(id, false, cancel);
+
+    /// <param name="takesGang">A job that is one gang stands for the member that has its results.</param>
+    public async Task<(TaskId Task, JobDescription Job)> Find(string id, bool takesGang, CancellationToken cancel)
     {
         var (jobId, index) = await Resolve(id, cancel);
         var job = await Describe(jobId, cancel);
         var count = job.Spec.TaskCount;
+        if (takesGang && job.Spec.Groups is [{ Template: var task }] && task.WorldRanks().Count == count)
+        {
+            index ??= task.ResultRank();
+        }
+
         if (index is { } i && i >= count)
         {
             throw LeptonException.Of(

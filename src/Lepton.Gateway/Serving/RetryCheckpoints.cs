@@ -46,7 +46,7 @@ internal static class RetryCheckpoints
             && earlier.Spec.Groups.Any(group => group.Template is { CheckpointEvery: not null, CheckpointPath: null }));
         if (!mayExpectOne) return null;
         return options.Resumes()
-            ? "the retry begins anew, because no unfinished task has a usable checkpoint."
+            ? "the retry begins anew, because no task has a usable checkpoint."
             : $"the retry begins anew. To resume from checkpoints, cancel it and run: lepton retry {earlier.Job} "
                 + "--resume";
     }

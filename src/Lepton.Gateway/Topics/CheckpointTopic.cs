@@ -15,9 +15,10 @@ internal sealed class CheckpointTopic(
 {
     public async Task<TaskCheckpoints> ListAsync(string id, CancellationToken cancel)
     {
-        var (task, sets) = await SetsOf(id, cancel);
+        var (task, row, sets) = await SetsOf(id, cancel);
         var items = new List<SavedCheckpoint>();
-        foreach (var set in sets.Take(KeptCheckpoint.SetsKept))
+        List<string> unread = row is null ? [] : [.. CheckpointReads.UnreadSets(row)];
+        foreach (var set in sets.Where((one, age) => age < KeptCheckpoint.SetsKept || unread.Contains(one.Reference)))
         {
             try
             {
@@ -35,7 +36,7 @@ internal sealed class CheckpointTopic(
     public async Task<OutputContent> OpenAsync(
         string id, string checkpoint, string name, long offset, CancellationToken cancel)
     {
-        var (task, sets) = await SetsOf(id, cancel);
+        var (task, _, sets) = await SetsOf(id, cancel);
         var set = sets.Find(one => IndexOf(one).Sha256 == checkpoint) ?? throw LeptonException.Of(
             ProblemCodes.NotFound,
             $"Task {task} has no checkpoint '{checkpoint}'. Newer ones may have replaced it.",
@@ -47,12 +48,13 @@ internal sealed class CheckpointTopic(
         return new OutputContent(file.Sha256, file.SizeBytes, content);
     }
 
-    private async Task<(TaskId Task, List<TaskCheckpoint> Sets)> SetsOf(string id, CancellationToken cancel)
+    private async Task<(TaskId, TaskRow?, List<TaskCheckpoint>)> SetsOf(string id, CancellationToken cancel)
     {
         var (task, job) = await finder.Find(id, cancel);
         served.RequireServedHere(job, task, "checkpoints", $"lepton checkpoints {task}");
         var row = (await asker.Find<TaskDescription>(Address.Of(task), new DescribeTask(task), cancel))?.Row;
-        return (task, [.. row?.CheckpointsNewestFirst().Distinct().Select(set => CheckpointMap.Of(set, row)) ?? []]);
+        var sets = row?.CheckpointsNewestFirst().Distinct().Select(set => CheckpointMap.Of(set, row));
+        return (task, row, [.. sets ?? []]);
     }
 
     private async Task<SavedCheckpoint> Read(TaskCheckpoint set, CancellationToken cancel)
@@ -65,13 +67,15 @@ internal sealed class CheckpointTopic(
         await content.CopyToAsync(text, cancel);
         using var index = JsonDocument.Parse(text.ToArray());
         var step = index.RootElement.TryGetProperty("step", out var said) ? said.GetInt64() : 0;
+        var files = index.RootElement.GetProperty("files").EnumerateArray().Select(f => FileOf(f, place.Region));
         return new SavedCheckpoint
         {
             Id = place.Sha256,
             Attempt = set.Attempt,
             SavedAt = set.SavedAt,
             Step = step == 0 ? null : step,
-            Files = [.. index.RootElement.GetProperty("files").EnumerateArray().Select(f => FileOf(f, place.Region))],
+            OnlyLogs = files.All(file => file.SizeBytes == 0 || SideFiles.Names.IsMatch(file.Name)) ? true : null,
+            Files = [.. files],
         };
     }
 

@@ -43,7 +43,7 @@ internal sealed class TaskTopic(
         var (task, job) = await finder.Find(id, cancel);
         caller.RequireQueue(job.Spec.Queue);
         var to = directory.RegionNamed(options.To);
-        var move = new MoveTask(task, to, options.Restart, options.Reason ?? "");
+        var move = new MoveTask(task, to, options.Restart, options.Reason ?? "") { Rehearse = options.Rehearse };
         var begun = await asker.Ask<MoveBegun>(Address.Of(task.Owner), move, cancel);
         return new MoveAccepted
         {

@@ -145,7 +145,8 @@ internal sealed class NamedArtifacts
             if (record.Value.Row is not TaskRow task) continue;
             var standing = Standing(task.Index.Live || liveJobs.Contains(task.Task.Job));
             await named.Add(task.Run, standing, cancel);
-            var sets = task.CheckpointsNewestFirst().Distinct().Take(KeptCheckpoint.SetsKept);
+            var sets = task.CheckpointsNewestFirst().Distinct().Take(KeptCheckpoint.SetsKept)
+                .Union(CheckpointReads.UnreadSets(task));
             if (withGangs.Contains(task.Task.Job)) sets = sets.Union(CheckpointStep.Of(task).Select(s => s.Reference));
             sets = sets.Union(task.CopiedCheckpoints.OrEmpty().Select(set => set.Reference));
             foreach (var set in sets) await named.AddCheckpoint(set, standing, cancel);

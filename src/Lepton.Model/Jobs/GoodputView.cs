@@ -15,6 +15,9 @@ internal sealed record GoodputView(
     [Id(4)] public IntervalAdvice? Advice { get; init; }
 
     [Id(810)] public ImmutableArray<string> Warnings { get; init; }
+
+    /// <summary>Whether the newest attempt of a single run has resumed; null if that is unknown.</summary>
+    [Id(965)] public bool? HasResumed { get; init; }
 }
 
 /// <summary>The advised checkpoint interval of a group and the inputs of its formula, in seconds.</summary>

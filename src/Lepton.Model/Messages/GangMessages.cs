@@ -85,4 +85,7 @@ internal sealed record SettleMember([property: Id(0)] AttemptId Attempt, [proper
 
     /// <summary>The gang has succeeded without this member, which stops and succeeds with any attempt.</summary>
     [Id(2)] public bool Stops { get; init; }
+
+    /// <summary>The member's end with the gang's final folder among its outputs. The member's host adds it.</summary>
+    [Id(965)] public AttemptEnd? End { get; init; }
 }

@@ -26,6 +26,9 @@ public sealed record MoveTask(
 
     /// <summary>See <see cref="KeepRoom.Replaces"/>.</summary>
     [Id(830)] internal TaskId? Replaces { get; init; }
+
+    /// <summary>The attempt that is stopped for a rehearsal. The task then restarts without a target.</summary>
+    [Id(965)] internal int? Rehearse { get; init; }
 }
 
 /// <summary>It saves what it has done and stops; then it goes on in the other region.</summary>

@@ -132,6 +132,8 @@ public sealed record TaskRuns(
     /// <summary>Only 0.2.0 sets it, and its id stays reserved.</summary>
     [Id(221)] internal long? SpotUsdMicrosPerHour { get; init; }
 
+    [Id(965)] internal CheckpointRead Read { get; init; }
+
     /// <summary>What an hour of it costs the budget of its job.</summary>
     [Id(240)] internal long UsdMicrosPerHour { get; init; }
 

@@ -79,6 +79,8 @@ public sealed record AttemptStarted(
 
     [Id(810)] internal CheckpointProblem CheckpointProblem { get; init; }
 
+    [Id(965)] internal CheckpointRead Read { get; init; }
+
     /// <summary>The time of its last progress while it is stalled; otherwise null.</summary>
     [Id(400)] internal DateTimeOffset? StalledSince { get; init; }
 

@@ -75,8 +75,15 @@ public sealed record AttemptRecord(
     /// <summary>See <see cref="RunSpec.RestoreNote"/>. Only the first member of a gang stores it.</summary>
     [Id(484)] internal string? RestoreNote { get; init; }
 
-    /// <summary>See <see cref="StepProgress.StartedOver"/>.</summary>
-    internal bool StartedOver => Timing is { StartedOver: true } || End?.Progress is { StartedOver: true };
+    internal CheckpointRead Read => (Timing?.Read ?? default).Then(End?.Read);
+
+    /// <summary>The newest set of its own files, which it has saved or was given.</summary>
+    internal string? LastCheckpoint => End?.CheckpointRef ?? Checkpoints.OrEmpty().LastOrDefault()?.Reference
+        ?? (HasForeignSet ? null : RestoredFrom);
+
+    /// <summary>It began anew despite its checkpoint. For a gang, see <see cref="CheckpointReads"/>.</summary>
+    internal bool StartedOver => Timing is { StartedOver: true } || End?.Progress is { StartedOver: true }
+        || (GangStart == 0 && Read == CheckpointRead.Unread);
 
     internal long HourlyUsdMicros => Rate?.UsdMicrosPerHour ?? (IsOnSpot ? SpotUsdMicrosPerHour : UsdMicrosPerHour);
 

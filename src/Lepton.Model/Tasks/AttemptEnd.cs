@@ -214,6 +214,8 @@ public sealed record AttemptEnd(
 
     [Id(812)] internal RestoreVerdict Restore { get; init; }
 
+    [Id(965), JsonInclude] internal CheckpointRead Read { get; init; }
+
     /// <summary>Null if the attempt has neither restored nor saved a checkpoint.</summary>
     [Id(820), JsonInclude] internal CheckpointProfile? Checkpoint { get; init; }
 

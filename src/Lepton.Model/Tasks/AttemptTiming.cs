@@ -24,4 +24,6 @@ internal sealed record AttemptTiming
 
     /// <summary>See <see cref="StepProgress.StartedOver"/>.</summary>
     [Id(811)] public bool StartedOver { get; init; }
+
+    [Id(960)] public CheckpointRead Read { get; init; }
 }

@@ -24,6 +24,10 @@ internal static class GangRoles
     public static bool DecidesEnd(this TaskTemplate task, int rank) =>
         task.Gang?.EndsWith is not var (first, count) || (rank >= first && rank < first + count);
 
+    /// <summary>The rank whose outputs include the final checkpoint folder of its world.</summary>
+    public static int ResultRank(this TaskTemplate task) =>
+        task.Gang is { SharesWorld: true, EndsWith: { } last } ? last.First : task.WorldRanks().First;
+
     /// <summary>The template of each role.</summary>
     public static IEnumerable<TaskTemplate> OfRoles(this TaskTemplate task) =>
         task.HasRoles() ? task.Gang!.Roles.Select(role => task.OfRank(role.Ranks.First)) : [task];

@@ -16,7 +16,10 @@ internal enum CheckpointProblem
 /// <summary>What an agent knows of a checkpoint folder beyond its last upload.</summary>
 /// <param name="Change">The first change of a gang member's folder since that upload.</param>
 [GenerateSerializer, Immutable, Alias("SaveReport")]
-internal sealed record SaveReport([property: Id(0)] SetEnd? Change, [property: Id(1)] CheckpointProblem Problem);
+internal sealed record SaveReport([property: Id(0)] SetEnd? Change, [property: Id(1)] CheckpointProblem Problem)
+{
+    [Id(960)] public CheckpointRead Read { get; init; }
+}
 
 /// <summary>Until when a checkpoint folder is known to have held a set.</summary>
 /// <param name="Reference">Null stands for what the folder held at the start of the attempt.</param>

@@ -83,4 +83,7 @@ internal sealed record WorkDone
 
     /// <summary>What the task ran on at that report, or else last; null if that is unknown.</summary>
     [Id(3)] public Allocation? On { get; init; }
+
+    /// <summary>The program did not read its checkpoint, so the next attempt is expected to begin anew too.</summary>
+    [Id(965)] public bool IgnoresCheckpoints { get; init; }
 }

@@ -15,10 +15,13 @@ internal static class CheckpointWarnings
     {
         if (members is not [{ SavesToVolume: false, Current: { } current } first, ..]) yield break;
         var attempts = members.SelectMany(row => row.Attempts).ToList();
-        if (attempts.FindLast(attempt => attempt.StartedOver) is { } again)
+        if (first.Attempts.LastOrDefault(attempt => CheckpointReads.HasResumed(members, attempt) == false) is { } again)
         {
-            yield return $"attempt {again.Number} began from step 0 although its checkpoint was restored. Make the "
-                + "program load the newest checkpoint in its folder when it starts.";
+            var what = again.Read is CheckpointRead.Unread or CheckpointRead.NotYet
+                ? "did not read its checkpoint, and began anew"
+                : "began from step 0 although its checkpoint was restored";
+            yield return $"attempt {again.Number} {what}. Set checkpoint.resumeArgs to the arguments that make the "
+                + "program load it. `lepton retry --resume` continues from the checkpoint with the most work.";
         }
 
         if (attempts.FindLast(attempt => attempt.End?.Restore >= RestoreVerdict.Rejected) is { } failed)

@@ -11,12 +11,19 @@ internal static class GangTime
     public static TimeSpent Of(IReadOnlyList<TaskRow> members, DateTimeOffset from, DateTimeOffset until)
     {
         if (members.Count == 0) return TimeSpent.None.FilledTo(until - from);
-        var all = members.Select(row => (Row: row, Time: TaskTime.Of(row, until))).ToList();
+        var anew = members[0].Attempts.OrEmpty()
+            .Where(one => one.GangStart != 0 && CheckpointReads.HasResumed(members, one) == false)
+            .Select(one => one.GangStart).ToHashSet();
+        var all = members.Select(row => (Row: row, Time: TaskTime.Of(row, until, anew))).ToList();
 
         // Members that never save get their state from the others. An elastic gang resumes from its first member.
         var isElastic = members[0].Current is { Members: > 0 };
-        var (lead, time) = all.Where(member => !isElastic && member.Row.CheckpointsNewestFirst().Any())
-            .DefaultIfEmpty(all[0]).MaxBy(member => member.Time.Redone);
+        var savers = all.Where(member => !isElastic && member.Row.Attempts.OrEmpty().Any(HasSet))
+            .DefaultIfEmpty(all[0]).ToList();
+
+        // Sets with times are restored as one save, in which the other members may have only logs.
+        var isOneFolder = !SetSpan.Of(savers[0].Row).IsDefault;
+        var (lead, time) = isOneFolder ? savers[0] : savers.MaxBy(member => member.Time.Redone);
 
         // The gang computes until its last member ends.
         if (lead is { Phase: TaskPhase.Succeeded, EndedAt: { } ended } && !isElastic)
@@ -33,6 +40,10 @@ internal static class GangTime
         time = Deduct(time, startup, Math.Min(startup, time.Kept));
         return time.Plus(new TimeSpent { Starting = startup, Startup = startup }).FilledTo(until - from);
     }
+
+    /// <summary>A success uploads whatever the folder holds, which need not be a save.</summary>
+    private static bool HasSet(AttemptRecord attempt) =>
+        (attempt.End?.Cause == AttemptEndCause.Completed ? attempt.RestoredFrom : attempt.LastCheckpoint) is not null;
 
     private static TimeSpent Deduct(TimeSpent time, double seconds, double fromKept) => time with
     {

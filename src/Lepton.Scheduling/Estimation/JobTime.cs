@@ -67,6 +67,9 @@ internal sealed class JobTime
                 Time = view.Time.Plus(time, weight),
                 Runs = view.Runs + runs,
                 Warnings = [.. view.Warnings.OrEmpty().Concat(warnings).Take(WarningsShown)],
+                HasResumed = (isOneRun || _task is not null) && own is [[{ Current: { } newest }, ..] members]
+                    ? CheckpointReads.HasResumed(members, newest)
+                    : null,
                 RunsRead = view.RunsRead + sample.Length,
                 CheckpointAt = saved > view.CheckpointAt ? saved : view.CheckpointAt ?? saved,
             };

@@ -46,7 +46,7 @@ internal static class KeptRun
         var step = StepAt(saved, nearest) ?? before.Progress?.Step ?? 0;
         var unsaved = end.EndedAt - (saved ?? started);
         var pausedBefore = BeforeSave(Paused(attempt, end), set?.Paused ?? default, unsaved);
-        return new WorkDone
+        var done = new WorkDone
         {
             Ran = before.Ran + Positive(end.EndedAt - started - Paused(attempt, end)),
             Kept = Sum(before, (saved ?? started) - started - pausedBefore, report),
@@ -55,11 +55,22 @@ internal static class KeptRun
                 : report with { Step = step, Total = report.Total ?? before.Progress?.Total },
             On = report is null && before.Progress is not null ? before.On ?? row.Run?.Done?.On : on,
         };
+        return IsIgnored(row, end) ? Lost(done)! with { IgnoresCheckpoints = true } : done;
     }
+
+    /// <summary>Whether the next attempt is expected to begin anew. The first member stands for its gang.</summary>
+    public static bool IsIgnored(TaskRow row, AttemptEnd end) => row.Current!.Read.Then(end.Read) switch
+    {
+        CheckpointRead.Read => false,
+        CheckpointRead.Unread => !(row.Run?.Gang?.First < row.Task.Index),
+        _ => row.Done is { IgnoresCheckpoints: true },
+    };
 
     /// <summary>How long a task would have run without interruptions; null if its last attempt never began.</summary>
     public static TimeSpan? Whole(WorkDone? before, AttemptEnd? last) =>
-        last?.RunTime is { } ran ? Sum(before ?? WorkDone.None, ran, last.Progress) : null;
+        last?.RunTime is { } ran
+            ? Sum(last.Read == CheckpointRead.Unread ? WorkDone.None : before ?? WorkDone.None, ran, last.Progress)
+            : null;
 
     /// <summary>Whether an attempt may continue uncounted work: that of another job, or of another member.</summary>
     public static bool IsPartial(WorkDone? before, RunSpec? run) => before is not { Kept.Ticks: > 0 }
@@ -94,6 +105,7 @@ internal static class KeptRun
                 Stalled = heard.Stalled > timing.Stalled ? heard.Stalled : timing.Stalled,
                 StalledSince = heard.StalledSince,
                 CheckpointProblem = heard.CheckpointProblem,
+                Read = timing.Read.Then(heard.Read),
                 StartedOver = timing.StartedOver || heard.Progress is { StartedOver: true },
             },
         };

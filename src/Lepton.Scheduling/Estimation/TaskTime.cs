@@ -6,7 +6,9 @@ namespace Lepton.Scheduling.Estimation;
 internal static class TaskTime
 {
     /// <summary>The time of all attempts, without the waiting between them.</summary>
-    public static TimeSpent Of(TaskRow row, DateTimeOffset now) => Sum(row, row.Attempts.OrEmpty().Length, now);
+    /// <param name="anew">The starts at which its gang did not resume.</param>
+    public static TimeSpent Of(TaskRow row, DateTimeOffset now, HashSet<long>? anew = null) =>
+        Sum(row, row.Attempts.OrEmpty().Length, now, anew);
 
     /// <summary>The value of <see cref="TaskRow.DroppedTime"/> once the row has dropped its oldest attempt.</summary>
     public static TimeSpent WithOldest(TaskRow row, DateTimeOffset now) => Sum(row, 1, now);
@@ -42,7 +44,7 @@ internal static class TaskTime
     }
 
     /// <summary>Sums up the oldest attempts. The later ones still decide how much of their work is kept.</summary>
-    private static TimeSpent Sum(TaskRow row, int count, DateTimeOffset now)
+    private static TimeSpent Sum(TaskRow row, int count, DateTimeOffset now, HashSet<long>? anew = null)
     {
         var attempts = row.Attempts.OrEmpty();
         var sum = row.DroppedTime ?? TimeSpent.None;
@@ -59,7 +61,8 @@ internal static class TaskTime
             var time = new AttemptTime(attempt, row.Task.Owner, until);
             if (time.HasStarted && !row.SavesToVolume)
             {
-                var from = attempt.StartedOver ? null : attempt.RestoredFrom;
+                var startedOver = attempt.StartedOver || anew?.Contains(attempt.GangStart) == true;
+                var from = startedOver ? null : attempt.RestoredFrom;
                 sum = sum.RolledBackTo(from is null ? 0 : keptBy.GetValueOrDefault(from, sum.Kept));
             }
 

@@ -124,7 +124,7 @@ class Job:
     ) -> Job:
         """Runs the code that was uploaded again, as a new job. With `failed`, tasks that succeeded are reused.
 
-        With `resume`, tasks that did not succeed resume from their checkpoints. It defaults to `failed`.
+        With `resume`, tasks resume from their checkpoints, also after a success. It defaults to `failed`.
         """
         sets = [f"{path}={json.dumps(value)}" for path, value in (changes or {}).items()]
         answer = self._connection.send("POST", f"{self._route}:retry", failed=failed, resume=resume, set=sets or None)

@@ -188,6 +188,17 @@ SAME(FileCalls_MajorAt, offsetof(struct statx, stx_dev_major))
 SAME(FileCalls_MinorAt, offsetof(struct statx, stx_dev_minor))
 SAME(FileCalls_NanosecondsAt, offsetof(struct statx_timestamp, tv_nsec))
 
+SAME(FileEvents_Accessed, IN_ACCESS)
+SAME(FileEvents_Modified, IN_MODIFY)
+SAME(FileEvents_Closed, IN_CLOSE)
+SAME(FileEvents_Opened, IN_OPEN)
+SAME(FileEvents_Renamed, IN_MOVE_SELF)
+SAME(FileEvents_Overflow, IN_Q_OVERFLOW)
+SAME(FileEvents_NonBlockingAndCloseOnExec, IN_NONBLOCK | IN_CLOEXEC)
+SAME(FileEvents_EventBytes, sizeof(struct inotify_event))
+SAME(FileEvents_MaskAt, offsetof(struct inotify_event, mask))
+SAME(FileEvents_NameLengthAt, offsetof(struct inotify_event, len))
+
 SAME(FileRights_GroupAndOthers, S_IRWXG | S_IRWXO)
 SAME(FileRights_OwnerOnly, S_IRWXU)
 

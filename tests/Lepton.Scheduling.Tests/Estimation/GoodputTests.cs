@@ -1,5 +1,6 @@
 using Lepton.Model;
 using Lepton.Scheduling.Estimation;
+using Lepton.Scheduling.StateMachines.Jobs;
 using Lepton.Scheduling.StateMachines.Tasks;
 
 namespace Lepton.Scheduling.Tests.Estimation;
@@ -148,6 +149,68 @@ public sealed class GoodputTests
 
         Assert.InRange(advice.Interval / best, 0.99, 1.01);
     }
+
+    [Theory]
+    [InlineData(CheckpointRead.Unread, CheckpointRead.NotYet, false)]
+    [InlineData(CheckpointRead.NotYet, CheckpointRead.Unread, false)]
+    [InlineData(CheckpointRead.Read, CheckpointRead.Unread, true)]
+    [InlineData(CheckpointRead.Unread, CheckpointRead.Read, true)]
+    [InlineData(CheckpointRead.Unread, CheckpointRead.None, null)]
+    [InlineData(CheckpointRead.Unread, CheckpointRead.Unknown, null)]
+    internal void A_gang_begins_anew_only_if_no_member_can_have_read(CheckpointRead a, CheckpointRead b, bool? resumed)
+    {
+        var job = Job(Group("train", 0, 2) with { Template = Some.Template() with { GangSize = 2 } });
+        var rows = new Dictionary<int, TaskRow> { [0] = Restarted(0, a, 130), [1] = Restarted(1, b, 130) };
+        var plan = new RetryPlan(job.Spec);
+        foreach (var row in rows.Values) plan.Meet(row);
+
+        var view = new JobTime(job).Of(rows, At(130));
+
+        Assert.Equal((resumed, resumed == false ? 100 : 10), (view.HasResumed, view.Time.Redone));
+        Assert.Equal(resumed == false, view.Warnings.Any(text => text.Contains("checkpoint.resumeArgs")));
+        var set = Set(resumed == false ? 90 : 130).Reference;
+        Assert.Equal([set, set], plan.TakenFrom(Some.Job).Checkpoints.Values);
+    }
+
+    [Theory]
+    [InlineData(130, 90)]
+    [InlineData(300, 300)]
+    public void An_unread_checkpoint_stays_and_a_retry_takes_the_one_with_more_work(int end, int expected)
+    {
+        var (row, plan) = (Restarted(0, CheckpointRead.Unread, end), new RetryPlan(Job(Group("train", 0, 1)).Spec));
+        plan.Meet(row);
+
+        Assert.Equal([Set(90).Reference], CheckpointReads.UnreadSets(row));
+        Assert.Equal(Set(expected).Reference, plan.ResumedFrom(Some.Job).Checkpoints[0]);
+        Assert.True(KeptRun.After(row, row.Current!.End!, null, null) is { Kept.Ticks: 0, IgnoresCheckpoints: true });
+    }
+
+    [Fact]
+    public void A_finished_step_continues_in_a_retry_and_the_step_behind_it_begins_anew()
+    {
+        var plan = new RetryPlan(Job(Group("train", 0, 1), Group("eval", 1, 1) with { DependsOn = ["train"] }).Spec);
+        foreach (var index in (int[])[0, 1]) plan.Meet(Row(index, Ran(0, 100) with { Checkpoints = [Set(90)] }));
+
+        Assert.Equal([0], plan.ResumedFrom(Some.Job).Checkpoints.Keys);
+    }
+
+    [Fact]
+    public void A_member_that_leaves_only_a_log_at_the_success_redoes_no_work()
+    {
+        var (first, last) = (Ran(0, 100, AttemptEndCause.Preempted), Ran(100, 130));
+        var saver = Row(0, first with { Checkpoints = [Set(90)] }, last with { RestoredFrom = Set(90).Reference });
+        var logger = Row(1, first, last with { End = last.End! with { CheckpointRef = "us-east/log" } });
+
+        Assert.Equal(10, GangTime.Of([saver, logger], At(0), At(130)).Redone);
+    }
+
+    private static TaskRow Restarted(int index, CheckpointRead read, int end) => Row(
+        index,
+        Ran(0, 100, AttemptEndCause.Preempted) with { GangStart = 1, Checkpoints = [Set(90)] },
+        Ran(100, end, AttemptEndCause.Cancelled) with
+        {
+            GangStart = 2, RestoredFrom = Set(90).Reference, Checkpoints = [Set(end)], Timing = new() { Read = read },
+        }) with { Phase = TaskPhase.Cancelled };
 
     private static DateTimeOffset At(int second) => MachineHarness.Start.AddSeconds(second);
 

@@ -18,6 +18,7 @@ public sealed class RetryPlan
     private readonly SortedDictionary<int, string> _checkpoints = [];
     private readonly Dictionary<int, MemberSets> _memberSets = [];
     private readonly Dictionary<int, TaskResult> _results = [];
+    private readonly RetrySets _sets = new();
 
     /// <param name="spec">Of the job that is over.</param>
     public RetryPlan(JobSpec spec)
@@ -37,12 +38,15 @@ public sealed class RetryPlan
     /// <summary>Of tasks with copies, the copies that count there.</summary>
     public ImmutableArray<int> Accepted { get; init; } = [];
 
+    internal bool HasSucceeded { get; init; }
+
     /// <summary>Takes in the record of a task of that job. A task without one never ran.</summary>
     public void Meet(TaskRow row)
     {
         var index = row.Task.Index;
         if (_spec.GroupOf(index) is { Compares: not null } or { Template.Map: not null }) return;
         if (row.Phase != TaskPhase.Succeeded && row.Attempts.IsDefaultOrEmpty) return;
+        _sets.Meet(row, _spec.GroupOf(index));
         if (!_spec.GroupOf(index).Template.IsWorkspace()) _checkpoints.Remove(index);
         if (_spec.GroupOf(index).Template.IsGang) _memberSets[index] = new(CheckpointStep.Of(row), SetSpan.Of(row));
         if (row.Phase != TaskPhase.Succeeded)
@@ -78,8 +82,17 @@ public sealed class RetryPlan
             }
         }
 
+        _sets.PreferUnread(_checkpoints);
         RunDependentsAgain();
         return new EarlierJob(job) { Done = [.. Ranges()], Checkpoints = _checkpoints.ToImmutableSortedDictionary() };
+    }
+
+    /// <summary>The checkpoints for a retry of all tasks, in which those that have succeeded continue too.</summary>
+    internal EarlierJob ResumedFrom(JobId job)
+    {
+        TakenFrom(job);
+        _sets.AddFinal(_spec, HasSucceeded, _checkpoints);
+        return new EarlierJob(job) { Checkpoints = _checkpoints.ToImmutableSortedDictionary() };
     }
 
     /// <summary>Says after <see cref="TakenFrom"/> whether a step begins anew, as its input may change.</summary>

@@ -18,7 +18,8 @@ internal sealed class RunReporter(LiveGrant live)
     private bool _repeats;
 
     /// <summary>The region has restarted. Without a report, only the task can tell it that the attempt runs.</summary>
-    public void RegionRestarted() => _repeats = live.Grant.Report is null;
+    public void RegionRestarted() =>
+        _repeats = live.Grant.Report is null || _told?.Read is CheckpointRead.NotYet or CheckpointRead.Unread;
 
     /// <summary>Takes in a heartbeat. Returns true if the region needs the grant's report.</summary>
     public bool Observe(AgentAttempt held, NodeId node, bool isOnSpot, ReportPace pace, Moment now, Effects effects)
@@ -68,6 +69,7 @@ internal sealed class RunReporter(LiveGrant live)
         var hasReport = live.Grant.Report is not null;
         return _repeats || (_told is null && !hasReport) || live.Grant.Stall?.StalledSince != _told?.StalledSince
             || (held.Saving?.Problem ?? default) != (_told?.CheckpointProblem ?? default)
+            || held.Saving?.Read > (_told?.Read ?? default)
             || (held.Paused > (_told?.Paused ?? TimeSpan.Zero) && (activatesTask || !hasReport));
     }
 
@@ -81,6 +83,7 @@ internal sealed class RunReporter(LiveGrant live)
             Progress = held.Progress,
             IsRepeat = !isNews,
             CheckpointProblem = held.Saving?.Problem ?? default,
+            Read = held.Saving?.Read ?? default,
             StalledSince = live.Grant.Stall?.StalledSince,
             Stalled = live.Grant.Stall?.Stalled ?? TimeSpan.Zero,
         };

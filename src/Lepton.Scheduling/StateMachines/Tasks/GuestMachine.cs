@@ -243,6 +243,7 @@ public sealed partial class GuestMachine(TaskId task, RegionId self, RegionSetti
         var runs = new TaskRuns(started.Attempt, started.Node, started.StartedAt)
         {
             StalledSince = started.StalledSince,
+            Read = started.Read,
         };
         effects.Send(Address.Of(self), runs, SendMode.UntilAnswered);
         effects.Send(Address.Of(task), _started, mode);

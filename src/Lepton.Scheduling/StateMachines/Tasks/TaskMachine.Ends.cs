@@ -157,7 +157,9 @@ public sealed partial class TaskMachine
             StoppedEarly = end.Cause == AttemptEndCause.Completed ? null : row.StoppedEarly,
             RaisedMemory = outcome.RaisedMemory ?? row.RaisedMemory,
             SpentUsdMicros = row.SpentUsdMicros + CostOf(ended.Current!),
-            KeptRun = row.Run?.Template.Deadline is null ? default : KeptRun.After(row.KeptRun, current, end),
+            KeptRun = row.Run?.Template.Deadline is null || KeptRun.IsIgnored(row, end)
+                ? default
+                : KeptRun.After(row.KeptRun, current, end),
             Done = over ? row.Done : KeptRun.After(row, end, _heard, _on),
             IsPartialRun = over && KeptRun.IsPartial(row.Done, row.Run),
         };

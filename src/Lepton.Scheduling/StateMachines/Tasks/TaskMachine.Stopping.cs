@@ -88,6 +88,7 @@ public sealed partial class TaskMachine
         if (!AcknowledgesEnded(order.Attempt, call, effects)) return;
         if (_row is not { AwaitsGang: true, Current.End: { } end } || _row.Attempt != order.Attempt.Number) return;
         const string Why = "It exited with 0, but another member did not finish, so the whole gang starts again.";
+        end = order.End ?? end;
         if (end.LastSet is { } last) end = end with { LastSet = last with { HasCompleted = true } };
         if (order.Restarts) end = end with { Cause = AttemptEndCause.Preempted, IsFollower = true, Message = Why };
         EndAgain(end, null, now, effects);

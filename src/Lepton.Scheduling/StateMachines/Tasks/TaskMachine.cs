@@ -303,13 +303,15 @@ public sealed partial class TaskMachine(TaskId task, RegionId self, RegionSettin
             UsdMicrosPerHour = _row.Current!.HourlyUsdMicros,
             Rate = _row.Current.Rate,
             StalledSince = started.StalledSince,
+            Read = _row.Current.Read.Then(started.Read),
         };
         effects.Send(Address.Of(self), runs, isRecorded ? SendMode.Owed : SendMode.UntilAnswered);
         OnProgress(started, effects);
         var stored = _row.Current.Timing;
         var hasStallNews = started.StalledSince != stored?.StalledSince
             || started.Stalled > (stored?.Stalled ?? default);
-        var hasCheckpointNews = started.CheckpointProblem != (stored?.CheckpointProblem ?? default);
+        var hasCheckpointNews = started.CheckpointProblem != (stored?.CheckpointProblem ?? default)
+            || started.Read > _row.Current.Read;
         if (hasStallNews || hasCheckpointNews) Store(_row.Current, effects);
     }
 
@@ -324,6 +326,7 @@ public sealed partial class TaskMachine(TaskId task, RegionId self, RegionSettin
         _heard = (_heard ?? news) with
         {
             StalledSince = news.StalledSince, Stalled = news.Stalled, CheckpointProblem = news.CheckpointProblem,
+            Read = news.Read,
         };
         if (news.Progress is not { } report || report.At < _heard.Progress?.At) return;
         _heard = news with { Progress = report.After(_heard.Progress) };

@@ -60,7 +60,7 @@ function RetryButton({ job, goodput, isOnlyFailed }: Props & { isOnlyFailed: boo
           <Choices name="Start" values={starts} value={start} change={choose} />
           <p>
             {resumes
-              ? "A task that did not succeed resumes from its checkpoint, if it has one."
+              ? "A task resumes from its checkpoint, if it has one."
               : "Each task begins anew."}
             {goodput?.checkpointAt && ` The newest checkpoint is from ${clock(goodput.checkpointAt)}.`}
           </p>

@@ -116,10 +116,17 @@ internal sealed class Flight
     /// </summary>
     public TimeSpan? Bound { get; init; }
 
-    public TimeSpan? CheckpointEvery => Template.IsInteractive() ? null : Template.CheckpointEvery;
+    public CheckpointRead Read { get; set; }
+
+    /// <summary>Its program does not resume, so a stop loses all its work.</summary>
+    public bool IgnoresCheckpoints { get; set; }
+
+    private bool KeepsNothing => IgnoresCheckpoints || Template.IsInteractive();
+
+    public TimeSpan? CheckpointEvery => KeepsNothing ? null : Template.CheckpointEvery;
 
     /// <summary>Since when its newest kept checkpoint was whole; null: the region has none of this attempt.</summary>
-    public DateTimeOffset? SavedAt { get => field is not null && Template.IsInteractive() ? null : field; set; }
+    public DateTimeOffset? SavedAt { get => field is not null && KeepsNothing ? null : field; set; }
 
     /// <summary>The reference of that checkpoint, or else of the one that it has resumed from.</summary>
     public string? SavedSet { get; set; }
@@ -134,7 +141,7 @@ internal sealed class Flight
         && Template is { MaxMoves: not 1, Speed: not { OptimizesCost: true }, Data.IsDefaultOrEmpty: true };
 
     /// <summary>Null if it has not saved, or saves too often for a stop to wait.</summary>
-    public CompletedSave? LastSave { get; set; }
+    public CompletedSave? LastSave { get => IgnoresCheckpoints ? null : field; set; }
 
     /// <summary>Set while its stop waits for its next save: when it is stopped in any case.</summary>
     public DateTimeOffset? StopsBy { get; set; }
@@ -225,7 +232,7 @@ internal sealed class Flight
     {
         var started = StartedAt ?? Since;
         if (_victim is { } known && known.Node == node && known.StartedAt == started && known.SavedAt == SavedAt
-            && known.Queue == Queue && known.Amounts == Amounts)
+            && known.Queue == Queue && known.Amounts == Amounts && known.CheckpointEvery == CheckpointEvery)
         {
             return known;
         }

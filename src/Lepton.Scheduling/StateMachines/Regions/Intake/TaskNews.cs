@@ -267,6 +267,15 @@ internal sealed class TaskNews(RegionBooks books, OrderDesk orders, JobIntake jo
         }
     }
 
+    private void TakeRead(Flight flight, CheckpointRead read)
+    {
+        flight.Read = read;
+        var members = _books.MembersOf(flight);
+        var ignores = !CheckpointReads.HasRead(members.Select(member => member.Read))
+            ?? members.Exists(member => member.Done is { IgnoresCheckpoints: true });
+        foreach (var member in members) member.IgnoresCheckpoints = ignores;
+    }
+
     public Ack TakeRuns(TaskRuns runs)
     {
         if (_flights.TryGetValue(runs.Attempt.Task, out var flight) && runs.Attempt.Number > flight.After
@@ -277,6 +286,7 @@ internal sealed class TaskNews(RegionBooks books, OrderDesk orders, JobIntake jo
                 runs.Attempt.Number, TaskPhase.Running, runs.Node, runs.StartedAt);
             (flight.ChargedFrom, flight.UsdMicrosPerHour) = (runs.StartedAt, runs.UsdMicrosPerHour);
             (flight.Rate, flight.StalledSince) = (runs.Rate, runs.StalledSince);
+            if (runs.Read > flight.Read) TakeRead(flight, runs.Read);
             if (_near.IsOn && flight.Region == _self && _near.NodeOf(flight.Task)?.Id != runs.Node)
             {
                 _neighbours.Enter(flight);

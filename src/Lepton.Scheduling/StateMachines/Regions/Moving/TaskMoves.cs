@@ -26,8 +26,11 @@ internal sealed class TaskMoves(RegionBooks books, OrderDesk orders, RoomOffers 
     /// <summary>Room for it is asked for at this moment.</summary>
     public bool IsAsking(Flight flight) => _open.ContainsKey(SpeakerOf(flight));
 
-    public void Take(MoveTask move, CallId call, Moment now, Effects effects) =>
-        Begin(move, reply => effects.Reply(call, reply), now, effects);
+    public void Take(MoveTask move, CallId call, Moment now, Effects effects)
+    {
+        if (move.Rehearse is { } attempt) effects.Reply(call, Rehearse(move.Task, attempt, effects));
+        else Begin(move, reply => effects.Reply(call, reply), now, effects);
+    }
 
     /// <summary>Continues the moves that were accepted before a restart.</summary>
     public void Restore(Moment now)
@@ -171,6 +174,19 @@ internal sealed class TaskMoves(RegionBooks books, OrderDesk orders, RoomOffers 
         effects.Save();
     }
 
+    /// <summary>The number of the attempt makes the request safe to repeat.</summary>
+    private Reply Rehearse(TaskId task, int attempt, Effects effects)
+    {
+        if (OwnFlight(task) is not { } flight || flight.Attempt != attempt)
+        {
+            return new Refused(RefusalCode.AlreadyEnded, $"Attempt {attempt} of task {task} does not run.");
+        }
+
+        var stop = new StopProposal(task, "stopped for a rehearsal", AttemptEndCause.Migrated) { IsForced = true };
+        var refused = flight.IsPutOff || flight.Broken ? null : orders.Stop(stop, effects);
+        return refused ?? (Reply)Begun(flight, flight.Region);
+    }
+
     private KeepRoom RoomFor(MoveTask move, Flight flight) => new(
         SpeakerOf(flight), MoveBook.OnModel(RunOf(flight), flight.Shape, move.Model), flight.Gang?.Members.Length ?? 1)
     {
@@ -231,7 +247,9 @@ internal sealed class TaskMoves(RegionBooks books, OrderDesk orders, RoomOffers 
             || flight.Template.CheckpointPath is not null;
         return keeps || move.Restart ? null : new Refused(
             RefusalCode.Conflict,
-            $"Task {task} has no checkpoint.every and may restart from the beginning there.",
+            flight.IgnoresCheckpoints
+                ? $"Task {task} does not read its checkpoints and would restart from the beginning there."
+                : $"Task {task} has no checkpoint.every and may restart from the beginning there.",
             "Allow that with --restart.");
     }
 

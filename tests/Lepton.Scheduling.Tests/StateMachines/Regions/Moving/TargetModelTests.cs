@@ -54,6 +54,25 @@ public sealed class TargetModelTests
         Assert.Equal(mayMove, ((WorldReport)rig.Region.Ask(new AskReport())!).Work.Any(work => work.MayMove));
     }
 
+    [Theory]
+    [InlineData(CheckpointRead.NotYet, true)]
+    [InlineData(CheckpointRead.Unknown, false)]
+    [InlineData(CheckpointRead.Read, false)]
+    internal void A_stop_loses_all_work_of_a_gang_that_did_not_read_its_checkpoint(CheckpointRead other, bool losesAll)
+    {
+        var rig = new TrainingRegion([], ("A100", 2));
+        var (job, began) = (rig.Submit(new("a", 50_000, Members: 2)), rig.Region.Now);
+        rig.Run(2000);
+        foreach (var (order, read) in job.Orders.Zip([CheckpointRead.Unread, other]))
+        {
+            rig.Region.Ask(new TaskRuns(new(order.Run.Task, 1), order.Node!.Value, began) { Read = read });
+        }
+
+        var work = Assert.Single(((WorldReport)rig.Region.Ask(new AskReport())!).Work);
+
+        Assert.Equal(losesAll, work.Lost.TotalSeconds >= 2000);
+    }
+
     [Fact]
     public void Many_kinds_make_a_bounded_report()
     {

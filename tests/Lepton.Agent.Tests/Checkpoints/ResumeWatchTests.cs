@@ -1,0 +1,118 @@
+using System.IO.MemoryMappedFiles;
+using Lepton.Agent.Attempts;
+using Lepton.Agent.Checkpoints;
+using Lepton.Agent.Tests.Kit;
+using Lepton.Linux;
+using Lepton.Model;
+
+namespace Lepton.Agent.Tests.Checkpoints;
+
+/// <summary>An attempt has resumed if its program has read the checkpoint. Doubt never counts as "not read".</summary>
+public sealed class ResumeWatchTests : IAsyncDisposable
+{
+    private readonly Bench _bench = new();
+    private readonly AttemptFolder _folder;
+
+    public ResumeWatchTests() => _folder = new(Path.Combine(_bench.Folder, "watched"));
+
+    public ValueTask DisposeAsync() => _bench.DisposeAsync();
+
+    [Theory]
+    [InlineData("read a.pt, save a.pt", CheckpointRead.Read)]
+    [InlineData("map a.pt, save a.pt", CheckpointRead.Read)]
+    [InlineData("read ../restore/a.pt, save a.pt", CheckpointRead.Read)]
+    [InlineData("rename a.pt, read a.pt.old, save a.pt", CheckpointRead.Unknown)]
+    [InlineData("save initial.pt, read a.pt", CheckpointRead.Read)]
+    [InlineData("save a.pt, read a.pt", CheckpointRead.Unread)]
+    [InlineData("save b.pt, save c.pt, read a.pt", CheckpointRead.Unread)]
+    [InlineData("read args.yaml, append train.log, read train.log, save b.pt", CheckpointRead.Unread)]
+    [InlineData("save args.yaml, save labels.cache, append small.pt", CheckpointRead.NotYet)]
+    [InlineData("read args.yaml, save args.yaml, save b.pt", CheckpointRead.Unknown)]
+    [InlineData("save b.pt, read a.pt", CheckpointRead.Unread, "eu-west")]
+    [InlineData("save new.yaml, read a.pt, save b.pt", CheckpointRead.Unknown, "eu-west")]
+    [InlineData("save args.yaml, save b.pt", CheckpointRead.NotYet, "us-east", "args.yaml")]
+    internal async Task What_the_program_does_decides(
+        string program, CheckpointRead expected, string from = "us-east", string files = "args.yaml a.pt train.log")
+    {
+        var (watch, reports) = Watch(from, Restore(files));
+        using var closing = watch;
+        await watch.BeforeStart(TestContext.Current.CancellationToken);
+        foreach (var step in program.Split(", ").Select(step => step.Split(' ')))
+        {
+            Do(step[0], step[1]);
+            if (step[0] is "save" or "append") reports.Completed(new(default, default));
+            watch.Poll();
+        }
+
+        // An older kernel shows no mappings on a file system without access times.
+        using var kernel = ResumeWatch.ReadsIn(_folder);
+        kernel.Watch(["args.yaml"]);
+        if (!kernel.MayHaveMissed || reports.Read != CheckpointRead.Unknown) Assert.Equal(expected, reports.Read);
+    }
+
+    [Theory]
+    [InlineData(true)]
+    [InlineData(false)]
+    public async Task Reads_are_unknown_after_an_adoption_or_if_a_file_cannot_be_watched(bool isAdopted)
+    {
+        var (watch, reports) = Watch("us-east", Restore("a.pt b.pt"));
+        using var closing = watch;
+        Do("rename", "b.pt");
+        if (!isAdopted) await watch.BeforeStart(TestContext.Current.CancellationToken);
+        watch.Started(null!);
+        Do("save", "a.pt");
+
+        var end = AttemptEnd.Bare(AttemptEndCause.Completed, "", default);
+
+        Assert.Equal(CheckpointRead.Unknown, (await watch.Ended(end, null!, CancellationToken.None)).Read);
+        Assert.Equal(CheckpointRead.Unknown, reports.Read);
+    }
+
+    [Fact]
+    public void On_older_kernels_a_mapping_is_seen_by_its_access_time_or_counts_as_missed()
+    {
+        using var reads = ResumeWatch.ReadsIn(_folder);
+        reads.UsesAccessTimes = true;
+        reads.Watch(Restore("a.pt b.pt").Select(part => part.Name));
+        Do("map", "a.pt");
+        reads.Update();
+        Assert.Equal(reads.MayHaveMissed ? [] : ["a.pt"], reads.Read);
+
+        Do("map", "../restore/b.pt");
+        reads.Update();
+        Assert.True(reads.MayHaveMissed);
+    }
+
+    private (ResumeWatch, SaveReports) Watch(string from, List<CheckpointPart> files)
+    {
+        var given = _bench.Assignment(["true"]);
+        var reports = new SaveReports(given.Attempt, _folder, _bench.Reports);
+        var run = given.Run with { RestoreFrom = $"{from}/ab" };
+        return (new(run, new("us-east"), _folder, () => files, reports), reports);
+    }
+
+    private List<CheckpointPart> Restore(string names) => [.. names.Split(' ').Select((name, age) =>
+    {
+        foreach (var top in (string[])[_folder.Restore, _folder.Checkpoint])
+        {
+            var path = Path.Combine(Directory.CreateDirectory(top).FullName, name);
+            File.WriteAllBytes(path, new byte[100]);
+            File.SetLastWriteTimeUtc(path, DateTime.UnixEpoch.AddDays(age));
+            File.SetLastAccessTimeUtc(path, DateTime.UnixEpoch);
+        }
+
+        return new CheckpointPart(name, FileCalls.StateOf(Path.Combine(_folder.Checkpoint, name))!.Value);
+    })];
+
+    private void Do(string action, string name)
+    {
+        var path = Path.Combine(_folder.Checkpoint, name);
+        if (action == "read") File.ReadAllBytes(path);
+        if (action == "save") File.WriteAllBytes(path, new byte[100]);
+        if (action == "append") File.AppendAllText(path, "line");
+        if (action == "rename") File.Move(path, $"{path}.old");
+        if (action != "map") return;
+        using var file = MemoryMappedFile.CreateFromFile(path, FileMode.Open, null, 0, MemoryMappedFileAccess.Read);
+        file.CreateViewAccessor(0, 0, MemoryMappedFileAccess.Read).Dispose();
+    }
+}
