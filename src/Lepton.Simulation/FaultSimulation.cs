@@ -21,7 +21,8 @@ public static class FaultSimulation
         var result = new Simulator(seed, options).Run();
         if (options is { WithAll: true, Plant: null } && result.Clean)
         {
-            result = result with { Violations = [.. SharingSimulation.Run(seed), .. SharingSimulation.RunFleet(seed)] };
+            var shared = SharingSimulation.Run(seed).AddRange(SharingSimulation.RunFleet(seed));
+            result = result with { Violations = shared.AddRange(SharingSimulation.RunMixed(seed)) };
         }
 
         if (options.CompareEvery <= 0 || seed % options.CompareEvery != 0 || !result.Clean) return result;

@@ -188,7 +188,7 @@ internal sealed class Replay
         if (Find(stop.Attempt) is not { Stop: null } attempt) return Ack.Done;
         var usesGrace = attempt.On is not [] && (attempt.Task.KeepsCheckpoints || attempt.Task.Program.UsesGrace);
         var end = usesGrace ? Now + attempt.Task.Template.Grace : Now;
-        (attempt.StoppedAt, attempt.StoppedBecause, attempt.StoppedFor) = (Now, stop.Why, stop.For);
+        (attempt.StoppedAt, attempt.StoppedBy) = (Now, stop);
         if (end >= attempt.EndsAt) return Ack.Done;
         attempt.Stop = stop.Cause;
         EndAt(attempt, end);

@@ -45,11 +45,8 @@ internal sealed class ReplayedAttempt(ReplayedTask task, AttemptId id, RegionId 
     /// <summary>When it was told to stop.</summary>
     public DateTimeOffset? StoppedAt { get; set; }
 
-    /// <summary>The reason that its region gave for that.</summary>
-    public string? StoppedBecause { get; set; }
+    /// <summary>The order that told it so.</summary>
+    public StopMember? StoppedBy { get; set; }
 
     public double StepAt(DateTimeOffset time) => task.Checkpoint.Step + (Rate * (time - WorksFrom).TotalSeconds);
-
-    /// <summary>The task for which it was preempted.</summary>
-    public TaskId? StoppedFor { get; set; }
 }

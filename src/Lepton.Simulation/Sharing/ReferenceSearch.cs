@@ -6,91 +6,122 @@ namespace Lepton.Simulation.Sharing;
 /// Decides by trying every set of victims what a unit could get. It shares no code with the scheduler.
 /// </summary>
 /// <remarks>
-/// It knows what <see cref="SharingWorld"/> draws: whole GPUs of one model, and quotas of queues only.
+/// It knows what the worlds draw: whole GPUs, one model on each node, and quotas of queues for all models together.
 /// </remarks>
 internal sealed class ReferenceSearch(SharingWorld world)
 {
     private readonly Dictionary<string, QueueSettings> _queues = world.Queues.ToDictionary(queue => queue.Name);
-    private readonly Dictionary<NodeId, int> _gpus =
-        world.Work.Nodes.ToDictionary(node => node.Id, node => node.Spec.Devices.Length);
+    private readonly Node[] _nodes =
+        [.. world.Work.Nodes.Select(node => new Node(node.Id, node.Spec.Devices[0].Model, node.Spec.Devices.Length))];
 
     private readonly Dictionary<string, string[]> _paths = [];
+    private readonly Dictionary<string, int> _nominal = [];
 
-    public int NominalOf(string queue) => _queues.Values.Where(one => PathOf(one.Name).Contains(queue))
-        .Sum(one => one.Quotas is [var quota] ? (int)(quota.Nominal / 1000) : 0);
+    public QueueSettings this[string queue] => _queues[queue];
 
-    public int HeldBy(string queue, IEnumerable<WorkUnit> units) =>
-        units.Where(unit => PathOf(unit.Queue).Contains(queue)).Sum(unit => unit.Gpus);
+    public int NominalOf(string queue) => _nominal.TryGetValue(queue, out var known) ? known
+        : _nominal[queue] = _queues.Values.Where(one => PathOf(one.Name).Contains(queue))
+            .Sum(one => one.Quotas is [var quota] ? (int)(quota.Nominal / 1000) : 0);
 
-    /// <summary>Whether all these could run at once, where they did.</summary>
-    public bool Coexist(List<UnitRun> runs) => KeepQuotas([.. runs.Select(run => run.Unit)])
-        && _gpus.All(node => Taken(node.Key, runs) <= node.Value);
-
-    /// <summary>Whether a unit would be within its queue's quota, and fit, once some borrowers have left.</summary>
-    /// <param name="usesEmptyNodes">False: it may use only nodes on which it could preempt something.</param>
-    public bool FitsByQuota(WorkUnit unit, List<UnitRun> running, bool usesEmptyNodes)
-    {
-        var units = running.ConvertAll(run => run.Unit);
-        if (HeldBy(unit.Queue, units) + unit.Gpus > NominalOf(unit.Queue)) return false;
-        var borrowers = running.FindAll(run => run.Unit.IsPreemptible && run.Unit.Queue != unit.Queue
-            && Borrows(run.Unit.Queue, unit.Queue, units));
-        return Search(unit, running, borrowers, usesEmptyNodes, mustPreempt: false);
-    }
-
-    /// <summary>
-    /// Whether a unit does not fit now, but would once some work of lower priority in its queue has left.
-    /// </summary>
-    public bool FitsByPriority(WorkUnit unit, List<UnitRun> running)
-    {
-        var lower = running.FindAll(run =>
-            run.Unit.IsPreemptible && run.Unit.Queue == unit.Queue && run.Unit.Spec.Priority < unit.Spec.Priority);
-        return Search(unit, running, lower, usesEmptyNodes: false, mustPreempt: true);
-    }
+    public int HeldBy(string queue, IEnumerable<UnitRun> runs) =>
+        runs.Sum(run => PathOf(run.Unit.Queue).Contains(queue) ? run.Gpus : 0);
 
     /// <summary>A queue and its cohorts, upwards.</summary>
-    private string[] PathOf(string queue) => _paths.TryGetValue(queue, out var path)
+    public string[] PathOf(string queue) => _paths.TryGetValue(queue, out var path)
         ? path
         : _paths[queue] = _queues[queue].Parent is { } parent ? [queue, .. PathOf(parent)] : [queue];
 
     /// <summary>Whether a queue is above its quota on every level that it does not share with the lender.</summary>
-    private bool Borrows(string queue, string lender, IEnumerable<WorkUnit> units) =>
-        PathOf(queue).Except(PathOf(lender)).All(level => HeldBy(level, units) > NominalOf(level));
+    public bool Borrows(string queue, string lender, List<UnitRun> runs) =>
+        PathOf(queue).All(level => PathOf(lender).Contains(level) || HeldBy(level, runs) > NominalOf(level));
 
-    private static int Taken(NodeId node, List<UnitRun> runs) =>
-        runs.Sum(run => run.Nodes.Count(one => one == node) * run.Unit.GpusEach);
+    /// <summary>Whether all these could run at once, where they did.</summary>
+    public bool Coexist(List<UnitRun> runs) => KeepQuotas(runs) && _nodes.All(node => Free(node, runs) >= 0);
 
-    private bool KeepQuotas(List<WorkUnit> units) => _queues.Values.All(queue =>
-        HeldBy(queue.Name, units) <= NominalOf(queue.Name)
+    /// <summary>Whether a unit fits its queue's quota and the nodes while nothing else runs.</summary>
+    public bool FitsAlone(WorkUnit unit) => unit.Gpus <= NominalOf(unit.Queue) && Packs(unit, _nodes, []);
+
+    /// <summary>Whether a unit would be within its queue's quota, and fit, once some borrowers have left.</summary>
+    /// <param name="usesEmptyNodes">False: it may use only nodes on which it could preempt something.</param>
+    public bool FitsByQuota(WorkUnit unit, List<UnitRun> running, bool usesEmptyNodes) =>
+        HeldBy(unit.Queue, running) + unit.Gpus <= NominalOf(unit.Queue) && Search(
+            unit, running, one => one.Queue != unit.Queue && Borrows(one.Queue, unit.Queue, running), usesEmptyNodes);
+
+    /// <summary>
+    /// Whether a unit does not fit now, but would once some work of lower priority in its queue has left.
+    /// </summary>
+    public bool FitsByPriority(WorkUnit unit, List<UnitRun> running) =>
+        Search(unit, running, one => one.Queue == unit.Queue && one.Priority < unit.Priority, usesEmptyNodes: false)
+        && !Fits(unit, _nodes, running);
+
+    private static int Free(Node node, List<UnitRun> runs)
+    {
+        var free = node.Gpus;
+        foreach (var run in runs)
+        {
+            foreach (var member in run.Members) free -= member.Node == node.Id ? member.Gpus : 0;
+        }
+
+        return free;
+    }
+
+    /// <summary>Tries each node for each member.</summary>
+    private static bool Packs(WorkUnit unit, Node[] nodes, List<UnitRun> runs)
+    {
+        var free = Array.ConvertAll(nodes, node => Free(node, runs));
+        return Place(0, 0, 0);
+
+        bool Place(int number, int placed, int last)
+        {
+            var role = unit.Roles[number];
+            if (placed == role.Members) return number + 1 == unit.Roles.Count || Place(number + 1, 0, 0);
+            var model = placed == 0 ? role.Model : nodes[last].Model;
+            for (var n = last; n < nodes.Length; n++)
+            {
+                if (free[n] < role.GpusEach || (model is not null && nodes[n].Model != model)) continue;
+                free[n] -= role.GpusEach;
+                if (Place(number, placed + 1, n)) return true;
+                free[n] += role.GpusEach;
+            }
+
+            return false;
+        }
+    }
+
+    /// <summary>Splits an elastic gang into the members beyond its minimum, and then the minimum.</summary>
+    private static IEnumerable<UnitRun> PartsOf(UnitRun run) => run.Members.Length == run.Unit.Members ? [run]
+        : run.Members[run.Unit.Members..].Chunk(1).Append(run.Members[..run.Unit.Members])
+            .Select(members => new UnitRun(run.Unit, members, run.From, run.To));
+
+    private bool Fits(WorkUnit unit, Node[] nodes, List<UnitRun> runs) =>
+        Packs(unit, nodes, runs) && KeepQuotas([new(unit, [(default, unit.Gpus)], default, default), .. runs]);
+
+    private bool KeepQuotas(List<UnitRun> runs) => _queues.Values.All(queue =>
+        HeldBy(queue.Name, runs) <= NominalOf(queue.Name)
             + (queue.Parent is null ? 0 : queue.Quotas is [{ BorrowLimit: { } limit }] ? limit / 1000 : int.MaxValue)
-        && HeldBy(queue.Name, units.Where(unit => !unit.IsPreemptible)) <= NominalOf(queue.Name));
+        && HeldBy(queue.Name, runs.Where(run => !run.Unit.IsPreemptible)) <= NominalOf(queue.Name));
 
     /// <summary>
     /// Removes victims one by one, the smallest first. Each must borrow at the moment of its removal.
     /// </summary>
-    private bool Search(
-        WorkUnit unit, List<UnitRun> running, List<UnitRun> victims, bool usesEmptyNodes, bool mustPreempt)
+    private bool Search(WorkUnit unit, List<UnitRun> running, Func<WorkUnit, bool> mayStop, bool usesEmptyNodes)
     {
-        var nodes = _gpus.Where(node => usesEmptyNodes || victims.Exists(run => run.Nodes.Contains(node.Key))).ToList();
-        var left = running.ToList();
-        victims = [.. victims.OrderBy(run => (run.Unit.Gpus, run.Unit.Queue, run.Nodes[0]))];
-        return !(mustPreempt && Fits([.. _gpus])) && Fits(nodes, victims) && From(0);
-
-        bool Fits(List<KeyValuePair<NodeId, int>> among, List<UnitRun>? without = null)
-        {
-            var stay = without is null ? left : [.. left.Except(without)];
-            return among.Sum(node => (node.Value - Taken(node.Key, stay)) / unit.GpusEach) >= unit.Members.Length
-                && KeepQuotas([unit, .. stay.Select(run => run.Unit)]);
-        }
+        var left = running.SelectMany(PartsOf).ToList();
+        var victims = left.Where(run => run.Unit.IsPreemptible && mayStop(run.Unit))
+            .OrderBy(run => (run.Gpus, run.Unit.Queue, run.Members[0].Node)).ToList();
+        var nodes = Array.FindAll(_nodes, node => usesEmptyNodes || victims.Exists(run => run.Nodes.Contains(node.Id)));
+        return Fits(unit, nodes, left.FindAll(run => !victims.Contains(run))) && From(0);
 
         bool From(int first)
         {
-            if (Fits(nodes)) return true;
+            if (Fits(unit, nodes, left)) return true;
             for (var i = first; i < victims.Count; i++)
             {
                 var victim = victims[i];
-                var isLikeTheLast = i > first && victim.Nodes.SequenceEqual(victims[i - 1].Nodes)
-                    && (victim.Unit.Gpus, victim.Unit.Queue) == (victims[i - 1].Unit.Gpus, victims[i - 1].Unit.Queue);
-                if (isLikeTheLast || !Borrows(victim.Unit.Queue, unit.Queue, left.Select(run => run.Unit))) continue;
+                var isLikeTheLast = i > first && victim.Members.SequenceEqual(victims[i - 1].Members)
+                    && victim.Unit.Queue == victims[i - 1].Unit.Queue;
+                var hasSurplus = victim.Members.Length > 1 && left.Count(run => run.Unit == victim.Unit) > 1;
+                if (isLikeTheLast || hasSurplus || !Borrows(victim.Unit.Queue, unit.Queue, left)) continue;
                 left.Remove(victim);
                 var fits = From(i + 1);
                 left.Add(victim);
@@ -100,4 +131,6 @@ internal sealed class ReferenceSearch(SharingWorld world)
             return false;
         }
     }
+
+    private sealed record Node(NodeId Id, string Model, int Gpus);
 }

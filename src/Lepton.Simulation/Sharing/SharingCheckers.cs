@@ -10,6 +10,7 @@ internal sealed class SharingCheckers(SharingWorld world, SharingHistory history
     public static readonly TimeSpan Margin = TimeSpan.FromSeconds(20);
 
     private readonly ReferenceSearch _reference = new(world);
+    private readonly ILookup<JobId, UnitRun> _ofJobs = history.Runs.ToLookup(run => run.Unit.Id.Job);
     private readonly TimeSpan _bound = world.Work.Region.MinimumRun + SharingWorld.LongestGrace + Margin;
 
     /// <summary>The runs on the nodes of the region. Waiting work counts wherever it was submitted.</summary>
@@ -35,8 +36,8 @@ internal sealed class SharingCheckers(SharingWorld world, SharingHistory history
 
             // What is stopping belongs to the unit for which it stops, which the reference does not know.
             var (running, waiting) = (RunningAt(at), history.WaitingAt(at));
-            var firsts = waiting.DistinctBy(unit => unit.Queue).ToList();
-            var owners = waiting.DistinctBy(unit => unit.Id.Job).Where(unit => IsOwner(unit, running)).ToList();
+            var firsts = waiting.DistinctBy(unit => unit.Queue).Where(unit => IsSurelyFirst(unit, waiting));
+            var owners = waiting.FindAll(unit => IsOwner(unit, running));
             var next = new Dictionary<(TaskId, string), DateTimeOffset>();
             foreach (var unit in firsts)
             {
@@ -44,8 +45,7 @@ internal sealed class SharingCheckers(SharingWorld world, SharingHistory history
                 var hasRivals = owners.Exists(other => other.Queue != unit.Queue);
 
                 // Such work also goes before a unit that has to borrow, whatever its priority.
-                var ahead = running.Select(run => run.Unit)
-                    .Where(other => !other.IsPreemptible || other.Spec.Priority >= unit.Spec.Priority);
+                var ahead = running.Where(run => !run.Unit.IsPreemptible || run.Unit.Priority >= unit.Priority);
                 var yields = hasRivals
                     && _reference.HeldBy(unit.Queue, ahead) + unit.Gpus > _reference.NominalOf(unit.Queue);
                 var rule = _reference.FitsByQuota(unit, running, usesEmptyNodes: !hasRivals) ? Rules.QuotaIsGuaranteed
@@ -64,21 +64,29 @@ internal sealed class SharingCheckers(SharingWorld world, SharingHistory history
     private bool IsOwner(WorkUnit unit, List<UnitRun> running)
     {
         if (unit.Gpus <= _reference.NominalOf(unit.Queue) && running.Exists(run =>
-            run.Unit.Queue == unit.Queue && run.Unit.Order.CompareTo(unit.Order) > 0))
+            run.Unit.Queue == unit.Queue && MayBeBehind(run.Unit, unit)))
         {
             return true;
         }
 
-        for (var level = Find(unit.Queue); level.Parent is { } parent; level = Find(parent))
-        {
-            var held = _reference.HeldBy(level.Name, running.Select(run => run.Unit));
-            if (held + unit.Gpus <= _reference.NominalOf(level.Name)) return true;
-        }
-
-        return false;
+        return _reference.PathOf(unit.Queue).SkipLast(1)
+            .Any(level => _reference.HeldBy(level, running) + unit.Gpus <= _reference.NominalOf(level));
     }
 
-    private QueueSettings Find(string queue) => world.Queues.First(one => one.Name == queue);
+    private bool IsFifo(WorkUnit unit) => _reference[unit.Queue].Order == QueueOrder.Fifo;
+
+    /// <summary>The order of short work first rests on estimates, which the checkers do not know.</summary>
+    private bool MayBeBehind(WorkUnit unit, WorkUnit other) => IsFifo(unit) || unit.Id.Job == other.Id.Job
+        ? unit.Order.CompareTo(other.Order) > 0
+        : unit.Priority <= other.Priority;
+
+    private bool IsSurelyFirst(WorkUnit unit, List<WorkUnit> waiting) =>
+        !waiting.Exists(other => other.Queue == unit.Queue && MayBeBehind(unit, other));
+
+    /// <summary>With short work first, jobs reach maxWait in the order of their last start or end.</summary>
+    private DateTimeOffset WaitsSince(WorkUnit unit, DateTimeOffset at) => IsFifo(unit) ? unit.ReadyAt
+        : _ofJobs[unit.Id.Job].Where(run => run.From <= at).Select(run => run.To <= at ? run.To : run.From)
+            .Append(unit.ReadyAt).Max();
 
     /// <summary>Later units stop passing the first unit of their queue that its quota could hold.</summary>
     /// <remarks>
@@ -91,19 +99,17 @@ internal sealed class SharingCheckers(SharingWorld world, SharingHistory history
         {
             // Work of higher priority may take the capacity that is reserved for a unit.
             var started = _runs.Where(run => run.From == at).ToList();
-            var highest = started.Select(run => run.Unit.Spec.Priority).DefaultIfEmpty().Max();
-            var firsts = history.WaitingAt(at).DistinctBy(unit => unit.Queue)
-                .Where(unit => unit.Gpus <= _reference.NominalOf(unit.Queue) && unit.Spec.Priority >= highest);
+            var highest = started.Select(run => run.Unit.Priority).DefaultIfEmpty().Max();
+            var firsts = history.WaitingAt(at).OrderBy(unit => (-unit.Priority, WaitsSince(unit, at)))
+                .DistinctBy(unit => unit.Queue).Where(unit => unit.Priority >= highest && _reference.FitsAlone(unit));
             firstSince = firsts.ToDictionary(
                 unit => unit.Queue,
                 unit => firstSince.TryGetValue(unit.Queue, out var known) && known.Unit == unit ? known : (unit, at));
             foreach (var run in started)
             {
                 if (!firstSince.TryGetValue(run.Unit.Queue, out var first)) continue;
-                if (at - first.At <= SharingWorld.LongestRun * 4 || run.Unit.Order.CompareTo(first.Unit.Order) < 0)
-                {
-                    continue;
-                }
+                var bound = (SharingWorld.LongestRun * 4) + (_reference[run.Unit.Queue].MaxWait ?? TimeSpan.Zero);
+                if (at - first.At <= bound || !MayBeBehind(run.Unit, first.Unit)) continue;
 
                 var text = $"{run.Unit.Id} overtakes {first.Unit.Id}, first in its queue since {Seconds(first.At)}.";
                 yield return (Rules.NoOvertaking, at, text);
@@ -128,6 +134,7 @@ internal sealed class SharingCheckers(SharingWorld world, SharingHistory history
         foreach (var victim in _runs)
         {
             if (victim.StoppedAt is not { } at || at + _bound > SharingWorld.End) continue;
+            if (victim is { Restarts: true, StoppedFor: null }) continue;
             if (FoundCapacityElsewhere(victim, at) || LostToNewcomer(victim, at)) continue;
             var running = RunningAt(at);
             var started = _runs
@@ -135,7 +142,7 @@ internal sealed class SharingCheckers(SharingWorld world, SharingHistory history
             var stopped = running.FindAll(run => run.StoppedAt == at);
 
             // Each start is judged by itself. What the victims of a later one leave over is not known to it.
-            if (stopped.Exists(other => other.Reason != victim.Reason && other.Unit.Gpus > victim.Unit.Gpus)) continue;
+            if (stopped.Exists(other => other.Reason != victim.Reason && other.Gpus > victim.Gpus)) continue;
             started.RemoveAll(run => stopped.Exists(other => other.Unit == run.Unit));
 
             // A queue's own victim may be needed only so that the queue may take the others.
@@ -163,13 +170,15 @@ internal sealed class SharingCheckers(SharingWorld world, SharingHistory history
         if (Array.Find(history.Units, one => one.Id == victim.StoppedFor) is not { } preemptor) return false;
         var next = Array.FindAll(_runs, run => run.From >= victim.To && run.From <= victim.To + Margin);
         return !Array.Exists(next, run => run.Unit == preemptor) && Array.Exists(next, run =>
-            run.Unit.Members[0].ReadyAt > at && run.Unit.Members[0].ReadyAt <= victim.To
-            && run.Nodes.Intersect(victim.Nodes).Any() && Outranks(run.Unit, preemptor));
+            run.Unit.ReadyAt > at && run.Unit.ReadyAt <= victim.To
+            && TakesByRight(run, victim, preemptor));
     }
 
-    /// <summary>Another queue or a higher priority may take what was freed for a unit.</summary>
-    private static bool Outranks(WorkUnit other, WorkUnit unit) =>
-        other.Queue != unit.Queue || other.Spec.Priority > unit.Spec.Priority;
+    /// <summary>Whether a start takes a victim's node by a higher priority, or within the quota of its side.</summary>
+    private bool TakesByRight(UnitRun start, UnitRun victim, WorkUnit preemptor) =>
+        start.Nodes.Intersect(victim.Nodes).Any() && (start.Unit.Queue == preemptor.Queue
+            ? start.Unit.Priority > preemptor.Priority
+            : !_reference.Borrows(start.Unit.Queue, preemptor.Queue, RunningAt(start.From)));
 
     /// <summary>The victims of one start are stopped in one region.</summary>
     private IEnumerable<(string, DateTimeOffset, string)> VictimsElsewhere() => (
@@ -179,13 +188,9 @@ internal sealed class SharingCheckers(SharingWorld world, SharingHistory history
             && other.StoppedAt >= victim.StoppedAt && other.StoppedAt < victim.To
         let next = Array.FindAll(_runs, run => run.From >= victim.StoppedAt && run.From <= victim.To + _bound)
         let unit = Array.Find(history.Units, one => one.Id == victim.StoppedFor)!
-        where !Array.Exists(next, run => Outranks(run.Unit, unit)
-            && (run.Unit.Id.Job != victim.Unit.Id.Job || IsWithinQuota(run)))
+        where !Array.Exists(next, run => TakesByRight(run, victim, unit))
         select (Rules.VictimsInOneRegion, other.StoppedAt!.Value,
             $"Work is stopped for {victim.StoppedFor} in {victim.Region} and in {other.Region}.")).Take(1);
-
-    private bool IsWithinQuota(UnitRun start) => _reference.NominalOf(start.Unit.Queue)
-        >= _reference.HeldBy(start.Unit.Queue, RunningAt(start.From).Select(run => run.Unit));
 
     private List<UnitRun> RunningAt(DateTimeOffset at) => [.. _runs.Where(run => run.From <= at && at < run.To)];
 

@@ -3,81 +3,118 @@ using Lepton.Simulation.Replaying;
 
 namespace Lepton.Simulation.Sharing;
 
+/// <summary>Equal members of a unit, which run on one model.</summary>
+/// <param name="Model">Null if any model will do.</param>
+internal readonly record struct UnitRole(int Members, int GpusEach, string? Model = null);
+
 /// <summary>A task or a whole gang. A gang is named by its first member.</summary>
-/// <param name="Order">Its place in its queue, smallest first.</param>
-internal sealed record WorkUnit(JobSpec Spec, ReplayedTask[] Members, (int, DateTimeOffset, TaskId) Order)
+/// <param name="roles">What it needs at its smallest size.</param>
+internal sealed class WorkUnit(TaskId id, string queue, int priority, DateTimeOffset readyAt, params UnitRole[] roles)
 {
-    public TaskId Id => Members[0].Id;
+    public TaskId Id => id;
 
-    public string Queue => Spec.Queue;
+    public string Queue => queue;
 
-    public int GpusEach => Members[0].Template.Demand.Asks[0].Count;
+    public int Priority => priority;
 
-    public int Gpus => GpusEach * Members.Length;
+    public DateTimeOffset ReadyAt => readyAt;
 
-    public bool IsPreemptible => Members[0].Template.Preemptible;
+    public IReadOnlyList<UnitRole> Roles => roles;
+
+    public int Members { get; } = roles.Sum(role => role.Members);
+
+    public int Gpus { get; } = roles.Sum(role => role.Members * role.GpusEach);
+
+    public bool IsPreemptible { get; init; } = true;
+
+    public DateTimeOffset? EndedAt { get; init; }
+
+    /// <summary>Its place in a FIFO queue, smallest first.</summary>
+    public (int, DateTimeOffset, TaskId) Order => (-priority, readyAt, id);
 }
 
 /// <summary>One start of a unit, until all its members have ended.</summary>
-internal sealed record UnitRun(
-    WorkUnit Unit, NodeId[] Nodes, DateTimeOffset From, DateTimeOffset? StoppedAt, DateTimeOffset To, string? Reason)
+internal sealed record UnitRun(WorkUnit Unit, (NodeId Node, int Gpus)[] Members, DateTimeOffset From, DateTimeOffset To)
 {
+    public DateTimeOffset? StoppedAt { get; init; }
+
     public TaskId? StoppedFor { get; init; }
 
-    public RegionId Region => Nodes[0].Region;
+    public string? Reason { get; init; }
+
+    /// <summary>It was stopped to continue in another place or at another size.</summary>
+    public bool Restarts { get; init; }
+
+    public int Gpus { get; } = Members.Sum(member => member.Gpus);
+
+    public IEnumerable<NodeId> Nodes => Members.Select(member => member.Node);
+
+    public RegionId Region => Members[0].Node.Region;
 }
 
 /// <summary>What ran and what waited at each time of a replay.</summary>
-internal sealed class SharingHistory
+internal sealed class SharingHistory(IEnumerable<WorkUnit> units, UnitRun[] runs)
 {
-    public SharingHistory(IEnumerable<ReplayedJob> jobs)
-    {
-        Units =
-        [
-            .. from job in jobs
-               from members in job.Tasks.Chunk(Math.Max(1, job.Tasks[0].Template.GangSize))
-               let unit = new WorkUnit(job.Spec, members, (-job.Spec.Priority, members[0].ReadyAt, members[0].Id))
-               orderby unit.Order
-               select unit,
-        ];
-        Runs =
-        [
-            .. from unit in Units
-               from attempts in unit.Members.SelectMany(member => member.Started).GroupBy(attempt => attempt.StartedAt)
-               select new UnitRun(
-                   unit,
-                   [.. attempts.Select(attempt => attempt.Node)],
-                   attempts.Key,
-                   attempts.Min(attempt => attempt.StoppedAt),
-                   attempts.Max(attempt => attempt.EndsAt),
-                   attempts.First().StoppedBecause) { StoppedFor = attempts.First().StoppedFor },
-        ];
-        Changes =
-        [
-            .. Runs.SelectMany(run => (DateTimeOffset[])[run.From, run.StoppedAt ?? run.To, run.To])
-                .Concat(Units.Select(unit => unit.Members[0].ReadyAt)).Where(at => at < SharingWorld.End)
-                .Append(SharingWorld.End).Distinct().Order(),
-        ];
-    }
+    private readonly Dictionary<DateTimeOffset, List<WorkUnit>> _waiting = [];
 
-    /// <summary>All units, those of one queue in its order.</summary>
-    public WorkUnit[] Units { get; }
+    /// <summary>All units, those of one queue in its FIFO order.</summary>
+    public WorkUnit[] Units { get; } = [.. units.OrderBy(unit => unit.Order)];
 
-    public UnitRun[] Runs { get; }
+    public UnitRun[] Runs => runs;
 
     /// <summary>The times at which something changes, and the end.</summary>
-    public DateTimeOffset[] Changes { get; }
+    public DateTimeOffset[] Changes => field ??=
+    [
+        .. runs.SelectMany(run => (DateTimeOffset[])[run.From, run.StoppedAt ?? run.To, run.To])
+            .Concat(Units.Select(unit => unit.ReadyAt)).Where(at => at < SharingWorld.End)
+            .Append(SharingWorld.End).Distinct().Order(),
+    ];
 
-    /// <summary>What runs after everything that happens at a time, including what is stopping.</summary>
-    public List<UnitRun> RunningAt(DateTimeOffset at) => [.. Runs.Where(run => run.From <= at && at < run.To)];
+    public static SharingHistory Of(IEnumerable<ReplayedJob> jobs)
+    {
+        var all = (from job in jobs
+                   from tasks in job.Tasks.Chunk(Math.Max(1, job.Tasks[0].Template.GangSize))
+                   select (Unit: UnitOf(job.Spec, tasks[0]), Tasks: tasks)).ToList();
+        var runs = from one in all
+                   from start in one.Tasks.SelectMany(task => task.Started).GroupBy(attempt => attempt.StartedAt)
+                   let members = start.Select(attempt => (attempt.Node, attempt.Grant!.Devices.Length))
+                   select new UnitRun(one.Unit, [.. members], start.Key, start.Max(attempt => attempt.EndsAt))
+                   {
+                       StoppedAt = start.Min(attempt => attempt.StoppedAt),
+                       StoppedFor = start.First().StoppedBy?.For,
+                       Reason = start.First().StoppedBy?.Why,
+                       Restarts = start.First().StoppedBy?.Cause is AttemptEndCause.Resized or AttemptEndCause.Migrated,
+                   };
+        return new(all.Select(one => one.Unit), [.. runs]);
+    }
 
+    /// <summary>The first waiting unit of each job, after everything that happens at a time.</summary>
     public List<WorkUnit> WaitingAt(DateTimeOffset at)
     {
-        var running = RunningAt(at).Select(run => run.Unit.Id).ToHashSet();
-        return
-        [
-            .. Units.Where(unit =>
-                unit.Members[0].ReadyAt <= at && !(unit.Members[0].EndedAt <= at) && !running.Contains(unit.Id)),
-        ];
+        if (_waiting.TryGetValue(at, out var known)) return known;
+        var running = runs.Where(run => run.From <= at && at < run.To).Select(run => run.Unit).ToHashSet();
+        var waiting = _waiting[at] = [];
+        foreach (var unit in Units)
+        {
+            if (unit.ReadyAt > at || unit.EndedAt <= at) continue;
+            if ((waiting.Count == 0 || waiting[^1].Id.Job != unit.Id.Job) && !running.Contains(unit)) waiting.Add(unit);
+        }
+
+        return waiting;
+    }
+
+    private static WorkUnit UnitOf(JobSpec spec, ReplayedTask first)
+    {
+        var task = first.Template;
+        UnitRole[] roles = task.HasRoles()
+            ? [.. task.Gang!.Roles.Select(role => RoleOf(role.Ranks.Count, role.Demand.Asks[0]))]
+            : [RoleOf(Math.Max(1, task.GangLeast), task.Demand.Asks[0])];
+        return new(first.Id, spec.Queue, spec.Priority, first.ReadyAt, roles)
+        {
+            IsPreemptible = task.Preemptible,
+            EndedAt = first.EndedAt,
+        };
+
+        static UnitRole RoleOf(int count, DeviceAsk ask) => new(count, ask.Count, ask.Models is [var one] ? one : null);
     }
 }

@@ -2,6 +2,7 @@ using System.Collections.Immutable;
 using Lepton.Model;
 using Lepton.Simulation.Checkers;
 using Lepton.Simulation.Replaying;
+using Lepton.Simulation.Traces;
 
 namespace Lepton.Simulation.Sharing;
 
@@ -23,47 +24,38 @@ internal static class SharingSimulation
     public static ImmutableArray<Violation> RunFleet(int seed, Action<Replay>? meddle = null) =>
         Run(SharingWorld.Draw(seed).AsFleet(seed), seed, null, meddle);
 
+    public static ImmutableArray<Violation> RunMixed(int seed) => Run(new MixedWorld(seed).Draw(), seed, null, null);
+
     public static ImmutableArray<Violation> Run(
-        SharingWorld world, int seed, Func<RegionSettings, RegionSettings>? misread, Action<Replay>? meddle)
+        SharingWorld world, int seed, Func<RegionSettings, RegionSettings>? misread, Action<Replay>? meddle) =>
+        Check(world, seed, until => Play(world, until, misread, meddle)).Violations;
+
+    /// <summary>Returns the broken rules, and a hash of all starts and stops with their times and nodes.</summary>
+    /// <param name="play">Runs the world from its start up to a time.</param>
+    public static (ImmutableArray<Violation> Violations, ulong Decisions) Check(
+        SharingWorld world, int seed, Func<DateTimeOffset, Replay> play)
+    {
+        var history = SharingHistory.Of(play(SharingWorld.End).Jobs);
+        var found = from region in world.Work.Nodes.Select(node => node.Id.Region).Distinct()
+                    from one in new SharingCheckers(world.In(region), history).Violations()
+                    select new Violation(
+                        (ulong)seed, 0, one.At - SharingWorld.Start, one.Rule, $"{region}: {one.Message}",
+                        [.. SharingDump.Of(world, history, play(one.At))]);
+        return ([.. found], history.Runs.Select(SharingDump.Words).Aggregate(Digest.Start, Digest.Of));
+    }
+
+    public static Replay Play(
+        SharingWorld world, DateTimeOffset until, Func<RegionSettings, RegionSettings>? misread = null,
+        Action<Replay>? meddle = null)
     {
         var replay = new Replay(
             world.Work with { Region = misread?.Invoke(world.Work.Region) ?? world.Work.Region }, s_delay, 1);
-        while (replay.Now < SharingWorld.End)
+        while (replay.Now < until && (replay.Now <= SharingWorld.LastSubmit || !replay.Jobs.All(job => job.IsOver)))
         {
-            replay.AdvanceTo(replay.Now + s_step, default);
+            replay.AdvanceTo(replay.Now + s_step is var next && next < until ? next : until, default);
             meddle?.Invoke(replay);
         }
 
-        var history = new SharingHistory(replay.Jobs);
-        var found = world.Work.Nodes.Select(node => node.Id.Region).Distinct()
-            .SelectMany(region => new SharingCheckers(world.In(region), history).Violations());
-        return
-        [
-            .. found.Select(one => new Violation(
-                (ulong)seed, 0, one.At - SharingWorld.Start, one.Rule, one.Message,
-                    [.. Trace(world, history, one.At)])),
-        ];
+        return replay;
     }
-
-    /// <summary>Lists the queues, and what ran and waited in the minutes before a time.</summary>
-    private static IEnumerable<string> Trace(SharingWorld world, SharingHistory history, DateTimeOffset at) =>
-    [
-        $"{world.Work.Nodes.Length} nodes of {world.Work.Nodes[0].Spec.Devices.Length} GPUs",
-        .. world.Queues.Select(queue => $"queue {queue.Name} in {queue.Parent ?? "no cohort"}, weight {queue.Weight}"
-            + (queue.FairSharePreemption ? ", fair-share preemption" : "")
-            + string.Concat(queue.Quotas.Select(quota => $", nominal {quota.Nominal / 1000}"
-                + (quota.BorrowLimit is { } limit ? $", borrowLimit {limit / 1000}" : "")))),
-        .. history.Runs.Where(run => run.From <= at.AddSeconds(30) && run.To > at.AddSeconds(-120)).OrderBy(
-            run => run.From)
-            .Select(run => $"{Words(run.Unit)} on {string.Join(" ", run.Nodes)}: "
-                + $"{Second(run.From)} to {Second(run.To)}"
-                    + (run.StoppedAt is { } stop ? $", stopped {Second(stop)}. {run.Reason}" : "")),
-        .. history.WaitingAt(at).DistinctBy(unit => unit.Id.Job)
-            .Select(unit => $"{Words(unit)} waits, submitted {Second(unit.Members[0].ReadyAt)}"),
-    ];
-
-    private static long Second(DateTimeOffset at) => (long)(at - SharingWorld.Start).TotalSeconds;
-
-    private static string Words(WorkUnit unit) => $"{unit.Id} of {unit.Queue}, priority {unit.Spec.Priority}, "
-        + $"{unit.Members.Length} × {unit.GpusEach} GPUs" + (unit.IsPreemptible ? "" : ", not preemptible");
 }

@@ -111,11 +111,17 @@ internal sealed record SharingWorld(RecordedWork Work, bool IsEndless)
     }
 
     /// <summary>The world with the nodes of one region, whose quotas count by themselves.</summary>
-    public SharingWorld In(RegionId region) =>
-        this with { Work = Work with { Nodes = Work.Nodes.RemoveAll(node => node.Id.Region != region) } };
+    public SharingWorld In(RegionId region) => this with
+    {
+        Work = Work with
+        {
+            Region = Work.Peers.FirstOrDefault(peer => peer.Region == region, Work.Region),
+            Nodes = Work.Nodes.RemoveAll(node => node.Id.Region != region),
+        },
+    };
 
     /// <summary>Draws up to three levels of cohorts, and deals so many GPUs out to their queues.</summary>
-    private static ImmutableArray<QueueSettings> DrawQueues(int gpus, ref SeedStream chance)
+    public static ImmutableArray<QueueSettings> DrawQueues(int gpus, ref SeedStream chance)
     {
         List<QueueSettings> cohorts = [new() { Name = "all", FairSharePreemption = chance.Chance(0.25) }];
         for (var left = chance.Next(3); left > 0; left--)

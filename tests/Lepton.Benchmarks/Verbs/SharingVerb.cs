@@ -16,12 +16,38 @@ internal static class SharingVerb
         Description = "The nodes of the large reclaim, which grows with them; 0 leaves it out",
     };
 
+    private static readonly Option<string?> s_seeds =
+        new("--seeds") { Description = "Checks the random worlds of seeds such as 1..1000,70164 instead" };
+
+    private static readonly Option<string> s_worlds = new("--worlds")
+    {
+        DefaultValueFactory = _ => "region,fleet,mixed",
+        Description = "The worlds of each seed",
+    };
+
+    private static readonly Option<FileInfo?> s_record =
+        new("--record") { Description = "Writes a hash of each world's decisions to this file" };
+
+    private static readonly Option<int[]> s_dump = new("--dump")
+    {
+        AllowMultipleArgumentsPerToken = true,
+        Description = "Prints the runs and holds of each world after the last pass before these seconds",
+    };
+
     public static Command Create()
     {
-        var command = new Command(
-            "sharing", "Quotas, priorities and preemption between queues") { s_scenarios, s_nodes };
+        var command = new Command("sharing", "Quotas, priorities and preemption between queues")
+        {
+            s_scenarios, s_nodes, s_seeds, s_worlds, s_record, s_dump,
+        };
         command.SetAction(parse =>
         {
+            if (parse.GetValue(s_seeds) is { } seeds)
+            {
+                var sweep = new SeedSweep(seeds, parse.GetValue(s_worlds)!);
+                return parse.GetValue(s_dump) is [_, ..] at ? sweep.Dump(at) : sweep.Check(parse.GetValue(s_record));
+            }
+
             if (parse.GetValue(s_scenarios) is { } file) RunScenarios(file);
             if (parse.GetValue(s_nodes) is > 0 and var nodes) RunReclaims(nodes);
             return 0;
