@@ -38,6 +38,11 @@ internal sealed class ReplayedFleet
     /// <summary>Changes a message between machines on its way, or with null loses it.</summary>
     public Func<Address, Address, Message, Message?> Network { get; set; } = static (_, _, message) => message;
 
+    /// <summary>Is called with a region after each of its passes.</summary>
+    public Action<RegionMachine>? AfterPass { get; set; }
+
+    public IEnumerable<RegionMachine> Regions => _shells.Values.Select(shell => shell.Machine).OfType<RegionMachine>();
+
     /// <summary>The next timer. Only those of regions are delayed, because an election needs exact ones.</summary>
     public DateTimeOffset? NextWake(TimeSpan delay) => _shells.Values.Min(
         shell => shell.Machine is RegionMachine && shell.NextWake < Now + delay ? Now + delay : shell.NextWake);
@@ -72,7 +77,13 @@ internal sealed class ReplayedFleet
         {
             cancel.ThrowIfCancellationRequested();
             var now = new Moment(Now, shell.Machine is RegionMachine ? 1 : _seeds.NextUInt64());
+            var before = (shell.Machine as RegionMachine)?.LastPass;
             var release = shell.Commit(shell.Begin(now)?.ExpectedETag + 1, now);
+            if (shell.Machine is RegionMachine region && !ReferenceEquals(region.LastPass, before))
+            {
+                AfterPass?.Invoke(region);
+            }
+
             foreach (var (call, reply) in release.Replies)
             {
                 if (_calls.Remove((shell, call), out var open)) open.Caller.Answered(open.Send, reply);

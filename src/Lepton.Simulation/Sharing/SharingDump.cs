@@ -1,4 +1,5 @@
 using Lepton.Model;
+using Lepton.Scheduling.StateMachines.Regions.Answers;
 using Lepton.Simulation.Replaying;
 
 namespace Lepton.Simulation.Sharing;
@@ -14,6 +15,11 @@ internal static class SharingDump
         .. history.Runs.Where(run => run.From <= replay.Now.AddSeconds(30) && run.To > replay.Now.AddSeconds(-120))
             .OrderBy(run => run.From).Select(Words),
         .. history.WaitingAt(replay.Now).Select(unit => $"{Words(unit)} waits, submitted {Second(unit.ReadyAt)}"),
+        .. from region in replay.Fleet.Regions
+           from hold in HoldList.Of(region.Books)
+           select $"{region.Books.Self} holds for {hold.Owner} ({hold.Kind}): {hold.What}"
+               + (hold.From is { } start ? $", from {Second(start)}" : "")
+               + (hold.Until is { } end ? $", until {Second(end)}" : ", until the next pass") + $": {hold.Why}",
     ];
 
     public static string Words(UnitRun run) =>

@@ -50,6 +50,10 @@ internal static class SharingSimulation
     {
         var replay = new Replay(
             world.Work with { Region = misread?.Invoke(world.Work.Region) ?? world.Work.Region }, s_delay, 1);
+        replay.Fleet.AfterPass = region =>
+        {
+            if (HoldsAgree.Check(region.Books) is { } why) throw new InvalidOperationException($"{replay.Now:T} {why}");
+        };
         while (replay.Now < until && (replay.Now <= SharingWorld.LastSubmit || !replay.Jobs.All(job => job.IsOver)))
         {
             replay.AdvanceTo(replay.Now + s_step is var next && next < until ? next : until, default);

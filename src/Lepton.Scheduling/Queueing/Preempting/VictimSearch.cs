@@ -99,7 +99,7 @@ internal sealed class VictimSearch
     }
 
     /// <summary>Takes the set that was found last, and its capacity. The caller changes the quotas.</summary>
-    public void Commit()
+    public void Advance()
     {
         var touched = new HashSet<int>();
         foreach (var victim in _best!.Chosen)

@@ -1,4 +1,5 @@
 using System.Collections.Immutable;
+using Lepton.Scheduling.Queueing.FairShare;
 
 namespace Lepton.Scheduling.Queueing.Reserving;
 
@@ -11,6 +12,10 @@ internal readonly record struct Piece(int Node, int Count)
 
     /// <summary>How many of them have each role, if a <see cref="RolePacker"/> has chosen them.</summary>
     public int[]? Roles { get; init; }
+
+    /// <summary>Counts the members on each node.</summary>
+    public static ImmutableArray<Piece> On(IEnumerable<int> nodes) =>
+        [.. nodes.CountBy(node => node).OrderBy(node => node.Key).Select(node => new Piece(node.Key, node.Value))];
 
     public long[] Total(long[] each) => Amounts ?? FairShare.Amounts.Times(each, Count);
 }

@@ -7,12 +7,13 @@ using Lepton.Scheduling.StateMachines.Regions.Balancing;
 using Lepton.Scheduling.StateMachines.Regions.Books;
 using Lepton.Scheduling.StateMachines.Regions.Contact;
 using Lepton.Scheduling.StateMachines.Regions.Gates;
+using Lepton.Scheduling.StateMachines.Regions.Holding;
 using Lepton.Scheduling.StateMachines.Regions.Intake;
 using Lepton.Scheduling.StateMachines.Regions.Moving;
 using Lepton.Scheduling.StateMachines.Regions.Orders;
 using Lepton.Scheduling.StateMachines.Regions.Planning;
 using Lepton.Scheduling.StateMachines.Regions.Pools;
-using Lepton.Scheduling.StateMachines.Regions.Rooms;
+using Lepton.Scheduling.StateMachines.Regions.Searches;
 
 namespace Lepton.Scheduling.StateMachines.Regions;
 
@@ -37,6 +38,7 @@ public sealed class RegionMachine : IStateMachine
     private readonly Agenda _agenda;
     private readonly GangGate _gate;
     private readonly OrderDesk _orders;
+    private readonly Commit _commit;
     private readonly IdleWork _idle;
     private readonly StallWatch _stalls;
     private readonly BudgetWatch _budgets;
@@ -68,7 +70,6 @@ public sealed class RegionMachine : IStateMachine
     private readonly TaskExplainer _explainer;
     private readonly Explanations _explanations;
     private readonly OutlookWriter _outlooks;
-    private readonly QueueReport _queues;
     private readonly WaitingReport _waiting;
     private readonly ReplicaReport _replicas;
 
@@ -84,13 +85,15 @@ public sealed class RegionMachine : IStateMachine
         _idle = new IdleWork(_books, idle, _orders);
         _stalls = new StallWatch(_books);
         _budgets = new BudgetWatch(_books, _orders);
-        var keeper = new RoomKeeper(_books, _orders);
-        _prefetcher = keeper.Prefetcher;
-        _newSettings = new NewSettings(_books, keeper);
-        _shares = new ShareMoves(_books, keeper, _budgets);
-        _pass = new QueuePass(_books, _orders, keeper);
-        _pools = new PoolDesk(_books, keeper, _orders);
-        _summaries = new SummaryWriter(_books, keeper.Work);
+        var searches = new RegionSearches(_books);
+        _commit = new Commit(_books, _orders, searches.Standby);
+        var expiry = new HoldExpiry(_books, searches, _commit);
+        _prefetcher = new Prefetcher(_books, _orders, searches, _commit);
+        _newSettings = new NewSettings(_books, expiry);
+        _shares = new ShareMoves(_books, searches, _budgets);
+        _pass = new QueuePass(_books, _orders, searches, _commit, expiry, _prefetcher);
+        _pools = new PoolDesk(_books, searches, _commit);
+        _summaries = new SummaryWriter(_books, searches.Work);
         _restarts = new Restarts(_books, _orders);
         _fences = new NodeFences(_books, _gate, _restarts);
         _repairs = new RepairDrains(_books);
@@ -104,24 +107,23 @@ public sealed class RegionMachine : IStateMachine
         _silent = new SilentNodes(_books);
         _recounting = new Recounting(_books);
         _jobs = new JobIntake(_books, _orders, _pass.Gangs);
-        _tasks = new TaskNews(_books, _orders, _jobs, _recounting);
-        var never = new Never(_books, keeper.Conflicts);
+        _tasks = new TaskNews(_books, _orders, _commit, _jobs, _recounting);
+        var never = new Never(_books, searches.Conflicts);
         var elastic = new ElasticWords(_books, _pass);
         var verdicts = new Verdicts(_books, _fences, _pass, never);
-        var together = new GangTrial(_books, keeper);
-        var roomWords = new RoomWords(_books, keeper);
-        _offers = new RoomOffers(_books, keeper, together);
-        _moves = new TaskMoves(_books, _orders, _offers);
+        var together = new GangTrial(_books, searches);
+        var roomWords = new RoomWords(_books, searches);
+        _offers = new RoomOffers(_books, searches, _commit, expiry, _prefetcher, together);
+        _moves = new TaskMoves(_books, _commit, _offers);
         var movable = new Movable(_books);
-        _reporter = new WorkReporter(_books, movable, new ReservedNodes(_books, keeper));
+        _reporter = new WorkReporter(_books, movable, new ReservedNodes(_books, searches));
         _planned = new PlannedMoves(_books, _reporter, movable, _moves);
-        _local = new LocalMoves(_books, _orders, keeper, movable);
+        _local = new LocalMoves(_books, searches, movable);
         var gangWords = new GangWords(_books, _pass.Gangs, elastic);
-        var advisor = new Advisor(_books, keeper, roomWords, together);
-        _explanations = new Explanations(_books, keeper, _pass, verdicts, roomWords, gangWords, advisor, idle, elastic);
+        var advisor = new Advisor(_books, searches, roomWords, together);
+        _explanations = new Explanations(_books, _pass, verdicts, roomWords, gangWords, advisor, idle, elastic);
         _explainer = new TaskExplainer(_books, _explanations, new ProposalWords(_self, roomWords, _local).AddTo);
         _outlooks = new OutlookWriter(_books, verdicts, never, roomWords, gangWords, together);
-        _queues = new QueueReport(_books);
         _waiting = new WaitingReport(_books, _explanations);
         _replicas = new ReplicaReport(_books, _explanations);
         Self = Address.Of(region);
@@ -137,6 +139,10 @@ public sealed class RegionMachine : IStateMachine
     internal int LinesSeen => _pass.LinesSeen;
 
     internal Estimation.WorkEstimator Estimator => _books.Estimator;
+
+    internal Pass? LastPass => _pass.Last;
+
+    internal RegionBooks Books => _books;
 
     public ImmutableArray<RowScan> Scans(Row? own) =>
     [
@@ -198,7 +204,7 @@ public sealed class RegionMachine : IStateMachine
                     Replicas = _replicas.Write(ask.Replicas, now), UsdMicrosPerHour = _replicas.PriceOf(ask.Placed),
                 });
                 return;
-            case AskQueues: effects.Reply(call, _queues.Write(now)); return;
+            case AskQueues: effects.Reply(call, new QueueReport(_books).Write(now)); return;
             case AskWaiting: effects.Reply(call, _waiting.Write(now)); return;
             case AskOverlay ask: effects.Reply(call, _explanations.Overlay(ask, now)); return;
             case AskFlights: effects.Reply(call, _explanations.Flights(now)); return;
@@ -282,9 +288,7 @@ public sealed class RegionMachine : IStateMachine
             case AnnounceOutage ask:
                 if (_announcement.Take(ask, call, now, effects)) _contact.BeatSoon(now);
                 break;
-            default:
-                effects.Reply(call, Replies.DoesNotTake(Self, message));
-                break;
+            default: effects.Reply(call, Replies.DoesNotTake(Self, message)); break;
         }
     }
 
@@ -339,7 +343,7 @@ public sealed class RegionMachine : IStateMachine
             if (_quarantines.Next is { } ends && !(_agenda.PlanAt <= ends)) _agenda.PlanAt = ends;
             _budgets.Expect(now);
             _repairs.Look(now, effects);
-            _local.Run(now, effects);
+            _commit.Apply(_local.Nominate(now), now, effects);
         }
 
         _pools.Answer(now, effects);

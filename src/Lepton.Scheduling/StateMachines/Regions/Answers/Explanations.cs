@@ -8,14 +8,13 @@ using Lepton.Scheduling.Shell;
 using Lepton.Scheduling.StateMachines.Regions.Answers.Advising;
 using Lepton.Scheduling.StateMachines.Regions.Books;
 using Lepton.Scheduling.StateMachines.Regions.Planning;
-using Lepton.Scheduling.StateMachines.Regions.Rooms;
+using Lepton.Scheduling.StateMachines.Regions.Searches;
 
 namespace Lepton.Scheduling.StateMachines.Regions.Answers;
 
 /// <summary>Why a task is where it is. Nothing here changes anything.</summary>
 internal sealed class Explanations(
     RegionBooks books,
-    RoomKeeper keeper,
     QueuePass pass,
     Verdicts verdicts,
     RoomWords roomWords,
@@ -34,7 +33,7 @@ internal sealed class Explanations(
     private readonly TaskQueue _queue = books.Queue;
     private readonly NeighbourBook _neighbours = books.Neighbours;
     private readonly FlightBook _flights = books.Flights;
-    private readonly ReservationBook<TaskId> _rooms = keeper.Rooms;
+    private readonly NodeCalendar<TaskId> _calendar = books.Holds.Calendar;
     private readonly QueuePass _pass = pass;
     private readonly Verdicts _verdicts = verdicts;
     private readonly RoomWords _roomWords = roomWords;
@@ -81,7 +80,7 @@ internal sealed class Explanations(
                 using var view = _books.SeenBy(task, shape, now);
                 var waiting = _queue.Find(task);
                 var verdict = _verdicts.Held(task, waiting, now)
-                    ?? (keeper.PreemptionOf(task) is null ? null : _roomWords.RoomVerdict(task, now))
+                    ?? (_books.Holds.PreemptibleOf(task) is null ? null : _roomWords.RoomVerdict(task, now))
                     ?? OfGang(task, shape, now) ?? Judge(shape, task, judged, now);
                 overlays.Add(
                     new Overlay(
@@ -123,7 +122,7 @@ internal sealed class Explanations(
         {
             using var view = _books.SeenBy(task, shape, now);
             var waiting = _queue.Find(task);
-            if (_rooms.Count > 0 && _roomWords.RoomVerdict(task, now) is { } made
+            if (_calendar.Count > 0 && _roomWords.RoomVerdict(task, now) is { } made
                 && _verdicts.Held(task, waiting, now) is null)
             {
                 return new Explained(WithRoom(task, shape, made, now));
@@ -300,7 +299,7 @@ internal sealed class Explanations(
         using var trial = new Trial(_books);
         foreach (var node in room is null ? [] : _ledger.Nodes)
         {
-            var isItsOwn = room!.CountOn(node.Number) > 0 && _rooms.HoldersOn(node.Number).Count == 1;
+            var isItsOwn = room!.CountOn(node.Number) > 0 && _calendar.HoldersOn(node.Number).Count == 1;
             if (node.HeldFor is not null && isItsOwn) trial.Open(node);
         }
 
@@ -398,7 +397,7 @@ internal sealed class Explanations(
     {
         var queue = _books.QueueOf(task);
         var refusals = _books.Refusals.Standing(_queue.Find(task), now);
-        var isAlike = refusals.IsEmpty && !_books.ReservedQuota.IsFor(task);
+        var isAlike = refusals.IsEmpty && !_books.Holds.Quota.IsFor(task);
         if (isAlike && judged.TryGetValue((shape, queue), out var known)) return known;
         var (dominant, _) = Explainer.Judge(
             shape,

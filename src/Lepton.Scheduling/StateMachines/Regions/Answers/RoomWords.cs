@@ -7,21 +7,21 @@ using Lepton.Scheduling.Queueing.FairShare;
 using Lepton.Scheduling.Queueing.Reserving;
 using Lepton.Scheduling.Shell;
 using Lepton.Scheduling.StateMachines.Regions.Books;
-using Lepton.Scheduling.StateMachines.Regions.Rooms;
+using Lepton.Scheduling.StateMachines.Regions.Searches;
 
 namespace Lepton.Scheduling.StateMachines.Regions.Answers;
 
 /// <summary>What is said of the room that is kept for a task or gang, and when it starts.</summary>
-internal sealed class RoomWords(RegionBooks books, RoomKeeper keeper)
+internal sealed class RoomWords(RegionBooks books, RegionSearches searches)
 {
     private readonly RegionId _self = books.Self;
     private readonly NodeLedger _ledger = books.Ledger;
     private readonly TaskQueue _queue = books.Queue;
     private readonly QueueDesk _desk = books.Desk;
     private readonly FlightBook _flights = books.Flights;
-    private readonly RoomKeeper _keeper = keeper;
-    private readonly ReservationBook<TaskId> _rooms = keeper.Rooms;
-    private readonly NodeTimes _times = keeper.Times;
+    private readonly RegionSearches _searches = searches;
+    private readonly NodeCalendar<TaskId> _calendar = books.Holds.Calendar;
+    private readonly NodeTimes _times = searches.Times;
 
     /// <summary>What is being done for a task that waits; null when nothing is.</summary>
     public Verdict? RoomVerdict(TaskId task, Moment now)
@@ -33,11 +33,11 @@ internal sealed class RoomWords(RegionBooks books, RoomKeeper keeper)
         if (GangOf(task).Any(books.RestartPlaces.ByGang.ContainsKey)) return null;
         if (room.IsHeld)
         {
-            var preemption = GangOf(task).Prepend(task).Select(_keeper.PreemptionOf).FirstOrDefault(
+            var preemption = GangOf(task).Prepend(task).Select(books.Holds.PreemptibleOf).FirstOrDefault(
                 one => one is not null);
             var victims = (preemption?.Victims.Where(f => _flights.Find(f.Task) == f).ToList() is [_, ..] own
                 ? own
-                : _flights.Values.Where(f => f.IsLeaving && f.Node is { } at && _keeper.IsOn(room, at)))
+                : _flights.Values.Where(f => f.IsLeaving && f.Node is { } at && books.Holds.IsOn(room, at)))
                 .OrderBy(f => f.Task).ToList();
             var names = victims.Count > 0 ? $": {string.Join(", ", victims.Take(3).Select(f => f.Task))}" : "";
             var grace = victims.Count == 0 ? TimeSpan.Zero : victims.Max(f => f.Grace);
@@ -65,10 +65,10 @@ internal sealed class RoomWords(RegionBooks books, RoomKeeper keeper)
     /// <summary>The room of a task, or of the gang whose member it is.</summary>
     public Reservation? RoomOf(TaskId task)
     {
-        if (_rooms.TryGet(task, out var room)) return room;
+        if (_calendar.TryGet(task, out var room)) return room;
         foreach (var member in GangOf(task))
         {
-            if (_rooms.TryGet(member, out room)) return room;
+            if (_calendar.TryGet(member, out room)) return room;
         }
 
         return null;
@@ -103,12 +103,12 @@ internal sealed class RoomWords(RegionBooks books, RoomKeeper keeper)
     /// </summary>
     public StartEstimate? StartOf(TaskShape shape, TaskId task, TimeSpan? bound, Moment now)
     {
-        if (!shape.Allows(_self) || !_keeper.IsNumbered) return null;
+        if (!shape.Allows(_self) || !books.Holds.IsNumbered) return null;
         var members = Math.Max(1, GangOf(task).Count());
 
         // Nobody foretells when a quota will be free.
         var models = task.Job != books.Nobody && _desk.Find(books.QueueOf(task)) is >= 0 and var queue
-            ? _keeper.Models.Admitted(shape, queue, members, now)
+            ? _searches.Models.Admitted(shape, queue, members, now)
             : shape.Alone;
         if (models.Length == 0) return null;
         var holders = GangOf(task).Prepend(task);
@@ -116,10 +116,10 @@ internal sealed class RoomWords(RegionBooks books, RoomKeeper keeper)
         {
             _times.Stretch = stretch;
             var start = RoomOf(task) is { IsHeld: false }
-                ? _rooms.WhenReserved(
-                    holders.First(one => _rooms.TryGet(one, out _)), now.At.Ticks, _times,
-                    _keeper.Conflicts.LimitsOf(shape, task, now))
-                : models.Min(model => _keeper.Reserver.When(model, task, members, bound, now));
+                ? _calendar.WhenReserved(
+                    holders.First(one => _calendar.TryGet(one, out _)), now.At.Ticks, _times,
+                    _searches.Conflicts.LimitsOf(shape, task, now))
+                : models.Min(model => _searches.Reserver.When(model, task, members, bound, now));
             _times.Stretch = 1;
             return start is { } ticks ? new DateTimeOffset(ticks, TimeSpan.Zero) : null;
         }

@@ -10,7 +10,8 @@ using Lepton.Scheduling.Placement.Neighbours;
 using Lepton.Scheduling.Shell;
 using Lepton.Scheduling.StateMachines.Regions.Books;
 using Lepton.Scheduling.StateMachines.Regions.Moving;
-using Lepton.Scheduling.StateMachines.Regions.Rooms;
+using Lepton.Scheduling.StateMachines.Regions.Planning;
+using Lepton.Scheduling.StateMachines.Regions.Searches;
 
 namespace Lepton.Scheduling.StateMachines.Regions.Balancing;
 
@@ -20,7 +21,7 @@ namespace Lepton.Scheduling.StateMachines.Regions.Balancing;
 /// of gangs and work of other regions stay. So does all on nodes with MIG, several models or more than 8 GPUs.
 /// Cost: O(nodes + tasks under way).
 /// </remarks>
-internal sealed class LayoutReader(RegionBooks books, RoomKeeper keeper, Movable movable)
+internal sealed class LayoutReader(RegionBooks books, RegionSearches searches, Movable movable)
 {
     /// <summary>Lost by any move: stop and start.</summary>
     private const double MoveSeconds = 120;
@@ -59,7 +60,7 @@ internal sealed class LayoutReader(RegionBooks books, RoomKeeper keeper, Movable
             placed.Add(new PlacedTask(number, sits.Slot, lost, left));
         }
 
-        var waiting = keeper.Unserved.Where(one => RequestOf(one.Shape) is not null).ToList();
+        var waiting = searches.Unplaced.Unserved.Where(one => RequestOf(one.Shape) is not null).ToList();
         var wishes = ImmutableArray.CreateBuilder<RoomWish>();
         foreach (var (shape, asker) in waiting)
         {
@@ -89,8 +90,8 @@ internal sealed class LayoutReader(RegionBooks books, RoomKeeper keeper, Movable
 
     /// <summary>A node with room now, for a task; one that is large enough, for somebody who waits.</summary>
     private bool Suits(TaskShape shape, TaskId? waits, NodeEntry node) => waits is { } task
-        ? node is { Phase: NodePhase.Ready, IsResting: false } && !keeper.Standby.IsHeld(node.Number)
-            && keeper.Conflicts.IsOpenTo(task, node) && NodeFit.CouldEverFit(shape, node) && HasIsland(shape, node)
+        ? node is { Phase: NodePhase.Ready, IsResting: false } && !searches.Standby.IsHeld(node.Number)
+            && searches.Conflicts.IsOpenTo(task, node) && NodeFit.CouldEverFit(shape, node) && HasIsland(shape, node)
             && !node.IsClosedTo(shape.Team)
         : Placer.Takes(shape, node);
 

@@ -7,8 +7,7 @@ using Lepton.Scheduling.Queueing.Reserving;
 using Lepton.Scheduling.Shell;
 using Lepton.Scheduling.StateMachines.Regions.Books;
 using Lepton.Scheduling.StateMachines.Regions.Moving;
-using Lepton.Scheduling.StateMachines.Regions.Orders;
-using Lepton.Scheduling.StateMachines.Regions.Rooms;
+using Lepton.Scheduling.StateMachines.Regions.Searches;
 
 namespace Lepton.Scheduling.StateMachines.Regions.Balancing;
 
@@ -16,14 +15,14 @@ namespace Lepton.Scheduling.StateMachines.Regions.Balancing;
 /// Moves running work to other nodes of this region, so that whoever waits finds room and less GPU stays unused. Room
 /// is kept at the target first; only then a task is told to save what it has done and stop.
 /// </summary>
-internal sealed class LocalMoves(RegionBooks books, OrderDesk orders, RoomKeeper keeper, Movable movable)
+internal sealed class LocalMoves(RegionBooks books, RegionSearches searches, Movable movable)
 {
     /// <summary>Work moves without anybody waiting once so much of all GPUs is in use.</summary>
     private const double Crowded = 0.7;
 
     private static readonly TimeSpan Hour = TimeSpan.FromHours(1);
 
-    private readonly LayoutReader _reader = new(books, keeper, movable);
+    private readonly LayoutReader _reader = new(books, searches, movable);
     private readonly GreedyBalancer _balancer = new();
     private readonly Queue<DateTimeOffset> _moved = [];
     private readonly Dictionary<TaskId, int> _proposed = [];
@@ -38,47 +37,48 @@ internal sealed class LocalMoves(RegionBooks books, OrderDesk orders, RoomKeeper
     public int ProposedFor(TaskId speaker) => _proposed.GetValueOrDefault(speaker);
 
     /// <summary>After a pass: whoever found no room in it may be helped.</summary>
-    public void Run(Moment now, Effects effects)
+    public IEnumerable<Nomination> Nominate(Moment now)
     {
-        if (Settings.Within == RebalancingMode.Off || !books.Tenure.MayStart) return;
-        if (keeper.Unserved.Count == 0)
+        if (Settings.Within == RebalancingMode.Off || !books.Tenure.MayStart) yield break;
+        if (searches.Unplaced.Unserved.Count == 0)
         {
             _proposed.Clear();
         }
         else
         {
-            if (now.At >= _helpAt) Help(now, effects);
+            foreach (var help in now.At >= _helpAt ? Help(now) : []) yield return help;
 
             // What has just begun may move later, though nothing else changes.
             if (!(books.Agenda.PlanAt <= _helpAt)) books.Agenda.PlanAt = _helpAt;
         }
 
-        if (now.At >= _tightenAt && Settings.Within == RebalancingMode.Automatic) Tighten(now, effects);
+        if (now.At < _tightenAt || Settings.Within != RebalancingMode.Automatic) yield break;
+        foreach (var move in Tighten(now)) yield return move;
     }
 
-    private void Help(Moment now, Effects effects)
+    private IEnumerable<Nomination> Help(Moment now)
     {
         _helpAt = now.At + Settings.Every;
         _proposed.Clear();
-        if (LimitsAt(now) is not { } limits) return;
+        if (LimitsAt(now) is not { } limits) return [];
         var picture = _reader.Read(now);
         var plan = _balancer.Plan(picture.Layout, limits);
-        foreach (var (room, moves) in Proved(picture, plan)) MakeRoom(picture, room, moves, now, effects);
+        return Proved(picture, plan).SelectMany(one => FreeNodes(picture, one.Room, one.Moves, now));
     }
 
-    private void Tighten(Moment now, Effects effects)
+    private IEnumerable<Nomination> Tighten(Moment now)
     {
         _tightenAt = now.At + Settings.Every;
-        if (LimitsAt(now) is not { } limits) return;
+        if (LimitsAt(now) is not { } limits) return [];
         var picture = _reader.Read(now);
-        if (!IsCrowded(picture.Layout.Nodes)) return;
+        if (!IsCrowded(picture.Layout.Nodes)) return [];
         var plan = _balancer.Plan(picture.Layout with { Wishes = [] }, limits with { Moves = 1, PacksTighter = true });
         using (var trial = new Trial(books))
         {
-            if (!Prove(picture, plan.Moves, trial)) return;
+            if (!Prove(picture, plan.Moves, trial)) return [];
         }
 
-        Carry(picture, plan.Moves, "less GPU stays unused so", now, effects);
+        return Move(picture, plan.Moves, null, "less GPU stays unused so", now);
     }
 
     /// <summary>Null: as many have moved in this hour as may.</summary>
@@ -103,21 +103,21 @@ internal sealed class LocalMoves(RegionBooks books, OrderDesk orders, RoomKeeper
         return proved;
     }
 
-    private void MakeRoom(LocalPicture picture, RoomMade room, List<LocalMove> moves, Moment now, Effects effects)
+    private IEnumerable<Nomination> FreeNodes(LocalPicture picture, RoomMade room, List<LocalMove> moves, Moment now)
     {
         var (shape, asker) = picture.Waiting[room.Wish];
         if (Settings.Within != RebalancingMode.Automatic)
         {
             _proposed[asker.Task] = moves.Count;
-            return;
+            return [];
         }
 
         var whom = asker.Members == 1
             ? $"task {asker.Task}, which asks for {Wording.Asked(shape.Demand)}"
             : $"the gang of task {asker.Task}, {asker.Members} times {Wording.Asked(shape.Demand)}";
-        if (Carry(picture, moves, $"frees capacity for {whom}", now, effects) is not { } until) return;
-        var pieces = room.Nodes.CountBy(node => node).OrderBy(n => n.Key).Select(n => new Piece(n.Key, n.Value));
-        keeper.Hold(asker.Task, [.. pieces], books.Desk.AmountsOf(shape), until, now);
+        var each = books.Desk.AmountsOf(shape);
+        var hold = new Hold(asker.Task, HoldKind.Defragmentation, Piece.On(room.Nodes), each, now);
+        return Move(picture, moves, hold, $"frees capacity for {whom}", now);
     }
 
     /// <summary>They fit at their targets, by the rules that placement goes by, beside all that was tried before.</summary>
@@ -140,28 +140,19 @@ internal sealed class LocalMoves(RegionBooks books, OrderDesk orders, RoomKeeper
         return true;
     }
 
-    /// <returns>Until when all are expected to have arrived; null: nothing moves.</returns>
-    private DateTimeOffset? Carry(
-        LocalPicture picture, IReadOnlyList<LocalMove> moves, string why, Moment now, Effects effects)
+    private IEnumerable<Nomination> Move(
+        LocalPicture picture, IReadOnlyList<LocalMove> moves, Hold? hold, string why, Moment now)
     {
-        if (moves.Count == 0) return null;
-        var until = now.At + moves.Max(move => picture.Tasks[move.Task].Grace) + (books.Settings.NodeLease * 2);
-        var begun = false;
-        foreach (var move in moves)
+        var stops = from move in moves
+                    let node = books.Ledger.Nodes[move.To.Node]
+                    let words = $"moved to {node.Id}: {why}"
+                    select StopProposal.ToMove(books, picture.Tasks[move.Task], node, words, now);
+        yield return new(hold, [.. stops.Select(stop => stop with { WaitsForSave = true })]);
+        foreach (var moved in moves.Select(move => picture.Tasks[move.Task]).Where(flight => flight.IsLeaving))
         {
-            var (flight, node) = (picture.Tasks[move.Task], books.Ledger.Nodes[move.To.Node]);
-            var stop = new StopProposal(flight.Task, $"moved to {node.Id}: {why}", AttemptEndCause.Migrated);
-            if (orders.AtSave.Stop(stop, now, effects) is not null) continue;
-            var leavesBy = (flight.StopsBy ?? now.At) + flight.Grace + flight.TransferTime;
-            if (leavesBy + (books.Settings.NodeLease * 2) is var later && later > until) until = later;
-            keeper.Expect(flight.Task, [new Piece(node.Number, 1)], books.Desk.AmountsOf(flight.Shape), until, now);
-            books.Moves.Set(flight.Task, books.Self, until);
-            books.Moves.Count(flight.Task.Job, now.At);
+            books.Moves.Count(moved.Task.Job, now.At);
             _moved.Enqueue(now.At);
-            begun = true;
         }
-
-        return begun ? until : null;
     }
 
     private static bool IsCrowded(NodePool nodes)

@@ -7,9 +7,9 @@ namespace Lepton.Scheduling.StateMachines.Regions.Books;
 /// <summary>Describes a waiting task as a pass would, for those who ask about it between passes.</summary>
 internal static class Askers
 {
-    /// <summary>See <see cref="QuotaReservations.SeenBy"/>. A gang's member sees what its first member does.</summary>
-    public static QuotaReservations.Scope SeenBy(this RegionBooks books, TaskId task, TaskShape shape, Moment now) =>
-        books.ReservedQuota.SeenBy(books.ReservedQuota.IsEmpty ? default : Of(books, task, now), shape, now.At);
+    /// <summary>See <see cref="QuotaView.SeenBy"/>. A gang's member sees what its first member does.</summary>
+    public static QuotaView.Scope SeenBy(this RegionBooks books, TaskId task, TaskShape shape, Moment now) =>
+        books.Holds.Quota.SeenBy(books.Holds.Quota.IsEmpty ? default : Of(books, task, now), shape, now.At);
 
     private static Asker Of(RegionBooks books, TaskId task, Moment now)
     {

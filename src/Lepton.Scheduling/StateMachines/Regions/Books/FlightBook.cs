@@ -34,6 +34,9 @@ internal sealed class FlightBook(
     /// <summary>How many guests may give way or change their size.</summary>
     public int ElasticGuests { get; private set; }
 
+    /// <summary>How many stops wait for a save.</summary>
+    public int StopsAtSave { get; set; }
+
     public Flight this[TaskId task] => flights[task];
 
     public IReadOnlyDictionary<TaskId, Flight> ByTask => flights;

@@ -41,7 +41,7 @@ internal sealed class RegionBooks
         (Failures, BadNodes) = (new FailureBook(this), new BadNodes(this));
         Neighbours = new NeighbourBook(self, Ledger, Queue, flights, BadNodes);
         Flights = new FlightBook(self, flights, Ledger, Peers, Desk, Neighbours);
-        ReservedQuota = new QuotaReservations(Desk, Admission, Flights);
+        Holds = new HoldBook(this);
         Ledger.Rentable.Take(self, Buddies.IsStandIn ? [] : settings.Pools);
     }
 
@@ -74,7 +74,7 @@ internal sealed class RegionBooks
     /// <summary>What the quotas let a task have.</summary>
     public Admission Admission { get; }
 
-    public QuotaReservations ReservedQuota { get; }
+    public HoldBook Holds { get; }
 
     public UsageNews Usage { get; }
 
@@ -174,7 +174,7 @@ internal sealed class RegionBooks
         var before = Desk.Tree;
         Flights.ChangeQueues(FleetShares.Queues, QueueOf);
         Queue.TakeOrders(next.Queues);
-        ReservedQuota.ChangeQueues(before);
+        Holds.ChangeQueues(before);
         Peers.Freed();      // what had no chance may have one
     }
 

@@ -15,7 +15,7 @@ internal sealed class ReservedQuotaGate : IGate
 
     public Allowance Allows(RegionBooks books, in Candidate task, Moment now)
     {
-        if (books.ReservedQuota.IsEmpty || books.Desk.Find(task.Queue) is not (>= 0 and var queue))
+        if (books.Holds.Quota.IsEmpty || books.Desk.Find(task.Queue) is not (>= 0 and var queue))
         {
             return Allowance.Unlimited;
         }
@@ -33,18 +33,18 @@ internal sealed class ReservedQuotaGate : IGate
     /// <summary>Returns null unless only reserved quota keeps so many tasks from starting.</summary>
     public static Verdict? Explain(RegionBooks books, TaskShape shape, string queue, int members = 1)
     {
-        if (books.ReservedQuota.IsEmpty || books.Desk.Find(queue) is not (>= 0 and var number)) return null;
+        if (books.Holds.Quota.IsEmpty || books.Desk.Find(queue) is not (>= 0 and var number)) return null;
         if (books.Admission.Headroom(shape, number).Tasks >= members) return null;
         if (books.Admission.Headroom(shape, number, withReserved: true).Tasks < members) return null;
-        if (books.ReservedQuota.Against(number).ToList() is not [var first, .. var others]) return null;
+        if (books.Holds.Quota.Against(number).ToList() is not [var first, .. var others]) return null;
         var why = first.First is null ? "for which capacity is being freed" : "which is first in its queue";
         var backfill = first.First is { Start: > 0 and var start, StopsOwnBackfill: false } && others.Count == 0
             ? $"give it a timeLimit that ends before {Wording.Time(new DateTimeOffset(start, TimeSpan.Zero))}"
             : null;
         return new(
             PendingReason.QuotaExceeded,
-            $"the free quota of queue {queue} in {books.Self} is reserved for {first.Task}, {why}"
+            $"the free quota of queue {queue} in {books.Self} is reserved for {first.Owner}, {why}"
             + (others.Count > 0 ? $", and for {Wording.Count(others.Count, "other task")}" : ""),
-            [$"wait until {first.Task} has started", .. backfill is null ? [] : new[] { backfill }]);
+            [$"wait until {first.Owner} has started", .. backfill is null ? [] : new[] { backfill }]);
     }
 }

@@ -5,13 +5,15 @@ using Lepton.Scheduling.Placement.Neighbours;
 using Lepton.Scheduling.Queueing;
 using Lepton.Scheduling.Shell;
 using Lepton.Scheduling.StateMachines.Regions.Books;
+using Lepton.Scheduling.StateMachines.Regions.Holding;
 using Lepton.Scheduling.StateMachines.Regions.Orders;
-using Lepton.Scheduling.StateMachines.Regions.Rooms;
+using Lepton.Scheduling.StateMachines.Regions.Searches;
 
 namespace Lepton.Scheduling.StateMachines.Regions.Intake;
 
 /// <summary>What tasks say of themselves. Every message may come twice, late, or before the one it follows.</summary>
-internal sealed class TaskNews(RegionBooks books, OrderDesk orders, JobIntake jobs, Recounting recounting)
+internal sealed class TaskNews(
+    RegionBooks books, OrderDesk orders, Commit commit, JobIntake jobs, Recounting recounting)
 {
     private readonly RegionBooks _books = books;
     private readonly RegionId _self = books.Self;
@@ -81,7 +83,7 @@ internal sealed class TaskNews(RegionBooks books, OrderDesk orders, JobIntake jo
                 _ledger.Rest(node, now.At + _settings.HeartbeatEvery);
             }
 
-            if (waits.ReplicasFillCache) new ReplicaRoom(_books).ReplaceForCache(task, effects);
+            if (waits.ReplicasFillCache) commit.Apply(new ReplicaRoom(_books).ReplaceForCache(task), now, effects);
             if (!flight.IsSetup) _books.Serve(job, now.At, begins: false);
             movesLeft = flight.Template.MaxMoves;
             if (waits.Cause == AttemptEndCause.NotStarted)

@@ -7,17 +7,20 @@ using Lepton.Scheduling.Queueing.Reserving;
 using Lepton.Scheduling.Shell;
 using Lepton.Scheduling.StateMachines.Regions.Books;
 using Lepton.Scheduling.StateMachines.Regions.Gates;
-using Lepton.Scheduling.StateMachines.Regions.Rooms;
+using Lepton.Scheduling.StateMachines.Regions.Holding;
+using Lepton.Scheduling.StateMachines.Regions.Searches;
 
 namespace Lepton.Scheduling.StateMachines.Regions.Moving;
 
 /// <summary>Room that this region keeps for tasks that run elsewhere and are about to come.</summary>
-internal sealed class RoomOffers(RegionBooks books, RoomKeeper keeper, GangTrial together)
+internal sealed class RoomOffers(
+    RegionBooks books, RegionSearches searches, Commit commit, HoldExpiry expiry, Prefetcher prefetcher,
+    GangTrial together)
 {
     private readonly RegionId _self = books.Self;
     private readonly RegionSettings _settings = books.Settings;
     private readonly QueueDesk _desk = books.Desk;
-    private readonly ReservedNodes _reserved = new(books, keeper);
+    private readonly ReservedNodes _reserved = new(books, searches);
 
     /// <returns><see cref="RoomKept"/>, or why there is none.</returns>
     public Reply Take(KeepRoom ask, Moment now, Effects effects)
@@ -31,10 +34,11 @@ internal sealed class RoomOffers(RegionBooks books, RoomKeeper keeper, GangTrial
             return new RoomKept(until);     // The task has overtaken the message.
         }
 
-        if (ask.IsRenewal && keeper.IsNumbered && keeper.IsExpected(ask.Task))
+        if (!books.Holds.IsNumbered) expiry.BeginPass(now);
+        if (ask.IsRenewal && books.Holds.IsExpected(ask.Task))
         {
-            keeper.Extend(ask.Task, until);
-            return new RoomKept(until) { CopyAhead = keeper.Prefetcher.CopyAhead(ask, now, effects) };
+            commit.Extend(ask.Task, until);
+            return new RoomKept(until) { CopyAhead = prefetcher.CopyAhead(ask, now, effects) };
         }
 
         var queue = _desk.Find(run.Queue);
@@ -55,7 +59,7 @@ internal sealed class RoomOffers(RegionBooks books, RoomKeeper keeper, GangTrial
 
         if (ask.Replaces is { } task && books.Flights.Find(task) is { Amounts: not null } leaving)
         {
-            return InPlaceOf(books.MembersOf(leaving), ask, plain, queue, until + leaving.Grace, now);
+            return InPlaceOf(books.MembersOf(leaving), ask, plain, queue, until + leaving.Grace, now, effects);
         }
 
         if (books.Admission.Admit(plain, queue, ask.Members) is not { } admitted)
@@ -82,18 +86,20 @@ internal sealed class RoomOffers(RegionBooks books, RoomKeeper keeper, GangTrial
             return new Refused(RefusalCode.DoesNotFit, what, "Try again later, or name another region.");
         }
 
-        foreach (var piece in goesAhead ? pieces : []) _reserved.Release(piece.Node);
-        var amounts = _desk.AmountsOf(placed);
-
-        // Urgent work must not wait for a transfer or a save.
-        var claim = ask.MayTakeLong ? Preemption.WithoutVictims(plain, queue, run.Priority, pieces, amounts) : null;
-        keeper.Expect(ask.Task, pieces, amounts, until, now, claim);
-        return new RoomKept(until) { CopyAhead = keeper.Prefetcher.CopyAhead(ask, now, effects) };
+        // Urgent work must not wait for a transfer or a save, so it may take such a hold.
+        var hold = new Hold(ask.Task, HoldKind.Move, pieces, _desk.AmountsOf(placed), now)
+        {
+            Until = until,
+            Request = ask.MayTakeLong ? new(plain, queue, run.Priority, ask.Members) : null,
+        };
+        commit.Apply(new Nomination(hold) { DisplacesReservations = goesAhead }, now, effects);
+        return new RoomKept(until) { CopyAhead = prefetcher.CopyAhead(ask, now, effects) };
     }
 
     /// <summary>Holds the capacity of the other half of a swap, which its own owner stops.</summary>
     private Reply InPlaceOf(
-        List<Flight> leaving, KeepRoom ask, TaskShape shape, int queue, DateTimeOffset until, Moment now)
+        List<Flight> leaving, KeepRoom ask, TaskShape shape, int queue, DateTimeOffset until, Moment now,
+        Effects effects)
     {
         var staying = leaving.FindAll(member => member is { IsLeaving: false, IsReleased: false });
         foreach (var member in staying) books.Flights.SetLeaving(member, true);
@@ -106,8 +112,8 @@ internal sealed class RoomOffers(RegionBooks books, RoomKeeper keeper, GangTrial
             return new Refused(RefusalCode.DoesNotFit, $"It does not fit the place of {ask.Replaces} in {_self}.");
         }
 
-        keeper.DropReservations(pieces);
-        keeper.Expect(ask.Task, pieces, each, until, now);
+        var hold = new Hold(ask.Task, HoldKind.Move, pieces, each, now) { Until = until };
+        commit.Apply(new Nomination(hold) { DisplacesReservations = true }, now, effects);
         return new RoomKept(until);
     }
 
@@ -115,7 +121,7 @@ internal sealed class RoomOffers(RegionBooks books, RoomKeeper keeper, GangTrial
     private ImmutableArray<Piece> Pack(ModelOption model, int members)
     {
         var pieces = ImmutableArray.CreateBuilder<Piece>();
-        var nodes = model.Nodes.Where(node => node.Phase == NodePhase.Ready && !keeper.Standby.IsHeld(node.Number));
+        var nodes = model.Nodes.Where(node => node.Phase == NodePhase.Ready && !searches.Standby.IsHeld(node.Number));
         foreach (var piece in nodes.Select(Fitting).OrderByDescending(one => one.Count).TakeWhile(one => one.Count > 0))
         {
             pieces.Add(piece with { Count = Math.Min(members, piece.Count) });
@@ -126,8 +132,8 @@ internal sealed class RoomOffers(RegionBooks books, RoomKeeper keeper, GangTrial
 
         Piece Fitting(NodeEntry node)
         {
-            var free = keeper.Times.FreeAfterStops(node);
-            foreach (var held in keeper.Rooms.HoldersOn(node.Number).Select(keeper.HeldFor).OfType<Reservation>())
+            var free = searches.Times.FreeAfterStops(node);
+            foreach (var held in books.Holds.Calendar.HoldersOn(node.Number).Select(books.Holds.HeldFor).OfType<Reservation>())
             {
                 Amounts.Add(free, held.TotalOn(node.Number), -1);
             }
@@ -141,6 +147,6 @@ internal sealed class RoomOffers(RegionBooks books, RoomKeeper keeper, GangTrial
     {
         var waiting = books.WaitingGuest(new AttemptId(ask.Task, 0), ask.Run, now);
         var asker = books.RunTimes.AskerOf(waiting, ask.Run.Template, queue, now);
-        return keeper.Picker.Choose(shape, asker, now).Node?.Number;
+        return searches.Picker.Choose(shape, asker, now).Node?.Number;
     }
 }

@@ -1,10 +1,9 @@
 using System.Diagnostics.CodeAnalysis;
 using Lepton.Model;
 using Lepton.Scheduling.Explaining;
-using Lepton.Scheduling.Placement;
 using Lepton.Scheduling.Shell;
 using Lepton.Scheduling.StateMachines.Regions.Books;
-using Lepton.Scheduling.StateMachines.Regions.Orders;
+using Lepton.Scheduling.StateMachines.Regions.Holding;
 
 namespace Lepton.Scheduling.StateMachines.Regions.Moving;
 
@@ -12,7 +11,7 @@ namespace Lepton.Scheduling.StateMachines.Regions.Moving;
 /// Running tasks of this region that go on somewhere else. Room is kept at the target first; only then the task is told to
 /// save what it has done and stop. If the target is gone by then, it goes on wherever there is room.
 /// </summary>
-internal sealed class TaskMoves(RegionBooks books, OrderDesk orders, RoomOffers offers)
+internal sealed class TaskMoves(RegionBooks books, Commit commit, RoomOffers offers)
 {
     /// <summary>A move that has begun outlasts a restart of its target.</summary>
     private static readonly TimeSpan s_patience = TimeSpan.FromMinutes(2);
@@ -149,7 +148,7 @@ internal sealed class TaskMoves(RegionBooks books, OrderDesk orders, RoomOffers 
             if (copy?.Phase != PrefetchPhase.Downloading || !flight.Preemptible || flight.IsPutOff || flight.Broken)
             {
                 var stop = new StopProposal(move.Task, Words(move), AttemptEndCause.Migrated);
-                refused = move.WaitsForSave ? orders.AtSave.Stop(stop, now, effects) : orders.Stop(stop, effects);
+                refused = commit.Apply(Nomination.ToStop(stop with { WaitsForSave = move.WaitsForSave }), now, effects);
                 if (refused is not null) return refused;
                 (open.IsStopping, copy) = (true, null);
             }

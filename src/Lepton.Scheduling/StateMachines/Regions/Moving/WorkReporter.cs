@@ -1,14 +1,12 @@
-using System.Collections.Immutable;
 using Lepton.Model;
 using Lepton.Scheduling.Estimation;
 using Lepton.Scheduling.Placement;
 using Lepton.Scheduling.Placement.Granting;
-using Lepton.Scheduling.Queueing;
 using Lepton.Scheduling.Queueing.FairShare;
 using Lepton.Scheduling.Shell;
 using Lepton.Scheduling.StateMachines.Regions.Books;
 using Lepton.Scheduling.StateMachines.Regions.Gates;
-using Lepton.Scheduling.StateMachines.Regions.Rooms;
+using Lepton.Scheduling.StateMachines.Regions.Searches;
 
 namespace Lepton.Scheduling.StateMachines.Regions.Moving;
 

@@ -96,19 +96,16 @@ internal sealed class OrderDesk(RegionBooks books, GangGate gate)
     /// <returns>Null when it was told to stop; else why not.</returns>
     public Refused? Stop(in StopProposal stop, Effects effects)
     {
-        if (!_flights.TryGetValue(stop.Task, out var flight))
+        if (stop.IsForced && _flights.Find(stop.Task) is { } urgent) AtSave.Hurry(urgent.Equals, effects);
+        if (WhyNotStop(stop) is { } refused) return refused;
+        var flight = _flights[stop.Task];
+        if (flight.Gang is not null)
         {
-            return new Refused(RefusalCode.NotFound, $"Task {stop.Task} does not run by the order of {_self}.");
+            foreach (var member in books.MembersOf(flight)) (member.IsPutOff, member.StopCause) = (true, stop.Cause);
+            _gate.Break(flight, stop.Why, effects, stop.For);
+            return null;
         }
 
-        if (stop.IsForced) AtSave.Hurry(flight.Equals, effects);
-        if (flight.IsPutOff || flight.Broken)
-        {
-            return new Refused(RefusalCode.Conflict, $"Task {stop.Task} was told to stop already.");
-        }
-
-        if (flight.Gang is { } gang) return StopGang(flight, gang, stop, effects);
-        if (WhyNotStop(flight, stop) is { } kept) return kept;
         flight.IsPutOff = true;
         _flights.SetLeaving(flight, true);
         var attempt = new AttemptId(flight.Task, flight.Attempt);
@@ -117,6 +114,15 @@ internal sealed class OrderDesk(RegionBooks books, GangGate gate)
         effects.Send(Address.Of(flight.Task, _self), order, SendMode.UntilAnswered);
         return null;
     }
+
+    /// <summary>Why a stop would be refused; null if it would not.</summary>
+    public Refused? WhyNotStop(StopProposal stop) => _flights.Find(stop.Task) switch
+    {
+        null => new(RefusalCode.NotFound, $"Task {stop.Task} does not run by the order of {_self}."),
+        { IsPutOff: true } or { Broken: true } =>
+            new(RefusalCode.Conflict, $"Task {stop.Task} was told to stop already."),
+        var flight => books.MembersOf(flight).Select(one => WhyNotStop(one, stop)).OfType<Refused>().FirstOrDefault(),
+    };
 
     /// <returns>Null when it goes back; else why not.</returns>
     public Refused? SendBack(in SendBackProposal back, Effects effects)
@@ -426,22 +432,6 @@ internal sealed class OrderDesk(RegionBooks books, GangGate gate)
                 RefusalCode.Conflict, $"Task {flight.Task} may not be stopped for that: its preemption says so.")
         : flight.Attempt == 0 ? new Refused(RefusalCode.NotReady, $"Task {flight.Task} has not taken its order yet.")
         : null;
-
-    private Refused? StopGang(Flight flight, GangRun gang, in StopProposal stop, Effects effects)
-    {
-        var members = new List<Flight>(gang.Members.Length);
-        foreach (var index in gang.Members)
-        {
-            var task = new TaskId(flight.Task.Job, index);
-            if (!_flights.TryGetValue(task, out var member) || !gang.IsSameStart(member.Gang)) continue;
-            if (WhyNotStop(member, stop) is { } kept) return kept;
-            members.Add(member);
-        }
-
-        foreach (var member in members) (member.IsPutOff, member.StopCause) = (true, stop.Cause);
-        _gate.Break(flight, stop.Why, effects, stop.For);
-        return null;
-    }
 
     private static TimeSpan Earlier(TimeSpan? limit, TimeSpan left) => limit is { } l && l < left ? l : left;
 

@@ -24,22 +24,6 @@ internal readonly record struct StartProposal(Asker By, Choice Place, GangRun? G
     public bool OnlyFetches { get; init; }
 }
 
-/// <summary>
-/// Stop a task that runs here, with its grace. It waits again; a gang stops as a whole and starts as one.
-/// </summary>
-/// <param name="Task">The task, or any member of the gang.</param>
-/// <param name="Why">For people: what follows "Stopped to start again with its gang: ".</param>
-/// <param name="Cause">What its attempt ends as: put off for others, or moved.</param>
-internal readonly record struct StopProposal(
-    TaskId Task, string Why, AttemptEndCause Cause = AttemptEndCause.Preempted)
-{
-    /// <summary>It also stops a task that is not preemptible.</summary>
-    public bool IsForced { get; init; }
-
-    /// <summary>The waiting task that is to get its capacity; null: it stops for another reason.</summary>
-    public TaskId? For { get; init; }
-}
-
 /// <summary>Give a waiting task of another region back to that region.</summary>
 internal readonly record struct SendBackProposal(
     TaskId Task, string Why, SendBackReason Reason = SendBackReason.Unavailable);

@@ -61,6 +61,7 @@ internal sealed class SaveStops(RegionBooks books, OrderDesk orders)
         }
 
         _delayed.Add(new(stop, members, savedAt, until, isDrain));
+        books.Flights.StopsAtSave = _delayed.Count;
         members.ForEach(member => Mark(member, until));
         effects.WakeAt(until);
         return true;
@@ -69,6 +70,7 @@ internal sealed class SaveStops(RegionBooks books, OrderDesk orders)
     private void CarryOut(Delayed one, Effects effects)
     {
         _delayed.Remove(one);
+        books.Flights.StopsAtSave = _delayed.Count;
         var running = one.Members.FindAll(member => books.Flights.Find(member.Task) == member);
         running.ForEach(member => Mark(member, null));
         var isWanted = !one.IsDrain || running.Exists(m => m.EntryIn(books.Ledger)?.Phase == NodePhase.Draining);

@@ -4,9 +4,10 @@ using Lepton.Scheduling.Queueing;
 using Lepton.Scheduling.Shell;
 using Lepton.Scheduling.StateMachines.Regions.Books;
 using Lepton.Scheduling.StateMachines.Regions.Gates;
+using Lepton.Scheduling.StateMachines.Regions.Holding;
 using Lepton.Scheduling.StateMachines.Regions.Orders;
 using Lepton.Scheduling.StateMachines.Regions.Planning.Claims;
-using Lepton.Scheduling.StateMachines.Regions.Rooms;
+using Lepton.Scheduling.StateMachines.Regions.Searches;
 
 namespace Lepton.Scheduling.StateMachines.Regions.Planning;
 
@@ -17,7 +18,8 @@ namespace Lepton.Scheduling.StateMachines.Regions.Planning;
 /// </summary>
 /// <remarks>Cost: O(elastic jobs) for a pass, and for each start what a task of a queue costs.</remarks>
 internal sealed class ArrayGrowth(
-    RegionBooks books, OrderDesk orders, RoomKeeper keeper, SpareRoom spare, Auctioneer auctions)
+    RegionBooks books, OrderDesk orders, RegionSearches searches, Commit commit, HoldRequests holds, SpareRoom spare,
+    Auctioneer auctions)
 {
     private readonly Dictionary<FreshGroup, HashSet<TaskShape>> _fitNowhere = [];
 
@@ -101,7 +103,7 @@ internal sealed class ArrayGrowth(
 
     private bool IsHeld(in Asker asker)
     {
-        if (!_hasClaim && !keeper.IsHold(asker.Task)) return _isWithinQuota && keeper.HoldsLater(asker.Task);
+        if (!_hasClaim && !books.Holds.IsHeld(asker.Task)) return _isWithinQuota && books.Holds.HoldsLater(asker.Task);
         _held++;
         return true;
     }
@@ -109,33 +111,33 @@ internal sealed class ArrayGrowth(
     /// <summary>Finds a place that is held for the task or within its quota, and else reclaims one.</summary>
     private Choice FindOwned(TaskShape shape, Asker asker, Moment now, Effects effects)
     {
-        var (queue, isHeld) = (asker.Queue, keeper.IsHold(asker.Task));
-        if (!shape.Allows(books.Self) || (!isHeld && keeper.Unplaced.HasAnyOf(queue))) return Choice.Nowhere;
+        var (queue, isHeld) = (asker.Queue, books.Holds.IsHeld(asker.Task));
+        if (!shape.Allows(books.Self) || (!isHeld && searches.Unplaced.HasAnyOf(queue))) return Choice.Nowhere;
         var choice = Choice.Nowhere;
         if (books.Admission.Admit(shape, queue) is { } admitted)
         {
             choice = books.Picker.PickHere(books.Ranking.Rank(admitted, asker.Task, now));
-            if (keeper.Picker.MustKeepApart(choice)) choice = keeper.Picker.PassBy(choice, admitted, asker, now);
-            if (choice.IsNowhere && isHeld) choice = keeper.Picker.Choose(admitted, asker, now, onlyMine: true);
+            if (searches.Picker.MustKeepApart(choice)) choice = searches.Picker.PassBy(choice, admitted, asker, now);
+            if (choice.IsNowhere && isHeld) choice = searches.Picker.Choose(admitted, asker, now, onlyMine: true);
         }
 
         if (choice.Node is not { } node)
         {
-            if (isHeld || keeper.Searches.HasBorrowers(queue)) keeper.Reclaim(shape, asker, now, effects);
+            if (isHeld || searches.Victims.HasBorrowers(queue)) holds.Reclaim(shape, asker, now, effects);
             return choice;
         }
 
         var borrows = books.Desk.Quotas.WouldBorrow(queue, books.Desk.Granted(shape, choice));
-        if (!isHeld && (borrows || keeper.Unplaced.OwnerWaitsFor(node))) return Choice.Nowhere;
-        keeper.Leave(asker.Task);
+        if (!isHeld && (borrows || searches.Unplaced.OwnerWaitsFor(node))) return Choice.Nowhere;
+        commit.Release(asker.Task);
         return choice;
     }
 
     private bool Start(FreshGroup array, TaskShape shape, in Asker asker, Moment now, Effects effects)
     {
         _hasClaim = false;
-        if (!_isWithinQuota && keeper.IsHold(asker.Task)) return false;
-        using var view = books.ReservedQuota.SeenBy(asker, shape, now.At);
+        if (!_isWithinQuota && books.Holds.IsHeld(asker.Task)) return false;
+        using var view = books.Holds.Quota.SeenBy(asker, shape, now.At);
         var choice = _isWithinQuota ? FindOwned(shape, asker, now, effects) : spare.Find(shape, asker, now);
         if (choice.IsNowhere) books.StalledArrays[array] = spare.Why;
         if (choice.IsNowhere && !_isWithinQuota)

@@ -2,13 +2,13 @@ using Lepton.Model;
 using Lepton.Scheduling.Queueing;
 using Lepton.Scheduling.Shell;
 using Lepton.Scheduling.StateMachines.Regions.Books;
+using Lepton.Scheduling.StateMachines.Regions.Holding;
 using Lepton.Scheduling.StateMachines.Regions.Orders;
-using Lepton.Scheduling.StateMachines.Regions.Rooms;
 
 namespace Lepton.Scheduling.StateMachines.Regions.Planning;
 
 /// <summary>Until when a task may start.</summary>
-internal sealed class Deadlines(Agenda agenda, OrderDesk orders, RoomKeeper keeper, PassBudget budget)
+internal sealed class Deadlines(Agenda agenda, OrderDesk orders, Commit commit, PassBudget budget)
 {
     private readonly Agenda _agenda = agenda;
 
@@ -24,7 +24,7 @@ internal sealed class Deadlines(Agenda agenda, OrderDesk orders, RoomKeeper keep
     public void Miss(QueuedJob job, int index, string? restoreFrom, Effects effects)
     {
         orders.EndAsMissed(job, index, restoreFrom, effects);
-        keeper.Leave(new TaskId(job.Job, index));
+        commit.Release(new TaskId(job.Job, index));
         budget.Take(1);
     }
 }

@@ -6,9 +6,8 @@ using Lepton.Scheduling.Queueing;
 using Lepton.Scheduling.Queueing.Reserving;
 using Lepton.Scheduling.Shell;
 using Lepton.Scheduling.StateMachines.Regions.Books;
-using Lepton.Scheduling.StateMachines.Regions.Orders;
 using Lepton.Scheduling.StateMachines.Regions.Planning.Shortest;
-using Lepton.Scheduling.StateMachines.Regions.Rooms;
+using Lepton.Scheduling.StateMachines.Regions.Searches;
 
 namespace Lepton.Scheduling.StateMachines.Regions.Planning;
 
@@ -16,8 +15,7 @@ namespace Lepton.Scheduling.StateMachines.Regions.Planning;
 /// Elastic gangs that run with fewer members than they may. Where there is spare room for more, it is kept for them first;
 /// only then all save what they have done, stop, and begin again together.
 /// </summary>
-internal sealed class GangGrowth(
-    RegionBooks books, OrderDesk orders, RoomKeeper keeper, SpareRoom spare, ShortestFirst shortest)
+internal sealed class GangGrowth(RegionBooks books, RegionSearches searches, SpareRoom spare, ShortestFirst shortest)
 {
     private static readonly TimeSpan LookEvery = TimeSpan.FromSeconds(5);
 
@@ -26,10 +24,10 @@ internal sealed class GangGrowth(
     /// <summary>What kept a gang from growing in the newest pass; null: nothing, or it has its most.</summary>
     public string? WhyNot(FreshGroup group) => _why.GetValueOrDefault(group);
 
-    public void Run(Moment now, Effects effects)
+    public IEnumerable<Nomination> Nominate(Moment now)
     {
         _why.Clear();
-        if (!books.HasElastic) return;
+        if (!books.HasElastic) yield break;
         var starts = books.Flights.Values
             .Where(flight => flight.Template.IsElasticGang && flight.Gang is not null)
             .GroupBy(flight => (flight.Task.Job, flight.Gang!.Epoch, flight.Gang.Order))
@@ -60,7 +58,7 @@ internal sealed class GangGrowth(
             }
             else if (gang.Members.Count < gang.Range.Max || gang.First.Progress is not null)
             {
-                Resize(gang, now, effects);
+                if (Resize(gang, now) is { } resize) yield return resize;
             }
         }
     }
@@ -70,11 +68,11 @@ internal sealed class GangGrowth(
         if (gang.Group is { } own) _why[own] = why;
     }
 
-    private void Resize(ElasticGang gang, Moment now, Effects effects)
+    private Nomination? Resize(ElasticGang gang, Moment now)
     {
         var (first, size) = (gang.First, gang.Members.Count);
         var places = gang.Members.ConvertAll(member => new Choice(member.EntryIn(books.Ledger), null, member.Devices));
-        if (places.Exists(place => place.IsNowhere)) return;
+        if (places.Exists(place => place.IsNowhere)) return null;
         FindMore(gang, places, now);
         var work = books.WorkOf(first, now);
         var best = GangSizes.Best(books.Estimator, work, gang.Range.Min, places);
@@ -84,16 +82,15 @@ internal sealed class GangGrowth(
         if (against is not null)
         {
             if (size < gang.Range.Max) Note(gang, against);
-            return;
+            return null;
         }
 
-        var until = now.At + gang.Members.Max(member => member.Grace) + (books.Settings.NodeLease * 2);
-        var nodes = places.Take(best).CountBy(place => place.Node!.Number).OrderBy(node => node.Key);
-        var amounts = books.Desk.AmountsOf(keeper.Models.Beside(first.Shape, places));
-        keeper.Expect(first.Task, [.. nodes.Select(node => new Piece(node.Key, node.Value))], amounts, until, now);
+        var pieces = Piece.On(places.Take(best).Select(place => place.Node!.Number));
+        var amounts = books.Desk.AmountsOf(searches.Models.Beside(first.Shape, places));
         var why = $"it restarts with {best} instead of {size} members, as "
             + (best > size ? "there is capacity" : "it was faster at that size");
-        if (orders.Stop(new StopProposal(first.Task, why, AttemptEndCause.Resized), effects) is not null) keeper.Leave(first.Task);
+        var hold = new Hold(first.Task, HoldKind.Resize, pieces, amounts, now);
+        return new(hold, new StopProposal(first.Task, why, AttemptEndCause.Resized));
     }
 
     /// <summary>Null if the restart at another size pays, or nothing is known against it.</summary>
@@ -127,7 +124,7 @@ internal sealed class GangGrowth(
         while (gang.Members.Count + trial.Placed < gang.Range.Max)
         {
             var shape = books.Neighbours.Among(first.Shape.Plain, first.Tenant, job, template);
-            shape = keeper.Models.Beside(shape, places);
+            shape = searches.Models.Beside(shape, places);
             if (spare.FindBeside(places, gang.Range.Max, shape, asker, now) is not { Node: not null } choice) break;
             trial.Place(job, first.Tenant, template, shape, choice);
             trial.Charge(queue, books.Desk.Granted(shape, choice));

@@ -7,10 +7,11 @@ using Lepton.Scheduling.Queueing;
 using Lepton.Scheduling.Shell;
 using Lepton.Scheduling.StateMachines.Regions.Books;
 using Lepton.Scheduling.StateMachines.Regions.Gates;
+using Lepton.Scheduling.StateMachines.Regions.Holding;
 using Lepton.Scheduling.StateMachines.Regions.Orders;
 using Lepton.Scheduling.StateMachines.Regions.Planning.Claims;
 using Lepton.Scheduling.StateMachines.Regions.Planning.Shortest;
-using Lepton.Scheduling.StateMachines.Regions.Rooms;
+using Lepton.Scheduling.StateMachines.Regions.Searches;
 
 namespace Lepton.Scheduling.StateMachines.Regions.Planning;
 
@@ -28,17 +29,18 @@ internal readonly record struct GangTry(int Fitted, int Size, bool ByQuota, bool
 internal sealed class GangPass(
     RegionBooks books,
     OrderDesk orders,
-    RoomKeeper keeper,
+    RegionSearches searches,
     PassBudget budget,
     Deadlines deadlines,
     Chances chances,
     GuestReturns returns,
     MoveTargets targets,
-    SpareRoom spare,
-    TeamTurns teams,
+    Prefetcher prefetcher,
+    GangStarts starts,
+    RequestPath path,
     ShortestFirst shortest,
     OwnersFirst owners,
-    Auctioneer auctions)
+    Auctioneer auctions) : IFit
 {
     private readonly RegionId _self = books.Self;
     private readonly Tenure _tenure = books.Tenure;
@@ -51,16 +53,17 @@ internal sealed class GangPass(
     private readonly RefusalBook _refusals = books.Refusals;
     private readonly RegionPicker _picker = books.Picker;
     private readonly OrderDesk _orders = orders;
-    private readonly RoomKeeper _keeper = keeper;
+    private readonly RegionSearches _searches = searches;
     private readonly PassBudget _budget = budget;
     private readonly Deadlines _deadlines = deadlines;
     private readonly Chances _chances = chances;
     private readonly GuestReturns _returns = returns;
     private readonly List<(int Index, WaitingTask? Before)> _members = [];
-    private readonly GangPlacement _placement = new(books, keeper);
-    private readonly List<StartProposal> _starts = [];
-    private readonly GangStarts _begun = new(books, orders, keeper, spare);
+    private readonly GangPlacement _placement = new(books, searches);
     private readonly Dictionary<TaskId, GangTry> _short = [];
+
+    /// <summary>The own gang that is being placed.</summary>
+    private TaskId _name;
 
     /// <summary>So many members are enough; others start with them where there is spare room.</summary>
     private int _least;
@@ -78,7 +81,7 @@ internal sealed class GangPass(
 
     private List<Choice> Tried => _placement.Places;
 
-    private RolePlacement Roles => field ??= new(books, _keeper, _placement);
+    private RolePlacement Roles => field ??= new(books, _searches, _placement);
 
     public void Forget(JobId job)
     {
@@ -89,7 +92,7 @@ internal sealed class GangPass(
     /// Elastic gangs that got their least in this pass begin, with as many more members as find room that nobody waits for.
     /// </summary>
     /// <param name="isWhole">The pass has seen all who wait.</param>
-    public void StartElastic(bool isWhole, Moment now, Effects effects) => _begun.Send(isWhole, now, effects);
+    public void StartElastic(bool isWhole, Moment now, Effects effects) => starts.Send(isWhole, now, effects);
 
     /// <summary>The gangs of a line, one step per gang that was placed.</summary>
     public IEnumerable<TaskId> ServeGangs(QueueLine line, int queue, Moment now, Effects effects)
@@ -143,7 +146,7 @@ internal sealed class GangPass(
     /// <summary>Whether the collected gang has failed, and its nodes are held for it.</summary>
     private bool Restarts(JobId job) => books.RestartPlaces.ByGang.ContainsKey(new TaskId(job, _members[0].Index));
 
-    private bool HasNodes(TaskId first) => Restarts(first.Job) || _keeper.Prefetcher.IsPlaced(first);
+    private bool HasNodes(TaskId first) => Restarts(first.Job) || books.Holds.IsPrefetching(first);
 
     /// <summary>Counts the members before the first one that a gate holds.</summary>
     private int CountAllowed(FreshGroup? group, GateKinds kinds, Moment now)
@@ -180,8 +183,9 @@ internal sealed class GangPass(
         var name = new TaskId(job.Job, first);
         var group = job.GroupOf(first);
         var before = _members[0].Before;
+        _name = name;
         if (CountAllowed(group, GateKinds.Task, now) < _members.Count) return false;
-        if (_keeper.Prefetcher.Waits(name)) return false;
+        if (prefetcher.Waits(name)) return false;
         _closed = _refusals.ClosedTo(job.Spec.Queue, job.Spec.Tenant);
 
         // It begins at the end of the pass: who is placed before that sees it only where neighbours are counted.
@@ -195,7 +199,7 @@ internal sealed class GangPass(
             Members = _least,
         };
         if (_members[0].Before is { } waited) asker = asker with { Since = waited.QueuedAt };
-        using var view = books.ReservedQuota.SeenBy(asker, shape, now.At);
+        using var view = books.Holds.Quota.SeenBy(asker, shape, now.At);
         foreach (var member in _members) _closed = books.BadNodes.Avoid(_closed, member.Before, _least);
         var refusers = RefusersOfMembers(now);
         var auction = auctions.Begin(shape, asker, _members.Count, refusers, now, effects);
@@ -208,46 +212,36 @@ internal sealed class GangPass(
             : HasNodes(name) ? null : PickElsewhere(shape, now, preferred: true);
         if (target is not null && preferred is not null) _least = moved;
         if (auction.Award is { } award) (preferred, _least) = award;
-        var isHere = preferred is null && MayBeHere(shape) ? TryInOrder(shape, asker, now, effects) : false;
-        if (isHere is null) return false;
-        if (isHere is true && target is null && (preferred = BetterThanTried(shape, asker, now)) is not null)
+        if (preferred is null)
         {
-            _placement.Undo();
-            (isHere, _least) = (false, asker.Members);
-        }
-
-        if (isHere is false)
-        {
-            var peer = preferred ?? BestElsewhere(shape, asker, now);
-            if (peer is null)
+            var request = new Request(shape, asker, _members.Count, refusers)
             {
-                _chances.MissAmong(shape);
-                var models = _keeper.Models.Awaited(shape, queue, _least, now);
-                var next = shape.HasRoles ? _least : Tried.Count + 1;
-                var admitted = Array.Find(models, one => books.Admission.Admit(one, queue, next) is not null);
-                var isByQuota = admitted is null;
-                _short[name] = new(Tried.Count, _least, isByQuota, models[0] != shape, Roles.Unplaced);
-                auction = auctions.Claim(auction, shape, asker, _members.Count, now);
-                asker = asker with { Withheld = auction.Withheld };
-                if (auction.IsBound) refusers = books.Settings.Fleet;
-                var isHeld = _keeper.AskForRoom(shape, ForAll(shape, asker), shortest.WithVictims(asker), now, effects);
-                peer = WithoutClaims.PickYielding(books, _keeper, shape, asker, refusers, now)
-                    ?? _picker.PickRenting(shape, _least, !isByQuota, refusers, now.At)
-                    ?? StandInWaits.Pick(books, shape, asker, refusers, now);
-                if (peer is null && (admitted is not null || isHeld)) teams.Await(admitted ?? shape, _least, now);
-                HasNoChance = peer is null && !isHeld && !auction.HasClaim
+                Auctions = auctions,
+                Auction = auction,
+                MayBeAssigned = MayBeHere(shape) && !HasNodes(asker.Task),
+            };
+            if (path.Serve(ref request, this, now, effects) is not Outcome.Placed and var outcome)
+            {
+                HasNoChance = outcome == Outcome.Unplaced && !request.Auction.HasClaim
                     && shape.Neighbours is null or { IsStill: true }
-                    && (!_keeper.MayAskForRoom(shape, queue) || shortest.HasSeenEnough(asker));
-                if (peer is null) return false;
+                    && (!path.MayReserve(shape, queue) || shortest.HasSeenEnough(asker));
+                return false;
             }
 
+            preferred = request.Region ?? (target is null ? BetterThanTried(shape, asker, now) : null);
+            if (preferred is not null) _least = asker.Members;
+        }
+
+        if (preferred is not null)
+        {
+            _placement.Undo();
             Tried.Clear();
-            for (var m = 0; m < _least; m++) Tried.Add(new Choice(null, peer));
+            Tried.AddRange(Enumerable.Repeat(new Choice(null, preferred), _least));
         }
         else if (_members.Count > _least)
         {
             _short.Remove(name);
-            _begun.Add(job, first, shape, asker, _members, Tried, _placement.TakeTrial());
+            starts.Add(job, first, shape, asker, _members, Tried, _placement.TakeTrial());
             _budget.Take(_least);
             return true;
         }
@@ -262,33 +256,32 @@ internal sealed class GangPass(
         return Start(shape, asker, gang, now, effects);
     }
 
-    /// <summary>Tries the gang here as the order of its queue says. Null: it waits for tasks to stop.</summary>
-    private bool? TryInOrder(TaskShape shape, Asker asker, Moment now, Effects effects)
+    bool IFit.TryAssigned(in Request request, Shortest.Assignment assigned, Moment now)
     {
-        if (HasNodes(asker.Task)) return TryHere(shape, asker, now);
-        if (shortest.Assign(shape, asker, _members.Count, RefusersOfMembers(now), effects) is { } assigned)
-        {
-            var (narrow, isHeld) = (assigned.Option.Narrow(shape), shortest.Assignments.Of(asker.Task) is not null);
-            _least = assigned.Members;
-            narrow.Settle(_least);
-            if (shortest.Assignments.IsFree(asker.Task)
-                && _placement.TryShape(new(asker, _members, _least), narrow, now, ownRoomFirst: isHeld))
-            {
-                _members.RemoveRange(_least, _members.Count - _least);
-                return true;
-            }
+        var (size, narrow) = (assigned.Members, assigned.Option.Narrow(request.Shape));
+        if (!_placement.TryAssigned(new(request.By, _members, size), narrow, shortest.Assignments, now)) return false;
+        _members.RemoveRange(_least = size, _members.Count - size);
+        return true;
+    }
 
-            _least = asker.Members;
-            if (shortest.Assignments.IsWorthWaiting(asker.Task, now)) return null;
-        }
-
-        return TryHere(shape, asker, now);
+    Outcome IFit.TryFree(ref Request request, Moment now, Effects effects)
+    {
+        var (shape, asker, isGuest) = (request.Shape, request.By, request.Auctions is null);
+        if ((isGuest || MayBeHere(shape)) && Roles.Try(new(asker, _members, _least), shape, now)) return Outcome.Placed;
+        if (!isGuest && (request.Region = BestElsewhere(shape, asker, now)) is not null) return Outcome.Placed;
+        _chances.MissAmong(shape);
+        if (isGuest) return Outcome.Unplaced;
+        var models = _searches.Models.Awaited(shape, asker.Queue, _least, now);
+        var next = shape.HasRoles ? _least : Tried.Count + 1;
+        request.Admitted = Array.Find(models, one => books.Admission.Admit(one, asker.Queue, next) is not null);
+        _short[_name] = new(Tried.Count, _least, request.Admitted is null, models[0] != shape, Roles.Unplaced);
+        return Outcome.Unplaced;
     }
 
     /// <summary>A region that is faster or cheaper than the tried places, or has one model where they mix.</summary>
     private Peer? BetterThanTried(TaskShape shape, Asker asker, Moment now)
     {
-        if (_keeper.HeldFor(asker.Task) is not null || shape.HasRoles) return null;
+        if (books.Holds.HeldFor(asker.Task) is not null || shape.HasRoles) return null;
         var avoidsMix = shape is { MixesModels: false, IsOrdered: false } && shape.Data.In(_self) == 0
             && Tried.Exists(place => place.Device?.Model != Tried[0].Device?.Model);
         var places = CollectionsMarshal.AsSpan(Tried);
@@ -307,7 +300,7 @@ internal sealed class GangPass(
 
         if (shape.HasRoles) return null;
         var mixing = shape.NeedsDevices ? _picker.PickMixing(shape, _least, refusers, now.At) : null;
-        var waits = mixing is not null && MayBeHere(shape) && !_keeper.Models.MayMix(shape, asker.Queue, _least, now);
+        var waits = mixing is not null && MayBeHere(shape) && !_searches.Models.MayMix(shape, asker.Queue, _least, now);
         return waits ? null : mixing;
     }
 
@@ -317,28 +310,11 @@ internal sealed class GangPass(
     /// <summary>Orders all members to the places that were tried.</summary>
     private bool Start(TaskShape shape, in Asker asker, GangRun? gang, Moment now, Effects effects)
     {
-        var hasRoom = _keeper.Rooms.TryGet(asker.Task, out _);
-        _keeper.Leave(asker.Task);
-        _starts.Clear();
-        foreach (var (first, count) in shape.RolesOf(_members.Count).Select(role => role.Ranks))
-        {
-            var restore = gang is null ? null : GangRestore.Of(books.Queue.Find(asker.Task.Job)!, gang.First + first);
-            for (var m = first; m < first + count; m++)
-            {
-                var member = asker with { Task = new TaskId(asker.Task.Job, _members[m].Index), Members = 1 };
-                _starts.Add(new StartProposal(member, Tried[m], gang) { HasRoomThere = hasRoom, Restore = restore });
-            }
-        }
-
-        var starts = CollectionsMarshal.AsSpan(_starts);
-        var isOrdered = !_keeper.Prefetcher.Defers(starts, shape, now, effects)
-            && _orders.Start(starts, now, effects) is null;
+        var isOrdered = starts.Order(new(asker, _members, _members.Count), shape, Tried, gang, now, effects);
         _placement.Undo();
         if (isOrdered) _budget.Take(_members.Count);
         return isOrdered;
     }
-
-    private TaskShape? ForAll(TaskShape shape, Asker asker) => books.Admission.Admit(shape, asker.Queue, asker.Members);
 
     private bool LostAPlace() => _members.Exists(m => m.Before is { } before && before.LostItsPlace);
 
@@ -362,7 +338,7 @@ internal sealed class GangPass(
             return false;
         }
 
-        if (_keeper.Prefetcher.Waits(_members[0].Before!.Task)) return false;
+        if (prefetcher.Waits(_members[0].Before!.Task)) return false;
         if (Restarts(guest.Task.Job) && AreLeaving(guest.Task.Job, now)) return false;
         var asker = _runTimes.AskerOf(guest, guest.Run.Template, queue, now) with
         {
@@ -371,16 +347,13 @@ internal sealed class GangPass(
             Members = _members.Count,
         };
         var shape = _neighbours.Among(guest);
-        using var view = books.ReservedQuota.SeenBy(asker, shape, now.At);
-        if (TryHere(shape, asker, now)) return Start(shape, asker, null, now, effects);
-        _chances.MissAmong(shape);
-        _keeper.AskForRoom(shape, ForAll(shape, asker), asker, now, effects);
+        using var view = books.Holds.Quota.SeenBy(asker, shape, now.At);
+        var request = new Request(shape, asker, _members.Count, books.Settings.Fleet);
+        var outcome = path.Serve(ref request, this, now, effects);
+        if (outcome == Outcome.Placed) return Start(shape, asker, null, now, effects);
         _returns.MaySendBack(guest, queue, now, effects);
         return false;
     }
-
-    private bool TryHere(TaskShape shape, Asker asker, Moment now) =>
-        Roles.Try(new(asker, _members, _least), shape, now);
 
     private ImmutableArray<RegionId> RefusersOfMembers(Moment now)
     {

@@ -3,12 +3,13 @@ using Lepton.Scheduling.Placement;
 using Lepton.Scheduling.Queueing;
 using Lepton.Scheduling.Shell;
 using Lepton.Scheduling.StateMachines.Regions.Books;
-using Lepton.Scheduling.StateMachines.Regions.Rooms;
+using Lepton.Scheduling.StateMachines.Regions.Planning.Shortest;
+using Lepton.Scheduling.StateMachines.Regions.Searches;
 
 namespace Lepton.Scheduling.StateMachines.Regions.Planning;
 
 /// <summary>Finds nodes of this region for the equal members of a gang, or of one of its roles.</summary>
-internal sealed class GangPlacement(RegionBooks books, RoomKeeper keeper)
+internal sealed class GangPlacement(RegionBooks books, RegionSearches searches)
 {
     private Trial _trial = Trial.On(books);
 
@@ -42,9 +43,9 @@ internal sealed class GangPlacement(RegionBooks books, RoomKeeper keeper)
     public bool TryModels(Gang gang, TaskShape shape, Moment now)
     {
         var (asker, size) = (gang.Asker, (gang.Least, gang.Members.Count));
-        var (work, held) = (books.WorkOf(asker.Task), keeper.HeldFor(asker.Task));
+        var (work, held) = (books.WorkOf(asker.Task), books.Holds.HeldFor(asker.Task));
         Choice[] most = [];
-        foreach (var model in keeper.Models.ToTry(shape, work, asker.Queue, size, held, now))
+        foreach (var model in searches.Models.ToTry(shape, work, asker.Queue, size, held, now))
         {
             if (TryQuotas(gang, model, now)) return true;
             if (Places.Count > most.Length) most = [.. Places];
@@ -74,15 +75,22 @@ internal sealed class GangPlacement(RegionBooks books, RoomKeeper keeper)
     /// is reserved for them: then that comes first. So it does for an elastic gang, which continues where it was.
     /// </remarks>
     private bool TryRooms(Gang gang, TaskShape shape, Moment now) =>
-        ((gang.Members.Count > gang.Least || keeper.IsAwarded(gang.Asker.Task))
+        ((gang.Members.Count > gang.Least || books.Holds.IsAwarded(gang.Asker.Task))
             && TryShape(gang, shape, now, ownRoomFirst: true))
         || TryShape(gang, shape, now, ownRoomFirst: false)
         || (HasRoomToShare(shape, gang.Asker.Task) && TryShape(gang, shape, now, ownRoomFirst: true));
 
     private bool HasRoomToShare(TaskShape shape, TaskId speaker) =>
-        shape.Neighbours is { MustShare: not null } && keeper.Rooms.TryGet(speaker, out _);
+        shape.Neighbours is { MustShare: not null } && books.Holds.Calendar.TryGet(speaker, out _);
 
-    public bool TryShape(Gang gang, TaskShape asked, Moment now, bool ownRoomFirst)
+    /// <summary>Tries an assignment once its nodes are free. A gang that starts earlier would spread.</summary>
+    public bool TryAssigned(Gang gang, TaskShape narrow, AssignmentHolds assignments, Moment now)
+    {
+        narrow.Settle(gang.Least);
+        return assignments.IsFree(gang.Asker.Task) && TryShape(gang, narrow, now, books.Holds.IsHeld(gang.Asker.Task));
+    }
+
+    private bool TryShape(Gang gang, TaskShape asked, Moment now, bool ownRoomFirst)
     {
         var asker = gang.Asker;
         Places.Clear();
@@ -95,15 +103,15 @@ internal sealed class GangPlacement(RegionBooks books, RoomKeeper keeper)
             var last = books.Prefetches.Find(new(asker.Task.Job, index))?.Node
                 ?? books.RestartPlaces.NodeOf(asker.Task, index);
             var choice = ownRoomFirst || last is not null
-                ? keeper.Picker.Choose(shape, asker, now, onlyMine: true, on: last)
+                ? searches.Picker.Choose(shape, asker, now, onlyMine: true, on: last)
                 : Choice.Nowhere;
             if (choice.IsNowhere) choice = PickMember(books.Ranking.Rank(shape, asker.Task, now), asker, now);
-            if (keeper.Picker.MustKeepApart(choice)) choice = keeper.Picker.PassBy(choice, shape, asker, now);
-            if (choice.IsNowhere) choice = keeper.Picker.Choose(shape, asker, now, onlyMine: isShort);
+            if (searches.Picker.MustKeepApart(choice)) choice = searches.Picker.PassBy(choice, shape, asker, now);
+            if (choice.IsNowhere) choice = searches.Picker.Choose(shape, asker, now, onlyMine: isShort);
             if (choice.Node is null) break;
             var task = new TaskId(asker.Task.Job, index);
             _trial.PlaceMember(task, before, shape, choice);
-            _trial.ChargeMember(task, asker.Queue, asked, choice, keeper.Times, withShare: false);
+            _trial.ChargeMember(task, asker.Queue, asked, choice, searches.Times, withShare: false);
             Places.Add(choice);
         }
 
@@ -118,7 +126,7 @@ internal sealed class GangPlacement(RegionBooks books, RoomKeeper keeper)
     {
         var free = books.Picker.PickHere(books.Prefetches.Prefer(shape, asker));
         if (free.IsNowhere || shape.Neighbours is not { IsStill: true, Site: { CountsHeld: true } site }) return free;
-        var held = keeper.Picker.Choose(shape, asker, now);
+        var held = searches.Picker.Choose(shape, asker, now);
         return held.Node is { } node && site.Score(node) > site.Score(free.Node!) ? held : free;
     }
 

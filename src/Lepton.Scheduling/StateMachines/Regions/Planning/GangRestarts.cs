@@ -3,21 +3,21 @@ using Lepton.Scheduling.Placement;
 using Lepton.Scheduling.Queueing;
 using Lepton.Scheduling.Shell;
 using Lepton.Scheduling.StateMachines.Regions.Books;
-using Lepton.Scheduling.StateMachines.Regions.Rooms;
+using Lepton.Scheduling.StateMachines.Regions.Searches;
 
 namespace Lepton.Scheduling.StateMachines.Regions.Planning;
 
 /// <summary>Holds the healthy nodes of failed gangs, so that no waiting work takes them before the restart.</summary>
 internal static class GangRestarts
 {
-    /// <summary>Updates the holds at the start of a pass.</summary>
-    public static void Hold(RegionBooks books, RoomKeeper keeper, Moment now)
+    /// <summary>Nominates the holds at the start of a pass.</summary>
+    public static IEnumerable<Nomination> Nominate(RegionBooks books, RegionSearches searches, Moment now)
     {
         var gangs = books.RestartPlaces.ByGang;
-        if (gangs.Count == 0) return;
+        if (gangs.Count == 0) yield break;
         foreach (var (first, (gang, members, dueAt)) in gangs.ToList())
         {
-            if (keeper.Prefetcher.IsPlaced(first)
+            if (books.Holds.IsPrefetching(first)
                 || (books.Flights.Find(first) is { } flight && !gang.IsSameStart(flight.Gang)))
             {
                 gangs.Remove(first);        // The start has released or replaced the hold.
@@ -35,16 +35,15 @@ internal static class GangRestarts
             if (until <= now.At || members.Count == 0 || !IsWanted(books, first, gang))
             {
                 gangs.Remove(first);
-                keeper.Leave(first);
+                yield return Nomination.ToRelease(first);
                 continue;
             }
 
             var places = members.Values.Select(m => new Choice(m.EntryIn(books.Ledger), null, m.Devices)).ToList();
             var pieces = RolePlan.PiecesOf(books.Desk, members.Values.Select(member => member.Shape).Zip(places));
-            var amounts = books.Desk.AmountsOf(keeper.Models.Beside(members.Values.First().Shape, places));
-            if (keeper.HeldFor(first) is null) keeper.DropReservations(pieces);
-            keeper.Expect(first, pieces, amounts, until, now);
-            books.Agenda.WakeFor(until);
+            var amounts = books.Desk.AmountsOf(searches.Models.Beside(members.Values.First().Shape, places));
+            var hold = new Hold(first, HoldKind.Restart, pieces, amounts, now) { Until = until };
+            yield return new(hold) { DisplacesReservations = !books.Holds.IsHeld(first) };
         }
     }
 

@@ -4,16 +4,18 @@ using Lepton.Scheduling.Placement;
 using Lepton.Scheduling.Queueing;
 using Lepton.Scheduling.Shell;
 using Lepton.Scheduling.StateMachines.Regions.Books;
+using Lepton.Scheduling.StateMachines.Regions.Holding;
 using Lepton.Scheduling.StateMachines.Regions.Orders;
-using Lepton.Scheduling.StateMachines.Regions.Rooms;
+using Lepton.Scheduling.StateMachines.Regions.Searches;
 
 namespace Lepton.Scheduling.StateMachines.Regions.Planning;
 
 /// <summary>
-/// Elastic gangs whose least members have their places. They begin at the end of the pass, when it is known who else
-/// waits: with more members, where there is spare room.
+/// Orders the members of gangs. An elastic gang begins at the end of the pass, when it is known who else waits, with
+/// more members where capacity is spare.
 /// </summary>
-internal sealed class GangStarts(RegionBooks books, OrderDesk orders, RoomKeeper keeper, SpareRoom spare)
+internal sealed class GangStarts(
+    RegionBooks books, OrderDesk orders, RegionSearches searches, Commit commit, Prefetcher prefetcher, SpareRoom spare)
 {
     private readonly List<Begun> _begun = [];
     private readonly List<StartProposal> _starts = [];
@@ -33,6 +35,27 @@ internal sealed class GangStarts(RegionBooks books, OrderDesk orders, RoomKeeper
         for (var m = 0; m < places.Count; m++) Take(begun, m);
     }
 
+    /// <summary>Orders the first members, one to each place. False if the gang has to wait.</summary>
+    public bool Order(
+        GangPlacement.Gang who, TaskShape shape, List<Choice> places, GangRun? gang, Moment now, Effects effects)
+    {
+        var (asker, hasHold) = (who.Asker, books.Holds.Of(who.Asker.Task) is not null);
+        commit.Release(asker.Task);
+        _starts.Clear();
+        foreach (var (first, count) in shape.RolesOf(who.Least).Select(role => role.Ranks))
+        {
+            var restore = gang is null ? null : GangRestore.Of(books.Queue.Find(asker.Task.Job)!, gang.First + first);
+            for (var m = first; m < first + count; m++)
+            {
+                var member = asker with { Task = new TaskId(asker.Task.Job, who.Members[m].Index), Members = 1 };
+                _starts.Add(new StartProposal(member, places[m], gang) { HasRoomThere = hasHold, Restore = restore });
+            }
+        }
+
+        var starts = CollectionsMarshal.AsSpan(_starts);
+        return !prefetcher.Defers(starts, shape, now, effects) && orders.Start(starts, now, effects) is null;
+    }
+
     public void Send(bool isWhole, Moment now, Effects effects)
     {
         foreach (var begun in isWhole ? _begun : []) Widen(begun, now);
@@ -47,14 +70,14 @@ internal sealed class GangStarts(RegionBooks books, OrderDesk orders, RoomKeeper
         var group = begun.Job.GroupOf(begun.First);
         var shape = books.Neighbours.Among(
             group.ShapeOf(begun.First), begun.Job.Spec.Tenant, begun.Job.Job, group.Group.Template);
-        shape = keeper.Models.Beside(shape, begun.Places);
+        shape = searches.Models.Beside(shape, begun.Places);
         var asker = begun.By;
-        using var view = books.ReservedQuota.SeenBy(asker, shape, now.At);
+        using var view = books.Holds.Quota.SeenBy(asker, shape, now.At);
         while (begun.Places.Count < begun.Members.Count)
         {
             var node = books.Prefetches.Find(new(begun.Job.Job, begun.Members[begun.Places.Count].Index))?.Node;
             var choice = books.Admission.Admit(shape, asker.Queue) is { } admitted
-                ? keeper.Picker.Choose(admitted, asker, now, onlyMine: true, on: node)
+                ? searches.Picker.Choose(admitted, asker, now, onlyMine: true, on: node)
                 : Choice.Nowhere;
             if (choice.IsNowhere) choice = spare.FindBeside(begun.Places, begun.Members.Count, shape, asker, now);
             if (choice.Node is null) return;
@@ -68,28 +91,16 @@ internal sealed class GangStarts(RegionBooks books, OrderDesk orders, RoomKeeper
     private void Send(Begun begun, Moment now, Effects effects)
     {
         var size = GangSizes.Best(books.Estimator, books.WorkOf(begun.By.Task), begun.By.Members, begun.Places);
-        var hasRoom = keeper.Rooms.TryGet(begun.By.Task, out _);
-        keeper.Leave(begun.By.Task);
         var gang = new GangRun(
             begun.First, [.. begun.Members.Take(size).Select(m => m.Index)], books.Tenure.Epoch, orders.NextOrder);
-        var restore = GangRestore.Of(begun.Job, begun.First);
-        _starts.Clear();
-        for (var m = 0; m < size; m++)
-        {
-            var member = begun.By with { Task = new TaskId(begun.Job.Job, begun.Members[m].Index), Members = 1 };
-            var start = new StartProposal(member, begun.Places[m], gang);
-            _starts.Add(start with { Restore = restore, HasRoomThere = hasRoom });
-        }
-
         begun.Trial.Refund();
-        var starts = CollectionsMarshal.AsSpan(_starts);
-        if (!keeper.Prefetcher.Defers(starts, begun.Shape, now, effects)) orders.Start(starts, now, effects);
+        Order(new(begun.By, begun.Members, size), begun.Shape, begun.Places, gang, now, effects);
         begun.Trial.Dispose();
     }
 
     private void Take(Begun begun, int member)
     {
         var task = new TaskId(begun.Job.Job, begun.Members[member].Index);
-        begun.Trial.ChargeMember(task, begun.By.Queue, begun.Shape, begun.Places[member], keeper.Times, true);
+        begun.Trial.ChargeMember(task, begun.By.Queue, begun.Shape, begun.Places[member], searches.Times, true);
     }
 }

@@ -7,12 +7,11 @@ using Lepton.Scheduling.Shell;
 using Lepton.Scheduling.StateMachines.Regions.Books;
 using Lepton.Scheduling.StateMachines.Regions.Gates;
 using Lepton.Scheduling.StateMachines.Regions.Orders;
-using Lepton.Scheduling.StateMachines.Regions.Rooms;
 
 namespace Lepton.Scheduling.StateMachines.Regions.Planning;
 
 /// <summary>Tasks of other regions that find no place here and go back to their owner.</summary>
-internal sealed class GuestReturns(RegionBooks books, OrderDesk orders, RoomKeeper keeper)
+internal sealed class GuestReturns(RegionBooks books, OrderDesk orders)
 {
     /// <summary>Regions of 0.2.0 and older have no reason code, and know this case by its first words.</summary>
     private const string NoNode = "None of the";
@@ -75,11 +74,11 @@ internal sealed class GuestReturns(RegionBooks books, OrderDesk orders, RoomKeep
         var first = new TaskId(guest.Task.Job, guest.Run.Gang?.Members[0] ?? guest.Task.Index);
         var asked = (_queue.Find(first) ?? guest).Shape.Plain;
         if (!fitsNever && _ledger.Rentable.Awaited.ContainsKey((asked, members))) return;
-        if (!fitsNever && _books.ReservedQuota.AwaitsVictims(first)) return;
+        if (!fitsNever && _books.Holds.Of(first)?.Preempted.Any(victim => victim.IsPutOff) == true) return;
         if (!fitsNever && _books.Prefetches.Find(first) is not null) return;
-        if (!fitsNever && keeper.Rooms.TryGet(first, out _) && StandInWaits.IsHomeless(_books, first, now)) return;
+        if (!fitsNever && _books.Holds.Calendar.TryGet(first, out _) && StandInWaits.IsHomeless(_books, first, now)) return;
         var takesClaims = _books.Fleet.Regions.Contains(first.Owner) && !StandInWaits.IsHomeless(_books, first, now);
-        if (!fitsNever && takesClaims && keeper.IsHold(first)) return;
+        if (!fitsNever && takesClaims && _books.Holds.IsHeld(first)) return;
 
         // An owner that makes claims keeps the task's place in this queue, and has all other regions too.
         var isShort = takesClaims && guest.Shape.Needs.IsEmpty && !_ledger.Rentable.FitsAnyRole(asked)

@@ -3,12 +3,12 @@ using Lepton.Model;
 using Lepton.Scheduling.Placement;
 using Lepton.Scheduling.Shell;
 using Lepton.Scheduling.StateMachines.Regions.Books;
-using Lepton.Scheduling.StateMachines.Regions.Rooms;
+using Lepton.Scheduling.StateMachines.Regions.Searches;
 
 namespace Lepton.Scheduling.StateMachines.Regions.Planning;
 
 /// <summary>Tasks that stopped for a move go where room is kept for them, as long as that region is there.</summary>
-internal sealed class MoveTargets(RegionBooks books, RoomKeeper keeper)
+internal sealed class MoveTargets(RegionBooks books, RegionSearches searches)
 {
     public Choice Choose(
         RegionId to, TaskShape shape, in Asker asker, ImmutableArray<RegionId> refusers, Moment now)
@@ -16,9 +16,7 @@ internal sealed class MoveTargets(RegionBooks books, RoomKeeper keeper)
         if (to != books.Self) return new Choice(null, Elsewhere(to, shape, refusers, now));
         shape = books.Moves.Narrow(shape, to, asker.Task, now.At);
         if (!shape.Allows(to) || books.Admission.Admit(shape, asker.Queue) is not { } admitted) return Choice.Nowhere;
-        var choice = keeper.Picker.Choose(admitted, asker, now, onlyMine: true);
-        if (!choice.IsNowhere) keeper.Leave(asker.Task);
-        return choice;
+        return searches.Picker.Choose(admitted, asker, now, onlyMine: true);
     }
 
     /// <summary>Null: it is this region, or it cannot take them any more.</summary>

@@ -3,12 +3,12 @@ using Lepton.Model;
 using Lepton.Scheduling.Queueing.FairShare;
 using Lepton.Scheduling.Shell;
 using Lepton.Scheduling.StateMachines.Regions.Books;
-using Lepton.Scheduling.StateMachines.Regions.Rooms;
+using Lepton.Scheduling.StateMachines.Regions.Holding;
 
 namespace Lepton.Scheduling.StateMachines.Regions.Planning;
 
 /// <summary>Settings that change while the region runs.</summary>
-internal sealed class NewSettings(RegionBooks books, RoomKeeper keeper)
+internal sealed class NewSettings(RegionBooks books, HoldExpiry holds)
 {
     public Reply Take(TakeSettings take, Moment now, Effects effects)
     {
@@ -21,7 +21,7 @@ internal sealed class NewSettings(RegionBooks books, RoomKeeper keeper)
         }
 
         books.Take(take.Settings);
-        keeper.Renew();
+        holds.ChangeSettings();
         books.Agenda.PlanSoon(now, effects);
         return Ack.Done;
     }

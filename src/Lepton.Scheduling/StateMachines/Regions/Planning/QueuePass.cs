@@ -7,10 +7,11 @@ using Lepton.Scheduling.Queueing.FairShare;
 using Lepton.Scheduling.Shell;
 using Lepton.Scheduling.StateMachines.Regions.Books;
 using Lepton.Scheduling.StateMachines.Regions.Gates;
+using Lepton.Scheduling.StateMachines.Regions.Holding;
 using Lepton.Scheduling.StateMachines.Regions.Orders;
 using Lepton.Scheduling.StateMachines.Regions.Planning.Claims;
 using Lepton.Scheduling.StateMachines.Regions.Planning.Shortest;
-using Lepton.Scheduling.StateMachines.Regions.Rooms;
+using Lepton.Scheduling.StateMachines.Regions.Searches;
 
 namespace Lepton.Scheduling.StateMachines.Regions.Planning;
 
@@ -32,8 +33,12 @@ internal sealed class QueuePass
     private readonly NeighbourBook _neighbours;
     private readonly Neighbourhood _near;
     private readonly RefusalBook _refusals;
-    private readonly RegionPicker _picker;
-    private readonly RoomKeeper _keeper;
+    private readonly RegionSearches _searches;
+    private readonly Commit _commit;
+    private readonly HoldExpiry _expiry;
+    private readonly Prefetcher _prefetcher;
+    private readonly HoldRequests _requests;
+    private readonly RequestPath _path;
     private readonly PassBudget _budget = new();
     private readonly Deadlines _deadlines;
     private readonly Chances _chances;
@@ -43,7 +48,7 @@ internal sealed class QueuePass
     private readonly ArrayGrowth _growth;
     private readonly GangGrowth _gangGrowth;
     private readonly TeamTurns _teams;
-    private readonly TurnPrecedence _precedence;
+    private readonly TaskFit _fit;
     private readonly SetupPass _setups;
     private readonly SpotWaits _spot;
     private readonly SpotReturns _toSpot;
@@ -68,32 +73,36 @@ internal sealed class QueuePass
     /// <summary>The auction of the task that is looked at.</summary>
     private AuctionTurn _auction;
 
-    public QueuePass(RegionBooks books, OrderDesk orders, RoomKeeper keeper)
+    public QueuePass(
+        RegionBooks books, OrderDesk orders, RegionSearches searches, Commit commit, HoldExpiry expiry,
+        Prefetcher prefetcher)
     {
         (_books, _settings, _agenda) = (books, books.Settings, books.Agenda);
         _ledger = books.Ledger;
         (_queue, _desk, _runTimes) = (books.Queue, books.Desk, books.RunTimes);
         (_neighbours, _near) = (books.Neighbours, books.Near);
-        (_refusals, _picker, _keeper) = (books.Refusals, books.Picker, keeper);
-        _deadlines = new Deadlines(_agenda, orders, keeper, _budget);
+        (_refusals, _searches, _commit, _expiry, _prefetcher) = (books.Refusals, searches, commit, expiry, prefetcher);
+        _deadlines = new Deadlines(_agenda, orders, commit, _budget);
         _chances = new Chances(books);
-        _returns = new GuestReturns(books, orders, keeper);
-        _targets = new MoveTargets(books, keeper);
-        var spare = new SpareRoom(books, keeper);
+        _returns = new GuestReturns(books, orders);
+        _targets = new MoveTargets(books, searches);
+        var spare = new SpareRoom(books, searches);
         _teams = new TeamTurns(books);
-        _precedence = new TurnPrecedence(books, keeper);
-        _setups = new SetupPass(books, orders, keeper, _budget);
-        _spot = new SpotWaits(books, keeper);
-        _toSpot = new SpotReturns(books, orders, keeper);
-        _shortest = new ShortestFirst(books, orders, keeper);
+        _setups = new SetupPass(books, orders, searches, prefetcher, _budget);
+        _fit = new TaskFit(books, searches, _chances, _setups, commit);
+        _spot = new SpotWaits(books, commit);
+        _toSpot = new SpotReturns(books);
+        _shortest = new ShortestFirst(books, searches);
         _owners = new OwnersFirst(books);
-        var bidder = new Bidder(books, keeper, _shortest, spare, _teams);
-        _claims = new ClaimPass(books, orders, keeper, _shortest, bidder, _owners);
+        _requests = new HoldRequests(books, searches, commit);
+        _path = new RequestPath(books, searches, commit, _shortest, _requests, _teams);
+        var bidder = new Bidder(books, searches, commit, _path, _shortest, spare);
+        _claims = new ClaimPass(books, commit, _shortest, bidder, _owners);
         _gangs = new GangPass(
-            books, orders, keeper, _budget, _deadlines, _chances, _returns, _targets, spare, _teams, _shortest,
-            _owners, _claims.Auctions);
-        _growth = new ArrayGrowth(books, orders, keeper, spare, _claims.Auctions);
-        _gangGrowth = new GangGrowth(books, orders, keeper, spare, _shortest);
+            books, orders, searches, _budget, _deadlines, _chances, _returns, _targets, prefetcher,
+            new(books, orders, searches, commit, prefetcher, spare), _path, _shortest, _owners, _claims.Auctions);
+        _growth = new ArrayGrowth(books, orders, searches, commit, _requests, spare, _claims.Auctions);
+        _gangGrowth = new GangGrowth(books, searches, spare, _shortest);
     }
 
     /// <summary>Null until the first pass.</summary>
@@ -127,8 +136,9 @@ internal sealed class QueuePass
         var limit = Math.Max(1, _settings.AssignmentsPerPass);
         _budget.Left = limit;
         _desk.Count(_ledger);
-        _keeper.Begin(now);
-        GangRestarts.Hold(_books, _keeper, now);
+        _expiry.BeginPass(now);
+        _requests.BeginPass();
+        _commit.Apply(GangRestarts.Nominate(_books, _searches, now), now, effects);
         _shortest.Begin();
         _teams.BeginPass();
         _chances.BeginCounting();
@@ -143,7 +153,7 @@ internal sealed class QueuePass
                 queue,
                 _queue.Serve(
                     name,
-                    _keeper.Rooms.All.Select(room => room.Key).Concat(_books.Auctions.Keys),
+                    _books.Holds.Calendar.All.Select(room => room.Key).Concat(_books.Auctions.Keys),
                     lines => Serve(lines, queue, now, effects)).GetEnumerator());
             _desk.Shares.SetActive(queue, true);
         }
@@ -154,7 +164,7 @@ internal sealed class QueuePass
         {
             if (_turns[next].MoveNext() && !_owners.IsWaiting(next))
             {
-                _keeper.Reserver.Started(next);
+                _searches.Reserver.Started(next);
                 _claims.Auctions.Limits.Started(next, now);
                 continue;
             }
@@ -168,12 +178,12 @@ internal sealed class QueuePass
 
         _setups.Release();
         foreach (var queue in _turns.Keys) _desk.Shares.SetActive(queue, false);
-        if (_budget.Left > 0) _shortest.ReachRest(effects);
-        if (_budget.Left > 0) _keeper.End();
+        if (_budget.Left > 0) _commit.Apply(_shortest.ReachRest(), now, effects);
+        if (_budget.Left > 0) _expiry.EndPass();
         _gangs.StartElastic(isWhole: _budget.Left > 0, now, effects);
         _growth.Run(_budget, now, effects);
-        if (_budget.Left > 0) _gangGrowth.Run(now, effects);
-        if (_budget.Left > 0) _toSpot.Run(now, effects);
+        if (_budget.Left > 0) _commit.Apply(_gangGrowth.Nominate(now), now, effects);
+        if (_budget.Left > 0) _commit.Apply(_toSpot.Nominate(now), now, effects);
         _returns.SendHomeless(now, effects);
         _claims.End(isWhole: _budget.Left > 0, now, effects);
         _shortest.End();
@@ -205,7 +215,7 @@ internal sealed class QueuePass
         while (lines.TryNext(out var line, out var ofClass))
         {
             LinesSeen++;
-            _shortest.Reach(queue, line, effects);
+            _commit.Apply(_shortest.Reach(queue, line), now, effects);
             foreach (var task in line.Again.Count == 0 ? [] : line.Again.Values.ToArray())
             {
                 if (IsOfGang(task, line)) continue;
@@ -253,7 +263,7 @@ internal sealed class QueuePass
             }
         }
 
-        _shortest.Reach(queue, null, effects);
+        _commit.Apply(_shortest.Reach(queue, null), now, effects);
     }
 
     private bool PlaceAgain(WaitingTask task, int queue, Moment now, Effects effects)
@@ -277,10 +287,10 @@ internal sealed class QueuePass
             return false;
         }
 
-        if (_keeper.Prefetcher.Waits(task.Task)) return false;
+        if (_prefetcher.Waits(task.Task)) return false;
         var asker = _runTimes.AskerOf(task, template, queue, now);
         var shape = _neighbours.Among(task);
-        using var view = _books.ReservedQuota.SeenBy(asker, shape, now.At);
+        using var view = _books.Holds.Quota.SeenBy(asker, shape, now.At);
         var refusers = _refusals.Of(task, now);
         if (job is not null) refusers = refusers.AddRange(_refusals.ClosedTo(task.Queue, job.Spec.Tenant));
         refusers = _books.BadNodes.Avoid(refusers, task, 1);
@@ -289,6 +299,7 @@ internal sealed class QueuePass
         var choice = task.MoveTo is { } target ? _targets.Choose(target, shape, asker, refusers, now) : Choice.Nowhere;
         if (choice.IsNowhere) choice = _setups.ChooseByObject(task, shape, asker, refusers, now);
         if (choice.IsNowhere) choice = ChooseBesideBuilds(shape, asker, refusers, now, effects);
+        else _commit.Release(task.Task);
         if (!choice.IsNowhere) return _setups.Start(shape, asker, choice, room, now, effects, ref _mayAskOn);
         if (task.Run is not null) _returns.MaySendBack(task, queue, now, effects);
         return false;
@@ -318,12 +329,12 @@ internal sealed class QueuePass
             return false;
         }
 
-        if (_keeper.Prefetcher.Waits(new(job.Job, index))) return false;
+        if (_prefetcher.Waits(new(job.Job, index))) return false;
         var beside = group.HasManyCopied ? _near.PlacesBeside(job.Spec.Tenant, job.Job, group.TemplateOf(index)) : "";
         if (beside.Length > 0 && _keptApart.Contains((group.ShapeOf(index), beside))) return false;
         var shape = _neighbours.Among(group.ShapeOf(index), job.Spec.Tenant, job.Job, group.TemplateOf(index));
         var asker = _runTimes.AskerOf(group, index, queue, now);
-        using var view = _books.ReservedQuota.SeenBy(asker, shape, now.At);
+        using var view = _books.Holds.Quota.SeenBy(asker, shape, now.At);
         var closed = _refusals.ClosedTo(job.Spec.Queue, job.Spec.Tenant);
         _auction = _claims.Auctions.Begin(shape, asker, 1, closed, now, effects);
         var room = _setups.Prepare(shape, asker);
@@ -333,7 +344,7 @@ internal sealed class QueuePass
         if (choice.IsNowhere && _setups.FetchAhead(job, shape, asker, now, effects)) return true;
 
         // Within a pass nothing becomes free. Copies of another task may still stand where these must not.
-        if (_mayAskOn || _keeper.HoldsLater(asker.Task) || _claims.Auctions.HasLater(asker.Task)) return false;
+        if (_mayAskOn || _books.Holds.HoldsLater(asker.Task) || _claims.Auctions.HasLater(asker.Task)) return false;
         if (beside.Length > 0) _keptApart.Add((shape.Plain, beside));
         else skip.Add(shape.Plain);
         return false;
@@ -349,82 +360,26 @@ internal sealed class QueuePass
         return choice;
     }
 
-    /// <remarks>
-    /// Where the queue has no quota left here, other regions may still take it: they have quotas of their own.
-    /// </remarks>
-    private Choice Choose(TaskShape asked, Asker asker, ImmutableArray<RegionId> closed, Moment now, Effects effects)
+    private Choice Choose(TaskShape shape, Asker asker, ImmutableArray<RegionId> closed, Moment now, Effects effects)
     {
-        var refusers = _auction.Refusers;
-        asker = asker with { Withheld = _auction.Withheld };
-        if ((_keeper.Prefetcher.IsPlaced(asker.Task) || _keeper.IsAwarded(asker.Task))
-            && _books.Admission.Admit(asked, asker.Queue) is { } own
-            && _keeper.Picker.Choose(own, asker, now, onlyMine: true) is { IsNowhere: false } held)
+        var request = new Request(shape, asker with { Withheld = _auction.Withheld }, 1, closed)
         {
-            _keeper.Leave(asker.Task);
-            return held;
-        }
-
-        if (!_setups.CountsFetches && _shortest.Choose(asked, asker, refusers, effects) is { } assigned)
+            IsTask = true,
+            Auctions = _claims.Auctions,
+            Auction = _auction,
+            MayBeAssigned = !_setups.CountsFetches,
+        };
+        var outcome = _fit.TryOwn(shape, asker, now) ? Outcome.Placed : _path.Serve(ref request, _fit, now, effects);
+        (_auction, _mayAskOn) = (request.Auction, outcome == Outcome.Held);
+        _hasNoChance = shape.Neighbours is null && outcome switch
         {
-            _mayAskOn = _shortest.Assignments.Of(asker.Task) is not null;
-            _hasNoChance = assigned.IsNowhere && !_mayAskOn;
-            return assigned;
-        }
-
-        var admitted = _books.Admission.Admit(asked, asker.Queue);
-        var (shape, hasQuota) = (admitted ?? asked, admitted is not null);
-        var (choice, isKeptApart) = (Choice.Nowhere, false);
-        _mayAskOn = false;
-        if (!_chances.IsHopeless(shape))
-        {
-            var ranked = _books.Prefetches.Prefer(_books.Ranking.Rank(shape, asker.Task, now), asker);
-            choice = _picker.Pick(ranked, refusers, now.At, hasQuota);
-            if (choice.IsNowhere && refusers.IsEmpty && hasQuota) _chances.GiveUp(shape);
-            if (_keeper.Picker.MustKeepApart(choice))
-            {
-                choice = _keeper.Picker.PassBy(choice, ranked, asker, now, refusers, hasQuota);
-                isKeptApart = choice.IsNowhere;
-            }
-        }
-
-        if (choice.IsNowhere && hasQuota) choice = _keeper.Picker.ChooseBest(shape, asker, now);
-        if (choice.IsNowhere && hasQuota && _precedence.OpensNodeFor(shape, asker))
-        {
-            return Choose(asked, asker, closed, now, effects);
-        }
-
-        if (!choice.IsNowhere && _keeper.HeldFor(asker.Task) is null
-            && _books.Regions.Better(shape, asker, [choice], 1, refusers, now) is { } better)
-        {
-            choice = new Choice(null, better);
-        }
-
-        if (choice.IsNowhere) _chances.MissAmong(shape);
-        if (choice.IsNowhere && _setups.CountsFetches) return choice;
-        if (choice.IsNowhere && hasQuota && _setups.BuildAhead(shape, asker, now, effects))
-        {
-            // Nothing is reserved or preempted for a task that could not use it yet.
-            _hasNoChance = shape.Neighbours is null;
-            return choice;
-        }
-
-        if (choice.IsNowhere)
-        {
-            _auction = _claims.Auctions.Claim(_auction, asked, asker, 1, now);
-            asker = asker with { Withheld = _auction.Withheld };
-            refusers = _auction.IsBound ? _settings.Fleet : closed;
-            _mayAskOn = !_keeper.IsBeyondLimit(asker.Task, now)
-                && _keeper.AskForRoom(asked, admitted, _shortest.WithVictims(asker), now, effects);
-            var peer = WithoutClaims.PickYielding(_books, _keeper, shape, asker, refusers, now);
-            peer ??= _picker.PickRenting(asked, 1, hasQuota, refusers, now.At);
-            choice = new Choice(null, peer ?? StandInWaits.Pick(_books, asked, asker, refusers, now));
-        }
-
-        if (!choice.IsNowhere) _keeper.Leave(asker.Task);
-        else if (hasQuota || _mayAskOn) _teams.Await(shape, 1, now);
-        _hasNoChance = choice.IsNowhere && !isKeptApart && !_mayAskOn && shape.Neighbours is null
-            && !_keeper.MayAskForRoom(shape, asker.Queue);
-        return choice;
+            Outcome.Deferred => !_setups.CountsFetches,
+            Outcome.Unplaced => !_fit.IsKeptApart && !_path.MayReserve(request.Admitted ?? shape, asker.Queue),
+            _ => false,
+        };
+        if (outcome != Outcome.Placed) return Choice.Nowhere;
+        _commit.Release(asker.Task);
+        return request.Region is { } region ? new Choice(null, region) : _fit.Place;
     }
 
     private static bool IsOfGang(WaitingTask task, QueueLine line) =>

@@ -2,13 +2,13 @@ using Lepton.Model;
 using Lepton.Scheduling.Placement;
 using Lepton.Scheduling.Shell;
 using Lepton.Scheduling.StateMachines.Regions.Books;
-using Lepton.Scheduling.StateMachines.Regions.Rooms;
+using Lepton.Scheduling.StateMachines.Regions.Searches;
 using Gang = Lepton.Scheduling.StateMachines.Regions.Planning.GangPlacement.Gang;
 
 namespace Lepton.Scheduling.StateMachines.Regions.Planning;
 
 /// <summary>Places the roles of a gang one after the other, and searches if one leaves no place for another.</summary>
-internal sealed class RolePlacement(RegionBooks books, RoomKeeper keeper, GangPlacement placement)
+internal sealed class RolePlacement(RegionBooks books, RegionSearches searches, GangPlacement placement)
 {
     private readonly SortedDictionary<int, Choice> _byRank = [];
     private Trial _trial = Trial.On(books);
@@ -50,8 +50,8 @@ internal sealed class RolePlacement(RegionBooks books, RoomKeeper keeper, GangPl
         Undo();
         var asker = gang.Asker;
         if (books.Admission.IsClosedTo(shape)) return false;
-        var keepers = keeper.Conflicts.KeptFrom(shape, asker, Conflicts.EndOf(asker, now), now);
-        var limits = keeper.Conflicts.LimitsOf(shape, asker.Task, now);
+        var keepers = searches.Conflicts.KeptFrom(shape, asker, Conflicts.EndOf(asker, now), now);
+        var limits = searches.Conflicts.LimitsOf(shape, asker.Task, now);
         foreach (var plan in RolePlan.Admitted(books, shape, asker.Queue))
         {
             if (plan.PackNow(limits, FreeOn) is not { } pieces) continue;
@@ -72,7 +72,7 @@ internal sealed class RolePlacement(RegionBooks books, RoomKeeper keeper, GangPl
         return false;
 
         long[]? FreeOn(NodeEntry node) =>
-            keeper.Conflicts.MayStandOn(node, keepers) ? keeper.Picker.FreeFor(node, asker, now) : null;
+            searches.Conflicts.MayStandOn(node, keepers) ? searches.Picker.FreeFor(node, asker, now) : null;
     }
 
     private void Take(Gang gang, RoleShape role, int rank, Choice place)
@@ -80,7 +80,7 @@ internal sealed class RolePlacement(RegionBooks books, RoomKeeper keeper, GangPl
         var (index, before) = gang.Members[rank];
         var task = new TaskId(gang.Asker.Task.Job, index);
         _trial.PlaceMember(task, before, role.Shape, place);
-        _trial.ChargeMember(task, gang.Asker.Queue, role.Shape, place, keeper.Times, withShare: false);
+        _trial.ChargeMember(task, gang.Asker.Queue, role.Shape, place, searches.Times, withShare: false);
         _byRank[rank] = place;
     }
 

@@ -5,13 +5,15 @@ using Lepton.Scheduling.Queueing;
 using Lepton.Scheduling.Queueing.Reserving;
 using Lepton.Scheduling.Shell;
 using Lepton.Scheduling.StateMachines.Regions.Books;
+using Lepton.Scheduling.StateMachines.Regions.Holding;
 using Lepton.Scheduling.StateMachines.Regions.Orders;
-using Lepton.Scheduling.StateMachines.Regions.Rooms;
+using Lepton.Scheduling.StateMachines.Regions.Searches;
 
 namespace Lepton.Scheduling.StateMachines.Regions.Planning;
 
 /// <summary>The part of a pass that deals with tasks which first build an environment or fetch an input.</summary>
-internal sealed class SetupPass(RegionBooks books, OrderDesk orders, RoomKeeper keeper, PassBudget budget)
+internal sealed class SetupPass(
+    RegionBooks books, OrderDesk orders, RegionSearches searches, Prefetcher prefetcher, PassBudget budget)
 {
     private readonly SetupWaits _waits = new(books, orders);
     private readonly ObjectFetches _objects = new(books);
@@ -32,7 +34,7 @@ internal sealed class SetupPass(RegionBooks books, OrderDesk orders, RoomKeeper 
     public Reservation? Prepare(TaskShape shape, in Asker asker)
     {
         var maySetUp = !shape.Needs.IsEmpty || FetchesFirst(shape, asker);
-        var room = maySetUp && keeper.Rooms.TryGet(asker.Task, out var own) ? own : null;
+        var room = maySetUp && books.Holds.Calendar.TryGet(asker.Task, out var own) ? own : null;
         _waits.Release(room is null ? shape : null, asker.Task.Job);
         return room;
     }
@@ -42,9 +44,7 @@ internal sealed class SetupPass(RegionBooks books, OrderDesk orders, RoomKeeper 
         WaitingTask task, TaskShape shape, in Asker asker, ImmutableArray<RegionId> refusers, Moment now)
     {
         var choice = _objects.OwnPlace(task, shape, asker.Queue, refusers, now);
-        if (choice.IsNowhere || keeper.Picker.MustKeepApart(choice)) return Choice.Nowhere;
-        keeper.Leave(task.Task);
-        return choice;
+        return searches.Picker.MustKeepApart(choice) ? Choice.Nowhere : choice;
     }
 
     /// <summary>Counts the chosen place for a task that is being set up there. False if there is none.</summary>
@@ -56,7 +56,7 @@ internal sealed class SetupPass(RegionBooks books, OrderDesk orders, RoomKeeper 
 
     /// <summary>Whether a task without a place waits for a build, which this call may order.</summary>
     public bool BuildAhead(TaskShape shape, in Asker asker, Moment now, Effects effects) =>
-        !shape.Needs.IsEmpty && !keeper.Rooms.TryGet(asker.Task, out _)
+        !shape.Needs.IsEmpty && !books.Holds.Calendar.TryGet(asker.Task, out _)
         && (_waits.IsBuilding(shape) || orders.BuildAhead(asker, shape, now, effects));
 
     /// <summary>Lets a task without a place fetch its object to a node where it may follow a task of its job.</summary>
@@ -80,7 +80,7 @@ internal sealed class SetupPass(RegionBooks books, OrderDesk orders, RoomKeeper 
         }
 
         var start = new StartProposal(by, choice) { HasRoomThere = hasRoom };
-        if (keeper.Prefetcher.Defers([start], shape, now, effects))
+        if (prefetcher.Defers([start], shape, now, effects))
         {
             mayAskOn = true;
             return false;

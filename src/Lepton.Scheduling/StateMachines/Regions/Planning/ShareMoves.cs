@@ -1,4 +1,3 @@
-using System.Collections.Immutable;
 using Lepton.Model;
 using Lepton.Scheduling.Placement;
 using Lepton.Scheduling.Queueing;
@@ -7,12 +6,12 @@ using Lepton.Scheduling.Shell;
 using Lepton.Scheduling.StateMachines.Regions.Books;
 using Lepton.Scheduling.StateMachines.Regions.Gates;
 using Lepton.Scheduling.StateMachines.Regions.Orders;
-using Lepton.Scheduling.StateMachines.Regions.Rooms;
+using Lepton.Scheduling.StateMachines.Regions.Searches;
 
 namespace Lepton.Scheduling.StateMachines.Regions.Planning;
 
 /// <summary>Reports the demand for fleet quotas to the coordinator, and gives and takes their shares.</summary>
-internal sealed class ShareMoves(RegionBooks books, RoomKeeper keeper, BudgetWatch budgets)
+internal sealed class ShareMoves(RegionBooks books, RegionSearches searches, BudgetWatch budgets)
 {
     /// <summary>So many jobs of a queue are looked at.</summary>
     private const int MostJobs = 256;
@@ -60,7 +59,7 @@ internal sealed class ShareMoves(RegionBooks books, RoomKeeper keeper, BudgetWat
         _shares.Record(transfer);
         effects.Save();
         books.Take(books.Settings);
-        keeper.Renew();
+        searches.ChangeQuotas();
         budgets.Follow(now, effects);
         books.Agenda.PlanSoon(now, effects);
     }

@@ -2,12 +2,12 @@ using Lepton.Model;
 using Lepton.Scheduling.Placement;
 using Lepton.Scheduling.Shell;
 using Lepton.Scheduling.StateMachines.Regions.Books;
-using Lepton.Scheduling.StateMachines.Regions.Rooms;
+using Lepton.Scheduling.StateMachines.Regions.Searches;
 
 namespace Lepton.Scheduling.StateMachines.Regions.Planning;
 
 /// <summary>Room that nobody else waits for, once a pass has seen all who wait.</summary>
-internal sealed class SpareRoom(RegionBooks books, RoomKeeper keeper)
+internal sealed class SpareRoom(RegionBooks books, RegionSearches searches)
 {
     private const string Kept = "others wait for the free capacity";
 
@@ -33,19 +33,19 @@ internal sealed class SpareRoom(RegionBooks books, RoomKeeper keeper)
         }
 
         if (books.Admission.Admit(asked, asker.Queue) is not { } admitted) return None("its queue has no quota left");
-        if (keeper.Unplaced.Leave(admitted, asker.Queue) is not { } shape) return None("others wait for quota");
+        if (searches.Unplaced.Leave(admitted, asker.Queue) is not { } shape) return None("others wait for quota");
         var choice = first is null ? Choice.Nowhere : books.Picker.PickHeld(shape, first);
         if (choice.IsNowhere) choice = books.Picker.PickHere(books.Ranking.Rank(shape, asker.Task, now));
         if (choice.IsNowhere)
         {
             if (!IsKeptForOthers(shape)) return None("no capacity is free");
-            keeper.NeedStandby(shape, now);
+            searches.Standby.Need(shape, 1, now);
             return None(Kept);
         }
 
-        if (keeper.Unplaced.WaitFor(choice.Node!)) choice = FindUnwanted(shape);
-        if (keeper.Picker.MustKeepApart(choice)) choice = keeper.Picker.PassBy(choice, shape, asker, now);
-        var isSpare = choice.Node is { } node && !keeper.Unplaced.WaitFor(node);
+        if (searches.Unplaced.WaitFor(choice.Node!)) choice = FindUnwanted(shape);
+        if (searches.Picker.MustKeepApart(choice)) choice = searches.Picker.PassBy(choice, shape, asker, now);
+        var isSpare = choice.Node is { } node && !searches.Unplaced.WaitFor(node);
         return isSpare ? choice : None(Kept);
     }
 
@@ -63,7 +63,7 @@ internal sealed class SpareRoom(RegionBooks books, RoomKeeper keeper)
     {
         foreach (var node in books.Ledger.Nodes)
         {
-            if (node.HeldFor is not null || keeper.Unplaced.WaitFor(node)) continue;
+            if (node.HeldFor is not null || searches.Unplaced.WaitFor(node)) continue;
             if (books.Picker.PickHeld(shape, node) is { IsNowhere: false } choice) return choice;
         }
 

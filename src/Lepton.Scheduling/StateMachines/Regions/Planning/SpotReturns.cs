@@ -3,11 +3,8 @@ using Lepton.Scheduling.Estimation;
 using Lepton.Scheduling.Placement;
 using Lepton.Scheduling.Placement.Neighbours;
 using Lepton.Scheduling.Queueing;
-using Lepton.Scheduling.Queueing.Reserving;
 using Lepton.Scheduling.Shell;
 using Lepton.Scheduling.StateMachines.Regions.Books;
-using Lepton.Scheduling.StateMachines.Regions.Orders;
-using Lepton.Scheduling.StateMachines.Regions.Rooms;
 
 namespace Lepton.Scheduling.StateMachines.Regions.Planning;
 
@@ -16,15 +13,15 @@ namespace Lepton.Scheduling.StateMachines.Regions.Planning;
 /// Only a task moves whose attempt has saved a checkpoint. Gangs, and tasks with rules about their neighbours, stay.
 /// Cost: O(flights) while a job with spot and a deadline runs.
 /// </remarks>
-internal sealed class SpotReturns(RegionBooks books, OrderDesk orders, RoomKeeper keeper)
+internal sealed class SpotReturns(RegionBooks books)
 {
     /// <summary>A checkpoint may make a move affordable, and it causes no pass.</summary>
     private static readonly TimeSpan s_lookEvery = TimeSpan.FromSeconds(30);
 
-    public void Run(Moment now, Effects effects)
+    public IEnumerable<Nomination> Nominate(Moment now)
     {
         books.SpotWishes.Clear();
-        if (books.Queue.SpotDeadlines.Count == 0) return;
+        if (books.Queue.SpotDeadlines.Count == 0) yield break;
         var plans = new SpotPlans(books, now);
         foreach (var flight in books.Flights.Values.Where(MayMove).OrderBy(flight => flight.Task).ToList())
         {
@@ -44,7 +41,8 @@ internal sealed class SpotReturns(RegionBooks books, OrderDesk orders, RoomKeepe
             if (books.AdmitAgain(flight, shape) is not { } admitted) continue;
             if (books.Ledger.Nodes.FirstOrDefault(node => Placer.Takes(admitted, node)) is { } node)
             {
-                Move(flight, node, now, effects);
+                var why = $"moved back to spot, on {node.Id}";
+                yield return Nomination.ToStop(StopProposal.ToMove(books, flight, node, why, now));
             }
             else if (policy.WantsSpot(now.At, left))
             {
@@ -62,13 +60,4 @@ internal sealed class SpotReturns(RegionBooks books, OrderDesk orders, RoomKeepe
         && books.Queue.Find(flight.Task.Job)?.Spot is not null
         && flight.EntryIn(books.Ledger)?.Spec is { } node && SpotChoices.IsRentedOnDemand(node)
         && !Neighbourhood.HasRules(flight.Template);
-
-    private void Move(Flight flight, NodeEntry node, Moment now, Effects effects)
-    {
-        var stop = new StopProposal(flight.Task, $"moved back to spot, on {node.Id}", AttemptEndCause.Migrated);
-        if (orders.Stop(stop, effects) is not null) return;
-        var until = now.At + flight.Grace + (books.Settings.NodeLease * 2);
-        keeper.Expect(flight.Task, [new Piece(node.Number, 1)], books.Desk.AmountsOf(flight.Shape), until, now);
-        books.Moves.Set(flight.Task, books.Self, until);
-    }
 }

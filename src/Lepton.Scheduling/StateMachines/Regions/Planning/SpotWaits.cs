@@ -5,13 +5,13 @@ using Lepton.Scheduling.Queueing;
 using Lepton.Scheduling.Queueing.Spot;
 using Lepton.Scheduling.Shell;
 using Lepton.Scheduling.StateMachines.Regions.Books;
-using Lepton.Scheduling.StateMachines.Regions.Rooms;
+using Lepton.Scheduling.StateMachines.Regions.Holding;
 
 namespace Lepton.Scheduling.StateMachines.Regions.Planning;
 
 /// <summary>Before each pass, gives waiting tasks with a deadline the market that they can afford.</summary>
 /// <remarks>The task that has most work left decides for all that wait of its group.</remarks>
-internal sealed class SpotWaits(RegionBooks books, RoomKeeper keeper)
+internal sealed class SpotWaits(RegionBooks books, Commit commit)
 {
     public void Follow(Moment now)
     {
@@ -75,10 +75,10 @@ internal sealed class SpotWaits(RegionBooks books, RoomKeeper keeper)
         if (group.Template.Spot != choice)
         {
             group.Choose(choice);
-            var unfit = keeper.Rooms.All.Where(room =>
-                keeper.IsNumbered && room.Key.Job == group.Owner.Job && group.Group.Contains(room.Key.Index)
+            var unfit = books.Holds.Calendar.All.Where(room =>
+                books.Holds.IsNumbered && room.Key.Job == group.Owner.Job && group.Group.Contains(room.Key.Index)
                 && room.Value.Pieces.Any(piece => !choice.Takes(books.Ledger.Nodes[piece.Node].Spec!)));
-            foreach (var room in unfit.ToList()) keeper.Leave(room.Key);
+            foreach (var room in unfit.ToList()) commit.Release(room.Key);
         }
 
         foreach (var task in again.Where(task => task.Shape.Spot != choice))

@@ -2,8 +2,8 @@ using Lepton.Model;
 using Lepton.Scheduling.Placement;
 using Lepton.Scheduling.Shell;
 using Lepton.Scheduling.StateMachines.Regions.Books;
-using Lepton.Scheduling.StateMachines.Regions.Orders;
-using Lepton.Scheduling.StateMachines.Regions.Rooms;
+using Lepton.Scheduling.StateMachines.Regions.Holding;
+using Lepton.Scheduling.StateMachines.Regions.Searches;
 
 namespace Lepton.Scheduling.StateMachines.Regions.Pools;
 
@@ -12,7 +12,7 @@ namespace Lepton.Scheduling.StateMachines.Regions.Pools;
 /// A region serves one claim at a time, and keeps it in memory. A machine is given back only when it is empty. Until
 /// then a cancel or a restart simply opens it again.
 /// </remarks>
-internal sealed class MachineReplacement(RegionBooks books, RoomKeeper keeper, OrderDesk orders)
+internal sealed class MachineReplacement(RegionBooks books, RegionSearches searches, Commit commit)
 {
     private (TaskId Task, string Pool, DateTimeOffset Since)? _claim;
     private List<NodeEntry> _draining = [];
@@ -34,7 +34,7 @@ internal sealed class MachineReplacement(RegionBooks books, RoomKeeper keeper, O
     {
         // The claim stands until the pool has stored the new machines, because this answer may be lost.
         if (plan.Wanted.Exists(wanted => wanted.Offer.Pool == _claim?.Pool)) return;
-        var search = new ReplacementSearch(books, keeper, wants, plan.Needed, now);
+        var search = new ReplacementSearch(books, searches, wants, plan.Needed, now);
         foreach (var lack in plan.Shortfalls.OrderBy(lack => lack.Want.First != _claim?.Task))
         {
             var pool = lack.Offer.Pool.Name;
@@ -47,7 +47,7 @@ internal sealed class MachineReplacement(RegionBooks books, RoomKeeper keeper, O
             foreach (var victim in search.Victims(lack.Want, nodes) ?? [])
             {
                 var why = $"preempted for {task}, which needs another machine of the full pool {pool}";
-                orders.Stop(new StopProposal(victim, why) { For = task }, effects);
+                commit.Apply(Nomination.ToStop(new StopProposal(victim, why) { For = task }), now, effects);
             }
 
             return;
@@ -61,17 +61,17 @@ internal sealed class MachineReplacement(RegionBooks books, RoomKeeper keeper, O
         now.At - (books.Queue.Find(task)?.QueuedAt ?? books.Queue.Find(task.Job)?.SubmittedAt)
             >= books.Settings.ReserveAfter
         && !books.KeepsFailing(task, members)
-        && !(keeper.Rooms.TryGet(task, out var reserved) && reserved.IsHeld);
+        && !books.Holds.IsHeld(task);
 
     private void Drain(List<NodeEntry> nodes, TaskId? task, Moment now, Effects effects)
     {
         foreach (var node in _draining.Except(nodes).Where(node => books.Ledger.Find(node.Id) == node))
         {
-            keeper.Replace(node, null);
+            commit.Drain(node, null);
             books.Agenda.PlanSoon(now, effects);
         }
 
-        foreach (var node in nodes) keeper.Replace(node, task);
+        foreach (var node in nodes) commit.Drain(node, task);
         _draining = nodes;
     }
 }

@@ -5,19 +5,19 @@ using Lepton.Scheduling.Placement.Renting;
 using Lepton.Scheduling.Shell;
 using Lepton.Scheduling.StateMachines.Pools;
 using Lepton.Scheduling.StateMachines.Regions.Books;
-using Lepton.Scheduling.StateMachines.Regions.Orders;
-using Lepton.Scheduling.StateMachines.Regions.Rooms;
+using Lepton.Scheduling.StateMachines.Regions.Holding;
+using Lepton.Scheduling.StateMachines.Regions.Searches;
 
 namespace Lepton.Scheduling.StateMachines.Regions.Pools;
 
 /// <summary>
 /// Answers the region's pools. It does so after a pass, so what still waits has no room here or in another region.
 /// </summary>
-internal sealed class PoolDesk(RegionBooks books, RoomKeeper keeper, OrderDesk orders)
+internal sealed class PoolDesk(RegionBooks books, RegionSearches searches, Commit commit)
 {
     private readonly NodeLedger _ledger = books.Ledger;
-    private readonly Wants _wants = new(books, keeper.Models);
-    private readonly MachineReplacement _replacement = new(books, keeper, orders);
+    private readonly Wants _wants = new(books, searches.Models);
+    private readonly MachineReplacement _replacement = new(books, searches, commit);
     private readonly List<NodeId> _forgotten = [];
     private (AskGrowth Ask, CallId Call)? _open;
     private (long Respecified, int Layout, int Machines)? _noStraysAt;
@@ -45,7 +45,7 @@ internal sealed class PoolDesk(RegionBooks books, RoomKeeper keeper, OrderDesk o
     {
         if (_open is not var (ask, call)) return;
         _open = null;
-        if (!books.Tenure.IsFenced || !keeper.IsNumbered)
+        if (!books.Tenure.IsFenced || !books.Holds.IsNumbered)
         {
             effects.Reply(call, new Busy(books.Settings.HeartbeatEvery));
             return;
@@ -119,7 +119,7 @@ internal sealed class PoolDesk(RegionBooks books, RoomKeeper keeper, OrderDesk o
         foreach (var node in _ledger.Nodes)
         {
             var machine = rented.GetValueOrDefault(node.Id.Name);
-            var isOnStandby = node.HeldFor is not null && keeper.Rooms.HoldersOn(node.Number).Count == 0;
+            var isOnStandby = node.HeldFor is not null && books.Holds.Calendar.HoldersOn(node.Number).Count == 0;
             var isThere = machine is null
                 ? node.Phase is NodePhase.Ready or NodePhase.Joining
                 : machine is { Phase: MachinePhase.Joined, IsUnhealthy: false } && node.Phase <= NodePhase.Suspect;

@@ -4,7 +4,7 @@ using Lepton.Scheduling.Placement.Renting;
 using Lepton.Scheduling.Queueing.Preempting;
 using Lepton.Scheduling.Shell;
 using Lepton.Scheduling.StateMachines.Regions.Books;
-using Lepton.Scheduling.StateMachines.Regions.Rooms;
+using Lepton.Scheduling.StateMachines.Regions.Searches;
 
 namespace Lepton.Scheduling.StateMachines.Regions.Pools;
 
@@ -12,9 +12,9 @@ namespace Lepton.Scheduling.StateMachines.Regions.Pools;
 /// <remarks>Cost: O(machines), and O(running tasks + machines × wants) if some machine cannot run the want.</remarks>
 /// <param name="needed">The machines on which waiting tasks are about to start.</param>
 internal sealed class ReplacementSearch(
-    RegionBooks books, RoomKeeper keeper, List<Want> wants, HashSet<string> needed, Moment now)
+    RegionBooks books, RegionSearches searches, List<Want> wants, HashSet<string> needed, Moment now)
 {
-    private readonly PreemptionRules _rules = keeper.Searches.Rules;
+    private readonly PreemptionRules _rules = searches.Victims.Rules;
     private ILookup<NodeId?, Flight>? _flights;
     private Dictionary<TaskId, RunningTask>? _preemptible;
 
@@ -41,7 +41,7 @@ internal sealed class ReplacementSearch(
     /// <summary>The tasks to preempt so that the nodes become empty; null: one of them must run to its end.</summary>
     public List<TaskId>? Victims(Want want, IEnumerable<NodeEntry> nodes)
     {
-        _preemptible ??= keeper.Work.Running()
+        _preemptible ??= searches.Work.Running()
             .SelectMany(whole => whole.Members.DefaultIfEmpty(whole), (whole, part) => (part.Task, whole))
             .ToDictionary();
         var preemptor = new Preemptor(want.Queue, books.PriorityOf(want.First!.Value)!.Value, []);
@@ -89,7 +89,7 @@ internal sealed class ReplacementSearch(
     private bool IsDispensable(NodeEntry node, Want want) =>
         !needed.Contains(node.Id.Name) && (node.Phase == NodePhase.Ready || node.Attempts == 0)
         && !(want.IsGang && node is { Attempts: 0, ReplacedFor: null } && Placer.Takes(want.Shape.Plain, node))
-        && !keeper.Rooms.HoldersOn(node.Number).Any(task => keeper.Rooms.TryGet(task, out var kept) && kept.IsHeld)
+        && !books.Holds.Calendar.HoldersOn(node.Number).Any(books.Holds.IsHeld)
         && On(node).All(flight => flight.Template.Replica is null)
         && !wants.TakeWhile(other => !ReferenceEquals(other, want))
             .Any(ahead => ahead.Queue == want.Queue && NodeFit.CouldEverFit(ahead.Shape.Plain, node));

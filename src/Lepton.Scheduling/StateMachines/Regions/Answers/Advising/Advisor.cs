@@ -2,7 +2,7 @@ using Lepton.Model;
 using Lepton.Scheduling.Explaining;
 using Lepton.Scheduling.Shell;
 using Lepton.Scheduling.StateMachines.Regions.Books;
-using Lepton.Scheduling.StateMachines.Regions.Rooms;
+using Lepton.Scheduling.StateMachines.Regions.Searches;
 
 namespace Lepton.Scheduling.StateMachines.Regions.Answers.Advising;
 
@@ -23,14 +23,14 @@ internal sealed class Advisor
     private readonly PlaceAdvice _places;
     private readonly QueueAdvice _queues;
 
-    public Advisor(RegionBooks books, RoomKeeper keeper, RoomWords roomWords, GangTrial together)
+    public Advisor(RegionBooks books, RegionSearches searches, RoomWords roomWords, GangTrial together)
     {
         (_books, _roomWords) = (books, roomWords);
-        var trial = new ChangeTrial(books, keeper, together);
+        var trial = new ChangeTrial(books, searches, together);
         _sizes = new SizeAdvice(books, trial);
         _devices = new DeviceAdvice(books, trial);
         _places = new PlaceAdvice(books, trial);
-        _queues = new QueueAdvice(books, keeper, trial);
+        _queues = new QueueAdvice(books, searches, trial);
     }
 
     /// <summary>Those that would start it now, the smallest first.</summary>

@@ -4,12 +4,12 @@ using Lepton.Scheduling.Explaining;
 using Lepton.Scheduling.Placement;
 using Lepton.Scheduling.Shell;
 using Lepton.Scheduling.StateMachines.Regions.Books;
-using Lepton.Scheduling.StateMachines.Regions.Rooms;
+using Lepton.Scheduling.StateMachines.Regions.Searches;
 
 namespace Lepton.Scheduling.StateMachines.Regions.Answers.Advising;
 
 /// <summary>Tries a changed request on the picture as it is.</summary>
-internal sealed class ChangeTrial(RegionBooks books, RoomKeeper keeper, GangTrial together)
+internal sealed class ChangeTrial(RegionBooks books, RegionSearches searches, GangTrial together)
 {
     /// <summary>Where it would start now if it asked for this; null: nowhere.</summary>
     public string? Tried(Wish wish, TaskTemplate template, Moment now)
@@ -20,14 +20,14 @@ internal sealed class ChangeTrial(RegionBooks books, RoomKeeper keeper, GangTria
         {
             var asker = new Asker(
                 wish.Task, queue, wish.Priority, default, null, RunTimes.BoundOf(template, null), now.At, false);
-            var keepers = keeper.Conflicts.KeptFrom(shape, asker, Conflicts.EndOf(asker, now), now);
+            var keepers = searches.Conflicts.KeptFrom(shape, asker, Conflicts.EndOf(asker, now), now);
             if (wish.Members > 1 && keepers is null && StartTogether(wish, template, shape, queue, now))
             {
                 return $"they start in {books.Self} now";
             }
 
             var open = books.Ledger.Nodes.Where(node => IsOpenTo(wish.Task, admitted, node));
-            if (wish.Members == 1 && open.FirstOrDefault(n => keeper.Conflicts.MayStandOn(n, keepers)) is { } first)
+            if (wish.Members == 1 && open.FirstOrDefault(n => searches.Conflicts.MayStandOn(n, keepers)) is { } first)
             {
                 return $"it starts on {first.Id} now";
             }
@@ -72,7 +72,7 @@ internal sealed class ChangeTrial(RegionBooks books, RoomKeeper keeper, GangTria
 
     private bool IsOpenTo(TaskId task, TaskShape shape, NodeEntry node) => node.HeldFor is null
         ? Placer.TurnedDownBy(shape, node) is null
-        : keeper.Conflicts.IsOpenTo(task, node) && FitsBehind(shape, node);
+        : searches.Conflicts.IsOpenTo(task, node) && FitsBehind(shape, node);
 
     /// <summary>It has the room, though that is held for others.</summary>
     public bool FitsBehind(TaskShape shape, NodeEntry node)

@@ -4,12 +4,12 @@ using Lepton.Scheduling.Placement;
 using Lepton.Scheduling.Queueing.Reserving;
 using Lepton.Scheduling.Shell;
 using Lepton.Scheduling.StateMachines.Regions.Books;
-using Lepton.Scheduling.StateMachines.Regions.Rooms;
+using Lepton.Scheduling.StateMachines.Regions.Searches;
 
 namespace Lepton.Scheduling.StateMachines.Regions.Answers.Advising;
 
 /// <summary>Changes of the place that a request has in line.</summary>
-internal sealed class QueueAdvice(RegionBooks books, RoomKeeper keeper, ChangeTrial trial)
+internal sealed class QueueAdvice(RegionBooks books, RegionSearches searches, ChangeTrial trial)
 {
     /// <summary>
     /// Another queue, a higher priority, or a time limit short enough to run in front of a reservation.
@@ -34,19 +34,19 @@ internal sealed class QueueAdvice(RegionBooks books, RoomKeeper keeper, ChangeTr
             yield break;
         }
 
-        if (keeper.IsNumbered && LowestPriority(wish, shape, number, now) is { } raise) yield return raise;
+        if (books.Holds.IsNumbered && LowestPriority(wish, shape, number, now) is { } raise) yield return raise;
         if (wish.Members > 1 || wish.Template.Replica is not null) yield break;
         if (books.Admission.Admit(shape, number) is not { } admitted) yield break;
         long longest = 0;
-        foreach (var node in books.Ledger.Nodes.Where(n => n.HeldFor is not null && !keeper.Standby.IsHeld(n.Number)))
+        foreach (var node in books.Ledger.Nodes.Where(n => n.HeldFor is not null && !searches.Standby.IsHeld(n.Number)))
         {
-            var start = keeper.Rooms
+            var start = books.Holds.Calendar
                 .HoldersOn(node.Number)
-                .Select(h => keeper.Rooms.TryGet(h, out var room) ? room.Start : 0)
+                .Select(h => books.Holds.Calendar.TryGet(h, out var room) ? room.Start : 0)
                 .DefaultIfEmpty()
                 .Min();
             if (start > now.At.Ticks + longest && trial.FitsBehind(admitted, node)
-                && keeper.Rooms.Admits(node.Number, books.Desk.AmountsOf(admitted), now.At.Ticks, start, keeper.Times))
+                && books.Holds.Calendar.Admits(node.Number, books.Desk.AmountsOf(admitted), now.At.Ticks, start, searches.Times))
             {
                 longest = start - now.At.Ticks;
             }
@@ -69,7 +69,7 @@ internal sealed class QueueAdvice(RegionBooks books, RoomKeeper keeper, ChangeTr
     /// <summary>The lowest priority at which others of its queue would be put off for it.</summary>
     private Change? LowestPriority(Wish wish, TaskShape shape, int queue, Moment now)
     {
-        var running = keeper.Work.Running();
+        var running = searches.Work.Running();
         var priorities = running
             .Where(r => r.Queue == queue && r.Priority >= wish.Priority && r.Priority < 100)
             .Select(r => r.Priority + 1)
@@ -80,7 +80,7 @@ internal sealed class QueueAdvice(RegionBooks books, RoomKeeper keeper, ChangeTr
         {
             var asker = new Asker(
                 wish.Task, queue, priority, default, null, null, now.At, false) { Members = wish.Members };
-            if (keeper.Searches.Try(shape, asker, now) is not { Tasks.Count: > 0, Cost.ReadyAt: 0 } found) continue;
+            if (searches.Victims.Try(shape, asker, now) is not { Tasks.Count: > 0, Cost.ReadyAt: 0 } found) continue;
             var where = string.Join(", ", found.Pieces.Take(3).Select(p => books.Ledger.Nodes[p.Node].Id));
             return new(
                 Change.Part(100, 100 - (priority - wish.Priority)) + Change.Priority,

@@ -4,8 +4,8 @@ using Lepton.Scheduling.Placement;
 using Lepton.Scheduling.Queueing;
 using Lepton.Scheduling.Shell;
 using Lepton.Scheduling.StateMachines.Regions.Books;
+using Lepton.Scheduling.StateMachines.Regions.Holding;
 using Lepton.Scheduling.StateMachines.Regions.Planning.Shortest;
-using Lepton.Scheduling.StateMachines.Regions.Rooms;
 
 namespace Lepton.Scheduling.StateMachines.Regions.Planning.Claims;
 
@@ -32,7 +32,7 @@ internal readonly record struct AuctionTurn(ImmutableArray<RegionId> Refusers)
 /// <summary>Makes claims for the own work that a pass cannot place, and awards them in their turn.</summary>
 /// <remarks>Only work that passes its gates reaches this class, and a claim ends when a pass misses it.</remarks>
 internal sealed class Auctioneer(
-    RegionBooks books, RoomKeeper keeper, AuctionRules rules, Bidder bidder, ShortestFirst shortest)
+    RegionBooks books, Commit commit, AuctionRules rules, Bidder bidder, ShortestFirst shortest)
 {
     /// <summary>Preempted work waits so many transfer times for the region of its checkpoint.</summary>
     private const double Patience = 16;
@@ -86,12 +86,12 @@ internal sealed class Auctioneer(
             .Select(one => (RegionId?)one.Key).OrderBy(region => region != auction.Winner).FirstOrDefault();
         if (ready is { } host && !(auction.Winner == books.Self && auction.Home.Bid.Kind == BidKind.Ready))
         {
-            keeper.Leave(asker.Task);
+            commit.Release(asker.Task);
             return Send(auction, host, now);
         }
 
         var isAway = auction.Winner is { } winner && winner != books.Self;
-        if (isAway || waitsElsewhere) keeper.Leave(asker.Task);
+        if (isAway || waitsElsewhere) commit.Release(asker.Task);
         var waits = waitsElsewhere || (isAway && auction.ComparesFirst);
         return Count(auction, shape, asker, refusers, now) with { Waits = waits };
     }
@@ -150,16 +150,15 @@ internal sealed class Auctioneer(
     }
 
     /// <summary>Whether capacity is held here for other reasons than a bid.</summary>
-    private bool IsFreeing(Auction auction) => auction.Claim.Task is var task && keeper.IsHold(task)
-        && auction.Home.Bid.Kind is not (BidKind.Ready or BidKind.Freeing)
-        && keeper.PreemptionOf(task) is not { AwaitsAward: true } && !shortest.Assignments.IsOffer(task);
+    private bool IsFreeing(Auction auction) => auction.Home.Bid.Kind is not (BidKind.Ready or BidKind.Freeing)
+        && books.Holds.Of(auction.Claim.Task) is { Nodes.IsHeld: true, AwaitsAward: false };
 
     /// <summary>Whether nobody bids for it, and the pass has just found nothing here for an equal new task.</summary>
     private bool IsBehindEqual(Auction auction, TaskShape shape, in Asker asker) =>
         auction is { ReservesIn: null, ComparesFirst: false, Claim: { LastAttempt: 0, MostMembers: 1 } }
         && shape is { Neighbours: null, Needs.IsEmpty: true } && !auction.HasRival
         && Limits.Ahead(shape, asker) is { } ahead && books.Queue.Find(ahead) is null
-        && !keeper.IsHold(ahead) && !keeper.Rooms.TryGet(asker.Task, out _);
+        && !books.Holds.IsHeld(ahead) && !books.Holds.Calendar.TryGet(asker.Task, out _);
 
     /// <summary>Lets the home bid if others compete, and awards. False while the work must wait for bids.</summary>
     private bool Compare(Auction auction, TaskShape shape, Asker asker, bool isAway, Moment now, Effects effects)
@@ -171,7 +170,7 @@ internal sealed class Auctioneer(
         {
             if (auction.ReservesIn is null) return true;
             if (isAway) home.Answer(BidKind.Closed);
-            else if (!keeper.IsHold(asker.Task)) bidder.Describe(home, shape, asker, now);
+            else if (!books.Holds.IsHeld(asker.Task)) bidder.Describe(home, shape, asker, now);
             if (isAnswered) rules.PlaceReservation(auction, now);
             return true;
         }
@@ -191,11 +190,7 @@ internal sealed class Auctioneer(
         if (auction.Winner is null) return !isOpen;
 
         // The pass searches again, now with the right to stop victims.
-        if (home.Bid.Kind == BidKind.Ready || shortest.Assignments.IsOffer(asker.Task))
-        {
-            shortest.Assignments.Withdraw(asker.Task);
-        }
-
+        if (home.Bid.Kind == BidKind.Ready || shortest.Assignments.IsOffer(asker.Task)) commit.Release(asker.Task);
         shortest.NoteOpenBid(asker.Queue, wasOpen);
         return true;
     }
@@ -252,8 +247,8 @@ internal sealed class Auctioneer(
     private void Close(Auction auction)
     {
         var task = auction.Claim.Task;
-        if (auction.Home.Bid.Kind == BidKind.Ready && auction.Winner is null) keeper.Leave(task);
-        if (keeper.PreemptionOf(task) is { AwaitsAward: true }) keeper.Leave(task);
+        if (auction.Home.Bid.Kind == BidKind.Ready && auction.Winner is null) commit.Release(task);
+        if (books.Holds.PreemptibleOf(task) is { AwaitsAward: true }) commit.Release(task);
         _all.Remove(task);
     }
 
@@ -264,7 +259,7 @@ internal sealed class Auctioneer(
         if (waiting is { MoveTo: not null } or { Setups: > 0 }) return null;
         var isRanked = books.Desk.Tree.MaxWaitOf(asker.Queue) is not null;
         if (waiting is null && !isRanked && most == asker.Members) return null;
-        if (keeper.IsHold(asker.Task) || Limits.IsFull) return null;
+        if (books.Holds.IsHeld(asker.Task) || Limits.IsFull) return null;
 
         var group = books.Queue.Find(asker.Task.Job)!.GroupOf(asker.Task.Index).Group;
         var able = Able(shape, asker, now);
@@ -300,7 +295,7 @@ internal sealed class Auctioneer(
     }
 
     private bool MayOpen(TaskShape shape, in Asker asker, bool isSurplus, Moment now) =>
-        !Limits.IsFull && !keeper.IsHold(asker.Task) && Limits.Allows(shape, asker, isSurplus, now)
+        !Limits.IsFull && !books.Holds.IsHeld(asker.Task) && Limits.Allows(shape, asker, isSurplus, now)
         && !Limits.IsAboutToStart(asker, now) && !Able(shape, asker, now).IsEmpty;
 
     private Auction Open(TaskShape shape, in Asker asker, bool comparesFirst, bool isSurplus)
@@ -359,13 +354,13 @@ internal sealed class Auctioneer(
             books.Agenda.WakeFor(auction.PatientUntil);
         }
 
-        var held = keeper.PreemptionOf(asker.Task);
+        var held = books.Holds.PreemptibleOf(asker.Task);
         if (rules.ReopenIfDelayed(auction, held?.StopAt, now) && held is { StopAt: not null })
         {
-            keeper.Amend(asker.Task, held with { AwaitsAward = true });
+            commit.Amend(held with { AwaitsAward = true });
         }
 
-        rules.Review(auction, rules.YieldToEarlier(auction, able, now), keeper.IsHold(asker.Task), now);
+        rules.Review(auction, rules.YieldToEarlier(auction, able, now), books.Holds.IsHeld(asker.Task), now);
     }
 
     /// <summary>Patience ends at maxWait, and when the region of the checkpoint expects no start within it.</summary>

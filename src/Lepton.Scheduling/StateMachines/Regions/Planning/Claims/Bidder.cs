@@ -3,29 +3,32 @@ using Lepton.Scheduling.Placement;
 using Lepton.Scheduling.Queueing;
 using Lepton.Scheduling.Shell;
 using Lepton.Scheduling.StateMachines.Regions.Books;
+using Lepton.Scheduling.StateMachines.Regions.Holding;
 using Lepton.Scheduling.StateMachines.Regions.Planning.Shortest;
-using Lepton.Scheduling.StateMachines.Regions.Rooms;
+using Lepton.Scheduling.StateMachines.Regions.Searches;
 
 namespace Lepton.Scheduling.StateMachines.Regions.Planning.Claims;
 
 /// <summary>Answers a claim in its turn of a pass, with the searches that serve the region's own work.</summary>
 /// <remarks>A bid holds its capacity, so later work cannot take that while the owner decides.</remarks>
 internal sealed class Bidder(
-    RegionBooks books, RoomKeeper keeper, ShortestFirst shortest, SpareRoom spare, TeamTurns teams)
+    RegionBooks books, RegionSearches searches, Commit commit, RequestPath path, ShortestFirst shortest,
+    SpareRoom spare) : IFit
 {
     private static readonly TimeSpan s_estimateEvery = TimeSpan.FromSeconds(30);
 
-    private readonly GangPlacement _placement = new(books, keeper);
+    private readonly GangPlacement _placement = new(books, searches);
     private readonly List<(BidState State, TaskShape Shape, Asker Asker, List<Choice> Places)> _growing = [];
 
-    private RolePlacement Roles => field ??= new(books, keeper, _placement);
+    /// <summary>The claim that is being fitted, and the assignment that it has fitted.</summary>
+    private (WaitingTask? Entry, Shortest.Assignment? Assigned) _fitted;
 
-    private Assignments Assignments => shortest.Assignments;
+    private RolePlacement Roles => field ??= new(books, searches, _placement);
 
     /// <returns>Whether free capacity was taken for it.</returns>
     public bool Bid(BidState state, TaskShape shape, Asker asker, Moment now, Effects effects)
     {
-        var wasReady = state.Bid.Kind == BidKind.Ready && keeper.IsHold(asker.Task);
+        var wasReady = state.Bid.Kind == BidKind.Ready && books.Holds.IsHeld(asker.Task);
         if (!wasReady) Search(state, shape, asker, now, effects);
         if (state.Bid.HoldsCapacity && !state.IsAwarded) shortest.NoteOpenBid(asker.Queue);
         state.HasWaited |= state.Bid.Kind != BidKind.Ready;
@@ -33,14 +36,14 @@ internal sealed class Bidder(
     }
 
     /// <summary>Gives elastic claims the capacity that nobody has asked for in the whole pass.</summary>
-    public void UseSpare(bool isWhole, Moment now)
+    public void UseSpare(bool isWhole, Moment now, Effects effects)
     {
         foreach (var (state, shape, asker, places) in isWhole ? _growing : [])
         {
-            using var view = books.ReservedQuota.SeenBy(asker, shape, now.At);
-            if (places.Count > 0) Widen(state, shape, asker, places, now);
-            else if (spare.Find(shape, asker, now) is { Node: not null } place) Hold(state, shape, asker, [place], now);
-            else state.Answer(BidKind.Later);
+            using var view = books.Holds.Quota.SeenBy(asker, shape, now.At);
+            if (places.Count > 0) Widen(state, shape, asker, places, now, effects);
+            else if (spare.Find(shape, asker, now) is not { Node: not null } place) state.Answer(BidKind.Later);
+            else Offer(state, shape, asker, [place], now, effects);
         }
 
         _growing.Clear();
@@ -49,28 +52,28 @@ internal sealed class Bidder(
     /// <summary>Describes what is held for a claim that cannot start now, or else estimates its start.</summary>
     public void Describe(BidState state, TaskShape shape, in Asker asker, Moment now)
     {
-        if (keeper.HeldFor(asker.Task) is not { } room)
+        if (books.Holds.Of(asker.Task) is not { Nodes: { IsHeld: true } room } hold)
         {
             state.Answer(CouldRun(shape, asker) ? BidKind.Later : BidKind.Closed);
             if (state.Bid.Kind == BidKind.Later) state.Bid = state.Bid with { Start = Start(state, shape, asker, now) };
             return;
         }
 
-        var (assigned, preemption) = (Assignments.Of(asker.Task), keeper.PreemptionOf(asker.Task));
-        var model = assigned?.Option ?? Array.Find(books.Models.Of(shape), one => keeper.Models.IsFor(room, one.Shape));
+        var model = hold.Assigned?.Model
+            ?? Array.Find(books.Models.Of(shape), one => searches.Models.IsFor(room, one.Shape));
         var on = model is null ? null : model.Packed(room.Count) with { Nodes = room.Pieces.Length };
-        var cost = preemption?.Found.Cost ?? default;
-        var isOffer = Assignments.IsOffer(asker.Task) || preemption?.StopAt is not null;
-        state.Answer(isOffer ? BidKind.Preempt : BidKind.Freeing);
+        var cost = hold.Found?.Cost ?? default;
+        state.Answer(hold.AwaitsAward || hold.StopAt is not null ? BidKind.Preempt : BidKind.Freeing);
         state.Bid = state.Bid with
         {
             Members = room.Count,
             On = on,
-            Cost = assigned?.Cost,
+            Cost = hold.Assigned?.Cost,
             Start = cost.ReadyAt > 0 ? new DateTimeOffset(cost.ReadyAt, TimeSpan.Zero) : null,
-            Victims = assigned?.Victims.Count(one => one.First.Task != state.Claim.Task) ?? cost.Count,
+            Victims = hold.Found?.Cost.Count ?? hold.Victims.Count(
+                one => one.Task != hold.Owner && (one.Gang is null || one.Gang.Members[0] == one.Task.Index)),
             VictimRank = cost.Rank,
-            LostSeconds = preemption?.Victims.Sum(one => (now.At - (one.SavedAt ?? one.Since)).TotalSeconds) ?? 0,
+            LostSeconds = hold.Preempted.Sum(one => (now.At - (one.SavedAt ?? one.Since)).TotalSeconds),
             UsdMicrosPerHour = on is null ? null : HourlyPrice.Of(shape, books.Settings.Prices, on, room.Count),
             IsRented = room.Pieces.Any(piece => books.Ledger.Nodes[piece.Node].IsRented),
         };
@@ -92,7 +95,7 @@ internal sealed class Bidder(
     private void Search(BidState state, TaskShape shape, Asker asker, Moment now, Effects effects)
     {
         var (task, most, couldRun) = (asker.Task, state.Claim.MostMembers, CouldRun(shape, asker));
-        if (!couldRun || !asker.May(ClaimRights.Bid)) keeper.Leave(task);
+        if (!couldRun || !asker.May(ClaimRights.Bid)) commit.Release(task);
         if (!couldRun || state.Claim.Run!.IsSurplus)
         {
             if (couldRun) _growing.Add((state, shape, asker, []));
@@ -100,68 +103,64 @@ internal sealed class Bidder(
             return;
         }
 
-        if (shortest.Assign(shape, asker, most, books.Settings.Fleet, effects) is { } assigned)
+        _fitted = (state.Entry, null);
+        var request = new Request(shape, asker, most, books.Settings.Fleet) { MayBeAssigned = true };
+        switch (path.Serve(ref request, this, now, effects))
         {
-            var (narrow, gang) = (assigned.Option.Narrow(shape), GangOf(state, asker, assigned.Members));
-            narrow.Settle(assigned.Members);
-            if (Assignments.IsFree(task) && _placement.TryShape(gang, narrow, now, keeper.IsHold(task)))
-            {
+            case Outcome.Placed:
                 _placement.Undo();
-                Hold(state, shape, asker, _placement.Places, now);
-                state.Bid = state.Bid with { Cost = assigned.Cost };
-                return;
-            }
-
-            if (Assignments.IsWorthWaiting(task, now))
-            {
+                Offer(state, shape, asker, _placement.Places, now, effects);
+                if (_fitted.Assigned is { } assigned) state.Bid = state.Bid with { Cost = assigned.Cost };
+                else if (_placement.Places.Count < most) _growing.Add((state, shape, asker, [.. _placement.Places]));
+                break;
+            case Outcome.Deferred:
+                if (state.Bid.Kind != BidKind.Later || state.IsAwarded) state.Answer(BidKind.Undecided);
+                break;
+            default:
                 Describe(state, shape, asker, now);
-                return;
-            }
+                break;
         }
-        else if (shortest.HasOpenBid(asker.Queue) && !keeper.Rooms.TryGet(task, out _))
-        {
-            if (state.Bid.Kind != BidKind.Later || state.IsAwarded) state.Answer(BidKind.Undecided);
-            return;
-        }
-
-        var size = Math.Clamp(keeper.HeldFor(task)?.Count ?? 0, asker.Members, most);
-        if (Roles.Try(GangOf(state, asker, size), shape, now))
-        {
-            _placement.Undo();
-            Hold(state, shape, asker, _placement.Places, now);
-            if (size < most) _growing.Add((state, shape, asker, [.. _placement.Places]));
-            return;
-        }
-
-        var admitted = books.Admission.Admit(shape, asker.Queue, asker.Members);
-        keeper.AskForRoom(shape, admitted, shortest.WithVictims(asker), now, effects);
-        if (admitted is not null && asker.May(ClaimRights.Reserve)) teams.Await(admitted, asker.Members, now);
-        Describe(state, shape, asker, now);
     }
 
-    private GangPlacement.Gang GangOf(BidState state, Asker asker, int size)
+    bool IFit.TryAssigned(in Request request, Shortest.Assignment assigned, Moment now)
     {
-        WaitingTask? Member(int index) => state.Entry ?? books.Queue.Find(new TaskId(asker.Task.Job, index));
+        var (gang, narrow) = (GangOf(request.By, assigned.Members), assigned.Option.Narrow(request.Shape));
+        if (_placement.TryAssigned(gang, narrow, shortest.Assignments, now)) _fitted.Assigned = assigned;
+        return _fitted.Assigned is not null;
+    }
+
+    Outcome IFit.TryFree(ref Request request, Moment now, Effects effects)
+    {
+        var (asker, own) = (request.By, books.Holds.Of(request.By.Task)?.Nodes);
+        if (request.Assigned is null && own is null && shortest.HasOpenBid(asker.Queue)) return Outcome.Deferred;
+        var size = Math.Clamp(own is { IsHeld: true } ? own.Count : 0, asker.Members, request.Most);
+        return Roles.Try(GangOf(asker, size), request.Shape, now) ? Outcome.Placed : Outcome.Unplaced;
+    }
+
+    private GangPlacement.Gang GangOf(Asker asker, int size)
+    {
+        WaitingTask? Member(int index) => _fitted.Entry ?? books.Queue.Find(new TaskId(asker.Task.Job, index));
         return new(asker, [.. Enumerable.Range(asker.Task.Index, size).Select(index => (index, Member(index)))], size);
     }
 
-    private void Hold(BidState state, TaskShape shape, in Asker asker, List<Choice> places, Moment now)
+    private void Offer(BidState state, TaskShape shape, Asker asker, List<Choice> places, Moment now, Effects effects)
     {
         var members = shape.RolesOf(places.Count).SelectMany(role => Enumerable.Repeat(role.Shape, role.Count));
         var pieces = RolePlan.PiecesOf(books.Desk, members.Zip(places), shape.HasRoles);
         var isMixed = places.Exists(place => place.Device?.Model != places[0].Device?.Model);
         var each = isMixed ? books.Desk.AmountsOf(shape) : books.Desk.Granted(shape, places[0]);
-        keeper.Hold(asker.Task, pieces, each, now.At + (books.Settings.NodeLease * 2), now, runsFor: asker.Bound);
+        var hold = new Hold(asker.Task, HoldKind.Bid, pieces, each, now, asker.Bound);
+        commit.Apply(new Nomination(hold with { Assigned = books.Holds.Of(asker.Task)?.Assigned }), now, effects);
         Describe(state, shape, asker, now);
         state.Bid = state.Bid with { Kind = BidKind.Ready, Victims = 0 };
     }
 
-    private void Widen(BidState state, TaskShape shape, Asker asker, List<Choice> places, Moment now)
+    private void Widen(BidState state, TaskShape shape, Asker asker, List<Choice> places, Moment now, Effects effects)
     {
-        if (!keeper.IsHold(asker.Task)) return;
+        if (!books.Holds.IsHeld(asker.Task)) return;
         var (run, most) = (state.Claim.Run!, state.Claim.MostMembers);
-        var beside = keeper.Models.Beside(shape, places);
-        keeper.Leave(asker.Task);
+        var beside = searches.Models.Beside(shape, places);
+        commit.Release(asker.Task);
         using (var trial = new Trial(books))
         {
             while (trial.Placed < most)
@@ -181,7 +180,7 @@ internal sealed class Bidder(
         }
 
         var size = GangSizes.Best(books.Estimator, books.WorkOf(asker.Task), asker.Members, places);
-        Hold(state, shape, asker, places[..size], now);
+        Offer(state, shape, asker, places[..size], now, effects);
     }
 
     /// <summary>An estimate reads all nodes, so it is kept for a while. A small change is not told.</summary>
@@ -189,10 +188,10 @@ internal sealed class Bidder(
     {
         var (at, known) = state.Estimate;
         if (now.At - at < s_estimateEvery) return known;
-        var ticks = keeper.Rooms.TryGet(asker.Task, out var room)
+        var ticks = books.Holds.Calendar.TryGet(asker.Task, out var room)
             ? room.Start
-            : keeper.Models.Admitted(shape, asker.Queue, asker.Members, now)
-                .Min(model => keeper.Reserver.When(model, asker.Task, asker.Members, asker.Bound, now));
+            : searches.Models.Admitted(shape, asker.Queue, asker.Members, now)
+                .Min(model => searches.Reserver.When(model, asker.Task, asker.Members, asker.Bound, now));
         DateTimeOffset? start = ticks < DateTimeOffset.MaxValue.Ticks ? new(ticks.Value, TimeSpan.Zero) : null;
         if ((start - known)?.Duration() < (s_estimateEvery * 2) + ((start - now.At) / 2)) start = known;
         state.Estimate = (now.At, start);

@@ -2,14 +2,14 @@ using Lepton.Model;
 using Lepton.Scheduling.Queueing;
 using Lepton.Scheduling.Shell;
 using Lepton.Scheduling.StateMachines.Regions.Books;
+using Lepton.Scheduling.StateMachines.Regions.Holding;
 using Lepton.Scheduling.StateMachines.Regions.Planning.Shortest;
-using Lepton.Scheduling.StateMachines.Regions.Rooms;
 
 namespace Lepton.Scheduling.StateMachines.Regions.Planning.Claims;
 
 /// <summary>Keeps the claims of other regions in this region's queues, and lets them expire.</summary>
 internal sealed class ClaimHost(
-    RegionBooks books, RoomKeeper keeper, Bidder bidder, OwnersFirst owners, ShortestFirst shortest)
+    RegionBooks books, Commit commit, Bidder bidder, OwnersFirst owners, ShortestFirst shortest)
 {
     /// <summary>No gang is larger.</summary>
     private const int MostMembers = 65_536;
@@ -59,7 +59,7 @@ internal sealed class ClaimHost(
             if (state.HasArrived)
             {
                 // A guest that nobody has competed with builds its environment without holding devices.
-                if (!state.HasWaited && !state.Entry!.Shape.Needs.IsEmpty && state.Bid.Members == 1) keeper.Leave(task);
+                if (!state.HasWaited && !state.Entry!.Shape.Needs.IsEmpty && state.Bid.Members == 1) commit.Release(task);
                 state.HasWaited = true;
                 continue;
             }
@@ -88,7 +88,7 @@ internal sealed class ClaimHost(
             else if (state.Claim.Running is not null)
             {
                 books.Claims.Moves.Add(state);
-                if (state.IsAwarded) keeper.Extend(task, now.At + (books.Settings.NodeLease * 2));
+                if (state.IsAwarded) commit.Extend(task, now.At + (books.Settings.NodeLease * 2));
             }
             else
             {
@@ -105,7 +105,7 @@ internal sealed class ClaimHost(
         foreach (var entry in line.Claims!.Values.ToList())
         {
             var (task, state) = (entry.Task, _all[entry.Task]);
-            if (unserved is not null && IsLike(state, unserved) && !keeper.Rooms.TryGet(task, out _))
+            if (unserved is not null && IsLike(state, unserved) && !books.Holds.Calendar.TryGet(task, out _))
             {
                 state.Answer(unserved.Bid.Kind);
                 continue;
@@ -114,7 +114,7 @@ internal sealed class ClaimHost(
             while (owners.MustWait(task, queue, entry.Shape, state.Claim.LeastMembers, now)) yield return task;
             var (shape, asker) = (books.Neighbours.Among(entry), AskerOf(state, now));
             bool isPlaced;
-            using (books.ReservedQuota.SeenBy(asker, shape, now.At))
+            using (books.Holds.Quota.SeenBy(asker, shape, now.At))
             {
                 isPlaced = bidder.Bid(state, shape, asker, now, effects);
             }
@@ -181,7 +181,7 @@ internal sealed class ClaimHost(
         // Own work that has stopped for its move keeps the capacity, and starts from the queue.
         var task = state.Claim.Task;
         var isHome = books.Auctions.GetValueOrDefault(task) is { Claim.Running: null };
-        if (state.Bid.HoldsCapacity && !state.HasArrived && !isHome) keeper.Leave(task);
+        if (state.Bid.HoldsCapacity && !state.HasArrived && !isHome) commit.Release(task);
         books.Queue.RemoveClaim(task);
         state.Answer(BidKind.Closed);
         state.OfferedAt = null;

@@ -1,8 +1,7 @@
 using Lepton.Scheduling.Shell;
 using Lepton.Scheduling.StateMachines.Regions.Books;
-using Lepton.Scheduling.StateMachines.Regions.Orders;
+using Lepton.Scheduling.StateMachines.Regions.Holding;
 using Lepton.Scheduling.StateMachines.Regions.Planning.Shortest;
-using Lepton.Scheduling.StateMachines.Regions.Rooms;
 
 namespace Lepton.Scheduling.StateMachines.Regions.Planning.Claims;
 
@@ -10,17 +9,16 @@ namespace Lepton.Scheduling.StateMachines.Regions.Planning.Claims;
 internal sealed class ClaimPass
 {
     private readonly RegionBooks _books;
+    private readonly Commit _commit;
     private readonly Bidder _bidder;
     private readonly MoveClaims _moves;
 
-    public ClaimPass(
-        RegionBooks books, OrderDesk orders, RoomKeeper keeper, ShortestFirst shortest, Bidder bidder,
-        OwnersFirst owners)
+    public ClaimPass(RegionBooks books, Commit commit, ShortestFirst shortest, Bidder bidder, OwnersFirst owners)
     {
         var rules = new AuctionRules(books);
-        (_books, _bidder, _moves) = (books, bidder, new MoveClaims(books, orders, rules, shortest.Ranks));
-        Auctions = new Auctioneer(books, keeper, rules, bidder, shortest);
-        Host = new ClaimHost(books, keeper, bidder, owners, shortest);
+        (_books, _commit, _bidder, _moves) = (books, commit, bidder, new MoveClaims(books, rules, shortest.Ranks));
+        Auctions = new Auctioneer(books, commit, rules, bidder, shortest);
+        Host = new ClaimHost(books, commit, bidder, owners, shortest);
         Exchange = new ClaimExchange(books, Host);
     }
 
@@ -41,10 +39,10 @@ internal sealed class ClaimPass
     public void End(bool isWhole, Moment now, Effects effects)
     {
         if (!_books.Peers.UsesClaims) return;
-        _bidder.UseSpare(isWhole, now);
+        _bidder.UseSpare(isWhole, now, effects);
         Host.EndPass(now);
         Auctions.EndPass(isWhole, now);
-        _moves.Run(now, effects);
+        _commit.Apply(_moves.Nominate(now), now, effects);
         Exchange.Send(now, effects);
     }
 }

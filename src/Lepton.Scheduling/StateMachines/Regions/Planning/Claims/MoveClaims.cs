@@ -2,31 +2,36 @@ using Lepton.Model;
 using Lepton.Scheduling.Shell;
 using Lepton.Scheduling.StateMachines.Regions.Books;
 using Lepton.Scheduling.StateMachines.Regions.Gates;
-using Lepton.Scheduling.StateMachines.Regions.Orders;
 using Lepton.Scheduling.StateMachines.Regions.Planning.Shortest;
 
 namespace Lepton.Scheduling.StateMachines.Regions.Planning.Claims;
 
 /// <summary>Lets running work of queues that run short jobs first claim better capacity in other regions.</summary>
 /// <remarks>It needs <c>rebalancing.mode: automatic</c>. The work stops only once the winner holds capacity.</remarks>
-internal sealed class MoveClaims(RegionBooks books, OrderDesk orders, AuctionRules rules, JobRanks ranks)
+internal sealed class MoveClaims(RegionBooks books, AuctionRules rules, JobRanks ranks)
 {
     private static readonly TimeSpan s_listEvery = TimeSpan.FromSeconds(5);
 
     private List<RunningUnit> _units = [];
     private DateTimeOffset _listAt;
 
-    public void Run(Moment now, Effects effects)
+    public IEnumerable<Nomination> Nominate(Moment now)
     {
         var isOn = books.Settings.Rebalancing.Mode == RebalancingMode.Automatic && !books.Fleet.Ranks.IsEmpty
             && !books.Fleet.Regions.IsEmpty;
         if (!isOn) _units.Clear();
         else if (now.At >= _listAt) List(now);
         if (isOn && books.Flights.Values.Count > 0) books.Agenda.WakeFor(now.At + ClaimExchange.RenewEvery);
-        if (_units.Count + books.Auctions.Count == 0) return;
+        if (_units.Count + books.Auctions.Count == 0) yield break;
 
         _units.RemoveAll(unit => unit.Members.Exists(one => one.IsLeaving || books.Flights.Find(one.Task) != one));
-        foreach (var unit in _units) Claim(unit, now, effects);
+        foreach (var unit in _units)
+        {
+            if (Claim(unit, now) is not { } move) continue;
+            yield return move;
+            if (unit.First.IsLeaving) books.Moves.Count(unit.First.Task.Job, now.At);
+        }
+
         var claimed = _units.Select(unit => unit.First.Task).ToHashSet();
         foreach (var (task, auction) in books.Auctions.Where(one => one.Value.Claim.Running is not null).ToList())
         {
@@ -60,10 +65,10 @@ internal sealed class MoveClaims(RegionBooks books, OrderDesk orders, AuctionRul
         && books.Moves.TimesMoved(job.Job, now.At) < books.Settings.Rebalancing.MovesPerJob
         && !StartGates.Allows(books, Candidate.Of(books, flight.Task) with { AheadInJob = -job.UnderWay }, now).IsHeld;
 
-    private void Claim(RunningUnit unit, Moment now, Effects effects)
+    private Nomination? Claim(RunningUnit unit, Moment now)
     {
         var (first, task) = (unit.First, unit.First.Task);
-        if (books.Queue.Find(task.Job) is not { } job) return;
+        if (books.Queue.Find(task.Job) is not { } job) return null;
         if (books.Auctions.GetValueOrDefault(task) is not { Claim.Running: not null } auction
             || auction.Claim.LastAttempt != first.Attempt)
         {
@@ -91,11 +96,8 @@ internal sealed class MoveClaims(RegionBooks books, OrderDesk orders, AuctionRul
             rules.Decide(auction, now);
         }
 
-        if (auction.Winner is not { } to || auction.Bids[to] is not { Kind: BidKind.Freeing, On: { } on }) return;
+        if (auction.Winner is not { } to || auction.Bids[to] is not { Kind: BidKind.Freeing, On: { } on }) return null;
         var why = FormattableString.Invariant($"moved to {to}, which has bid {on.Width:0.##} {on.Model}");
-        if (orders.AtSave.Stop(new StopProposal(task, why, AttemptEndCause.Migrated), now, effects) is null)
-        {
-            books.Moves.Count(task.Job, now.At);
-        }
+        return Nomination.ToStop(new StopProposal(task, why, AttemptEndCause.Migrated) { WaitsForSave = true });
     }
 }

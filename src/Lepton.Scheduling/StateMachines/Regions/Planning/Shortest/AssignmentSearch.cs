@@ -3,13 +3,13 @@ using Lepton.Scheduling.Placement;
 using Lepton.Scheduling.Queueing.FairShare;
 using Lepton.Scheduling.Shell;
 using Lepton.Scheduling.StateMachines.Regions.Books;
-using Lepton.Scheduling.StateMachines.Regions.Rooms;
+using Lepton.Scheduling.StateMachines.Regions.Searches;
 
 namespace Lepton.Scheduling.StateMachines.Regions.Planning.Shortest;
 
 /// <summary>Finds the cheapest model, size and nodes for an applicant, from free capacity and longer work.</summary>
 /// <remarks>Cost: O(models × sizes × victims × nodes), counted in <see cref="Steps"/>.</remarks>
-internal sealed class AssignmentSearch(RegionBooks books, RoomKeeper keeper, ModelOptions options, JobRanks ranks)
+internal sealed class AssignmentSearch(RegionBooks books, RegionSearches searches, ModelOptions options, JobRanks ranks)
 {
     /// <summary>A victim's restart delays both itself and the work that waits for its devices.</summary>
     private const double VictimWeight = 2;
@@ -58,7 +58,7 @@ internal sealed class AssignmentSearch(RegionBooks books, RoomKeeper keeper, Mod
     private IEnumerable<int> SizesOn(ModelOption option, Applicant who, Allocation? present)
     {
         var most = option.Members;
-        if (who.Sizes.Length > 1 && keeper.Unplaced.OtherQueueWaitsFor(option.Nodes, who.Queue))
+        if (who.Sizes.Length > 1 && searches.Unplaced.OtherQueueWaitsFor(option.Nodes, who.Queue))
         {
             most = Math.Min(most, (option.Model == present?.Model ? who.Running?.Members.Count : null) ?? who.Sizes[0]);
         }
@@ -116,16 +116,16 @@ internal sealed class AssignmentSearch(RegionBooks books, RoomKeeper keeper, Mod
     /// <remarks>A move does not keep a rented machine that could be given back.</remarks>
     private bool IsUsable(NodeEntry node, Applicant who) =>
         node is { Phase: NodePhase.Ready, IsResting: false, ReplacedFor: null, Repair: null }
-        && !node.IsClosedTo(who.Shape.Team) && !keeper.Standby.IsHeld(node.Number)
+        && !node.IsClosedTo(who.Shape.Team) && !searches.Standby.IsHeld(node.Number)
         && (who.Restart is null || node is not { IsRented: true, Attempts: 0 });
 
     /// <summary>Null if the node has a reservation that the applicant must respect.</summary>
     private long[]? FreeOn(NodeEntry node, Applicant who)
     {
-        var free = keeper.Times.FreeAfterStops(node);
-        foreach (var holder in keeper.Rooms.HoldersOn(node.Number))
+        var free = searches.Times.FreeAfterStops(node);
+        foreach (var holder in books.Holds.Calendar.HoldersOn(node.Number))
         {
-            if (holder == who.Task || !keeper.Rooms.TryGet(holder, out var room)) continue;
+            if (holder == who.Task || !books.Holds.Calendar.TryGet(holder, out var room)) continue;
             if (room.IsHeld) Amounts.Add(free, room.TotalOn(node.Number), -1);
             else if (Binds(holder, who)) return null;
         }
@@ -134,7 +134,7 @@ internal sealed class AssignmentSearch(RegionBooks books, RoomKeeper keeper, Mod
     }
 
     /// <summary>Within a queue, only a reservation of higher priority or of an overdue job ahead binds.</summary>
-    private bool Binds(TaskId holder, Applicant who) => keeper.Rooms.Counts(holder)
+    private bool Binds(TaskId holder, Applicant who) => books.Holds.Calendar.Counts(holder)
         && (books.Desk.Find(books.QueueOf(holder)) != who.Queue || books.PriorityOf(holder) > who.Priority
             || books.Queue.LineOf(holder)?.Rank < 0);
 }

@@ -7,8 +7,7 @@ using Lepton.Scheduling.Queueing.FairShare;
 using Lepton.Scheduling.Shell;
 using Lepton.Scheduling.StateMachines.Regions.Books;
 using Lepton.Scheduling.StateMachines.Regions.Gates;
-using Lepton.Scheduling.StateMachines.Regions.Orders;
-using Lepton.Scheduling.StateMachines.Regions.Rooms;
+using Lepton.Scheduling.StateMachines.Regions.Searches;
 
 namespace Lepton.Scheduling.StateMachines.Regions.Planning.Shortest;
 
@@ -31,7 +30,7 @@ internal sealed class ShortestFirst
     private static readonly TimeSpan s_lookEvery = TimeSpan.FromSeconds(30);
 
     private readonly RegionBooks _books;
-    private readonly RoomKeeper _keeper;
+    private readonly RegionSearches _searches;
     private readonly JobRanks _ranks;
     private readonly AssignmentSearch _search;
     private readonly Dictionary<int, Turn> _turns = [];
@@ -40,15 +39,15 @@ internal sealed class ShortestFirst
     private DateTimeOffset _pausedUntil, _sampleAt;
     private Moment _now;
 
-    public ShortestFirst(RegionBooks books, OrderDesk orders, RoomKeeper keeper)
+    public ShortestFirst(RegionBooks books, RegionSearches searches)
     {
         var options = books.Models;
-        (_books, _keeper, _ranks) = (books, keeper, new JobRanks(books, options));
-        _search = new AssignmentSearch(books, keeper, options, _ranks);
-        Assignments = new Assignments(books, orders, keeper);
+        (_books, _searches, _ranks) = (books, searches, new JobRanks(books, options));
+        _search = new AssignmentSearch(books, searches, options, _ranks);
+        Assignments = new AssignmentHolds(books);
     }
 
-    public Assignments Assignments { get; }
+    public AssignmentHolds Assignments { get; }
 
     public JobRanks Ranks => _ranks;
 
@@ -103,65 +102,51 @@ internal sealed class ShortestFirst
     }
 
     /// <summary>Reconsiders the running work that is ahead of a line; with null, all that is left.</summary>
-    public void Reach(int queue, QueueLine? line, Effects effects)
+    public IEnumerable<Nomination> Reach(int queue, QueueLine? line) =>
+        _turns.Count > 0 && _turns.TryGetValue(queue, out var turn) ? Reach(queue, line, turn) : [];
+
+    private IEnumerable<Nomination> Reach(int queue, QueueLine? line, Turn turn)
     {
-        if (_turns.Count == 0 || !_turns.TryGetValue(queue, out var turn)) return;
         for (; turn.Next < turn.Running.Count; turn.Next++)
         {
             var unit = turn.Running[turn.Next];
             var order = (-unit.First.Priority, unit.Rank);
             if (line is not null && order.CompareTo((-line.Key.Priority, line.Rank)) > 0) break;
-            ReachMoves(queue, turn, order, effects);
+            foreach (var move in ReachMoves(queue, turn, order)) yield return move;
             if (turn.Next == 0 || turn.Running[turn.Next - 1].First.Task.Job != unit.First.Task.Job) turn.Behind--;
-            if (MaySearch && !unit.First.IsLeaving && !turn.HasOpenBid) Reconsider(unit, turn, effects);
+            if (!MaySearch || unit.First.IsLeaving || turn.HasOpenBid) continue;
+            if (Reconsider(unit, turn) is { } restart) yield return restart;
         }
 
-        ReachMoves(queue, turn, line is null ? (int.MaxValue, 0) : (-line.Key.Priority, line.Rank), effects);
+        var reached = line is null ? (int.MaxValue, 0) : (-line.Key.Priority, line.Rank);
+        foreach (var move in ReachMoves(queue, turn, reached)) yield return move;
         if (line?.Own?.UnderWay == 0) turn.Behind--;
     }
 
     /// <summary>A queue with only guests and claims of running work has no lines, and so no turn.</summary>
-    public void ReachRest(Effects effects)
-    {
-        foreach (var queue in _books.Peers.UsesClaims ? _queues : []) Reach(queue, null, effects);
-    }
+    public IEnumerable<Nomination> ReachRest() =>
+        _books.Peers.UsesClaims ? _queues.SelectMany(queue => Reach(queue, null)) : [];
 
     /// <summary>Whether capacity is held for an earlier claim that may go elsewhere. Nothing is stopped then.</summary>
     public bool HasOpenBid(int queue) => _turns.TryGetValue(queue, out var turn) && turn.HasOpenBid;
 
     public void NoteOpenBid(int queue, bool isOpen = true) => _turns.GetValueOrDefault(queue)?.HasOpenBid = isOpen;
 
-    /// <summary>The place of a single task, or nowhere if it must wait. Null leaves it to ordinary placement.</summary>
-    public Choice? Choose(TaskShape shape, in Asker asker, ImmutableArray<RegionId> refusers, Effects effects)
-    {
-        if (Assign(shape, asker, 1, refusers, effects) is not { } assigned) return null;
-        var choice = Choice.Nowhere;
-        if (_books.Admission.Admit(assigned.Option.Narrow(shape), asker.Queue) is { } admitted)
-        {
-            // A node of the same model may become free before the held one does.
-            if (Assignments.IsHeld(asker.Task)) choice = _keeper.Picker.Choose(admitted, asker, _now, onlyMine: true);
-            if (choice.IsNowhere) choice = _books.Picker.PickHere(admitted);
-            if (_keeper.Picker.MustKeepApart(choice)) choice = _keeper.Picker.PassBy(choice, admitted, asker, _now);
-        }
-
-        if (choice.IsNowhere) return Assignments.IsWorthWaiting(asker.Task, _now) ? choice : null;
-        _keeper.Leave(asker.Task);
-        return choice;
-    }
-
-    /// <summary>Assigns a waiting task or gang, and preempts for it. Null leaves it to ordinary placement.</summary>
+    /// <summary>Assigns a waiting task or gang. Null leaves it to ordinary placement.</summary>
     /// <param name="most">The members that it can have.</param>
+    /// <param name="nomination">Null if the assignment is held already, or needs no hold.</param>
     public Assignment? Assign(
-        TaskShape shape, Asker asker, int most, ImmutableArray<RegionId> refusers, Effects effects)
+        TaskShape shape, Asker asker, int most, ImmutableArray<RegionId> refusers, out Nomination? nomination)
     {
+        nomination = null;
         if (_turns.Count == 0 || !_turns.TryGetValue(asker.Queue, out var turn)) return null;
         if (Assignments.Of(asker.Task) is { } open) return open.Members <= most ? open : null;
         if (!MaySearch || turn.Searches >= SearchesPerPass || !IsPlanned(asker.Task, shape)) return null;
         var claim = _books.Queue.Find(asker.Task)?.Claim ?? _books.Auctions.GetValueOrDefault(asker.Task)?.Claim;
         if (_books.Queue.LineOf(asker.Task) is not { } line || (line.Own is null && claim is null)) return null;
-        if (_books.ReservedQuota.HasFirst(asker.Queue) || !asker.May(ClaimRights.Bid)) return null;
+        if (_books.Holds.HasFirst(asker.Queue) || !asker.May(ClaimRights.Bid)) return null;
         turn.Searches++;
-        if (_keeper.IsBeyondLimit(asker.Task, _now)) return null;
+        if (_searches.Unplaced.IsBeyondLimit(asker.Task, _now)) return null;
         if (_books.Picker.PickElsewhere(shape, asker.Members, refusers, _now.At, true) is not null) return null;
         var work = _books.WorkOf(asker.Task);
         var sizes = GangSizes.Steps(work.Template, asker.Members, most);
@@ -184,8 +169,9 @@ internal sealed class ShortestFirst
         if (isLeft || IsBlindChoice(who, found)) return null;
         var size = (found.Members, found.Pieces.Length);
         if (_books.Regions.HasBetter(shape, asker, found.Option, size, refusers, _now)) return null;
-        if (found.Victims.Count > 0 && !asker.May(ClaimRights.Stop)) Offer(asker.Task, found, turn);
-        else if (Assignments.NeedsHold(found)) Assignments.Open(who, found, Why(line.Rank), _now, effects);
+        var isBid = found.Victims.Count > 0 && !asker.May(ClaimRights.Stop);
+        turn.HasOpenBid |= isBid;
+        if (Assignments.NeedsHold(found)) nomination = Assignments.Nominate(who, found, line.Rank, isBid, _now);
         return found;
     }
 
@@ -198,13 +184,11 @@ internal sealed class ShortestFirst
 
     /// <summary>Whether equal gangs behind one that found no place can be skipped. They have fewer victims.</summary>
     public bool HasSeenEnough(in Asker asker) => _turns.TryGetValue(asker.Queue, out var turn)
-        && turn.Searches > SearchesPerPass / 8 && !Assignments.IsHeld(asker.Task) && turn.LastMayPreempt == asker.Task;
+        && turn.Searches > SearchesPerPass / 8 && !_books.Holds.IsHeld(asker.Task) && turn.LastMayPreempt == asker.Task;
 
     /// <summary>Whether the size of a running gang is decided here.</summary>
     public bool Sizes(ElasticGang gang) => _turns.ContainsKey(gang.First.Queue)
         && gang.First.Template.YieldsToShorter() && ShapeOf(gang.First).Neighbours is null or { IsStill: true };
-
-    private static string Why(double rank) => rank < 0 ? "which has reached maxWait" : "which has less work left";
 
     /// <summary>Ordinary placement decides whether work that cannot move tries a model of unknown speed.</summary>
     private bool IsBlindChoice(Applicant who, Assignment found) =>
@@ -225,7 +209,7 @@ internal sealed class ShortestFirst
 
     /// <summary>Work with rules about its neighbours, or that belongs in another region, is only ordered.</summary>
     private bool IsPlanned(TaskId task, TaskShape shape) =>
-        shape.Neighbours is null or { IsStill: true } && shape.Allows(_books.Self) && !Assignments.IsHeld(task)
+        shape.Neighbours is null or { IsStill: true } && shape.Allows(_books.Self) && !_books.Holds.IsHeld(task)
         && !_books.Admission.IsClosedTo(shape) && !_books.FetchesObjectFirst(task) && !shape.HasRoles;
 
     /// <summary>Work of unknown length preempts only if it can be preempted in turn, or is overdue.</summary>
@@ -234,23 +218,23 @@ internal sealed class ShortestFirst
         && !_books.KeepsFailing(asker.Task, asker.Members)
         && shape.Needs.All(key => _books.Ledger.Nodes.Any(node => node.Has(key)));
 
-    private void Reconsider(RunningUnit unit, Turn turn, Effects effects)
+    private Nomination? Reconsider(RunningUnit unit, Turn turn)
     {
         var first = unit.First;
         if ((_books.Queue.Find(first.Task.Job)?.IsWithdrawn ?? (first.IsSurplus || !_books.Fleet.MayRestart(first)))
             || _books.Auctions.GetValueOrDefault(first.Task) is { Winner: not null, Claim.Running: not null }
-            || _books.ReservedQuota.HasFirst(first.Queue))
+            || _books.Holds.HasFirst(first.Queue))
         {
-            return;
+            return null;
         }
 
-        if (_books.AllocationOf(first) is null || first.Template.MaxMoves == 1) return;
-        if (Assignments.IsPaused(first.Task.Job)) return;
-        if (first.Progress is null && unit.Work.Done.Progress is not null) return;
+        if (_books.AllocationOf(first) is null || first.Template.MaxMoves == 1) return null;
+        if (Assignments.IsPaused(first.Task.Job)) return null;
+        if (first.Progress is null && unit.Work.Done.Progress is not null) return null;
         var shape = ShapeOf(first);
         var again = Candidate.Of(_books, first.Task) with { AheadInJob = -unit.Members.Count };
-        if (!IsPlanned(first.Task, shape)) return;
-        if (again.Group is not null && StartGates.Allows(_books, again, _now).IsHeld) return;
+        if (!IsPlanned(first.Task, shape)) return null;
+        if (again.Group is not null && StartGates.Allows(_books, again, _now).IsHeld) return null;
         var sizes = ElasticGang.TryRead(_books, unit.Members, out var gang)
             ? GangSizes.Steps(first.Template, gang.Range.Min, gang.Range.Max)
             : [unit.Members.Count];
@@ -260,21 +244,14 @@ internal sealed class ShortestFirst
         {
             Running = unit,
         };
-        if (_search.Find(who, _now) is not { } found) return;
-        Assignments.Open(who, found, Why(unit.Rank), _now, effects);
+        return _search.Find(who, _now) is { } found ? Assignments.Nominate(who, found, unit.Rank, false, _now) : null;
     }
 
     private int Behind(int queue, double rank, TaskShape shape) =>
         _books.Fleet.JobsBehind(_tree!.NameOf(queue), rank, shape) ?? _turns[queue].Behind;
 
-    private void Offer(TaskId task, Assignment found, Turn turn)
-    {
-        Assignments.Offer(task, found, _now);
-        turn.HasOpenBid = true;
-    }
-
     /// <summary>Searches for the work that runs in other regions, and is ahead of a place in the order.</summary>
-    private void ReachMoves(int queue, Turn turn, (int, double) order, Effects effects)
+    private IEnumerable<Nomination> ReachMoves(int queue, Turn turn, (int, double) order)
     {
         while (turn.Moves.TryPeek(out var move) && (-move.Entry!.Priority, move.Claim.Rank).CompareTo(order) <= 0)
         {
@@ -282,7 +259,7 @@ internal sealed class ShortestFirst
             if (Assignments.Of(claim.Task) is not null) continue;
             var isKnown = move is { Bid.Kind: BidKind.Later, IsAwarded: false };
             move.Answer(turn.HasOpenBid && !isKnown ? BidKind.Undecided : BidKind.Later);
-            if (turn.HasOpenBid || !MaySearch || _books.ReservedQuota.HasFirst(queue)) continue;
+            if (turn.HasOpenBid || !MaySearch || _books.Holds.HasFirst(queue)) continue;
             var shape = _books.Neighbours.Among(entry);
             if (!IsPlanned(claim.Task, shape) || Assignments.IsPaused(claim.Task.Job)) continue;
 
@@ -292,8 +269,8 @@ internal sealed class ShortestFirst
             var behind = Behind(queue, claim.Rank, shape);
             Applicant who = new(claim.Task, queue, entry.Priority, shape, work, sizes, behind, victims);
             if (_search.Find(who = who with { Claim = claim }, _now) is not { } found) continue;
-            if (move.IsAwarded) Assignments.Open(who, found, Why(claim.Rank), _now, effects);
-            else Offer(claim.Task, found, turn);
+            turn.HasOpenBid = !move.IsAwarded;
+            yield return Assignments.Nominate(who, found, claim.Rank, isBid: !move.IsAwarded, _now);
         }
     }
 

@@ -1,0 +1,211 @@
+using Lepton.Model;
+using Lepton.Scheduling.Placement;
+using Lepton.Scheduling.Queueing.FairShare;
+using Lepton.Scheduling.StateMachines.Regions.Planning;
+
+namespace Lepton.Scheduling.StateMachines.Regions.Books;
+
+/// <summary>Says whom the quota of a queue's first job is kept from.</summary>
+/// <param name="Start">The ticks at which the job is estimated to start. Tasks that end by then may backfill.</param>
+/// <param name="BindsOwners">Later tasks of its queue wait even if they are within the queue's quota.</param>
+internal sealed record FirstInQueue(Asker By, long Start, bool BindsOwners, BoundBorrowers Borrowers)
+{
+    public bool StopsOwnBackfill { get; init; }
+
+    /// <summary>It waits for other tasks that cannot be preempted, so it keeps quota only from more of those.</summary>
+    public bool BindsOnlyFirm { get; init; }
+}
+
+/// <summary>The tasks of other queues that must not borrow reserved quota.</summary>
+internal enum BoundBorrowers
+{
+    /// <summary>The job can reclaim the quota, so it need not lie idle.</summary>
+    None,
+
+    /// <summary>The job has to borrow too, so it goes before queues with a larger share.</summary>
+    LargerShares,
+
+    All,
+}
+
+/// <summary>Keeps reserved quota from other tasks, by charging it to <see cref="QuotaBook.Planned"/>.</summary>
+/// <remarks>
+/// Everything that asks the quotas sees all reservations, except within <see cref="SeenBy"/>.
+/// Cost: O(queues whose first job has reserved) for each such view.
+/// </remarks>
+internal sealed class QuotaView(RegionBooks books, HoldBook holds)
+{
+    private readonly QueueDesk _desk = books.Desk;
+    private readonly List<Hold> _postponed = [];
+
+    /// <summary>How many holds of each queue and priority have victims that are still protected.</summary>
+    private readonly Dictionary<(int Queue, int Priority), int> _pending = [];
+
+    private readonly List<(QuotaBook Book, int Queue, long[] Amounts, int Sign)> _lifted = [];
+    private Viewer? _viewer;
+    private int _count;
+
+    public bool IsEmpty => _count == 0;
+
+    /// <summary>The task that looks for victims would borrow beside what a job ahead of it has reserved.</summary>
+    public bool OwnQuotaIsReserved { get; private set; }
+
+    /// <summary>The task that looks for victims lacks only quota that a job ahead of it has reserved.</summary>
+    public bool WaitsForFirstJob { get; private set; }
+
+    public bool IsFor(TaskId task) => holds.Of(task)?.Quota is not null || holds.OfQuota.Any(one => one.Owner == task);
+
+    /// <summary>The holds that keep a queue's quota from the task in view, by their owners.</summary>
+    public IEnumerable<Hold> Against(int queue) => holds.All
+        .Where(one => one.Quota is { } quota && _desk.Tree.TopOf(quota.Queue) == _desk.Tree.TopOf(queue))
+        .Where(one => _viewer is not { } task || (one.First is null ? one.Owner != task.Asker.Task : Binds(one, task)))
+        .OrderBy(one => one.Owner);
+
+    /// <summary>Charges a hold that has entered the book, or with -1 returns its quota.</summary>
+    public void Count(Hold hold, int sign)
+    {
+        if (hold.Quota is not { } quota) return;
+        _count += sign;
+        Change(BookOf(quota), quota.Queue, quota.Amounts, sign);
+        if (hold.IsPostponed && !_postponed.Remove(hold)) _postponed.Add(hold);
+        if (hold is { StopAt: not null, Request.Priority: var priority } && (quota.Queue, priority) is var key
+            && (_pending[key] = _pending.GetValueOrDefault(key) + sign) == 0)
+        {
+            _pending.Remove(key);
+        }
+
+        View(_viewer);
+    }
+
+    /// <summary>The quotas are new, and count no hold yet.</summary>
+    public void Reset()
+    {
+        _count = 0;
+        _pending.Clear();
+        _postponed.Clear();
+    }
+
+    /// <summary>Until the result is disposed, the quotas count only the reservations that bind one task.</summary>
+    /// <param name="toPreempt">The task looks for victims, and so passes the first jobs of other queues.</param>
+    public Scope SeenBy(in Asker asker, TaskShape shape, DateTimeOffset now, bool toPreempt = false)
+    {
+        var outer = _viewer;
+        View(new Viewer(asker, shape, now, toPreempt));
+        return new Scope(this, outer);
+    }
+
+    private QuotaBook BookOf(HeldQuota quota) => _desk.QuotasOf(quota.Shape).Planned;
+
+    private void View(Viewer? viewer)
+    {
+        (_viewer, OwnQuotaIsReserved, WaitsForFirstJob) = (viewer, false, false);
+        if (IsEmpty && _lifted.Count == 0) return;
+        foreach (var lift in _lifted) Change(lift.Book, lift.Queue, lift.Amounts, -lift.Sign);
+        _lifted.Clear();
+        if (viewer is not { Asker.Queue: > QueueTree.Root } task) return;
+
+        // A task sees the quotas as without its own preemption, so it takes nothing that is freed for others.
+        var own = holds.Of(task.Asker.Task);
+        if (own?.Quota is not null)
+        {
+            Lift(own.Quota);
+            foreach (var victim in own.Preempted)
+            {
+                if (victim is not { IsLeaving: true, Amounts: { } held } || books.Flights.Find(victim.Task) != victim)
+                {
+                    continue;
+                }
+
+                Lift(_desk.QuotasOf(victim.Shape).Planned, victim.Queue, held, 1);
+            }
+        }
+
+        foreach (var hold in _postponed)
+        {
+            var backfills = !task.ToPreempt && (task.Now + task.Asker.Bound)?.Ticks <= hold.Nodes.Start;
+            if (backfills && hold.Owner != task.Asker.Task) Lift(hold.Quota!);
+        }
+
+        var top = _desk.Tree.TopOf(task.Asker.Queue);
+        foreach (var first in holds.OfQuota)
+        {
+            if (_desk.Tree.TopOf(first.Quota!.Queue) == top && !Binds(first, task)) Lift(first.Quota);
+        }
+
+        // A task behind its queue's first job frees what it takes itself, and not also what that job still lacks.
+        foreach (var first in task.ToPreempt ? holds.OfQuota : [])
+        {
+            if (first.Quota is not { } ahead || ahead.Queue != task.Asker.Queue || !Binds(first, task)) continue;
+            var (planned, queue) = (_desk.Quotas.Planned, ahead.Queue);
+            var charges = books.Admission.Charges(task.Shape, queue, task.Asker.Members).ToList();
+            var isShort = !charges.Exists(amounts => planned.HasUnused(queue, amounts));
+            OwnQuotaIsReserved |= charges.TrueForAll(amounts => planned.WouldBorrow(queue, amounts));
+            planned.Release(queue, ahead.Amounts);
+            WaitsForFirstJob |= isShort && OwnQuotaIsReserved && charges.Exists(one => planned.HasUnused(queue, one));
+            planned.Charge(queue, ahead.Amounts);
+            var lacking = ahead.Amounts.Select((amount, kind) => Math.Clamp(-planned.Unused(queue, kind), 0, amount));
+            Lift(BookOf(ahead), queue, [.. lacking], -1);
+        }
+
+        if (own?.Quota is null) KeepWithinQuota(task.Asker, task.Shape);
+    }
+
+    /// <summary>A task must not make its queue borrow while a higher priority there waits to reclaim quota.</summary>
+    private void KeepWithinQuota(in Asker asker, TaskShape shape)
+    {
+        var (planned, queue, isBehind) = (_desk.Quotas.Planned, asker.Queue, false);
+        foreach (var held in _pending.Keys) isBehind |= held.Queue == queue && held.Priority > asker.Priority;
+        if (!isBehind) return;
+        foreach (var amounts in books.Admission.Charges(shape, queue, asker.Members))
+        {
+            if (!planned.WouldBorrow(queue, amounts)) return;
+        }
+
+        var borrowable = new long[planned.Kinds];
+        for (var kind = 0; kind < borrowable.Length; kind++)
+        {
+            var owned = planned.NominalOf(queue, kind) - planned.HeldBy(queue, kind);
+            if (!planned.IsMetered(queue, kind) || owned < 0 || planned.HeldBy(queue, kind) == 0) continue;
+            borrowable[kind] = Math.Max(0, planned.Unused(queue, kind) - owned);
+        }
+
+        Lift(planned, queue, borrowable, 1);
+    }
+
+    private void Lift(HeldQuota quota) => Lift(BookOf(quota), quota.Queue, quota.Amounts, -1);
+
+    private void Lift(QuotaBook book, int queue, long[] amounts, int sign)
+    {
+        Change(book, queue, amounts, sign);
+        _lifted.Add((book, queue, amounts, sign));
+    }
+
+    private static void Change(QuotaBook book, int queue, long[] amounts, int sign)
+    {
+        if (sign > 0) book.Charge(queue, amounts);
+        else book.Release(queue, amounts);
+    }
+
+    private bool Binds(Hold hold, in Viewer viewer)
+    {
+        var (first, asker, tree) = (hold.First!, viewer.Asker, _desk.Tree);
+        if (first.BindsOnlyFirm && !viewer.Shape.IsFirm) return false;
+        if (asker.Task == hold.Owner || holds.Of(asker.Task)?.Quota is not null) return false;
+        var isOwnQueue = !tree.Fork(asker.Queue, first.By.Queue, out var side, out var other);
+        if ((viewer.Now + asker.Bound)?.Ticks <= first.Start && !(isOwnQueue && first.StopsOwnBackfill)) return false;
+        if (isOwnQueue && asker.Priority > first.By.Priority) return false;
+        if (isOwnQueue && first.BindsOwners) return true;
+        if (!isOwnQueue && (viewer.ToPreempt || first.Borrowers == BoundBorrowers.None)) return false;
+        var borrows = books.Admission.Charges(viewer.Shape, asker.Queue, asker.Members)
+            .All(amounts => _desk.Quotas.WouldBorrowAcross(asker.Queue, first.By.Queue, amounts));
+        return borrows && (isOwnQueue || first.Borrowers == BoundBorrowers.All
+            || (_desk.Shares.ShareOf(other), first.By.Since).CompareTo((_desk.Shares.ShareOf(side), asker.Since)) < 0);
+    }
+
+    internal readonly record struct Viewer(Asker Asker, TaskShape Shape, DateTimeOffset Now, bool ToPreempt);
+
+    internal readonly struct Scope(QuotaView reservations, Viewer? outer) : IDisposable
+    {
+        public void Dispose() => reservations.View(outer);
+    }
+}

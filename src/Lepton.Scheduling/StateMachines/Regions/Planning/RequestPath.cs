@@ -1,0 +1,76 @@
+using System.Collections.Immutable;
+using Lepton.Model;
+using Lepton.Scheduling.Placement;
+using Lepton.Scheduling.Shell;
+using Lepton.Scheduling.StateMachines.Regions.Books;
+using Lepton.Scheduling.StateMachines.Regions.Holding;
+using Lepton.Scheduling.StateMachines.Regions.Planning.Shortest;
+using Lepton.Scheduling.StateMachines.Regions.Searches;
+
+namespace Lepton.Scheduling.StateMachines.Regions.Planning;
+
+/// <summary>The steps that every request takes, until one of them serves it.</summary>
+internal sealed class RequestPath(
+    RegionBooks books, RegionSearches searches, Commit commit, ShortestFirst shortest, HoldRequests holds,
+    TeamTurns teams)
+{
+    public Outcome Serve(ref Request request, IFit fit, Moment now, Effects effects)
+    {
+        var task = request.By.Task;
+        if (request.MayBeAssigned && (request.Assigned = Assign(request, now, effects)) is { } assigned)
+        {
+            if (fit.TryAssigned(request, assigned, now)) return Outcome.Placed;
+            if (shortest.Assignments.IsWorthWaiting(task, now)) return Outcome.Held;
+            if (shortest.Assignments.Of(task) is not null) commit.Release(task);
+        }
+
+        if (fit.TryFree(ref request, now, effects) is not Outcome.Unplaced and var outcome) return outcome;
+        var (shape, asker) = (request.Shape, request.By);
+        if (request.Auctions is { } auctions)
+        {
+            request.Auction = auctions.Claim(request.Auction, shape, asker, request.Most, now);
+            asker = asker with { Withheld = request.Auction.Withheld };
+        }
+
+        var admitted = request.IsTask ? request.Admitted : books.Admission.Admit(shape, asker.Queue, asker.Members);
+        var isHeld = !(request.IsTask && searches.Unplaced.IsBeyondLimit(task, now))
+            && holds.Serve(shape, admitted, shortest.WithVictims(asker), now, effects);
+        if (request.Auctions is not null && (request.Region = WaitsIn(request, now)) is not null) return Outcome.Placed;
+        admitted = request.Admitted ?? admitted;
+        if ((admitted is not null || isHeld) && (request.Auctions is not null || asker.May(ClaimRights.Reserve)))
+        {
+            teams.Await(admitted ?? shape, asker.Members, now);
+        }
+
+        return isHeld ? Outcome.Held : Outcome.Unplaced;
+    }
+
+    /// <summary>Whether this pass would still try a reservation for an equal request.</summary>
+    public bool MayReserve(TaskShape shape, int queue) => holds.MayReserve(shape, queue);
+
+    private Shortest.Assignment? Assign(in Request request, Moment now, Effects effects)
+    {
+        var found = shortest.Assign(request.Shape, request.By, request.Most, request.Auction.Refusers, out var hold);
+        return hold is null || commit.Apply(hold, now, effects) is null ? found : null;
+    }
+
+    /// <summary>A full region in whose queue the work can wait without a claim.</summary>
+    private Peer? WaitsIn(in Request request, Moment now)
+    {
+        var (shape, asker) = (request.Shape, request.By);
+        var closed = request.Auction.IsBound ? books.Settings.Fleet : request.Closed;
+        return Yielding(shape, asker, closed, now)
+            ?? books.Picker.PickRenting(shape, asker.Members, request.Admitted is not null, closed, now.At)
+            ?? StandInWaits.Pick(books, shape, asker, closed, now);
+    }
+
+    /// <summary>A region that takes no claims from this one, and whose summary says that it would preempt.</summary>
+    private Peer? Yielding(TaskShape shape, in Asker asker, ImmutableArray<RegionId> closed, Moment now)
+    {
+        if (books.Fleet.Regions.Length == books.Peers.Fleet.Length || shape.PinnedTo is not null) return null;
+        if (books.Holds.Of(asker.Task) is { Nodes.IsHeld: true, StopAt: null }) return null;
+        if (books.KeepsFailing(asker.Task, asker.Members)) return null;
+        var claim = new Claim(books.Desk.Tree.NameOf(asker.Queue), asker.Priority);
+        return books.Picker.PickYielding(shape, asker.Members, claim, closed.AddRange(books.Fleet.Regions), now.At);
+    }
+}

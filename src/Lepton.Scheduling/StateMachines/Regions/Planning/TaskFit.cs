@@ -1,0 +1,71 @@
+using Lepton.Model;
+using Lepton.Scheduling.Placement;
+using Lepton.Scheduling.Shell;
+using Lepton.Scheduling.StateMachines.Regions.Books;
+using Lepton.Scheduling.StateMachines.Regions.Holding;
+using Lepton.Scheduling.StateMachines.Regions.Planning.Shortest;
+using Lepton.Scheduling.StateMachines.Regions.Searches;
+
+namespace Lepton.Scheduling.StateMachines.Regions.Planning;
+
+/// <summary>Fits a single task to a node of this region, or to another region.</summary>
+internal sealed class TaskFit(RegionBooks books, RegionSearches searches, Chances chances, SetupPass setups, Commit commit) : IFit
+{
+    private readonly HeldNodePicker _held = searches.Picker;
+
+    public Choice Place { get; private set; }
+
+    /// <summary>The last task fitted a node, but must stay away from the owner of a hold there.</summary>
+    public bool IsKeptApart { get; private set; }
+
+    /// <summary>Tries the node that has the task's checkpoint, or that was bid for it.</summary>
+    public bool TryOwn(TaskShape shape, in Asker asker, Moment now) =>
+        (books.Holds.IsPrefetching(asker.Task) || books.Holds.IsAwarded(asker.Task))
+        && books.Admission.Admit(shape, asker.Queue) is { } own
+        && !(Place = _held.Choose(own, asker, now, onlyMine: true)).IsNowhere;
+
+    public bool TryAssigned(in Request request, Shortest.Assignment assigned, Moment now)
+    {
+        var asker = request.By;
+        if (books.Admission.Admit(assigned.Option.Narrow(request.Shape), asker.Queue) is not { } shape) return false;
+
+        // A node of the same model may become free before the held one does.
+        Place = books.Holds.IsHeld(asker.Task) ? _held.Choose(shape, asker, now, onlyMine: true) : Choice.Nowhere;
+        if (Place.IsNowhere) Place = books.Picker.PickHere(shape);
+        if (_held.MustKeepApart(Place)) Place = _held.PassBy(Place, shape, asker, now);
+        return !Place.IsNowhere;
+    }
+
+    /// <remarks>Other regions have quotas of their own, so they may take a task that has none left here.</remarks>
+    public Outcome TryFree(ref Request request, Moment now, Effects effects)
+    {
+        var (asker, refusers) = (request.By, request.Auction.Refusers);
+        request.Admitted = books.Admission.Admit(request.Shape, asker.Queue);
+        var (shape, hasQuota) = (request.Admitted ?? request.Shape, request.Admitted is not null);
+        (Place, IsKeptApart) = (Choice.Nowhere, false);
+        if (!chances.IsHopeless(shape))
+        {
+            var ranked = books.Prefetches.Prefer(books.Ranking.Rank(shape, asker.Task, now), asker);
+            Place = books.Picker.Pick(ranked, refusers, now.At, hasQuota);
+            if (Place.IsNowhere && refusers.IsEmpty && hasQuota) chances.GiveUp(shape);
+            if (_held.MustKeepApart(Place))
+            {
+                Place = _held.PassBy(Place, ranked, asker, now, refusers, hasQuota);
+                IsKeptApart = Place.IsNowhere;
+            }
+        }
+
+        if (Place.IsNowhere && hasQuota) Place = _held.ChooseBest(shape, asker, now);
+        if (Place.IsNowhere && hasQuota && new TurnPrecedence(books, commit).OpensNodeFor(shape, asker)) return TryFree(ref request, now, effects);
+        if (!Place.IsNowhere)
+        {
+            if (books.Holds.IsHeld(asker.Task)) return Outcome.Placed;
+            request.Region = books.Regions.Better(shape, asker, [Place], 1, refusers, now);
+            return Outcome.Placed;
+        }
+
+        chances.MissAmong(shape);
+        var isEarly = setups.CountsFetches || (hasQuota && setups.BuildAhead(shape, asker, now, effects));
+        return isEarly ? Outcome.Deferred : Outcome.Unplaced;
+    }
+}

@@ -1,0 +1,183 @@
+using Lepton.Model;
+using Lepton.Scheduling.Placement;
+using Lepton.Scheduling.Queueing.FairShare;
+using Lepton.Scheduling.Queueing.Reserving;
+using Lepton.Scheduling.StateMachines.Regions.Books;
+
+namespace Lepton.Scheduling.StateMachines.Regions.Searches;
+
+/// <summary>
+/// What will be free on the nodes of a region, by what runs there and how long that is expected to take.
+/// </summary>
+/// <remarks>
+/// What has no bound, or is beyond it, is taken to run as long again as it has, a minute at least. Devices are counted,
+/// not matched: that a node has so many free says nothing of islands and shares. A replica is taken never to end.
+/// </remarks>
+internal sealed class NodeTimes(
+    NodeLedger ledger, QueueDesk desk, IReadOnlyDictionary<TaskId, Flight> flights) : INodeTimes
+{
+    private static readonly long Least = TimeSpan.FromMinutes(1).Ticks;
+
+    private readonly List<long> _free = [];
+
+    /// <summary>All there is on each node, by its number, as long as it is what it was.</summary>
+    private (NodeSpec? Of, long[] All)[] _totals = [];
+
+    /// <summary>Run times are multiplied by this: 1, or less and more for the ends of an error bar.</summary>
+    public double Stretch { get; set; } = 1;
+
+    /// <summary>While it is set, work without progress ends within the bound that this returns, or never.</summary>
+    public Func<Flight, TimeSpan?>? KnownBound { get; set; }
+
+    /// <summary>Members of a gang that have a place on the ledger and are not under way yet.</summary>
+    public Dictionary<TaskId, long[]> Tried { get; } = [];
+
+    public int Nodes => ledger.Nodes.Count;
+
+    public bool Fill(int node, long now, CapacityProfile profile)
+    {
+        var entry = ledger.Nodes[node];
+        if (entry.Phase != NodePhase.Ready || entry.Spec is not { } spec) return false;
+        FreeOn(entry, spec);
+        profile.Reset(now, System.Runtime.InteropServices.CollectionsMarshal.AsSpan(_free));
+        foreach (var attempt in entry.HeldAttempts) End(attempt.Task, now, profile);
+        foreach (var task in entry.Offered) End(task, now, profile);
+        return true;
+    }
+
+    /// <summary>What is free on a node now, by kind.</summary>
+    public long[] FreeOn(NodeEntry entry)
+    {
+        if (entry.Spec is not { } spec) return [];
+        FreeOn(entry, spec);
+        return [.. _free];
+    }
+
+    /// <summary>What is free on a node if nothing runs there, by kind.</summary>
+    public long[] AllOn(NodeEntry entry) => entry.Spec is { } spec ? TotalsOf(entry, spec) : [];
+
+    /// <summary>Whether replicas hold capacity that a reservation needs, so that its time would never come.</summary>
+    public bool IsBlockedByReplicas(Reservation reservation)
+    {
+        foreach (var piece in reservation.Pieces)
+        {
+            if (ledger.Nodes[piece.Node] is not { Spec: { } spec } entry) continue;
+            long[]? left = null;
+            foreach (var attempt in entry.HeldAttempts)
+            {
+                if (flights.GetValueOrDefault(attempt.Task) is not { Amounts: { } held } flight) continue;
+                if (!NeverEnds(flight)) continue;
+                left ??= [.. TotalsOf(entry, spec)];
+                for (var kind = 0; kind < Math.Min(held.Length, left.Length); kind++)
+                {
+                    left[kind] -= held[kind];
+                    if (left[kind] < piece.Total(reservation.Amounts).ElementAtOrDefault(kind)) return true;
+                }
+            }
+        }
+
+        return false;
+    }
+
+    private static bool NeverEnds(Flight flight) =>
+        flight is { Template.Replica: not null, IsSetup: false, IsPutOff: false };
+
+    /// <summary>What will be free and healthy on a node once the attempts that are stopping have left.</summary>
+    public long[] FreeAfterStops(NodeEntry entry)
+    {
+        if (entry.Spec is not { } spec) return [];
+        long[] free = [.. TotalsOf(entry, spec)];
+        foreach (var attempt in entry.HeldAttempts)
+        {
+            if (flights.TryGetValue(attempt.Task, out var flight) && attempt.Number > flight.After && !flight.IsLeaving)
+            {
+                Amounts.Add(free, flight.Amounts ?? Tried.GetValueOrDefault(attempt.Task, []), -1);
+            }
+        }
+
+        foreach (var task in entry.Offered) Take(task);
+        foreach (var device in entry.Devices.Told)
+        {
+            if (device is not { Holders: 0, FreeMilli: 0, Device.MigMode: false }) continue;
+            Amounts.Add(free, Amounts.Of(Capacity.Zero, device.Device, DeviceAsk.Whole, desk.Kinds), -1);
+        }
+
+        if (entry.Cluster?.Taken is { } taken) Amounts.Add(free, [taken.MilliCpu, taken.MemoryBytes], -1);
+        return free;
+
+        void Take(TaskId task)
+        {
+            if (flights.TryGetValue(task, out var flight) && flight.IsLeaving) return;
+            Amounts.Add(free, flight?.Amounts ?? Tried.GetValueOrDefault(task, []), -1);
+        }
+    }
+
+    private void FreeOn(NodeEntry entry, NodeSpec spec)
+    {
+        _free.Clear();
+        _free.AddRange(TotalsOf(entry, spec));
+        if (_free.Count > ResourceKinds.Memory + 1)
+        {
+            foreach (var attempt in entry.HeldAttempts) TakeDevices(attempt.Task);
+            foreach (var task in entry.Offered) TakeDevices(task);
+            if (entry.Cluster is { TakenDevices: > 0 }) TakeDevicesOfOthers(entry, spec);
+        }
+
+        (_free[ResourceKinds.Cpu], _free[ResourceKinds.Memory]) = (entry.Free.MilliCpu, entry.Free.MemoryBytes);
+    }
+
+    private long[] TotalsOf(NodeEntry entry, NodeSpec spec)
+    {
+        if (_totals.Length < ledger.Nodes.Count) Array.Resize(ref _totals, ledger.Nodes.Count);
+        ref var known = ref _totals[entry.Number];
+        if (ReferenceEquals(known.Of, spec)) return known.All;
+        var all = new List<long>();
+        Amounts.AddAll(spec, desk.Kinds, all);
+        known = (spec, [.. all]);
+        return known.All;
+    }
+
+    /// <summary>Nobody knows when other pods of a cluster end, so their devices are never counted on.</summary>
+    private void TakeDevicesOfOthers(NodeEntry entry, NodeSpec spec)
+    {
+        var devices = entry.Devices.Told.ToArray().Where(device => device.IsOfOthers).Select(device => device.Device!);
+        var amounts = new List<long>();
+        Amounts.AddAll(spec with { Devices = [.. devices] }, desk.Kinds, amounts);
+        for (var kind = ResourceKinds.Memory + 1; kind < amounts.Count; kind++) _free[kind] -= amounts[kind];
+    }
+
+    private void TakeDevices(TaskId task)
+    {
+        var amounts = flights.TryGetValue(task, out var flight) ? flight.Amounts : Tried.GetValueOrDefault(task);
+        if (amounts is null) return;
+        var kinds = Math.Min(amounts.Length, _free.Count);
+        for (var kind = ResourceKinds.Memory + 1; kind < kinds; kind++) _free[kind] -= amounts[kind];
+    }
+
+    private void End(TaskId task, long now, CapacityProfile profile)
+    {
+        if (flights.TryGetValue(task, out var flight) && flight.Amounts is { } amounts)
+        {
+            profile.Free(EndOf(flight, now), amounts);
+        }
+    }
+
+    /// <summary>When something that runs here will have ended, by its progress or else its bound.</summary>
+    public long EndOf(Flight flight, long now)
+    {
+        var started = Math.Min(now, (flight.StartedAt ?? flight.Since).Ticks);
+        if (flight.IsPutOff) return Math.Max(now, flight.StopsBy?.Ticks ?? 0) + flight.Grace.Ticks;
+        if (NeverEnds(flight)) return CapacityProfile.Never;
+        var limit = started + flight.Template.TimeLimit?.Ticks is { } last && last > now ? last : CapacityProfile.Never;
+        var leader = flight.Gang is { } gang ? flights.GetValueOrDefault(new(flight.Task.Job, gang.First)) : flight;
+        if (leader is { StalledSince: null, ReportedEnd.UtcTicks: var reported } && reported > now - Least)
+        {
+            return Math.Min(limit, now + (long)(Math.Max(TimeSpan.TicksPerSecond, reported - now) * Stretch));
+        }
+
+        var known = KnownBound is null ? flight.Bound : KnownBound(flight);
+        if (known is { } bound && started + (long)(bound.Ticks * Stretch) is var end && end > now) return end;
+        if (KnownBound is not null) return limit;
+        return now + (long)(Math.Max(Least, now - started) * Stretch);
+    }
+}

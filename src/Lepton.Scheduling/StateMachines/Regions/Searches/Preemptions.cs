@@ -1,0 +1,170 @@
+using Lepton.Model;
+using Lepton.Scheduling.Placement;
+using Lepton.Scheduling.Queueing.Preempting;
+using Lepton.Scheduling.Shell;
+using Lepton.Scheduling.StateMachines.Regions.Books;
+using Lepton.Scheduling.StateMachines.Regions.Planning;
+
+namespace Lepton.Scheduling.StateMachines.Regions.Searches;
+
+/// <summary>
+/// Nominates victims for tasks and gangs that cannot start: by priority within a queue, to reclaim quota, for fair
+/// share, and among elastic tasks beyond their minimum.
+/// </summary>
+/// <remarks>
+/// If all suitable victims are still protected, the capacity is held at once and they are stopped later. Otherwise
+/// short tasks that follow each other could keep a large one waiting for ever.
+/// </remarks>
+internal sealed class Preemptions(RegionBooks books, RegionSearches searches)
+{
+    /// <summary>A task waits at most this long before capacity is held for it beside protected victims.</summary>
+    private static readonly TimeSpan s_holdAfter = TimeSpan.FromSeconds(10);
+
+    /// <summary>
+    /// A result that depends on others, or on nothing that has changed, is searched again after this.
+    /// </summary>
+    private static readonly TimeSpan s_reviewAfter = TimeSpan.FromSeconds(5);
+
+    private readonly ReplicaRoom _replicas = new(books);
+    private readonly VictimStops _stops = new(books, searches);
+
+    /// <summary>Queues that reclaim have a budget of their own, so that other requests cannot delay them.</summary>
+    private readonly SearchBudget _ofOwners = new(books.Agenda), _ofOthers = new(books.Agenda);
+
+    private (PreemptionRequest Request, (long, long, long) State, List<OpenSearch> Searches)? _open;
+    private long _settingsChanges;
+
+    private PreemptionSearches Searches => searches.Victims;
+
+    private (long, long, long) State => (books.Ledger.Revision, books.Flights.LeavingChanges, books.Holds.Calendar.Loosened);
+
+    /// <summary>The region has other queues or settings, so failed requests may succeed.</summary>
+    public void Renew() => _settingsChanges++;
+
+    public void Begin(Moment now)
+    {
+        _open = null;
+        Searches.BeginPass(now);
+        var state = (books.Ledger.Revision + _settingsChanges, books.Flights.Here, books.Holds.Calendar.Held);
+        _ofOwners.BeginPass(now.At, state);
+        _ofOthers.BeginPass(now.At, state);
+    }
+
+    public IEnumerable<Nomination> Nominate(TaskShape shape, Asker asker, bool onlyReclaims, Moment now)
+    {
+        if (books.Holds.PreemptibleOf(asker.Task) is { AwaitsAward: true } bid && asker.May(ClaimRights.Stop))
+        {
+            yield return Confirm(bid with { AwaitsAward = false }, asker, now);
+        }
+
+        var held = books.Holds.PreemptibleOf(asker.Task);
+        if (books.Holds.IsHeld(asker.Task) && !(held?.ReviewAt <= now.At)) yield break;
+        if (asker.May(ClaimRights.Stop) && books.Flights.StopsAtSave > 0) yield return Hurry(asker);
+        var replica = _replicas.Of(asker.Task);
+        var only = replica is not null || asker.Overtakes is not null ? asker.Task : (TaskId?)null;
+        var request = new PreemptionRequest(shape, asker.Queue, asker.Priority, asker.Members, onlyReclaims, only);
+        var budget = Searches.HasBorrowers(asker.Queue) ? _ofOwners : _ofOthers;
+        if (held is not null)
+        {
+            if (!budget.Allows(request, isDue: true)) yield break;
+            yield return ReleaseDue(held.Request, now);
+            budget.Forget(request);
+        }
+
+        var predecessor = replica?.Replaces is { } older ? _replicas.AsVictim(older) : null;
+        if (predecessor is not null && _replicas.ExpectsMachine(asker.Task.Job, now))
+        {
+            predecessor = null;
+            books.Agenda.WakeFor(now.At + SearchBudget.Pause);
+        }
+
+        if (predecessor is null && held is null && !Searches.MightSucceed(asker)) yield break;
+        var continues = _open?.Request == request && _open?.State == State;
+        if (!(continues ? budget.AllowsMore(request) : budget.Allows(request))) yield break;
+        var preemptor = new Preemptor(asker.Queue, asker.Priority, [])
+        {
+            OnlyReclaims = onlyReclaims,
+            IsUrgent = replica is not null,
+            Replaces = predecessor?.Task.Job,
+            Overtakes = asker.Overtakes,
+        };
+        var (search, found) = Find(request, asker, preemptor, predecessor, continues, budget, now);
+        var readyAt = found?.Cost.ReadyAt is > 0 and var ticks ? new DateTimeOffset(ticks, TimeSpan.Zero) : now.At;
+        var holdFrom = asker.Since + Min(books.Settings.ReserveAfter, s_holdAfter);
+        if (found is null || (readyAt > now.At && holdFrom > now.At))
+        {
+            var retryAt = found is not null ? (readyAt < holdFrom ? readyAt : holdFrom)
+                : now.At + (Searches.HasStartingTasks ? SearchBudget.Pause : s_reviewAfter);
+            if (found is not null || Searches.HasStartingTasks) books.Agenda.WakeFor(retryAt);
+            budget.Served(request, retryAt);
+            _open = null;
+            yield break;
+        }
+
+        var isBid = !asker.May(ClaimRights.Stop) && found.Tasks.Count > 0;
+        if (isBid && readyAt <= now.At) readyAt = now.At + SearchBudget.Pause;
+        var hold = new Hold(asker.Task, HoldKind.Preemption, found.Pieces, found.Each, now)
+        {
+            Request = request,
+            Found = found,
+            AwaitsAward = isBid,
+            IsOverdue = found.Tasks.Count == 0 && searches.Reserver.CountsAsOwner(asker.Task, asker.Queue, found.Quota),
+            StopAt = readyAt > now.At ? readyAt : null,
+            ReviewAt = readyAt > now.At ? readyAt : found.Tasks.Count == 0 ? now.At + s_reviewAfter : null,
+        };
+        yield return _stops.Nominate(hold, asker, predecessor, now);
+        search?.Advance();
+        var mayContinue = books.Holds.IsHeld(asker.Task) && _stops.IsPlain(found)
+            && search is not null && only is null && !shape.HasRoles
+            && shape.Neighbours is null or { IsStill: true };
+        _open = mayContinue && _open?.Searches is [_] one ? (request, State, one) : null;
+    }
+
+    /// <summary>Ends the holds of equal tasks that are due for review, and those that count on their victims.</summary>
+    private Nomination ReleaseDue(PreemptionRequest? request, Moment now)
+    {
+        var all = books.Holds.Preemptible;
+        var due = all.Where(one => one.ReviewAt <= now.At && one.Request == request).ToList();
+        if (due.Exists(one => one.StopAt is not null)) due.AddRange(all.Where(one => one.Victims.Count == 0));
+        return Nomination.ToRelease(due.Select(one => one.Owner));
+    }
+
+    /// <summary>Stops the victims of a bid that has won. If they have changed, its review chooses again.</summary>
+    private Nomination Confirm(Hold bid, in Asker asker, Moment now)
+    {
+        var isCurrent = bid.Found!.Cost.ReadyAt == 0 && bid.ReviewAt > now.At && bid.Found.Surplus.Count == 0
+            && bid.Found.Tasks.All(victim => victim.HeldFrom is null)
+            && bid.Victims.All(one => books.Flights.Find(one.Task) == one && !one.IsPutOff && !one.Broken);
+        return isCurrent ? _stops.Nominate(bid with { StopAt = null, ReviewAt = null }, asker, null, now)
+            : new(bid.Found.Cost.ReadyAt > 0 ? bid : bid with { ReviewAt = now.At });
+    }
+
+    private Nomination Hurry(Asker asker) => new(Hold: null) { Hurries = flight => MayPreempt(asker, flight) };
+
+    /// <summary>Whether the task may be entitled to the capacity of this one, within a bound of its own.</summary>
+    private bool MayPreempt(in Asker asker, Flight flight) => flight.Region == books.Self && (flight.Queue == asker.Queue
+        ? flight.Priority < asker.Priority || asker.Overtakes is not null
+        : books.Desk.Tree.TopOf(flight.Queue) == books.Desk.Tree.TopOf(asker.Queue)
+            && Searches.HasBorrowers(asker.Queue));
+
+    private static TimeSpan Min(TimeSpan a, TimeSpan b) => a < b ? a : b;
+
+    private (VictimSearch? Search, Victims? Found) Find(
+        PreemptionRequest request, Asker asker, Preemptor preemptor, RunningTask? predecessor, bool continues,
+        SearchBudget budget, Moment now)
+    {
+        using var view = books.Holds.Quota.SeenBy(asker, request.Shape, now.At, toPreempt: true);
+        if (books.Holds.Quota.WaitsForFirstJob && predecessor is null) return default;
+        var steps = Searches.Steps;
+        var best = continues ? Searches.Cheapest(_open!.Value.Searches, asker) : default;
+        if (best.Found is null)
+        {
+            _open = (request, State, Searches.Open(request.Shape, asker, preemptor, predecessor));
+            best = Searches.Cheapest(_open.Value.Searches, asker);
+        }
+
+        best.Found ??= Searches.OnMixedModels(request.Shape, asker, preemptor);
+        budget.Spend(Searches.Steps - steps);
+        return best;
+    }
+}

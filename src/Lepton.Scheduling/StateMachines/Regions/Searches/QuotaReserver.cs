@@ -1,0 +1,176 @@
+using Lepton.Model;
+using Lepton.Scheduling.Placement;
+using Lepton.Scheduling.Queueing.FairShare;
+using Lepton.Scheduling.Queueing.Reserving;
+using Lepton.Scheduling.Shell;
+using Lepton.Scheduling.StateMachines.Regions.Books;
+
+namespace Lepton.Scheduling.StateMachines.Regions.Searches;
+
+/// <summary>
+/// Reserves quota for the first job of each queue that cannot start, so that later ones do not starve it.
+/// </summary>
+/// <remarks>Cost: O(running log running + nodes) for an estimate, which is kept for some seconds.</remarks>
+internal sealed class QuotaReserver(RegionBooks books, RegionSearches searches)
+{
+    /// <summary>Estimates for one queue in a pass. Its other jobs follow in the next passes.</summary>
+    private const int EstimatesPerQueue = 4;
+
+    private static readonly TimeSpan s_estimateEvery = TimeSpan.FromSeconds(10);
+    private static readonly TimeSpan s_starvesAfter = TimeSpan.FromMinutes(1);
+
+    private readonly QueueDesk _desk = books.Desk;
+    private readonly Dictionary<(int Queue, TaskShape Shape, int Members, bool HasQuota), Estimate?> _estimates = [];
+    private readonly Dictionary<int, int> _made = [];
+
+    /// <summary>
+    /// The job of each queue that reserves within its own quota, and the ticks of its first estimate.
+    /// </summary>
+    private readonly Dictionary<int, (TaskId Task, long Start)> _promised = [];
+    private ILookup<int, (Flight Flight, long End)>? _byEnd;
+    private DateTimeOffset _estimatedUntil;
+
+    public void Forget() => _estimatedUntil = default;
+
+    public void Begin(Moment now)
+    {
+        _made.Clear();
+        _byEnd = null;
+        if (now.At < _estimatedUntil) return;
+        _estimates.Clear();
+        _estimatedUntil = now.At + s_estimateEvery;
+    }
+
+    /// <param name="hasQuota">The job waits only for nodes.</param>
+    /// <returns>
+    /// The hold, which starts when the job is estimated to have its quota, and whether the job starves: it is within
+    /// its queue's quota, and its first estimate is long past.
+    /// </returns>
+    public (Hold Hold, bool Starves)? Nominate(TaskShape shape, Asker asker, bool hasQuota, Moment now)
+    {
+        var (queue, quotas) = (asker.Queue, _desk.Quotas);
+        if (!quotas.MetersAny(queue) || books.Holds.HasFirst(queue)) return null;
+
+        // A queue that puts short work first lets later jobs pass until maxWait.
+        var isOverdue = books.Queue.LineOf(asker.Task)?.Rank < 0;
+        if (!isOverdue && (_desk.Tree.MaxWaitOf(queue) is not null || books.Settings.Reservations == 0
+            || now.At - asker.Since < books.Settings.ReserveAfter))
+        {
+            return null;
+        }
+
+        var estimate = hasQuota && books.Holds.Calendar.TryGet(asker.Task, out var room)
+            ? new(room.Total, room.Start, true)
+            : Estimated(shape, asker, hasQuota, now);
+        if (estimate is not var (amounts, start, needsOnlyOwnQueue)) return null;
+
+        // While its own queue's tasks are in its way, a job that can reclaim the rest lets others borrow that.
+        var reclaims = Reclaims(queue, amounts);
+        var borrowers = estimate.IsBehindOthers ? BoundBorrowers.None
+            : !quotas.WouldBorrow(queue, amounts) ? BoundBorrowers.All
+            : reclaims ? BoundBorrowers.None
+            : BoundBorrowers.LargerShares;
+        var first = new FirstInQueue(asker, isOverdue ? 0 : start, needsOnlyOwnQueue || reclaims, borrowers)
+        {
+            BindsOnlyFirm = _desk.QuotasOf(shape).LacksFirmQuota(queue, amounts),
+        };
+
+        // A late job that waits for nodes lets its own queue backfill no longer. It would have to borrow by that.
+        var delay = reclaims ? DelayOf(asker, start, now) : TimeSpan.Zero;
+        if (delay > TimeSpan.Zero && (hasQuota || !quotas.WouldBorrow(queue, amounts)))
+        {
+            first = first with { StopsOwnBackfill = true };
+        }
+
+        var hold = new Hold(asker.Task, HoldKind.Quota, new([], start, CapacityProfile.Never, [], IsHeld: false))
+        {
+            Quota = new(queue, shape, amounts),
+            First = first,
+        };
+        return (hold, delay > s_starvesAfter && !quotas.WouldBorrow(queue, amounts));
+    }
+
+    /// <summary>By how much a job has missed the start that was first estimated for it.</summary>
+    private TimeSpan DelayOf(in Asker asker, long start, Moment now)
+    {
+        if (_promised.TryGetValue(asker.Queue, out var known) && known.Task == asker.Task)
+        {
+            return TimeSpan.FromTicks(now.At.Ticks - known.Start);
+        }
+
+        _promised[asker.Queue] = (asker.Task, start);
+        return TimeSpan.Zero;
+    }
+
+    /// <summary>
+    /// Whether a request is within the queue's own quota, and the queue takes that back from any borrower.
+    /// </summary>
+    private bool Reclaims(int queue, long[] amounts) =>
+        _desk.Tree.SettingsOf(queue).Reclaim == ReclaimPolicy.Any && _desk.Quotas.Owns(queue, amounts);
+
+    private Estimate? Estimated(TaskShape shape, Asker asker, bool hasQuota, Moment now)
+    {
+        var (queue, members) = (asker.Queue, asker.Members);
+        if (_estimates.TryGetValue((queue, shape, members, hasQuota), out var known)) return known;
+        if ((_made[queue] = _made.GetValueOrDefault(queue) + 1) > EstimatesPerQueue) return null;
+        var estimates =
+            from model in searches.Models.Awaited(shape, queue, members, now)
+            from asked in hasQuota
+                ? [.. books.Admission.Charges(model, queue, members).Select(amounts => (model, amounts))]
+                : books.Admission.Lacking(model, queue, members).ToList()
+            select Of(asked.Shape, asked.Amounts);
+        return _estimates[(queue, shape, members, hasQuota)] =
+            estimates.OfType<Estimate>().MinBy(one => (one.IsBehindOthers, one.Start));
+
+        Estimate? Of(TaskShape model, long[] amounts)
+        {
+            if (When(shape, queue, amounts, withBorrowers: true, now) is not { } start) return null;
+            if (!hasQuota && (books.Ledger.Rentable.Fitting(model).Length > 0 || OnNodes() is not null))
+            {
+                return new(amounts, start, When(shape, queue, amounts, false, now) is not null);
+            }
+
+            // A job within its queue's quota stays first there, even while other waiting jobs hide its start.
+            return books.Holds.Calendar.Count > 0 && Reclaims(queue, amounts) && books.Holds.Calendar.Unreserved(OnNodes) is { } free
+                ? new(amounts, hasQuota ? free : start, true) { IsBehindOthers = true }
+                : null;
+
+            long? OnNodes() => searches.Reserver.When(model, asker.Task, members, asker.Bound, now);
+        }
+    }
+
+    /// <summary>When the queue will have the quota if no later task starts; null if it never will by that.</summary>
+    /// <param name="withBorrowers">Borrowed quota comes back too. What other queues own they may use again.</param>
+    private long? When(TaskShape shape, int queue, long[] amounts, bool withBorrowers, Moment now)
+    {
+        _byEnd ??= books.Flights.Values
+            .Where(flight => flight.Amounts is not null && _desk.Quotas.MetersAny(flight.Queue))
+            .Select(flight => (Flight: flight, End: searches.Times.EndOf(flight, now.At.Ticks)))
+            .Where(one => one.End != CapacityProfile.Never).OrderBy(one => one.End).ThenBy(one => one.Flight.Task)
+            .ToLookup(one => _desk.Tree.TopOf(one.Flight.Queue));
+        var (quotas, start) = (_desk.QuotasOf(shape), now.At.Ticks);
+        var waitsForOwnQueue = withBorrowers && _desk.Quotas.WouldBorrow(queue, amounts) && Reclaims(queue, amounts);
+        bool HasQuota() =>
+            quotas.HasUnused(queue, amounts) || (waitsForOwnQueue && !_desk.Quotas.WouldBorrow(queue, amounts));
+        withBorrowers &= !waitsForOwnQueue;
+        using var trial = new Trial(books);
+        foreach (var (flight, end) in _byEnd[_desk.Tree.TopOf(queue)])
+        {
+            if (HasQuota()) break;
+            var comesBack = flight.Queue == queue || (withBorrowers && Enumerable.Range(0, flight.Amounts!.Length)
+                .Any(kind => flight.Amounts[kind] > 0 && _desk.Quotas.BorrowsAcross(flight.Queue, queue, kind)));
+            if (!comesBack) continue;
+            trial.Charge(flight.Queue, Amounts.Times(flight.Amounts!, -1), flight.Shape);
+            start = end;
+        }
+
+        return HasQuota() ? start : null;
+    }
+
+    /// <param name="NeedsOnlyOwnQueue">The job gets its quota once tasks of its own queue have ended.</param>
+    private sealed record Estimate(long[] Amounts, long Start, bool NeedsOnlyOwnQueue)
+    {
+        /// <summary>Holds or reservations without a known end are on the nodes that the job needs.</summary>
+        public bool IsBehindOthers { get; init; }
+    }
+}

@@ -1,0 +1,247 @@
+using Lepton.Model;
+using Lepton.Scheduling.Placement;
+using Lepton.Scheduling.Queueing.FairShare;
+using Lepton.Scheduling.Queueing.Reserving;
+using Lepton.Scheduling.Shell;
+using Lepton.Scheduling.StateMachines.Regions.Books;
+
+namespace Lepton.Scheduling.StateMachines.Regions.Searches;
+
+/// <summary>Reserves the earliest capacity for a task that cannot start, and later looks for an earlier time.</summary>
+internal sealed class Reserver(RegionBooks books, RegionSearches searches)
+{
+    /// <summary>How often all reservations look for an earlier time. Each search reads all nodes.</summary>
+    private static readonly TimeSpan s_improveEvery = TimeSpan.FromMinutes(1);
+
+    private readonly NodeLedger _ledger = books.Ledger;
+    private readonly NodeCalendar<TaskId> _calendar = books.Holds.Calendar;
+    private readonly NodeTimes _times = searches.Times;
+    private readonly Conflicts _conflicts = searches.Conflicts;
+
+    /// <summary>The first reservation of each queue in this pass. Each queue gets one, whatever the limit.</summary>
+    private Dictionary<int, First> _firsts = [];
+    private Dictionary<int, First> _firstsBefore = [];
+    private readonly HashSet<TaskId> _overdue = [];
+    private DateTimeOffset _improveAt;
+    private bool _improves;
+    private int _countAtBegin;
+
+    /// <summary>The overtaken jobs whose reservations bind all queues from the start of the pass.</summary>
+    public IReadOnlySet<TaskId> Overdue => _overdue;
+
+    /// <summary>Notes that a queue has started a task, perhaps one behind its first reservation.</summary>
+    public void Started(int queue)
+    {
+        if (_firsts.Count > 0 && _firsts.TryGetValue(queue, out var first))
+        {
+            _firsts[queue] = first with { IsOvertaken = true };
+        }
+    }
+
+    /// <summary>Lets the reservation of a starving job bind all queues, even if it has just been made.</summary>
+    public void MarkOverdue(in Asker asker)
+    {
+        if (!_calendar.TryGet(asker.Task, out _)) return;
+        _firsts[asker.Queue] = new(asker.Task, 0, IsOwned: true, IsOvertaken: true);
+    }
+
+    public void Begin(Moment now)
+    {
+        _countAtBegin = _calendar.Count;
+        (_firsts, _firstsBefore) = (_firstsBefore, _firsts);
+        _firsts.Clear();
+
+        // Queues that go earlier take reserved capacity. Its own queue would then start only smaller tasks for ever.
+        _overdue.Clear();
+        foreach (var first in _firstsBefore.Values)
+        {
+            if (!first.IsOvertaken || first.Promised >= now.At.Ticks || !_calendar.TryGet(first.Task, out _)) continue;
+            _overdue.Add(first.Task);
+        }
+
+        _improves = now.At >= _improveAt;
+        if (_improves || _calendar.Count == 0) _improveAt = now.At + s_improveEvery;
+    }
+
+    /// <param name="shape">The model that the task has reserved, or else its first choice.</param>
+    /// <param name="models">The models for which its queue has quota.</param>
+    public IEnumerable<Nomination> Nominate(
+        TaskShape asked, TaskShape shape, TaskShape[] models, Asker asker, Moment now)
+    {
+        if (now.At - asker.Since < books.Settings.ReserveAfter)
+        {
+            books.Agenda.WakeFor(asker.Since + books.Settings.ReserveAfter);
+            yield break;
+        }
+
+        if (models.Length == 1 && !shape.HasRoles && Admission.BySize(shape) is [var preferred, _, ..] sizes)
+        {
+            _calendar.TryGet(asker.Task, out var present);
+            models = sizes;
+            shape = Array.Find(sizes, size => present is not null && searches.Models.IsFor(present, size)) ?? preferred;
+        }
+
+        var keepers = _conflicts.KeptFrom(shape, asker, CapacityProfile.Never, now);
+        if (_calendar.TryGet(asker.Task, out var reserved)
+            && (_times.IsBlockedByReplicas(reserved) || (!ReferenceEquals(shape, asked) && IsUnfit(reserved, shape))))
+        {
+            yield return Nomination.ToRelease(asker.Task);
+        }
+
+        if (_calendar.TryGet(asker.Task, out var old))
+        {
+            // A job that has reached maxWait must not leave the gap of a finished reservation to a later job.
+            var improves = _improves
+                || (_calendar.Count < _countAtBegin && books.Queue.LineOf(asker.Task)?.Rank < 0);
+            var nominations = old.Count != asker.Members ? [Nomination.ToRelease(asker.Task)]
+                : improves || old.Start < now.At.Ticks ? Improve(old) : [new(books.Holds.Of(asker.Task))];
+            foreach (var nomination in nominations) yield return nomination;
+        }
+
+        if (old is null || (old.Count == asker.Members && !_calendar.TryGet(asker.Task, out _)))
+        {
+            if (_calendar.Count - _calendar.Held >= books.Settings.Reservations)
+            {
+                if (LastThatMayGo(asker.Queue) is { } last) yield return Nomination.ToRelease(last);
+                else if (_firsts.ContainsKey(asker.Queue)) yield break;
+            }
+
+            shape = Soonest(models, shape, asker, now);
+            var duration = asker.Bound?.Ticks ?? CapacityProfile.Never;
+            var (amounts, limits) = (books.Desk.AmountsOf(shape), _conflicts.LimitsBeside(shape, asker.Task, now));
+            var found = _calendar.Find(
+                amounts, duration, now.At.Ticks, _times, MayUse, asker.Members, limits, PackWith(limits));
+            if (found is not null) yield return new(new Hold(asker.Task, HoldKind.Reservation, found));
+        }
+
+        if (_calendar.TryGet(asker.Task, out var own))
+        {
+            var known = _firstsBefore.TryGetValue(asker.Queue, out var first) && first.Task == asker.Task;
+            var isOwned = books.Desk.Quotas.Owns(asker.Queue, own.Total);
+            if (!_firsts.TryGetValue(asker.Queue, out var ahead) || (isOwned && !ahead.IsOwned))
+            {
+                _firsts[asker.Queue] = known ? first : new(asker.Task, own.Start, isOwned, false);
+            }
+
+            if (own != old) yield return Nomination.ToRelease(Outranked(asker.Task, own));
+        }
+
+        books.Agenda.WakeFor(now.At + SearchBudget.Pause);
+
+        PackGang? PackWith(DomainLimits? limits) => PackerOf(shape, asker.Members, asker.Queue, limits);
+
+        bool MayUse(int number) => (shape.HasRoles || NodeFit.CouldEverFit(shape, _ledger.Nodes[number]))
+            && !searches.Standby.IsHeld(number) && _ledger.Nodes[number].ReplacedFor is null
+            && _ledger.Nodes[number].Quarantine?.Excludes(shape.Team) != true
+            && _conflicts.MayStandOn(_ledger.Nodes[number], keepers);
+
+        IEnumerable<Nomination> Improve(Reservation before)
+        {
+            while (true)
+            {
+                var limits = _conflicts.LimitsBeside(shape, asker.Task, now);
+                var next = _calendar.Improved(asker.Task, now.At.Ticks, _times, MayUse, limits, PackWith(limits));
+                var overtakers = next?.Start > before.Start ? Overtakers(asker.Task, before, next.Start) : [];
+                before = next ?? before;
+                yield return new(books.Holds.Of(asker.Task)! with { Nodes = before }) { Releases = overtakers };
+                if (overtakers.Count == 0) break;
+            }
+
+            if (Soonest(models, shape, asker, now) != shape) yield return Nomination.ToRelease(asker.Task);
+        }
+    }
+
+    /// <summary>Whether a task goes before an older reservation: by priority, or as the owner of the quota.</summary>
+    public bool Outranks(TaskId task, TaskId holder)
+    {
+        var queue = books.QueueOf(task);
+        if (queue == books.QueueOf(holder)) return books.PriorityOf(task) > books.PriorityOf(holder);
+        return books.Desk.Find(queue) is >= 0 and var number && books.Desk.Quotas.MetersAny(number)
+            && _calendar.TryGet(holder, out var theirs)
+            && books.Neighbours.PendingShape(task) is { } shape
+            && YieldsTo(holder, theirs, number, books.Desk.AmountsOf(shape));
+    }
+
+    /// <summary>Whether a reservation needs borrowed quota, while a request of the same cohort needs none.</summary>
+    public bool YieldsTo(TaskId holder, Reservation reservation, int queue, long[] amounts)
+    {
+        var (tree, quotas) = (books.Desk.Tree, books.Desk.Quotas);
+        if (!quotas.MetersAny(queue) || books.Desk.Find(books.QueueOf(holder)) is not (>= 0 and var theirs))
+        {
+            return false;
+        }
+
+        var reserved = reservation.Total;
+
+        if (CountsAsOwner(holder, theirs, reserved)) return false;
+        return tree.TopOf(theirs) == tree.TopOf(queue) && !quotas.WouldBorrowAcross(queue, theirs, amounts)
+            && quotas.WouldBorrowAcross(theirs, queue, reserved);
+    }
+
+    /// <summary>An overtaken job counts as an owner if only later tasks of its own queue make it borrow.</summary>
+    public bool CountsAsOwner(TaskId task, int queue, long[] amounts) =>
+        _overdue.Contains(task) && books.Desk.Quotas.Owns(queue, amounts);
+
+    /// <summary>When so many tasks could start without delaying a reservation; null if that is unknown.</summary>
+    public long? When(TaskShape shape, TaskId task, int members, TimeSpan? bound, Moment now)
+    {
+        var limits = _conflicts.LimitsBeside(shape, task, now);
+        var (pack, duration) = (PackerOf(shape, members, -1, limits), bound?.Ticks ?? CapacityProfile.Never);
+        return _calendar.When(books.Desk.AmountsOf(shape), duration, now.At.Ticks, _times, MayUse, members, limits, pack);
+
+        bool MayUse(int number) =>
+            (pack is not null || NodeFit.CouldEverFit(shape, _ledger.Nodes[number])) && !searches.Standby.IsHeld(number);
+    }
+
+    /// <summary>Packs a gang on the models for which it has quota, if there are any. Null: it has no roles.</summary>
+    private PackGang? PackerOf(TaskShape shape, int members, int queue, DomainLimits? limits)
+    {
+        if (!shape.Differ(members)) return null;
+        var plans = RolePlan.Admitted(books, shape, queue).ToList();
+        if (plans.Count == 0) plans.AddRange(RolePlan.AllOf(books, shape, queue));
+        return freeOn => plans.Select(plan => plan.PackLater(limits, freeOn)).FirstOrDefault(one => one is not null);
+    }
+
+    /// <summary>The newest reservation whose turn has not come, unless it is the only one of another queue.</summary>
+    private TaskId? LastThatMayGo(int queue)
+    {
+        var counts = _calendar.All.Where(room => !room.Value.IsHeld).CountBy(
+            room => books.QueueOf(room.Key)).ToDictionary();
+        return _calendar.Unconfirmed.Cast<TaskId?>().LastOrDefault(task =>
+            books.QueueOf(task!.Value) is var name && (counts[name] > 1 || name == books.Desk.Tree.NameOf(queue)));
+    }
+
+    /// <summary>The older reservations on a task's nodes that it outranks. They reserve again behind it.</summary>
+    private IEnumerable<TaskId> Outranked(TaskId task, Reservation own) =>
+        Unconfirmed(own).Where(other => _calendar.IsAhead(other, task) && Outranks(task, other));
+
+    /// <summary>The reservations of later jobs behind which that of an overdue job has slipped.</summary>
+    private List<TaskId> Overtakers(TaskId task, Reservation before, long start) =>
+        books.Queue.LineOf(task) is not { Rank: < 0 } line ? [] :
+        [
+            .. Unconfirmed(before).Where(other => other != task && books.QueueOf(other) == line.Queue
+                && books.Holds.Of(other)!.Nodes.Start < start),
+        ];
+
+    private IEnumerable<TaskId> Unconfirmed(Reservation on) =>
+        on.Pieces.SelectMany(piece => _calendar.HoldersOn(piece.Node)).Where(other => !_calendar.Counts(other));
+
+    /// <summary>The model that is free first. The present one keeps a tie, and counts with its reservation.</summary>
+    private TaskShape Soonest(TaskShape[] models, TaskShape present, Asker asker, Moment now) => models.Length == 1
+        ? present
+        : models.MinBy(model => (
+            model == present && _calendar.TryGet(asker.Task, out var own) && own.Start >= now.At.Ticks
+                ? own.Start
+                : When(model, asker.Task, asker.Members, asker.Bound, now) ?? long.MaxValue,
+            model != present))!;
+
+    /// <summary>A reservation is of no use once the queue has no quota for its model.</summary>
+    private bool IsUnfit(Reservation reserved, TaskShape admitted) =>
+        reserved.Pieces.Any(piece => !NodeFit.CouldEverFit(admitted, _ledger.Nodes[piece.Node]));
+
+    /// <param name="Promised">The ticks at which its first reservation was to begin.</param>
+    /// <param name="IsOwned">
+    /// Its queue's own quota could hold it. Such a job counts before one that must borrow.
+    /// </param>
+    private readonly record struct First(TaskId Task, long Promised, bool IsOwned, bool IsOvertaken);
+}
