@@ -138,11 +138,6 @@ internal sealed class TaskQueue(ImmutableArray<RegionId> fleet)
     /// <summary>The turns of a queue's users; null if it has another order.</summary>
     public UserTurns? TurnsOf(string queue) => _classes.Turns.GetValueOrDefault(queue);
 
-    /// <summary>Whether two tasks wait in one queue with turns, and the first is of a user who goes earlier.</summary>
-    public bool HasEarlierTurn(TaskId task, TaskId other) =>
-        LineOf(task) is { } first && LineOf(other) is { } second && first.Queue == second.Queue
-        && TurnsOf(first.Queue)?.GoesBefore(first, second) == true;
-
     /// <summary>Takes in which queues give their users turns.</summary>
     public void TakeOrders(ImmutableArray<QueueSettings> queues)
     {

@@ -33,9 +33,6 @@ internal sealed class UserTurns
         _newest = Math.Max(_newest, at.UtcTicks);
     }
 
-    public bool GoesBefore(QueueLine line, QueueLine other) =>
-        line.User != other.User && PlaceOf(line.User, line.Key).CompareTo(PlaceOf(other.User, other.Key)) < 0;
-
     /// <summary>Interleaves the walks of the users, one priority after the other.</summary>
     /// <param name="serve">Places the tasks of a walk, one in each step.</param>
     /// <remarks>Cost: O(users) to begin and O(log users) for each step, however many tasks wait.</remarks>
@@ -115,7 +112,7 @@ internal sealed class UserTurns
 
     private (int, long, QueueKey) PlaceOf(string user, QueueKey head) => (-head.Priority, LastStart(user), head);
 
-    private long LastStart(string user) => _lastStart.GetValueOrDefault(user);
+    public long LastStart(string user) => _lastStart.GetValueOrDefault(user);
 
     /// <summary>A user's walk through the priority of <paramref name="Head"/>.</summary>
     private sealed record Waiter(string User, LineWalk Walk, QueueKey Head, IEnumerator<TaskId> Steps);

@@ -14,6 +14,9 @@ internal sealed class HardRules(IWorldView world) : IChecker
     private readonly Dictionary<(NodeId Node, AttemptId Attempt), Running> _running = [];
     private readonly Dictionary<(NodeId Node, AttemptId Attempt), Running> _paused = [];
 
+    /// <summary>When each attempt was first ordered to a node. It may start on the share of that time.</summary>
+    private readonly Dictionary<(NodeId Node, AttemptId Attempt), TimeSpan> _ordered = [];
+
     private readonly SharesAddUp _shares = new(world);
 
     /// <summary>A process with what its job said of it.</summary>
@@ -50,6 +53,9 @@ internal sealed class HardRules(IWorldView world) : IChecker
 
                 // An attempt that may outlive its replacement's start counts against nobody.
                 if (started.RunsUnleased) _running.Remove((run.Node, run.Attempt));
+                break;
+            case OrderGiven { Order: { Node: { } node } order }:
+                _ordered.TryAdd((node, new(order.Run.Task, order.After + 1)), world.Now);
                 break;
             case ProcessPaused paused when _running.Remove((paused.Node, paused.Attempt), out var frozen):
                 _paused[(paused.Node, paused.Attempt)] = frozen;
@@ -148,16 +154,19 @@ internal sealed class HardRules(IWorldView world) : IChecker
     /// <summary>A queue beyond its quota and what it may borrow, or a cohort beyond the quotas of all in it.</summary>
     private void Counted(Running run, string kind)
     {
+        // Borrowers run on when a share leaves, so only a start that adds to the excess breaks the rule.
+        if (HeldBy(_running[(run.Node, run.Attempt)], kind) == 0) return;
+        var since = _ordered.GetValueOrDefault((run.Node, run.Attempt));
         var here = _running.Values.Where(r => r.Node.Region == run.Node.Region).ToList();
         foreach (var queue in world.Queues)
         {
             var below = world.Queues.Where(q => q.Parent == queue.Name).Append(queue).ToList();
             var names = below.Select(q => q.Name).ToHashSet();
             var quotas = below.SelectMany(q => q.Quotas).Where(quota => quota.Kind == kind).ToList();
-            if (quotas.Count == 0) continue;
+            if (quotas.Count == 0 || !names.Contains(run.Queue)) continue;
             var theirs = here.Where(r => names.Contains(r.Queue)).ToList();
             var (held, limit) = (theirs.Sum(r => HeldBy(r, kind)), quotas.Sum(quota => quota.Nominal));
-            limit += names.Sum(name => _shares.MostGained(run.Node.Region, name, kind));
+            limit += names.Sum(name => _shares.MostGained(run.Node.Region, name, kind, since));
             if (below.Count == 1 && queue.Parent is not null) limit += quotas[0].BorrowLimit ?? long.MaxValue / 2;
             if (held <= limit) continue;
             Violate(

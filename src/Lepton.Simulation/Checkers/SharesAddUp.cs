@@ -6,20 +6,32 @@ namespace Lepton.Simulation.Checkers;
 internal sealed class SharesAddUp(IWorldView world)
 {
     private readonly Dictionary<(FleetQuotaKey, RegionId From, RegionId To), long> _given = [];
-    private readonly Dictionary<(RegionId, string Queue, string Kind), long> _gained = [];
+    private readonly Dictionary<(RegionId, string Queue, string Kind), List<(TimeSpan At, long Net)>> _gained = [];
 
-    /// <summary>The most that a region has had beyond its first share. Borrowers run on when a share leaves.</summary>
-    public long MostGained(RegionId region, string queue, string kind) =>
-        _gained.GetValueOrDefault((region, queue, kind));
+    /// <summary>The most that a region has had beyond its first share since a time; negative if it had less.</summary>
+    public long MostGained(RegionId region, string queue, string kind, TimeSpan since)
+    {
+        var changes = _gained.GetValueOrDefault((region, queue, kind), []);
+        return changes.Where(one => one.At >= since).Append(changes.FindLast(one => one.At < since))
+            .Max(one => one.Net);
+    }
 
     public void Written(RegionRow row)
     {
+        // A restored row may have lost the transfers of a quota.
+        foreach (var ((region, queue, kind), changes) in _gained)
+        {
+            var isKept = row.ShareTransfers.OrEmpty().Any(one => (one.Quota.Queue, one.Quota.Kind) == (queue, kind));
+            if (region == row.Region && !isKept && changes[^1].Net != 0) changes.Add((world.Now, 0));
+        }
+
         foreach (var same in row.ShareTransfers.OrEmpty().GroupBy(transfer => transfer.Quota))
         {
             var (quota, net) = (same.Key, same.Sum(one => one.To == row.Region ? one.Amount : -one.Amount));
             var first = world.Queues.First(one => one.Name == quota.Queue).Quotas.First(one => one.Kind == quota.Kind);
-            _gained[(row.Region, quota.Queue, quota.Kind)] =
-                Math.Max(net, MostGained(row.Region, quota.Queue, quota.Kind));
+            _gained.TryAdd((row.Region, quota.Queue, quota.Kind), []);
+            var changes = _gained[(row.Region, quota.Queue, quota.Kind)];
+            if (changes.Count == 0 || changes[^1].Net != net) changes.Add((world.Now, net));
             foreach (var transfer in same)
             {
                 var key = (quota, transfer.From, transfer.To);

@@ -5,6 +5,8 @@ namespace Lepton.Simulation.Sharing;
 /// <summary>Checks that nodes, quotas and victims are marked for the holds of a region, and for no others.</summary>
 internal static class HoldsAgree
 {
+    public const string Rule = "the books agree with the holds";
+
     /// <returns>The first difference; null if there is none.</returns>
     public static string? Check(RegionBooks books)
     {

@@ -168,15 +168,19 @@ internal sealed class SharingCheckers(SharingWorld world, SharingHistory history
     private bool LostToNewcomer(UnitRun victim, DateTimeOffset at)
     {
         if (Array.Find(history.Units, one => one.Id == victim.StoppedFor) is not { } preemptor) return false;
-        var next = Array.FindAll(_runs, run => run.From >= victim.To && run.From <= victim.To + Margin);
+        var next = Array.FindAll(_runs, run => run.From > at && run.From <= victim.To + Margin);
         return !Array.Exists(next, run => run.Unit == preemptor) && Array.Exists(next, run =>
             run.Unit.ReadyAt > at && run.Unit.ReadyAt <= victim.To
             && TakesByRight(run, victim, preemptor));
     }
 
-    /// <summary>Whether a start takes a victim's node by a higher priority, or within the quota of its side.</summary>
+    /// <summary>
+    /// Whether a start takes a node of the victims that stop together, by a higher priority or within its quota.
+    /// </summary>
     private bool TakesByRight(UnitRun start, UnitRun victim, WorkUnit preemptor) =>
-        start.Nodes.Intersect(victim.Nodes).Any() && (start.Unit.Queue == preemptor.Queue
+        _runs.Where(run => (run.StoppedFor, run.StoppedAt) == (victim.StoppedFor, victim.StoppedAt))
+            .Any(run => start.Nodes.Intersect(run.Nodes).Any())
+        && (start.Unit.Queue == preemptor.Queue
             ? start.Unit.Priority > preemptor.Priority
             : !_reference.Borrows(start.Unit.Queue, preemptor.Queue, RunningAt(start.From)));
 

@@ -1,5 +1,6 @@
 using System.Collections.Immutable;
 using Lepton.Model;
+using Lepton.Scheduling.StateMachines.Regions;
 using Lepton.Simulation.Checkers;
 using Lepton.Simulation.Replaying;
 using Lepton.Simulation.Traces;
@@ -28,32 +29,35 @@ internal static class SharingSimulation
 
     public static ImmutableArray<Violation> Run(
         SharingWorld world, int seed, Func<RegionSettings, RegionSettings>? misread, Action<Replay>? meddle) =>
-        Check(world, seed, until => Play(world, until, misread, meddle)).Violations;
+        Check(world, seed, misread, meddle).Violations;
 
     /// <summary>Returns the broken rules, and a hash of all starts and stops with their times and nodes.</summary>
-    /// <param name="play">Runs the world from its start up to a time.</param>
     public static (ImmutableArray<Violation> Violations, ulong Decisions) Check(
-        SharingWorld world, int seed, Func<DateTimeOffset, Replay> play)
+        SharingWorld world, int seed, Func<RegionSettings, RegionSettings>? misread = null,
+        Action<Replay>? meddle = null)
     {
-        var history = SharingHistory.Of(play(SharingWorld.End).Jobs);
+        Violation? unequal = null;
+        var history = SharingHistory.Of(Play(world, SharingWorld.End, misread, meddle, region =>
+        {
+            if (unequal is not null || HoldsAgree.Check(region.Books) is not { } why) return;
+            unequal = new((ulong)seed, 0, region.LastPass!.At - SharingWorld.Start, HoldsAgree.Rule, why, []);
+        }).Jobs);
         var found = from region in world.Work.Nodes.Select(node => node.Id.Region).Distinct()
                     from one in new SharingCheckers(world.In(region), history).Violations()
                     select new Violation(
                         (ulong)seed, 0, one.At - SharingWorld.Start, one.Rule, $"{region}: {one.Message}",
-                        [.. SharingDump.Of(world, history, play(one.At))]);
+                        [.. SharingDump.Of(world, history, Play(world, one.At, misread, meddle))]);
+        if (unequal is not null) found = found.Prepend(unequal);
         return ([.. found], history.Runs.Select(SharingDump.Words).Aggregate(Digest.Start, Digest.Of));
     }
 
     public static Replay Play(
         SharingWorld world, DateTimeOffset until, Func<RegionSettings, RegionSettings>? misread = null,
-        Action<Replay>? meddle = null)
+        Action<Replay>? meddle = null, Action<RegionMachine>? afterPass = null)
     {
         var replay = new Replay(
             world.Work with { Region = misread?.Invoke(world.Work.Region) ?? world.Work.Region }, s_delay, 1);
-        replay.Fleet.AfterPass = region =>
-        {
-            if (HoldsAgree.Check(region.Books) is { } why) throw new InvalidOperationException($"{replay.Now:T} {why}");
-        };
+        replay.Fleet.AfterPass = afterPass;
         while (replay.Now < until && (replay.Now <= SharingWorld.LastSubmit || !replay.Jobs.All(job => job.IsOver)))
         {
             replay.AdvanceTo(replay.Now + s_step is var next && next < until ? next : until, default);

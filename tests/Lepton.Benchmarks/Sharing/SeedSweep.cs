@@ -16,8 +16,9 @@ internal sealed class SeedSweep(string seeds, string worlds)
         var failed = new HashSet<int>();
         foreach (var (seed, name, world) in All)
         {
-            var (violations, decisions) = SharingSimulation.Check(world, seed, at => SharingSimulation.Play(world, at));
+            var (violations, decisions) = SharingSimulation.Check(world, seed);
             hashes?.WriteLine($"{seed} {name} {decisions:x16}");
+            hashes?.Flush();
             if (violations is not [var (_, _, at, rule, message, trace), ..]) continue;
             failed.Add(seed);
             Console.Error.WriteLine($"{seed} {name}, second {(int)at.TotalSeconds}, {rule}: {message}");

@@ -15,7 +15,6 @@ public sealed class AllFeaturesTests
         new()
         {
             WithAll = true, WithMaps = false, WithSchedules = false, WithTransfers = false, WithRoles = false,
-            WithClaims = false,
         };
 
     [Fact]

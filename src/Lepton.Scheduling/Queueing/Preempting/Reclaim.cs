@@ -221,7 +221,9 @@ internal sealed class Reclaim
             }
         }
 
-        var (before, after) = (Share(other, freed), Share(own, taken));
+        // Each victim is judged by the share that the others leave, or the two queues could change places.
+        long[] largest = [.. freed.Select((_, kind) => Largest(other, kind))];
+        var (before, after) = (Share(other, largest), Share(own, taken));
         return after < before || (after == before && tally.NotLower == 0 && !_preemptor.WasPreempted)
             || Share(own, _asked) <= Share(other, []);
     }

@@ -46,7 +46,7 @@ internal sealed class NodeCalendar<THolder>(int kinds)
     public int Held { get; private set; }
 
     /// <summary>Whether the first holder goes before the second, even if the second has reserved earlier.</summary>
-    public Func<THolder, THolder, bool> Outranks { get; set; } = static (_, _) => false;
+    public Func<THolder, THolder, bool> Outranks { get; init; } = static (_, _) => false;
 
     /// <summary>Grows whenever a reservation is given up or moved, so that somebody may fit who did not before.</summary>
     public long Loosened { get; private set; }
@@ -168,7 +168,8 @@ internal sealed class NodeCalendar<THolder>(int kinds)
             if (self is not null && holder.Equals(self)) continue;
             var other = _all[holder];
             if (own is not null && !other.IsHeld && IsAhead(self!, holder) && WaitsFor(own, other, node, now, times)) continue;
-            if (!Counts(holder) && (!respectAll || (own is not null && Outranks(self!, holder)))) continue;
+            if (!respectAll && !Counts(holder)) continue;
+            if (!other.IsHeld && !IsNobody(self) && Outranks(self!, holder)) continue;
             other.TakeFrom(_profile, node, Math.Max(now, other.Start), Late(other, now));
         }
 
@@ -301,6 +302,8 @@ internal sealed class NodeCalendar<THolder>(int kinds)
             return limits.Place(pieces, _room, _placed) ? [.. _placed] : null;
         }
     }
+
+    private static bool IsNobody(THolder? holder) => EqualityComparer<THolder>.Default.Equals(holder, default);
 
     private static long Ends(long start, long duration) => duration == CapacityProfile.Never || start > CapacityProfile.Never - duration ? CapacityProfile.Never : start + duration;
 

@@ -1,4 +1,5 @@
 using System.Collections.Immutable;
+using System.Runtime.CompilerServices;
 using Lepton.Model;
 using Lepton.Scheduling.Placement;
 using Lepton.Scheduling.Placement.Granting;
@@ -11,6 +12,7 @@ namespace Lepton.Scheduling.StateMachines.Regions.Books;
 internal sealed class FleetLoad(RegionBooks books)
 {
     private readonly Dictionary<TaskShape, DevicePool[]> _pools = [];
+    private readonly ConditionalWeakTable<TaskTemplate, TaskShape> _submitted = [];
     private List<Peer> _peers = [];
     private (QueueTree? Tree, long Changes) _countedAt;
 
@@ -40,15 +42,19 @@ internal sealed class FleetLoad(RegionBooks books)
         && Regions.Contains(guest.Task.Owner) && books.Guests.GetValueOrDefault(guest.Task)?.ToldOwnerLostAt is null;
 
     /// <summary>The devices of other regions that could run a shape, summed by model.</summary>
-    public DevicePool[] PoolsFor(TaskShape shape) => _peers.Count == 0 ? [] :
-        _pools.GetValueOrDefault(shape.Plain) ?? (_pools[shape.Plain] = Sum(shape));
+    public DevicePool[] PoolsFor(TaskShape shape, TaskTemplate template)
+    {
+        if (_peers.Count == 0) return [];
+        shape = InFleet(shape, template);
+        return _pools.GetValueOrDefault(shape) ?? (_pools[shape] = Sum(shape));
+    }
 
     /// <summary>Estimates the fleet's jobs behind a rank. Null if no other region has devices for the shape.</summary>
-    public int? JobsBehind(string queue, double rank, TaskShape shape)
+    public int? JobsBehind(string queue, double rank, TaskShape shape, TaskTemplate template)
     {
-        if (PoolsFor(shape).Length == 0) return null;
-        var behind = 0.0;
-        foreach (var ranks in _peers.SelectMany(peer => LoadOf(peer).Ranks.OrEmpty()).Concat(Ranks))
+        if (PoolsFor(shape, template).Length == 0) return null;
+        var (behind, peers) = (0.0, PeersOf(InFleet(shape, template)));
+        foreach (var ranks in peers.SelectMany(peer => LoadOf(peer).Ranks.OrEmpty()).Concat(Ranks))
         {
             if (ranks.Queue != queue || ranks.Sample.IsDefaultOrEmpty) continue;
             behind += (double)ranks.Jobs * ranks.Sample.Count(other => other > rank) / ranks.Sample.Length;
@@ -76,9 +82,15 @@ internal sealed class FleetLoad(RegionBooks books)
 
     private static QueueLoad LoadOf(Peer peer) => peer.Summary!.Load ?? new([], [], []);
 
+    /// <summary>The shape of a guest names only this region, so its spec says where else it may run.</summary>
+    private TaskShape InFleet(TaskShape shape, TaskTemplate template) => shape.Allowed.Length > 1 ? shape.Plain
+        : _submitted.GetValue(template, one => TaskShape.Of(one, null, books.Settings.Fleet));
+
+    private IEnumerable<Peer> PeersOf(TaskShape shape) => _peers.Where(peer => shape.Allows(peer.Region));
+
     private DevicePool[] Sum(TaskShape shape) =>
     [
-        .. from pool in _peers.SelectMany(peer => peer.Summary!.Devices.OrEmpty())
+        .. from pool in PeersOf(shape).SelectMany(peer => peer.Summary!.Devices.OrEmpty())
            where shape.AskedWays.Any(way => DeviceFit.CouldEverFit(way.Ask, pool))
            group pool by DeviceName.Of(pool.Model, pool.MigProfile) into same
            select same.MaxBy(one => one.MostOnNode)! with { Model = same.Key, Total = same.Sum(one => one.Total) },

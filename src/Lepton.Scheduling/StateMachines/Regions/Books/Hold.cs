@@ -80,6 +80,9 @@ internal sealed record Hold(TaskId Owner, HoldKind Kind, Reservation Nodes)
     /// <summary>Its victims stop only if this region gets the award.</summary>
     public bool AwaitsAward { get; init; }
 
+    /// <summary>The holds that it has taken. If it is a bid and loses, their owners get them back.</summary>
+    public IReadOnlyList<Hold> Displaced { get; init; } = [];
+
     /// <summary>Set while a victim is protected by its minimum run time. None is stopped before then.</summary>
     public DateTimeOffset? StopAt { get; init; }
 
@@ -94,6 +97,9 @@ internal sealed record Hold(TaskId Owner, HoldKind Kind, Reservation Nodes)
 
     /// <summary>It replaces an overdue reservation whose nodes are free now, so no other task may take it.</summary>
     public bool IsOverdue { get; init; }
+
+    /// <summary>Its owner fits its queue's quota, and is a minute later than first estimated.</summary>
+    public bool Starves { get; init; }
 
     /// <summary>The result of a preemption's search.</summary>
     public Victims? Found { get; init; }

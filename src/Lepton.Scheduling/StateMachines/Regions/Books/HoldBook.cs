@@ -22,10 +22,13 @@ internal sealed class HoldBook(RegionBooks books)
     private int _layout = -1;
 
     /// <summary>The holds by node and time.</summary>
-    public NodeCalendar<TaskId> Calendar { get; } = new(ReservedKinds);
+    public NodeCalendar<TaskId> Calendar { get; } = new(ReservedKinds) { Outranks = books.Outranks };
 
     /// <summary>The holds as the quotas count them.</summary>
     public QuotaView Quota => field ??= new(books, this);
+
+    /// <summary>The overtaken jobs whose reservations bind all queues from the start of the pass.</summary>
+    public IReadOnlyList<TaskId> Overdue { get; private set; } = [];
 
     public IEnumerable<Hold> All => OfNodes.Concat(OfQuota);
 
@@ -71,10 +74,12 @@ internal sealed class HoldBook(RegionBooks books)
         books.Ledger.Find(node) is { } entry && nodes.CountOn(entry.Number) > 0;
 
     /// <summary>Lets each reservation wait for its owner's turn, and returns the quota of all first jobs.</summary>
-    public void BeginPass()
+    public void BeginPass(IEnumerable<TaskId> overdue)
     {
         _layout = books.Ledger.Layout;
         Calendar.BeginPass();
+        Overdue = [.. overdue.Where(_ofNodes.ContainsKey)];
+        foreach (var owner in Overdue) Calendar.Keep(owner);
         _lastHeld.Clear();
         foreach (var hold in OfNodes.Where(hold => hold.Nodes.IsHeld)) _lastHeld[hold.Owner.Job] = hold.Owner.Index;
         foreach (var hold in OfQuota) Quota.Count(hold, -1);
@@ -86,7 +91,8 @@ internal sealed class HoldBook(RegionBooks books)
     {
         if (hold.First is { } first)
         {
-            if (_ofQuota.TryAdd((first.By.Queue, first.BindsOwners && !first.BindsOnlyFirm), hold)) Quota.Count(hold, 1);
+            var key = (first.By.Queue, first.BindsOwners && !first.BindsOnlyFirm);
+            if (_ofQuota.TryAdd(key, hold)) Quota.Count(hold, 1);
             return;
         }
 
@@ -110,11 +116,11 @@ internal sealed class HoldBook(RegionBooks books)
     {
         _ofQuota.Clear();
         Quota.Reset();
-        foreach (var hold in OfNodes.Where(hold => hold.Quota is not null).ToList())
+        foreach (var hold in OfNodes.ToList())
         {
-            var queue = books.Desk.Find(before.NameOf(hold.Quota!.Queue));
-            var quota = queue < 0 ? null : hold.Quota with { Queue = queue };
-            Quota.Count(_ofNodes[hold.Owner] = hold with { Quota = quota }, 1);
+            var queue = hold.Quota is null ? -1 : books.Desk.Find(before.NameOf(hold.Quota.Queue));
+            var quota = queue < 0 ? null : hold.Quota! with { Queue = queue };
+            Quota.Count(_ofNodes[hold.Owner] = hold with { Quota = quota, Displaced = [] }, 1);
         }
     }
 }

@@ -1,5 +1,6 @@
 using Lepton.Model;
 using Lepton.Scheduling.Placement;
+using Lepton.Scheduling.Queueing;
 using Lepton.Scheduling.Queueing.FairShare;
 using Lepton.Scheduling.StateMachines.Regions.Planning;
 
@@ -8,24 +9,13 @@ namespace Lepton.Scheduling.StateMachines.Regions.Books;
 /// <summary>Says whom the quota of a queue's first job is kept from.</summary>
 /// <param name="Start">The ticks at which the job is estimated to start. Tasks that end by then may backfill.</param>
 /// <param name="BindsOwners">Later tasks of its queue wait even if they are within the queue's quota.</param>
-internal sealed record FirstInQueue(Asker By, long Start, bool BindsOwners, BoundBorrowers Borrowers)
+/// <param name="Lends">Other queues may borrow the quota, because the job can reclaim it or cannot use it yet.</param>
+internal sealed record FirstInQueue(Asker By, long Start, bool BindsOwners, bool Lends)
 {
     public bool StopsOwnBackfill { get; init; }
 
     /// <summary>It waits for other tasks that cannot be preempted, so it keeps quota only from more of those.</summary>
     public bool BindsOnlyFirm { get; init; }
-}
-
-/// <summary>The tasks of other queues that must not borrow reserved quota.</summary>
-internal enum BoundBorrowers
-{
-    /// <summary>The job can reclaim the quota, so it need not lie idle.</summary>
-    None,
-
-    /// <summary>The job has to borrow too, so it goes before queues with a larger share.</summary>
-    LargerShares,
-
-    All,
 }
 
 /// <summary>Keeps reserved quota from other tasks, by charging it to <see cref="QuotaBook.Planned"/>.</summary>
@@ -38,7 +28,7 @@ internal sealed class QuotaView(RegionBooks books, HoldBook holds)
     private readonly QueueDesk _desk = books.Desk;
     private readonly List<Hold> _postponed = [];
 
-    /// <summary>How many holds of each queue and priority have victims that are still protected.</summary>
+    /// <summary>How many preemptions of each queue keep the tasks below each priority from borrowing.</summary>
     private readonly Dictionary<(int Queue, int Priority), int> _pending = [];
 
     private readonly List<(QuotaBook Book, int Queue, long[] Amounts, int Sign)> _lifted = [];
@@ -68,7 +58,8 @@ internal sealed class QuotaView(RegionBooks books, HoldBook holds)
         _count += sign;
         Change(BookOf(quota), quota.Queue, quota.Amounts, sign);
         if (hold.IsPostponed && !_postponed.Remove(hold)) _postponed.Add(hold);
-        if (hold is { StopAt: not null, Request.Priority: var priority } && (quota.Queue, priority) is var key
+        if (hold is { Kind: HoldKind.Preemption, Request.Priority: var priority }
+            && (quota.Queue, priority + (hold.Starves ? 1 : 0)) is var key
             && (_pending[key] = _pending.GetValueOrDefault(key) + sign) == 0)
         {
             _pending.Remove(key);
@@ -126,10 +117,12 @@ internal sealed class QuotaView(RegionBooks books, HoldBook holds)
             if (backfills && hold.Owner != task.Asker.Task) Lift(hold.Quota!);
         }
 
-        var top = _desk.Tree.TopOf(task.Asker.Queue);
+        var (top, isBehindStarving) = (_desk.Tree.TopOf(task.Asker.Queue), false);
         foreach (var first in holds.OfQuota)
         {
-            if (_desk.Tree.TopOf(first.Quota!.Queue) == top && !Binds(first, task)) Lift(first.Quota);
+            if (_desk.Tree.TopOf(first.Quota!.Queue) != top) continue;
+            if (!Binds(first, task)) Lift(first.Quota);
+            else isBehindStarving |= first.Starves && first.Quota.Queue == task.Asker.Queue;
         }
 
         // A task behind its queue's first job frees what it takes itself, and not also what that job still lacks.
@@ -147,13 +140,14 @@ internal sealed class QuotaView(RegionBooks books, HoldBook holds)
             Lift(BookOf(ahead), queue, [.. lacking], -1);
         }
 
-        if (own?.Quota is null) KeepWithinQuota(task.Asker, task.Shape);
+        WaitsForFirstJob |= isBehindStarving && OwnQuotaIsReserved;
+        if (own?.Quota is null) KeepWithinQuota(task.Asker, task.Shape, isBehindStarving);
     }
 
-    /// <summary>A task must not make its queue borrow while a higher priority there waits to reclaim quota.</summary>
-    private void KeepWithinQuota(in Asker asker, TaskShape shape)
+    /// <summary>A task must not make its queue borrow while work ahead of it starves or waits to reclaim.</summary>
+    private void KeepWithinQuota(in Asker asker, TaskShape shape, bool isBehindStarving)
     {
-        var (planned, queue, isBehind) = (_desk.Quotas.Planned, asker.Queue, false);
+        var (planned, queue, isBehind) = (_desk.Quotas.Planned, asker.Queue, isBehindStarving);
         foreach (var held in _pending.Keys) isBehind |= held.Queue == queue && held.Priority > asker.Priority;
         if (!isBehind) return;
         foreach (var amounts in books.Admission.Charges(shape, queue, asker.Members))
@@ -165,6 +159,7 @@ internal sealed class QuotaView(RegionBooks books, HoldBook holds)
         for (var kind = 0; kind < borrowable.Length; kind++)
         {
             var owned = planned.NominalOf(queue, kind) - planned.HeldBy(queue, kind);
+            if (isBehindStarving) owned = Math.Max(0, owned);
             if (!planned.IsMetered(queue, kind) || owned < 0 || planned.HeldBy(queue, kind) == 0) continue;
             borrowable[kind] = Math.Max(0, planned.Unused(queue, kind) - owned);
         }
@@ -188,18 +183,23 @@ internal sealed class QuotaView(RegionBooks books, HoldBook holds)
 
     private bool Binds(Hold hold, in Viewer viewer)
     {
-        var (first, asker, tree) = (hold.First!, viewer.Asker, _desk.Tree);
+        var (first, asker) = (hold.First!, viewer.Asker);
         if (first.BindsOnlyFirm && !viewer.Shape.IsFirm) return false;
         if (asker.Task == hold.Owner || holds.Of(asker.Task)?.Quota is not null) return false;
-        var isOwnQueue = !tree.Fork(asker.Queue, first.By.Queue, out var side, out var other);
+        var isOwnQueue = asker.Queue == first.By.Queue;
         if ((viewer.Now + asker.Bound)?.Ticks <= first.Start && !(isOwnQueue && first.StopsOwnBackfill)) return false;
-        if (isOwnQueue && asker.Priority > first.By.Priority) return false;
+        if (!isOwnQueue && (viewer.ToPreempt || first.Lends)) return false;
+        var (task, holder) = (books.ContenderOf(asker, []), books.ContenderOf(first.By, hold.Quota!.Amounts));
+        if (isOwnQueue && books.Precedence.LeadOf(task, holder) == Lead.Priority) return false;
         if (isOwnQueue && first.BindsOwners) return true;
-        if (!isOwnQueue && (viewer.ToPreempt || first.Borrowers == BoundBorrowers.None)) return false;
-        var borrows = books.Admission.Charges(viewer.Shape, asker.Queue, asker.Members)
-            .All(amounts => _desk.Quotas.WouldBorrowAcross(asker.Queue, first.By.Queue, amounts));
-        return borrows && (isOwnQueue || first.Borrowers == BoundBorrowers.All
-            || (_desk.Shares.ShareOf(other), first.By.Since).CompareTo((_desk.Shares.ShareOf(side), asker.Since)) < 0);
+        foreach (var amounts in books.Admission.Charges(viewer.Shape, asker.Queue, asker.Members))
+        {
+            task = task with { Amounts = amounts };
+            if (!books.Precedence.Borrows(task, holder.Queue)) return false;
+            if (!isOwnQueue && books.Precedence.LeadOf(task, holder) != Lead.None) return false;
+        }
+
+        return true;
     }
 
     internal readonly record struct Viewer(Asker Asker, TaskShape Shape, DateTimeOffset Now, bool ToPreempt);

@@ -76,6 +76,8 @@ internal sealed class RegionBooks
 
     public HoldBook Holds { get; }
 
+    public Precedence Precedence => field ??= new(Desk);
+
     public UsageNews Usage { get; }
 
     /// <summary>What is under way, here or in other regions.</summary>

@@ -1,6 +1,5 @@
 using System.Collections.Immutable;
 using Lepton.Model;
-using Lepton.Scheduling.Coordinating;
 using Lepton.Scheduling.Estimation;
 using Lepton.Scheduling.Placement;
 using Lepton.Scheduling.Placement.Granting;
@@ -102,12 +101,9 @@ internal sealed class RegionRanking(RegionBooks books)
 
         double Total(Offer offer)
         {
-            var (seconds, usd) = Transfer(shape, work.Template, CheckpointOf(asker), offer.Region);
-            var run = (left / offer.Speed.Rate)
-                + (byCost || offer.Region == books.Self ? 0 : books.Settings.RegionBeatEvery.TotalSeconds);
-            return byCost
-                ? (run / 3600 * (offer.Price / 1e6 ?? double.PositiveInfinity)) + usd
-                : run + seconds + (usd * WorldPicture.SecondsPerUsd);
+            var transfer = Transfer(shape, work.Template, CheckpointOf(asker), offer.Region);
+            return new PlacePrice(left / offer.Speed.Rate, offer.Price ?? double.PositiveInfinity, transfer)
+                .Total(byCost, offer.Region == books.Self ? 0 : books.Settings.RegionBeatEvery.TotalSeconds);
         }
     }
 

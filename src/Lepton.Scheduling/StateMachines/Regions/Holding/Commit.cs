@@ -28,7 +28,6 @@ internal sealed class Commit(RegionBooks books, OrderDesk orders, StandbyKeeper 
         }
 
         if (nomination.Hurries is { } isNeeded) orders.AtSave.Hurry(isNeeded, effects);
-        foreach (var owner in nomination.Releases) Release(owner);
         var (hold, margin) = (nomination.Hold, books.Settings.NodeLease * 2);
         var until = hold?.Until ?? now.At + margin;
         foreach (var stop in nomination.Stops)
@@ -36,6 +35,7 @@ internal sealed class Commit(RegionBooks books, OrderDesk orders, StandbyKeeper 
             if (Stop(stop, now, effects) + margin is var later && later > until) until = later;
         }
 
+        foreach (var owner in nomination.Releases) Remove(owner);
         if (nomination.DisplacesReservations) ReleaseReservations(hold!.Nodes.Pieces.Select(piece => piece.Node));
         if (hold is not null) Enter(hold, until, now);
         foreach (var stop in nomination.Stops)
@@ -51,9 +51,16 @@ internal sealed class Commit(RegionBooks books, OrderDesk orders, StandbyKeeper 
     /// <summary>Ends a task's hold. Victims that have not been told to stop keep running.</summary>
     public void Release(TaskId owner)
     {
-        if (_holds.Remove(owner) is not { } hold) return;
-        foreach (var victim in hold.Preempted) books.Flights.SetLeaving(victim, victim.IsPutOff || victim.Broken);
-        Mark(hold.Nodes);
+        if (Remove(owner) is not { AwaitsAward: true } bid || !_holds.IsNumbered) return;
+        foreach (var hold in bid.Displaced)
+        {
+            var isFreeing = hold.Victims.Any(one => one.IsPutOff && books.Flights.Find(one.Task) == one);
+            if (!isFreeing || hold.StopAt is not null || _holds.IsHeld(hold.Owner)) continue;
+            if (books.Neighbours.PendingShape(hold.Owner) is null) continue;
+            Remove(hold.Owner);
+            _holds.Put(hold);
+            Mark(hold.Nodes);
+        }
     }
 
     /// <summary>Changes the times or the state of a hold, which keeps its nodes and its victims.</summary>
@@ -82,6 +89,25 @@ internal sealed class Commit(RegionBooks books, OrderDesk orders, StandbyKeeper 
         _holds.ClosesNodes |= heldFor is not null;
     }
 
+    private Hold? Remove(TaskId owner)
+    {
+        if (_holds.Remove(owner) is not { } hold) return null;
+        Mark(hold.Nodes);
+        foreach (var victim in hold.Preempted)
+        {
+            books.Flights.SetLeaving(victim, victim.IsPutOff || victim.Broken);
+            if (victim.IsLeaving || books.Flights.Find(victim.Task) != victim) continue;
+
+            // A preemption without victims of its own may have counted on one that now stays.
+            foreach (var other in _holds.Calendar.HoldersOn(victim.EntryIn(books.Ledger)?.Number ?? -1).ToList())
+            {
+                if (_holds.Of(other) is { Kind: HoldKind.Preemption, Victims.Count: 0 }) Remove(other);
+            }
+        }
+
+        return hold;
+    }
+
     private void Mark(Reservation? nodes)
     {
         foreach (var piece in nodes?.Pieces ?? [])
@@ -104,7 +130,7 @@ internal sealed class Commit(RegionBooks books, OrderDesk orders, StandbyKeeper 
 
         if (hold.Nodes.IsHeld)
         {
-            Release(hold.Owner);
+            Remove(hold.Owner);
             foreach (var victim in hold.StopAt is null ? [] : hold.Preempted) books.Flights.SetLeaving(victim, true);
             hold = hold with { Until = until, Quota = QuotaOf(hold) };
             books.Agenda.WakeFor(hold.ReviewAt ?? until);

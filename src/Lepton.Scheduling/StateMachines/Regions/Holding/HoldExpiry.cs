@@ -17,15 +17,14 @@ internal sealed class HoldExpiry(RegionBooks books, RegionSearches searches, Com
         foreach (var hold in _holds.OfNodes.ToList())
         {
             if (!_holds.IsNumbered || !Lasts(hold, now)) commit.Release(hold.Owner);
-            else if (_holds.Of(hold.Owner)!.Until is { } until)
+            else if (_holds.Of(hold.Owner)?.Until is { } until)
             {
                 books.Agenda.WakeFor(hold.ReviewAt > now.At ? hold.ReviewAt.Value : until);
             }
         }
 
-        _holds.BeginPass();
+        _holds.BeginPass(searches.Reserver.Overdue(now));
         searches.BeginPass(now);
-        foreach (var overdue in searches.Reserver.Overdue) commit.Amend(_holds.Of(overdue)!);
         if (_holds.Calendar.Count == 0 && searches.Standby.IsOff && !_holds.ClosesNodes) return;
         searches.Standby.Choose();
         _holds.ClosesNodes = false;

@@ -189,6 +189,9 @@ internal sealed class TaskNews(
         }
 
         if (!settled.HasFailedSetup) _books.Setups.EndedOtherwise(task);
+
+        // A task may finish during the grace period of its restart. A guest also settles when it is only stopped.
+        if (task.Owner == _self || settled.Ran is not null) commit.Release(task);
         _books.Moves.Forget(task);
         _flights.Missed.Remove(task);
         _queue.TakeAgain(task);

@@ -26,11 +26,8 @@ internal sealed class ReservedNodes(RegionBooks books, RegionSearches searches)
         return result;
     }
 
-    private bool IsBehind(TaskId task, RunSpec run)
-    {
-        var priority = books.PriorityOf(task);
-        var submitted = books.Queue.Find(task)?.SubmittedAt ?? books.Queue.Find(task.Job)?.SubmittedAt;
-        return books.QueueOf(task) == run.Queue
-            && (priority == run.Priority ? submitted > run.SubmittedAt : priority < run.Priority);
-    }
+    private bool IsBehind(TaskId task, RunSpec run) => books.QueueOf(task) == run.Queue
+        && books.ContenderOf(task, []) is var holder
+        && books.Precedence
+            .Compare(holder with { Place = new(run.Priority, run.SubmittedAt, run.Task.Job) }, holder) < 0;
 }

@@ -241,7 +241,7 @@ internal sealed class GangPass(
         else if (_members.Count > _least)
         {
             _short.Remove(name);
-            starts.Add(job, first, shape, asker, _members, Tried, _placement.TakeTrial());
+            starts.Add(job, first, shape, asker, _members, Tried, _placement.TakeTrial(), now, effects);
             _budget.Take(_least);
             return true;
         }

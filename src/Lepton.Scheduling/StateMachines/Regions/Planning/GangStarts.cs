@@ -2,6 +2,7 @@ using System.Runtime.InteropServices;
 using Lepton.Model;
 using Lepton.Scheduling.Placement;
 using Lepton.Scheduling.Queueing;
+using Lepton.Scheduling.Queueing.Reserving;
 using Lepton.Scheduling.Shell;
 using Lepton.Scheduling.StateMachines.Regions.Books;
 using Lepton.Scheduling.StateMachines.Regions.Holding;
@@ -23,23 +24,33 @@ internal sealed class GangStarts(
     /// <param name="Members">All that may start, in order; the first have the places.</param>
     private sealed record Begun(
         QueuedJob Job, int First, TaskShape Shape, Asker By,
-        List<(int Index, WaitingTask? Before)> Members, List<Choice> Places, Trial Trial);
+        List<(int Index, WaitingTask? Before)> Members, List<Choice> Places, Trial Trial, bool HadHold);
 
     /// <summary>Takes over the trial that has the gang's places. Its queue is charged until it begins.</summary>
     public void Add(
         QueuedJob job, int first, TaskShape shape, Asker asker,
-        List<(int Index, WaitingTask? Before)> members, List<Choice> places, Trial trial)
+        List<(int Index, WaitingTask? Before)> members, List<Choice> places, Trial trial, Moment now, Effects effects)
     {
-        var begun = new Begun(job, first, shape, asker, [.. members], [.. places], trial);
+        var hold = books.Holds.Of(asker.Task);
+        var begun = new Begun(job, first, shape, asker, [.. members], [.. places], trial, hold is not null);
         _begun.Add(begun);
         for (var m = 0; m < places.Count; m++) Take(begun, m);
+        if (hold is not { Nodes.IsHeld: true }) return;
+
+        // The placed members would count twice, and later work would preempt for capacity that is free.
+        var left = hold.Nodes.Pieces.SelectMany(piece => Enumerable.Repeat(piece.Node, piece.Count)).ToList();
+        foreach (var place in places) left.Remove(place.Node!.Number);
+        var nodes = hold.Nodes with { Pieces = Piece.On(left.Take(hold.Nodes.Count - places.Count)) };
+        if (nodes.Pieces.IsEmpty) commit.Release(asker.Task);
+        else commit.Apply(new Nomination(hold with { Nodes = nodes, Found = null }), now, effects);
     }
 
     /// <summary>Orders the first members, one to each place. False if the gang has to wait.</summary>
     public bool Order(
-        GangPlacement.Gang who, TaskShape shape, List<Choice> places, GangRun? gang, Moment now, Effects effects)
+        GangPlacement.Gang who, TaskShape shape, List<Choice> places, GangRun? gang, Moment now, Effects effects,
+        bool hadHold = false)
     {
-        var (asker, hasHold) = (who.Asker, books.Holds.Of(who.Asker.Task) is not null);
+        var (asker, hasHold) = (who.Asker, hadHold || books.Holds.Of(who.Asker.Task) is not null);
         commit.Release(asker.Task);
         _starts.Clear();
         foreach (var (first, count) in shape.RolesOf(who.Least).Select(role => role.Ranks))
@@ -94,7 +105,7 @@ internal sealed class GangStarts(
         var gang = new GangRun(
             begun.First, [.. begun.Members.Take(size).Select(m => m.Index)], books.Tenure.Epoch, orders.NextOrder);
         begun.Trial.Refund();
-        Order(new(begun.By, begun.Members, size), begun.Shape, begun.Places, gang, now, effects);
+        Order(new(begun.By, begun.Members, size), begun.Shape, begun.Places, gang, now, effects, begun.HadHold);
         begun.Trial.Dispose();
     }
 

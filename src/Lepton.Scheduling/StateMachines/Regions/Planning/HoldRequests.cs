@@ -74,7 +74,8 @@ internal sealed class HoldRequests(RegionBooks books, RegionSearches searches, C
 
     private void ReserveQuota(TaskShape asked, Asker asker, bool hasQuota, Moment now, Effects effects)
     {
-        if (searches.Quota.Nominate(asked, asker, hasQuota, now) is not var (quota, starves)) return;
+        if (searches.Quota.Nominate(asked, asker, hasQuota, now) is not { } quota) return;
+        var starves = quota.Starves && !books.Desk.Quotas.WouldBorrow(asker.Queue, quota.Quota!.Amounts);
         commit.Apply(new Nomination(quota), now, effects);
 
         // Tasks that backfill may take its quota for a while. It keeps its nodes if they return that in time.

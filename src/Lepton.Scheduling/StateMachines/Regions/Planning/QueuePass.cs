@@ -89,7 +89,7 @@ internal sealed class QueuePass
         var spare = new SpareRoom(books, searches);
         _teams = new TeamTurns(books);
         _setups = new SetupPass(books, orders, searches, prefetcher, _budget);
-        _fit = new TaskFit(books, searches, _chances, _setups, commit);
+        _fit = new TaskFit(books, searches, _chances, _setups);
         _spot = new SpotWaits(books, commit);
         _toSpot = new SpotReturns(books);
         _shortest = new ShortestFirst(books, searches);

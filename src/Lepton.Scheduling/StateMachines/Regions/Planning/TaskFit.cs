@@ -2,14 +2,13 @@ using Lepton.Model;
 using Lepton.Scheduling.Placement;
 using Lepton.Scheduling.Shell;
 using Lepton.Scheduling.StateMachines.Regions.Books;
-using Lepton.Scheduling.StateMachines.Regions.Holding;
 using Lepton.Scheduling.StateMachines.Regions.Planning.Shortest;
 using Lepton.Scheduling.StateMachines.Regions.Searches;
 
 namespace Lepton.Scheduling.StateMachines.Regions.Planning;
 
 /// <summary>Fits a single task to a node of this region, or to another region.</summary>
-internal sealed class TaskFit(RegionBooks books, RegionSearches searches, Chances chances, SetupPass setups, Commit commit) : IFit
+internal sealed class TaskFit(RegionBooks books, RegionSearches searches, Chances chances, SetupPass setups) : IFit
 {
     private readonly HeldNodePicker _held = searches.Picker;
 
@@ -56,7 +55,6 @@ internal sealed class TaskFit(RegionBooks books, RegionSearches searches, Chance
         }
 
         if (Place.IsNowhere && hasQuota) Place = _held.ChooseBest(shape, asker, now);
-        if (Place.IsNowhere && hasQuota && new TurnPrecedence(books, commit).OpensNodeFor(shape, asker)) return TryFree(ref request, now, effects);
         if (!Place.IsNowhere)
         {
             if (books.Holds.IsHeld(asker.Task)) return Outcome.Placed;

@@ -48,7 +48,8 @@ internal sealed class HeldNodePicker(RegionBooks books, RegionSearches searches)
 
         // A task for which others were preempted looks at its own nodes, and at the rest like any other task.
         var preemption = mine && _calendar.Held > 0 ? books.Holds.PreemptibleOf(asker.Task) : null;
-        var isPlain = (!mine || preemption is not null) && !onlyMine && !asker.LostItsPlace && !books.Near.IsOn;
+        var isPlain = (!mine || preemption is not null) && !onlyMine && !asker.LostItsPlace && !books.Near.IsOn
+            && books.Queue.TurnsOf(books.Desk.Tree.NameOf(asker.Queue)) is null;
         var isTurnedAway = isPlain && _turnedAway.TryGetValue(shape, out var before)
             && before.Loosened == _calendar.Loosened && before.End <= end;
         if (isTurnedAway && !mine) return Choice.Nowhere;

@@ -50,7 +50,7 @@ internal sealed class PreemptionSearches(RegionBooks books, RegionSearches searc
     {
         var (summary, tree) = (Summarise(), _desk.Tree);
         return summary.HasSurplus || asker.Overtakes is not null || summary.LowestPriority[asker.Queue] < asker.Priority
-            || searches.Reserver.Overdue.Count > 0 || (tree.ParentOf(asker.Queue) != QueueTree.Root
+            || books.Holds.Overdue.Count > 0 || (tree.ParentOf(asker.Queue) != QueueTree.Root
                 && (summary.Borrowing.Contains(tree.TopOf(asker.Queue))
                     || tree.PreemptsForFairShare(tree.ParentOf(asker.Queue))));
     }
@@ -78,13 +78,14 @@ internal sealed class PreemptionSearches(RegionBooks books, RegionSearches searc
     /// <summary>
     /// Finds the cheapest victims of all searches. A set without victims counts only if it needs a hold.
     /// </summary>
-    public (VictimSearch? Search, Victims? Found) Cheapest(List<OpenSearch> searches, in Asker asker)
+    /// <param name="hadHold">The capacity was held for it, so others must not take that before its next turn.</param>
+    public (VictimSearch? Search, Victims? Found) Cheapest(List<OpenSearch> all, in Asker asker, bool hadHold = false)
     {
         (VictimSearch? Search, Victims? Found) best = default;
-        foreach (var open in searches)
+        foreach (var open in all)
         {
             if (Find(open, asker.Queue) is not { } found) continue;
-            if (found.Tasks.Count == 0 && !_sites.IsWorthHolding(open.Shape, asker.Queue, found)) continue;
+            if (found.Tasks.Count == 0 && !hadHold && !_sites.IsWorthHolding(open.Shape, asker.Queue, found)) continue;
             if (best.Found is null || found.Cost.CompareTo(best.Found.Cost) < 0) best = (open.Search, found);
         }
 

@@ -28,6 +28,7 @@ internal sealed class PreemptionSites(RegionBooks books, RegionSearches searches
         }
 
         var (sites, roles) = (new List<Site>(books.Ledger.Nodes.Count), shape.RolesOf(asker.Members));
+        var own = books.ContenderOf(asker, amounts);
         foreach (var node in books.Ledger.Nodes)
         {
             if (node is not { Phase: NodePhase.Ready, IsResting: false, ReplacedFor: null }) continue;
@@ -45,11 +46,10 @@ internal sealed class PreemptionSites(RegionBooks books, RegionSearches searches
                 if (room.IsHeld || passesAll || !_calendar.Counts(holder)) continue;
 
                 // Only a job that is ahead in the task's own queue keeps it from preempting on its nodes.
-                var yields = searches.Reserver.YieldsTo(holder, room, asker.Queue, amounts);
-                var isOwnQueue = books.Desk.Find(books.QueueOf(holder)) == asker.Queue;
-                if (isOwnQueue && books.PriorityOf(holder) < asker.Priority) continue;
-                isClosed |= isOwnQueue && !yields;
-                isReserved |= isOwnQueue || !yields;
+                var other = books.ContenderOf(holder, room.Total);
+                if (other.Queue < 0 || books.Precedence.Outranks(own, other)) continue;
+                isClosed |= other.Queue == own.Queue && !books.Precedence.OwnsAgainst(own, other);
+                isReserved = true;
             }
 
             if (isClosed) continue;

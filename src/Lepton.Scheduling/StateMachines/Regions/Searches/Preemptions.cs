@@ -88,7 +88,15 @@ internal sealed class Preemptions(RegionBooks books, RegionSearches searches)
             Replaces = predecessor?.Task.Job,
             Overtakes = asker.Overtakes,
         };
-        var (search, found) = Find(request, asker, preemptor, predecessor, continues, budget, now);
+        var wasPending = held?.StopAt is not null;
+        var (search, found) = Find(request, asker, preemptor, predecessor, continues, wasPending, budget, now);
+        if (held?.StopAt <= now.At && !held.AwaitsAward && found is not { Cost.ReadyAt: 0 }
+            && ReleaseLater(asker) is { Releases.Count: > 0 } later)
+        {
+            yield return later;
+            (search, found) = Find(request, asker, preemptor, predecessor, false, wasPending, budget, now);
+        }
+
         var readyAt = found?.Cost.ReadyAt is > 0 and var ticks ? new DateTimeOffset(ticks, TimeSpan.Zero) : now.At;
         var holdFrom = asker.Since + Min(books.Settings.ReserveAfter, s_holdAfter);
         if (found is null || (readyAt > now.At && holdFrom > now.At))
@@ -108,9 +116,14 @@ internal sealed class Preemptions(RegionBooks books, RegionSearches searches)
             Request = request,
             Found = found,
             AwaitsAward = isBid,
-            IsOverdue = found.Tasks.Count == 0 && searches.Reserver.CountsAsOwner(asker.Task, asker.Queue, found.Quota),
+            IsOverdue = found.Tasks.Count == 0 && books.Holds.Overdue.Contains(asker.Task)
+                && books.Desk.Quotas.Owns(asker.Queue, found.Quota),
+            Starves = searches.Quota.Starves(asker.Task, now),
             StopAt = readyAt > now.At ? readyAt : null,
-            ReviewAt = readyAt > now.At ? readyAt : found.Tasks.Count == 0 ? now.At + s_reviewAfter : null,
+
+            // The victims that come with another task's hold may be of no use to this one.
+            ReviewAt = found.Tasks.Any(one => one.HeldFrom > now.At) ? now.At + SearchBudget.Pause
+                : readyAt > now.At ? readyAt : found.Tasks.Count == 0 ? now.At + s_reviewAfter : null,
         };
         yield return _stops.Nominate(hold, asker, predecessor, now);
         search?.Advance();
@@ -128,6 +141,13 @@ internal sealed class Preemptions(RegionBooks books, RegionSearches searches)
         if (due.Exists(one => one.StopAt is not null)) due.AddRange(all.Where(one => one.Victims.Count == 0));
         return Nomination.ToRelease(due.Select(one => one.Owner));
     }
+
+    /// <summary>Ends the preemptions of a queue's later jobs. Only those whose victims are stopping stay.</summary>
+    private Nomination ReleaseLater(Asker asker) => Nomination.ToRelease(
+        from hold in books.Holds.Preemptible
+        where hold.StopAt is not null && hold.Request?.Queue == asker.Queue
+        where books.Precedence.Compare(books.ContenderOf(asker, []), books.ContenderOf(hold.Owner, [])) < 0
+        select hold.Owner);
 
     /// <summary>Stops the victims of a bid that has won. If they have changed, its review chooses again.</summary>
     private Nomination Confirm(Hold bid, in Asker asker, Moment now)
@@ -151,7 +171,7 @@ internal sealed class Preemptions(RegionBooks books, RegionSearches searches)
 
     private (VictimSearch? Search, Victims? Found) Find(
         PreemptionRequest request, Asker asker, Preemptor preemptor, RunningTask? predecessor, bool continues,
-        SearchBudget budget, Moment now)
+        bool hadHold, SearchBudget budget, Moment now)
     {
         using var view = books.Holds.Quota.SeenBy(asker, request.Shape, now.At, toPreempt: true);
         if (books.Holds.Quota.WaitsForFirstJob && predecessor is null) return default;
@@ -160,7 +180,7 @@ internal sealed class Preemptions(RegionBooks books, RegionSearches searches)
         if (best.Found is null)
         {
             _open = (request, State, Searches.Open(request.Shape, asker, preemptor, predecessor));
-            best = Searches.Cheapest(_open.Value.Searches, asker);
+            best = Searches.Cheapest(_open.Value.Searches, asker, hadHold);
         }
 
         best.Found ??= Searches.OnMixedModels(request.Shape, asker, preemptor);

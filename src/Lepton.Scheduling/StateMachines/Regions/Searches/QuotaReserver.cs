@@ -23,10 +23,8 @@ internal sealed class QuotaReserver(RegionBooks books, RegionSearches searches)
     private readonly Dictionary<(int Queue, TaskShape Shape, int Members, bool HasQuota), Estimate?> _estimates = [];
     private readonly Dictionary<int, int> _made = [];
 
-    /// <summary>
-    /// The job of each queue that reserves within its own quota, and the ticks of its first estimate.
-    /// </summary>
-    private readonly Dictionary<int, (TaskId Task, long Start)> _promised = [];
+    /// <summary>The ticks of the first estimate of each waiting job that has reserved within its quota.</summary>
+    private readonly Dictionary<TaskId, long> _promised = [];
     private ILookup<int, (Flight Flight, long End)>? _byEnd;
     private DateTimeOffset _estimatedUntil;
 
@@ -34,6 +32,11 @@ internal sealed class QuotaReserver(RegionBooks books, RegionSearches searches)
 
     public void Begin(Moment now)
     {
+        foreach (var task in _promised.Keys)
+        {
+            if (books.Neighbours.PendingShape(task) is null) _promised.Remove(task);
+        }
+
         _made.Clear();
         _byEnd = null;
         if (now.At < _estimatedUntil) return;
@@ -41,12 +44,13 @@ internal sealed class QuotaReserver(RegionBooks books, RegionSearches searches)
         _estimatedUntil = now.At + s_estimateEvery;
     }
 
+    /// <summary>Whether a job that fits its queue's quota has long missed its first estimate.</summary>
+    public bool Starves(TaskId task, Moment now) =>
+        _promised.TryGetValue(task, out var start) && now.At.Ticks - start > s_starvesAfter.Ticks;
+
     /// <param name="hasQuota">The job waits only for nodes.</param>
-    /// <returns>
-    /// The hold, which starts when the job is estimated to have its quota, and whether the job starves: it is within
-    /// its queue's quota, and its first estimate is long past.
-    /// </returns>
-    public (Hold Hold, bool Starves)? Nominate(TaskShape shape, Asker asker, bool hasQuota, Moment now)
+    /// <returns>A hold that starts when the job is estimated to have its quota.</returns>
+    public Hold? Nominate(TaskShape shape, Asker asker, bool hasQuota, Moment now)
     {
         var (queue, quotas) = (asker.Queue, _desk.Quotas);
         if (!quotas.MetersAny(queue) || books.Holds.HasFirst(queue)) return null;
@@ -66,40 +70,26 @@ internal sealed class QuotaReserver(RegionBooks books, RegionSearches searches)
 
         // While its own queue's tasks are in its way, a job that can reclaim the rest lets others borrow that.
         var reclaims = Reclaims(queue, amounts);
-        var borrowers = estimate.IsBehindOthers ? BoundBorrowers.None
-            : !quotas.WouldBorrow(queue, amounts) ? BoundBorrowers.All
-            : reclaims ? BoundBorrowers.None
-            : BoundBorrowers.LargerShares;
-        var first = new FirstInQueue(asker, isOverdue ? 0 : start, needsOnlyOwnQueue || reclaims, borrowers)
+        var lends = estimate.IsBehindOthers || (reclaims && quotas.WouldBorrow(queue, amounts));
+        var first = new FirstInQueue(asker, isOverdue ? 0 : start, needsOnlyOwnQueue || reclaims, lends)
         {
             BindsOnlyFirm = _desk.QuotasOf(shape).LacksFirmQuota(queue, amounts),
         };
 
         // A late job that waits for nodes lets its own queue backfill no longer. It would have to borrow by that.
-        var delay = reclaims ? DelayOf(asker, start, now) : TimeSpan.Zero;
-        if (delay > TimeSpan.Zero && (hasQuota || !quotas.WouldBorrow(queue, amounts)))
+        var isLate = reclaims && !_promised.TryAdd(asker.Task, start) && now.At.Ticks > _promised[asker.Task];
+        var starves = isLate && Starves(asker.Task, now);
+        if (starves || (isLate && (hasQuota || !quotas.WouldBorrow(queue, amounts))))
         {
             first = first with { StopsOwnBackfill = true };
         }
 
-        var hold = new Hold(asker.Task, HoldKind.Quota, new([], start, CapacityProfile.Never, [], IsHeld: false))
+        return new Hold(asker.Task, HoldKind.Quota, new([], start, CapacityProfile.Never, [], IsHeld: false))
         {
             Quota = new(queue, shape, amounts),
             First = first,
+            Starves = starves,
         };
-        return (hold, delay > s_starvesAfter && !quotas.WouldBorrow(queue, amounts));
-    }
-
-    /// <summary>By how much a job has missed the start that was first estimated for it.</summary>
-    private TimeSpan DelayOf(in Asker asker, long start, Moment now)
-    {
-        if (_promised.TryGetValue(asker.Queue, out var known) && known.Task == asker.Task)
-        {
-            return TimeSpan.FromTicks(now.At.Ticks - known.Start);
-        }
-
-        _promised[asker.Queue] = (asker.Task, start);
-        return TimeSpan.Zero;
     }
 
     /// <summary>

@@ -33,7 +33,6 @@ internal sealed class RegionSearches(RegionBooks books)
 
     public void BeginPass(Moment now)
     {
-        books.Holds.Calendar.Outranks = Reserver.Outranks;
         Picker.BeginPass();
         Unplaced.Begin();
         TakenBack.BeginPass();

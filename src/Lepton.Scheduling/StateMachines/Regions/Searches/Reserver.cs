@@ -21,13 +21,14 @@ internal sealed class Reserver(RegionBooks books, RegionSearches searches)
     /// <summary>The first reservation of each queue in this pass. Each queue gets one, whatever the limit.</summary>
     private Dictionary<int, First> _firsts = [];
     private Dictionary<int, First> _firstsBefore = [];
-    private readonly HashSet<TaskId> _overdue = [];
     private DateTimeOffset _improveAt;
     private bool _improves;
     private int _countAtBegin;
 
-    /// <summary>The overtaken jobs whose reservations bind all queues from the start of the pass.</summary>
-    public IReadOnlySet<TaskId> Overdue => _overdue;
+    /// <summary>The first jobs that were overtaken, and have missed the start of their first reservation.</summary>
+    /// <remarks>Queues that go earlier take reserved capacity, so a queue could start only small tasks.</remarks>
+    public IEnumerable<TaskId> Overdue(Moment now) =>
+        _firsts.Values.Where(first => first.IsOvertaken && first.Promised < now.At.Ticks).Select(first => first.Task);
 
     /// <summary>Notes that a queue has started a task, perhaps one behind its first reservation.</summary>
     public void Started(int queue)
@@ -50,14 +51,6 @@ internal sealed class Reserver(RegionBooks books, RegionSearches searches)
         _countAtBegin = _calendar.Count;
         (_firsts, _firstsBefore) = (_firstsBefore, _firsts);
         _firsts.Clear();
-
-        // Queues that go earlier take reserved capacity. Its own queue would then start only smaller tasks for ever.
-        _overdue.Clear();
-        foreach (var first in _firstsBefore.Values)
-        {
-            if (!first.IsOvertaken || first.Promised >= now.At.Ticks || !_calendar.TryGet(first.Task, out _)) continue;
-            _overdue.Add(first.Task);
-        }
 
         _improves = now.At >= _improveAt;
         if (_improves || _calendar.Count == 0) _improveAt = now.At + s_improveEvery;
@@ -137,50 +130,13 @@ internal sealed class Reserver(RegionBooks books, RegionSearches searches)
 
         IEnumerable<Nomination> Improve(Reservation before)
         {
-            while (true)
-            {
-                var limits = _conflicts.LimitsBeside(shape, asker.Task, now);
-                var next = _calendar.Improved(asker.Task, now.At.Ticks, _times, MayUse, limits, PackWith(limits));
-                var overtakers = next?.Start > before.Start ? Overtakers(asker.Task, before, next.Start) : [];
-                before = next ?? before;
-                yield return new(books.Holds.Of(asker.Task)! with { Nodes = before }) { Releases = overtakers };
-                if (overtakers.Count == 0) break;
-            }
+            var limits = _conflicts.LimitsBeside(shape, asker.Task, now);
+            var next = _calendar.Improved(asker.Task, now.At.Ticks, _times, MayUse, limits, PackWith(limits));
+            yield return new(books.Holds.Of(asker.Task)! with { Nodes = next ?? before });
 
             if (Soonest(models, shape, asker, now) != shape) yield return Nomination.ToRelease(asker.Task);
         }
     }
-
-    /// <summary>Whether a task goes before an older reservation: by priority, or as the owner of the quota.</summary>
-    public bool Outranks(TaskId task, TaskId holder)
-    {
-        var queue = books.QueueOf(task);
-        if (queue == books.QueueOf(holder)) return books.PriorityOf(task) > books.PriorityOf(holder);
-        return books.Desk.Find(queue) is >= 0 and var number && books.Desk.Quotas.MetersAny(number)
-            && _calendar.TryGet(holder, out var theirs)
-            && books.Neighbours.PendingShape(task) is { } shape
-            && YieldsTo(holder, theirs, number, books.Desk.AmountsOf(shape));
-    }
-
-    /// <summary>Whether a reservation needs borrowed quota, while a request of the same cohort needs none.</summary>
-    public bool YieldsTo(TaskId holder, Reservation reservation, int queue, long[] amounts)
-    {
-        var (tree, quotas) = (books.Desk.Tree, books.Desk.Quotas);
-        if (!quotas.MetersAny(queue) || books.Desk.Find(books.QueueOf(holder)) is not (>= 0 and var theirs))
-        {
-            return false;
-        }
-
-        var reserved = reservation.Total;
-
-        if (CountsAsOwner(holder, theirs, reserved)) return false;
-        return tree.TopOf(theirs) == tree.TopOf(queue) && !quotas.WouldBorrowAcross(queue, theirs, amounts)
-            && quotas.WouldBorrowAcross(theirs, queue, reserved);
-    }
-
-    /// <summary>An overtaken job counts as an owner if only later tasks of its own queue make it borrow.</summary>
-    public bool CountsAsOwner(TaskId task, int queue, long[] amounts) =>
-        _overdue.Contains(task) && books.Desk.Quotas.Owns(queue, amounts);
 
     /// <summary>When so many tasks could start without delaying a reservation; null if that is unknown.</summary>
     public long? When(TaskShape shape, TaskId task, int members, TimeSpan? bound, Moment now)
@@ -211,20 +167,10 @@ internal sealed class Reserver(RegionBooks books, RegionSearches searches)
             books.QueueOf(task!.Value) is var name && (counts[name] > 1 || name == books.Desk.Tree.NameOf(queue)));
     }
 
-    /// <summary>The older reservations on a task's nodes that it outranks. They reserve again behind it.</summary>
-    private IEnumerable<TaskId> Outranked(TaskId task, Reservation own) =>
-        Unconfirmed(own).Where(other => _calendar.IsAhead(other, task) && Outranks(task, other));
-
-    /// <summary>The reservations of later jobs behind which that of an overdue job has slipped.</summary>
-    private List<TaskId> Overtakers(TaskId task, Reservation before, long start) =>
-        books.Queue.LineOf(task) is not { Rank: < 0 } line ? [] :
-        [
-            .. Unconfirmed(before).Where(other => other != task && books.QueueOf(other) == line.Queue
-                && books.Holds.Of(other)!.Nodes.Start < start),
-        ];
-
-    private IEnumerable<TaskId> Unconfirmed(Reservation on) =>
-        on.Pieces.SelectMany(piece => _calendar.HoldersOn(piece.Node)).Where(other => !_calendar.Counts(other));
+    /// <summary>The reservations on a task's nodes that it outranks. They reserve again behind it.</summary>
+    private IEnumerable<TaskId> Outranked(TaskId task, Reservation own) => own.Pieces
+        .SelectMany(piece => _calendar.HoldersOn(piece.Node))
+        .Where(other => !_calendar.Counts(other) && books.Outranks(task, other));
 
     /// <summary>The model that is free first. The present one keeps a tie, and counts with its reservation.</summary>
     private TaskShape Soonest(TaskShape[] models, TaskShape present, Asker asker, Moment now) => models.Length == 1

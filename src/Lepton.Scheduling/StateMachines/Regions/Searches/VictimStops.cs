@@ -30,9 +30,11 @@ internal sealed class VictimStops(RegionBooks books, RegionSearches searches)
         var grace = victims.Count > 0 && _replicas.Of(asker.Task) is null ? victims.Max(one => one.Grace) : default;
         var until = (hold.ReviewAt ?? now.At + grace) + (books.Settings.NodeLease * 2);
         if (found.Tasks.Count == 0) books.Agenda.WakeFor(now.At + SearchBudget.Pause);
-        return new(hold with { Victims = victims, Until = until }, [.. stops])
+        var taken = found.Tasks.Where(one => one.HeldFrom is not null).Select(one => books.Holds.Of(one.Task))
+            .OfType<Hold>().ToList();
+        return new(hold with { Victims = victims, Displaced = hold.AwaitsAward ? taken : [], Until = until }, [.. stops])
         {
-            Releases = [asker.Task, .. found.Tasks.Where(one => one.HeldFrom is not null).Select(one => one.Task)],
+            Releases = [asker.Task, .. taken.Select(one => one.Owner)],
             DisplacesReservations = true,
         };
     }

@@ -49,12 +49,12 @@ internal sealed class Auctioneer(
 
     private bool IsOff => books.Fleet.Regions.IsEmpty && _all.Count == 0;
 
-    public void BeginPass()
+    public void BeginPass(Moment now)
     {
         (_pass, _awarded) = (_pass + 1, 0);
         _lastAwarded.Clear();
         rules.BeginPass();
-        Limits.BeginPass();
+        Limits.BeginPass(now);
         if (_all.Count == 0) return;
         foreach (var (task, _) in _all.Where(one => one.Value.Winner is not null)) _lastAwarded[task.Job] = task.Index;
     }

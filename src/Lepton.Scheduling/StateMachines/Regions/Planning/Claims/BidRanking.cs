@@ -1,6 +1,5 @@
 using System.Collections.Immutable;
 using Lepton.Model;
-using Lepton.Scheduling.Coordinating;
 using Lepton.Scheduling.Estimation;
 using Lepton.Scheduling.Shell;
 using Lepton.Scheduling.StateMachines.Regions.Books;
@@ -17,7 +16,7 @@ internal static class BidRanking
     private const double DelayStep = 10;
 
     public static double TransferSeconds(RegionBooks books, Auction auction, RegionId to) =>
-        InSeconds(books.Regions.Transfer(auction.Shape, auction.Run.Template, auction.Checkpoint, to));
+        PlacePrice.InSeconds(books.Regions.Transfer(auction.Shape, auction.Run.Template, auction.Checkpoint, to));
 
     /// <summary>All bids that have arrived, best first.</summary>
     public static ImmutableArray<RankedBid> Of(RegionBooks books, Auction auction, Moment now)
@@ -38,10 +37,10 @@ internal static class BidRanking
         {
             var transfer = books.Regions.Transfer(shape, template, auction.Checkpoint, region);
             var run = left / books.Estimator.Speed(work, bid.On ?? work.On("")).Rate;
-            var usd = run / 3600 * (bid.UsdMicrosPerHour ?? dearest ?? 0) / 1e6;
-            var cost = byCost && dearest > 0 ? InSeconds((0, usd + transfer.Usd))
-                : (hasCosts ? bid.Cost : null) ?? (run + bid.LostSeconds + InSeconds(transfer));
-            if (bid.IsRented && !byCost) cost = (cost * ModelRanking.Margin) + InSeconds((0, usd));
+            var (price, isPriced) = (new PlacePrice(run, bid.UsdMicrosPerHour ?? dearest ?? 0, transfer), dearest > 0);
+            var cost = (hasCosts && !(byCost && isPriced) && !X6 ? bid.Cost : null)
+                ?? price.Total(byCost && isPriced, bid.LostSeconds);
+            if (bid.IsRented && !byCost) cost = (cost * ModelRanking.Margin) + price.Rent;
 
             var delay = bid.Kind == BidKind.Ready || (hasCosts && bid.Cost is not null) ? 0
                 : 1 + (int)Math.Clamp((bid.Start - now.At)?.TotalSeconds / DelayStep ?? 0, 0, 1e6);
@@ -55,6 +54,5 @@ internal static class BidRanking
         }
     }
 
-    private static double InSeconds((double Seconds, double Usd) cost) =>
-        cost.Seconds + (cost.Usd * WorldPicture.SecondsPerUsd);
+    private static readonly bool X6 = Environment.GetEnvironmentVariable("X6") == "1";
 }

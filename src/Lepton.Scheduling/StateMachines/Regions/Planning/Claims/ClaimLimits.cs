@@ -7,12 +7,13 @@ using Lepton.Scheduling.StateMachines.Regions.Gates;
 namespace Lepton.Scheduling.StateMachines.Regions.Planning.Claims;
 
 /// <summary>Limits claims to the head of each queue, and leaves short tasks on their direct path.</summary>
+/// <remarks>The head may be blocked for ever, so the other requests of a queue take turns at one claim each.</remarks>
 internal sealed class ClaimLimits(RegionBooks books)
 {
     /// <summary>The most open claims of a queue, and of those with one request.</summary>
     public const int PerQueue = 64, PerRequest = 16;
 
-    /// <summary>The most claims of a region, with those that have an award.</summary>
+    /// <summary>Beyond so many claims of a region, with those that have an award, all requests take turns.</summary>
     private const int Most = 2048;
 
     /// <summary>In a queue that starts more tasks in a second, most would start before their bids arrive.</summary>
@@ -20,17 +21,24 @@ internal sealed class ClaimLimits(RegionBooks books)
 
     private static readonly TimeSpan s_second = TimeSpan.FromSeconds(1);
 
+    /// <summary>So long do <see cref="PerQueue"/> requests behind the head claim, before the next ones do.</summary>
+    private static readonly TimeSpan s_turn = TimeSpan.FromSeconds(10);
+
+    private readonly Dictionary<int, Rotation> _behind = [];
     private readonly Dictionary<int, int> _ofQueue = [];
     private readonly Dictionary<(int Queue, TaskShape Shape, int Members), (int Count, TaskId Last)> _ofRequest = [];
     private readonly Dictionary<JobId, int> _ofJob = [];
     private readonly Dictionary<int, (DateTimeOffset From, int Count, DateTimeOffset FastUntil)> _starts = [];
     private Dictionary<TaskId, DateTimeOffset> _blocked = [], _blockedBefore = [];
+    private int _counted;
 
-    public bool IsFull => books.Auctions.Count >= Most;
+    public bool IsFull => books.Auctions.Count >= Most + (PerQueue * books.Desk.Tree.Count);
 
-    public void BeginPass()
+    public void BeginPass(Moment now)
     {
+        foreach (var rotation in _behind.Values) rotation.BeginPass(now.At);
         (_blocked, _blockedBefore) = (_blockedBefore, _blocked);
+        _counted = 0;
         _blocked.Clear();
         _ofQueue.Clear();
         _ofRequest.Clear();
@@ -56,7 +64,8 @@ internal sealed class ClaimLimits(RegionBooks books)
     /// <summary>A job claims for no more tasks than its gates would let start.</summary>
     public bool Allows(TaskShape shape, in Asker asker, bool isSurplus, Moment now)
     {
-        if (_ofQueue.GetValueOrDefault(asker.Queue) >= PerQueue) return false;
+        var isBehind = _ofQueue.GetValueOrDefault(asker.Queue) >= PerQueue || _counted >= Most;
+        if (isBehind && !HasTurn(shape, asker, now)) return false;
         if (Alike(shape, asker).Count >= PerRequest) return false;
         if (isSurplus || _ofJob.GetValueOrDefault(asker.Task.Job) is not (> 0 and var ahead)) return true;
         var task = Candidate.Of(books, asker.Task) with { AheadInJob = ahead, AheadInGroup = ahead };
@@ -72,6 +81,7 @@ internal sealed class ClaimLimits(RegionBooks books)
     public void Count(TaskShape shape, in Asker asker, bool isOpen)
     {
         _ofJob[asker.Task.Job] = _ofJob.GetValueOrDefault(asker.Task.Job) + asker.Members;
+        _counted++;
         if (!isOpen) return;
         _ofQueue[asker.Queue] = _ofQueue.GetValueOrDefault(asker.Queue) + 1;
         _ofRequest[(asker.Queue, shape.Plain, asker.Members)] = (Alike(shape, asker).Count + 1, asker.Task);
@@ -79,4 +89,30 @@ internal sealed class ClaimLimits(RegionBooks books)
 
     private (int Count, TaskId Last) Alike(TaskShape shape, in Asker asker) =>
         _ofRequest.GetValueOrDefault((asker.Queue, shape.Plain, asker.Members));
+
+    private bool HasTurn(TaskShape shape, in Asker asker, Moment now)
+    {
+        if (Alike(shape, asker).Count > 0) return false;
+        if (!_behind.TryGetValue(asker.Queue, out var rotation)) _behind[asker.Queue] = rotation = new(now.At);
+        rotation.Requests.TryAdd((shape.Plain, asker.Members), rotation.Requests.Count);
+        if (rotation.Requests[(shape.Plain, asker.Members)] / PerQueue == rotation.Turn) return true;
+        books.Agenda.WakeFor(rotation.Until);
+        return false;
+    }
+
+    private sealed class Rotation(DateTimeOffset start)
+    {
+        /// <summary>The requests behind the head, numbered in the order of the pass.</summary>
+        public Dictionary<(TaskShape Shape, int Members), int> Requests { get; } = [];
+
+        public int Turn { get; private set; }
+
+        public DateTimeOffset Until { get; private set; } = start + s_turn;
+
+        public void BeginPass(DateTimeOffset now)
+        {
+            if (now >= Until) (Turn, Until) = ((Turn + 1) * PerQueue < Requests.Count ? Turn + 1 : 0, now + s_turn);
+            Requests.Clear();
+        }
+    }
 }

@@ -23,7 +23,8 @@ internal sealed class AllocationCost(RegionBooks books, Applicant who, ModelOpti
 
     private readonly double _capacity =
         options.Sum(option => option.Members * option.MemberWidth * books.Estimator.Factor(who.Work, option.Model))
-        + books.Fleet.PoolsFor(who.Shape).Sum(pool => pool.Total * books.Estimator.Factor(who.Work, pool.Model));
+        + books.Fleet.PoolsFor(who.Shape, who.Work.Template)
+            .Sum(pool => pool.Total * books.Estimator.Factor(who.Work, pool.Model));
 
     private readonly double _transfer = who.Claim?.TransferSeconds ?? 0;
 

@@ -133,8 +133,8 @@ internal sealed class AssignmentSearch(RegionBooks books, RegionSearches searche
         return free;
     }
 
-    /// <summary>Within a queue, only a reservation of higher priority or of an overdue job ahead binds.</summary>
+    /// <summary>Within a queue, only a reservation that outranks the applicant binds it.</summary>
     private bool Binds(TaskId holder, Applicant who) => books.Holds.Calendar.Counts(holder)
-        && (books.Desk.Find(books.QueueOf(holder)) != who.Queue || books.PriorityOf(holder) > who.Priority
-            || books.Queue.LineOf(holder)?.Rank < 0);
+        && books.ContenderOf(holder, []) is var other && (other.Queue != who.Queue
+            || books.Precedence.Outranks(other, new(who.Queue, new(who.Priority, default, who.Task.Job), [])));
 }

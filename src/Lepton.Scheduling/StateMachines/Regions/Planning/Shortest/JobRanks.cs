@@ -86,7 +86,7 @@ internal sealed class JobRanks(RegionBooks books, ModelOptions options)
             least = Math.Min(least, DeviceSeconds(work, option.Packed(work.LeastMembers)));
         }
 
-        foreach (var pool in books.Fleet.PoolsFor(shape))
+        foreach (var pool in books.Fleet.PoolsFor(shape, work.Template))
         {
             var width = work.LeastMembers * work.MemberWidth;
             var nodes = (int)Math.Ceiling(width / Math.Max(1, pool.MostOnNode));

@@ -153,7 +153,7 @@ internal sealed class ShortestFirst
         var mayPreempt = MayPreempt(shape, asker, work, line);
         if (mayPreempt && !Assignments.IsPaused(asker.Task.Job)) turn.LastMayPreempt = asker.Task;
         var victims = mayPreempt ? VictimsOf(turn, asker.Task, asker.Priority, line.Rank) : [];
-        var behind = Behind(asker.Queue, line.Rank, shape);
+        var behind = Behind(asker.Queue, line.Rank, shape, work.Template);
         var who = new Applicant(asker.Task, asker.Queue, asker.Priority, shape, work, sizes, behind, victims)
         {
             Claim = claim,
@@ -239,7 +239,7 @@ internal sealed class ShortestFirst
             ? GangSizes.Steps(first.Template, gang.Range.Min, gang.Range.Max)
             : [unit.Members.Count];
         var victims = VictimsOf(turn, first.Task, first.Priority, unit.Rank);
-        var behind = Behind(first.Queue, unit.Rank, shape);
+        var behind = Behind(first.Queue, unit.Rank, shape, first.Template);
         var who = new Applicant(first.Task, first.Queue, first.Priority, shape, unit.Work, sizes, behind, victims)
         {
             Running = unit,
@@ -247,8 +247,8 @@ internal sealed class ShortestFirst
         return _search.Find(who, _now) is { } found ? Assignments.Nominate(who, found, unit.Rank, false, _now) : null;
     }
 
-    private int Behind(int queue, double rank, TaskShape shape) =>
-        _books.Fleet.JobsBehind(_tree!.NameOf(queue), rank, shape) ?? _turns[queue].Behind;
+    private int Behind(int queue, double rank, TaskShape shape, TaskTemplate template) =>
+        _books.Fleet.JobsBehind(_tree!.NameOf(queue), rank, shape, template) ?? _turns[queue].Behind;
 
     /// <summary>Searches for the work that runs in other regions, and is ahead of a place in the order.</summary>
     private IEnumerable<Nomination> ReachMoves(int queue, Turn turn, (int, double) order)
@@ -266,7 +266,7 @@ internal sealed class ShortestFirst
             var work = new Workload(_books.RunTimes.LearnsOf(entry), entry.Run!.Template, claim.Done ?? WorkDone.None);
             var sizes = GangSizes.Steps(work.Template, claim.LeastMembers, claim.MostMembers);
             var victims = VictimsOf(turn, claim.Task, entry.Priority, claim.Rank);
-            var behind = Behind(queue, claim.Rank, shape);
+            var behind = Behind(queue, claim.Rank, shape, work.Template);
             Applicant who = new(claim.Task, queue, entry.Priority, shape, work, sizes, behind, victims);
             if (_search.Find(who = who with { Claim = claim }, _now) is not { } found) continue;
             turn.HasOpenBid = !move.IsAwarded;
