@@ -17,5 +17,15 @@ internal static class GrainMap
         Stored = seen.Stored is { } stored ? RowJson.Of(stored.Row) : null,
         Memory = seen.Memory?.Row is { } row ? RowJson.Of(row) : null,
         Owes = [.. (seen.Stored?.Owed ?? []).Select(owed => $"{owed.Body.GetType().Name} to {owed.To}")],
+        Holds = seen.Memory?.Holds is { IsDefault: false } holds ? [.. holds.Select(Of)] : null,
+    };
+
+    private static GrainHold Of(InspectedHold hold) => new()
+    {
+        Task = hold.Owner.ToString(),
+        Capacity = hold.What,
+        Why = hold.Why,
+        From = hold.From,
+        Until = hold.Until,
     };
 }

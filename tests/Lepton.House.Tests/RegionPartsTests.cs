@@ -13,14 +13,15 @@ public sealed partial class RegionPartsTests
         ["Books"] = [],
         ["Gates"] = ["Books"],
         ["Orders"] = ["Books", "Gates"],
-        ["Rooms"] = ["Books", "Gates", "Orders"],
-        ["Contact"] = ["Books", "Gates", "Orders", "Rooms"],
-        ["Planning"] = ["Books", "Gates", "Orders", "Rooms"],
-        ["Moving"] = ["Books", "Gates", "Orders", "Rooms"],
-        ["Pools"] = ["Books", "Gates", "Orders", "Rooms"],
-        ["Intake"] = ["Books", "Orders", "Rooms", "Planning"],
-        ["Answers"] = ["Books", "Gates", "Rooms", "Contact", "Planning"],
-        ["Balancing"] = ["Books", "Orders", "Rooms", "Moving", "Answers"],
+        ["Searches"] = ["Books", "Gates"],
+        ["Holding"] = ["Books", "Orders", "Searches"],
+        ["Contact"] = ["Books", "Gates", "Orders", "Searches"],
+        ["Planning"] = ["Books", "Gates", "Orders", "Searches", "Holding"],
+        ["Moving"] = ["Books", "Gates", "Searches", "Holding"],
+        ["Pools"] = ["Books", "Gates", "Searches", "Holding"],
+        ["Intake"] = ["Books", "Orders", "Searches", "Holding", "Planning"],
+        ["Answers"] = ["Books", "Gates", "Searches", "Contact", "Planning"],
+        ["Balancing"] = ["Books", "Searches", "Moving", "Answers"],
     };
 
     private static readonly string Folder =

@@ -7,6 +7,8 @@ using Lepton.Grains.Regions;
 using Lepton.Model;
 using Lepton.Scheduling.Shell;
 using Lepton.Scheduling.StateMachines;
+using Lepton.Scheduling.StateMachines.Regions;
+using Lepton.Scheduling.StateMachines.Regions.Answers;
 using Microsoft.Extensions.Logging;
 using Orleans;
 using Orleans.Runtime;
@@ -128,7 +130,14 @@ public abstract partial class MachineGrain(GrainSetup setup) : Grain, IMachineGr
     }
 
     /// <summary>For people who look: changes nothing, and keeps no idle activation alive.</summary>
-    public Task<MemoryState> Peek() => Task.FromResult(new MemoryState(_shell?.Machine.Row, _activeSince));
+    public Task<MemoryState> Peek() => Task.FromResult(new MemoryState(_shell?.Machine.Row, _activeSince)
+    {
+        Holds = _shell?.Machine is not RegionMachine region ? default :
+        [
+            .. from hold in HoldList.Of(region.Books)
+               select new InspectedHold(hold.Owner, hold.What, hold.Why, hold.From, hold.Until),
+        ],
+    });
 
     /// <summary>Woken by what the store says. An activation that is behind the store would never do what the row says: it makes place for one that reads.</summary>
     public async Task<bool> Wake()

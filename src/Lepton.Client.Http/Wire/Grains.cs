@@ -30,4 +30,25 @@ public sealed record GrainDetail
 
     /// <summary>Messages that are stored with it until they are answered, and to whom.</summary>
     public required ImmutableArray<string> Owes { get; init; }
+
+    /// <summary>The holds of an active region; absent for other grains.</summary>
+    public ImmutableArray<GrainHold>? Holds { get; init; }
+}
+
+/// <summary>Nodes or quota that a region keeps for a task or gang until it starts.</summary>
+public sealed record GrainHold
+{
+    /// <summary>The task, or the first member of the gang.</summary>
+    public required string Task { get; init; }
+
+    /// <summary>The amounts, the nodes and the quota, in words.</summary>
+    public required string Capacity { get; init; }
+
+    public required string Why { get; init; }
+
+    /// <summary>The estimated start, before which other tasks may backfill; absent: it is held now.</summary>
+    public DateTimeOffset? From { get; init; }
+
+    /// <summary>When it expires; absent: it lasts while the task waits in its turn.</summary>
+    public DateTimeOffset? Until { get; init; }
 }

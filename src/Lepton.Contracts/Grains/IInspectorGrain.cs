@@ -1,3 +1,4 @@
+using System.Collections.Immutable;
 using Lepton.Model;
 using Orleans;
 using Orleans.Concurrency;
@@ -34,4 +35,16 @@ public sealed record Inspection(
 
 /// <summary>The row as the activation has it; null: it has none yet.</summary>
 [GenerateSerializer, Immutable, Alias("MemoryState")]
-public sealed record MemoryState([property: Id(0)] Row? Row, [property: Id(1)] DateTimeOffset ActiveSince);
+public sealed record MemoryState([property: Id(0)] Row? Row, [property: Id(1)] DateTimeOffset ActiveSince)
+{
+    /// <summary>The holds of a region; unset for other grains.</summary>
+    [Id(2)] internal ImmutableArray<InspectedHold> Holds { get; init; }
+}
+
+[GenerateSerializer, Immutable, Alias("InspectedHold")]
+internal sealed record InspectedHold(
+    [property: Id(0)] TaskId Owner,
+    [property: Id(1)] string What,
+    [property: Id(2)] string Why,
+    [property: Id(3)] DateTimeOffset? From,
+    [property: Id(4)] DateTimeOffset? Until);

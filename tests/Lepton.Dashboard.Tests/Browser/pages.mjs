@@ -22,6 +22,7 @@ const pages = {
   "/rebalancing": "Plans, newest first",
   "/grains": "What this shows",
   "/grains/node/us-east/n01": "In memory",
+  "/grains/region/us-east": "Holds",
   [`/grains/job/${many}`]: "Stored",
 };
 

@@ -21,7 +21,7 @@ internal sealed class ScriptedWorld : IWorldView
 
     public IEnumerable<RegionId> Regions => [East];
 
-    public ImmutableArray<QueueSettings> Queues => [];
+    public ImmutableArray<QueueSettings> Queues { get; init; } = [];
 
     public double RepairPercent => 20;
 
@@ -52,7 +52,8 @@ internal sealed class ScriptedWorld : IWorldView
 
     public ImmutableArray<Device> DevicesOf(NodeId node) => [];
 
-    public ImmutableSortedDictionary<string, string> LabelsOf(NodeId node) => throw new NotSupportedException();
+    public ImmutableSortedDictionary<string, string> LabelsOf(NodeId node) =>
+        ImmutableSortedDictionary<string, string>.Empty;
 
     public ImmutableArray<Taint> TaintsOf(NodeId node) => [];
 }

@@ -16,6 +16,46 @@ public sealed class SharingSeedsTests
         Assert.Empty(Enumerable.Range(1, Seeds).SelectMany(seed => SharingSimulation.Run(seed)));
 
     [Fact]
+    public void Mixed_worlds_keep_every_guarantee() =>
+        Assert.Empty(Enumerable.Range(1, 20).SelectMany(seed => SharingSimulation.RunMixed(seed)));
+
+    [Theory]
+    [InlineData(70193, "later tasks make a late job a borrower again")]
+    [InlineData(200101, "two borrowers change places by fair share")]
+    [InlineData(200874, "a lower priority makes its queue borrow during a preemption")]
+    public void In_a_region_it_never_happens_that(int seed, string fault) =>
+        Assert.True(SharingSimulation.Run(seed).IsEmpty, fault);
+
+    [Theory]
+    [InlineData(70164, "later tasks backfill the quota of a late job for ever")]
+    [InlineData(200033, "a later job's pending preemption delays the first job")]
+    [InlineData(200467, "a lost bid ends the preemption of another task")]
+    public void In_a_fleet_it_never_happens_that(int seed, string fault) =>
+        Assert.True(SharingSimulation.RunFleet(seed).IsEmpty, fault);
+
+    [Theory]
+    [InlineData(200360, "nodes stay held for a gang that has finished")]
+    [InlineData(200397, "an elastic gang counts twice in the pass that starts it")]
+    [InlineData(200505, "a task waits for inherited victims that it does not need")]
+    public void In_a_mixed_world_it_never_happens_that(int seed, string fault) =>
+        Assert.True(SharingSimulation.RunMixed(seed).IsEmpty, fault);
+
+    [Theory]
+    [InlineData(Rules.QuotaIsGuaranteed)]
+    [InlineData(Rules.PriorityIsGuaranteed)]
+    public void A_longer_protection_is_caught_in_mixed_worlds(string rule) => Assert.Contains(
+        Enumerable.Range(1, 100).SelectMany(seed => SharingSimulation.Run(
+            new MixedWorld(seed).Draw(), seed, region => region with { MinimumRun = region.MinimumRun * 9 }, null)),
+        violation => violation.Rule == rule);
+
+    [Fact]
+    public void Quota_that_is_charged_for_no_hold_is_caught() => Catches(HoldsAgree.Rule, null, replay =>
+    {
+        var desk = replay.Fleet.Regions.Single().Books.Desk;
+        desk.Quotas.Planned.Charge(desk.Find("q0"), [1]);
+    });
+
+    [Fact]
     public void Queues_that_do_not_reclaim_are_caught() =>
         Catches(Rules.QuotaIsGuaranteed, EachQueue(queue => queue with { Reclaim = ReclaimPolicy.Never }));
 

@@ -221,9 +221,9 @@ internal sealed class Reclaim
             }
         }
 
-        // Each victim is judged by the share that the others leave, or the two queues could change places.
-        long[] largest = [.. freed.Select((_, kind) => Largest(other, kind))];
-        var (before, after) = (Share(other, largest), Share(own, taken));
+        // A queue that borrows already could lose those tasks to its victims in turn, so only the largest one counts.
+        var counted = Share(own, []) > 0 ? [.. freed.Select((_, kind) => Largest(other, kind))] : freed;
+        var (before, after) = (Share(other, counted), Share(own, taken));
         return after < before || (after == before && tally.NotLower == 0 && !_preemptor.WasPreempted)
             || Share(own, _asked) <= Share(other, []);
     }

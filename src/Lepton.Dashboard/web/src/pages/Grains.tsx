@@ -133,6 +133,7 @@ function State({ kind, name, region }: { kind: string; name: string; region: str
           </Table>
         </Panel>
       )}
+      {grain.holds && <Holds holds={grain.holds} />}
       <div className="two">
         <Tree title="Stored" state={grain.stored} nothing="Nothing is stored under this key." />
         <Tree title="In memory" state={grain.memory} nothing={grain.silo ? "The grain has no row yet." : "The grain is not active."} />
@@ -152,6 +153,31 @@ function State({ kind, name, region }: { kind: string; name: string; region: str
         </Panel>
       )}
     </>
+  );
+}
+
+function Holds({ holds }: { holds: NonNullable<Grain["holds"]> }) {
+  const columns = ["For", "Capacity", "Why", "From", "Until"].map((title) => ({ title }));
+  return (
+    <Panel title="Holds">
+      {holds.length === 0 ? (
+        <p className="muted">No capacity is held or reserved.</p>
+      ) : (
+        <Table name="Holds" columns={columns}>
+          {holds.map((hold, index) => (
+            <tr key={index}>
+              <td className="long">
+                <Link href={`/tasks/${hold.task}`}>{hold.task}</Link>
+              </td>
+              <td className="long">{hold.capacity}</td>
+              <td className="long">{hold.why}</td>
+              <td>{hold.from ? clock(hold.from) : "now"}</td>
+              <td>{hold.until ? clock(hold.until) : "its start"}</td>
+            </tr>
+          ))}
+        </Table>
+      )}
+    </Panel>
   );
 }
 

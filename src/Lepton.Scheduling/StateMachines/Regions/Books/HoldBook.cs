@@ -82,7 +82,7 @@ internal sealed class HoldBook(RegionBooks books)
         foreach (var owner in Overdue) Calendar.Keep(owner);
         _lastHeld.Clear();
         foreach (var hold in OfNodes.Where(hold => hold.Nodes.IsHeld)) _lastHeld[hold.Owner.Job] = hold.Owner.Index;
-        foreach (var hold in OfQuota) Quota.Count(hold, -1);
+        foreach (var hold in OfQuota) Quota.Charge(hold, -1);
         _ofQuota.Clear();
     }
 
@@ -92,21 +92,21 @@ internal sealed class HoldBook(RegionBooks books)
         if (hold.First is { } first)
         {
             var key = (first.By.Queue, first.BindsOwners && !first.BindsOnlyFirm);
-            if (_ofQuota.TryAdd(key, hold)) Quota.Count(hold, 1);
+            if (_ofQuota.TryAdd(key, hold)) Quota.Charge(hold, 1);
             return;
         }
 
-        if (_ofNodes.Remove(hold.Owner, out var old)) Quota.Count(old, -1);
+        if (_ofNodes.Remove(hold.Owner, out var old)) Quota.Charge(old, -1);
         _ofNodes.Add(hold.Owner, hold);
         if (ReferenceEquals(old?.Nodes, hold.Nodes)) Calendar.Keep(hold.Owner);
         else Calendar.Put(hold.Owner, hold.Nodes);
-        Quota.Count(hold, 1);
+        Quota.Charge(hold, 1);
     }
 
     public Hold? Remove(TaskId owner)
     {
         if (!Calendar.Release(owner) || !_ofNodes.Remove(owner, out var hold)) return null;
-        Quota.Count(hold, -1);
+        Quota.Charge(hold, -1);
         return hold;
     }
 
@@ -120,7 +120,7 @@ internal sealed class HoldBook(RegionBooks books)
         {
             var queue = hold.Quota is null ? -1 : books.Desk.Find(before.NameOf(hold.Quota.Queue));
             var quota = queue < 0 ? null : hold.Quota! with { Queue = queue };
-            Quota.Count(_ofNodes[hold.Owner] = hold with { Quota = quota, Displaced = [] }, 1);
+            Quota.Charge(_ofNodes[hold.Owner] = hold with { Quota = quota, Displaced = [] }, 1);
         }
     }
 }

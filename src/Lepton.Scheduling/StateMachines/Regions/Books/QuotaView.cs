@@ -52,7 +52,7 @@ internal sealed class QuotaView(RegionBooks books, HoldBook holds)
         .OrderBy(one => one.Owner);
 
     /// <summary>Charges a hold that has entered the book, or with -1 returns its quota.</summary>
-    public void Count(Hold hold, int sign)
+    public void Charge(Hold hold, int sign)
     {
         if (hold.Quota is not { } quota) return;
         _count += sign;

@@ -64,7 +64,15 @@ internal sealed class Commit(RegionBooks books, OrderDesk orders, StandbyKeeper 
     }
 
     /// <summary>Changes the times or the state of a hold, which keeps its nodes and its victims.</summary>
-    public void Amend(Hold hold) => _holds.Put(hold);
+    public void Amend(Hold hold)
+    {
+        if (_holds.Of(hold.Owner)?.Nodes.Pieces != hold.Nodes.Pieces)
+        {
+            throw new ArgumentException($"{hold.Owner} holds other nodes, so this needs a nomination.", nameof(hold));
+        }
+
+        _holds.Put(hold);
+    }
 
     public void Extend(TaskId owner, DateTimeOffset until)
     {

@@ -38,7 +38,7 @@ internal static class BidRanking
             var transfer = books.Regions.Transfer(shape, template, auction.Checkpoint, region);
             var run = left / books.Estimator.Speed(work, bid.On ?? work.On("")).Rate;
             var (price, isPriced) = (new PlacePrice(run, bid.UsdMicrosPerHour ?? dearest ?? 0, transfer), dearest > 0);
-            var cost = (hasCosts && !(byCost && isPriced) && !X6 ? bid.Cost : null)
+            var cost = (hasCosts && !(byCost && isPriced) ? bid.Cost : null)
                 ?? price.Total(byCost && isPriced, bid.LostSeconds);
             if (bid.IsRented && !byCost) cost = (cost * ModelRanking.Margin) + price.Rent;
 
@@ -53,6 +53,4 @@ internal static class BidRanking
             };
         }
     }
-
-    private static readonly bool X6 = Environment.GetEnvironmentVariable("X6") == "1";
 }

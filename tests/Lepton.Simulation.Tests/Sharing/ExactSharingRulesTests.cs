@@ -1,0 +1,89 @@
+using Lepton.Model;
+using Lepton.Simulation.Checkers;
+using Lepton.Simulation.Sharing;
+using static Lepton.Simulation.Tests.Sharing.Cohort;
+
+namespace Lepton.Simulation.Tests.Sharing;
+
+/// <summary>Each exception of the sharing checkers is shown a written history on each side of it.</summary>
+public sealed class ExactSharingRulesTests
+{
+    private static readonly RegionId s_east = new("us-east");
+    private static readonly NodeId s_far = new(new("eu-west"), "n0");
+
+    private readonly WorkUnit _preemptor = Unit("preemptor", "a", 50, 100);
+
+    [Theory]
+    [InlineData(105, false)]
+    [InlineData(95, true)]
+    public void A_victim_is_excused_only_by_capacity_that_came_free_during_its_grace(int freedAt, bool isBroken) =>
+        Assert.Equal(isBroken, Breaks(
+            Rules.NoNeedlessVictim, Victim(Node(0)), Run(Unit("ends", "a"), s_far, 0, freedAt),
+            Run(_preemptor, s_far, 105)));
+
+    [Theory]
+    [InlineData("owner", 0, 105, 0, false)]
+    [InlineData("a", 100, 105, 0, false)]
+    [InlineData("borrower", 100, 105, 0, true)]
+    [InlineData("a", 50, 105, 0, true)]
+    [InlineData("owner", 0, 95, 0, true)]
+    [InlineData("owner", 0, 105, 1, true)]
+    public void A_victim_is_excused_only_by_a_newcomer_with_a_right_to_its_node(
+        string queue, int priority, int submitted, int node, bool isBroken) => Assert.Equal(isBroken, Breaks(
+        Rules.NoNeedlessVictim, Victim(Node(0)), Run(Unit("new", queue, priority, submitted), Node(node), 110)));
+
+    [Fact]
+    public void A_newcomer_on_one_node_of_a_gang_excuses_its_other_victims() => Assert.False(Breaks(
+        Rules.NoNeedlessVictim, Victim(Node(0)), Victim(Node(1)), Run(Unit("new", "owner", 0, 105), Node(1), 110)));
+
+    [Theory]
+    [InlineData(true, false)]
+    [InlineData(false, true)]
+    public void Only_a_restart_may_stop_work_for_nobody(bool restarts, bool isBroken) => Assert.Equal(
+        isBroken, Breaks(Rules.NoNeedlessVictim, Victim(Node(0)) with { StoppedFor = null, Restarts = restarts }));
+
+    [Theory]
+    [InlineData("owner", 0, false)]
+    [InlineData("owner", 1, true)]
+    [InlineData("borrower", 0, true)]
+    public void Victims_in_two_regions_are_excused_only_by_an_owner_on_the_first_node(
+        string queue, int node, bool isBroken) => Assert.Equal(isBroken, Breaks(
+        Rules.VictimsInOneRegion, Victim(Node(0)), Victim(s_far), Run(Unit("other", queue), Node(node), 110)));
+
+    [Theory]
+    [InlineData("owner", false)]
+    [InlineData("borrower", true)]
+    public void The_victims_own_restart_excuses_them_only_within_its_quota(string queue, bool isBroken)
+    {
+        var victim = Victim(Node(0)) with { Unit = Unit("again", queue) };
+
+        Assert.Equal(isBroken, Breaks(Rules.VictimsInOneRegion, victim, Victim(s_far), Run(victim.Unit, Node(0), 110)));
+    }
+
+    private static NodeId Node(int number) => new(s_east, $"n{number}");
+
+    private static DateTimeOffset At(int second) => SharingWorld.Start.AddSeconds(second);
+
+    private static WorkUnit Unit(string job, string queue, int priority = 0, int submitted = 0) =>
+        new(new(new(s_east, job), 0), queue, priority, At(submitted), new UnitRole(1, 1));
+
+    private static UnitRun Run(WorkUnit unit, NodeId node, int from, int to = 9999) =>
+        new(unit, [(node, 1)], At(from), At(to));
+
+    private UnitRun Victim(NodeId node) =>
+        Run(Unit("victim", "a"), node, 0, 110) with { StoppedAt = At(100), StoppedFor = _preemptor.Id };
+
+    private bool Breaks(string rule, params UnitRun[] runs)
+    {
+        var settings = new RegionSettings
+        {
+            Region = s_east,
+            Fleet = [s_east],
+            Queues = [new() { Name = "all" }, Queue("a", 2), Queue("owner", 2), Queue("borrower", 0)],
+        };
+        var nodes = Enumerable.Range(0, 2).Select(n => (Node(n), SharingWorld.Node($"n{n}", 2)));
+        var history = new SharingHistory(runs.Select(run => run.Unit).Append(_preemptor).Distinct(), runs);
+        return new SharingCheckers(new(new(settings, [.. nodes], []), false), history).Violations()
+            .Any(violation => violation.Rule == rule);
+    }
+}
