@@ -148,10 +148,11 @@ internal sealed class SharingCheckers(SharingWorld world, SharingHistory history
             // A queue's own victim may be needed only so that the queue may take the others.
             var entitles = started.Exists(run => run.Unit.Queue == victim.Unit.Queue)
                 && stopped.Exists(other => other.Unit.Queue != victim.Unit.Queue);
-            if (entitles || !_reference.Coexist([victim, .. running.Where(run => !(run.StoppedAt <= at)), .. started]))
-            {
-                continue;
-            }
+
+            // Equal tasks may swap the places that were freed for them, so an excused victim counts as staying.
+            var staying = running.Where(
+                run => !(run.StoppedAt <= at) || (run.StoppedAt == at && FoundCapacityElsewhere(run, at)));
+            if (entitles || !_reference.Coexist([victim, .. staying, .. started])) continue;
 
             yield return (Rules.NoNeedlessVictim, at, $"{victim.Unit.Id} is preempted, and nothing needs its GPUs.");
             yield break;
@@ -182,7 +183,9 @@ internal sealed class SharingCheckers(SharingWorld world, SharingHistory history
             .Any(run => start.Nodes.Intersect(run.Nodes).Any())
         && (start.Unit.Queue == preemptor.Queue
             ? start.Unit.Priority > preemptor.Priority
-            : !_reference.Borrows(start.Unit.Queue, preemptor.Queue, RunningAt(start.From)));
+            : !_reference.Borrows(
+                start.Unit.Queue, preemptor.Queue,
+                RunningAt(start.From).FindAll(run => run == start || run.From < start.From)));
 
     /// <summary>The victims of one start are stopped in one region.</summary>
     private IEnumerable<(string, DateTimeOffset, string)> VictimsElsewhere() => (

@@ -19,7 +19,7 @@ public sealed class HoldTests
         var hold = Assert.Single(HoldList.Of(Books(fleet)));
 
         Assert.Equal(First(fleet, 1), hold.Owner);
-        Assert.Equal("1 cpu, 0.5 GiB, 1 gpu, 1 H100 on r0/n, from the quota of default", hold.What);
+        Assert.Equal("1 cpu, 0.5 GiB, 1 gpu, 1 H100 on r0/n, from the quota of default", hold.What, true);
         Assert.Equal($"it preempts; {First(fleet, 0)} must stop at 1970-01-01 00:01:00Z", hold.Why);
         Assert.InRange(Second(hold.Until), 65, 120);
         Assert.DoesNotContain(HoldList.Of(Books(fleet.Until(68))), one => one.Owner == hold.Owner);

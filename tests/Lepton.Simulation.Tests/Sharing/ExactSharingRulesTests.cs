@@ -32,6 +32,18 @@ public sealed class ExactSharingRulesTests
         string queue, int priority, int submitted, int node, bool isBroken) => Assert.Equal(isBroken, Breaks(
         Rules.NoNeedlessVictim, Victim(Node(0)), Run(Unit("new", queue, priority, submitted), Node(node), 110)));
 
+    [Theory]
+    [InlineData(0, false)]
+    [InlineData(1, true)]
+    public void Beside_an_excused_victim_another_is_needed_only_if_its_node_is_used(int node, bool isBroken)
+    {
+        var second = Unit("second", "owner");
+
+        Assert.Equal(isBroken, Breaks(
+            Rules.NoNeedlessVictim, Victim(Node(0)), Run(Unit("ends", "a"), s_far, 0, 105), Run(_preemptor, s_far, 105),
+            Victim(Node(0)) with { StoppedFor = second.Id }, Run(second, Node(node), 110)));
+    }
+
     [Fact]
     public void A_newcomer_on_one_node_of_a_gang_excuses_its_other_victims() => Assert.False(Breaks(
         Rules.NoNeedlessVictim, Victim(Node(0)), Victim(Node(1)), Run(Unit("new", "owner", 0, 105), Node(1), 110)));

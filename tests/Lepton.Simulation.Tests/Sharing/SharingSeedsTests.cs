@@ -37,6 +37,7 @@ public sealed class SharingSeedsTests
     [InlineData(200360, "nodes stay held for a gang that has finished")]
     [InlineData(200397, "an elastic gang counts twice in the pass that starts it")]
     [InlineData(200505, "a task waits for inherited victims that it does not need")]
+    [InlineData(300232, "a task preempts for free quota that its queue's first job could reclaim")]
     public void In_a_mixed_world_it_never_happens_that(int seed, string fault) =>
         Assert.True(SharingSimulation.RunMixed(seed).IsEmpty, fault);
 

@@ -191,7 +191,7 @@ internal sealed class QuotaView(RegionBooks books, HoldBook holds)
         if (!isOwnQueue && (viewer.ToPreempt || first.Lends)) return false;
         var (task, holder) = (books.ContenderOf(asker, []), books.ContenderOf(first.By, hold.Quota!.Amounts));
         if (isOwnQueue && books.Precedence.LeadOf(task, holder) == Lead.Priority) return false;
-        if (isOwnQueue && first.BindsOwners) return true;
+        if (isOwnQueue && first.BindsOwners) return first.StopsOwnBackfill || !OwnsBoth(viewer);
         foreach (var amounts in books.Admission.Charges(viewer.Shape, asker.Queue, asker.Members))
         {
             task = task with { Amounts = amounts };
@@ -201,6 +201,13 @@ internal sealed class QuotaView(RegionBooks books, HoldBook holds)
 
         return true;
     }
+
+    /// <summary>Whether a queue's own quota covers a task beside its first job, which can reclaim its part.</summary>
+    /// <remarks>The task would otherwise preempt a borrower for quota that is free.</remarks>
+    private bool OwnsBoth(in Viewer viewer) => viewer.Asker.Queue is var queue
+        && _desk.Tree.SettingsOf(queue).Reclaim == ReclaimPolicy.Any
+        && !books.Admission.Charges(viewer.Shape, queue, viewer.Asker.Members)
+            .Any(amounts => _desk.Quotas.Planned.WouldBorrow(queue, amounts));
 
     internal readonly record struct Viewer(Asker Asker, TaskShape Shape, DateTimeOffset Now, bool ToPreempt);
 

@@ -18,7 +18,8 @@ internal sealed class ReservedNodes(RegionBooks books, RegionSearches searches)
     public T Ahead<T>(RunSpec run, Func<T> trial)
     {
         var opened = books.Ledger.Nodes
-            .Where(node => MayYield(node) && books.Holds.Calendar.HoldersOn(node.Number).All(task => IsBehind(task, run)))
+            .Where(MayYield)
+            .Where(node => books.Holds.Calendar.HoldersOn(node.Number).All(task => IsBehind(task, run)))
             .Select(node => (Node: node, node.HeldFor)).ToList();
         foreach (var (node, _) in opened) books.Ledger.HoldBack(node, null);
         var result = trial();

@@ -133,7 +133,8 @@ internal sealed class RoomOffers(
         Piece Fitting(NodeEntry node)
         {
             var free = searches.Times.FreeAfterStops(node);
-            foreach (var held in books.Holds.Calendar.HoldersOn(node.Number).Select(books.Holds.HeldFor).OfType<Reservation>())
+            var holders = books.Holds.Calendar.HoldersOn(node.Number);
+            foreach (var held in holders.Select(books.Holds.HeldFor).OfType<Reservation>())
             {
                 Amounts.Add(free, held.TotalOn(node.Number), -1);
             }

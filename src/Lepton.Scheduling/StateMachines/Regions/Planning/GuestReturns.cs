@@ -76,7 +76,7 @@ internal sealed class GuestReturns(RegionBooks books, OrderDesk orders)
         if (!fitsNever && _ledger.Rentable.Awaited.ContainsKey((asked, members))) return;
         if (!fitsNever && _books.Holds.Of(first)?.Preempted.Any(victim => victim.IsPutOff) == true) return;
         if (!fitsNever && _books.Prefetches.Find(first) is not null) return;
-        if (!fitsNever && _books.Holds.Calendar.TryGet(first, out _) && StandInWaits.IsHomeless(_books, first, now)) return;
+        if (!fitsNever && _books.Holds.Of(first) is not null && StandInWaits.IsHomeless(_books, first, now)) return;
         var takesClaims = _books.Fleet.Regions.Contains(first.Owner) && !StandInWaits.IsHomeless(_books, first, now);
         if (!fitsNever && takesClaims && _books.Holds.IsHeld(first)) return;
 

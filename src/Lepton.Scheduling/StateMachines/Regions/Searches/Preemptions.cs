@@ -36,7 +36,8 @@ internal sealed class Preemptions(RegionBooks books, RegionSearches searches)
 
     private PreemptionSearches Searches => searches.Victims;
 
-    private (long, long, long) State => (books.Ledger.Revision, books.Flights.LeavingChanges, books.Holds.Calendar.Loosened);
+    private (long, long, long) State =>
+        (books.Ledger.Revision, books.Flights.LeavingChanges, books.Holds.Calendar.Loosened);
 
     /// <summary>The region has other queues or settings, so failed requests may succeed.</summary>
     public void Renew() => _settingsChanges++;
@@ -162,7 +163,7 @@ internal sealed class Preemptions(RegionBooks books, RegionSearches searches)
     private Nomination Hurry(Asker asker) => new(Hold: null) { Hurries = flight => MayPreempt(asker, flight) };
 
     /// <summary>Whether the task may be entitled to the capacity of this one, within a bound of its own.</summary>
-    private bool MayPreempt(in Asker asker, Flight flight) => flight.Region == books.Self && (flight.Queue == asker.Queue
+    private bool MayPreempt(Asker asker, Flight flight) => flight.Region == books.Self && (flight.Queue == asker.Queue
         ? flight.Priority < asker.Priority || asker.Overtakes is not null
         : books.Desk.Tree.TopOf(flight.Queue) == books.Desk.Tree.TopOf(asker.Queue)
             && Searches.HasBorrowers(asker.Queue));

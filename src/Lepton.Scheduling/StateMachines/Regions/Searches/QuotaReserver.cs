@@ -121,7 +121,8 @@ internal sealed class QuotaReserver(RegionBooks books, RegionSearches searches)
             }
 
             // A job within its queue's quota stays first there, even while other waiting jobs hide its start.
-            return books.Holds.Calendar.Count > 0 && Reclaims(queue, amounts) && books.Holds.Calendar.Unreserved(OnNodes) is { } free
+            var calendar = books.Holds.Calendar;
+            return calendar.Count > 0 && Reclaims(queue, amounts) && calendar.Unreserved(OnNodes) is { } free
                 ? new(amounts, hasQuota ? free : start, true) { IsBehindOthers = true }
                 : null;
 

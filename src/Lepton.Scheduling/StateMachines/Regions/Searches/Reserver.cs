@@ -143,10 +143,11 @@ internal sealed class Reserver(RegionBooks books, RegionSearches searches)
     {
         var limits = _conflicts.LimitsBeside(shape, task, now);
         var (pack, duration) = (PackerOf(shape, members, -1, limits), bound?.Ticks ?? CapacityProfile.Never);
-        return _calendar.When(books.Desk.AmountsOf(shape), duration, now.At.Ticks, _times, MayUse, members, limits, pack);
+        return _calendar.When(
+            books.Desk.AmountsOf(shape), duration, now.At.Ticks, _times, MayUse, members, limits, pack);
 
-        bool MayUse(int number) =>
-            (pack is not null || NodeFit.CouldEverFit(shape, _ledger.Nodes[number])) && !searches.Standby.IsHeld(number);
+        bool MayUse(int number) => !searches.Standby.IsHeld(number)
+            && (pack is not null || NodeFit.CouldEverFit(shape, _ledger.Nodes[number]));
     }
 
     /// <summary>Packs a gang on the models for which it has quota, if there are any. Null: it has no roles.</summary>

@@ -32,7 +32,8 @@ internal sealed class VictimStops(RegionBooks books, RegionSearches searches)
         if (found.Tasks.Count == 0) books.Agenda.WakeFor(now.At + SearchBudget.Pause);
         var taken = found.Tasks.Where(one => one.HeldFrom is not null).Select(one => books.Holds.Of(one.Task))
             .OfType<Hold>().ToList();
-        return new(hold with { Victims = victims, Displaced = hold.AwaitsAward ? taken : [], Until = until }, [.. stops])
+        hold = hold with { Victims = victims, Displaced = hold.AwaitsAward ? taken : [], Until = until };
+        return new(hold, [.. stops])
         {
             Releases = [asker.Task, .. taken.Select(one => one.Owner)],
             DisplacesReservations = true,

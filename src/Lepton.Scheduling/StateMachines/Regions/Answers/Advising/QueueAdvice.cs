@@ -46,7 +46,8 @@ internal sealed class QueueAdvice(RegionBooks books, RegionSearches searches, Ch
                 .DefaultIfEmpty()
                 .Min();
             if (start > now.At.Ticks + longest && trial.FitsBehind(admitted, node)
-                && books.Holds.Calendar.Admits(node.Number, books.Desk.AmountsOf(admitted), now.At.Ticks, start, searches.Times))
+                && books.Holds.Calendar.Admits(
+                    node.Number, books.Desk.AmountsOf(admitted), now.At.Ticks, start, searches.Times))
             {
                 longest = start - now.At.Ticks;
             }

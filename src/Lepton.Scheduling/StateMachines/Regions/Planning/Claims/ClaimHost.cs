@@ -59,7 +59,11 @@ internal sealed class ClaimHost(
             if (state.HasArrived)
             {
                 // A guest that nobody has competed with builds its environment without holding devices.
-                if (!state.HasWaited && !state.Entry!.Shape.Needs.IsEmpty && state.Bid.Members == 1) commit.Release(task);
+                if (state is { HasWaited: false, Entry.Shape.Needs.IsEmpty: false, Bid.Members: 1 })
+                {
+                    commit.Release(task);
+                }
+
                 state.HasWaited = true;
                 continue;
             }
