@@ -160,8 +160,10 @@ internal sealed class SharingCheckers(SharingWorld world, SharingHistory history
     }
 
     /// <summary>Whether its preemptor took a node of another region on which work ended during the grace.</summary>
+    /// <remarks>In its own region, only a submit during the grace can free a node that it did not foresee.</remarks>
     private bool FoundCapacityElsewhere(UnitRun victim, DateTimeOffset at) => Array.Exists(history.Runs, run =>
-        run.Unit.Id == victim.StoppedFor && run.Region != victim.Region && run.From > at
+        run.Unit.Id == victim.StoppedFor && run.From > at && !run.Nodes.Intersect(victim.Nodes).Any()
+        && (run.Region != victim.Region || history.Units.Any(unit => unit.ReadyAt > at && unit.ReadyAt <= run.From))
         && run.From <= at + SharingWorld.LongestGrace && Array.Exists(
             history.Runs, ended => ended.To > at && ended.To <= run.From && ended.Nodes.Intersect(run.Nodes).Any()));
 

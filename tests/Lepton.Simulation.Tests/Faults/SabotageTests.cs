@@ -171,7 +171,7 @@ public sealed class SabotageTests
 
     [Fact]
     public void A_region_that_obeys_an_old_plan_is_found() =>
-        AssertFound(() => new ObeysOldPlans(), Rules.StaleOrders, seeds: 200, PlansComeLate);
+        AssertFound(() => new ObeysOldPlans(), Rules.StaleOrders, seeds: 200, PlansComeLate, claims: false);
 
     [Fact]
     public void A_move_that_loses_its_task_is_found() =>
@@ -277,7 +277,7 @@ public sealed class SabotageTests
 
     private static void AssertFound(
         Func<Sabotage> plant, string rule, int seeds, FaultRates? rates = null, bool services = false,
-        bool budgets = false, bool pools = false, int steps = 10_000, bool buddies = false)
+        bool budgets = false, bool pools = false, int steps = 10_000, bool buddies = false, bool claims = true)
     {
         var bug = plant().GetType().Name;
         var last = LastFoundBy(bug);
@@ -291,6 +291,7 @@ public sealed class SabotageTests
             WithBudgets = budgets,
             WithPools = pools,
             WithBuddies = buddies,
+            WithClaims = claims,
             StepsAtLeast = steps,
             QuietBound = TimeSpan.FromSeconds(60),
         };

@@ -44,6 +44,14 @@ public sealed class ExactSharingRulesTests
             Victim(Node(0)) with { StoppedFor = second.Id }, Run(second, Node(node), 110)));
     }
 
+    [Theory]
+    [InlineData(103, false)]
+    [InlineData(95, true)]
+    public void Another_node_of_its_own_region_excuses_a_victim_only_after_a_submit(int submitted, bool isBroken) =>
+        Assert.Equal(isBroken, Breaks(
+            Rules.NoNeedlessVictim, Victim(Node(0)), Run(Unit("ends", "a"), Node(1), 0, 105),
+            Run(_preemptor, Node(1), 105), Run(Unit("new", "owner", 0, submitted), s_far, 110)));
+
     [Fact]
     public void A_newcomer_on_one_node_of_a_gang_excuses_its_other_victims() => Assert.False(Breaks(
         Rules.NoNeedlessVictim, Victim(Node(0)), Victim(Node(1)), Run(Unit("new", "owner", 0, 105), Node(1), 110)));

@@ -23,6 +23,7 @@ public sealed class SharingSeedsTests
     [InlineData(70193, "later tasks make a late job a borrower again")]
     [InlineData(200101, "two borrowers change places by fair share")]
     [InlineData(200874, "a lower priority makes its queue borrow during a preemption")]
+    [InlineData(300658, "victims stop for a borrower while a new owner waits for its hold")]
     public void In_a_region_it_never_happens_that(int seed, string fault) =>
         Assert.True(SharingSimulation.Run(seed).IsEmpty, fault);
 
@@ -30,6 +31,7 @@ public sealed class SharingSeedsTests
     [InlineData(70164, "later tasks backfill the quota of a late job for ever")]
     [InlineData(200033, "a later job's pending preemption delays the first job")]
     [InlineData(200467, "a lost bid ends the preemption of another task")]
+    [InlineData(300322, "a borrower stops victims just before a smaller one takes its hold")]
     public void In_a_fleet_it_never_happens_that(int seed, string fault) =>
         Assert.True(SharingSimulation.RunFleet(seed).IsEmpty, fault);
 
@@ -38,6 +40,7 @@ public sealed class SharingSeedsTests
     [InlineData(200397, "an elastic gang counts twice in the pass that starts it")]
     [InlineData(200505, "a task waits for inherited victims that it does not need")]
     [InlineData(300232, "a task preempts for free quota that its queue's first job could reclaim")]
+    [InlineData(300777, "a gang preempts on one model and starts on another")]
     public void In_a_mixed_world_it_never_happens_that(int seed, string fault) =>
         Assert.True(SharingSimulation.RunMixed(seed).IsEmpty, fault);
 

@@ -221,8 +221,10 @@ internal sealed class Reclaim
             }
         }
 
-        // A queue that borrows already could lose those tasks to its victims in turn, so only the largest one counts.
-        var counted = Share(own, []) > 0 ? [.. freed.Select((_, kind) => Largest(other, kind))] : freed;
+        // A queue that borrows already could lose those tasks to its victims in turn. So only the largest victim
+        // counts, and none if the preemptor has been a victim itself.
+        var counted = Share(own, []) == 0 ? freed
+            : _preemptor.WasPreempted ? [] : [.. freed.Select((_, kind) => Largest(other, kind))];
         var (before, after) = (Share(other, counted), Share(own, taken));
         return after < before || (after == before && tally.NotLower == 0 && !_preemptor.WasPreempted)
             || Share(own, _asked) <= Share(other, []);

@@ -1,5 +1,4 @@
 using System.Collections.Immutable;
-using Lepton.Scheduling.Queueing.FairShare;
 
 namespace Lepton.Scheduling.Queueing.Reserving;
 

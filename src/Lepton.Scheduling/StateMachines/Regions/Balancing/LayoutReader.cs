@@ -10,7 +10,6 @@ using Lepton.Scheduling.Placement.Neighbours;
 using Lepton.Scheduling.Shell;
 using Lepton.Scheduling.StateMachines.Regions.Books;
 using Lepton.Scheduling.StateMachines.Regions.Moving;
-using Lepton.Scheduling.StateMachines.Regions.Planning;
 using Lepton.Scheduling.StateMachines.Regions.Searches;
 
 namespace Lepton.Scheduling.StateMachines.Regions.Balancing;

@@ -5,7 +5,6 @@ using Lepton.Scheduling.Queueing.FairShare;
 using Lepton.Scheduling.Queueing.Preempting;
 using Lepton.Scheduling.Queueing.Reserving;
 using Lepton.Scheduling.Shell;
-using Lepton.Scheduling.StateMachines.Regions.Planning.Shortest;
 
 namespace Lepton.Scheduling.StateMachines.Regions.Books;
 

@@ -67,6 +67,8 @@ internal sealed class HoldBook(RegionBooks books)
     /// <summary>Whether a later task of the same job has a hold, so that a pass must not skip it.</summary>
     public bool HoldsLater(TaskId task) => _lastHeld.Count > 0 && _lastHeld.GetValueOrDefault(task.Job) > task.Index;
 
+    public bool WasHeld(JobId job) => _lastHeld.ContainsKey(job);
+
     /// <summary>Whether a job of the queue keeps quota from all later ones.</summary>
     public bool HasFirst(int queue) => _ofQuota.ContainsKey((queue, true));
 

@@ -2,7 +2,6 @@ using Lepton.Model;
 using Lepton.Scheduling.Placement;
 using Lepton.Scheduling.Queueing;
 using Lepton.Scheduling.Queueing.FairShare;
-using Lepton.Scheduling.StateMachines.Regions.Planning;
 
 namespace Lepton.Scheduling.StateMachines.Regions.Books;
 

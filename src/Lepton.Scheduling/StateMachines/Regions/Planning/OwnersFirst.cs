@@ -43,9 +43,11 @@ internal sealed class OwnersFirst(RegionBooks books)
             return false;
         }
 
+        // A borrower that stops its victims too early would lose their capacity to a smaller one in the same pass.
+        var preempts = tree.PreemptsForFairShare(parent) && books.Holds.WasHeld(task.Job);
         var reached = _reached.GetValueOrDefault(tree.TopOf(queue), s_withinQuota);
         var tiers = books.Admission.Charges(shape, queue, members)
-            .Where(amounts => _desk.QuotasOf(shape).HasUnused(queue, amounts))
+            .Where(amounts => preempts || _desk.QuotasOf(shape).HasUnused(queue, amounts))
             .Select(amounts => books.Precedence.TierOf(queue, amounts)).Order(s_order).ToList();
         if (tiers.Count == 0 || s_order.Compare(tiers[^1], reached) <= 0) return false;
 

@@ -81,15 +81,22 @@ internal sealed class PreemptionSearches(RegionBooks books, RegionSearches searc
     /// <param name="hadHold">The capacity was held for it, so others must not take that before its next turn.</param>
     public (VictimSearch? Search, Victims? Found) Cheapest(List<OpenSearch> all, in Asker asker, bool hadHold = false)
     {
-        (VictimSearch? Search, Victims? Found) best = default;
+        (VictimSearch? Search, Victims? Found) best = default, free = default;
         foreach (var open in all)
         {
             if (Find(open, asker.Queue) is not { } found) continue;
-            if (found.Tasks.Count == 0 && !hadHold && !_sites.IsWorthHolding(open.Shape, asker.Queue, found)) continue;
-            if (best.Found is null || found.Cost.CompareTo(best.Found.Cost) < 0) best = (open.Search, found);
+            if (found.Tasks.Count == 0 && !hadHold && !_sites.IsWorthHolding(open.Shape, asker.Queue, found))
+            {
+                free = (open.Search, found);
+            }
+            else if (best.Found is null || found.Cost.CompareTo(best.Found.Cost) < 0)
+            {
+                best = (open.Search, found);
+            }
         }
 
-        return best;
+        // A preemptor passes reserved quota, so it would start on the free model and not need its victims.
+        return free.Found is not null && best.Found?.Tasks.Count > 0 && books.Holds.OfQuota.Count > 0 ? free : best;
     }
 
     /// <summary>Finds victims for a gang whose members must take several models, each with its own quota.</summary>

@@ -3,7 +3,6 @@ using Lepton.Scheduling.Placement;
 using Lepton.Scheduling.Queueing.Preempting;
 using Lepton.Scheduling.Shell;
 using Lepton.Scheduling.StateMachines.Regions.Books;
-using Lepton.Scheduling.StateMachines.Regions.Planning;
 
 namespace Lepton.Scheduling.StateMachines.Regions.Searches;
 
@@ -99,7 +98,10 @@ internal sealed class Preemptions(RegionBooks books, RegionSearches searches)
         }
 
         var readyAt = found?.Cost.ReadyAt is > 0 and var ticks ? new DateTimeOffset(ticks, TimeSpan.Zero) : now.At;
-        var holdFrom = asker.Since + Min(books.Settings.ReserveAfter, s_holdAfter);
+
+        // The victims of another task's hold must not stop for that task while this one waits.
+        var takesPending = found?.Tasks.Any(one => one.HeldFrom > now.At) == true;
+        var holdFrom = takesPending ? now.At : asker.Since + Min(books.Settings.ReserveAfter, s_holdAfter);
         if (found is null || (readyAt > now.At && holdFrom > now.At))
         {
             var retryAt = found is not null ? (readyAt < holdFrom ? readyAt : holdFrom)
@@ -123,7 +125,7 @@ internal sealed class Preemptions(RegionBooks books, RegionSearches searches)
             StopAt = readyAt > now.At ? readyAt : null,
 
             // The victims that come with another task's hold may be of no use to this one.
-            ReviewAt = found.Tasks.Any(one => one.HeldFrom > now.At) ? now.At + SearchBudget.Pause
+            ReviewAt = takesPending ? now.At + SearchBudget.Pause
                 : readyAt > now.At ? readyAt : found.Tasks.Count == 0 ? now.At + s_reviewAfter : null,
         };
         yield return _stops.Nominate(hold, asker, predecessor, now);
