@@ -24,7 +24,8 @@ internal sealed class Commit(RegionBooks books, OrderDesk orders, StandbyKeeper 
     {
         foreach (var stop in nomination.Stops)
         {
-            if (stop is { Cancels: false, IsForced: false } && orders.WhyNotStop(stop) is { } refused) return refused;
+            if (stop.Cancels || (stop.IsForced && books.Flights.Find(stop.Task) is { IsLeaving: true })) continue;
+            if (orders.WhyNotStop(stop) is { } refused) return refused;
         }
 
         if (nomination.Hurries is { } isNeeded) orders.AtSave.Hurry(isNeeded, effects);

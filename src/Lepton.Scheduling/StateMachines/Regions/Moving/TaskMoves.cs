@@ -27,7 +27,7 @@ internal sealed class TaskMoves(RegionBooks books, Commit commit, RoomOffers off
 
     public void Take(MoveTask move, CallId call, Moment now, Effects effects)
     {
-        if (move.Rehearse is { } attempt) effects.Reply(call, Rehearse(move.Task, attempt, effects));
+        if (move.Rehearse is { } attempt) effects.Reply(call, Rehearse(move.Task, attempt, now, effects));
         else Begin(move, reply => effects.Reply(call, reply), now, effects);
     }
 
@@ -174,7 +174,7 @@ internal sealed class TaskMoves(RegionBooks books, Commit commit, RoomOffers off
     }
 
     /// <summary>The number of the attempt makes the request safe to repeat.</summary>
-    private Reply Rehearse(TaskId task, int attempt, Effects effects)
+    private Reply Rehearse(TaskId task, int attempt, Moment now, Effects effects)
     {
         if (OwnFlight(task) is not { } flight || flight.Attempt != attempt)
         {
@@ -182,7 +182,7 @@ internal sealed class TaskMoves(RegionBooks books, Commit commit, RoomOffers off
         }
 
         var stop = new StopProposal(task, "stopped for a rehearsal", AttemptEndCause.Migrated) { IsForced = true };
-        var refused = flight.IsPutOff || flight.Broken ? null : orders.Stop(stop, effects);
+        var refused = flight.IsPutOff || flight.Broken ? null : commit.Apply(Nomination.ToStop(stop), now, effects);
         return refused ?? (Reply)Begun(flight, flight.Region);
     }
 
