@@ -32,14 +32,18 @@ internal sealed class FrameworkFleet : IAsyncDisposable
     public string PaceFile => _folder.PathOf("pace");
 
     /// <param name="environment">Its programs come first on the PATH of tasks.</param>
-    public async Task Start(string environment)
+    /// <param name="hasVolume">The agents have a volume for shared checkpoint folders.</param>
+    public async Task Start(string environment, bool hasVolume)
     {
+        // An empty folder would look like a volume that is not mounted.
+        Directory.CreateDirectory(_folder.PathOf("volume/mounted"));
+        string[] volume = ["--volume", $"saves={_folder.PathOf("volume")}", "--checkpoint-volume", "saves"];
         _folder.Start("fleet.log",
         [
             "env", $"PATH={environment}/bin:{Environment.GetEnvironmentVariable("PATH")}", "dotnet", BuiltPrograms.Cli,
             "up", "--regions", string.Join(',', Regions), "--nodes", "2", "--cpus", "1", "--devices", "none", "--home",
             _folder.PathOf("home"), "--port", $"{_port}", "--gateway-port", $"{_port + 4}",
-            "--silo-port", $"{_port + 8}",
+            "--silo-port", $"{_port + 8}", .. hasVolume ? volume : [],
         ]);
         await UntilReady();
     }

@@ -12,6 +12,9 @@ namespace Lepton.Benchmarks.Frameworks;
 internal sealed partial class FrameworkRun(
     FrameworkFleet fleet, string framework, int members, CancellationToken cancel)
 {
+    /// <summary>The examples that are one task, and no gang.</summary>
+    public static readonly string[] Single = ["keras", "ultralytics", "detectron2"];
+
     private string _job = "";
 
     /// <summary>The hash of the final weights, as each member has printed it.</summary>
@@ -23,9 +26,9 @@ internal sealed partial class FrameworkRun(
     /// <summary>The error of the end that was estimated at half time, as a share of the true rest.</summary>
     public double? EtaError { get; private set; }
 
-    public async Task Undisturbed()
+    public async Task Undisturbed(double secondsPerStep)
     {
-        await Submit(secondsPerStep: 0.15);
+        await Submit(secondsPerStep);
         (DateTimeOffset At, DateTimeOffset End)? estimate = null;
         await Until("its end", tasks =>
         {
@@ -41,17 +44,31 @@ internal sealed partial class FrameworkRun(
         await ReadLogs();
     }
 
-    public async Task Disturbed()
+    /// <summary>Whether the job fails and names the remedy, on a fleet that has no shared folder for it.</summary>
+    public async Task<bool> FailsWithoutVolume()
+    {
+        await Submit(secondsPerStep: 0.3, "--set", "checkpoint={folder: out}");
+        await Until("its end", tasks => tasks.All(task => task.EndedAt is not null));
+        var failed = Array.Find(await Members(), task => task.State == "Failed");
+        await Console.Error.WriteLineAsync($"{framework} without the volume: {failed?.Message ?? "no member failed"}");
+        return failed?.Message?.Contains("--checkpoint-volume", StringComparison.Ordinal) == true;
+    }
+
+    /// <param name="hasAllFaults">False leaves out the preemption and the lost node.</param>
+    public async Task Disturbed(bool hasAllFaults)
     {
         await Submit(secondsPerStep: 0.3);
-        await Interrupt("Preempted", (task, ended) => Preempt(RegionOf(task), ended));
+
+        // A program's first set may hold only its settings. The examples have saved after a tenth of their steps.
+        if (hasAllFaults) await Interrupt("Preempted", (task, ended) => Preempt(RegionOf(task), ended));
+        else await Until("a save", tasks => tasks[0].Progress is { } at && at.Step * 10 > at.TotalSteps);
         await Interrupt("Preempted", async (task, ended) =>
         {
             await fleet.Lepton.HoldNodeAsync(task.Node!, NodeAction.Drain, cancel: cancel);
             await ended();
             await fleet.Lepton.HoldNodeAsync(task.Node!, NodeAction.Resume, cancel: cancel);
         });
-        await Interrupt("LeaseExpired", (task, ended) => fleet.Lose(task.Node!, ended));
+        if (hasAllFaults) await Interrupt("LeaseExpired", (task, ended) => fleet.Lose(task.Node!, ended));
         await Interrupt("Migrated", async (task, ended) =>
         {
             var other = FrameworkFleet.Regions.Single(region => region != RegionOf(task));
@@ -91,13 +108,13 @@ internal sealed partial class FrameworkRun(
     private Task SetPace(double seconds) =>
         File.WriteAllTextAsync(fleet.PaceFile, seconds.ToString(CultureInfo.InvariantCulture), cancel);
 
-    private async Task Submit(double secondsPerStep)
+    private async Task Submit(double secondsPerStep, params string[] more)
     {
         await SetPace(secondsPerStep);
         await fleet.UntilReady();
         var spec = RepositoryRoot.PathOf("infra", "examples", "frameworks", $"{framework}.yaml");
-        string[] size = framework == "keras" ? [] : ["--set", $"gang.size={members}"];
-        _job = await fleet.Run(["submit", spec, "-o", "name", "--set", $"run.env.PACE_FILE={fleet.PaceFile}", .. size]);
+        string[] rest = Single.Contains(framework) ? more : ["--set", $"gang.size={members}", .. more];
+        _job = await fleet.Run(["submit", spec, "-o", "name", "--set", $"run.env.PACE_FILE={fleet.PaceFile}", .. rest]);
     }
 
     /// <summary>Work is preempted only after a minute, so the training is slowed down meanwhile.</summary>
