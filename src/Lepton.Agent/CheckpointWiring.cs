@@ -38,6 +38,8 @@ internal static class CheckpointWiring
         var saves = new SaveReports(assignment.Attempt, folder, reports);
         var mayResume = run is { IsSetupOnly: false, Template.Map: null } && !run.Template.IsInteractive()
             && (run.Resumes || (run.Gang is not null && assignment.Attempt.Number > 1));
+        var resume = mayResume ? new ResumeWatch(run, region, folder, () => files.Hashed, saves) : null;
+        if (resume is not null) files.Opening = resume.BeforeAgentReads;
         return new(
             files,
             new(assignment, folder, files, shared, parts.Node, staging, copies, parts.Cache, parts.Clock, reports),
@@ -45,6 +47,6 @@ internal static class CheckpointWiring
             new(assignment, files, region, sender, writes, saves, clock, parts.Log),
             shared,
             SeparateFolder.IsNeeded(assignment) ? new(assignment, files, data, clock) : null,
-            mayResume ? new(run, region, folder, () => files.Hashed, saves) : null);
+            resume);
     }
 }

@@ -38,7 +38,9 @@ internal sealed class FinalFolder(IRegionGateway gateway, IArtifactStore store, 
         if (row.Run!.Template.CheckpointFolder is null && !end.Artifacts.IsDefaultOrEmpty) return end;
         try
         {
-            var files = MergedSets.Of(await SetsOf(row.Run, row.Current! with { End = end })).Files
+            var merged = MergedSets.Of(await SetsOf(row.Run, row.Current! with { End = end }));
+            if (merged.SplitFolder is { } split) throw new InvalidDataException(MergedSets.SplitMessage(split));
+            var files = merged.Files
                 .Select(one => one.File.AsOutput(BuddyFiles.Set(one.From.Reference).Region)).ToList();
             return files.Count == 0 ? end : end with { Artifacts = await Join(end.Artifacts, files, row.Task.Job) };
         }

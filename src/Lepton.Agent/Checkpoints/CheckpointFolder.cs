@@ -27,6 +27,9 @@ internal sealed class CheckpointFolder(RunSpec run, AttemptFolder folder, TimePr
     public IEnumerable<CheckpointPart> Hashed =>
         InitialParts.Where(file => file.Sha256 is not null).Select(file => file.Part with { Sha256 = file.Sha256 });
 
+    /// <summary>Hears of each file before it is opened.</summary>
+    public Action<FileState>? Opening { get; set; }
+
     public TimeSpan RestoreTime { get; set; }
 
     public TimeProvider FileClock => fileClock;
@@ -206,6 +209,7 @@ internal sealed class CheckpointFolder(RunSpec run, AttemptFolder folder, TimePr
 
     private T WithFile<T>(CheckpointPart part, Func<SafeFileHandle, T> read)
     {
+        Opening?.Invoke(part.State);
         using var open = new TaskFolder(folder.Checkpoint, folder.OfTask).OpenToRead(part.Name);
         return read(open);
     }

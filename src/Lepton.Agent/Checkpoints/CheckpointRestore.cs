@@ -53,7 +53,7 @@ internal sealed class CheckpointRestore(
         try
         {
             var merged = await new RestoreSets(spec, _region, staging.Artifacts, folder.RestoreIndex).Read(cancel);
-            if (merged.SplitFolder is { } split) throw new PreparationException(SeparateFolder.Split(split));
+            if (merged.SplitFolder is { } split) throw new PreparationException(MergedSets.SplitMessage(split));
             if ((merged.Files.Count == 0 && spec.Set is null) || files.Members?.Rank > 0) return merged;
             using var staged = new StagedSet(spec, merged, _region, cache, staging.Artifacts);
             var meter = new TransferMeter(

@@ -35,7 +35,7 @@ internal sealed class FileReads(ConfinedFolder checkpoint, ConfinedFolder restor
         foreach (var name in names)
         {
             using var copy = restore.Hold(name, out _);
-            if (copy is not null) _unchanged[_events.Watch(copy, mask)] = new(name);
+            if (copy is not null) _unchanged[_events.Watch(copy, mask)] = new(name, IsInFolder: false);
 
             using var file = checkpoint.Hold(name, out _);
             var state = file is null ? null : FileCalls.StateOf(file);
@@ -58,7 +58,7 @@ internal sealed class FileReads(ConfinedFolder checkpoint, ConfinedFolder restor
 
     public void Update()
     {
-        foreach (var (watch, mask) in _events.Take())
+        foreach (var (watch, mask, _, _) in _events.Take())
         {
             MayHaveMissed |= mask == FileEvents.Overflow
                 || (mask == FileEvents.Opened && _restoreFolders.Contains(watch));
@@ -68,14 +68,23 @@ internal sealed class FileReads(ConfinedFolder checkpoint, ConfinedFolder restor
 
             // The agent itself reads a file that has a new name.
             MayHaveMissed |= mask == FileEvents.Renamed;
-            if (mask is FileEvents.Modified or FileEvents.Renamed) _unchanged.Remove(watch);
+            if (mask is FileEvents.Modified or FileEvents.Renamed or FileEvents.Ignored) _unchanged.Remove(watch);
         }
 
-        foreach (var (name, state, accessedAt) in _unchanged.Values.Where(file => file.State is not null))
+        foreach (var (name, state, accessedAt, _) in _unchanged.Values.Where(file => file.State is not null))
         {
             using var file = checkpoint.Hold(name, out _);
             var wasAccessed = file is not null && File.GetLastAccessTimeUtc(file) != accessedAt;
             if (wasAccessed && FileCalls.StateOf(file!) == state) Read.Add(name);
+        }
+    }
+
+    /// <summary>Stops watching files that the agent itself will read.</summary>
+    public void Forget(IReadOnlySet<string> names)
+    {
+        foreach (var watch in _unchanged.Where(one => one.Value.IsInFolder && names.Contains(one.Value.Name)).ToList())
+        {
+            MayHaveMissed |= _unchanged.Remove(watch.Key);
         }
     }
 
@@ -95,5 +104,6 @@ internal sealed class FileReads(ConfinedFolder checkpoint, ConfinedFolder restor
         return device;
     }
 
-    private sealed record Watched(string Name, FileState? State = null, DateTime AccessedAt = default);
+    private sealed record Watched(
+        string Name, FileState? State = null, DateTime AccessedAt = default, bool IsInFolder = true);
 }

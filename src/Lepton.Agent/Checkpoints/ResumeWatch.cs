@@ -50,6 +50,13 @@ internal sealed class ResumeWatch(
         if (reports.Read == CheckpointRead.None) reports.Tell(CheckpointRead.Unknown);
     }
 
+    /// <summary>The agent reads a restored file once it has a new path, or another node has changed it.</summary>
+    public void BeforeAgentReads(FileState file) => Look(reads =>
+    {
+        reads.Forget(_given.Where(one => one.Value.Inode == file.Inode).Select(one => one.Key).ToHashSet());
+        return CheckpointRead.NotYet;
+    });
+
     public void Poll()
     {
         // A save is judged by a listing of the folder, which may be on a slow volume.

@@ -26,11 +26,6 @@ internal sealed partial class SeparateFolder(
         && assignment.Run is { IsSetupOnly: false, Template: { RestoresOwnFiles: false, CheckpointPath: null } task }
         && task.WorldRanks().Count > 1 && TaskPaths.AreNeeded(task);
 
-    /// <summary>The message for a folder that one member has renamed, while another has files in it.</summary>
-    public static string Split(string name) =>
-        $"The program needs one checkpoint folder for all members: one has renamed '{OutputFiles.Shown(name)}' "
-        + $"without the files that another wrote there. {SharedFolder.Remedy}";
-
     public Task Prepare(WorkloadDraft draft, CancellationToken cancel)
     {
         // The watch for renames must begin before the program does.
@@ -54,7 +49,7 @@ internal sealed partial class SeparateFolder(
         var lacksFile = files.Members is null && end.Cause == AttemptEndCause.ExitNonZero
             && $"{end.Message}\n{end.LastLines}".Split('\n')
                 .Any(line => line.Contains($"{name}/", StringComparison.Ordinal) && NotFound().IsMatch(line));
-        var hint = $"A member does not see the files that others write while they run. {SharedFolder.Remedy}";
+        var hint = $"A member does not see the files that others write while they run. {MergedSets.Remedy}";
         return Task.FromResult(lacksFile ? end with { Message = $"{end.Message}; {hint}" } : end);
     }
 
@@ -82,7 +77,7 @@ internal sealed partial class SeparateFolder(
             var split = _renames.FirstOrDefault(one => isFinal || (own.Renamed.IsEmpty && now - one.Value >= s_lag
                 && set.Parts.Where(part => part.Name.StartsWith($"{one.Key}/", StringComparison.Ordinal))
                     .All(part => files.FileClock.GetUtcNow() - part.WrittenAt >= s_lag && !files.IsOpen(part))));
-            if ((split.Key ?? _others.Final.FirstOrDefault()) is { } name) return Split(name);
+            if ((split.Key ?? _others.Final.FirstOrDefault()) is { } name) return MergedSets.SplitMessage(name);
             if (_renames.Count == 0) Prune(now, isFinal);
         }
         catch (Exception failure) when (CheckpointSet.IsFault(failure))

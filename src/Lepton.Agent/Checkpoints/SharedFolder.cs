@@ -19,9 +19,6 @@ internal sealed class SharedFolder(
     Func<ConfinedFolder, string?, HashSet<ulong>> writers,
     TimeProvider clock) : IAttemptHook, IDisposable
 {
-    public const string Remedy = "Use checkpoint.folder with checkpoint.shared: true, on nodes whose agents share a "
-        + "volume that --checkpoint-volume names.";
-
     private static readonly TimeSpan s_firstBeginsWithin = TimeSpan.FromMinutes(10);
     private static readonly TimeSpan s_leavesWithin = TimeSpan.FromSeconds(30);
 
@@ -44,7 +41,9 @@ internal sealed class SharedFolder(
 
     public async Task Reserve(Reservation reservation, CancellationToken cancel)
     {
-        if (volume is null) throw new PreparationException($"The members' nodes share no checkpoint volume. {Remedy}");
+        const string Apart = "The nodes of the members name different volumes with --checkpoint-volume. Use placement "
+            + "to keep the gang on nodes that share one.";
+        if (volume is null) throw new PreparationException(Apart);
         await TaskVolumes.Use(volume, Open, cancel);
         BackgroundTask.Observe(Beats());
 

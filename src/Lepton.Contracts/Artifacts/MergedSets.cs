@@ -17,6 +17,9 @@ internal sealed record MemberSet(string Reference, CheckpointIndex Index, FileOr
 /// <summary>The content that one shared folder would have after the members of a gang saved these sets.</summary>
 internal sealed record MergedSets(List<(CheckpointFile File, MemberSet From)> Files, List<CheckpointLink> Links)
 {
+    public const string Remedy = "Use checkpoint.folder with checkpoint.shared: true, on nodes whose agents share a "
+        + "volume that --checkpoint-volume names.";
+
     /// <summary>The members' files of one save differ by so much even if the saves follow each other closely.</summary>
     private static readonly TimeSpan s_leastSkew = TimeSpan.FromSeconds(2), s_skewIfUnknown = TimeSpan.FromMinutes(1);
 
@@ -25,6 +28,11 @@ internal sealed record MergedSets(List<(CheckpointFile File, MemberSet From)> Fi
 
     /// <summary>A folder that one member has renamed without another's files, which the save therefore lacks.</summary>
     public string? SplitFolder { get; private init; }
+
+    public static string SplitMessage(string folder) =>
+        "The program needs one checkpoint folder for all members: one has renamed "
+        + $"'{string.Concat(folder.Where(c => !char.IsControl(c)).Take(200))}' without the files that another wrote "
+        + $"there. {Remedy}";
 
     /// <summary>The files that are not behind a link, in the order in which they were written.</summary>
     public List<(CheckpointFile File, string Set)> Plain()

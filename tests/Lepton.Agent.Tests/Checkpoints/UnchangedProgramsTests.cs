@@ -70,6 +70,19 @@ public sealed class UnchangedProgramsTests : IAsyncDisposable
     }
 
     [Fact]
+    public async Task The_upload_of_a_renamed_folder_is_no_read_by_the_program()
+    {
+        var set = await Run("mkdir out/run; echo 1 >out/run/a.pt");
+        var attempt = Assign("mv out/run out/old; exec sleep 600", Alone(set));
+        _bench.Host.Start(attempt);
+        await Within.So(() => _bench.Reports.Checkpoints(attempt.Attempt).Count > 0, "a checkpoint");
+
+        _bench.Host.Stop(attempt.Attempt, AttemptEndCause.Preempted, null);
+
+        Assert.Equal(CheckpointRead.Unknown, (await _bench.Reports.HasEnded(attempt.Attempt)).Read);
+    }
+
+    [Fact]
     public async Task The_log_names_a_save_outside_the_folder()
     {
         var attempt = Assign("mkdir -p results/5; echo 1 >results/5/model.pt; exit 1");
