@@ -84,7 +84,7 @@ public sealed class LocalFleet(LocalOptions options) : IAsyncDisposable
         return AgentProcess.Start(
             plan, options.Cpus, offer.Memory, _areGpusTaken ? NodeOffer.NoDevices : offer.Devices,
             NodeSettings.LabelsOf(options, plan.Node), NodeSettings.TaintsOf(options, plan.Node),
-            more: options.VolumeArguments);
+            invitation: null, options.VolumeArguments);
     }
 
     /// <summary>Agents first, so that their tasks end as preempted and are recorded; then the regions. Tells what went wrong, and goes on.</summary>

@@ -53,8 +53,12 @@ public sealed partial class AgentProcess : IDisposable
         string devices = "none",
         IReadOnlyList<string>? labels = null,
         IReadOnlyList<string>? taints = null,
-        string? invitation = null,
-        IReadOnlyList<string>? more = null)
+        string? invitation = null) => Start(plan, cpus, memory, devices, labels, taints, invitation, []);
+
+    /// <param name="more">Further arguments of the agent.</param>
+    internal static AgentProcess Start(
+        AgentPlan plan, int cpus, string memory, string devices, IReadOnlyList<string>? labels,
+        IReadOnlyList<string>? taints, string? invitation, IReadOnlyList<string> more)
     {
         string[] region = invitation is null
             ? ["--region", plan.Region.Region.Value, "--gateway", plan.Region.Gateway, "--data", plan.Region.Http.ToString().TrimEnd('/')]
@@ -77,7 +81,7 @@ public sealed partial class AgentProcess : IDisposable
             "--keep-free", KeptFree(plan.Folder).ToString(CultureInfo.InvariantCulture),
             .. (labels ?? []).SelectMany(label => new[] { "--label", label }),
             .. (taints ?? []).SelectMany(taint => new[] { "--taint", taint }),
-            .. more ?? [],
+            .. more,
         ])
         {
             start.ArgumentList.Add(argument);

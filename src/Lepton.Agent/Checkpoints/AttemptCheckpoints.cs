@@ -92,9 +92,9 @@ internal sealed class AttemptCheckpoints(
             else if (Every is { } every) await KeepSaves(every, over);
             else _count = ReadNow().Parts.Count;
         }
-        catch (OperationCanceledException) when (over.IsCancellationRequested)
+        catch (OperationCanceledException) when (over.IsCancellationRequested || _hasExited)
         {
-            // The last set is kept at the end.
+            // The exit of the program has cancelled the upload, and its set is still held.
         }
         catch (Exception failure) when (CheckpointSet.IsFault(failure) || failure is StoreUnavailableException)
         {
@@ -285,7 +285,12 @@ internal sealed class AttemptCheckpoints(
             return null;
         }
 
-        var save = new InterruptedSave(files, Watch, _signal, isOrderly, end.ExitCode);
+        var save = new InterruptedSave(files, Watch, _signal, isOrderly, end.ExitCode)
+        {
+            HasLostHeld = Uploads.Unsent.Take(1).Any(sender.HasLost),
+            Fallback = Uploads.Unsent.FirstOrDefault(one => !sender.HasLost(one))?.Set
+                ?? Uploads.Sent ?? files.Restored,
+        };
         var why = isResult || (isOrderly && set.Manifest is not null) ? null
             : set.Manifest is null ? save.Why(set, end.EndedAt, Every)
             : set.NewerThanManifest is { } newer ? $"'{newer}' was written to after its manifest"

@@ -22,6 +22,12 @@ internal sealed class InterruptedSave(
     /// <summary>An open file that had not changed for so long was not in the middle of a write.</summary>
     private static readonly TimeSpan s_idle = TimeSpan.FromSeconds(1);
 
+    /// <summary>The program has overwritten its last complete save before the upload.</summary>
+    public required bool HasLostHeld { get; init; }
+
+    /// <summary>The set that is used if the files are no complete save.</summary>
+    public required CheckpointSet Fallback { get; init; }
+
     /// <summary>The command has exited with 0, or the programs below its shell have.</summary>
     private bool IsClean => exitCode is 0 or 128 + Native.SigTerm;
 
@@ -57,6 +63,11 @@ internal sealed class InterruptedSave(
         var (hasFailed, hasSizes) = (signal is null && exitCode < 128, written.TrueForAll(watch.Pattern.HasFullSize));
         var looksWhole = hasFailed ? hasSizes || watch.HasPaused(endedAt) : hasSizes && watch.Pattern.IsAsUsual;
         if (looksWhole && !watch.IsUnfinished) return null;
+
+        // Mere doubt must not cost the save before too. The folder is then kept as the user's own disk would be.
+        var hasNoSave = Fallback.Parts.Sum(one => one.State.SizeBytes) * 4 < written.Sum(one => one.State.SizeBytes);
+        var areClosed = (signal is not null && answers.Count == 0) || hasSizes || watch.HasPaused(endedAt);
+        if ((HasLostHeld || watch.HasSkippedSave) && areClosed && (hasNoSave || !watch.IsUnfinished)) return null;
 
         // The time in which a launcher outlives its ranks is no pause of the program.
         var livedUntil = signal is null || answers.Count > 0 ? endedAt : signal.SeenAt;

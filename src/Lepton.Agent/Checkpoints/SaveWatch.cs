@@ -45,6 +45,9 @@ internal sealed class SaveWatch
 
     public DateTimeOffset ChangedAt { get; private set; }
 
+    /// <summary>Whether a save has begun before the one before it had counted as complete.</summary>
+    public bool HasSkippedSave { get; private set; }
+
     public bool IsEmpty => _seen.Count == 0;
 
     /// <summary>Hears at each pause whether the files that were written belong to the save before.</summary>
@@ -107,7 +110,7 @@ internal sealed class SaveWatch
             _trustsNames &= !Written.Any(part => SavePattern.IsTemporary(part.Name));
         }
 
-        (IncompleteSince, _delayedSince, _wasComplete) = (null, null, true);
+        (IncompleteSince, _delayedSince, _wasComplete, HasSkippedSave) = (null, null, true, false);
         _lastChanges.Clear();
         return true;
     }
@@ -133,6 +136,7 @@ internal sealed class SaveWatch
         var (began, written) = (_firstChanges.Values.Min(), Writing.ToList());
         var followsSave = began - _pausedAt >= Delay(LongestQuiet) && !Continues();
         var repeats = Pattern.Take(written, began - _pausedAt);
+        HasSkippedSave |= repeats && !_wasComplete && !followsSave;
         Paused?.Invoke(!repeats && written.Count > 0);
         if (Save is null || ((_wasComplete || repeats || followsSave) && written.Count > 0))
         {

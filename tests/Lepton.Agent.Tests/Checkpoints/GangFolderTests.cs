@@ -40,7 +40,8 @@ public sealed class GangFolderTests : IAsyncDisposable
     public async Task Members_see_each_others_files_and_share_the_upload()
     {
         const string Shard = "mkdir -p out/new; head -c 5M /dev/urandom >out/new/";
-        var members = Start(1, $"{Shard}a; await out/b; mv out/new out/1; await go", $"{Shard}b; : >out/b; await go");
+        var members = Start(
+            1, $"{Shard}a; await out/b; mv out/new out/1; await go", $"{Shard}b; : >out/b; await go");
         await Within.So(() => Bench.Data.UploadsForFirst.Contains(1), "an upload of the second member");
         foreach (var member in members) await File.WriteAllTextAsync(Bench.InTask(member, "work/go"), "");
         var sets = await Succeeded(members);
@@ -64,6 +65,22 @@ public sealed class GangFolderTests : IAsyncDisposable
         var end = await Bench.Reports.HasEnded(members[0]);
         Assert.Null(end.CheckpointRef);
         Assert.Contains("was being written", end.Message, StringComparison.Ordinal);
+    }
+
+    [Fact]
+    public async Task An_upload_that_the_exit_of_the_first_member_cancels_is_repeated()
+    {
+        var upload = new TaskCompletionSource();
+        Bench.Data.Gate = upload.Task;
+        var members = Start(1, "echo 1 >out/a; await go", "await go");
+        await Within.So(() => Bench.Data.Asked == 1, "the upload");
+
+        await File.WriteAllTextAsync(Bench.InTask(members[0], "work/go"), "");
+        await Within.So(() => Bench.Data.Asked > 1 || Bench.Reports.IsEnded(members[0]), "the next upload");
+        upload.SetResult();
+        await File.WriteAllTextAsync(Bench.InTask(members[1], "work/go"), "");
+
+        Assert.NotNull((await Succeeded(members))[0]);
     }
 
     [Fact]
@@ -167,7 +184,8 @@ public sealed class GangFolderTests : IAsyncDisposable
         {
             var member = _change(GangMember.Of(Job, rank, 2, start, Functions + script, volume));
             var run = sets is null ? member.Run : member.Run with { RestoreFrom = sets[rank], GangSets = [.. sets] };
-            Bench.Host.Start(member with { Run = run });
+            var task = run.Template with { CheckpointEvery = TimeSpan.FromSeconds(1) };
+            Bench.Host.Start(member with { Run = run with { Template = task } });
             _begun.Add(member.Attempt);
         }
 

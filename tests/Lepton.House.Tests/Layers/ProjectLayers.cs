@@ -19,7 +19,8 @@ internal sealed record ProjectLayers(string[] Order, string[] BackEdges)
                 "Sessions", "Serving", "Stalls",
                 "Options", "Services", "Cluster", "Tunnels", "Link",
                 "Lifecycle",
-                "AgentLoop.cs", "AgentParts.cs", "AttemptWiring.cs", "AgentProcess.cs", "Bridge", "Program.cs",
+                "AgentLoop.cs", "AgentParts.cs", "CheckpointWiring.cs", "AttemptWiring.cs", "AgentProcess.cs",
+                "Bridge", "Program.cs",
             ],
             []),
         ["Lepton.Hosting"] = new(

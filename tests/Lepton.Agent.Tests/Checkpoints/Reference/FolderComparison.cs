@@ -267,17 +267,4 @@ internal sealed class FolderComparison(Bench bench, int seed, PlantedBug? bug = 
     /// <summary>What the plain folder held after a finished save, or after the set-up of a start.</summary>
     private sealed record State(
         string Listing, DateTimeOffset At, bool IsSave, int Calls, int Saves, int Start, int Line);
-
-    /// <summary>Its timers never fire.</summary>
-    private sealed class ManualClock : TimeProvider
-    {
-        public static DateTimeOffset Start { get; } = new(2020, 1, 1, 0, 0, 0, default);
-
-        public DateTimeOffset Now { get; set; } = Start;
-
-        public override DateTimeOffset GetUtcNow() => Now;
-
-        public override ITimer CreateTimer(TimerCallback callback, object? state, TimeSpan dueTime, TimeSpan period) =>
-            base.CreateTimer(callback, state, Timeout.InfiniteTimeSpan, Timeout.InfiniteTimeSpan);
-    }
 }
