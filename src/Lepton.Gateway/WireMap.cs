@@ -354,6 +354,7 @@ internal static class WireMap
         Checkpoint = a.Checkpoints.IsDefaultOrEmpty ? null : CheckpointMap.Of(a.Checkpoints[^1].Reference, row),
         RestoredFrom = a.RestoredFrom is { } from ? CheckpointMap.Of(from, row) : null,
         StartedOver = a.StartedOver ? true : null,
+        Requeued = a.End is { IsRequeue: true } ? true : null,
         CheckpointRead = a.Read < CheckpointRead.Unread ? null : a.Read == CheckpointRead.Read,
         Usage = DeviceMap.Of(a.End?.Usage),
         LogBytes = a.End?.LogBytes,

@@ -99,6 +99,14 @@ internal static class LogsCommand
                 return;
             }
 
+            if (next.Attempt is null && page.Attempt > 1)
+            {
+                // A program that requeues itself continues one run, so its log continues too.
+                var earlier = (await context.Lepton.GetTaskAsync(task, context.Cancel)).Attempts
+                    .Where(one => one.Number < page.Attempt).Reverse().TakeWhile(one => one.Requeued == true);
+                foreach (var one in earlier.Reverse()) await Read(context, task, new LogRead(one.Number));
+            }
+
             if (page.Bytes.Length > 0) await context.Terminal.Raw(page.Bytes, context.Cancel);
             if (page.Bytes.Length == 0 || page.Next >= page.Length) return;
             next = next with { Attempt = page.Attempt, Offset = page.Next };

@@ -189,6 +189,9 @@ public sealed record TaskAttempt
     /// <summary>Whether the program read that checkpoint before it saved. Absent if that is unknown.</summary>
     public bool? CheckpointRead { get; init; }
 
+    /// <summary>True if the program ended it by asking to be requeued; otherwise absent.</summary>
+    public bool? Requeued { get; init; }
+
     /// <summary>Its device usage. Absent if it held no device or still runs.</summary>
     public DeviceUsage? Usage { get; init; }
 

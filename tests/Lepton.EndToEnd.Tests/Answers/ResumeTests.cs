@@ -36,6 +36,20 @@ public sealed class ResumeTests(SharedFleet shared)
     }
 
     [Fact]
+    public async Task The_log_of_a_requeued_task_continues()
+    {
+        using var desk = new Desk(await shared.Ready());
+        var job = await desk.Submit("Task", """
+            preemption: {requeue: {exitCodes: [3]}}
+            run: {script: 'echo part $LEPTON_ATTEMPT; [ $LEPTON_ATTEMPT = 2 ] || exit 3'}
+            """);
+        await desk.Says("wait", job);
+
+        Assert.Matches("(?s)part 1.*part 2", await desk.Says("logs", job));
+        Assert.Equal("part 2", (await desk.Says("logs", job, "--tail", "1")).Trim());
+    }
+
+    [Fact]
     public async Task A_gang_with_a_failed_member_has_no_part_of_its_folder_as_an_output()
     {
         using var desk = new Desk(await shared.Ready());
