@@ -32,6 +32,7 @@ public sealed class SharingSeedsTests
     [InlineData(200033, "a later job's pending preemption delays the first job")]
     [InlineData(200467, "a lost bid ends the preemption of another task")]
     [InlineData(300322, "a borrower stops victims just before a smaller one takes its hold")]
+    [InlineData(300810, "a later task of the same job keeps the only victims")]
     public void In_a_fleet_it_never_happens_that(int seed, string fault) =>
         Assert.True(SharingSimulation.RunFleet(seed).IsEmpty, fault);
 

@@ -145,11 +145,12 @@ internal sealed class Preemptions(RegionBooks books, RegionSearches searches)
         return Nomination.ToRelease(due.Select(one => one.Owner));
     }
 
-    /// <summary>Ends the preemptions of a queue's later jobs. Only those whose victims are stopping stay.</summary>
+    /// <summary>Ends the preemptions of a queue's later tasks. Only those whose victims are stopping stay.</summary>
     private Nomination ReleaseLater(Asker asker) => Nomination.ToRelease(
         from hold in books.Holds.Preemptible
         where hold.StopAt is not null && hold.Request?.Queue == asker.Queue
-        where books.Precedence.Compare(books.ContenderOf(asker, []), books.ContenderOf(hold.Owner, [])) < 0
+        let order = books.Precedence.Compare(books.ContenderOf(asker, []), books.ContenderOf(hold.Owner, []))
+        where order < 0 || (order == 0 && asker.Task.Index < hold.Owner.Index)
         select hold.Owner);
 
     /// <summary>Stops the victims of a bid that has won. If they have changed, its review chooses again.</summary>
