@@ -162,10 +162,16 @@ internal sealed class SharingCheckers(SharingWorld world, SharingHistory history
     /// <summary>Whether its preemptor took a node of another region on which work ended during the grace.</summary>
     /// <remarks>In its own region, only a submit during the grace can free a node that it did not foresee.</remarks>
     private bool FoundCapacityElsewhere(UnitRun victim, DateTimeOffset at) => Array.Exists(history.Runs, run =>
-        run.Unit.Id == victim.StoppedFor && run.From > at && !run.Nodes.Intersect(victim.Nodes).Any()
-        && (run.Region != victim.Region || history.Units.Any(unit => unit.ReadyAt > at && unit.ReadyAt <= run.From))
-        && run.From <= at + SharingWorld.LongestGrace && Array.Exists(
-            history.Runs, ended => ended.To > at && ended.To <= run.From && ended.Nodes.Intersect(run.Nodes).Any()));
+        run.Unit.Id == victim.StoppedFor && !run.Nodes.Intersect(victim.Nodes).Any()
+        && (run.Region != victim.Region
+            || history.Units.Any(unit => IsAfterStop(victim, unit.Id.Owner, unit.ReadyAt) && unit.ReadyAt <= run.From))
+        && run.From <= at + SharingWorld.LongestGrace && Array.Exists(history.Runs, ended =>
+            IsAfterStop(victim, ended.Region, ended.To) && ended.To <= run.From
+            && ended.Nodes.Intersect(run.Nodes).Any()));
+
+    /// <summary>A region cannot know what happens in another one at the instant at which it stops a victim.</summary>
+    private static bool IsAfterStop(UnitRun victim, RegionId region, DateTimeOffset at) =>
+        region == victim.Region ? at > victim.StoppedAt : at >= victim.StoppedAt;
 
     /// <summary>Whether work that was submitted during the grace took its node in place of its preemptor.</summary>
     private bool LostToNewcomer(UnitRun victim, DateTimeOffset at)
@@ -173,7 +179,7 @@ internal sealed class SharingCheckers(SharingWorld world, SharingHistory history
         if (Array.Find(history.Units, one => one.Id == victim.StoppedFor) is not { } preemptor) return false;
         var next = Array.FindAll(_runs, run => run.From > at && run.From <= victim.To + Margin);
         return !Array.Exists(next, run => run.Unit == preemptor) && Array.Exists(next, run =>
-            run.Unit.ReadyAt > at && run.Unit.ReadyAt <= victim.To
+            IsAfterStop(victim, run.Unit.Id.Owner, run.Unit.ReadyAt) && run.Unit.ReadyAt <= victim.To
             && TakesByRight(run, victim, preemptor));
     }
 

@@ -15,7 +15,8 @@ public sealed class ExactSharingRulesTests
 
     [Theory]
     [InlineData(105, false)]
-    [InlineData(95, true)]
+    [InlineData(100, false)]
+    [InlineData(99, true)]
     public void A_victim_is_excused_only_by_capacity_that_came_free_during_its_grace(int freedAt, bool isBroken) =>
         Assert.Equal(isBroken, Breaks(
             Rules.NoNeedlessVictim, Victim(Node(0)), Run(Unit("ends", "a"), s_far, 0, freedAt),
@@ -51,6 +52,36 @@ public sealed class ExactSharingRulesTests
         Assert.Equal(isBroken, Breaks(
             Rules.NoNeedlessVictim, Victim(Node(0)), Run(Unit("ends", "a"), Node(1), 0, 105),
             Run(_preemptor, Node(1), 105), Run(Unit("new", "owner", 0, submitted), s_far, 110)));
+
+    [Theory]
+    [InlineData("eu-west", 100, false)]
+    [InlineData("eu-west", 99, true)]
+    [InlineData("us-east", 100, true)]
+    public void A_submit_at_the_instant_of_the_stop_is_new_only_in_another_region(string to, int at, bool isBroken)
+    {
+        var newcomer = new WorkUnit(new(new(new(to), "new"), 0), "owner", 0, At(at), new UnitRole(1, 1));
+
+        Assert.Equal(isBroken, Breaks(Rules.NoNeedlessVictim, Victim(Node(0)), Run(newcomer, Node(0), 110)));
+        Assert.Equal(isBroken, Breaks(
+            Rules.NoNeedlessVictim, Victim(Node(0)), Run(Unit("ends", "a"), Node(1), 0, 105),
+            Run(_preemptor, Node(1), 105), Run(newcomer, s_far, 110)));
+    }
+
+    [Theory]
+    [InlineData(101, false)]
+    [InlineData(100, true)]
+    public void A_region_knows_of_its_own_ends_at_the_instant_of_the_stop(int freedAt, bool isBroken) =>
+        Assert.Equal(isBroken, Breaks(
+            Rules.NoNeedlessVictim, Victim(Node(0)), Run(Unit("ends", "a"), Node(1), 0, freedAt),
+            Run(_preemptor, Node(1), 105), Run(Unit("new", "owner", 0, 103), s_far, 110)));
+
+    [Theory]
+    [InlineData(110, false)]
+    [InlineData(109, true)]
+    public void Only_earlier_starts_make_a_start_on_the_victims_node_a_borrower(int from, bool isBroken) =>
+        Assert.Equal(isBroken, Breaks(
+            Rules.VictimsInOneRegion, Victim(Node(0)), Victim(s_far), Run(Unit("first", "owner"), Node(1), 0),
+            Run(Unit("beside", "owner"), Node(1), from), Run(Unit("takes", "owner"), Node(0), 110)));
 
     [Fact]
     public void A_newcomer_on_one_node_of_a_gang_excuses_its_other_victims() => Assert.False(Breaks(
