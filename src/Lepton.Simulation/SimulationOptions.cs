@@ -60,9 +60,6 @@ public sealed record SimulationOptions
     /// <summary>Whether gangs have roles; null: with <see cref="WithAll"/>.</summary>
     internal bool? WithRoles { get; init; }
 
-    /// <summary>Whether regions exchange claims; null: see <see cref="World.Features.Claims"/>.</summary>
-    internal bool? WithClaims { get; init; }
-
     /// <summary>Makes the planted bug of a run; null = none. Only tests plant bugs.</summary>
     public Func<Sabotage>? Plant { get; init; }
 

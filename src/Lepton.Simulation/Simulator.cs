@@ -31,7 +31,7 @@ internal sealed class Simulator
         if (_features.Pools) fleet.Pools = new((ulong)seed, fleet.Regions);
         if (_features.Maps) fleet.Maps = new((ulong)seed);
         if (_features.Roles) fleet.Roles = new((ulong)seed);
-        fleet.WithoutClaims = !_features.Claims ? fleet.Regions : _features.OlderRegion ? [fleet.Regions[0]] : [];
+        fleet.WithoutClaims = _features.OlderRegion ? [fleet.Regions[0]] : [];
         if (_features.FleetQuotas) fleet.UseFleetQuotas();
         fleet.HasSetups = _features.Setups;
         fleet.HasHangs = _features.Sickness;

@@ -69,6 +69,7 @@ internal sealed class FaultInjector(VirtualWorld world)
     /// <summary>Keeps a sample of all messages seen: each has the same chance to be kept.</summary>
     public void Remember(Address to, Message message)
     {
+        if (world.Rates.ReplaysOnly is { } only && message.GetType() != only) return;
         if (message is AgentBeat or RegionBeat or ExplainTask && _memory.Next(16) != 0) return;
         if (_past.Count < Remembered)
         {

@@ -28,6 +28,9 @@ public sealed record FaultRates
 
     public TimeSpan? ReplayEvery { get; init; }
 
+    /// <summary>The only type of message that is replayed; null for all. A rare type is seldom drawn.</summary>
+    internal Type? ReplaysOnly { get; init; }
+
     public TimeSpan? SiloCrashEvery { get; init; }
 
     internal TimeSpan? OutageEvery { get; init; }

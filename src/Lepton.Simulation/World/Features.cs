@@ -42,14 +42,11 @@ internal sealed class Features(int seed, SimulationOptions options)
     /// <summary>Gangs have roles, and some end with one of them.</summary>
     public bool Roles => options.WithRoles ?? options.WithAll;
 
-    /// <summary>Regions exchange claims. Without them, they schedule as those of 0.3.0 do.</summary>
-    public bool Claims => options.WithClaims ?? true;
-
     /// <summary>One region takes no claims, as in the middle of an upgrade.</summary>
-    public bool OlderRegion => Claims && options.WithAll && seed % 5 == 0;
+    public bool OlderRegion => options.WithAll && seed % 5 == 0;
 
     /// <summary>Quotas are those of the fleet, and their shares follow demand.</summary>
-    public bool FleetQuotas => Claims && options.WithAll && seed % 2 == 1;
+    public bool FleetQuotas => options.WithAll && seed % 2 == 1;
 
     /// <summary>The arguments of <c>lepton simulate faults</c> that select these features.</summary>
     public string Arguments => options.WithAll ? " --all"

@@ -171,7 +171,16 @@ public sealed class SabotageTests
 
     [Fact]
     public void A_region_that_obeys_an_old_plan_is_found() =>
-        AssertFound(() => new ObeysOldPlans(), Rules.StaleOrders, seeds: 200, PlansComeLate, claims: false);
+        AssertFound(() => new ObeysOldPlans(), Rules.StaleOrders, seeds: 200, PlansComeLate);
+
+    [Fact]
+    public void Without_that_bug_the_same_old_plans_are_harmless()
+    {
+        var seed = LastFoundBy(nameof(ObeysOldPlans));
+        var options = new SimulationOptions { Seeds = [seed], CompareEvery = 0, Rates = PlansComeLate };
+
+        Assert.Empty(FaultSimulation.Run(options).Single().Violations);
+    }
 
     [Fact]
     public void A_move_that_loses_its_task_is_found() =>
@@ -252,10 +261,11 @@ public sealed class SabotageTests
         OutageEvery = TimeSpan.FromSeconds(4), PartitionEvery = TimeSpan.FromSeconds(1),
     };
 
-    /// <summary>People have much work moved, leaders change, and messages arrive late and again.</summary>
+    /// <summary>People have much work moved, leaders change, and plans arrive again.</summary>
     private static FaultRates PlansComeLate => FaultRates.None with
     {
-        MoveEvery = TimeSpan.FromSeconds(0.3), SiloCrashEvery = TimeSpan.FromSeconds(8), Delay = 0.3, ReplayEvery = TimeSpan.FromSeconds(0.02),
+        MoveEvery = TimeSpan.FromSeconds(0.3), SiloCrashEvery = TimeSpan.FromSeconds(8),
+        ReplayEvery = TimeSpan.FromSeconds(0.2), ReplaysOnly = typeof(Model.CarryOut),
     };
 
     /// <summary>Nothing else goes wrong, so that nothing else ends what one side has forgotten.</summary>
@@ -277,7 +287,7 @@ public sealed class SabotageTests
 
     private static void AssertFound(
         Func<Sabotage> plant, string rule, int seeds, FaultRates? rates = null, bool services = false,
-        bool budgets = false, bool pools = false, int steps = 10_000, bool buddies = false, bool claims = true)
+        bool budgets = false, bool pools = false, int steps = 10_000, bool buddies = false)
     {
         var bug = plant().GetType().Name;
         var last = LastFoundBy(bug);
@@ -291,7 +301,6 @@ public sealed class SabotageTests
             WithBudgets = budgets,
             WithPools = pools,
             WithBuddies = buddies,
-            WithClaims = claims,
             StepsAtLeast = steps,
             QuietBound = TimeSpan.FromSeconds(60),
         };
@@ -305,7 +314,8 @@ public sealed class SabotageTests
                 return;
             }
 
-            others.Add($"seed {result.Seed}: {result.Violations[0].Rule}");
+            // The short quiet bound also cuts off long jobs that run well, which only the message shows.
+            others.Add($"seed {result.Seed}: {result.Violations[0].Rule}: {result.Violations[0].Message}");
         }
 
         Assert.Fail($"{seeds} seeds did not find what breaks '{rule}'. Found instead: {string.Join("; ", others)}");
