@@ -75,7 +75,7 @@ internal static class AttemptWiring
             () => new(assignment, folder, staging, parts.Pods, parts.Cgroups, parts.Confinement, clock),
             parts.Exits,
             isInPod: parts.Pods is not null);
-        var (saves, restore, writes, checkpoints, shared, separate, resume) =
+        var (saves, restore, writes, checkpoints, shared, separate, paths, resume) =
             parts.NewCheckpoints(assignment, folder, staging, copies, metrics, reports);
 
         // Each stage runs in this order. TeamHook stays last: once it has given the folders to the team's user, the
@@ -88,6 +88,7 @@ internal static class AttemptWiring
             inputs,
             shared,
             separate,
+            paths,
             new ProgressDetectionHook(assignment, folder),
             new DeviceIndexHook(assignment, node, parts.Devices, parts.Confinement),
             task.Map is { } map && !assignment.Run.IsSetupOnly

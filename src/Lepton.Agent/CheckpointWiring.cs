@@ -15,6 +15,7 @@ internal sealed record CheckpointParts(
     AttemptCheckpoints Checkpoints,
     SharedFolder? Shared,
     SeparateFolder? Separate,
+    EarlierPaths? Paths,
     ResumeWatch? Resume);
 
 internal static class CheckpointWiring
@@ -47,6 +48,9 @@ internal static class CheckpointWiring
             new(assignment, files, region, sender, writes, saves, clock, parts.Log),
             shared,
             SeparateFolder.IsNeeded(assignment) ? new(assignment, files, data, clock) : null,
+            run.RestoreFrom is not null && (run.Gang is null || run.RankInWorld() == 0)
+                ? new(run, folder, files, saves, clock)
+                : null,
             resume);
     }
 }

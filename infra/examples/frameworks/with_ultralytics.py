@@ -4,7 +4,6 @@ import sys
 from pathlib import Path
 
 import tiny
-import ultralytics.engine.trainer
 from PIL import Image
 from ultralytics.cfg import entrypoint
 from ultralytics.utils.callbacks import default_callbacks
@@ -15,9 +14,6 @@ for part, count in (("train", tiny.SAVE_EVERY), ("val", 1)):
         for number in range(count):
             Image.new("RGB", (32, 32), colour).save(f"images/{part}/{colour}/{number}.png")
 Path("tiny-cls.yaml").write_text("{nc: 2, backbone: [[-1, 1, Conv, [8, 8, 8]]], head: [[-1, 1, Classify, [nc]]]}")
-
-# A resumed YOLO saves at the absolute path in its checkpoint. Only agents with different state folders need this line.
-ultralytics.engine.trainer.get_save_dir = lambda _: Path("runs/train")
 
 default_callbacks["on_train_start"].append(lambda trainer: tiny.say_start(trainer.start_epoch * tiny.SAVE_EVERY, 1))
 default_callbacks["on_train_batch_start"].append(lambda _: tiny.compute())

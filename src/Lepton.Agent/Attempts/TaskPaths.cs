@@ -25,6 +25,7 @@ internal static class TaskPaths
         var attempt = Path.GetFileName(attemptFolder);
         var task = attempt[..attempt.LastIndexOf('_')];
         var home = Path.Combine(Directory.CreateDirectory(Root(stateFolder)).FullName, task);
+        if (Of(home) is not null) File.Delete(home);
         if (!Native.Rename(attemptFolder, home)) return null;
         Directory.CreateSymbolicLink(attemptFolder, Path.Combine("..", Name, task));
         return home;
@@ -42,10 +43,51 @@ internal static class TaskPaths
         if (Directory.Exists(home)) Directory.Move(home, attemptFolder);
     }
 
+    /// <summary>Makes the path of an earlier attempt lead to this one. Returns false if that is not possible.</summary>
+    /// <remarks>The path must be free, and in the <c>tasks/</c> of an agent of this user on this machine.</remarks>
+    public static bool Link(string earlier, string home)
+    {
+        try
+        {
+            if (Path.GetDirectoryName(earlier) is not ['/', ..] root || Path.GetFileName(root) != Name
+                || FileCalls.StateOf(root) is not { Kind: FileKind.Folder } state || state.Owner != FileRights.User
+                || !Directory.Exists(AttemptFolder.Root(Path.GetDirectoryName(root)!)))
+            {
+                return false;
+            }
+
+            if (IsDangling(earlier)) File.Delete(earlier);
+            Directory.CreateSymbolicLink(earlier, home);
+            return true;
+        }
+        catch (Exception taken) when (taken is IOException or UnauthorizedAccessException)
+        {
+            return false;
+        }
+    }
+
+    public static void Unlink(string earlier, string home)
+    {
+        try
+        {
+            if (Of(earlier) == home) File.Delete(earlier);
+        }
+        catch (Exception stays) when (stays is IOException or UnauthorizedAccessException)
+        {
+            // The link leads nowhere, and the next start of its agent removes it.
+        }
+    }
+
+    /// <summary>Whether the path is a folder that belongs to no attempt.</summary>
+    public static bool IsAbandoned(string path) => Directory.Exists(path) && Of(path) is null
+        && !File.Exists(Path.Combine(path, AttemptFolder.AssignmentName));
+
     /// <summary>Completes a move during which an earlier agent died.</summary>
     public static void Recover(string stateFolder)
     {
-        foreach (var home in Directory.Exists(Root(stateFolder)) ? Directory.GetDirectories(Root(stateFolder)) : [])
+        if (!Directory.Exists(Root(stateFolder))) return;
+        foreach (var link in Directory.GetFiles(Root(stateFolder)).Where(IsDangling)) File.Delete(link);
+        foreach (var home in Directory.GetDirectories(Root(stateFolder)).Where(home => Of(home) is null))
         {
             var file = Path.Combine(home, AttemptFolder.AssignmentName);
             var assignment = File.Exists(file) ? AgentJson.Read<Assignment>(File.ReadAllText(file)) : null;
@@ -53,4 +95,6 @@ internal static class TaskPaths
             else Native.Rename(home, AttemptFolder.Of(stateFolder, assignment.Attempt).Path);
         }
     }
+
+    private static bool IsDangling(string path) => Of(path) is { } target && !Directory.Exists(target);
 }

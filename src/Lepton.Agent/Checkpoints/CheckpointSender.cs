@@ -115,6 +115,7 @@ internal sealed class CheckpointSender(
         var index = new CheckpointIndex(set.Step, files)
         {
             Links = snapshot.Links,
+            Paths = _index?.Paths ?? EarlierPaths.ForIndex(folder),
             Removed = snapshot.Removed,
             Renamed = snapshot.Renamed,
             Save = !isAlone && set.Manifest is null && snapshot.Save is { } save ? save with { Previous = null } : null,

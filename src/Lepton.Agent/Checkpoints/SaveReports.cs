@@ -8,7 +8,7 @@ namespace Lepton.Agent.Checkpoints;
 /// <summary>Tells the region and the task's log what stands between a program's saves and a checkpoint.</summary>
 internal sealed partial class SaveReports(AttemptId attempt, AttemptFolder folder, IAttemptReports reports)
 {
-    private const int EntriesSearched = 10_000, DepthSearched = 5;
+    private const int EntriesSearched = 10_000, DepthSearched = 6;
 
     private static readonly SaveReport s_nothing = new(null, CheckpointProblem.None);
 
@@ -61,19 +61,22 @@ internal sealed partial class SaveReports(AttemptId attempt, AttemptFolder folde
     /// <summary>Looks for a save in the working folder, while the checkpoint folder is empty.</summary>
     public void FindSavesElsewhere()
     {
-        if (_told.Problem != CheckpointProblem.None || folder.BeganAt is not { } began) return;
-        var save = folder.Confine(folder.Work).Entries(depth: DepthSearched, skipsHidden: true)
-            .Where(entry => entry.Kind != FileKind.Link).Take(EntriesSearched)
-            .FirstOrDefault(file => file.Kind == FileKind.File && SaveName().IsMatch(Path.GetFileName(file.Name))
-                && file.ReadState()?.WrittenAt >= began
-                && !Path.Join(folder.Work, file.Name).StartsWith(folder.Checkpoint + "/", StringComparison.Ordinal));
-        if (save.Name is null) return;
-        var name = OutputFiles.Shown(save.Name);
+        if (_told.Problem != CheckpointProblem.None || FindSave(folder.Work) is not { } save) return;
+        var name = OutputFiles.Shown(save);
         var top = name.Split('/') is [var first, _, ..] ? first : ".";
         NotKept(
             CheckpointProblem.SavedElsewhere,
             $"the checkpoint folder is empty, and the program has saved '{name}'. Set checkpoint.folder: {top}");
     }
+
+    /// <summary>Names a file below a path that looks like a save of this attempt, outside its checkpoint.</summary>
+    public string? FindSave(string path) => folder.BeganAt is not { } began
+        ? null
+        : new ConfinedFolder(path).Entries(depth: DepthSearched, skipsHidden: true)
+            .Where(entry => entry.Kind != FileKind.Link).Take(EntriesSearched)
+            .FirstOrDefault(file => file.Kind == FileKind.File && SaveName().IsMatch(Path.GetFileName(file.Name))
+                && file.ReadState()?.WrittenAt >= began
+                && !Path.Join(path, file.Name).StartsWith(folder.Checkpoint + "/", StringComparison.Ordinal)).Name;
 
     private void Tell(SaveReport report)
     {

@@ -106,7 +106,7 @@ internal sealed class SaveTracker(
         if (isRefresh && !(now - _heldAt >= s_refreshEvery && (Last is not null || !IsMember)
             && NewLogs(set).Any(files.MayBeState))) return;
         if (!isSave && uploads.Unsent.Any(one => one.Set.Parts.Count > set.Parts.Count)) return;
-        
+
         // A refresh may hold only logs, so the work since the last save still counts as unsaved.
         var savedAt = isSave ? Watch.ChangedAt : isRefresh ? (Last?.SavedAt ?? _startedAt).AddTicks(1) : now;
         _heldAt = now;

@@ -4,7 +4,8 @@ using Lepton.Model;
 namespace Lepton.Contracts;
 
 /// <summary>
-/// A checkpoint in the artifact store: all files of the task's checkpoint folder that its manifest names, and the manifest itself, last.
+/// A checkpoint in the artifact store: all files of the task's checkpoint folder that its manifest names, and the
+/// manifest itself, last.
 /// The reference that travels with the attempt is <c>region/sha256</c> of this index.
 /// The region's retention reads the hashes of <c>files</c> and <c>outputs</c>, so that the files stay as long as the
 /// index.
@@ -36,6 +37,9 @@ internal sealed record CheckpointIndex(long Step, IReadOnlyList<CheckpointFile> 
 
     /// <summary>How far the program had come when it saved; null if it reported no steps.</summary>
     public StepProgress? Progress { get; init; }
+
+    /// <summary>The folders in which the attempts have run that led to this checkpoint, the first one first.</summary>
+    public IReadOnlyList<string>? Paths { get; init; }
 
     /// <summary>A manifest is the only file without a time.</summary>
     public bool HasManifest => Files is [.., { Name: ManifestName, WrittenAt: null }];

@@ -73,6 +73,36 @@ public sealed class ResumedAttemptTests : IAsyncDisposable
         Assert.Empty(Directory.GetFileSystemEntries(TaskPaths.Root(_bench.Folder)));
     }
 
+    [Theory]
+    [InlineData(true)]
+    [InlineData(false)]
+    public async Task A_save_at_the_path_of_an_earlier_attempt_is_kept_or_fails_the_attempt(bool isSameMachine)
+    {
+        var other = new Bench(change: parts => parts with { Data = _bench.Data });
+        var first = other.Assignment([.. Shell("realpath runs >runs/last.pt")], InOwnFolder);
+        var saved = (await other.Run(first)).CheckpointRef;
+        await (isSameMachine ? default : other.DisposeAsync());
+        try
+        {
+            const string Script = "set -e; old=$(cat runs/last.pt); mkdir -p $old; echo new >$old/best.pt";
+            var end = await _bench.Run(
+                _bench.Assignment([.. Shell(Script)], InOwnFolder, run => run with { RestoreFrom = saved }));
+
+            Assert.Equal(isSameMachine ? AttemptEndCause.Completed : AttemptEndCause.Internal, end.Cause);
+            Assert.Equal(!isSameMachine, end.Message.Contains("best.pt', at the path of", StringComparison.Ordinal));
+            Assert.Equal(isSameMachine, end.CheckpointRef is not null);
+            Assert.Equal(!isSameMachine, Directory.EnumerateFileSystemEntries(TaskPaths.Root(other.Folder)).Any());
+        }
+        finally
+        {
+            if (isSameMachine) await other.DisposeAsync();
+            else if (Directory.Exists(other.Folder)) Directory.Delete(other.Folder, recursive: true);
+        }
+
+        static TaskTemplate InOwnFolder(TaskTemplate task) =>
+            task with { CheckpointEvery = TimeSpan.FromMinutes(1), CheckpointFolder = "runs" };
+    }
+
     [Fact]
     public void A_folder_whose_agent_died_while_it_moved_gets_its_name_back()
     {
