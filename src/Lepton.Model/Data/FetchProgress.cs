@@ -46,4 +46,7 @@ internal sealed record TaskFetches(
 
     /// <summary>The region that passes it on to the owner.</summary>
     [Id(821)] internal RegionId? Host { get; init; }
+
+    /// <summary>The host restarts the attempt on other nodes of its own.</summary>
+    [Id(972)] internal bool Restarts { get; init; }
 }

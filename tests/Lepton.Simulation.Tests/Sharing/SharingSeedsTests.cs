@@ -24,6 +24,7 @@ public sealed class SharingSeedsTests
     [InlineData(200101, "two borrowers change places by fair share")]
     [InlineData(200874, "a lower priority makes its queue borrow during a preemption")]
     [InlineData(300658, "victims stop for a borrower while a new owner waits for its hold")]
+    [InlineData(400959, "a borrower preempts in its queue for a free GPU that an owner waits for")]
     public void In_a_region_it_never_happens_that(int seed, string fault) =>
         Assert.True(SharingSimulation.Run(seed).IsEmpty, fault);
 
@@ -33,6 +34,7 @@ public sealed class SharingSeedsTests
     [InlineData(200467, "a lost bid ends the preemption of another task")]
     [InlineData(300322, "a borrower stops victims just before a smaller one takes its hold")]
     [InlineData(300810, "a later task of the same job keeps the only victims")]
+    [InlineData(400572, "later tasks are sent to a region that has declined an equal one")]
     public void In_a_fleet_it_never_happens_that(int seed, string fault) =>
         Assert.True(SharingSimulation.RunFleet(seed).IsEmpty, fault);
 
@@ -42,6 +44,10 @@ public sealed class SharingSeedsTests
     [InlineData(200505, "a task waits for inherited victims that it does not need")]
     [InlineData(300232, "a task preempts for free quota that its queue's first job could reclaim")]
     [InlineData(300777, "a gang preempts on one model and starts on another")]
+    [InlineData(400392, "a task preempts for free quota that a late job could reclaim")]
+    [InlineData(400688, "the target of a planned move delays an owner")]
+    [InlineData(400798, "a guest restarts in its host and moves by a bid at once")]
+    [InlineData(400857, "a victim stops beside capacity that is held for a move")]
     public void In_a_mixed_world_it_never_happens_that(int seed, string fault) =>
         Assert.True(SharingSimulation.RunMixed(seed).IsEmpty, fault);
 

@@ -136,6 +136,9 @@ internal sealed class Flight
     /// <summary>What a restart would spend on its checkpoint.</summary>
     public TimeSpan TransferTime => Checkpoint?.RestartTime ?? TimeSpan.Zero;
 
+    /// <summary>Its host has said that it restarts there, so no other region must stop work for it.</summary>
+    public bool RestartsInHost { get; set; }
+
     /// <summary>A bid compares speeds. Work that optimises cost, or prefers regions, is moved only by plans.</summary>
     public bool MayMoveByBid => SavedAt is not null && Shape is { IsOrdered: false, Allowed.Length: > 1 }
         && Template is { MaxMoves: not 1, Speed: not { OptimizesCost: true }, Data.IsDefaultOrEmpty: true };

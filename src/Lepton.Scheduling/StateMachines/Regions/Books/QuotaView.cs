@@ -190,7 +190,7 @@ internal sealed class QuotaView(RegionBooks books, HoldBook holds)
         if (!isOwnQueue && (viewer.ToPreempt || first.Lends)) return false;
         var (task, holder) = (books.ContenderOf(asker, []), books.ContenderOf(first.By, hold.Quota!.Amounts));
         if (isOwnQueue && books.Precedence.LeadOf(task, holder) == Lead.Priority) return false;
-        if (isOwnQueue && first.BindsOwners) return first.StopsOwnBackfill || !OwnsBoth(viewer);
+        if (isOwnQueue && first.BindsOwners) return !OwnsBoth(viewer);
         foreach (var amounts in books.Admission.Charges(viewer.Shape, asker.Queue, asker.Members))
         {
             task = task with { Amounts = amounts };

@@ -36,6 +36,13 @@ internal sealed class Commit(RegionBooks books, OrderDesk orders, StandbyKeeper 
             if (Stop(stop, now, effects) + margin is var later && later > until) until = later;
         }
 
+        if (hold is { Kind: HoldKind.Assignment, Owner: var task } && nomination.Stops.Any(stop => stop.Task == task))
+        {
+            var flight = books.Flights[task];
+            books.TellOwner(
+                new(new(task, flight.Attempt), flight.Fetch) { LastSave = flight.LastSave, Restarts = true }, effects);
+        }
+
         foreach (var owner in nomination.Releases) Remove(owner);
         if (nomination.DisplacesReservations) ReleaseReservations(hold!.Nodes.Pieces.Select(piece => piece.Node));
         if (hold is not null) Enter(hold, until, now);

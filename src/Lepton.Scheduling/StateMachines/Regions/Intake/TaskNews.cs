@@ -37,6 +37,7 @@ internal sealed class TaskNews(
             && flight.Region == (fetches.Host ?? _self))
         {
             (flight.Fetch, flight.LastSave) = (fetches.Progress, fetches.LastSave);
+            flight.RestartsInHost |= fetches.Restarts;
             _books.TellOwner(fetches, effects);
             if (flight.StopsBy is not null) _orders.AtSave.Look(now, effects);
         }

@@ -86,11 +86,11 @@ internal sealed class RoomOffers(
             return new Refused(RefusalCode.DoesNotFit, what, "Try again later, or name another region.");
         }
 
-        // Urgent work must not wait for a transfer or a save, so it may take such a hold.
+        // Work that could preempt the task must not wait for a plan, a transfer or a save, so it may take the hold.
         var hold = new Hold(ask.Task, HoldKind.Move, pieces, _desk.AmountsOf(placed), now)
         {
             Until = until,
-            Request = ask.MayTakeLong ? new(plain, queue, run.Priority, ask.Members) : null,
+            Request = ask.MayTakeLong || ask.IsPlanned ? new(plain, queue, run.Priority, ask.Members) : null,
         };
         commit.Apply(new Nomination(hold) { DisplacesReservations = goesAhead }, now, effects);
         return new RoomKept(until) { CopyAhead = prefetcher.CopyAhead(ask, now, effects) };

@@ -4,12 +4,13 @@ using Lepton.Scheduling.Queueing;
 using Lepton.Scheduling.Queueing.FairShare;
 using Lepton.Scheduling.Shell;
 using Lepton.Scheduling.StateMachines.Regions.Books;
+using Lepton.Scheduling.StateMachines.Regions.Searches;
 
 namespace Lepton.Scheduling.StateMachines.Regions.Planning;
 
 /// <summary>Lets a queue borrow only after the work within quota in its cohort has had its turn.</summary>
 /// <remarks>Within a tier of <see cref="Precedence.TierOf"/>, queues take turns by their shares.</remarks>
-internal sealed class OwnersFirst(RegionBooks books)
+internal sealed class OwnersFirst(RegionBooks books, PreemptionSearches victims)
 {
     private static readonly double[] s_withinQuota = [0];
     private static readonly Comparer<double[]> s_order = Comparer<double[]>.Create(Precedence.CompareTiers);
@@ -43,8 +44,9 @@ internal sealed class OwnersFirst(RegionBooks books)
             return false;
         }
 
-        // A borrower that stops its victims too early would lose their capacity to a smaller one in the same pass.
-        var preempts = tree.PreemptsForFairShare(parent) && books.Holds.WasHeld(task.Job);
+        // A borrower that stops its victims too early would lose their capacity to an owner or a smaller borrower.
+        var preempts = (tree.PreemptsForFairShare(parent) && books.Holds.WasHeld(task.Job))
+            || victims.HasLowerPriority(queue, books.Queue.LineOf(task)?.Key.Priority ?? int.MinValue);
         var reached = _reached.GetValueOrDefault(tree.TopOf(queue), s_withinQuota);
         var tiers = books.Admission.Charges(shape, queue, members)
             .Where(amounts => preempts || _desk.QuotasOf(shape).HasUnused(queue, amounts))

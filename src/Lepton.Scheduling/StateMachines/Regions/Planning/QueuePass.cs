@@ -93,7 +93,7 @@ internal sealed class QueuePass
         _spot = new SpotWaits(books, commit);
         _toSpot = new SpotReturns(books);
         _shortest = new ShortestFirst(books, searches);
-        _owners = new OwnersFirst(books);
+        _owners = new OwnersFirst(books, searches.Victims);
         _requests = new HoldRequests(books, searches, commit);
         _path = new RequestPath(books, searches, commit, _shortest, _requests, _teams);
         var bidder = new Bidder(books, searches, commit, _path, _shortest, spare);

@@ -45,11 +45,14 @@ internal sealed class PreemptionSearches(RegionBooks books, RegionSearches searc
             .Any(other => other.Queue != queue && _desk.Quotas.LendsAcross(queue, other.Queue, other.Kind));
     }
 
+    /// <summary>Whether a queue has preemptible work below a priority.</summary>
+    public bool HasLowerPriority(int queue, int priority) => Summarise().LowestPriority[queue] < priority;
+
     /// <summary>False if a search would certainly find nothing. Cost: O(queues).</summary>
     public bool MightSucceed(in Asker asker)
     {
         var (summary, tree) = (Summarise(), _desk.Tree);
-        return summary.HasSurplus || asker.Overtakes is not null || summary.LowestPriority[asker.Queue] < asker.Priority
+        return summary.HasSurplus || asker.Overtakes is not null || HasLowerPriority(asker.Queue, asker.Priority)
             || books.Holds.Overdue.Count > 0 || (tree.ParentOf(asker.Queue) != QueueTree.Root
                 && (summary.Borrowing.Contains(tree.TopOf(asker.Queue))
                     || tree.PreemptsForFairShare(tree.ParentOf(asker.Queue))));

@@ -202,8 +202,13 @@ internal sealed class Auctioneer(
         return new([]) { Award = (books.Peers.Find(host)!, auction.Bids[host]!.Members), HasClaim = true };
     }
 
-    private AuctionTurn Unclaimed(TaskShape shape, in Asker asker, ImmutableArray<RegionId> refusers) =>
-        new(refusers) { Withheld = Limits.Ahead(shape, asker) is not null ? ClaimRights.Reserve : ClaimRights.None };
+    /// <summary>A region that cannot start an equal task ahead gets no later one, whatever its summary says.</summary>
+    private AuctionTurn Unclaimed(TaskShape shape, in Asker asker, ImmutableArray<RegionId> refusers)
+    {
+        if (Limits.Ahead(shape, asker) is not { } ahead) return new(refusers);
+        var full = _all.GetValueOrDefault(ahead)?.Bids.Where(one => one.Value?.Kind == BidKind.Later) ?? [];
+        return new(refusers.AddRange(full.Select(one => one.Key))) { Withheld = ClaimRights.Reserve };
+    }
 
     private AuctionTurn Count(
         Auction auction, TaskShape shape, in Asker asker, ImmutableArray<RegionId> refusers, Moment now)

@@ -24,7 +24,8 @@ internal sealed class MoveClaims(RegionBooks books, AuctionRules rules, JobRanks
         if (isOn && books.Flights.Values.Count > 0) books.Agenda.WakeFor(now.At + ClaimExchange.RenewEvery);
         if (_units.Count + books.Auctions.Count == 0) yield break;
 
-        _units.RemoveAll(unit => unit.Members.Exists(one => one.IsLeaving || books.Flights.Find(one.Task) != one));
+        _units.RemoveAll(unit => unit.Members.Exists(
+            one => one.IsLeaving || one.RestartsInHost || books.Flights.Find(one.Task) != one));
         foreach (var unit in _units)
         {
             if (Claim(unit, now) is not { } move) continue;
