@@ -85,10 +85,10 @@ internal static class LogsCommand
         if (!asked.Follow) await LogEnd.Arrives(context, asked.Id, start);
         if (asked.Tail is { } lines) start = await context.Lepton.LastLines(asked.Id, start, lines, context.Cancel);
         if (asked.Follow) await LogStream.Follow(context, asked.Id, start);
-        else await Read(context, asked.Id, start);
+        else await Read(context, asked.Id, start, isWhole: asked.Tail is null);
     }
 
-    private static async Task Read(CommandContext context, string task, LogRead next)
+    private static async Task Read(CommandContext context, string task, LogRead next, bool isWhole = false)
     {
         while (true)
         {
@@ -99,7 +99,7 @@ internal static class LogsCommand
                 return;
             }
 
-            if (next.Attempt is null && page.Attempt > 1)
+            if (isWhole && next.Attempt is null && page.Attempt > 1)
             {
                 // A program that requeues itself continues one run, so its log continues too.
                 var earlier = (await context.Lepton.GetTaskAsync(task, context.Cancel)).Attempts
