@@ -43,9 +43,9 @@ internal static class TaskPaths
         if (Directory.Exists(home)) Directory.Move(home, attemptFolder);
     }
 
-    /// <summary>Makes the path of an earlier attempt lead to this one. Returns false if that is not possible.</summary>
+    /// <summary>Makes the path of an earlier attempt lead to this one, where that is possible.</summary>
     /// <remarks>The path must be free, and in the <c>tasks/</c> of an agent of this user on this machine.</remarks>
-    public static bool Link(string earlier, string home)
+    public static void Link(string earlier, string home)
     {
         try
         {
@@ -53,16 +53,15 @@ internal static class TaskPaths
                 || FileCalls.StateOf(root) is not { Kind: FileKind.Folder } state || state.Owner != FileRights.User
                 || !Directory.Exists(AttemptFolder.Root(Path.GetDirectoryName(root)!)))
             {
-                return false;
+                return;
             }
 
             if (IsDangling(earlier)) File.Delete(earlier);
             Directory.CreateSymbolicLink(earlier, home);
-            return true;
         }
         catch (Exception taken) when (taken is IOException or UnauthorizedAccessException)
         {
-            return false;
+            // The path is taken, so the program finds no link.
         }
     }
 

@@ -32,9 +32,13 @@ internal sealed class EarlierPaths(
     public Task Prepare(WorkloadDraft draft, CancellationToken cancel)
     {
         Adopt();
-        var isProcess = run.Template.Image is null;
-        if (_earlier.FindAll(path => !(isProcess && TaskPaths.Link(path, _home))) is [var lost, ..])
+        if (run.Template.Image is null)
         {
+            _earlier.ForEach(path => TaskPaths.Link(path, _home));
+        }
+        else if (folder.CheckpointInWork is not null && _earlier is [var lost, ..])
+        {
+            // The agent cannot see what a container writes outside its mounts.
             folder.AddToLog([$"an earlier attempt ran in {lost}, so absolute paths in the checkpoint may be outdated"]);
         }
 

@@ -77,7 +77,8 @@ public sealed partial class NodeMachineTests
         var theirs = VolumeAbilities.OfferedForCheckpoints(name, [new(team)]);
         node.Answer<AskPlace>(new MeetingPlace("10.0.0.2", 0) { CheckpointAbilities = [.. theirs] });
 
-        Assert.Equal(used, Assert.Single(Beat(node).Assign).CheckpointVolume);
+        var lease = node.Ask(beat with { Sequence = ++_sequence, Spec = beat.Spec with { Abilities = ours } });
+        Assert.Equal(used, Assert.Single(Assert.IsType<LeaseReply>(lease).Assign).CheckpointVolume);
     }
 
     [Fact]
