@@ -65,6 +65,8 @@ public sealed class DescriptionTests(SignedInFleet fleet) : IClassFixture<Signed
         node.Complete(new ArtifactRef("n01", east, s_hash, s_output.Length), new MetricValue("loss", 0.5, 1));
         await Shows(api, "GetJob", "\"Succeeded\"");
         await ReadAll(api);
+        await UseGang(api, new NodeId(east, "n02"));
+        api.Variables["job"] = api.Variables["id"] = running;
         await ChangeAll(api);
         await UseService(api);
         await UseSchedule(api);
@@ -152,6 +154,20 @@ public sealed class DescriptionTests(SignedInFleet fleet) : IClassFixture<Signed
         string[] plain =
             ["CordonNode", "DrainNode", "ResumeNode", "KeepJob", "ReleaseJob", "RetryJob", .. s_refusedHere];
         foreach (var id in plain) await api.Call(id, Admin);
+    }
+
+    private async Task UseGang(DescribedApi api, NodeId second)
+    {
+        const string gang = """
+            {"apiVersion": "lepton.dev/v1", "kind": "Gang", "name": "gang", "gang": 1, "run": {"command": ["true"]}}
+            """;
+        const string report = """{"firstNode": "n02", "changes": {"removed": [], "renamed": ["tmp"], "final": []}}""";
+        await api.Call("CordonNode", Admin);
+        await using var node = new PlayedNode(fleet, second);
+        var accepted = JsonNode.Parse(await api.Call("SubmitTask", Admin, body: JsonBody(gang)))!;
+        api.Variables["job"] = api.Variables["id"] = (string)accepted["job"]!;
+        await Shows(api, "GetTask", "\"Running\"");
+        await api.Call("ReportGangFolder", Machine, body: JsonBody(report));
     }
 
     private async Task UseMap(DescribedApi api)
