@@ -22,7 +22,11 @@ internal sealed class Maker
         if (type == typeof(int)) return _next;
         if (type == typeof(byte)) return (byte)_next;
         if (type == typeof(char)) return (char)_next;
-        if (type == typeof((Model.Epoch, long))) return (new Model.Epoch(_next), (long)_next);
+        if (type.IsAssignableTo(typeof(ITuple)))
+        {
+            return Activator.CreateInstance(type, [.. type.GetGenericArguments().Select(Make)])!;
+        }
+
         if (type == typeof(uint)) return (uint)_next;
         if (type == typeof(long)) return 10_000_000_000L + _next;
         if (type == typeof(ulong)) return ulong.MaxValue - (ulong)_next;
