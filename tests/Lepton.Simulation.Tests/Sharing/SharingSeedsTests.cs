@@ -46,6 +46,7 @@ public sealed class SharingSeedsTests
     [InlineData(300777, "a gang preempts on one model and starts on another")]
     [InlineData(400392, "a task preempts for free quota that a late job could reclaim")]
     [InlineData(400688, "the target of a planned move delays an owner")]
+    [InlineData(400775, "the reservation of a later task of its job keeps a task from preempting")]
     [InlineData(400798, "a guest restarts in its host and moves by a bid at once")]
     [InlineData(400857, "a victim stops beside capacity that is held for a move")]
     public void In_a_mixed_world_it_never_happens_that(int seed, string fault) =>

@@ -45,7 +45,8 @@ internal sealed class PreemptionSites(RegionBooks books, RegionSearches searches
                 if (room.IsHeld) Amounts.Add(free, room.TotalOn(node.Number), -1);
                 if (room.IsHeld || passesAll || !_calendar.Counts(holder)) continue;
 
-                // Only a job that is ahead in the task's own queue keeps it from preempting on its nodes.
+                // Only work that is ahead in the task's own queue keeps it from preempting on its nodes.
+                if (holder.Job == asker.Task.Job && holder.Index > asker.Task.Index) continue;
                 var other = books.ContenderOf(holder, room.Total);
                 if (other.Queue < 0 || books.Precedence.Outranks(own, other)) continue;
                 isClosed |= other.Queue == own.Queue && !books.Precedence.OwnsAgainst(own, other);
