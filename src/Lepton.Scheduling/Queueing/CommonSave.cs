@@ -51,6 +51,9 @@ internal static class CommonSave
         var (half, earlier) = (save.Interval / 2, save.BeganAt - held.Save?.BeganAt);
         if (earlier <= half && earlier <= held.Save!.Interval / 2) return held;
 
+        // A member that writes twice as often as the others save, and has exited with 0, has no part to add.
+        if (earlier <= half && held is { IsIdle: true, WasChanged: false } && held.Save!.Interval <= half) return held;
+
         var unchangedFor = held.Until - save.BeganAt;
 
         // A small file that has been open since long before the save is a log.

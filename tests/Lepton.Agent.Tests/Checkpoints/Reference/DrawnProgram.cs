@@ -84,6 +84,9 @@ internal sealed record DrawnProgram
 
     public bool NeedsOneFolder => Layout == Layout.RenamedFolders && IsSharded;
 
+    /// <summary>Such a file may be all that its member writes, so its pauses make it look like saves.</summary>
+    public bool RewritesBesideFirst => _logs.Any(log => log is { Rank: > 0, Style: LogStyle.Rewritten });
+
     public bool IsLog(string name) => _logs.Any(log => Path.GetFileName(name) == log.Name);
 
     /// <summary>The logs of rank 0 that keep every line.</summary>

@@ -166,7 +166,10 @@ internal sealed class FolderComparison(Bench bench, int seed, PlantedBug? bug = 
         for (var second = 0; second < seconds; second += Program.StepSeconds)
         {
             await Do(Program.Log(_start, _line++), isLog: true);
-            await Pass(Program.StepSeconds);
+
+            // An agent looks four times a second. One look for each step is faster, but sees no pause.
+            if (Program.RewritesBesideFirst) await Pass(0.25);
+            await Pass(Program.StepSeconds - (Program.RewritesBesideFirst ? 0.25 : 0));
         }
     }
 

@@ -15,7 +15,8 @@ public sealed class ReferenceTests : IAsyncDisposable
     [Fact]
     public async Task Drawn_programs_resume_as_on_one_disk()
     {
-        var seeds = from range in (Environment.GetEnvironmentVariable("LEPTON_FOLDER_SEEDS") ?? "1..48").Split(',')
+        var asked = Environment.GetEnvironmentVariable("LEPTON_FOLDER_SEEDS") ?? "1..48,153,233";
+        var seeds = from range in asked.Split(',')
                     let ends = Array.ConvertAll(range.Split(".."), int.Parse)
                     from seed in Enumerable.Range(ends[0], ends[^1] - ends[0] + 1)
                     select seed;
