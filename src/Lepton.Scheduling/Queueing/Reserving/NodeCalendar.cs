@@ -15,11 +15,12 @@ internal interface INodeTimes
 
 /// <summary>Indexes held and reserved capacity by node and time, and finds the gaps between.</summary>
 /// <remarks>
-/// Conservative backfill: a reservation is made only where it delays none that is there, and <see cref="Admits"/> lets nobody start who would
-/// delay one. <see cref="Improved"/> moves a reservation to an earlier time only with all others in place, so that none moves back while what
-/// runs ends no later than it was said to. Several pieces are reserved for the first of at most <see cref="MostTimes"/> moments at which all are free
-/// together, and where failure domains count for the first at which they allow it. Cost: O(nodes × steps) to make or improve one, for several pieces or
-/// with failure domains × those moments; O(steps) to ask about a node that has some, O(1) about one that has none.
+/// Conservative backfill: a reservation is made only where it delays none that is there, and <see cref="Admits"/> lets
+/// nobody start who would delay one. <see cref="Improved"/> moves a reservation to an earlier time only with all others
+/// in place, so that none moves back while what runs ends no later than it was said to. Several pieces are reserved for
+/// the first of at most <see cref="MostTimes"/> moments at which all are free together, and where failure domains count
+/// for the first at which they allow it. Cost: O(nodes × steps) to make or improve one, for several pieces or with
+/// failure domains × those moments; O(steps) to ask about a node that has some, O(1) about one that has none.
 /// </remarks>
 internal sealed class NodeCalendar<THolder>(int kinds)
     where THolder : notnull
