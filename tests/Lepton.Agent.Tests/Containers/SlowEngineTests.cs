@@ -58,6 +58,13 @@ public sealed class SlowEngineTests
             File.Delete($"{slow}.hangs");
             bench.Host.Stop(task.Attempt, AttemptEndCause.Cancelled, null);
             await bench.Reports.HasEnded(task.Attempt);
+
+            // The request to pause outlives the attempt, and each of its calls writes into the bench's folder.
+            var scripts = AttemptFolder.Of(bench.Folder, task.Attempt).Path;
+            await Within.So(
+                () => !ProcFile.Pids().Any(one => ProcFile.Arguments(one) is [_, var script, ..]
+                    && (script == slow || script.StartsWith(scripts, StringComparison.Ordinal))),
+                "the request to pause has ended");
         }
     }
 }
