@@ -64,7 +64,7 @@ internal static class RegionSpeech
         [typeof(LeadOn)] = (m, speaker) => ((LeadOn)m).Leader == speaker,
         [typeof(RegionBeat)] = (m, speaker) => ((RegionBeat)m).Summary.Region == speaker,
 
-        [typeof(ClaimList)] = (m, speaker) => ((ClaimList)m).Owner == speaker,
+        [typeof(ClaimList)] = (m, speaker) => (((ClaimList)m).Holder ?? ((ClaimList)m).Owner) == speaker,
         [typeof(BidList)] = (m, speaker) => ((BidList)m).Host == speaker,
 
         // The owner of a task to the region that runs it.
@@ -125,6 +125,7 @@ internal static class RegionSpeech
     public static RegionId? NeedsHolder(Address to, Message message) => message switch
     {
         ShipRows or FetchFiles => new RegionId(to.Key),
+        ClaimList { Holder: not null } claims => claims.Owner,
         KeepRoom room => HomeOf(room.Task),
         GuestOffer offer => HomeOf(offer.Attempt.Task),
         GuestStop stop => HomeOf(stop.Attempt.Task),

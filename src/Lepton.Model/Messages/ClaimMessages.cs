@@ -64,7 +64,14 @@ internal sealed record RunningClaim(
 internal sealed record ClaimList(
     [property: Id(0)] RegionId Owner,
     [property: Id(1)] (Epoch Epoch, long Sequence) Number,
-    [property: Id(2)] ImmutableArray<WorkClaim> Claims) : Message;
+    [property: Id(2)] ImmutableArray<WorkClaim> Claims) : Message
+{
+    /// <summary>The region whose stand-in claims for the owner's buddy jobs; null if the owner itself claims.</summary>
+    [Id(985)] public RegionId? Holder { get; init; }
+
+    /// <summary>The epoch since which the sender holds the owner's buddy jobs; none if it does not.</summary>
+    [Id(986)] public Epoch HeldSince { get; init; }
+}
 
 [GenerateSerializer, Alias("BidKind")]
 internal enum BidKind

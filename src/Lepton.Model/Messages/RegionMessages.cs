@@ -446,6 +446,9 @@ public sealed record RegionView(
     /// <summary>The silo does not check the certificate of a database on another machine.</summary>
     [Id(720)] internal bool IsDatabaseUnverified { get; init; }
 
+    /// <summary>The kinds that the default queue can only borrow from other queues; unset up to 0.4.0.</summary>
+    [Id(985)] internal ImmutableArray<string> DefaultBorrows { get; init; }
+
     /// <summary>What the devices of its nodes do, where that was asked; unset = not told.</summary>
     [Id(5)] public ImmutableArray<NodeActivity> Activity { get; init; }
 

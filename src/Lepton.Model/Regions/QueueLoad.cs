@@ -8,7 +8,19 @@ namespace Lepton.Model;
 internal sealed record QueueLoad(
     [property: Id(0)] ImmutableArray<QueueUse> Use,
     [property: Id(1)] ImmutableArray<QueueRanks> Ranks,
-    [property: Id(2)] ImmutableArray<ShareTransfer> Transfers);
+    [property: Id(2)] ImmutableArray<ShareTransfer> Transfers)
+{
+    /// <summary>It tells a stand-in's claims from those of the home. A region of 0.4.0 does not.</summary>
+    [Id(985)] public bool TakesStandIns { get; init; }
+
+    /// <summary>Its present shares of fleet quotas. Unset if the region is of 0.4.0.</summary>
+    [Id(986)] public ImmutableArray<QuotaShare> Shares { get; init; }
+}
+
+/// <summary>A region's share of the fleet quota of a queue or cohort.</summary>
+[GenerateSerializer, Immutable, Alias("QuotaShare")]
+internal sealed record QuotaShare(
+    [property: Id(0)] string Queue, [property: Id(1)] string Kind, [property: Id(2)] long Amount);
 
 /// <summary>A queue's present and recent use of one resource. Without a queue's name, it is the capacity.</summary>
 /// <param name="QuotaLeft">Null if the queue has no quota for the resource.</param>

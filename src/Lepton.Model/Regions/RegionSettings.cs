@@ -175,6 +175,9 @@ public sealed record RegionSettings
     /// </summary>
     [Id(111)] internal Epoch StandsInSince { get; init; }
 
+    /// <summary>For a stand-in, the region that runs it.</summary>
+    [Id(985)] internal RegionId? StandsInAt { get; init; }
+
     /// <summary>How often nodes charge running work to the ledger; null: no ledger is kept.</summary>
     [Id(130)] internal TimeSpan? ChargeEvery { get; init; }
 

@@ -77,10 +77,10 @@ internal sealed class PeerBook
         return true;
     }
 
-    /// <summary>A stand-in has no address that bids could reach, so it makes no claims.</summary>
-    public bool UsesClaims => _fleet.Length > 0 && !_settings.HasNoClaims && _settings.StandsInSince == Epoch.None;
+    public bool UsesClaims => _fleet.Length > 0 && !_settings.HasNoClaims;
 
-    public bool TakesClaims(Peer? peer) => UsesClaims && peer?.Summary?.Load is not null;
+    public bool TakesClaims(Peer? peer) =>
+        UsesClaims && peer?.Summary?.Load is { } load && (load.TakesStandIns || _settings.StandsInSince == Epoch.None);
 
     public void Freed() => Openings++;
 

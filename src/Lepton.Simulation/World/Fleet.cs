@@ -189,14 +189,16 @@ internal sealed class Fleet
         return fleet;
     }
 
-    /// <summary>Makes regions of one node with GPUs, and with the product's default settings.</summary>
-    public static Fleet Plain(ImmutableArray<RegionId> regions, int gpus)
+    /// <summary>Makes regions of one node with GPUs, by default with the product's settings.</summary>
+    public static Fleet Plain(
+        ImmutableArray<RegionId> regions, int gpus, RegionSettings? settings = null, BuddyPlan? buddies = null)
     {
         var chance = SeedStream.For(0, "policies");
         var capacity = new Capacity(gpus * 8000L, gpus * (64L << 30));
         var fleet = new Fleet(regions, [.. regions.Select(r => (new NodeId(r, "n01"), capacity))], 0, ref chance)
         {
-            _settings = new RegionSettings { Region = regions[0], Fleet = regions },
+            _settings = settings ?? new RegionSettings { Region = regions[0], Fleet = regions },
+            Buddies = buddies,
         };
         foreach (var (node, _) in fleet.Nodes)
         {

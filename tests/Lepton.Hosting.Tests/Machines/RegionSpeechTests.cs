@@ -53,6 +53,17 @@ public sealed class RegionSpeechTests
     }
 
     [Fact]
+    public void Only_the_holder_of_buddy_jobs_claims_for_another_region()
+    {
+        var claims = new ClaimList(s_south, default, []);
+
+        Assert.NotNull(Said(claims));
+        Assert.NotNull(Said(claims with { Holder = s_east }));
+        Assert.Null(Said(claims with { Holder = s_west }));
+        Assert.Equal(s_south, RegionSpeech.NeedsHolder(Address.Of(s_east), claims with { Holder = s_west }));
+    }
+
+    [Fact]
     public void Orders_inside_of_a_region_come_from_inside()
     {
         Assert.Contains("inside of a region only", Said(new OwnerLost(new TaskId(new JobId(s_west, "j"), 0))), StringComparison.Ordinal);

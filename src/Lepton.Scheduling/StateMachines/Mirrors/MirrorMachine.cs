@@ -272,6 +272,7 @@ internal sealed class MirrorMachine : IStateMachine
         Witnesses = [],
         Webhooks = _book.Settings.Webhooks,
         StandsInSince = _book.HeldSince,
+        StandsInAt = _book.Self,
     };
 
     private void KeepTerms(Effects effects)

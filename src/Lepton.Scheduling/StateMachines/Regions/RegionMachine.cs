@@ -301,7 +301,7 @@ public sealed class RegionMachine : IStateMachine
             case RegionBeat beat: _contact.TakeBeatAnswer(to.Region, beat, reply, now, effects); break;
             case AskSummary: _contact.TakeSummary(to.Region, reply, now, effects); break;
             case RenewBuddyLease renew: _buddyLeases.TakeAnswer(to.Region, renew, reply, now, effects); break;
-            case ClaimList or BidList when reply is Ack: _pass.Claims.Acknowledged(to.Region, sent); break;
+            case ClaimList or BidList when reply is Ack: _pass.Claims.Acknowledged(to, sent); break;
             case KeepRoom room: _moves.TakeAnswer(to.Region, room, reply, now, effects); break;
             case Prefetch when reply is PrefetchState state: _books.Prefetches.Take(state, now, effects); break;
             case AskSeat: _planned.TakeSeatWord(reply, now, effects); break;

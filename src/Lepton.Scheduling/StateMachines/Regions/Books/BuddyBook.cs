@@ -26,6 +26,9 @@ internal sealed class BuddyBook(RegionId self, RegionSettings settings, PeerBook
     /// <summary>By home, until when this region may run its buddy jobs.</summary>
     public SortedDictionary<RegionId, DateTimeOffset> Leases { get; } = [];
 
+    /// <summary>By home, the epoch since which the giver of that lease holds the jobs.</summary>
+    public Dictionary<RegionId, Epoch> LessorSince { get; } = [];
+
     public bool IsOwn(JobId job) => job.Owner == self && job.IsBuddy();
 
     /// <summary>The job is one of this region that another region holds, or nobody at the moment.</summary>

@@ -22,8 +22,8 @@ internal sealed class FleetLoad(RegionBooks books)
     /// <summary>The ranks of this region's own jobs.</summary>
     public ImmutableArray<QueueRanks> Ranks { get; set; } = [];
 
-    public QueueLoad? Summarise() =>
-        books.Peers.UsesClaims ? new([.. Use()], Ranks, books.FleetShares.Transfers) : null;
+    public QueueLoad? Summarise() => !books.Peers.UsesClaims ? null
+        : new([.. Use()], Ranks, books.FleetShares.Transfers) { TakesStandIns = true, Shares = [.. Shares()] };
 
     public void BeginPass(Moment now)
     {
@@ -37,9 +37,15 @@ internal sealed class FleetLoad(RegionBooks books)
         if (books.Desk.Tree.Count > 2) books.Desk.CountElsewhere(peers.SelectMany(peer => LoadOf(peer).Use.OrEmpty()));
     }
 
+    /// <summary>Whether the owner of a task, or its stand-in, is connected and makes claims.</summary>
+    public bool IsClaimedFor(TaskId task) => books.Claims.StandInOf(task) is { } standIn
+        ? standIn.Holder == books.Self || Regions.Contains(standIn.Holder)
+        : Regions.Contains(task.Owner) && !(task.IsBuddy() && IsEvacuated(task.Owner));
+
     /// <summary>Whether the owner of a guest would claim the capacity that is held for its restart.</summary>
-    public bool MayRestart(Flight guest) => books.Peers.Find(guest.Task.Owner) is { Summary.IsEvacuated: false }
-        && Regions.Contains(guest.Task.Owner) && books.Guests.GetValueOrDefault(guest.Task)?.ToldOwnerLostAt is null;
+    public bool MayRestart(Flight guest) => IsClaimedFor(guest.Task)
+        && (guest.Task.IsBuddy() || !IsEvacuated(guest.Task.Owner))
+        && books.Guests.GetValueOrDefault(guest.Task)?.ToldOwnerLostAt is null;
 
     /// <summary>The devices of other regions that could run a shape, summed by model.</summary>
     public DevicePool[] PoolsFor(TaskShape shape, TaskTemplate template)
@@ -68,19 +74,30 @@ internal sealed class FleetLoad(RegionBooks books)
     {
         foreach (var peer in _peers)
         {
-            if (peer.Quotas is null) continue;
-            var (each, members) = (books.Desk.AmountsOf(shape), shape.HasRoles ? 1 : asker.Members);
-            foreach (var use in peer.Quotas[books.Desk.Tree.NameOf(asker.Queue)])
-            {
-                var asked = books.Desk.Kinds.Find(use.Kind) is { } kind ? each.ElementAtOrDefault(kind) * members : 0;
-                if (asked > 0 && asked > use.QuotaLeft) regions = regions.Add(peer.Region);
-            }
+            if (Shortage(peer, shape, asker.Queue, asker.Members) is not null) regions = regions.Add(peer.Region);
         }
 
         return regions;
     }
 
+    /// <summary>The first kind of which a queue has too little quota left in a region; null if there is none.</summary>
+    public (int Kind, long Asked, long Left)? Shortage(Peer peer, TaskShape shape, int queue, int members)
+    {
+        if (peer.Quotas is null) return null;
+        var each = books.Desk.AmountsOf(shape);
+        foreach (var use in peer.Quotas[books.Desk.Tree.NameOf(queue)])
+        {
+            if (books.Desk.Kinds.Find(use.Kind) is not { } kind) continue;
+            var asked = each.ElementAtOrDefault(kind) * (shape.HasRoles ? 1 : members);
+            if (asked > 0 && asked > use.QuotaLeft) return (kind, asked, use.QuotaLeft.Value);
+        }
+
+        return null;
+    }
+
     private static QueueLoad LoadOf(Peer peer) => peer.Summary!.Load ?? new([], [], []);
+
+    private bool IsEvacuated(RegionId region) => books.Peers.Find(region)?.Summary?.IsEvacuated == true;
 
     /// <summary>The shape of a guest names only this region, so its spec says where else it may run.</summary>
     private TaskShape InFleet(TaskShape shape, TaskTemplate template) => shape.Allowed.Length > 1 ? shape.Plain
@@ -95,6 +112,12 @@ internal sealed class FleetLoad(RegionBooks books)
            group pool by DeviceName.Of(pool.Model, pool.MigProfile) into same
            select same.MaxBy(one => one.MostOnNode)! with { Model = same.Key, Total = same.Sum(one => one.Total) },
     ];
+
+    private IEnumerable<QuotaShare> Shares() =>
+        from queue in Enumerable.Range(1, books.Desk.Tree.Count - 1).Select(books.Desk.Tree.SettingsOf)
+        from quota in queue.Quotas.OrEmpty()
+        where quota.Fleet is not null
+        select new QuotaShare(queue.Name, quota.Kind, quota.Nominal);
 
     private IEnumerable<QueueUse> Use()
     {

@@ -32,6 +32,9 @@ internal sealed class BidState(WorkClaim claim)
     public void Answer(BidKind kind) => Bid = new(Claim.Number, kind) { IsAwarded = IsAwarded };
 }
 
+/// <summary>The stand-in that has claimed for a home's buddy jobs.</summary>
+internal sealed record StandIn(RegionId Holder, Epoch HeldSince);
+
 /// <summary>The claims that stand in this region. They are kept in memory only.</summary>
 internal sealed class HostedClaims(RegionBooks books)
 {
@@ -41,6 +44,16 @@ internal sealed class HostedClaims(RegionBooks books)
     public List<BidState> Moves { get; } = [];
 
     public bool HasElastic { get; set; }
+
+    /// <summary>By home. While it has a stand-in, the home claims only for its other jobs.</summary>
+    public SortedDictionary<RegionId, StandIn> StandIns { get; } = [];
+
+    public StandIn? StandInOf(TaskId task) =>
+        StandIns.Count > 0 && task.IsBuddy() ? StandIns.GetValueOrDefault(task.Owner) : null;
+
+    /// <summary>The machine whose claim for a task counts, and which gets the bids.</summary>
+    public Address ClaimantOf(TaskId task) =>
+        BuddyRoutes.At(StandInOf(task)?.Holder ?? task.Owner, Address.Of(task.Owner));
 
     /// <summary>Replaces a claim with its guest, which inherits the held capacity.</summary>
     /// <returns>Null if the guest has not come for a bid.</returns>

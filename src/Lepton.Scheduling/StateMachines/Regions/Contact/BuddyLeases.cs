@@ -13,7 +13,7 @@ namespace Lepton.Scheduling.StateMachines.Regions.Contact;
 internal sealed class BuddyLeases(RegionBooks books)
 {
     private readonly SortedDictionary<RegionId, DateTimeOffset> _leases = books.Buddies.Leases;
-    private readonly Dictionary<RegionId, Epoch> _heldSince = [];
+    private readonly Dictionary<RegionId, Epoch> _heldSince = books.Buddies.LessorSince;
     private readonly Dictionary<RegionId, DateTimeOffset> _haltedAt = [];
     private long _sequence;
     private long _lastWanted;
@@ -48,6 +48,9 @@ internal sealed class BuddyLeases(RegionBooks books)
             Tell(home, new HomeLease(overdue), task => new OwnerLost(task) { Overdue = overdue }, effects);
             foreach (var guest in GuestsOf(home)) books.NoteOverdue(guest, overdue, now, effects);
         }
+
+        // A stand-in's claims get bids only under its lease.
+        foreach (var home in books.Claims.StandIns.Keys) Need(home, now, effects);
     }
 
     public void TakeAnswer(RegionId home, RenewBuddyLease sent, Reply reply, Moment now, Effects effects)

@@ -76,8 +76,10 @@ internal sealed class GuestReturns(RegionBooks books, OrderDesk orders)
         if (!fitsNever && _ledger.Rentable.Awaited.ContainsKey((asked, members))) return;
         if (!fitsNever && _books.Holds.Of(first)?.Preempted.Any(victim => victim.IsPutOff) == true) return;
         if (!fitsNever && _books.Prefetches.Find(first) is not null) return;
-        if (!fitsNever && _books.Holds.Of(first) is not null && StandInWaits.IsHomeless(_books, first, now)) return;
-        var takesClaims = _books.Fleet.Regions.Contains(first.Owner) && !StandInWaits.IsHomeless(_books, first, now);
+        var takesClaims = _books.Fleet.IsClaimedFor(first);
+
+        // A stand-in of 0.4.0 makes no claims, so its guest stays for its reservation.
+        if (!fitsNever && !takesClaims && first.IsBuddy() && _books.Holds.Of(first) is not null) return;
         if (!fitsNever && takesClaims && _books.Holds.IsHeld(first)) return;
 
         // An owner that makes claims keeps the task's place in this queue, and has all other regions too.

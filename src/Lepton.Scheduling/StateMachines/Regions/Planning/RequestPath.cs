@@ -60,8 +60,7 @@ internal sealed class RequestPath(
         var (shape, asker) = (request.Shape, request.By);
         var closed = request.Auction.IsBound ? books.Settings.Fleet : request.Closed;
         return Yielding(shape, asker, closed, now)
-            ?? books.Picker.PickRenting(shape, asker.Members, request.Admitted is not null, closed, now.At)
-            ?? StandInWaits.Pick(books, shape, asker, closed, now);
+            ?? books.Picker.PickRenting(shape, asker.Members, request.Admitted is not null, closed, now.At);
     }
 
     /// <summary>A region that takes no claims from this one, and whose summary says that it would preempt.</summary>

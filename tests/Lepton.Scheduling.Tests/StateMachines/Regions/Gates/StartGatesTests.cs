@@ -127,18 +127,23 @@ public sealed class StartGatesTests
         Assert.DoesNotContain(said.Next, advice => advice.Contains("at most 0", StringComparison.Ordinal));
     }
 
-    [Fact]
-    public void A_stand_in_lets_a_long_waiting_task_wait_in_a_full_region()
+    [Theory, InlineData(true), InlineData(false)]
+    public void A_stand_in_claims_in_a_full_region_unless_that_is_of_an_older_release(bool isNew)
     {
         var region = StandIn();
-        for (var beat = 1; beat < 2000 && region.Dispatches().Count == 0; beat++)
+        var full = RegionHarness.Summary(Some.West, freeMilli: 0) with
         {
-            region.Pass(TimeSpan.FromSeconds(1)).Ask(new HoldingNews(Some.Epoch1, region.Now, [], region.Now));
-            region.Ask(new RegionBeat(RegionHarness.Summary(Some.West, beat, freeMilli: 0)));
-        }
+            Load = new([], [], []) { TakesStandIns = isNew },
+        };
 
-        Assert.Equal(Some.West, Assert.Single(region.Dispatches()).Region);
-        Assert.True(region.Now - MachineHarness.Start >= Some.Settings().ReserveAfter);
+        region.Ask(new HoldingNews(Some.Epoch1, region.Now, [], region.Now));
+        region.Ask(new RegionBeat(full));
+
+        var lists = region.AllSent.Select(sent => sent.Body).OfType<ClaimList>();
+        Assert.Equal(isNew ? [(Some.West, 1)] : [], lists.Select(list => (list.Holder!.Value, list.Claims.Length)));
+        Assert.Empty(region.Dispatches());
+        region.Ask(new RegionBeat(RegionHarness.Summary(Some.West, 2) with { Load = full.Load }));
+        Assert.Equal(isNew ? 0 : 1, region.Dispatches().Count);
     }
 
     [Fact]
@@ -163,6 +168,7 @@ public sealed class StartGatesTests
         var region = RegionHarness.New(Some.Settings() with
         {
             StandsInSince = Some.Epoch1,
+            StandsInAt = Some.West,
             Budgets = [new(TenantId.Default, 10_000_000, BudgetAction.Hold, 0.8)],
         });
         region.Ask(Specs.Ready(Specs.Job(Specs.Group("only", 0, 1)), BuddyJob));

@@ -11,15 +11,18 @@ internal sealed class ClaimExchange(RegionBooks books, ClaimHost host)
     /// <summary>An owner repeats its claims this often, and a host drops those that were not renewed.</summary>
     public static readonly TimeSpan RenewEvery = TimeSpan.FromSeconds(30), ExpiresAfter = RenewEvery * 4;
 
-    private readonly SortedDictionary<RegionId, Channel<ClaimList>> _toHosts = [];
-    private readonly SortedDictionary<RegionId, Channel<BidList>> _toOwners = [];
+    private readonly OrderedDictionary<Address, Channel<ClaimList>> _toHosts = [];
+    private readonly OrderedDictionary<Address, Channel<BidList>> _toOwners = [];
+    private readonly SortedDictionary<RegionId, StandIn> _standIns = books.Claims.StandIns;
     private long _sequence;
     private DateTimeOffset _repeatAt;
 
     public Reply Take(ClaimList list, Moment now, Effects effects)
     {
-        if (!books.Peers.UsesClaims || books.Peers.Find(list.Owner) is null) return Stranger(list.Owner);
-        Hear(list, now);
+        var from = list.Holder ?? list.Owner;
+        var isKnown = list.Owner != books.Self && (from == books.Self || books.Peers.Find(from) is not null);
+        if (!books.Peers.UsesClaims || !isKnown) return Stranger(from);
+        if (Follow(list)) Hear(list, now);
         books.Agenda.PlanSoon(now, effects);
         return Ack.Done;
     }
@@ -31,10 +34,10 @@ internal sealed class ClaimExchange(RegionBooks books, ClaimHost host)
         return Ack.Done;
     }
 
-    public void Acknowledged(RegionId by, Message sent)
+    public void Acknowledged(Address by, Message sent)
     {
         if (sent is ClaimList claims) ChannelTo(_toHosts, by).Acknowledged(claims);
-        if (sent is BidList bids) ChannelTo(_toOwners, by).Acknowledged(bids);
+        if (sent is BidList bids) _toOwners.GetValueOrDefault(by)?.Acknowledged(bids);
     }
 
     /// <summary>Repeats the lists that have no acknowledgement, and notices regions that have fallen silent.</summary>
@@ -45,8 +48,26 @@ internal sealed class ClaimExchange(RegionBooks books, ClaimHost host)
         foreach (var region in books.Fleet.Regions)
         {
             if (books.Peers.IsSilent(books.Peers.Find(region)!, now.At)) books.Agenda.PlanSoon(now, effects);
-            _toHosts.GetValueOrDefault(region)?.Repeat(region, books.Settings, now, effects);
-            _toOwners.GetValueOrDefault(region)?.Repeat(region, books.Settings, now, effects);
+            var to = Address.Of(region);
+            _toHosts.GetValueOrDefault(to)?.Repeat(to, books.Settings, now, effects);
+            _toOwners.GetValueOrDefault(to)?.Repeat(to, books.Settings, now, effects);
+        }
+
+        foreach (var (home, standIn) in _standIns)
+        {
+            var to = AddressOf(home, standIn.Holder);
+            if (standIn.Holder != books.Self && !books.Fleet.Regions.Contains(standIn.Holder)) continue;
+            _toOwners.GetValueOrDefault(to)?.Repeat(to, books.Settings, now, effects);
+        }
+    }
+
+    /// <summary>Forgets the stand-ins whose jobs have a newer holder, as a lease from that one shows.</summary>
+    public void BeginPass()
+    {
+        if (_standIns.Count == 0) return;
+        foreach (var (home, standIn) in _standIns.ToList())
+        {
+            if (books.Buddies.LessorSince.GetValueOrDefault(home) > standIn.HeldSince) ChangeHolder(home, null);
         }
     }
 
@@ -58,10 +79,11 @@ internal sealed class ClaimExchange(RegionBooks books, ClaimHost host)
             .ToLookup(pair => pair.Item2, pair => pair.Item1);
         foreach (var region in books.Fleet.Regions.Add(books.Self)) SendClaims(region, byHost[region], now, effects);
 
-        var byOwner = books.Claims.All.ToLookup(one => one.Key.Owner, one => one.Value.Bid);
+        var byOwner = books.Claims.All.ToLookup(one => books.Claims.ClaimantOf(one.Key), one => one.Value.Bid);
         foreach (var (owner, channel) in _toOwners)
         {
-            var isOld = books.Peers.Find(owner)?.Summary?.RegionEpoch > channel.Heard.Epoch;
+            var isOld = !BuddyRoutes.IsStandIn(owner.Key)
+                && books.Peers.Find(owner.Region)?.Summary?.RegionEpoch > channel.Heard.Epoch;
             if (byOwner.Contains(owner) && (isOld || now.At - channel.HeardAt >= ExpiresAfter))
             {
                 host.Replace(owner, [], now);
@@ -74,7 +96,7 @@ internal sealed class ClaimExchange(RegionBooks books, ClaimHost host)
             if (!channel.IsDue && !byOwner[owner].ExceptBy(told.Select(NewsOf), NewsOf).Any()) continue;
             var list = new BidList(books.Self, (books.Tenure.Epoch, ++_sequence), channel.Heard, [.. byOwner[owner]]);
             channel.Put(list, now);
-            if (owner != books.Self) effects.Send(Address.Of(owner), list, SendMode.Once);
+            if (owner != Address.Of(books.Self)) effects.Send(owner, list, SendMode.Once);
             else if (Hear(list)) books.Agenda.WakeFor(now.At);
         }
     }
@@ -85,20 +107,53 @@ internal sealed class ClaimExchange(RegionBooks books, ClaimHost host)
     private static (long, ClaimRights, bool, bool) NewsOf(WorkClaim claim, ClaimRights rights) =>
         (claim.Number, rights, claim.Rank < 0, claim.Running is null);
 
-    private static Channel<T> ChannelTo<T>(SortedDictionary<RegionId, Channel<T>> all, RegionId region)
-        where T : Message => all.GetValueOrDefault(region) ?? (all[region] = new());
+    private static Channel<T> ChannelTo<T>(OrderedDictionary<Address, Channel<T>> all, Address to)
+        where T : Message => all.GetValueOrDefault(to) ?? (all[to] = new());
+
+    private static Address AddressOf(RegionId owner, RegionId? holder) =>
+        BuddyRoutes.At(holder ?? owner, Address.Of(owner));
 
     private Refused Stranger(RegionId region) =>
         new(RefusalCode.Invalid, $"Region {books.Self} exchanges no claims with {region}.");
 
+    /// <summary>Lets the newest holder claim for buddy jobs. False for the list of a replaced stand-in.</summary>
+    private bool Follow(ClaimList list)
+    {
+        var known = _standIns.GetValueOrDefault(list.Owner)?.HeldSince;
+        if (list.Holder is not { } holder)
+        {
+            if (list.HeldSince > known) ChangeHolder(list.Owner, null);
+            return true;
+        }
+
+        if (list.HeldSince < known || list.HeldSince < books.Buddies.LessorSince.GetValueOrDefault(list.Owner))
+        {
+            return false;
+        }
+
+        if (list.HeldSince != known) ChangeHolder(list.Owner, new(holder, list.HeldSince));
+        return true;
+    }
+
+    private void ChangeHolder(RegionId home, StandIn? next)
+    {
+        host.DropBuddyJobs(home);
+        if (_standIns.Remove(home, out var before)) _toOwners.Remove(AddressOf(home, before.Holder));
+        if (next is not null) _standIns[home] = next;
+        if (_toOwners.TryGetValue(Address.Of(home), out var channel)) channel.IsDue = true;
+    }
+
     private void SendClaims(RegionId to, IEnumerable<Auction> auctions, Moment now, Effects effects)
     {
-        var channel = ChannelTo(_toHosts, to);
+        var channel = ChannelTo(_toHosts, Address.Of(to));
         var told = channel.Sent?.Claims ?? [];
         var epoch = books.Peers.Find(to)?.Summary?.RegionEpoch ?? default;
         var isSame = auctions.Select(one => NewsOf(one.Claim, one.RightsOf(to)))
             .SequenceEqual(told.Select(claim => NewsOf(claim, claim.Rights)));
-        if (isSame && told.IsEmpty) return;
+
+        // No summary tells of a stand-in or its restart, so it sends its first list even if that is empty.
+        var holder = to == books.Self ? null : books.Settings.StandsInAt;
+        if (isSame && told.IsEmpty && (holder is null || epoch == channel.SentUnder)) return;
         var lacksBid = isSame && auctions.Zip(told).Any(one => one.First.Bids[to] is null && one.Second.Run is null);
         if (!isSame || lacksBid || epoch != channel.SentUnder || now.At - channel.SentAt >= RenewEvery)
         {
@@ -112,7 +167,11 @@ internal sealed class ClaimExchange(RegionBooks books, ClaimHost host)
                     TransferSeconds = BidRanking.TransferSeconds(books, auction, to),
                 }),
             ];
-            var list = new ClaimList(books.Self, (books.Tenure.Epoch, ++_sequence), claims);
+            var list = new ClaimList(books.Self, (books.Tenure.Epoch, ++_sequence), claims)
+            {
+                Holder = holder,
+                HeldSince = books.Buddies.HeldSince,
+            };
             channel.Put(list, now);
             channel.SentUnder = epoch;
             if (to == books.Self)
@@ -131,17 +190,18 @@ internal sealed class ClaimExchange(RegionBooks books, ClaimHost host)
 
     private void Hear(ClaimList list, Moment now)
     {
-        var (channel, claims) = (ChannelTo(_toOwners, list.Owner), list.Claims.OrEmpty());
+        var owner = AddressOf(list.Owner, list.Holder);
+        var (channel, claims) = (ChannelTo(_toOwners, owner), list.Claims.OrEmpty());
         if (list.Number.CompareTo(channel.Heard) <= 0) return;
-        if (list.Number.Epoch != channel.Heard.Epoch) host.Replace(list.Owner, [], now);
+        if (list.Number.Epoch != channel.Heard.Epoch) host.Replace(owner, [], now);
         (channel.Heard, channel.HeardAt) = (list.Number, now.At);
-        channel.IsDue |= !host.Replace(list.Owner, claims, now) || claims.Any(claim => claim.Run is not null);
+        channel.IsDue |= !host.Replace(owner, claims, now) || claims.Any(claim => claim.Run is not null);
     }
 
     /// <returns>Whether a bid has changed.</returns>
     private bool Hear(BidList list)
     {
-        var channel = ChannelTo(_toHosts, list.Host);
+        var channel = ChannelTo(_toHosts, Address.Of(list.Host));
         if (list.Answers.Epoch != books.Tenure.Epoch || list.Number.CompareTo(channel.Heard) <= 0) return false;
         channel.Heard = list.Number;
         var (bids, hasNews) = (list.Bids.OrEmpty().ToLookup(bid => bid.Claim), false);
@@ -182,11 +242,11 @@ internal sealed class ClaimExchange(RegionBooks books, ClaimHost host)
 
         public void Acknowledged(T list) => _triedAt = ReferenceEquals(list, Sent) ? null : _triedAt;
 
-        public void Repeat(RegionId to, RegionSettings settings, Moment now, Effects effects)
+        public void Repeat(Address to, RegionSettings settings, Moment now, Effects effects)
         {
             if (!(now.At - _triedAt >= settings.RegionBeatEvery)) return;
             _triedAt = now.At;
-            effects.Send(Address.Of(to), Sent!, SendMode.Once);
+            effects.Send(to, Sent!, SendMode.Once);
         }
     }
 }

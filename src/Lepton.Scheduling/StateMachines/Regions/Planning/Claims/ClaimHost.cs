@@ -16,16 +16,14 @@ internal sealed class ClaimHost(
 
     private readonly SortedDictionary<TaskId, BidState> _all = books.Claims.All;
 
-    /// <summary>Replaces the claims of an owner.</summary>
+    /// <summary>Replaces the claims of an owner, or of its stand-in.</summary>
     /// <returns>False if a claim has come without its request, and is unknown here.</returns>
-    public bool Replace(RegionId owner, IEnumerable<WorkClaim> claims, Moment now)
+    public bool Replace(Address owner, IEnumerable<WorkClaim> claims, Moment now)
     {
         var told = claims.Where(one => IsValid(one, owner)).DistinctBy(one => one.Task).ToDictionary(one => one.Task);
-        foreach (var (task, state) in _all.Where(one => one.Key.Owner == owner).ToList())
+        foreach (var (task, state) in _all.Where(one => books.Claims.ClaimantOf(one.Key) == owner).ToList())
         {
-            if (told.GetValueOrDefault(task)?.Number == state.Claim.Number) continue;
-            Suspend(state);
-            _all.Remove(task);
+            if (told.GetValueOrDefault(task)?.Number != state.Claim.Number) Remove(state);
         }
 
         var areKnown = true;
@@ -46,6 +44,13 @@ internal sealed class ClaimHost(
         }
 
         return areKnown;
+    }
+
+    /// <summary>Ends the claims for a home's buddy jobs, because they have another holder.</summary>
+    public void DropBuddyJobs(RegionId home)
+    {
+        var states = _all.Where(one => one.Key.Owner == home && one.Key.IsBuddy()).Select(one => one.Value);
+        foreach (var state in states.ToList()) Remove(state);
     }
 
     /// <summary>Queues the claims that may get a bid, and takes the others out.</summary>
@@ -144,10 +149,10 @@ internal sealed class ClaimHost(
         }
     }
 
-    private static bool IsValid(WorkClaim claim, RegionId owner) =>
+    private bool IsValid(WorkClaim claim, Address owner) =>
         claim is { LeastMembers: > 0, MostMembers: <= MostMembers, Waited.Days: >= 0 and < 3650, TransferSeconds: >= 0 }
-        && claim.LeastMembers <= claim.MostMembers && claim.Task.Owner == owner && !double.IsNaN(claim.Rank)
-        && (claim.Run is null || claim.Run.Task == claim.Task);
+        && claim.LeastMembers <= claim.MostMembers && books.Claims.ClaimantOf(claim.Task) == owner
+        && !double.IsNaN(claim.Rank) && (claim.Run is null || claim.Run.Task == claim.Task);
 
     private static bool IsLike(BidState state, BidState other) => !state.Claim.Rights.HasFlag(ClaimRights.Reserve)
         && state.Entry!.Shape.Equals(other.Entry!.Shape) && state.Claim.LeastMembers == other.Claim.LeastMembers
@@ -162,8 +167,11 @@ internal sealed class ClaimHost(
 
     private bool IsOpenTo(BidState state, Moment now)
     {
-        var (run, owner) = (state.Claim.Run!, state.Claim.Task.Owner);
-        return (owner == books.Self || (books.Fleet.Regions.Contains(owner) && books.Peers.MayStartFor(owner, now.At)))
+        var (run, task) = (state.Claim.Run!, state.Claim.Task);
+        var isLeased = books.Claims.StandInOf(task) is null
+            ? books.Fleet.Regions.Contains(task.Owner) && books.Peers.MayStartFor(task.Owner, now.At)
+            : books.Fleet.IsClaimedFor(task) && books.Buddies.MayStart(task, now);
+        return (task.Owner == books.Self || isLeased)
             && books.Desk.Find(run.Queue) is >= 0 and var queue && books.Desk.WhyClosed(queue, run, books.Self) is null
             && (state.Claim.Running is null || books.Desk.Tree.MaxWaitOf(queue) is not null);
     }
@@ -178,6 +186,12 @@ internal sealed class ClaimHost(
 
         // A guest that was sent back may stay listed, if the message that announced it has come twice.
         return books.Guests.ContainsKey(claim.Task) && books.Queue.Find(claim.Task) is { Claim: null };
+    }
+
+    private void Remove(BidState state)
+    {
+        Suspend(state);
+        _all.Remove(state.Claim.Task);
     }
 
     private void Suspend(BidState state)

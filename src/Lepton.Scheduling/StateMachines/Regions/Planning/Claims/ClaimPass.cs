@@ -31,6 +31,7 @@ internal sealed class ClaimPass
     public void Begin(Moment now)
     {
         _books.Fleet.BeginPass(now);
+        Exchange.BeginPass();
         Auctions.BeginPass(now);
         Host.BeginPass(now);
     }
