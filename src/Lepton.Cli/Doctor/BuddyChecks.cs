@@ -42,14 +42,6 @@ internal static class BuddyChecks
                 Check, $"the silo of {old.Region} is of an earlier version: no new job gets a copy", "Upgrade it.");
         }
 
-        if (voters == VotersNeeded)
-        {
-            yield return Finding.Warn(
-                Check,
-                "with 3 voters, a survivor that restarts while a region is lost may not vote, and no takeover comes",
-                $"Add a witness as a fourth voter: {Witness}.");
-        }
-
         var plain = regions.Where(r => r.PlainJobs > 0).Select(r => $"{r.PlainJobs} in {r.Region}").ToList();
         if (plain.Count == 0) yield break;
         yield return Finding.Ok(Check, $"live plain jobs, in one region only: {string.Join(", ", plain)}");

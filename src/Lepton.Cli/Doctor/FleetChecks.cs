@@ -60,10 +60,15 @@ internal sealed class FleetChecks(ILepton lepton, Uri server, Func<Uri, ILepton>
             var (voters, elections) = await Coordinator(regions, cancel);
             found.AddRange(elections);
             found.AddRange(BuddyChecks.All(regions, await lepton.Holdings(cancel), voters));
-            var queues = (await lepton.ListQueuesAsync(null, cancel)).Items;
-            found.AddRange(BuddyChecks.Settings(regions, queues));
-            found.AddRange(QueueChecks.All(queues));
-            found.AddRange(await UnattendedChecks.All(lepton, cancel));
+            var queues = await lepton.ListQueuesAsync(null, cancel);
+            var keys = (await UnattendedChecks.IfAllowed(() => lepton.ListKeysAsync(cancel)))?.Items ?? [];
+            var week = new CostFilter { From = asked.AddDays(-7), Source = "ledger", Filter = "kind:work" };
+            var used = (await UnattendedChecks.IfAllowed(() => lepton.GetCostAsync(week, cancel)))?.Items ?? [];
+            found.AddRange(BuddyChecks.Settings(regions, queues.Items));
+            found.AddRange(QueueChecks.All(queues.Items));
+            found.AddRange(QueueChecks.LostShares(queues));
+            found.AddRange(QueueChecks.Unlimited(queues.Items, keys, used.SelectMany(item => item.Key.Values)));
+            found.AddRange(await UnattendedChecks.All(lepton, keys, cancel));
             found.AddRange(Nodes(await lepton.ListNodesAsync(new NodeFilter { Limit = MostNodes }, cancel), version));
         }
         catch (LeptonException e)
@@ -101,7 +106,7 @@ internal sealed class FleetChecks(ILepton lepton, Uri server, Func<Uri, ILepton>
             able > voters / 2
                 ? $"{able} of {voters} voters can vote now: no majority is left when one more is lost"
                 : $"no majority of the {voters} voters is known to vote now, so there is no election and no takeover",
-            "Bring the others back. A seat that has restarted votes only after it has heard from half of all voters."),
+            "Bring the others back. A new or restored seat votes only after it has heard from half of all voters."),
         _ when voters > regions => Finding.Ok(
             "regions", $"{regions} regions and {voters - regions} witness: a majority is left when one is lost"),
         _ => Finding.Ok("regions", $"{regions} regions: a majority is left when one is lost"),

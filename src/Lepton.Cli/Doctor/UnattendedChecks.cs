@@ -7,15 +7,16 @@ namespace Lepton.Cli.Doctor;
 /// <summary>Names the schedules that fail, and the keys that are about to expire.</summary>
 internal static class UnattendedChecks
 {
-    public static async Task<IEnumerable<Finding>> All(ILepton lepton, CancellationToken cancel) =>
+    public static async Task<IEnumerable<Finding>> All(
+        ILepton lepton, IReadOnlyList<ApiKeyDetail> keys, CancellationToken cancel) =>
     [
-        .. from schedule in await IfListed(() => lepton.ListSchedulesAsync(null, cancel))
+        .. from schedule in (await IfAllowed(() => lepton.ListSchedulesAsync(null, cancel)))?.Items ?? []
            where schedule.Failure is not null
            select Finding.Warn(
                "schedule",
                $"a job of {schedule.Team}/{schedule.Name} was {schedule.Failure}: {schedule.Message}",
                $"See: lepton schedule status {schedule.Name} --team {schedule.Team}"),
-        .. from key in await IfListed(() => lepton.ListKeysAsync(cancel))
+        .. from key in keys
            where key.Expiring == true
            select Finding.Warn(
                "key",
@@ -24,15 +25,16 @@ internal static class UnattendedChecks
     ];
 
     /// <summary>Only an admin may list keys, and only where callers sign in.</summary>
-    private static async Task<IReadOnlyList<T>> IfListed<T>(Func<Task<Page<T>>> list)
+    public static async Task<T?> IfAllowed<T>(Func<Task<T>> ask)
+        where T : class
     {
         try
         {
-            return (await list()).Items;
+            return await ask();
         }
         catch (Exception refused) when (refused is LeptonException { Problem.Status: < 500 } or NotSupportedException)
         {
-            return [];
+            return null;
         }
     }
 }

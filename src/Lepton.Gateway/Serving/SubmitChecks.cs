@@ -29,6 +29,7 @@ internal sealed class SubmitChecks(
         Durability,
         Inputs,
         Limits,
+        Borrowing,
         Artifacts,
         Setups,
         BuddySettings,
@@ -126,6 +127,14 @@ internal sealed class SubmitChecks(
     /// <summary>This follows the inputs, because pinning a split reads the spec anew.</summary>
     private Task Limits(Submission job, CancellationToken cancel) =>
         new LimitCheck(fleet).Require(job, HolderOf(job), cancel);
+
+    /// <summary>Replicas within a service's minimum do not borrow, and their refusal says so.</summary>
+    private async Task Borrowing(Submission job, CancellationToken cancel)
+    {
+        if (job.Spec.Service is not null) return;
+        var own = (await fleet.OfLately(cancel)).FirstOrDefault(answer => answer.Region == HolderOf(job));
+        job.Note(QuotaWarnings.OfBorrower(job.Spec, own?.View?.DefaultBorrows ?? []));
+    }
 
     /// <summary>An unchanged retry and a scheduled job keep the right to the artifacts that were accepted.</summary>
     private async Task Artifacts(Submission job, CancellationToken cancel)

@@ -63,7 +63,7 @@ internal sealed class SettingsTopic(
         if (await asker.Try<RegionView>(Address.Of(region), AskRegion.Now, cancel) is { } view)
         {
             var devices = view.Nodes.OrEmpty().SelectMany(node => node.Devices.OrEmpty()).Select(state => state.Device);
-            change = change with { Warnings = QuotaWarnings.Of(next, devices) };
+            change = change with { Warnings = QuotaWarnings.Of(next, devices, view.Peers.OrEmpty()) };
             var kept = next.Queues.OrEmpty().Select(queue => queue.Name).DefaultIfEmpty(QueueSettings.DefaultName);
             foreach (var removed in view.Queues.OrEmpty().Select(queue => queue.Name).Except(kept))
             {

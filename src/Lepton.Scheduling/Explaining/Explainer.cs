@@ -9,6 +9,7 @@ namespace Lepton.Scheduling.Explaining;
 /// <remarks>
 /// The dominant reason is that of the allowed region with the earliest estimated start; a region that says it has room now counts as now. After those come
 /// regions that answer and know no start, then silent ones, then those where it never can. Ties go by <see cref="Soonest"/>, to the own region, by name.
+/// A fleet quota holds in all regions, so it counts as now where it keeps a task from free capacity, or is used up.
 /// </remarks>
 internal static class Explainer
 {
@@ -42,9 +43,13 @@ internal static class Explainer
         ImmutableArray<Refusal> refusals = default,
         string? queue = null,
         int members = 1,
-        IReadOnlyDictionary<RegionId, Bid?>? bids = null)
+        IReadOnlyDictionary<RegionId, Bid?>? bids = null,
+        PeerQuotas? quotas = null)
     {
         var (own, ownRegion) = OwnRegion.Judge(shape, self, ledger, members);
+        var isFleetQuota = quotas is { IsOfFleet: true } && quota?.Reason == PendingReason.QuotaExceeded
+            && (own.Reason == PendingReason.BehindInQueue
+                || peers.Known.All(peer => !shape.Allows(peer.Region) || quotas.Lacking.ContainsKey(peer.Region)));
         if (quota?.Reason == PendingReason.RegionUnreachable && shape.Allows(self))
         {
             // A stand-in knows only the names of its home's nodes, so it cannot judge them.
@@ -57,7 +62,8 @@ internal static class Explainer
         }
 
         var isOpen = peers.Fleet.Length > 0 && quota is null && !IsForGood(own.Reason) && own.Reason is not PendingReason.BehindInQueue;
-        var verdicts = new List<(RegionId Region, Verdict Verdict, DateTimeOffset? Start)> { (self, own, isOpen ? start?.Invoke() : null) };
+        var ownStart = isFleetQuota ? now : isOpen ? start?.Invoke() : null;
+        var verdicts = new List<(RegionId Region, Verdict Verdict, DateTimeOffset? Start)> { (self, own, ownStart) };
         var regions = ImmutableArray.CreateBuilder<RegionVerdict>();
         regions.Add(ownRegion);
         foreach (var peer in peers.Fleet)
@@ -68,6 +74,16 @@ internal static class Explainer
             {
                 verdict = OtherRegion.SentBack(refusal);
                 region = region with { Reason = verdict.Reason, Evidence = verdict.Evidence };
+            }
+
+            // A bid that holds capacity has taken the quota that it needs.
+            if (verdict.Reason == PendingReason.BehindInQueue
+                && quotas?.Lacking.GetValueOrDefault(peer.Region) is { } lack
+                && bids?.GetValueOrDefault(peer.Region)?.HoldsCapacity != true)
+            {
+                verdicts.Add((peer.Region, lack, quotas.IsOfFleet ? now : null));
+                regions.Add(region with { Reason = lack.Reason, Evidence = lack.Evidence });
+                continue;
             }
 
             // A region's bid knows of quotas and reservations that its summary does not show.

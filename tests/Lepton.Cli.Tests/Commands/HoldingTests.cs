@@ -69,7 +69,7 @@ public sealed class HoldingTests
 
     [Theory]
     [InlineData(2, true, "the fleet has 2 voters")]
-    [InlineData(3, true, "with 3 voters")]
+    [InlineData(3, true, null)]
     [InlineData(4, false, "earlier version")]
     [InlineData(4, true, null)]
     public void Doctor_warns_of_a_fleet_that_cannot_keep_buddy_jobs(int voters, bool isNew, string? warning)

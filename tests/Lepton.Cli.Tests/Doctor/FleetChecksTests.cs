@@ -69,6 +69,41 @@ public sealed class FleetChecksTests
         Assert.Empty(QueueChecks.All(queues));
     }
 
+    [Fact]
+    public void Names_the_share_that_a_lost_region_holds()
+    {
+        QueueAmount share = new() { Kind = "gpu", Held = 0, Borrowed = 0, Quota = 2000, FleetQuota = 7000 };
+        Page<QueueDetail> page =
+            new() { Items = [Queue("us-east", "nlp") with { Amounts = [share] }], Total = 1, Truncated = false };
+
+        var found = QueueChecks.LostShares(page with { Missing = [new() { Region = "eu-west", Why = "silent" }] });
+
+        Assert.Equal(
+            "queue nlp cannot use 5 of its fleet quota of 7 gpu: that share is in eu-west",
+            Assert.Single(found).Message);
+        Assert.Empty(QueueChecks.LostShares(page));
+    }
+
+    [Fact]
+    public void Warns_of_missing_queues_and_limits_only_where_teams_share_the_fleet()
+    {
+        ApiKeyDetail[] keys = [Key("nlp"), Key("vision")];
+        var (shared, own) = (Queue("us-east", "default"), Queue("us-east", "nlp") with { Teams = ["nlp"] });
+
+        Assert.Collection(
+            QueueChecks.Unlimited([shared, shared with { Region = "eu-west" }], [keys[0]], ["vision"]),
+            found => Assert.StartsWith("2 teams share one queue", found.Message, StringComparison.Ordinal),
+            found => Assert.Contains("default may submit priority 100", found.Message, StringComparison.Ordinal));
+        Assert.Empty(QueueChecks.Unlimited([shared], [keys[0], keys[1] with { State = "Revoked" }], ["nlp"]));
+        Assert.Empty(QueueChecks.Unlimited([shared with { MaxPriority = 50 }, own], keys, []));
+
+        static ApiKeyDetail Key(string team) => new()
+        {
+            Id = team, Name = team, Kind = "Key", State = "Active", Role = AccessRoles.Submitter, Team = team,
+            CreatedAt = FakeLepton.Noon, CreatedBy = "admin", ExpiresAt = FakeLepton.Noon.AddDays(90),
+        };
+    }
+
     private static QueueDetail Queue(string region, string name) =>
         new() { Region = region, Name = name, Weight = 1, Share = 0, Waiting = 0, Amounts = [] };
 }

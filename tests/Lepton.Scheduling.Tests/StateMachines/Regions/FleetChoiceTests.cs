@@ -1,4 +1,5 @@
 using Lepton.Model;
+using Lepton.Scheduling.StateMachines.Regions;
 using Lepton.Scheduling.Tests.StateMachines.Pools;
 using Lepton.Scheduling.Tests.StateMachines.Regions.Roles;
 using static Lepton.Scheduling.Tests.StateMachines.Pools.PoolRig;
@@ -97,6 +98,49 @@ public sealed class FleetChoiceTests
         Claim(region, Some.Template(), 1);
 
         Assert.True(HoldsAfter(region, 1));
+    }
+
+    [Fact]
+    public void A_host_takes_the_claims_for_buddy_jobs_only_from_their_newest_holder()
+    {
+        var (home, job) = (new RegionId("home"), "8".PadRight(BuddyJobs.KeyLength, '0'));
+        var region = RegionHarness.Confirmed(Some.Settings() with { Fleet = [Some.East, Some.West, home] });
+        var (buddy, plain) = (new TaskId(new(home, job), 0), new TaskId(new(home, "job"), 0));
+        var (claims, sequence) = (((RegionMachine)region.Shell.Machine).Books.Claims, 0);
+
+        Tell(null, 1, buddy, plain);
+        Tell(Some.West, 2);
+        Tell(null, 1, buddy, plain);
+        Assert.Equal([plain], claims.All.Keys);
+
+        Tell(Some.West, 2, buddy);
+        Tell(Some.East, 1);
+        Assert.Equal([buddy, plain], claims.All.Keys);
+        Assert.Equal(BuddyRoutes.At(Some.West, Address.Of(home)), claims.ClaimantOf(buddy));
+
+        Tell(null, 3, buddy);
+        Assert.Equal(Address.Of(home), claims.ClaimantOf(Assert.Single(claims.All.Keys)));
+
+        void Tell(RegionId? holder, long since, params TaskId[] tasks)
+        {
+            var all = tasks.Select(task => new WorkClaim(task == plain ? 1 : 2, task)
+            {
+                Run = Some.Run(0, Some.Template()) with { Task = task }, LeastMembers = 1, MostMembers = 1,
+            });
+            var list = new ClaimList(home, (Some.Epoch1, ++sequence), [.. all]);
+            region.Ask(list with { Holder = holder, HeldSince = new(since) });
+        }
+    }
+
+    [Fact]
+    public void A_host_does_not_say_that_a_guest_may_run_nowhere_else()
+    {
+        var region = RegionHarness.Confirmed().WithNodes(Some.N1);
+        var run = Some.Run(0, Some.Template()) with { Task = new(new(Some.West, "job"), 0) };
+
+        region.Ask(new GuestWaits(new(run.Task, 1), run));
+
+        Assert.Equal(Some.East, Assert.Single(region.Explain(run.Task).Regions).Region);
     }
 
     [Fact]

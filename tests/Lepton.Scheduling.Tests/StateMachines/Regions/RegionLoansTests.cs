@@ -66,9 +66,37 @@ public sealed class RegionLoansTests
         };
         Device device = new("0", DeviceKind.Gpu, "H100", 80L << 30, false);
 
-        var warnings = QuotaGuarantees.Warnings(settings, [device, device]).Select(one => one.Warning.Split('.')[0]);
+        var warnings = QuotaGuarantees.Warnings(settings, [device, device], []).Select(w => w.Warning.Split('.')[0]);
 
         Assert.Equal(why is null ? [] : [$"queue owner: nothing guarantees its quota of gpu, {why}"], warnings);
+    }
+
+    [Theory]
+    [InlineData(10, true, null)]
+    [InlineData(11, true, "the quotas add up to 11 and the fleet's nodes have 10")]
+    [InlineData(11, false, null)]
+    public void A_fleet_quota_is_judged_by_the_nodes_of_the_fleet(int gpus, bool isHeard, string? why)
+    {
+        var quota = new QuotaSettings("gpu", gpus * 500) { Fleet = gpus * 1000, FollowsDemand = true };
+        var settings = Some.Settings() with { Queues = [new() { Name = "default", Quotas = [quota] }] };
+        Device device = new("0", DeviceKind.Gpu, "H100", 80L << 30, false);
+        DevicePool pool = new(DeviceKind.Gpu, "H100", 0, null, null, false, 8, 8, 8000, 8, 8, 8, 8, 1000, null, 0);
+        var other = isHeard ? RegionHarness.Summary(Some.West) with { Devices = [pool] } : null;
+
+        var warnings = QuotaGuarantees.Warnings(settings, [device, device], [other]);
+
+        Assert.Equal(why, warnings.Select(one => one.Warning.Split(", as ")[1].Split('.')[0]).SingleOrDefault());
+    }
+
+    [Fact]
+    public void The_default_queue_borrows_what_only_other_queues_of_its_cohort_own()
+    {
+        QueueSettings lab = new() { Name = "lab", Quotas = [new("memory", 1)] };
+        QueueSettings owner = new() { Name = "owner", Parent = "lab", Quotas = [new("gpu", 1), new("cpu", 1)] };
+        QueueSettings own = new() { Name = "default", Parent = "lab", Quotas = [new("cpu", 1)] };
+
+        Assert.Equal("gpu", Assert.Single(QuotaGuarantees.DefaultBorrows([lab, owner, own])));
+        Assert.Empty(QuotaGuarantees.DefaultBorrows([lab, owner, own with { Parent = null }]));
     }
 
     private static JobSpec Job(string queue, int tasks)

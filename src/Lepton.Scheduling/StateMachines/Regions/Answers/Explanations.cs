@@ -129,18 +129,8 @@ internal sealed class Explanations(
             }
 
             var start = _roomWords.StartOf(shape, task, null, now);
-            var (dominant, regions) = Explainer.Judge(
-                shape,
-                _self,
-                _ledger,
-                _peers,
-                now.At,
-                QuotaVerdict(task, shape, now),
-                () => start?.Expected,
-                _books.Refusals.Standing(waiting, now),
-                _books.QueueOf(task),
-                MembersOf(task),
-                _books.Auctions.GetValueOrDefault(task)?.Bids);
+            var bids = _books.Auctions.GetValueOrDefault(task)?.Bids;
+            var (dominant, regions) = JudgeRegions(task, shape, MembersOf(task), () => start?.Expected, bids, now);
             var verdict = (_verdicts.IsNeverAnywhere(shape, dominant) ? dominant : null)
                 ?? _verdicts.Held(task, waiting, now) ?? OfGang(task, shape, now)
                 ?? _verdicts.OnItsWay(dominant, now);
@@ -157,7 +147,7 @@ internal sealed class Explanations(
                 TaskPhase.Pending,
                 verdict.Reason,
                 evidence,
-                Next(task, verdict, now),
+                Next(task, position == 1 ? _roomWords.BeforeHold(verdict, task, shape, now) : verdict, now),
                 regions,
                 position,
                 _pass.Last?.At ?? now.At)
@@ -210,6 +200,18 @@ internal sealed class Explanations(
             "It may have ended. Check its status.");
     }
 
+    /// <summary>A guest is bound to this region whatever its spec allows, so no other one is judged for it.</summary>
+    private (Verdict Dominant, ImmutableArray<RegionVerdict> Regions) JudgeRegions(
+        TaskId task, TaskShape shape, int members, Func<DateTimeOffset?> start,
+        IReadOnlyDictionary<RegionId, Bid?>? bids, Moment now)
+    {
+        var (waiting, queue) = (_queue.Find(task), _books.QueueOf(task));
+        var (dominant, regions) = Explainer.Judge(
+            shape, _self, _ledger, _peers, now.At, QuotaVerdict(task, shape, now), start,
+            _books.Refusals.Standing(waiting, now), queue, members, bids, ShareWords.Of(_books, shape, queue, members));
+        return (dominant, waiting?.Run is null ? regions : regions[..1]);
+    }
+
     private Verdict? QuotaVerdict(TaskId task, TaskShape shape, Moment now) => _verdicts.QuotaVerdict(
         shape, _books.QueueOf(task), _queue.Find(task.Job)?.Spec.Groups[0].Template.Replica is not null, now);
 
@@ -259,17 +261,7 @@ internal sealed class Explanations(
         var start = _roomWords.StartOf(shape, task, null, now);
         var (dominant, regions) = WithoutHold(
             _roomWords.RoomOf(task),
-            () => Explainer.Judge(
-                shape,
-                _self,
-                _ledger,
-                _peers,
-                now.At,
-                QuotaVerdict(task, shape, now),
-                () => start?.Expected,
-                _books.Refusals.Standing(_queue.Find(task), now),
-                _books.QueueOf(task),
-                MembersOf(task)));
+            () => JudgeRegions(task, shape, MembersOf(task), () => start?.Expected, null, now));
         if (made.Reason != PendingReason.WaitingForVictims
             && _gangWords.OfGang(task, _queue.Find(task), now) is { } gang)
         {
@@ -399,16 +391,8 @@ internal sealed class Explanations(
         var refusals = _books.Refusals.Standing(_queue.Find(task), now);
         var isAlike = refusals.IsEmpty && !_books.Holds.Quota.IsFor(task);
         if (isAlike && judged.TryGetValue((shape, queue), out var known)) return known;
-        var (dominant, _) = Explainer.Judge(
-            shape,
-            _self,
-            _ledger,
-            _peers,
-            now.At,
-            QuotaVerdict(task, shape, now),
-            () => _roomWords.StartOf(shape, task, null, now)?.Expected,
-            refusals,
-            queue);
+        var (dominant, _) =
+            JudgeRegions(task, shape, 1, () => _roomWords.StartOf(shape, task, null, now)?.Expected, null, now);
         var verdict = _verdicts.OnItsWay(dominant, now);
         return isAlike ? judged[(shape, queue)] = verdict : verdict;
     }

@@ -30,7 +30,8 @@ internal sealed class QueueReport(RegionBooks books)
 
     private Dictionary<string, string> Warnings() => QuotaGuarantees.Warnings(
         books.Settings,
-        [.. books.Ledger.Nodes.Where(node => !node.IsGone).SelectMany(node => (node.Spec?.Devices ?? []).OrEmpty())])
+        [.. books.Ledger.Nodes.Where(node => !node.IsGone).SelectMany(node => (node.Spec?.Devices ?? []).OrEmpty())],
+        [.. books.Peers.Fleet.ToArray().Select(peer => peer.Summary)])
         .ToDictionary(StringComparer.Ordinal);
 
     private static (int Tasks, DateTimeOffset? Oldest) Count(IEnumerable<QueueLine> lines)

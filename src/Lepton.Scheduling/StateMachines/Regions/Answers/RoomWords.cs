@@ -62,6 +62,29 @@ internal sealed class RoomWords(RegionBooks books, RegionSearches searches)
             "wait: what starts before it does not delay it");
     }
 
+    /// <summary>Corrects the advice to wait if a task will preempt work that is still protected.</summary>
+    public Verdict BeforeHold(Verdict verdict, TaskId task, TaskShape shape, Moment now)
+    {
+        // A lender is told already when its borrowers stop.
+        var lacksCapacity = verdict.Next is [var advice, ..] && !advice.StartsWith("wait:", StringComparison.Ordinal)
+            && verdict.Reason is PendingReason.InsufficientCapacity or PendingReason.Fragmented
+                or PendingReason.GangIncomplete or PendingReason.QuotaExceeded;
+        if (!lacksCapacity || !books.Holds.IsNumbered || !shape.Allows(_self) || books.Admission.IsClosedTo(shape)
+            || shape.HasRoles || Askers.Of(books, task, now) is not { Queue: > 0 } asker
+            || books.KeepsFailing(asker.Task, asker.Members)
+            || _searches.Victims.Try(shape, asker, now) is not { Tasks.Count: > 0, Cost.ReadyAt: > 0 } found)
+        {
+            return verdict;
+        }
+
+        var victims = Wording.Count(found.Tasks.Sum(one => Math.Max(1, one.Members.Count)), "task");
+        var at = Wording.Time(new DateTimeOffset(found.Cost.ReadyAt, TimeSpan.Zero));
+        return verdict with
+        {
+            Next = [$"wait: capacity will be held for it, and {victims} preempted after minimumRun, at {at}"],
+        };
+    }
+
     /// <summary>The room of a task, or of the gang whose member it is.</summary>
     public Reservation? RoomOf(TaskId task)
     {

@@ -11,7 +11,7 @@ internal static class Askers
     public static QuotaView.Scope SeenBy(this RegionBooks books, TaskId task, TaskShape shape, Moment now) =>
         books.Holds.Quota.SeenBy(books.Holds.Quota.IsEmpty ? default : Of(books, task, now), shape, now.At);
 
-    private static Asker Of(RegionBooks books, TaskId task, Moment now)
+    public static Asker Of(RegionBooks books, TaskId task, Moment now)
     {
         var (queue, waiting) = (books.Desk.Find(books.QueueOf(task)), books.Queue.Find(task));
         if (waiting?.Run is { } run)

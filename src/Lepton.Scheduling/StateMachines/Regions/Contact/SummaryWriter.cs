@@ -52,6 +52,7 @@ internal sealed class SummaryWriter(RegionBooks books, RunningWork work)
         Peers(now))
     {
         Queues = _desk.Views,
+        DefaultBorrows = QuotaGuarantees.DefaultBorrows(_books.Settings.Queues),
         EvacuationNumber = _tenure.Row.EvacuationNumber,
         Stores = _books.Settings.Stores,
         Webhooks = _books.Settings.Webhooks.OrEmpty(),

@@ -37,6 +37,7 @@ internal sealed class ChangeTrial(RegionBooks books, RegionSearches searches, Ga
         var closed = books.Refusals.ClosedTo(wish.Queue, wish.Tenant);
         foreach (var peer in books.Peers.Fleet)
         {
+            if (books.Fleet.Shortage(peer, shape, queue, wish.Members) is not null) continue;
             if (books.Peers.MayTake(peer, shape, wish.Members, closed, now.At))
                 return $"{peer.Region} reports free capacity now";
         }
