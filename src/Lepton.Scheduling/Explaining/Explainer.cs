@@ -49,7 +49,8 @@ internal static class Explainer
         var (own, ownRegion) = OwnRegion.Judge(shape, self, ledger, members);
         var isFleetQuota = quotas is { IsOfFleet: true } && quota?.Reason == PendingReason.QuotaExceeded
             && (own.Reason == PendingReason.BehindInQueue
-                || peers.Known.All(peer => !shape.Allows(peer.Region) || quotas.Lacking.ContainsKey(peer.Region)));
+                || peers.Known.All(peer => !shape.Allows(peer.Region) || quotas.Lacking.ContainsKey(peer.Region)
+                    || !peers.IsReachable(peer, now) || peer.Summary!.IsEvacuated));
         if (quota?.Reason == PendingReason.RegionUnreachable && shape.Allows(self))
         {
             // A stand-in knows only the names of its home's nodes, so it cannot judge them.

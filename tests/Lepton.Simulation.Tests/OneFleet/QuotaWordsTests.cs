@@ -42,6 +42,22 @@ public sealed class QuotaWordsTests
     }
 
     [Fact]
+    public void The_quota_is_the_cause_if_all_shares_within_reach_are_used()
+    {
+        QueueSettings queue = new() { Name = "default", Quotas = [new("gpu", 1000) { Fleet = 3000 }] };
+        var fleet = new Regions((1, "H100"), (1, "H100"), (1, "H100"))
+        {
+            Settings = one => one with { Queues = [queue] },
+        };
+        fleet.Submit(1, 0, In(0), 900).Submit(1, 1, In(1), 900).Submit(30, 0, Asks(), 900).Until(10).CutOff(2);
+
+        var said = fleet.Until(40).Explain(2);
+
+        Assert.Equal(PendingReason.QuotaExceeded, said.Reason);
+        Assert.Contains("1 gpu in r2 (silent)", said.Evidence);
+    }
+
+    [Fact]
     public void A_job_whose_victims_are_protected_is_not_told_to_wait_for_their_end()
     {
         var fleet = new Regions((1, "H100")) { Settings = one => one with { MinimumRun = TimeSpan.FromMinutes(1) } }
