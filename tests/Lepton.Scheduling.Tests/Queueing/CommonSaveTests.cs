@@ -23,6 +23,8 @@ public sealed class CommonSaveTests
     [InlineData("300 301", "5 6.", "300 5")]
     [InlineData("100 200 230", "101 150.", "100 101")]
     [InlineData("100 130 130", "101 132 132", "130 132")]
+    [InlineData("50 59 59", "50 60 60", "59 60")]
+    [InlineData("50 59 59", "50 (59) 60 60", "50 50")]
     [InlineData("100 130", "101!", "- -", "begins anew")]
     [InlineData("100 (200) 300 400!", "(100) 200 (300) 400 410", "300 400", "no checkpoint of a common save")]
     public void Members_resume_from_the_newest_save_with_all_parts(string a, string b, string sets, string? note = null)

@@ -42,4 +42,39 @@ public sealed class FastSavesTests
             }
         }
     }
+
+    [Theory]
+    [InlineData(0, 1)]
+    [InlineData(1, 1)]
+    [InlineData(1, 3)]
+    public async Task A_member_that_exits_with_an_error_at_its_stop_keeps_the_save_just_before(int rank, int looks)
+    {
+        await using var bench = new Bench();
+        var clock = new ManualClock();
+        var agent = bench.Parts with { SaveClock = clock, FileClock = clock };
+        var job = new JobId(FakeRegionData.Region, "gang");
+        var first = new Member(agent, GangMember.Of(job, rank, 2, 1, "true", null));
+        await first.Prepare();
+        for (var quarter = 1; quarter < 240 + looks; quarter++)
+        {
+            clock.Now += TimeSpan.FromSeconds(0.25);
+            if (quarter % 40 == 0)
+            {
+                first.Disk.Write("step.tmp", new('0', quarter / 4));
+                first.Disk.Rename("step.tmp", "step");
+            }
+
+            await first.Look();
+        }
+
+        await first.Signal();
+        var stopped = AttemptEnd.Bare(AttemptEndCause.Preempted, "", clock.Now) with { ExitCode = 1 };
+        var set = (await first.End(stopped, isOrderly: true)).End!.CheckpointRef;
+        first.Remove();
+
+        var again = GangMember.Of(job, rank, 2, 2, "true", null);
+        var next = new Member(agent, again with { Run = again.Run with { RestoreFrom = set } });
+        await next.Prepare();
+        Assert.Equal(60, next.Disk.Read("step").Length);
+    }
 }
